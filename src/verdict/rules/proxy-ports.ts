@@ -45,6 +45,8 @@ export interface ProxyPort {
   check: string;
   isSent: Sent;
   servers: ProxyServer[];
+  /** Another backend, or a server with another check, can take over from its servers. */
+  hasFallback: boolean;
   /** Patroni's port in the twin. */
   restPort: string;
   /** The most sessions that HAProxy and this port take. */
@@ -110,11 +112,19 @@ export function portsOf(file: ParsedFile, origin: ProxyOrigin | undefined, restP
       check,
       isSent: sendsUri(file, name),
       servers,
+      hasFallback: hasFallback(origin?.written ?? file, name),
       restPort,
       maxconn: Math.min(...scopes.map((scope) => Number(valuesOf(scope, 'maxconn').at(-1)?.[0]) || Infinity)),
       valuesOf: (option) => valuesInForce(file, { ...name, option }),
     };
   });
+}
+
+function hasFallback(file: ParsedFile, port: PortName): boolean {
+  const { front, back, servers } = listenerOf(file, port);
+  const backends = [...valuesOf([front], 'use_backend'), ...valuesOf([front], 'default_backend')];
+  const checkers = servers.map((one) => after(one.options, 'track')?.split('/')[0] ?? (checkOf(one) && back.name));
+  return backends.some(([name]) => name !== back.name) || new Set(checkers).size > 1;
 }
 
 /** Empty unless each server of the twin has a line of its own at the same position. */

@@ -30,6 +30,7 @@ import { recentFailsafe } from './kinds/recent-failsafe.js';
 import { nostreamWithoutArchive, REPLICATEFROM_RULES } from './kinds/replicatefrom.js';
 import { REST_CALLER_RULES } from './kinds/rest-callers.js';
 import { shortRetryTimeout } from './kinds/short-retry-timeout.js';
+import { singleReadReplica } from './kinds/single-read-replica.js';
 import { slowCrashRecovery } from './kinds/slow-crash-recovery.js';
 import { slowFailover } from './kinds/slow-failover.js';
 import { socketInDataDir } from './kinds/socket-in-data-dir.js';
@@ -102,6 +103,7 @@ export const PROBLEMS: readonly Problem[] = [
   socketInDataDir,
   onEveryPort(deadReadPort),
   onEveryPort(wrongServers('read')),
+  onEveryPort(singleReadReplica, 'read'),
   onEveryPort(noLagLimit, 'read'),
   onEveryPort(shortProxyTimeouts),
   onEveryPort(proxyMaxconn),
