@@ -10,10 +10,9 @@ const failing = Object.entries(RED_CASES).flatMap(([name, cases]) => {
 
 it.for(failing)('a failure of $name stands in a drill that is killed before its tear-down', ({ name, red }) => {
   const written = red.scenario ?? scenario();
-  const events = red
-    .history()
-    .without((event) => event.kind === 'phase' && event.phase === 'tear-down')
-    .events();
+  const whole = red.history().events();
+  const killedMs = whole.find((event) => event.kind === 'phase' && event.phase === 'tear-down')?.t ?? Infinity;
+  const events = whole.filter(({ t }) => t < killedMs);
   const result = judge({ ...written, expect: { ...written.expect, drill: written.expect.drill ?? {} } }, events);
   expect(result.drill?.brokenOff).toBeDefined();
   expect(result.drill?.excused).not.toContain(name);

@@ -2,7 +2,7 @@ import { passedBy } from '../../../cluster/components/haproxy/health-check.js';
 import { setCheck } from '../edit.js';
 import { fileRule } from '../files.js';
 
-/** Patroni #1038. A port with one server, or for the synchronous standby, is meant for that node alone. */
+/** A port with one server, or for the synchronous standby, is meant for that node alone. */
 export const singleReadReplica = fileRule('single-read-replica', ({ ports }, { configuration: { nodes } }) => {
   const port = ports.find(({ use, check }) => use === 'read' && passedBy(check) === 'replicas');
   const [, query] = /^\S+ \/replica(\?\S*|)(?: |$)/.exec(port?.check ?? '') ?? [];
