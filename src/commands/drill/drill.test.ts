@@ -365,9 +365,9 @@ describe('the drills', () => {
   });
 
   it('stop at the first that leaves a member out, and say what to do', async () => {
-    const rejoin = { node: 'db2', ms: null, means: 'none', reason: 'its timeline has diverged' } as never;
+    const checks = [{ name: 'old-leader', verdict: 'fail', reason: 'db2 is out: its timeline has diverged.' }] as never;
     const { ran, failure, result } = await day({
-      shows: (name) => (name === 'leader-stops' ? { staysOut: true, other: { rejoin } } : {}),
+      shows: (name) => (name === 'leader-stops' ? { staysOut: true, other: { checks } } : {}),
     });
     expect(ran).toEqual(['switchover', 'leader-stops']);
     expect(failure).toMatchObject({

@@ -127,10 +127,11 @@ export class ClusterDrills extends Audit {
     const last = this.lastRunOf(name);
     if (last?.result.drill?.brokenOff !== undefined && ['error', 'fail'].includes(last.result.verdict))
       return last.result.drill.brokenOff;
-    return outcome?.measures.find(
+    const damage = outcome?.measures.find(
       ({ kind, isHarm, run, check = '' }) =>
         isHarm && run === last?.run && BREAKING.includes(kind) && !OF_READS.includes(check),
-    )?.text;
+    );
+    return damage?.reason?.replace(/\.$/, '') ?? damage?.text;
   }
 
   private lastRunOf(name = ''): KeptRun | undefined {
