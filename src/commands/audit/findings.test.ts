@@ -139,8 +139,8 @@ it.for([
   [
     undefined,
     [
-      ['no-rewind', 'stuck'],
       [undefined, 'outage'],
+      ['no-rewind', 'stuck'],
     ],
   ],
 ] as const)(

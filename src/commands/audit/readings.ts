@@ -51,10 +51,15 @@ export function misroutes({ misroutes: { writeSessionsOnReplica: count } }: RunR
   return count > 0 ? { ...reading, lastsUntilHeal: true } : reading;
 }
 
-export function outage({ timings: { writeOutages }, rejoin, drill }: RunResult): Reading {
+/** Outages that add less than this to a harmless one are listed as further ones. */
+const HICCUPS_MS = 1000;
+
+export function outage({ timings: { writeOutages }, rejoin, drill }: RunResult, isHarm: boolean): Reading {
   if (!writeOutages) return occurred('outage', false, 'unknown', 'it is unknown for how long writes were down');
   const { count, longestMs, totalMs } = writeOutages;
-  const { downtime: { ms, outages } = { ms: longestMs, outages: 1 }, lastsUntilHeal = false, unended } = drill ?? {};
+  const { downtime, lastsUntilHeal = false, unended } = drill ?? {};
+  const isSummed = downtime && (isHarm || downtime.ms >= longestMs + HICCUPS_MS);
+  const { ms, outages } = isSummed ? downtime : { ms: longestMs, outages: 1 };
   const reading: Reading = {
     ...timed('outage', ms, lastsUntilHeal, 'writes were down'),
     ...(count > outages && { further: { count: count - outages, totalMs: totalMs - ms } }),

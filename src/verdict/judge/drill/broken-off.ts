@@ -7,6 +7,11 @@ type Excuse = (analysis: Analysis, check: Check) => boolean;
 
 const mayStillRejoin: Excuse = (analysis) => isCutShort(analysis) && !isStuckUnderAnyLoad(analysis);
 
+/** A run looks for leftovers once it has tried to read every member. */
+const wasStillReading: Excuse = ({ facts: { patroniNodes, finalReads, leftovers, aborted } }) =>
+  leftovers.every(({ t }) => t > (aborted?.t ?? 0)) &&
+  patroniNodes.some((name) => !finalReads.some(({ node }) => node === name));
+
 /** The checks that can fail merely because a run ended too early, and when. A check without a row is never excused. */
 const EXCUSES: Readonly<Record<string, Excuse>> = {
   'never-answered': isCutShort,
@@ -19,7 +24,7 @@ const EXCUSES: Readonly<Record<string, Excuse>> = {
     isCutShort(analysis) && (analysis.scenario.expect.leader !== 'stays' || !analysis.leadership.change),
   timeline: (analysis) => isCutShort(analysis) && analysis.scenario.expect.timeline !== 'same',
   steps: ({ facts }) => facts.steps.every(({ missed, t }) => missed === undefined || t >= findCutOffMs(facts)),
-  convergence: ({ facts }) => facts.patroniNodes.some((name) => !facts.finalReads.some(({ node }) => node === name)),
+  convergence: wasStillReading,
   // A failed clean-up must not hide the error that ended the run.
   'nothing-left-behind': () => true,
 };
