@@ -235,7 +235,7 @@ describe('the example', () => {
     ['percona', 'no-watchdog no-failsafe no-lag-limit unbounded-slots'],
     ['pigsty', 'no-watchdog small-dcs no-lag-limit unbounded-slots'],
     // It has only a haproxy.cfg.
-    ['spilo', 'no-lag-limit'],
+    ['spilo', 'single-read-replica no-lag-limit'],
   ] as const)('%s gets only the warnings that its files bear out, and takes their fixes', async ([name, rules]) => {
     const directory = join('compose/examples', name);
     const paths = readdirSync(directory, { recursive: true, encoding: 'utf8' }).map((file) => join(directory, file));
