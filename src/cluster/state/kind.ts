@@ -30,6 +30,20 @@ export interface Stake {
   mayPass?: boolean;
 }
 
+/** A stake whose `text` takes the names of the members that have it. */
+export type SharedStake = Omit<Stake, 'text'> & { text: (members: string) => string };
+
+/** Finds the stakes of each member, and gives those that several members have the same text. */
+export function shareStakes({ members }: StateReading, find: (member: MemberReading) => SharedStake[]): Stake[] {
+  const all = members.flatMap((member) =>
+    find(member).map((stake) => ({ stake, key: stake.text(''), name: member.name })),
+  );
+  return all.map(({ stake, key }) => {
+    const names = new Set(all.filter((one) => one.key === key).map(({ name }) => name));
+    return { ...stake, text: stake.text([...names].join(', ')) };
+  });
+}
+
 /** One kind of state: a file in kinds/, listed in registry.ts. */
 export interface StateKind {
   name: string;

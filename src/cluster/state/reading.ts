@@ -67,10 +67,35 @@ export type PartName = keyof ServerParts;
 
 export interface MemberReading extends Partial<ServerParts> {
   name: string;
+  /** Only a target can tell, which runs commands on the node. */
+  drift?: Drift | undefined;
+}
+
+/** How a member's files differ from what Patroni would write or has loaded. It holds no secret. */
+export interface Drift {
+  changes: FileChange[];
+  /** The rules of pg_hba.conf and pg_ident.conf, and the extra includes of postgresql.conf, by the file's name. */
+  lines: Record<string, string[]>;
+  /** Patroni's own files that are newer than its process. */
+  edited: { file: string; mayBeLoaded: boolean }[];
+  /** The tags that differ between those files and the DCS. */
+  tags: string[];
+  /** Files in the data directory that Patroni does not write, and that differ on another member. */
+  unshared: string[];
+  /** The folder of this machine with the copies of all members' files. */
+  copies: string;
+}
+
+/** A parameter, or without `name` a line. Null: it is absent. Where all are null, the order of the lines changes. */
+export interface FileChange {
+  file: string;
+  name: string | null;
+  now: string | null;
+  next: string | null;
 }
 
 export interface Unread {
-  part: PartName | 'dcs';
+  part: PartName | 'dcs' | 'drift';
   member?: string;
   /** Only this database is missing from the part. */
   database?: string;

@@ -1,5 +1,6 @@
 import type { Impact, Stake, StateKind } from './kind.js';
 import { dcs } from './kinds/dcs.js';
+import { drift } from './kinds/drift.js';
 import { jobs } from './kinds/jobs.js';
 import { leader } from './kinds/leader.js';
 import { preparedTransactions } from './kinds/prepared-transactions.js';
@@ -18,7 +19,7 @@ import { mode } from './kinds/mode.js';
 
 /** The only list of the kinds of state, in the order in which plans and reports name them. */
 const STATE_KINDS: readonly StateKind[] = [
-  ...[mode, leader, unlogged, slots, receivers, subscriptions, schedules, settings, jobs],
+  ...[mode, leader, unlogged, slots, receivers, subscriptions, schedules, settings, drift, jobs],
   ...[preparedTransactions, replicas, dcs, proxy, unread],
 ];
 

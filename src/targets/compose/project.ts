@@ -103,6 +103,7 @@ async function lookOnce(
   } = await findRoutes(engine, running, { ...options, access, known });
   const nodes = await withRunningPrograms([...known, ...proxies], engine);
   const { settings, ignored } = await settingsInForce(first.node);
+  const { remoteOf } = remotesOf(engine, { runId: '' });
   const value = {
     ...keys,
     ...ofRoutes,
@@ -121,7 +122,8 @@ async function lookOnce(
       ...ignoredServices(running, nodes),
     ],
     ...credentialsOf(logins),
-    ...pollersOf({ nodes, routes }, ({ ref }) => remotesOf(engine, { runId: '' }).remoteOf(ref)),
+    ...pollersOf({ nodes, routes }, ({ ref }) => remoteOf(ref)),
+    patroniRemotes: new Map(members.map(({ node }) => [node.name, remoteOf(node.ref)])),
     network: await networkOf(engine, members),
     description: {
       ...describeProject({ ...options, file: file.path }, { nodes, routes }, logins.load, logins.superuser.user),

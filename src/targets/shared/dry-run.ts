@@ -14,6 +14,7 @@ import { FOLLOW_ADDRESSES } from '../../cluster/components/vip/follow.js';
 import { readerOf } from '../inspect/logs/follow.js';
 import type { StateReading } from '../../cluster/state/reading.js';
 import { lackingNames, stakesOf } from './stakes.js';
+import { buildDriftCommand } from '../../cluster/state/drift-script.js';
 
 /** What `--dry-run` prints. */
 export interface DryRun {
@@ -66,6 +67,12 @@ export async function findForDryRun(
   }
   for (const { name } of project.way?.virtualIps.flatMap(({ hosts }) => hosts) ?? [])
     note('follow its addresses', name, FOLLOW_ADDRESSES);
+  for (const node of nodes.filter(({ name }) => project.patroniRemotes?.has(name)))
+    note(
+      'compare its files',
+      target.shown?.placeOf(node) ?? node.name,
+      buildDriftCommand(project.scope, 'MEMBER', 'json'),
+    );
   return { project, reading: merged(reading) };
 }
 

@@ -1,3 +1,4 @@
+import { join } from 'node:path';
 import { patroniNodes, portOf, type PublishedPort } from '../../cluster/components/cluster.js';
 import type { ProxySlots } from '../../cluster/components/haproxy/slots.js';
 import { readState, type MemberAccess } from '../../cluster/state/read.js';
@@ -7,8 +8,10 @@ import { timeout } from '../../core/timeouts.js';
 import { within } from '../../core/wait.js';
 import { reached } from '../inspect/answer.js';
 import type { FoundProject } from './target.js';
+import { addDrift, askForDrift } from '../../cluster/state/drift.js';
+import { stateDirectory } from '../../core/paths.js';
 
-/** Reads the state of a user's cluster as its superuser, on whichever target. Only reads, and never throws. */
+/** Reads the state of a user's cluster as its superuser, on whichever target. Changes nothing there, and never throws. */
 export async function stateOf(found: FoundProject): Promise<StateReading> {
   const { description, credentials, needsTls, dcsUsers } = found;
   const members = patroniNodes(found).map(async (node): Promise<MemberAccess> => {
@@ -27,8 +30,13 @@ export async function stateOf(found: FoundProject): Promise<StateReading> {
     };
     return { name: node.name, rest, connect };
   });
+  const drifts = [...(found.patroniRemotes ?? [])].map(
+    async ([name, remote]) => [name, await askForDrift(remote, found.scope, name)] as const,
+  );
   const [state, proxies] = await Promise.all([readState(await Promise.all(members)), proxiesOf(found)]);
-  return { ...state, dcsUsers, proxies };
+  // Not among the reports, which are passed on: the copies can hold passwords.
+  const copies = join(stateDirectory(), 'copies', encodeURIComponent(found.scope));
+  return addDrift({ ...state, dcsUsers, proxies }, new Map(await Promise.all(drifts)), copies);
 }
 
 /** The part of the state that tells how full each HAProxy is. Never throws. */

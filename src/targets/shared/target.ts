@@ -12,7 +12,7 @@ import type { OpenRemote, Remotes } from '../../infra/remote/remotes.js';
 import type { SshOptions } from '../inspect/connect.js';
 import type { KubeOptions } from '../../infra/remote/kube/kubectl.js';
 import type { LibpqParameters } from '../../core/libpq/keywords.js';
-import type { NodeRef } from '../../infra/remote/remote.js';
+import type { NodeRef, Remote } from '../../infra/remote/remote.js';
 import type { StackImages } from '../../infra/images/images.js';
 import type { Cluster, StackNode } from '../../cluster/components/cluster.js';
 import type { ProjectDescription } from '../../cluster/topology/project.js';
@@ -124,6 +124,8 @@ export interface FoundProject extends Pick<
   findPollers?: () => Promise<string[]>;
   /** Their addresses, after `withPollers`. */
   pollers?: string[];
+  /** The way to where each member's Patroni runs, which on a host may be a container. */
+  patroniRemotes?: ReadonlyMap<string, Remote>;
   slotReaders?: readonly (() => Promise<ProxySlots>)[];
   /** What else a person should know before the first fault. */
   remarks?: string[];

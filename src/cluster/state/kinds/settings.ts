@@ -3,7 +3,9 @@ import {
   consentName,
   differingKeys,
   primaryOf,
+  shareStakes,
   type Impact,
+  type SharedStake,
   type Stake,
   type StateKind,
 } from '../kind.js';
@@ -26,7 +28,7 @@ export const settings: StateKind = {
     return { ...impact, restarts: all, reloads: all, disconnects: all };
   },
   stakes: (state, impact) => [
-    ...onMembers(state, (configuration, member) => ofFiles(configuration, member, impact)),
+    ...shareStakes(state, ({ name, configuration }) => (configuration ? ofFiles(configuration, name, impact) : [])),
     ...flaggedOnly(state, impact),
     ...ofAlterSystem(state, impact),
   ],
@@ -51,19 +53,6 @@ export const settings: StateKind = {
 };
 
 const shown = (value: string | null | undefined): string => (value == null ? 'not set' : value || "''");
-
-/** A stake whose `text` takes the names of the members that have it. */
-type SharedStake = { consent: string; text: (members: string) => string };
-
-function onMembers({ members }: StateReading, find: (own: Configuration, member: string) => SharedStake[]): Stake[] {
-  const all = members.flatMap(({ name, configuration }) =>
-    configuration ? find(configuration, name).map((stake) => ({ ...stake, name })) : [],
-  );
-  return all.map(({ consent, text }) => {
-    const names = all.filter((one) => one.text('') === text('')).map(({ name }) => name);
-    return { consent, text: text(names.join(', ')) };
-  });
-}
 
 function ofFiles(
   { pending, unloadedFiles, errors, inForce }: Configuration,

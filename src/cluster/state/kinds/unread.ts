@@ -9,6 +9,7 @@ const TITLES: Readonly<Record<Unread['part'], string>> = {
   receiver: 'the replication',
   archiver: 'the archiver',
   configuration: 'the settings',
+  drift: 'the configuration files',
   preparedTransactions: 'the prepared transactions',
   subscriptions: 'the subscriptions',
   jobs: 'the running backups',
