@@ -23,6 +23,8 @@ export interface HostDcs {
   whyNoMembers?: string | undefined;
   /** Who else has keys in it, or is a Patroni on the named hosts that is configured for it. */
   others: string[];
+  /** The names of all its keys, where they could be listed. */
+  keys?: readonly string[] | undefined;
   /** Why its keys are not known, so that it may have more users. */
   whyUnlisted?: string | undefined;
 }
@@ -105,6 +107,7 @@ export async function findDcs(
     ...(isWhole && found.length > 0 ? { members: found } : { members: [], whyNoMembers }),
     addresses,
     others: [...new Set([...neighbours, ...(typeof keys === 'string' ? [] : otherUsers(keys, cluster))])],
+    keys: typeof keys === 'string' ? undefined : keys,
     whyUnlisted: typeof keys === 'string' ? keys : undefined,
   };
 }

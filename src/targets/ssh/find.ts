@@ -30,6 +30,7 @@ import type { DrillHost } from './hosts.js';
 import type { FoundProject, GivenAccess } from '../shared/target.js';
 import { identify } from '../shared/identity.js';
 import { onHosts } from './effects.js';
+import { resolveCitusGroups } from '../shared/dcs-users.js';
 
 /** What the command line says of a cluster on hosts. */
 export interface NamedHosts extends SshOptions, GivenAccess {
@@ -102,6 +103,7 @@ async function findAmong(hosts: readonly Host[], named: NamedHosts): Promise<Fou
       `${name} may serve others too: ${dcs.whyUnlisted ?? 'one on these hosts is no member of this DCS'}`,
     ]),
   );
+  const consent = [...named.consent, ...resolveCitusGroups(dcs.keys ?? [], keys, named.consent)];
   const sharers = others.filter((name) => !whyAsked.has(name));
   const description = describeProject(
     { name: scope, file: '', options: named.options },
@@ -131,7 +133,7 @@ async function findAmong(hosts: readonly Host[], named: NamedHosts): Promise<Fou
     ],
     dcsUsers: { names: dcs.others },
     whyNoDcs: dcs.whyNoMembers,
-    target: { ...onHosts({ hosts: drillHosts, dcsAddresses: dcs.addresses, gateway }, named.consent), whyAsked },
+    target: { ...onHosts({ hosts: drillHosts, dcsAddresses: dcs.addresses, gateway }, consent), whyAsked },
   };
 }
 
