@@ -110,6 +110,11 @@ function isUnloaded(setting: SettingRow, entry: FileRow | undefined): boolean {
   return !isSameValue(value, setting) && plain(value) !== plain(setting.shown) && setting.shown !== '(disabled)';
 }
 
+/** Takes the digest out of a hidden value, since no other process can compare it. Any other value stays. */
+export function dropDigest(value: unknown): unknown {
+  return typeof value === 'string' && /^\(hidden \w+\)$/.test(value) ? '(hidden)' : value;
+}
+
 function digestOf(value: string): string {
   return value === '' ? '' : `(hidden ${createHmac('sha256', DIGEST_KEY).update(value).digest('hex').slice(0, 6)})`;
 }

@@ -31,14 +31,15 @@ export interface Stake {
 }
 
 /** A stake whose `text` takes the names of the members that have it. */
-export type SharedStake = Omit<Stake, 'text'> & { text: (members: string) => string };
+export type SharedStake = Omit<Stake, 'text'> & { text: (members: string) => string; isSpared?: boolean };
 
-/** Finds the stakes of each member, and gives those that several members have the same text. */
+/** Finds the stakes of each member. A text names all members that have the stake, also those that are spared. */
 export function shareStakes({ members }: StateReading, find: (member: MemberReading) => SharedStake[]): Stake[] {
   const all = members.flatMap((member) =>
     find(member).map((stake) => ({ stake, key: stake.text(''), name: member.name })),
   );
-  return all.map(({ stake, key }) => {
+  return all.flatMap(({ stake: { isSpared, ...stake }, key }) => {
+    if (isSpared) return [];
     const names = new Set(all.filter((one) => one.key === key).map(({ name }) => name));
     return { ...stake, text: stake.text([...names].join(', ')) };
   });

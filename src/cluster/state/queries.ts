@@ -12,7 +12,8 @@ const SERVER = `SELECT current_setting('server_version_num')::int AS version, pg
   CASE WHEN pg_is_in_recovery() THEN pg_is_wal_replay_paused() ELSE false END AS "isReplayPaused",
   EXISTS (SELECT FROM pg_settings WHERE name = 'restore_command' AND setting <> '') AS "hasRestoreCommand",
   (CASE WHEN pg_is_in_recovery() THEN greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn())
-    ELSE pg_current_wal_flush_lsn() END - '0/0')::float8 AS "walPosition"`;
+    ELSE pg_current_wal_flush_lsn() END - '0/0')::float8 AS "walPosition",
+  (SELECT extract(epoch FROM stats_reset)::float8 FROM pg_stat_archiver) AS "statisticsSince"`;
 
 const SLOTS = `SELECT slot_name AS name, slot_type AS type, database, plugin, active AS "isActive",
   temporary AS "isTemporary", ${ifThere('s', 'failover')}::bool IS TRUE AS "isFailover",

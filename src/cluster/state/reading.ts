@@ -113,6 +113,8 @@ export interface Server {
   hasRestoreCommand: boolean;
   /** The end of the WAL that it has flushed, received or replayed, in bytes. */
   walPosition?: number | null;
+  /** When its cumulative statistics began, in seconds since the epoch. */
+  statisticsSince?: number | null;
 }
 
 export interface Slot {

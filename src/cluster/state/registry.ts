@@ -10,6 +10,7 @@ import { replicas } from './kinds/replicas.js';
 import { schedules } from './kinds/schedules.js';
 import { settings } from './kinds/settings.js';
 import { slots } from './kinds/slots.js';
+import { statistics } from './kinds/statistics.js';
 import { subscriptions } from './kinds/subscriptions.js';
 import { unlogged } from './kinds/unlogged.js';
 import { unread } from './kinds/unread.js';
@@ -20,7 +21,7 @@ import { mode } from './kinds/mode.js';
 /** The only list of the kinds of state, in the order in which plans and reports name them. */
 const STATE_KINDS: readonly StateKind[] = [
   ...[mode, leader, unlogged, slots, receivers, subscriptions, schedules, settings, drift, jobs],
-  ...[preparedTransactions, replicas, dcs, proxy, unread],
+  ...[preparedTransactions, statistics, replicas, dcs, proxy, unread],
 ];
 
 /** @throws ChaosError with the reason and the remedy, if no scenario can run on a cluster in this state. */

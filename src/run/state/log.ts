@@ -25,6 +25,11 @@ export class StateLog implements StateListener {
     return this.readings?.last.dcs?.leader ?? undefined;
   }
 
+  /** The reading after the latest run. */
+  get latest(): StateReading | undefined {
+    return this.readings?.last;
+  }
+
   /** These are not logged again, since a plan has shown them. */
   markAnnounced(stakes: readonly Pick<Stake, 'text'>[]): void {
     for (const { text } of stakes) this.announced.add(text);

@@ -18,7 +18,10 @@ export const drift: StateKind = {
   },
   stakes: (state, { reloads, replaces }) => {
     const stakes = shareStakes(state, ({ name, drift: own }) => [
-      ...(own && reloads.includes(name) ? [...predictOverwrites(own), ...predictLoads(own)] : []),
+      ...(own ? [...predictOverwrites(own), ...predictLoads(own)] : []).map((stake) => ({
+        ...stake,
+        isSpared: !reloads.includes(name),
+      })),
       ...(own && replaces.includes(name) ? predictRewind(own) : []),
     ]);
     const copied = state.members.find(

@@ -61,15 +61,15 @@ function ofFiles(
 ): SharedStake[] {
   const [restarts, reloads] = [impact.restarts.includes(member), impact.reloads.includes(member)];
   return [
-    ...pending
-      .filter(({ needsRestart }) => (needsRestart ? restarts : reloads))
-      .map(({ name, value, needsRestart }) => ({
-        consent: consentName('setting', name),
-        text: (members: string) =>
-          `A change of ${name}${name in inForce ? ` from ${shown(inForce[name])}` : ''} to ${value === null ? 'its default' : shown(value)} ` +
-          `is pending on ${members}. A ${needsRestart ? 'restart' : 'reload or restart'} puts it in force.`,
-      })),
-    ...(reloads ? unloadedFiles : []).map((file) => ({
+    ...pending.map(({ name, value, needsRestart }) => ({
+      consent: consentName('setting', name),
+      isSpared: !(needsRestart ? restarts : reloads),
+      text: (members: string) =>
+        `A change of ${name}${name in inForce ? ` from ${shown(inForce[name])}` : ''} to ${value === null ? 'its default' : shown(value)} ` +
+        `is pending on ${members}. A ${needsRestart ? 'restart' : 'reload or restart'} puts it in force.`,
+    })),
+    ...unloadedFiles.map((file) => ({
+      isSpared: !reloads,
       consent: consentName('file', file),
       text: (members: string) =>
         `The file ${file} on ${members} has changed since the last reload. A restart loads it, or Patroni overwrites it.`,
