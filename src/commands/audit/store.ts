@@ -58,6 +58,11 @@ export class AuditStore {
     return wallNow().getTime() - this.sinceMs;
   }
 
+  /** The record of a game day, as it was last written. */
+  get storedRecord(): AuditResult['record'] {
+    return storedResult(this.path, this.command)?.record;
+  }
+
   /** Whether its runs are of a twin with our addresses, logins or programs, while this one has the user's. */
   lacksPartsOf(stack: Stack): boolean {
     const path = join(this.path, 'stack.yaml');

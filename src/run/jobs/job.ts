@@ -46,7 +46,7 @@ export interface Executor {
   /** Waits until that cluster is whole, and reads it again. */
   readonly findProject?: (() => Promise<FoundProject>) | undefined;
   /** What the runs so far have done to the state of that cluster. */
-  readonly state?: Pick<StateLog, 'differences' | 'leader' | 'markAnnounced'> | undefined;
+  readonly state?: Pick<StateLog, 'differences' | 'leader' | 'latest' | 'markAnnounced'> | undefined;
   /** @throws InterruptedError if jobs were left, EnvironmentError if one could not begin. */
   runAll<J extends Job>(jobs: readonly J[], listener: JobListener<J>): Promise<void>;
 }
