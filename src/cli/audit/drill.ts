@@ -6,7 +6,7 @@ import { membersOf, planDrills, type DrillPlan } from '../../commands/drill/plan
 import { settingsOf, findLast } from '../../commands/drill/record.js';
 import { withExecutor } from '../../commands/campaign/executor.js';
 import { ChaosError, ExitCode, NotPossibleError, UsageError } from '../../core/errors.js';
-import { dryRunOf, findForDryRun, formatDryRun } from '../../targets/shared/dry-run.js';
+import { dryRunOf, findForDryRun, formatDryRun, type DryRun } from '../../targets/shared/dry-run.js';
 import { joinGroups, toLines } from '../../verdict/report/document/terminal.js';
 import { log } from '../run/run-progress.js';
 import type { CommandResult } from '../scenarios/list.js';
@@ -14,12 +14,12 @@ import { checkOutputs, endAudit, listenerOf } from './output.js';
 import { requestOf, type AuditCommandOptions } from './request.js';
 import type { NamedTarget, FoundProject } from '../../targets/shared/target.js';
 import { shownPlanOf, planBlocks } from '../../commands/drill/plan-page.js';
-import { formatFlags, shellQuoted } from '../../core/shell.js';
+import { formatFlags } from '../../core/shell.js';
 import { prepareJob } from '../../run/jobs/prepare.js';
 import { partOf, PLACE } from '../../commands/request/parts.js';
 import { interruptible } from '../interrupt.js';
 import { requireSameCluster } from '../../targets/shared/identity.js';
-import { AuditStore, storedResult, storedStack } from '../../commands/audit/store.js';
+import { AuditStore, storedStack } from '../../commands/audit/store.js';
 import { ClusterDrills, projectOf } from '../../commands/drill/drill.js';
 import { shownPath } from '../../core/shown-path.js';
 import { failureOf } from '../ending.js';
@@ -28,7 +28,11 @@ import type { DrillRecord } from '../../commands/audit/result.js';
 import { namesOfPlace } from '../../targets/name-target.js';
 import { terminalWidth, useColor } from '../run/screen.js';
 import { stateOf } from '../../targets/shared/state.js';
-import { consentOption, lackingNames } from '../../targets/shared/stakes.js';
+import { lackingNames } from '../../targets/shared/stakes.js';
+import { assumeConsent } from '../../commands/drill/consent.js';
+import type { Block } from '../../verdict/report/document/model.js';
+import { formatCount } from '../../verdict/report/format.js';
+import { buildConsentedCommand } from './consented-command.js';
 
 /** Breaks the user's own cluster; without consent it prints the plan. @throws UsageError for bad input. */
 export async function drillCommand(given: AuditCommandOptions): Promise<CommandResult> {
@@ -49,19 +53,41 @@ async function showPlan(target: NamedTarget, kept: AuditRequest, options: AuditC
   const { project, reading } = options.dryRun
     ? await findForDryRun(target, signal)
     : { project: await target.find(signal), reading: undefined };
-  const { plan } = await planOn(project, kept, options.resume);
-  const shown = shownPlanOf(plan);
-  const scenarios = plan.planned.map(({ scenario }) => scenario);
-  const commands = reading && dryRunOf(scenarios, project, reading, plan.state);
-  const exitCode = shown.objectives.some(({ state }) => state === 'undecided') ? ExitCode.inconclusive : ExitCode.pass;
-  if (options.json) return { exitCode, stdout: `${JSON.stringify({ ...shown, commands }, null, 2)}\n` };
-  const lacking = lackingNames(plan.stakes, project.target.consent);
-  const more =
-    lacking.length > 0 ? `To accept what it can do to its state too: ${consentOption(project, lacking)}\n` : '';
-  const end = commands
-    ? formatDryRun(commands, project.target.shown?.user)
-    : `Nothing was changed. To break ${shown.cluster}, add --allow-faults ${shellQuoted(shown.cluster)}\n${more}`;
-  return { exitCode, stdout: `${formatPlan(plan, process.stdout)}\n${end}` };
+  const { plan, whole } = await planOn(project, kept, options.resume, 'drill');
+  const given = project.target.consent ?? [];
+  // A dry run with a consent shows what that consent allows.
+  const offered = given.length > 0 ? plan : whole;
+  const [shown, withConsent] = [shownPlanOf(plan), shownPlanOf(offered, given)];
+  const listCommands = ({ planned, finished }: DrillPlan): DryRun | undefined => {
+    const scenarios = planned.flatMap(({ drill, scenario }) => (finished.includes(drill.name) ? [] : scenario));
+    return reading && dryRunOf(scenarios, project, reading, plan.state);
+  };
+  const undecided = shown.objectives.filter(({ state }) => state === 'undecided');
+  const exitCode = undecided.length > 0 ? ExitCode.inconclusive : ExitCode.pass;
+  if (options.json) {
+    const more = { command: buildCommand(offered).command, ...(offered !== plan && { withConsent }) };
+    return { exitCode, stdout: `${JSON.stringify({ ...shown, ...more, commands: listCommands(plan) }, null, 2)}\n` };
+  }
+  const leftOut = formatCount(withConsent.drills.length - shown.drills.length, 'drill');
+  const intro =
+    offered === plan
+      ? `Nothing was changed. To break ${shown.cluster}:`
+      : `Nothing was changed. The cluster's name alone would leave out ${leftOut}. To break ${shown.cluster}, and accept all that needs consent above:`;
+  const end = formatBlocks([offerCommand(intro, offered)], process.stdout);
+  const commands = listCommands(offered);
+  const rest = commands ? formatDryRun(commands, project.target.shown?.user, end) : end;
+  return { exitCode, stdout: `${formatBlocks(planBlocks(withConsent), process.stdout)}\n${rest}` };
+}
+
+function buildCommand({ found }: DrillPlan): ReturnType<typeof buildConsentedCommand> {
+  return buildConsentedCommand(process.argv, assumeConsent(found, []).target.consent ?? []);
+}
+
+/** The command that carries a plan out, on one line. */
+function offerCommand(intro: string, plan: DrillPlan): Block {
+  const { command, variables } = buildCommand(plan);
+  const unset = `First set ${variables.join(', ')} to what you gave, which may hold a password.`;
+  return [variables.length > 0 && unset, intro, { code: [command] }];
 }
 
 /** `command` is the name that it was called by, which its directory and files have. */
@@ -76,12 +102,13 @@ export async function runDrills(
   const sample = await prepareJob('switchover', { out: options.out, clients: kept.clients });
   const context = { jobs: [sample], signal: interruptible(log), log };
   return withExecutor({ target, execution: { allowCommands: options.allowCommands } }, context, async (executor) => {
-    const { plan, record } = await planOn(await projectOf(executor), kept, options.resume);
+    const { plan, whole, record } = await planOn(await projectOf(executor), kept, options.resume, command);
+    const blocks = planBlocks(shownPlanOf(plan));
     if (plan.planned.length === 0) {
-      log(`\n${formatPlan(plan, process.stderr)}`);
-      throw new NotPossibleError(`no drill has run on ${record.cluster}: each can cost what cannot be brought back`, {
+      log(`\n${formatBlocks(planBlocks(shownPlanOf(whole, plan.found.target.consent ?? [])), process.stderr)}`);
+      throw new NotPossibleError(`no drill has run on ${record.cluster}: each needs more consent`, {
         code: 'NOT_ALLOWED',
-        hint: `To accept that: ${consentOption(plan.found, lackingNames(plan.stakes, plan.found.target.consent))}`,
+        hint: `To accept all that the plan names:\n${buildCommand(whole).command}`,
       });
     }
     const request = { ...kept, cluster: record.cluster, leader: plan.leader };
@@ -90,10 +117,10 @@ export async function runDrills(
       : await AuditStore.create(options.out, request, command);
     await store.storeTwin(plan.usersStack);
     const last = findLast(store.path, command, { ...record, startedAt: kept.startedAt });
-    const differences = storedResult(store.path, command)?.record?.differences;
-    const drill = new ClusterDrills(plan, request, store, { ...record, differences }, last);
+    const drill = new ClusterDrills(plan, request, store, record, last);
     const report = shownPath(join(store.path, 'report.html'));
-    if (!options.static) log(`\n${formatPlan(plan, process.stderr)}`);
+    if (whole !== plan) blocks.push(offerCommand('To also accept all that needs consent above:', whole));
+    if (!options.static) log(`\n${formatBlocks(blocks, process.stderr)}`);
     const failure = options.static
       ? null
       : await failureOf(drill.runOn(executor, listenerOf({}, report, options.verbose)));
@@ -106,12 +133,16 @@ export async function runDrills(
   });
 }
 
-/** @throws UsageError `RESUME` if the directory that is resumed belongs to another cluster. */
+/**
+ * `plan` goes by the consent that was given, and `whole` by all that the drills need. It is the same where none lacks.
+ * @throws UsageError `RESUME` if the directory that is resumed belongs to another cluster.
+ */
 async function planOn(
   found: FoundProject,
   kept: AuditRequest,
-  resume?: string,
-): Promise<{ plan: DrillPlan; record: DrillRecord }> {
+  resume: string | undefined,
+  command: AuditCommand,
+): Promise<{ plan: DrillPlan; whole: DrillPlan; record: DrillRecord }> {
   if (kept.cluster !== undefined && kept.cluster !== found.scope)
     throw new UsageError(`expected to resume on ${kept.cluster}, got ${found.scope}`, { code: 'RESUME' });
   const project = resume === undefined ? undefined : storedStack(resume)?.project;
@@ -120,13 +151,22 @@ async function planOn(
   const polled = await withPollers(found);
   // First, since reading pods closes the ways to them.
   const [members, settings, state] = await Promise.all([membersOf(found), settingsOf(found), stateOf(found)]);
-  const plan = await planDrills(polled, { ...members, state }, await readFiles(found, kept), kept);
-  const { cluster, way, leftOut, state: stakes } = shownPlanOf(plan);
+  const files = await readFiles(found, kept);
   const place = namesOfPlace(kept).toSorted().join(', ');
-  return {
-    plan,
-    record: { cluster, place, ...settings, way, leader: { before: plan.leader, after: null }, leftOut, state: stakes },
+  const planAfter = async (finished: readonly string[]): ReturnType<typeof planOn> => {
+    const now = { ...members, state, finished };
+    const plan = await planDrills(polled, now, files, kept);
+    const lacking = lackingNames(plan.stakes, found.target.consent);
+    const whole = lacking.length === 0 ? plan : await planDrills(assumeConsent(polled, lacking), now, files, kept);
+    const { cluster, way, leftOut, state: stakes } = shownPlanOf(plan);
+    const leader = { before: plan.leader, after: null };
+    return { plan, whole, record: { cluster, place, ...settings, way, leader, leftOut, state: stakes } };
   };
+  const anew = await planAfter([]);
+  if (resume === undefined) return anew;
+  return planAfter(
+    await new ClusterDrills(anew.whole, kept, AuditStore.open(resume, command), anew.record).listFinished(),
+  );
 }
 
 /** The drills need no files. Without them, the rules only say less. */
@@ -140,7 +180,7 @@ async function readFiles({ scope }: FoundProject, kept: AuditRequest): Promise<I
   });
 }
 
-function formatPlan(plan: DrillPlan, stream: NodeJS.WriteStream): string {
-  const screen = { width: terminalWidth(stream), color: useColor(stream) };
-  return joinGroups(planBlocks(shownPlanOf(plan)).map((block) => toLines(block, screen)));
+function formatBlocks(blocks: readonly Block[], stream: NodeJS.WriteStream): string {
+  const screen = { width: terminalWidth(stream), color: useColor(stream), unbroken: [] };
+  return joinGroups(blocks.map((block) => toLines(block, screen)));
 }

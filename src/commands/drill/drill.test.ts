@@ -202,10 +202,13 @@ describe('the plan', () => {
   });
 
   it('names what another cluster in the DCS leaves out, with the remedy, and what is undecided then', async () => {
-    const { leftOut, objectives } = shownPlanOf(await plan({ host: { others: { onHost: [], inDcs: ['orders'] } } }));
-    expect(leftOut.find(({ name }) => name === 'dcs-lost')?.reason).toMatch(
-      /hit orders.*--allow-faults staging,orders$/,
+    const { leftOut, objectives, state } = shownPlanOf(
+      await plan({ host: { others: { onHost: [], inDcs: ['orders'] } } }),
     );
+    expect(leftOut.find(({ name }) => name === 'dcs-lost')?.reason).toBe('More consent is needed.');
+    expect(state).toMatchObject([
+      { consent: 'orders', lacksConsent: true, text: expect.stringContaining('shares its DCS') as string },
+    ]);
     expect(objectives.map(({ state }) => state)).toEqual(['undecided', 'undecided', 'undecided', 'undecided']);
   });
 
@@ -272,12 +275,13 @@ describe('the drills', () => {
     const record = { cluster: 'staging', place: 'db1', settings, way: [], leftOut: planned.whyLeftOut };
     const last = findLast(store.path, 'drill', { ...record, startedAt: request.startedAt });
     const one = new ClusterDrills(planned, request, store, { ...record, leader: { before: 'db2', after: null } }, last);
+    const finished = given.store && (await one.listFinished());
     const quiet = () => undefined;
     const leftMs: (number | undefined)[] = [];
     const failure = await one
       .runOn(executor, { onStage: quiet, onRun: (_key, _text, _run, ms) => leftMs.push(ms) })
       .catch((error: unknown) => error);
-    return { out, store, ran, failure, planned, leftMs, result: await one.write() };
+    return { out, store, ran, failure, planned, leftMs, finished, result: await one.write() };
   }
 
   it('run mildest first, hand the lead back, and leave undecided what needs a drill that is left out', async () => {
@@ -376,6 +380,24 @@ describe('the drills', () => {
       hint: expect.stringContaining('patronictl reinit staging') as string,
     });
     expect(result).toMatchObject({ state: 'incomplete', verdict: 'fail', record: { leader: { after: null } } });
+  });
+
+  it.for([{ lost: 3 }, { stale: 3 }])('stop after an unpredicted %j, and go on with --resume', async (shown) => {
+    const drills = 'switchover,host-dies';
+    const { ran, failure, store } = await day({ drills, shows: () => shown });
+    expect([ran, failure]).toMatchObject([['switchover'], { code: 'UNPREDICTED_HARM' }]);
+    const { finished = [], planned, ...second } = await day({ drills, store });
+    expect(second.ran).toEqual(['host-dies', 'lead to db2']);
+    expect(JSON.stringify(planBlocks(shownPlanOf({ ...planned, finished })))).toContain(
+      '1 drill ran earlier. 1 more drill on',
+    );
+  });
+
+  it('go on after lost writes and a second primary that the plan has predicted', async () => {
+    const shows = (name: string): Shown => (name === 'patroni-frozen' ? { lost: 3, stale: 3 } : {});
+    const { ran, planned } = await day({ drills: 'patroni-frozen', shows });
+    expect(ran).toEqual(['patroni-frozen', 'lead to db2']);
+    expect(JSON.stringify(planBlocks(shownPlanOf(planned)))).toContain('In patroni-frozen, a second primary');
   });
 
   it('stop where the cluster does not become whole, also after the last one', async () => {
@@ -499,7 +521,7 @@ describe('the drills of the way in', () => {
     );
     const way = { addresses: new Map(), virtualIps: hasAddress ? [{ address: VIP, hosts: members }] : [] };
     const now = { members: membersWith('db2'), leader: 'db2' };
-    const { drills, whyLeftOut } = await planDrills(
+    const { drills, whyLeftOut, stakes } = await planDrills(
       { ...found, ...more, nodes, description, way },
       now,
       undefined,
@@ -508,7 +530,9 @@ describe('the drills of the way in', () => {
     return OF_WAY.map((name) =>
       drills.some((one) => one.name === name)
         ? 'planned'
-        : (whyLeftOut.find((one) => one.name === name)?.reason ?? 'absent'),
+        : (stakes.find(({ drill }) => drill === name)?.consent ??
+          whyLeftOut.find((one) => one.name === name)?.reason ??
+          'absent'),
     );
   }
 
@@ -517,7 +541,7 @@ describe('the drills of the way in', () => {
     [{ hasAddress: false }, 'absent'],
     [{ hasAddress: false, proxies: 1 }, 'single point of failure'],
     [{ proxies: 1 }, 'Name all of them'],
-    [{ isProxyShared: true }, '--allow-faults staging,haproxy'],
+    [{ isProxyShared: true }, 'haproxy'],
     [{ sshAddress: VIP }, 'which would move to another host'],
   ])('with %j: %s', async ([way, text]) => {
     expect(await reasonsWith(way)).toEqual([expect.stringContaining(text), expect.stringContaining(text)]);

@@ -11,12 +11,15 @@ import type { AuditResult, DrillRecord } from '../audit/result.js';
 import { runStage, type StageContext, type StageListener, type Task } from '../audit/stage.js';
 import type { AuditStore, KeptRun } from '../audit/store.js';
 import { headlineOf } from '../audit/report/headline.js';
-import { forecastOf } from './forecast.js';
+import { forecastOf, predictsSecondPrimary } from './forecast.js';
 import { membersOf, type DrillPlan } from './plan.js';
 import { compareWithLast, type LastDrill } from './record.js';
 import type { FoundProject } from '../../targets/shared/target.js';
 import type { Difference } from '../../history/cluster-state.js';
 import { leaderDifference } from '../../cluster/state/kinds/leader.js';
+import type { StateReading } from '../../cluster/state/reading.js';
+import { loss, splitBrain } from '../audit/readings.js';
+import { compareAcross, loadReadings, mergePlans, storeReading } from './resume.js';
 
 /** A harm after which a member is out of the cluster, or its data is in doubt. */
 const BREAKING = ['stuck', 'failed-check'];
@@ -25,27 +28,52 @@ const OF_READS = ['read-outage', 'read-routing'];
 
 /** The audit's drills on the user's own cluster, one after another. No setting is changed, so no fix is tried. */
 export class ClusterDrills extends Audit {
+  private readonly record: DrillRecord;
   private stateLog: Executor['state'];
+  private readonly earlierReadings: readonly StateReading[];
 
   constructor(
     private readonly plan: DrillPlan,
     request: AuditRequest,
     store: AuditStore,
-    private readonly record: DrillRecord,
+    record: DrillRecord,
     private readonly last?: LastDrill,
   ) {
     super(plan, request, store);
+    this.earlierReadings = loadReadings(store.path);
+    const earlier = store.storedRecord;
+    this.record = { ...record, state: mergePlans(earlier?.state, record.state), differences: earlier?.differences };
+  }
+
+  /** The planned drills that their stored runs have answered. */
+  async listFinished(): Promise<string[]> {
+    const finished: string[] = [];
+    for (const { key, scenario, take } of await this.listTasks()) {
+      const runs = await this.store.keptRuns(key, scenario.expect);
+      const last = runs.at(-1);
+      if (last && !take(runs, last).isOpen) finished.push(key);
+    }
+    return finished;
+  }
+
+  /** A drill that was refused, as for lack of consent, is tried again after `--resume`. */
+  private async listTasks(): Promise<Task[]> {
+    return (await this.drillTasks()).map((task) => ({
+      ...task,
+      take: (runs, last) => ({ ...task.take(runs, last), ...(last.result.verdict === 'skipped' && { isOpen: true }) }),
+    }));
   }
 
   /**
    * Runs the drills that have no result, and hands the lead back. The executor waits for a whole cluster before each.
-   * @throws EnvironmentError `CLUSTER_BROKEN` with what to do; `write` then has what was measured.
+   * @throws EnvironmentError `CLUSTER_BROKEN` or `UNPREDICTED_HARM` with what to do; `write` then has what was measured.
    */
   async runOn(executor: Executor, listener: StageListener): Promise<void> {
     const { known, store, plan } = this;
     this.stateLog = executor.state;
     executor.state?.markAnnounced(plan.stakes);
     this.state = 'incomplete';
+    if (plan.state) await storeReading(store.path, plan.state);
     await this.recall([plan.closing]);
     await this.write();
     let latest: string | undefined;
@@ -54,11 +82,11 @@ export class ClusterDrills extends Audit {
       listener: { ...listener, onRun: (key, ...rest) => listener.onRun((latest = key), ...rest) },
       usualMs: plan.planned.reduce((sum, { forecast }) => sum + forecast.usualMs, 0) / plan.planned.length,
       afterRun: () => this.write(),
-      isFutile: () => this.damageBy(latest) !== undefined,
+      isFutile: () => (this.damageBy(latest) ?? this.findUnpredicted(latest)) !== undefined,
     };
     try {
       await this.runDrills(context);
-      if (this.damageBy(latest) === undefined) await this.returnLead(context);
+      if (!context.isFutile()) await this.returnLead(context);
     } catch (error) {
       if (isProxyFull(error)) throw error;
       if (!(error instanceof EnvironmentError) || error.code === 'PROJECT_IN_USE' || latest === undefined) throw error;
@@ -70,13 +98,21 @@ export class ClusterDrills extends Audit {
       const message = `${latest} ended before its fault, so no further drill has run: ${damage}`;
       throw new EnvironmentError(message, { code: 'STACK_UNFIT' });
     }
+    const harm = this.findUnpredicted(latest);
+    if (harm !== undefined) {
+      const report = shownPath(join(store.path, this.lastRunOf(latest)?.run ?? '', 'report.html'));
+      throw new EnvironmentError(`${latest} did what the plan had not predicted, so nothing further has run: ${harm}`, {
+        code: 'UNPREDICTED_HARM',
+        hint: `Your applications may have lost writes too. Find the cause in ${report} before you resume.`,
+      });
+    }
     if (known.drills.every(({ state }) => state !== 'not-run')) this.state = 'complete';
   }
 
   /** Each leaves room in the proxies for the handover back, so a stop for their sake need not leave the lead moved. */
   private async runDrills(context: StageContext): Promise<void> {
     const forecasts = new Map(this.plan.planned.map(({ drill, forecast }) => [drill.name, forecast.usualMs]));
-    const tasks = (await this.drillTasks()).map((task) => ({
+    const tasks = (await this.listTasks()).map((task) => ({
       ...task,
       leavesRoom: true,
       usualMs: forecasts.get(task.key),
@@ -114,11 +150,13 @@ export class ClusterDrills extends Audit {
     const { record, stateLog } = this;
     const leader = { ...record.leader, after: record.leader.after ?? stateLog?.leader ?? null };
     const parts = [record.differences, stateLog?.differences].filter((part) => part !== undefined);
-    if (parts.length === 0) return { ...record, leader };
+    if (parts.length + this.earlierReadings.length === 0) return { ...record, leader };
+    const now = stateLog?.latest ?? this.plan.state;
+    const all = now ? compareAcross(this.earlierReadings, now, parts.flat()) : parts.flat();
     // The lead counts from the first attempt, and an earlier one may have left it elsewhere.
     const ofLeader: Difference[] =
       leader.after === leader.before ? [] : [leaderDifference(leader.before, leader.after)];
-    return { ...record, leader, differences: [...ofLeader, ...parts.flat().filter(({ kind }) => kind !== 'leader')] };
+    return { ...record, leader, differences: [...ofLeader, ...all.filter(({ kind }) => kind !== 'leader')] };
   }
 
   /** What a drill of this process has left broken; undefined if nothing. */
@@ -132,6 +170,17 @@ export class ClusterDrills extends Audit {
         isHarm && run === last?.run && BREAKING.includes(kind) && !OF_READS.includes(check),
     );
     return damage?.reason?.replace(/\.$/, '') ?? damage?.text;
+  }
+
+  /** The lost writes or the second primary of a drill of this process, unless the plan has predicted them. */
+  private findUnpredicted(name: string | undefined): string | undefined {
+    const planned = this.plan.planned.find(({ drill }) => drill.name === name);
+    const result = this.lastRunOf(name)?.result;
+    if (!planned || !result) return undefined;
+    return [
+      ...(predictsSecondPrimary(planned.drill, this.plan) ? [] : [splitBrain(result)]),
+      ...(planned.forecast.canLoseWrites ? [] : [loss(result)]),
+    ].find(({ value }) => value > 0)?.text;
   }
 
   private lastRunOf(name = ''): KeptRun | undefined {

@@ -2,7 +2,7 @@ import { patroniNodes, portOf } from '../../cluster/components/cluster.js';
 import { POOLER_NAMES, PROXY_MODELS, PROXY_NAMES } from '../../cluster/components/router-models.js';
 import { usersAddress } from '../../cluster/components/vip/holders.js';
 import { isSameRef } from '../../infra/remote/remote.js';
-import { consentOption } from '../../targets/shared/stakes.js';
+import type { Stake } from '../../cluster/state/kind.js';
 import type { FoundProject } from '../../targets/shared/target.js';
 import type { Entrance } from '../../verdict/rules/promises.js';
 import type { Drill } from '../audit/drills/define-drill.js';
@@ -30,15 +30,25 @@ export function entranceOn(found: FoundProject, byFiles: Entrance | undefined): 
 
 /** Why a drill of the way in is not possible there, with the remedy. */
 export function obstacleAtEntrance(
-  { situations }: Drill,
+  drill: Drill,
   found: FoundProject,
   entrance: Entrance | undefined,
 ): string | undefined {
-  if (!entrance || !situations.some((one) => one === 'proxy-lost' || one === 'holder-lost')) return undefined;
+  if (!entrance || !hitsEntrance(drill)) return undefined;
   const { title } = PROXY_MODELS[entrance.program];
   const { nodes = [] } = usersAddress(found, found.description.routes) ?? {};
   if (nodes.length < 2)
     return `Fewer than two hosts were found that have both the virtual IP's program and a ${title} that drills can reach. Name all of them.`;
-  if (!found.isProxyShared || found.target.consent?.includes(entrance.program)) return undefined;
-  return `${title} also serves others, whose sessions would end. If they may be hit: ${consentOption(found, [entrance.program])}`;
+  return undefined;
+}
+
+/** The proxy that a drill hits, if that also serves others. */
+export function findSharedProxy(drill: Drill, found: FoundProject, entrance: Entrance | undefined): Stake[] {
+  if (!entrance || !hitsEntrance(drill) || !found.isProxyShared) return [];
+  const { program } = entrance;
+  return [{ consent: program, text: `${PROXY_MODELS[program].title} also serves others, whose sessions would end.` }];
+}
+
+function hitsEntrance({ situations }: Drill): boolean {
+  return situations.some((one) => one === 'proxy-lost' || one === 'holder-lost');
 }

@@ -6,6 +6,8 @@ import { outageBoundMs } from '../audit/configuration.js';
 import type { Standard } from '../audit/drill-job.js';
 import type { Drill } from '../audit/drills/define-drill.js';
 import type { Stack } from '../audit/input.js';
+import type { Plan } from '../audit/plan.js';
+import type { Situation } from '../../verdict/rules/rule.js';
 
 /** What the settings say of a drill, before it runs. */
 export interface Forecast {
@@ -52,6 +54,17 @@ export async function forecastOf(
     canLoseWrites: canLoseWrites || (isAbrupt && !promises.keepsWrites) || (mode === 'crash-in-place' && !commitsWait),
     usualMs: AROUND_MS + heldMs + movesMs + patroni.loopWaitMs * Math.max(1, turns),
   };
+}
+
+/** Whether a rule expects this drill to leave a second primary that acknowledges writes. */
+export function predictsSecondPrimary({ situations }: Drill, { warnings, standard }: Plan): boolean {
+  const isIn = (situation: Situation): boolean => situations.includes(situation);
+  return (
+    !standard.promises.keepsWrites &&
+    warnings
+      .flatMap(({ symptoms = [] }) => symptoms)
+      .some(({ harm, when }) => harm === 'split-brain' && when?.some(isIn))
+  );
 }
 
 /** Those that can lose writes come last, and before them those whose outage only the heal ends. */

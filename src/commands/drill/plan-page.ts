@@ -6,7 +6,7 @@ import { objectivesOf, undecidedBy } from '../audit/objectives.js';
 import { byReason } from '../audit/report/drill-table.js';
 import { nameOfObjective, sentence } from '../audit/report/words.js';
 import type { DrillRecord } from '../audit/result.js';
-import type { Forecast } from './forecast.js';
+import { predictsSecondPrimary, type Forecast } from './forecast.js';
 import type { DrillPlan } from './plan.js';
 import { isLacking } from '../../targets/shared/stakes.js';
 import { stakeBlocks } from '../audit/report/record.js';
@@ -18,15 +18,28 @@ export interface ShownPlan extends Pick<DrillRecord, 'cluster' | 'way' | 'leftOu
   whyNoReturn?: string | undefined;
   /** The most switchovers that one handover takes, each with its outage. */
   mostSwitchovers: number;
-  drills: (Forecast & { name: string; title: string; hits: string; notes: string[]; movesVirtualIp: boolean })[];
+  drills: (Forecast & {
+    name: string;
+    title: string;
+    hits: string;
+    notes: string[];
+    movesVirtualIp: boolean;
+    /** `canLoseWrites` holds only for what `state` names, such as an unlogged table. */
+    losesOnlyState: boolean;
+    canHaveSecondPrimary: boolean;
+  })[];
+  /** The drills that ran before `--resume`. */
+  finished: readonly string[];
   /** `open`: the drills decide it. */
   objectives: { name: string; state: 'open' | 'undecided' | 'missed'; reason?: string | undefined }[];
   state: NonNullable<DrillRecord['state']>;
   usualMs: number;
 }
 
-export function shownPlanOf(plan: DrillPlan): ShownPlan {
-  const { found, leader, planned, whyLeftOut, warnings } = plan;
+/** `given`: the user's consent, where the plan assumes more. */
+export function shownPlanOf(plan: DrillPlan, given = plan.found.target.consent): ShownPlan {
+  const { found, leader, finished, whyLeftOut, warnings } = plan;
+  const planned = plan.planned.filter(({ drill }) => !finished.includes(drill.name));
   const undecided = undecidedBy(plan);
   const objectives = objectivesOf(plan, []).map((objective): ShownPlan['objectives'][number] => {
     const name = nameOfObjective(objective);
@@ -41,21 +54,22 @@ export function shownPlanOf(plan: DrillPlan): ShownPlan {
     whyNoReturn: plan.round.whyNoReturn,
     mostSwitchovers: plan.round.mostSwitchovers,
     way: [...(found.routeNotes ?? []), ...(found.remarks ?? [])],
-    drills: planned.map(({ drill: { name, title, hits }, forecast, notes, movesVirtualIp, stakes }) => ({
-      name,
-      title,
-      hits,
+    drills: planned.map(({ drill, forecast, notes, movesVirtualIp, stakes }) => ({
+      ...{ name: drill.name, title: drill.title, hits: drill.hits },
       ...forecast,
       canLoseWrites: forecast.canLoseWrites || stakes.some(({ losesRows }) => losesRows),
+      losesOnlyState: !forecast.canLoseWrites && stakes.some(({ losesRows }) => losesRows),
+      canHaveSecondPrimary: predictsSecondPrimary(drill, plan),
       notes,
       movesVirtualIp,
     })),
     state: [...grouped(plan.stakes, ({ text }) => text)].map(([text, same]) => ({
       text,
       consent: same[0]?.consent,
-      lacksConsent: same.some((stake) => isLacking(stake, found.target.consent)),
+      lacksConsent: same.some((stake) => isLacking(stake, given)),
       drills: same.map(({ drill }) => drill),
     })),
+    finished,
     leftOut: whyLeftOut,
     objectives,
     usualMs: planned.reduce((sum, { forecast }) => sum + forecast.usualMs, 0),
@@ -80,15 +94,37 @@ function describeHandovers({ leader, whyNoReturn, mostSwitchovers }: ShownPlan):
   ];
 }
 
+function describeRisks({ drills }: ShownPlan): string[] {
+  const split = drills.flatMap(({ name, canHaveSecondPrimary }) => (canHaveSecondPrimary ? name : []));
+  return [
+    ...(drills.some(({ losesOnlyState }) => losesOnlyState)
+      ? ["kept*: except for what is named under the cluster's state."]
+      : []),
+    ...(split.length > 0 ? [`In ${split.join(', ')}, a second primary can take writes.`] : []),
+    ...(drills.length > 1
+      ? ['The drills stop after lost writes or a second primary that this plan does not predict.']
+      : []),
+  ];
+}
+
+function describeExtent({ cluster, drills, finished, usualMs, leader, whyNoReturn }: ShownPlan): string {
+  if (drills.length + finished.length === 0) return `No drill can run on ${cluster} without more consent.`;
+  return [
+    ...(finished.length > 0 ? [`${formatCount(finished.length, 'drill')} ran earlier.`] : []),
+    drills.length === 0
+      ? `No further drill runs on ${cluster}.`
+      : `${formatCount(drills.length, finished.length > 0 ? 'more drill' : 'drill')} on ${cluster}, about ${roughly(usualMs)} in all.`,
+    whyNoReturn === undefined ? `${leader} leads again at the end.` : 'The lead stays where they leave it.',
+  ].join(' ');
+}
+
 export function planBlocks(plan: ShownPlan): Block[] {
-  const { cluster, leader, way, drills, state, leftOut, objectives, usualMs } = plan;
-  const end =
-    plan.whyNoReturn === undefined ? `${leader} leads again at the end.` : 'The lead stays where they leave it.';
+  const { way, drills, state, leftOut, objectives } = plan;
   const cells = drills.map((drill) => [
     drill.name,
     drill.hits,
     describeOutage(drill),
-    drill.canLoseWrites ? { text: 'can lose', tone: 'fail' as const } : 'kept',
+    drill.losesOnlyState ? 'kept*' : drill.canLoseWrites ? { text: 'can lose', tone: 'fail' as const } : 'kept',
   ]);
   const noted = drills.flatMap(({ name, notes }) => notes.map((note) => ({ name, note })));
   const notes = [...grouped(noted, ({ note }) => note)].map(([note, same]) => {
@@ -96,17 +132,13 @@ export function planBlocks(plan: ShownPlan): Block[] {
     return sentence(`in ${names}, ${note}`);
   });
   return [
-    strong(
-      drills.length === 0
-        ? `No drill can run on ${cluster} without more consent.`
-        : `${formatCount(drills.length, 'drill')} on ${cluster}, about ${roughly(usualMs)} in all. ${end}`,
-    ),
+    strong(describeExtent(plan)),
     drills.length > 0 && {
       columns: [{ title: 'drill', whole: true }, 'hits', 'outage', { title: 'writes', whole: true }],
       cells,
     },
-    { list: [...way.map(sentence), ...describeHandovers(plan), ...notes] },
-    { title: "The cluster's state", blocks: stakeBlocks(state) },
+    { list: [...describeRisks(plan), ...way.map(sentence), ...describeHandovers(plan), ...notes] },
+    { title: "The cluster's state", blocks: stakeBlocks(state, drills, leftOut) },
     { title: 'Left out', blocks: { list: byReason(leftOut) } },
     {
       title: 'Objectives',

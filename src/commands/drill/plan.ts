@@ -17,15 +17,16 @@ import type { Input, Stack } from '../audit/input.js';
 import { chooseDrills, type Plan } from '../audit/plan.js';
 import type { AuditRequest } from '../audit/request.js';
 import type { DrillRecord } from '../audit/result.js';
+import { assumeConsent, findNeighbours } from './consent.js';
 import { drillsOfDcs, realDrills, withFailsafeOver } from './drills.js';
-import { entranceOn, obstacleAtEntrance } from './entrance.js';
+import { entranceOn, findSharedProxy, obstacleAtEntrance } from './entrance.js';
 import { forecastOf, mildestFirst, type Forecast } from './forecast.js';
 import { planRound, type Round } from './round.js';
 import { sentence } from '../audit/report/words.js';
 import type { Stake } from '../../cluster/state/kind.js';
 import type { StateReading } from '../../cluster/state/reading.js';
 import { refuseState } from '../../cluster/state/registry.js';
-import { isLacking, whyNotConsented, stakesOf } from '../../targets/shared/stakes.js';
+import { isLacking, stakesOf } from '../../targets/shared/stakes.js';
 
 interface PlannedDrill {
   drill: Drill;
@@ -54,6 +55,8 @@ export interface DrillPlan extends Plan {
   /** What each chosen drill can touch of the cluster's state, also one that is left out for it. */
   stakes: (Stake & { drill: string })[];
   state?: StateReading | undefined;
+  /** The drills that have their result from before `--resume`. They need no consent. */
+  finished: readonly string[];
 }
 
 const ONLY_ON_TWIN = 'Only `audit` does this, on a twin.';
@@ -73,7 +76,12 @@ export async function membersOf(found: FoundProject): Promise<{ members: Patroni
  */
 export async function planDrills(
   found: FoundProject,
-  { members, leader: now, state }: Awaited<ReturnType<typeof membersOf>> & { state?: StateReading },
+  {
+    members,
+    leader: now,
+    state,
+    finished = [],
+  }: Awaited<ReturnType<typeof membersOf>> & Partial<Pick<DrillPlan, 'state' | 'finished'>>,
   read: Input | undefined,
   request: AuditRequest,
 ): Promise<DrillPlan> {
@@ -107,8 +115,9 @@ export async function planDrills(
     );
   const possible: PlannedDrill[] = [];
   const stakes: DrillPlan['stakes'] = [];
+  const situation = { found, usersStack, standard, request, state, finished };
   for (const each of ways.filter(([first]) => chosen.drills.includes(first))) {
-    const tried = await firstPossible(each, { found, usersStack, standard, request, state });
+    const tried = await firstPossible(each, situation);
     stakes.push(...tried.stakes.map((stake) => ({ ...stake, drill: each[0].name })));
     if ('reason' in tried) whyLeftOut.push({ name: each[0].name, reason: tried.reason });
     else possible.push(tried);
@@ -119,12 +128,17 @@ export async function planDrills(
     const lines = reasons.map(({ name, reason }) => `\n  ${name}: ${reason}`);
     throw new NotPossibleError(`none of these drills is possible on ${found.scope}:${lines.join('')}`);
   }
+  const closing = closingDrill(cluster);
+  // After `--resume`, the return of the primary role may be the only run that moves it.
+  if (now !== leader && round.whyNoReturn === undefined)
+    stakes.push(
+      ...(await firstPossible([closing], situation)).stakes.map((stake) => ({ ...stake, drill: closing.name })),
+    );
   const planned = possible.toSorted(mildestFirst);
   const inOrder = planned.map(({ drill }) => drill);
   const input = read ?? { stack: usersStack };
   return {
-    ...{ input, standard, usersStack, found, leader, round, planned, whyLeftOut, stakes, state },
-    closing: closingDrill(cluster),
+    ...{ input, standard, usersStack, found, leader, round, planned, whyLeftOut, stakes, state, finished, closing },
     unmeasured: found.unmeasured,
     pollers: found.pollers,
     warnings: await warningsOf(input, objectives),
@@ -167,7 +181,7 @@ async function configurationOfCluster(
   };
 }
 
-interface Situation extends Pick<DrillPlan, 'found' | 'usersStack' | 'state'> {
+interface Situation extends Pick<DrillPlan, 'found' | 'usersStack' | 'state' | 'finished'> {
   standard: Standard;
   request: AuditRequest;
 }
@@ -175,20 +189,35 @@ interface Situation extends Pick<DrillPlan, 'found' | 'usersStack' | 'state'> {
 /** The first way to do a drill that passes the checks of a run, or else why the last does not, with the remedy. */
 async function firstPossible(
   ways: readonly Drill[],
-  { found, usersStack, standard, request, state }: Situation,
+  { found, usersStack, standard, request, state, finished }: Situation,
 ): Promise<PlannedDrill | { reason: string; stakes: Stake[] }> {
-  let stakes: Stake[] = [];
+  const { entrance } = standard.configuration;
+  let unconsented: Stake[] | undefined;
   const refusals: ChaosError[] = [];
   for (const drill of ways) {
-    const reason = obstacleAtEntrance(drill, found, standard.configuration.entrance);
-    if (reason !== undefined) return { reason, stakes };
+    const reason = obstacleAtEntrance(drill, found, entrance);
+    if (reason !== undefined) return { reason, stakes: [] };
     try {
       const { scenario } = await prepareDrill(drill, usersStack, standard, request);
       await requireFit(scenario);
-      stakes = state ? stakesOf(scenario, found, state) : [];
-      const refusal = whyNotConsented(stakes, scenario, found);
-      if (refusal) return { reason: `It can cost what cannot be brought back. ${refusal.hint}`, stakes };
-      await requireFit(scenario, found);
+      const own = state ? stakesOf(scenario, found, state) : [];
+      const others = findNeighbours(scenario, found).filter(
+        ({ consent }) => !own.some((one) => one.consent === consent),
+      );
+      const all = [...own, ...others, ...findSharedProxy(drill, found, entrance)];
+      // No consent is asked for a drill that could not run with it.
+      await requireFit(
+        scenario,
+        assumeConsent(
+          found,
+          all.flatMap(({ consent }) => consent ?? []),
+        ),
+      );
+      const stakes = finished.includes(drill.name) ? [] : all;
+      if (stakes.some((stake) => isLacking(stake, found.target.consent))) {
+        unconsented ??= stakes;
+        continue;
+      }
       const actions = planOf(scenario, found).flatMap(({ action }) => action ?? []);
       return {
         ...{ drill, scenario, stakes, forecast: await forecastOf(drill, scenario, usersStack, standard) },
@@ -200,6 +229,7 @@ async function firstPossible(
       refusals.push(error);
     }
   }
+  if (unconsented) return { reason: 'More consent is needed.', stakes: unconsented };
   const { message = '', hint } = refusals.at(-1) ?? {};
-  return { reason: [sentence(message), hint].filter(Boolean).join(' '), stakes };
+  return { reason: [sentence(message), hint].filter(Boolean).join(' '), stakes: [] };
 }

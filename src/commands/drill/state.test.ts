@@ -8,6 +8,8 @@ import { onHosts } from '../../targets/ssh/effects.js';
 import type { DrillHost } from '../../targets/ssh/hosts.js';
 import { planBlocks, shownPlanOf, type ShownPlan } from './plan-page.js';
 import { planDrills } from './plan.js';
+import { lackingNames } from '../../targets/shared/stakes.js';
+import { toLines } from '../../verdict/report/document/terminal.js';
 
 /** The plan for three hosts, each with a member and etcd. */
 async function planFor(state: StateReading, consent: string[] = [], drills?: string): Promise<ShownPlan> {
@@ -38,26 +40,32 @@ const tables = (...names: string[]): StateReading =>
   });
 
 it('leaves out every drill that can empty an unlogged table, and says how to consent', async () => {
-  const { drills, leftOut, objectives } = await planFor(tables('cache'));
+  const { drills, leftOut, objectives, state } = await planFor(tables('cache'));
   expect(drills.map(({ name }) => name)).toEqual(['standby-lost']);
-  expect(leftOut.find(({ name }) => name === 'switchover')?.reason).toMatch(
-    /--allow-faults staging,table:shop\.cache$/,
-  );
+  expect(leftOut.find(({ name }) => name === 'switchover')?.reason).toBe('More consent is needed.');
+  expect(lackingNames(state)).toEqual(['table:shop.cache']);
   expect(objectives.filter(({ state }) => state === 'open')).toEqual([]);
 });
 
-it.each(['table:shop.cache', 'table:*'])('runs them with %s, and does not call the writes kept', async (name) => {
-  const plan = await planFor(tables('cache'), ['staging', name], 'switchover');
-  expect(plan.state).toMatchObject([{ consent: 'table:shop.cache', lacksConsent: false, drills: ['switchover'] }]);
-  expect(JSON.stringify(planBlocks(plan))).toContain('"can lose"');
+it.each(['table:shop.cache', 'table:*'])('runs them with %s, and tells its rows from other writes', async (name) => {
+  const plan = await planFor(tables('cache'), ['staging', name], 'switchover,host-dies,standby-lost,leader-stops');
+  expect(plan.state.filter(({ consent }) => consent)).toMatchObject([
+    { consent: 'table:shop.cache', lacksConsent: false },
+  ]);
+  const text = planBlocks(plan)
+    .flatMap((block) => toLines(block, { width: 80, color: false }))
+    .join('\n');
+  expect(text).toMatch(/standby-lost .* kept\n.*switchover .* kept\*\n[^]*host-dies .* can lose\n/);
+  expect(text).toMatch(/In all drills but standby-lost:\n.*cache/);
 });
 
 it('takes the consent for one table for no other, and shortens a long list', async () => {
-  const reasonOf = async (state: StateReading) =>
-    (await planFor(state, ['staging', 'table:shop.a'], 'switchover')).leftOut.find(({ name }) => name === 'switchover')
-      ?.reason;
-  expect(await reasonOf(tables('a', 'ab'))).toMatch(/staging,table:shop\.a,table:shop\.ab$/);
-  expect(await reasonOf(tables('b', 'c', 'd', 'e', 'f', 'g'))).toMatch(/'staging,table:shop\.a,table:\*'$/);
+  const listLacking = async (state: StateReading): Promise<string[]> =>
+    lackingNames(
+      (await planFor(state, ['staging', 'table:shop.a'], 'switchover')).state.filter((one) => one.lacksConsent),
+    );
+  expect(await listLacking(tables('a', 'ab'))).toEqual(['table:shop.ab']);
+  expect(await listLacking(tables('b', 'c', 'd', 'e', 'f', 'g'))).toEqual(['table:*']);
 });
 
 it('derives from the steps which drills rewind, move the lead, restart a replica, and hit the DCS', async () => {

@@ -140,7 +140,7 @@ function merged(all: readonly PlannedCommands[]): PlannedCommands[] {
   return [...byText.values()];
 }
 
-export function formatDryRun({ cluster, consent, always, scenarios }: DryRun, user = 'root'): string {
+export function formatDryRun({ cluster, consent, always, scenarios }: DryRun, user = 'root', ending?: string): string {
   const block = ({ hosts, purpose, commands }: PlannedCommands): string =>
     `# on ${hosts.join(', ')}: ${purpose}\n${commands.trim().replaceAll(/^/gm, '    ')}\n`;
   const own = scenarios.flatMap(({ name, skipped, steps, state = [] }) => [
@@ -150,7 +150,9 @@ export function formatDryRun({ cluster, consent, always, scenarios }: DryRun, us
     ...state.map((text) => `${text.replaceAll(/^/gm, '# ')}\n`),
     ...steps.map(block),
   ]);
-  const end = `Nothing was changed. To break ${cluster}, replace --dry-run by --allow-faults ${shellQuoted(consent.join(','))}\n`;
+  const end =
+    ending ??
+    `Nothing was changed. To break ${cluster}, replace --dry-run by --allow-faults ${shellQuoted(consent.join(','))}\n`;
   return [
     `## Every run on ${cluster}: commands run as ${user}, and ${RUN} is the id of the run\n`,
     ...always.map(block),

@@ -19,20 +19,37 @@ export function recordSections(result: AuditResult): Block {
     ['Settings', coded(values.join(' · '))],
   ] as const;
   return [
-    { id: 'state', title: "What the plan said of the cluster's state", blocks: stakeBlocks(record.state ?? []) },
+    {
+      id: 'state',
+      title: "What the plan said of the cluster's state",
+      blocks: stakeBlocks(record.state ?? [], result.drills, record.leftOut),
+    },
     sinceLast(record),
     { id: 'in-force', title: 'In force during the drills', blocks: { rows } },
   ];
 }
 
 /** What drills can do to the cluster's state, by the drills that can do it. */
-export function stakeBlocks(stakes: NonNullable<DrillRecord['state']>): Block {
+export function stakeBlocks(
+  stakes: NonNullable<DrillRecord['state']>,
+  planned: readonly { name: string }[],
+  leftOut: DrillRecord['leftOut'],
+): Block {
+  const refused = leftOut.filter(({ name }) => stakes.some(({ drills }) => drills.includes(name)));
+  const all = [...new Set([...planned, ...refused].map(({ name }) => name))];
   const line = ({ text, consent, lacksConsent }: (typeof stakes)[number]): string =>
     consent === undefined ? text : `${text} ${lacksConsent ? 'Needs consent' : 'Accepted'}: ${consent}`;
-  return [...grouped(stakes, ({ drills }) => drills.join(', '))].map(([drills, same]) => [
+  return [...grouped(stakes, ({ drills }) => describeDrills(drills, all))].map(([drills, same]) => [
     `In ${drills}:`,
     { list: same.map(line) },
   ]);
+}
+
+/** Names these drills, or the others where that is shorter. */
+function describeDrills(drills: readonly string[], all: readonly string[]): string {
+  const others = all.filter((name) => !drills.includes(name));
+  if (drills.length <= others.length + 1) return drills.join(', ');
+  return others.length === 0 ? 'all drills' : `all drills but ${others.join(', ')}`;
 }
 
 /** For the terminal's short form. */
