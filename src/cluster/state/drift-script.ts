@@ -8,7 +8,7 @@ const AS_PATRONI = String.raw`
 import glob, os, re, sys
 def read(path): return os.fsdecode(open(path, "rb").read())
 def ids(process, key): return [int(n) for n in "".join(re.findall("(?m)^" + key + ":(.*)", read(process + "/status"))).split()]
-for process in sorted(glob.glob("/proc/[0-9]*"), key=lambda path: int(path[6:])):
+for process in sorted(glob.glob("/proc/[0-9]*"), key=lambda path: -len(glob.glob(path + "/task/*"))):  # As PID 1, Patroni only forks.
     try:
         words = [word for word in read(process + "/cmdline").split("\0") if not word.startswith("-")] + ["", ""]
         if "python" not in words[0] or not re.fullmatch(r"(.*/)?patroni(\.py|.__main__(\.py)?)?", words[1]): continue
@@ -33,7 +33,8 @@ print("no running Patroni of this cluster could be asked through its Python", fi
  * its writing functions is called. `postgres -C` decides whether two spellings are the same value.
  */
 const COMPARE = String.raw`
-import os, sys
+import gc, os, sys
+gc.disable()
 process, script, path, scope, member, form = sys.argv[1:]
 sys.path[0] = os.path.dirname(os.path.realpath(script))
 def fail(kind, error, trace):  # The message of an error can quote a password.
@@ -113,7 +114,12 @@ for kind in "hba", "ident":
     if sorted(set(has) & set(gets), key=has.index) != sorted(set(has) & set(gets), key=gets.index): differ(file, None, None, None)
 
 # Patroni does not tell what it has loaded. A reload of 4.0.7 writes all its files, so an older file rules one out.
-started = time.time() - time.clock_gettime(7) + int(read(process + "/stat").rsplit(")", 1)[1].split()[19]) / os.sysconf("SC_CLK_TCK")
+# Its second thread tells when it began, since the process may first have been a script that wrote the file.
+ticks = []
+for task in glob.glob(process + "/task/*/stat"):
+    try: ticks.append(int(read(task).rsplit(")", 1)[1].split()[19]))
+    except OSError: pass
+started = time.time() - time.clock_gettime(7) + max(sorted(ticks)[:2]) / os.sysconf("SC_CLK_TCK")  # 7: CLOCK_BOOTTIME
 own = [file for file in [path] + glob.glob(os.path.join(path, "*.y*ml") if path else "") if os.path.isfile(file)]
 edited = [{"file": file, "mayBeLoaded": all(os.path.getmtime(one) >= os.path.getmtime(file) for one in written or [conf])}
     for file in own if os.path.getmtime(file) > started + 1]

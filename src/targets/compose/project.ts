@@ -123,7 +123,13 @@ async function lookOnce(
     ],
     ...credentialsOf(logins),
     ...pollersOf({ nodes, routes }, ({ ref }) => remoteOf(ref)),
-    patroniRemotes: new Map(members.map(({ node }) => [node.name, remoteOf(node.ref)])),
+    // As the container's own user, since root without capabilities cannot become Patroni's.
+    patroniRemotes: new Map(
+      members.map(({ node }) => [
+        node.name,
+        { exec: (argv, given) => remoteOf(node.ref).exec(argv, { ...given, user: '' }) },
+      ]),
+    ),
     network: await networkOf(engine, members),
     description: {
       ...describeProject({ ...options, file: file.path }, { nodes, routes }, logins.load, logins.superuser.user),

@@ -125,7 +125,7 @@ export interface FoundProject extends Pick<
   /** Their addresses, after `withPollers`. */
   pollers?: string[];
   /** The way to where each member's Patroni runs, which on a host may be a container. */
-  patroniRemotes?: ReadonlyMap<string, Remote>;
+  patroniRemotes?: ReadonlyMap<string, Pick<Remote, 'exec'>>;
   slotReaders?: readonly (() => Promise<ProxySlots>)[];
   /** What else a person should know before the first fault. */
   remarks?: string[];
