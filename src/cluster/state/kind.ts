@@ -21,7 +21,7 @@ export interface Impact {
 /** Something of a cluster's state that a scenario can touch. */
 export interface Stake {
   /** The name that consents to it. Absent where nothing is lost for good. */
-  consent?: string;
+  consent?: string | undefined;
   /** What it is, and what would happen to it: sentences that are the same for every scenario. */
   text: string;
   /** Committed rows can be lost, whatever the replication mode. */

@@ -26,6 +26,7 @@ import { pollersOf } from '../shared/pollers.js';
 import { remotesOf } from '../../infra/remote/remotes.js';
 import { IN_PROJECT } from './effects.js';
 import { refuseModeOf } from '../../cluster/state/kinds/mode.js';
+import type { Remote } from '../../infra/remote/remote.js';
 
 export interface ProjectOptions extends Omit<GivenAccess, 'consent'>, Partial<Pick<GivenAccess, 'consent'>> {
   file: ComposeFile;
@@ -124,7 +125,7 @@ async function lookOnce(
     ...credentialsOf(logins),
     ...pollersOf({ nodes, routes }, ({ ref }) => remoteOf(ref)),
     // As the container's own user, since root without capabilities cannot become Patroni's.
-    patroniRemotes: new Map(
+    patroniRemotes: new Map<string, Pick<Remote, 'exec'>>(
       members.map(({ node }) => [
         node.name,
         { exec: (argv, given) => remoteOf(node.ref).exec(argv, { ...given, user: '' }) },

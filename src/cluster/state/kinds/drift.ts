@@ -67,7 +67,7 @@ export const drift: StateKind = {
 function compareLines(was: Drift, is: Drift): FileChange[] {
   return Object.entries(was.lines).flatMap(([file, before]) => {
     const after = is.lines[file] ?? before;
-    const change = { file, name: null, now: null, next: null };
+    const change: FileChange = { file, name: null, now: null, next: null };
     const changes = [
       ...before.filter((line) => !after.includes(line)).map((now) => ({ ...change, now })),
       ...after.filter((line) => !before.includes(line)).map((next) => ({ ...change, next })),
