@@ -29,7 +29,7 @@ import { namesOfPlace } from '../../targets/name-target.js';
 import { terminalWidth, useColor } from '../run/screen.js';
 import { stateOf } from '../../targets/shared/state.js';
 import { lackingNames } from '../../targets/shared/stakes.js';
-import { assumeConsent } from '../../commands/drill/consent.js';
+import { assumeConsent } from '../../targets/shared/consent.js';
 import type { Block } from '../../verdict/report/document/model.js';
 import { formatCount } from '../../verdict/report/format.js';
 import { buildConsentedCommand } from './consented-command.js';

@@ -17,7 +17,7 @@ import type { Input, Stack } from '../audit/input.js';
 import { chooseDrills, type Plan } from '../audit/plan.js';
 import type { AuditRequest } from '../audit/request.js';
 import type { DrillRecord } from '../audit/result.js';
-import { assumeConsent, findNeighbours } from './consent.js';
+import { assumeConsent, findNeighbours } from '../../targets/shared/consent.js';
 import { drillsOfDcs, realDrills, withFailsafeOver } from './drills.js';
 import { entranceOn, findSharedProxy, obstacleAtEntrance } from './entrance.js';
 import { forecastOf, mildestFirst, type Forecast } from './forecast.js';

@@ -1,8 +1,8 @@
 import type { Stake } from '../../cluster/state/kind.js';
 import type { Scenario } from '../../scenario/file/schema.js';
-import type { HostAction } from '../../targets/scripts/action.js';
-import { lackingConsent, planOf } from '../../targets/shared/plan.js';
-import type { FoundProject } from '../../targets/shared/target.js';
+import type { HostAction } from '../scripts/action.js';
+import { lackingConsent, planOf } from './plan.js';
+import type { FoundProject } from './target.js';
 
 /** The other clusters and services that a scenario can interrupt. @throws NotPossibleError as `planOf` */
 export function findNeighbours(scenario: Scenario, found: FoundProject): Stake[] {
