@@ -12,8 +12,8 @@ const EDIT = `cd /var/lib/postgresql/*/staging
 echo '${LINE} # CANARY' >> pg_hba.conf; echo 'log_lock_waits = on' >> postgresql.conf
 runuser -u postgres -- psql -c 'SELECT pg_reload_conf()'
 sed -i '/unix_socket_directories/a\\    temp_buffers: 9MB' /etc/patroni/config.yml
-systemd-run -q --unit outbox -p Requires=patroni.service -p RemainAfterExit=yes true
-cp /run/systemd/transient/outbox.service /etc/systemd/system/`;
+printf '%s\\n' '[Unit]' Requires=patroni.service '[Service]' 'ExecStart=sleep infinity' > /etc/systemd/system/outbox.service
+systemctl daemon-reload; systemctl start outbox`;
 
 it("announces and copies edits by hand, and runs the plan's last line as printed", { timeout: 600_000 }, () =>
   withLab({ name: 'edits' }, async (lab) => {
