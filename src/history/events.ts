@@ -11,6 +11,7 @@ import type { ArchiveRestore } from './archive-restore.js';
 import type { StepStage } from './step-stage.js';
 import type { ClusterProblem, NoCluster } from './no-cluster.js';
 import type { StateCompared } from './cluster-state.js';
+import type { LogError } from './log-error.js';
 
 export type { Connections, LoopDelay, MachinePressure, Skipped };
 export type { ConsumerRead, ConsumerState } from './consumer.js';
@@ -309,6 +310,7 @@ export type HistoryEvent =
   | VipMove
   | ContainerState
   | LogLine
+  | LogError
   | FaultStage
   | StepStage
   | Gap

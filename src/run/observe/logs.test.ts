@@ -1,4 +1,4 @@
-import { mkdtempSync } from 'node:fs';
+import { mkdtempSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
@@ -40,4 +40,34 @@ it.concurrent.for([
   { role: 'haproxy', log: 'quiet', times: [1000], events: [] },
 ])('counts the gaps of $role with a log that is $log', async ({ role, times, events }) => {
   expect(await eventsOf(role, times)).toMatchObject(events);
+});
+
+it("records an error in a host's journal with its line in the masked copy", async () => {
+  const entries = ['LOG:  one\n\ttwo', 'FATAL:  no login with password=CANARY'].map(
+    (MESSAGE) => `${JSON.stringify({ __CURSOR: 'c', __REALTIME_TIMESTAMP: '6000000', MESSAGE })}\n`,
+  );
+  const exec = (_argv: string[], { onOutput }: { onOutput: (text: string, from: string) => void }): Promise<object> => {
+    onOutput(entries.join(''), 'stdout');
+    return Promise.resolve({ exitCode: 0, stderr: '' });
+  };
+  const remote = {
+    exec,
+    state: () => Promise.resolve({ is: 'down' }),
+    clock: () => Promise.resolve({ offset: 0, unc: 1 }),
+  };
+  const events: object[] = [];
+  const logsDir = mkdtempSync(join(tmpdir(), 'logs-'));
+  const log = new LogObserver({
+    remoteOf: () => remote as unknown as Remote,
+    node: { name: 'db1', role: 'patroni', logs: [{ kind: 'journal', unit: 'patroni.service' }] } as StackNode,
+    logsDir,
+    clock: { now: () => END_MS, fromWall: Number, toWall: () => BEGIN_MS },
+    record: (event) => void events.push(event),
+    readLine: () => null,
+  });
+  await log.follow();
+  await log.stop();
+  const message = 'no login with password=[hidden]';
+  expect(events).toMatchObject([{ kind: 'log-error', message, line: 3, source: 'the journal of patroni.service' }]);
+  expect(readFileSync(join(logsDir, 'db1.log'), 'utf8').split('\n')[2]).toContain(message);
 });

@@ -9,12 +9,13 @@ import { formatStamp } from '../../infra/docker/container-log.js';
 import type { StackNode } from '../../cluster/components/cluster.js';
 import type { Observer } from '../../cluster/components/observer.js';
 import type { LogSource } from '../../cluster/components/log-source.js';
-import { followLog } from '../../targets/inspect/logs/follow.js';
+import { followLog, readerOf } from '../../targets/inspect/logs/follow.js';
 import { type LogLine, type Remote, type RemoteOf } from '../../infra/remote/remote.js';
 import { tagOf } from './log-tags.js';
 import { maskSecrets } from './mask-secrets.js';
 import { readRecoveryLine } from '../../history/data.js';
 import { outputLogOf } from '../../targets/inspect/logs/sources.js';
+import { ErrorRecorder } from './error-recorder.js';
 
 /** Minimum interval between recorded lines with the same repeating tag. An outage of the DCS logs hundreds of them. */
 const SAME_TAG_EVERY_MS = 1000;
@@ -64,9 +65,13 @@ export class LogObserver implements Observer {
   private hasEarlierLine = false;
   private lookingBack: Promise<void> | undefined;
   private readonly lastTagged = new Map<string, number>();
+  private readonly errors: ErrorRecorder;
+  private readonly titles = new Map<LogSource | undefined, string>();
+  private writtenLines = 0;
 
   constructor(private readonly options: LogOptions) {
     const { node, logsDir, clock } = options;
+    this.errors = new ErrorRecorder(options.record);
     this.file = createWriteStream(join(logsDir, `${node.name}.log`));
     this.file.on('error', (error) => this.gap(clock.now(), `cannot write the log file: ${messageOf(error)}`));
   }
@@ -108,6 +113,7 @@ export class LogObserver implements Observer {
 
   private followSource(source: LogSource, nodeClock: ClockOffset): Promise<void> {
     const { remoteOf, node, clock } = this.options;
+    this.titles.set(source, readerOf(source, { sinceWallMs: 0, hostNow: () => 0 }).title);
     return followLog(remoteOf(node.ref), source, {
       sinceWallMs: clock.toWall(0) + nodeClock.offset,
       hostNow: () => clock.toWall(clock.now()) + nodeClock.offset,
@@ -148,6 +154,7 @@ export class LogObserver implements Observer {
     if (!this.hasLines && !this.lost && this.broken.size === 0) this.reportEmpty();
     this.over.abort();
     await Promise.all([this.reading, this.ofSources, this.lookingBack]);
+    this.errors.flush();
     this.file.end();
     await finished(this.file).catch(() => undefined);
   }
@@ -174,6 +181,11 @@ export class LogObserver implements Observer {
     const { name } = node;
     const at = { t: clock.fromWall(wallMs - offset), unc: unc + uncMs, src: `log:${name}` };
     const { t } = at;
+    const title = this.titles.get(source);
+    const place = { node: name, line: this.writtenLines + 1, ...(title !== undefined && { source: title }) };
+    this.writtenLines += text.split('\n').length;
+    // A masked line of CSV or JSON no longer parses, so the recorder masks what it takes.
+    if (node.role === 'patroni') this.errors.read(raw, { ...at, ...place });
     const change = readLine(text);
     if (change) record({ ...change, ...at });
     if (readRecoveryLine(text)) record({ kind: 'recovery-log', ...at, node: name, line: text });

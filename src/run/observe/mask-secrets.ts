@@ -10,6 +10,13 @@ const BEFORE_SECRET =
 const IN_URL = /(:\/\/[^\s:/@]*:)\S*@/g;
 /** A statement that has no marker: in a column of CSV, or on a line of its own. */
 const FROM_LITERAL = /(?:'(?![st]\b)|\$[A-Za-z_]*\$).*/s;
+/** Patroni logs a script with its arguments, and any of them can be a password. */
+const ARGUMENTS = /(script `[^\s`]+ ).*(?=` exited)/s;
+/** The value of a parameter that holds a command or a login, and the part of one that does not parse. */
+const BEFORE_VALUE =
+  /(_(?:command|conninfo)"?:? (?=")|connection string syntax: |command was: |near token |\s-[pP] ?(?=\S)).*/s;
+/** Quoted text other than a host or a plain path, which Python's errors name. */
+const FROM_QUOTED = /^((?:[^']|(?<=host=)'[\w.-]*'|'[st]\b|'\/[\w./-]*')*)(.*)/s;
 const OF_PATRONI = /^[\d-]{10} [\d:]{8},\d{3} [A-Z]+: /;
 /** Whole messages of systemd and HAProxy that quote only a result of a unit, or the name of a section. */
 const HARMLESS = [
@@ -26,10 +33,22 @@ export function maskSecrets(line: string): string {
   // PostgreSQL indents the further lines of a statement.
   if (line.startsWith('\t')) return `\t${HIDDEN}`;
   if (HARMLESS.some((message) => message.test(line))) return line;
-  const masked = line
+  const masked = maskMarked(line);
+  const keepsQuotes = OF_PATRONI.test(line) || (tagOf(masked) !== null && !CSV.test(line));
+  return keepsQuotes ? masked : masked.replace(FROM_LITERAL, HIDDEN);
+}
+
+/** As `maskSecrets`, for an error message that reports quote. */
+export function maskMessage(message: string): string {
+  return maskMarked(message)
+    .replace(BEFORE_VALUE, `$1${HIDDEN}`)
+    .replace(FROM_QUOTED, (_all, plain: string, rest: string) => (rest === '' ? plain : plain + HIDDEN));
+}
+
+function maskMarked(text: string): string {
+  return text
+    .replace(ARGUMENTS, `$1${HIDDEN}`)
     .replace(BEFORE_SQL, `$1${HIDDEN}`)
     .replace(BEFORE_SECRET, `$1${HIDDEN}`)
     .replaceAll(IN_URL, `$1${HIDDEN}@`);
-  const keepsQuotes = OF_PATRONI.test(line) || (tagOf(masked) !== null && !CSV.test(line));
-  return keepsQuotes ? masked : masked.replace(FROM_LITERAL, HIDDEN);
 }

@@ -60,6 +60,8 @@ export function describeEvent(event: HistoryEvent): string {
       );
     case 'log':
       return withoutTimestamp(event.line);
+    case 'log-error':
+      return event.message;
     case 'fault': {
       const stage = event.isStillDown ? 'over, but not healed' : event.stage;
       if (event.beside !== undefined) return `${event.fault} ${event.node}, with ${event.beside}, ${stage}`;

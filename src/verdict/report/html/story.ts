@@ -99,7 +99,7 @@ ${lines.map(
 }
 
 function lineOf(event: HistoryEvent, isProof: boolean, { beside, shown }: StoryOptions): Line {
-  const log = event.kind === 'log' ? `logs/${event.node}.log` : '';
+  const log = event.kind === 'log' || event.kind === 'log-error' ? `logs/${event.node}.log` : '';
   const source = beside.includes(log) ? markup`<a href="${log}">${event.src}</a>` : event.src;
   const text = isProof ? markup`${describeEvent(event)} ${eventLink(event.id, shown)}` : describeEvent(event);
   return { atMs: event.t, source, text, kind: isProof ? 'proof' : 'line' };
