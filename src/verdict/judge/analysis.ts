@@ -43,6 +43,8 @@ import { holdupsOf, type Holdup } from './failover/holdups.js';
 import { adaptToRun } from './cluster/adapt-to-run.js';
 import { orElse } from './or-else.js';
 import type { CancelledCounts } from './run-result.js';
+import { findNodeErrors, type NodeError } from './rejoin/node-errors.js';
+import { findNodesWithoutRewind } from './cluster/configuration.js';
 
 /**
  * What the judge concludes from a history. Each part is computed once, when it is first asked for. A part that crashes
@@ -63,6 +65,7 @@ export interface Analysis {
   readonly failovers: readonly FailoverFacts[];
   readonly heldShutdowns: readonly HeldShutdown[];
   readonly holdups: readonly Holdup[];
+  readonly nodeErrors: readonly NodeError[];
   readonly ledger: Ledger;
   readonly cancelled: CancelledCounts | undefined;
   /** The copies of the ledger outside the cluster; empty where the topology has none. */
@@ -81,6 +84,7 @@ export interface Analysis {
 
 export function analyse(written: Scenario, events: readonly HistoryEvent[]): Analysis {
   const facts = indexFacts(events, written.load);
+  facts.nodesWithoutRewind = findNodesWithoutRewind(written.stack, facts.patroniNodes);
   const scenario = orElse(() => adaptToRun(written, facts), written);
   const predictOf = (of: Facts, leadership: Leadership, milestones: Milestones) =>
     predictionsOf({ facts: of, injections: analysis.injections, milestones }, leadership);
@@ -107,6 +111,7 @@ export function analyse(written: Scenario, events: readonly HistoryEvent[]): Ana
     ledger: ({ leadership }) => ledgerOf(facts, leadership.after),
     heldShutdowns: heldShutdownsOf,
     holdups: holdupsOf,
+    nodeErrors: (all) => orElse(() => findNodeErrors(all), []),
     cancelled: cancelledCommitsOf,
     consumers: consumersOf,
     clients: clientOutcomesOf,

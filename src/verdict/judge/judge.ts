@@ -36,6 +36,7 @@ import { knownBugsOf } from './cluster/known-bugs.js';
 import { idleUnitOf } from './cluster/supervisor.js';
 import { orElse } from './or-else.js';
 import { failoverResult, intervalOf, timingsOf } from './timings.js';
+import { explainCause } from './explain-cause.js';
 
 /** Only these can be held against a run that never began. */
 const BEFORE_LOAD = [nothingLeftBehind, clusterForms];
@@ -61,6 +62,9 @@ export function judge(written: Scenario, events: readonly HistoryEvent[]): RunRe
   const verdict = mergeVerdicts(deciding, aborted);
   const { ignoredLines } = facts.aborted?.noCluster ?? facts.start ?? {};
   const measured = orElse(() => dataIn(analysis), {});
+  const knownBugs = orElse(() => knownBugsOf(analysis, checks), []);
+  const cause = causeOf(verdict, deciding, aborted);
+  const explanation = aborted ? [] : orElse(() => explainCause(analysis, deciding, knownBugs), []);
   return {
     schemaVersion: 1,
     scenario: scenario.name,
@@ -76,7 +80,7 @@ export function judge(written: Scenario, events: readonly HistoryEvent[]): RunRe
     ...packagesOfRun(scenario.stack),
     verdict,
     headline: orElse(() => headlineOf(analysis, verdict, checks), 'The run could not be summed up.'),
-    cause: causeOf(verdict, deciding, aborted),
+    cause: cause && [cause, ...explanation].join(' '),
     interrupted: facts.aborted?.reason === 'interrupted',
     ...(facts.aborted?.noCluster && { noCluster: facts.aborted.noCluster }),
     ...(ignoredLines && { ignoredLines }),
@@ -89,7 +93,8 @@ export function judge(written: Scenario, events: readonly HistoryEvent[]): RunRe
     ...orElse(() => clientsIn(analysis), {}),
     ...orElse(() => (analysis.unanswered ? { unanswered: analysis.unanswered } : {}), {}),
     ...orElse(() => (analysis.holdups.length > 0 ? { holdups: [...analysis.holdups] } : {}), {}),
-    knownBugs: orElse(() => knownBugsOf(analysis, checks), []),
+    ...(analysis.nodeErrors.length > 0 && { nodeErrors: [...analysis.nodeErrors] }),
+    knownBugs,
     ...(scenario.stack.file === undefined ? {} : { stackFile: scenario.stack.file }),
     ...(scenario.stack.project === undefined ? {} : { projectOptions: scenario.stack.project.options }),
     ...(scenario.stack.project && facts.vipMoves.length > 0 && { virtualIps: holdingsOf(facts) }),

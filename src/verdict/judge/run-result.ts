@@ -11,6 +11,7 @@ import type { NoCluster } from '../../history/no-cluster.js';
 import type { BugOfRun } from './cluster/known-bugs.js';
 import type { Adaptation } from '../../scenario/file/schema.js';
 import type { Holding } from './routes/two-holders.js';
+import type { NodeError } from './rejoin/node-errors.js';
 import type { Holdup } from './failover/holdups.js';
 import type { HarmKind } from '../rules/rule.js';
 import type { DrillSummary } from './drill/summary.js';
@@ -107,6 +108,8 @@ export interface Failover extends FailoverTimings {
   leaderBefore: string | null;
   /** Equal to `leaderBefore` if that node lost the leader key and took it again. Null: no node took the key. */
   leaderAfter: string | null;
+  /** Present if `leaderAfter` took the leader key and stayed a standby. */
+  wasPromoted?: false;
   timelineBefore: number | null;
   timelineAfter: number | null;
 }
@@ -311,6 +314,8 @@ export interface RunResult extends PackagesOfRun {
   unanswered?: Unanswered;
   /** What kept each node from leading in the worst outage. Absent after a failover that took its usual course. */
   holdups?: Holdup[];
+  /** What the nodes logged that do not stream at the end, or did not become the primary. */
+  nodeErrors?: NodeError[];
   knownBugs?: BugOfRun[];
   /** The stack file that the command line chose. Absent where it chose none. */
   stackFile?: string;

@@ -9,6 +9,7 @@ import { longestWriteMs } from './outage/longest-write.js';
 import { outageTotals } from './outage/outage-totals.js';
 import { durationOf, totalOf } from './outage/outage.js';
 import type { Failover, Interval, Timings } from './run-result.js';
+import { missedPromotion } from './failover/promotion.js';
 
 const UNKNOWN_TIMINGS: Timings = {
   writeOutageMs: null,
@@ -83,6 +84,7 @@ export function failoverResult(analysis: Analysis, failover: FailoverFacts): Fai
   return {
     leaderBefore: before,
     leaderAfter: after,
+    ...(missedPromotion(analysis.facts, leadership.taken) && { wasPromoted: false }),
     timelineBefore,
     timelineAfter,
     writeOutageMs: outageLength(outage),

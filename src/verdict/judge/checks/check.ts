@@ -8,6 +8,8 @@ import type { Blindness, ObserverKind } from '../events/observation.js';
 import { orElse } from '../or-else.js';
 import type { Check, Interval } from '../run-result.js';
 import { explainFailure } from './explain-failure.js';
+import type { NodeError } from '../rejoin/node-errors.js';
+import { quoteErrors } from '../rejoin/quote-errors.js';
 
 export { plural };
 
@@ -42,6 +44,8 @@ export interface CheckDefinition {
   };
   /** The known hazard that explains its failure, for `expect.knownHazards`. */
   hazard?: (analysis: Analysis) => string | undefined;
+  /** Whether its failure quotes that error of a node. */
+  quotes?: (error: NodeError, analysis: Analysis) => boolean;
   /** The finding; null where the scenario does not ask for it. `others`: the results of the checks before this one. */
   judge: (analysis: Analysis, others: readonly Check[]) => Finding | null;
 }
@@ -96,7 +100,7 @@ function judgeOne(definition: CheckDefinition, analysis: Analysis, others: reado
       const { expected, measured, evidence } = finding;
       return { name, ...pass(expected, `${measured}: the known hazard ${hazard}`, evidence), hazard };
     }
-    if (finding.verdict === 'fail') return { name, ...finding };
+    if (finding.verdict === 'fail') return { name, ...addQuotes(finding, definition, analysis) };
     if (needs.acknowledgedWrites && analysis.facts.acks.length === 0) {
       return { name, ...inconclusive(finding.expected, '–', 'no write was acknowledged in the whole run', []) };
     }
@@ -108,6 +112,13 @@ function judgeOne(definition: CheckDefinition, analysis: Analysis, others: reado
   } catch (error) {
     return { name, ...inconclusive('–', '–', `the check itself crashed: ${messageOf(error)}`, []) };
   }
+}
+
+function addQuotes(finding: Finding, { quotes }: CheckDefinition, analysis: Analysis): Finding {
+  const errors = quotes ? analysis.nodeErrors.filter((error) => quotes(error, analysis)) : [];
+  if (errors.length === 0) return finding;
+  const reason = [sentence(finding.reason ?? '', analysis.facts.patroniNodes), ...quoteErrors(errors)].join(' ');
+  return { ...finding, reason, evidence: [...finding.evidence, ...errors.map(({ event }) => event)] };
 }
 
 export function blindReason({ observer, kind, node, totalMs, reason }: Blindness): string {

@@ -37,6 +37,7 @@ export const convergence: CheckDefinition = {
       lostSettings(read, settingsBefore(facts)) !== null;
     return facts.finalReads.some(isWorse) ? undefined : hazardOfAbsence(analysis, unlikeLeader(analysis));
   },
+  quotes: ({ node, failedTo }, analysis) => failedTo === 'stream' && node !== expectedOut(analysis),
   judge: (analysis) => {
     const { facts, ledger } = analysis;
     const { truth } = ledger;
@@ -94,7 +95,7 @@ export const convergence: CheckDefinition = {
 };
 
 /** The node of `rejoin: never` or `any`, unless it came back. A second primary is never excused. */
-function expectedOut({ scenario, facts, rejoin: { node, streaming, leads } }: Analysis): string | null {
+export function expectedOut({ scenario, facts, rejoin: { node, streaming, leads } }: Analysis): string | null {
   if (typeof scenario.expect.rejoin !== 'string' || node === null || streaming || leads) return null;
   return finalReadOf(facts, node)?.inRecovery === false ? null : node;
 }

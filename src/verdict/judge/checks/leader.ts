@@ -4,6 +4,8 @@ import { describeHoldups } from '../failover/holdups.js';
 import { sawLeaderKey } from '../failover/leader.js';
 import { waitedInVain } from '../events/waits.js';
 import { fail, inconclusive, pass, type CheckDefinition } from './check.js';
+import { findUnpromoted } from '../failover/promotion.js';
+import { describeUnpromoted } from '../failover/succession.js';
 
 /** Whether another node leads at the end, or the same one, as the scenario expects. */
 export const leader: CheckDefinition = {
@@ -11,9 +13,11 @@ export const leader: CheckDefinition = {
   machineCanExplain: true,
   waitsFor: ['failover'],
   needs: { sight: ['dcs'] },
+  quotes: ({ failedTo }) => failedTo === 'lead',
   judge: (analysis) => {
     const { scenario, leadership } = analysis;
-    const { before, after, change, taken } = leadership;
+    const { before, change, taken } = leadership;
+    const after = findUnpromoted(analysis.facts).length > 0 ? null : leadership.after;
     const { leader: expectation, winner } = scenario.expect;
     const whether = { changes: 'another node leads', stays: 'the same node leads', any: 'any' }[expectation];
     const expected =
@@ -37,8 +41,12 @@ export const leader: CheckDefinition = {
   },
 };
 
-function describeLeader({ leadership: { before, after, change }, failovers, facts, holdups }: Analysis): string {
+function describeLeader(analysis: Analysis): string {
+  const { leadership, failovers, facts, holdups } = analysis;
+  const { before, after, change } = leadership;
   const why = `${waitedInVain(facts, 'failover')}${holdups.length > 0 ? `: ${describeHoldups(holdups, facts)}` : ''}`;
+  const unpromoted = describeUnpromoted(analysis);
+  if (unpromoted !== null) return `${unpromoted}${why}.`;
   if (after === null) return `No node took over from ${lastLeader(failovers, before)}${why}.`;
   if (after !== before) return `${after} took over from ${before ?? 'the leader'}.`;
   return change

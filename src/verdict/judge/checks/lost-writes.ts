@@ -89,12 +89,17 @@ function describeLoss(analysis: Analysis): string {
   const mode = facts.config ? ` (${replication})` : '';
   const when = `at ${formatDuration(first.t)} … ${formatDuration(last.t)}`;
   const them = lost.length === 1 ? 'it' : 'them';
+  const stale = new Set(analysis.splitBrain.all.stale.map(({ id }) => id));
+  const late = lost.filter(({ id }) => stale.has(id)).length;
+  const asSecond = 'as a second primary, after another node was promoted';
+  if (late === lost.length) return `${missing(late)}: ${nodes || 'a node'} acknowledged ${them} ${when} ${asSecond}.`;
   const promoted = leadership.change
     ? `, and ${leadership.after ?? 'the new leader'} was promoted without ${them}`
     : '';
   return (
     `${missing(lost.length)}: ` +
-    `${nodes === '' ? 'the leader' : nodes} acknowledged ${them} ${when}${mode}${promoted}.`
+    `${nodes === '' ? 'the leader' : nodes} acknowledged ${them} ${when}${mode}${promoted}.` +
+    (late === 0 ? '' : ` It took ${late} of them ${asSecond}.`)
   );
 }
 

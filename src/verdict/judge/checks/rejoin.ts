@@ -12,6 +12,7 @@ export const rejoin: CheckDefinition = {
   machineCanExplain: (analysis) =>
     analysis.scenario.expect.rejoin !== 'never' && !isStuckUnderAnyLoad(analysis) && !lacksOnlyLog(analysis),
   needs: { sight: ['logs'] },
+  quotes: ({ node, failedTo }, analysis) => failedTo === 'stream' && node === analysis.rejoin.node,
   judge: (analysis) => {
     const expectation = analysis.scenario.expect.rejoin;
     if (!expectation || expectation === 'any') return null;

@@ -18,6 +18,7 @@ import {
 } from './check.js';
 import { describeUnit } from '../cluster/supervisor.js';
 import { resetsOf } from '../cluster/watchdog.js';
+import { NOT_SERVING } from '../failover/command-causes.js';
 
 /**
  * Writes that a node acknowledged after a newer timeline had taken writes: split-brain, proven by two acknowledgements.
@@ -62,11 +63,34 @@ function describeStaleWrites(analysis: Analysis): string {
   if (!witness) return 'no stale write';
   const timelines = formatList([...new Set(stale.map((ack) => String(ack.timeline)))]);
   const rightful = periods.length > 1 ? null : acknowledgedBy(witness);
+  const why = wasStartedWithoutPatroni(analysis)
+    ? `PostgreSQL was started again on ${formatList(nodes)} while no Patroni ran there`
+    : `it was not fenced${whyNotFenced(analysis)}`;
   return (
     `${formatList(nodes) || 'A node'} acknowledged ${plural(stale.length, 'write')} on timeline ${timelines}` +
     `${describePeriods(periods)} after ${rightful ?? 'another node'} had taken writes on timeline ` +
-    `${witness.timeline}: it was not fenced${whyNotFenced(analysis)}.`
+    `${witness.timeline}: ${why}.`
   );
+}
+
+/** Whether each second primary had been down, and its Patroni has neither answered nor logged a start since. */
+function wasStartedWithoutPatroni({ facts, splitBrain }: Analysis): boolean {
+  const { nodes, stale } = splitBrain.all;
+  const wasStarted = (node: string): boolean => {
+    const staleMs = stale.find((ack) => acknowledgedBy(ack) === node)?.t ?? 0;
+    const isOwn = (event: { node: string; t: number }): boolean => event.node === node && event.t < staleMs;
+    const patroni = facts.members.findLast(isOwn);
+    if (patroni?.reachable !== false) return false;
+    const down = facts.probesByNode
+      .get(node)
+      ?.findLast(({ t, code = '' }) => t < staleMs && NOT_SERVING.includes(code));
+    const logs = facts.logs.filter((log) => isOwn(log) && log.t > (facts.firstFaultMs ?? 0));
+    // A packet rule can refuse a probe too, so the log has to show the stop or the start.
+    const hasRestarted = logs.some(({ tag }) => tag === 'shutdown' || tag === 'crash-recovery');
+    const isByPatroni = logs.some(({ tag, t }) => t > patroni.t && (tag === 'holdup' || tag === 'promoting'));
+    return down !== undefined && down.t > patroni.t && hasRestarted && !isByPatroni;
+  };
+  return nodes.length > 0 && nodes.every(wasStarted);
 }
 
 function whyNotFenced({ splitBrain, leadership, facts, injections }: Analysis): string {

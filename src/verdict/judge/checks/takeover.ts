@@ -1,6 +1,7 @@
 import type { Analysis } from '../analysis.js';
 import { faultTimeOf, outageUntilHeal } from '../drill/until-heal.js';
 import { fail, inconclusive, pass, type CheckDefinition } from './check.js';
+import { listTakeovers } from '../failover/succession.js';
 
 const EXPECTED = 'another node leads while the fault lasts';
 const NONE = 'No other node took over while the fault lasted';
@@ -11,6 +12,7 @@ export const takeover: CheckDefinition = {
   needsFaults: true,
   machineCanExplain: ({ scenario }) => scenario.expect.drill?.foretoldOutage !== 'until-heal',
   endless: outageUntilHeal,
+  quotes: ({ failedTo }) => failedTo === 'lead',
   judge: (analysis) => {
     if (!analysis.scenario.expect.drill?.takeover) return null;
     const successor = successorOf(analysis);
@@ -24,8 +26,12 @@ export const takeover: CheckDefinition = {
 /** The first other node that was seen to lead before the first heal began. */
 function successorOf(analysis: Analysis): string | null {
   const healMs = faultTimeOf(analysis)?.toMs ?? Infinity;
-  const first = analysis.failovers.find(({ leadership: { before, after }, milestones: { T4, T5, T6, T7, T8 } }) => {
-    return after !== null && after !== before && [T4, T5, T6, T7, T8].some((one) => one && one.atMs <= healMs);
+  const first = listTakeovers(analysis).find(({ leadership: { after }, milestones: { T4, T5, T6, T7, T8 } }) => {
+    return (
+      after !== null &&
+      after !== analysis.leadership.before &&
+      [T4, T5, T6, T7, T8].some((one) => one && one.atMs <= healMs)
+    );
   });
   return first?.leadership.after ?? null;
 }

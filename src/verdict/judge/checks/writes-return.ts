@@ -13,6 +13,7 @@ export const writesReturn: CheckDefinition = {
   machineCanExplain: ({ scenario }) => scenario.expect.drill?.foretoldOutage !== 'until-heal',
   endless: outageUntilHeal,
   needs: { acknowledgedWrites: true },
+  quotes: ({ failedTo }) => failedTo === 'lead',
   judge: (analysis) => {
     const expectation = analysis.scenario.expect.drill?.writesReturn;
     if (expectation === undefined) return null;

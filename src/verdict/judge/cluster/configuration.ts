@@ -66,6 +66,11 @@ function lacksHints({ postgresql, layout, suite }: Stack): boolean {
   return !hasChecksums && parseBoolean(postgresql?.['wal_log_hints']) === false;
 }
 
+/** The nodes on which use_pg_rewind is known to be off. The stack of a user's cluster does not tell. */
+export function findNodesWithoutRewind(stack: Stack, nodes: readonly string[]): string[] {
+  return stack.project ? [] : nodes.filter((node) => rewindOf(stack, [node]) === 'off');
+}
+
 /** That of the worst node. */
 function rewindOf(stack: Stack, nodes: readonly string[]): Configuration['rewind'] {
   const { patroni, local } = stack;

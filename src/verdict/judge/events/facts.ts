@@ -43,6 +43,7 @@ import type { ArchiveRestore } from '../../../history/archive-restore.js';
 import type { StepStage } from '../../../history/step-stage.js';
 import type { ClientConnect, ClientEnd, ClientStart, ClientWrite } from '../../../history/client.js';
 import { isAcknowledged } from '../writes/ledger.js';
+import type { LogError } from '../../../history/log-error.js';
 
 /**
  * The history by kind, each list in order of time. Built in one pass, so that no check has to walk the whole history.
@@ -80,6 +81,7 @@ export interface Facts {
   vipMoves: VipMove[];
   containers: ContainerState[];
   logs: LogLine[];
+  logErrors: LogError[];
   recoveryLogs: RecoveryLog[];
   databases: Database[];
   background: BackgroundLoad[];
@@ -105,6 +107,8 @@ export interface Facts {
   aborted: Aborted | null;
   /** The nodes that run PostgreSQL under Patroni. */
   patroniNodes: string[];
+  /** Those of them on which the stack turns use_pg_rewind off. */
+  nodesWithoutRewind?: string[];
   /** The nodes that keep a copy of the cluster's rows (components/consumer.ts). */
   consumerNodes: string[];
   /** The time of the last event. */
@@ -220,6 +224,7 @@ export function indexFacts(events: readonly HistoryEvent[], fallbackLoad: Load):
     vipMoves: before(kinds.of('vip')),
     containers: before(kinds.of('container')),
     logs: before(kinds.of('log')),
+    logErrors: before(kinds.of('log-error')),
     recoveryLogs: before(kinds.of('recovery-log')),
     databases: kinds.of('database'),
     background: kinds.of('background'),

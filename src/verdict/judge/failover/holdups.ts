@@ -9,6 +9,7 @@ import { durationOf, longest } from '../outage/outage.js';
 import type { Interval } from '../run-result.js';
 import type { FailoverFacts } from './failovers.js';
 import { holderAt, isPrimary, sawLeaderKey } from './leader.js';
+import { missedPromotion } from './promotion.js';
 
 /** What kept one node from leading while no node served as the leader. */
 export interface Holdup {
@@ -66,7 +67,9 @@ export function holdupsOf(analysis: Analysis): Holdup[] {
   const { facts, outage, failovers } = analysis;
   const { worst } = outage;
   if (!worst || !sawLeaderKey(analysis)) return [];
-  const changes = failovers.filter(({ leadership: { change } }) => change && isWithin(change, worst));
+  const changes = failovers.filter(
+    ({ leadership: { change } }) => change && isWithin(change, worst) && !missedPromotion(facts, change),
+  );
   const last = changes.at(-1);
   if (last && !outage.neverEnded) return holdupsOfElection(facts, last);
   const time = { fromMs: last?.leadership.change?.t ?? worst.fromMs, toMs: worst.toMs };
@@ -101,7 +104,10 @@ function holdupsIn(facts: Facts, time: Interval): Holdup[] {
     // A Patroni that logs is running, whatever keeps its answers from us.
     if (silence && isMostOf(silence, time) && !own.some(({ log }) => log.node === node && isWithin(log, silence)))
       return [{ node, kind: 'silent', silence: { fromMs: silence.fromMs, toMs: silence.toMs }, event: silence.id }];
-    const lastCycle = own.filter(({ log }) => log.t > (own.at(-1)?.log.t ?? 0) - cycleMs);
+    // After a failed pre_promote, Patroni keeps out of the election for ttl, and calls itself not the healthiest.
+    const lastCycle = own.filter(
+      ({ log, holdup }) => holdup.kind === 'pre-promote' || log.t > (own.at(-1)?.log.t ?? 0) - cycleMs,
+    );
     const [telling] = lastCycle.toReversed().sort((a, b) => a.rank - b.rank);
     return telling ? [telling.holdup] : [];
   });

@@ -12,5 +12,6 @@ export function lacksStandby(analysis: Analysis): boolean {
   const configuration = configurationOfRun(analysis);
   if (!configuration || !needsStandby(configuration)) return false;
   const others = facts.patroniNodes.filter((node) => node !== leadership.after);
-  return others.length > 0 && others.every((node) => lastingObstacleOf(facts, node));
+  const failing = analysis.nodeErrors.filter(({ failedTo }) => failedTo === 'stream').map(({ node }) => node);
+  return others.length > 0 && others.every((node) => failing.includes(node) || lastingObstacleOf(facts, node));
 }

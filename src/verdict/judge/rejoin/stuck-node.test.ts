@@ -9,11 +9,35 @@ describe('a node that does not come back', () => {
   it('is reported with the reason, which no busy machine excuses', () => {
     const events = stuckReplica({ error: 'timeline-forked' }).machine({ from: 5_000, to: 30_000 }).events();
     const { headline, cause, rejoin, checks } = judge(replicaStop({ rejoin: {} }), events);
-    const reason = "its WAL has diverged from the leader's, and Patroni did not run pg_rewind (see use_pg_rewind)";
+    const reason = "its WAL has diverged from the leader's, and Patroni did not run pg_rewind";
     expect(rejoin).toMatchObject({ ms: null, reason });
     expect(headline).toContain(`patroni3 did not come back: ${reason}.`);
     expect(cause).toBe(`patroni3 was healed and never streamed again: ${reason}.`);
     expect(checks.find(({ name }) => name === 'convergence')?.reason).toContain(`patroni3 is stuck: ${reason}.`);
+  });
+  it('points at use_pg_rewind only where that is off', () => {
+    const points = (node: string, builder = stuckReplica({ error: 'timeline-forked' })): boolean | undefined => {
+      const given = scenario({ stack: { local: { [node]: { use_pg_rewind: false } } } });
+      return judge(given, builder.events()).rejoin.reason?.includes('use_pg_rewind');
+    };
+    const checked = stuckReplica({ error: 'timeline-forked' }).log(
+      10_600,
+      'patroni3',
+      'following',
+      'Local timeline=1 lsn=0/1',
+    );
+    expect([points('patroni3'), points('patroni2'), points('patroni3', checked)]).toEqual([true, false, false]);
+  });
+  it.each([
+    ['0/3000000', true],
+    ['0/3000500', false],
+  ])('is blamed on the known bug after a check for a rewind at %s: %s', (lsn, isBug) => {
+    const builder = stuckReplica({ error: 'timeline-forked' })
+      .log(10_600, 'patroni3', 'following', `INFO: Local timeline=1 lsn=${lsn}`)
+      .log(12_000, 'patroni3', 'timeline-forked', 'timeline 1 before current recovery point 0/3000500');
+    const { cause, knownBugs } = judge(replicaStop(), builder.events());
+    expect(cause?.endsWith('That is the known bug killed-replica-ahead.')).toBe(isBug);
+    expect(knownBugs?.find(({ id }) => id === 'killed-replica-ahead')?.isShown).toBe(isBug);
   });
   it('may be due to a busy machine if Patroni refused its reinit', () => {
     const reinit = { fault: 'operation', target: 'patroni3', node: 'patroni3', injection: 2 };

@@ -3,6 +3,7 @@ import type { Facts } from '../events/facts.js';
 import { interruptedRewindIn } from './interrupted-rewind.js';
 import { wouldLogRepair } from './rejoin-means.js';
 import type { Recovery } from './rejoin.js';
+import { REWIND_CHECK, wasCheckedTooEarly } from './early-check.js';
 
 /** What keeps a node from following its leader. */
 export interface Obstacle {
@@ -24,7 +25,7 @@ const REASONS: Partial<Record<LogTag, string>> = {
 /** PostgreSQL 18 refuses such a slot, also one that was merely idle for too long. */
 const SLOT_LOST = 'the leader has invalidated its replication slot, and keeps no WAL for it';
 const REPAIRS: readonly LogTag[] = ['rewind-start', 'basebackup-start'];
-const REPAIRED: readonly LogTag[] = ['rewind-done', 'basebackup-done'];
+export const REPAIRED: readonly LogTag[] = ['rewind-done', 'basebackup-done'];
 
 /** Two attempts of a standby, 5 s apart (wal_retrieve_retry_interval). */
 const RETRIES_MS = 10_000;
@@ -32,7 +33,7 @@ const RETRIES_MS = 10_000;
 const WATCHED_MS = 60_000;
 
 /** The time in which Patroni and PostgreSQL each try twice. */
-function twoAttemptsMs({ config }: Facts): number {
+export function twoAttemptsMs({ config }: Facts): number {
   return 2 * (config?.patroni.loopWaitMs ?? 0) + RETRIES_MS;
 }
 
@@ -51,10 +52,11 @@ export function obstacleOf(facts: Facts, node: string, fromMs: number): Obstacle
   // An obstacle is logged with every attempt. One that no longer is has gone.
   if (!last || last.t < facts.load.toMs - twoAttemptsMs(facts)) return unloggedObstacle(facts, node, logs);
   const isLogged = wouldLogRepair(facts, node, { fromMs, toMs: facts.load.toMs });
+  const isOff = facts.nodesWithoutRewind?.includes(node) === true;
   const repairMs = logs.findLast(({ tag }) => REPAIRS.includes(tag))?.t ?? 0;
   const first = logs.find(({ tag, t }) => tag === last.tag && t > repairMs) ?? last;
   return {
-    reason: `${last.line.includes('can no longer access') ? SLOT_LOST : (REASONS[last.tag] ?? '')}${last.tag === 'timeline-forked' ? describeRewind(own, isLogged) : ''}`,
+    reason: `${last.line.includes('can no longer access') ? SLOT_LOST : (REASONS[last.tag] ?? '')}${last.tag === 'timeline-forked' ? describeRewind(own, isLogged, isOff) : ''}`,
     evidence: [...new Set([first.id, last.id])],
     isLasting: last.t - first.t >= twoAttemptsMs(facts),
   };
@@ -66,10 +68,13 @@ export function lastingObstacleOf(facts: Facts, node: string): Obstacle | null {
   return obstacle?.isLasting ? obstacle : null;
 }
 
-function describeRewind(logs: readonly LogLine[], isLogged: boolean): string {
+function describeRewind(logs: readonly LogLine[], isLogged: boolean, isOff: boolean): string {
   if (logs.some(({ tag }) => tag === 'rewind-failed')) return ', and pg_rewind failed';
   if (!isLogged || logs.some(({ tag }) => tag === 'rewind-start')) return '';
-  return ', and Patroni did not run pg_rewind (see use_pg_rewind)';
+  if (wasCheckedTooEarly(logs)) return ', and Patroni ruled out a rewind before that WAL was replayed';
+  // A step may have turned the setting on since the start.
+  const isStillOff = isOff && !logs.some(({ line }) => REWIND_CHECK.test(line));
+  return `, and Patroni did not run pg_rewind${isStillOff ? ' (see use_pg_rewind)' : ''}`;
 }
 
 /** For `watch`, which reads no logs, and for a PostgreSQL that logs to files. */

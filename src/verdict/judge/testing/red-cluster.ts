@@ -50,7 +50,7 @@ export const CLUSTER: Record<string, RedCase[]> = {
     {
       what: 'it changed and changed back',
       scenario: scenario({}, { leader: 'stays' }),
-      history: () => kill().keyPut(40_000, 'patroni1'),
+      history: () => kill().keyPut(40_000, 'patroni1').log(40_400, 'patroni1', 'accepting'),
       verdict: 'fail',
       reason: /led for a while/,
     },

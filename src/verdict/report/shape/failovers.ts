@@ -21,9 +21,10 @@ export function shownFailovers({ failovers = [], timings }: RunResult): ShownFai
 }
 
 /** "patroni2 took over from patroni1, timeline 1 → 2". */
-function describeFailover({ leaderBefore, leaderAfter, timelineBefore, timelineAfter }: Failover): string {
+function describeFailover({ leaderBefore, leaderAfter, timelineBefore, timelineAfter, wasPromoted }: Failover): string {
   const before = leaderBefore ?? 'an unknown leader';
   if (leaderAfter === null) return `No node took over from ${before}`;
+  if (wasPromoted === false) return `${leaderAfter} took the leader key but was not promoted`;
   const said =
     leaderAfter === leaderBefore
       ? `${before} lost the leader key and took it again`
