@@ -3,6 +3,7 @@ import type { Analysis } from './analysis.js';
 import { endedUnread, neverBegan } from './events/facts.js';
 import { sawLeaderKey } from './failover/leader.js';
 import { lastLeader } from './failover/failovers.js';
+import { describeUnpromoted, listTakeovers } from './failover/succession.js';
 import { formatList, plural } from './checks/check.js';
 import { longest, totalOf } from './outage/outage.js';
 import { formatOutages, outageTotals } from './outage/outage-totals.js';
@@ -162,7 +163,10 @@ function describeLoss({ clients, facts, ledger, leadership, splitBrain }: Analys
 }
 
 function describeLeader(analysis: Analysis): string {
-  const { leadership, rejoin, injections, failovers, facts } = analysis;
+  const { leadership, rejoin, injections, facts } = analysis;
+  const unpromoted = describeUnpromoted(analysis);
+  if (unpromoted !== null) return `${unpromoted}.`;
+  const failovers = listTakeovers(analysis);
   const { before, after, change, taken, timelineBefore, timelineAfter } = leadership;
   if (after === null) {
     if (!sawLeaderKey(analysis)) return 'Which node leads at the end is unknown.';
