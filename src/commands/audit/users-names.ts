@@ -6,7 +6,7 @@ export function withUsersNames(text: string, { nodes }: Pick<Configuration, 'nod
   // A stack file or a compose project has the very names of the run.
   if (nodes.every(({ name, label }) => name === label)) return text;
   return text.replaceAll(
-    /\bpatroni\d\b|(?<![\w.])(?:etcd|consul|zookeeper|dcs)(\d)\b/g,
+    /(?<!logs\/)\bpatroni\d\b|(?<![\w.])(?:etcd|consul|zookeeper|dcs)(\d)\b/g,
     (own, member?: string) => nodes.find(({ name }) => name === own)?.label ?? (member ? `DCS member ${member}` : own),
   );
 }
