@@ -7,7 +7,8 @@ description: >
   The leader is killed, and a standby that commits wait for right after it. With asynchronous replication the third node
   leads, without the writes that it has not got. With one synchronous standby, or a quorum of one, the third node may
   lack acknowledged writes and must not lead; with two it has them all. Watched for 40 s, twice the ttl. Made for every
-  replication mode (`--replication`), for docs/results/sync.md.
+  replication mode (`--replication`), for docs/results/sync.md. If the killed standby had more WAL than the third node,
+  the run can fail by the known bug killed-replica-ahead.
 reference: Patroni's docs/replication_modes.rst
 tags: [leader, replica, replication-modes]
 stack: { topology: haproxy, profile: fast }

@@ -112,7 +112,11 @@ export async function configurationOf(input: Input): Promise<Configuration> {
   return {
     patroni: config.patroni,
     version,
-    software: softwareOf(input, hasOwnProxy(stack) ? config : {}, topology),
+    software: {
+      ...softwareOf(input, hasOwnProxy(stack) ? config : {}, topology),
+      databaseNodes: nodes.length,
+      repairsDiverged: written.rewind !== 'off' && written.rewind !== 'no-hints',
+    },
     nodes: nodes.map((name) => ({ name, label: labelOf(input, name), tags: readTags(stack.tags?.[name], version) })),
     dcsMembers: dcs?.members,
     proxy:

@@ -83,3 +83,17 @@ it('moves only the stated programs of a stack file', async () => {
   const { stack } = await readInput(files);
   expect(withNearestPackages(stack, { patroni: '4.1.0' }).versions).toEqual({ patroni: 'forky' });
 });
+
+it.each([
+  ['4.0.7', 'nodes: 3', true],
+  ['4.1.0', 'nodes: 3', true],
+  ['4.0.8', 'nodes: 3', false],
+  [undefined, 'nodes: 3', false],
+  ['4.0.7', 'nodes: 2', false],
+  ['4.0.7', 'patroni: { postgresql: { use_pg_rewind: false } }', false],
+])('warns Patroni %s with %s of the replica that is never rewound: %s', async (patroni, text, warns) => {
+  const stack = join(directory, 'replicas.yaml');
+  writeFileSync(stack, text);
+  const warnings = await warningsOf(await readInput({ stack, running: { patroni } }), {});
+  expect(warnings.some(({ about }) => about === 'known-bug-killed-replica-ahead')).toBe(warns);
+});

@@ -41,6 +41,7 @@ function configurationOf(cluster: ClusterState, { running, dcs = [] }: Stated): 
     software: {
       releases: { ...statedReleases(running), patroni: members.map(({ version }) => version || running?.patroni) },
       usesEtcd: usesEtcd(dcs),
+      databaseNodes: members.length,
       synchronousNodeCount: cluster.synchronousNodeCount,
     },
     nodes: members.map((member) => ({ name: member.name, label: member.name, tags: tagsOf(member) })),

@@ -32,6 +32,9 @@ export interface Software {
   logsInToEtcd?: boolean | undefined;
   synchronousNodeCount?: number | undefined;
   hasDottedSettings?: boolean | undefined;
+  databaseNodes?: number | undefined;
+  /** Patroni rewinds a diverged node, or copies it anew. */
+  repairsDiverged?: boolean | undefined;
   /** HAProxy's ports with `shutdown-sessions`, and without the filter that keeps connections from freezing. */
   freezingPorts?: readonly ('write' | 'read')[] | undefined;
 }
@@ -57,6 +60,7 @@ export type BugSign =
   | 'dotted-setting-lost'
   | 'replica-answers-without-stream'
   | 'data-unusable'
+  | 'rewind-ruled-out-early'
   | 'second-node-let-in'
   | 'node-left-twice';
 
@@ -86,6 +90,8 @@ export interface KnownBug {
   faults: readonly RegExp[];
   /** A run without this sign has failed for another reason. */
   sign?: BugSign;
+  /** Nothing else leaves its sign. */
+  isSignProof?: true;
   /** A line that proves it, when the node that logs it then demotes itself. */
   demotesAfter?: RegExp;
 }

@@ -31,6 +31,12 @@ const SEVERAL_STANDBYS: Exposure = {
   holds: ({ patroni, synchronousNodeCount: count }) =>
     patroni.synchronousMode && !patroni.quorumCommit && (count === undefined ? undefined : count > 1),
 };
+/** Without a repair the replica stays out on any release. Where that setting is unknown, the bug's sign shows it. */
+const TWO_REPLICAS: Exposure = {
+  text: 'two or more replicas',
+  holds: ({ databaseNodes: count, repairsDiverged = true }) =>
+    repairsDiverged && (count === undefined ? undefined : count > 2),
+};
 const BASE_BACKUP = /^(operation reinit|wipe) on (leader|replica)/;
 
 /** For a bug whose beginning is not known: `oldest` is the first release that is known to have it. */
@@ -164,6 +170,20 @@ export const KNOWN_BUGS: readonly KnownBug[] = [
     upstream: [3403, 3404],
     fails: [],
     faults: [],
+  },
+  {
+    id: 'killed-replica-ahead',
+    program: 'patroni',
+    effect: 'a replica that crashes with more WAL than the next leader is never rewound, and serves old rows',
+    releases: seenSince('3.3.0', '3.3.9', '4.0.8', '4.1.1'),
+    exposedBy: TWO_REPLICAS,
+    upstream: [3457],
+    record: { presentIn: 'trixie', absentIn: 'forky' },
+    fails: ['convergence', 'rejoin', 'stale-reads'],
+    faults: [/ on replica/],
+    sign: 'rewind-ruled-out-early',
+    isSignProof: true,
+    workaround: 'Until then, restart Patroni on such a replica, which then rewinds it.',
   },
   {
     id: 'postmaster-kill-timeline',

@@ -2,6 +2,8 @@ import { isDcs } from '../../../cluster/components/dcs-models.js';
 import type { BugSign } from '../../../cluster/components/known-bugs/bug.js';
 import type { Analysis } from '../analysis.js';
 import type { Injection } from '../events/injections.js';
+import { wasCheckedTooEarly } from '../rejoin/early-check.js';
+import { lastingObstacleOf } from '../rejoin/stuck-node.js';
 
 /** A new leader that is well takes writes within this time. */
 const FIRST_WRITE_MS = 10_000;
@@ -43,6 +45,12 @@ export const BUG_SIGNS: Readonly<Record<BugSign, (analysis: Analysis, own: reado
       return last?.inRecovery === true && last.walReceiver !== 'streaming';
     }),
   'data-unusable': ({ facts }) => facts.logs.some(({ tag }) => tag === 'data-unusable'),
+  'rewind-ruled-out-early': ({ facts }, own) =>
+    own.some(
+      ({ node, beganMs }) =>
+        lastingObstacleOf(facts, node) !== null &&
+        wasCheckedTooEarly(facts.logs.filter((log) => log.node === node && log.t > beganMs)),
+    ),
   'second-node-let-in': (_analysis, own) => own.some(({ effective }) => effective?.outcome !== 'refused'),
   'node-left-twice': (_analysis, own) =>
     own.some(({ node, healed }) =>

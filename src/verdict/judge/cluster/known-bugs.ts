@@ -39,7 +39,7 @@ export function knownBugsOf(analysis: Analysis, checks: readonly Check[]): BugOf
       id: bug.id,
       text: `${describeBug(found)}.`,
       remedy: describeRemedy(found),
-      isShown: isShown(bug, analysis),
+      isShown: (fits && bug.isSignProof === true) || isShown(bug, analysis),
       mayExplain: fits ? failed.filter((name) => bug.fails.includes(name) && showsHarm(name, analysis)) : [],
     };
   });

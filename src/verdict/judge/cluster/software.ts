@@ -43,6 +43,7 @@ export function setupOf({ facts, scenario: { stack } }: Analysis, config = facts
     // A checkout has the number of the release before it, whatever was fixed since.
     releases: { patroni: stack.patroniSource ? [] : [versions.patroni], haproxy: [versions['haproxy']] },
     usesEtcd: usesEtcd(nodes),
+    databaseNodes: facts.patroniNodes.length,
     patroni: config.patroni,
   };
 }
