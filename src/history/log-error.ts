@@ -11,7 +11,7 @@ export interface LogError extends Base {
   message: string;
   count: number;
   /** The number of its line in the run's copy of the log, from 1. */
-  line: number;
+  lineNumber: number;
   /** The log on a user's host, such as "the journal of patroni.service". Absent for the output of a container. */
   source?: string;
   tag?: LogTag;

@@ -4,7 +4,7 @@ import { tagOf } from './log-tags.js';
 import { maskMessage } from './mask-secrets.js';
 import { maskCommand } from '../../targets/scripts/mask-command.js';
 
-export type LogPosition = Pick<LogError, 't' | 'unc' | 'src' | 'node' | 'line' | 'source'>;
+export type LogPosition = Pick<LogError, 't' | 'unc' | 'src' | 'node' | 'lineNumber' | 'source'>;
 export type ReadError = Omit<LogError, 'id' | 'kind' | 'count'>;
 
 /** The FATAL messages with which PostgreSQL refuses or ends a client's session. The server itself goes on. */
@@ -104,8 +104,12 @@ export class ErrorReader {
   }
 
   private readOutput(line: string, at: LogPosition): void {
-    if (OF_TOOL.test(line)) return this.report({ program: 'command', parts: [line], at });
-    if (line.startsWith(TRACEBACK)) return this.beginTraceback(at);
+    if (OF_TOOL.test(line)) this.report({ program: 'command', parts: [line], at });
+    else if (line.startsWith(TRACEBACK)) this.beginTraceback(at);
+    else this.readContinuation(line, at);
+  }
+
+  private readContinuation(line: string, at: LogPosition): void {
     const open = this.open.get('patroni');
     const isOfTraceback = this.isInTraceback && EXCEPTION.test(line);
     this.isInTraceback = line.startsWith('  ') || (this.isInTraceback && !isOfTraceback);

@@ -17,7 +17,7 @@ function record(lines: readonly string[]): LogError[] {
   const events: LogError[] = [];
   const recorder = new ErrorRecorder((event) => void events.push(event as LogError));
   for (const [index, line] of lines.entries())
-    recorder.read(line, { t: 10 * index, unc: 0, src: 'log:db2', node: 'db2', line: index + 1 });
+    recorder.read(line, { t: 10 * index, unc: 0, src: 'log:db2', node: 'db2', lineNumber: index + 1 });
   recorder.flush();
   return events;
 }
@@ -80,7 +80,7 @@ it.each([
 
 it('counts a flood in one event a second', () => {
   const flood = Array.from({ length: 250 }, (_, index) => `${PG}FATAL:  nothing at 0/${index.toString(16)}`);
-  expect(record(flood).map(({ count, line }) => [count, line])).toEqual([
+  expect(record(flood).map(({ count, lineNumber }) => [count, lineNumber])).toEqual([
     [100, 100],
     [100, 200],
     [50, 250],

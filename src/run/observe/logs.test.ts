@@ -59,7 +59,11 @@ it("records an error in a host's journal with its line in the masked copy", asyn
   const logsDir = mkdtempSync(join(tmpdir(), 'logs-'));
   const log = new LogObserver({
     remoteOf: () => remote as unknown as Remote,
-    node: { name: 'db1', role: 'patroni', logs: [{ kind: 'journal', unit: 'patroni.service' }] } as StackNode,
+    node: {
+      name: 'db1',
+      role: 'patroni',
+      logs: [{ kind: 'journal', unit: 'patroni.service' }],
+    } as unknown as StackNode,
     logsDir,
     clock: { now: () => END_MS, fromWall: Number, toWall: () => BEGIN_MS },
     record: (event) => void events.push(event),
@@ -68,6 +72,8 @@ it("records an error in a host's journal with its line in the masked copy", asyn
   await log.follow();
   await log.stop();
   const message = 'no login with password=[hidden]';
-  expect(events).toMatchObject([{ kind: 'log-error', message, line: 3, source: 'the journal of patroni.service' }]);
+  expect(events).toMatchObject([
+    { kind: 'log-error', message, lineNumber: 3, source: 'the journal of patroni.service' },
+  ]);
   expect(readFileSync(join(logsDir, 'db1.log'), 'utf8').split('\n')[2]).toContain(message);
 });

@@ -182,7 +182,7 @@ export class LogObserver implements Observer {
     const at = { t: clock.fromWall(wallMs - offset), unc: unc + uncMs, src: `log:${name}` };
     const { t } = at;
     const title = this.titles.get(source);
-    const place = { node: name, line: this.writtenLines + 1, ...(title !== undefined && { source: title }) };
+    const place = { node: name, lineNumber: this.writtenLines + 1, ...(title !== undefined && { source: title }) };
     this.writtenLines += text.split('\n').length;
     // A masked line of CSV or JSON no longer parses, so the recorder masks what it takes.
     if (node.role === 'patroni') this.errors.read(raw, { ...at, ...place });

@@ -10,7 +10,8 @@ const UNTIL_END = [12, 17, 22, 27];
 
 function addErrors(builder: HistoryBuilder, seconds: number[], error: Partial<LogError> = {}): HistoryBuilder {
   const usual = { kind: 'log-error', unc: 0, src: 'log', node: 'patroni3', program: 'postgresql', count: 2 } as const;
-  for (const second of seconds) builder.add({ ...usual, t: second * 1000, line: second, message: 'no luck', ...error });
+  for (const second of seconds)
+    builder.add({ ...usual, t: second * 1000, lineNumber: second, message: 'no luck', ...error });
   return builder;
 }
 

@@ -10,12 +10,13 @@ import { STALLED_MS } from './streaming.js';
 import { REPAIRED, twoAttemptsMs } from './stuck-node.js';
 
 /** The error that a node logged while it failed to stream, or to become the primary. */
-export interface NodeError extends Pick<LogError, 'node' | 'program' | 'message' | 'line' | 'source'> {
+export interface NodeError extends Pick<LogError, 'node' | 'program' | 'message' | 'source'> {
   failedTo: 'stream' | 'lead';
   /** How often the node logged it since the first fault. */
   count: number;
   /** The copy of the log, relative to the run's directory. `line` is that of the last repeat. */
   file: string;
+  line: number;
   event: number;
 }
 
@@ -134,7 +135,7 @@ function chooseError(facts: Facts, failure: Failure, routine: ReadonlySet<string
     (a, b) => rank(a.last) - rank(b.last) || b.last.message.length - a.last.message.length,
   );
   if (!best) return undefined;
-  const { program, message, line, source, id } = best.last;
+  const { program, message, lineNumber: line, source, id } = best.last;
   const place = { file: `logs/${node}.log`, line, ...(source !== undefined && { source }) };
   return { node, failedTo, program, message, count: best.count, ...place, event: id };
 }
