@@ -2,7 +2,7 @@ import type { LogError } from '../../history/log-error.js';
 import { parseLogEntry, type LogEntry } from './log-entry.js';
 import { tagOf } from './log-tags.js';
 import { maskMessage } from './mask-secrets.js';
-import { maskCommand } from '../../targets/scripts/mask-command.js';
+import { maskCommand } from '../../core/mask-command.js';
 
 export type LogPosition = Pick<LogError, 't' | 'unc' | 'src' | 'node' | 'lineNumber' | 'source'>;
 export type ReadError = Omit<LogError, 'id' | 'kind' | 'count'>;

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { leaveRunning } from '../../core/programs.js';
 import { timeout } from '../../core/timeouts.js';
 import { within } from '../../core/wait.js';
-import { maskCommand } from './mask-command.js';
+import { maskCommand } from '../../core/mask-command.js';
 
 /**
  * A host without power cannot undo anything. So a process of this machine switches it off, and on again when its input
