@@ -77,6 +77,7 @@ export interface ImportedStack {
     env: readonly EnvEntry[];
     haproxy?: HaproxySource | undefined;
     hosts?: HostFacts | undefined;
+    cluster?: RunningCluster | undefined;
     onHosts: ReadonlyMap<string, NodeFacts>;
   };
 }
@@ -241,7 +242,7 @@ async function importSources(sources: Sources, refusesBroken: boolean): Promise<
     programs: [...way.programs, ...poolers.programs, ...dcsPrograms],
     changes,
   };
-  const read = { dynamic, nodes: files, env, haproxy: proxyFiles.haproxy, hosts, onHosts };
+  const read = { dynamic, nodes: files, env, haproxy: proxyFiles.haproxy, hosts, cluster, onHosts };
   return {
     stack,
     members: members.list(),
