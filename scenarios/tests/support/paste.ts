@@ -11,7 +11,7 @@ export async function pasteRunbook(
   way: 'forth' | 'back',
   env: Record<string, string> = {},
 ): Promise<{ output: string; stoppedAt: string | undefined }> {
-  const [forth = '', back = ''] = readFileSync(join(directory, 'runbook.md'), 'utf8').split(/^#+ The way back/m);
+  const [forth = '', back = ''] = readFileSync(join(directory, 'runbook.md'), 'utf8').split(/^#+ Rollback/m);
   const codeOf = (text: string): string[] =>
     [...text.matchAll(/^ *```\n([^]*?)^ *```$/gm)].map(([, code = '']) => code);
   const input = (way === 'forth' ? codeOf(forth) : [codeOf(forth)[0], ...codeOf(back)]).join('');

@@ -14,7 +14,7 @@ import { describeEdit, nameSetting, placeOf } from './places.js';
 import type { Plan } from './plan.js';
 import { sentence } from './report/words.js';
 import type { AuditResult, DrillOutcome, Finding, Observation, Remark, TriedFix } from './result.js';
-import { describeEnactment } from './runbook/instructions.js';
+import { describeEnactment } from './runbook/preconditions.js';
 import type { Proof } from './runbook/proof.js';
 import { quoteLog, withUsersNames } from './users-names.js';
 

@@ -3,7 +3,7 @@ import type { Sign } from '../../history/no-cluster.js';
 import type { DrillSummary } from '../../verdict/judge/drill/summary.js';
 import type { CancelledCounts, Verdict } from '../../verdict/judge/run-result.js';
 import type { HarmKind, Severity } from '../../verdict/rules/rule.js';
-import type { Operation } from '../../scenario/steps/operations.js';
+import type { ScriptStep } from '../../run/change/script/shell.js';
 import type { FileList } from '../../targets/import/folder/file-list.js';
 import type { ClusterPicture } from './cluster/describe.js';
 import type { Difference } from '../../history/cluster-state.js';
@@ -169,11 +169,7 @@ export interface Remedies {
   byHand: string[];
 }
 
-export interface RunbookStep {
-  text: string;
-  commands: string[];
-  /** What a twin does for it. A step on the user's own files has none. */
-  operation?: Operation;
+export interface RunbookStep extends ScriptStep {
   state?: 'done' | 'failed' | 'not-tried';
   /** The write outages of the rehearsal that began during it. */
   outageMs?: number;

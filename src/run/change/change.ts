@@ -5,8 +5,7 @@ import type { BoundOperation } from '../../scenario/steps/actions.js';
 import { resolveStack } from '../../cluster/topology/resolve-stack.js';
 import type { RunOptions, RunState } from '../run-state.js';
 import type { StackRequest } from '../stack/stack-pool.js';
-import { requireDocker } from '../../infra/remote/docker.js';
-import { carryOut } from './operations.js';
+import { prepareOperations } from './rehearse.js';
 
 /** The code of the error of a change before the load. */
 export const CHANGE_FAILED = 'CHANGE_FAILED';
@@ -30,23 +29,18 @@ export async function requestOf({ scenario, topology, settings, seed }: RunOptio
 }
 
 /** The operations of the scenario's change, ready to run on this cluster. @throws UsageError without a change. */
-export function operationsOf({ options, signal }: RunState, cluster: Cluster): BoundOperation[] {
+export function operationsOf(run: RunState, cluster: Cluster): Promise<BoundOperation[]> {
+  const { options } = run;
   const { change } = options.scenario;
   if (!change || options.project) throw new UsageError('expected a scenario with a `change`, on a stack of its own');
-  return change.operations.map((operation) => ({
-    label: operation.do,
-    carryOut: async () => {
-      const stacks = { before: await resolveStack(change.before), after: await resolveStack(change.after) };
-      await carryOut(operation, { docker: requireDocker(options.engine).docker, cluster, stacks, signal });
-    },
-  }));
+  return prepareOperations(run, cluster, change);
 }
 
 /** Makes the change on a new stack, unless a step does. @throws EnvironmentError `CHANGE_FAILED` */
 export async function changeBeforeLoad(run: RunState, cluster: Cluster): Promise<void> {
   const { scenario } = run.options;
   if (!scenario.change || changesUnderLoad(scenario)) return;
-  for (const operation of operationsOf(run, cluster)) {
+  for (const operation of await operationsOf(run, cluster)) {
     await operation.carryOut().catch((cause: unknown) => {
       const message = `the change failed at ${operation.label}: ${messageOf(cause)}`;
       throw new EnvironmentError(message, { code: CHANGE_FAILED, cause });

@@ -3,7 +3,7 @@ import { parseComparison, parseCount } from '../../core/comparison.js';
 import { duration, durationOr } from '../../core/duration.js';
 import { parsed } from '../../core/parsed.js';
 import { MB, parseSize, sizeSchema } from '../../core/size.js';
-import { operationSchema } from '../steps/operations.js';
+import { operationSchema, variantSchema } from '../steps/operations.js';
 import { stepSchema } from '../steps/registry.js';
 import { passThroughShape, inOnePlace } from '../../cluster/topology/pass-through-settings.js';
 import { changesSchema } from '../../cluster/topology/changes.js';
@@ -286,7 +286,12 @@ const sideSchema = z.unknown().pipe(plainSchema.shape.stack);
 
 export const scenarioSchema = plainSchema.extend({
   change: z
-    .strictObject({ before: sideSchema, after: sideSchema, operations: z.array(operationSchema).min(1) })
+    .strictObject({
+      before: sideSchema,
+      after: sideSchema,
+      operations: z.array(operationSchema).min(1),
+      variant: variantSchema.optional(),
+    })
     .optional()
     .describe(
       'A runbook, as `audit` writes it. The stack starts as `before`. The operations run at the step `change`, or ' +

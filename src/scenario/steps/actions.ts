@@ -23,7 +23,7 @@ export interface ActionContext extends RunContext {
   /** Hands the lead to a node unless it has it, and waits for a whole cluster. */
   tryLeader: (node: StackNode, timeoutMs: number) => Promise<LeadOutcome>;
   /** Those of the scenario's `change`. */
-  operations: () => BoundOperation[];
+  operations: () => Promise<BoundOperation[]>;
 }
 
 export interface BoundOperation {

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 
-/** What an administrator does to a running cluster. A runbook prints these, and a twin carries them out. */
+/** What an administrator does to a running cluster. run/change/script turns these into shell text. */
 
 const side = z.enum(['before', 'after']).describe('One of the two stacks of the change.');
 const nodes = z.array(z.string()).min(1);
@@ -22,6 +22,16 @@ export const operationSchema = z.discriminatedUnion('do', [
   z.strictObject({ do: z.enum(['reload-haproxy', 'verify-members', 'verify-watchdog', 'verify-routes']) }),
 ]);
 
+export const variantSchema = z
+  .strictObject({
+    source: z.enum(['files', 'rest', 'hosts']).describe('What the audit has read.'),
+    writes: z
+      .array(z.enum(['nodes', 'proxies']))
+      .describe('Whose files the commands write. Others are edited by hand.'),
+  })
+  .describe('Selects the commands that the audit has printed for these operations.');
+
+export type ScriptVariant = z.infer<typeof variantSchema>;
 export type Operation = z.infer<typeof operationSchema>;
 export type Side = z.infer<typeof side>;
 

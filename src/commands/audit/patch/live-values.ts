@@ -1,39 +1,10 @@
 import { listOf, valueAt } from '../../../cluster/components/patroni/node-config.js';
-import { tryPyYaml } from '../../../cluster/components/patroni/pyyaml.js';
 import type { Edit } from '../../../verdict/rules/edit.js';
 import { pathsInStack } from '../edit-stack.js';
 import type { Input } from '../input.js';
 import { oldNameOf, pathIn } from '../places.js';
-import { printLines, words } from '../runbook/shell.js';
-
-/** A key of the dynamic configuration that a change overwrites. Undefined is a key that is not set. */
-export interface Overwrite {
-  key: string;
-  audited: unknown;
-  wanted: unknown;
-}
-
-export const HBA_KEY = 'postgresql.pg_hba';
-
-/**
- * Python that reads the output of `show-config`, and prints `KEY=JSON` for each key among its arguments. It fails on an
- * empty input, in which every key would seem to be unset. A parameter's name may have dots.
- */
-export const PRINT_VALUES =
-  'import functools, json, sys, yaml; c = dict(yaml.safe_load(sys.stdin)); ' +
-  '[print(k + "=" + json.dumps(functools.reduce(lambda v, n: (v or {}).get(n), k.split(".", 2), c), ' +
-  'separators=(",", ":"), ensure_ascii=False)) for k in sys.argv[1:]]';
-
-/** A line as `PRINT_VALUES` prints it. */
-export function valueLine(key: string, value: unknown): string {
-  return `${key}=${JSON.stringify(value ?? null)}`;
-}
-
-/** What follows `edit-config -s`. That reads a value as YAML, in which a bare `on` is `true`. */
-export function setArgument(key: string, value: unknown): string {
-  const isPlain = typeof value === 'string' && valueAt(tryPyYaml(`value: ${value}`)?.value, ['value']) === value;
-  return isPlain ? `${key}=${value}` : valueLine(key, value);
-}
+import { printLines, words } from '../../../run/change/script/shell.js';
+import { HBA_KEY, PRINT_VALUES, setArgument, valueLine, type Overwrite } from '../../../run/change/script/values.js';
 
 export function isOfDynamicHba({ stack }: Input, edit: Edit): boolean {
   return edit.of === 'hba' && stack.layout?.nodes[edit.nodes[0] ?? '']?.postgres?.hbaFrom === 'dynamic';

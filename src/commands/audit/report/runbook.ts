@@ -36,10 +36,10 @@ export function runbookSection(result: AuditResult): Section | undefined {
     {
       title: 'Steps',
       foldedIn: ['html'],
-      blocks: [numbered(steps), back.length > 0 && { only: ['terminal'], blocks: 'The way back is in runbook.md.' }],
+      blocks: [numbered(steps), back.length > 0 && { only: ['terminal'], blocks: 'The rollback is in runbook.md.' }],
     },
     {
-      title: 'The way back (not rehearsed)',
+      title: 'Rollback (not rehearsed)',
       foldedIn: ['html', 'terminal'],
       blocks: numbered(back),
     },

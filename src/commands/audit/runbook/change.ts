@@ -10,6 +10,8 @@ import { combineFixes, type CombinedFixes } from '../patch/combine-fixes.js';
 import { secondAudit, withShortfalls } from '../patch/second-audit.js';
 import { standardOf, type Plan, type Trial } from '../plan.js';
 import { operationsFor } from './order.js';
+import { editFiles } from '../patch/file-edits.js';
+import { chooseVariant } from './users-site.js';
 
 /** All fixes together, as a change to a running cluster. */
 export interface Change extends CombinedFixes {
@@ -45,7 +47,8 @@ export async function planChange(
 
 /** The name of the run of a drill, or of the `rehearsal`, with a change. */
 export function keyWith({ id }: Change, name: string): string {
-  return `${name}--change-${id}`;
+  // A stored rehearsal without this ending has not run the shell text, so a resumed audit does not take it.
+  return `${name}--change-${id}${name === NO_FAULT.name ? '-sh' : ''}`;
 }
 
 /** The same steps as before the change, judged by what the changed configuration promises. */
@@ -68,7 +71,7 @@ export function changedTrial(change: Change, drill: Drill): Trial {
 /** A drill on a twin that starts without the fixes, and gets them by the runbook. @throws as prepareDrill */
 export async function prepareChanged(
   plan: Plan,
-  { operations }: Change,
+  { operations, edits }: Change,
   { drill, stack, standard }: Trial,
   additions: Additions,
 ): Promise<Runnable> {
@@ -76,8 +79,9 @@ export async function prepareChanged(
   const { scenario, loopShare } = await prepareDrill(drill, stack, standard, additions);
   // The fault has to hit the node at which it did harm.
   const after = { ...scenario.stack, firstLeader: before.firstLeader };
+  const variant = chooseVariant(plan.input, editFiles(plan.input, edits, plan.standard.configuration.version).files);
   return {
-    scenario: { ...scenario, stack: after, change: { before, after, operations } },
+    scenario: { ...scenario, stack: after, change: { before, after, operations, variant } },
     loopShare,
     ...(await resolveStack(after)),
   };

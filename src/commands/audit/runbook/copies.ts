@@ -1,6 +1,5 @@
 import { basename, dirname, resolve } from 'node:path';
-import { shellQuoted } from '../../../core/shell.js';
-import { shownPath } from '../../../core/shown-path.js';
+import { copyToHost, type Replacement } from '../../../run/change/script/replacements.js';
 import { labelOf, type Input } from '../input.js';
 import { filesOf } from '../patch/node-files.js';
 import { realPathOf, type PatchedFiles } from '../patch/patched-files.js';
@@ -12,17 +11,6 @@ import { realPathOf, type PatchedFiles } from '../patch/patched-files.js';
 
 const PATRONI_YML = '/etc/patroni/patroni.yml';
 const HAPROXY_CFG = '/etc/haproxy/haproxy.cfg';
-
-/** The commands that change one file on a host. */
-export interface Replacement {
-  isOfProxy: boolean;
-  /** Whether the file is the audited one, before anything has changed. */
-  check: string;
-  /** Checks that again, keeps a backup, and writes. It passes over a file that is written already. */
-  write: string;
-  /** It stops at a file that has changed since, and does nothing without a backup. */
-  restore: string;
-}
 
 /** A path below /etc is the host's own, also in a folder that mirrors the host. */
 function likelyPath(file: string, usual: string): string {
@@ -75,28 +63,5 @@ export function copiesOf(input: Input, files: PatchedFiles, backup: string): Rep
     ...proxyPaths(input).flatMap(({ file, path }) => (file ? { file, path } : [])),
   ]
     .filter(({ file }) => patched.includes(realPathOf(file)))
-    .map((copy) => replacementOf(copy, backup));
-}
-
-/** `patch -b` has kept the audited file as `<file>.<backup>`. Without a host, the file is HAProxy's. */
-function replacementOf(
-  { file, path, host }: { file: string; path: string; host?: string },
-  backup: string,
-): Replacement {
-  const place = `${host ?? '"$proxy"'} ${shellQuoted(path)}`;
-  const read = `on ${host ?? '"$proxy"'} cat ${shellQuoted(path)}`;
-  const [audited, patched] = [localWord(`${realPathOf(file)}.${backup}`), localWord(file)];
-  return {
-    isOfProxy: host === undefined,
-    check: `${read} | diff - ${patched}`,
-    // The audit may have run on that very host, whose file `patch` has then changed already.
-    write: `{ ${read} | cmp -s - ${patched} || { ${read} | cmp - ${audited} &&\n  replace ${place} cat < ${patched}; }; }`,
-    restore: `restore ${place}`,
-  };
-}
-
-/** A path that no program takes for an option. */
-export function localWord(path: string): string {
-  const shown = shownPath(path);
-  return shellQuoted(shown.startsWith('-') ? `./${shown}` : shown);
+    .map((copy) => copyToHost({ ...copy, realFile: realPathOf(copy.file) }, backup));
 }

@@ -96,7 +96,7 @@ async function audit({ files, hosts, options, objectives = OBJECTIVES }: Site, p
   return { ...runbook, ...remedies, own, far, patch, paste, said: said.join('\n') };
 }
 
-/** Carries out the runbook and its way back. Returns the files on the hosts that were changed in between. */
+/** Carries out the runbook and its rollback. Returns the files on the hosts that were changed in between. */
 async function carryOut(site: Site) {
   const audited = await audit(site);
   const { own, far, paste, patch, patchCommand, said } = audited;
@@ -133,7 +133,7 @@ function shared(change = NO_WATCHDOG, ofEnv = all()): Site {
   };
 }
 
-describe('the printed commands change exactly the patched files, and the way back restores them', () => {
+describe('the printed commands change exactly the patched files, and the rollback restores them', () => {
   const fixable = Object.entries<Case>(CASES).filter(([, { rules, isByHand }]) => rules.length > 0 && !isByHand);
   it.for(fixable)('for %s', async ([, one]) => {
     await carryOut(sample(one));
@@ -206,7 +206,7 @@ describe('the printed commands change exactly the patched files, and the way bac
 });
 
 describe('a runbook that is pasted whole', () => {
-  it('replaces no file of a host that differs, nor of the hosts after it, and the way back none either', async () => {
+  it('replaces no file of a host that differs, nor of the hosts after it, and the rollback none either', async () => {
     const { paste, far } = await audit(sample({ change: NO_WATCHDOG }));
     write(join(far, 'db1', YML), 'password: another\n');
     const before = snapshot(far);
@@ -228,7 +228,7 @@ describe('a runbook that is pasted whole', () => {
     expect([paste('back'), snapshot(own), snapshot(far)]).toEqual(['', ...before]);
   });
 
-  it('keeps on the way back a line that was added to a file after the change', async () => {
+  it('keeps in the rollback a line that was added to a file after the change', async () => {
     const { paste, far } = await audit(sample({ change: NO_WATCHDOG }));
     const path = join(far, 'db2', YML);
     paste('forth');

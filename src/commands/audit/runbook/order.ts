@@ -1,11 +1,11 @@
 import type { Edit } from '../../../verdict/rules/edit.js';
 import type { Operation, Side } from '../../../scenario/steps/operations.js';
 import { enactmentOf, type Enactment } from '../patch/enactment.js';
-import { HBA_KEY, overwritesOf, setArgument } from '../patch/live-values.js';
+import { overwritesOf } from '../patch/live-values.js';
 import { editFiles } from '../patch/file-edits.js';
 import type { Plan } from '../plan.js';
-import { TIMERS } from './dynamic-steps.js';
-import { restAccessOf } from './rest-access.js';
+import { HBA_KEY, setArgument, TIMERS } from '../../../run/change/script/values.js';
+import { findRestAccess } from './users-site.js';
 
 type Enacted = Enactment & { edit: Edit };
 
@@ -25,7 +25,7 @@ export function operationsFor(
   const { nodes = {}, paused = false } = input.stack.layout ?? {};
   // patronictl pauses through the REST API, which may turn it away.
   const mayRefuse =
-    restAccessOf(input).lacksAuthority ||
+    findRestAccess(input).lacksAuthority ||
     Object.values(nodes).some(({ rest }) => rest?.allowlist || rest?.allowsMembers) ||
     edits.some((edit) => edit.of === 'node' && edit.path[0] === 'restapi');
   const way = mayRefuse ? { inDcs: true } : {};

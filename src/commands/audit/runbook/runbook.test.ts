@@ -42,7 +42,7 @@ describe('a runbook', () => {
     expect(commands).toMatch(/diff .*chown postgres.*\npatch .*cmp .*replace db1 .*patronictl -c \S+ pause --wait/s);
   });
 
-  it('opens the allowlist before failsafe_mode, and closes it afterwards on the way back', async () => {
+  it('opens the allowlist before failsafe_mode, and closes it afterwards in the rollback', async () => {
     const { steps, back, fixes } = await runbookOf({
       change: all(CASES['allowlist-blocks-failsafe'].change, drop('failsafe_mode')),
     });
@@ -91,7 +91,7 @@ describe('a runbook', () => {
     expect(order((await runbookOf(CASES.paused)).steps)).toBe('verify-device resume');
   });
 
-  it('restarts the leader first on the way back, where a limit falls again', async () => {
+  it('restarts the leader first in the rollback, where a limit falls again', async () => {
     const { back } = await runbookOf(CASES['rewind-without-hints']);
     expect(order(back)).toBe('edit-config restart-leader restart-replicas');
   });

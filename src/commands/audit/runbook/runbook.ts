@@ -1,19 +1,16 @@
 import type { RunResult } from '../../../verdict/judge/run-result.js';
-import type { Operation, Side } from '../../../scenario/steps/operations.js';
+import { writeScript } from '../../../run/change/script/script.js';
 import { remarkOf } from '../findings.js';
 import { editFiles } from '../patch/file-edits.js';
 import { remediesFor } from '../patch/remedies.js';
 import type { Plan } from '../plan.js';
 import type { Finding, Observation, Remedies, Runbook, RunbookFix, RunbookStep } from '../result.js';
 import type { Change } from './change.js';
-import { initialSteps, patchSteps } from './file-steps.js';
-import { instructionsFor, preconditionsOf, type Setup } from './instructions.js';
-import { functionsStep } from './functions.js';
-import { machinesOf, patronictl } from './machines.js';
-import { inTurn, OPEN_WAY_BACK, type Instruction } from './shell.js';
 import { operationsFor } from './order.js';
 import type { RehearsalOutcome } from './rehearsal.js';
 import { byHandOf, runbookOnPods } from './on-pods.js';
+import { preconditionsOf } from './preconditions.js';
+import { describeUsersSite } from './users-site.js';
 
 /** What the twins have shown of a change. */
 export interface Evidence {
@@ -63,20 +60,18 @@ export function writeRunbook(
     ? { remedies: ofPods, patch: null }
     : remediesFor(plan.input, edits, { patchPath, version: plan.standard.configuration.version });
   const files = editFiles(plan.input, edits, plan.standard.configuration.version);
-  const machines = machinesOf(
-    plan.input,
-    plan.standard.configuration.nodes.map(({ name }) => name),
-  );
-  const setup = { ...plan, ...files, edits, operations, machines, backup: `before-${change.id}` };
-  const steps = inTurn(forwardSteps(setup, remedies, rehearsal?.result), 'after');
-  const back = inTurn(backSteps(setup, remedies, operationsFor(plan, edits, 'before')), 'before');
+  const site = describeUsersSite(plan, change, files, { patchPath, patchCommand: remedies.patchCommand });
+  const { steps, back } = writeScript(site, operationsFor(plan, edits, 'before'));
   const runbook = {
     ...outcome,
     run: rehearsal?.run ?? null,
     fixes,
-    preconditions: edits.length === 0 ? [] : preconditionsOf(setup),
-    steps: edits.length === 0 ? [] : [functionsStep(setup, [...steps, ...back], patchPath), ...steps],
-    back: edits.length === 0 ? [] : [OPEN_WAY_BACK, ...back],
+    preconditions: edits.length === 0 ? [] : preconditionsOf(plan.input, site, files.left),
+    steps: steps.map((step) => ({
+      ...step,
+      ...(step.operation && seenOf(operations.indexOf(step.operation), rehearsal?.result)),
+    })),
+    back,
     warningsAfter: change.warningsAfter.map(({ about, severity, text }) => ({
       rule: about,
       severity,
@@ -100,47 +95,6 @@ function whyOf({ about, text, causedBy }: Change['made'][number], { warnings }: 
   const own = warnings.find((one) => one.about === about);
   if (own && (!own.isGuess || causedBy === undefined)) return own.text;
   return `after ${causedBy === undefined ? 'the other fixes' : `the fix of \`${causedBy}\``}: ${text}`;
-}
-
-function stepsOf(operation: Operation, setup: Setup, as: Side, seen: Partial<RunbookStep> = {}): Instruction[] {
-  const steps = instructionsFor(operation, setup, as);
-  return steps.map((step, index) => (index === steps.length - 1 ? { ...step, operation, ...seen } : step));
-}
-
-/** The first step also makes the checks of all others, so that a cluster that has drifted is not changed halfway. */
-function forwardSteps(setup: Setup, { patchCommand }: Remedies, result: RunResult | undefined): Instruction[] {
-  const steps = setup.operations.map((operation, index) => stepsOf(operation, setup, 'after', seenOf(index, result)));
-  // The device comes before the patch, which may be applied to the very file that Patroni reads.
-  const patchAt = setup.operations.findIndex((one) => one.do !== 'verify-members' && one.do !== 'add-watchdog');
-  const patching = patchSteps(setup, patchCommand, 'after');
-  const [first, ...others] = [...steps.toSpliced(patchAt, 0, patching).flat(), ...initialSteps(setup, 'after')];
-  if (!first) return [];
-  const checks = new Set(others.flatMap(({ early = [] }) => early));
-  const keep = `${patronictl(setup.input, ['show-config'])} > "$saved/show-config"`;
-  return [{ ...first, commands: [...first.commands, ...checks, keep] }, ...others];
-}
-
-function backSteps(setup: Setup, { patchCommand }: Remedies, operations: readonly Operation[]): Instruction[] {
-  const steps = operations.flatMap((operation) => stepsOf(operation, setup, 'before'));
-  const devices = setup.operations.flatMap((one) =>
-    one.do === 'add-watchdog' ? instructionsFor(one, setup, 'before') : [],
-  );
-  const nonePending: Instruction = {
-    text: 'Check that no restart has become pending since: the restarts below would put it in force.',
-    commands: ['none_pending'],
-    changes: 'restarted',
-  };
-  return [
-    ...(operations.some((one) => one.do === 'restart-leader') ? [nonePending] : []),
-    ...steps,
-    ...initialSteps(setup, 'before'),
-    ...patchSteps(setup, patchCommand, 'before'),
-    ...devices,
-    {
-      text: 'Forget the changes, so that the steps can be followed again after `allow 2`.',
-      commands: ['rm -f "$saved"/*.begun "$saved"/device.*'],
-    },
-  ];
 }
 
 /** What became of an operation in the rehearsal. An outage counts for the step during which it began. */

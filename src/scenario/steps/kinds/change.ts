@@ -10,7 +10,7 @@ export const change = defineStep({
   traits: () => ({ action: { label: 'the operations of the change', effect: 'change', isHealable: false } }),
   run: async (_step, runner) => {
     const action = await runner.action();
-    for (const { label, carryOut } of action.operations()) {
+    for (const { label, carryOut } of await action.operations()) {
       const act = action.begin(undefined, label);
       try {
         await carryOut();

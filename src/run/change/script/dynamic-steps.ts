@@ -1,17 +1,14 @@
 import { patronictlArguments, type Operation, type Side } from '../../../scenario/steps/operations.js';
-import { auditedValue, HBA_KEY, overwritesOf, setArgument, valueLine, type Overwrite } from '../patch/live-values.js';
-import type { Setup } from './instructions.js';
 import { patronictl } from './machines.js';
 import { words, type Instruction } from './shell.js';
+import type { Site } from './site.js';
+import { HBA_KEY, setArgument, TIMERS, valueLine, type Overwrite } from './values.js';
 
 /** The steps that overwrite the dynamic configuration. */
 
-/** Patroni makes these fit each other, so a new value is right only beside the audited others. */
-export const TIMERS = ['ttl', 'loop_wait', 'retry_timeout'];
-
 /** Checks that these keys have the values that the audit has gone by. */
-export function asAudited({ input }: Setup, keys: readonly string[]): string {
-  return words('live_is', ...keys.map((key) => valueLine(key, auditedValue(input, key.split('.')))));
+export function asAudited({ readAudited }: Site, keys: readonly string[]): string {
+  return words('live_is', ...keys.map((key) => valueLine(key, readAudited(key))));
 }
 
 function linesOf(overwrites: readonly Overwrite[], side: 'audited' | 'wanted'): string[] {
@@ -19,16 +16,15 @@ function linesOf(overwrites: readonly Overwrite[], side: 'audited' | 'wanted'): 
 }
 
 /** An operation is stored with its runs, so it names a pg_hba without holding the user's addresses. */
-export function editConfigStep({ set, hba }: Operation & { do: 'edit-config' }, setup: Setup, as: Side): Instruction {
-  const { input, edits, standard } = setup;
-  const { version, patroni } = standard.configuration;
-  const own = overwritesOf(input, version, edits).filter(({ key }) =>
+export function editConfigStep({ set, hba }: Operation & { do: 'edit-config' }, site: Site, as: Side): Instruction {
+  const { version, loopWaitMs } = site;
+  const own = site.overwrites.filter(({ key }) =>
     key === HBA_KEY ? hba : set.some((pair) => pair.startsWith(`${key}=`)),
   );
   const keys = own.map(({ key }) => key);
   const changes = `dynamic.${keys[0]}`;
   // GET /config can be ahead of the cycle that applies it.
-  const wait = `sleep ${2 * Math.ceil(patroni.loopWaitMs / 1000) + 3}`;
+  const wait = `sleep ${2 * Math.ceil(loopWaitMs / 1000) + 3}`;
   if (as === 'before') {
     const text =
       'Set the saved values of the dynamic configuration again. This stops if one has changed since the runbook set it.';
@@ -37,7 +33,7 @@ export function editConfigStep({ set, hba }: Operation & { do: 'edit-config' }, 
   const others = keys.some((key) => TIMERS.includes(key)) ? TIMERS.filter((key) => !keys.includes(key)) : [];
   const checks = [
     words('live_is', ...linesOf(own, 'audited')),
-    ...(others.length > 0 ? [asAudited(setup, others)] : []),
+    ...(others.length > 0 ? [asAudited(site, others)] : []),
   ];
   // In strict mode, commits wait for as long as there is no standby.
   const isStricter = own.some(({ key, wanted }) => key === 'synchronous_mode_strict' && wanted === true);
@@ -48,7 +44,7 @@ export function editConfigStep({ set, hba }: Operation & { do: 'edit-config' }, 
     text: 'Check and save the live values, and change them: a running cluster ignores `bootstrap.dcs`.',
     early: checks,
     checks: [...checks, ...standby, `${words('live', ...keys)} > "$saved/${changes}"`],
-    commands: [patronictl(input, edit), wait],
+    commands: [patronictl(site, edit), wait],
     changes,
   };
 }

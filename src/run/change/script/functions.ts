@@ -1,11 +1,8 @@
-import { dirname, join } from 'node:path';
 import { shellQuoted } from '../../../core/shell.js';
-import { PRINT_VALUES } from '../patch/live-values.js';
-import type { RunbookStep } from '../result.js';
-import { localWord } from './copies.js';
-import type { Setup } from './instructions.js';
-import { controlOf, loginArms, patronictl } from './machines.js';
-import { PROXY, words } from './shell.js';
+import { controlOf, patronictl } from './machines.js';
+import { localWord, PROXY, words, type ScriptStep } from './shell.js';
+import type { Site } from './site.js';
+import { PRINT_VALUES } from './values.js';
 
 /** The shell functions that the steps call. They have no comment and no tab, which an interactive shell may misread. */
 
@@ -17,23 +14,24 @@ export function writtenCopy(backup: string): string {
 const UP = String.raw`NR > 1 && !/\t(running|streaming|in archive recovery)\t/ { down++ } /Leader\t/ { leaders++ } END { exit down || !leaders }`;
 const PENDING = String.raw`/\t\*(\t|$)/ && $0 !~ "\t" except "\t" { print; pending++ } END { exit pending || NR < 2 }`;
 
-/** Not every host has fuser. */
+/** Not every host has fuser. In a container, root does not see the open files of other users. */
 const IS_FREE =
   'for fd in /proc/[0-9]*/fd/*; do for device; do if [ "$fd" -ef "$device" ]; then echo "$fd has $device open" >&2; exit 1; fi; done; done';
 const IS_OPEN = 'for fd in /proc/[0-9]*/fd/*; do [ "$fd" -ef "$1" ] && exit; done';
 
-function definitionsOf({ input, machines, backup }: Setup): Record<string, string | string[]> {
-  const { host, python } = controlOf(input, []);
+function definitionsOf(site: Site): Record<string, string | string[]> {
+  const { machines, backup } = site;
+  const { host, python } = controlOf(site, []);
   const [before, after] = [`"$f.${backup}"`, `"$f.${writtenCopy(backup)}"`];
   // Writing into the old file keeps its owner, mode and links.
   const replace = `f=$1; shift; cp -p "$f" ${after} && "$@" > ${after} && cp -p "$f" ${before} && cat ${after} > "$f"`;
   const restore = `f=$1; test ! -e ${before} || { { cmp -s "$f" ${before} || cmp "$f" ${after}; } && cp -p ${before} "$f" && rm -f ${before} ${after}; }`;
   return {
-    send: ['host=$1; shift; line=$(quoted "$@"); case $host in', ...loginArms(input, machines), 'esac'],
-    proxies: `echo ${PROXY}`,
-    live: `${patronictl(input, ['show-config'])} | ${words('send', host, ...python, '-c', PRINT_VALUES)} "$@"`,
-    apply: String.raw`sed 's/^/--set=/' | tr '\n' '\0' | ${words('send', host, 'xargs', '-0', ...controlOf(input, ['edit-config', '--force']).patronictl)}`,
-    members: patronictl(input, ['list', '-f', 'tsv']),
+    send: ['host=$1; shift; line=$(quoted "$@"); case $host in', ...site.logins, 'esac'],
+    proxies: words('echo', ...site.proxies.hosts),
+    live: `${patronictl(site, ['show-config'])} | ${words('send', host, ...python, '-c', PRINT_VALUES)} "$@"`,
+    apply: String.raw`sed 's/^/--set=/' | tr '\n' '\0' | ${words('send', host, 'xargs', '-0', ...controlOf(site, ['edit-config', '--force']).patronictl)}`,
+    members: patronictl(site, ['list', '-f', 'tsv']),
     status_of: [
       'case $1 in',
       ...machines.map((one) => `${words(one.host)}) ${words('on', one.host, ...one.status)} ;;`),
@@ -48,7 +46,7 @@ function definitionsOf({ input, machines, backup }: Setup): Record<string, strin
       "if noted pausing; then echo 'The cluster may still be on pause, without failover.' >&2; fi",
       'fail "STOPPED. The step that is due: $(cat "$saved/due")"',
     ],
-    by_hand: 'fail "Do this step by hand, then run: allow $1"',
+    by_hand: 'echo "$1" > "$saved/next"; fail "Do this step by hand, then run: allow $1"',
     note: 'touch "$saved/$1.begun"',
     noted: 'test -e "$saved/$1.begun"',
     forget: 'rm -f "$saved/$1.begun"',
@@ -71,7 +69,7 @@ function definitionsOf({ input, machines, backup }: Setup): Record<string, strin
     ],
     prints:
       'expected=$1; shift; seen=$(on "$@") && test "$seen" = "$expected" || fail "Expected $expected, got $seen: $*"',
-    is_free: `host=$1; shift; on "$host" sh -c ${shellQuoted(IS_FREE)} sh "$@"`,
+    is_free: `host=$1 user=$2; shift 2; for as in root "$user"; do on "$host" runuser -u "$as" -- sh -c ${shellQuoted(IS_FREE)} sh "$@" || exit; done`,
     has_open: `on "$1" runuser -u "$2" -- sh -c ${shellQuoted(IS_OPEN)} sh "$3"`,
     is_ours: String.raw`host=$1 file=$2; shift 2; on "$host" test ! -e "$file" || printf '%s\n' "$@" | send "$host" cmp - "$file"`,
     add_drop_in: [
@@ -86,8 +84,8 @@ function definitionsOf({ input, machines, backup }: Setup): Record<string, strin
 }
 
 /** The first step. It defines the functions that the others call, and is harmless at any time. */
-export function functionsStep(setup: Setup, others: readonly RunbookStep[], patchPath: string): RunbookStep {
-  const all = Object.entries(definitionsOf(setup)).map(([name, body]) => ({
+export function functionsStep(site: Site, others: readonly ScriptStep[]): ScriptStep {
+  const all = Object.entries(definitionsOf(site)).map(([name, body]) => ({
     name,
     code: typeof body === 'string' ? `${name}() ( ${body} )` : `${name}() (\n  ${body.join('\n  ')}\n)`,
   }));
@@ -95,13 +93,13 @@ export function functionsStep(setup: Setup, others: readonly RunbookStep[], patc
   const used = new Set(calledBy(others.flatMap(({ commands }) => commands).join('\n')));
   // A set also visits what is added meanwhile.
   for (const { code } of used) for (const one of calledBy(code)) used.add(one);
-  const guesses = setup.input.imported?.read.hosts
+  const guesses = site.hosts
     ? ''
     : ` A member's name stands for its host: put your own logins into \`send\`${[...used].some(({ name }) => name === 'proxies') ? `, and all hosts of HAProxy in the place of \`${PROXY}\`` : ''}.`;
   return {
     text: `Define the functions that the steps call. This changes nothing in the cluster.${guesses}`,
     commands: [
-      `saved=${localWord(join(dirname(patchPath), 'saved'))}`,
+      `saved=${localWord(site.saved)}`,
       ...all.filter((one) => used.has(one)).map(({ code }) => code),
       'mkdir -p -m 700 "$saved" && { test -e "$saved/due" || allow 2; }',
     ],

@@ -1,6 +1,6 @@
 import type { Side } from '../../../scenario/steps/operations.js';
 import type { Edit } from '../../../verdict/rules/edit.js';
-import type { Setup } from './instructions.js';
+import type { Site } from './site.js';
 import type { Machine } from './machines.js';
 import { words, type Instruction } from './shell.js';
 
@@ -35,8 +35,8 @@ function formatTimespan(seconds: number): string {
     .join(' ');
 }
 
-/** One step for each machine, so that the way back knows which have changed. */
-export function unitStep(machine: Machine, { edits, backup }: Setup, as: Side): Instruction {
+/** One step for each machine, so that the rollback knows which have changed. */
+export function unitStep(machine: Machine, { edits, backup }: Site, as: Side): Instruction {
   const { node, host, unit, facts } = machine;
   const lines = unitLines(edits, node);
   const enables = edits.some((edit) => edit.of === 'unit' && edit.node === node && edit.key === 'enabled');
@@ -71,7 +71,7 @@ export function unitStep(machine: Machine, { edits, backup }: Setup, as: Side): 
 }
 
 /** `+` runs a command as root (systemd 231), and `-` lets Patroni start without it. */
-export function deviceStep(machine: Machine, { backup }: Setup, as: Side): Instruction[] {
+export function deviceStep(machine: Machine, { backup }: Site, as: Side): Instruction[] {
   const { host, user, device, facts } = machine;
   const state = facts?.watchdog?.device;
   const isUsable = words('on', host, 'runuser', '-u', user, '--', 'test', '-w', device);
@@ -117,9 +117,9 @@ export function deviceStep(machine: Machine, { backup }: Setup, as: Side): Instr
 }
 
 /** The kernel lets one process open a watchdog, and has two names for the first. */
-export function deviceIsFree({ host, device }: Machine): string {
+export function deviceIsFree({ host, user, device }: Machine): string {
   const names = /^\/dev\/watchdog0?$/.test(device) ? ['/dev/watchdog', '/dev/watchdog0'] : [device];
-  return words('is_free', host, ...names);
+  return words('is_free', host, user, ...names);
 }
 
 export function deviceIsOpen({ host, user, device }: Machine): string {

@@ -1,10 +1,38 @@
 import { structuredPatch } from 'diff';
 import type { HostFacts, HostFile, HostLine } from '../../../targets/import/hosts/facts.js';
-import type { PatchedFiles } from '../patch/patched-files.js';
-import type { Replacement } from './copies.js';
-import { printLines, words } from './shell.js';
+import { shellQuoted } from '../../../core/shell.js';
+import { localWord, printLines, words } from './shell.js';
+import type { ChangedFile } from './site.js';
 
-/** Edits of the files that the audit has read on their hosts. */
+/** A file that the audit has read on its host is edited there. Any other is patched here, and copied. */
+
+/** The commands that change one file on a host. */
+export interface Replacement {
+  isOfProxy: boolean;
+  /** Whether the file is the audited one, before anything has changed. */
+  check: string;
+  /** Checks that again, keeps a backup, and writes. It passes over a file that is written already. */
+  write: string;
+  /** It stops at a file that has changed since, and does nothing without a backup. */
+  restore: string;
+}
+
+/** `patch -b` has kept the audited file as `<realFile>.<backup>`. Without a host, the file is HAProxy's. */
+export function copyToHost(
+  { file, realFile = file, path, host }: { file: string; realFile?: string; path: string; host?: string },
+  backup: string,
+): Replacement {
+  const place = `${host ?? '"$proxy"'} ${shellQuoted(path)}`;
+  const read = `on ${host ?? '"$proxy"'} cat ${shellQuoted(path)}`;
+  const [audited, patched] = [localWord(`${realFile}.${backup}`), localWord(file)];
+  return {
+    isOfProxy: host === undefined,
+    check: `${read} | diff - ${patched}`,
+    // The audit may have run on that very host, whose file `patch` has then changed already.
+    write: `{ ${read} | cmp -s - ${patched} || { ${read} | cmp - ${audited} &&\n  replace ${place} cat < ${patched}; }; }`,
+    restore: `restore ${place}`,
+  };
+}
 
 /** A file on a host with the script of sed that makes its edits. */
 interface FileChange {
@@ -14,9 +42,12 @@ interface FileChange {
 }
 
 /** The edits by file. They show no line that was there before, so no secret either. */
-export function changesOnHosts(patched: PatchedFiles, { nodes, proxies }: HostFacts): Replacement[] {
+export function changesOnHosts(
+  changed: readonly ChangedFile[],
+  { nodes, proxies }: Pick<HostFacts, 'nodes' | 'proxies'>,
+): Replacement[] {
   const changes = new Map<HostFile, FileChange>();
-  for (const { path, before, after } of patched.changed()) {
+  for (const { path, before, after } of changed) {
     const proxy = proxies.find((one) => one.path === path);
     const own = nodes.flatMap(({ files }) => files).find((one) => one.path === path);
     const add = (number: number, commands: (at: number) => string[]): void => {

@@ -1,7 +1,6 @@
 import { valueAt } from '../../../cluster/components/patroni/node-config.js';
 import { parseBoolean, scalarText } from '../../../cluster/components/patroni/values.js';
 import { decidedText } from '../../../targets/import/layout/addresses.js';
-import type { Input } from '../input.js';
 
 /** What a command on a node needs to reach the REST API (patroni/request.py, patroni/api.py). Paths only, no secret. */
 export interface RestAccess {
@@ -14,14 +13,10 @@ export interface RestAccess {
   lacksAuthority: boolean;
 }
 
-/** Of the first node with a file, unless another is named. */
-export function restAccessOf({ imported, stack }: Input, node?: string): RestAccess {
-  const nodes = imported?.read.nodes;
-  const values = (node === undefined ? [...(nodes?.values() ?? [])][0] : nodes?.get(node))?.values;
+/** `values`: a node's configuration. Without one, `hasTls` decides. */
+export function parseRestAccess(values: unknown, hasTls = false): RestAccess {
   const at = (path: string): string => scalarText(valueAt(values, path.split('.')));
-  const isTls = values
-    ? at('restapi.certfile') !== ''
-    : [stack.tls].flat().some((part) => part === true || part === 'rest');
+  const isTls = values ? at('restapi.certfile') !== '' : hasTls;
   if (!isTls) return { scheme: 'http', client: [], variables: [], lacksAuthority: false };
   const isInsecure = parseBoolean(at('ctl.insecure')) === true;
   const known = at('ctl.cacert') || at('restapi.cafile');

@@ -1,0 +1,129 @@
+import { dirname, join } from 'node:path';
+import { memberName } from '../../../cluster/components/patroni/node-config.js';
+import { shellQuoted } from '../../../core/shell.js';
+import { describeMachine, type Machine } from '../../../run/change/script/machines.js';
+import { changesOnHosts, type Replacement } from '../../../run/change/script/replacements.js';
+import { parseRestAccess, type RestAccess } from '../../../run/change/script/rest-access.js';
+import { HERE, PROXY, words } from '../../../run/change/script/shell.js';
+import { UNKNOWN_SCOPE, type Identity, type Site } from '../../../run/change/script/site.js';
+import type { ScriptVariant } from '../../../scenario/steps/operations.js';
+import type { HostAccess } from '../../../targets/import/hosts/facts.js';
+import { decidedText } from '../../../targets/import/layout/addresses.js';
+import { labelOf, type Input } from '../input.js';
+import type { FileEdits } from '../patch/file-edits.js';
+import { auditedValue, overwritesOf } from '../patch/live-values.js';
+import type { PatchedFiles } from '../patch/patched-files.js';
+import type { Plan } from '../plan.js';
+import type { Change } from './change.js';
+import { configPathOf, copiesOf, hostOf, proxyPaths } from './copies.js';
+import { describeHandEdits, findPart } from './hand-edits.js';
+
+/** The user's cluster, as the printed runbook names and reaches it. */
+export function describeUsersSite(
+  { input, standard: { configuration } }: Plan,
+  { id, edits, operations, stack }: Change,
+  { files, left }: FileEdits,
+  { patchPath, patchCommand }: { patchPath: string; patchCommand: string | null },
+): Site {
+  const { version, patroni, nodes } = configuration;
+  const machines = nodes.flatMap(({ name }) => findMachine(input, name) ?? []);
+  const backup = `before-${id}`;
+  return {
+    operations,
+    stacks: { before: input.stack, after: stack },
+    identity: identifyCluster(input),
+    version,
+    loopWaitMs: patroni.loopWaitMs,
+    labels: new Map(nodes.map(({ name }) => [name, labelOf(input, name)])),
+    machines,
+    control: findControl(input),
+    logins: loginArms(input, machines),
+    hosts: input.imported?.read.hosts,
+    proxies: { hosts: [PROXY], paths: proxyPaths(input).map(({ path }) => path) },
+    edits,
+    overwrites: overwritesOf(input, version, edits),
+    readAudited: (key) => auditedValue(input, key.split('.')),
+    changed: files.changed(),
+    patchCommand,
+    copies: listCopies(input, files, backup),
+    describeHandEdits: (part, as) =>
+      describeHandEdits(
+        input,
+        left.filter((one) => findPart(one, operations) === part),
+        as,
+      ),
+    backup,
+    saved: join(dirname(patchPath), 'saved'),
+  };
+}
+
+/** What a twin has to know of the user's site to get the same commands. */
+export function chooseVariant(input: Input, files: PatchedFiles): ScriptVariant {
+  const { hosts, cluster } = input.imported?.read ?? {};
+  const writes = listCopies(input, files, '').map(({ isOfProxy }) => (isOfProxy ? 'proxies' : 'nodes'));
+  return { source: hosts ? 'hosts' : cluster ? 'rest' : 'files', writes: [...new Set(writes)] };
+}
+
+function listCopies(input: Input, files: PatchedFiles, backup: string): Replacement[] {
+  const hosts = input.imported?.read.hosts;
+  return hosts ? changesOnHosts(files.changed(), hosts) : copiesOf(input, files, backup);
+}
+
+/** HAProxy's names for its servers need not be those of the members, so they only count. */
+function identifyCluster({ imported, stack }: Input): Identity {
+  const { cluster, nodes } = imported?.read ?? {};
+  if (cluster) {
+    const { scope, members, systemId } = cluster;
+    return { scope, members: members.map(({ name }) => name), size: members.length, systemId };
+  }
+  const files = [...(nodes ?? [])].flatMap(([node, { values }]) =>
+    (stack.layout?.nodes[node]?.cluster ?? 1) === 1 ? [values] : [],
+  );
+  return {
+    scope: decidedText(files[0]?.['scope']) ?? UNKNOWN_SCOPE,
+    members: [...new Set(files.flatMap((values) => decidedText(memberName(values)) ?? []))],
+    size: stack.nodes,
+    systemId: undefined,
+  };
+}
+
+/** The access from the first node with a file, unless another node is named. */
+export function findRestAccess({ imported, stack }: Input, node?: string): RestAccess {
+  const nodes = imported?.read.nodes;
+  const file = node === undefined ? [...(nodes?.values() ?? [])][0] : nodes?.get(node);
+  return parseRestAccess(
+    file?.values,
+    [stack.tls].flat().some((part) => part === true || part === 'rest'),
+  );
+}
+
+/** Where the hosts were read, a member that none of them runs has no machine. */
+function findMachine(input: Input, node: string): Machine | undefined {
+  const { hosts, onHosts, nodes: files } = input.imported?.read ?? {};
+  const facts = onHosts?.get(node);
+  if (hosts && !facts) return undefined;
+  const own = files?.get(node)?.values;
+  const host = facts?.host.name ?? hostOf(input, node);
+  const names = { node, member: facts ? labelOf(input, node) : host, host, facts };
+  return describeMachine(names, findRestAccess(input, own && node), own, [...(files?.values() ?? [])][0]?.values);
+}
+
+/** Without a node's file, patronictl runs where the shell is. */
+function findControl(input: Input): Site['control'] {
+  const { onHosts = [], nodes } = input.imported?.read ?? {};
+  const [[node, facts] = []] = onHosts;
+  const [first] = nodes?.keys() ?? [];
+  const host = facts?.host.name ?? (first === undefined ? HERE : hostOf(input, first));
+  return { host, facts, access: findRestAccess(input, node), configPath: configPathOf(input) };
+}
+
+function loginArms({ imported }: Input, machines: readonly Machine[]): string[] {
+  const hosts = imported?.read.hosts;
+  if (!hosts) {
+    const guesses = machines.map(({ host }) => `${host}) ssh -- ${host} "$line" ;;`);
+    return [...guesses, `${HERE}) sh -c "$line" ;;`, '*) ssh -- "$host" "$line" ;;'];
+  }
+  const armOf = ({ name, ssh, isRoot }: HostAccess): string =>
+    `${shellQuoted(name)}) ${words('ssh', ...ssh, ...(isRoot ? [] : ['sudo', '-n']))} "$line" ;;`;
+  return [...new Set([...hosts.nodes, ...hosts.proxies].map(({ host }) => armOf(host))), '*) false ;;'];
+}

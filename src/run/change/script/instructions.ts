@@ -1,0 +1,224 @@
+import { patronictlArguments, type Operation, type Side } from '../../../scenario/steps/operations.js';
+import { asAudited, editConfigStep } from './dynamic-steps.js';
+import { fileSteps } from './file-steps.js';
+import { leaderLast, patronictl, type Machine } from './machines.js';
+import { isUnchanged } from './replacements.js';
+import { forProxies, words, type Instruction } from './shell.js';
+import type { Site } from './site.js';
+import { deviceIsFree, deviceIsOpen, deviceStep, unitLines, unitShows, unitStep } from './unit-steps.js';
+import { TIMERS } from './values.js';
+
+/** The words and commands by which an administrator carries out operations. Backticks mark code. */
+
+/** The steps of an operation, in the change or in its rollback. The last is the one that completes it. */
+export function instructionsFor(operation: Operation, site: Site, as: Side): Instruction[] {
+  const { version, loopWaitMs, machines, operations, identity } = site;
+  const nodes = 'nodes' in operation ? operation.nodes : [];
+  const own = machines.filter(({ node }) => nodes.includes(node));
+  const args = patronictlArguments(operation, { scope: identity.scope, version });
+  const [command, list] = [patronictl(site, args), patronictl(site, ['list'])];
+  // Patroni reads its file, and notices a pending restart, in its next cycle.
+  const wait = `sleep ${Math.ceil(loopWaitMs / 1000) + 3}`;
+  const noWatchdogFailed = machines.map(({ host }) => words('says', host, '-v', 'watchdog_failed'));
+  const unread = nodes.filter((node) => !machines.some((one) => one.node === node));
+  const elsewhere = (text: string): Instruction[] =>
+    unread.length === 0
+      ? []
+      : [{ text: `On ${describeNodes(unread, site)}, ${text}.`, commands: [], changes: operation.do, isByHand: true }];
+  switch (operation.do) {
+    case 'verify-members':
+      return [
+        {
+          text:
+            'Check that the cluster is as audited, wherever a later step relies on that. If it is not, audit it again' +
+            `${site.hosts ? '' : ', with `--show-config`'}. One member should lead and all others stream, unless that is what you are fixing.`,
+          commands: [command],
+        },
+      ];
+    case 'add-watchdog':
+      return [
+        ...own.flatMap((one) => deviceStep(one, site, as)),
+        ...(as === 'after' ? elsewhere("give Patroni's user a watchdog device, now and after each boot") : []),
+      ];
+    case 'edit-unit':
+      return [
+        ...own.map((one) => unitStep(one, site, as)),
+        ...elsewhere(as === 'after' ? "make the same change to Patroni's unit" : "put Patroni's unit back as it was"),
+      ];
+    case 'copy-patroni':
+    case 'copy-haproxy':
+      return fileSteps(operation, site);
+    case 'reload-patroni':
+      // Not every unit has an ExecReload.
+      return [
+        signalStep(operation, site, {
+          text: `Reload Patroni on ${describeNodes(nodes, site)}, the leader last.`,
+          each: ({ host, unit }) => [words('on', host, 'systemctl', 'kill', '-s', 'HUP', '--kill-who=main', unit)],
+          after: [wait],
+        }),
+      ];
+    case 'restart-patroni':
+      return [restartStep(operation, site, as)];
+    case 'pause':
+    case 'resume':
+      return [pauseStep(operation.do, command, site, as)];
+    case 'verify-device':
+      return [
+        {
+          text: 'Check that no node says `watchdog_failed`, and that no process holds its device. Otherwise the leader would demote itself at the resume.',
+          early: [asAudited(site, TIMERS)],
+          commands: [...noWatchdogFailed, ...own.map(deviceIsFree)],
+        },
+      ];
+    case 'verify-watchdog': {
+      const guarded = operations.flatMap((one) => (one.do === 'add-watchdog' ? one.nodes : []));
+      const arms = machines
+        .filter(({ node }) => guarded.includes(node))
+        .map((one) => `  ${words(one.member)}) soon ${deviceIsOpen(one)} ;;`);
+      return [
+        {
+          text: 'Check that a member still leads, and that its Patroni has the device open.',
+          commands: ['soon all_up', ...noWatchdogFailed, ['case $(leader) in', ...arms, 'esac'].join('\n')],
+        },
+      ];
+    }
+    case 'reload-haproxy':
+      return [reloadProxiesStep(site)];
+    case 'edit-config':
+      return [editConfigStep(operation, site, as)];
+    case 'restart-replicas':
+    case 'restart-leader': {
+      const isOfLeader = operation.do === 'restart-leader';
+      const isLast = isOfLeader === (as === 'after') || !operations.some((one) => one.do === 'restart-replicas');
+      // patronictl ends with 0 also where a member has refused.
+      const effect = isLast ? ['soon none_pending'] : as === 'after' ? ["soon none_pending '.*Leader'"] : [];
+      return [
+        {
+          text: isOfLeader
+            ? 'Restart PostgreSQL on the leader, if it waits for it. Writes are down meanwhile.'
+            : 'Restart PostgreSQL on the replicas that wait for it. They have to come up again.',
+          // A restart would also put in force what was pending before.
+          early: ['all_up', 'none_pending'],
+          checks: [wait, ...(as === 'after' ? ['soon all_up'] : [])],
+          commands: [command, wait, ...effect, ...(isLast && as === 'after' ? ['note restarted'] : [])],
+          changes: 'restart-postgresql',
+        },
+      ];
+    }
+    case 'verify-settings':
+      return [
+        {
+          text: `Check for the ${as === 'after' ? 'new' : 'old'} values, and that no member has a pending restart.`,
+          commands: [command],
+        },
+      ];
+    case 'verify-routes':
+      return [
+        {
+          text: "Check that all replicas stream. Through your applications' address, `SELECT pg_is_in_recovery()` has to say `f`.",
+          commands: [list],
+        },
+      ];
+  }
+}
+
+/** Has each Patroni read its files again. That puts in force all that they have, so they must be the audited ones. */
+function signalStep(
+  { do: changes, nodes }: Operation & { nodes: string[] },
+  site: Site,
+  { text, each, after = [] }: { text: string; each: (machine: Machine) => string[]; after?: string[] },
+): Instruction {
+  const own = withUnits(site, nodes);
+  const manual = nodes.filter((node) => !own.some((one) => one.node === node));
+  return {
+    text: manual.length === 0 ? text : `${text} On ${describeNodes(manual, site)} no unit is known: do it by hand.`,
+    early: own.flatMap(({ facts }) => facts?.files.map(isUnchanged) ?? []),
+    commands: [...leaderLast(own, each), ...after],
+    changes,
+    isByHand: manual.length > 0,
+  };
+}
+
+function withUnits({ machines }: Site, nodes: readonly string[]): Machine[] {
+  return machines.filter(({ node, facts }) => nodes.includes(node) && (!facts || facts.unit));
+}
+
+/** Under another KillMode, a restart of Patroni also stops PostgreSQL, which stays down during a pause. */
+function restartStep(operation: Operation & { nodes: string[] }, site: Site, as: Side): Instruction {
+  const { early = [], ...step } = signalStep(operation, site, {
+    text:
+      `Restart Patroni on ${describeNodes(operation.nodes, site)}, one at a time and the leader last. ` +
+      'Never reload instead: that can leave the cluster without a leader.',
+    each: ({ host, unit }) => [
+      words('on', host, 'systemctl', 'restart', unit),
+      words('soon', 'says', host, '"state": "running"'),
+    ],
+  });
+  const own = withUnits(site, operation.nodes);
+  const sparesPostgres = (one: Machine): string => unitShows(one, 'KillMode', 'process');
+  const unedited = own.filter(({ node }) => !unitLines(site.edits, node).includes('KillMode=process'));
+  return {
+    ...step,
+    early: [...early, ...unedited.map(sparesPostgres), 'all_up'],
+    checks: [...saysPause(site, true), ...own.map(sparesPostgres), ...(as === 'after' ? ['all_up'] : [])],
+  };
+}
+
+function saysPause({ machines }: Site, isPaused: boolean): string[] {
+  return machines.map(({ host }) => words('soon', 'says', host, ...(isPaused ? [] : ['-v']), '"pause": true'));
+}
+
+/** The runbook ends only its own pause, or the one that the audit has seen. */
+function pauseStep(kind: 'pause' | 'resume', command: string, site: Site, as: Side): Instruction {
+  const wasPaused = site.stacks.before.layout?.paused === true;
+  // The rollback also has to end a pause that began before a step stopped.
+  const changes = wasPaused ? 'resume' : 'pause';
+  if (kind === 'resume') {
+    const text = 'Resume the cluster.';
+    const checks = as === 'after' ? ['soon all_up'] : [];
+    const resume = [`{ not_paused 2> /dev/null || ${command}; }`, 'forget pausing', ...saysPause(site, false)];
+    if (!wasPaused) return { text, checks, commands: resume, changes };
+    return { text, early: ['paused'], checks: ['{ noted resume || paused; }', ...checks], commands: resume, changes };
+  }
+  const text = 'Pause the cluster: no failover happens while it lasts.';
+  const commands = [`{ paused || ${command}; }`, ...saysPause(site, true)];
+  if (wasPaused) return { text, commands, changes };
+  return {
+    text: `${text} This stops if it is paused for another reason.`,
+    early: ['not_paused'],
+    checks: ['{ noted pausing || not_paused; }'],
+    commands: ['note pausing', ...commands],
+    changes,
+  };
+}
+
+function reloadProxiesStep(site: Site): Instruction {
+  const text =
+    "On each of its hosts, check the files and reload HAProxy. Open sessions stay with the old process, so renew your applications' pools.";
+  const changes = 'reload-haproxy';
+  const options = (paths: readonly string[]): string[] => ['-c', ...paths.flatMap((path) => ['-f', path])];
+  const proxies = site.hosts?.proxies;
+  if (!proxies) {
+    const check = `on "$proxy" ${words('haproxy', ...options(site.proxies.paths))}`;
+    return {
+      text,
+      checks: forProxies([check]),
+      commands: forProxies(['on "$proxy" systemctl reload haproxy']),
+      changes,
+    };
+  }
+  const manual = proxies.filter(({ unit }) => !unit).map(({ host }) => ` On ${host.name}, do it by hand.`);
+  return {
+    text: text + manual.join(''),
+    early: proxies.flatMap(({ lines }) => [...new Set(lines.map(({ file }) => file))].map(isUnchanged)),
+    checks: proxies.map(({ host, executable, paths }) => words('on', host.name, executable, ...options(paths))),
+    commands: proxies.flatMap(({ host, unit }) => (unit ? words('on', host.name, 'systemctl', 'reload', unit) : [])),
+    changes,
+    isByHand: manual.length > 0,
+  };
+}
+
+function describeNodes(nodes: readonly string[], { labels }: Site): string {
+  if (nodes.length === labels.size) return 'every node';
+  return nodes.map((node) => labels.get(node)).join(', ');
+}

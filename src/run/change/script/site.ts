@@ -1,0 +1,62 @@
+import type { Scenario } from '../../../scenario/file/schema.js';
+import type { Operation, Side } from '../../../scenario/steps/operations.js';
+import type { HostFacts, NodeFacts } from '../../../targets/import/hosts/facts.js';
+import type { Edit } from '../../../verdict/rules/edit.js';
+import type { Machine } from './machines.js';
+import type { Replacement } from './replacements.js';
+import type { RestAccess } from './rest-access.js';
+import type { Overwrite } from './values.js';
+
+export type FilePart = 'copy-patroni' | 'copy-haproxy' | 'bootstrap';
+
+export interface ChangedFile {
+  path: string;
+  before: string;
+  after: string;
+}
+
+/** The scope of a cluster whose sources name none. The operator replaces it. */
+export const UNKNOWN_SCOPE = 'CLUSTER';
+
+/** What tells a cluster from others, as far as the sources say it. */
+export interface Identity {
+  scope: string;
+  members: string[];
+  /** The number of members, with those whose name is not known. */
+  size: number | undefined;
+  systemId: string | undefined;
+}
+
+/** A change, with the names, files and values of the cluster that gets it: the user's, or a twin. */
+export interface Site {
+  operations: readonly Operation[];
+  stacks: Record<Side, Scenario['stack']>;
+  identity: Identity;
+  /** Patroni's version. */
+  version: string;
+  loopWaitMs: number;
+  /** The name of each member, by the twin's name for its node. */
+  labels: ReadonlyMap<string, string>;
+  machines: readonly Machine[];
+  /** Where patronictl runs. */
+  control: { host: string; facts: NodeFacts | undefined; access: RestAccess; configPath: string };
+  /** The transport: the arms of a `case` over the names of hosts, which run `$line` there. */
+  logins: string[];
+  /** Undefined unless the hosts were read. */
+  hosts: Pick<HostFacts, 'nodes' | 'proxies'> | undefined;
+  /** HAProxy's hosts and files, where the hosts were not read. */
+  proxies: { hosts: string[]; paths: string[] };
+  /** The script reads only the edits of units. */
+  edits: readonly Edit[];
+  overwrites: readonly Overwrite[];
+  /** Returns the value that a key of the dynamic configuration has before the change. */
+  readAudited: (key: string) => unknown;
+  changed: readonly ChangedFile[];
+  patchCommand: string | null;
+  copies: readonly Replacement[];
+  describeHandEdits: (part: FilePart, as: Side) => string[];
+  /** The ending of the names of backups. */
+  backup: string;
+  /** The folder in which the steps record their progress. */
+  saved: string;
+}
