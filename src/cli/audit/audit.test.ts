@@ -40,7 +40,7 @@ describe('audit --static', () => {
     for (const page of [stdout, ...['report.html', 'report.md', 'runbook.md', 'junit.xml'].map(read)]) {
       for (const term of [...terms, 'edit-config', 'Not tried']) expect(letters(page)).toContain(letters(term));
     }
-    expect(read('report.html')).toContain('step 2 &amp;&amp;\non db1 patronictl');
+    expect(read('report.html')).toContain('step 2 &amp;&amp;\nis_cluster shop');
     expect(runbook?.status).toBe('not-tried');
     expect(read('audit.patch')).toContain('+    synchronous_mode: true');
   });

@@ -198,7 +198,7 @@ export interface Runbook {
   fixes: RunbookFix[];
   preconditions: string[];
   steps: RunbookStep[];
-  /** The way back, which an audit does not rehearse. */
+  /** The rollback, which an audit does not rehearse. */
   back: RunbookStep[];
   /** What the rules say once the steps are done. `isNew`: they did not say it before. */
   warningsAfter?: (Pick<Remark, 'rule' | 'severity' | 'text'> & { isNew: boolean })[];

@@ -4,6 +4,7 @@ import type { StackSettings } from '../../cluster/components/settings.js';
 import { sleep } from '../../core/wait.js';
 import { Session, type SessionTarget } from '../../scenario/workload/session.js';
 import type { Targets } from '../load/targets.js';
+import type { WrittenPassThrough } from '../../cluster/topology/pass-through-settings.js';
 
 const DELAY = 'recovery_min_apply_delay';
 /** Patroni puts its own value back in each HA cycle. */
@@ -22,11 +23,9 @@ export async function withoutApplyDelay<T>(
   { direct }: Pick<Targets, 'direct'>,
   work: (hasDelay: boolean) => Promise<T>,
 ): Promise<T> {
-  const isDelayed = (node: string): boolean =>
-    [passThrough?.local?.[node], passThrough?.patroni['postgresql'], { parameters: passThrough?.postgresql }].some(
-      (section) => ['recovery_conf', 'parameters'].some((key) => valueAt(section, [key, DELAY]) !== undefined),
-    );
-  const delayed = Object.entries(direct).flatMap(([node, target]) => (isDelayed(node) ? [target] : []));
+  const delayed = Object.entries(direct).flatMap(([node, target]) =>
+    hasApplyDelay(passThrough, node) ? [target] : [],
+  );
   const hasNostream = Object.values(passThrough?.tags ?? {}).some((tags) => readTags(tags).nostream);
   if (delayed.length === 0 && !hasNostream) return work(false);
   const done = new AbortController();
@@ -42,6 +41,13 @@ export async function withoutApplyDelay<T>(
     // A node may be down. Each run confirms its settings before the load, so a lost delay does not go unseen.
     await Promise.allSettled(delayed.map((target) => setDelay(target, 'DEFAULT')));
   }
+}
+
+/** Whether these settings delay the replay of a node. */
+export function hasApplyDelay(settings: WrittenPassThrough | undefined, node: string): boolean {
+  return [settings?.local?.[node], settings?.patroni?.['postgresql'], { parameters: settings?.postgresql }].some(
+    (section) => ['recovery_conf', 'parameters'].some((key) => valueAt(section, [key, DELAY]) !== undefined),
+  );
 }
 
 /** The members that have a delay in force. @throws if one does not answer. */

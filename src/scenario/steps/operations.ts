@@ -44,6 +44,5 @@ export function patronictlArguments(operation: Operation, cluster: { scope: stri
   if (operation.do === 'resume') return operation.inDcs ? edit(['pause=null']) : ['resume', '--wait'];
   if (operation.do === 'restart-replicas') return restart('replica');
   if (operation.do === 'restart-leader') return restart(Number.parseInt(cluster.version, 10) < 3 ? 'master' : 'leader');
-  if (operation.do === 'verify-settings') return ['show-config'];
-  return operation.do === 'verify-members' ? ['list'] : [];
+  return [];
 }

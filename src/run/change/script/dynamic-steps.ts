@@ -16,15 +16,43 @@ function linesOf(overwrites: readonly Overwrite[], side: 'audited' | 'wanted'): 
 }
 
 /** An operation is stored with its runs, so it names a pg_hba without holding the user's addresses. */
-export function editConfigStep({ set, hba }: Operation & { do: 'edit-config' }, site: Site, as: Side): Instruction {
-  const { version, loopWaitMs } = site;
-  const own = site.overwrites.filter(({ key }) =>
-    key === HBA_KEY ? hba : set.some((pair) => pair.startsWith(`${key}=`)),
-  );
+function findOverwrites(operation: Operation, { overwrites }: Site): Overwrite[] {
+  if (operation.do !== 'edit-config') return [];
+  const { set, hba } = operation;
+  return overwrites.filter(({ key }) => (key === HBA_KEY && hba) || set.some((pair) => pair.startsWith(`${key}=`)));
+}
+
+/** Waits for one cycle of the HA loop. Patroni then reloads PostgreSQL, and looks a second later for a pending restart. */
+export function awaitCycle({ loopWaitMs, overwrites }: Site): string {
+  const wantedS = Number(overwrites.find(({ key }) => key === 'loop_wait')?.wanted ?? 0);
+  return `sleep ${Math.ceil(Math.max(loopWaitMs / 1000, wantedS)) + 3}`;
+}
+
+export function verifySettingsStep(site: Site, as: Side): Instruction {
+  const { operations } = site;
+  const groups = operations.map((one) => findOverwrites(one, site)).filter((own) => own.length > 0);
+  const values =
+    as === 'after'
+      ? groups.map((own) => words('live_is', ...linesOf(own, 'wanted')))
+      : groups.map(([first]) => `if noted dynamic.${first?.key}; then is_back dynamic.${first?.key}; fi`);
+  // A member publishes a pending restart one cycle after it has noticed it.
+  const mayBePending =
+    !operations.some((one) => one.do === 'restart-leader') &&
+    (operations.some((one) => one.do === 'copy-patroni') ||
+      groups.flat().some(({ key }) => key.startsWith('postgresql.parameters.')));
+  return {
+    text: `Check ${values.length > 0 ? `for the ${as === 'after' ? 'new' : 'old'} values, and ` : ''}that no restart has become pending.`,
+    commands: [...values, ...(mayBePending ? [awaitCycle(site)] : []), 'soon no_new_pending'],
+    changes: as === 'after' ? 'verified' : 'checked',
+  };
+}
+
+export function editConfigStep(operation: Operation, site: Site, as: Side): Instruction {
+  const { version } = site;
+  const own = findOverwrites(operation, site);
   const keys = own.map(({ key }) => key);
   const changes = `dynamic.${keys[0]}`;
-  // GET /config can be ahead of the cycle that applies it.
-  const wait = `sleep ${2 * Math.ceil(loopWaitMs / 1000) + 3}`;
+  const wait = awaitCycle(site);
   if (as === 'before') {
     const text =
       'Set the saved values of the dynamic configuration again. This stops if one has changed since the runbook set it.';
@@ -32,8 +60,8 @@ export function editConfigStep({ set, hba }: Operation & { do: 'edit-config' }, 
   }
   const others = keys.some((key) => TIMERS.includes(key)) ? TIMERS.filter((key) => !keys.includes(key)) : [];
   const checks = [
-    words('live_is', ...linesOf(own, 'audited')),
     ...(others.length > 0 ? [asAudited(site, others)] : []),
+    words('live_is', ...linesOf(own, 'audited')),
   ];
   // In strict mode, commits wait for as long as there is no standby.
   const isStricter = own.some(({ key, wanted }) => key === 'synchronous_mode_strict' && wanted === true);
@@ -43,7 +71,7 @@ export function editConfigStep({ set, hba }: Operation & { do: 'edit-config' }, 
   return {
     text: 'Check and save the live values, and change them: a running cluster ignores `bootstrap.dcs`.',
     early: checks,
-    checks: [...checks, ...standby, `${words('live', ...keys)} > "$saved/${changes}"`],
+    checks: [...standby, ...checks, `cp "$saved/live" "$saved/${changes}"`],
     commands: [patronictl(site, edit), wait],
     changes,
   };

@@ -3,6 +3,7 @@ import { controlOf, patronictl } from './machines.js';
 import { localWord, PROXY, words, type ScriptStep } from './shell.js';
 import type { Site } from './site.js';
 import { PRINT_VALUES } from './values.js';
+import { defineMemberChecks } from './member-checks.js';
 
 /** The shell functions that the steps call. They have no comment and no tab, which an interactive shell may misread. */
 
@@ -10,9 +11,6 @@ import { PRINT_VALUES } from './values.js';
 export function writtenCopy(backup: string): string {
   return backup.replace('before', 'after');
 }
-
-const UP = String.raw`NR > 1 && !/\t(running|streaming|in archive recovery)\t/ { down++ } /Leader\t/ { leaders++ } END { exit down || !leaders }`;
-const PENDING = String.raw`/\t\*(\t|$)/ && $0 !~ "\t" except "\t" { print; pending++ } END { exit pending || NR < 2 }`;
 
 /** Not every host has fuser. In a container, root does not see the open files of other users. */
 const IS_FREE =
@@ -31,7 +29,7 @@ function definitionsOf(site: Site): Record<string, string | string[]> {
     proxies: words('echo', ...site.proxies.hosts),
     live: `${patronictl(site, ['show-config'])} | ${words('send', host, ...python, '-c', PRINT_VALUES)} "$@"`,
     apply: String.raw`sed 's/^/--set=/' | tr '\n' '\0' | ${words('send', host, 'xargs', '-0', ...controlOf(site, ['edit-config', '--force']).patronictl)}`,
-    members: patronictl(site, ['list', '-f', 'tsv']),
+    ...defineMemberChecks(site),
     status_of: [
       'case $1 in',
       ...machines.map((one) => `${words(one.host)}) ${words('on', one.host, ...one.status)} ;;`),
@@ -47,15 +45,13 @@ function definitionsOf(site: Site): Record<string, string | string[]> {
       'fail "STOPPED. The step that is due: $(cat "$saved/due")"',
     ],
     by_hand: 'echo "$1" > "$saved/next"; fail "Do this step by hand, then run: allow $1"',
+    accept: 'touch "$saved/$1" && cp "$saved/$1" "$saved/$1.accepted"',
+    accepted: 'cmp -s "$saved/$1" "$saved/$1.accepted"',
     note: 'touch "$saved/$1.begun"',
     noted: 'test -e "$saved/$1.begun"',
     forget: 'rm -f "$saved/$1.begun"',
     soon: 'for try in $(seq 30); do "$@" > /dev/null 2>&1 && exit; sleep 2; done; "$@" || fail "Gave up: $*"',
     says: 'host=$1; shift; status_of "$host" | grep "$@"',
-    all_up: `members | awk ${shellQuoted(UP)} || fail 'A member is down, or none leads.'`,
-    has_replica: String.raw`members | awk '!/Leader\t/ && /\t(running|streaming)\t/ { up++ } END { exit !up }' || fail 'No replica is up.'`,
-    none_pending: `members | awk -v except="\${1:-none}" ${shellQuoted(PENDING)} || fail 'A member waits for a restart.'`,
-    leader: String.raw`members | awk -F '\t' '/Leader\t/ { print $2 }'`,
     leader_last: String.raw`leader=$(leader); printf '%s\n' "$@" | grep -vxF -e "$leader"; printf '%s\n' "$@" | grep -xF -e "$leader"`,
     paused: "live pause | grep -Evq '=(null|false)$'",
     not_paused: "live pause | grep -Eq '=(null|false)$' || fail 'The cluster is paused, or does not answer.'",
@@ -63,10 +59,8 @@ function definitionsOf(site: Site): Record<string, string | string[]> {
       String.raw`live $(printf '%s\n' "$@" | cut -d= -f1) > "$saved/live" && printf '%s\n' "$@" | diff - "$saved/live" ||`,
       "fail 'The live values (>) are not the expected ones (<).'",
     ],
-    put_back: [
-      'file=$saved/$1; shift; live $(cut -d= -f1 "$file") | cmp -s - "$file" ||',
-      '{ live_is "$@" && apply < "$file"; }',
-    ],
+    is_back: 'live $(cut -d= -f1 "$saved/$1") | diff "$saved/$1" -',
+    put_back: 'name=$1; shift; is_back "$name" > /dev/null || { live_is "$@" && apply < "$saved/$name"; }',
     prints:
       'expected=$1; shift; seen=$(on "$@") && test "$seen" = "$expected" || fail "Expected $expected, got $seen: $*"',
     is_free: `host=$1 user=$2; shift 2; for as in root "$user"; do on "$host" runuser -u "$as" -- sh -c ${shellQuoted(IS_FREE)} sh "$@" || exit; done`,
@@ -90,7 +84,15 @@ export function functionsStep(site: Site, others: readonly ScriptStep[]): Script
     code: typeof body === 'string' ? `${name}() ( ${body} )` : `${name}() (\n  ${body.join('\n  ')}\n)`,
   }));
   const calledBy = (code: string): typeof all => all.filter(({ name }) => new RegExp(`\\b${name}\\b`).test(code));
-  const used = new Set(calledBy(others.flatMap(({ commands }) => commands).join('\n')));
+  // The operator calls `accept`.
+  const used = new Set(
+    calledBy(
+      others
+        .flatMap(({ commands }) => commands)
+        .concat('accept')
+        .join('\n'),
+    ),
+  );
   // A set also visits what is added meanwhile.
   for (const { code } of used) for (const one of calledBy(code)) used.add(one);
   const guesses = site.hosts
@@ -101,7 +103,7 @@ export function functionsStep(site: Site, others: readonly ScriptStep[]): Script
     commands: [
       `saved=${localWord(site.saved)}`,
       ...all.filter((one) => used.has(one)).map(({ code }) => code),
-      'mkdir -p -m 700 "$saved" && { test -e "$saved/due" || allow 2; }',
+      'mkdir -p -m 700 "$saved" && touch "$saved/members" && { test -e "$saved/due" || allow 2; }',
     ],
   };
 }

@@ -1,5 +1,5 @@
 import { patronictlArguments, type Operation, type Side } from '../../../scenario/steps/operations.js';
-import { asAudited, editConfigStep } from './dynamic-steps.js';
+import { asAudited, awaitCycle, editConfigStep, verifySettingsStep } from './dynamic-steps.js';
 import { fileSteps } from './file-steps.js';
 import { leaderLast, patronictl, type Machine } from './machines.js';
 import { isUnchanged } from './replacements.js';
@@ -7,18 +7,17 @@ import { forProxies, words, type Instruction } from './shell.js';
 import type { Site } from './site.js';
 import { deviceIsFree, deviceIsOpen, deviceStep, unitLines, unitShows, unitStep } from './unit-steps.js';
 import { TIMERS } from './values.js';
+import { identityStep } from './member-checks.js';
 
 /** The words and commands by which an administrator carries out operations. Backticks mark code. */
 
 /** The steps of an operation, in the change or in its rollback. The last is the one that completes it. */
 export function instructionsFor(operation: Operation, site: Site, as: Side): Instruction[] {
-  const { version, loopWaitMs, machines, operations, identity } = site;
+  const { version, machines, operations, identity } = site;
   const nodes = 'nodes' in operation ? operation.nodes : [];
   const own = machines.filter(({ node }) => nodes.includes(node));
   const args = patronictlArguments(operation, { scope: identity.scope, version });
-  const [command, list] = [patronictl(site, args), patronictl(site, ['list'])];
-  // Patroni reads its file, and notices a pending restart, in its next cycle.
-  const wait = `sleep ${Math.ceil(loopWaitMs / 1000) + 3}`;
+  const [command, wait] = [patronictl(site, args), awaitCycle(site)];
   const noWatchdogFailed = machines.map(({ host }) => words('says', host, '-v', 'watchdog_failed'));
   const unread = nodes.filter((node) => !machines.some((one) => one.node === node));
   const elsewhere = (text: string): Instruction[] =>
@@ -27,14 +26,7 @@ export function instructionsFor(operation: Operation, site: Site, as: Side): Ins
       : [{ text: `On ${describeNodes(unread, site)}, ${text}.`, commands: [], changes: operation.do, isByHand: true }];
   switch (operation.do) {
     case 'verify-members':
-      return [
-        {
-          text:
-            'Check that the cluster is as audited, wherever a later step relies on that. If it is not, audit it again' +
-            `${site.hosts ? '' : ', with `--show-config`'}. One member should lead and all others stream, unless that is what you are fixing.`,
-          commands: [command],
-        },
-      ];
+      return [identityStep(site)];
     case 'add-watchdog':
       return [
         ...own.flatMap((one) => deviceStep(one, site, as)),
@@ -78,7 +70,11 @@ export function instructionsFor(operation: Operation, site: Site, as: Side): Ins
       return [
         {
           text: 'Check that a member still leads, and that its Patroni has the device open.',
-          commands: ['soon all_up', ...noWatchdogFailed, ['case $(leader) in', ...arms, 'esac'].join('\n')],
+          commands: [
+            'soon all_up',
+            ...noWatchdogFailed,
+            ['case $(leader) in', ...arms, "  '') false ;;", 'esac'].join('\n'),
+          ],
         },
       ];
     }
@@ -87,39 +83,57 @@ export function instructionsFor(operation: Operation, site: Site, as: Side): Ins
     case 'edit-config':
       return [editConfigStep(operation, site, as)];
     case 'restart-replicas':
-    case 'restart-leader': {
-      const isOfLeader = operation.do === 'restart-leader';
-      const isLast = isOfLeader === (as === 'after') || !operations.some((one) => one.do === 'restart-replicas');
-      // patronictl ends with 0 also where a member has refused.
-      const effect = isLast ? ['soon none_pending'] : as === 'after' ? ["soon none_pending '.*Leader'"] : [];
-      return [
-        {
-          text: isOfLeader
-            ? 'Restart PostgreSQL on the leader, if it waits for it. Writes are down meanwhile.'
-            : 'Restart PostgreSQL on the replicas that wait for it. They have to come up again.',
-          // A restart would also put in force what was pending before.
-          early: ['all_up', 'none_pending'],
-          checks: [wait, ...(as === 'after' ? ['soon all_up'] : [])],
-          commands: [command, wait, ...effect, ...(isLast && as === 'after' ? ['note restarted'] : [])],
-          changes: 'restart-postgresql',
-        },
-      ];
-    }
+    case 'restart-leader':
+      return [restartPostgresStep(operation.do === 'restart-leader', args, site, as)];
     case 'verify-settings':
-      return [
-        {
-          text: `Check for the ${as === 'after' ? 'new' : 'old'} values, and that no member has a pending restart.`,
-          commands: [command],
-        },
-      ];
+      return [verifySettingsStep(site, as)];
     case 'verify-routes':
-      return [
-        {
-          text: "Check that all replicas stream. Through your applications' address, `SELECT pg_is_in_recovery()` has to say `f`.",
-          commands: [list],
-        },
-      ];
+      return as === 'after'
+        ? [
+            {
+              text: "Check that one member leads and all others stream. No step connects through your applications' endpoint, so try a write there afterwards.",
+              commands: ['soon all_healthy'],
+            },
+          ]
+        : [
+            {
+              text: 'Check that the members that led or streamed before the change do so now.',
+              commands: ['soon healthy_again'],
+              changes: 'checked',
+            },
+          ];
   }
+}
+
+/** patronictl exits with 0 also where a member has refused, so the pending restarts are checked. */
+function restartPostgresStep(isOfLeader: boolean, args: readonly string[], site: Site, as: Side): Instruction {
+  const { operations, stacks, machines, control } = site;
+  const isForward = as === 'after';
+  const isLast = isOfLeader === isForward || !operations.some((one) => one.do === 'restart-replicas');
+  const replicasDone = isForward ? ['soon none_pending Leader'] : [];
+  const noted = isLast && isForward ? ['note restarted'] : [];
+  const text = isOfLeader
+    ? 'Restart PostgreSQL on the leader, if it waits for it. Writes are down meanwhile.'
+    : 'Restart PostgreSQL on the replicas that wait for it. They have to come up again.';
+  const checks = [awaitCycle(site), ...(isForward ? ['soon all_up'] : [])];
+  // A restart would also put in force what was pending before.
+  const step = { early: ['all_up', 'none_pending'], changes: 'restart-postgresql' };
+  const caller = machines.find(({ host }) => host === control.host)?.node;
+  const isRefused = Object.values(stacks[as].layout?.nodes ?? {}).some(
+    ({ rest }) =>
+      rest?.allowlist && !rest.allowsMembers && !rest.allowlist.some((host) => host === 'all' || host === caller),
+  );
+  if (isRefused) {
+    return {
+      ...step,
+      text: `${text} A \`restapi.allowlist\` refuses ${control.host}. Paste this step, then run \`${words('patronictl', ...args)}\` on a host that it admits.`,
+      checks: [...checks, ...(isOfLeader ? replicasDone : [])],
+      commands: noted,
+      isByHand: true,
+    };
+  }
+  const effect = isLast ? ['soon none_pending'] : replicasDone;
+  return { ...step, text, checks, commands: [patronictl(site, args), ...effect, ...noted] };
 }
 
 /** Has each Patroni read its files again. That puts in force all that they have, so they must be the audited ones. */

@@ -26,10 +26,11 @@ function forwardSteps(site: Site): Instruction[] {
   const patchAt = site.operations.findIndex((one) => one.do !== 'verify-members' && one.do !== 'add-watchdog');
   const patching = patchSteps(site, 'after');
   const [first, ...others] = [...steps.toSpliced(patchAt, 0, patching).flat(), ...initialSteps(site, 'after')];
-  if (!first) return [];
+  // A scenario may leave the checks out.
+  if (first?.operation?.do !== 'verify-members') return first ? [first, ...others] : [];
   const checks = new Set(others.flatMap(({ early = [] }) => early));
   const keep = `${patronictl(site, ['show-config'])} > "$saved/show-config"`;
-  return [{ ...first, commands: [...first.commands, ...checks, keep] }, ...others];
+  return [{ ...first, commands: [...first.commands, ...checks, keep, 'note checked'] }, ...others];
 }
 
 function backSteps(site: Site, operations: readonly Operation[]): Instruction[] {
@@ -50,7 +51,7 @@ function backSteps(site: Site, operations: readonly Operation[]): Instruction[] 
     ...devices,
     {
       text: 'Forget the changes, so that the steps can be followed again after `allow 2`.',
-      commands: ['rm -f "$saved"/*.begun "$saved"/device.*'],
+      commands: ['rm -f "$saved"/*.begun "$saved"/*.accepted "$saved"/device.*'],
     },
   ];
 }
