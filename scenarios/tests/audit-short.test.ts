@@ -1,3 +1,5 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { assert, expect, it } from 'vitest';
 import type { AuditResult } from '../../src/commands/audit/result.js';
 import { PLANTS } from '../../src/commands/audit/testing/plants.js';
@@ -10,8 +12,10 @@ it('asynchronous replication loses writes and fails the audit, and after the run
   assert(plant);
   // As in an audit with all drills, the runs go through the queue, and the rehearsal does not wait for the drill.
   const options = ['--rto', '45s', '--rpo', '0', '--drills', plant.drill, '--workers', '2'];
-  const { stdout, stderr, exitCode } = await startAudit('short', plant, options).run;
-  expect(JSON.parse(stdout) as AuditResult, stderr).toMatchObject({
+  const { run, directory } = startAudit('short', plant, options);
+  const { stdout, stderr, exitCode } = await run;
+  const result = JSON.parse(stdout) as AuditResult;
+  expect(result, stderr).toMatchObject({
     findings: [
       {
         harm: { kind: 'loss', drill: 'diverged-leader-returns' },
@@ -25,4 +29,8 @@ it('asynchronous replication loses writes and fails the audit, and after the run
     runbook: { status: 'rehearsed' },
   });
   expect(exitCode).toBe(1);
+  // The twin has got every printed step, and none has stopped.
+  const log = readFileSync(join(directory, result.runbook?.run ?? '', 'runbook.log'), 'utf8');
+  expect(log.match(/(?<=^# ).*/gm)).toEqual(result.runbook?.steps.slice(1).map(({ text }) => text));
+  expect(log).not.toContain('#> STOPPED');
 });

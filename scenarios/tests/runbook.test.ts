@@ -60,6 +60,11 @@ describe('a runbook on a running twin', () => {
     expect([status, exitCode]).toEqual(['failed', 1]);
   });
 
+  it('restarts PostgreSQL for two pending settings', async () => {
+    const { status, reason } = await rehearse(all(withoutHints, CASES['socket-in-data-dir'].change), (steps) => steps);
+    expect(status, reason).toBe('rehearsed');
+  });
+
   it('fails where PostgreSQL is not restarted', async () => {
     const { status, reason } = await rehearse(withoutHints, (steps) =>
       steps.filter((step) => step.do === 'edit-config' || step.do === 'verify-settings'),
@@ -68,7 +73,7 @@ describe('a runbook on a running twin', () => {
     expect(status).toBe('failed');
   });
 
-  it('has a way back from new files, settings and restarts', async () => {
+  it('has a rollback from new files, settings and restarts', async () => {
     const { status, reason, done, cost } = await rehearse(withMany, (steps, back) => [...steps, ...back]);
     expect(status, reason).toBe('rehearsed');
     for (const step of ['restart-patroni', 'reload-haproxy', 'restart-leader', 'verify-settings']) {

@@ -18,6 +18,7 @@ import { renderRunbook } from './report/runbook.js';
 import type { AuditRequest, AuditCommand } from './request.js';
 import type { AuditResult, Measure } from './result.js';
 import { readRun } from './stored-runs.js';
+import { DRIFT_FILE, DRIFT_SCRIPT } from '../../run/change/script/drift-step.js';
 
 /** A run in the directory of an audit. */
 export interface KeptRun {
@@ -127,6 +128,7 @@ export class AuditStore {
       'report.md': toMarkdown(page),
       'junit.xml': renderJUnit(result),
       'runbook.md': renderRunbook(result),
+      [DRIFT_FILE]: result.runbook?.steps.some(({ commands }) => commands.length > 0) ? DRIFT_SCRIPT : null,
       [`${this.command}.patch`]: patch === null ? null : encodeLossless(patch),
     };
     for (const [name, text] of Object.entries(files)) {

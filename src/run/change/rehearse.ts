@@ -1,4 +1,4 @@
-import { appendFileSync, mkdtempSync } from 'node:fs';
+import { appendFileSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -18,6 +18,7 @@ import { doByHand, provideDevices, storeFiles } from './stand-ins.js';
 import { prepareTwinSite } from './twin-site.js';
 import { formatLogin, listProxies, type Twin } from './twin.js';
 import { verifyEffect } from './verify.js';
+import { DRIFT_FILE, DRIFT_SCRIPT } from './script/drift-step.js';
 
 /** Writes the runbook for a twin. Each operation pastes the steps up to its own, and the last one also the rest. */
 export async function prepareOperations(
@@ -31,6 +32,7 @@ export async function prepareOperations(
   const twin = { docker, cluster, change, stacks, signal };
   const directory = mkdtempSync(join(tmpdir(), 'patroni-chaos-runbook-'));
   run.cleanup.add("the runbook's files", () => rm(directory, { recursive: true, force: true }));
+  writeFileSync(join(directory, DRIFT_FILE), DRIFT_SCRIPT);
   await provideDevices(twin);
   const reading = await readTwin(twin);
   const logins = [...patroniNodes(cluster), ...listProxies(twin)].map(formatLogin);

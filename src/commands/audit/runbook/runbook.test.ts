@@ -112,7 +112,7 @@ describe('a runbook', () => {
       expect(command).toMatch(new RegExp(`^step ${index + 2} &&.*allow (${index + 3}|none) \\|\\| stopped$`, 's'));
       for (const [, key] of command.matchAll(/ -s '?(?!pause)([\w.]+)=/g)) {
         expect(forth[0]).toMatch(new RegExp(`^live_is .*${key}=`, 'm'));
-        expect(command).toMatch(new RegExp(`live_is .*${key}=[^]*\\nlive .*${key}.* > [^]*edit-config`));
+        expect(command).toMatch(new RegExp(`live_is .*${key}=.*\\ncp "\\$saved/live" [^]*edit-config`));
         expect(undo.join('\n')).toMatch(new RegExp(`^put_back .*${key}=`, 'm'));
       }
     }

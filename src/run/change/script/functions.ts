@@ -4,6 +4,7 @@ import { localWord, PROXY, words, type ScriptStep } from './shell.js';
 import type { Site } from './site.js';
 import { PRINT_VALUES } from './values.js';
 import { defineMemberChecks } from './member-checks.js';
+import { DRIFT_FUNCTIONS } from './drift-step.js';
 
 /** The shell functions that the steps call. They have no comment and no tab, which an interactive shell may misread. */
 
@@ -30,6 +31,7 @@ function definitionsOf(site: Site): Record<string, string | string[]> {
     live: `${patronictl(site, ['show-config'])} | ${words('send', host, ...python, '-c', PRINT_VALUES)} "$@"`,
     apply: String.raw`sed 's/^/--set=/' | tr '\n' '\0' | ${words('send', host, 'xargs', '-0', ...controlOf(site, ['edit-config', '--force']).patronictl)}`,
     ...defineMemberChecks(site),
+    ...DRIFT_FUNCTIONS,
     status_of: [
       'case $1 in',
       ...machines.map((one) => `${words(one.host)}) ${words('on', one.host, ...one.status)} ;;`),
@@ -51,7 +53,7 @@ function definitionsOf(site: Site): Record<string, string | string[]> {
     noted: 'test -e "$saved/$1.begun"',
     forget: 'rm -f "$saved/$1.begun"',
     soon: 'for try in $(seq 30); do "$@" > /dev/null 2>&1 && exit; sleep 2; done; "$@" || fail "Gave up: $*"',
-    says: 'host=$1; shift; status_of "$host" | grep "$@"',
+    says: 'host=$1; shift; status_of "$host" | grep "$@" || fail "The status of $host fails: grep $*"',
     leader_last: String.raw`leader=$(leader); printf '%s\n' "$@" | grep -vxF -e "$leader"; printf '%s\n' "$@" | grep -xF -e "$leader"`,
     paused: "live pause | grep -Evq '=(null|false)$'",
     not_paused: "live pause | grep -Eq '=(null|false)$' || fail 'The cluster is paused, or does not answer.'",

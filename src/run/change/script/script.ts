@@ -5,6 +5,7 @@ import { instructionsFor } from './instructions.js';
 import { patronictl } from './machines.js';
 import { inTurn, OPEN_ROLLBACK, type Instruction, type ScriptStep } from './shell.js';
 import type { Site } from './site.js';
+import { driftSteps } from './drift-step.js';
 
 /** The shell text of a runbook and of its rollback. An audit prints it for the user's site, and a twin runs it on its own. */
 export function writeScript(site: Site, rollback: readonly Operation[]): Record<'steps' | 'back', ScriptStep[]> {
@@ -30,7 +31,11 @@ function forwardSteps(site: Site): Instruction[] {
   if (first?.operation?.do !== 'verify-members') return first ? [first, ...others] : [];
   const checks = new Set(others.flatMap(({ early = [] }) => early));
   const keep = `${patronictl(site, ['show-config'])} > "$saved/show-config"`;
-  return [{ ...first, commands: [...first.commands, ...checks, keep, 'note checked'] }, ...others];
+  return [
+    { ...first, commands: [...first.commands, ...checks, keep, 'note checked'] },
+    ...driftSteps(site, 'after'),
+    ...others,
+  ];
 }
 
 function backSteps(site: Site, operations: readonly Operation[]): Instruction[] {
@@ -45,6 +50,7 @@ function backSteps(site: Site, operations: readonly Operation[]): Instruction[] 
   };
   return [
     ...(operations.some((one) => one.do === 'restart-leader') ? [nonePending] : []),
+    ...driftSteps(site, 'before'),
     ...steps,
     ...initialSteps(site, 'before'),
     ...patchSteps(site, 'before'),
