@@ -30,11 +30,16 @@ export function listProxies({ cluster }: Twin): StackNode[] {
   return cluster.topology.services.filter(isProxy).map(({ name }) => nodeOf(cluster, name));
 }
 
+/** The real patronictl with the YAML parser in C. Much of its start goes into a table of PostgreSQL's parameters. */
+const PATRONICTL =
+  'import yaml; yaml.SafeLoader = getattr(yaml, "CSafeLoader", yaml.SafeLoader); from patroni.ctl import ctl; ctl()';
+
 /** The arm of the runbook's `send` for a node: `docker exec` for ssh, and a stand-in for systemd. */
 export function formatLogin(node: StackNode): string {
   const { user, systemctl } = describeHost(node);
   const exec = words('docker', 'exec', '-i', '-u', user, containerIdOf(node));
-  return `${words(node.name)}) ${exec} sh -c 'systemctl() { ${systemctl} "$@"; }; '"$line" ;;`;
+  const programs = `systemctl() { ${systemctl} "$@"; }; patronictl() { python3 -c '${PATRONICTL}' "$@"; }; `;
+  return `${words(node.name)}) ${exec} sh -c ${words(programs)}"$line" ;;`;
 }
 
 /** Returns the output of a command on a node. @throws as execute */

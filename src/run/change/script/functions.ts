@@ -28,7 +28,7 @@ function definitionsOf(site: Site): Record<string, string | string[]> {
   return {
     send: ['host=$1; shift; line=$(quoted "$@"); case $host in', ...site.logins, 'esac'],
     proxies: words('echo', ...site.proxies.hosts),
-    live: `${patronictl(site, ['show-config'])} | ${words('send', host, ...python, '-c', PRINT_VALUES)} "$@"`,
+    live: `if [ "\${read_once-}" ]; then cat "$saved/show-config"; else ${patronictl(site, ['show-config'])}; fi | ${words('send', host, ...python, '-c', PRINT_VALUES)} "$@"`,
     apply: String.raw`sed 's/^/--set=/' | tr '\n' '\0' | ${words('send', host, 'xargs', '-0', ...controlOf(site, ['edit-config', '--force']).patronictl)}`,
     ...defineMemberChecks(site),
     ...DRIFT_FUNCTIONS,
@@ -52,7 +52,7 @@ function definitionsOf(site: Site): Record<string, string | string[]> {
     note: 'touch "$saved/$1.begun"',
     noted: 'test -e "$saved/$1.begun"',
     forget: 'rm -f "$saved/$1.begun"',
-    soon: 'for try in $(seq 30); do "$@" > /dev/null 2>&1 && exit; sleep 2; done; "$@" || fail "Gave up: $*"',
+    soon: 'end=$(($(date +%s) + 90)); while [ $(date +%s) -lt $end ]; do "$@" > /dev/null 2>&1 && exit; sleep 2; done; "$@" || fail "Gave up: $*"',
     says: 'host=$1; shift; status_of "$host" | grep "$@" || fail "The status of $host fails: grep $*"',
     leader_last: String.raw`leader=$(leader); printf '%s\n' "$@" | grep -vxF -e "$leader"; printf '%s\n' "$@" | grep -xF -e "$leader"`,
     paused: "live pause | grep -Evq '=(null|false)$'",

@@ -34,7 +34,7 @@ export function defineMemberChecks(site: Site): Record<string, string | string[]
   const follows = `$4 == "streaming" || old && $5 == tl${exempt.join('')}`;
   const healthy = `NR == FNR { if ($3 ~ /Leader/) { led = 1; tl = $5 }; next } led && ${IS_UP} && ($3 ~ /Leader/ || ${follows}) { print $2 }`;
   return {
-    members: `${patronictl(site, ['list', '-f', 'json'])} | ${words('send', host, ...python, '-c', PRINT_MEMBERS, ...site.identity.members)} > "$saved/now" && grep . "$saved/now"`,
+    members: `test "\${read_once-}" || ${patronictl(site, ['list', '-f', 'json'])} | ${words('send', host, ...python, '-c', PRINT_MEMBERS, ...site.identity.members)} > "$saved/now" && grep . "$saved/now"`,
     is_cluster: [
       'scope=$1 size=$2; shift 2; members || fail "patronictl lists no member." || exit',
       'test "$(cut -f1 "$saved/now" | sort -u)" = "$scope" || fail "This is not the cluster $scope." || exit',

@@ -30,9 +30,11 @@ function forwardSteps(site: Site): Instruction[] {
   // A scenario may leave the checks out.
   if (first?.operation?.do !== 'verify-members') return first ? [first, ...others] : [];
   const checks = new Set(others.flatMap(({ early = [] }) => early));
+  // patronictl is slow to start, so these checks go by the members and the configuration that the step has just read.
+  const early = `( ${['read_once=yes', ...checks].join(' &&\n')} )`;
   const keep = `${patronictl(site, ['show-config'])} > "$saved/show-config"`;
   return [
-    { ...first, commands: [...first.commands, ...checks, keep, 'note checked'] },
+    { ...first, commands: [...first.commands, keep, early, 'note checked'] },
     ...driftSteps(site, 'after'),
     ...others,
   ];
