@@ -38,6 +38,7 @@ import { startActions } from './steps/start-actions.js';
 import { requireCommandsAllowed } from '../scenario/file/commands.js';
 import { NoClusterError } from '../targets/stack/no-cluster.js';
 import { protectState } from './state/protect.js';
+import { listLastingParameters } from './change/change.js';
 
 export interface RunOutcome {
   result: RunResult;
@@ -199,7 +200,7 @@ class Run implements RunState {
     await withoutApplyDelay(settings, targets, () => awaitCaughtUp(targets, context));
 
     this.enter('final-read');
-    await readAllLedgers(targets, this.clock, this.record, settings.passThrough?.postgresql);
+    await readAllLedgers(targets, this.clock, this.record, listLastingParameters(this.options));
     for (const part of parts) await part.afterFinalRead?.(loaded);
     const items = await injector.leftovers();
     this.record({ kind: 'leftovers', ...stamp(this, 'runner'), items });

@@ -6,6 +6,7 @@ import { resolveStack } from '../../cluster/topology/resolve-stack.js';
 import type { RunOptions, RunState } from '../run-state.js';
 import type { StackRequest } from '../stack/stack-pool.js';
 import { prepareOperations } from './rehearse.js';
+import type { PassThroughSettings } from '../../cluster/components/settings.js';
 
 /** The code of the error of a change before the load. */
 export const CHANGE_FAILED = 'CHANGE_FAILED';
@@ -13,6 +14,19 @@ export const CHANGE_FAILED = 'CHANGE_FAILED';
 /** Whether a step makes the scenario's change. Otherwise it is made before the load. */
 function changesUnderLoad({ steps }: Scenario): boolean {
   return steps.some((step) => 'change' in step);
+}
+
+/**
+ * The parameters that the members must still have at the end of a run. Those that its change sets are compared with
+ * their new values at `verify-settings` instead.
+ */
+export function listLastingParameters({
+  scenario,
+  settings,
+}: Pick<RunOptions, 'scenario' | 'settings'>): PassThroughSettings['postgresql'] {
+  const { before, after } = (changesUnderLoad(scenario) && scenario.change) || {};
+  const all = Object.entries(settings.passThrough?.postgresql ?? {});
+  return Object.fromEntries(all.filter(([name]) => before?.postgresql?.[name] === after?.postgresql?.[name]));
 }
 
 /** The stack to bring up. One with a change starts without it, and is shared by the runs that have the same change. */

@@ -10,8 +10,9 @@ import { Knowledge } from '../knowledge.js';
 import { planAudit } from '../plan.js';
 import type { RunbookStep } from '../result.js';
 import { CASES, type Case } from '../testing/cases.js';
-import { all, drop, OBJECTIVES, replace, SECRET, writeCluster, type Variation } from '../testing/sample.js';
-import { changedTrial, prepareChanged } from './change.js';
+import { above, all, drop, OBJECTIVES, replace, SECRET, writeCluster, type Variation } from '../testing/sample.js';
+import { changedTrial, prepareChanged, prepareRehearsal } from './change.js';
+import { listLastingParameters } from '../../../run/change/change.js';
 
 const NO_WATCHDOG = CASES['watchdog-default'].change;
 
@@ -122,6 +123,14 @@ describe('a runbook', () => {
     const { steps, fixes } = await runbookOf(CASES['etcd-env-one-member']);
     expect([steps, fixes[0]?.leftOut]).toEqual([[], 'you have to make it by hand']);
   });
+});
+
+it('a rehearsal does not expect the old value of a parameter that its fix replaces', async () => {
+  const byHand = above('wal_log_hints', "synchronous_standby_names: '*'");
+  const { plan, change } = await runbookOf({ change: all(drop('synchronous_mode'), byHand) });
+  const rehearsal = await prepareRehearsal(plan, change, {});
+  const { synchronous_standby_names: replaced, ...others } = rehearsal.settings.passThrough?.postgresql ?? {};
+  expect([replaced, listLastingParameters(rehearsal)]).toEqual(['*', others]);
 });
 
 describe('a drill after the runbook', () => {
