@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
@@ -106,6 +106,14 @@ it('keeps what was added before, between and after its steps, and waits for no r
 
   await set('slots.later.type=physical');
   const before = await snapshot();
+  const [, hbaFile] = await shown('hba_file');
+  await asRoot('db2', `echo 'host all by_hand all md5' >> ${hbaFile}`);
+  const warned = await pasteAsRoot('forth');
+  expect(warned.output).toMatch(/db2:\S+pg_hba.conf: Patroni would remove 'host all by_hand/);
+  expect(await snapshot()).toEqual(before);
+  const copy = readdirSync(join(LATEST, 'saved')).find((name) => name.endsWith('pg_hba.conf')) ?? '';
+  expect(readFileSync(join(LATEST, 'saved', copy), 'utf8')).toContain('by_hand');
+  await asRoot('db2', `sed -i /by_hand/d ${hbaFile}`);
   const forth = await pasteAsRoot('forth');
   expect(forth.stoppedAt, forth.output).toBeUndefined();
   expect(await dynamic()).toMatchObject({

@@ -41,8 +41,11 @@ export function defineMemberChecks(site: Site): Record<string, string | string[]
       'for name; do cut -f2 "$saved/now" | grep -qxF -e "$name" || fail "The member $name is missing." || exit; done',
       'test "$size" = any || test "$(grep -c . "$saved/now")" -le "$size" || fail "The audit knew only $size members."',
     ],
-    belongs:
-      'host=$1; shift; seen=$(status_of "$host") && for pair; do case $seen in *"$pair"*) ;; *) fail "The Patroni of $host does not say $pair." || exit ;; esac; done',
+    // A member without data has no system identifier yet.
+    belongs: [
+      'host=$1; shift; seen=$(status_of "$host") || fail "No answer from the Patroni of $host: see its address in status_of." || exit',
+      'for pair; do case $seen in *"$pair"*) ;; *"${pair%%:*}"*) fail "The Patroni of $host does not say $pair." || exit ;; esac; done',
+    ],
     all_up: `members | ${awk(`!(${IS_UP}) { down++ } $3 ~ /Leader/ { led++ } END { exit down || !led }`)} || fail 'A member is down, or none leads.'`,
     healthy: [
       `old=0; grep -qw streaming "$saved/now" || old=$(${patronictl(site, ['version'])} | grep -Ec '${OLD_VERSION}')`,
@@ -64,7 +67,8 @@ export function identityStep(site: Site): Instruction {
   const { scope, size, members, systemId } = identity;
   const changed = operations.flatMap((one) => ('nodes' in one ? one.nodes : []));
   const pairs = [
-    `"scope": ${JSON.stringify(scope)}`,
+    // The answer spells a number or an unusual character differently. Step 3 compares each host's scope too.
+    ...(/^[\w .:/@-]+$/.test(scope) && Number.isNaN(Number(scope)) ? [`"scope": "${scope}"`] : []),
     ...(systemId ? [`"database_system_identifier": "${systemId}"`] : []),
   ];
   const asked = machines.filter(({ node, host }) => changed.includes(node) || (hosts && host === site.control.host));
