@@ -15,6 +15,7 @@ import { CASES } from '../testing/cases.js';
 import { all, OBJECTIVES, writeCluster } from '../testing/sample.js';
 import { planChange, prepareRehearsal } from './change.js';
 import { describeUsersSite } from './users-site.js';
+import { operationsFor } from './order.js';
 
 const root = mkdtempSync(join(tmpdir(), 'checks-'));
 afterAll(() => rmSync(root, { recursive: true }));
@@ -26,6 +27,7 @@ const change = await planChange(
   plan,
   plan.warnings.filter(({ isGuess }) => !isGuess),
 );
+const rollback = operationsFor(plan, change.edits, 'before');
 const place = { patchPath: join(root, 'audit.patch'), version: plan.standard.configuration.version };
 const { remedies } = remediesFor(plan.input, change.edits, place);
 const site = describeUsersSite(plan, change, editFiles(plan.input, change.edits, place.version), {
@@ -62,10 +64,13 @@ function paste(
   variables: object = {},
   { first = '', ...other }: Partial<Site> & { first?: string } = {},
 ): string {
-  const { steps } = writeScript({ ...site, ...other }, []);
+  const { steps: forth, back } = writeScript({ ...site, ...other }, rollback);
+  const [steps, way] = forth.some((step) => text.test(step.text)) ? [forth, ''] : [back, 'back'];
   const index = steps.findIndex((step) => text.test(step.text));
   assert(index > 0);
-  const input = [steps[0]?.commands, MOCKS, first, `allow ${index + 1}`, steps[index]?.commands].flat().join('\n');
+  const input = [forth[0]?.commands, MOCKS, first, `allow ${way}${index + 1}`, steps[index]?.commands]
+    .flat()
+    .join('\n');
   const env = {
     PATH: process.env['PATH'],
     LIST: listMembers(),
@@ -131,6 +136,15 @@ it.for([
   ['3.0.2', 'running', 1, /: db3 \nSTOPPED/],
 ] as const)('judges replicas that Patroni %s lists as %s on timeline %i', ([VERSION, State, TL, errors]) => {
   expect(paste(/all others stream\./, { VERSION, LIST: listMembers({ TL }, { State }) })).toMatch(errors);
+});
+
+it('ends a rollback only with the saved values, and with the members that streamed before', () => {
+  const key = 'postgresql.parameters.wal_log_hints';
+  const first = `note checked; note dynamic.${key}; echo ${key}=null > "$saved/dynamic.${key}"; echo db2 > "$saved/healthy"`;
+  expect(paste(/old values/, { LIVE: `${key}=null` }, { first })).toBe('');
+  expect(paste(/old values/, { LIVE: `${key}="on"` })).toContain('STOPPED');
+  expect(paste(/led or streamed/, { LIST: listMembers({ State: 'stopped' }) })).toBe('');
+  expect(paste(/led or streamed/, { LIST: listMembers({}, { State: 'stopped' }) })).toMatch(/db2 \nSTOPPED/);
 });
 
 describe('hand edits', () => {
