@@ -79,7 +79,7 @@ describe('audit --static', () => {
     const texts = () => [...options.patroni, options.haproxy].map((file) => readFileSync(file, 'utf8'));
     const before = texts();
     const { stdout } = await auditCommand(undefined, { ...options, rpo: 0 });
-    expect(readdirSync(latest)).toHaveLength(8);
+    expect(readdirSync(latest)).toHaveLength(9);
     expect([stdout, ...readdirSync(latest).map(read)].join('')).not.toContain(SECRET);
     expect(texts()).toEqual(before);
   });
