@@ -12,6 +12,7 @@ import type { StepStage } from './step-stage.js';
 import type { ClusterProblem, NoCluster } from './no-cluster.js';
 import type { StateCompared } from './cluster-state.js';
 import type { LogError } from './log-error.js';
+import type { PlacementRead } from './placement.js';
 
 export type { Connections, LoopDelay, MachinePressure, Skipped };
 export type { ConsumerRead, ConsumerState } from './consumer.js';
@@ -308,6 +309,7 @@ export type HistoryEvent =
   | Member
   | ProxyServer
   | VipMove
+  | PlacementRead
   | ContainerState
   | LogLine
   | LogError

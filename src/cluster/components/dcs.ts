@@ -37,6 +37,8 @@ export interface Dcs {
   clusterId?: (node: StackNode) => Promise<string>;
   /** Whether this member considers itself the leader of the DCS; false when it does not answer. */
   leads(node: StackNode): Promise<boolean>;
+  /** Asks its leader to hand over to another member. @throws when it refuses. */
+  moveLeader?: (leader: StackNode, successor: StackNode) => Promise<void>;
   /** @throws when no answer comes in time. */
   version(node: StackNode): Promise<string>;
 }

@@ -30,7 +30,7 @@ export async function prepareDrill(
   additions: Additions,
 ): Promise<Runnable> {
   const stack = standard.whyNoAddress === undefined ? whole : withoutAddress(whole, standard.whyNoAddress);
-  const { name, title, loopShare, load = LOAD, recoveryTimeout } = drill;
+  const { name, title, loopShare, load = LOAD, recoveryTimeout, placement } = drill;
   const { failoverMs = 0, patroni } = standard.configuration;
   // On a user's cluster that would be one more switchover.
   const firstLeader = stack.project ? undefined : firstLeaderOf(drill, stack, standard);
@@ -47,6 +47,7 @@ export async function prepareDrill(
     load,
     failoverTimeout: seconds(waitMs),
     ...(recoveryTimeout !== undefined && { recoveryTimeout }),
+    ...(placement && { placement }),
     steps: stepsOn(stack, drill, standard),
     expect: expectationsOn(drill, stack, standard, additions),
   };

@@ -4,6 +4,7 @@ import { archive } from './archive.js';
 import { firstLeader } from './first-leader.js';
 import { clients } from './clients.js';
 import { flushDisks } from './disks.js';
+import { placement } from './placement.js';
 
 /** At each hook, the parts are awaited in this order. */
-export const PARTS: readonly RunPart[] = [firstLeader, data, archive, clients, flushDisks];
+export const PARTS: readonly RunPart[] = [firstLeader, placement, data, archive, clients, flushDisks];

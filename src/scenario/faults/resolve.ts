@@ -9,7 +9,7 @@ import { patroniMembers, SYNCHRONOUS_ROLES, type PatroniMember } from '../../clu
 import { nodeOf, patroniNodes, type Cluster, type StackNode } from '../../cluster/components/cluster.js';
 import type { Remotes } from '../../infra/remote/remotes.js';
 import { isSelector, roleNamed, type Role } from './selectors.js';
-import { nodesBeside, nodesHit } from './whole-host.js';
+import { sharesHost } from './whole-host.js';
 import { atSite, eachSite, isSite, siteOf } from '../../cluster/components/sites.js';
 
 /** The context for resolving a target. */
@@ -85,7 +85,9 @@ async function select(role: Role, stack: ResolveContext): Promise<StackNode[]> {
     case 'commit-standby': {
       const synchronous = await withRole(context, SYNCHRONOUS_ROLES);
       const standbys = synchronous.length > 0 ? synchronous : await withRole(context, REPLICA_ROLES);
-      return one(await sparingAddress(standbys.filter(isFree), context));
+      // The seed has no say, so a drill and its placement mean the same standby, also after the runbook.
+      const inOrder = cluster.nodes.filter((node) => standbys.includes(node) && isFree(node));
+      return (await sparingAddress(inOrder, context)).slice(0, 1);
     }
     case 'most-lagging':
       return mostLagging(context);
@@ -123,11 +125,7 @@ async function sparingAddress(nodes: StackNode[], context: ResolveContext): Prom
   if (nodes.length < 2) return nodes;
   const { cluster } = context;
   const { holders } = await ofMovingAddress(context).catch(() => ({ holders: [] }));
-  const onHost = nodesHit(holders, { wholeHost: true }, cluster).flatMap((node) => [
-    node,
-    ...nodesBeside(node, cluster),
-  ]);
-  const others = nodes.filter((node) => !onHost.includes(node));
+  const others = nodes.filter((node) => !holders.some((holder) => sharesHost(holder, node, cluster)));
   return others.length > 0 ? others : nodes;
 }
 

@@ -27,6 +27,11 @@ export function nodesBeside(node: StackNode, { nodes }: Pick<Cluster, 'nodes'>):
   return nodes.filter((other) => other !== node && isSameRef(other.ref, node.ref));
 }
 
+/** Whether the loss of one node's host is that of the other too. */
+export function sharesHost(a: StackNode, b: StackNode, cluster: Cluster): boolean {
+  return nodesHit([a], { wholeHost: true }, cluster).some(({ ref }) => isSameRef(ref, b.ref));
+}
+
 /** An injection on a whole container names the other programs there, for which the injector records it too. */
 export function withNodesBeside(injection: Injection, cluster: Cluster): Injection {
   const beside = nodesBeside(injection.node, cluster);

@@ -19,6 +19,7 @@ import { clientsSchema } from '../clients/schema.js';
 import { expectedClientsSchema } from './expected-clients.js';
 import { expectedDrillSchema } from './expected-drill.js';
 import { boundedSchema, COUNT, countSchema, exactCount, lengthOr, parseLength } from './limits.js';
+import { placementSchema } from './placement.js';
 
 /** The form of a scenario file. `scenarios/schema.json` is generated from it, for editors. */
 
@@ -259,6 +260,7 @@ const plainSchema = z.strictObject({
   after: durationOr('1s', 'Undisturbed load after the cluster has recovered.'),
   failoverTimeout: duration('How long `until-failover` waits; 3min by default.').optional(),
   recoveryTimeout: duration('How long a run waits for a whole cluster; 3min by default.').optional(),
+  placement: placementSchema.optional(),
   steps: z.array(stepSchema).default([]),
   rounds: z
     .int({ error: 'expected a number of rounds: 3' })

@@ -55,6 +55,7 @@ export function judge(written: Scenario, events: readonly HistoryEvent[]): RunRe
     const isShown = !neverBegan(facts) || (BEFORE_LOAD.includes(definition) && check?.verdict === 'fail');
     if (check && isShown) found.push(check);
   }
+  const placed = events.find((event) => event.kind === 'placement');
   const compared = events.findLast((event) => event.kind === 'state-compared');
   const standing = standingFailures(analysis, found);
   const checks = found.map((check) => (standing.includes(check) ? check : discountInterruption(check, analysis)));
@@ -100,6 +101,7 @@ export function judge(written: Scenario, events: readonly HistoryEvent[]): RunRe
     ...(scenario.stack.project && facts.vipMoves.length > 0 && { virtualIps: holdingsOf(facts) }),
     ...(scenario.stack.changes === undefined ? {} : { changes: scenario.stack.changes }),
     ...(scenario.adapted && { adapted: scenario.adapted }),
+    ...(placed && { placement: placed.placement }),
     ...(compared && { differences: compared.differences }),
     settings: settingsOf(facts.config),
     conditions: conditionsOf(scenario, { ...facts, ...measured }),

@@ -17,6 +17,7 @@ import type { HarmKind } from '../rules/rule.js';
 import type { DrillSummary } from './drill/summary.js';
 import type { Unanswered } from './outage/unanswered.js';
 import type { Difference } from '../../history/cluster-state.js';
+import type { Placement } from '../../history/placement.js';
 
 /** The result of a run: the contract of run.json. Times in ms since the run began, lengths in ms. */
 
@@ -321,6 +322,8 @@ export interface RunResult extends PackagesOfRun {
   stackFile?: string;
   /** The options of `run` for a compose project that is not ours. Absent without one. */
   projectOptions?: string;
+  /** Where the DCS's leader and the virtual IP were before the fault, if the scenario has a `placement`. */
+  placement?: Placement;
   /** In a user's cluster: which host had each virtual IP when. */
   virtualIps?: { address: string; holders: Holding[] }[];
   /** What was changed or left out of the user's own configuration (`patroni-chaos import`). Absent without one. */

@@ -7,6 +7,7 @@ import { duration } from './format.js';
 import { describeDataEvent } from './data-events.js';
 import { describeStep } from '../../history/step-stage.js';
 import { describeClientEvent } from './clients.js';
+import { describePlacement } from './placement.js';
 
 /** Describes an event without its time: for evidence, the merged log and plain progress lines. */
 export function describeEvent(event: HistoryEvent): string {
@@ -107,6 +108,8 @@ export function describeEvent(event: HistoryEvent): string {
         : `${event.node} could not be read: ${event.message ?? 'no reason given'}`;
     case 'leftovers':
       return event.items.length === 0 ? 'nothing left behind' : `left behind: ${event.items.join(', ')}`;
+    case 'placement':
+      return describePlacement(event.placement);
     case 'state-compared':
       return event.differences.map(({ text }) => text).join(' ') || "the cluster's state is as before";
     case 'bootstrap':

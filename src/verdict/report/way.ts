@@ -2,14 +2,16 @@ import type { RunResult } from '../judge/run-result.js';
 import type { Section } from './document/model.js';
 import { moment } from './format.js';
 import { paragraph } from './terminal/text.js';
+import { describePlacement, describeUntried } from './placement.js';
 
 const TITLE = 'The way of the load';
 
-type Way = Pick<RunResult, 'route' | 'projectOptions' | 'virtualIps'>;
+type Way = Pick<RunResult, 'route' | 'projectOptions' | 'virtualIps' | 'placement'>;
 
-/** Where the load went in a user's cluster, and which host had each virtual IP when. */
-export function describeWay({ route, projectOptions, virtualIps = [] }: Way): string[] {
-  if (projectOptions === undefined || !route) return [];
+/** Where the load went in a user's cluster, which host had each virtual IP when, and the run's placement. */
+export function describeWay({ route, projectOptions, virtualIps = [], placement }: Way): string[] {
+  const placed = placement ? [describePlacement(placement), ...describeUntried(placement)] : [];
+  if (projectOptions === undefined || !route) return placed;
   const holders = virtualIps.map(({ address, holders: all }) => {
     const spells = all.map(({ node, fromMs, toMs }) => {
       const [from, to] = [
@@ -26,6 +28,7 @@ export function describeWay({ route, projectOptions, virtualIps = [] }: Way): st
       ? `Writes went to ${route.write}, and reads to ${route.read}.`
       : 'It connected straight to the members.',
     ...holders,
+    ...placed,
   ];
 }
 
@@ -35,5 +38,9 @@ export function wayLines(result: Way, width: number): string[] {
 }
 
 export function waySection(result: Way): Section {
-  return { id: 'way', title: TITLE, blocks: { list: describeWay(result) } };
+  return {
+    id: 'way',
+    title: result.projectOptions === undefined ? 'Placement' : TITLE,
+    blocks: { list: describeWay(result) },
+  };
 }

@@ -138,3 +138,14 @@ export async function isEtcdLeader(node: StackNode): Promise<boolean> {
     return false;
   }
 }
+
+/** As `etcdctl move-leader`. It needs no election timeout. @throws when a member refuses, or does not answer. */
+export async function moveEtcdLeader(leader: StackNode, successor: StackNode): Promise<void> {
+  const ask = async (node: StackNode, path: string, request: object): Promise<unknown> => {
+    const { status, body } = await postV3(node, path, JSON.stringify(request), timeout('answer'));
+    if (status !== 200) throw new Error(`${node.name} answers ${status}: ${body.slice(0, 200)}`);
+    return JSON.parse(body);
+  };
+  const { header } = statusSchema.parse(await ask(successor, '/maintenance/status', {}));
+  await ask(leader, '/maintenance/transfer-leadership', { targetID: header.member_id });
+}

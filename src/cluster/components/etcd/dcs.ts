@@ -1,5 +1,14 @@
 import type { Dcs } from '../dcs.js';
-import { allEtcdKeys, etcdClusterId, etcdVersion, isEtcdLeader, keyPrefix, readEtcd, writeEtcd } from './client.js';
+import {
+  allEtcdKeys,
+  etcdClusterId,
+  etcdVersion,
+  isEtcdLeader,
+  keyPrefix,
+  moveEtcdLeader,
+  readEtcd,
+  writeEtcd,
+} from './client.js';
 import { etcdModel } from './model.js';
 import { observeEtcd } from './observer.js';
 
@@ -11,5 +20,6 @@ export const etcd: Dcs = {
   allKeys: allEtcdKeys,
   clusterId: etcdClusterId,
   leads: isEtcdLeader,
+  moveLeader: moveEtcdLeader,
   version: etcdVersion,
 };

@@ -10,7 +10,7 @@ import { execute, isSameRef, type Remote, type RemoteOf } from '../../../infra/r
 import { addressOf } from './address.js';
 
 /** A moving address of a stack, and the nodes that may have it. */
-interface MovingAddress {
+export interface MovingAddress {
   address: string;
   nodes: readonly StackNode[];
 }

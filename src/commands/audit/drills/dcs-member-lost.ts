@@ -14,7 +14,12 @@ export const dcsMemberLost: DrillKind = {
     const { configuration, promises } = standard;
     if ((configuration.dcsMembers ?? 0) < 2) return undefined;
     const isSurvived = promises.writesWithoutDcs || promises.dcsSurvivesMember === true;
-    return { steps: killed('dcs-leader', standard), isSurvived };
+    // The primary's Patroni may know only the member on its own host.
+    return {
+      steps: killed('dcs-leader', standard),
+      isSurvived,
+      placement: { target: 'leader', dcsLeader: 'same-host' },
+    };
   },
   onCluster: (twin, cluster) => [{ ...twin, steps: killedWhileDown('dcs-leader', cluster) }],
 };

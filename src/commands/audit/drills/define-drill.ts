@@ -37,10 +37,12 @@ export interface RealCluster extends Standard {
 }
 
 /** One way to do a drill. */
-export interface Course extends Pick<ScenarioInput, 'load' | 'recoveryTimeout'> {
+export interface Course extends Pick<ScenarioInput, 'load' | 'recoveryTimeout' | 'placement'> {
   steps: Steps;
   /** In place of the drill's title. */
   title?: string;
+  /** In place of the drill's demands. */
+  demands?: readonly Demand[];
   /** Whether the configuration promises that writes come back while the fault lasts. */
   isSurvived: boolean;
   /** Where in the leader's HA loop the fault does most harm; absent where that makes no difference. */

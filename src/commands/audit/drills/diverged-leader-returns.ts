@@ -18,6 +18,8 @@ export const divergedLeaderReturns: DrillKind = {
     if (!hasReplica(standard)) return undefined;
     return {
       ...failover(standard, [{ ...CUT, hold: `${aheadS(standard)}s` }, KILL_LEADER, HEAL]),
+      // A real host dies with all its programs, so the report says which roles it had.
+      placement: { target: 'leader' },
       title: `The leader dies ${aheadS(standard)} s ahead of its replicas, and returns`,
     };
   },

@@ -1,5 +1,5 @@
 import type { DrillKind } from './define-drill.js';
-import { FAILOVER, failover, HEAL, KILL_LEADER } from './parts.js';
+import { FAILOVER, failover, HEAL, KILL_LEADER, placeWithDcsLeader } from './parts.js';
 
 export const hostDies: DrillKind = {
   ...FAILOVER,
@@ -11,5 +11,9 @@ export const hostDies: DrillKind = {
   situations: ['leader-gone', 'host-lost'],
   neededBy: ['rto'],
   isBasic: true,
-  course: (standard) => failover(standard, [KILL_LEADER, HEAL]),
+  course: (standard) => ({
+    ...failover(standard, [KILL_LEADER, HEAL]),
+    // The death of the virtual IP's host is a drill of its own.
+    placement: placeWithDcsLeader('leader', 'other-host', standard),
+  }),
 };

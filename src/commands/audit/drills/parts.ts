@@ -6,6 +6,8 @@ import type { Objectives } from '../../../verdict/rules/rule.js';
 import type { Stack } from '../input.js';
 import type { Course, DrillKind, Standard, Steps } from './define-drill.js';
 import { programsOnHostOf } from '../../../cluster/topology/layout.js';
+import type { Position } from '../../../history/placement.js';
+import type { WantedPlacement } from '../../../scenario/file/placement.js';
 
 /** What several drills are made of. */
 
@@ -42,6 +44,19 @@ export const FAILOVER = {
 /** The fault comes right after the leader has renewed its key, when the wait for its expiry is longest. */
 export function failover({ promises }: Standard, steps: Steps): Course {
   return { steps, isSurvived: !promises.leaderWithoutSuccessor && promises.writesWithoutNode, loopShare: 0 };
+}
+
+/**
+ * The worst case of a host's loss: it also has the DCS's leader, whose successor lets every lease begin anew. The virtual
+ * IP is placed only where any of the nodes' hosts can have it.
+ */
+export function placeWithDcsLeader(
+  target: WantedPlacement['target'],
+  virtualIp: Position,
+  { configuration: { entrance } }: Standard,
+): WantedPlacement {
+  const isFree = entrance?.address === 'shared' && entrance.count > 1 && entrance.isBesideNodes;
+  return { target, dcsLeader: 'same-host', ...(isFree && { virtualIp }) };
 }
 
 /** 0 for a node with a watchdog, 2 for one without, and 1 where the files do not tell. */

@@ -1,5 +1,5 @@
 import type { DrillKind } from './define-drill.js';
-import { brief } from './parts.js';
+import { brief, placeWithDcsLeader } from './parts.js';
 
 const CUT_MS = 3000;
 
@@ -14,6 +14,7 @@ export const shortCut: DrillKind = {
   demands: ['leader-stays'],
   course: (standard) => ({
     ...brief(standard, { fault: 'partition', target: 'leader', hold: `${CUT_MS / 1000}s` }),
+    placement: placeWithDcsLeader('leader', 'same-host', standard),
     // TCP doubles its wait after each lost packet, so a client notices the end of a cut late.
     forecast: { outageMs: 2 * CUT_MS + 2000 },
   }),

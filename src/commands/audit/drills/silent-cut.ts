@@ -1,6 +1,6 @@
 import { HANG_MS } from '../../../verdict/judge/drill/hang.js';
 import type { DrillKind } from './define-drill.js';
-import { beyondObjectiveMs, FAILOVER, failover, hasReplica, HEAL, LOAD, seconds } from './parts.js';
+import { beyondObjectiveMs, FAILOVER, failover, hasReplica, HEAL, LOAD, seconds, placeWithDcsLeader } from './parts.js';
 
 export const silentCut: DrillKind = {
   ...FAILOVER,
@@ -18,6 +18,8 @@ export const silentCut: DrillKind = {
     const wait = seconds(Math.max(HANG_MS + 5000, beyondObjectiveMs(standard.objectives) - ttlMs + loopWaitMs));
     return {
       ...failover(standard, [{ fault: 'partition', target: 'leader', hold: 'until-failover' }, { wait }, HEAL]),
+      // Sessions that a virtual IP leaves behind are excused, which would hide a proxy that lets them hang.
+      placement: placeWithDcsLeader('leader', 'other-host', standard),
       // Most drivers wait for an answer without a limit.
       load: { ...LOAD, statementTimeout: '10min' },
     };

@@ -1,5 +1,5 @@
 import type { DrillKind } from './define-drill.js';
-import { hasReplica, killed, killedWhileDown } from './parts.js';
+import { hasReplica, killed, killedWhileDown, placeWithDcsLeader } from './parts.js';
 
 export const standbyLost: DrillKind = {
   name: 'standby-lost',
@@ -15,6 +15,7 @@ export const standbyLost: DrillKind = {
     const { promises, configuration } = standard;
     return {
       steps: killed('commit-standby', standard),
+      placement: placeWithDcsLeader('commit-standby', 'other-host', standard),
       isSurvived: promises.writesWithoutNode,
       // Commits wait until Patroni has named another standby.
       forecast: { outageMs: promises.keepsWrites ? (configuration.standbyLostMs ?? Infinity) : 0 },

@@ -1,0 +1,67 @@
+import { patroniNodes, type StackNode } from '../../cluster/components/cluster.js';
+import { readTags } from '../../cluster/components/patroni/tags.js';
+import { seededRandom } from '../../core/random.js';
+import { isMisplaced } from '../../history/placement.js';
+import { resolveTarget, type ResolveContext } from '../../scenario/faults/resolve.js';
+import { sharesHost } from '../../scenario/faults/whole-host.js';
+import type { WantedPlacement } from '../../scenario/file/placement.js';
+import { withoutApplyDelay } from '../config/apply-delay.js';
+import { arrangePlacement, readPlacement, type Obstacles, type PlacementContext } from '../placement/arrange.js';
+import { listMovableRoles } from '../placement/roles.js';
+import { stamp, type RunState } from '../run-state.js';
+import { makeLeader } from './first-leader.js';
+import type { ReadyStack, RunPart } from './part.js';
+
+/** Arranges a twin as `placement` says, and records where the roles are before the fault. A user's cluster is only read. */
+export const placement: RunPart = (run) => {
+  const wanted = run.options.scenario.placement;
+  if (!wanted) return null;
+  let obstacles: Obstacles = {};
+  return {
+    stackReady: async (stack) => {
+      if (!stack.cluster.isUserProject) obstacles = await arrangePlacement(wanted, createContext(wanted, stack, run));
+    },
+    beforeFaults: async (stack) => {
+      const context = createContext(wanted, stack, run);
+      if (context.roles.length === 0) return;
+      const found = await readPlacement(wanted, context);
+      const usual = stack.cluster.isUserProject ? 'a drill does not move it on your cluster' : 'it did not stay';
+      const roles = found.roles.map((one) =>
+        isMisplaced(one) ? { ...one, reason: obstacles[one.role] ?? usual } : one,
+      );
+      run.record({ kind: 'placement', ...stamp(run, 'runner'), placement: { ...found, roles } });
+    },
+  };
+};
+
+function createContext(
+  { target }: WantedPlacement,
+  { cluster, remotes, targets }: ReadyStack,
+  { options: { scenario, settings, seed }, signal }: RunState,
+): PlacementContext {
+  const resolving: ResolveContext = { ...remotes, cluster, signal, random: seededRandom(seed), oldLeader: () => null };
+  const find = async (role: string): Promise<StackNode> => {
+    const [node] = await resolveTarget(role, resolving);
+    if (!node) throw new Error(`no node is ${role}`);
+    return node;
+  };
+  const [members, all] = [patroniNodes(cluster), listMovableRoles(resolving)];
+  const own = all.find(({ role }) => target === 'vip-holder' && role === 'virtualIp');
+  const canBeHit = (node: StackNode): boolean =>
+    (own?.carriers ?? members).some((one) => sharesHost(one, node, cluster));
+  const { firstLeader, tags } = scenario.stack;
+  return {
+    roles: all.filter((one) => one !== own && one.carriers.some(canBeHit)),
+    findTarget: () => find(target),
+    sharesHost: (a, b) => sharesHost(a, b, cluster),
+    candidates: firstLeader === undefined ? members.filter(({ name }) => !readTags(tags?.[name]).nofailover) : [],
+    switchOver: async ({ name }) => {
+      const before = await find('leader');
+      // The user's mistake may keep that node from leading. The drill then runs under the old leader, and says so.
+      await withoutApplyDelay(settings, targets, () =>
+        makeLeader(cluster, name, signal).catch(() => makeLeader(cluster, before.name, signal)),
+      );
+    },
+    signal,
+  };
+}
