@@ -46,12 +46,14 @@ export function outcomeOf({ name, title }: Drill, ending: Ending | undefined): D
   const open = doubt ?? own.find((one) => one.doubt !== undefined)?.doubt;
   const state = harms.length > 0 ? 'harm' : open && result.verdict === 'pass' ? 'inconclusive' : STATES[result.verdict];
   const reason = state === 'harm' ? open : (result.cause ?? open);
+  const { placement } = (all.find(({ run }) => run === harms[0]?.run) ?? last).result;
   const cancelled = sumOf(all.map((one) => one.result.writes.cancelled));
   const withoutStandby = all.reduce((sum, one) => sum + (one.result.writes.withoutStandby ?? 0), 0);
   return {
     ...{ name, title, state, run: harms[0]?.run ?? last.run, runs, measures: [...earlier, ...own] },
     ...(reason && { reason: named(reason) }),
     ...(open === undefined && readOutageOf(result)),
+    ...(placement && { placement }),
     ...(cancelled.count > 0 && { cancelled }),
     ...(withoutStandby > 0 && { withoutStandby }),
   };

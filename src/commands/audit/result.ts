@@ -8,6 +8,7 @@ import type { FileList } from '../../targets/import/folder/file-list.js';
 import type { ClusterPicture } from './cluster/describe.js';
 import type { Difference } from '../../history/cluster-state.js';
 import type { ObjectiveName, Untested } from './drills/define-drill.js';
+import type { Placement } from '../../history/placement.js';
 
 /** The result of an audit: the contract of audit.json. Paths of runs are relative to its directory. */
 
@@ -153,6 +154,8 @@ export interface DrillOutcome {
   measures: Measure[];
   /** The longest time without a read in its last run. `ms` is null if it never ended. Absent where it is not known. */
   readOutage?: { ms: number | null };
+  /** Where the DCS's leader and the virtual IP were before the fault of `run`. */
+  placement?: Placement;
   /** They count as no loss among the measures. */
   cancelled?: CancelledCounts;
   /** The commits of its runs that were acknowledged without a synchronous standby; absent where there were none. */

@@ -27,6 +27,7 @@ import {
   verdictLabel,
   commandOf,
 } from './words.js';
+import { placementSection } from './placements.js';
 import { recordSections } from './record.js';
 
 const STYLE = `${CHART_STYLE}h1{font-size:22px;text-wrap:pretty}#drills :is(td,th){overflow-wrap:normal}
@@ -62,6 +63,7 @@ export function detailSections(result: AuditResult): Block[] {
     ...findingSections(result),
     differences?.length ? differencesSection({ differences }) : false,
     tableSection(result),
+    placementSection(result),
     leftOutSection(result),
     result.state !== 'static' && recordSections(result),
     warningSection(result),
