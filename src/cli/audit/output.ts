@@ -78,7 +78,7 @@ export function listenerOf(spread: SpreadOptions, report: string, verbose = fals
       progress = new Progress(count, stage === 'alone' ? {} : spread);
       const what = {
         drills: `Running ${formatCount(count - rehearsals, 'drill')}${rehearsals > 0 ? ' and the rehearsal of the runbook' : ''}`,
-        alone: `Repeating ${formatCount(count, 'run')} without a result`,
+        alone: `Repeating ${formatCount(count, 'run')} without a sure result, alone`,
         rehearsal: 'Rehearsing the runbook on a twin under load',
         fixes: `Running ${formatCount(count, 'drill')} again, after the runbook`,
         lead: 'Handing the lead back',

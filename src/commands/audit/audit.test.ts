@@ -8,6 +8,7 @@ import type { Executor } from '../../run/jobs/job.js';
 import { Audit } from './audit.js';
 import { readInput } from './input.js';
 import { planAudit } from './plan.js';
+import type { AuditResult } from './result.js';
 import { AuditStore } from './store.js';
 import { carryOut, type Shown as Seen } from './testing/runs.js';
 import { all, drop, writeCluster, type Change } from './testing/sample.js';
@@ -303,4 +304,42 @@ describe('objectives', () => {
     const { verdict, findings } = await audit('host-dies', { rtoMs: 45_000 }, { downMs: 60_000, isBusy: true });
     expect([verdict, findings]).toEqual(['inconclusive', []]);
   });
+});
+
+describe('a timing of a busy machine', () => {
+  const busy: Seen = { spoil: (builder) => builder.machine({ from: 1000, to: 60_000 }) };
+  const verdictsIn = (drills: AuditResult['drills'] = []) => drills[0]?.runs?.map(({ verdict }) => verdict);
+  const accepted = { 'slow-failover': 'known' };
+
+  it.for([
+    { again: { downMs: 28_000 }, verdict: 'pass' },
+    { again: { downMs: 33_000, ...busy }, verdict: 'fail' },
+  ])('that misses the RTO is taken again alone, and that run decides: $verdict', async ({ again, verdict }) => {
+    const later = { again, accepted, after: { downMs: 5000 } };
+    const page = await audit('host-dies', { rtoMs: 30_000 }, { downMs: 33_000, ...busy }, later);
+    expect([page.batches[1], verdictsIn(page.drills)]).toEqual([['host-dies'], ['inconclusive', verdict]]);
+    expect(page.objectives[0]?.worst).toMatchObject({ isHarm: verdict === 'fail', run: 'runs/host-dies--2' });
+  });
+
+  it('is taken again beside a loss, which stands', async () => {
+    const later = { again: { downMs: 33_000 }, after: { downMs: 5000 } };
+    const page = await audit('host-dies', { rtoMs: 30_000, rpoMs: 0 }, { downMs: 60_000, lost: 3, ...busy }, later);
+    expect(page.drills[0]?.measures.flatMap(({ misses }) => misses ?? [])).toEqual(['rpo', 'rto']);
+  });
+
+  it('that would reject a fix is taken again alone', async () => {
+    const afterMs = [29_000, 21_000];
+    const after = (): Seen => ({ downMs: afterMs.shift() ?? 29_000, ...busy });
+    const page = await audit('host-dies', { rtoMs: 30_000 }, { downMs: 33_000 }, { after });
+    expect(page.batches.slice(1)).toEqual([['host-dies changed'], ['host-dies changed']]);
+    expect(page.findings[0]?.cause?.fix?.status).toBe('proven');
+  });
+});
+
+it("a drill that has missed the DCS's leader runs once more, and the page says what was not tried", async () => {
+  const role = { role: 'dcsLeader', wanted: 'same-host', found: 'other-host', reason: 'it did not stay' } as const;
+  const other = { placement: { target: 'leader', node: 'patroni1', roles: [role] } };
+  const page = await audit('host-dies', { rtoMs: 45_000 }, { downMs: 5000, other }, { sample: all() });
+  expect(page.batches).toEqual([['host-dies'], ['host-dies']]);
+  expect(page.read('report.md')).toContain("Not tried with the DCS's leader on the primary's host: it did not stay.");
 });

@@ -13,6 +13,8 @@ import { Knowledge, NO_CLUSTER } from './knowledge.js';
 import { limitsOf } from './limits.js';
 import { outcomeOf } from './outcomes.js';
 import { drillTrials, type Plan, type Trial } from './plan.js';
+import { needsSecondRun } from './repeats.js';
+import { describeUntried } from '../../verdict/report/placement.js';
 import { headlineOf } from './report/headline.js';
 import { describeRehearsal } from './report/runbook.js';
 import { describeDrill } from './report/words.js';
@@ -174,7 +176,13 @@ export class Audit {
         const outcome = outcomeOf(trial.drill, { trial, runs });
         // A harm stands, but the other objectives need a run that the harness could measure.
         const isOpen = outcome.state === 'harm' ? wasDisturbed(result) : !['passed', 'skipped'].includes(outcome.state);
-        return { isOpen, text: `${outcome.state}, ${describeDrill(outcome)}` };
+        const { name } = trial.drill;
+        const before = trial.key === name ? [] : outcomeOf(trial.drill, endings.get(name)).measures;
+        const { spreadMs } = this.known.plan.standard.promises;
+        const isFirst = runs.filter((one) => !one.result.interrupted).length === 1;
+        const isInDoubt = isFirst && needsSecondRun(result, { before, now: outcome.measures, spreadMs });
+        const untried = result.placement ? describeUntried(result.placement).join(' ') : '';
+        return { isOpen, isInDoubt, text: `${outcome.state}, ${describeDrill(outcome)}${untried && ` (${untried})`}` };
       };
       return unlessRefused(prepare(trial), { key: trial.key, take }, (refusal) => {
         if (!endings.has(trial.key)) endings.set(trial.key, { refusal });

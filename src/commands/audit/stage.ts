@@ -6,7 +6,7 @@ import { isExcusedByMachine } from '../../run/jobs/repeats.js';
 import type { Runnable } from './drill-job.js';
 import type { AuditStore, KeptRun } from './store.js';
 
-/** `alone`: runs without a result are repeated with no twin beside them. `lead`: the first leader gets it back. */
+/** `alone`: runs without a sure result are repeated with no twin beside them. `lead`: the first leader gets it back. */
 export type Stage = 'drills' | 'rehearsal' | 'fixes' | 'alone' | 'lead';
 
 export interface StageListener extends Pick<JobListener<Job>, 'openView'> {
@@ -22,8 +22,11 @@ export interface Task extends Runnable {
   isRehearsal?: boolean;
   /** Roughly how long it takes. */
   usualMs?: number | undefined;
-  /** Notes all its runs, of which `last` is the latest. `isOpen`: they have left a question open. */
-  take: (runs: readonly KeptRun[], last: KeptRun) => { isOpen: boolean; text: string };
+  /**
+   * Notes all its runs, of which `last` is the latest. `isOpen`: they have left a question open. `isInDoubt`: chance or a
+   * busy machine may have given the answer.
+   */
+  take: (runs: readonly KeptRun[], last: KeptRun) => { isOpen: boolean; isInDoubt?: boolean; text: string };
 }
 
 export interface StageContext {
@@ -50,15 +53,34 @@ export function jobOf(task: Task, { store, seed }: Pick<StageContext, 'store' | 
 export async function runStage(stage: Stage, tasks: readonly Task[], context: StageContext): Promise<void> {
   const { store, listener, usualMs, isFutile } = context;
   const missing: Task[] = [];
-  for (const task of tasks) if ((await takeKept(task, store))?.isOpen ?? true) missing.push(task);
-  if (missing.length === 0 || isFutile()) return;
+  const doubted = new Set<string>();
+  for (const task of tasks) {
+    const { isOpen = true, isInDoubt } = (await takeKept(task, store)) ?? {};
+    if (isOpen) missing.push(task);
+    else if (isInDoubt) doubted.add(task.key);
+  }
   const announce = (what: Stage, runs: readonly Task[]): void =>
     listener.onStage(what, { count: runs.length, rehearsals: runs.filter((one) => one.isRehearsal).length, usualMs });
-  announce(stage, missing);
-  const spoilt = await runTogether(missing, context);
+  if (missing.length > 0 && !isFutile()) {
+    announce(stage, missing);
+    const first = context.mode === 'real' ? missing : missing.map(allowRepeat);
+    for (const { key } of await runTogether(first, context)) doubted.add(key);
+  }
+  const spoilt = tasks.filter(({ key }) => doubted.has(key));
   if (spoilt.length === 0 || context.mode === 'real' || isFutile()) return;
   announce('alone', spoilt);
   for (const task of spoilt) await runTogether([task], context);
+}
+
+/** Tells the judge that a drill's time on a busy machine need not decide. So no failed run is ever overruled. */
+function allowRepeat(task: Task): Task {
+  const { scenario } = task;
+  const { drill } = scenario.expect;
+  if (!drill) return task;
+  return {
+    ...task,
+    scenario: { ...scenario, expect: { ...scenario.expect, drill: { ...drill, repeatsIfBusy: true } } },
+  };
 }
 
 /** Gives a task its stored runs. Undefined if it has none. */
@@ -78,11 +100,11 @@ async function runTogether(tasks: readonly Task[], context: StageContext): Promi
   const left = new Map(tasks.map(({ key, usualMs }) => [key, usualMs]));
   const enough = new EnvironmentError('further runs would show nothing');
   const onEnd: JobListener<Job & Task>['onEnd'] = async (task, { result, failure }) => {
-    const { isOpen = true, text = result.headline } = (await takeKept(task, store)) ?? {};
+    const { isOpen = true, isInDoubt = false, text = result.headline } = (await takeKept(task, store)) ?? {};
     if (result.interrupted && failure) throw failure;
     const wasCrowded =
       mode === 'parallel' && (result.verdict !== 'error' || (result.harness.machine?.saturatedMs ?? 0) > 0);
-    if (isOpen && (wasCrowded || isExcusedByMachine({ result, failure }))) spoilt.push(task);
+    if (isInDoubt || (isOpen && (wasCrowded || isExcusedByMachine({ result, failure })))) spoilt.push(task);
     left.delete(task.key);
     const leftMs = [...left.values()].reduce((sum: number, ms = 0) => sum + ms, 0);
     listener.onRun(task.key, text, result, task.usualMs === undefined ? undefined : leftMs);

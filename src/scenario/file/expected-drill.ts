@@ -19,6 +19,9 @@ export const expectedDrillSchema = z
     foretoldOutage: z
       .union([z.literal('until-heal'), duration('The longest outage that the settings explain.')])
       .describe('The outage that the settings foretell. A busy machine does not excuse one within it.'),
+    repeatsIfBusy: z
+      .boolean()
+      .describe('A busy machine excuses that outage too, since the drill then runs again alone.'),
     excusedBugs: z.array(z.string()).describe("Known bugs that only the twin has, and not the user's cluster."),
   })
   .partial()

@@ -10,6 +10,7 @@ import type { Check, Interval } from '../run-result.js';
 import { explainFailure } from './explain-failure.js';
 import type { NodeError } from '../rejoin/node-errors.js';
 import { quoteErrors } from '../rejoin/quote-errors.js';
+import { isTimedAgain } from '../harness/timed-again.js';
 
 export { plural };
 
@@ -63,7 +64,8 @@ export function runCheck(definition: CheckDefinition, analysis: Analysis, others
     const reason = `a fault ended before its heal; found: ${check.reason ?? check.measured}`;
     return check.verdict === 'fail' ? { ...check, verdict: 'inconclusive', reason } : check;
   }
-  const explained = isNoProof ? explainFailure(check, analysis, definition) : check;
+  const isInDoubt = isNoProof || orElse(() => isTimedAgain(check, analysis), false);
+  const explained = isInDoubt ? explainFailure(check, analysis, definition) : check;
   if (explained.verdict !== 'fail') return explained;
   return { ...explained, reason: sentence(explained.reason ?? '', analysis.facts.patroniNodes) };
 }
