@@ -82,6 +82,12 @@ describe('stacks', () => {
     expect(await stacksOf([loaded, loaded, loaded, other], script)).toEqual([1, 1, 2, 3]);
   });
 
+  it('keeps a twin after a drill that was only slow', async () => {
+    const drill = { ...usual, scenario: { ...usual.scenario, expect: { ...usual.scenario.expect, drill: {} } } };
+    const script = [ended('fail', { 'write-outage': 'fail' }), ended('fail', { 'lost-writes': 'fail' })];
+    expect(await stacksOf([drill, drill, drill], script)).toEqual([1, 1, 2]);
+  });
+
   it('are shared on request, by jobs that need the same one', async () => {
     expect(await stacksOf([usual, withDisk, fresh, usual])).toEqual([1, 1, 1, 2]);
     expect((await execute([usual, usual])).stacks).toEqual([0, 0]);

@@ -112,7 +112,9 @@ export class LocalExecutor implements Executor {
       // In full, with the last log lines of a node that did not come up; the summary has only one sentence.
       if (outcome.failure && !outcome.result.interrupted) view?.line(`error: ${outcome.failure.message}`);
       // A cluster that failed this run may fail the next one for the same reason.
-      const hasFailed = outcome.result.verdict === 'fail' && !(keepsData && wasOnlySlow(outcome));
+      // A new twin would be just as slow, and would need its bring-up and the runbook again.
+      const isCostly = keepsData || job.scenario.expect.drill !== undefined;
+      const hasFailed = outcome.result.verdict === 'fail' && !(isCostly && wasOnlySlow(outcome));
       if (hasFailed || !isFit(outcome)) await stacks?.replace();
       return { ...outcome, stack: this.stacks.number };
     } finally {

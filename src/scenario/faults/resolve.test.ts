@@ -2,6 +2,7 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { NodeRole, StackNode } from '../../cluster/components/cluster.js';
+import { haproxyRouter } from '../../cluster/components/haproxy/router.js';
 import { resolveTarget, type ResolveContext } from './resolve.js';
 import { SELECTORS } from './selectors.js';
 import { FakeEngine } from './testing/fake-engine.js';
@@ -11,6 +12,7 @@ let members: { name: string; role: string; state: string; lag?: number | string;
 /** A member that answers with what it knew before. */
 let cutOff: { node: string; members: typeof members } | null;
 let etcdLeaders: string[];
+let readers: string[];
 let servers: Server[];
 let nodes: StackNode[];
 
@@ -22,6 +24,11 @@ beforeEach(async () => {
   ];
   cutOff = null;
   etcdLeaders = ['etcd2'];
+  readers = ['patroni2', 'patroni3'];
+  if (haproxyRouter.program)
+    vi.spyOn(haproxyRouter.program, 'routedTo').mockImplementation(() =>
+      Promise.resolve({ writes: [], reads: readers }),
+    );
   servers = [];
   const names = ['patroni1', 'patroni2', 'patroni3', 'etcd1', 'etcd2', 'etcd3', 'haproxy'];
   nodes = await Promise.all(names.map(nodeNamed));
@@ -29,6 +36,7 @@ beforeEach(async () => {
 afterEach(() => {
   for (const server of servers) server.close();
   vi.unstubAllEnvs();
+  vi.restoreAllMocks();
 });
 
 async function nodeNamed(name: string, index: number): Promise<StackNode> {
@@ -50,7 +58,10 @@ function answerOf(name: string): object {
 function stack(services: object[] = []) {
   const engine = new FakeEngine(nodes.map(({ name }) => name));
   engine.print = (_script, id) => `7: eth0 inet 10.0.0.${id === 'haproxy' ? 245 : 2}/24 scope global secondary eth0`;
-  const routes = { libpq: {}, vip: { vip: 10, service: 'haproxy', standbys: ['etcd1'] } };
+  const routes = {
+    libpq: { router: 'libpq' },
+    vip: { router: 'keepalived', vip: 10, service: 'haproxy', standbys: ['etcd1'] },
+  };
   const network = { name: 'net', subnet: '10.0.0.0/24', gateway: '10.0.0.1', hasIpv6: false };
   return { ...engine.remotes, cluster: { nodes, network, topology: { routes, services } } };
 }
@@ -71,6 +82,7 @@ describe('a target', () => {
     'async-standby': ['patroni3'],
     'most-lagging': ['patroni3'],
     'commit-standby': ['patroni2'],
+    'read-replica': ['patroni3'],
     'dcs-leader': ['etcd2'],
     'dcs-follower': ['etcd1'],
     'dcs-majority': ['etcd1', 'etcd2'],
@@ -113,6 +125,13 @@ describe('a target', () => {
 
   it('is drawn from the run’s random numbers where several have the role', async () => {
     expect(await resolved('any-replica', { random: () => 0.9 })).toEqual(['patroni3']);
+  });
+
+  it.each([0, 0.9])('of a drill does not depend on the random number %d', async (number) => {
+    members = members.map((one) => (one.role === 'leader' ? one : { ...one, role: 'replica' }));
+    readers = ['patroni3'];
+    expect(await resolved('read-replica', { random: () => number })).toEqual(['patroni3']);
+    expect(await resolved('commit-standby', { random: () => number })).toEqual(['patroni2']);
   });
 
   it('is drawn among the nodes that its list does not have yet', async () => {

@@ -11,6 +11,7 @@ import type { Remotes } from '../../infra/remote/remotes.js';
 import { isSelector, roleNamed, type Role } from './selectors.js';
 import { sharesHost } from './whole-host.js';
 import { atSite, eachSite, isSite, siteOf } from '../../cluster/components/sites.js';
+import { routerPrograms } from '../../cluster/components/routers.js';
 
 /** The context for resolving a target. */
 export interface ResolveContext extends Remotes {
@@ -89,6 +90,8 @@ async function select(role: Role, stack: ResolveContext): Promise<StackNode[]> {
       const inOrder = cluster.nodes.filter((node) => standbys.includes(node) && isFree(node));
       return (await sparingAddress(inOrder, context)).slice(0, 1);
     }
+    case 'read-replica':
+      return (await rankByReads(context)).filter(isFree).slice(0, 1);
     case 'most-lagging':
       return mostLagging(context);
     case 'dcs-leader':
@@ -135,6 +138,16 @@ const REPLICA_ROLES: readonly string[] = ['replica', ...SYNCHRONOUS_ROLES];
 async function withRole(context: ResolveContext, roles: readonly string[]): Promise<StackNode[]> {
   const members = await membersOf(context, roles);
   return members.map(({ name }) => nodeOf(context.cluster, name));
+}
+
+/** The replicas: first those to which a proxy sends reads, and among equals those for which no commit waits. */
+async function rankByReads(context: ResolveContext): Promise<StackNode[]> {
+  const { cluster } = context;
+  const views = routerPrograms(cluster).map(({ program, nodes, route }) => program.routedTo(nodes, { route, cluster }));
+  const read = (await Promise.all(views)).flatMap(({ reads }) => reads);
+  const rank = ({ name, role }: PatroniMember): number => (read.includes(name) ? 0 : 2) + Number(role !== 'replica');
+  const replicas = await membersOf(context, REPLICA_ROLES);
+  return replicas.toSorted((a, b) => rank(a) - rank(b)).map(({ name }) => nodeOf(cluster, name));
 }
 
 /** The replica furthest behind by Patroni's figures. An unknown lag counts as the largest. */

@@ -8,6 +8,7 @@ export const SELECTORS = [
   'async-standby',
   'most-lagging',
   'commit-standby',
+  'read-replica',
   'dcs-leader',
   'dcs-follower',
   'dcs-majority',
@@ -60,6 +61,7 @@ export const PART_OF_ROLE: Readonly<
   'async-standby': 'replica',
   'most-lagging': 'replica',
   'commit-standby': 'replica',
+  'read-replica': 'replica',
   'sync-standby': 'sync-standby',
   'dcs-leader': 'dcs',
   'dcs-follower': 'dcs',
@@ -104,7 +106,7 @@ export function targetsIn(target: string): string[] {
   return target.split(/\s*,\s*/);
 }
 
-const DRAWN: readonly Role[] = ['any-replica', 'async-standby', 'commit-standby', 'dcs-follower'];
+const DRAWN: readonly Role[] = ['any-replica', 'async-standby', 'commit-standby', 'read-replica', 'dcs-follower'];
 
 /** Whether the target is a role that draws one of several nodes. */
 export function isDrawn(target: string): boolean {

@@ -1,5 +1,5 @@
 import type { DrillKind } from './define-drill.js';
-import { killed, killedWhileDown } from './parts.js';
+import { killedWhileDown } from './parts.js';
 
 export const dcsLost: DrillKind = {
   name: 'dcs-lost',
@@ -10,9 +10,10 @@ export const dcsLost: DrillKind = {
   situations: ['dcs-gone'],
   neededBy: ['rto'],
   demands: ['writes-return'],
+  // The same steps run after the runbook, which may turn failsafe mode on.
   course: (standard) =>
     standard.configuration.dcsMembers
-      ? { steps: killed('all-dcs', standard), isSurvived: standard.promises.writesWithoutDcs }
+      ? { steps: killedWhileDown('all-dcs', standard, true), isSurvived: standard.promises.writesWithoutDcs }
       : undefined,
   onCluster: (twin, cluster) => [
     { ...twin, steps: killedWhileDown('all-dcs', cluster, cluster.configuration.patroni.failsafeMode) },

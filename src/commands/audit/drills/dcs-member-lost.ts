@@ -1,5 +1,5 @@
 import type { DrillKind } from './define-drill.js';
-import { killed, killedWhileDown } from './parts.js';
+import { findLatePhase, killedWhileDown } from './parts.js';
 
 export const dcsMemberLost: DrillKind = {
   name: 'dcs-member-lost',
@@ -14,12 +14,13 @@ export const dcsMemberLost: DrillKind = {
     const { configuration, promises } = standard;
     if ((configuration.dcsMembers ?? 0) < 2) return undefined;
     const isSurvived = promises.writesWithoutDcs || promises.dcsSurvivesMember === true;
-    // The primary's Patroni may know only the member on its own host.
     return {
-      steps: killed('dcs-leader', standard),
+      steps: killedWhileDown('dcs-leader', standard),
       isSurvived,
+      // The leader's next cycle falls into the election.
+      loopShare: findLatePhase(standard),
+      // Its Patroni may know only the member on its own host.
       placement: { target: 'leader', dcsLeader: 'same-host' },
     };
   },
-  onCluster: (twin, cluster) => [{ ...twin, steps: killedWhileDown('dcs-leader', cluster) }],
 };

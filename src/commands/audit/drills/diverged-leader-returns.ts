@@ -18,8 +18,6 @@ export const divergedLeaderReturns: DrillKind = {
     if (!hasReplica(standard)) return undefined;
     return {
       ...failover(standard, [{ ...CUT, hold: `${aheadS(standard)}s` }, KILL_LEADER, HEAL]),
-      // A real host dies with all its programs, so the report says which roles it had.
-      placement: { target: 'leader' },
       title: `The leader dies ${aheadS(standard)} s ahead of its replicas, and returns`,
     };
   },
@@ -27,9 +25,11 @@ export const divergedLeaderReturns: DrillKind = {
   onCluster: (twin, cluster) => {
     const ahead = { ...CUT, ports: cluster.ports, hold: `${aheadS(cluster)}s` };
     const cutOff = { fault: 'partition', target: 'leader', hold: 'until-failover' } as const;
+    // A real host dies with all its programs, so the report says which roles it had.
+    const placed = { ...twin, placement: { target: 'leader' as const } };
     return [
-      { ...twin, steps: [ahead, KILL_LEADER, HEAL] },
-      { ...twin, title: 'The leader is cut off ahead of its replicas, and returns', steps: [ahead, cutOff, HEAL] },
+      { ...placed, steps: [ahead, KILL_LEADER, HEAL] },
+      { ...placed, title: 'The leader is cut off ahead of its replicas, and returns', steps: [ahead, cutOff, HEAL] },
     ];
   },
 };

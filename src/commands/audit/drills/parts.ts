@@ -65,13 +65,8 @@ export function lackOfFencing(node: string, { layout }: Stack): number {
   return [true, undefined, false].indexOf(watchdog && usesWatchdog(watchdog));
 }
 
-/** Kills the target for long enough to miss the objective. */
-export function killed(target: string, { configuration, objectives }: Standard): Steps {
-  return [{ fault: 'kill', target, hold: seconds(holdMs(configuration, objectives)) }, HEAL];
-}
-
 /**
- * `killed` for a user's cluster: the fault lasts beyond the objective only while writes are down. `endsFailsafe`: a
+ * Kills the target until Patroni has reacted, and beyond the objective while writes are down. `endsFailsafe`: a
  * leader for which failsafe mode does not work gives up only at the very end of the usual hold.
  */
 export function killedWhileDown(target: string, { configuration, objectives }: Standard, endsFailsafe = false): Steps {
@@ -84,10 +79,14 @@ export function killedWhileDown(target: string, { configuration, objectives }: S
   ];
 }
 
+/** The phase of the leader's HA loop just before its next cycle. */
+export function findLatePhase({ configuration: { patroni } }: Standard): number {
+  return Math.max(0, 1 - 1500 / patroni.loopWaitMs);
+}
+
 /** A fault of a few seconds. It begins just before the leader's next cycle, which it would miss otherwise. */
-export function brief({ configuration: { patroni } }: Standard, fault: Steps[number]): Course {
-  const loopShare = Math.max(0, 1 - 1500 / patroni.loopWaitMs);
-  return { steps: [fault, HEAL, { wait: '5s' }], isSurvived: true, loopShare };
+export function brief(standard: Standard, fault: Steps[number]): Course {
+  return { steps: [fault, HEAL, { wait: '5s' }], isSurvived: true, loopShare: findLatePhase(standard) };
 }
 
 /** Hands the lead to a node, and waits for a whole cluster. */

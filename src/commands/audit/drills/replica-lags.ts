@@ -25,7 +25,7 @@ export const replicaLags: DrillKind = {
     // A replica learns the leader's position from the DCS: that takes a loop of each, and then the proxy's checks.
     const noticeMs = 2 * patroni.loopWaitMs + proxy.fall * Math.max(proxy.interMs, proxy.fastinterMs);
     const steps: Steps = [
-      { fault: 'replay-pause', target: 'any-replica' },
+      { fault: 'replay-pause', target: 'read-replica' },
       { id: 'wal', surge, hold: seconds((3000 * limitMb) / SURGE_MB_PER_S) },
       { heal: 'wal' },
       { wait: seconds(noticeMs + 5000) },

@@ -1,5 +1,5 @@
 import type { DrillKind } from './define-drill.js';
-import { hasReplica, killed, killedWhileDown, placeWithDcsLeader } from './parts.js';
+import { hasReplica, killedWhileDown, placeWithDcsLeader } from './parts.js';
 
 export const standbyLost: DrillKind = {
   name: 'standby-lost',
@@ -14,12 +14,12 @@ export const standbyLost: DrillKind = {
     if (!hasReplica(standard)) return undefined;
     const { promises, configuration } = standard;
     return {
-      steps: killed('commit-standby', standard),
+      steps: killedWhileDown('commit-standby', standard),
       placement: placeWithDcsLeader('commit-standby', 'other-host', standard),
       isSurvived: promises.writesWithoutNode,
       // Commits wait until Patroni has named another standby.
+      ...(promises.keepsWrites && { loopShare: 0 }),
       forecast: { outageMs: promises.keepsWrites ? (configuration.standbyLostMs ?? Infinity) : 0 },
     };
   },
-  onCluster: (twin, cluster) => [{ ...twin, steps: killedWhileDown('commit-standby', cluster) }],
 };
