@@ -7,6 +7,7 @@ import { readInput, type InputOptions } from './input.js';
 import { limitsOf } from './limits.js';
 import { objectivesOf, undecidedBy } from './objectives.js';
 import { planAudit } from './plan.js';
+import { changedTrial, planChange, prepareChanged } from './runbook/change.js';
 import { OBJECTIVES, replace, writeCluster } from './testing/sample.js';
 import { assumedWayOf } from './untested.js';
 
@@ -51,6 +52,28 @@ it.for<[string, InputOptions, string[], string | undefined]>([
     limit === undefined ? [] : [expect.stringContaining(limit)],
   );
   expect(assumedWayOf(plan.input)).toBeUndefined();
+});
+
+it("places the roles for each loss of a node's host, and alike after the runbook", async () => {
+  const onNodes = written(
+    'beside',
+    [1, 2, 3],
+    (number) =>
+      `vrrp_instance PG {\n interface eth0\n virtual_router_id 51\n unicast_src_ip 192.0.2.1${number}\n virtual_ipaddress {\n 192.0.2.100/24\n }\n}\n`,
+  );
+  const input = await readInput({ ...sample, keepalived: onNodes });
+  const plan = await planAudit(input, { rtoMs: 20_000 }, 'host-dies,holder-dies,standby-lost');
+  const change = await planChange(plan, plan.warnings);
+  const placements = plan.drills.map(async (drill) => {
+    const { placement } = (await prepareDrill(drill, input.stack, plan.standard, {})).scenario;
+    expect((await prepareChanged(plan, change, changedTrial(change, drill), {})).scenario.placement).toEqual(placement);
+    return placement;
+  });
+  expect(await Promise.all(placements)).toEqual([
+    { target: 'leader', dcsLeader: 'same-host', virtualIp: 'other-host' },
+    { target: 'leader', dcsLeader: 'same-host', virtualIp: 'same-host' },
+    { target: 'commit-standby', dcsLeader: 'same-host', virtualIp: 'other-host' },
+  ]);
 });
 
 it('needs both drills for the RTO', async () => {

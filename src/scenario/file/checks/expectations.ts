@@ -106,14 +106,20 @@ function outageIssues({ steps, expect }: Scenario, faults: NumberedFault[], topo
   return why === undefined ? [] : [{ path, message: `expected predicted, any or a length, since ${why}, got none` }];
 }
 
-function rejoinIssues({ steps, rounds, expect }: Scenario, faults: NumberedFault[], topology: Topology): Issue[] {
+function rejoinIssues(
+  { steps, rounds, expect, placement }: Scenario,
+  faults: NumberedFault[],
+  topology: Topology,
+): Issue[] {
   if (!expect.rejoin) return [];
   const addIssue = (message: string) => [{ path: ['expect', 'rejoin'], atKey: true, message }];
   // As the judge has it: a fault on the leader comes first, and then a command, which may cause a failover.
   const first =
     faults.find(({ step }) => mayBeLeader(step.target, topology)) ?? (steps.some(isCommand) ? null : faults[0]);
   if (first === undefined) return addIssue('expected a fault or a command after which a node can rejoin, got none');
-  if (first && roleOf(first.step.target, topology) !== 'patroni') {
+  const isOnLeadersHost =
+    first?.step.target === 'vip-holder' && placement?.target === 'leader' && placement.virtualIp === 'same-host';
+  if (first && !isOnLeadersHost && roleOf(first.step.target, topology) !== 'patroni') {
     return addIssue(
       `expected a Patroni node as the first target, since rejoin is about PostgreSQL, got ${first.step.target}`,
     );

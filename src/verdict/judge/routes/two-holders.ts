@@ -21,10 +21,16 @@ interface Change {
   held: boolean;
 }
 
-/** The stretches in which two nodes had the moving address of a route of this run, in order of time. */
+/**
+ * The stretches in which two nodes had the moving address of a route of this run, in order of time. One that was over
+ * before the load, as while a twin was arranged, has met no client.
+ */
 export function overlapsOf(facts: Facts): Overlap[] {
   const addresses = new Set(facts.vipMoves.map(({ address }) => address));
-  return [...addresses].filter((address) => isOfRun(address, facts)).flatMap((address) => overlapsOn(address, facts));
+  return [...addresses]
+    .filter((address) => isOfRun(address, facts))
+    .flatMap((address) => overlapsOn(address, facts))
+    .filter(({ toMs }) => toMs >= facts.load.fromMs);
 }
 
 /** A stretch in which a node had an address. Null stands for the start of the load, and for the end of the run. */
