@@ -14,7 +14,8 @@ export const shortCut: DrillKind = {
   demands: ['leader-stays'],
   course: (standard) => ({
     ...brief(standard, { fault: 'partition', target: 'leader', hold: `${CUT_MS / 1000}s` }),
-    placement: placeWithDcsLeader('leader', 'same-host', standard),
+    // A drill takes the virtual IP from a host that it cuts off, which a real cut this short may not do.
+    placement: placeWithDcsLeader('leader', 'other-host', standard),
     // TCP doubles its wait after each lost packet, so a client notices the end of a cut late.
     forecast: { outageMs: 2 * CUT_MS + 2000 },
   }),
