@@ -1,3 +1,4 @@
+import { wasTimedWhileBusy } from './harness/busy-timings.js';
 import { formatDuration } from '../../core/units.js';
 import type { Analysis } from './analysis.js';
 import { endedUnread, neverBegan } from './events/facts.js';
@@ -5,9 +6,8 @@ import { sawLeaderKey } from './failover/leader.js';
 import { lastLeader } from './failover/failovers.js';
 import { describeUnpromoted, listTakeovers } from './failover/succession.js';
 import { formatList, plural } from './checks/check.js';
-import { longest, totalOf } from './outage/outage.js';
+import { longest } from './outage/outage.js';
 import { formatOutages, outageTotals } from './outage/outage-totals.js';
-import { isBusyFor } from './harness/machine.js';
 import { acknowledgedBy, describePeriods } from './writes/split-brain.js';
 import type { Check, Verdict } from './run-result.js';
 import { hadNoReaders } from './reads/reads.js';
@@ -118,8 +118,7 @@ function describeOutage({ outage, machine }: Analysis, isMachineNamed: boolean):
     const longest = formatDuration(totals.longestMs);
     return `No write failed. The longest pause between two acknowledged writes was ${longest}.`;
   }
-  const whileBusy = all.filter((one) => isBusyFor(machine, one));
-  const mostlyBusy = !isMachineNamed && 2 * totalOf(whileBusy) >= totalOf(all);
+  const mostlyBusy = !isMachineNamed && wasTimedWhileBusy(machine, all);
   return `Writes were down for ${formatOutages(totals)}${mostlyBusy ? ', on a busy machine' : ''}.`;
 }
 
