@@ -36,7 +36,7 @@ const IN_EACH_SHARD = tests('catalogue', 'release-images', 'published-bugs', 'ex
 /** The slowest files, which begin first. A clean checkout has no durations of earlier runs. */
 const LONGEST = [
   ...tests('published-bugs', 'campaign-workers', 'kill-9', 'release-images', 'hatest', 'campaign'),
-  ...['audit/cases', 'report/browser', 'audit/audit', 'file-steps', 'library/readme', 'zookeeper'].map(
+  ...['every-case', 'audit/cases', 'report/browser', 'audit/audit', 'audit/way', 'library/readme', 'zookeeper'].map(
     (name) => `${name}.test.ts`,
   ),
 ];

@@ -1,19 +1,20 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import fc from 'fast-check';
-import { afterAll, assert, describe, expect, it } from 'vitest';
+import { afterAll, describe, expect, it } from 'vitest';
 import type { Objectives, Warning } from '../../verdict/rules/rule.js';
 import { configurationOf, warningsOf } from './configuration.js';
-import { readInput, type Input, type InputOptions, type Stack } from './input.js';
+import { readInput, type Input, type InputOptions } from './input.js';
 import { objectivesOf } from './objectives.js';
 import { combineFixes, type CombinedFixes } from './patch/combine-fixes.js';
 import { overwritesOf } from './patch/live-values.js';
 import { remediesFor } from './patch/remedies.js';
-import { describeEdit, placeOf, versionOf } from './places.js';
+import { describeEdit, versionOf } from './places.js';
 import { planAudit } from './plan.js';
 import { CASES, type Case } from './testing/cases.js';
+import { essenceOf } from './testing/static-audit.js';
 import { PLANTS } from './testing/plants.js';
 import { all, drop, OBJECTIVES, replace, SECRET, writeCluster, type Change, type Variation } from './testing/sample.js';
 
@@ -54,12 +55,6 @@ async function fixed(
   return { ...combined, before, after, patch: patch ?? '', byHand: remedies.byHand };
 }
 
-/** Without the notes, the indentation and the numbers of unknown hosts. */
-function essenceOf({ changes: _changes, haproxy = '', ...stack }: Stack): unknown {
-  const lines = haproxy.split('\n').map((line) => line.trim());
-  return JSON.parse(JSON.stringify({ ...stack, lines }).replaceAll(/nobody\d+/g, 'nobody'));
-}
-
 function timers(ttl: number, loop: number, retry: number): Change {
   return replace(
     /ttl: 20\n.*\n.*retry_timeout: 9/g,
@@ -68,26 +63,6 @@ function timers(ttl: number, loop: number, retry: number): Change {
 }
 
 describe('the rules', () => {
-  it.for(cases)('judge %s', async ([, one]) => {
-    const { input, warnings } = await audited(writeCluster(mkdtempSync(join(root, 'case-')), one), one.objectives);
-    expect(rulesOf(warnings)).toEqual(one.rules);
-    for (const { title } of warnings) expect(title).toMatch(/^.{9,59}[^.]$/);
-    if (!warnings[0]) return;
-    const { text, fix, cause, rulesOut } = warnings[0];
-    assert(fix?.edits[0]);
-    const said = [text, ...fix.edits.map((edit) => describeEdit(input, edit)), ...fix.preconditions, fix.cost].join(
-      ' ',
-    );
-    expect(said).toContain(one.says ?? '');
-    expect(said).not.toMatch(new RegExp(`${SECRET}|(patroni|nobody|dcs)\\d|undefined`));
-    expect(rulesOut).toBe(one.rulesOut);
-    expect(fix.edits[0].of === 'hand').toBe(one.isByHand ?? false);
-    const [path = '', line] = placeOf(input, cause ?? fix.edits[0])?.split(':') ?? [];
-    const [file = basename(path), part = ''] = one.at ?? [];
-    expect(basename(path)).toBe(file);
-    expect(readFileSync(path, 'utf8').split('\n')[Number(line) - 1]).toContain(part);
-  });
-
   it.for(cases.filter(([, { rulesOut, objectives }]) => rulesOut && rulesOut !== 'rpo' && !objectives))(
     'fail %s also without an objective, unless it only makes a failover long',
     async ([name, one]) => {
@@ -110,7 +85,7 @@ describe('the rules', () => {
 describe('the fixes', () => {
   const plants = PLANTS.filter(({ rule }) => rule !== 'small-dcs').map((one): [string, Variation] => [one.rule, one]);
 
-  it.for([...fixable, ...plants])('of %s give files without a warning, and their twin', async ([, one]) => {
+  it.for(plants)('of %s give files without a warning, and their twin', async ([, one]) => {
     const { after, stack, leftOut, byHand } = await fixed(one);
     expect([leftOut, byHand, rulesOf(after.warnings)]).toEqual([[], [], []]);
     expect(essenceOf(after.input.stack)).toEqual(essenceOf(stack));

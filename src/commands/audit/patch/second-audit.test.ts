@@ -7,7 +7,6 @@ import { warningsOf } from '../configuration.js';
 import { readInput } from '../input.js';
 import { Knowledge } from '../knowledge.js';
 import { planAudit } from '../plan.js';
-import { CASES, type Case } from '../testing/cases.js';
 import { above, all, drop, OBJECTIVES, replace, writeCluster, type Variation } from '../testing/sample.js';
 import { auditStatically, formsOf } from '../testing/static-audit.js';
 
@@ -31,7 +30,6 @@ async function auditTwice(variation: Variation) {
 }
 
 it.for<[string, Variation]>([
-  ...Object.entries<Case>(CASES).filter(([, { rules, isByHand }]) => rules.length > 0 && !isByHand),
   ['an RTO out of reach', SLOW],
   ['a stray key that the fix contradicts', STRAY],
   ['a warning that only a person can fix', { change: all(drop('failsafe_mode'), above('scope', 'ttl: 77')) }],

@@ -1,13 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { SEVERITIES } from '../../../verdict/rules/rule.js';
 import type { AuditResult, Remark } from '../result.js';
-import { CASES, type Case } from '../testing/cases.js';
+import { CASES } from '../testing/cases.js';
 import { above, all, drop, replace, type Change, type Variation } from '../testing/sample.js';
-import { auditStatically, formsOf, terminalOf } from '../testing/static-audit.js';
+import { auditStatically, expectUsersPage, formsOf, terminalOf } from '../testing/static-audit.js';
 import { renderRunbook } from './runbook.js';
-
-/** Its nodes, hosts, accounts and closed port, and the keys of its stack file. */
-const OF_TWIN = /\b(patroni|nobody|dcs|user)\d|replicator|rewinder|\d:9\b|etcd[A-Z]|dcsNodes|profile|undefined|NaN/;
 
 const BY_NAME = replace(/192\.0\.2\.1(\d):5432/g, 'db$1:5432', 'haproxy.cfg');
 
@@ -15,16 +12,7 @@ function timers(ttl: number, loop: number, retry: number): Change {
   return replace(/ttl: 20\n.*\n.*: 9/g, `ttl: ${ttl}\n    loop_wait: ${loop}\n    retry_timeout: ${retry}`);
 }
 
-function expectUsersPage(result: AuditResult): void {
-  const lines = formsOf(result).flatMap((form) => form.replace(/<style>.*?<\/style>/gs, '').split('\n'));
-  expect(lines.filter((line) => OF_TWIN.test(line))).toEqual([]);
-  expect(result.warnings.filter(({ fix, whyNoFix }) => !fix?.changes.length && !whyNoFix)).toEqual([]);
-  expect(terminalOf(result).split('\n').length).toBeLessThanOrEqual(48);
-}
-
 describe('has no name of the twin, and a fix or a reason for each warning:', () => {
-  it.for(Object.entries<Case>(CASES))('%s', async ([, one]) => expectUsersPage(await auditStatically(one)));
-
   it.for([
     ['no file', {}, { patroni: [], haproxy: undefined }],
     ['only HAProxy', { change: drop('server db3') }, { patroni: [] }],

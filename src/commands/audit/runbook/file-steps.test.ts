@@ -1,121 +1,24 @@
-import { spawnSync } from 'node:child_process';
-import { chmodSync, cpSync, lstatSync, mkdirSync, mkdtempSync, readdirSync, readFileSync } from 'node:fs';
-import { readlinkSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync, readdirSync, readFileSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { afterAll, assert, describe, expect, it } from 'vitest';
-import { readInput, type InputOptions } from '../input.js';
-import { Knowledge } from '../knowledge.js';
-import { planAudit } from '../plan.js';
-import { CASES, type Case } from '../testing/cases.js';
-import { fileCommandsOf } from '../testing/paste.js';
-import { all, drop, OBJECTIVES, replace, SECRET, writeCluster, type Variation } from '../testing/sample.js';
-
-const root = mkdtempSync(join(tmpdir(), 'file-steps-'));
-afterAll(() => rmSync(root, { recursive: true }));
-
-function write(path: string, text: string, mode = 0o640): void {
-  mkdirSync(dirname(path), { recursive: true });
-  writeFileSync(path, text, { mode });
-}
-
-// Like the real one, this ssh joins its words for a shell, and reads its input.
-const SSH = `host=$2; shift 2
-sh -c "$(printf %s "$*" | sed "s#/etc/#$HOSTS/$host/etc/#g")"; code=$?; cat > /dev/null; exit $code`;
-write(join(root, 'bin/ssh'), `#!/bin/sh\n${SSH}`, 0o755);
-
-type Files = Record<string, string>;
-
-/** The audited files by their names, and the name of the file that lies at each `host/path`. */
-interface Site {
-  files: Files;
-  hosts: Files;
-  options: Pick<InputOptions, 'patroni' | 'envFile' | 'showConfig' | 'pgbouncer'> & { haproxy?: string[] };
-  objectives?: Variation['objectives'];
-}
+import { assert, describe, expect, it } from 'vitest';
+import { CASES } from '../testing/cases.js';
+import { auditSite, expectPasted, sample, snapshot, write, YML, type Files, type Site } from '../testing/mock-site.js';
+import { all, drop, replace, SECRET } from '../testing/sample.js';
 
 const NODES = ['db1', 'db2', 'db3'];
-const YML = 'etc/patroni/patroni.yml';
-const CFG = 'PROXY/etc/haproxy/haproxy.cfg';
 const NO_WATCHDOG = replace('mode: required', 'mode: off');
 const each = (entry: (node: string) => [string, string]): Files => Object.fromEntries(NODES.map(entry));
 
-function snapshot(directory: string): Files {
-  const entries = readdirSync(directory, { recursive: true, encoding: 'utf8' }).flatMap((name) => {
-    const [path, stat] = [join(directory, name), lstatSync(join(directory, name))];
-    if (stat.isDirectory()) return [];
-    return [
-      [
-        name,
-        stat.isSymbolicLink() ? readlinkSync(path) : `${stat.mode.toString(8).slice(-3)} ${readFileSync(path, 'utf8')}`,
-      ] as const,
-    ];
-  });
-  return Object.fromEntries(entries);
-}
-
-function sample(variation: Variation): Site {
-  const directory = mkdtempSync(join(root, 'sample-'));
-  const { patroni, envFile, pgbouncer } = writeCluster(directory, variation);
-  const names = patroni.map((_path, index) => `db${index + 1}.yml`);
-  return {
-    files: Object.fromEntries(
-      readdirSync(directory).map((name) => [name, readFileSync(join(directory, name), 'utf8')]),
-    ),
-    hosts: { ...Object.fromEntries(names.map((name) => [`${name.slice(0, 3)}/${YML}`, name])), [CFG]: 'haproxy.cfg' },
-    options: {
-      patroni: names,
-      haproxy: ['haproxy.cfg'],
-      envFile: envFile && ['etcd.env'],
-      pgbouncer: pgbouncer && 'pgbouncer.ini',
-    },
-    objectives: variation.objectives,
-  };
-}
-
-async function audit({ files, hosts, options, objectives = OBJECTIVES }: Site, prepare?: (base: string) => void) {
-  const base = mkdtempSync(join(root, 'site-'));
-  const [own, far, patchPath] = [join(base, 'own'), join(base, 'hosts'), join(base, 'audit.patch')];
-  mkdirSync(far);
-  for (const [name, text] of Object.entries(files)) write(join(own, name), text);
-  for (const [path, name] of Object.entries(hosts)) write(join(far, path), files[name] ?? '', 0o600);
-  prepare?.(base);
-  const inOwn = (name: string | readonly string[] | undefined): unknown =>
-    typeof name === 'string' ? join(own, name) : name?.map(inOwn);
-  const input = await readInput(Object.fromEntries(Object.entries(options).map(([key, name]) => [key, inOwn(name)])));
-  const { runbook, patch, remedies } = await new Knowledge(await planAudit(input, objectives)).conclude(patchPath);
+async function audit(site: Site, prepare?: (base: string) => void) {
+  const audited = await auditSite(site, prepare);
+  const { runbook, remedies } = audited.result;
   assert(runbook);
-  write(patchPath, patch ?? '');
-  /** As a person who pastes all commands on files at once, and looks at no error. Returns what went wrong. */
-  const paste = (way: 'forth' | 'back'): string => {
-    const env = { PATH: `${root}/bin:${process.env['PATH']}`, HOSTS: far };
-    const input = fileCommandsOf(runbook, way);
-    return spawnSync('sh', { input, env, encoding: 'utf8', timeout: 20_000 }).stderr;
-  };
-  const said = [...runbook.preconditions, ...runbook.steps.flatMap(({ text, commands }) => [text, ...commands])];
-  return { ...runbook, ...remedies, own, far, patch, paste, said: said.join('\n') };
+  return { ...runbook, ...remedies, ...audited };
 }
 
-/** Carries out the runbook and its rollback. Returns the files on the hosts that were changed in between. */
 async function carryOut(site: Site) {
   const audited = await audit(site);
-  const { own, far, paste, patch, patchCommand, said } = audited;
-  const before = [snapshot(own), snapshot(far)] as const;
-  const wanted = `${own}-patched`;
-  cpSync(own, wanted, { recursive: true });
-  if (patchCommand) expect(spawnSync('sh', ['-c', patchCommand.replace(own, wanted)]).status).toBe(0);
-  const patched = Object.entries(site.hosts).flatMap(([path, name]) => {
-    const text = readFileSync(join(wanted, name), 'utf8');
-    return text === site.files[name] ? [] : [[path, `600 ${text}`] as const];
-  });
-  expect(patched.length > 0).toBe(patch !== null);
-  expect(paste('forth')).toBe('');
-  const now = Object.entries(snapshot(far)).filter(([path]) => !/\.(before|after)-\w+$/.test(path));
-  expect(Object.fromEntries(now)).toEqual({ ...before[1], ...Object.fromEntries(patched) });
-  expect(paste('back')).toBe('');
-  expect([snapshot(own), snapshot(far)]).toEqual(before);
-  expect(said).not.toContain(SECRET);
-  return { ...audited, changed: Object.fromEntries(patched) };
+  return { ...audited, ...expectPasted(audited) };
 }
 
 /** One file for all nodes, each with an env file. */
@@ -134,11 +37,6 @@ function shared(change = NO_WATCHDOG, ofEnv = all()): Site {
 }
 
 describe('the printed commands change exactly the patched files, and the rollback restores them', () => {
-  const fixable = Object.entries<Case>(CASES).filter(([, { rules, isByHand }]) => rules.length > 0 && !isByHand);
-  it.for(fixable)('for %s', async ([, one]) => {
-    await carryOut(sample(one));
-  });
-
   it('for a shared file, which gets a line of pg_hba once', async () => {
     const { changed, said } = await carryOut(shared(all(NO_WATCHDOG, CASES['hba-lacks-rewind'].change)));
     expect(Object.keys(changed)).toEqual(NODES.map((node) => `${node}/${YML}`));

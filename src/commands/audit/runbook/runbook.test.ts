@@ -1,4 +1,3 @@
-import { spawnSync } from 'node:child_process';
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,7 +8,7 @@ import { readInput } from '../input.js';
 import { Knowledge } from '../knowledge.js';
 import { planAudit } from '../plan.js';
 import type { RunbookStep } from '../result.js';
-import { CASES, type Case } from '../testing/cases.js';
+import { CASES } from '../testing/cases.js';
 import { above, all, drop, OBJECTIVES, replace, SECRET, writeCluster, type Variation } from '../testing/sample.js';
 import { changedTrial, prepareChanged, prepareRehearsal } from './change.js';
 import { listLastingParameters } from '../../../run/change/change.js';
@@ -95,28 +94,6 @@ describe('a runbook', () => {
   it('restarts the leader first in the rollback, where a limit falls again', async () => {
     const { back } = await runbookOf(CASES['rewind-without-hints']);
     expect(order(back)).toBe('edit-config restart-leader restart-replicas');
-  });
-
-  const fixable = Object.entries<Case>(CASES).filter(([, { rules, isByHand }]) => rules.length > 0 && !isByHand);
-  it.for(fixable)('for %s runs each step in its turn, and saves each key that it sets', async ([, one]) => {
-    const { steps, back } = await runbookOf(one);
-    const [forth = [], undo = []] = [steps, back].map((way) => way.slice(1).flatMap(({ commands }) => commands));
-    expect(
-      spawnSync('sh', ['-n'], {
-        input: [steps, back]
-          .flat()
-          .flatMap(({ commands }) => commands)
-          .join('\n'),
-      }).status,
-    ).toBe(0);
-    for (const [index, command] of forth.entries()) {
-      expect(command).toMatch(new RegExp(`^step ${index + 2} &&.*allow (${index + 3}|none) \\|\\| stopped$`, 's'));
-      for (const [, key] of command.matchAll(/ -s '?(?!pause)([\w.]+)=/g)) {
-        expect(forth[0]).toMatch(new RegExp(`^live_is .*${key}=`, 'm'));
-        expect(command).toMatch(new RegExp(`live_is .*${key}=.*\\ncp "\\$saved/live" [^]*edit-config`));
-        expect(undo.join('\n')).toMatch(new RegExp(`^put_back .*${key}=`, 'm'));
-      }
-    }
   });
 
   it('has no steps for a new member of the DCS', async () => {
