@@ -40,7 +40,7 @@ export function lackingNames(stakes: readonly Pick<Stake, 'consent'>[], given?: 
 const wildcardOf = (name: string): string => name.replace(/:.*/, ':*');
 
 /** `--allow-faults` with the names that were given, and these. */
-export function consentOption({ target, description }: PlannedCluster, names: readonly string[]): string {
+function consentOption({ target, description }: PlannedCluster, names: readonly string[]): string {
   const given = target.consent?.length ? target.consent : [description.name];
   return `--allow-faults ${shellQuoted([...new Set([...given, ...names])].join(','))}`;
 }

@@ -34,7 +34,7 @@ export async function writeStatically(
     patch = text;
     return Promise.resolve();
   };
-  const result = await new Audit(plan, request, { patchPath, durationMs: 0, write } as AuditStore).write();
+  const result = await new Audit(plan, request, { patchPath, durationMs: 0, write } as unknown as AuditStore).write();
   return { result, patch };
 }
 
