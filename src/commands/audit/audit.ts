@@ -179,8 +179,8 @@ export class Audit {
         const { name } = trial.drill;
         const before = trial.key === name ? [] : outcomeOf(trial.drill, endings.get(name)).measures;
         const { spreadMs } = this.known.plan.standard.promises;
-        const isFirst = runs.filter((one) => !one.result.interrupted).length === 1;
-        const isInDoubt = isFirst && needsSecondRun(result, { before, now: outcome.measures, spreadMs });
+        const mayRepeat = !this.known.plan.usersStack && runs.filter((one) => !one.result.interrupted).length === 1;
+        const isInDoubt = mayRepeat && needsSecondRun(result, { before, now: outcome.measures, spreadMs });
         const untried = result.placement ? describeUntried(result.placement).join(' ') : '';
         return { isOpen, isInDoubt, text: `${outcome.state}, ${describeDrill(outcome)}${untried && ` (${untried})`}` };
       };
