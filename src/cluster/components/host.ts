@@ -68,6 +68,8 @@ export interface RunningProgram {
   dataDirectory?: string | undefined;
   /** The active units that stop with its own, directly or through others. */
   dependants?: readonly string[];
+  /** Those of them that have no unit file, as after `systemd-run`. */
+  transientDependants?: readonly string[];
   /** The longest that systemd waits in a stop of its unit and of those. */
   stopMs?: number;
   /** Of a Patroni: the device that it arms while it leads. */

@@ -41,11 +41,12 @@ it('finds the active units that stop with one, through others and through cycles
     'patroni.service':
       'ActiveState=active\nTimeoutStopUSec=2min\nBoundBy="a\\\\x2db.service"\nConsistsOf=etcd.service\n',
     'off.service': 'ActiveState=inactive\nTimeoutStopUSec=infinity\nConsistsOf=stack.target\n',
-    'a\\x2db.service': 'ActiveState=active\nTimeoutStopUSec=5s\nRequiredBy=\n',
+    'a\\x2db.service': 'ActiveState=active\nTimeoutStopUSec=5s\nRequiredBy=\nTransient=yes\n',
     'stack.target': 'ActiveState=active\n',
   });
   expect(await withStopFacts(remote, { name: 'etcd', argv: [], unit: 'etcd.service' })).toMatchObject({
     dependants: ['patroni.service', 'a\\x2db.service', 'stack.target'],
+    transientDependants: ['a\\x2db.service'],
     stopMs: 2 * (90 + 120 + 5) * 1000,
   });
 });

@@ -4,10 +4,11 @@ import { execute, type Remote } from '../../infra/remote/remote.js';
 
 /** The units that systemd stops with one. A start does not bring them back (systemd.unit(5)). */
 const STOPPED_WITH = ['RequiredBy', 'RequisiteOf', 'BoundBy', 'ConsistsOf', 'PropagatesStopTo'];
-const PROPERTIES = ['ActiveState', 'TimeoutStopUSec', ...STOPPED_WITH].join();
+const PROPERTIES = ['ActiveState', 'Transient', 'TimeoutStopUSec', ...STOPPED_WITH].join();
 
 interface Unit {
   isActive: boolean;
+  isTransient: boolean;
   /** Undefined: it has no limit. */
   stopTimeoutMs: number | undefined;
   stoppedWith: string[];
@@ -42,7 +43,9 @@ export async function withStopFacts(remote: Remote, program: RunningProgram): Pr
   }
   // A service's timeout counts for ExecStop, and again for SIGTERM.
   const stopMs = [...active.values()].reduce((sum, { stopTimeoutMs }) => sum + 2 * (stopTimeoutMs ?? UNLIMITED_MS), 0);
-  return { ...program, dependants: [...active.keys()].slice(1), stopMs };
+  const dependants = [...active.keys()].slice(1);
+  const transientDependants = dependants.filter((name) => active.get(name)?.isTransient);
+  return { ...program, dependants, transientDependants, stopMs };
 }
 
 /** Stands for the stop timeout of a unit that has none. */
@@ -55,6 +58,7 @@ async function showUnit(remote: Remote, name: string): Promise<Unit> {
   const limit = shown('TimeoutStopUSec');
   return {
     isActive: ['active', 'reloading'].includes(shown('ActiveState') ?? ''),
+    isTransient: shown('Transient') === 'yes',
     // A target shows no timeout. Before systemd 229, no limit is shown as 0.
     stopTimeoutMs: limit === undefined ? 0 : parseTimespan(limit) || undefined,
     // A name with a backslash is quoted.

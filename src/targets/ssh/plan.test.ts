@@ -245,6 +245,11 @@ describe('units that stop with a program', () => {
     expect(await dryRun(name, cluster({ programs }))).toMatch(/app.service may stop with it[^]*staging,app.service/);
   });
 
+  it.each(['etcd-quorum-loss', 'leader-kill'])('rule out %s if systemd would forget one', async (name) => {
+    const fleeting = programsWith({ etcd: { dependants: ['app.service'], transientDependants: ['app.service'] } });
+    await expect(plan(name, cluster({ programs: fleeting }))).rejects.toThrow(/transient unit app.service/);
+  });
+
   it('are not awaited after a reboot, which starts only what is enabled', async () => {
     expect((await plan('leader-restart', cluster({ programs })))[0]?.action?.left).not.toContain('app.service');
   });

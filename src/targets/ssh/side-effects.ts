@@ -1,6 +1,6 @@
 import { isDcs } from '../../cluster/components/dcs-models.js';
 import type { RunningProgram } from '../../cluster/components/host.js';
-import { type HostAction } from '../scripts/action.js';
+import { notOnHosts, type HostAction } from '../scripts/action.js';
 import { requireStartAtBoot } from './power.js';
 import type { DrillHost, DrillHosts } from './hosts.js';
 import { withDependants } from '../scripts/effects.js';
@@ -12,7 +12,7 @@ const WITHDRAWS =
 
 /**
  * Completes an action by what it can do beyond its node, and by whom that can hurt.
- * @throws NotPossibleError where a watchdog could reset a host that would not come back.
+ * @throws NotPossibleError where a watchdog could reset a host that would not come back, or a unit would be lost.
  */
 export function withSideEffects(
   given: HostAction,
@@ -21,6 +21,9 @@ export function withSideEffects(
 ): HostAction & { hurts: string[] } {
   const action = withDependants(given, host.programs);
   const { hits = [], alsoStops = [], isWholeHost } = action;
+  const lost = alsoStops.find((name) => hits.some(({ transientDependants }) => transientDependants?.includes(name)));
+  if (lost !== undefined)
+    throw notOnHosts(`the transient unit ${lost} on ${host.name} would stop too, and could not be started again`);
   // Patroni feeds its watchdog only after it has renewed the leader key, and disarms it only in an orderly shutdown.
   const losesDcs = !isWholeHost && hits.some(({ name }) => isDcs(name));
   const starved = losesDcs ? drill.hosts : hits.some(hasWatchdog) && !action.boots ? [host] : [];
