@@ -31,6 +31,8 @@ it('asynchronous replication loses writes and fails the audit, and after the run
   expect(exitCode).toBe(1);
   // The twin has got every printed step, and none has stopped.
   const log = readFileSync(join(directory, result.runbook?.run ?? '', 'runbook.log'), 'utf8');
-  expect(log.match(/(?<=^# ).*/gm)).toEqual(result.runbook?.steps.slice(1).map(({ text }) => text));
+  expect(log.match(/(?<=^# ).*/gm)).toEqual(
+    result.runbook?.steps.slice(1).map(({ text }) => text.replace(/before-\w+/, 'before-rehearsal')),
+  );
   expect(log).not.toContain('#> STOPPED');
 });

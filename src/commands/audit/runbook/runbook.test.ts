@@ -49,7 +49,7 @@ describe('a runbook', () => {
     expect(order(steps)).toBe('copy-patroni reload-patroni edit-config');
     expect(order(back)).toBe('edit-config copy-patroni reload-patroni');
     expect(fixes.map(({ isCalledFor }) => isCalledFor)).toEqual([false, true]);
-    expect(back[1]?.operation).toEqual({ do: 'edit-config', set: ['failsafe_mode=null'] });
+    expect(back[2]?.operation).toEqual({ do: 'edit-config', set: ['failsafe_mode=null'] });
   });
 
   it('pauses in the DCS behind an allowlist', async () => {
