@@ -70,7 +70,7 @@ export function renderHtml(judged: RunResult, events: readonly HistoryEvent[], o
   const unmeasured = [
     differencesSection(result),
     result.checks.length > 0 && panel('checks', 'Checks', checks(result, shown)),
-    result.interrupted && course,
+    result.interrupted && result.writes.attempted > 0 && course,
     files(beside),
     evidence,
   ];
