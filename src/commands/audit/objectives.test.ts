@@ -252,7 +252,11 @@ describe('a drill goes beyond the objective', () => {
   }
 
   it('with a lasting fault, whose outage may begin ttl late', async () => {
-    expect((await scenarioOf('dcs-lost', { rtoMs: 45_000 })).steps[0]).toMatchObject({ hold: { ms: 77_000 } });
+    expect((await scenarioOf('dcs-lost', { rtoMs: 45_000 })).steps).toMatchObject([
+      { hold: { ms: 48_000 } },
+      { wait: { ms: 37_000 }, whileDown: true },
+      { heal: 'all' },
+    ]);
   });
 
   it('with its wait for a failover', async () => {

@@ -18,13 +18,13 @@ export interface Terminal {
 }
 
 /**
- * Pastes a step into a new shell. Returns whether the step has asked for work by hand, which `byHand` has then done.
+ * Pastes a step into a new shell. Returns whether the step has asked for work by hand, which `doManualWork` has then done.
  * @throws Error with the step's last messages if it stops.
  */
 export async function pasteStep(
   { text, commands }: ScriptStep,
   terminal: Terminal,
-  byHand: () => Promise<void>,
+  doManualWork: () => Promise<void>,
 ): Promise<boolean> {
   terminal.log(`\n# ${text}`);
   let problem = await runShell(commands, terminal);
@@ -38,7 +38,7 @@ export async function pasteStep(
   if (!existsSync(next)) throw new Error(problem);
   const allow = words('allow', readFileSync(next, 'utf8').trim());
   rmSync(next);
-  await byHand();
+  await doManualWork();
   await runShell([allow], terminal);
   return true;
 }

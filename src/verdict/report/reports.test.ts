@@ -120,6 +120,7 @@ describe('markdown', () => {
     const text = renderMarkdown(named(exampleRun().result, checks), []);
     const row = text.split('\n').find((line) => line.startsWith('| ❌ | x')) ?? '';
     expect(row.split('|')).toHaveLength(6);
-    expect(row).not.toMatch(/<img|@someone|`|\[e\]/);
+    // GitHub notifies nobody of a name in code.
+    expect(row).not.toMatch(/<img|(?<!<code>)@someone|`|\[e\]/);
   });
 });

@@ -20,7 +20,8 @@ function judged(hits: Hit[], downMs: number, patroni: Config = {}, knownHazards:
     .fails({ from: 10_005, to: 10_000 + downMs, every: 100 })
     .acks({ from: 10_000 + downMs, to: 11_000 + downMs })
     .machine({ from: 10_000, to: 10_000 + busyMs })
-    .phase('drain', 11_000 + downMs);
+    .phase('drain', 11_000 + downMs)
+    .phase('tear-down', 100_000 + downMs);
   const steps = hits.map(([node, step, healed = 90_000], index) => {
     const own = { target: node, ...step } as { fault: string; target: string };
     builder.fault({ ...own, node, injection: index + 1, step: index }, { injecting: 9950, effective: 10_000, healed });
@@ -93,7 +94,8 @@ describe('writeOutage: promised', () => {
       .acks({ from: 1010, to: 10_000 })
       .fault({ fault: 'kill', target: 'patroni2', node: 'patroni2' }, { effective: 9900 })
       .fails({ from: 10_005, to: 80_000, every: 100 })
-      .acks({ from: 80_000, to: 81_000 });
+      .acks({ from: 80_000, to: 81_000 })
+      .phase('tear-down', 82_000);
     const asked = scenario({ steps: [{ fault: 'kill', target: 'patroni2' }] }, PROMISED);
     expect(checkOf('write-outage', asked, builder).reason).toContain('it should cost at most 2.00 s');
   });

@@ -32,7 +32,8 @@ function crash(writesBackMs: number, node = 'patroni1'): HistoryBuilder {
     .fault({ fault: 'process', target: 'leader', node: 'patroni1' }, { injecting: 9950, effective: 10_000 })
     .fails({ from: 10_005, to: writesBackMs })
     .acks({ from: writesBackMs, to: 50_000 })
-    .phase('drain', 50_000);
+    .phase('drain', 50_000)
+    .phase('tear-down', 51_000);
   return withLog(builder, node, {
     11: 'database system was interrupted; last known up at',
     12: 'redo starts at 0/C0000000',

@@ -58,6 +58,7 @@ function finished(builder: HistoryBuilder, timeline: number, leader: string): Hi
   return builder
     .loopDelay({ from: 0, to: END_MS })
     .phase('drain', END_MS)
+    .phase('tear-down', END_MS + 5000)
     .finalReads(END_MS + 1_000, timeline, leader)
     .leftovers(END_MS + 1_100);
 }

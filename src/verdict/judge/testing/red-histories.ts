@@ -146,7 +146,8 @@ export function withoutQuorum(demotedMs: number): HistoryBuilder {
     .replica('patroni1', { from: demotedMs + 200, to: 40_000 }, 1, null)
     .replica('patroni2', { from: 1_000, to: 40_000 }, 1, null)
     .replica('patroni3', { from: 1_000, to: 40_000 }, 1, null)
-    .fault(fault, { healing: 30_000, healed: 30_100 });
+    .fault(fault, { healing: 30_000, healed: 30_100 })
+    .phase('tear-down', 60_000);
 }
 
 /** patroni1 bootstraps the cluster and the others copy it, unless `tags` and `seen` say otherwise. */
