@@ -51,7 +51,7 @@ describe('remedies', () => {
   it('have the command for a running cluster', async () => {
     const { remedies } = remediesOf((await planted(plant('no-rewind'))).plan);
     expect(remedies.editConfig).toMatch(
-      /use_pg_rewind=false.* && patronictl show-config > .* && patronictl edit-config -s postgresql.use_pg_rewind=true$/,
+      /use_pg_rewind=false.* && patronictl show-config shop > .* && patronictl edit-config shop -s postgresql.use_pg_rewind=true$/,
     );
   });
 

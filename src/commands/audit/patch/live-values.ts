@@ -36,12 +36,13 @@ export function overwritesOf(input: Input, version: string, edits: readonly Edit
 }
 
 /** One command for a node. It changes nothing unless the live values are the audited ones, and keeps them in a file. */
-export function checkedEditConfig(overwrites: readonly Overwrite[]): string {
-  const live = `patronictl show-config | ${words('python3', '-c', PRINT_VALUES, ...overwrites.map(({ key }) => key))}`;
+export function checkedEditConfig(overwrites: readonly Overwrite[], scope?: string): string {
+  const ctl = (command: string): string => words('patronictl', command, ...(scope === undefined ? [] : [scope]));
+  const live = `${ctl('show-config')} | ${words('python3', '-c', PRINT_VALUES, ...overwrites.map(({ key }) => key))}`;
   const audited = printLines(overwrites.map(({ key, audited: value }) => valueLine(key, value)));
   return [
     `{ test "$(${live})" = "$(${audited})" || ! echo 'The live values are not the audited ones.' >&2; }`,
-    'patronictl show-config > "dynamic.before-$(date +%s)"',
-    `patronictl edit-config ${words(...overwrites.flatMap(({ key, wanted }) => ['-s', setArgument(key, wanted)]))}`,
+    `${ctl('show-config')} > "dynamic.before-$(date +%s)"`,
+    `${ctl('edit-config')} ${words(...overwrites.flatMap(({ key, wanted }) => ['-s', setArgument(key, wanted)]))}`,
   ].join(' && ');
 }

@@ -1,3 +1,4 @@
+import { decidedText } from '../../../targets/import/layout/addresses.js';
 import { shellQuoted } from '../../../core/shell.js';
 import { shownPath } from '../../../core/shown-path.js';
 import type { Edit } from '../../../verdict/rules/edit.js';
@@ -19,11 +20,13 @@ export function remediesFor(
     version,
     edits.filter(({ of }) => of === 'dynamic'),
   );
+  const { cluster, nodes } = input.imported?.read ?? {};
+  const scope = cluster?.scope ?? decidedText([...(nodes?.values() ?? [])][0]?.values['scope']);
   const remedies = {
     patchCommand:
       patch &&
       `patch --binary -p1 -d ${shellQuoted(shownPath(patch.directory))} < ${shellQuoted(shownPath(patchPath))}`,
-    editConfig: settings.length === 0 ? null : checkedEditConfig(settings),
+    editConfig: settings.length === 0 ? null : checkedEditConfig(settings, scope),
     byHand: describeLeftovers(input, left),
   };
   return { remedies, patch: patch?.text ?? null };
