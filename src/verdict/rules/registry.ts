@@ -36,6 +36,7 @@ import { slowFailover } from './kinds/slow-failover.js';
 import { socketInDataDir } from './kinds/socket-in-data-dir.js';
 import { storedTimers } from './kinds/stored-timers.js';
 import { strictNosync } from './kinds/strict-nosync.js';
+import { noSpareStandby } from './kinds/standby-names.js';
 import { strictTwoNodes } from './kinds/strict-two-nodes.js';
 import { UNAVOIDABLE } from './kinds/unavoidable.js';
 import { unfencedLeader } from './kinds/unfenced-leader.js';
@@ -71,6 +72,7 @@ export const PROBLEMS: readonly Problem[] = [
   misreadValues,
   storedTimers,
   strictTwoNodes,
+  noSpareStandby,
   strictNosync,
   asynchronous,
   noFullPageWrites,

@@ -2,8 +2,7 @@ import { plural } from '../../../core/units.js';
 import { setDynamic } from '../edit.js';
 import { fileRule, parameterOf } from '../files.js';
 import { type Problem, type Subject } from '../rule.js';
-
-const STANDBY_NAMES = 'synchronous_standby_names';
+import { countStandbys, STANDBY_NAMES } from './standby-names.js';
 
 /** Patroni ignores synchronous mode in a standby cluster (global_config.py). */
 export const asynchronous: Problem = {
@@ -13,6 +12,10 @@ export const asynchronous: Problem = {
     const { patroni, commitsWait, isStandbyCluster } = configuration;
     if (promises.keepsWrites || isStandbyCluster) return undefined;
     const isManual = commitsWait !== false && files?.nodes.some((node) => parameterOf(files, node, STANDBY_NAMES));
+    const waitsForAll = files?.nodes.every((node) => {
+      const { needed, eligible } = countStandbys(files, node) ?? {};
+      return needed === files.nodes.length - 1 && eligible === needed;
+    });
     const edits = [
       ...(patroni.synchronousMode ? [] : [setDynamic('synchronous_mode', true)]),
       ...(commitsWait === false ? [setDynamic('postgresql.parameters.synchronous_commit', 'on')] : []),
@@ -21,10 +24,10 @@ export const asynchronous: Problem = {
       title: 'A failover can lose acknowledged writes',
       severity: 'data-loss',
       text: isManual
-        ? `commits wait for a standby by ${STANDBY_NAMES}, but synchronous_mode is off: Patroni may promote another, which lacks them`
+        ? `commits wait for a standby by ${STANDBY_NAMES}, but synchronous_mode is off: ${waitsForAll ? 'Patroni does not check that the node which it promotes has them' : 'Patroni may promote another, which lacks them'}`
         : describeLoss(subject),
       // Without an objective, asynchronous replication is the user's choice.
-      isGuess: objectives.rpoMs === undefined && !patroni.synchronousMode && !isManual,
+      isGuess: objectives.rpoMs === undefined && !patroni.synchronousMode && (!isManual || waitsForAll === true),
       cause: isManual ? { of: 'dynamic', path: ['postgresql', 'parameters', STANDBY_NAMES] } : undefined,
       symptoms: [{ harm: 'loss', when: ['divergence', 'leader-gone'] }],
       rulesOut: objectives.rpoMs === undefined ? undefined : 'rpo',
