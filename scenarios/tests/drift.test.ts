@@ -56,8 +56,13 @@ async function compareAfter(edit: string, scope = 'shop'): Promise<[number | und
   return [exitCode, stdout.replaceAll('/tmp/node/data/', '')];
 }
 
+/** Adds a line to Patroni's file, and leaves the two copies that a runbook leaves. */
+const editAsRunbook = (line: string): string =>
+  `f=../patroni.yml; cp -p $f $f.before-1; echo "${line}" >> $f; touch -d 1hour $f; cp -p $f $f.after-1`;
+
 it.each([
   'true',
+  editAsRunbook('bootstrap: { dcs: { ttl: 20 } }'),
   `printf 'Work_Mem 8MB # the same\njit=off\n' >> postgresql.conf; sed -i 's/ /  /; $a # a note' pg_hba.conf`,
   'echo log_lock_waits = on >> postgresql.base.conf',
 ])('finds no difference after: %s', async (edit) => {
@@ -74,7 +79,8 @@ it.each([
   [`echo "archive_command = 'push CANARY'" >> postgresql.conf`, "change archive_command from '[hidden]' to ''"],
   [`echo "include_dir 'conf.d'" >> postgresql.conf`, "remove 'include_dir conf.d'"],
   ['echo "    temp_buffers: 9MB" >> ../patroni.yml', "change temp_buffers from None to '9MB'"],
-  ['echo "tags: { nosync: true }" >> ../patroni.yml; touch -d 5sec ../patroni.yml', 'nothing shows that it is loaded'],
+  ['echo "tags: { nosync: true }" >> ../patroni.yml; touch -d 1hour ../patroni.yml', 'nothing shows that it is loaded'],
+  [editAsRunbook('log: { level: DEBUG }'), 'nothing shows that it is loaded'],
 ])('names the difference after: %s', async (edit, text) => {
   expect(await compareAfter(edit)).toEqual([1, expect.stringContaining(text)]);
 });

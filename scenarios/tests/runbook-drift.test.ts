@@ -114,6 +114,8 @@ it('keeps what was added before, between and after its steps, and waits for no r
   const copy = readdirSync(join(LATEST, 'saved')).find((name) => name.endsWith('pg_hba.conf')) ?? '';
   expect(readFileSync(join(LATEST, 'saved', copy), 'utf8')).toContain('by_hand');
   await asRoot('db2', `sed -i /by_hand/d ${hbaFile}`);
+  // As `allow 2` does. Step 3 is due, so step 2 would refuse to run again.
+  writeFileSync(join(LATEST, 'saved', 'due'), '2\n');
   const forth = await pasteAsRoot('forth');
   expect(forth.stoppedAt, forth.output).toBeUndefined();
   expect(await dynamic()).toMatchObject({

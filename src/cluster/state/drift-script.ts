@@ -121,8 +121,13 @@ for task in glob.glob(process + "/task/*/stat"):
     except OSError: pass
 started = time.time() - time.clock_gettime(7) + max(sorted(ticks)[:2]) / os.sysconf("SC_CLK_TCK")  # 7: CLOCK_BOOTTIME
 own = [file for file in [path] + glob.glob(os.path.join(path, "*.y*ml") if path else "") if os.path.isfile(file)]
-edited = [{"file": file, "mayBeLoaded": all(os.path.getmtime(one) >= os.path.getmtime(file) for one in written or [conf])}
-    for file in own if os.path.getmtime(file) > started + 1]
+def edited_at(file): # A runbook's edit of bootstrap alone does not count: a running cluster ignores that section.
+    def rest(one): return dict(yaml.safe_load(read(one)) or {}, bootstrap=None)
+    pairs = [(old, ".after-".join(old.rsplit(".before-", 1))) for old in glob.glob(glob.escape(file) + ".before-*")]
+    same = [old for old, new in pairs if os.access(old, os.R_OK) and os.access(new, os.R_OK) and read(new) == read(file) and rest(old) == rest(file)]
+    return min(map(os.path.getmtime, [file] + same))
+edited = [{"file": file, "mayBeLoaded": all(os.path.getmtime(one) >= edited_at(file) for one in written or [conf])}
+    for file in own if edited_at(file) > started + 1]
 
 if form == "json":
     others = [base, data + "/postgresql.auto.conf", would["hba_file"], would["ident_file"]]
