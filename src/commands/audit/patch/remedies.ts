@@ -1,4 +1,5 @@
-import { decidedText } from '../../../targets/import/layout/addresses.js';
+import { UNKNOWN_SCOPE } from '../../../run/change/script/site.js';
+import { identifyCluster } from '../identity.js';
 import { shellQuoted } from '../../../core/shell.js';
 import { shownPath } from '../../../core/shown-path.js';
 import type { Edit } from '../../../verdict/rules/edit.js';
@@ -20,13 +21,12 @@ export function remediesFor(
     version,
     edits.filter(({ of }) => of === 'dynamic'),
   );
-  const { cluster, nodes } = input.imported?.read ?? {};
-  const scope = cluster?.scope ?? decidedText([...(nodes?.values() ?? [])][0]?.values['scope']);
+  const { scope } = identifyCluster(input);
   const remedies = {
     patchCommand:
       patch &&
       `patch --binary -p1 -d ${shellQuoted(shownPath(patch.directory))} < ${shellQuoted(shownPath(patchPath))}`,
-    editConfig: settings.length === 0 ? null : checkedEditConfig(settings, scope),
+    editConfig: settings.length === 0 ? null : checkedEditConfig(settings, scope === UNKNOWN_SCOPE ? undefined : scope),
     byHand: describeLeftovers(input, left),
   };
   return { remedies, patch: patch?.text ?? null };

@@ -1,14 +1,12 @@
 import { dirname, join } from 'node:path';
-import { memberName } from '../../../cluster/components/patroni/node-config.js';
 import { shellQuoted } from '../../../core/shell.js';
 import { describeMachine, type Machine } from '../../../run/change/script/machines.js';
 import { changesOnHosts, type Replacement } from '../../../run/change/script/replacements.js';
 import { parseRestAccess, type RestAccess } from '../../../run/change/script/rest-access.js';
 import { HERE, PROXY, words } from '../../../run/change/script/shell.js';
-import { UNKNOWN_SCOPE, type Identity, type Site } from '../../../run/change/script/site.js';
+import type { Site } from '../../../run/change/script/site.js';
 import type { ScriptVariant } from '../../../scenario/steps/operations.js';
 import type { HostAccess } from '../../../targets/import/hosts/facts.js';
-import { decidedText } from '../../../targets/import/layout/addresses.js';
 import { labelOf, type Input } from '../input.js';
 import type { FileEdits } from '../patch/file-edits.js';
 import { auditedValue, overwritesOf } from '../patch/live-values.js';
@@ -17,6 +15,7 @@ import type { Plan } from '../plan.js';
 import type { Change } from './change.js';
 import { configPathOf, copiesOf, hostOf, proxyPaths } from './copies.js';
 import { describeHandEdits, findPart } from './hand-edits.js';
+import { identifyCluster } from '../identity.js';
 
 /** The user's cluster, as the printed runbook names and reaches it. */
 export function describeUsersSite(
@@ -67,24 +66,6 @@ export function chooseVariant(input: Input, files: PatchedFiles): ScriptVariant 
 function listCopies(input: Input, files: PatchedFiles, backup: string): Replacement[] {
   const hosts = input.imported?.read.hosts;
   return hosts ? changesOnHosts(files.changed(), hosts) : copiesOf(input, files, backup);
-}
-
-/** HAProxy's names for its servers need not be those of the members, so they only count. */
-function identifyCluster({ imported, stack }: Input): Identity {
-  const { cluster, nodes } = imported?.read ?? {};
-  if (cluster) {
-    const { scope, members, systemId } = cluster;
-    return { scope, members: members.map(({ name }) => name), size: members.length, systemId };
-  }
-  const files = [...(nodes ?? [])].flatMap(([node, { values }]) =>
-    (stack.layout?.nodes[node]?.cluster ?? 1) === 1 ? [values] : [],
-  );
-  return {
-    scope: decidedText(files[0]?.['scope']) ?? UNKNOWN_SCOPE,
-    members: [...new Set(files.flatMap((values) => decidedText(memberName(values)) ?? []))],
-    size: stack.nodes,
-    systemId: undefined,
-  };
 }
 
 /** The access from the first node with a file, unless another node is named. */

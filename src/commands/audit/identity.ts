@@ -1,0 +1,22 @@
+import { memberName } from '../../cluster/components/patroni/node-config.js';
+import { UNKNOWN_SCOPE, type Identity } from '../../run/change/script/site.js';
+import { decidedText } from '../../targets/import/layout/addresses.js';
+import type { Input } from './input.js';
+
+/** HAProxy's names for its servers need not be those of the members, so they only count. */
+export function identifyCluster({ imported, stack }: Input): Identity {
+  const { cluster, nodes } = imported?.read ?? {};
+  if (cluster) {
+    const { scope, members, systemId } = cluster;
+    return { scope, members: members.map(({ name }) => name), size: members.length, systemId };
+  }
+  const files = [...(nodes ?? [])].flatMap(([node, { values }]) =>
+    (stack.layout?.nodes[node]?.cluster ?? 1) === 1 ? [values] : [],
+  );
+  return {
+    scope: decidedText(files[0]?.['scope']) ?? UNKNOWN_SCOPE,
+    members: [...new Set(files.flatMap((values) => decidedText(memberName(values)) ?? []))],
+    size: stack.nodes,
+    systemId: undefined,
+  };
+}
