@@ -6,7 +6,7 @@ import { fileOfScenario, findScenario } from '../scenario/file/find.js';
 import { parseScenario } from '../scenario/file/load.js';
 import { parseStack } from '../scenario/file/stack-file.js';
 import { SCENARIO_BY_DRILL } from '../scenario/file/suggest.js';
-import { foreignKindOf } from '../targets/import/foreign-files.js';
+import { foreignKindOf } from '../cluster/deployment/foreign-files.js';
 import { fitMessage } from './messages.js';
 
 describe('a long message', () => {

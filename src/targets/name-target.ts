@@ -6,7 +6,7 @@ import { readVia } from './shared/via.js';
 import { withPresentNames } from './shared/dcs-users.js';
 import { parseMap } from './shared/map-option.js';
 import type { ReadOptions } from './import/hosts/read-hosts.js';
-import type { HostFacts } from './import/hosts/facts.js';
+import type { HostFacts } from '../cluster/deployment/host-facts.js';
 import { TARGETS } from './registry.js';
 import { formatFlags } from '../core/shell.js';
 

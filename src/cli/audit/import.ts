@@ -4,11 +4,11 @@ import { EnvironmentError, ExitCode, messageOf, UsageError } from '../../core/er
 import { restEndpoint } from '../../cluster/components/patroni/rest.js';
 import type { HttpEndpoint } from '../../core/http.js';
 import { connectEngine, type Engine } from '../../infra/docker/engine.js';
-import { located } from '../../targets/import/hosts/facts.js';
+import { located } from '../../cluster/deployment/host-facts.js';
 import { checkHaproxy } from '../../targets/import/check-haproxy.js';
 import { findSources } from '../../targets/import/folder/find-sources.js';
 import { printFileList } from './file-list.js';
-import { shortPlace } from '../../targets/import/haproxy-files.js';
+import { shortPlace } from '../../cluster/components/haproxy/deployment/files.js';
 import { importStack } from '../../targets/import/import-stack.js';
 import { renderStack } from '../../targets/import/write-stack.js';
 import { ensureImages } from '../../infra/images/images.js';

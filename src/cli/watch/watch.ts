@@ -14,7 +14,7 @@ import type { Reported } from '../../commands/watch/failover-report.js';
 import { dcsNodesOf } from '../../commands/watch/dcs-nodes.js';
 import { findCluster, type FoundCluster } from '../../commands/watch/find-cluster.js';
 import { RefusedLogins } from '../../commands/watch/refused-logins.js';
-import { formatWarning } from '../../verdict/rules/describe.js';
+import { formatWarning } from '../../cluster/deployment/describe.js';
 import type { Warning } from '../../commands/watch/warnings.js';
 import { Watch, type WatchOptions } from '../../commands/watch/watch.js';
 import { exitCodeOfVerdict } from '../exit-code.js';

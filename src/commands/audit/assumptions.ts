@@ -1,6 +1,6 @@
 import type { Change } from '../../cluster/topology/changes.js';
 import { groupedChanges } from '../../verdict/report/changes.js';
-import { formatList } from '../../verdict/rules/describe.js';
+import { formatList } from '../../cluster/deployment/describe.js';
 
 const ASSUMED = 'assumed: ';
 const NO_PLACE = 'not known';

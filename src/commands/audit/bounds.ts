@@ -8,7 +8,7 @@ import { leaseOf } from '../../verdict/judge/bounds/lease.js';
 import { leaderDropOf, standbyLostMs } from '../../verdict/judge/bounds/silent-nodes.js';
 import { predict } from '../../verdict/judge/failover/predictions.js';
 import type { Configuration } from '../../verdict/rules/promises.js';
-import { addressTimesOf } from '../../verdict/rules/way/timing.js';
+import { addressTimesOf } from '../../cluster/components/vip/deployment/timing.js';
 import { wayOf } from '../../cluster/topology/programs/way.js';
 import { LOAD } from './drills/parts.js';
 import type { Stack } from './input.js';

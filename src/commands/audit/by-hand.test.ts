@@ -4,7 +4,7 @@ import { importWithDefaults } from '../../targets/import/import-stack.js';
 import { parseImported } from '../../targets/import/parse-imported.js';
 import type { HostProgram } from '../../targets/inspect/survey.js';
 import type { MemberState } from '../../verdict/rules/cluster-state.js';
-import type { Edit } from '../../verdict/rules/edit.js';
+import type { Edit } from '../../cluster/deployment/edit.js';
 import type { Warning } from '../../verdict/rules/rule.js';
 import { cluster, member } from '../../verdict/rules/testing/cluster.js';
 import { warningsOf as watchWarnings } from '../watch/warnings.js';

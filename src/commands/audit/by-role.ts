@@ -1,7 +1,7 @@
 import { valueAt } from '../../cluster/components/patroni/node-config.js';
 import { scalarText } from '../../cluster/components/patroni/values.js';
 import { BY_ROLE_SINCE, isSince } from '../../cluster/components/patroni/versions.js';
-import { byHand, type Edit, type Setting } from '../../verdict/rules/edit.js';
+import { byHand, type Edit, type Setting } from '../../cluster/deployment/edit.js';
 import type { Warning } from '../../verdict/rules/rule.js';
 import type { Input } from './input.js';
 import { versionOf } from './places.js';

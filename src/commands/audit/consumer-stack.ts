@@ -1,7 +1,7 @@
 import { withValue } from '../../cluster/components/patroni/node-config.js';
 import { sectionOf } from '../../cluster/components/patroni/values.js';
 import { isSince } from '../../cluster/components/patroni/versions.js';
-import { usesSlots } from '../../verdict/rules/files.js';
+import { usesSlots } from '../../cluster/deployment/files.js';
 import { hasLogicalWal, logicalSlotsOf, type LogicalSlot } from '../../verdict/rules/logical-slots.js';
 import type { ConsumerSlot } from '../../verdict/rules/promises.js';
 import type { Input, Stack } from './input.js';

@@ -6,7 +6,7 @@ import { patroniSettingOf } from '../../cluster/components/patroni/dynamic-setti
 import { valueAt, withValue } from '../../cluster/components/patroni/node-config.js';
 import type { Mapping } from '../../cluster/components/patroni/values.js';
 import { UsageError } from '../../core/errors.js';
-import { UNIT_PATHS, type Edit, type Setting } from '../../verdict/rules/edit.js';
+import { UNIT_PATHS, type Edit, type Setting } from '../../cluster/deployment/edit.js';
 import { stackFrom } from '../../scenario/file/stack-file.js';
 import type { Stack } from './input.js';
 

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { modelOf } from '../../cluster/components/router-models.js';
 import { formatList } from '../../verdict/judge/checks/check.js';
 import { grouped } from '../../verdict/judge/events/grouped.js';
-import { changing, type Edit } from '../../verdict/rules/edit.js';
+import { changing, type Edit } from '../../cluster/deployment/edit.js';
 import { bySeverity, type Fix, type Warning } from '../../verdict/rules/rule.js';
 import { byGravity, diagnose, unexplained, type Diagnosis } from './diagnose.js';
 import { drillNamed } from './drills/registry.js';

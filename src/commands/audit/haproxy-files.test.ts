@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { fileLineOf, joinedText } from '../../targets/import/haproxy-files.js';
+import { fileLineOf, joinedText } from '../../cluster/components/haproxy/deployment/files.js';
 import { warningsOf } from './configuration.js';
 import { readInput } from './input.js';
 import { remediesFor } from './patch/remedies.js';

@@ -1,6 +1,6 @@
 import { memberName } from '../../cluster/components/patroni/node-config.js';
 import { UNKNOWN_SCOPE, type Identity } from '../../run/change/script/site.js';
-import { decidedText } from '../../targets/import/layout/addresses.js';
+import { decidedText } from '../../cluster/deployment/addresses.js';
 import type { Input } from './input.js';
 
 /** HAProxy's names for its servers need not be those of the members, so they only count. */

@@ -14,7 +14,7 @@ import { parseStack } from '../../scenario/file/stack-file.js';
 import { chosenSettings } from '../../cluster/topology/replication.js';
 import { loadTopology, usesSetting } from '../../cluster/topology/topology.js';
 import type { Running } from '../../cluster/components/known-bugs/bug.js';
-import { settingsForRelease, withNearestPackages } from '../../targets/import/versions.js';
+import { settingsForRelease, withNearestPackages } from '../../cluster/deployment/versions.js';
 import { readTarget, readWal } from '../../targets/name-target.js';
 import type { Request } from '../request/request.js';
 import { checkedStack } from './edit-stack.js';

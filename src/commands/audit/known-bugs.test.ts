@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { FROZEN_CONNECTIONS } from '../../cluster/components/known-bugs/table.js';
-import { withNearestPackages } from '../../targets/import/versions.js';
+import { withNearestPackages } from '../../cluster/deployment/versions.js';
 import { shutdownSessionsCaveats } from '../../verdict/rules/kinds/frozen-connections.js';
 import { configurationOf, warningsOf } from './configuration.js';
 import { readInput } from './input.js';

@@ -3,12 +3,12 @@ import { usedDcsSection, valueAt } from '../../cluster/components/patroni/node-c
 import { tryPyYaml } from '../../cluster/components/patroni/pyyaml.js';
 import { PATRONI_IN, withNamesOf } from '../../cluster/components/patroni/versions.js';
 import { shownPath } from '../../core/shown-path.js';
-import { fileLineOf } from '../../targets/import/haproxy-files.js';
-import { located } from '../../targets/import/hosts/facts.js';
+import { fileLineOf } from '../../cluster/components/haproxy/deployment/files.js';
+import { located } from '../../cluster/deployment/host-facts.js';
 import type { ImportedStack } from '../../targets/import/import-stack.js';
-import type { Section } from '../../targets/import/section.js';
-import { formatEdit, formatList } from '../../verdict/rules/describe.js';
-import { UNIT_PATHS, type Edit, type Setting } from '../../verdict/rules/edit.js';
+import type { Section } from '../../cluster/deployment/section.js';
+import { formatEdit, formatList } from '../../cluster/deployment/describe.js';
+import { UNIT_PATHS, type Edit, type Setting } from '../../cluster/deployment/edit.js';
 import { parseProxy, pathsInStack } from './edit-stack.js';
 import { labelOf, type Input } from './input.js';
 

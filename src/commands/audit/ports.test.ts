@@ -1,6 +1,6 @@
 import { assert, describe, expect, it } from 'vitest';
 import { wayOf } from '../../cluster/topology/programs/way.js';
-import type { Edit } from '../../verdict/rules/edit.js';
+import type { Edit } from '../../cluster/deployment/edit.js';
 import { warningsOf } from './configuration.js';
 import { combineFixes } from './patch/combine-fixes.js';
 import { editFiles } from './patch/file-edits.js';

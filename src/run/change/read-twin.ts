@@ -3,7 +3,7 @@ import { discoverCluster, type RunningCluster } from '../../cluster/components/p
 import { restOf } from '../../cluster/components/patroni/client.js';
 import { WATCHDOG_DEVICE } from '../../cluster/topology/add-ons/watchdog.js';
 import { retry } from '../../core/wait.js';
-import type { HostFile, NodeFacts, ProxyFacts } from '../../targets/import/hosts/facts.js';
+import type { HostFile, NodeFacts, ProxyFacts } from '../../cluster/deployment/host-facts.js';
 import { dynamicHbaOf, previewFile } from '../../targets/stack/rewrite.js';
 import { describeHost, listProxies, NODE, runOn, type Twin } from './twin.js';
 

@@ -4,7 +4,7 @@ import { createTwoFilesPatch } from 'diff';
 import { valueAt } from '../../cluster/components/patroni/node-config.js';
 import { tryPyYaml } from '../../cluster/components/patroni/pyyaml.js';
 import type { Operation, ScriptVariant } from '../../scenario/steps/operations.js';
-import { UNIT_PATHS, type Edit } from '../../verdict/rules/edit.js';
+import { UNIT_PATHS, type Edit } from '../../cluster/deployment/edit.js';
 import type { TwinFile, TwinReading } from './read-twin.js';
 import { describeMachine } from './script/machines.js';
 import { changesOnHosts, copyToHost } from './script/replacements.js';

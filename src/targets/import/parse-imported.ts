@@ -1,8 +1,8 @@
 import { UsageError } from '../../core/errors.js';
 import type { Scenario } from '../../scenario/file/schema.js';
 import { parseStack } from '../../scenario/file/stack-file.js';
-import { exactPlace } from './haproxy-files.js';
-import { located } from './hosts/facts.js';
+import { exactPlace } from '../../cluster/components/haproxy/deployment/files.js';
+import { located } from '../../cluster/deployment/host-facts.js';
 import type { ImportedStack, Sources } from './import-stack.js';
 import { renderStack } from './write-stack.js';
 

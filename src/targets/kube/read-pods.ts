@@ -7,7 +7,7 @@ import { hasLabels, type Labels, type List, type Pod } from '../../infra/remote/
 import type { PodLayout } from '../../cluster/topology/layout.js';
 import { dataDirectoryOf, portIn, readPatroni, type Patroni, UNIT } from '../import/hosts/read-node.js';
 import { type ReadOptions, readHosts, MEMBERS } from '../import/hosts/read-hosts.js';
-import type { HostFacts } from '../import/hosts/facts.js';
+import type { HostFacts } from '../../cluster/deployment/host-facts.js';
 import { requireRights, TO_AUDIT } from '../../infra/remote/kube/rights.js';
 import { tunnelTo } from '../../infra/remote/kube/tunnel.js';
 import { supervisorOf, withSupervisors } from './supervisor.js';

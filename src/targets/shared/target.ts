@@ -7,7 +7,7 @@ import type { Change } from '../../cluster/topology/changes.js';
 import type { GivenWay } from './via.js';
 import type { Action, EffectTarget, PlannedCommands } from '../../scenario/faults/effect.js';
 import type { ReadOptions } from '../import/hosts/read-hosts.js';
-import type { HostFacts } from '../import/hosts/facts.js';
+import type { HostFacts } from '../../cluster/deployment/host-facts.js';
 import type { OpenRemote, Remotes } from '../../infra/remote/remotes.js';
 import type { SshOptions } from '../inspect/connect.js';
 import type { KubeOptions } from '../../infra/remote/kube/kubectl.js';

@@ -10,7 +10,7 @@ import type { Host } from '../inspect/connect.js';
 import type { HostProgram } from '../inspect/survey.js';
 import { readDcsMembers } from '../import/hosts/read-dcs.js';
 import type { Patroni } from '../import/hosts/read-node.js';
-import { isLocal, parseEndpoints, type Endpoint } from '../import/layout/addresses.js';
+import { isLocal, parseEndpoints, type Endpoint } from '../../cluster/deployment/addresses.js';
 import { settingOf, tlsOf } from './members.js';
 import { otherUsers } from '../shared/dcs-users.js';
 

@@ -1,10 +1,10 @@
 import { timeOf } from '../../cluster/components/haproxy/file-settings.js';
 import { HAPROXY_TIME, haproxyTimeMs } from '../../cluster/components/settings-table.js';
-import { withPlace } from './describe.js';
-import type { Edit, Setting } from './edit.js';
-import type { Files } from './files.js';
+import { withPlace } from '../../cluster/deployment/describe.js';
+import type { Edit, Setting } from '../../cluster/deployment/edit.js';
+import type { Files } from '../../cluster/deployment/files.js';
 import { promisesOf } from './promises.js';
-import type { ProxyPort } from './proxy-ports.js';
+import type { ProxyPort } from '../../cluster/components/haproxy/deployment/proxy-ports.js';
 import { bySeverity, type Fix, type Found, type Problem, type Subject } from './rule.js';
 
 /** Has a rule look at the ports that no drill uses too: at all, or at those of one use. It still gives one warning. */

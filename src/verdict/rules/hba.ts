@@ -2,9 +2,9 @@ import { isIP } from 'node:net';
 import { listOf } from '../../cluster/components/patroni/node-config.js';
 import { parseBoolean } from '../../cluster/components/patroni/values.js';
 import type { HbaRule } from '../../cluster/topology/layout.js';
-import { formatNodes, nameOf } from './describe.js';
-import { byHand, type Edit, type Setting } from './edit.js';
-import { covers, inLayout, writtenFor, type FileNode, type Files } from './files.js';
+import { formatNodes, nameOf } from '../../cluster/deployment/describe.js';
+import { byHand, type Edit, type Setting } from '../../cluster/deployment/edit.js';
+import { covers, inLayout, writtenFor, type FileNode, type Files } from '../../cluster/deployment/files.js';
 
 /** A login that Patroni, PostgreSQL or an application needs. */
 export interface Connection {

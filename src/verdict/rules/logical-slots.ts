@@ -1,7 +1,7 @@
 import { ignoredLogicalSlots } from '../../cluster/components/patroni/slots.js';
 import { parseBoolean, scalarText } from '../../cluster/components/patroni/values.js';
-import type { Setting } from './edit.js';
-import type { Files } from './files.js';
+import type { Setting } from '../../cluster/deployment/edit.js';
+import type { Files } from '../../cluster/deployment/files.js';
 import type { ConsumerSlot } from './promises.js';
 
 type Stack = Files['stack'];

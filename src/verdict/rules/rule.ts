@@ -3,8 +3,8 @@ import type { LogTag } from '../../history/events.js';
 import type { Sign } from '../../history/no-cluster.js';
 import type { Configuration, Promises } from './promises.js';
 import type { ClusterState } from './cluster-state.js';
-import type { Edit, Setting } from './edit.js';
-import type { Files } from './files.js';
+import type { Edit, Setting } from '../../cluster/deployment/edit.js';
+import type { Files } from '../../cluster/deployment/files.js';
 
 /** What the sessions of a route have shown since the last look. */
 export interface RouteState {

@@ -4,10 +4,10 @@ import { readVipManager, TWIN_LEADER_KEY } from '../../../cluster/components/vip
 import type { Program } from '../../../cluster/topology/programs/program.js';
 import { ADDRESS_STAND_IN } from '../../../cluster/topology/programs/stand-ins.js';
 import { plural } from '../../../core/units.js';
-import { formatList } from '../../../verdict/rules/describe.js';
+import { formatList } from '../../../cluster/deployment/describe.js';
 import type { Warning } from '../../../verdict/rules/rule.js';
-import { TITLES, VIRTUAL_IP } from '../../../verdict/rules/way/hop.js';
-import { routersOf, tracksOf } from '../../../verdict/rules/way/vrrp.js';
+import { TITLES, VIRTUAL_IP } from '../../../cluster/deployment/hop.js';
+import { routersOf, tracksOf } from '../../../cluster/components/keepalived/deployment/vrrp.js';
 import { labelOf, type Input } from '../input.js';
 import { wayIn } from '../way.js';
 

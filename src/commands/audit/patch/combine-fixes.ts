@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { UsageError } from '../../../core/errors.js';
-import type { Edit } from '../../../verdict/rules/edit.js';
+import type { Edit } from '../../../cluster/deployment/edit.js';
 import type { Fix, Objectives, Warning } from '../../../verdict/rules/rule.js';
 import { warningsOf } from '../configuration.js';
 import { withEdits } from '../edit-stack.js';

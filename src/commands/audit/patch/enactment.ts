@@ -1,6 +1,6 @@
 import { valueAt } from '../../../cluster/components/patroni/node-config.js';
 import type { Configuration } from '../../../verdict/rules/promises.js';
-import type { Edit } from '../../../verdict/rules/edit.js';
+import type { Edit } from '../../../cluster/deployment/edit.js';
 import type { Input } from '../input.js';
 import { pathIn } from '../places.js';
 import { isOfDynamicHba } from './live-values.js';

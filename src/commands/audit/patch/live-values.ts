@@ -1,5 +1,5 @@
 import { listOf, valueAt } from '../../../cluster/components/patroni/node-config.js';
-import type { Edit } from '../../../verdict/rules/edit.js';
+import type { Edit } from '../../../cluster/deployment/edit.js';
 import { pathsInStack } from '../edit-stack.js';
 import type { Input } from '../input.js';
 import { oldNameOf, pathIn } from '../places.js';

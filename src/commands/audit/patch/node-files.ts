@@ -1,6 +1,6 @@
 import { pathOfVariable } from '../../../cluster/components/patroni/node-config.js';
 import { sectionOf } from '../../../cluster/components/patroni/values.js';
-import type { EnvEntry } from '../../../targets/import/env-file.js';
+import type { EnvEntry } from '../../../cluster/deployment/env-file.js';
 import type { Input } from '../input.js';
 import { lineIn } from '../places.js';
 

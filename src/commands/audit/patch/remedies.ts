@@ -2,7 +2,7 @@ import { UNKNOWN_SCOPE } from '../../../run/change/script/site.js';
 import { identifyCluster } from '../identity.js';
 import { shellQuoted } from '../../../core/shell.js';
 import { shownPath } from '../../../core/shown-path.js';
-import type { Edit } from '../../../verdict/rules/edit.js';
+import type { Edit } from '../../../cluster/deployment/edit.js';
 import type { Input } from '../input.js';
 import type { Remedies } from '../result.js';
 import { describeLeftovers, editFiles } from './file-edits.js';

@@ -1,7 +1,7 @@
 import { listOf, valueAt, withValue } from '../../../cluster/components/patroni/node-config.js';
 import { sectionOf, type Mapping } from '../../../cluster/components/patroni/values.js';
-import type { Edit } from '../../../verdict/rules/edit.js';
-import type { Files } from '../../../verdict/rules/files.js';
+import type { Edit } from '../../../cluster/deployment/edit.js';
+import type { Files } from '../../../cluster/deployment/files.js';
 import type { Objectives, Warning } from '../../../verdict/rules/rule.js';
 import { warningsOf } from '../configuration.js';
 import type { Input } from '../input.js';

@@ -3,7 +3,7 @@ import { coded, plainText, strong, type Block } from '../../../verdict/report/do
 import { toLines, type Screen } from '../../../verdict/report/document/terminal.js';
 import { formatCount } from '../../../verdict/report/format.js';
 import { colorsFor, columns, oneLine } from '../../../verdict/report/terminal/text.js';
-import { formatList } from '../../../verdict/rules/describe.js';
+import { formatList } from '../../../cluster/deployment/describe.js';
 import { SEVERITY_TITLES } from '../../../verdict/rules/rule.js';
 import type { AuditResult, Finding, FixStatus, ObjectiveOutcome, Remark } from '../result.js';
 import {

@@ -2,7 +2,7 @@ import { KIND_NAMES, type FileKind, type FileList } from '../../../targets/impor
 import { grouped } from '../../../verdict/judge/events/grouped.js';
 import type { Block, Row, Text } from '../../../verdict/report/document/model.js';
 import { formatCount } from '../../../verdict/report/format.js';
-import { formatList } from '../../../verdict/rules/describe.js';
+import { formatList } from '../../../cluster/deployment/describe.js';
 import type { AuditResult } from '../result.js';
 
 /** The line below a headline names at most this many files, and counts more. */

@@ -14,7 +14,7 @@ import {
   type Remark,
   type TriedFix,
 } from '../result.js';
-import { formatList } from '../../../verdict/rules/describe.js';
+import { formatList } from '../../../cluster/deployment/describe.js';
 import { SEVERITY_TITLES } from '../../../verdict/rules/rule.js';
 import { describeBreak } from '../runbook/regressions.js';
 import type { AuditCommand } from '../request.js';

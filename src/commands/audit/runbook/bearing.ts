@@ -1,4 +1,4 @@
-import type { Edit } from '../../../verdict/rules/edit.js';
+import type { Edit } from '../../../cluster/deployment/edit.js';
 import type { Situation, Warning } from '../../../verdict/rules/rule.js';
 import { drillNamed } from '../drills/registry.js';
 

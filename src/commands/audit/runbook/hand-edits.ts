@@ -1,8 +1,8 @@
 import type { FilePart } from '../../../run/change/script/site.js';
 import type { Operation, Side } from '../../../scenario/steps/operations.js';
 import { grouped } from '../../../verdict/judge/events/grouped.js';
-import { formatList } from '../../../verdict/rules/describe.js';
-import type { Edit } from '../../../verdict/rules/edit.js';
+import { formatList } from '../../../cluster/deployment/describe.js';
+import type { Edit } from '../../../cluster/deployment/edit.js';
 import type { Input } from '../input.js';
 import { describeLeftovers, type Leftover } from '../patch/file-edits.js';
 import { describeSetting } from '../patch/generators.js';

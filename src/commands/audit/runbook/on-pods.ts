@@ -1,5 +1,5 @@
-import { formatList } from '../../../verdict/rules/describe.js';
-import type { Edit } from '../../../verdict/rules/edit.js';
+import { formatList } from '../../../cluster/deployment/describe.js';
+import type { Edit } from '../../../cluster/deployment/edit.js';
 import type { Input } from '../input.js';
 import { overwritesOf } from '../patch/live-values.js';
 import { describeEdit, versionOf } from '../places.js';

@@ -1,4 +1,4 @@
-import type { Edit } from '../../../verdict/rules/edit.js';
+import type { Edit } from '../../../cluster/deployment/edit.js';
 import type { Operation, Side } from '../../../scenario/steps/operations.js';
 import { enactmentOf, type Enactment } from '../patch/enactment.js';
 import { overwritesOf } from '../patch/live-values.js';

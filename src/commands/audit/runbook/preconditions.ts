@@ -1,6 +1,6 @@
 import { HERE } from '../../../run/change/script/shell.js';
 import type { Site } from '../../../run/change/script/site.js';
-import type { Edit } from '../../../verdict/rules/edit.js';
+import type { Edit } from '../../../cluster/deployment/edit.js';
 import type { Input } from '../input.js';
 import { enactmentOf, type Enactment } from '../patch/enactment.js';
 import type { Leftover } from '../patch/file-edits.js';

@@ -6,7 +6,7 @@ import { parseRestAccess, type RestAccess } from '../../../run/change/script/res
 import { HERE, PROXY, words } from '../../../run/change/script/shell.js';
 import type { Site } from '../../../run/change/script/site.js';
 import type { ScriptVariant } from '../../../scenario/steps/operations.js';
-import type { HostAccess } from '../../../targets/import/hosts/facts.js';
+import type { HostAccess } from '../../../cluster/deployment/host-facts.js';
 import { labelOf, type Input } from '../input.js';
 import type { FileEdits } from '../patch/file-edits.js';
 import { auditedValue, overwritesOf } from '../patch/live-values.js';

@@ -1,7 +1,7 @@
 import { assert, expect } from 'vitest';
 import { parseDocument } from 'yaml';
 import type { Replacement } from '../../../targets/import/testing/three-nodes.js';
-import type { Edit, Values } from '../../../verdict/rules/edit.js';
+import type { Edit, Values } from '../../../cluster/deployment/edit.js';
 import { bySeverity, type Objectives, type Warning } from '../../../verdict/rules/rule.js';
 import { warningsOf } from '../configuration.js';
 import type { InputOptions } from '../input.js';

@@ -1,7 +1,7 @@
 import type { Scenario } from '../../../scenario/file/schema.js';
 import type { Operation, Side } from '../../../scenario/steps/operations.js';
-import type { HostFacts, NodeFacts } from '../../../targets/import/hosts/facts.js';
-import type { Edit } from '../../../verdict/rules/edit.js';
+import type { HostFacts, NodeFacts } from '../../../cluster/deployment/host-facts.js';
+import type { Edit } from '../../../cluster/deployment/edit.js';
 import type { Machine } from './machines.js';
 import type { Replacement } from './replacements.js';
 import type { RestAccess } from './rest-access.js';

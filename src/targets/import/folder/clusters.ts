@@ -1,8 +1,8 @@
 import { dirname } from 'node:path';
 import { UsageError } from '../../../core/errors.js';
 import { shellQuoted } from '../../../core/shell.js';
-import { identityOf, nodesIn } from '../patroni-directory.js';
-import { placeholderIn } from '../placeholders.js';
+import { identityOf, nodesIn } from '../../../cluster/components/patroni/deployment/directory.js';
+import { placeholderIn } from '../../../cluster/deployment/placeholders.js';
 import { AMBIGUOUS, type Found, type Leave } from './file-list.js';
 import { isNode, keysOf } from './recognise.js';
 

@@ -1,5 +1,5 @@
 import { basename, dirname, sep } from 'node:path';
-import { hasStatements } from '../placeholders.js';
+import { hasStatements } from '../../../cluster/deployment/placeholders.js';
 import type { Found, Leave } from './file-list.js';
 
 /**

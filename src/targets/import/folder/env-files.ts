@@ -1,7 +1,7 @@
 import { pathOfVariable } from '../../../cluster/components/patroni/node-config.js';
 import { UsageError } from '../../../core/errors.js';
-import { envFilesOfHosts, parseEnvFile, variablesOf, type EnvEntry } from '../env-file.js';
-import { pairWithEnv } from '../patroni-file.js';
+import { envFilesOfHosts, parseEnvFile, variablesOf, type EnvEntry } from '../../../cluster/deployment/env-file.js';
+import { pairWithEnv } from '../../../cluster/components/patroni/deployment/file.js';
 import type { Node } from './clusters.js';
 import { AMBIGUOUS, type Found, type Leave } from './file-list.js';
 

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { KEEPALIVED_INCLUDE } from '../../../cluster/components/keepalived/statements.js';
 import type { FileLine } from '../../../core/user-text.js';
-import { readWithIncludes } from '../includes.js';
+import { readWithIncludes } from '../../../cluster/deployment/includes.js';
 import type { Found } from './file-list.js';
 
 const FORMATS = {

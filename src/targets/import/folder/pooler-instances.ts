@@ -1,4 +1,4 @@
-import { identityOf } from '../patroni-directory.js';
+import { identityOf } from '../../../cluster/components/patroni/deployment/directory.js';
 import type { Node } from './clusters.js';
 import type { Instance } from './copies.js';
 import type { MainFile } from './included.js';

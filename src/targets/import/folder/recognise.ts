@@ -2,8 +2,8 @@ import { SCALAR_NAMES } from '../../../cluster/components/patroni/dynamic-config
 import { DCS_SECTIONS } from '../../../cluster/components/patroni/node-config.js';
 import { tryPyYaml } from '../../../cluster/components/patroni/pyyaml.js';
 import { sectionOf } from '../../../cluster/components/patroni/values.js';
-import { foreignKindOf } from '../foreign-files.js';
-import { maskPlaceholders } from '../placeholders.js';
+import { foreignKindOf } from '../../../cluster/deployment/foreign-files.js';
+import { maskPlaceholders } from '../../../cluster/deployment/placeholders.js';
 import type { FileKind } from './file-list.js';
 
 /**

@@ -2,7 +2,7 @@ import { posix } from 'node:path';
 import { timeout } from '../../../core/timeouts.js';
 import type { Host } from '../../inspect/connect.js';
 import type { HostProgram } from '../../inspect/survey.js';
-import type { HostAccess, HostFile, HostLine, JoinedText, Notes } from './facts.js';
+import type { HostAccess, HostFile, HostLine, JoinedText, Notes } from '../../../cluster/deployment/host-facts.js';
 
 /** The host was reached, but could not tell this. It becomes the reason of an assumption. */
 export class Unread extends Error {}

@@ -6,7 +6,7 @@ import { EnvironmentError, UsageError } from '../../../core/errors.js';
 import { seenBy, type Host, type SshOptions } from '../../inspect/connect.js';
 import type { HostProgram } from '../../inspect/survey.js';
 import { discoverCluster, type RunningCluster } from '../../../cluster/components/patroni/discover.js';
-import type { HostFacts, HostFile, Notes } from './facts.js';
+import type { HostFacts, HostFile, Notes } from '../../../cluster/deployment/host-facts.js';
 import { addReason, orAssume, readFiles, Unread } from './host-files.js';
 import { readDcsMembers, readEtcd } from './read-dcs.js';
 import { dataDirectoryOf, HBA, portIn, readNode, readPatroni, UNIT, type Patroni } from './read-node.js';

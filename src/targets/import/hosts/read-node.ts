@@ -4,11 +4,11 @@ import { valueAt } from '../../../cluster/components/patroni/node-config.js';
 import { scalarText, type Mapping } from '../../../cluster/components/patroni/values.js';
 import { seenBy, type Host } from '../../inspect/connect.js';
 import type { HostProgram } from '../../inspect/survey.js';
-import type { EnvEntry } from '../env-file.js';
-import { parseEndpoints } from '../layout/addresses.js';
-import { nodeSection } from '../patroni-file.js';
-import { Findings } from '../section.js';
-import { environmentOf, type HostFile, type HostLine, type NodeFacts, type Notes } from './facts.js';
+import type { EnvEntry } from '../../../cluster/deployment/env-file.js';
+import { parseEndpoints } from '../../../cluster/deployment/addresses.js';
+import { nodeSection } from '../../../cluster/components/patroni/deployment/file.js';
+import { Findings } from '../../../cluster/deployment/section.js';
+import { environmentOf, type HostFile, type HostLine, type NodeFacts, type Notes } from '../../../cluster/deployment/host-facts.js';
 import {
   accessTo,
   ask,

@@ -5,10 +5,10 @@ import { serversOf, type Server } from '../../../cluster/components/haproxy/serv
 import { withVariables } from '../../../cluster/components/haproxy/variables.js';
 import type { Host } from '../../inspect/connect.js';
 import type { HostProgram } from '../../inspect/survey.js';
-import type { EnvEntry } from '../env-file.js';
-import { isLocal, parseHost } from '../layout/addresses.js';
-import { pgbouncerOnHost, portsOfPooler } from '../pgbouncer-source.js';
-import { environmentOf, type HostLine, type JoinedText, type Notes, type ProxyFacts } from './facts.js';
+import type { EnvEntry } from '../../../cluster/deployment/env-file.js';
+import { isLocal, parseHost } from '../../../cluster/deployment/addresses.js';
+import { pgbouncerOnHost, portsOfPooler } from '../../../cluster/components/pgbouncer/deployment/source.js';
+import { environmentOf, type HostLine, type JoinedText, type Notes, type ProxyFacts } from '../../../cluster/deployment/host-facts.js';
 import { accessTo, ask, joined, noteChanged, pathFor, readLines, Unread } from './host-files.js';
 import { configPathsIn } from '../../inspect/running.js';
 

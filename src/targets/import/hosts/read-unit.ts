@@ -2,7 +2,7 @@ import type { Host } from '../../inspect/connect.js';
 import type { HostProgram } from '../../inspect/survey.js';
 import { parseTimespan } from '../../inspect/units.js';
 import { unitSchema } from '../../../cluster/topology/layout.js';
-import type { HostLine, Notes, UnitFacts } from './facts.js';
+import type { HostLine, Notes, UnitFacts } from '../../../cluster/deployment/host-facts.js';
 import { ask, readLines, Unread } from './host-files.js';
 
 const PROPERTIES =

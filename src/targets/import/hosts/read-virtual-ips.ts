@@ -5,7 +5,7 @@ import { readVipManager } from '../../../cluster/components/vip-manager/config-f
 import type { Host } from '../../inspect/connect.js';
 import type { HostProgram } from '../../inspect/survey.js';
 import { optionOf, readKeepalivedLines, readVipManagerEntries } from '../../inspect/virtual-ips.js';
-import { LONGEST_SCRIPT, scriptsOf, type KeepalivedSource, type VipManagerSource } from '../vip/sources.js';
+import { LONGEST_SCRIPT, scriptsOf, type KeepalivedSource, type VipManagerSource } from '../../../cluster/components/vip/deployment/sources.js';
 import { ask, Unread } from './host-files.js';
 import type { Patroni } from './read-node.js';
 

@@ -1,9 +1,9 @@
 import { loadTopology } from '../../../cluster/topology/topology.js';
-import { parseHaproxy } from '../haproxy-source.js';
-import { Network } from '../layout/network.js';
-import { Members } from '../members.js';
-import { parsePgbouncer } from '../pgbouncer-source.js';
-import { importProxies } from '../proxies.js';
+import { parseHaproxy } from '../../../cluster/components/haproxy/deployment/source.js';
+import { Network } from '../../../cluster/deployment/network.js';
+import { Members } from '../../../cluster/deployment/members.js';
+import { parsePgbouncer } from '../../../cluster/components/pgbouncer/deployment/source.js';
+import { importProxies } from '../../../cluster/components/haproxy/deployment/proxies.js';
 
 const topology = loadTopology('haproxy');
 

@@ -1,6 +1,6 @@
-import { formatHost, formatList, nameOf, withPlace } from '../describe.js';
-import { byHand, type Edit } from '../edit.js';
-import { covers, fileRule, inLayout, listenPortOf, type FileNode, type Files } from '../files.js';
+import { formatHost, formatList, nameOf, withPlace } from '../../../cluster/deployment/describe.js';
+import { byHand, type Edit } from '../../../cluster/deployment/edit.js';
+import { covers, fileRule, inLayout, listenPortOf, type FileNode, type Files } from '../../../cluster/deployment/files.js';
 import {
   cannotStream,
   failing,

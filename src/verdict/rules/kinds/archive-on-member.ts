@@ -1,6 +1,6 @@
-import { formatNodes } from '../describe.js';
-import { byHand } from '../edit.js';
-import { inLayout } from '../files.js';
+import { formatNodes } from '../../../cluster/deployment/describe.js';
+import { byHand } from '../../../cluster/deployment/edit.js';
+import { inLayout } from '../../../cluster/deployment/files.js';
 import { beforeTakeover, walkRule, type Member } from '../walk.js';
 
 interface LostArchive {

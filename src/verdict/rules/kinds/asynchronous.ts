@@ -1,6 +1,6 @@
 import { plural } from '../../../core/units.js';
-import { setDynamic } from '../edit.js';
-import { fileRule, parameterOf } from '../files.js';
+import { setDynamic } from '../../../cluster/deployment/edit.js';
+import { fileRule, parameterOf } from '../../../cluster/deployment/files.js';
 import { type Problem, type Subject } from '../rule.js';
 import { countStandbys, STANDBY_NAMES } from './standby-names.js';
 

@@ -1,8 +1,8 @@
 import { valueAt } from '../../../cluster/components/patroni/node-config.js';
 import { formatBytes } from '../../../core/units.js';
-import { formatList, formatNodes } from '../describe.js';
-import { byHand, setDynamic, switchTag } from '../edit.js';
-import { applyDelayOf, fileRule } from '../files.js';
+import { formatList, formatNodes } from '../../../cluster/deployment/describe.js';
+import { byHand, setDynamic, switchTag } from '../../../cluster/deployment/edit.js';
+import { applyDelayOf, fileRule } from '../../../cluster/deployment/files.js';
 import { inAnyDrill, type Fix } from '../rule.js';
 
 /** Patroni's race counts the WAL that a node has received, not what it has replayed (ha.py, _is_healthiest_node). */

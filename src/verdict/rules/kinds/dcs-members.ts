@@ -1,7 +1,7 @@
 import { plural } from '../../../core/units.js';
-import { formatList, formatNodes, nameOf } from '../describe.js';
-import { byHand } from '../edit.js';
-import { fileRule, inLayout, type FileNode } from '../files.js';
+import { formatList, formatNodes, nameOf } from '../../../cluster/deployment/describe.js';
+import { byHand } from '../../../cluster/deployment/edit.js';
+import { fileRule, inLayout, type FileNode } from '../../../cluster/deployment/files.js';
 import { LASTING_OUTAGE, rule, type Fix, type Symptom } from '../rule.js';
 import { DCS_WAY_RULES, LIST_ALL } from './dcs-way.js';
 

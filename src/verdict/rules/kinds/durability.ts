@@ -1,7 +1,7 @@
 import { parseBoolean } from '../../../cluster/components/patroni/values.js';
-import { formatNodes } from '../describe.js';
-import { setDynamic } from '../edit.js';
-import { fileRule, parameterOf } from '../files.js';
+import { formatNodes } from '../../../cluster/deployment/describe.js';
+import { setDynamic } from '../../../cluster/deployment/edit.js';
+import { fileRule, parameterOf } from '../../../cluster/deployment/files.js';
 import { STAYS_OUT, type Fix, type Found, type Problem } from '../rule.js';
 
 function switchedOff(parameter: string, warning: Omit<Found, 'fix'>, advice: Omit<Fix, 'edits'>): Problem {

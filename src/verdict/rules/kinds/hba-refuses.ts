@@ -1,6 +1,6 @@
-import { formatList, formatNodes, nameOf } from '../describe.js';
-import { byHand } from '../edit.js';
-import { covers, fileRule, inLayout, type FileNode, type Files } from '../files.js';
+import { formatList, formatNodes, nameOf } from '../../../cluster/deployment/describe.js';
+import { byHand } from '../../../cluster/deployment/edit.js';
+import { covers, fileRule, inLayout, type FileNode, type Files } from '../../../cluster/deployment/files.js';
 import { admit, describeHba, refusalOf, type Connection } from '../hba.js';
 import {
   cannotStream,

@@ -1,6 +1,6 @@
-import { formatList, formatNodes, withPlace } from '../describe.js';
-import { byHand } from '../edit.js';
-import { fileRule, inLayout } from '../files.js';
+import { formatList, formatNodes, withPlace } from '../../../cluster/deployment/describe.js';
+import { byHand } from '../../../cluster/deployment/edit.js';
+import { fileRule, inLayout } from '../../../cluster/deployment/files.js';
 import { failing, inAnyDrill, STAYS_OUT } from '../rule.js';
 
 export const twoClusters = fileRule('two-clusters', (files) => {

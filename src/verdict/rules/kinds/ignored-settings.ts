@@ -9,9 +9,9 @@ import {
 } from '../../../cluster/components/patroni/misplaced-settings.js';
 import { bootstrapConfig, valueAt } from '../../../cluster/components/patroni/node-config.js';
 import { isTruthy } from '../../../cluster/components/patroni/values.js';
-import { withPlace } from '../describe.js';
-import { byHand, type Setting } from '../edit.js';
-import { fileRule } from '../files.js';
+import { withPlace } from '../../../cluster/deployment/describe.js';
+import { byHand, type Setting } from '../../../cluster/deployment/edit.js';
+import { fileRule } from '../../../cluster/deployment/files.js';
 import { bySeverity, type Severity } from '../rule.js';
 import { severityOfIgnored } from './misread-values.js';
 

@@ -1,6 +1,6 @@
 import { isTruthy, parseInteger, scalarText } from '../../../cluster/components/patroni/values.js';
-import { formatNodes } from '../describe.js';
-import { byHand, setDynamic, type Setting } from '../edit.js';
+import { formatNodes } from '../../../cluster/deployment/describe.js';
+import { byHand, setDynamic, type Setting } from '../../../cluster/deployment/edit.js';
 import {
   fileRule,
   hasRestoreCommand,
@@ -9,7 +9,7 @@ import {
   writtenFor,
   type FileNode,
   type Files,
-} from '../files.js';
+} from '../../../cluster/deployment/files.js';
 import { inAnyDrill, type Problem } from '../rule.js';
 
 /** With this much, the user has chosen wal_keep_size in place of slots. */

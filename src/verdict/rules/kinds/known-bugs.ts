@@ -6,7 +6,7 @@ import {
   type Setup,
 } from '../../../cluster/components/known-bugs/bug.js';
 import { describeBug, describeRemedy, findBug, findBugs } from '../../../cluster/components/known-bugs/find.js';
-import { byHand } from '../edit.js';
+import { byHand } from '../../../cluster/deployment/edit.js';
 import type { Configuration } from '../promises.js';
 import { rule, type Fix, type Found, type Problem, type Subject } from '../rule.js';
 

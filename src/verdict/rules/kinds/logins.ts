@@ -1,9 +1,9 @@
 import { valueAt } from '../../../cluster/components/patroni/node-config.js';
 import { isSince } from '../../../cluster/components/patroni/versions.js';
 import type { Login } from '../../../cluster/topology/layout.js';
-import { formatList, formatNodes, withPlace } from '../describe.js';
-import { byHand, type Edit } from '../edit.js';
-import { covers, fileRule, inLayout, type FileNode, type Files } from '../files.js';
+import { formatList, formatNodes, withPlace } from '../../../cluster/deployment/describe.js';
+import { byHand, type Edit } from '../../../cluster/deployment/edit.js';
+import { covers, fileRule, inLayout, type FileNode, type Files } from '../../../cluster/deployment/files.js';
 import { cannotStream, type Symptom } from '../rule.js';
 
 const WITHOUT_FAILSAFE: readonly Symptom[] = [

@@ -1,9 +1,9 @@
 import { listOf, valueAt } from '../../../cluster/components/patroni/node-config.js';
 import { parseBoolean } from '../../../cluster/components/patroni/values.js';
 import { isSince } from '../../../cluster/components/patroni/versions.js';
-import { formatList, formatNodes } from '../describe.js';
-import { byHand, setByHand, setDynamic, type Edit } from '../edit.js';
-import { parameterOf, usesSlots, type Files } from '../files.js';
+import { formatList, formatNodes } from '../../../cluster/deployment/describe.js';
+import { byHand, setByHand, setDynamic, type Edit } from '../../../cluster/deployment/edit.js';
+import { parameterOf, usesSlots, type Files } from '../../../cluster/deployment/files.js';
 import { hasLogicalWal, logicalSlotsOf, type LogicalSlot } from '../logical-slots.js';
 import type { Subject } from '../rule.js';
 import { beforeTakeover, chainOf, upstreamOf, walkRule, type Member, type Situation } from '../walk.js';

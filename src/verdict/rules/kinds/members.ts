@@ -1,7 +1,7 @@
 import type { ClockOffset } from '../../../core/clock.js';
 import { formatBytes, formatDuration } from '../../../core/units.js';
 import { isBehindInReplay, isCutFromDcs, tagsOf, type ClusterState, type MemberState } from '../cluster-state.js';
-import { byHand } from '../edit.js';
+import { byHand } from '../../../cluster/deployment/edit.js';
 import { rule, type Fix, type Found, type Problem } from '../rule.js';
 
 /** A rule about each member of a running cluster. */

@@ -1,5 +1,5 @@
 import { misreadValues as misreadIn } from '../../../cluster/components/patroni/dynamic-config.js';
-import { byHand } from '../edit.js';
+import { byHand } from '../../../cluster/deployment/edit.js';
 import { rule, type Fix, type Severity, type Subject } from '../rule.js';
 
 const fix: Fix = {

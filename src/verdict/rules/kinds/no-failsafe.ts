@@ -1,5 +1,5 @@
 import { isSince } from '../../../cluster/components/patroni/versions.js';
-import { setDynamic } from '../edit.js';
+import { setDynamic } from '../../../cluster/deployment/edit.js';
 import { rule, type Fix } from '../rule.js';
 
 export const FAILSAFE_PRECONDITION =

@@ -1,5 +1,5 @@
 import { LAG_PATH } from '../promises.js';
-import { setCheck, setProxy } from '../edit.js';
+import { setCheck, setProxy } from '../../../cluster/deployment/edit.js';
 import { NO_HTTP_CHECK, passedBy } from '../../../cluster/components/haproxy/health-check.js';
 import { rule } from '../rule.js';
 import { checkAtRest } from './proxy-servers.js';

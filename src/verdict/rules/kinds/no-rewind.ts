@@ -1,5 +1,5 @@
 import { needsStandby } from '../promises.js';
-import { setDynamic } from '../edit.js';
+import { setDynamic } from '../../../cluster/deployment/edit.js';
 import { inAnyDrill, type Fix, type Problem, type Subject } from '../rule.js';
 
 const HARM = 'an old leader that crashed may not stream again before `patronictl reinit`, a new copy of all data';

@@ -1,6 +1,6 @@
 import { roughly } from '../../../core/units.js';
-import { formatList, nameOf } from '../describe.js';
-import { setProxy } from '../edit.js';
+import { formatList, nameOf } from '../../../cluster/deployment/describe.js';
+import { setProxy } from '../../../cluster/deployment/edit.js';
 import { rule } from '../rule.js';
 import { shutdownSessionsCaveats } from './frozen-connections.js';
 

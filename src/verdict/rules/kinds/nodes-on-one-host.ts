@@ -1,6 +1,6 @@
-import { formatNodes } from '../describe.js';
-import { byHand } from '../edit.js';
-import { fileRule, inLayout } from '../files.js';
+import { formatNodes } from '../../../cluster/deployment/describe.js';
+import { byHand } from '../../../cluster/deployment/edit.js';
+import { fileRule, inLayout } from '../../../cluster/deployment/files.js';
 import { LASTING_OUTAGE } from '../rule.js';
 
 export const nodesOnOneHost = fileRule('nodes-on-one-host', ({ layout, nodes }, { configuration: { patroni } }) => {

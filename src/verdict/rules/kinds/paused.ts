@@ -1,4 +1,4 @@
-import { setDynamic } from '../edit.js';
+import { setDynamic } from '../../../cluster/deployment/edit.js';
 import { failing, inAnyDrill, LASTING_OUTAGE, STAYS_OUT, type Problem } from '../rule.js';
 
 export const paused: Problem = {

@@ -1,8 +1,8 @@
 import { formatBound } from '../../../core/units.js';
 import type { PodLayout } from '../../../cluster/topology/layout.js';
-import { formatNodes } from '../describe.js';
-import { byHand } from '../edit.js';
-import { fileRule, type FileNode, type Files } from '../files.js';
+import { formatNodes } from '../../../cluster/deployment/describe.js';
+import { byHand } from '../../../cluster/deployment/edit.js';
+import { fileRule, type FileNode, type Files } from '../../../cluster/deployment/files.js';
 import type { Fix, Remedy } from '../rule.js';
 import { USUAL_STOP_MS } from './units.js';
 

@@ -1,8 +1,8 @@
 import { formatBound } from '../../../core/units.js';
-import { formatList } from '../describe.js';
-import { setProxy } from '../edit.js';
-import { fileRule, listenPortOf } from '../files.js';
-import type { ProxyPort } from '../proxy-ports.js';
+import { formatList } from '../../../cluster/deployment/describe.js';
+import { setProxy } from '../../../cluster/deployment/edit.js';
+import { fileRule, listenPortOf } from '../../../cluster/deployment/files.js';
+import type { ProxyPort } from '../../../cluster/components/haproxy/deployment/proxy-ports.js';
 import { inAnyDrill, LASTING_OUTAGE } from '../rule.js';
 
 export const proxyMode = fileRule('proxy-mode', ({ ports }) => {

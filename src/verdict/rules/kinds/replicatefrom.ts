@@ -1,9 +1,9 @@
 import { valueAt } from '../../../cluster/components/patroni/node-config.js';
 import { scalarText } from '../../../cluster/components/patroni/values.js';
 import { isSince } from '../../../cluster/components/patroni/versions.js';
-import { formatList, formatNodes } from '../describe.js';
-import { byHand } from '../edit.js';
-import { hasRestoreCommand, usesSlots } from '../files.js';
+import { formatList, formatNodes } from '../../../cluster/deployment/describe.js';
+import { byHand } from '../../../cluster/deployment/edit.js';
+import { hasRestoreCommand, usesSlots } from '../../../cluster/deployment/files.js';
 import { type Fix, inAnyDrill, LASTING_OUTAGE, STAYS_OUT, type Found } from '../rule.js';
 import { before, chainOf, standbysOf, upstreamOf, walkRule, type Member, type Situation } from '../walk.js';
 

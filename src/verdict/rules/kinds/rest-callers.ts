@@ -1,11 +1,11 @@
 import { valueAt } from '../../../cluster/components/patroni/node-config.js';
 import { isTruthy } from '../../../cluster/components/patroni/values.js';
 import { isSince } from '../../../cluster/components/patroni/versions.js';
-import { formatList, formatNodes } from '../describe.js';
-import { byHand } from '../edit.js';
+import { formatList, formatNodes } from '../../../cluster/deployment/describe.js';
+import { byHand } from '../../../cluster/deployment/edit.js';
 import { onEveryPort } from '../every-port.js';
-import { inLayout, type FileNode } from '../files.js';
-import { DEAD_END, type ProxyPort, type ProxyServer } from '../proxy-ports.js';
+import { inLayout, type FileNode } from '../../../cluster/deployment/files.js';
+import { DEAD_END, type ProxyPort, type ProxyServer } from '../../../cluster/components/haproxy/deployment/proxy-ports.js';
 import { inAnyDrill, type Fix, type Found, type Problem } from '../rule.js';
 import { walkRule, type Member } from '../walk.js';
 

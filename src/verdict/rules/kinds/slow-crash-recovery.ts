@@ -1,5 +1,5 @@
 import { formatBound } from '../../../core/units.js';
-import { setDynamic } from '../edit.js';
+import { setDynamic } from '../../../cluster/deployment/edit.js';
 import { rule } from '../rule.js';
 
 /** patroni/patroni#3121: with a timeout of 0, `recover` in ha.py skips the plain start of a crashed primary. */

@@ -1,6 +1,6 @@
-import { formatNodes } from '../describe.js';
-import { fileRule, inLayout, writtenFor } from '../files.js';
-import { byHand, type Edit } from '../edit.js';
+import { formatNodes } from '../../../cluster/deployment/describe.js';
+import { fileRule, inLayout, writtenFor } from '../../../cluster/deployment/files.js';
+import { byHand, type Edit } from '../../../cluster/deployment/edit.js';
 import { STAYS_OUT } from '../rule.js';
 
 const DIRECTORY = '/run/postgresql';

@@ -1,7 +1,7 @@
 import { scalarText } from '../../../cluster/components/patroni/values.js';
-import { formatNodes } from '../describe.js';
-import { setDynamic } from '../edit.js';
-import { fileRule, parameterOf, type FileNode, type Files } from '../files.js';
+import { formatNodes } from '../../../cluster/deployment/describe.js';
+import { setDynamic } from '../../../cluster/deployment/edit.js';
+import { fileRule, parameterOf, type FileNode, type Files } from '../../../cluster/deployment/files.js';
 import type { Problem } from '../rule.js';
 
 export const STANDBY_NAMES = 'synchronous_standby_names';

@@ -1,5 +1,5 @@
 import { fewestConfirmers } from '../promises.js';
-import { setDynamic } from '../edit.js';
+import { setDynamic } from '../../../cluster/deployment/edit.js';
 import { rule } from '../rule.js';
 
 export const strictTwoNodes = rule('strict-two-nodes', ({ configuration, promises }) => {

@@ -1,9 +1,9 @@
 import { formatBound } from '../../../core/units.js';
 import type { Unit } from '../../../cluster/topology/layout.js';
 import { downtimeMs, sparesPostgres, usesWatchdog } from '../../../cluster/topology/twin/unit.js';
-import { formatList, formatNodes } from '../describe.js';
-import { byHand, setUnit, type Edit } from '../edit.js';
-import { fileRule, inLayout, type FileNode, type Files } from '../files.js';
+import { formatList, formatNodes } from '../../../cluster/deployment/describe.js';
+import { byHand, setUnit, type Edit } from '../../../cluster/deployment/edit.js';
+import { fileRule, inLayout, type FileNode, type Files } from '../../../cluster/deployment/files.js';
 import { inAnyDrill } from '../rule.js';
 
 type Supervised = FileNode & { unit: Unit };

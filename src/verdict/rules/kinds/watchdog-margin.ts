@@ -1,6 +1,6 @@
 import { usesWatchdog } from '../../../cluster/topology/twin/unit.js';
-import { setByHand, setDynamic } from '../edit.js';
-import { fileRule, type FileNode } from '../files.js';
+import { setByHand, setDynamic } from '../../../cluster/deployment/edit.js';
+import { fileRule, type FileNode } from '../../../cluster/deployment/files.js';
 import { inAnyDrill, rule, type Fix } from '../rule.js';
 import { LEAST_LOOP_S, timersOf } from '../timers.js';
 

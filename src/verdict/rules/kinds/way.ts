@@ -1,6 +1,6 @@
-import { formatList } from '../describe.js';
+import { formatList } from '../../../cluster/deployment/describe.js';
 import { bothFixes } from '../every-port.js';
-import { writtenFor, type Files } from '../files.js';
+import { writtenFor, type Files } from '../../../cluster/deployment/files.js';
 import {
   bySeverity,
   failing,
@@ -14,7 +14,7 @@ import {
   type Symptom,
 } from '../rule.js';
 import { followWrites, type Break } from '../way/follow.js';
-import { describeHost, nodeOn, TITLES, toFix, type Flaw, type Moment, type WayRule } from '../way/hop.js';
+import { describeHost, nodeOn, TITLES, toFix, type Flaw, type Moment, type WayRule } from '../../../cluster/deployment/hop.js';
 
 /** Makes warnings of what the walk of a write has met. */
 

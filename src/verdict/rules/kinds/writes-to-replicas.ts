@@ -1,7 +1,7 @@
 import { NO_HTTP_CHECK, passedBy } from '../../../cluster/components/haproxy/health-check.js';
-import { byHand, setCheck } from '../edit.js';
-import { fileRule } from '../files.js';
-import { DEAD_END } from '../proxy-ports.js';
+import { byHand, setCheck } from '../../../cluster/deployment/edit.js';
+import { fileRule } from '../../../cluster/deployment/files.js';
+import { DEAD_END } from '../../../cluster/components/haproxy/deployment/proxy-ports.js';
 import { inAnyDrill, rule, type Fix, type Found, type RouteState } from '../rule.js';
 import { checkAtRest } from './proxy-servers.js';
 

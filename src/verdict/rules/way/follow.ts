@@ -1,8 +1,8 @@
 import { CLOSED_PORT } from '../../../cluster/topology/layout.js';
 import type { ProgramName } from '../../../cluster/topology/programs/program.js';
 import { isSameHost, type Way } from '../../../cluster/topology/programs/way.js';
-import type { Files } from '../files.js';
-import { haproxyListeners } from './haproxy.js';
+import type { Files } from '../../../cluster/deployment/files.js';
+import { haproxyListeners } from '../../../cluster/components/haproxy/deployment/follow.js';
 import {
   describeHost,
   isDead,
@@ -16,11 +16,11 @@ import {
   type Moment,
   type Mover,
   type Stop,
-} from './hop.js';
-import { keepalivedMover } from './keepalived.js';
-import { OWN_POSTGRES, pgbouncerListener } from './pgbouncer.js';
+} from '../../../cluster/deployment/hop.js';
+import { keepalivedMover } from '../../../cluster/components/keepalived/deployment/follow.js';
+import { OWN_POSTGRES, pgbouncerListener } from '../../../cluster/components/pgbouncer/deployment/follow.js';
 import { postgresListener } from './postgres.js';
-import { vipManagerMover } from './vip-manager.js';
+import { vipManagerMover } from '../../../cluster/components/vip-manager/deployment/follow.js';
 
 /** A flaw in the moment in which a write has met it. Without a moment, no write does. */
 export interface Break {

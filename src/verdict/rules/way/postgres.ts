@@ -1,10 +1,10 @@
 import { USUAL_PORTS } from '../../../cluster/components/usual-ports.js';
 import type { HbaRule } from '../../../cluster/topology/layout.js';
-import { formatNodes, nameOf } from '../describe.js';
-import { covers, inLayout, type FileNode, type Files } from '../files.js';
+import { formatNodes, nameOf } from '../../../cluster/deployment/describe.js';
+import { covers, inLayout, type FileNode, type Files } from '../../../cluster/deployment/files.js';
 import { describeHba, refusalOf, type Connection } from '../hba.js';
 import { listenOnAll } from '../kinds/addresses.js';
-import { describeAddress, describeHost, nodeOn, VIRTUAL_IP, type Call, type Flaw, type Listener } from './hop.js';
+import { describeAddress, describeHost, nodeOn, VIRTUAL_IP, type Call, type Flaw, type Listener } from '../../../cluster/deployment/hop.js';
 
 type Login = Pick<Connection, 'user' | 'database' | 'from' | 'hasTls'>;
 

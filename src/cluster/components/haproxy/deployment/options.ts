@@ -1,0 +1,54 @@
+import { unquoted } from '../config-file.js';
+import type { Change } from '../../../topology/changes.js';
+import { ADDRESS, CERTIFICATE, OWN, SECRET, type Reason } from './rules.js';
+
+const oneOf = (names: string) => new RegExp(`^(${names.replaceAll(' ', '|')})$`);
+const AGENT: Reason = { why: 'left out: the stack has no agent, so only the health check decides', replaces: 'way' };
+
+/**
+ * Options of `bind`, `server`, `http-check` and `stick-table` (configuration manual, 4.2 and 5), each with the number
+ * of words that follow it. The first row that matches holds.
+ */
+const LEFT_OUT: readonly [names: RegExp, values: number, reason: Reason][] = [
+  [oneOf('(no-)?(ssl check-ssl ssl-reuse strict-sni tls-tickets renegotiate (check-)?sni-auto)'), 0, CERTIFICATE],
+  [oneOf('(force no)-(ssl tls)v\\d+ no-(alpn ca-names verifyhost) allow-0rtt'), 0, CERTIFICATE],
+  [oneOf('generate-certificates prefer-client-ciphers'), 0, CERTIFICATE],
+  [oneOf('verify verifyhost ca-\\S+ crt crt-\\S+ default-crt crl-file (check-)?(sni alpn) npn'), 1, CERTIFICATE],
+  [oneOf('ciphers ciphersuites ssl-m..-ver curves ecdhe ech ktls (client-)?sigalgs tls-ticket-keys'), 1, CERTIFICATE],
+  [oneOf('agent-check'), 0, AGENT],
+  [oneOf('agent-\\S+'), 1, AGENT],
+  [oneOf('addr source usesrc interface namespace socks4 redir peers resolvers resolve-\\S+ init-addr'), 1, ADDRESS],
+  [oneOf('accept-netscaler-cip proxy-v2-options set-proxy-v2-\\S+'), 1, ADDRESS],
+  [oneOf('transparent v4v6 v6only accept-proxy (check-)?(send-proxy\\S* via-socks4)'), 0, ADDRESS],
+  [oneOf('cookie id process'), 1, OWN],
+  [oneOf('healthcheck'), 1, { why: 'changed: its check stands in the section of the server', routine: true }],
+  [oneOf('tcp-md5sig body body-lf comment'), 1, SECRET],
+  [oneOf('hdr'), 2, SECRET],
+];
+
+/** The options without those that have no place in a stack. The changes name these, but not their values. */
+export function keptOptions(
+  options: readonly string[],
+  checkPort: number,
+): { kept: string[]; changes: Omit<Change, 'at'>[] } {
+  const kept: string[] = [];
+  const names = new Map<Reason, string[]>();
+  for (let index = 0; index < options.length; index += 1) {
+    const option = unquoted(options[index] ?? '');
+    const [, values = 0, reason] = LEFT_OUT.find(([pattern]) => pattern.test(option)) ?? [];
+    if (reason) {
+      names.set(reason, [...(names.get(reason) ?? []), option]);
+      index += values;
+    } else if (option === 'port') {
+      index += 1;
+      kept.push(option, String(checkPort));
+      if (options[index] !== String(checkPort))
+        names.set({ why: `changed: the check goes to port ${checkPort}`, routine: true }, [`port ${options[index]}`]);
+    } else if (option === 'name' || option === 'track') {
+      // Their values are the user's names, which may look like an option.
+      kept.push(...options.slice(index, index + 2));
+      index += 1;
+    } else kept.push(options[index] ?? '');
+  }
+  return { kept, changes: [...names].map(([reason, all]) => ({ was: all.join(', '), ...reason })) };
+}

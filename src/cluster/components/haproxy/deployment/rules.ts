@@ -1,0 +1,98 @@
+import { checkOptionIn, type ConfigSection } from '../config-file.js';
+import { checkIn } from '../health-check.js';
+import type { Change } from '../../../topology/changes.js';
+
+/** The sections and lines of a haproxy.cfg that have no place in a stack, and why. All others are carried over. */
+
+export type Reason = Pick<Change, 'why' | 'routine' | 'replaces'>;
+
+export const CERTIFICATE: Reason = { why: 'changed: `tls` decides, with certificates of the stack', routine: true };
+export const ADDRESS: Reason = { why: 'left out: addresses of your network', routine: true };
+export const SECRET: Reason = { why: 'left out: a secret', routine: true };
+export const OWN: Reason = { why: 'left out: the container has its own', routine: true };
+const PATH: Reason = { why: 'left out: a path of your host', routine: true };
+const PROGRAM: Reason = { why: 'left out: it needs a program or a file of your host', replaces: 'way' };
+const DESTINATION: Reason = { why: 'left out: it would send clients to your network', replaces: 'way' };
+const CLIENTS: Reason = { why: 'left out: it depends on addresses, credentials or files that the stack lacks' };
+
+export const SECTIONS_LEFT_OUT: Readonly<Record<string, Reason>> = {
+  resolvers: ADDRESS,
+  peers: ADDRESS,
+  mailers: ADDRESS,
+  ring: ADDRESS,
+  'log-forward': ADDRESS,
+  'fcgi-app': ADDRESS,
+  traces: OWN,
+  healthcheck: { why: 'changed: its check stands in the sections that name it', routine: true },
+  'http-errors': PATH,
+  userlist: SECRET,
+  program: PROGRAM,
+  'crt-store': CERTIFICATE,
+  acme: CERTIFICATE,
+};
+
+const begins = (keywords: string) => new RegExp(`^(${keywords.replaceAll(' ', '|')})( |$)`);
+const action = (names: string) => new RegExp(`^(http-\\S+|tcp-re\\S+ \\S+) (${names.replaceAll(' ', '|')})([ (]|$)`);
+
+const RULES: readonly [RegExp, Reason][] = [
+  [begins('chroot daemon master-worker pidfile user group uid gid node description localpeer unix-bind'), OWN],
+  [begins('set-dumpable cpu-\\S+ nbproc (stats\\s)?bind-process ulimit-n setcap log-send-hostname trace'), OWN],
+  [begins('zero-warning debug resetenv unsetenv'), OWN],
+  [
+    begins('crt ca-base crt-base key-base ssl-\\S+ tune\\.ssl\\S* issuers-chain-path ocsp-update\\S+ acme\\S+'),
+    CERTIFICATE,
+  ],
+  [begins('stats\\ssocket \\S*stats-file default-path errorfiles? http-error h1-case-adjust-file'), PATH],
+  [begins('server-state-\\S+ load-server-state\\S*'), PATH],
+  [
+    begins(
+      'lua-\\S+ (option\\s)?external-check use-fcgi-app filter\\s(?!bwlim|comp|cache|trace\\squiet$)\\S+ module-\\S+',
+    ),
+    PROGRAM,
+  ],
+  [action('send-spoe-group (use-service\\s)?lua\\.\\S+'), PROGRAM],
+  [begins('source email-alert httpclient\\S+ errorloc\\d* redirect monitor-net cookie'), ADDRESS],
+  [action('redirect expect-proxy expect-netscaler-cip set-src set-src-port'), ADDRESS],
+  [begins('dispatch (option\\s)?transparent option\\shttp_proxy'), DESTINATION],
+  [action('set-dst set-dst-port do-resolve attach-srv'), DESTINATION],
+  // Headers may log in somewhere; variables often hold a password.
+  [begins('stats\\sauth setenv presetenv cluster-secret dynamic-cookie-key'), SECRET],
+  [action('\\S+-header'), SECRET],
+  [/^(http-\S+ )?set-var(-fmt|.* str\()/, SECRET],
+];
+const RAW_CHECK: Reason = { why: 'left out: it may hold a secret, so the check only connects', replaces: 'way' };
+
+/** A test that the load cannot meet as the user's clients do. HAProxy also looks up the host names in it. */
+const FOREIGN_TEST =
+  /(^acl \S+|\{) (src|dst|\w+_(src|dst)|\S*_ip|\S*ssl_\w+|http_auth_group|(req\.)?(f?hdr|cook|urlp|url_param)\w*(?!\([Hh]ost\)))[ ,(]| -f | -m ip |,map\w*\(|\blua\./;
+const IP_ADDRESS = /\b\d{1,3}(\.\d{1,3}){3}\b/;
+const REFUSES = action('reject deny silent-drop');
+
+/** Why lines of a section are left out, by their numbers. `scope` is the section with its `defaults`. */
+export function linesLeftOut(scope: readonly ConfigSection[]): Map<number, Reason> {
+  const lines = scope.flatMap((section) => section.lines).map((line) => ({ ...line, text: line.words.join(' ') }));
+  const isForeign = (text: string) =>
+    /^acl | (if|unless) /.test(text) && (FOREIGN_TEST.test(text) || IP_ADDRESS.test(text));
+  const acls = lines.filter(({ words, text }) => words[0] === 'acl' && isForeign(text)).map(({ words }) => words[1]);
+  const reasons = new Map<number, Reason>();
+  let hasLostException = false;
+  for (const { number, words, text } of lines) {
+    const named = words[0] === 'acl' ? [words[1]] : (/ (?:if|unless) (.*)/.exec(text)?.[1]?.split(/[ !]+/) ?? []);
+    const depends = isForeign(text) || named.some((name) => name === 'LOCALHOST' || acls.includes(name));
+    // After `accept if { src … }`, a bare `reject` would turn away the whole load.
+    const refusesAll = hasLostException && named.length === 0 && REFUSES.test(text);
+    const known =
+      words[0] === 'tcp-check' ? reasonAgainstRaw(words, scope) : RULES.find(([rule]) => rule.test(text))?.[1];
+    const reason = known ?? (depends || refusesAll ? CLIENTS : undefined);
+    if (reason) reasons.set(number, reason);
+    hasLostException ||= depends;
+  }
+  return reasons;
+}
+
+/** Only the rules of a `tcp-check` that asks Patroni over HTTP are kept. The bytes of others may log in somewhere. */
+function reasonAgainstRaw([, rule]: readonly string[], scope: readonly ConfigSection[]): Reason | undefined {
+  const [kind = 'tcp-check'] = checkOptionIn(scope);
+  if (kind !== 'tcp-check' || rule === 'comment') return SECRET;
+  return checkIn(scope) === undefined ? RAW_CHECK : undefined;
+}

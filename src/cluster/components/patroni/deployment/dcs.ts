@@ -1,0 +1,104 @@
+import type { DcsModel } from '../../dcs.js';
+import { DCS_MODELS } from '../../dcs-models.js';
+import { DCS_SECTIONS, listOf } from '../node-config.js';
+import type { SettingOverrides } from '../../settings.js';
+import { settingOf } from '../../../topology/programs/etcd/file.js';
+import { timersOf } from '../../../topology/programs/etcd/member.js';
+import { leftOut, routine } from './rules.js';
+import { placeOf, TIMERS, type EtcdSource, type Written } from '../../etcd/deployment/source.js';
+import type { Findings, Section } from '../../../deployment/section.js';
+
+/** The twin's DCS. */
+export interface TwinDcs {
+  topology: string;
+  settings: SettingOverrides;
+  /** The given files of etcd, if that is Patroni's DCS. */
+  etcd: readonly EtcdSource[];
+}
+
+const WITH_ETCD = 'haproxy';
+/** The topology that is nearest to a DCS, by the name of its section; `why`: the difference. */
+const TOPOLOGY_FOR: DcsModel['sections'] = {
+  ...Object.fromEntries(Object.values(DCS_MODELS).flatMap(({ sections }) => Object.entries(sections))),
+  kubernetes: { topology: WITH_ETCD, why: 'changed: etcd in the place of Kubernetes, which keeps its keys in etcd' },
+  raft: { topology: WITH_ETCD, why: "changed: etcd in the place of Patroni's own Raft" },
+};
+
+const ADDRESS = /^(hosts?|url|port|protocol|scheme|srv|srv_suffix|proxy|use_proxies|dc)$/;
+const ACCOUNT = /^(token|username|password|auth_data|set_acls|use_ssl|verify|cacert|cert|key|key_password)$/;
+/** The health check of Consul that the stack has a setting for. */
+const AGENT_CHECK = 'serfHealth';
+
+/** The DCS that the files of the nodes name, or etcd. */
+export function takeDcs(
+  nodes: readonly Section[],
+  given: readonly EtcdSource[],
+  findings: Findings,
+  refusesBroken: boolean,
+): TwinDcs {
+  const found = nodes.flatMap((node) => dcsOf(node) ?? []);
+  const topology = found[0]?.topology ?? WITH_ETCD;
+  for (const { node, name } of found.filter((one) => refusesBroken && one.topology !== topology))
+    node.refuse(name, `expected the same DCS on all nodes, got ${found[0]?.name} and ${name}`);
+  if (found.length === 0)
+    findings.assume('DCS', `3 × etcd; ${nodes.length === 0 ? '--patroni FILE names it' : 'the file names none'}`);
+  const etcd = found[0]?.name.startsWith('etcd') === false ? [] : given;
+  for (const [first] of given)
+    if (first && etcd.length === 0)
+      findings.changes.push({
+        at: placeOf(first),
+        was: 'the whole file',
+        ...leftOut(`Patroni uses ${found[0]?.name}`),
+      });
+  const { title = '', timing } =
+    Object.values(DCS_MODELS).find(({ sections }) => (found[0]?.name ?? '') in sections) ?? {};
+  if (topology !== WITH_ETCD && timing?.assumed !== undefined) findings.assume(`${title}'s timers`, timing.assumed);
+  const checks = found.some(({ checksAgent }) => checksAgent) ? ({ consulChecks: AGENT_CHECK } as const) : {};
+  return { topology, etcd, settings: topology === WITH_ETCD ? etcdTimes(etcd, findings) : checks };
+}
+
+function dcsOf(node: Section) {
+  const [name = '', ...unused] = DCS_SECTIONS.filter((key) => key in node.values);
+  const known = TOPOLOGY_FOR[name];
+  if (!known) return undefined;
+  const { topology, why } = known;
+  const isReplaced = name === 'kubernetes' || name === 'raft';
+  node.note(
+    name,
+    why === undefined
+      ? { why: 'changed: the addresses of the containers', routine: true }
+      : { why, ...(isReplaced && { replaces: 'dcs' }) },
+  );
+  for (const other of unused) node.note(other, leftOut(`Patroni uses only one DCS, ${name}`));
+  const section = node.section(name);
+  const checks = listOf(section.take('checks'));
+  for (const key of section.keys.filter((one) => !isReplaced && !ADDRESS.test(one))) {
+    if (ACCOUNT.test(key)) section.note(key, routine('accounts and certificates'));
+    else if (key !== 'checks') section.note(key, leftOut('the stack has no setting for it'));
+    else if (checks.some((check) => check !== AGENT_CHECK))
+      section.note(key, leftOut(`the stack has no check but ${AGENT_CHECK}`));
+  }
+  return { node, name, topology, checksAgent: checks.includes(AGENT_CHECK) };
+}
+
+/** The timers that the bounds and a game day go by. No file of Patroni has them. */
+function etcdTimes(sources: readonly EtcdSource[], findings: Findings): SettingOverrides {
+  if (sources.length === 0)
+    findings.assume("etcd's heartbeat and election", "etcd's defaults, 100 ms and 1 s; --etcd FILE has yours");
+  const refuse = (setting: Written | undefined, expected: string): void => {
+    findings.problems.add(`${setting?.path}:${setting?.line}:1: expected ${expected}: etcd does not start with that`);
+  };
+  for (const source of sources) {
+    const [heartbeat, election] = TIMERS.map((flag) => settingOf(source, flag));
+    const [heartbeatName, electionName] = [heartbeat?.name ?? TIMERS[0], election?.name ?? TIMERS[1]];
+    const [heartbeatMs, electionMs] = [Number(heartbeat?.value ?? 100), Number(election?.value ?? 1000)];
+    if (heartbeatMs < 1) refuse(heartbeat, `${heartbeatName} above 0, got ${heartbeatMs}`);
+    else if (electionMs > 50_000) refuse(election, `${electionName} of at most 50000, got ${electionMs}`);
+    else if (electionMs < 5 * heartbeatMs)
+      refuse(
+        heartbeat ?? election,
+        `${heartbeatName} of at most a fifth of ${electionName} (${electionMs} ms), got ${heartbeatMs} ms`,
+      );
+  }
+  return timersOf(sources.length > 0 ? sources : [[]]);
+}

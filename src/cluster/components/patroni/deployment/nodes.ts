@@ -1,0 +1,58 @@
+import { memberName, valueAt } from '../node-config.js';
+import { isTruthy, scalarText } from '../values.js';
+import type { KnownMember, Members } from '../../../deployment/members.js';
+import type { Twin } from './parameters.js';
+import { placeholderIn } from '../../../deployment/placeholders.js';
+import type { Section } from '../../../deployment/section.js';
+
+/**
+ * The twin's node for each file. Adds the files' members, unless those of a running cluster are there already.
+ */
+export function assignNodes(files: readonly Section[], members: Members): Map<string, Section> {
+  const running = members.count;
+  const nodes = new Map<string, Section>();
+  const unknown: Section[] = [];
+  for (const [index, file] of files.entries()) {
+    const member = memberOf(file, files.length > 1 && running === 0 ? `file ${index + 1}` : undefined);
+    // Files with the same host are different members all the same.
+    const find = (): string | null => (member ? members.find(member, new Set(nodes.keys())) : null);
+    if (member && find() === null) members.add(member);
+    const unnamed = member ? undefined : memberOf(file, '');
+    const node = unnamed ? members.find(unnamed, new Set(nodes.keys())) : find();
+    if (node === null) unknown.push(file);
+    else nodes.set(node, file);
+  }
+  for (const file of unknown) {
+    const node = files.map((_file, index) => `patroni${index + 1}`).find((one) => !nodes.has(one)) ?? '';
+    nodes.set(node, file);
+    const why = 'assumed: of one node alone, since the file names no member';
+    if (Object.values(file.section('tags').values).some(isTruthy)) file.note('tags', { why });
+    if (valueAt(file.values, ['postgresql', 'recovery_conf', 'recovery_min_apply_delay']) !== undefined)
+      file.section('postgresql').note('recovery_conf', { why });
+  }
+  return nodes;
+}
+
+function memberOf({ values }: Section, unnamed: string | undefined): KnownMember | undefined {
+  const filledIn = (text = ''): string | undefined => (text === '' || placeholderIn(text) ? undefined : text);
+  const address = filledIn(scalarText(valueAt(values, ['postgresql', 'connect_address'])));
+  const [, host, port] = /^\[?(.+?)\]?(?::(\d+))?$/.exec(address ?? '') ?? [];
+  const name = filledIn(memberName(values)) ?? unnamed;
+  return name === undefined
+    ? undefined
+    : { name, host: host ?? name, port: port === undefined ? undefined : Number(port) };
+}
+
+/**
+ * Finds a node by the name of its member, or with `isSlot` by the name that Patroni gives that member's slot. Patroni
+ * knows no member by its host, so that is a guess only for a node whose name no source has.
+ */
+export function nodeFinder(members: Members, names: readonly string[]): Twin['nodeOf'] {
+  const slotOf = (name: string): string => name.toLowerCase().replaceAll(/[-.]/g, '_');
+  const find = (name: string): string | null => members.find({ name, host: name });
+  return (wanted, isSlot) => {
+    const name = names.find((one) => one === wanted || (isSlot && slotOf(one) === wanted));
+    if (name !== undefined) return find(name);
+    return names.map(find).includes(find(wanted)) ? null : find(wanted);
+  };
+}

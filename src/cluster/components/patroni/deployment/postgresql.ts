@@ -1,0 +1,122 @@
+import { REWIND_SWITCHES } from '../dynamic-config.js';
+import { legacyRewind, listOf } from '../node-config.js';
+import { RECOVERY_PARAMETER, type Level } from '../parameters.js';
+import {
+  isTruthy,
+  parseBoolean,
+  parseInteger,
+  scalarText,
+  sectionOf,
+} from '../values.js';
+import type { LocalSection } from '../../settings.js';
+import { takeParameters, type Twin } from './parameters.js';
+import { HOST, IGNORED, leftOut, OFF, OWN, reasonFor, routine } from './rules.js';
+import type { Reason, Section } from '../../../deployment/section.js';
+import { BY_PGBACKREST } from './archive.js';
+
+const OF_PRIMARY = 'parameters_primary';
+
+/** What the twin takes from a section `postgresql:`, but for `use_slots` and `basebackup`. */
+export function takePostgresql(section: Section, level: Level, twin: Twin): LocalSection {
+  const taken: LocalSection = {};
+  const recovery = Object.keys(sectionOf(section.values['parameters'])).filter((key) =>
+    RECOVERY_PARAMETER.test(key.toLowerCase()),
+  );
+  if (recovery.length > 0) taken.recovery_conf = takeRecovery(section.section('parameters'), twin, recovery);
+  for (const key of section.keys) {
+    if (key === OF_PRIMARY && twin.readsRoles) continue;
+    if (key === 'basebackup' || (key === 'use_slots' && level === 'dynamic')) continue;
+    if (key === 'parameters') taken.parameters = takeParameters(section.section(key), level, twin);
+    else if (key === 'recovery_conf' && recovery.length > 0)
+      section.note(key, leftOut('Patroni replaces it by the recovery parameters below parameters:'));
+    else if (key === 'recovery_conf') taken.recovery_conf = takeRecovery(section.section(key), twin);
+    else if (key === 'pg_ctl_timeout') taken[key] = parseInteger(section.take(key)) ?? 60;
+    else if (REWIND_SWITCHES.some((name) => name === key)) taken[key] = takeSwitch(section, key);
+    else if (key.startsWith('create_replica_method') && twin.archive?.createReplicas) section.note(key, BY_PGBACKREST);
+    else section.note(key, reasonAgainst(key, section.values[key]));
+  }
+  const rewinds = level === 'local' ? legacyRewind(section.values) : undefined;
+  if (rewinds === undefined) return taken;
+  section.note('use_pg_rewind', {
+    why: `changed: with accounts outside authentication:, Patroni runs it as ${rewinds}`,
+  });
+  return { ...taken, use_pg_rewind: rewinds };
+}
+
+/**
+ * The parameters that a node has only while it leads, which the twin's node has in every role. The last of `sections`
+ * with that key replaces the others (Patroni's config.py, build_effective_postgresql_configuration).
+ */
+export function takeOfPrimary(sections: readonly Section[], twin: Twin): LocalSection['parameters'] {
+  const section = twin.readsRoles ? sections.findLast(({ values }) => OF_PRIMARY in values) : undefined;
+  section?.note(OF_PRIMARY, { why: "changed: the twin's Patroni has no settings by role, so replicas have them too" });
+  return section && takeParameters(section.section(OF_PRIMARY), 'local', twin);
+}
+
+/** A switch that Patroni does not parse. */
+export function takeSwitch(section: Section, key: string): boolean {
+  const value = section.take(key);
+  if (isTruthy(value) && parseBoolean(value) !== true)
+    section.noteValue(key, 'changed: Patroni takes any text as true');
+  return isTruthy(value);
+}
+
+function reasonAgainst(key: string, value: unknown): Reason {
+  if (typeof value === 'object' && !isTruthy(value)) return OFF;
+  if (key.startsWith('create_replica_method') && listOf(value).join() === 'basebackup') return OWN;
+  return 'command' in sectionOf(value) ? HOST : reasonFor(`postgresql.${key}`);
+}
+
+function takeRecovery(section: Section, { archive }: Twin, keys = section.keys): Record<string, string> {
+  const taken: Record<string, string> = {};
+  for (const key of keys.filter((one) => scalarText(section.values[one]) !== '')) {
+    const name = key.toLowerCase();
+    if (name === 'recovery_min_apply_delay') {
+      taken[name] = scalarText(section.take(key));
+      section.noteValue(key, 'kept, but lifted after the faults; yours follows a new leader only after the delay');
+    } else if (/^(recovery_target|primary_|standby_mode)/.test(name)) section.note(key, routine('Patroni sets it'));
+    else if (name === 'restore_command' && archive?.restoreWal) section.note(key, BY_PGBACKREST);
+    else section.note(key, /_(command|file)$/.test(name) ? HOST : IGNORED);
+  }
+  return taken;
+}
+
+/** The rate limit of base backups. The last section that has `basebackup` decides for the whole twin. */
+export function takeMaxRate(sections: readonly Section[]): string {
+  const rates = sections
+    .filter(({ values }) => isTruthy(values['basebackup']))
+    .map((section) => ({ section, rate: rateOf(section) }));
+  const taken = rates.at(-1)?.rate ?? '';
+  for (const { section } of rates.filter(({ rate }) => rate !== taken))
+    section.note('basebackup', { why: `changed: the twin has one max-rate for all nodes, ${taken || 'none'}` });
+  return taken;
+}
+
+/** `basebackup` is a map, or a list of options with and without a value. */
+function rateOf(postgresql: Section): string {
+  let rate = '';
+  for (const options of optionsOf(postgresql)) {
+    for (const key of options.keys) {
+      const text = scalarText(key === 'max-rate' ? options.take(key) : options.values[key]);
+      const [, amount, unit] = (key === 'max-rate' && /^(\d+(?:\.\d+)?) *([kM]?)$/.exec(text)) || [];
+      const isSame = ['verbose', 'progress', 'no-sync'].includes(key) || (key === 'checkpoint' && text === 'fast');
+      if (amount?.includes('.')) rate = `${Math.trunc(Number(amount) * (unit === 'M' ? 1024 : 1))}k`;
+      else if (amount !== undefined) rate = amount + (unit || 'k');
+      else
+        options.note(
+          key,
+          isSame ? OWN : leftOut('the twin copies a node with options of its own'),
+          `postgresql.basebackup.${key}`,
+        );
+    }
+  }
+  return rate;
+}
+
+function optionsOf(postgresql: Section): Section[] {
+  const items = postgresql.values['basebackup'];
+  if (!Array.isArray(items)) return [postgresql.section('basebackup')];
+  const maps = items.map((item: unknown) => (typeof item === 'string' ? { [item]: true } : item));
+  const list = postgresql.section('basebackup', Object.fromEntries(maps.entries()));
+  return list.keys.map((index) => list.section(index));
+}

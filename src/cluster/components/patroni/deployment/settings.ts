@@ -1,0 +1,150 @@
+import { isDeepStrictEqual } from 'node:util';
+import { readDynamicConfig } from '../dynamic-config.js';
+import { bootstrapConfig, DCS_SECTIONS, valueAt } from '../node-config.js';
+import { DEFAULT_PARAMETERS } from '../parameters.js';
+import { isTruthy, parseBoolean, type Mapping } from '../values.js';
+import type { LocalSection, PassThroughSettings } from '../../settings.js';
+import { takeDynamic } from './dynamic.js';
+import type { Twin } from './parameters.js';
+import { takeMaxRate, takeOfPrimary, takePostgresql } from './postgresql.js';
+import { leftOut, OWN, reasonFor, routine } from './rules.js';
+import { takeTags } from './tags.js';
+import { Section, type Findings } from '../../../deployment/section.js';
+import { findArchive, type ImportedArchive } from './archive.js';
+import { takeWatchdog, type ImportedWatchdog } from './watchdog.js';
+
+/** All that the sources say about Patroni. Maps are by the name of the twin's node. */
+interface PatroniSources {
+  files: ReadonlyMap<string, Section>;
+  /** The host of each node has told whether it has a watchdog device. */
+  knowsDevices?: boolean;
+  /** The dynamic configuration as it is now, of `GET /config` or `patronictl show-config`. */
+  current: Section | undefined;
+  /** The tags of a running cluster. */
+  tags: ReadonlyMap<string, Section>;
+}
+
+/** The twin's settings of Patroni and PostgreSQL. What all given files agree on holds for every node. */
+export function takeSettings(
+  { files, current, tags, knowsDevices }: PatroniSources,
+  target: Omit<Twin, 'isSynchronous'>,
+  findings: Findings,
+): Required<PassThroughSettings> & {
+  dynamic: Section;
+  maxRate: string;
+  archive?: ImportedArchive;
+  watchdog?: ImportedWatchdog;
+} {
+  const dynamic = chooseDynamic([...files.values()], current, findings);
+  const patroni = takeDynamic(dynamic, target);
+  const section = dynamic.section('postgresql');
+  const archive = findArchive(
+    section.values,
+    [...files.values()].map((file) => file.section('postgresql').values),
+  );
+  const watchdog = takeWatchdog([...files.values()], findings, knowsDevices);
+  const twin = { ...target, archive, isSynchronous: patroni['synchronous_mode'] !== false };
+  section.take('use_slots');
+  const { use_pg_rewind, use_slots } = readDynamicConfig(dynamic.values).postgresql;
+  const { parameters, ...switches } = takePostgresql(section, 'dynamic', twin);
+  const own = mapValues(files, (file): LocalSection => {
+    const taken = takePostgresql(file.section('postgresql'), 'local', twin);
+    const ofPrimary = takeOfPrimary([section, file.section('postgresql')], twin);
+    return ofPrimary ? { ...taken, parameters: { ...taken.parameters, ...ofPrimary } } : taken;
+  });
+  const shared = splitShared(own, isTruthy(switches.recovery_conf));
+  for (const file of files.values()) noteOtherKeys(file);
+  const postgresql: PassThroughSettings['postgresql'] = {
+    max_connections: Number(DEFAULT_PARAMETERS['max_connections']),
+    ...parameters,
+    ...(files.size === 0 && takeOfPrimary([section], twin)),
+    ...shared.parameters,
+  };
+  if (
+    parseBoolean(postgresql['wal_log_hints']) === false &&
+    ![...files.values()].some(({ values }) => isTruthy(valueAt(values, ['bootstrap', 'initdb'])))
+  )
+    findings.assume('data checksums', 'on; with neither them nor wal_log_hints, your cluster cannot run pg_rewind');
+  const allTags = new Map([...Object.entries(mapValues(files, (file) => file.section('tags'))), ...tags]);
+  return {
+    patroni: filled({ ...patroni, postgresql: filled({ use_pg_rewind, use_slots, ...switches, ...shared.switches }) }),
+    postgresql,
+    tags: filled(mapValues(allTags, (ofNode) => takeTags(ofNode, twin))),
+    local: filled(shared.local),
+    ...(watchdog && { watchdog }),
+    ...(archive && { archive }),
+    dynamic,
+    maxRate: takeMaxRate([dynamic, ...files.values()].map((one) => one.section('postgresql'))),
+  };
+}
+
+/** Patroni reads `bootstrap.dcs` only on the node that makes the cluster, and only then. */
+function chooseDynamic(files: readonly Section[], current: Section | undefined, findings: Findings): Section {
+  const initial = files
+    .map((file) => file.section('bootstrap').section('dcs', bootstrapConfig(file.values)))
+    .filter(({ keys }) => keys.length > 0);
+  const chosen = current ?? initial[0];
+  if (!chosen) {
+    findings.assume('dynamic configuration', "Patroni's defaults; --show-config FILE has yours");
+    return new Section({}, () => ({ at: 'not known', exact: 'not known' }), findings);
+  }
+  if (!current) findings.assume('later edits of bootstrap.dcs', 'none; --show-config FILE has what is in force');
+  const { at } = chosen.place();
+  for (const other of initial.filter(({ values }) => !isDeepStrictEqual(values, chosen.values))) {
+    const reason = current
+      ? routine(`${at} has what is in force`)
+      : leftOut(`it differs from ${at}, which the twin has`);
+    findings.changes.push({ at: other.place().at, was: 'bootstrap.dcs', ...reason });
+  }
+  return chosen;
+}
+
+/** An apply delay stays with its node even if it is the only one given: a cluster seldom delays all replicas. */
+function splitShared(own: Record<string, LocalSection>, hasDynamicDelay: boolean) {
+  const all = Object.values(own);
+  const parameters = common(all.map((one) => one.parameters ?? {}));
+  const switches = without(common(all), ['parameters', 'recovery_conf']);
+  const local = mapValues(Object.entries(own), (one): LocalSection => ({
+    ...filled({
+      ...without(one, Object.keys(switches)),
+      parameters: without(one.parameters ?? {}, Object.keys(parameters)),
+    }),
+    // Even an empty one replaces that of the dynamic configuration.
+    ...(hasDynamicDelay && one.recovery_conf ? { recovery_conf: one.recovery_conf } : {}),
+  }));
+  return { parameters, switches, local };
+}
+
+function noteOtherKeys(file: Section): void {
+  const read = ['bootstrap', 'postgresql', 'tags', 'watchdog', ...DCS_SECTIONS];
+  for (const key of file.keys.filter((one) => !read.includes(one))) file.note(key, reasonFor(key));
+  // The group decides whether Patroni takes the section, and with it quorum mode.
+  file.section('citus').require('group');
+  const bootstrap = file.section('bootstrap');
+  for (const key of bootstrap.keys.filter((one) => one !== 'dcs'))
+    bootstrap.note(
+      key,
+      valueAt(bootstrap.values, [key, 'command']) === undefined ? reasonFor(`bootstrap.${key}`) : OWN,
+    );
+}
+
+function common<T>([first = {}, ...others]: readonly Record<string, T>[]): Record<string, T> {
+  return Object.fromEntries(
+    Object.entries(first).filter(([key, value]) => others.every((other) => other[key] === value)),
+  );
+}
+
+function without<T>(values: Record<string, T>, keys: readonly string[]): Record<string, T> {
+  return Object.fromEntries(Object.entries(values).filter(([key]) => !keys.includes(key)));
+}
+
+function mapValues<From, To>(entries: Iterable<[string, From]>, convert: (value: From) => To): Record<string, To> {
+  return Object.fromEntries([...entries].map(([key, value]) => [key, convert(value)]));
+}
+
+/** Drops the empty maps and lists among the values. */
+export function filled<T extends Mapping>(parts: T): T {
+  return Object.fromEntries(
+    Object.entries(parts).filter(([, part]) => typeof part !== 'object' || isTruthy(part)),
+  ) as T;
+}

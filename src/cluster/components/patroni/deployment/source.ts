@@ -1,0 +1,116 @@
+import { readdir, stat } from 'node:fs/promises';
+import { basename, join } from 'node:path';
+import { patched, valueAt } from '../node-config.js';
+import { parsePyYaml } from '../pyyaml.js';
+import { scalarText, sectionOf } from '../values.js';
+import { UsageError } from '../../../../core/errors.js';
+import { readUserText } from '../../../../core/user-text.js';
+import { variablesOf, type EnvEntry } from '../../../deployment/env-file.js';
+import { PATRONI_FILE, refuseForeignFile, renderingHint } from '../../../deployment/foreign-files.js';
+import { nodesIn } from './directory.js';
+import { fillIn, maskPlaceholders, refuseStatements, unmask } from '../../../deployment/placeholders.js';
+import { Section, type Findings, type Place } from '../../../deployment/section.js';
+
+export interface Text {
+  path: string;
+  /** Its name in the list of differences. */
+  label: string;
+  text: string;
+}
+
+export const INVALID = { code: 'IMPORT_PATRONI' };
+
+const MAX_FILES = 100;
+
+/** A file, a folder, or the files of one node. */
+export type PatroniPath = string | readonly string[];
+
+/** The files of each node, in the order in which Patroni reads them. @throws UsageError */
+export async function readTexts(paths: readonly PatroniPath[]): Promise<Text[][]> {
+  const groups = await Promise.all(paths.map(async (path) => (typeof path === 'string' ? filesAt(path) : path)));
+  const read = async (path: string): Promise<Text> => {
+    const isUnique = groups.flat().every((other) => other === path || basename(other) !== basename(path));
+    return { path, label: isUnique ? basename(path) : path, text: await readUserText(path, 'a patroni.yml') };
+  };
+  return (await Promise.all(groups.map((files) => Promise.all(files.map(read))))).flatMap(nodesIn);
+}
+
+async function filesAt(path: string): Promise<string[]> {
+  const names = await readdir(path).catch(() => undefined);
+  if (!names) return [path];
+  const named = names.filter((name) => /\.ya?ml$/.test(name)).map((name) => join(path, name));
+  const stats = await Promise.all(named.map((file) => stat(file).catch(() => undefined)));
+  const files = named.filter((_file, index) => stats[index]?.isFile());
+  if (files.length > 0 && files.length <= MAX_FILES) return files.toSorted();
+  throw new UsageError(`expected 1 to ${MAX_FILES} .yml or .yaml files in ${path}, got ${files.length}`, INVALID);
+}
+
+/** The files of one node as one configuration. A value stands in the last file that has it. */
+export function mergedSection(texts: readonly Text[], env: readonly EnvEntry[], findings: Findings): Section {
+  const files = texts.map((text) => fileSection(text, env, findings));
+  const values = files.map((file) => file.values).reduce(patched, {});
+  for (const file of files.filter(({ values: { name } }) => typeof name === 'string' && name !== values['name']))
+    file.note('name', {
+      why: 'left out: a directory is one node, and its last file wins; give --patroni once for each node',
+    });
+  const fileWith = (path: readonly string[]): Section | undefined =>
+    files.findLast((one) => valueAt(one.values, path) !== undefined) ??
+    (path.length > 0 ? fileWith(path.slice(0, -1)) : undefined);
+  const locate = (path: readonly string[]): Place => {
+    const file = fileWith(path);
+    return file?.place(...path) ?? { at: 'not known', exact: 'not known' };
+  };
+  return new Section(values, locate, findings);
+}
+
+/** One file, with its variables filled in. */
+export function fileSection(text: Text, env: readonly EnvEntry[], findings: Findings): Section {
+  const { values, at, replaced } = parse(text, env);
+  for (const { key, line } of replaced)
+    findings.changes.push({
+      at: `${text.label}:${line}`,
+      was: key,
+      why: 'left out: the key stands twice, and the last one wins',
+    });
+  const locate = (path: readonly string[]): Place => {
+    const { line, column } = at(path);
+    return { at: `${text.label}:${line}`, exact: `${text.path}:${line}:${column}` };
+  };
+  for (const [path, was] of placeholdersOf(values))
+    findings.changes.push({ at: locate(path).at, was, why: 'not filled in: the twin does without it', routine: true });
+  return new Section(values, locate, findings);
+}
+
+/** Only those in braces: a password may look like one of the others. */
+function placeholdersOf(value: unknown, path: string[] = []): [path: string[], placeholder: string][] {
+  if (typeof value === 'object' && value !== null)
+    return Object.entries(value).flatMap(([key, each]) => placeholdersOf(each, [...path, key]));
+  return (scalarText(value).match(/\$\{\w+\}|\{\{ *[\w.]+ *\}\}/g) ?? []).map((found) => [path, found]);
+}
+
+/** What a parser's message would not explain. Each pattern ends where the trouble begins. */
+const TRAPS: readonly [RegExp, string][] = [
+  [
+    /^[^#'"]*?(?=[\u00a0\u2007\u202f])(?!(?<=\p{L}).\p{L})/u,
+    'expected a plain space, got a no-break space, as copied from a web page',
+  ],
+  [/^[^#'"]*?(?=[\u2000-\u200b\u3000\ufeff])/, 'expected a plain space, got an invisible character of Unicode'],
+  [/^[^#'"]*?: +(?=[‘’“”„])/, 'expected plain quotes, got typographic ones'],
+  [/^(?=```)/, 'expected YAML, got a fence of Markdown: remove this line'],
+  [/^(?=\$\{\w+\} *$)/, 'expected YAML, got a placeholder: fill in the variable, here or with --env-file'],
+];
+
+/** @throws UsageError `IMPORT_PATRONI` */
+export function parse({ path, text }: Text, env: readonly EnvEntry[]) {
+  refuseForeignFile(text, path, PATRONI_FILE, INVALID.code);
+  refuseStatements(text, path, INVALID.code, renderingHint(text, PATRONI_FILE));
+  const filled = fillIn(text, variablesOf(env));
+  for (const [index, line] of filled.split('\n').entries()) {
+    for (const [pattern, message] of TRAPS) {
+      const before = pattern.exec(line)?.[0];
+      if (before !== undefined) throw new UsageError(`${path}:${index + 1}:${before.length + 1}: ${message}`, INVALID);
+    }
+  }
+  const parsed = parsePyYaml(path, maskPlaceholders(filled));
+  return { ...parsed, values: sectionOf(unmask(parsed.value)) };
+}

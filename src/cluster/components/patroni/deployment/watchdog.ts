@@ -1,0 +1,58 @@
+import { scalarText } from '../values.js';
+import type { NodeLayout } from '../../../topology/layout.js';
+import { leftOut, routine } from './rules.js';
+import type { Findings, Section } from '../../../deployment/section.js';
+
+export interface ImportedWatchdog {
+  mode: 'required' | 'automatic';
+  safetyMargin: number;
+}
+
+/** The twin has devices only where the files require them. Each node's own mode is in the layout. */
+export function takeWatchdog(
+  files: readonly Section[],
+  findings: Findings,
+  knowsDevices = false,
+): ImportedWatchdog | undefined {
+  const all = files.map((file) => ({ file, ...readWatchdog(file) }));
+  const required = all.filter(({ mode }) => mode === 'required');
+  for (const { file, safetyMargin } of required)
+    file.note('watchdog', { why: `changed: an emulated device with safety_margin ${safetyMargin}` });
+  if (!knowsDevices && (all.length === 0 || all.some(({ mode }) => mode === 'automatic')))
+    findings.assume('watchdog device', 'none exists on the hosts; in the mode automatic, Patroni uses one if it does');
+  return required[0] && { mode: 'required', safetyMargin: required[0].safetyMargin };
+}
+
+const NO_WATCHDOG = { mode: 'off', safetyMargin: 5 } as const;
+
+/** As patroni/watchdog/base.py reads it. */
+export function readWatchdog(file: Section): NonNullable<NodeLayout['watchdog']> {
+  if (!file.values['watchdog']) return { ...NO_WATCHDOG, mode: 'automatic' };
+  const section = file.section('watchdog');
+  const mode = modeOf(section);
+  if (!mode) return NO_WATCHDOG;
+  if (!['default', 'testing'].includes(scalarText(section.take('driver') ?? 'default'))) {
+    section.note('driver', leftOut('Patroni has no such driver, and uses no watchdog'));
+    return NO_WATCHDOG;
+  }
+  for (const key of section.keys.filter((one) => !['mode', 'driver', 'safety_margin'].includes(one)))
+    section.note(key, key === 'device' ? routine('a path of your host') : leftOut('Patroni has no such setting'));
+  return { mode, safetyMargin: marginOf(section) };
+}
+
+function modeOf(section: Section): ImportedWatchdog['mode'] | undefined {
+  const mode = 'mode' in section.values ? scalarText(section.take('mode')).toLowerCase() : 'automatic';
+  if (/^required?$/.test(mode)) return 'required';
+  if (/^auto(matic)?$/.test(mode)) return 'automatic';
+  if (!/^(false|off|disabled?)$/.test(mode))
+    section.noteValue('mode', 'changed: Patroni takes it as off; it knows required and automatic');
+  return undefined;
+}
+
+function marginOf(section: Section): number {
+  const written = section.take('safety_margin') ?? 5;
+  const seconds = Number(scalarText(written));
+  const taken = seconds === -1 ? -1 : Math.max(0, Number.isFinite(seconds) ? Math.ceil(seconds) : 5);
+  if (taken !== written) section.noteValue('safety_margin', `changed: the twin needs a whole number, and has ${taken}`);
+  return taken;
+}

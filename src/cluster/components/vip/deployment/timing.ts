@@ -1,0 +1,46 @@
+import type { Track } from '../../keepalived/config-file.js';
+import type { Way } from '../../../topology/programs/way.js';
+import type { Setting } from '../../../deployment/edit.js';
+import { lineOf, needsLeader } from '../../../deployment/hop.js';
+import { routersOf, tracksOf, type Router } from '../../keepalived/deployment/vrrp.js';
+
+/** How long keepalived takes to move the virtual IP, by its slowest host. */
+export interface AddressTimes {
+  /** From a new leader's key until its host has the address; 0 where the address does not follow the leader. */
+  followMs: number;
+  /** From a failure on the holder until another host has it. That runs beside a failover. */
+  leaveMs: number;
+  /** The line with the largest part of them. */
+  cause: Setting;
+}
+
+/** Undefined without keepalived. vip-manager follows the key, which comes before the promotion. */
+export function addressTimesOf(way: Way): AddressTimes | undefined {
+  const all = routersOf(way.movers).map(timesOf);
+  const [slowest] = all.toSorted((a, b) => Math.max(b.followMs, b.leaveMs) - Math.max(a.followMs, a.leaveMs));
+  if (!slowest) return undefined;
+  const most = (key: 'followMs' | 'leaveMs'): number => Math.max(...all.map((one) => one[key]));
+  return { followMs: needsLeader(way) ? most('followMs') : 0, leaveMs: most('leaveMs'), cause: slowest.cause };
+}
+
+function timesOf(router: Router): AddressTimes {
+  const { advertMs, priority, preemptDelayMs } = router;
+  const tracks = tracksOf(router);
+  const checksMs = (count: 'rise' | 'fall'): number =>
+    Math.max(0, ...tracks.map((track) => track.intervalMs.value * track[count].value));
+  // RFC 5798, 6.1: how long a backup waits for an advert.
+  const silenceMs = (3 + (256 - priority.value) / 256) * advertMs.value;
+  // A host whose weight has fallen goes on as the master, until another one preempts.
+  const delayMs = tracks.some(({ weight }) => weight.value !== 0) ? preemptDelayMs.value : 0;
+  const lengthOf = ({ intervalMs, rise, fall }: Track): number => intervalMs.value * Math.max(rise.value, fall.value);
+  const parts = [
+    { ...advertMs, value: silenceMs },
+    { ...preemptDelayMs, value: delayMs },
+    ...tracks.map((track) => ({ ...track.intervalMs, value: lengthOf(track) })),
+  ];
+  return {
+    followMs: checksMs('rise') + delayMs + silenceMs,
+    leaveMs: checksMs('fall') + delayMs + silenceMs,
+    cause: lineOf(router, parts.toSorted((a, b) => b.value - a.value)[0] ?? router),
+  };
+}

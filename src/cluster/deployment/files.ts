@@ -1,0 +1,84 @@
+import { valueAt } from '../components/patroni/node-config.js';
+import { parseInteger, scalarText, type Mapping } from '../components/patroni/values.js';
+import type { Way } from '../topology/programs/way.js';
+import type { Scenario } from '../../scenario/file/schema.js';
+import { programsOnHostOf, type Layout, type NodeLayout } from '../topology/layout.js';
+import type { Setting } from './edit.js';
+import type { ProxyPort } from '../components/haproxy/deployment/proxy-ports.js';
+import { rule, type Found, type Problem, type Subject } from '../../verdict/rules/rule.js';
+
+/** A node's layout, with what the user calls it. */
+export interface FileNode extends Omit<NodeLayout, 'name'> {
+  name: string;
+  label: string;
+  /** The earlier node whose name it has too. */
+  namesake: string | undefined;
+  mayLead: boolean;
+  /** Its own file, with its secrets; undefined where that is not given. */
+  written: Mapping | undefined;
+}
+
+/** What only the files of a cluster tell. */
+export interface Files {
+  stack: Scenario['stack'];
+  layout: Layout;
+  nodes: readonly FileNode[];
+  /** Those of the drills, that for writes first. `onEveryPort` puts each of `otherPorts` in their place. */
+  ports: readonly ProxyPort[];
+  otherPorts: readonly ProxyPort[];
+  way: Way;
+  /** The hosts were read, so a program that is not listed does not run on them. */
+  isFromHosts: boolean;
+  /** The dynamic configuration as the user has it, before any fix; empty where no source has it. */
+  dynamic: Mapping;
+  /** The user's address or account for a stand-in. */
+  names: Readonly<Record<string, string>>;
+  /** "db1.yml:12" */
+  placeOf: (setting: Setting) => string | null;
+}
+
+/** A rule that needs the files, and has one warning at most. */
+export function fileRule(name: string, check: (files: Files, subject: Subject) => Found | undefined): Problem {
+  return rule(name, (subject) => subject.files && check(subject.files, subject));
+}
+
+/** The setting at a path of a node's layout: `rest.announces`. */
+export function inLayout({ name }: { name: string }, path: string): Setting {
+  return { of: 'layout', path: `nodes.${name}.${path}` };
+}
+
+/** Whether a list of hosts has that of a program. */
+export function covers({ layout }: Files, hosts: readonly string[], program: string): boolean {
+  const beside = programsOnHostOf(program, layout);
+  return hosts.some((host) => host === 'all' || beside.includes(host));
+}
+
+/** A parameter of PostgreSQL as it is in force on a node. */
+export function parameterOf({ stack }: Files, { name }: FileNode, parameter: string): unknown {
+  return stack.local?.[name]?.parameters?.[parameter] ?? stack.postgresql?.[parameter];
+}
+
+export function usesSlots({ stack }: Pick<Files, 'stack'>): boolean {
+  return valueAt(stack.patroni, ['postgresql', 'use_slots']) !== false;
+}
+
+/** A key of the user's section `postgresql`, also one that the twin does not take. */
+export function writtenFor({ dynamic }: Files, { written }: FileNode, ...path: string[]): unknown {
+  return valueAt(written, ['postgresql', ...path]) ?? valueAt(dynamic, ['postgresql', ...path]);
+}
+
+export function hasRestoreCommand(files: Files, node: FileNode): boolean {
+  return ['recovery_conf', 'parameters'].some((section) => writtenFor(files, node, section, 'restore_command'));
+}
+
+/** The user's port of a node's REST API or PostgreSQL. */
+export function listenPortOf({ written }: FileNode, section: 'restapi' | 'postgresql'): string | undefined {
+  return /:(\d+)$/.exec(scalarText(valueAt(written, [section, 'listen'])))?.[1];
+}
+
+/** A node's recovery_min_apply_delay as it is written; undefined: none of a second or more. */
+export function applyDelayOf({ stack }: Files, node: string): string | undefined {
+  const section = stack.local?.[node]?.recovery_conf ?? valueAt(stack.patroni, ['postgresql', 'recovery_conf']);
+  const delay = scalarText(valueAt(section, ['recovery_min_apply_delay'])).replace(/^\d+$/, '$&ms');
+  return (parseInteger(delay, 's') ?? 0) > 0 ? delay : undefined;
+}

@@ -1,0 +1,110 @@
+import { SLOT_KEYS } from '../components/patroni/ignored.js';
+import { scalarText, sectionOf, type Mapping } from '../components/patroni/values.js';
+import { UsageError } from '../../core/errors.js';
+import type { Change } from '../topology/changes.js';
+import { isMapping } from '../topology/pass-through-settings.js';
+import { PATRONI_FILE, renderingHint } from './foreign-files.js';
+import { placeholderIn } from './placeholders.js';
+
+/** What became of a setting. */
+export type Reason = Pick<Change, 'why' | 'routine' | 'replaces'>;
+
+/** Where a value stands: `at` is "patroni.yml:12" or "GET /config"; `exact` has the whole path and the column. */
+export interface Place {
+  at: string;
+  exact: string;
+}
+
+export const MALFORMED: Reason = { why: 'left out: Patroni fails on it in this form' };
+/** The twin can do without these sections, and an audit warns of their form. */
+const DISPENSABLE = [...SLOT_KEYS, 'tags', 'recovery_conf'];
+
+/** What an import finds in all of its sources. */
+export class Findings {
+  readonly changes: Change[] = [];
+  /** Where each value that was carried over stands, by its path in its source. */
+  readonly origins: { setting: string; at: string }[] = [];
+  readonly problems = new Set<string>();
+
+  assume(was: string, what: string): void {
+    this.changes.push({ at: 'not known', was, why: `assumed: ${what}` });
+  }
+
+  /** @throws UsageError `IMPORT_PATRONI` with all problems, if there are any. */
+  refuseProblems(): void {
+    if (this.problems.size === 0) return;
+    const message = [...this.problems].join('\n');
+    const isTemplate = message.includes('the placeholder {{');
+    throw new UsageError(message, {
+      code: 'IMPORT_PATRONI',
+      ...(isTemplate && { hint: renderingHint(message, PATRONI_FILE) }),
+    });
+  }
+}
+
+/** A mapping in the user's configuration, which knows where its keys stand. */
+export class Section {
+  constructor(
+    readonly values: Mapping,
+    private readonly locate: (path: readonly string[]) => Place,
+    private readonly findings: Findings,
+    private readonly path: readonly string[] = [],
+  ) {}
+
+  get keys(): string[] {
+    return Object.keys(this.values);
+  }
+
+  /** The mapping below a key; empty where there is none. */
+  section(key: string, values = sectionOf(this.values[key])): Section {
+    const written = this.values[key] ?? {};
+    const isEmpty = written === '' || (Array.isArray(written) && written.length === 0);
+    const isMalformed = !isMapping(written) && !isEmpty && Object.keys(values).length === 0 && this.require(key);
+    const got = Array.isArray(written) ? 'a list' : 'one value';
+    if (isMalformed && DISPENSABLE.includes(key)) this.note(key, MALFORMED);
+    else if (isMalformed) this.refuse(key, `expected names and values below ${key}, got ${got}`);
+    return new Section(values, this.locate, this.findings, [...this.path, key]);
+  }
+
+  place(...keys: string[]): Place {
+    return this.locate([...this.path, ...keys]);
+  }
+
+  /** Whether a value that the twin needs is filled in. If not, that is recorded as a problem. */
+  require(key: string): boolean {
+    const placeholder = placeholderIn(scalarText(this.values[key]));
+    if (placeholder === undefined) return true;
+    this.refuse(
+      key,
+      `expected a value for ${key}, got the placeholder ${placeholder}: fill in the variable, here or with --env-file`,
+    );
+    return false;
+  }
+
+  /** Returns a value for the twin, and records its origin. */
+  take(key: string): unknown {
+    if (key in this.values && this.require(key))
+      this.findings.origins.push({ setting: [...this.path, key].join('.'), at: this.place(key).at });
+    return this.values[key];
+  }
+
+  /** Lists a difference, without the value: that may be a secret. */
+  note(key: string, reason: Reason, was = this.nameOf(key)): void {
+    this.findings.changes.push({ at: this.place(key).at, was, ...reason });
+  }
+
+  /** Lists a difference with the value, for numbers and switches. */
+  noteValue(key: string, why: string): void {
+    const value = this.values[key];
+    const shown = typeof value === 'string' ? JSON.stringify(value) : scalarText(value);
+    this.note(key, { why }, this.nameOf(key) + (shown === '' ? '' : `: ${shown}`));
+  }
+
+  refuse(key: string, message: string): void {
+    this.findings.problems.add(`${this.place(key).exact}: ${message}`);
+  }
+
+  private nameOf(key: string): string {
+    return [...this.path, key].join('.').replace(/^(bootstrap\.dcs\.)?(postgresql\.parameters\.)?/, '');
+  }
+}
