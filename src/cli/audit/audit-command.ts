@@ -1,7 +1,8 @@
 import { Option, type Command } from 'commander';
-import type { AuditCommandOptions } from './request.js';
+import { SEVERITIES } from '../../cluster/deployment/fix.js';
+import { TARGET } from '../../commands/request/parts.js';
+import { formatExamples, formatExitCodes } from '../help-text.js';
 import { addDataOptions } from '../options/data-options.js';
-import type { Act } from '../scenarios/list.js';
 import {
   addProjectOptions,
   addSourceOptions,
@@ -15,14 +16,13 @@ import {
   seedNumber,
   SOURCE_FILES,
 } from '../options/options.js';
-import { addHostSources } from './host-sources.js';
-import { addOperands, operandsOf } from './operands.js';
 import { PATRONI_SOURCE_OPTION, RUNNING_OPTION, SUITE_OPTION, VERSIONS_OPTION } from '../options/package-options.js';
 import { addResumeOption } from '../options/resume.js';
 import { addDrillOptions } from '../options/ssh-options.js';
-import { TARGET } from '../../commands/request/parts.js';
-import { SEVERITIES } from '../../verdict/rules/rule.js';
-import { formatExamples, formatExitCodes } from '../help-text.js';
+import type { Act } from '../scenarios/list.js';
+import { addHostSources } from './host-sources.js';
+import { addOperands, operandsOf } from './operands.js';
+import type { AuditCommandOptions } from './request.js';
 
 const SOURCES = [...SOURCE_FILES, 'via'];
 

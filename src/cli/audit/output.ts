@@ -1,24 +1,24 @@
 import { mkdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import type { Severity } from '../../cluster/deployment/fix.js';
 import { unacceptedIn } from '../../commands/audit/acceptance.js';
 import type { Audit, AuditListener } from '../../commands/audit/audit.js';
 import { renderJUnit } from '../../commands/audit/report/junit.js';
 import { renderTerminal } from '../../commands/audit/report/terminal.js';
 import { renderSarif } from '../../commands/audit/sarif.js';
+import { writeWhole } from '../../commands/campaign/store.js';
+import type { SpreadOptions } from '../../commands/request/parts.js';
+import { ChaosError, ExitCode } from '../../core/errors.js';
+import { roughly } from '../../core/units.js';
 import { writeOverview } from '../../run/jobs/overview.js';
 import { orRefuse, write } from '../../run/output/write-file.js';
+import { formatCount } from '../../verdict/report/format.js';
 import { wrap } from '../../verdict/report/terminal/text.js';
-import type { Severity } from '../../verdict/rules/rule.js';
-import type { CommandResult } from '../scenarios/list.js';
+import { errorOf, type SummaryScreen, endWith } from '../ending.js';
+import { exitCodeOfVerdict } from '../exit-code.js';
 import { Progress } from '../progress.js';
 import { log, openRunView } from '../run/run-progress.js';
-import { ChaosError, ExitCode } from '../../core/errors.js';
-import { errorOf, type SummaryScreen, endWith } from '../ending.js';
-import { writeWhole } from '../../commands/campaign/store.js';
-import { exitCodeOfVerdict } from '../exit-code.js';
-import type { SpreadOptions } from '../../commands/request/parts.js';
-import { formatCount } from '../../verdict/report/format.js';
-import { roughly } from '../../core/units.js';
+import type { CommandResult } from '../scenarios/list.js';
 
 /** What `audit` and `drill` print. */
 export interface OutputOptions {

@@ -2,6 +2,7 @@ import type { ProxyEdit, ProxySetting, Sent } from '../components/haproxy/edit-f
 import { NO_HTTP_CHECK } from '../components/haproxy/health-check.js';
 import type { Mapping } from '../components/patroni/values.js';
 import type { HbaRule } from '../topology/layout.js';
+import type { SourceLine } from './origin.js';
 
 /** A place in a cluster's configuration. */
 export type Setting =
@@ -11,6 +12,7 @@ export type Setting =
   | { of: 'node'; path: readonly string[]; node?: string }
   | ({ of: 'proxy' } & ProxySetting)
   | { of: 'dcs-members' }
+  | ({ of: 'line' } & SourceLine)
   /** A path of the legend, or `haproxy:<line of stack.haproxy>`. */
   | { of: 'layout'; path: string };
 

@@ -1,11 +1,11 @@
-import { valueAt } from '../components/patroni/node-config.js';
-import { parseInteger, scalarText, type Mapping } from '../components/patroni/values.js';
-import type { Way } from '../topology/programs/way.js';
 import type { Scenario } from '../../scenario/file/schema.js';
-import { programsOnHostOf, type Layout, type NodeLayout } from '../topology/layout.js';
-import type { Setting } from './edit.js';
 import type { ProxyPort } from '../components/haproxy/deployment/proxy-ports.js';
-import { rule, type Found, type Problem, type Subject } from '../../verdict/rules/rule.js';
+import { valueAt } from '../components/patroni/node-config.js';
+import { parseInteger, scalarText, type Mapping, isTruthy } from '../components/patroni/values.js';
+import { programsOnHostOf, type Layout, type NodeLayout } from '../topology/layout.js';
+import type { Way } from '../topology/programs/way.js';
+import type { Deployment } from './deployment.js';
+import type { Setting } from './edit.js';
 
 /** A node's layout, with what the user calls it. */
 export interface FileNode extends Omit<NodeLayout, 'name'> {
@@ -20,6 +20,8 @@ export interface FileNode extends Omit<NodeLayout, 'name'> {
 
 /** What only the files of a cluster tell. */
 export interface Files {
+  deployment: Deployment;
+  /** OLD PATH */
   stack: Scenario['stack'];
   layout: Layout;
   nodes: readonly FileNode[];
@@ -35,11 +37,6 @@ export interface Files {
   names: Readonly<Record<string, string>>;
   /** "db1.yml:12" */
   placeOf: (setting: Setting) => string | null;
-}
-
-/** A rule that needs the files, and has one warning at most. */
-export function fileRule(name: string, check: (files: Files, subject: Subject) => Found | undefined): Problem {
-  return rule(name, (subject) => subject.files && check(subject.files, subject));
 }
 
 /** The setting at a path of a node's layout: `rest.announces`. */
@@ -81,4 +78,10 @@ export function applyDelayOf({ stack }: Files, node: string): string | undefined
   const section = stack.local?.[node]?.recovery_conf ?? valueAt(stack.patroni, ['postgresql', 'recovery_conf']);
   const delay = scalarText(valueAt(section, ['recovery_min_apply_delay'])).replace(/^\d+$/, '$&ms');
   return (parseInteger(delay, 's') ?? 0) > 0 ? delay : undefined;
+}
+
+/** Undefined for a file without `listen`, whose node gets the whole section from its environment. */
+export function hasRestTls({ written }: FileNode): boolean | undefined {
+  if (isTruthy(valueAt(written, ['restapi', 'certfile']))) return true;
+  return valueAt(written, ['restapi', 'listen']) === undefined ? undefined : false;
 }

@@ -4,7 +4,8 @@ import { isSameHost, type Way } from '../topology/programs/way.js';
 import { nameOf } from './describe.js';
 import { byHand, type Edit, type Setting } from './edit.js';
 import type { FileNode, Files } from './files.js';
-import type { Fix, Severity } from '../../verdict/rules/rule.js';
+import type { Fix, Severity } from './fix.js';
+import type { Assumption } from './origin.js';
 
 /** What the walk of a write (follow.ts) and the model of each program know of each other. */
 
@@ -60,6 +61,8 @@ export interface Flaw {
   mayWork?: boolean;
   /** A script that we cannot read could make up for it at each change of the leader. */
   isScriptable?: boolean;
+  /** It holds only if this assumption does, so it leaves objectives undecided instead of ruling them out. */
+  restsOn?: Assumption | undefined;
   /** The program does not start. */
   isRefusal?: boolean;
   /** Set where the files leave it open: what the audit takes for granted. */

@@ -1,13 +1,13 @@
+import { UsageError } from '../../core/errors.js';
 import { SLOT_KEYS } from '../components/patroni/ignored.js';
 import { scalarText, sectionOf, type Mapping } from '../components/patroni/values.js';
-import { UsageError } from '../../core/errors.js';
 import type { Change } from '../topology/changes.js';
 import { isMapping } from '../topology/pass-through-settings.js';
 import { PATRONI_FILE, renderingHint } from './foreign-files.js';
 import { placeholderIn } from './placeholders.js';
 
 /** What became of a setting. */
-export type Reason = Pick<Change, 'why' | 'routine' | 'replaces'>;
+export type Reason = Omit<Change, 'at' | 'was'>;
 
 /** Where a value stands: `at` is "patroni.yml:12" or "GET /config"; `exact` has the whole path and the column. */
 export interface Place {
@@ -26,8 +26,9 @@ export class Findings {
   readonly origins: { setting: string; at: string }[] = [];
   readonly problems = new Set<string>();
 
-  assume(was: string, what: string): void {
-    this.changes.push({ at: 'not known', was, why: `assumed: ${what}` });
+  /** Notes what no source tells. Only a `premise` lets the objectives be decided. */
+  assume(was: string, what: string, typed: Omit<Reason, 'why'> = {}): void {
+    this.changes.push({ at: 'not known', was, why: `assumed: ${what}`, ...typed });
   }
 
   /** @throws UsageError `IMPORT_PATRONI` with all problems, if there are any. */

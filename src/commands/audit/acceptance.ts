@@ -1,11 +1,12 @@
 import { z } from 'zod';
+import type { Severity } from '../../cluster/deployment/fix.js';
 import { UsageError } from '../../core/errors.js';
 import { didYouMean } from '../../core/nearest.js';
 import { readUserText } from '../../core/user-text.js';
 import { readYaml } from '../../core/yaml/read.js';
 import { refusal } from '../../core/yaml/source.js';
 import { PROBLEMS } from '../../verdict/rules/registry.js';
-import { bySeverity, type Severity } from '../../verdict/rules/rule.js';
+import { bySeverity } from '../../verdict/rules/rule.js';
 import type { Plan } from './plan.js';
 import type { AuditResult } from './result.js';
 

@@ -1,26 +1,32 @@
 import { findDcs, recordedDcs } from '../../cluster/components/dcs-models.js';
+import { portsOf } from '../../cluster/components/haproxy/deployment/proxy-ports.js';
 import { readDynamicConfig } from '../../cluster/components/patroni/dynamic-config.js';
 import { dynamicConfig } from '../../cluster/components/patroni/dynamic-settings.js';
 import { withValue } from '../../cluster/components/patroni/node-config.js';
+import { tryPyYaml } from '../../cluster/components/patroni/pyyaml.js';
 import { readTags } from '../../cluster/components/patroni/tags.js';
 import { haproxyTimeMs } from '../../cluster/components/settings-table.js';
 import { membersAt } from '../../cluster/components/sites.js';
-import type { FailureMode } from '../../history/failure-mode.js';
-import type { EffectiveConfig } from '../../history/events.js';
-import { writtenIn } from '../../verdict/judge/cluster/configuration.js';
-import { predict } from '../../verdict/judge/failover/predictions.js';
-import type { Configuration } from '../../verdict/rules/promises.js';
-import { asStored } from '../../verdict/rules/cluster-state.js';
+import { needsDcs } from '../../cluster/components/vip-manager/deployment/follow.js';
+import type { Deployment } from '../../cluster/deployment/deployment.js';
 import type { Edit } from '../../cluster/deployment/edit.js';
 import type { Files } from '../../cluster/deployment/files.js';
-import { portsOf } from '../../cluster/components/haproxy/deployment/proxy-ports.js';
-import { applyRules } from '../../verdict/rules/registry.js';
-import type { Objectives, Warning } from '../../verdict/rules/rule.js';
-import { dcsInForce, programsInForce } from '../../run/config/effective.js';
-import { patroniInForce } from '../../run/config/in-force.js';
+import { readStackDeployment } from '../../cluster/deployment/from-stack.js';
+import { editSource, loadDeployment } from '../../cluster/deployment/load.js';
+import type { TwinPart } from '../../cluster/deployment/program-kind.js';
+import { Findings } from '../../cluster/deployment/section.js';
 import { resolveStack, type ResolvedStack } from '../../cluster/topology/resolve-stack.js';
 import { loadTopology, usesSetting } from '../../cluster/topology/topology.js';
-import { needsDcs } from '../../cluster/components/vip-manager/deployment/follow.js';
+import type { EffectiveConfig } from '../../history/events.js';
+import type { FailureMode } from '../../history/failure-mode.js';
+import { dcsInForce, programsInForce } from '../../run/config/effective.js';
+import { patroniInForce } from '../../run/config/in-force.js';
+import { writtenIn } from '../../verdict/judge/cluster/configuration.js';
+import { predict } from '../../verdict/judge/failover/predictions.js';
+import { asStored } from '../../verdict/rules/cluster-state.js';
+import type { Configuration } from '../../verdict/rules/promises.js';
+import { applyRules } from '../../verdict/rules/registry.js';
+import type { Objectives, Warning } from '../../verdict/rules/rule.js';
 import { boundsOf } from './bounds.js';
 import { withRoleSettings } from './by-role.js';
 import { consumerSlotOf } from './consumer-stack.js';
@@ -28,8 +34,8 @@ import { LOAD } from './drills/parts.js';
 import { parseProxy, withEdits } from './edit-stack.js';
 import { entranceOf } from './entrance.js';
 import { labelOf, type Input, type Stack } from './input.js';
-import { placeOf, versionOf } from './places.js';
 import { softwareOf } from './known-bugs.js';
+import { placeOf, versionOf } from './places.js';
 import { wayIn } from './way.js';
 
 /** What the rules say of the user's configuration, or of that with some edits. @throws as withEdits */
@@ -45,7 +51,9 @@ export async function warningsOf(
     input.imported?.read.dynamic.values ?? {},
   );
   const configuration = await configurationOf({ ...input, stack });
-  const files = stack.project ? undefined : rewrite(await filesOf(input, stack, configuration));
+  const files = stack.project
+    ? undefined
+    : rewrite(await filesOf(input, stack, configuration, await findDeployment(input, stack, edits)));
   const warnings = applyRules({
     configuration,
     objectives,
@@ -69,7 +77,12 @@ function restsOnDefaults(input: Input, { cause, fix }: Warning): boolean {
 }
 
 /** `stack` is that of the input, or that with edits. Places are always those of the input. */
-async function filesOf(input: Input, stack: Stack, configuration: Configuration): Promise<Files> {
+async function filesOf(
+  input: Input,
+  stack: Stack,
+  configuration: Configuration,
+  deployment: Deployment,
+): Promise<Files> {
   const { services } = await loadTopology(stack.topology);
   const restPort = services.find(({ role }) => role === 'patroni')?.ports['rest']?.container;
   const { read, legend, haproxyLines: lines = [] } = input.imported ?? {};
@@ -78,6 +91,7 @@ async function filesOf(input: Input, stack: Stack, configuration: Configuration)
   const origin = read?.haproxy && original && { written: read.haproxy, original, lines };
   const ports = proxy ? portsOf(proxy, origin, String(restPort)) : [];
   return {
+    deployment,
     stack,
     layout,
     nodes: configuration.nodes.map(({ name, label, tags }) => ({
@@ -170,4 +184,22 @@ function hasOwnProxy({ settings }: Stack): boolean {
 /** The table of settings has only the options of the first server. */
 function keepsSessions({ haproxy = '' }: Stack): boolean {
   return parseProxy(haproxy)?.write.servers.some(({ options }) => !options.includes('shutdown-sessions')) ?? false;
+}
+
+/** Returns the deployment with these fixes. `stack` has them already. */
+async function findDeployment(
+  { imported, stackFile, running }: Input,
+  stack: Stack,
+  edits: readonly Edit[],
+): Promise<Deployment> {
+  if (imported) {
+    const source = edits.length === 0 ? imported.source : editSource(imported.source, edits, imported.deployment);
+    return source === imported.source ? imported.deployment : loadDeployment(source, new Findings());
+  }
+  const yaml = stackFile && tryPyYaml(stackFile.text);
+  return readStackDeployment({
+    stack: stack as TwinPart,
+    releases: running,
+    locate: (path) => yaml && { path: stackFile.path, line: yaml.at(path).line },
+  });
 }

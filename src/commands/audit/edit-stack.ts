@@ -5,8 +5,8 @@ import { listenersOfStack, otherListeners } from '../../cluster/components/hapro
 import { patroniSettingOf } from '../../cluster/components/patroni/dynamic-settings.js';
 import { valueAt, withValue } from '../../cluster/components/patroni/node-config.js';
 import type { Mapping } from '../../cluster/components/patroni/values.js';
-import { UsageError } from '../../core/errors.js';
 import { UNIT_PATHS, type Edit, type Setting } from '../../cluster/deployment/edit.js';
+import { UsageError } from '../../core/errors.js';
 import { stackFrom } from '../../scenario/file/stack-file.js';
 import type { Stack } from './input.js';
 
@@ -28,6 +28,7 @@ export async function checkedStack(stack: Mapping, prefix: string): Promise<Stac
 /** The paths at which a stack file may have a setting. A parsed stack has it at the first. */
 export function pathsInStack(setting: Setting): string[][] {
   if (setting.of === 'layout') return [['layout', ...setting.path.split('.')]];
+  if (setting.of === 'line') return [];
   if (setting.of === 'dcs-members') return [['dcsNodes']];
   if (setting.of === 'proxy') return [['settings', tableNameOf(setting) ?? '']];
   const [key = '', ...below] = setting.path;

@@ -1,9 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import { modelOf } from '../../cluster/components/router-models.js';
+import { changing, type Edit } from '../../cluster/deployment/edit.js';
+import type { Fix } from '../../cluster/deployment/fix.js';
 import { formatList } from '../../verdict/judge/checks/check.js';
 import { grouped } from '../../verdict/judge/events/grouped.js';
-import { changing, type Edit } from '../../cluster/deployment/edit.js';
-import { bySeverity, type Fix, type Warning } from '../../verdict/rules/rule.js';
+import { bySeverity, type Warning } from '../../verdict/rules/rule.js';
 import { byGravity, diagnose, unexplained, type Diagnosis } from './diagnose.js';
 import { drillNamed } from './drills/registry.js';
 import { CORRECT_LINE, ignoredLines } from './ignored-lines.js';

@@ -1,14 +1,14 @@
+import { fileLineOf } from '../../cluster/components/haproxy/deployment/files.js';
 import { lineOfSetting, listenerOf } from '../../cluster/components/haproxy/edit-file.js';
 import { usedDcsSection, valueAt } from '../../cluster/components/patroni/node-config.js';
 import { tryPyYaml } from '../../cluster/components/patroni/pyyaml.js';
 import { PATRONI_IN, withNamesOf } from '../../cluster/components/patroni/versions.js';
-import { shownPath } from '../../core/shown-path.js';
-import { fileLineOf } from '../../cluster/components/haproxy/deployment/files.js';
-import { located } from '../../cluster/deployment/host-facts.js';
-import type { ImportedStack } from '../../targets/import/import-stack.js';
-import type { Section } from '../../cluster/deployment/section.js';
 import { formatEdit, formatList } from '../../cluster/deployment/describe.js';
 import { UNIT_PATHS, type Edit, type Setting } from '../../cluster/deployment/edit.js';
+import { located } from '../../cluster/deployment/host-facts.js';
+import type { Section } from '../../cluster/deployment/section.js';
+import { shownPath } from '../../core/shown-path.js';
+import type { ImportedStack } from '../../targets/import/import-stack.js';
 import { parseProxy, pathsInStack } from './edit-stack.js';
 import { labelOf, type Input } from './input.js';
 
@@ -23,7 +23,12 @@ export function placeOf(input: Input, setting: Setting | Edit): string | null {
   if (setting.of === 'unit')
     return placeOf(input, { of: 'layout', path: `nodes.${setting.node}.${UNIT_PATHS[setting.key]}` });
   if (setting.of === 'hba') return placeOf(input, { of: 'layout', path: `nodes.${setting.nodes[0]}.postgres.hba` });
-  const found = input.imported ? inSources(input, input.imported, setting) : inStackFile(input, setting);
+  const found =
+    setting.of === 'line'
+      ? setting
+      : input.imported
+        ? inSources(input, input.imported, setting)
+        : inStackFile(input, setting);
   const hosts = input.imported?.read.hosts;
   if (found && hosts) return located(`${found.path}:${found.line}`, hosts);
   return found ? `${shownPath(found.path)}:${found.line}` : null;
@@ -46,6 +51,7 @@ export function nameSetting(input: Input, setting: Setting | Edit): string | und
     case 'dcs-members':
       return 'the members of the DCS';
     case 'layout':
+    case 'line':
     case 'hand':
       return undefined;
   }
@@ -75,6 +81,8 @@ function inSources(
       const names = [versionOf(input), PATRONI_IN.bullseye].map((version) => pathIn(version, setting.path));
       return lineIn(section, names.find((path) => valueAt(section.values, path) !== undefined) ?? setting.path);
     }
+    case 'line':
+      return setting;
     case 'node':
       return lineIn(setting.node === undefined ? first : nodes.get(setting.node), setting.path);
     case 'dcs-members':

@@ -1,14 +1,15 @@
+import type { Severity } from '../../cluster/deployment/fix.js';
+import type { Difference } from '../../history/cluster-state.js';
 import type { RunStart } from '../../history/events.js';
 import type { Sign } from '../../history/no-cluster.js';
-import type { DrillSummary } from '../../verdict/judge/drill/summary.js';
-import type { CancelledCounts, Verdict } from '../../verdict/judge/run-result.js';
-import type { HarmKind, Severity } from '../../verdict/rules/rule.js';
+import type { Placement } from '../../history/placement.js';
 import type { ScriptStep } from '../../run/change/script/shell.js';
 import type { FileList } from '../../targets/import/folder/file-list.js';
+import type { DrillSummary } from '../../verdict/judge/drill/summary.js';
+import type { CancelledCounts, Verdict } from '../../verdict/judge/run-result.js';
+import type { HarmKind } from '../../verdict/rules/rule.js';
 import type { ClusterPicture } from './cluster/describe.js';
-import type { Difference } from '../../history/cluster-state.js';
 import type { ObjectiveName, Untested } from './drills/define-drill.js';
-import type { Placement } from '../../history/placement.js';
 
 /** The result of an audit: the contract of audit.json. Paths of runs are relative to its directory. */
 

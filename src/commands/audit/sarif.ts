@@ -2,9 +2,10 @@ import { createHash } from 'node:crypto';
 import { existsSync, statSync } from 'node:fs';
 import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import type { Severity } from '../../cluster/deployment/fix.js';
 import { packageVersion } from '../../core/paths.js';
 import { grouped } from '../../verdict/judge/events/grouped.js';
-import { SEVERITY_TITLES, type Severity } from '../../verdict/rules/rule.js';
+import { SEVERITY_TITLES } from '../../verdict/rules/rule.js';
 import { remedyRows, rowsOf, sentence } from './report/words.js';
 import type { AuditResult, Finding, Remark } from './result.js';
 

@@ -2,7 +2,7 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import type { Severity } from '../../verdict/rules/rule.js';
+import type { Severity } from '../../cluster/deployment/fix.js';
 import { warningsOf } from './configuration.js';
 import { readInput } from './input.js';
 import { above, all, drop, replace, writeCluster, type Change } from './testing/sample.js';

@@ -12,7 +12,7 @@ const ORDER = Object.entries({
   core: [],
   history: [],
   infra: ['docker', 'remote', 'images', 'setup'],
-  cluster: ['components', 'topology', 'state'],
+  cluster: ['components', 'topology', 'deployment', 'state'],
   scenario: ['workload', 'clients', 'faults', 'steps', 'file'],
   targets: [
     ...['stack', 'inspect', 'import', 'scripts', 'shared', 'compose', 'lab', 'ssh', 'containers', 'kube'],
@@ -42,7 +42,11 @@ const REGISTRIES = [
   'pypi' + '.org',
 ];
 
-const folderOf = (path: string) => ORDER.find((folder) => `${path}/`.startsWith(`${folder}/`)) ?? '';
+/** A program's part of the deployment lies in its own folder. */
+const folderOf = (path: string) =>
+  /^cluster\/components\/[\w-]+\/deployment\//.test(path)
+    ? 'cluster/deployment'
+    : (ORDER.find((folder) => `${path}/`.startsWith(`${folder}/`)) ?? '');
 /** "judge/judge.ts imports run/steps" for each arrow that runs the wrong way. */
 function wrongArrows(files: readonly SourceFile[]): string[] {
   return files

@@ -1,39 +1,27 @@
-import { bootstrapConfig, memberName, valueAt } from '../../cluster/components/patroni/node-config.js';
-import { readDynamicConfig } from '../../cluster/components/patroni/dynamic-config.js';
-import type { Mapping } from '../../cluster/components/patroni/values.js';
-import { BY_ROLE_SINCE, isSince, PATRONI_IN } from '../../cluster/components/patroni/versions.js';
-import { UsageError } from '../../core/errors.js';
-import type { HttpEndpoint } from '../../core/http.js';
-import { POSTGRESQL_IN } from '../../infra/images/packages.js';
-import type { ScenarioInput } from '../../scenario/file/schema.js';
+import type { HaproxySource } from '../../cluster/components/haproxy/deployment/source.js';
+import type { Running } from '../../cluster/components/known-bugs/bug.js';
+import { filled } from '../../cluster/components/patroni/deployment/settings.js';
+import { discoverCluster, type RunningCluster } from '../../cluster/components/patroni/discover.js';
+import type { SettingOverrides } from '../../cluster/components/settings.js';
+import type { Deployment } from '../../cluster/deployment/deployment.js';
+import { readEnvFile, type EnvEntry } from '../../cluster/deployment/env-file.js';
+import { openLocalFiles } from '../../cluster/deployment/file-system.js';
+import { located, withHostFacts, type HostFacts, type NodeFacts } from '../../cluster/deployment/host-facts.js';
+import { loadDeployment } from '../../cluster/deployment/load.js';
+import { Members } from '../../cluster/deployment/members.js';
+import type { LooseFiles } from '../../cluster/deployment/program-kind.js';
+import { PROGRAM_KINDS } from '../../cluster/deployment/registry.js';
+import { Findings, Section } from '../../cluster/deployment/section.js';
+import type { Launch, Source } from '../../cluster/deployment/source.js';
+import { overruledVersions, unusedOfEnv } from '../../cluster/deployment/unused-inputs.js';
+import { withEtcdOfTwin } from '../../cluster/deployment/versions.js';
 import type { Change } from '../../cluster/topology/changes.js';
 import type { Legend } from '../../cluster/topology/layout.js';
-import { loadTopology } from '../../cluster/topology/topology.js';
-import type { HaproxyReading } from '../../cluster/components/haproxy/deployment/source.js';
-import { located, withHostFacts, type HostFacts, type NodeFacts } from '../../cluster/deployment/host-facts.js';
-import { parseEndpoints } from '../../cluster/deployment/addresses.js';
-import type { HaproxySource } from '../../cluster/components/haproxy/deployment/source.js';
-import { readMachine } from '../../cluster/deployment/machines.js';
-import { Network } from '../../cluster/deployment/network.js';
-import { takeLayout } from '../../cluster/components/patroni/deployment/layout/take-layout.js';
-import { Members } from '../../cluster/deployment/members.js';
-import { readEnvFile, variablesOf, type EnvEntry } from '../../cluster/deployment/env-file.js';
-import { readEtcdSources } from '../../cluster/components/etcd/deployment/source.js';
-import { readVipFiles, virtualIpsOf } from '../../cluster/components/vip/deployment/sources.js';
-import { takePrograms } from '../../cluster/components/vip/deployment/take-programs.js';
-import { portsOfPooler } from '../../cluster/components/pgbouncer/deployment/source.js';
-import { takeDcs } from '../../cluster/components/patroni/deployment/dcs.js';
-import { patroniFilesOf, readPatroniFiles, refuseStrangers } from '../../cluster/components/patroni/deployment/file.js';
-import { assignNodes, nodeFinder } from '../../cluster/components/patroni/deployment/nodes.js';
-import { filled, takeSettings } from '../../cluster/components/patroni/deployment/settings.js';
-import { importPoolers } from '../../cluster/components/pgbouncer/deployment/programs.js';
-import { importProxies, readProxies } from '../../cluster/components/haproxy/deployment/proxies.js';
-import { discoverCluster, type RunningCluster } from '../../cluster/components/patroni/discover.js';
-import { Findings, Section } from '../../cluster/deployment/section.js';
-import { nearestPackages, runningOf, settingsForRelease, withEtcdOfTwin } from '../../cluster/deployment/versions.js';
-import { overruledVersions, unusedOfEnv } from '../../cluster/deployment/unused-inputs.js';
-import { takeTls } from '../../cluster/components/patroni/deployment/tls.js';
-import type { Running } from '../../cluster/components/known-bugs/bug.js';
+import { UsageError } from '../../core/errors.js';
+import type { HttpEndpoint } from '../../core/http.js';
+import { readUserText } from '../../core/user-text.js';
+import type { ScenarioInput } from '../../scenario/file/schema.js';
+import { OPTION_KEYS } from './folder/file-list.js';
 
 type StackInput = NonNullable<ScenarioInput['stack']>;
 
@@ -58,11 +46,17 @@ export interface Sources {
   via?: readonly string[] | undefined;
   /** What `--ssh` has read, in place of all those. */
   hosts?: HostFacts | undefined;
+  /** What was found in folders, as `LooseFiles.paths`. */
+  found?: Partial<Record<Launch['program'], LooseFiles['paths']>> | undefined;
+  /** What a Compose project or an Ansible playbook deploys. */
+  deployed?: Pick<Source, 'launches' | 'isComplete' | 'dynamic' | 'differences'> | undefined;
   /** What the REST API tells wins. */
   running?: Running | undefined;
 }
 
 export interface ImportedStack {
+  source: Source;
+  deployment: Deployment;
   stack: StackInput;
   members: ReturnType<Members['list']>;
   origins: Findings['origins'];
@@ -104,206 +98,99 @@ export async function importStack(sources: Sources): Promise<ImportedStack> {
 /** As `importStack`. Without any source, the twin has Patroni's defaults, and a broken cluster gets its twin too. */
 export async function importWithDefaults(sources: Sources, { refusesBroken = false } = {}): Promise<ImportedStack> {
   try {
-    return await importSources(sources, refusesBroken);
+    return await importSource(await readSource(sources, refusesBroken));
   } catch (error) {
     if (error instanceof UsageError && sources.hosts) error.message = located(error.message, sources.hosts);
     throw error;
   }
 }
 
-async function importSources(sources: Sources, refusesBroken: boolean): Promise<ImportedStack> {
-  const { rest, hosts } = sources;
-  const stated = hosts ? { ...sources.running, ...hosts.running } : sources.running;
-  // Files first: a bad one is found before anything is asked.
-  const findings = new Findings();
+async function readSource(sources: Sources, refusesBroken: boolean): Promise<Source> {
+  const { rest, hosts, via, showConfig, deployed } = sources;
   const envFiles = await Promise.all((sources.envFile ?? []).map(readEnvFile));
-  const env = hosts?.env ?? envFiles.flat();
-  const variables = variablesOf(env);
-  const etcdFiles = hosts?.etcd ?? (await readEtcdSources(sources.etcd ?? [], envFiles, findings.changes));
-  const vipFiles = await readVipFiles(sources, envFiles);
-  const paths = {
-    patroni: [...(sources.nodeFiles ?? []), ...[sources.patroni ?? []].flat()],
-    showConfig: sources.showConfig,
-  };
-  const {
-    nodes,
-    shown,
-    texts = [],
-    envOfNodes = [],
-  } = hosts ? patroniFilesOf(hosts, findings) : await readPatroniFiles(paths, envFiles, findings);
-  if (refusesBroken) refuseStrangers(nodes);
-  findings.refuseProblems();
-  const proxiesFor = (current: Mapping | undefined): ReturnType<typeof readProxies> =>
-    readProxies(sources, variables, {
-      keepsBroken: !refusesBroken,
-      release: stated?.haproxy,
-      knowsVariables: hosts !== undefined || envFiles.length > 0,
-      ...readingFor(nodes, current),
-    });
-  const unasked = await proxiesFor(hosts?.cluster?.config ?? shown?.values);
-  const cluster = rest === undefined ? hosts?.cluster : await discoverCluster(rest);
-  const proxyFiles = cluster ? await proxiesFor(cluster.config) : unasked;
-  const members = new Members();
-  const running = (cluster?.members ?? []).map(({ name, host = name, port }) => ({ name, host, port }));
-  for (const member of running) members.add(member);
-  const files = assignNodes(nodes, members);
-  const onHosts = new Map(
-    [...files].flatMap(([node, file]) => {
-      const facts = hosts?.nodes[nodes.indexOf(file)];
-      return facts ? [[node, facts] as const] : [];
-    }),
-  );
-  const machines = Array.from({ length: Math.max(members.count, files.size) }, (_one, index) =>
-    readMachine(`patroni${index + 1}`, files.get(`patroni${index + 1}`), running[index]),
-  ).map((machine) => ({ ...machine, onHost: onHosts.get(machine.node) }));
-  const network = new Network(machines, proxyFiles.haproxy?.write.servers, virtualIpsOf(hosts ?? vipFiles));
-  const dcs = takeDcs(nodes, etcdFiles, findings, refusesBroken);
-  const topology = await loadTopology(dcs.topology);
-  const { changes: other, ...packages } = nearestPackages(cluster?.versions ?? {}, stated);
-  const target = { members, network, isComplete: cluster !== undefined, topology };
-  const proxies = importProxies(proxyFiles, target);
-  const names = [...nodes.map(({ values }) => values), ...(cluster?.members ?? [])].flatMap(
-    (one) => memberName(one) ?? [],
-  );
-  const twin = {
-    postgresql: Number(POSTGRESQL_IN[packages.suite]),
-    patroni: PATRONI_IN[packages.versions?.patroni ?? packages.suite],
-    readsRoles: isSince(cluster?.versions.patroni ?? stated?.patroni ?? '0', BY_ROLE_SINCE),
-    nodeOf: nodeFinder(members, names),
-  };
-  const knowsDevices = machines.every(({ onHost }) => onHost?.watchdog?.device);
-  const { maxRate, dynamic, ...taken } = takeSettings(
-    { files, knowsDevices, ...inForce(cluster, shown, findings) },
-    twin,
-    findings,
-  );
-  // A stack refuses a margin with which no node can lead. The layout keeps it for the audit.
-  const mostMargin = Number(taken.patroni['ttl']) - Number(taken.patroni['loop_wait']);
-  if (!refusesBroken && (taken.watchdog?.safetyMargin ?? 0) > mostMargin) delete taken.watchdog;
-  const tlsSources = { nodes, current: cluster?.config ?? shown?.values, rest, ...proxyFiles, etcd: dcs.etcd };
-  const tls = takeTls(tlsSources, proxies.parts.haproxy, findings);
-  const knowsNodes = cluster !== undefined || proxyFiles.haproxy !== undefined || files.size > 1;
-  const nodeCount = knowsNodes ? members.count : topology.services.filter(({ role }) => role === 'patroni').length;
-  const { haproxyLines, plan } = proxies;
-  const etcd = { sources: dcs.etcd, real: hosts?.dcsMembers, release: stated?.etcd };
-  const { layout, legend, dcsNodes, dcsPrograms } = takeLayout({ network, nodeCount, dynamic, etcd }, findings);
-  findings.refuseProblems();
-  const versions = runningOf(cluster?.versions ?? {}, stated);
-  const way = takePrograms(
-    hosts ?? vipFiles,
-    {
-      ...{
-        network,
-        layout,
-        dcsPrograms,
-        facts: hosts,
-        tls: tls.tls ?? [],
-        patroniVersion: versions.patroni ?? twin.patroni,
-      },
-      haproxy: proxyFiles.haproxy && {
-        source: proxyFiles.haproxy,
-        text: tls.haproxy ?? proxies.parts.haproxy,
-        lineNumbers: haproxyLines,
-      },
-      pooler: proxyFiles.poolers.map(portsOfPooler)[0],
-      dynamic,
-      release: { stated: versions['vip-manager'], suite: packages.suite },
-    },
-    findings,
-  );
-  const around = { haproxy: proxyFiles.haproxy, plan, network, members, programs: way.programs };
-  const poolers = importPoolers(proxyFiles.poolers, { ...around, nodeCount, dynamic, suite: packages.suite });
-  const given = { rest: cluster, haproxy: proxyFiles.haproxy, running: stated };
-  noteUnknown(given, { files: files.size, members: members.count }, findings);
-  const allTexts = [texts, vipFiles.texts, proxyFiles.haproxy?.files ?? [], proxyFiles.poolers].flat();
-  const unused = [
-    ...unusedOfEnv(sources.envFile ?? [], envOfNodes, allTexts),
-    ...overruledVersions(sources.running, versions),
+  const [fileSystem, findings] = [openLocalFiles(), new Findings()];
+  const onHosts = hosts
+    ? [hosts.nodes, hosts.proxies, hosts.poolers, hosts.etcd, hosts.keepalived, hosts.vipManager].flat()
+    : [];
+  // OLD PATH: all of them become launches.
+  const launches = [
+    ...(deployed?.launches ?? []),
+    ...(onHosts as object[]).filter((one): one is Launch => 'fileSystem' in one),
   ];
-  const found = [...unused, ...findings.changes, ...other, ...proxies.changes, ...poolers.changes];
-  const changes = inOrder(hosts ? withHostFacts(found, hosts) : found);
-  const settings = {
-    ...dcs.settings,
-    ...(maxRate === '' ? {} : { basebackupMaxRate: `${maxRate}B/s` }),
-    ...way.settings,
-    ...(proxyFiles.haproxy && settingsForRelease(versions)),
-  };
-  const stack: StackInput = {
-    topology: topology.name,
-    profile: PROFILE,
-    ...(dcsPrograms.length > 0 ? withEtcdOfTwin(packages) : packages),
-    ...(knowsNodes ? { nodes: members.count } : {}),
-    ...(dcsNodes === undefined ? {} : { dcsNodes }),
-    ...filled({ settings, ...taken }),
-    ...proxies.parts,
-    ...tls,
-    ...(way.haproxy !== undefined && { haproxy: way.haproxy }),
-    layout,
-    programs: [...way.programs, ...poolers.programs, ...dcsPrograms],
-    changes,
-  };
-  const read = { dynamic, nodes: files, env, haproxy: proxyFiles.haproxy, hosts, cluster, onHosts };
+  for (const { name, collect } of hosts ? [] : PROGRAM_KINDS) {
+    const paths = [...(sources.found?.[name] ?? []), ...[sources[OPTION_KEYS[name]] ?? []].flat()];
+    if (!deployed || paths.length > 0) launches.push(...(await collect({ paths, envFiles, fileSystem, findings })));
+  }
+  const told = launches.flatMap(({ program, release }) => (release === undefined ? [] : [[program, release]]));
   return {
+    launches,
+    hosts,
+    via,
+    refusesBroken,
+    isComplete: deployed?.isComplete ?? false,
+    dynamic:
+      showConfig === undefined
+        ? (hosts?.saved ?? deployed?.dynamic)
+        : { path: showConfig, text: await readUserText(showConfig, 'a patroni.yml') },
+    cluster: rest === undefined ? hosts?.cluster : await discoverCluster(rest),
+    releases: { ...(Object.fromEntries(told) as Running), ...sources.running, ...hosts?.running },
+    differences: [...(deployed?.differences ?? []), ...findings.changes],
+    old: { sources, envFiles, env: hosts?.env ?? envFiles.flat() },
+  };
+}
+
+/** Fills a deployment from a source, and derives its twin. @throws UsageError */
+export async function importSource(source: Source): Promise<ImportedStack> {
+  const findings = new Findings();
+  const deployment = await loadDeployment(source, findings);
+  const parts = PROGRAM_KINDS.map(({ translate }) => translate(deployment, findings));
+  findings.refuseProblems();
+  const { hosts, cluster, old } = source;
+  const { parsed, nodes, servers, patroni, etcd } = deployment;
+  const texts = [
+    parsed.patroni.texts ?? [],
+    parsed.virtualIp.texts ?? [],
+    parsed.haproxy.haproxy?.files ?? [],
+    parsed.pgbouncer,
+  ].flat();
+  const found = [
+    ...unusedOfEnv(old.sources.envFile ?? [], parsed.patroni.envOfNodes ?? [], texts),
+    ...overruledVersions(old.sources.running, nodes.releases),
+    ...source.differences,
+    ...findings.changes,
+  ];
+  const { settings: _settings, programs: _programs, ...keys } = Object.assign({}, ...parts) as StackInput;
+  const stack: StackInput = {
+    topology: nodes.topology.name,
+    profile: PROFILE,
+    ...(etcd.hasOwnFiles ? withEtcdOfTwin(nodes.packages) : nodes.packages),
+    ...filled({ settings: Object.assign({}, ...parts.map(({ settings }) => settings)) as SettingOverrides }),
+    ...keys,
+    programs: parts.flatMap(({ programs = [] }) => programs),
+    changes: inOrder(hosts ? withHostFacts(found, hosts) : found),
+  };
+  // OLD PATH: readers ask `deployment` instead.
+  const read = {
+    dynamic: patroni.dynamic as Section,
+    nodes: nodes.files,
+    env: old.env,
+    haproxy: parsed.haproxy.haproxy,
+    hosts,
+    cluster,
+    onHosts: nodes.onHosts,
+  };
+  const { names, places } = nodes.network.standIns;
+  return {
+    source,
+    deployment,
     stack,
-    members: members.list(),
-    running: versions,
+    members: nodes.members.list(),
+    running: nodes.releases,
     origins: findings.origins,
-    legend,
-    haproxyLines,
+    legend: { names, places },
+    haproxyLines: servers.haproxyLines,
     read,
   };
-}
-
-/** Without any dynamic configuration, a check for the standby leader is believed. */
-function readingFor(nodes: readonly Section[], current: Mapping | undefined): HaproxyReading {
-  const dynamic =
-    current ?? nodes.map(({ values }) => bootstrapConfig(values)).find((one) => Object.keys(one).length > 0);
-  const listens = nodes.flatMap(({ values }) => parseEndpoints(valueAt(values, ['postgresql', 'listen'])));
-  return {
-    isStandbyCluster: !dynamic || Boolean(readDynamicConfig(dynamic).standby_cluster),
-    postgresPorts: listens.flatMap(({ port }) => port ?? []),
-  };
-}
-
-/** What the cluster has now, as opposed to what its files began with. */
-function inForce(cluster: RunningCluster | undefined, shown: Section | undefined, findings: Findings) {
-  const answer = (at: string, values: Record<string, unknown>, path: string[] = []): Section =>
-    new Section(values, () => ({ at, exact: at }), findings, path);
-  if (cluster && shown)
-    findings.changes.push({
-      at: shown.place().at,
-      was: 'the whole file',
-      why: 'left out: GET /config has what is in force',
-    });
-  const tags = (cluster?.members ?? []).map(
-    (member, index) =>
-      [`patroni${index + 1}`, answer('GET /cluster', member.tags ?? {}, [member.name, 'tags'])] as const,
-  );
-  return { current: cluster ? answer('GET /config', cluster.config) : shown, tags: new Map(tags) };
-}
-
-/** What none of the sources says. */
-function noteUnknown(
-  { rest, haproxy, running }: { rest: unknown; haproxy: unknown; running: Running | undefined },
-  known: { files: number; members: number },
-  findings: Findings,
-): void {
-  const { files, members } = known;
-  const countsFiles = rest === undefined && haproxy === undefined;
-  if (countsFiles)
-    findings.assume(
-      'number of nodes',
-      `${files > 1 ? 'one for each file' : 'three'}; give --patroni once for each node`,
-    );
-  if (files > 0 && (files < members || (countsFiles && files === 1)))
-    findings.assume(
-      "the other nodes' files",
-      'the same, but for addresses, tags and recovery_conf; give --patroni once for each node',
-    );
-  if (rest === undefined && files > 1 && files < members)
-    findings.assume('number of nodes', `${members}: each server of HAProxy is a node, also one without a file`);
-  if (rest === undefined && running?.patroni === undefined && running?.postgresql === undefined)
-    findings.assume('versions', "yours behave as the twin's, which are Debian's; --running names yours");
 }
 
 /** Each difference once: first those that can change a result, then assumptions, then routine ones. */

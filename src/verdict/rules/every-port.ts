@@ -1,11 +1,12 @@
+import type { ProxyPort } from '../../cluster/components/haproxy/deployment/proxy-ports.js';
 import { timeOf } from '../../cluster/components/haproxy/file-settings.js';
 import { HAPROXY_TIME, haproxyTimeMs } from '../../cluster/components/settings-table.js';
 import { withPlace } from '../../cluster/deployment/describe.js';
 import type { Edit, Setting } from '../../cluster/deployment/edit.js';
 import type { Files } from '../../cluster/deployment/files.js';
+import { bothFixes } from '../../cluster/deployment/fix.js';
 import { promisesOf } from './promises.js';
-import type { ProxyPort } from '../../cluster/components/haproxy/deployment/proxy-ports.js';
-import { bySeverity, type Fix, type Found, type Problem, type Subject } from './rule.js';
+import { bySeverity, type Found, type Problem, type Subject } from './rule.js';
 
 /** Has a rule look at the ports that no drill uses too: at all, or at those of one use. It still gives one warning. */
 export function onEveryPort(problem: Problem, use?: ProxyPort['use']): Problem {
@@ -72,13 +73,4 @@ function joined(first: Found, others: readonly Found[], files: Files): Found {
   const text = [...factsByHarm].map(([harm, facts]) => facts.join('; ') + harm).join('; ');
   const fixes = [first, ...others].flatMap(({ fix }) => fix ?? []);
   return { ...first, severity: gravest.severity, text, ...(fixes[0] && { fix: fixes.reduce(bothFixes) }) };
-}
-
-export function bothFixes(one: Fix, other: Fix): Fix {
-  const known = one.edits.map((edit) => JSON.stringify(edit));
-  return {
-    edits: [...one.edits, ...other.edits.filter((edit) => !known.includes(JSON.stringify(edit)))],
-    preconditions: [...one.preconditions, ...other.preconditions.filter((text) => !one.preconditions.includes(text))],
-    cost: one.cost.includes(other.cost) ? one.cost : `${one.cost} ${other.cost}`,
-  };
 }

@@ -1,10 +1,12 @@
+import type { Setting } from '../../cluster/deployment/edit.js';
+import type { Files } from '../../cluster/deployment/files.js';
+import { type Fix, SEVERITIES, type Severity } from '../../cluster/deployment/fix.js';
+import type { Assumption } from '../../cluster/deployment/origin.js';
 import type { WalTrouble } from '../../cluster/state/wal-troubles.js';
 import type { LogTag } from '../../history/events.js';
 import type { Sign } from '../../history/no-cluster.js';
-import type { Configuration, Promises } from './promises.js';
 import type { ClusterState } from './cluster-state.js';
-import type { Edit, Setting } from '../../cluster/deployment/edit.js';
-import type { Files } from '../../cluster/deployment/files.js';
+import type { Configuration, Promises } from './promises.js';
 
 /** What the sessions of a route have shown since the last look. */
 export interface RouteState {
@@ -94,18 +96,6 @@ export interface Symptom {
   check?: string;
 }
 
-export interface Fix {
-  edits: readonly Edit[];
-  /** What has to be true before the change, a sentence each. */
-  preconditions: readonly [string, ...string[]];
-  /** What the change costs, in sentences. */
-  cost: string;
-}
-
-/** Gravest first. */
-export const SEVERITIES = ['data-loss', 'no-failover', 'outage', 'advice'] as const;
-export type Severity = (typeof SEVERITIES)[number];
-
 export const SEVERITY_TITLES: Readonly<Record<Severity, string>> = {
   'data-loss': 'loses data or makes two primaries',
   'no-failover': 'no failover',
@@ -133,6 +123,8 @@ export interface Warning {
   text: string;
   /** The source does not tell. It counts only if a drill shows its harm. */
   isGuess?: boolean;
+  /** It holds only if this assumption does, so it leaves objectives undecided instead of ruling them out. */
+  restsOn?: Assumption | undefined;
   /** Of a guess: what the audit lists as assumed in its place. */
   assumption?: string;
   /** It goes beyond another rule's fix, which is worth making even where this one's cannot be made. */
@@ -212,4 +204,9 @@ export const LASTING_OUTAGE: Symptom = {
 /** A replica cannot stream. Only in synchronous mode does that keep it from taking over, or stop commits. */
 export function cannotStream({ configuration: { patroni } }: Subject): Symptom[] {
   return [...inAnyDrill('no-cluster', 'no-lead'), ...STAYS_OUT, ...(patroni.synchronousMode ? [LASTING_OUTAGE] : [])];
+}
+
+/** A rule that needs the files, and has one warning at most. */
+export function fileRule(name: string, check: (files: Files, subject: Subject) => Found | undefined): Problem {
+  return rule(name, (subject) => subject.files && check(subject.files, subject));
 }

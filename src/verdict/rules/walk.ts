@@ -1,6 +1,6 @@
 import type { MemberTags } from '../../cluster/components/patroni/tags.js';
-import { fileRule, type FileNode, type Files } from '../../cluster/deployment/files.js';
-import type { Found, Problem, Subject } from './rule.js';
+import type { FileNode, Files } from '../../cluster/deployment/files.js';
+import { type Found, type Problem, type Subject, fileRule } from './rule.js';
 
 /** A walk through every failover: each node leads once, and under it each other node dies once. */
 

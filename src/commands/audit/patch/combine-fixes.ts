@@ -1,7 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
-import { UsageError } from '../../../core/errors.js';
 import type { Edit } from '../../../cluster/deployment/edit.js';
-import type { Fix, Objectives, Warning } from '../../../verdict/rules/rule.js';
+import type { Fix } from '../../../cluster/deployment/fix.js';
+import { UsageError } from '../../../core/errors.js';
+import type { Objectives, Warning } from '../../../verdict/rules/rule.js';
 import { warningsOf } from '../configuration.js';
 import { withEdits } from '../edit-stack.js';
 import type { Input, Stack } from '../input.js';

@@ -1,9 +1,17 @@
-import { coded, soft, strong } from '../../../verdict/report/document/model.js';
-import type { Block, Document, Row, Section } from '../../../verdict/report/document/model.js';
-import { markup, NOTHING } from '../../../verdict/report/html/escape.js';
+import { SEVERITIES, type Severity } from '../../../cluster/deployment/fix.js';
 import { differencesSection } from '../../../verdict/report/differences.js';
+import {
+  coded,
+  soft,
+  strong,
+  type Block,
+  type Document,
+  type Row,
+  type Section,
+} from '../../../verdict/report/document/model.js';
 import { formatCount } from '../../../verdict/report/format.js';
-import { SEVERITIES, SEVERITY_TITLES, type Severity } from '../../../verdict/rules/rule.js';
+import { markup, NOTHING } from '../../../verdict/report/html/escape.js';
+import { SEVERITY_TITLES } from '../../../verdict/rules/rule.js';
 import { formatCluster } from '../cluster/describe.js';
 import { drawCluster } from '../cluster/draw.js';
 import type { AuditResult, Finding, Observation, Remark } from '../result.js';
@@ -11,6 +19,8 @@ import { describeCaveats } from './caveats.js';
 import { CHART_STYLE } from './drill-chart.js';
 import { leftOutSection, overviewSection, tableSection } from './drill-table.js';
 import { filesSection } from './files.js';
+import { placementSection } from './placements.js';
+import { recordSections } from './record.js';
 import { describeRehearsal, runbookSection } from './runbook.js';
 import {
   codedRows,
@@ -27,8 +37,6 @@ import {
   verdictLabel,
   commandOf,
 } from './words.js';
-import { placementSection } from './placements.js';
-import { recordSections } from './record.js';
 
 const STYLE = `${CHART_STYLE}h1{font-size:22px;text-wrap:pretty}#drills :is(td,th){overflow-wrap:normal}
 h2 .verdict{font-size:11.5px;margin:0 0 0 8px;vertical-align:2px;white-space:nowrap}

@@ -1,10 +1,11 @@
 import { dirname } from 'node:path';
+import { isNode } from '../../../cluster/components/patroni/deployment/detect.js';
+import { identityOf, nodesIn } from '../../../cluster/components/patroni/deployment/directory.js';
+import { keysOf } from '../../../cluster/deployment/file-forms.js';
+import { placeholderIn } from '../../../cluster/deployment/placeholders.js';
 import { UsageError } from '../../../core/errors.js';
 import { shellQuoted } from '../../../core/shell.js';
-import { identityOf, nodesIn } from '../../../cluster/components/patroni/deployment/directory.js';
-import { placeholderIn } from '../../../cluster/deployment/placeholders.js';
 import { AMBIGUOUS, type Found, type Leave } from './file-list.js';
-import { isNode, keysOf } from './recognise.js';
 
 /** The files of one Patroni, in the order in which it merges them. */
 export type Node = Found[];

@@ -1,3 +1,5 @@
+import type { Launch } from '../../../cluster/deployment/source.js';
+
 /** What became of the files that a command was given: the contract of `files` in audit.json. */
 
 /** By the options that take them, with what a report calls each. */
@@ -52,3 +54,13 @@ export interface Found {
 export type Leave = (file: { path: string }, why: string) => void;
 
 export const AMBIGUOUS = { code: 'IMPORT_FOLDER' };
+
+/** The option that takes each program's files. */
+export const OPTION_KEYS = {
+  patroni: 'patroni',
+  etcd: 'etcd',
+  haproxy: 'haproxy',
+  pgbouncer: 'pgbouncer',
+  keepalived: 'keepalived',
+  'vip-manager': 'vipManager',
+} as const satisfies Record<Launch['program'], FileKind>;

@@ -1,15 +1,16 @@
 import { formatHost, formatList, nameOf, withPlace } from '../../../cluster/deployment/describe.js';
 import { byHand, type Edit } from '../../../cluster/deployment/edit.js';
-import { covers, fileRule, inLayout, listenPortOf, type FileNode, type Files } from '../../../cluster/deployment/files.js';
+import { covers, inLayout, listenPortOf, type FileNode, type Files } from '../../../cluster/deployment/files.js';
+import type { Fix } from '../../../cluster/deployment/fix.js';
 import {
   cannotStream,
   failing,
   inAnyDrill,
   LASTING_OUTAGE,
-  type Fix,
   type Problem,
   type Subject,
   type Symptom,
+  fileRule,
 } from '../rule.js';
 
 const SERVICES = {

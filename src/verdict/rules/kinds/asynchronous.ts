@@ -1,7 +1,7 @@
-import { plural } from '../../../core/units.js';
 import { setDynamic } from '../../../cluster/deployment/edit.js';
-import { fileRule, parameterOf } from '../../../cluster/deployment/files.js';
-import { type Problem, type Subject } from '../rule.js';
+import { parameterOf } from '../../../cluster/deployment/files.js';
+import { plural } from '../../../core/units.js';
+import { type Problem, type Subject, fileRule } from '../rule.js';
 import { countStandbys, STANDBY_NAMES } from './standby-names.js';
 
 /** Patroni ignores synchronous mode in a standby cluster (global_config.py). */

@@ -1,9 +1,10 @@
 import { valueAt } from '../../../cluster/components/patroni/node-config.js';
-import { formatBytes } from '../../../core/units.js';
 import { formatList, formatNodes } from '../../../cluster/deployment/describe.js';
 import { byHand, setDynamic, switchTag } from '../../../cluster/deployment/edit.js';
-import { applyDelayOf, fileRule } from '../../../cluster/deployment/files.js';
-import { inAnyDrill, type Fix } from '../rule.js';
+import { applyDelayOf } from '../../../cluster/deployment/files.js';
+import type { Fix } from '../../../cluster/deployment/fix.js';
+import { formatBytes } from '../../../core/units.js';
+import { inAnyDrill, fileRule } from '../rule.js';
 
 /** Patroni's race counts the WAL that a node has received, not what it has replayed (ha.py, _is_healthiest_node). */
 export const delayedCandidate = fileRule('delayed-candidate', (files, { configuration: { patroni } }) => {

@@ -1,8 +1,9 @@
-import { plural } from '../../../core/units.js';
 import { formatList, formatNodes, nameOf } from '../../../cluster/deployment/describe.js';
 import { byHand } from '../../../cluster/deployment/edit.js';
-import { fileRule, inLayout, type FileNode } from '../../../cluster/deployment/files.js';
-import { LASTING_OUTAGE, rule, type Fix, type Symptom } from '../rule.js';
+import { inLayout, type FileNode } from '../../../cluster/deployment/files.js';
+import type { Fix } from '../../../cluster/deployment/fix.js';
+import { plural } from '../../../core/units.js';
+import { LASTING_OUTAGE, rule, type Symptom, fileRule } from '../rule.js';
 import { DCS_WAY_RULES, LIST_ALL } from './dcs-way.js';
 
 const MEMBER_LOST: Symptom = {

@@ -1,12 +1,12 @@
 import { releasesOf } from '../../../cluster/components/known-bugs/find.js';
+import { formatList, formatNodes, withPlace } from '../../../cluster/deployment/describe.js';
+import { byHand, setByHand, type Setting } from '../../../cluster/deployment/edit.js';
+import type { FileNode, Files } from '../../../cluster/deployment/files.js';
+import { type Fix, bothFixes } from '../../../cluster/deployment/fix.js';
 import { flagOf, intendedFlag } from '../../../cluster/topology/programs/etcd/file.js';
 import { DcsWalk, type Break } from '../../../cluster/topology/programs/etcd/walk.js';
 import { placeKey } from '../../../cluster/topology/programs/stand-ins.js';
-import { formatList, formatNodes, withPlace } from '../../../cluster/deployment/describe.js';
-import { byHand, setByHand, type Setting } from '../../../cluster/deployment/edit.js';
-import { bothFixes } from '../every-port.js';
-import { fileRule, type FileNode, type Files } from '../../../cluster/deployment/files.js';
-import { inAnyDrill, type Fix, type Found, type Problem, type Subject } from '../rule.js';
+import { inAnyDrill, type Found, type Problem, type Subject, fileRule } from '../rule.js';
 
 /** The rules that follow each Patroni to one DCS with a majority. */
 

@@ -1,8 +1,9 @@
 import { parseBoolean } from '../../../cluster/components/patroni/values.js';
 import { formatNodes } from '../../../cluster/deployment/describe.js';
 import { setDynamic } from '../../../cluster/deployment/edit.js';
-import { fileRule, parameterOf } from '../../../cluster/deployment/files.js';
-import { STAYS_OUT, type Fix, type Found, type Problem } from '../rule.js';
+import { parameterOf } from '../../../cluster/deployment/files.js';
+import type { Fix } from '../../../cluster/deployment/fix.js';
+import { STAYS_OUT, type Found, type Problem, fileRule } from '../rule.js';
 
 function switchedOff(parameter: string, warning: Omit<Found, 'fix'>, advice: Omit<Fix, 'edits'>): Problem {
   return fileRule(`no-${parameter.replaceAll('_', '-')}`, (files) => {

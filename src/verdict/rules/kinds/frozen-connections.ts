@@ -2,8 +2,8 @@ import { UNFREEZING_FILTER } from '../../../cluster/components/haproxy/freezing.
 import { describeBug, describeRemedy, findBug, releasesOf } from '../../../cluster/components/known-bugs/find.js';
 import { FROZEN_CONNECTIONS } from '../../../cluster/components/known-bugs/table.js';
 import { setProxy } from '../../../cluster/deployment/edit.js';
+import type { Fix } from '../../../cluster/deployment/fix.js';
 import type { Configuration } from '../promises.js';
-import type { Fix } from '../rule.js';
 import { knownBug } from './known-bugs.js';
 
 export const frozenConnections = knownBug(FROZEN_CONNECTIONS, (fixedIn, { configuration, files }) => {

@@ -1,6 +1,6 @@
 import { formatList, formatNodes, nameOf } from '../../../cluster/deployment/describe.js';
 import { byHand } from '../../../cluster/deployment/edit.js';
-import { covers, fileRule, inLayout, type FileNode, type Files } from '../../../cluster/deployment/files.js';
+import { covers, inLayout, type FileNode, type Files } from '../../../cluster/deployment/files.js';
 import { admit, describeHba, refusalOf, type Connection } from '../hba.js';
 import {
   cannotStream,
@@ -11,6 +11,7 @@ import {
   type Found,
   type Subject,
   type Symptom,
+  fileRule,
 } from '../rule.js';
 
 type Role = 'superuser' | 'replication' | 'rewind';

@@ -1,7 +1,7 @@
 import { formatList, formatNodes, withPlace } from '../../../cluster/deployment/describe.js';
 import { byHand } from '../../../cluster/deployment/edit.js';
-import { fileRule, inLayout } from '../../../cluster/deployment/files.js';
-import { failing, inAnyDrill, STAYS_OUT } from '../rule.js';
+import { inLayout } from '../../../cluster/deployment/files.js';
+import { failing, inAnyDrill, STAYS_OUT, fileRule } from '../rule.js';
 
 export const twoClusters = fileRule('two-clusters', (files) => {
   const sizeOf = (cluster?: number): number => files.nodes.filter((node) => node.cluster === cluster).length;

@@ -11,8 +11,8 @@ import { bootstrapConfig, valueAt } from '../../../cluster/components/patroni/no
 import { isTruthy } from '../../../cluster/components/patroni/values.js';
 import { withPlace } from '../../../cluster/deployment/describe.js';
 import { byHand, type Setting } from '../../../cluster/deployment/edit.js';
-import { fileRule } from '../../../cluster/deployment/files.js';
-import { bySeverity, type Severity } from '../rule.js';
+import type { Severity } from '../../../cluster/deployment/fix.js';
+import { bySeverity, fileRule } from '../rule.js';
 import { severityOfIgnored } from './misread-values.js';
 
 /** The consumer of a slot that is gone misses changes. */

@@ -2,7 +2,6 @@ import { isTruthy, parseInteger, scalarText } from '../../../cluster/components/
 import { formatNodes } from '../../../cluster/deployment/describe.js';
 import { byHand, setDynamic, type Setting } from '../../../cluster/deployment/edit.js';
 import {
-  fileRule,
   hasRestoreCommand,
   parameterOf,
   usesSlots,
@@ -10,7 +9,7 @@ import {
   type FileNode,
   type Files,
 } from '../../../cluster/deployment/files.js';
-import { inAnyDrill, type Problem } from '../rule.js';
+import { inAnyDrill, type Problem, fileRule } from '../rule.js';
 
 /** With this much, the user has chosen wal_keep_size in place of slots. */
 const ENOUGH_WAL_MB = 1024;

@@ -7,8 +7,9 @@ import {
 } from '../../../cluster/components/known-bugs/bug.js';
 import { describeBug, describeRemedy, findBug, findBugs } from '../../../cluster/components/known-bugs/find.js';
 import { byHand } from '../../../cluster/deployment/edit.js';
+import type { Fix } from '../../../cluster/deployment/fix.js';
 import type { Configuration } from '../promises.js';
-import { rule, type Fix, type Found, type Problem, type Subject } from '../rule.js';
+import { rule, type Found, type Problem, type Subject } from '../rule.js';
 
 type Refinement = Pick<Found, 'cause' | 'symptoms'> & { fix?: Fix };
 

@@ -1,10 +1,10 @@
 import { valueAt } from '../../../cluster/components/patroni/node-config.js';
 import { isSince } from '../../../cluster/components/patroni/versions.js';
-import type { Login } from '../../../cluster/topology/layout.js';
 import { formatList, formatNodes, withPlace } from '../../../cluster/deployment/describe.js';
 import { byHand, type Edit } from '../../../cluster/deployment/edit.js';
-import { covers, fileRule, inLayout, type FileNode, type Files } from '../../../cluster/deployment/files.js';
-import { cannotStream, type Symptom } from '../rule.js';
+import { covers, inLayout, type FileNode, type Files } from '../../../cluster/deployment/files.js';
+import type { Login } from '../../../cluster/topology/layout.js';
+import { cannotStream, type Symptom, fileRule } from '../rule.js';
 
 const WITHOUT_FAILSAFE: readonly Symptom[] = [
   { harm: 'outage', when: ['dcs-gone', 'dcs-member-gone'], unless: ['leader-gone'], lastsUntilHeal: true },

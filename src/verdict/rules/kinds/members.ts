@@ -1,8 +1,9 @@
+import { byHand } from '../../../cluster/deployment/edit.js';
+import type { Fix } from '../../../cluster/deployment/fix.js';
 import type { ClockOffset } from '../../../core/clock.js';
 import { formatBytes, formatDuration } from '../../../core/units.js';
 import { isBehindInReplay, isCutFromDcs, tagsOf, type ClusterState, type MemberState } from '../cluster-state.js';
-import { byHand } from '../../../cluster/deployment/edit.js';
-import { rule, type Fix, type Found, type Problem } from '../rule.js';
+import { rule, type Found, type Problem } from '../rule.js';
 
 /** A rule about each member of a running cluster. */
 function memberRule(name: string, check: (member: MemberState, cluster: ClusterState) => Found | undefined): Problem {

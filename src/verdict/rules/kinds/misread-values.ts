@@ -1,6 +1,7 @@
 import { misreadValues as misreadIn } from '../../../cluster/components/patroni/dynamic-config.js';
 import { byHand } from '../../../cluster/deployment/edit.js';
-import { rule, type Fix, type Severity, type Subject } from '../rule.js';
+import type { Fix, Severity } from '../../../cluster/deployment/fix.js';
+import { rule, type Subject } from '../rule.js';
 
 const fix: Fix = {
   edits: [byHand('write the value that you mean in a form that Patroni reads, or remove it')],

@@ -1,6 +1,7 @@
 import { isSince } from '../../../cluster/components/patroni/versions.js';
 import { setDynamic } from '../../../cluster/deployment/edit.js';
-import { rule, type Fix } from '../rule.js';
+import type { Fix } from '../../../cluster/deployment/fix.js';
+import { rule } from '../rule.js';
 
 export const FAILSAFE_PRECONDITION =
   "Every node runs Patroni 3.0 or later, and may call the others' REST API: the same login, and its address in any restapi.allowlist.";

@@ -1,6 +1,7 @@
-import { needsStandby } from '../promises.js';
 import { setDynamic } from '../../../cluster/deployment/edit.js';
-import { inAnyDrill, type Fix, type Problem, type Subject } from '../rule.js';
+import type { Fix } from '../../../cluster/deployment/fix.js';
+import { needsStandby } from '../promises.js';
+import { inAnyDrill, type Problem, type Subject } from '../rule.js';
 
 const HARM = 'an old leader that crashed may not stream again before `patronictl reinit`, a new copy of all data';
 const OF_STRICT_MODE = '. With synchronous_mode_strict, writes stop if no other standby can follow either';

@@ -1,10 +1,11 @@
-import type { Configuration, ConfiguredNode } from '../promises.js';
-import { leaderOf, type ClusterState } from '../cluster-state.js';
 import { formatNodes } from '../../../cluster/deployment/describe.js';
 import { byHand, switchTag } from '../../../cluster/deployment/edit.js';
-import { candidatesOf } from '../eligibility.js';
 import { applyDelayOf, type Files } from '../../../cluster/deployment/files.js';
-import { failing, inAnyDrill, rule, type Fix, type Found } from '../rule.js';
+import type { Fix } from '../../../cluster/deployment/fix.js';
+import { leaderOf, type ClusterState } from '../cluster-state.js';
+import { candidatesOf } from '../eligibility.js';
+import type { Configuration, ConfiguredNode } from '../promises.js';
+import { failing, inAnyDrill, rule, type Found } from '../rule.js';
 
 const title = 'No replica may take over';
 const severity = 'no-failover';

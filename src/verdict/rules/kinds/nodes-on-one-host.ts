@@ -1,7 +1,7 @@
 import { formatNodes } from '../../../cluster/deployment/describe.js';
 import { byHand } from '../../../cluster/deployment/edit.js';
-import { fileRule, inLayout } from '../../../cluster/deployment/files.js';
-import { LASTING_OUTAGE } from '../rule.js';
+import { inLayout } from '../../../cluster/deployment/files.js';
+import { LASTING_OUTAGE, fileRule } from '../rule.js';
 
 export const nodesOnOneHost = fileRule('nodes-on-one-host', ({ layout, nodes }, { configuration: { patroni } }) => {
   const groups = layout.sharedHosts?.map((programs) => nodes.filter(({ name }) => programs.includes(name)));

@@ -1,9 +1,10 @@
-import { formatBound } from '../../../core/units.js';
-import type { PodLayout } from '../../../cluster/topology/layout.js';
 import { formatNodes } from '../../../cluster/deployment/describe.js';
 import { byHand } from '../../../cluster/deployment/edit.js';
-import { fileRule, type FileNode, type Files } from '../../../cluster/deployment/files.js';
-import type { Fix, Remedy } from '../rule.js';
+import type { FileNode, Files } from '../../../cluster/deployment/files.js';
+import type { Fix } from '../../../cluster/deployment/fix.js';
+import type { PodLayout } from '../../../cluster/topology/layout.js';
+import { formatBound } from '../../../core/units.js';
+import { type Remedy, fileRule } from '../rule.js';
 import { USUAL_STOP_MS } from './units.js';
 
 type InPod = FileNode & { pod: PodLayout };

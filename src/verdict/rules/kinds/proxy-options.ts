@@ -1,9 +1,9 @@
-import { formatBound } from '../../../core/units.js';
+import type { ProxyPort } from '../../../cluster/components/haproxy/deployment/proxy-ports.js';
 import { formatList } from '../../../cluster/deployment/describe.js';
 import { setProxy } from '../../../cluster/deployment/edit.js';
-import { fileRule, listenPortOf } from '../../../cluster/deployment/files.js';
-import type { ProxyPort } from '../../../cluster/components/haproxy/deployment/proxy-ports.js';
-import { inAnyDrill, LASTING_OUTAGE } from '../rule.js';
+import { listenPortOf } from '../../../cluster/deployment/files.js';
+import { formatBound } from '../../../core/units.js';
+import { inAnyDrill, LASTING_OUTAGE, fileRule } from '../rule.js';
 
 export const proxyMode = fileRule('proxy-mode', ({ ports }) => {
   const wrong = ports.filter(({ valuesOf }) => valuesOf('mode').includes('http'));

@@ -1,11 +1,15 @@
+import {
+  DEAD_END,
+  type ProxyPort,
+  type ProxyServer,
+} from '../../../cluster/components/haproxy/deployment/proxy-ports.js';
 import { NO_HTTP_CHECK } from '../../../cluster/components/haproxy/health-check.js';
 import { isPlainServer } from '../../../cluster/components/haproxy/plain-lines.js';
-import { CLOSED_PORT } from '../../../cluster/topology/layout.js';
 import { formatHost, nameOf, withPlace } from '../../../cluster/deployment/describe.js';
 import { byHand, type Edit } from '../../../cluster/deployment/edit.js';
-import { fileRule, listenPortOf, type FileNode, type Files } from '../../../cluster/deployment/files.js';
-import { DEAD_END, type ProxyPort, type ProxyServer } from '../../../cluster/components/haproxy/deployment/proxy-ports.js';
-import { inAnyDrill, LASTING_OUTAGE, type Problem } from '../rule.js';
+import { listenPortOf, type FileNode, type Files } from '../../../cluster/deployment/files.js';
+import { CLOSED_PORT } from '../../../cluster/topology/layout.js';
+import { inAnyDrill, LASTING_OUTAGE, type Problem, fileRule } from '../rule.js';
 
 function asksRest({ servers, restPort }: ProxyPort): boolean[] {
   return servers.map(({ check }) => check?.port === restPort);

@@ -4,7 +4,8 @@ import { isSince } from '../../../cluster/components/patroni/versions.js';
 import { formatList, formatNodes } from '../../../cluster/deployment/describe.js';
 import { byHand } from '../../../cluster/deployment/edit.js';
 import { hasRestoreCommand, usesSlots } from '../../../cluster/deployment/files.js';
-import { type Fix, inAnyDrill, LASTING_OUTAGE, STAYS_OUT, type Found } from '../rule.js';
+import type { Fix } from '../../../cluster/deployment/fix.js';
+import { inAnyDrill, LASTING_OUTAGE, STAYS_OUT, type Found } from '../rule.js';
 import { before, chainOf, standbysOf, upstreamOf, walkRule, type Member, type Situation } from '../walk.js';
 
 /** Whether each replica can follow someone. The tag names a node, and stays when the roles change. */

@@ -1,12 +1,17 @@
+import {
+  DEAD_END,
+  type ProxyPort,
+  type ProxyServer,
+} from '../../../cluster/components/haproxy/deployment/proxy-ports.js';
 import { valueAt } from '../../../cluster/components/patroni/node-config.js';
 import { isTruthy } from '../../../cluster/components/patroni/values.js';
 import { isSince } from '../../../cluster/components/patroni/versions.js';
 import { formatList, formatNodes } from '../../../cluster/deployment/describe.js';
 import { byHand } from '../../../cluster/deployment/edit.js';
+import { inLayout, hasRestTls } from '../../../cluster/deployment/files.js';
+import type { Fix } from '../../../cluster/deployment/fix.js';
 import { onEveryPort } from '../every-port.js';
-import { inLayout, type FileNode } from '../../../cluster/deployment/files.js';
-import { DEAD_END, type ProxyPort, type ProxyServer } from '../../../cluster/components/haproxy/deployment/proxy-ports.js';
-import { inAnyDrill, type Fix, type Found, type Problem } from '../rule.js';
+import { inAnyDrill, type Found, type Problem } from '../rule.js';
 import { walkRule, type Member } from '../walk.js';
 
 /** Whether HAProxy and the other members get into a node's REST API. Its allowlist does not apply to health checks. */
@@ -15,12 +20,6 @@ interface RefusedCheck {
   node: Member;
   port: ProxyPort;
   server: ProxyServer;
-}
-
-/** Undefined for a file without `listen`, whose node gets the whole section from its environment. */
-export function hasRestTls({ written }: FileNode): boolean | undefined {
-  if (isTruthy(valueAt(written, ['restapi', 'certfile']))) return true;
-  return valueAt(written, ['restapi', 'listen']) === undefined ? undefined : false;
 }
 
 function checkRule(

@@ -1,6 +1,6 @@
 import { passedBy } from '../../../cluster/components/haproxy/health-check.js';
 import { setCheck } from '../../../cluster/deployment/edit.js';
-import { fileRule } from '../../../cluster/deployment/files.js';
+import { fileRule } from '../rule.js';
 
 /** A port with one server, or for the synchronous standby, is meant for that node alone. */
 export const singleReadReplica = fileRule('single-read-replica', ({ ports }, { configuration: { nodes } }) => {

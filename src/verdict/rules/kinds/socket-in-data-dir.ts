@@ -1,7 +1,7 @@
 import { formatNodes } from '../../../cluster/deployment/describe.js';
-import { fileRule, inLayout, writtenFor } from '../../../cluster/deployment/files.js';
 import { byHand, type Edit } from '../../../cluster/deployment/edit.js';
-import { STAYS_OUT } from '../rule.js';
+import { inLayout, writtenFor } from '../../../cluster/deployment/files.js';
+import { STAYS_OUT, fileRule } from '../rule.js';
 
 const DIRECTORY = '/run/postgresql';
 

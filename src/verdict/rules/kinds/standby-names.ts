@@ -1,8 +1,8 @@
 import { scalarText } from '../../../cluster/components/patroni/values.js';
 import { formatNodes } from '../../../cluster/deployment/describe.js';
 import { setDynamic } from '../../../cluster/deployment/edit.js';
-import { fileRule, parameterOf, type FileNode, type Files } from '../../../cluster/deployment/files.js';
-import type { Problem } from '../rule.js';
+import { parameterOf, type FileNode, type Files } from '../../../cluster/deployment/files.js';
+import { type Problem, fileRule } from '../rule.js';
 
 export const STANDBY_NAMES = 'synchronous_standby_names';
 

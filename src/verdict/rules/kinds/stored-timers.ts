@@ -1,7 +1,8 @@
-import { ENOUGH_RETRY_TIMEOUT_S } from '../promises.js';
-import type { ClusterState } from '../cluster-state.js';
-import { rule, type Fix, type Found } from '../rule.js';
 import { changing } from '../../../cluster/deployment/edit.js';
+import type { Fix } from '../../../cluster/deployment/fix.js';
+import type { ClusterState } from '../cluster-state.js';
+import { ENOUGH_RETRY_TIMEOUT_S } from '../promises.js';
+import { rule, type Found } from '../rule.js';
 import { LEAST_LOOP_S, setTimers, timersOf, type Timers } from '../timers.js';
 
 const list = ({ ttlMs, loopWaitMs, retryTimeoutMs }: ClusterState['storedTimes']): string =>

@@ -1,10 +1,11 @@
-import { sparesPostgres, usesWatchdog } from '../../../cluster/topology/twin/unit.js';
-import { formatBound } from '../../../core/units.js';
-import type { FailureMode } from '../../../history/failure-mode.js';
 import { formatList, withPlace } from '../../../cluster/deployment/describe.js';
 import { setUnit, type Edit } from '../../../cluster/deployment/edit.js';
 import { inLayout, type FileNode, type Files } from '../../../cluster/deployment/files.js';
-import type { Fix, Found, Problem, Subject } from '../rule.js';
+import type { Fix } from '../../../cluster/deployment/fix.js';
+import { sparesPostgres, usesWatchdog } from '../../../cluster/topology/twin/unit.js';
+import { formatBound } from '../../../core/units.js';
+import type { FailureMode } from '../../../history/failure-mode.js';
+import type { Found, Problem, Subject } from '../rule.js';
 import { fenceInPods } from './pods.js';
 import { describeDevices, withoutDriver } from './units.js';
 

@@ -1,10 +1,10 @@
-import { formatBound } from '../../../core/units.js';
-import type { Unit } from '../../../cluster/topology/layout.js';
-import { downtimeMs, sparesPostgres, usesWatchdog } from '../../../cluster/topology/twin/unit.js';
 import { formatList, formatNodes } from '../../../cluster/deployment/describe.js';
 import { byHand, setUnit, type Edit } from '../../../cluster/deployment/edit.js';
-import { fileRule, inLayout, type FileNode, type Files } from '../../../cluster/deployment/files.js';
-import { inAnyDrill } from '../rule.js';
+import { inLayout, type FileNode, type Files } from '../../../cluster/deployment/files.js';
+import type { Unit } from '../../../cluster/topology/layout.js';
+import { downtimeMs, sparesPostgres, usesWatchdog } from '../../../cluster/topology/twin/unit.js';
+import { formatBound } from '../../../core/units.js';
+import { inAnyDrill, fileRule } from '../rule.js';
 
 type Supervised = FileNode & { unit: Unit };
 

@@ -1,7 +1,8 @@
-import { usesWatchdog } from '../../../cluster/topology/twin/unit.js';
 import { setByHand, setDynamic } from '../../../cluster/deployment/edit.js';
-import { fileRule, type FileNode } from '../../../cluster/deployment/files.js';
-import { inAnyDrill, rule, type Fix } from '../rule.js';
+import type { FileNode } from '../../../cluster/deployment/files.js';
+import type { Fix } from '../../../cluster/deployment/fix.js';
+import { usesWatchdog } from '../../../cluster/topology/twin/unit.js';
+import { inAnyDrill, rule, fileRule } from '../rule.js';
 import { LEAST_LOOP_S, timersOf } from '../timers.js';
 
 const DEFAULT_MARGIN_S = 5;

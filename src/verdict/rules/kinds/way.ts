@@ -1,20 +1,26 @@
 import { formatList } from '../../../cluster/deployment/describe.js';
-import { bothFixes } from '../every-port.js';
 import { writtenFor, type Files } from '../../../cluster/deployment/files.js';
+import { type Fix, type Severity, bothFixes } from '../../../cluster/deployment/fix.js';
+import {
+  describeHost,
+  nodeOn,
+  TITLES,
+  toFix,
+  type Flaw,
+  type Moment,
+  type WayRule,
+} from '../../../cluster/deployment/hop.js';
 import {
   bySeverity,
   failing,
   inAnyDrill,
   LASTING_OUTAGE,
-  type Fix,
   type Found,
   type Problem,
-  type Severity,
   type Situation,
   type Symptom,
 } from '../rule.js';
 import { followWrites, type Break } from '../way/follow.js';
-import { describeHost, nodeOn, TITLES, toFix, type Flaw, type Moment, type WayRule } from '../../../cluster/deployment/hop.js';
 
 /** Makes warnings of what the walk of a write has met. */
 

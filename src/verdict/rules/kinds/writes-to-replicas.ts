@@ -1,8 +1,8 @@
+import { DEAD_END } from '../../../cluster/components/haproxy/deployment/proxy-ports.js';
 import { NO_HTTP_CHECK, passedBy } from '../../../cluster/components/haproxy/health-check.js';
 import { byHand, setCheck } from '../../../cluster/deployment/edit.js';
-import { fileRule } from '../../../cluster/deployment/files.js';
-import { DEAD_END } from '../../../cluster/components/haproxy/deployment/proxy-ports.js';
-import { inAnyDrill, rule, type Fix, type Found, type RouteState } from '../rule.js';
+import type { Fix } from '../../../cluster/deployment/fix.js';
+import { inAnyDrill, rule, type Found, type RouteState, fileRule } from '../rule.js';
 import { checkAtRest } from './proxy-servers.js';
 
 const PASSING = {

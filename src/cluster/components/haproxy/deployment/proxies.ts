@@ -1,25 +1,25 @@
-import { USUAL_PORTS } from '../../usual-ports.js';
-import { NO_HTTP_CHECK, passedBy } from '../health-check.js';
-import { useOf } from '../listeners.js';
 import { UsageError } from '../../../../core/errors.js';
+import type { Sources } from '../../../../targets/import/import-stack.js';
+import type { Members } from '../../../deployment/members.js';
+import type { Network } from '../../../deployment/network.js';
 import type { Change } from '../../../topology/changes.js';
 import type { CustomParts } from '../../../topology/custom-parts.js';
 import type { Topology } from '../../../topology/topology.js';
+import { isBehindHaproxy } from '../../pgbouncer/deployment/place.js';
+import { portsOfPooler, type PgbouncerSource } from '../../pgbouncer/deployment/source.js';
+import { USUAL_PORTS } from '../../usual-ports.js';
+import { NO_HTTP_CHECK, passedBy } from '../health-check.js';
+import { useOf } from '../listeners.js';
 import { isPooled } from './choice.js';
 import { rewriteHaproxy } from './file.js';
 import { readHaproxyFiles, shortPlace } from './files.js';
 import type { LineContext } from './lines.js';
 import { planHaproxy, type HaproxyPlan } from './plan.js';
 import { assumedConditions } from './release.js';
-import { parseHaproxyFiles, type HaproxyReading, type HaproxySource } from './source.js';
-import type { Sources } from '../../../../targets/import/import-stack.js';
-import type { Network } from '../../../deployment/network.js';
 import type { PlacedServer } from './servers.js';
-import type { Members } from '../../../deployment/members.js';
-import { isBehindHaproxy } from '../../pgbouncer/deployment/place.js';
-import { pgbouncerOnHost, portsOfPooler, readPgbouncerSource, type PgbouncerSource } from '../../pgbouncer/deployment/source.js';
+import { parseHaproxyFiles, type HaproxyReading, type HaproxySource } from './source.js';
 
-interface ProxySources {
+export interface ProxySources {
   haproxy: HaproxySource | undefined;
   /** One file, or that of each host. */
   poolers: readonly PgbouncerSource[];
@@ -34,7 +34,7 @@ interface Target {
   topology: Topology;
 }
 
-interface ImportedProxies {
+export interface ImportedProxies {
   parts: Pick<CustomParts, 'haproxy'>;
   plan: HaproxyPlan | undefined;
   changes: Change[];
@@ -44,12 +44,11 @@ interface ImportedProxies {
 
 /** @throws UsageError for a file that is not what it should be. */
 export async function readProxies(
-  { haproxy: paths, pgbouncer: path, hosts, via }: Pick<Sources, 'haproxy' | 'pgbouncer' | 'hosts' | 'via'>,
+  { haproxy: paths, hosts, via }: Pick<Sources, 'haproxy' | 'hosts' | 'via'>,
+  poolers: readonly PgbouncerSource[],
   variables: Readonly<Record<string, string>>,
   known: HaproxyReading,
 ): Promise<ProxySources> {
-  const poolers =
-    path === undefined ? (hosts?.poolers ?? []).map(pgbouncerOnHost) : [await readPgbouncerSource(path, variables)];
   const reading = { ...known, via, pooler: poolers.map(portsOfPooler)[0] };
   const [proxy] = hosts?.proxies ?? [];
   const files =

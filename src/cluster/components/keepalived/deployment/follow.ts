@@ -1,13 +1,6 @@
-import { passes } from '../check.js';
-import type { Track } from '../config-file.js';
-import type { Program } from '../../../topology/programs/program.js';
-import { hostOfStandIn } from '../../../topology/programs/stand-ins.js';
-import { isSameHost } from '../../../topology/programs/way.js';
 import { formatList } from '../../../deployment/describe.js';
-import { bothFixes } from '../../../../verdict/rules/every-port.js';
 import type { FileNode, Files } from '../../../deployment/files.js';
-import type { Fix } from '../../../../verdict/rules/rule.js';
-import { findRestUrl, groupHosts } from '../../vip-manager/deployment/endpoints.js';
+import { type Fix, bothFixes } from '../../../deployment/fix.js';
 import {
   describeAddress,
   describeHost,
@@ -23,6 +16,12 @@ import {
   type Moment,
   type Mover,
 } from '../../../deployment/hop.js';
+import type { Program } from '../../../topology/programs/program.js';
+import { hostOfStandIn } from '../../../topology/programs/stand-ins.js';
+import { isSameHost } from '../../../topology/programs/way.js';
+import { findRestUrl, groupHosts } from '../../vip-manager/deployment/endpoints.js';
+import { passes } from '../check.js';
+import type { Track } from '../config-file.js';
 import { answerTo } from './probes.js';
 import { deafness, lastingMasters, priorityOf, routersOf, tracksOf, type Candidate, type Router } from './vrrp.js';
 

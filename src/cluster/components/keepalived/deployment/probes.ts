@@ -1,11 +1,10 @@
-import { passedBy } from '../../haproxy/health-check.js';
-import type { Answer, Probe } from '../check.js';
-import { USUAL_PORTS } from '../../usual-ports.js';
+import { type Files, hasRestTls } from '../../../deployment/files.js';
+import { isDead, leads, nodeOn, VIRTUAL_IP, type Listener, type Moment } from '../../../deployment/hop.js';
 import { CLOSED_PORT } from '../../../topology/layout.js';
 import { isSameHost } from '../../../topology/programs/way.js';
-import type { Files } from '../../../deployment/files.js';
-import { hasRestTls } from '../../../../verdict/rules/kinds/rest-callers.js';
-import { isDead, leads, nodeOn, VIRTUAL_IP, type Listener, type Moment } from '../../../deployment/hop.js';
+import { passedBy } from '../../haproxy/health-check.js';
+import { USUAL_PORTS } from '../../usual-ports.js';
+import type { Answer, Probe } from '../check.js';
 
 /** What the question of a script, or of vip-manager, gets on the host `own`. Undefined: the files do not tell. */
 export function answerTo(

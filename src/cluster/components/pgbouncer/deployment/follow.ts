@@ -1,20 +1,7 @@
-import {
-  isSocketDirectory,
-  parameterOf,
-  parsePgbouncerConfig,
-  type Database,
-  type PgbouncerConfig,
-} from '../config-file.js';
-import { POSTGRES_SOCKETS } from '../twin-paths.js';
-import { USUAL_PORTS } from '../../usual-ports.js';
-import { CLOSED_PORT } from '../../../topology/layout.js';
-import type { Program } from '../../../topology/programs/program.js';
-import { hostOfStandIn } from '../../../topology/programs/stand-ins.js';
-import { isSameHost } from '../../../topology/programs/way.js';
 import { formatList } from '../../../deployment/describe.js';
 import type { Setting } from '../../../deployment/edit.js';
 import { covers, type Files } from '../../../deployment/files.js';
-import type { Fix } from '../../../../verdict/rules/rule.js';
+import type { Fix } from '../../../deployment/fix.js';
 import {
   describeAddress,
   describeHost,
@@ -29,6 +16,19 @@ import {
   type Listener,
   type Stop,
 } from '../../../deployment/hop.js';
+import { CLOSED_PORT } from '../../../topology/layout.js';
+import type { Program } from '../../../topology/programs/program.js';
+import { hostOfStandIn } from '../../../topology/programs/stand-ins.js';
+import { isSameHost } from '../../../topology/programs/way.js';
+import { USUAL_PORTS } from '../../usual-ports.js';
+import {
+  isSocketDirectory,
+  parameterOf,
+  parsePgbouncerConfig,
+  type Database,
+  type PgbouncerConfig,
+} from '../config-file.js';
+import { POSTGRES_SOCKETS } from '../twin-paths.js';
 
 export const OWN_POSTGRES =
   "give each PgBouncer an entry with only the `host` and `port` at which its own node's PostgreSQL listens, and reload it";

@@ -1,8 +1,7 @@
-import { USUAL_PORTS } from '../../usual-ports.js';
 import { formatHost, formatList } from '../../../deployment/describe.js';
-import { covers, listenPortOf, type FileNode, type Files } from '../../../deployment/files.js';
-import { hasRestTls } from '../../../../verdict/rules/kinds/rest-callers.js';
+import { covers, listenPortOf, type FileNode, type Files, hasRestTls } from '../../../deployment/files.js';
 import { describeHost, nodeOn } from '../../../deployment/hop.js';
+import { USUAL_PORTS } from '../../usual-ports.js';
 
 /** The URL at which a program reaches the Patroni of its own host. A certificate seldom names the loopback. */
 export function findRestUrl(files: Files, node: FileNode | undefined): string {

@@ -1,17 +1,11 @@
-import { isSince } from '../../patroni/versions.js';
-import {
-  readVipManager,
-  settingOf,
-  STRICT_RELEASE,
-  type VipManagerConfig,
-} from '../config-file.js';
 import { formatList } from '../../../deployment/describe.js';
 import { byHand, setByHand, type Edit } from '../../../deployment/edit.js';
-import type { Files } from '../../../deployment/files.js';
-import { hasRestTls } from '../../../../verdict/rules/kinds/rest-callers.js';
-import type { Fix } from '../../../../verdict/rules/rule.js';
-import { findRestUrl, groupHosts } from './endpoints.js';
+import { type Files, hasRestTls } from '../../../deployment/files.js';
+import type { Fix } from '../../../deployment/fix.js';
 import { NOT_OVERRULED } from '../../../deployment/hop.js';
+import { isSince } from '../../patroni/versions.js';
+import { readVipManager, settingOf, STRICT_RELEASE, type VipManagerConfig } from '../config-file.js';
+import { findRestUrl, groupHosts } from './endpoints.js';
 
 export const PATRONI_RELEASE = '2.8';
 /** Since this release, the `etcd-*-file` settings also apply to Patroni's REST API. */

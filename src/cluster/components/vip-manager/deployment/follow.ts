@@ -1,22 +1,7 @@
-import { passedBy } from '../../haproxy/health-check.js';
-import { usedDcsSection, valueAt } from '../../patroni/node-config.js';
-import { scalarText } from '../../patroni/values.js';
-import { isSince } from '../../patroni/versions.js';
-import { USUAL_PORTS } from '../../usual-ports.js';
-import {
-  readVipManager,
-  STRICT_RELEASE,
-  TWIN_LEADER_KEY,
-  type VipManagerConfig,
-} from '../config-file.js';
-import { CLOSED_PORT } from '../../../topology/layout.js';
-import type { Program } from '../../../topology/programs/program.js';
-import { addressStandIn, hostOfStandIn } from '../../../topology/programs/stand-ins.js';
-import { isSameHost } from '../../../topology/programs/way.js';
 import { formatList, nameOf } from '../../../deployment/describe.js';
 import { setByHand } from '../../../deployment/edit.js';
-import { bothFixes } from '../../../../verdict/rules/every-port.js';
 import type { Files } from '../../../deployment/files.js';
+import { bothFixes } from '../../../deployment/fix.js';
 import {
   describeAddress,
   describeHost,
@@ -29,7 +14,17 @@ import {
   type Moment,
   type Mover,
 } from '../../../deployment/hop.js';
+import { CLOSED_PORT } from '../../../topology/layout.js';
+import type { Program } from '../../../topology/programs/program.js';
+import { addressStandIn, hostOfStandIn } from '../../../topology/programs/stand-ins.js';
+import { isSameHost } from '../../../topology/programs/way.js';
+import { passedBy } from '../../haproxy/health-check.js';
 import { answerTo } from '../../keepalived/deployment/probes.js';
+import { usedDcsSection, valueAt } from '../../patroni/node-config.js';
+import { scalarText } from '../../patroni/values.js';
+import { isSince } from '../../patroni/versions.js';
+import { USUAL_PORTS } from '../../usual-ports.js';
+import { readVipManager, STRICT_RELEASE, TWIN_LEADER_KEY, type VipManagerConfig } from '../config-file.js';
 import { followPatroni, PATRONI_RELEASE, renameSettings } from './fixes.js';
 
 /** Sources: checker/ and vipconfig/config.go of vip-manager 1.0.2 to 5.0.0. */

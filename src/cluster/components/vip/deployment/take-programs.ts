@@ -1,35 +1,32 @@
 import { isIP } from 'node:net';
+import { isLocal, LOOPBACK, parseHost } from '../../../deployment/addresses.js';
+import { Hosts, type Placed } from '../../../deployment/hosts.js';
+import type { Findings, Section } from '../../../deployment/section.js';
+import type { Program } from '../../../topology/programs/program.js';
+import type { Bind } from '../../haproxy/deployment/binds.js';
+import type { HaproxySource } from '../../haproxy/deployment/source.js';
 import { passes, type Answer, type Check, type Probe } from '../../keepalived/check.js';
 import { readKeepalived } from '../../keepalived/config-file.js';
-import { readVipManager } from '../../vip-manager/config-file.js';
+import { asksOwnNode, scriptContext, writtenCheck } from '../../keepalived/deployment/checks.js';
+import { isAddress, translateKeepalived } from '../../keepalived/deployment/file.js';
+import { noteCallbacks } from '../../patroni/deployment/callbacks.js';
 import { readDynamicConfig } from '../../patroni/dynamic-config.js';
 import type { SettingOverrides } from '../../settings.js';
-import type { Layout } from '../../../topology/layout.js';
-import type { Program } from '../../../topology/programs/program.js';
-import type { HostFacts } from '../../../deployment/host-facts.js';
-import { isLocal, LOOPBACK, parseHost } from '../../../deployment/addresses.js';
-import type { Network } from '../../../deployment/network.js';
-import type { Findings, Section } from '../../../deployment/section.js';
-import { noteCallbacks } from '../../patroni/deployment/callbacks.js';
-import { asksOwnNode, scriptContext, writtenCheck } from '../../keepalived/deployment/checks.js';
-import { note, type VipContext } from './context.js';
-import { bindsOf, withBinds, type Bind, type HaproxyTexts } from '../../haproxy/deployment/binds.js';
-import { Hosts, type Placed } from '../../../deployment/hosts.js';
-import { isAddress, translateKeepalived } from '../../keepalived/deployment/file.js';
-import { placeKeepalived, placeVipManagers } from './placement.js';
-import { compareReleases, type ReleaseFacts } from '../../vip-manager/deployment/releases.js';
-import type { KeepalivedSource, VipSources } from './sources.js';
+import { readVipManager } from '../../vip-manager/config-file.js';
 import { dcsSectionOf, translateVipManager } from '../../vip-manager/deployment/file.js';
+import { compareReleases, type ReleaseFacts } from '../../vip-manager/deployment/releases.js';
+import { note, type VipContext } from './context.js';
+import { placeKeepalived, placeVipManagers } from './placement.js';
+import type { KeepalivedSource, VipSources } from './sources.js';
 
 /** The stack's `programs` for keepalived, vip-manager and HAProxy. */
 
 interface Cluster extends Pick<VipContext, 'patroniVersion' | 'tls' | 'dcsPrograms'> {
-  network: Network;
-  layout: Layout;
-  haproxy: HaproxyTexts | undefined;
+  hosts: Hosts;
+  haproxy: { source: HaproxySource } | undefined;
+  binds: readonly Bind[];
   /** Where PgBouncer listens, and the ports that it connects to. */
   pooler: { port: number; upstreamPorts: readonly number[] } | undefined;
-  facts: HostFacts | undefined;
   release: Pick<ReleaseFacts, 'stated' | 'suite'>;
   dynamic: Section;
 }
@@ -40,15 +37,12 @@ interface Candidate {
   rank: number;
 }
 
-/** `haproxy` is the twin's text with the addresses that it binds, where those matter. */
 export function takePrograms(
   sources: VipSources,
   cluster: Cluster,
   findings: Findings,
-): { programs: Program[]; settings: SettingOverrides; haproxy?: string } {
-  const { haproxy, pooler, patroniVersion, tls, dcsPrograms } = cluster;
-  const hosts = new Hosts(cluster.network, cluster.layout);
-  const binds = haproxy ? bindsOf(haproxy) : [];
+): { programs: Program[]; settings: SettingOverrides } {
+  const { hosts, binds, haproxy, pooler, patroniVersion, tls, dcsPrograms } = cluster;
   const proxyPorts = new Map(
     binds.map(({ port, twinPort, use }) => [port, use ? twinPort : (binds[0]?.twinPort ?? port)]),
   );
@@ -69,7 +63,6 @@ export function takePrograms(
     managers.some(hasFirstAddress) && !keepalived.some(hasFirstAddress)
       ? [...managers, ...keepalived]
       : [...keepalived, ...managers];
-  const holders = movers.filter(hasFirstAddress);
   const settings = settingsOf(movers[0]);
   const hasWay = haproxy !== undefined || sources.keepalived.length + sources.vipManager.length > 0;
   noteCallbacks(cluster.dynamic, hasWay, context);
@@ -78,38 +71,10 @@ export function takePrograms(
       'way of clients',
       "libpq's list of all nodes; --haproxy, --keepalived or --vip-manager FILE has yours",
     );
-  if (!haproxy) return { programs: movers, settings };
-  const own = binds.filter(({ use }) => use === 'write');
-  const isBehindPooler =
-    pooler?.upstreamPorts.includes(haproxy.source.write.port) &&
-    !haproxy.source.write.servers.some(({ port }) => port === pooler.port || port === haproxy.source.write.port);
-  // vip-manager's address leads to the leader without a proxy.
-  const isApart =
-    keepalived.length === 0 &&
-    holders.length > 0 &&
-    own.length > 0 &&
-    own.every(({ host }) => isIP(host) !== 0 && host !== LOOPBACK && !hosts.vipAt(host));
-  if (isApart)
-    findings.assume(
-      'way of clients',
-      'the virtual IP, at which HAProxy does not listen; leave out --vip-manager for HAProxy',
-    );
-  const where = hostsOfHaproxy(
-    isApart ? [] : movers.filter(({ program }) => program === movers[0]?.program),
-    cluster,
-    context,
-  );
-  const programs = [...where.map((host): Program => ({ program: 'haproxy', host })), ...movers];
-  if (holders.length === 0 || isApart || isBehindPooler || haproxy.text === undefined) return { programs, settings };
-  if (own.some(({ host }) => hosts.vipAt(host)))
-    findings.assume(
-      'net.ipv4.ip_nonlocal_bind',
-      '1, without which HAProxy does not start on a host that lacks the address',
-    );
-  return { programs, settings, haproxy: withBinds(haproxy.text, binds, hosts, where[0] ?? '') };
+  return { programs: movers, settings };
 }
 
-function hasFirstAddress({ file = '' }: Program): boolean {
+export function hasFirstAddress({ file = '' }: Program): boolean {
   return file.includes('vip1.');
 }
 
@@ -127,21 +92,6 @@ function settingsOf({ file }: Pick<Program, 'file'> = {}): SettingOverrides {
     keepalivedAdvertInt: Math.ceil(instance.advertMs.value / 1000),
     keepalivedCheckInterval: Math.ceil(Math.max(1000, ...checksMs) / 1000),
   };
-}
-
-function hostsOfHaproxy(holders: readonly Program[], { facts }: Cluster, { hosts, findings }: VipContext): string[] {
-  const beside = holders.map(({ host }) => host);
-  if (facts) {
-    const read = [...facts.keepalived, ...facts.vipManager].flatMap(({ onHost }) =>
-      onHost ? hosts.reached(onHost) : [],
-    );
-    const found = facts.proxies.map(({ host }) => hosts.reached(host));
-    const hasOneBeside = found.some((host) => beside.includes(host));
-    return [...new Set([...found, ...beside.filter((host) => hasOneBeside && !read.includes(host))])];
-  }
-  if (beside.length > 0)
-    findings.assume('hosts of HAProxy', 'each host that can have the virtual IP, with the same file');
-  return beside.length > 0 ? [...new Set(beside)] : [hosts.addProxy()];
 }
 
 /** The checks that the instances of a file track, with the user's hosts and ports. */

@@ -1,40 +1,35 @@
+import { decidedText } from '../../../../deployment/addresses.js';
+import type { Network } from '../../../../deployment/network.js';
+import type { Findings, Place, Section } from '../../../../deployment/section.js';
+import type { Layout, Legend, NodeLayout } from '../../../../topology/layout.js';
+import type { EtcdDeployment } from '../../../etcd/deployment/load.js';
 import { readDynamicConfig } from '../../dynamic-config.js';
 import { usedDcsSection } from '../../node-config.js';
 import { isTruthy, parseInteger } from '../../values.js';
-import type { Layout, Legend, NodeLayout } from '../../../../topology/layout.js';
-import type { Program } from '../../../../topology/programs/program.js';
-import { takeEtcd, type EtcdSources } from '../../../etcd/deployment/take-etcd.js';
 import { leftOut, routine } from '../rules.js';
-import type { Findings, Place, Section } from '../../../../deployment/section.js';
 import { Accounts } from './accounts.js';
-import { decidedText } from '../../../../deployment/addresses.js';
 import { initdbOptions, type NodeContext } from './context.js';
 import { takeDcsClient } from './dcs-client.js';
-import { takeDcsMembers } from './dcs-members.js';
 import { takeLogicalSlots } from './dependencies.js';
-import type { Network } from '../../../../deployment/network.js';
 import { takeNode } from './node.js';
 
 interface LayoutSources {
   network: Network;
   nodeCount: number;
   dynamic: Section;
-  etcd: EtcdSources;
+  etcd: EtcdDeployment;
 }
 
 /** Translates the user's hosts, addresses and logins into stand-ins, with their mistakes. */
 export function takeLayout(
   { network, nodeCount, dynamic, etcd }: LayoutSources,
   findings: Findings,
-): { layout: Layout; legend: Legend; dcsNodes: number | undefined; dcsPrograms: Program[] } {
+): { layout: Layout; legend: Legend } {
   const { standIns } = network;
   const machines = Array.from({ length: nodeCount }, (_one, index) => network.machine(`patroni${index + 1}`));
   const files = machines.flatMap(({ file }) => file ?? []);
   const bootstrap = files.map((file) => file.section('bootstrap')).find(({ keys }) => keys.length > 0);
   const shared = { dynamic, bootstrap, network, findings, accounts: new Accounts(files, standIns, findings) };
-  const { declared, programsFor } = takeEtcd(etcd, network, findings);
-  const dcs = takeDcsMembers(network, declared, findings, etcd.real);
-  const dcsPrograms = programsFor(dcs.size);
   const contexts = machines.map((machine): NodeContext => {
     const owner = [machine, ...machines].find(({ file }) => file) ?? machine;
     const locate = (setting: string, place: Place): void => standIns.locate(`nodes.${machine.node}.${setting}`, place);
@@ -43,8 +38,11 @@ export function takeLayout(
   const nodes = contexts.map((context): [string, NodeLayout] => {
     const { node, addresses } = context.machine;
     if (addresses[0] !== undefined) standIns.names[node] = addresses[0];
-    const dcsClient = takeDcsClient(context, dcsPrograms.length > 0);
-    return [node, { ...identityOf(context, files), dcs: dcs.listed.get(node), dcsClient, ...takeNode(context) }];
+    const dcsClient = takeDcsClient(context, etcd.hasOwnFiles);
+    return [
+      node,
+      { ...identityOf(context, files), dcs: etcd.members?.listed.get(node), dcsClient, ...takeNode(context) },
+    ];
   });
   if (network.isTrial) findings.assume('addresses of the loopback', 'a trial with all nodes on one host');
   const { pause, standby_cluster: standby } = readDynamicConfig(dynamic.values);
@@ -53,7 +51,7 @@ export function takeLayout(
   if (bootstrap) standIns.locate('initdb', bootstrap.place('initdb'));
   const layout: Layout = {
     nodes: Object.fromEntries(nodes),
-    sharedHosts: sharedHosts(network, dcs.beside),
+    sharedHosts: sharedHosts(network, etcd.members?.beside ?? []),
     initdb: bootstrap && initdbOf(bootstrap),
     paused: pause || undefined,
     isStandbyCluster: standby ? true : undefined,
@@ -61,7 +59,7 @@ export function takeLayout(
   };
   // The copy has no undefined values, and no object twice, which YAML would write as an alias.
   const plain = JSON.parse(JSON.stringify(layout)) as Layout;
-  return { layout: plain, legend: { names: standIns.names, places: standIns.places }, dcsNodes: dcs.size, dcsPrograms };
+  return { layout: plain, legend: { names: standIns.names, places: standIns.places } };
 }
 
 /** Patroni keeps its keys below /namespace/scope (dcs/__init__.py). `etcd` and `etcd3` do not see each other's keys. */

@@ -1,0 +1,202 @@
+import { POSTGRESQL_IN } from '../../../../infra/images/packages.js';
+import type { StackSource } from '../../../deployment/from-stack.js';
+import type { NodeFacts } from '../../../deployment/host-facts.js';
+import type { Loading } from '../../../deployment/load.js';
+import { readMachine } from '../../../deployment/machines.js';
+import { Members } from '../../../deployment/members.js';
+import { Network } from '../../../deployment/network.js';
+import type { TwinPart } from '../../../deployment/program-kind.js';
+import { Findings, Section } from '../../../deployment/section.js';
+import type { Source } from '../../../deployment/source.js';
+import { nearestPackages, runningOf } from '../../../deployment/versions.js';
+import type { Layout } from '../../../topology/layout.js';
+import { loadTopology } from '../../../topology/topology.js';
+import type { Running } from '../../known-bugs/bug.js';
+import type { TlsPart } from '../../tls.js';
+import type { Topology } from '../../topology-schema.js';
+import { virtualIpsOf } from '../../vip/deployment/sources.js';
+import type { RunningCluster } from '../discover.js';
+import { memberName } from '../node-config.js';
+import { BY_ROLE_SINCE, PATRONI_IN, isSince } from '../versions.js';
+import { type TwinDcs, takeDcs } from './dcs.js';
+import { type PatroniFiles, patroniFilesOf, readPatroniFiles, refuseStrangers } from './file.js';
+import { takeLayout } from './layout/take-layout.js';
+import { assignNodes, nodeFinder } from './nodes.js';
+import { filled, takeSettings } from './settings.js';
+import { takeTls } from './tls.js';
+
+export type ParsedPatroni = PatroniFiles;
+
+export interface PatroniDeployment {
+  layout: Layout;
+  tls: readonly TlsPart[];
+  /** Undefined for a stack file. */
+  dynamic?: Section;
+  /** OLD PATH */
+  haproxyText?: string | undefined;
+  /** OLD PATH */
+  twin: TwinPart;
+}
+
+export async function parsePatroniLaunches(
+  { hosts, old: { sources, envFiles }, refusesBroken }: Source,
+  findings: Findings,
+): Promise<ParsedPatroni> {
+  const paths = {
+    patroni: [...(sources.nodeFiles ?? []), ...[sources.patroni ?? []].flat()],
+    showConfig: sources.showConfig,
+  };
+  const files = hosts ? patroniFilesOf(hosts, findings) : await readPatroniFiles(paths, envFiles, findings);
+  if (refusesBroken) refuseStrangers(files.nodes);
+  findings.refuseProblems();
+  return files;
+}
+
+/** The members of the cluster, and the twin that is nearest to it. */
+export interface PlacedNodes {
+  members: Members;
+  network: Network;
+  /** By node: patroni1. */
+  files: ReadonlyMap<string, Section>;
+  onHosts: ReadonlyMap<string, NodeFacts>;
+  dcs: TwinDcs;
+  topology: Topology;
+  packages: Omit<ReturnType<typeof nearestPackages>, 'changes'>;
+  releases: Running;
+}
+
+export async function placeNodes({
+  source,
+  parsed,
+  findings,
+}: Omit<
+  Loading,
+  'nodes' | 'servers' | 'etcd' | 'patroni' | 'hosts' | 'virtualIp' | 'haproxy' | 'pgbouncer'
+>): Promise<PlacedNodes> {
+  const { cluster, hosts, releases: stated, refusesBroken } = source;
+  const { nodes } = parsed.patroni;
+  const members = new Members();
+  const running = (cluster?.members ?? []).map(({ name, host = name, port }) => ({ name, host, port }));
+  for (const member of running) members.add(member);
+  const files = assignNodes(nodes, members);
+  const onHosts = new Map(
+    [...files].flatMap(([node, file]) => {
+      const facts = hosts?.nodes[nodes.indexOf(file)];
+      return facts ? [[node, facts] as const] : [];
+    }),
+  );
+  const machines = Array.from({ length: Math.max(members.count, files.size) }, (_one, index) =>
+    readMachine(`patroni${index + 1}`, files.get(`patroni${index + 1}`), running[index]),
+  ).map((machine) => ({ ...machine, onHost: onHosts.get(machine.node) }));
+  const network = new Network(machines, parsed.haproxy.haproxy?.write.servers, virtualIpsOf(parsed.virtualIp));
+  const dcs = takeDcs(nodes, parsed.etcd, findings, refusesBroken);
+  const topology = await loadTopology(dcs.topology);
+  const { changes: other, ...packages } = nearestPackages(cluster?.versions ?? {}, stated);
+  findings.changes.push(...other);
+  return {
+    members,
+    network,
+    files,
+    onHosts,
+    dcs,
+    topology,
+    packages,
+    releases: runningOf(cluster?.versions ?? {}, stated),
+  };
+}
+
+export function resolvePatroni(
+  loading: Omit<Loading, 'patroni' | 'hosts' | 'virtualIp' | 'haproxy' | 'pgbouncer'>,
+): PatroniDeployment {
+  const { source, parsed, servers, etcd, findings } = loading;
+  const { cluster, releases: stated, refusesBroken } = source;
+  const { members, network, files, dcs, packages } = loading.nodes;
+  const { nodes, shown } = parsed.patroni;
+  const machines = network.machines.filter(({ file }, index) => file || index < (cluster?.members.length ?? 0));
+  const names = [...nodes.map(({ values }) => values), ...(cluster?.members ?? [])].flatMap(
+    (one) => memberName(one) ?? [],
+  );
+  const twin = {
+    postgresql: Number(POSTGRESQL_IN[packages.suite]),
+    patroni: PATRONI_IN[packages.versions?.patroni ?? packages.suite],
+    readsRoles: isSince(cluster?.versions.patroni ?? stated?.patroni ?? '0', BY_ROLE_SINCE),
+    nodeOf: nodeFinder(members, names),
+  };
+  const knowsDevices = machines.every(({ onHost }) => onHost?.watchdog?.device);
+  const { maxRate, dynamic, ...taken } = takeSettings(
+    { files, knowsDevices, ...inForce(cluster, shown, findings) },
+    twin,
+    findings,
+  );
+  // A stack refuses a margin with which no node can lead. The layout keeps it for the audit.
+  const mostMargin = Number(taken.patroni['ttl']) - Number(taken.patroni['loop_wait']);
+  if (!refusesBroken && (taken.watchdog?.safetyMargin ?? 0) > mostMargin) delete taken.watchdog;
+  const tlsSources = {
+    nodes,
+    current: cluster?.config ?? shown?.values,
+    rest: source.old.sources.rest,
+    ...parsed.haproxy,
+    etcd: dcs.etcd,
+  };
+  const { haproxy: haproxyText, ...tls } = takeTls(tlsSources, servers.parts.haproxy, findings);
+  const { layout } = takeLayout({ network, nodeCount: servers.nodeCount, dynamic, etcd }, findings);
+  findings.refuseProblems();
+  noteUnknown(
+    { rest: cluster, haproxy: parsed.haproxy.haproxy, running: stated },
+    { files: files.size, members: members.count },
+    findings,
+  );
+  const settings = { ...dcs.settings, ...(maxRate === '' ? {} : { basebackupMaxRate: `${maxRate}B/s` }) };
+  return {
+    layout,
+    dynamic,
+    haproxyText,
+    tls: tls.tls ?? [],
+    twin: { ...(servers.knowsNodes && { nodes: members.count }), settings, ...filled(taken), ...tls, layout },
+  };
+}
+
+/** What the cluster has now, as opposed to what its files began with. */
+function inForce(cluster: RunningCluster | undefined, shown: Section | undefined, findings: Findings) {
+  const answer = (at: string, values: Record<string, unknown>, path: string[] = []): Section =>
+    new Section(values, () => ({ at, exact: at }), findings, path);
+  if (cluster && shown)
+    findings.changes.push({
+      at: shown.place().at,
+      was: 'the whole file',
+      why: 'left out: GET /config has what is in force',
+    });
+  const tags = (cluster?.members ?? []).map(
+    (member, index) =>
+      [`patroni${index + 1}`, answer('GET /cluster', member.tags ?? {}, [member.name, 'tags'])] as const,
+  );
+  return { current: cluster ? answer('GET /config', cluster.config) : shown, tags: new Map(tags) };
+}
+
+/** What none of the sources says. */
+function noteUnknown(
+  { rest, haproxy, running }: { rest: unknown; haproxy: unknown; running: Running | undefined },
+  known: { files: number; members: number },
+  findings: Findings,
+): void {
+  const { files, members } = known;
+  const countsFiles = rest === undefined && haproxy === undefined;
+  if (countsFiles)
+    findings.assume(
+      'number of nodes',
+      `${files > 1 ? 'one for each file' : 'three'}; give --patroni once for each node`,
+    );
+  if (files > 0 && (files < members || (countsFiles && files === 1)))
+    findings.assume(
+      "the other nodes' files",
+      'the same, but for addresses, tags and recovery_conf; give --patroni once for each node',
+    );
+  if (rest === undefined && files > 1 && files < members)
+    findings.assume('number of nodes', `${members}: each server of HAProxy is a node, also one without a file`);
+  if (rest === undefined && running?.patroni === undefined && running?.postgresql === undefined)
+    findings.assume('versions', "yours behave as the twin's, which are Debian's; --running names yours");
+}
+
+export function readStackPatroni({ stack }: StackSource): PatroniDeployment {
+  return { twin: stack, layout: stack.layout ?? { nodes: {} }, tls: [] };
+}

@@ -1,0 +1,30 @@
+import type { EtcdDeployment } from '../components/etcd/deployment/load.js';
+import type { HaproxyDeployment } from '../components/haproxy/deployment/load.js';
+import type { PatroniDeployment } from '../components/patroni/deployment/load.js';
+import type { PgbouncerDeployment } from '../components/pgbouncer/deployment/load.js';
+import type { VirtualIpDeployment } from '../components/vip/deployment/load.js';
+import type { Sourced } from './origin.js';
+import type { Launch } from './source.js';
+
+/**
+ * What the user has: hosts, the programs on each, and each program's own configuration, mistakes included. Sources fill
+ * it, rules read it, and the twin is derived from it. It holds secrets, so no output may contain it.
+ */
+export interface Deployment {
+  patroni: PatroniDeployment;
+  etcd: EtcdDeployment;
+  virtualIp: VirtualIpDeployment;
+  haproxy: HaproxyDeployment;
+  pgbouncer: PgbouncerDeployment;
+}
+
+/** One program on one host. */
+export interface Instance<Config> {
+  /** patroni1, dcs1 or proxy1. `Layout.sharedHosts` says which of these are one machine. */
+  host: Sourced<string>;
+  launch: Launch;
+  /** No file of this host was given, so it is assumed to have that of `launch`, with its own addresses. */
+  isCopy: boolean;
+  /** Every setting with its origin, and every address resolved to a host. */
+  config: Config;
+}

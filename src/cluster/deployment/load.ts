@@ -1,0 +1,75 @@
+import { type ParsedEtcd, parseEtcdLaunches, resolveEtcd } from '../components/etcd/deployment/load.js';
+import {
+  type ParsedHaproxy,
+  type ResolvedServers,
+  parseHaproxyLaunches,
+  resolveHaproxy,
+  resolveServers,
+} from '../components/haproxy/deployment/load.js';
+import {
+  type ParsedPatroni,
+  type PlacedNodes,
+  parsePatroniLaunches,
+  placeNodes,
+  resolvePatroni,
+} from '../components/patroni/deployment/load.js';
+import {
+  type ParsedPgbouncer,
+  parsePgbouncerLaunches,
+  resolvePgbouncer,
+} from '../components/pgbouncer/deployment/load.js';
+import { type ParsedVirtualIp, parseVirtualIpLaunches, resolveVirtualIp } from '../components/vip/deployment/load.js';
+import type { Deployment } from './deployment.js';
+import type { Edit } from './edit.js';
+import { Hosts } from './hosts.js';
+import { PROGRAM_KINDS } from './registry.js';
+import { Findings } from './section.js';
+import type { Source } from './source.js';
+
+/** What a step of `loadDeployment` may ask for, once an earlier step has added it. */
+export interface Loading extends Deployment {
+  source: Source;
+  findings: Findings;
+  parsed: ParsedFiles;
+  nodes: PlacedNodes;
+  servers: ResolvedServers;
+  hosts: Hosts;
+}
+
+/** Each program's files, parsed once. */
+export interface ParsedFiles {
+  etcd: ParsedEtcd;
+  virtualIp: ParsedVirtualIp;
+  patroni: ParsedPatroni;
+  pgbouncer: ParsedPgbouncer;
+  haproxy: ParsedHaproxy;
+}
+
+/** Parses a source's files, places each program on its host, and resolves their addresses. @throws UsageError */
+export async function loadDeployment(source: Source, findings: Findings): Promise<Loading> {
+  const read = { source, findings, parsed: await parseFiles(source, findings) };
+  const placed = { ...read, nodes: await placeNodes(read) };
+  // HAProxy's servers tell of nodes whose files are not given.
+  const served = { ...placed, servers: resolveServers(placed) };
+  const withEtcd = { ...served, etcd: resolveEtcd(served) };
+  const patroni = resolvePatroni(withEtcd);
+  const withHosts = { ...withEtcd, patroni, hosts: new Hosts(placed.nodes.network, patroni.layout) };
+  const withVirtualIp = { ...withHosts, virtualIp: resolveVirtualIp(withHosts) };
+  const withHaproxy = { ...withVirtualIp, haproxy: resolveHaproxy(withVirtualIp) };
+  return { ...withHaproxy, pgbouncer: resolvePgbouncer(withHaproxy) };
+}
+
+async function parseFiles(source: Source, findings: Findings): Promise<ParsedFiles> {
+  const others = {
+    etcd: await parseEtcdLaunches(source, findings),
+    virtualIp: await parseVirtualIpLaunches(source, findings),
+    patroni: await parsePatroniLaunches(source, findings),
+    pgbouncer: await parsePgbouncerLaunches(source, findings),
+  };
+  return { ...others, haproxy: await parseHaproxyLaunches(source, findings, others) };
+}
+
+/** Returns the source with these fixes made in its texts. @throws UsageError */
+export function editSource(source: Source, edits: readonly Edit[], deployment: Deployment): Source {
+  return PROGRAM_KINDS.reduce((before, { edit }) => edit?.(before, edits, deployment) ?? before, source);
+}

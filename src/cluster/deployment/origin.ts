@@ -1,0 +1,28 @@
+/** A line of a file that a person edits. */
+export interface SourceLine {
+  path: string;
+  line: number;
+}
+
+/** Something that no source tells, and that the audit takes for granted. */
+export interface Assumption {
+  /** A noun phrase: "the release of etcd". */
+  subject: string;
+  /** What is assumed: "3.5". */
+  assumed: string;
+  /** The option that settles it: "--running etcd=VERSION". */
+  option: string;
+}
+
+/** Where a value comes from. `stated`: an option, an image's tag or a running program has told it. */
+export type Origin =
+  | ({ kind: 'line' } & SourceLine)
+  | { kind: 'stated' }
+  | { kind: 'default' }
+  | ({ kind: 'assumption' } & Assumption);
+
+/** A value with its origin. */
+export interface Sourced<T> {
+  value: T;
+  origin: Origin;
+}

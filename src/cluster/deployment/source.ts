@@ -1,0 +1,87 @@
+import type { FileLine } from '../../core/user-text.js';
+import type { Sources } from '../../targets/import/import-stack.js';
+import type { Change } from '../topology/changes.js';
+import type { ProgramName } from '../topology/programs/program.js';
+import type { Running } from '../components/known-bugs/bug.js';
+import type { RunningCluster } from '../components/patroni/discover.js';
+import type { EnvEntry } from './env-file.js';
+import type { HostFacts } from './host-facts.js';
+import type { SourceLine } from './origin.js';
+
+/** What options, folders, Compose, Ansible, hosts and pods hand over. It holds secrets, so no output may contain it. */
+
+export interface SourceFile {
+  /** Its name in messages and patches. For a rendered text, that is the path of its template. */
+  path: string;
+  text: string;
+  /** Its path on its host, where a source tells that. */
+  deployedAt?: string | undefined;
+  /** The origin of each line, if `text` is not simply the content of `path`. */
+  origins?: readonly SourceLine[] | undefined;
+  /** The tool that made `text`. No patch may write such a text. Unknown values stand in it as `{{ name }}`. */
+  renderedBy?: 'Ansible' | 'Compose' | undefined;
+}
+
+/** The files that a program can open, such as its includes and scripts. */
+export interface FileSystem {
+  /** Returns the files at a path or a glob that `from` names, in the order of their names. */
+  find: (pattern: string, from: SourceFile) => Promise<SourceFile[]>;
+}
+
+/** A machine, a container or a pod, as its source knows it. */
+export interface SourceHost {
+  name: string;
+  /** Its IP addresses and further names. */
+  addresses: readonly string[];
+}
+
+/** One program with all that it is started with. */
+export interface Launch {
+  program: ProgramName | 'patroni';
+  /** Undefined for loose files, whose host follows from their addresses and names. */
+  host?: SourceHost | undefined;
+  /** Its configuration in the order of reading, and its systemd unit if that is given. */
+  files: readonly SourceFile[];
+  /** The words after the executable, each with its line. */
+  args?: readonly FileLine[] | undefined;
+  env: readonly EnvEntry[];
+  /** As a process or an image's tag tells it. */
+  release?: string | undefined;
+  fileSystem: FileSystem;
+}
+
+export interface Source {
+  launches: readonly Launch[];
+  /** The source lists every host and program, so none is assumed beside `launches`. */
+  isComplete: boolean;
+  /** The output of `patronictl show-config`. */
+  dynamic?: SourceFile | undefined;
+  /** What Patroni's REST API has answered. */
+  cluster?: RunningCluster | undefined;
+  /** What only running hosts or pods can tell. */
+  hosts?: HostFacts | undefined;
+  /** The releases that `--running` or the launches state. */
+  releases: Running | undefined;
+  /** HAProxy's port for writes, then that for reads. */
+  via?: readonly string[] | undefined;
+  /** What the source could not read, or has assumed. */
+  differences: readonly Change[];
+  /** Whether a cluster that cannot work is an error. An audit keeps it, to name its mistakes. */
+  refusesBroken: boolean;
+  /** OLD PATH */
+  old: { sources: Sources; envFiles: EnvEntry[][]; env: readonly EnvEntry[] };
+}
+
+/** Returns the line that a person edits to change a line of a file's text. Lines count from 1. */
+export function locateLine({ path, origins }: SourceFile, line: number): SourceLine {
+  return origins?.[line - 1] ?? origins?.at(-1) ?? { path, line };
+}
+
+/** Returns the lines of a file, each with its origin. */
+export function splitLines(file: SourceFile): FileLine[] {
+  return file.text.split('\n').map((text, index) => ({ ...locateLine(file, index + 1), text }));
+}
+
+export function findLaunches({ launches }: Source, program: Launch['program']): Launch[] {
+  return launches.filter((launch) => launch.program === program);
+}
