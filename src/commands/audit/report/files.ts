@@ -1,4 +1,4 @@
-import { KIND_NAMES, type FileKind, type FileList } from '../../../targets/import/folder/file-list.js';
+import { KIND_NAMES, type FileKind, type FileList, type TakenFile } from '../../../targets/import/folder/file-list.js';
 import { grouped } from '../../../verdict/judge/events/grouped.js';
 import type { Block, Row, Text } from '../../../verdict/report/document/model.js';
 import { formatCount } from '../../../verdict/report/format.js';
@@ -58,7 +58,7 @@ function listPaths(files: readonly { path: string }[]): Text {
   return files.map(({ path }, index) => [index > 0 ? ', ' : '', { text: path, style: 'code' }]);
 }
 
-function nameOfKind(kind: FileKind | 'stack'): string {
+function nameOfKind(kind: TakenFile['kind']): string {
   return kind === 'stack' ? 'a stack' : KIND_NAMES[kind];
 }
 

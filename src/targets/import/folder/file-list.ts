@@ -3,7 +3,7 @@ import type { Launch } from '../../../cluster/deployment/source.js';
 /** What became of the files that a command was given: the contract of `files` in audit.json. */
 
 /** By the options that take them, with what a report calls each. */
-export const KIND_NAMES = {
+const OPTION_NAMES = {
   patroni: 'Patroni',
   showConfig: 'show-config',
   envFile: 'variables',
@@ -14,13 +14,15 @@ export const KIND_NAMES = {
   vipManager: 'vip-manager',
 } as const;
 
-export type FileKind = keyof typeof KIND_NAMES;
+export const KIND_NAMES = { ...OPTION_NAMES, compose: 'Compose', ansible: 'Ansible' } as const;
 
-export const FILE_KINDS = Object.keys(KIND_NAMES) as FileKind[];
+export type FileKind = keyof typeof OPTION_NAMES;
+
+export const FILE_KINDS = Object.keys(OPTION_NAMES) as FileKind[];
 
 export interface TakenFile {
   path: string;
-  kind: FileKind | 'stack';
+  kind: keyof typeof KIND_NAMES | 'stack';
   /** It is judged through that file, which says the same. */
   copyOf?: string;
   includedBy?: string;

@@ -14,6 +14,7 @@ import { FILE_KINDS, type FileKind, type FileList, type Found, type Leave, type 
 import { haproxyInstances } from './haproxy-instances.js';
 import { mainFiles, type MainFile } from './included.js';
 import { poolerInstances } from './pooler-instances.js';
+import { findProject, listProjectFiles } from './projects.js';
 import { survey, type Candidate } from './survey.js';
 
 export type FileOptions = Partial<Record<FileKind, string | readonly string[] | undefined>> & {
@@ -21,12 +22,13 @@ export type FileOptions = Partial<Record<FileKind, string | readonly string[] | 
   paths?: readonly string[] | undefined;
   /** The scope of the cluster to read, where they have several. */
   cluster?: string | undefined;
+  inventory?: string | readonly string[] | undefined;
   url?: string | undefined;
 };
 
 export interface FoundSources {
   /** Those of the options, and those that were found. `stack`: a stack file, where there is nothing else. */
-  sources: Pick<Sources, FileKind | 'nodeFiles'> & { stack?: string };
+  sources: Pick<Sources, FileKind | 'nodeFiles' | 'deployed'> & { stack?: string };
   files: FileList;
 }
 
@@ -40,13 +42,22 @@ const OPTIONS = { showConfig: '--show-config', haproxy: '--haproxy', pgbouncer: 
  */
 export async function findSources(options: FileOptions): Promise<FoundSources> {
   const choice = new Choice(options);
-  const { candidates, paths, hints } = survey(options.paths ?? [], choice.leave);
-  await choice.makeAmong(candidates);
-  const { taken, left } = choice;
+  const { candidates, paths, files, hints } = survey(options.paths ?? [], choice.leave);
+  const { paths: roots = [], envFile = [], inventory } = options;
+  const project = await findProject({ roots, files, envFile: [envFile].flat(), inventory });
+  await choice.makeAmong(project ? [] : candidates);
+  if (project) {
+    choice.taken.push(...listProjectFiles(project));
+    choice.sources.deployed = project.deployed;
+    choice.hasCluster = true;
+    for (const file of candidates) choice.leave(file, 'nothing deploys it');
+  }
+  const { taken } = choice;
+  const left = choice.left.filter((file) => !taken.some(({ path }) => path === file.path));
   const isListed = new Set([...taken, ...left].map(({ path }) => resolve(path)));
   const unlisted = paths.filter((path) => !isListed.has(resolve(path)));
   const named = unlisted.filter((path) => options.paths?.some((one) => resolve(one) === resolve(path)));
-  for (const path of named) choice.leave({ path }, "not a file of the cluster's programs");
+  for (const path of named) left.push({ path, why: "not a file of the cluster's programs" });
   if (options.paths?.length && options.url === undefined && !choice.hasCluster)
     throw nothingIn(
       options.paths,

@@ -1,5 +1,6 @@
 import { basename } from 'node:path';
 import { EnvironmentError } from '../../../core/errors.js';
+import type { Repository } from './deployment-tool.js';
 import { draftOf, plainName } from './drafts.js';
 import type { FileKind, Found, Leave } from './file-list.js';
 import { mayInclude } from './included.js';
@@ -19,6 +20,7 @@ export interface Survey {
   candidates: Candidate[];
   /** The paths of all files. */
   paths: string[];
+  files: Repository['files'][number][];
   /** How to get the real files, by the path of a file that stands for them. */
   hints: Map<string, string>;
 }
@@ -31,7 +33,7 @@ const OUR_NAME = /^(patroni[\w-]*\.ya?ml|haproxy\.cfg|pgbouncer\.ini|keepalived\
  */
 export function survey(paths: readonly string[], leave: Leave): Survey {
   const entries = walk(paths, leave);
-  const found: Survey = { candidates: [], paths: entries.map(({ path }) => path), hints: new Map() };
+  const found: Survey = { candidates: [], paths: entries.map(({ path }) => path), files: [], hints: new Map() };
   for (const entry of entries) {
     const { path, isNamed } = entry;
     const [name, head] = [plainName(path), headOf(path)];
@@ -42,6 +44,7 @@ export function survey(paths: readonly string[], leave: Leave): Survey {
       continue;
     }
     const { text } = head;
+    found.files.push({ ...entry, text: /\.ya?ml$/.test(name) ? text : '' });
     const what =
       recognise(name, text) ?? (name.endsWith('.conf') && mayInclude(text) ? { kind: 'includer' as const } : {});
     if ('kind' in what) found.candidates.push({ ...entry, text, kind: what.kind, draft: draftOf({ ...entry, text }) });

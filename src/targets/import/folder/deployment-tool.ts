@@ -1,0 +1,28 @@
+import type { Sources } from '../import-stack.js';
+import type { Entry } from './walk.js';
+
+/** The folders and files that a command was given. */
+export interface Repository {
+  /** As the command line names them. */
+  roots: readonly string[];
+  /** Every file below them. `text` is the start of a YAML file, and empty for any other. */
+  files: readonly (Entry & { text: string })[];
+  envFile: readonly string[];
+  inventory?: string | readonly string[] | undefined;
+}
+
+/** One Patroni cluster that a tool sets up. */
+export interface Project {
+  tool: 'compose' | 'ansible';
+  /** The arguments that choose this project among several: `prod/compose.yaml`, `. --inventory prod`. */
+  choice: string;
+  deployed: NonNullable<Sources['deployed']>;
+  /** The files that were read beside those of the launches, such as playbooks, variables and scripts. */
+  used: readonly string[];
+}
+
+/**
+ * Returns each Patroni cluster that a tool deploys from a repository. It starts no process for a repository that shows
+ * no sign of one. @throws UsageError or EnvironmentError, if there is one that cannot be read.
+ */
+export type DeploymentTool = (repository: Repository) => Promise<Project[]>;
