@@ -4,8 +4,18 @@ import { programsOnHostOf, type Layout } from '../topology/layout.js';
 import { isLocal, isSameHost, LOOPBACK, parseHost } from './addresses.js';
 import type { Machine, ServiceName } from './machines.js';
 import type { Network } from './network.js';
+import type { Origin, Sourced } from './origin.js';
+import type { Launch } from './source.js';
 
 const MOST_OF_A_KIND = 8;
+
+/** How a program finds the host of a launch whose source and path do not tell it. */
+interface Clues<Item> {
+  /** Each returns the host that a launch's own settings point to. The surest comes first. */
+  signs?: readonly ((item: Item) => string | undefined)[];
+  /** Returns the assumed host, given those that have the program already. By default it is a new one. */
+  guess?: (item: Item, taken: readonly string[]) => string | undefined;
+}
 
 /** The hosts of the twin by the user's addresses and names, and the stand-ins of virtual IPs and of other words. */
 export class Hosts {
@@ -13,6 +23,8 @@ export class Hosts {
   private readonly learned = new Map<string, string>();
   private readonly seen = new Map<string, string[]>();
   private readonly reachedAs = new Map<string, string>();
+  /** Hosts by what tells their files from those of other hosts: `lb2` of lb2/keepalived.conf. */
+  private readonly labelled = new Map<string, string>();
   private proxies = 0;
 
   constructor(
@@ -20,6 +32,47 @@ export class Hosts {
     private readonly layout: Layout,
   ) {
     this.nodes = Object.keys(layout.nodes).filter((name) => name.startsWith('patroni'));
+    const given = network.machines.filter(({ file }) => file);
+    const folders = given.map(({ file }) => `${dirname(file?.place().exact ?? '')}/`);
+    for (const [index, { node }] of given.entries()) this.label(node, folders[index], folders);
+  }
+
+  /**
+   * Places all launches of one program, and returns them in their order. A launch's own host counts first, then a name
+   * in its path, then the signs. Only a source can put two launches on one host.
+   */
+  place<Item extends { launch: Launch }>(
+    items: readonly Item[],
+    { signs = [], guess }: Clues<Item> = {},
+  ): (Item & { host: Sourced<string> })[] {
+    const getPath = ({ launch }: Item): string => launch.files[0]?.path ?? '';
+    const found = new Map<Item, string>();
+    for (const item of items) if (item.launch.host) found.set(item, this.reached(item.launch.host));
+    const byPath = (item: Item): string | undefined => {
+      const host = this.namedByPath(getPath(item));
+      // A name in the paths of several launches is that of a common folder.
+      return items.some((other) => other !== item && this.namedByPath(getPath(other)) === host) ? undefined : host;
+    };
+    for (const sign of [byPath, ...signs])
+      for (const item of items.filter((one) => !found.has(one))) {
+        const host = sign(item);
+        if (host !== undefined && ![...found.values()].includes(host)) found.set(item, host);
+      }
+    return items.map((item) => {
+      const value = found.get(item) ?? guess?.(item, [...found.values()]) ?? this.addProxy();
+      const origin: Origin = found.has(item)
+        ? { kind: 'stated' }
+        : { kind: 'assumption', subject: `the host of ${getPath(item)}`, assumed: value, option: '--ssh HOST' };
+      found.set(item, value);
+      if (!item.launch.host) this.label(value, getPath(item), items.map(getPath));
+      return { ...item, host: { value, origin } };
+    });
+  }
+
+  private label(host: string, path = '', paths: readonly string[] = []): void {
+    const isOwn = (label: string): boolean => paths.filter((one) => listLabels(one).includes(label)).length === 1;
+    const label = paths.length > 1 ? listLabels(path).findLast(isOwn) : undefined;
+    if (label !== undefined && !this.labelled.has(label)) this.labelled.set(label, host);
   }
 
   /** The host with that address or name; for a member of the DCS beside a node, the node. */
@@ -56,7 +109,8 @@ export class Hosts {
   }
 
   namedByPath(path: string): string | undefined {
-    return this.namedIn(basename(path), ...dirname(path).split('/').reverse().slice(0, 3));
+    const named = this.namedIn(basename(path), ...dirname(path).split('/').reverse().slice(0, 3));
+    return named ?? listLabels(path).flatMap((label) => this.labelled.get(label) ?? [])[0];
   }
 
   /** Whether an address looks like one in the nodes' own network. Then it is not a node's address in a second one. */
@@ -78,7 +132,7 @@ export class Hosts {
     return `proxy${Math.min((this.proxies += 1), 9)}`;
   }
 
-  /** The host that `--ssh` knows by this name. */
+  /** Returns the host that a source knows by this name, and learns its addresses. */
   reached({ name, addresses = [] }: { name: string; addresses?: readonly string[] }): string {
     // Other hosts may have some of its addresses too, such as that of Docker's bridge.
     const own = addresses.filter((one) => !this.vipAt(one));
@@ -136,6 +190,22 @@ export class Hosts {
     this.seen.set(kind, values);
     return values.indexOf(value) + 1 || values.push(value);
   }
+}
+
+/** Returns the parts of a path that may name a host, the innermost first. A number alone names none. */
+function listLabels(path: string): string[] {
+  const isGeneric = /^(etc|conf|config|cfg|ini|ya?ml|j2|d|default|)$/;
+  return path
+    .toLowerCase()
+    .split('/')
+    .map((part, index, all) =>
+      (index === all.length - 1 ? part.replaceAll(/haproxy|keepalived|pgbouncer|vip.?manager/g, '') : part)
+        .split(/[-_.]/)
+        .filter((word) => !isGeneric.test(word))
+        .join('-'),
+    )
+    .filter((label) => !/^(\d*|haproxy|keepalived|pgbouncer|patroni|vip-manager)$/.test(label))
+    .reverse();
 }
 
 /** A file and the host that runs it. It is a copy where `owner` is another host. */
