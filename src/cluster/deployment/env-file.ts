@@ -3,6 +3,7 @@ import { nearestTo } from '../../core/nearest-path.js';
 import { readUserTextOrLatin1 } from '../../core/user-text.js';
 import { describeOtherSource } from './foreign-files.js';
 import { fillIn, type Variables } from './placeholders.js';
+import { locateLine, type SourceFile } from './source.js';
 
 /** A variable of an env file, and where it stands. */
 export interface EnvEntry {
@@ -12,10 +13,12 @@ export interface EnvEntry {
   value: string;
   file: string;
   line: number;
+  /** What systemd would read instead, where no source tells whether systemd reads the file. */
+  systemdValue?: string;
 }
 
 const ASSIGNMENT = /[^\S\n]*(?:export\s+)?([\w.-]+)[^\S\n]*=/y;
-const VALUE = /[ \t]*(?:'([^']*)'|"((?:\\[^]|[^"\\])*)")[^\S\n]*(?:#[^\n]*)?(?:\n|$)|([^\n]*)\n?/y;
+const VALUE = /[ \t]*(?:'([^']*)'|"((?:\\[^]|[^"\\])*)")[^\S\n]*(?:#[^\n]*)?(?:\n|$)|((?:\\\n|[^\n])*)\n?/y;
 /** A name alone tells Docker to pass on the caller's value. */
 const NOTHING = /[^\S\n]*(?:[#;][^\n]*|(?:export +)?\w+ *|set [-+]\w+)?(?:\n|$)/y;
 /** Variables that repeat each other grow exponentially. */
@@ -26,8 +29,55 @@ export async function readEnvFile(path: string): Promise<EnvEntry[]> {
   return parseEnvFile(await readUserTextOrLatin1(path, 'an env file'), path);
 }
 
-/** Node's `parseEnv` has no line numbers, and skips a bad line without a word. */
-export function parseEnvFile(text: string, file: string): EnvEntry[] {
+/** As `parseVariables`, for a text whose reader is unknown. */
+export function parseEnvFile(text: string, path: string): EnvEntry[] {
+  return parseVariables({ path, text });
+}
+
+/**
+ * Reads a file of variables. Only systemd skips a heading, and only the shell and Compose know `export`. Where nothing
+ * tells the reader, each value is theirs, and `systemdValue` marks the difference.
+ * @throws UsageError `IMPORT_ENV_FILE`
+ */
+export function parseVariables(file: SourceFile, reader?: 'systemd'): EnvEntry[] {
+  const bySystemd = parseAsSystemd(file);
+  const hasHeading = /^\[[\w ]+\]\s*\n(?:\s*[#;].*\n)*\s*[A-Z][A-Z\d_]* *=/m.test(file.text);
+  if (reader === 'systemd') return bySystemd;
+  if (/^[ \t]*export[ \t]/m.test(file.text)) return parseAsShell(file);
+  if (hasHeading) return bySystemd;
+  const others = new Map(bySystemd.map(({ name, line, value }) => [`${name}:${line}`, value]));
+  return parseAsShell(file).map((entry) => {
+    const systemdValue = others.get(`${entry.name}:${entry.line}`) ?? entry.value;
+    return systemdValue === entry.value ? entry : { ...entry, systemdValue };
+  });
+}
+
+const QUOTED = /[ \t]*(?:'([^']*)'?|"((?:\\[^]|[^"\\])*)"?)/g;
+const SYSTEMD_LINE = new RegExp(
+  String.raw`[ \t]*(?:(?<name>[^\s#;=][^=\n]*)=(?<quoted>(?:${QUOTED.source})*)(?<plain>(?:\\[^]|[^\n])*)|[^\n]*)\n?`,
+  'g',
+);
+
+/** systemd skips what is no assignment, expands no variable, and knows no comment after a value (src/basic/env-file.c). */
+function parseAsSystemd(file: SourceFile): EnvEntry[] {
+  let next = 1;
+  return [...file.text.matchAll(SYSTEMD_LINE)].flatMap(
+    ({ 0: all, groups: { name = '', quoted = '', plain = '' } = {} }) => {
+      const { path, line } = locateLine(file, next);
+      next += all.split('\n').length - 1;
+      const start = quoted.replaceAll(
+        QUOTED,
+        (_all, single?: string, double: string = '') => single ?? double.replaceAll(/\\(?:\n|(["\\`$]))/g, '$1'),
+      );
+      const value = start + plain.trim().replaceAll(/\\(?:\n|(.))/g, '$1');
+      return /^[a-z_]\w*[ \t]*$/i.test(name) ? { name: name.trim(), value, file: path, line } : [];
+    },
+  );
+}
+
+/** Takes what the shell or Compose takes. Node's `parseEnv` has no line numbers, and skips a bad line without a word. */
+function parseAsShell(source: SourceFile): EnvEntry[] {
+  const { text } = source;
   const entries: EnvEntry[] = [];
   const known: Record<string, string> = {};
   const cursor = { offset: 0, line: 1 };
@@ -40,15 +90,17 @@ export function parseEnvFile(text: string, file: string): EnvEntry[] {
   };
   while (cursor.offset < text.length) {
     if (next(NOTHING)) continue;
-    const { line } = cursor;
+    const { path: file, line } = locateLine(source, cursor.line);
     const refusal = (message: string) => new UsageError(`${file}:${line}:1: ${message}`, { code: 'IMPORT_ENV_FILE' });
     const name = next(ASSIGNMENT)?.[1];
     if (name === undefined)
       throw refusal(`expected NAME=value, got ${describeOtherSource(text) ?? 'another kind of line'}`);
     const [, literal, quoted, plain = ''] = next(VALUE) ?? [];
     if (/^\s*('[^']*|"[^"]*)$/.test(plain)) throw refusal(`expected a closing quote for ${name}, got none`);
-    const unescaped = quoted?.replaceAll(/\\([n"\\])/g, (_all, sign: string) => (sign === 'n' ? '\n' : sign));
-    const value = literal ?? fillIn(unescaped ?? plain.replace(/\s#.*/, '').trim(), known);
+    const unescaped = quoted?.replaceAll(/\\(?:\n|([n"\\]))/g, (_all, sign: string = '') =>
+      sign === 'n' ? '\n' : sign,
+    );
+    const value = literal ?? fillIn(unescaped ?? plain.replaceAll('\\\n', '').replace(/\s#.*/, '').trim(), known);
     if (value.length > MAX_LENGTH) throw refusal(`expected at most ${MAX_LENGTH} characters in ${name}, got more`);
     known[name] = value;
     entries.push({ name, value, file, line });

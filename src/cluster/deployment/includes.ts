@@ -2,53 +2,78 @@ import { readdir, stat } from 'node:fs/promises';
 import { basename, dirname, isAbsolute, join } from 'node:path';
 import { UsageError } from '../../core/errors.js';
 import { readUserTextOrLatin1, type FileLine } from '../../core/user-text.js';
+import { openLocalFiles } from './file-system.js';
 import { refuseStatements } from './placeholders.js';
+import { splitLines, type FileSystem, type SourceFile } from './source.js';
 
-/** A kind of file that can include others. */
-interface Format {
-  /** For messages: "a pgbouncer.ini". */
-  what: string;
+/** How a kind of file includes others. */
+interface IncludeSyntax {
+  /** The code of its errors. */
   code: string;
   /**
-   * Its group `path`, or else its first one, may have `{a,b}`, and `*`, `?` and `[…]` in its last part. Its group `prefix`
-   * goes before each included line.
+   * Matches an include. The group `path`, or else the first one, may have `{a,b}`, and `*`, `?` and `[…]` in its last
+   * part. The group `prefix` goes before each included line.
    */
   include: RegExp;
 }
 
-/** As in PgBouncer. */
+/** A line with its origin, and the file whose text has it. */
+export interface IncludedLine extends FileLine {
+  file: SourceFile;
+}
+
+/** As in PgBouncer and PostgreSQL. */
 const DEEPEST_INCLUDE = 10;
 const MOST_ALTERNATIVES = 10;
 
 /**
- * The lines of a file, with those of other files in the place of each include. An include stays if no file is found.
- * @throws UsageError, as readUserTextOrLatin1, and for a template or a loop.
+ * Returns the lines of a file, with those of other files in the place of each include. An include stays if no file is found.
+ * @throws UsageError for a template or a loop, and what `fileSystem` throws.
  */
-export async function readWithIncludes(path: string, format: Format, depth = 0): Promise<FileLine[]> {
-  const { what, code, include } = format;
-  const whole = await readUserTextOrLatin1(path, what);
-  refuseStatements(whole, path, code);
-  const lines: FileLine[] = [];
-  for (const [index, text] of whole.split('\n').entries()) {
-    const found = include.exec(text);
+export async function expandIncludes(
+  file: SourceFile,
+  fileSystem: FileSystem,
+  syntax: IncludeSyntax,
+  depth = 0,
+): Promise<IncludedLine[]> {
+  const { code, include } = syntax;
+  if (!file.renderedBy) refuseStatements(file.text, file.path, code);
+  const lines: IncludedLine[] = [];
+  for (const line of splitLines(file)) {
+    const found = include.exec(line.text);
     const { path: written = found?.[1], prefix = '' } = found?.groups ?? {};
-    const files = written === undefined ? [] : await findAll(written, dirname(path));
-    if (files.length === 0) lines.push({ path, line: index + 1, text });
+    const files: SourceFile[] = [];
+    for (const pattern of written === undefined ? [] : expandBraces(written))
+      files.push(...(await fileSystem.find(pattern, file)));
+    if (files.length === 0) lines.push({ ...line, file });
     else if (depth === DEEPEST_INCLUDE)
-      throw new UsageError(`${path}:${index + 1}:1: expected at most ${DEEPEST_INCLUDE} nested includes, got more`, {
-        code,
-      });
-    for (const file of files)
-      for (const line of await readWithIncludes(file, format, depth + 1))
-        lines.push({ ...line, text: prefix + line.text });
+      throw new UsageError(
+        `${line.path}:${line.line}:1: expected at most ${DEEPEST_INCLUDE} nested includes, got more`,
+        {
+          code,
+        },
+      );
+    for (const other of files)
+      for (const one of await expandIncludes(other, fileSystem, syntax, depth + 1))
+        lines.push({ ...one, text: prefix + one.text });
   }
   return lines;
 }
 
-async function findAll(written: string, folder: string): Promise<string[]> {
+/** OLD PATH */
+export async function readWithIncludes(path: string, format: IncludeSyntax & { what: string }): Promise<FileLine[]> {
+  const lines = await expandIncludes(
+    { path, text: await readUserTextOrLatin1(path, format.what) },
+    openLocalFiles(),
+    format,
+  );
+  return lines.map(({ file: _file, ...line }) => line);
+}
+
+function expandBraces(written: string): string[] {
   const [, before = '', list, after = ''] = /^(.*?)\{([^{}]*,[^{}]*)\}(.*)$/.exec(written) ?? [];
-  if (list === undefined || written.split(',').length > MOST_ALTERNATIVES) return findIncluded(written, folder);
-  return (await Promise.all(list.split(',').map((one) => findAll(before + one + after, folder)))).flat();
+  if (list === undefined || written.split(',').length > MOST_ALTERNATIVES) return [written];
+  return list.split(',').flatMap((one) => expandBraces(before + one + after));
 }
 
 /** The user's files are often copies, so /etc/pgbouncer/more.ini is looked for beside them first. */

@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import { timeout } from '../../../core/timeouts.js';
+import type { FileSystem } from '../../../cluster/deployment/source.js';
 import type { Host } from '../../inspect/connect.js';
 import type { HostProgram } from '../../inspect/survey.js';
 import type { HostAccess, HostFile, HostLine, JoinedText, Notes } from '../../../cluster/deployment/host-facts.js';
@@ -25,6 +26,8 @@ if [ -d "$path" ]; then
   for ending; do for file in "$path"/*"$ending"; do [ ! -f "$file" ] || show "$file"; done; done
 elif [ -f "$path" ] && [ -r "$path" ]; then show "$path"
 else echo "cannot read $path" >&2; exit 1; fi`;
+/** The shell expands the glob, and splits no name at its spaces. */
+const LIST_FILES = 'IFS=; for file in $1; do [ ! -f "$file" ] || echo "$file"; done';
 
 export function accessTo({ name, ref, login }: Host): HostAccess {
   const config = ref.via === 'ssh' && ref.config !== undefined ? ['-F', ref.config] : [];
@@ -83,6 +86,32 @@ export async function readFiles(host: Host, { path, endings = [], isOptional }: 
     };
   });
   return files.toSorted((a, b) => (a.path < b.path ? -1 : 1));
+}
+
+/**
+ * The files of a host. Each answer is kept, so a reader expands its includes once while the host is connected.
+ * @param directory Where relative paths start; by default beside the file that has them.
+ */
+export function openHostFiles(host: Host, directory?: string): FileSystem & { files: HostFile[] } {
+  const [answers, files] = [new Map<string, HostFile[]>(), [] as HostFile[]];
+  const read = async (pattern: string): Promise<HostFile[]> => {
+    const paths = /[*?[]/.test(pattern)
+      ? (await ask(host, ['sh', '-c', LIST_FILES, 'sh', pattern])).split('\n')
+      : [pattern];
+    const found: HostFile[] = [];
+    for (const path of paths.filter(Boolean).toSorted())
+      found.push(...(await readFiles(host, { path, isOptional: true })));
+    answers.set(pattern, found);
+    files.push(...found);
+    return found;
+  };
+  return {
+    files,
+    find: async (written, { deployedAt = '/' }) => {
+      const pattern = posix.resolve(directory ?? posix.dirname(deployedAt), written);
+      return (answers.get(pattern) ?? (await read(pattern))).map((file) => ({ ...file, deployedAt: file.ownPath }));
+    },
+  };
 }
 
 /** The lines of these files, with those of other files in the place of each include. @throws Unread */
