@@ -1,3 +1,4 @@
+import { wallNow } from '../../core/clock.js';
 import { EnvironmentError } from '../../core/errors.js';
 import { shellQuoted } from '../../core/shell.js';
 import { shownPath } from '../../core/shown-path.js';
@@ -99,6 +100,7 @@ async function runTogether(tasks: readonly Task[], context: StageContext): Promi
   const spoilt: Task[] = [];
   const left = new Map(tasks.map(({ key, usualMs }) => [key, usualMs]));
   const enough = new EnvironmentError('further runs would show nothing');
+  let reducedAtMs = 0;
   const onEnd: JobListener<Job & Task>['onEnd'] = async (task, { result, failure }) => {
     const { isOpen = true, isInDoubt = false, text = result.headline } = (await takeKept(task, store)) ?? {};
     if (result.interrupted && failure) throw failure;
@@ -108,6 +110,11 @@ async function runTogether(tasks: readonly Task[], context: StageContext): Promi
     left.delete(task.key);
     const leftMs = [...left.values()].reduce((sum: number, ms = 0) => sum + ms, 0);
     listener.onRun(task.key, text, result, task.usualMs === undefined ? undefined : leftMs);
+    // The repeat of a starved run costs more time than the run beside it has saved.
+    if (result.drill?.errorCode === 'BASELINE_NOT_REACHED' && Date.parse(result.startedAt) > reducedAtMs) {
+      executor.runFewer?.();
+      reducedAtMs = wallNow().getTime();
+    }
     await afterRun();
     if (isFutile()) throw enough;
   };

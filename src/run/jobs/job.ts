@@ -47,6 +47,8 @@ export interface Executor {
   readonly findProject?: (() => Promise<FoundProject>) | undefined;
   /** What the runs so far have done to the state of that cluster. */
   readonly state?: Pick<StateLog, 'differences' | 'leader' | 'latest' | 'markAnnounced'> | undefined;
+  /** From now on runs one job fewer at a time, where several share this machine. */
+  readonly runFewer?: (() => void) | undefined;
   /** @throws InterruptedError if jobs were left, EnvironmentError if one could not begin. */
   runAll<J extends Job>(jobs: readonly J[], listener: JobListener<J>): Promise<void>;
 }

@@ -14,6 +14,8 @@ const SHORTEST_LIFE_MS = 60_000;
 export interface LocalWorkers {
   /** @throws EnvironmentError `WORKERS_GONE` with the last words of one, if none is left. */
   check: () => void;
+  /** Ends one worker, which gives its round back, but never the last one. */
+  retireOne: () => void;
 }
 
 /** `cleanup` ends them: each gives its round back and takes its stack down. */
@@ -28,20 +30,25 @@ export function startWorkers(
   const env = ownPassword === undefined ? {} : { ...Object.fromEntries(unset), PGPASSWORD: ownPassword };
   const forceKillAfterDelay = 2 * timeout('tearDown');
   const workers = new Set<{ stop: () => void; ended: Promise<void> }>();
+  const active = new Set<() => void>();
   let isOver = false;
   const start = () => {
     const startedMs = performance.now();
     // By the channel a worker learns that this process was killed.
     const options = { env, reject: false, stdout: 'ignore', ipc: true, forceKillAfterDelay } as const;
     const worker = execa('node', [CLI, 'worker', '--queue', url, ...flags], options);
+    const stop = (): void => void worker.kill('SIGTERM');
+    active.add(stop);
     const ended = worker.then(({ exitCode, signal, stderr }) => {
+      const isRetired = !active.delete(stop);
+      if (isRetired) return;
       const last = stderr.split('\n').slice(-5).join('\n') || (signal ?? `exit code ${exitCode ?? 'none'}`);
       if (!isOver) notify(`a worker has ended: ${last}`);
       const wasKilled = signal !== undefined && performance.now() - startedMs > SHORTEST_LIFE_MS;
       if (wasKilled && !isOver) start();
       else gone.push(last);
     });
-    workers.add({ stop: () => void worker.kill('SIGTERM'), ended });
+    workers.add({ stop, ended });
   };
   for (let started = 0; started < count; started += 1) start();
   cleanup.add('the workers of this machine', async () => {
@@ -51,8 +58,15 @@ export function startWorkers(
   });
   const check = () => {
     const [last] = gone;
-    if (last === undefined || gone.length < count) return;
+    if (last === undefined || active.size > 0) return;
     throw new EnvironmentError(`all workers have ended: ${last}`, { code: 'WORKERS_GONE' });
   };
-  return { check };
+  const retireOne = (): void => {
+    const [, stop] = active;
+    if (!stop) return;
+    active.delete(stop);
+    stop();
+    notify(`This machine is too busy for ${active.size + 1} clusters at a time, so it goes on with ${active.size}.`);
+  };
+  return { check, retireOne };
 }

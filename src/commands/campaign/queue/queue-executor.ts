@@ -22,8 +22,9 @@ export function withQueueExecutor<T>(
   use: (executor: Executor) => Promise<T>,
 ): Promise<T> {
   let [runs, spentMs] = [0, 0];
-  return withWorkers(options, context, async (collect) => {
+  return withWorkers(options, context, async (collect, runFewer) => {
     const result = await use({
+      runFewer,
       runAll: async (jobs, { onEnd }) => {
         const spread = (reuseStacks ? inSharingOrder(jobs) : jobs).map((job) => queued(job, reuseStacks, onEnd));
         await collect(spread);

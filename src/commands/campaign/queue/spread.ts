@@ -6,7 +6,7 @@ import { buildId } from './build-id.js';
 import { collectRounds, type Spread } from './collect.js';
 import { abandonedRuns, removeAbandoned } from './coordinators.js';
 import { holdRound } from './hold.js';
-import { startWorkers } from './local-workers.js';
+import { startWorkers, type LocalWorkers } from './local-workers.js';
 import { startQueueServer } from './queue-server.js';
 import { RoundQueue } from './round-queue.js';
 import { formatCount } from '../../../verdict/report/format.js';
@@ -32,7 +32,7 @@ export type Collect = (spread: readonly Spread[]) => Promise<void>;
 export async function withWorkers<T>(
   { workers = 0, swarm = false, queue: url, keepAll = false, allowCommands }: SpreadOptions,
   { needs, signal, log }: SpreadContext,
-  use: (collect: Collect) => Promise<T>,
+  use: (collect: Collect, retireWorker: () => void) => Promise<T>,
 ): Promise<T> {
   const given = url === undefined ? null : parseQueueUrl(url);
   const cleanup = new Cleanup();
@@ -44,13 +44,14 @@ export async function withWorkers<T>(
     cleanup.add('the stacks of killed workers', () => sweep(engine, log));
     return engine;
   };
+  let local: LocalWorkers | undefined;
   const startLocal = async () => {
     if (given && workers === 0) return { address: given, checkWorkers: () => undefined };
     const engine = await connect();
     // Before the first run: a build by one worker would disturb the run of another.
     await provideImages(engine, needs, { log, signal });
     const address = given ?? (await startQueueServer(engine, cleanup, signal));
-    const local = startWorkers({ count: workers, flags }, address, cleanup, log);
+    local = startWorkers({ count: workers, flags }, address, cleanup, log);
     // At a queue that was given, others may go on.
     return { address, checkWorkers: given ? () => undefined : local.check };
   };
@@ -64,7 +65,10 @@ export async function withWorkers<T>(
     // On this machine nothing has to be sent far.
     const isWhole = keepAll || (given === null && !swarm);
     const options = { queue, coordinator, keepAll: isWhole, signal, notify: log, checkWorkers };
-    return await use((spread) => collectRounds(spread, options));
+    return await use(
+      (spread) => collectRounds(spread, options),
+      () => (given ? undefined : local?.retireOne()),
+    );
   } finally {
     for (const left of await cleanup.close()) log(`not released: ${left}`);
   }
