@@ -33,6 +33,10 @@ export interface SourceHost {
   name: string;
   /** Its IP addresses and further names. */
   addresses: readonly string[];
+  /** The kernel settings that were read: `net.ipv4.ip_nonlocal_bind`. */
+  sysctls?: ReadonlyMap<string, number> | undefined;
+  /** Those users of keepalived's scripts that exist, if the host was asked. */
+  userIds?: ReadonlyMap<string, number> | undefined;
 }
 
 /** One program with all that it is started with. */

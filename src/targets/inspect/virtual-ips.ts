@@ -1,9 +1,10 @@
 import { posix } from 'node:path';
 import { keepalivedIps } from '../../cluster/components/keepalived/config-file.js';
-import { statementsOf } from '../../cluster/components/keepalived/statements.js';
+import { findOption, statementsOf } from '../../cluster/components/keepalived/statements.js';
 import {
   entriesOf,
-  nameOfVariable,
+  overrideEntries,
+  parseOverrides,
   settingOf,
   vipManagerIps,
   type Entry,
@@ -59,21 +60,13 @@ export async function findVirtualIps(remote: Remote, program: HostProgram): Prom
   return found && [...new Set(found)];
 }
 
-function wordsOf({ argv }: HostProgram): string[] {
-  return argv.flatMap((word) => word.split(/=(.*)/s, 2));
-}
-
-export function optionOf(program: HostProgram, ...flags: string[]): string | undefined {
-  return wordsOf(program).find((_word, at, words) => flags.includes(words[at - 1] ?? ''));
-}
-
 async function outputOf(remote: Remote, ...command: string[]): Promise<string> {
   return (await remote.exec(command, { timeoutMs: timeout('step') })).stdout;
 }
 
 /** Paths are those on the host. */
 export async function readKeepalivedLines(remote: Remote, program: HostProgram): Promise<FileLine[]> {
-  const own = optionOf(program, '-f', '--use-file');
+  const own = findOption(program.argv, '-f', '--use-file');
   const paths = own === undefined ? KEEPALIVED_FILES : [posix.resolve(program.directory || '/', own)];
   const rows = (await outputOf(remote, 'sh', '-c', SHOW, 'sh', ...paths)).matchAll(/^(.*?)\t(\d+)\t(.*)/gm);
   return [...rows].map(([, path = '', line, text = '']) => ({ path, line: Number(line), text }));
@@ -81,20 +74,16 @@ export async function readKeepalivedLines(remote: Remote, program: HostProgram):
 
 /** The settings in force: a flag wins over a variable, and that over the file. */
 export async function readVipManagerEntries(remote: Remote, program: HostProgram): Promise<Entry[]> {
-  const variables = Object.entries(program.environment).filter(([name]) => name.startsWith('VIP_'));
-  const flags = wordsOf(program).flatMap((word, at, words) => {
-    const [name, next = '-'] = [/^--?([a-z].*)/.exec(word)?.[1], words[at + 1]];
-    return name === undefined ? [] : [[name, next.startsWith('-') ? 'true' : next]];
-  });
-  const given = [...variables.map(([name, value]) => [nameOfVariable(name), value]), ...flags]
-    .map(([name = '', value = '']): Entry => ({ name, value, path: 'environment of vip-manager', line: 1 }))
-    .filter(({ value }) => value !== '');
+  const file = 'environment of vip-manager';
+  const given = parseOverrides(
+    Object.entries(program.environment).map(([name, value]) => ({ name, value, file, line: 1 })),
+    program.argv.map((text) => ({ text, path: file, line: 1 })),
+  );
   const config = given.findLast(({ name }) => name === 'config');
   const path = config && posix.resolve(program.directory || '/', config.value);
   const inFile = path === undefined ? [] : entriesOf(await outputOf(remote, 'cat', '--', path), path);
-  const all = [...inFile, ...given.filter(({ name }) => settingOf(name))];
-  return all.filter(
-    (entry, at) =>
-      !all.some((one, later) => later > at && given.includes(one) && settingOf(one.name) === settingOf(entry.name)),
+  return overrideEntries(
+    inFile,
+    given.filter(({ name }) => settingOf(name)),
   );
 }

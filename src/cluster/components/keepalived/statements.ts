@@ -74,6 +74,13 @@ export function hostIdsIn(lines: readonly FileLine[]): string[] {
   return [...new Set(lines.flatMap(({ text }) => /^\s*@\^?([^\s$]+)\s/.exec(text)?.[1] ?? []))];
 }
 
+/** Returns the value of an option on keepalived's command line. */
+export function findOption(argv: readonly string[], ...flags: string[]): string | undefined {
+  return argv
+    .flatMap((word) => word.split(/=(.*)/s, 2))
+    .find((_word, at, words) => flags.includes(words[at - 1] ?? ''));
+}
+
 function withoutComment(text: string): string {
   return text
     .replaceAll(/"[^"]*"|\\[#!]|[#!].*/g, (found) =>

@@ -1,4 +1,6 @@
 import { isIP } from 'node:net';
+import type { FileLine } from '../../../core/user-text.js';
+import type { EnvEntry } from '../../deployment/env-file.js';
 import { tryPyYaml } from '../patroni/pyyaml.js';
 import { scalarText, sectionOf } from '../patroni/values.js';
 import { isSince } from '../patroni/versions.js';
@@ -49,8 +51,8 @@ export function settingOf(name: string): SettingName | undefined {
 }
 
 /** The keys of a YAML file, in lower case, as vip-manager reads them. */
-export function entriesOf(text: string, path = ''): Entry[] {
-  const yaml = tryPyYaml(text);
+export function entriesOf(file: string | ReturnType<typeof tryPyYaml>, path = ''): Entry[] {
+  const yaml = typeof file === 'string' ? tryPyYaml(file) : file;
   const values = sectionOf(yaml?.value);
   const keys = Object.keys(values).map((key) => ({ key, line: yaml?.at([key]).line ?? 1 }));
   // It refuses a key that is there twice, so both stay.
@@ -72,9 +74,31 @@ export function formatEntry({ name, value }: Pick<Entry, 'name' | 'value'>): str
 }
 
 /** The name in a file for a variable such as VIP_TRIGGER_KEY. */
-export function nameOfVariable(variable: string): string {
+function nameOfVariable(variable: string): string {
   const name = variable.replace(/^VIP_/, '').toLowerCase();
   return Object.hasOwn(OLD_NAMES, name.replaceAll('_', '-')) ? name.replaceAll('_', '-') : name;
+}
+
+/** Returns the variables, then the flags. vip-manager takes an empty one as unset. */
+export function parseOverrides(env: readonly EnvEntry[], args: readonly FileLine[]): Entry[] {
+  const variables = env
+    .filter(({ name }) => name.startsWith('VIP_'))
+    .map(({ name, value, file, line }) => ({ name: nameOfVariable(name), value, path: file, line }));
+  const flags = args.flatMap(({ text, path, line }, at) => {
+    const next = args[at + 1]?.text ?? '-';
+    const [, name, value = /^-(\D|$)/.test(next) ? 'true' : next] = /^--?([a-z][^=]*)(?:=(.*))?/s.exec(text) ?? [];
+    return name === undefined ? [] : { name, value, path, line };
+  });
+  return [...variables, ...flags].filter(({ value }) => value !== '');
+}
+
+/** Returns the settings in force: a flag wins over a variable, and that over the file. */
+export function overrideEntries(inFile: readonly Entry[], overrides: readonly Entry[]): Entry[] {
+  const identify = ({ name }: Entry): string => settingOf(name) ?? name;
+  const winners = new Map(overrides.map((entry) => [identify(entry), entry]));
+  return [...inFile, ...overrides].filter(
+    (entry) => entry.name !== 'config' && (winners.get(identify(entry)) ?? entry) === entry,
+  );
 }
 
 export interface VipManagerConfig {

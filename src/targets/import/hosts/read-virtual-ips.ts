@@ -1,48 +1,85 @@
-import { readKeepalived } from '../../../cluster/components/keepalived/config-file.js';
-import { hostIdsIn, statementsOf } from '../../../cluster/components/keepalived/statements.js';
+import { LONGEST_SCRIPT, parseKeepalived } from '../../../cluster/components/keepalived/deployment/parse.js';
+import { findOption, hostIdsIn, statementsOf } from '../../../cluster/components/keepalived/statements.js';
 import { scalarText } from '../../../cluster/components/patroni/values.js';
 import { readVipManager } from '../../../cluster/components/vip-manager/config-file.js';
+import { openDeployedFiles } from '../../../cluster/deployment/file-system.js';
+import type { Launch, SourceFile, SourceHost } from '../../../cluster/deployment/source.js';
+import type { FileLine } from '../../../core/user-text.js';
 import type { Host } from '../../inspect/connect.js';
 import type { HostProgram } from '../../inspect/survey.js';
-import { optionOf, readKeepalivedLines, readVipManagerEntries } from '../../inspect/virtual-ips.js';
-import { LONGEST_SCRIPT, scriptsOf, type KeepalivedSource, type VipManagerSource } from '../../../cluster/components/vip/deployment/sources.js';
+import { readKeepalivedLines, readVipManagerEntries } from '../../inspect/virtual-ips.js';
 import { ask, Unread } from './host-files.js';
 import type { Patroni } from './read-node.js';
 
-/** The file of a keepalived, and the texts of its scripts. @throws Unread */
-export async function readKeepalivedOf(host: Host, program: HostProgram): Promise<KeepalivedSource> {
-  const lines = (await readKeepalivedLines(host.remote, program)).map((one) => withHost(host, one));
+/** Prints the kernel's settings as `net/…:value`, and `name:id` for each of the named users that exists. */
+const SHOW_HOST = `cd /proc/sys && grep -sH . net/ipv[46]/ip_nonlocal_bind
+for name; do id=$(id -u -- "$name" 2> /dev/null) && echo "$name:$id"; done; :`;
+const SHOW_SCRIPT = `[ ! -f "$1" ] || [ "$(wc -c < "$1")" -gt ${LONGEST_SCRIPT} ] || cat -- "$1" || :`;
+
+/** Reads a keepalived's file, its scripts and their users. @throws Unread */
+export async function readKeepalivedOf(host: Host, program: HostProgram): Promise<Launch> {
+  const lines = await readKeepalivedLines(host.remote, program);
   const id =
     hostIdsIn(lines).length === 0
-      ? undefined
-      : (optionOf(program, '-i', '--config-id') ?? (await ask(host, ['uname', '-n'])).trim().split('.')[0]);
-  const statements = statementsOf(lines, id);
-  if (readKeepalived(statements).instances.length === 0) throw unread(host, program);
-  const scripts = await scriptsOf(statements, (path) =>
-    ask(host, ['sh', '-c', `[ ! -f "$1" ] || head -c ${LONGEST_SCRIPT + 1} -- "$1" || :`, 'sh', path]),
+      ? ''
+      : (findOption(program.argv, '-i', '--config-id') ?? (await ask(host, ['uname', '-n'])).trim().split('.')[0]);
+  const users = statementsOf(lines, id).flatMap(
+    ({ keyword, values }) => (/^(script_)?user$/.test(keyword) && values[0]) || [],
   );
-  return { path: lines[0]?.path ?? host.name, id, statements, scripts, onHost: addressesOf(host) };
+  const launch: Launch = {
+    program: 'keepalived',
+    host: await describeHost(host, ['keepalived_script', ...users]),
+    files: [joinLines(host, lines)],
+    args: [{ path: host.name, line: 1, text: `--config-id=${id}` }],
+    env: [],
+    fileSystem: { find: async (path) => [{ path, text: await ask(host, ['sh', '-c', SHOW_SCRIPT, 'sh', path]) }] },
+  };
+  // The parser reads the scripts now, while the host is connected, and keeps them.
+  if ((await parseKeepalived(launch)).instances.length === 0) throw unread(host, program);
+  return launch;
 }
 
-/** The settings of a vip-manager, but for one that follows the leader of `strangers`. @throws Unread */
+/** Reads a vip-manager's settings, unless it follows the leader of `strangers`. @throws Unread */
 export async function readVipManagerOf(
   host: Host,
   program: HostProgram,
   strangers: readonly Patroni[],
-): Promise<VipManagerSource[]> {
-  const entries = (await readVipManagerEntries(host.remote, program)).map((one) => withHost(host, one));
+): Promise<Launch[]> {
+  const entries = await readVipManagerEntries(host.remote, program);
   const { ip, key } = readVipManager(entries);
   if (!ip) throw unread(host, program);
   if (strangers.some(({ values }) => key?.value.split('/').includes(scalarText(values['scope'])))) return [];
-  return [{ path: ip.path, entries, onHost: addressesOf(host) }];
+  const args = entries.map(({ name, value, path, line }) => ({
+    path: `${host.name}:${path}`,
+    line,
+    text: `--${name}=${value}`,
+  }));
+  return [
+    {
+      program: 'vip-manager',
+      host: await describeHost(host, []),
+      files: [],
+      args,
+      env: [],
+      fileSystem: openDeployedFiles([]),
+    },
+  ];
 }
 
-function withHost<T extends { path: string }>({ name }: Host, one: T): T {
-  return { ...one, path: `${name}:${one.path}` };
+function joinLines({ name }: Host, lines: readonly FileLine[]): SourceFile {
+  const origins = lines.map(({ path, line }) => ({ path: `${name}:${path}`, line }));
+  return { path: origins[0]?.path ?? name, text: lines.map(({ text }) => text).join('\n'), origins };
 }
 
-function addressesOf({ name, addresses }: Host): Pick<Host, 'name' | 'addresses'> {
-  return { name, addresses };
+async function describeHost(host: Host, users: readonly string[]): Promise<SourceHost> {
+  const rows = [...(await ask(host, ['sh', '-c', SHOW_HOST, 'sh', ...users])).matchAll(/^(.*):(\d+)$/gm)];
+  const select = (isKernel: boolean): Map<string, number> =>
+    new Map(
+      rows.flatMap(([, name = '', value]) =>
+        name.includes('/') === isKernel ? [[name.replaceAll('/', '.'), Number(value)]] : [],
+      ),
+    );
+  return { name: host.name, addresses: host.addresses, sysctls: select(true), userIds: select(false) };
 }
 
 function unread(host: Host, { name }: HostProgram): Unread {

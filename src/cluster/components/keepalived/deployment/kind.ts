@@ -1,10 +1,10 @@
 import type { ProgramKind } from '../../../deployment/program-kind.js';
 import { isKeepalivedFile } from './detect.js';
+import { collectKeepalived } from './parse.js';
 
 export const KEEPALIVED_KIND: ProgramKind = {
   name: 'keepalived',
   detect: isKeepalivedFile,
-  // OLD PATH
-  collect: () => Promise.resolve([]),
+  collect: collectKeepalived,
   translate: ({ virtualIp }) => virtualIp.twin,
 };

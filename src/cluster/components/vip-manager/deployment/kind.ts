@@ -1,10 +1,10 @@
 import type { ProgramKind } from '../../../deployment/program-kind.js';
 import { isVipManagerFile } from './detect.js';
+import { collectVipManagers } from './parse.js';
 
 export const VIP_MANAGER_KIND: ProgramKind = {
   name: 'vip-manager',
   detect: isVipManagerFile,
-  // OLD PATH
-  collect: () => Promise.resolve([]),
+  collect: collectVipManagers,
   translate: () => ({}),
 };
