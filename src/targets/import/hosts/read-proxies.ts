@@ -1,3 +1,4 @@
+import { openDeployedFiles } from '../../../cluster/deployment/file-system.js';
 import { USUAL_PORTS } from '../../../cluster/components/usual-ports.js';
 import { sectionsOf } from '../../../cluster/components/haproxy/config-file.js';
 import { writeAndReadListeners } from '../../../cluster/components/haproxy/listeners.js';
@@ -8,7 +9,13 @@ import type { HostProgram } from '../../inspect/survey.js';
 import type { EnvEntry } from '../../../cluster/deployment/env-file.js';
 import { isLocal, parseHost } from '../../../cluster/deployment/addresses.js';
 import { pgbouncerOnHost, portsOfPooler } from '../../../cluster/components/pgbouncer/deployment/source.js';
-import { environmentOf, type HostLine, type JoinedText, type Notes, type ProxyFacts } from '../../../cluster/deployment/host-facts.js';
+import {
+  environmentOf,
+  type HostLine,
+  type JoinedText,
+  type Notes,
+  type ProxyFacts,
+} from '../../../cluster/deployment/host-facts.js';
 import { accessTo, ask, joined, noteChanged, pathFor, readLines, Unread } from './host-files.js';
 import { configPathsIn } from '../../inspect/running.js';
 
@@ -75,7 +82,16 @@ export async function readHaproxy(host: Host, program: HostProgram, signs: Signs
     .filter(([key]) => /^\w+$/.test(key) && new RegExp(`\\b${key}\\b`).test(text))
     .map(([key, value]) => ({ name: key, value, file: environmentOf(host.name, 'HAProxy'), line: 1 }));
   const version = /version (\d+\.\d+\.\d+)/.exec(output)?.[1];
-  return { ...joined(name, lines), host: accessTo(host), unit, executable, paths, env, version };
+  return {
+    ...joined(name, lines),
+    ...{ program: 'haproxy', files: [joined(name, lines)], fileSystem: openDeployedFiles([]) },
+    host: accessTo(host),
+    unit,
+    executable,
+    paths,
+    env,
+    version,
+  };
 }
 
 function hasPatroni({ programs }: Host): boolean {

@@ -1,13 +1,10 @@
-import { readdir, realpath, stat } from 'node:fs/promises';
-import { basename, join } from 'node:path';
+import { basename } from 'node:path';
 import { sectionsOf, tokensOf } from '../config-file.js';
-import { messageOf, UsageError } from '../../../../core/errors.js';
-import { readUserTextOrLatin1 } from '../../../../core/user-text.js';
+import { UsageError } from '../../../../core/errors.js';
+import { locateLine, type SourceFile } from '../../../deployment/source.js';
 
 /** One of the files that HAProxy reads as one configuration. */
-export interface HaproxyText {
-  path: string;
-  text: string;
+export interface HaproxyText extends SourceFile {
   /** The folder that `--haproxy` names, if the file was found in one. */
   folder?: string;
 }
@@ -15,37 +12,11 @@ export interface HaproxyText {
 /** Files in the order of reading. Their lines are numbered through, as in `joinedText`. */
 export interface HaproxyFiles {
   files: readonly HaproxyText[];
+  /** Other hosts may have files of the same names. */
+  hasNamesakes?: boolean;
 }
 
 const INVALID = { code: 'IMPORT_HAPROXY' };
-
-/**
- * Reads files and folders as `haproxy -f` does (management guide, "Starting HAProxy"). A file that is named twice is
- * read once. @throws UsageError, also if there is no file.
- */
-export async function readHaproxyFiles(paths: readonly string[]): Promise<HaproxyText[]> {
-  const files = new Map<string, HaproxyText>();
-  for (const file of (await Promise.all(paths.map(filesAt))).flat()) {
-    // A pipe has no real path.
-    const key = await realpath(file.path).catch(() => file.path);
-    if (!files.has(key)) files.set(key, { ...file, text: await readUserTextOrLatin1(file.path, 'a haproxy.cfg') });
-  }
-  if (files.size === 0)
-    throw new UsageError(`expected a haproxy.cfg, got ${paths.join(', ')}, which has no file *.cfg`, INVALID);
-  return [...files.values()];
-}
-
-async function filesAt(path: string): Promise<Omit<HaproxyText, 'text'>[]> {
-  const isFolder = async (one: string): Promise<boolean> => (await stat(one).catch(() => null))?.isDirectory() ?? false;
-  if (!(await isFolder(path))) return [{ path }];
-  const names = await readdir(path).catch((error: unknown) => {
-    throw new UsageError(`cannot read the folder ${path}: ${messageOf(error)}`, { ...INVALID, cause: error });
-  });
-  const files = [];
-  for (const name of names.filter((one) => /^[^.].*\.cfg$/s.test(one)).toSorted())
-    if (!(await isFolder(join(path, name)))) files.push({ path: join(path, name), folder: path });
-  return files;
-}
 
 export function joinedText({ files }: HaproxyFiles): string {
   return files.map(({ text }) => text).join('\n');
@@ -54,12 +25,12 @@ export function joinedText({ files }: HaproxyFiles): string {
 /** The file that has a line of the joined text, and the line's number there. */
 export function fileLineOf({ files }: HaproxyFiles, number: number): { path: string; line: number } {
   let line = number;
-  for (const { path, text } of files.slice(0, -1)) {
-    const count = text.split('\n').length;
-    if (line <= count) return { path, line };
+  for (const file of files) {
+    const count = file.text.split('\n').length;
+    if (line <= count || file === files.at(-1)) return locateLine(file, line);
     line -= count;
   }
-  return { path: files.at(-1)?.path ?? '', line };
+  return { path: '', line };
 }
 
 /** "conf.d/reads.cfg:12" */
@@ -71,8 +42,9 @@ export function exactPlace(source: HaproxyFiles, number: number): string {
 /** As `exactPlace`, without the folder unless two files have that name. */
 export function shortPlace(source: HaproxyFiles, number: number): string {
   const { path, line } = fileLineOf(source, number);
-  const namesakes = source.files.filter((one) => basename(one.path) === basename(path));
-  return `${namesakes.length > 1 ? path : basename(path)}:${line}`;
+  const isAmbiguous =
+    source.hasNamesakes || source.files.filter((one) => basename(one.path) === basename(path)).length > 1;
+  return `${isAmbiguous ? path : basename(path)}:${line}`;
 }
 
 /**
@@ -81,7 +53,8 @@ export function shortPlace(source: HaproxyFiles, number: number): string {
  */
 export function refuseMisfits(source: HaproxyFiles, lines: readonly string[]): void {
   const sections = sectionsOf(lines.join('\n'));
-  const fileOf = ({ number }: { number: number }): string => fileLineOf(source, number).path;
+  const owners = source.files.flatMap(({ text }, index) => text.split('\n').map(() => index));
+  const fileOf = ({ number }: { number: number }): number | undefined => owners[number - 1];
   for (const section of sections) {
     const { kind, name, number } = section;
     const stray = section.lines.find((line) => fileOf(line) !== fileOf(section) && !line.words[0]?.startsWith('.'));
@@ -97,7 +70,7 @@ export function refuseMisfits(source: HaproxyFiles, lines: readonly string[]): v
     const twice = `expected one ${kind} ${name}, got a second; the first is at ${exactPlace(source, first.number)}`;
     throw new UsageError(`${exactPlace(source, number)}:1: ${twice}`, {
       ...INVALID,
-      hint: 'All files of --haproxy are read as those of one HAProxy. Give the files of another host in a command of their own.',
+      hint: 'These files are read as parts of one configuration. Give the whole configuration of each host a --haproxy of its own.',
     });
   }
 }

@@ -1,3 +1,5 @@
+import { UsageError } from '../../../../core/errors.js';
+import { servesDatabase } from './collect.js';
 import { isIP } from 'node:net';
 import { LOOPBACK, parseEndpoints } from '../../../deployment/addresses.js';
 import { variablesOf } from '../../../deployment/env-file.js';
@@ -5,7 +7,7 @@ import type { StackSource } from '../../../deployment/from-stack.js';
 import type { Loading, ParsedFiles } from '../../../deployment/load.js';
 import type { TwinPart } from '../../../deployment/program-kind.js';
 import { Findings, Section } from '../../../deployment/section.js';
-import type { Source } from '../../../deployment/source.js';
+import { findLaunches, type Source } from '../../../deployment/source.js';
 import { settingsForRelease } from '../../../deployment/versions.js';
 import type { Program } from '../../../topology/programs/program.js';
 import { readDynamicConfig } from '../../patroni/dynamic-config.js';
@@ -14,8 +16,8 @@ import type { Mapping } from '../../patroni/values.js';
 import { portsOfPooler } from '../../pgbouncer/deployment/source.js';
 import { hasFirstAddress } from '../../vip/deployment/take-programs.js';
 import { type Bind, bindsOf, withBinds } from './binds.js';
-import { type ImportedProxies, type ProxySources, importProxies, readProxies } from './proxies.js';
-import type { HaproxyReading } from './source.js';
+import { type ImportedProxies, type ProxySources, importProxies } from './proxies.js';
+import { parseHaproxyFiles, type HaproxyReading } from './source.js';
 
 export type ParsedHaproxy = ProxySources;
 
@@ -29,12 +31,26 @@ export function parseHaproxyLaunches(
   _findings: Findings,
   { patroni, pgbouncer }: Omit<ParsedFiles, 'haproxy'>,
 ): Promise<ParsedHaproxy> {
-  const { hosts, old, cluster, releases, refusesBroken } = source;
-  return readProxies(old.sources, pgbouncer, variablesOf(old.env), {
-    keepsBroken: !refusesBroken,
-    release: releases?.haproxy,
-    knowsVariables: hosts !== undefined || old.envFiles.length > 0,
-    ...readingFor(patroni.nodes, cluster?.config ?? patroni.shown?.values),
+  const { hosts, via, cluster, releases, refusesBroken } = source;
+  const [launch] = findLaunches(source, 'haproxy').filter(({ host, files }) => !host || servesDatabase(files));
+  if (!launch && via?.length)
+    throw new UsageError('expected the files of an HAProxy with --via, got none', {
+      hint: 'In a twin, --via chooses among the ports of HAProxy. Add --haproxy FILE, or its host to --ssh.',
+    });
+  const haproxy =
+    launch &&
+    parseHaproxyFiles(launch.files, variablesOf(launch.env), {
+      via,
+      pooler: pgbouncer.map(portsOfPooler)[0],
+      keepsBroken: !refusesBroken,
+      release: launch.release ?? releases?.haproxy,
+      knowsVariables: hosts !== undefined || launch.env.length > 0,
+      ...readingFor(patroni.nodes, cluster?.config ?? patroni.shown?.values),
+    });
+  return Promise.resolve({
+    haproxy: haproxy && { ...haproxy, hasNamesakes: hosts !== undefined },
+    poolers: pgbouncer,
+    via,
   });
 }
 

@@ -1,5 +1,3 @@
-import { UsageError } from '../../../../core/errors.js';
-import type { Sources } from '../../../../targets/import/import-stack.js';
 import type { Members } from '../../../deployment/members.js';
 import type { Network } from '../../../deployment/network.js';
 import type { Change } from '../../../topology/changes.js';
@@ -12,12 +10,12 @@ import { NO_HTTP_CHECK, passedBy } from '../health-check.js';
 import { useOf } from '../listeners.js';
 import { isPooled } from './choice.js';
 import { rewriteHaproxy } from './file.js';
-import { readHaproxyFiles, shortPlace } from './files.js';
+import { shortPlace } from './files.js';
 import type { LineContext } from './lines.js';
 import { planHaproxy, type HaproxyPlan } from './plan.js';
 import { assumedConditions } from './release.js';
 import type { PlacedServer } from './servers.js';
-import { parseHaproxyFiles, type HaproxyReading, type HaproxySource } from './source.js';
+import type { HaproxySource } from './source.js';
 
 export interface ProxySources {
   haproxy: HaproxySource | undefined;
@@ -40,25 +38,6 @@ export interface ImportedProxies {
   changes: Change[];
   /** For each line of `parts.haproxy`, the number of the user's line. */
   haproxyLines: number[];
-}
-
-/** @throws UsageError for a file that is not what it should be. */
-export async function readProxies(
-  { haproxy: paths, hosts, via }: Pick<Sources, 'haproxy' | 'hosts' | 'via'>,
-  poolers: readonly PgbouncerSource[],
-  variables: Readonly<Record<string, string>>,
-  known: HaproxyReading,
-): Promise<ProxySources> {
-  const reading = { ...known, via, pooler: poolers.map(portsOfPooler)[0] };
-  const [proxy] = hosts?.proxies ?? [];
-  const files =
-    paths === undefined ? proxy && [{ path: proxy.path, text: proxy.text }] : await readHaproxyFiles([paths].flat());
-  if (files) return { haproxy: parseHaproxyFiles(files, variables, reading), poolers, via };
-  if (via?.length)
-    throw new UsageError('expected the files of an HAProxy with --via, got none', {
-      hint: 'In a twin, --via chooses among the ports of HAProxy. Add --haproxy FILE, or its host to --ssh.',
-    });
-  return { haproxy: undefined, poolers };
 }
 
 /**
