@@ -3,6 +3,7 @@ import type { WalReport } from '../state/lasting-troubles.js';
 import type { Change } from '../topology/changes.js';
 import type { Legend, NodeLayout, PodLayout, Unit } from '../topology/layout.js';
 import type { EnvEntry } from './env-file.js';
+import type { Launch, SourceHost } from './source.js';
 import type { EtcdSource } from '../components/etcd/deployment/source.js';
 import type { Endpoint } from './addresses.js';
 import type { VipSources } from '../components/vip/deployment/sources.js';
@@ -49,10 +50,8 @@ export interface UnitFacts {
   places: Legend['places'];
 }
 
-export interface NodeFacts {
-  host: HostAccess;
-  /** The names and addresses of its host. */
-  aliases: string[];
+export interface NodeFacts extends Launch {
+  host: HostAccess & SourceHost;
   user: string;
   python: string | undefined;
   files: HostFile[];

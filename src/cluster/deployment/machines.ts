@@ -6,6 +6,7 @@ import { sectionOf } from '../components/patroni/values.js';
 import type { NodeFacts } from './host-facts.js';
 import type { KnownMember } from './members.js';
 import type { Section } from './section.js';
+import type { Launch } from './source.js';
 import { decidedText, isLocal, LOOPBACK, parseEndpoints, parseHost, type Endpoint } from './addresses.js';
 
 export const SECTION_OF = { postgres: 'postgresql', rest: 'restapi' } as const;
@@ -26,7 +27,14 @@ export interface Machine extends Record<ServiceName, Service> {
   addresses: string[];
   /** The address by which only HAProxy knows it. The nodes may use another network. */
   alias?: string;
+  launch?: Launch | undefined;
   onHost?: NodeFacts | undefined;
+}
+
+/** Returns the names that a repository gives a node's host. A running host also has addresses that are not its alone. */
+export function listDeclaredNames({ launch, onHost }: Machine): string[] {
+  const names = launch?.host && !onHost ? [launch.host.name, ...launch.host.addresses] : [];
+  return names.map((name) => parseHost(name) ?? name).filter((name) => !isLocal(name));
 }
 
 /** `running` is the member as a running cluster lists it. */
@@ -56,6 +64,7 @@ function readService(file: Section | undefined, service: ServiceName): Service {
 export function isTrial(machines: readonly Machine[], servers: readonly Server[]): boolean {
   const [first] = machines;
   if (!first || machines.some(({ postgres }) => postgres.announces?.host !== LOOPBACK)) return false;
+  if (new Set(machines.map((one) => listDeclaredNames(one)[0])).size > 1) return false;
   if (machines.length > 1) return new Set(machines.map(({ postgres }) => postgres.announces?.port)).size > 1;
   const dcs = DCS_SECTIONS.flatMap((name) =>
     ['host', 'hosts', 'url'].flatMap((key) => listOf(valueAt(first.file?.values, [name, key]))),
@@ -71,7 +80,10 @@ export function ownAddresses(machine: Machine, all: readonly Machine[], servers:
     claimsOf(one).filter((claim) => claim === host).length +
     Number(one.name === host.split('.')[0]) +
     Number(servers.some((server) => server.name === one.name && parseHost(server.host) === host));
+  const declared = listDeclaredNames(machine);
+  const foreign = all.map(listDeclaredNames).flatMap((names) => (names[0] === declared[0] ? [] : names));
   const isCopied = (host: string): boolean => {
+    if (foreign.includes(host) || declared.includes(host)) return foreign.includes(host);
     const rivals = all.filter((one) => one === machine || (claimsOf(one).includes(host) && hasSamePorts(one, machine)));
     return rivals.toSorted((a, b) => evidence(b, host) - evidence(a, host))[0] !== machine;
   };
@@ -86,7 +98,7 @@ export function ownAddresses(machine: Machine, all: readonly Machine[], servers:
   const [surest = ''] = own;
   const isTypo = (host: string): boolean =>
     hasOneNetwork && isIP(host) !== 0 && isIP(host) === isIP(surest) && weight(host) === 1 && weight(surest) > 1;
-  return own.filter((host) => !isTypo(host));
+  return [...new Set([...own.filter((host) => !isTypo(host)), ...declared.filter((host) => !isCopied(host))])];
 }
 
 /** An address in `listen` counts twice: a server does not start with a wrong one. */

@@ -48,7 +48,9 @@ export class Network {
     return found.length > 0
       ? found
       : this.machines.filter(({ name, alias, onHost }) =>
-          [name, alias, ...(onHost?.aliases ?? [])].some((one) => one && isSameHost(one.toLowerCase(), host)),
+          [name, alias, onHost?.host.name, ...(onHost?.host.addresses ?? [])].some(
+            (one) => one && isSameHost(one.toLowerCase(), host),
+          ),
         );
   }
 

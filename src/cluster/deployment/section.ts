@@ -1,3 +1,4 @@
+import { basename } from 'node:path';
 import { UsageError } from '../../core/errors.js';
 import { SLOT_KEYS } from '../components/patroni/ignored.js';
 import { scalarText, sectionOf, type Mapping } from '../components/patroni/values.js';
@@ -5,6 +6,7 @@ import type { Change } from '../topology/changes.js';
 import { isMapping } from '../topology/pass-through-settings.js';
 import { PATRONI_FILE, renderingHint } from './foreign-files.js';
 import { placeholderIn } from './placeholders.js';
+import { locateLine, type SourceFile } from './source.js';
 
 /** What became of a setting. */
 export type Reason = Omit<Change, 'at' | 'was'>;
@@ -13,6 +15,8 @@ export type Reason = Omit<Change, 'at' | 'was'>;
 export interface Place {
   at: string;
   exact: string;
+  /** A tool has made the text, so a placeholder in it is a value that cannot be known. */
+  isRendered?: boolean;
 }
 
 export const MALFORMED: Reason = { why: 'left out: Patroni fails on it in this form' };
@@ -25,6 +29,21 @@ export class Findings {
   /** Where each value that was carried over stands, by its path in its source. */
   readonly origins: { setting: string; at: string }[] = [];
   readonly problems = new Set<string>();
+  private readonly shortPaths = new Set<string>();
+
+  /** Makes `locate` call these files by their base names, where those differ. */
+  shortenPaths(files: readonly SourceFile[]): void {
+    const paths = [...new Set(files.flatMap((file) => file.origins?.map(({ path }) => path) ?? file.path))];
+    for (const path of paths)
+      if (paths.every((other) => other === path || basename(other) !== basename(path))) this.shortPaths.add(path);
+  }
+
+  /** Returns the place that a person edits to change a line of a file's text. */
+  locate(file: SourceFile, lineOfText: number, column = 1): Place {
+    const { path, line } = locateLine(file, lineOfText);
+    const at = `${this.shortPaths.has(path) ? basename(path) : path}:${line}`;
+    return { at, exact: `${path}:${line}:${column}`, ...(file.renderedBy && { isRendered: true }) };
+  }
 
   /** Notes what no source tells. Only a `premise` lets the objectives be decided. */
   assume(was: string, what: string, typed: Omit<Reason, 'why'> = {}): void {
@@ -71,21 +90,24 @@ export class Section {
     return this.locate([...this.path, ...keys]);
   }
 
-  /** Whether a value that the twin needs is filled in. If not, that is recorded as a problem. */
+  /** Whether a value that the twin needs is filled in. If not, that is recorded as a problem or an assumption. */
   require(key: string): boolean {
     const placeholder = placeholderIn(scalarText(this.values[key]));
     if (placeholder === undefined) return true;
-    this.refuse(
-      key,
-      `expected a value for ${key}, got the placeholder ${placeholder}: fill in the variable, here or with --env-file`,
-    );
+    if (this.place(key).isRendered)
+      this.note(key, { why: 'assumed: the default, since its value is not known', kind: 'assumed', name: key });
+    else
+      this.refuse(
+        key,
+        `expected a value for ${key}, got the placeholder ${placeholder}: fill in the variable, here or with --env-file`,
+      );
     return false;
   }
 
   /** Returns a value for the twin, and records its origin. */
   take(key: string): unknown {
-    if (key in this.values && this.require(key))
-      this.findings.origins.push({ setting: [...this.path, key].join('.'), at: this.place(key).at });
+    if (!(key in this.values) || !this.require(key)) return undefined;
+    this.findings.origins.push({ setting: [...this.path, key].join('.'), at: this.place(key).at });
     return this.values[key];
   }
 

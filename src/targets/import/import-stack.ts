@@ -31,8 +31,6 @@ export interface Sources {
   rest?: HttpEndpoint | undefined;
   /** Paths. */
   patroni?: string | readonly string[] | undefined;
-  /** Further nodes, each with the paths of its files. */
-  nodeFiles?: readonly (readonly string[])[] | undefined;
   showConfig?: string | undefined;
   envFile?: readonly string[] | undefined;
   /** Files and folders, as after `haproxy -f`. */

@@ -28,7 +28,7 @@ export type FileOptions = Partial<Record<FileKind, string | readonly string[] | 
 
 export interface FoundSources {
   /** Those of the options, and those that were found. `stack`: a stack file, where there is nothing else. */
-  sources: Pick<Sources, FileKind | 'nodeFiles' | 'deployed'> & { stack?: string };
+  sources: Pick<Sources, FileKind | 'found' | 'deployed'> & { stack?: string };
   files: FileList;
 }
 
@@ -101,7 +101,8 @@ class Choice {
     };
     this.take('patroni', nodes.flat());
     this.sources.patroni = this.options.patroni;
-    if (nodes.length > 0) this.sources.nodeFiles = nodes.map((node) => node.map(({ path }) => path));
+    if (nodes.length > 0)
+      this.sources.found = { ...this.sources.found, patroni: nodes.map((node) => node.map(({ path }) => path)) };
     this.takeOne('showConfig', (await of('showConfig')).map(dynamicInstance), 'patroni.dynamic.json');
     this.takeOne('haproxy', haproxyInstances(await of('haproxy'), this.leave), 'haproxy.cfg');
     const poolers = await mainFiles('pgbouncer', await of('pgbouncer'));

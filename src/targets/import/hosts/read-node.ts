@@ -7,8 +7,15 @@ import type { HostProgram } from '../../inspect/survey.js';
 import type { EnvEntry } from '../../../cluster/deployment/env-file.js';
 import { parseEndpoints } from '../../../cluster/deployment/addresses.js';
 import { nodeSection } from '../../../cluster/components/patroni/deployment/file.js';
+import { openDeployedFiles } from '../../../cluster/deployment/file-system.js';
 import { Findings } from '../../../cluster/deployment/section.js';
-import { environmentOf, type HostFile, type HostLine, type NodeFacts, type Notes } from '../../../cluster/deployment/host-facts.js';
+import {
+  environmentOf,
+  type HostFile,
+  type HostLine,
+  type NodeFacts,
+  type Notes,
+} from '../../../cluster/deployment/host-facts.js';
 import {
   accessTo,
   ask,
@@ -57,7 +64,7 @@ export async function readPatroni(machine: Host, program: HostProgram): Promise<
   const env = Object.entries(program.environment)
     .filter(([name]) => name.startsWith('PATRONI_'))
     .map(([name, value]) => ({ name, value, file: environmentOf(host.name, 'Patroni'), line: 1 }));
-  return { host, program, path, files, env, values: nodeSection(files, env, new Findings()).values };
+  return { host, program, path, files, env, values: nodeSection({ files, env }, new Findings()).values };
 }
 
 /** Undefined for a Patroni that is packed into one binary. */
@@ -98,8 +105,9 @@ export async function readNode(patroni: Patroni, notes: Notes): Promise<NodeFact
   const beside = [program.argv[scriptAt(program)], program.argv[0]].find((word) => word?.includes('/'));
   const ctl = beside === undefined ? 'patronictl' : pathFor(program, `${posix.dirname(beside)}/patronictl`);
   return {
-    host: accessTo(host),
-    aliases: [host.name, ...host.addresses],
+    program: 'patroni',
+    fileSystem: openDeployedFiles([]),
+    host: { ...accessTo(host), addresses: host.addresses },
     user: program.user,
     python: pythonOf(program),
     files,

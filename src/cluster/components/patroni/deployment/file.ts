@@ -1,25 +1,12 @@
 import { basename } from 'node:path';
 import { SCALAR_NAMES } from '../dynamic-config.js';
-import {
-  DCS_SECTIONS,
-  memberName,
-  pathOfVariable,
-  withEnvironment,
-} from '../node-config.js';
+import { DCS_SECTIONS, memberName, pathOfVariable, withEnvironment } from '../node-config.js';
 import { scalarText, sectionOf, type Mapping } from '../values.js';
 import { withNewNames } from '../versions.js';
 import { UsageError } from '../../../../core/errors.js';
 import { envFilesOfHosts, variablesOf, type EnvEntry } from '../../../deployment/env-file.js';
-import type { HostFacts } from '../../../deployment/host-facts.js';
-import {
-  fileSection,
-  INVALID,
-  mergedSection,
-  parse,
-  readTexts,
-  type PatroniPath,
-  type Text,
-} from './source.js';
+import { findLaunches, type Launch, type Source, type SourceFile } from '../../../deployment/source.js';
+import { fileSection, INVALID, mergedSection, parse } from './source.js';
 import { fillIn, placeholderIn } from '../../../deployment/placeholders.js';
 import { Section, type Findings, type Place } from '../../../deployment/section.js';
 
@@ -27,53 +14,86 @@ import { Section, type Findings, type Place } from '../../../deployment/section.
 export interface PatroniFiles {
   /** Each node's own configuration. */
   nodes: Section[];
+  /** The launch of each of `nodes`. */
+  launches: ReadonlyMap<Section, Launch>;
   /** The output of `patronictl show-config`. */
   shown: Section | undefined;
-  /** Only of files on this machine: their texts, and the variables of each node. */
-  texts?: Text[];
-  envOfNodes?: EnvEntry[][];
+  texts: SourceFile[];
+  envOfNodes: EnvEntry[][];
 }
 
-/**
- * Reads patroni.yml files and the output of `patronictl show-config`, which it tells apart by their keys.
- * @throws UsageError `IMPORT_PATRONI`
- */
-export async function readPatroniFiles(
-  { patroni, showConfig }: { patroni: readonly PatroniPath[]; showConfig: string | undefined },
-  envFiles: readonly EnvEntry[][],
-  findings: Findings,
-): Promise<PatroniFiles> {
-  const env = envFiles.flat();
-  const paths = [...new Set([...patroni, ...(showConfig === undefined ? [] : [showConfig])])];
-  const texts = await readTexts(paths);
-  const [shown, second] = texts
-    .flatMap((own) => (own.length === 1 ? own : []))
-    .filter((one) => isDynamic(parse(one, env).values, one.path) || one.path === showConfig);
+/** Tells the files of a launch apart by their names. */
+export function classifyFile({ path, deployedAt = path }: SourceFile): 'config' | 'hba' | 'unit' {
+  if (/\.(ya?ml|json)(\.\w+)?$/.test(deployedAt)) return 'config';
+  if (/hba[^/]*$/.test(deployedAt)) return 'hba';
+  return /\.service(\.\w+|\.d\/[^/]+)?$/.test(deployedAt) ? 'unit' : 'config';
+}
+
+/** Whether a loose file is the output of `patronictl show-config`, which `--patroni` takes too. @throws UsageError */
+export function holdsDynamicConfig({
+  host,
+  files: [file, second],
+  env,
+}: Pick<Launch, 'host' | 'files' | 'env'>): boolean {
+  if (host || !file || second || classifyFile(file) !== 'config') return false;
+  return isDynamic(parse(file, env).values, file.path);
+}
+
+/** Parses each node's configuration, and the dynamic one. @throws UsageError `IMPORT_PATRONI` */
+export async function parsePatroniFiles(source: Source, findings: Findings): Promise<PatroniFiles> {
+  const all = findLaunches(source, 'patroni');
+  const own = await Promise.all(
+    all.filter((one) => !holdsDynamicConfig(one)).map((one) => addNamedFiles(one, findings)),
+  );
+  const given = all.filter(holdsDynamicConfig).flatMap(({ files }) => files);
+  const [shown, second] = [...given.filter(({ path }) => path !== source.dynamic?.path), source.dynamic];
   if (second)
     throw new UsageError(`${second.path}:1:1: expected one output of patronictl show-config, got a second`, INVALID);
-  const own = texts.filter(([first]) => first !== shown);
-  const pairs = pairWithEnv(own, envFiles);
-  const nodes = pairs.map(([text, entries]) => nodeSection(text, entries, findings));
+  const texts = [...own.flatMap(({ files }) => files), ...(shown ? [shown] : [])];
+  if (!source.hosts) findings.shortenPaths(texts);
+  const envOfNodes = own.flatMap(({ host, env }) => (host ? [] : [[...env]]));
+  if (shown && !source.hosts) isDynamic(parse(shown, envOfNodes.flat()).values, shown.path);
+  const launches = new Map(
+    own
+      .map((one) => [nodeSection(one, findings), one] as const)
+      .filter(([{ keys }, { host }]) => host ?? keys.length > 0),
+  );
   findings.refuseProblems();
-  for (const { name, file, line } of env) {
-    const why = whyUnread(name, own.length > 0);
-    if (why && !texts.flat().some(({ text }) => text.includes(name)))
-      findings.changes.push({ at: `${basename(file)}:${line}`, was: name, why: `left out: ${why}` });
+  for (const { env, files } of source.hosts ? [] : own) {
+    for (const { name, file, line } of env) {
+      const why = whyUnread(name, files.length > 0);
+      if (why && !texts.some(({ text }) => text.includes(name)))
+        findings.changes.push({
+          at: `${basename(file)}:${line}`,
+          was: name,
+          why: `left out: ${why}`,
+          ...(name.startsWith('PATRONI_') ? { kind: 'ignored' } : { kind: 'unread', name }),
+        });
+    }
   }
   return {
-    nodes: nodes.filter(({ keys }) => keys.length > 0),
-    shown: shown && fileSection(shown, env, findings),
-    texts: texts.flat(),
-    envOfNodes: pairs.map(([, entries]) => entries),
+    nodes: [...launches.keys()],
+    launches,
+    shown: shown && fileSection(shown, envOfNodes.flat(), findings),
+    texts,
+    envOfNodes,
   };
 }
 
-/** As `readPatroniFiles`, for what the hosts have told. */
-export function patroniFilesOf({ nodes, saved }: HostFacts, findings: Findings): PatroniFiles {
-  return {
-    nodes: nodes.map(({ files, env }) => nodeSection(files, env, findings)),
-    shown: saved && fileSection(saved, [], findings),
-  };
+/** Returns the launch with the file or directory that its command line names, unless it has a configuration already. */
+async function addNamedFiles(launch: Launch, findings: Findings): Promise<Launch> {
+  const named = launch.args?.find(({ text }) => !text.startsWith('-'));
+  if (!named || launch.files.some((file) => classifyFile(file) === 'config')) return launch;
+  const found = await Promise.all(['', '/*.y*ml'].map((ending) => launch.fileSystem.find(named.text + ending, named)));
+  if (found.flat().length === 0)
+    findings.changes.push({
+      at: `${basename(named.path)}:${named.line}`,
+      was: named.text,
+      why: 'left out: Patroni reads this file, and no source has it',
+      kind: 'unread',
+      name: basename(named.text),
+    });
+  return { ...launch, files: [...found.flat(), ...launch.files] };
 }
 
 function whyUnread(name: string, hasFile: boolean): string | undefined {
@@ -89,7 +109,7 @@ function whyUnread(name: string, hasFile: boolean): string | undefined {
  * Env files apply to all nodes, unless each node has one in a folder of its own, or several set PATRONI_NAME or fill in
  * one `name:`. Each of those is one node. @throws UsageError
  */
-export function pairWithEnv<File extends Pick<Text, 'path' | 'text'>>(
+export function pairWithEnv<File extends Pick<SourceFile, 'path' | 'text'>>(
   texts: readonly File[][],
   envFiles: readonly EnvEntry[][],
 ): [File[], EnvEntry[]][] {
@@ -127,12 +147,17 @@ export function pairWithEnv<File extends Pick<Text, 'path' | 'text'>>(
 }
 
 /** The configuration that a Patroni makes of its files and variables. */
-export function nodeSection(texts: readonly Text[], env: readonly EnvEntry[], findings: Findings): Section {
+export function nodeSection({ files, env, host }: Pick<Launch, 'files' | 'env' | 'host'>, findings: Findings): Section {
+  const texts = files.filter((file) => classifyFile(file) === 'config');
   // Patroni reads this variable only without a file, and then no other.
   const whole = texts.length > 0 ? undefined : env.findLast(({ name }) => name === 'PATRONI_CONFIGURATION');
   if (whole) {
     const { file: path, line, value } = whole;
-    return fileSection({ path, label: basename(path), text: '\n'.repeat(line - 1) + value }, env, findings);
+    const file: SourceFile = host
+      ? { path, text: value, origins: [{ path, line }], renderedBy: 'Compose' }
+      : { path, text: '\n'.repeat(line - 1) + value };
+    findings.shortenPaths([file]);
+    return fileSection(file, env, findings);
   }
   const file = mergedSection(texts, env, findings);
   const settings = env.flatMap((entry) => {
@@ -141,8 +166,12 @@ export function nodeSection(texts: readonly Text[], env: readonly EnvEntry[], fi
   });
   const locate = (path: readonly string[]): Place => {
     const entry = settings.findLast((one) => path.every((key, index) => one.path[index] === key));
-    if (!entry) return file.place(...path);
-    return { at: `${basename(entry.file)}:${entry.line}`, exact: `${entry.file}:${entry.line}:1` };
+    if (!entry) return texts.length === 0 && path.length > 0 ? locate(path.slice(0, -1)) : file.place(...path);
+    return {
+      at: `${basename(entry.file)}:${entry.line}`,
+      exact: `${entry.file}:${entry.line}:1`,
+      isRendered: host !== undefined,
+    };
   };
   return new Section(withEnvironment(file.values, variablesOf(env)), locate, findings);
 }

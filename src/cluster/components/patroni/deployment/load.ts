@@ -19,7 +19,7 @@ import type { RunningCluster } from '../discover.js';
 import { memberName } from '../node-config.js';
 import { BY_ROLE_SINCE, PATRONI_IN, isSince } from '../versions.js';
 import { type TwinDcs, takeDcs } from './dcs.js';
-import { type PatroniFiles, patroniFilesOf, readPatroniFiles, refuseStrangers } from './file.js';
+import { type PatroniFiles, parsePatroniFiles, refuseStrangers } from './file.js';
 import { takeLayout } from './layout/take-layout.js';
 import { assignNodes, nodeFinder } from './nodes.js';
 import { filled, takeSettings } from './settings.js';
@@ -38,16 +38,9 @@ export interface PatroniDeployment {
   twin: TwinPart;
 }
 
-export async function parsePatroniLaunches(
-  { hosts, old: { sources, envFiles }, refusesBroken }: Source,
-  findings: Findings,
-): Promise<ParsedPatroni> {
-  const paths = {
-    patroni: [...(sources.nodeFiles ?? []), ...[sources.patroni ?? []].flat()],
-    showConfig: sources.showConfig,
-  };
-  const files = hosts ? patroniFilesOf(hosts, findings) : await readPatroniFiles(paths, envFiles, findings);
-  if (refusesBroken) refuseStrangers(files.nodes);
+export async function parsePatroniLaunches(source: Source, findings: Findings): Promise<ParsedPatroni> {
+  const files = await parsePatroniFiles(source, findings);
+  if (source.refusesBroken) refuseStrangers(files.nodes);
   findings.refuseProblems();
   return files;
 }
@@ -74,11 +67,11 @@ export async function placeNodes({
   'nodes' | 'servers' | 'etcd' | 'patroni' | 'hosts' | 'virtualIp' | 'haproxy' | 'pgbouncer'
 >): Promise<PlacedNodes> {
   const { cluster, hosts, releases: stated, refusesBroken } = source;
-  const { nodes } = parsed.patroni;
+  const { nodes, launches } = parsed.patroni;
   const members = new Members();
   const running = (cluster?.members ?? []).map(({ name, host = name, port }) => ({ name, host, port }));
   for (const member of running) members.add(member);
-  const files = assignNodes(nodes, members);
+  const files = assignNodes(launches, members);
   const onHosts = new Map(
     [...files].flatMap(([node, file]) => {
       const facts = hosts?.nodes[nodes.indexOf(file)];
@@ -87,7 +80,11 @@ export async function placeNodes({
   );
   const machines = Array.from({ length: Math.max(members.count, files.size) }, (_one, index) =>
     readMachine(`patroni${index + 1}`, files.get(`patroni${index + 1}`), running[index]),
-  ).map((machine) => ({ ...machine, onHost: onHosts.get(machine.node) }));
+  ).map((machine) => ({
+    ...machine,
+    onHost: onHosts.get(machine.node),
+    launch: machine.file && launches.get(machine.file),
+  }));
   const network = new Network(machines, parsed.haproxy.haproxy?.write.servers, virtualIpsOf(parsed.virtualIp));
   const dcs = takeDcs(nodes, parsed.etcd, findings, refusesBroken);
   const topology = await loadTopology(dcs.topology);
@@ -134,7 +131,7 @@ export function resolvePatroni(
   const tlsSources = {
     nodes,
     current: cluster?.config ?? shown?.values,
-    rest: source.old.sources.rest,
+    rest: source.hosts ? undefined : cluster?.rest,
     ...parsed.haproxy,
     etcd: dcs.etcd,
   };
@@ -143,7 +140,7 @@ export function resolvePatroni(
   findings.refuseProblems();
   noteUnknown(
     { rest: cluster, haproxy: parsed.haproxy.haproxy, running: stated },
-    { files: files.size, members: members.count },
+    { files: files.size, members: members.count, isComplete: source.isComplete },
     findings,
   );
   const settings = { ...dcs.settings, ...(maxRate === '' ? {} : { basebackupMaxRate: `${maxRate}B/s` }) };
@@ -176,11 +173,11 @@ function inForce(cluster: RunningCluster | undefined, shown: Section | undefined
 /** What none of the sources says. */
 function noteUnknown(
   { rest, haproxy, running }: { rest: unknown; haproxy: unknown; running: Running | undefined },
-  known: { files: number; members: number },
+  known: { files: number; members: number; isComplete: boolean },
   findings: Findings,
 ): void {
   const { files, members } = known;
-  const countsFiles = rest === undefined && haproxy === undefined;
+  const countsFiles = !known.isComplete && rest === undefined && haproxy === undefined;
   if (countsFiles)
     findings.assume(
       'number of nodes',

@@ -4,16 +4,20 @@ import type { KnownMember, Members } from '../../../deployment/members.js';
 import type { Twin } from './parameters.js';
 import { placeholderIn } from '../../../deployment/placeholders.js';
 import type { Section } from '../../../deployment/section.js';
+import type { Launch } from '../../../deployment/source.js';
 
 /**
  * The twin's node for each file. Adds the files' members, unless those of a running cluster are there already.
  */
-export function assignNodes(files: readonly Section[], members: Members): Map<string, Section> {
+export function assignNodes(launches: ReadonlyMap<Section, Launch>, members: Members): Map<string, Section> {
+  const files = [...launches.keys()];
   const running = members.count;
   const nodes = new Map<string, Section>();
   const unknown: Section[] = [];
   for (const [index, file] of files.entries()) {
-    const member = memberOf(file, files.length > 1 && running === 0 ? `file ${index + 1}` : undefined);
+    const host = launches.get(file)?.host?.name;
+    const fallback = host ?? (files.length > 1 ? `file ${index + 1}` : undefined);
+    const member = memberOf(file, running === 0 ? fallback : undefined, host);
     // Files with the same host are different members all the same.
     const find = (): string | null => (member ? members.find(member, new Set(nodes.keys())) : null);
     if (member && find() === null) members.add(member);
@@ -33,14 +37,14 @@ export function assignNodes(files: readonly Section[], members: Members): Map<st
   return nodes;
 }
 
-function memberOf({ values }: Section, unnamed: string | undefined): KnownMember | undefined {
+function memberOf({ values }: Section, unnamed: string | undefined, ownHost?: string): KnownMember | undefined {
   const filledIn = (text = ''): string | undefined => (text === '' || placeholderIn(text) ? undefined : text);
   const address = filledIn(scalarText(valueAt(values, ['postgresql', 'connect_address'])));
   const [, host, port] = /^\[?(.+?)\]?(?::(\d+))?$/.exec(address ?? '') ?? [];
   const name = filledIn(memberName(values)) ?? unnamed;
   return name === undefined
     ? undefined
-    : { name, host: host ?? name, port: port === undefined ? undefined : Number(port) };
+    : { name, host: host ?? ownHost ?? name, port: port === undefined ? undefined : Number(port) };
 }
 
 /**

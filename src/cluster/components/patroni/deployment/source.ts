@@ -1,13 +1,10 @@
-import { readdir, stat } from 'node:fs/promises';
-import { basename, join } from 'node:path';
 import { patched, valueAt } from '../node-config.js';
 import { parsePyYaml } from '../pyyaml.js';
 import { scalarText, sectionOf } from '../values.js';
 import { UsageError } from '../../../../core/errors.js';
-import { readUserText } from '../../../../core/user-text.js';
 import { variablesOf, type EnvEntry } from '../../../deployment/env-file.js';
 import { PATRONI_FILE, refuseForeignFile, renderingHint } from '../../../deployment/foreign-files.js';
-import { nodesIn } from './directory.js';
+import { locateLine, type SourceFile } from '../../../deployment/source.js';
 import { fillIn, maskPlaceholders, refuseStatements, unmask } from '../../../deployment/placeholders.js';
 import { Section, type Findings, type Place } from '../../../deployment/section.js';
 
@@ -20,33 +17,8 @@ export interface Text {
 
 export const INVALID = { code: 'IMPORT_PATRONI' };
 
-const MAX_FILES = 100;
-
-/** A file, a folder, or the files of one node. */
-export type PatroniPath = string | readonly string[];
-
-/** The files of each node, in the order in which Patroni reads them. @throws UsageError */
-export async function readTexts(paths: readonly PatroniPath[]): Promise<Text[][]> {
-  const groups = await Promise.all(paths.map(async (path) => (typeof path === 'string' ? filesAt(path) : path)));
-  const read = async (path: string): Promise<Text> => {
-    const isUnique = groups.flat().every((other) => other === path || basename(other) !== basename(path));
-    return { path, label: isUnique ? basename(path) : path, text: await readUserText(path, 'a patroni.yml') };
-  };
-  return (await Promise.all(groups.map((files) => Promise.all(files.map(read))))).flatMap(nodesIn);
-}
-
-async function filesAt(path: string): Promise<string[]> {
-  const names = await readdir(path).catch(() => undefined);
-  if (!names) return [path];
-  const named = names.filter((name) => /\.ya?ml$/.test(name)).map((name) => join(path, name));
-  const stats = await Promise.all(named.map((file) => stat(file).catch(() => undefined)));
-  const files = named.filter((_file, index) => stats[index]?.isFile());
-  if (files.length > 0 && files.length <= MAX_FILES) return files.toSorted();
-  throw new UsageError(`expected 1 to ${MAX_FILES} .yml or .yaml files in ${path}, got ${files.length}`, INVALID);
-}
-
 /** The files of one node as one configuration. A value stands in the last file that has it. */
-export function mergedSection(texts: readonly Text[], env: readonly EnvEntry[], findings: Findings): Section {
+export function mergedSection(texts: readonly SourceFile[], env: readonly EnvEntry[], findings: Findings): Section {
   const files = texts.map((text) => fileSection(text, env, findings));
   const values = files.map((file) => file.values).reduce(patched, {});
   for (const file of files.filter(({ values: { name } }) => typeof name === 'string' && name !== values['name']))
@@ -64,17 +36,18 @@ export function mergedSection(texts: readonly Text[], env: readonly EnvEntry[], 
 }
 
 /** One file, with its variables filled in. */
-export function fileSection(text: Text, env: readonly EnvEntry[], findings: Findings): Section {
-  const { values, at, replaced } = parse(text, env);
+export function fileSection(file: SourceFile, env: readonly EnvEntry[], findings: Findings): Section {
+  const { values, at, replaced } = parse(file, env);
   for (const { key, line } of replaced)
     findings.changes.push({
-      at: `${text.label}:${line}`,
+      at: findings.locate(file, line).at,
+      kind: 'ignored',
       was: key,
       why: 'left out: the key stands twice, and the last one wins',
     });
   const locate = (path: readonly string[]): Place => {
     const { line, column } = at(path);
-    return { at: `${text.label}:${line}`, exact: `${text.path}:${line}:${column}` };
+    return findings.locate(file, line, column);
   };
   for (const [path, was] of placeholdersOf(values))
     findings.changes.push({ at: locate(path).at, was, why: 'not filled in: the twin does without it', routine: true });
@@ -100,11 +73,30 @@ const TRAPS: readonly [RegExp, string][] = [
   [/^(?=\$\{\w+\} *$)/, 'expected YAML, got a placeholder: fill in the variable, here or with --env-file'],
 ];
 
-/** @throws UsageError `IMPORT_PATRONI` */
-export function parse({ path, text }: Text, env: readonly EnvEntry[]) {
+/** By file, and by its text with the variables filled in. */
+const PARSED = new WeakMap<SourceFile, Map<string, ReturnType<typeof parseFilled>>>();
+
+/** Parses a file with its variables filled in. Positions are those in its text. @throws UsageError `IMPORT_PATRONI` */
+export function parse(file: SourceFile | Text, env: readonly EnvEntry[]): ReturnType<typeof parseFilled> {
+  const filled = fillIn(file.text, variablesOf(env));
+  const known = PARSED.get(file) ?? new Map<string, never>();
+  try {
+    const parsed = known.get(filled) ?? parseFilled(file, filled);
+    PARSED.set(file, new Map([...known, [filled, parsed]]));
+    return parsed;
+  } catch (error) {
+    if (error instanceof UsageError && error.message.startsWith(`${file.path}:`))
+      error.message = error.message.replace(/^.*?:(\d+)(?=:\d+: )/, (_all, number: string) => {
+        const { path, line } = locateLine(file, Number(number));
+        return `${path}:${line}`;
+      });
+    throw error;
+  }
+}
+
+function parseFilled({ path, text }: SourceFile, filled: string) {
   refuseForeignFile(text, path, PATRONI_FILE, INVALID.code);
   refuseStatements(text, path, INVALID.code, renderingHint(text, PATRONI_FILE));
-  const filled = fillIn(text, variablesOf(env));
   for (const [index, line] of filled.split('\n').entries()) {
     for (const [pattern, message] of TRAPS) {
       const before = pattern.exec(line)?.[0];

@@ -11,7 +11,7 @@ import { parameterIn, sectionWith, type NodeContext } from './context.js';
 import { hostsCovered, mirrored } from './coverage.js';
 import { takeArchive, takeVerifyClient } from './dependencies.js';
 import { takeHba } from './hba.js';
-import { SECTION_OF, type ServiceName } from '../../../../deployment/machines.js';
+import { listDeclaredNames, SECTION_OF, type ServiceName } from '../../../../deployment/machines.js';
 
 type Rest = NonNullable<NodeLayout['rest']>;
 type Postgres = NonNullable<NodeLayout['postgres']>;
@@ -59,7 +59,7 @@ function addressesOf(context: NodeContext, service: ServiceName): Pick<Rest, 'li
   const isForwarded = network.isForwarded(machine, service);
   if (isForwarded)
     section.note('connect_address', { why: 'assumed: it is forwarded to the address and port of listen' });
-  else if (machine.addresses.length > 1 && !network.isTrial)
+  else if (machine.addresses.filter((one) => !listDeclaredNames(machine).includes(one)).length > 1 && !network.isTrial)
     findings.assume("several addresses in a node's file", 'they all lead to its host');
   const listens = machine[service].listens.map(({ host }) => {
     if (isWildcard(host) || network.isTrial) return 'all';

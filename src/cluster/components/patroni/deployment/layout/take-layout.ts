@@ -1,4 +1,5 @@
 import { decidedText } from '../../../../deployment/addresses.js';
+import { listDeclaredNames } from '../../../../deployment/machines.js';
 import type { Network } from '../../../../deployment/network.js';
 import type { Findings, Place, Section } from '../../../../deployment/section.js';
 import type { Layout, Legend, NodeLayout } from '../../../../topology/layout.js';
@@ -83,8 +84,9 @@ function identityOf({ machine, network, locate }: NodeContext, files: readonly S
 
 function sharedHosts(network: Network, beside: readonly [string, string][]): string[][] | undefined {
   const hosts = new Map<string, string[]>();
-  for (const { node, addresses } of network.machines) {
-    const key = addresses[0] ?? node;
+  for (const machine of network.machines) {
+    const { node, addresses } = machine;
+    const key = listDeclaredNames(machine)[0] ?? addresses[0] ?? node;
     const members = beside.filter(([one]) => one === node).map(([, member]) => member);
     hosts.set(key, [...(hosts.get(key) ?? []), node, ...members]);
   }
