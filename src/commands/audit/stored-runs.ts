@@ -2,11 +2,9 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ChaosError } from '../../core/errors.js';
 import { readHistory } from '../../history/read.js';
-import { writeReports } from '../../run/output/reports.js';
 import { writeScenario } from '../../run/output/write-file.js';
 import { loadScenarioFile } from '../../scenario/file/load.js';
 import type { Scenario } from '../../scenario/file/schema.js';
-import { judge } from '../../verdict/judge/judge.js';
 import type { RunResult } from '../../verdict/judge/run-result.js';
 import { parseResult } from '../../verdict/report/run-index/parse.js';
 
@@ -20,6 +18,9 @@ export async function readRun(directory: string, expect: Scenario['expect']): Pr
   const stored = parsed && 'result' in parsed ? parsed.result : undefined;
   if (stored && (stored.drill?.excused || !expect.drill)) return stored;
   if (!existsSync(file('history.ndjson')) || !existsSync(file('scenario.yaml'))) return stored;
+  // Loaded here, since `audit --static` has no run to judge.
+  const { judge } = await import('../../verdict/judge/judge.js');
+  const { writeReports } = await import('../../run/output/reports.js');
   try {
     const events = await readHistory(file('history.ndjson'));
     const scenario = { ...(await loadScenarioFile(file('scenario.yaml'), { hasRun: true })).scenario, expect };

@@ -1,7 +1,5 @@
 import type { Request } from '../request/request.js';
 import type { Executor, Job, JobContext } from '../../run/jobs/job.js';
-import { withLocalExecutor } from '../../run/jobs/local.js';
-import { runImageNeeds } from '../../run/stack/image-needs.js';
 import { isSpread, refuseFilesElsewhere, refuseSourceElsewhere } from './queue/spread-options.js';
 
 /** Where jobs run, and what runs them. */
@@ -16,6 +14,11 @@ export async function withExecutor<T>(
   { jobs, signal, log }: JobContext & { jobs: readonly Job[] },
   use: (executor: Executor) => Promise<T>,
 ): Promise<T> {
+  // Loaded here, since `audit --static` runs nothing.
+  const [{ withLocalExecutor }, { runImageNeeds }] = await Promise.all([
+    import('../../run/jobs/local.js'),
+    import('../../run/stack/image-needs.js'),
+  ]);
   const context = { needs: runImageNeeds(jobs), signal, log };
   const { execution: options } = request;
   if (!isSpread(options)) return withLocalExecutor(request, context, use);

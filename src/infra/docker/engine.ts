@@ -1,4 +1,4 @@
-import Dockerode from 'dockerode';
+import type Dockerode from 'dockerode';
 import { EnvironmentError, messageOf } from '../../core/errors.js';
 import { timeout } from '../../core/timeouts.js';
 import { waitFor, within } from '../../core/wait.js';
@@ -56,7 +56,9 @@ export async function connectEngine(
   const endpoint = resolveEndpoint(env);
   const tunnel = endpoint.url.startsWith('ssh:') ? await tunnelTo(endpoint.url) : undefined;
   const direct = tunnel ? { url: tunnel.url, source: endpoint.source } : endpoint;
-  const docker = new Dockerode(dockerodeOptions(direct));
+  // Loaded here, since it takes longer than all of an audit of files.
+  const { default: Client } = await import('dockerode');
+  const docker = new Client(dockerodeOptions(direct));
   const asked = Promise.all([docker.version(), docker.info() as Promise<EngineInfo>]);
   const [version, info] = await within(asked, 'the Docker engine', timeoutMs).catch((error: unknown) => {
     throw engineError(error, endpoint);
