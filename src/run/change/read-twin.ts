@@ -6,6 +6,7 @@ import { retry } from '../../core/wait.js';
 import type { HostFile, NodeFacts, ProxyFacts } from '../../cluster/deployment/host-facts.js';
 import { dynamicHbaOf, previewFile } from '../../targets/stack/rewrite.js';
 import { describeHost, listProxies, NODE, runOn, type Twin } from './twin.js';
+import { openDeployedFiles } from '../../cluster/deployment/file-system.js';
 
 /** A program's file on the twin, with its text after the change. */
 export interface TwinFile extends HostFile {
@@ -55,8 +56,9 @@ async function readNode(twin: Twin, node: StackNode): Promise<TwinReading['nodes
   const owner = device === 'denied' ? await runOn(twin, node, 'sh', '-c', script, WATCHDOG_DEVICE) : '';
   return {
     file,
-    host: file.host,
-    aliases: [],
+    program: 'patroni',
+    fileSystem: openDeployedFiles([]),
+    host: { ...file.host, addresses: [] },
     user: 'postgres',
     python: 'python3',
     files: [file],

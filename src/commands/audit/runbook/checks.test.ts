@@ -175,7 +175,8 @@ it('gives a twin with the same files the printed text, but for names', async () 
   const nodes = site.changed.map(({ path, before: text, after }, index) => {
     const host = { name: `patroni${index + 1}`, ssh: [], isRoot: true };
     const file = { host, path, label: '', ownPath: site.control.configPath, modifiedS: 0, text, after };
-    return { host, file, aliases: [], user: '', python: '', files: [], env: [], patronictl: [] };
+    const launch = { program: 'patroni' as const, files: [], env: [], fileSystem: { find: async () => [] } };
+    return { ...launch, host: { ...host, addresses: [] }, file, user: '', python: '', patronictl: [] };
   });
   const versions = { patroni: site.version, postgresql: '17' };
   const cluster = { scope: 'shop', systemId: '71', config: plan.input.imported?.read.dynamic.values ?? {}, versions };
