@@ -1,4 +1,6 @@
 import { basename, dirname, join } from 'node:path';
+import { readAcceptances } from '../../commands/audit/acceptance.js';
+import { listUntestedParts } from '../../commands/audit/untested.js';
 import { Audit } from '../../commands/audit/audit.js';
 import { readInput, type Stack } from '../../commands/audit/input.js';
 import { planAudit } from '../../commands/audit/plan.js';
@@ -30,7 +32,10 @@ export async function auditCommand(url: string | undefined, options: AuditComman
   const { rtoMs, rpoMs } = kept;
   const input = await readInput({ ...source, ...stack }, (files) => printFileList(files, options.verbose));
   const usesEngine = options.static !== true && execution.queue === undefined;
-  const plan = await planAudit(usesEngine ? await fittedToEngine(input) : input, { rtoMs, rpoMs }, kept.drills);
+  const fitted = usesEngine ? await fittedToEngine(input) : input;
+  const names = listUntestedParts(fitted).map(({ name }) => name);
+  if (options.resume === undefined) kept.accepted = await readAcceptances(options, names);
+  const plan = await planAudit({ ...fitted, accepted: kept.accepted }, { rtoMs, rpoMs }, kept.drills);
   const withData = hasData(await withDumpNeeds(withDataChoices(plan.input.stack, stack)));
   await checkOutputs(options);
   const { store, startedAt } = await storeFor(kept, plan.input.stack, options);

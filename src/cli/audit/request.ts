@@ -27,7 +27,9 @@ export async function requestOf(
   const use = command === 'audit' ? 'read' : 'break';
   if (resume === undefined) {
     const request = parseRequest(await pinPlace(options), use);
-    const [accepted, startedAt] = [await readAcceptances(options), wallNow().toISOString()];
+    // An audit reads its acceptances later, once it knows the names of its untested parts.
+    const accepted = request.target ? await readAcceptances(options, 'no-twin') : undefined;
+    const startedAt = wallNow().toISOString();
     return { request, kept: { ...request.stored, rtoMs, rpoMs, drills, accepted, seed, startedAt } };
   }
   if (options.paths)

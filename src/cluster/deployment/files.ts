@@ -29,6 +29,8 @@ export interface Files {
   ports: readonly ProxyPort[];
   otherPorts: readonly ProxyPort[];
   way: Way;
+  /** The twin lacks a part of the client path, such as a script, and the user has not accepted that. */
+  isPathUntested: boolean;
   /** The hosts were read, so a program that is not listed does not run on them. */
   isFromHosts: boolean;
   /** The dynamic configuration as the user has it, before any fix; empty where no source has it. */

@@ -20,17 +20,20 @@ export function unusedOfEnv(
     ({ name }) => ALWAYS_READ.test(name) || texts.some(({ text }) => text.includes(name)),
   );
   const idle = paths.filter((path) => !read.some(({ file }) => file === path));
-  const overruled = read.flatMap((entry) => {
+  const overruled = read.flatMap((entry): Change[] => {
     const { name, value, file, line } = entry;
     const winners = ofNodes.flatMap((own) => (own.includes(entry) && own.findLast((one) => one.name === name)) || []);
     // Each of these files may be another member's.
     if (/^ETCD_(?!ELECTION_|HEARTBEAT_)/.test(name) || winners.some((one) => one.file === file || one.value === value))
       return [];
     const why = `left out: ${basename(winners[0]?.file ?? '')} sets it too, and the last file counts`;
-    return [{ at: `${basename(file)}:${line}`, was: name, why }];
+    return [{ at: `${basename(file)}:${line}`, was: name, why, kind: 'ignored' }];
   });
   const why = 'left out: no node and no other file uses its variables';
-  return [...idle.map((path) => ({ at: basename(path), was: 'the whole file', why })), ...overruled];
+  return [
+    ...idle.map((path): Change => ({ at: basename(path), was: 'the whole file', why, kind: 'unused' })),
+    ...overruled,
+  ];
 }
 
 /** The versions of `--running` in whose place the cluster has told others. */
@@ -41,5 +44,6 @@ export function overruledVersions(stated: Running = {}, found: Running): Change[
       at: '--running',
       was: `${program}=${stated[program]}`,
       why: `left out: the cluster runs ${found[program]}`,
+      kind: 'ignored',
     }));
 }

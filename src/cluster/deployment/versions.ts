@@ -25,7 +25,8 @@ export function nearestPackages(told: Running, stated?: Running) {
   const changes: Change[] = [];
   const compare = (program: keyof Running, title: string, got: string) => {
     const [wanted, at] = [running[program], told[program] === undefined ? '--running' : 'GET /patroni'];
-    if (wanted !== undefined && wanted !== got) changes.push({ at, was: `${title} ${wanted}`, why: `${HOW} ${got}` });
+    if (wanted !== undefined && wanted !== got)
+      changes.push({ at, was: `${title} ${wanted}`, why: `${HOW} ${got}`, kind: 'equivalent', routine: false });
   };
   compare('postgresql', 'PostgreSQL', POSTGRESQL_IN[suite]);
   compare('patroni', 'Patroni', PATRONI_IN[ofPatroni ?? suite]);

@@ -12,6 +12,7 @@ export const HARMLESS_KINDS = {
   premise: 'No file shows it, and it holds in any cluster that runs on these files today.',
 } as const;
 
+/** `unread`: configuration that may overrule what was read, so that no objective fails on what it affects. */
 const OTHER_KINDS = ['left-out', 'changed', 'added', 'assumed', 'unread'] as const;
 
 /** What a difference can affect. `way`: the clients' path to the primary. `settings`: what a commit guarantees. */
@@ -41,3 +42,36 @@ export const changesSchema = z
   .describe("What differs from the user's own configuration. Reports list it.");
 
 export type Change = z.infer<typeof changesSchema>[number];
+
+export type ClusterPart = (typeof CLUSTER_PARTS)[number];
+
+/** A change with its kind. Only the stack files of earlier releases have changes without one. */
+export type Difference = Change & { kind: NonNullable<Change['kind']> };
+
+/** Reports list these harmless kinds, since each may surprise the user. They only count the others. */
+const LISTED_KINDS: readonly Change['kind'][] = ['ignored', 'unused', 'premise'];
+
+export function isHarmless({ kind }: Difference): boolean {
+  return kind in HARMLESS_KINDS;
+}
+
+/** Adds the released keys `routine` and `replaces`. A harmless difference may set `routine` itself. */
+export function deriveReleasedKeys(change: Change): Change {
+  const { routine, replaces: _replaces, ...rest } = change;
+  const { kind, affects, option } = change;
+  if (kind === undefined) return change;
+  if (!(kind in HARMLESS_KINDS)) return affects === 'way' || affects === 'dcs' ? { ...rest, replaces: affects } : rest;
+  return (routine ?? (!LISTED_KINDS.includes(kind) && option === undefined)) ? { ...rest, routine: true } : rest;
+}
+
+/** Stack files up to 0.8 have no `replaces`, so only these sentences mark an untested client path. */
+const UNTESTED_IN_0_8 = /^assumed: (it moves at once; the twin has none|the file's script, agent or tcp-check finds)/;
+
+/** Gives a change of an earlier release the kind that keeps its meaning. */
+export function migrateChange(change: Change): Difference {
+  const { kind, why, replaces = UNTESTED_IN_0_8.test(why) ? 'way' : undefined } = change;
+  if (kind !== undefined) return { ...change, kind };
+  const isAssumed = why.startsWith('assumed: ');
+  if (replaces === undefined) return { ...change, kind: isAssumed ? 'premise' : 'equivalent' };
+  return { ...change, kind: isAssumed && replaces === 'way' ? 'assumed' : 'changed', affects: replaces };
+}

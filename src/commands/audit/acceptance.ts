@@ -10,7 +10,7 @@ import { bySeverity } from '../../verdict/rules/rule.js';
 import type { Plan } from './plan.js';
 import type { AuditResult } from './result.js';
 
-/** The reason for which the user accepts a warning, by its name. */
+/** The reason for which the user accepts a warning or an untested part, by its name. */
 export type Acceptances = Readonly<Record<string, string>>;
 
 export interface AcceptOptions {
@@ -24,16 +24,23 @@ type Entry = [name: string, reason: string];
 const code = 'ACCEPT';
 const NAMES = PROBLEMS.flatMap(({ name, warn }) => (warn ? name : []));
 
+/** The names of the twin's untested parts. A game day has no twin, and may share its file with an audit. */
+type PartNames = readonly string[] | 'no-twin';
+
 /** Of two reasons for one name, that of `--accept` or of the later file counts. @throws UsageError */
-export async function readAcceptances({ accept = [], acceptFile = [] }: AcceptOptions): Promise<Acceptances> {
-  const entries = [...(await Promise.all(acceptFile.map(inFile))).flat(), ...accept.map(inOption)];
+export async function readAcceptances(
+  { accept = [], acceptFile = [] }: AcceptOptions,
+  parts: PartNames = [],
+): Promise<Acceptances> {
+  const inFiles = await Promise.all(acceptFile.map((file) => inFile(file, parts)));
+  const entries = [...inFiles.flat(), ...accept.map((text) => inOption(text, parts === 'no-twin' ? [] : parts))];
   return Object.fromEntries(entries.map(([name, reason]) => [name, reason.trim().replaceAll(/[\s\p{Cc}]+/gu, ' ')]));
 }
 
-function inOption(text: string): Entry {
+function inOption(text: string, parts: PartNames): Entry {
   const [name = '', ...rest] = text.split('=');
   const entry: Entry = [name.trim(), rest.join('=')];
-  const mistake = describeMistake(entry);
+  const mistake = describeMistake(entry, parts);
   if (mistake === undefined) return entry;
   throw new UsageError(`--accept: ${mistake}`, {
     code,
@@ -41,22 +48,27 @@ function inOption(text: string): Entry {
   });
 }
 
-async function inFile(file: string): Promise<Entry[]> {
+async function inFile(file: string, parts: PartNames): Promise<Entry[]> {
   const text = await readUserText(file, 'a file of accepted warnings');
   // A file that has only comments left accepts nothing.
   const { value, source } = readYaml(text, z.record(z.string(), z.string().nullable()).nullish(), { file, code });
   const entries = Object.entries(value ?? {}).map(([name, reason]): Entry => [name, reason ?? '']);
   const problems = entries.flatMap((entry) => {
-    const message = describeMistake(entry);
+    const message = describeMistake(entry, parts);
     return message === undefined ? [] : { ...source.atKey([entry[0]]), message };
   });
   if (problems.length > 0) throw refusal(file, problems, code);
   return entries;
 }
 
-function describeMistake([name, reason]: Entry): string | undefined {
-  if (!NAMES.includes(name))
-    return `expected the name of a warning, got ${name || 'none'}${didYouMean(name, NAMES) || ': docs/rules.md lists them'}`;
+function describeMistake([name, reason]: Entry, parts: PartNames): string | undefined {
+  const own = parts === 'no-twin' ? [] : [...new Set(parts)];
+  const names = [...NAMES, ...own];
+  const nearest = didYouMean(name, names);
+  if (!names.includes(name) && (parts !== 'no-twin' || nearest)) {
+    const orPart = own.length > 0 ? ` or of an untested part (${own.join(', ')})` : '';
+    return `expected the name of a warning${orPart}, got ${name || 'none'}${nearest || ': docs/rules.md lists the warnings'}`;
+  }
   return reason.trim() === '' ? `expected a reason for accepting ${name}, got none` : undefined;
 }
 
@@ -65,21 +77,25 @@ export function withAcceptances(plan: Plan, accepted: Acceptances = {}): Plan {
   return { ...plan, warnings: plan.warnings.map((warning) => ({ ...warning, accepted: accepted[warning.about] })) };
 }
 
-/** The names of the warnings that are that grave or graver, and not accepted. One that explains a finding counts too. */
+/** The names of the warnings of that severity or worse that are certain and not accepted, also the causes of findings. */
 export function unacceptedIn(
   { warnings, findings }: Pick<AuditResult, 'warnings' | 'findings'>,
   severity: Severity,
 ): string[] {
   const remarks = [...findings.flatMap(({ cause }) => cause ?? []), ...warnings];
-  const grave = remarks.filter((one) => one.accepted === undefined && bySeverity(one, { severity }) <= 0);
+  const grave = remarks.filter(
+    (one) => one.accepted === undefined && !one.restsOn && bySeverity(one, { severity }) <= 0,
+  );
   return [...new Set(grave.map(({ rule }) => rule))];
 }
 
-/** The accepted names that neither a warning nor the cause of a finding has. */
+/** The accepted names that no warning, cause of a finding or untested part has. */
 export function unmatchedIn(
-  { warnings, findings }: Pick<AuditResult, 'warnings' | 'findings'>,
+  { warnings, findings, untestedParts = [] }: Pick<AuditResult, 'warnings' | 'findings' | 'untestedParts'>,
   accepted: Acceptances = {},
 ): string[] {
   const remarks = [...warnings, ...findings.map(({ cause }) => cause)];
-  return Object.keys(accepted).filter((name) => !remarks.some((one) => one?.rule === name));
+  return Object.keys(accepted).filter(
+    (name) => !remarks.some((one) => one?.rule === name) && !untestedParts.some((one) => one.name === name),
+  );
 }

@@ -23,7 +23,7 @@ import type { AuditResult } from './result.js';
 import { changedTrial, keyWith, prepareChanged, prepareRehearsal, type Change } from './runbook/change.js';
 import { jobOf, runStage, type StageContext, type StageListener, type Task } from './stage.js';
 import type { AuditStore } from './store.js';
-import { assumedWayOf } from './untested.js';
+import { assumedWayOf, listUntestedParts } from './untested.js';
 import { verdictOf } from './verdict.js';
 import { namesOfPlace } from '../../targets/name-target.js';
 
@@ -78,13 +78,15 @@ export class Audit {
     const { known, request, state } = this;
     const { plan, drills } = known;
     const { patch, ...concluded } = await known.conclude(this.store.patchPath);
-    const unmatchedAcceptances = unmatchedIn(concluded, request.accepted);
+    const untestedParts = plan.usersStack ? undefined : listUntestedParts(plan.input);
+    const unmatchedAcceptances = unmatchedIn({ ...concluded, untestedParts }, request.accepted);
     const judged = {
       state,
       subject: subjectOf(request),
       files: plan.input.files,
       assumedWay: plan.usersStack ? undefined : assumedWayOf(plan.input),
       ...concluded,
+      untestedParts,
       unmatchedAcceptances,
       drills,
       error,

@@ -36,6 +36,7 @@ import { entranceOf } from './entrance.js';
 import { labelOf, type Input, type Stack } from './input.js';
 import { softwareOf } from './known-bugs.js';
 import { placeOf, versionOf } from './places.js';
+import { listOpenParts, markAssumed } from './untested.js';
 import { wayIn } from './way.js';
 
 /** What the rules say of the user's configuration, or of that with some edits. @throws as withEdits */
@@ -61,19 +62,7 @@ export async function warningsOf(
     walTroubles: input.wal?.troubles,
     stored: input.imported && asStored(dynamic),
   });
-  return warnings.map((warning) =>
-    restsOnDefaults(input, warning)
-      ? { ...warning, isGuess: true, rulesOut: undefined }
-      : withRoleSettings(input, warning),
-  );
-}
-
-/** It blames the dynamic configuration of a cluster whose files lack that. Without any file, the defaults are audited. */
-function restsOnDefaults(input: Input, { cause, fix }: Warning): boolean {
-  const { dynamic, nodes, haproxy } = input.imported?.read ?? {};
-  const blamed = cause ?? fix?.edits[0];
-  if (dynamic?.keys.length !== 0 || (!nodes?.size && !haproxy)) return false;
-  return blamed?.of === 'dynamic' && placeOf(input, blamed) === null;
+  return warnings.map((warning) => markAssumed(input, withRoleSettings(input, warning)));
 }
 
 /** `stack` is that of the input, or that with edits. Places are always those of the input. */
@@ -105,6 +94,7 @@ async function filesOf(
     ports: ports.filter(({ side }) => side === undefined),
     otherPorts: ports.filter(({ side }) => side !== undefined),
     way: wayIn({ ...input, stack }),
+    isPathUntested: listOpenParts({ ...input, whyNoAddress: undefined }).some(({ affects }) => affects === 'way'),
     isFromHosts: read?.hosts !== undefined,
     dynamic: read?.dynamic.values ?? {},
     names: legend?.names ?? {},

@@ -1,4 +1,5 @@
 import { HARMS, type Situation, type Symptom, type Warning } from '../../verdict/rules/rule.js';
+import { describeAssumption } from './assumptions.js';
 import { drillNamed } from './drills/registry.js';
 import type { FixStatus, Measure, Observation } from './result.js';
 
@@ -12,12 +13,8 @@ export interface Diagnosis {
 
 /** The warnings that the drills have confirmed. Each harm has one cause at most. */
 export function diagnose(warnings: readonly Warning[], harms: readonly Observation[]): Diagnosis[] {
-  const causeOf = (harm: Observation): Warning | undefined => {
-    const origin = harms.find(({ kind, drill }) => kind === harm.follows && drill === harm.drill);
-    return (origin && causesOf(origin, warnings)[0]) ?? causesOf(harm, warnings)[0];
-  };
   return warnings.flatMap((warning) => {
-    const own = harms.filter((harm) => causeOf(harm) === warning);
+    const own = harms.filter((harm) => findCause(harm, harms, warnings) === warning);
     const mildestFirst = own.toSorted((a, b) => drillNamed(a.drill).harshness - drillNamed(b.drill).harshness);
     const shown = (warning.symptoms ?? []).flatMap(
       (symptom) =>
@@ -30,12 +27,20 @@ export function diagnose(warnings: readonly Warning[], harms: readonly Observati
   });
 }
 
+type Harm = Measure & Pick<Observation, 'drill'>;
+
+/** Returns the warning that explains a harm, or the one of `harms` from which it follows. */
+export function findCause(harm: Harm, harms: readonly Harm[], warnings: readonly Warning[]): Warning | undefined {
+  const origin = harms.find(({ kind, drill }) => kind === harm.follows && drill === harm.drill);
+  return (origin && causesOf(origin, warnings)[0]) ?? causesOf(harm, warnings)[0];
+}
+
 export function unexplained(harms: readonly Observation[], diagnoses: readonly Diagnosis[]): Observation[] {
   return harms.filter((harm) => !diagnoses.some((one) => one.harms.includes(harm)));
 }
 
 /** The mistakes that can produce a harm, the surest first. A guess only explains what nothing else does. */
-function causesOf(harm: Observation, warnings: readonly Warning[]): Warning[] {
+function causesOf(harm: Harm, warnings: readonly Warning[]): Warning[] {
   const { logLine, setting, misses } = harm;
   const possible = warnings.filter(
     (warning) =>
@@ -43,8 +48,10 @@ function causesOf(harm: Observation, warnings: readonly Warning[]): Warning[] {
       ((logLine ?? setting) === undefined || fitsEvidence(warning, harm)),
   );
   const certain = possible.filter(({ isGuess }) => !isGuess);
-  const isSure = ({ rulesOut }: Warning): number => Number(misses !== undefined && rulesOut === misses);
-  return (certain.length > 0 ? certain : possible).toSorted((a, b) => isSure(b) - isSure(a));
+  const rank = ({ rulesOut, restsOn }: Warning): number =>
+    2 * Number(misses !== undefined && rulesOut === misses) +
+    Number(harm.assumption === (restsOn && describeAssumption(restsOn)));
+  return (certain.length > 0 ? certain : possible).toSorted((a, b) => rank(b) - rank(a));
 }
 
 /** Whether a mistake fits the log line, the setting or the sign of a harm. */
@@ -52,7 +59,7 @@ export function fitsEvidence({ logged, sign }: Warning, harm: Measure): boolean 
   return (sign !== undefined && sign === harm.sign) || (logged?.test([harm.logLine, harm.setting].join('\n')) ?? false);
 }
 
-function isLike(harm: Observation, symptom: Symptom): boolean {
+function isLike(harm: Harm, symptom: Symptom): boolean {
   const { harm: kind, when, unless, lastsUntilHeal, upToMs = Infinity, check, bug = harm.bug } = symptom;
   const isIn = (situation: Situation): boolean => drillNamed(harm.drill).situations.includes(situation);
   return (

@@ -124,7 +124,7 @@ function withProof({ fix, ...remark }: Remark, proof: Proof | undefined): Remark
 
 /** A warning with its place in the user's files, and its fix as not tried. */
 export function remarkOf(
-  { about, title, severity, accepted, text, cause, fix, whyNoFix }: Warning,
+  { about, title, severity, accepted, restsOn, text, cause, fix, whyNoFix }: Warning,
   plan: Plan,
 ): Remark {
   const { input } = plan;
@@ -138,6 +138,7 @@ export function remarkOf(
     title,
     severity,
     accepted,
+    restsOn,
     text,
     setting: blamed && nameSetting(input, blamed),
     at: blamed ? placeOf(input, blamed) : null,

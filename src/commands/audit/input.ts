@@ -37,6 +37,8 @@ export interface Input {
   wal?: WalReport | undefined;
   /** Why a twin on this engine can have no virtual IP. */
   whyNoAddress?: string | undefined;
+  /** The untested parts with these names leave no objective undecided. */
+  accepted?: Readonly<Record<string, string>> | undefined;
   stackFile?: { path: string; text: string };
   files?: FileList | undefined;
 }

@@ -9,6 +9,7 @@ import { absentDrills } from './drills/registry.js';
 import { limitsOfReleases, limitsOfTables } from './known-bugs.js';
 import { resultsOf, type Endings } from './outcomes.js';
 import type { Plan } from './plan.js';
+import { listDifferences } from './untested.js';
 
 /** Conditions of a run that move none of an audit's results. */
 const IMMATERIAL = ['quick-bootstrap', 'reused-stack', 'cheap-logins', 'raised-priority', 'quick-copies'];
@@ -43,7 +44,7 @@ export function limitsOf({ input, standard, leftOut, usersStack }: Plan, endings
   );
   const hasAddress = wayOf(input.stack).movers.length > 0;
   // The drawing of the cluster lists the assumptions.
-  const changes = (input.stack.changes ?? []).filter((one) => !input.stack.layout || !isAssumption(one));
+  const changes = listDifferences(input).filter((one) => !input.stack.layout || !isAssumption(one));
   return [
     ...limitsOfTables(input.running),
     ...(configuration.patroni.failsafeMode && admitsOnlyMembers && !input.running?.patroni ? [ONLY_MEMBERS] : []),

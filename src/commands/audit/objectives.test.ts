@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { assert, describe, expect, it } from 'vitest';
 import type { Change } from '../../cluster/topology/changes.js';
 import type { RunResult } from '../../verdict/judge/run-result.js';
-import type { Objectives } from '../../verdict/rules/rule.js';
+import type { Objectives, Warning } from '../../verdict/rules/rule.js';
 import { prepareDrill } from './drill-job.js';
 import { readInput, type Input } from './input.js';
 import { objectivesOf } from './objectives.js';
@@ -271,7 +271,6 @@ describe('a drill goes beyond the objective', () => {
 
 describe('a twin that lacks a part', () => {
   const lacking = (change: Partial<Change>): Input => ({
-    ...sound,
     stack: { ...sound.stack, changes: [{ at: 'lb.conf:3', was: 'the script chk', why: 'left out', ...change }] },
   });
   const [way, dcs] = [lacking({ replaces: 'way' }), lacking({ replaces: 'dcs' })];
@@ -296,6 +295,12 @@ describe('a twin that lacks a part', () => {
       { 'host-dies': { lost: 3 } },
       ['rto unknown', 'rpo missed', 'one-primary unknown'],
     ],
+    ['of a harmless kind meets all', lacking({ kind: 'monitoring' }), {}, []],
+    ['without a kind meets all, as released', lacking({}), {}, []],
+    ['of any other kind meets nothing', lacking({ kind: 'added' }), {}, ALL_UNKNOWN],
+    ['of the rejoin meets the others', lacking({ kind: 'changed', affects: 'rejoin' }), {}, ['integrity unknown']],
+    ['that is accepted meets all', { ...way, accepted: { 'the-script-chk': 'it posts to a chat' } }, {}, []],
+    ['that was not read misses nothing', lacking({ kind: 'unread' }), { 'host-dies': { lost: 3 } }, ALL_UNKNOWN],
     ['of the DCS is not blamed for its loss', dcs, { 'dcs-lost': UNTIL_HEAL }, ALL_UNKNOWN],
   ])('%s', async ([, input, runs, unmet]) => {
     expect((await judged(runs, STRICT, input)).unmet).toEqual(unmet);
@@ -305,5 +310,22 @@ describe('a twin that lacks a part', () => {
     const [rto] = objectivesOf(await planAudit(way, STRICT), []);
     expect(rto).toMatchObject({ state: 'unknown', untested: 'way' });
     expect(rto?.reason).toMatch(/the script chk \(lb\.conf:3\).*patroni-chaos drill/);
+  });
+});
+
+describe('a warning that rests on an assumption', () => {
+  const restsOn = { subject: 'the release of etcd', assumed: '3.5', option: '--running etcd=VERSION' };
+  const warning: Warning = { about: 'pause', title: '', text: '', severity: 'data-loss', symptoms: [{ harm: 'loss' }] };
+
+  it.for<[string, Warning[], Runs, string]>([
+    ['rules nothing out', [{ ...warning, restsOn, rulesOut: 'rpo' }], {}, 'rpo unknown'],
+    ['lists an RTO without a limit', [{ ...warning, restsOn, rulesOut: 'rto' }], {}, 'rto unknown'],
+    ['misses nothing by its harm', [{ ...warning, restsOn }], { 'host-dies': { lost: 3 } }, 'rpo unknown'],
+    ['does not excuse a certain one', [{ ...warning, restsOn }, warning], { 'host-dies': { lost: 3 } }, 'rpo missed'],
+  ])('%s', async ([, warnings, runs, state]) => {
+    const plan = await planAudit(sound, { rpoMs: 0 });
+    const { unmet, objectives } = await judgedBy({ ...plan, warnings, standard: { ...plan.standard, warnings } }, runs);
+    expect(unmet).toEqual([state]);
+    expect(objectives.some(({ reason }) => reason?.includes(restsOn.option))).toBe(state.endsWith('unknown'));
   });
 });

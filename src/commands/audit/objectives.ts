@@ -1,22 +1,24 @@
 import { assumedBeyondRto } from '../../verdict/rules/promises.js';
 import { formatBound, plural } from '../../core/units.js';
+import { describeAssumption } from './assumptions.js';
 import { byGravity } from './diagnose.js';
-import type { Drill, ObjectiveName } from './drills/define-drill.js';
+import type { Drill, ObjectiveName, Untested } from './drills/define-drill.js';
 import { isDeciding } from './drills/registry.js';
 import { cancelledIn, observationsOf } from './outcomes.js';
 import type { Plan } from './plan.js';
 import type { DrillOutcome, Measure, ObjectiveOutcome } from './result.js';
 import { HARMS_OF, isUnsettled, OBJECTIVES } from './stakes.js';
-import { untestedFor } from './untested.js';
+import { findUntested } from './untested.js';
 
 /** Without a limit, the RTO is listed only where an outage without an end misses it, or may have. */
-function isListed({
-  name,
-  limit,
-  state,
-  worst,
-}: Pick<ObjectiveOutcome, 'name' | 'limit' | 'state' | 'worst'>): boolean {
-  return name !== 'rto' || limit !== null || state === 'missed' || (worst?.unended !== undefined && isUnsettled(worst));
+function isListed({ name, limit, state, worst, doubtedBy }: ObjectiveOutcome): boolean {
+  return (
+    name !== 'rto' ||
+    limit !== null ||
+    state === 'missed' ||
+    !!doubtedBy ||
+    (worst?.unended !== undefined && isUnsettled(worst))
+  );
 }
 
 export function objectivesOf(plan: Plan, drills: readonly DrillOutcome[]): ObjectiveOutcome[] {
@@ -46,12 +48,17 @@ function decide(plan: Plan, drills: readonly DrillOutcome[]): ObjectiveOutcome[]
     const limitMs = limits[name];
     const seen = counting.filter(({ kind, value, isHarm }) => HARMS_OF[name].includes(kind) && (value > 0 || isHarm));
     const [worst = null] = seen.toSorted(seen.some(({ misses }) => misses) ? byMiss : byLength);
-    const ruledOutBy = plan.warnings.flatMap(({ about, rulesOut }) => (rulesOut === name ? about : []));
+    const ruling = plan.warnings.filter(({ rulesOut }) => rulesOut === name);
+    const ruledOutBy = ruling.flatMap(({ about, restsOn }) => (restsOn ? [] : about));
     const limit = limitMs === undefined ? null : limitMs === 0 ? '0' : formatBound(limitMs);
     if (ruledOutBy.length > 0) return { name, limit, state: 'missed', worst, ruledOutBy };
     if (worst?.misses !== undefined) return { name, limit, state: 'missed', worst };
-    const untested = untestedFor(name, plan.standard.untested);
-    if (untested) return { name, limit, worst, state: 'unknown', reason: untested.reason, untested: untested.part };
+    const untested = explainDoubt(ruling, findUntested(name, plan.standard.untested));
+    if (untested) {
+      const { reason, part, kind, option } = untested;
+      const doubts = ruling.length > 0 && { doubtedBy: ruling.map(({ about }) => about) };
+      return { name, limit, worst, state: 'unknown', reason, untested: part, untestedKind: kind, option, ...doubts };
+    }
     const reason =
       seen.find(({ assumption }) => assumption !== undefined)?.assumption ??
       seen.filter(isUnsettled).map(({ drill, text }) => `In ${drill}, ${text}.`)[0] ??
@@ -61,6 +68,13 @@ function decide(plan: Plan, drills: readonly DrillOutcome[]): ObjectiveOutcome[]
     if (reason !== undefined) return { name, limit, worst, state: 'unknown', reason };
     return { name, limit, worst, state: 'met', ...(name === 'rpo' && unprotectedCommits(plan, drills)) };
   });
+}
+
+/** Chooses the reason of an undecided objective: unread configuration, a warning's assumption, or an untested part. */
+function explainDoubt([warning]: Plan['warnings'], untested: Untested | undefined): Untested | undefined {
+  if (!warning?.restsOn || untested?.kind === 'unread') return untested;
+  const reason = `\`${warning.about}\` may rule it out. ${describeAssumption(warning.restsOn)}`;
+  return { part: 'cluster', kind: 'assumed', option: warning.restsOn.option, reason };
 }
 
 /** The commits that an RPO which is met does not cover. */
@@ -134,7 +148,7 @@ export function undecidedBy(plan: Plan): { name: ObjectiveName; reason: string }
     const reason =
       lacking.length > 0
         ? `It needs ${lacking.join(', ')}.`
-        : (untestedFor(name, plan.standard.untested)?.reason ?? beyondDrills(name, plan));
+        : (findUntested(name, plan.standard.untested)?.reason ?? beyondDrills(name, plan));
     return reason === undefined ? [] : [{ name, reason }];
   });
 }

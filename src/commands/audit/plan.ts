@@ -7,7 +7,7 @@ import { configurationOf, warningsOf } from './configuration.js';
 import type { Drill, Standard } from './drills/define-drill.js';
 import { DRILLS, twinDrills } from './drills/registry.js';
 import type { Input, Stack } from './input.js';
-import { untestedOf } from './untested.js';
+import { explainUntested } from './untested.js';
 
 /** All that is known before the first drill. */
 export interface Plan {
@@ -38,7 +38,8 @@ export interface Trial {
 export async function planAudit(input: Input, objectives: Objectives, only?: string): Promise<Plan> {
   const standard = await standardOf(input, objectives);
   const chosen = chooseDrills(twinDrills(standard), only);
-  return { input, standard, warnings: await warningsOf(input, objectives), ...chosen };
+  const warnings = await warningsOf(input, objectives);
+  return { input, standard: { ...standard, warnings }, warnings, ...chosen };
 }
 
 /** @throws UsageError if the patterns of `only` leave none. */
@@ -63,7 +64,7 @@ function noDrill(pattern: string, names: readonly string[]): UsageError {
 
 export async function standardOf(input: Input, objectives: Objectives): Promise<Standard> {
   const configuration = await configurationOf(input);
-  const ofTwin = { untested: untestedOf(input, objectives), whyNoAddress: input.whyNoAddress };
+  const ofTwin = { untested: explainUntested(input, objectives), whyNoAddress: input.whyNoAddress };
   return { configuration, promises: promisesOf(configuration), objectives, ...ofTwin };
 }
 

@@ -1,3 +1,4 @@
+import type { Assumption } from '../../cluster/deployment/origin.js';
 import type { Severity } from '../../cluster/deployment/fix.js';
 import type { Difference } from '../../history/cluster-state.js';
 import type { RunStart } from '../../history/events.js';
@@ -94,6 +95,8 @@ export interface Remark {
   severity: Severity;
   /** The reason with which the user has accepted it. */
   accepted?: string | undefined;
+  /** The warning holds only under this assumption, so it fails nothing. */
+  restsOn?: Assumption | undefined;
   text: string;
   /** The setting to blame, where it has a name: "failsafe_mode". */
   setting?: string | undefined;
@@ -130,6 +133,11 @@ export interface ObjectiveOutcome {
   reason?: string | undefined;
   /** It is undecided since it rests on this part, which the audit does not have as the user has it. */
   untested?: Untested['part'];
+  untestedKind?: Untested['kind'];
+  /** The option that would settle it. */
+  option?: string | undefined;
+  /** The names of the warnings that would miss it, if their assumptions held. */
+  doubtedBy?: string[];
   /** The names of the warnings by which the files alone miss it. */
   ruledOutBy?: string[];
   /** The worst that a drill measured. */
@@ -140,6 +148,18 @@ export interface ObjectiveOutcome {
   withoutStandby?: number;
   /** The same objective on the twin after the runbook; absent unless that was rehearsed. */
   after?: Pick<ObjectiveOutcome, 'state' | 'reason' | 'ruledOutBy' | 'worst' | 'except' | 'withoutStandby'>;
+}
+
+/** A difference between the cluster and its twin that leaves objectives undecided, unless the user accepts it. */
+export interface UntestedPart extends Pick<Untested, 'kind' | 'option'> {
+  /** Its name for `--accept`. Several lines can share one. */
+  name: string;
+  at: string;
+  was: string;
+  why: string;
+  affects: Untested['part'];
+  /** The reason with which the user has accepted it. */
+  accepted?: string | undefined;
 }
 
 export interface DrillOutcome {
@@ -271,7 +291,9 @@ export interface AuditResult {
   findings: Finding[];
   /** What the rules say, and no drill has shown. The gravest first, and the accepted ones last. */
   warnings: Remark[];
-  /** The names that the user has accepted, and that match no warning and no finding. */
+  /** Absent where the drills broke the user's own cluster. */
+  untestedParts?: UntestedPart[] | undefined;
+  /** The names that the user has accepted, and that match no warning, finding or untested part. */
   unmatchedAcceptances?: string[];
   drills: DrillOutcome[];
   /** The run that handed the lead back at the end of a game day. It counts like a drill. */

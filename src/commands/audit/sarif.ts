@@ -75,7 +75,7 @@ function ofRemark(remark: Remark): Problem {
   const { rule, title = rule, severity, accepted, at } = remark;
   return {
     ...{ rule, title, severity, accepted, at },
-    level: LEVELS[severity],
+    level: remark.restsOn ? 'note' : LEVELS[severity],
     text: [sentence(remark.text), ...remedyRows(remark).map((row) => row.join(': '))].join('\n\n'),
     help: [
       `${title}. Severity: ${SEVERITY_TITLES[severity]}.`,

@@ -3,6 +3,9 @@ import type { RunResult } from '../../verdict/judge/run-result.js';
 import { PROBLEMS } from '../../verdict/rules/registry.js';
 import type { HarmKind } from '../../verdict/rules/rule.js';
 import type { Drill, ObjectiveName, Standard, Untested } from './drills/define-drill.js';
+import { describeAssumption } from './assumptions.js';
+import { findCause } from './diagnose.js';
+import { AFFECTED } from './untested.js';
 import { isBugOfTwin } from './known-bugs.js';
 import type { Measure } from './result.js';
 
@@ -31,15 +34,17 @@ interface DrillRun extends Standard {
 
 /** Gives each harm the objective that it misses, or the assumption that keeps it from deciding one. */
 export function withStakes(measures: readonly Measure[], run: DrillRun): Measure[] {
+  const drill = run.drill.name;
+  const harms = measures.flatMap((one) => (one.isHarm ? { ...one, drill } : []));
   return measures.map((measure) => {
     if (!measure.isHarm) return measure;
-    if (measure.kind === 'failed-check') {
-      const way = measure.check === 'read-outage' ? run.untested?.find(({ part }) => part === 'way') : undefined;
-      return way ? { ...measure, misses: undefined, assumption: way.reason } : measure;
-    }
+    const misses = measure.kind === 'failed-check' ? measure.misses : objectiveOf(measure, run);
+    const staked = { ...measure, misses };
+    const restsOn = misses && findCause({ ...staked, drill }, harms, run.warnings ?? [])?.restsOn;
     const assumption =
-      run.untested?.find(({ part }) => restsOn(part, measure, run))?.reason ?? assumptionOf(measure, run);
-    return assumption === undefined ? { ...measure, misses: objectiveOf(measure, run) } : { ...measure, assumption };
+      run.untested?.find((part) => mayCause(part, staked, run))?.reason ??
+      (restsOn ? describeAssumption(restsOn) : assumptionOf(measure, run));
+    return assumption === undefined ? staked : { ...measure, misses: undefined, assumption };
   });
 }
 
@@ -61,9 +66,16 @@ function objectiveOf(
 }
 
 /** Whether the harm may come from what the twin has in the place of that part. */
-function restsOn(part: Untested['part'], { kind, sign, follows }: Measure, run: DrillRun): boolean {
-  const { drill } = run;
+function mayCause(untested: Untested, { kind, sign, follows, check, misses }: Measure, run: DrillRun): boolean {
+  const [{ drill }, { part }] = [run, untested];
+  if (untested.kind === 'unread' && part !== 'way' && misses && AFFECTED[part].includes(misses)) return true;
+  if (part === 'cluster') return kind === 'no-cluster';
   if (part === 'settings') return kind === 'loss';
+  // A script that runs before a promotion may fence the old primary.
+  if (part === 'promotion') return kind === 'no-lead' || (follows ?? kind) === 'split-brain';
+  if (part === 'rejoin') return (follows ?? kind) === 'stuck' || check === 'convergence';
+  if (part === 'reads') return kind === 'stale-reads' || (check ?? kind) === 'read-outage';
+  if (kind === 'failed-check') return part === 'way' && check === 'read-outage';
   if (part === 'dcs') return kind !== 'no-cluster' && drill.situations.some((one) => one.startsWith('dcs-'));
   if (kind === 'loss') return follows === 'split-brain';
   if (kind === 'read-outage') return true;

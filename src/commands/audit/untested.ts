@@ -1,49 +1,150 @@
-import type { Change } from '../../cluster/topology/changes.js';
+import type { Assumption } from '../../cluster/deployment/origin.js';
+import { grouped } from '../../verdict/judge/events/grouped.js';
+import { placeOf } from './places.js';
+import { isHarmless, migrateChange, type ClusterPart, type Difference } from '../../cluster/topology/changes.js';
 import { wayOf } from '../../cluster/topology/programs/way.js';
-import type { Objectives } from '../../verdict/rules/rule.js';
-import { describeSubjects } from './assumptions.js';
+import type { Objectives, Warning } from '../../verdict/rules/rule.js';
+import { describeAssumption, describeSubjects } from './assumptions.js';
 import type { ObjectiveName, Untested } from './drills/define-drill.js';
 import type { Input } from './input.js';
-import type { AuditResult } from './result.js';
+import type { AuditResult, ObjectiveOutcome, UntestedPart } from './result.js';
 import { addressLeftOut } from './without-address.js';
 
 /** What an audit does not run as the user has it. An objective is met only on what was run. */
 
-/** The way decides which node gets the writes, but not whether the nodes form one cluster. */
-const RESTING_ON: Readonly<Record<Untested['part'], readonly ObjectiveName[]>> = {
+/** The client path decides which node gets the writes, but not whether the nodes form one cluster. */
+export const AFFECTED: Readonly<Record<ClusterPart, readonly ObjectiveName[]>> = {
   way: ['rto', 'rpo', 'one-primary'],
+  reads: ['integrity'],
   dcs: ['rto', 'rpo', 'one-primary', 'integrity'],
   settings: ['rpo'],
+  promotion: ['rto', 'integrity'],
+  rejoin: ['integrity'],
+  cluster: ['rto', 'rpo', 'one-primary', 'integrity'],
 };
 
-/** The stack files of releases up to 0.8 have no `replaces`, so their own words are all that tells. */
-const EARLIER_WAY = /^assumed: (it moves at once; the twin has none|the file's script, agent or tcp-check finds)/;
+const DEFAULTS: Assumption = {
+  subject: 'the dynamic configuration',
+  assumed: "Patroni's defaults",
+  option: '--show-config FILE',
+};
 
 const NO_SETTINGS: Untested = {
   part: 'settings',
+  kind: 'assumed',
+  option: DEFAULTS.option,
   reason:
     'The files have no dynamic configuration, so whether commits wait for a standby is unknown. Give --show-config FILE.',
 };
 
-export function untestedOf({ stack, imported, whyNoAddress }: Input, { rpoMs }: Objectives): Untested[] {
-  if (stack.project) return [];
-  const partOf = ({ replaces, why }: Change): Change['replaces'] =>
-    replaces ?? (EARLIER_WAY.test(why) ? 'way' : undefined);
-  const changes = [...(stack.changes ?? []), ...(whyNoAddress === undefined ? [] : [addressLeftOut(whyNoAddress)])];
-  const replaced = (['way', 'dcs'] as const).flatMap((part): Untested[] => {
-    const own = changes.filter((change) => partOf(change) === part);
-    const reason = `Not tested: ${describeSubjects(own)}. \`patroni-chaos drill\` tests it on your cluster.`;
-    return own.length > 0 ? [{ part, reason }] : [];
-  });
-  const { dynamic, nodes, haproxy } = imported?.read ?? {};
-  // Without any file, Patroni's defaults are what is audited.
-  const lacksSettings = dynamic?.keys.length === 0 && (!!nodes?.size || !!haproxy);
-  return [...(lacksSettings && rpoMs !== undefined ? [NO_SETTINGS] : []), ...replaced];
+/** A reason names at most this many parts. The page lists all. */
+const MOST_NAMED = 3;
+
+/** Returns the twin's differences in the user's own words: those of `stack` have masked addresses. */
+export function listDifferences({ stack, imported }: Input): Difference[] {
+  return ((imported?.stack ?? stack).changes ?? []).map(migrateChange);
 }
 
-/** The first part that keeps an objective from being met. */
-export function untestedFor(objective: ObjectiveName, untested: readonly Untested[] = []): Untested | undefined {
-  return untested.find(({ part }) => RESTING_ON[part].includes(objective));
+/** Returns the differences that are not harmless, also the accepted ones. */
+export function listUntestedParts(input: Input): UntestedPart[] {
+  const { stack, whyNoAddress, accepted = {} } = input;
+  if (stack.project) return [];
+  const ofEngine = whyNoAddress === undefined ? [] : [migrateChange(addressLeftOut(whyNoAddress))];
+  return [...listDifferences(input), ...ofEngine]
+    .filter((one) => !isHarmless(one))
+    .map(({ at, was, why, kind, option, affects = 'cluster', name: words = was }) => {
+      // A name must be one word of a shell, and a key of YAML.
+      const name =
+        words
+          .match(/[\p{L}\p{N}_./-]+/gu)
+          ?.join('-')
+          .replace(/^-+/, '') || affects;
+      return {
+        name,
+        at,
+        was,
+        why,
+        kind,
+        affects,
+        option,
+        accepted: Object.hasOwn(accepted, name) ? accepted[name] : undefined,
+      };
+    });
+}
+
+export function listOpenParts(input: Input): UntestedPart[] {
+  return listUntestedParts(input).filter(({ accepted }) => accepted === undefined);
+}
+
+/** Returns the reasons for which objectives stay undecided, unread configuration first. */
+export function explainUntested(input: Input, { rpoMs }: Objectives): Untested[] {
+  const groups = grouped(listOpenParts(input), ({ affects, kind, option }) => [affects, LABELS[kind], option].join());
+  const all = [...groups.values()].flatMap((same) => (same[0] ? explainParts(same[0], same) : []));
+  const rank = ({ part, kind }: Untested): number =>
+    kind === 'unread' ? 0 : isOpenWithoutDrills({ untested: part, untestedKind: kind }) ? 1 : 2;
+  return [...(lacksDynamicConfig(input) && rpoMs !== undefined ? [NO_SETTINGS] : []), ...all].toSorted(
+    (a, b) => rank(a) - rank(b),
+  );
+}
+
+const LABELS: Readonly<Partial<Record<Difference['kind'], string>>> = { assumed: 'Assumed', unread: 'Not read' };
+
+function explainParts({ affects, kind, option, name }: UntestedPart, same: readonly UntestedPart[]): Untested {
+  const subjects = [...grouped(same, (one) => one.was).values()].map(describeSubjects);
+  const more = subjects.length > MOST_NAMED ? ` and ${subjects.length - MOST_NAMED} more` : '';
+  const next = option === undefined ? 'Test it with `patroni-chaos drill`' : `Settle it with \`${option}\``;
+  const reason = `${LABELS[kind] ?? 'Not tested'}: ${subjects.slice(0, MOST_NAMED).join(', ')}${more}. ${next}, or give \`--accept ${name}=REASON\`.`;
+  return { part: affects, kind, option, reason };
+}
+
+/** Without any file, Patroni's defaults are what is audited, so nothing is lacking. */
+function lacksDynamicConfig({ imported, stack }: Input): boolean {
+  const { dynamic, nodes, haproxy } = imported?.read ?? {};
+  return !stack.project && dynamic?.keys.length === 0 && (!!nodes?.size || !!haproxy);
+}
+
+/** Returns the first part that keeps an objective from being met. */
+export function findUntested(objective: ObjectiveName, untested: readonly Untested[] = []): Untested | undefined {
+  return untested.find(({ part }) => AFFECTED[part].includes(objective));
+}
+
+/** Whether `--static` leaves an objective undecided. The rules read the DCS's files whichever DCS the twin would run. */
+export function isOpenWithoutDrills({
+  untested,
+  untestedKind,
+}: Pick<ObjectiveOutcome, 'untested' | 'untestedKind'>): boolean {
+  return untested !== undefined && (untested !== 'dcs' || untestedKind === 'assumed' || untestedKind === 'unread');
+}
+
+/** Marks a warning that missing or unread configuration may overrule. Its assumption becomes a precondition of its fix. */
+export function markAssumed(input: Input, warning: Warning): Warning {
+  const { cause, fix } = warning;
+  const blamed = cause ?? fix?.edits[0];
+  if (lacksDynamicConfig(input) && blamed?.of === 'dynamic' && placeOf(input, blamed) === null)
+    return { ...warning, isGuess: true, rulesOut: undefined, restsOn: DEFAULTS };
+  const unread = listOpenParts(input).find(({ kind, affects }) => kind === 'unread' && mayOverrule(affects, warning));
+  const restsOn =
+    warning.restsOn ??
+    (unread && {
+      subject: `the effect of ${describeSubjects([unread])}`,
+      assumed: 'none',
+      option: unread.option ?? `--accept ${unread.name}=REASON`,
+    });
+  if (!restsOn) return warning;
+  return {
+    ...warning,
+    restsOn,
+    fix: fix && { ...fix, preconditions: [...fix.preconditions, describeAssumption(restsOn)] },
+  };
+}
+
+function mayOverrule(part: ClusterPart, { rulesOut, cause, fix }: Warning): boolean {
+  if (part === 'cluster') return true;
+  // No file of a proxy or of the DCS overrules a setting of Patroni.
+  const isOfPatroni = [cause, fix?.edits[0]].some((one) => one && ['dynamic', 'node', 'hba', 'unit'].includes(one.of));
+  return (
+    rulesOut !== undefined && AFFECTED[part].includes(rulesOut) && !(isOfPatroni && (part === 'way' || part === 'dcs'))
+  );
 }
 
 /** The way of the load, where the user has given neither a proxy nor an address. */

@@ -1,6 +1,7 @@
 import { isDeciding } from './drills/registry.js';
 import { allDrills, type AuditResult } from './result.js';
 import { isUnsettled } from './stakes.js';
+import { isOpenWithoutDrills } from './untested.js';
 
 export type Judged = Pick<
   AuditResult,
@@ -11,6 +12,7 @@ export type Judged = Pick<
   | 'findings'
   | 'warnings'
   | 'unmatchedAcceptances'
+  | 'untestedParts'
   | 'error'
   | 'record'
   | 'subject'
@@ -23,9 +25,7 @@ export function verdictOf(judged: Judged): AuditResult['verdict'] {
   if (objectives.some((one) => one.state === 'missed')) return 'fail';
   const deciding = allDrills(judged).filter(({ name }) => isDeciding(name));
   if (error !== undefined || deciding.some((one) => one.state === 'error')) return 'error';
-  // The rules read the DCS's files whatever the twin would run, but not what it lacks of the way.
-  if (state === 'static')
-    return objectives.some(({ untested }) => untested && untested !== 'dcs') ? 'inconclusive' : 'pass';
+  if (state === 'static') return objectives.some(isOpenWithoutDrills) ? 'inconclusive' : 'pass';
   const isOpen =
     deciding.some((one) => one.state !== 'passed' && one.state !== 'harm') ||
     allDrills(judged).some(({ measures }) => measures.some(isUnsettled)) ||

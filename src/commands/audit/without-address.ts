@@ -1,6 +1,6 @@
 import { SETTINGS, type Setting, type SettingName } from '../../cluster/components/settings-table.js';
 import { bridgeObstacle } from '../../cluster/components/vip/bridge-access.js';
-import type { Change } from '../../cluster/topology/changes.js';
+import { deriveReleasedKeys, type Change } from '../../cluster/topology/changes.js';
 import { wayOf } from '../../cluster/topology/programs/way.js';
 import { EnvironmentError } from '../../core/errors.js';
 import { connectEngine } from '../../infra/docker/engine.js';
@@ -23,12 +23,14 @@ export async function fittedToEngine(input: Input): Promise<Input> {
 }
 
 export function addressLeftOut(why: string): Change {
-  return {
+  return deriveReleasedKeys({
     at: 'not known',
     was: `the virtual IP, since ${why}`,
     why: 'left out: the load goes past it',
-    replaces: 'way',
-  };
+    kind: 'left-out',
+    affects: 'way',
+    name: 'unreachable-virtual-ip',
+  });
 }
 
 /** The stack without keepalived and vip-manager. What listened at the address listens at all of its host's. */

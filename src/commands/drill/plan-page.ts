@@ -43,9 +43,11 @@ export function shownPlanOf(plan: DrillPlan, given = plan.found.target.consent):
   const undecided = undecidedBy(plan);
   const objectives = objectivesOf(plan, []).map((objective): ShownPlan['objectives'][number] => {
     const name = nameOfObjective(objective);
-    const ruling = warnings.find(({ rulesOut }) => rulesOut === objective.name);
+    const ruling = warnings.find(({ rulesOut, restsOn }) => rulesOut === objective.name && !restsOn);
     if (ruling) return { name, state: 'missed', reason: sentence(ruling.text) };
-    const reason = undecided.find((one) => one.name === objective.name)?.reason;
+    const reason = objective.doubtedBy
+      ? objective.reason
+      : undecided.find((one) => one.name === objective.name)?.reason;
     return { name, state: reason === undefined ? 'open' : 'undecided', reason };
   });
   return {

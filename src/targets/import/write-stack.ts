@@ -19,7 +19,7 @@ export function renderStack({ stack, members, legend }: ImportedStack, command: 
   const comment = lines.map((line) => `# ${masked(line).replaceAll(/\s+/g, ' ')}\n`).join('');
   const document = new Document({
     ...stack,
-    changes: stack.changes?.map((one) => ({ ...one, at: masked(one.at), was: masked(one.was), why: masked(one.why) })),
+    changes: stack.changes?.map((one) => JSON.parse(masked(JSON.stringify(one))) as unknown),
   });
   const changes = document.get('changes');
   // A line for each.

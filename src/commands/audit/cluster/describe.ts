@@ -3,6 +3,7 @@ import { useOf, type Listener } from '../../../cluster/components/haproxy/listen
 import { usedDcsSection } from '../../../cluster/components/patroni/node-config.js';
 import { programsOnHostOf, CLOSED_PORT, type Address, type NodeLayout } from '../../../cluster/topology/layout.js';
 import type { Warning } from '../../../verdict/rules/rule.js';
+import { listDifferences } from '../untested.js';
 import { assumptionsOf } from '../assumptions.js';
 import { parseProxy } from '../edit-stack.js';
 import { labelOf, type Input } from '../input.js';
@@ -49,7 +50,7 @@ const AT_PORT: Record<Address['port'], string> = {
 
 /** Undefined for a stack file without a layout. */
 export function describeCluster(input: Input, warnings: readonly Warning[] = []): ClusterPicture | undefined {
-  const { layout, dcsNodes = USUAL_DCS_SIZE, nodes = 3, changes = [] } = input.stack;
+  const { layout, dcsNodes = USUAL_DCS_SIZE, nodes = 3 } = input.stack;
   if (!layout) return undefined;
   const numbered = (prefix: string, length: number): string[] =>
     Array.from({ length }, (_one, index) => `${prefix}${index + 1}`);
@@ -62,7 +63,10 @@ export function describeCluster(input: Input, warnings: readonly Warning[] = [])
     address: input.imported?.legend?.names[id] ?? null,
     programs: programs.filter((one) => hostOf(one) === id).map((one) => programOf(one, input)),
   }));
-  const assumptions = [...warnings.flatMap(({ assumption }) => assumption ?? []), ...assumptionsOf(changes)];
+  const assumptions = [
+    ...warnings.flatMap(({ assumption }) => assumption ?? []),
+    ...assumptionsOf(listDifferences(input)),
+  ];
   return { hosts, entries, way: hopsOf(input, warnings), assumptions };
 }
 

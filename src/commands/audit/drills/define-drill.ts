@@ -1,14 +1,18 @@
+import type { ClusterPart, Difference } from '../../../cluster/topology/changes.js';
 import type { ScenarioInput } from '../../../scenario/file/schema.js';
 import type { Configuration, ConsumerSlot, Promises } from '../../../verdict/rules/promises.js';
-import type { HarmKind, Objectives, Situation } from '../../../verdict/rules/rule.js';
+import type { HarmKind, Objectives, Situation, Warning } from '../../../verdict/rules/rule.js';
 import type { Stack } from '../input.js';
 
 export type Steps = NonNullable<ScenarioInput['steps']>;
 export type ObjectiveName = 'rto' | 'rpo' | 'one-primary' | 'integrity';
 
-/** A part of the user's cluster that the twin lacks, or has one of ours for. `settings`: the dynamic configuration. */
+/** A part of the user's cluster that the twin lacks, or has one of ours for. */
 export interface Untested {
-  part: 'way' | 'dcs' | 'settings';
+  part: ClusterPart;
+  kind: Difference['kind'];
+  /** The option that would settle it. */
+  option?: string | undefined;
   /** In sentences, with what would test it. */
   reason: string;
 }
@@ -20,6 +24,8 @@ export interface Standard {
   objectives: Objectives;
   /** Only of a twin. */
   untested?: readonly Untested[];
+  /** Only of a twin: a harm decides nothing if the warning that explains it rests on an assumption. */
+  warnings?: readonly Warning[];
   /** Why the twin runs without the user's virtual IP. */
   whyNoAddress?: string | undefined;
 }

@@ -6,13 +6,14 @@ import { describeFiles } from './files.js';
 
 /** What qualifies the headline, in sentences that stand below it. Empty if nothing does. */
 export function describeCaveats(judged: Judged): string {
-  const { state, record, unmatchedAcceptances: unmatched = [] } = judged;
+  const { state, record, untestedParts = [], unmatchedAcceptances: unmatched = [] } = judged;
   const { count, lost, unknown } = cancelledIn(allDrills(judged));
   const fate = `${lost} of them lost${unknown > 0 ? `, and ${unknown} may be` : ''}`;
   const sentences = [
     ...(state === 'static' ? describeCoverage(judged) : []),
     describeWay(judged),
     count > 0 && `${formatCount(count, 'commit')} returned without a standby after a cancel, ${fate}`,
+    ...new Set(untestedParts.map(({ name, accepted }) => accepted && `Accepted without a test: ${name} (${accepted})`)),
     unmatched.length > 0 && `Accepted, but not found: ${unmatched.join(', ')}`,
     state === 'incomplete' && `The ${record ? 'drills have' : 'audit has'} not ended`,
   ];

@@ -92,7 +92,11 @@ function itemsOf(result: AuditResult): Item[] {
     group: `In the files: ${SEVERITY_TITLES[warning.severity]}`,
     title: titleOf(warning),
     detail: sentence(warning.text),
-    tags: [warning.at ?? [], warning.rule].flat(),
+    tags: [
+      warning.at ?? [],
+      warning.rule,
+      warning.restsOn ? `not certain without ${warning.restsOn.option}` : [],
+    ].flat(),
   });
   const line = (group: string, title: string): Item => ({ group, title, tags: [] });
   return [

@@ -25,7 +25,8 @@ function summarizeFiles(judged: Judged): Headline {
   const ruledOut = summarizeRuledOut(judged);
   if (ruledOut) return ruledOut;
   const open = shownObjectives(judged).filter(({ state }) => state === 'unknown');
-  if (open.length > 0) return [describeUndecided(open, judged), first ? pointToCause(first) : pointToTest(open)];
+  if (open.length > 0)
+    return [describeUndecided(open, judged), first && !first.restsOn ? pointToCause(first) : pointToTest(open)];
   if (first) return [first.title ?? 'the files have a mistake', pointToCause(first)];
   if (warnings.length === 0) return ['nothing found in the files', 'no drill has run'];
   return [
@@ -36,8 +37,8 @@ function summarizeFiles(judged: Judged): Headline {
 
 /** Undefined unless the settings alone miss an objective. */
 function summarizeRuledOut({ objectives, warnings, findings }: Judged): Headline | undefined {
-  const listMissed = ({ rule }: Remark): ObjectiveOutcome[] =>
-    objectives.filter(({ ruledOutBy }) => ruledOutBy?.includes(rule));
+  const listMissed = ({ rule, restsOn }: Remark): ObjectiveOutcome[] =>
+    objectives.filter(({ ruledOutBy }) => !restsOn && ruledOutBy?.includes(rule));
   const all = [...findings.flatMap(({ cause }) => cause ?? []), ...warnings].filter((one) => listMissed(one)[0]);
   const ruling = all.find(({ accepted }) => accepted === undefined) ?? all[0];
   if (ruling?.title !== undefined)
@@ -67,19 +68,25 @@ function summarizeDrills(judged: Judged): Headline {
 const UNTESTED: Readonly<Record<NonNullable<ObjectiveOutcome['untested']>, string>> = {
   way: "a part of the applications' path is not tested",
   dcs: 'a part of the DCS is not tested',
-  settings: 'the files have no dynamic configuration',
+  settings: 'what a commit guarantees is not known',
+  reads: 'a part of the path for reads is not tested',
+  promotion: 'a part of the promotion is not tested',
+  rejoin: "a part of a node's rejoin is not tested",
+  cluster: 'a part of the cluster is not tested',
 };
 
 /** Each objective's own card has its whole reason. */
 function describeUndecided(open: readonly ObjectiveOutcome[], { objectives, error }: Judged): string {
   if (open.length === 0) return error === undefined ? 'the result is not complete' : 'an error ended the drills';
   const which = open.length === objectives.length ? 'all objectives' : listObjectives(open);
-  const part = open.find(({ untested }) => untested)?.untested;
-  return `${which} ${open.length > 1 ? 'are' : 'is'} undecided${part ? `, since ${UNTESTED[part]}` : ''}`;
+  const { untested: part, untestedKind: kind } = open.find(({ untested }) => untested) ?? {};
+  const ofFiles = kind === 'unread' ? 'a part of the configuration was not read' : 'the files do not tell enough';
+  const why = kind === 'unread' || kind === 'assumed' ? ofFiles : part && UNTESTED[part];
+  return `${which} ${open.length > 1 ? 'are' : 'is'} undecided${why ? `, since ${why}` : ''}`;
 }
 
 function pointToTest([first]: readonly ObjectiveOutcome[]): string {
-  return first?.untested === 'settings' ? 'give it with --show-config' : 'run patroni-chaos drill on your cluster';
+  return first?.option === undefined ? 'run patroni-chaos drill on your cluster' : `settle it with ${first.option}`;
 }
 
 function describeLongestOutage(judged: Judged): string {

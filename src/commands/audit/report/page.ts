@@ -12,6 +12,8 @@ import {
 import { formatCount } from '../../../verdict/report/format.js';
 import { markup, NOTHING } from '../../../verdict/report/html/escape.js';
 import { SEVERITY_TITLES } from '../../../verdict/rules/rule.js';
+import { grouped } from '../../../verdict/judge/events/grouped.js';
+import { describeSubjects } from '../assumptions.js';
 import { formatCluster } from '../cluster/describe.js';
 import { drawCluster } from '../cluster/draw.js';
 import type { AuditResult, Finding, Observation, Remark } from '../result.js';
@@ -75,6 +77,7 @@ export function detailSections(result: AuditResult): Block[] {
     leftOutSection(result),
     result.state !== 'static' && recordSections(result),
     warningSection(result),
+    listUntested(result),
     clusterSection(result),
     { only: ['html', 'markdown'], blocks: filesSection(result) },
     runbookSection(result),
@@ -166,6 +169,19 @@ function warningItem(warning: Remark): Block {
 function acceptedSection({ warnings }: AuditResult): Section {
   const list = warnings.filter(({ accepted }) => accepted !== undefined).map(warningItem);
   return { id: 'accepted', title: 'Accepted warnings', blocks: { list } };
+}
+
+function listUntested({ untestedParts = [] }: AuditResult): Section {
+  const list = [...grouped(untestedParts, ({ name }) => name)].map(([name, same]): Block => {
+    const { accepted, option = 'patroni-chaos drill' } = same[0] ?? {};
+    const found = [...grouped(same, ({ why }) => why)].map(([why, lines]) => `${describeSubjects(lines)}: ${why}.`);
+    const next = `Settle it with \`${option}\`. If it cannot affect a failover, give \`--accept ${name}=REASON\`.`;
+    return [
+      coded(found.join(' ')),
+      { rows: codedRows([accepted === undefined ? ['Next', next] : ['Accepted', accepted]]) },
+    ];
+  });
+  return { id: 'untested', title: 'Untested parts', blocks: { list } };
 }
 
 function apartSection({ findings }: AuditResult): Section {

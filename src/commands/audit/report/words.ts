@@ -1,3 +1,5 @@
+import { describeAssumption } from '../assumptions.js';
+import { isOpenWithoutDrills } from '../untested.js';
 import type { Verdict } from '../../../verdict/judge/run-result.js';
 import { coded, plainText, type Card, type Span } from '../../../verdict/report/document/model.js';
 import { count, duration, formatVersions, VERDICT_LABELS } from '../../../verdict/report/format.js';
@@ -107,9 +109,11 @@ export function termsOf({ preconditions, cost }: Pick<TriedFix, 'preconditions' 
 }
 
 /** What is done about a warning: its acceptance, and its fix or why it has none. */
-export function remedyRows({ accepted, severity, fix, whyNoFix }: Remark): Row[] {
+export function remedyRows({ accepted, restsOn, severity, fix, whyNoFix }: Remark): Row[] {
   return present([
     [ACCEPTED, accepted && `${accepted} (severity: ${SEVERITY_TITLES[severity]})`],
+    // A fix has the assumption among its preconditions.
+    ['Assumed', !fix && restsOn && describeAssumption(restsOn)],
     ...(fix ? fixRows(fix) : []),
     ['No fix', !fix && whyNoFix],
   ]);
@@ -203,7 +207,7 @@ export function listObjectives(objectives: readonly ObjectiveOutcome[]): string 
 /** Without drills, only those that the files rule out, or that the rules could not judge. */
 export function shownObjectives({ objectives, state }: Pick<AuditResult, 'objectives' | 'state'>): ObjectiveOutcome[] {
   if (state !== 'static') return objectives;
-  return objectives.filter((one) => one.state === 'missed' || (one.untested !== undefined && one.untested !== 'dcs'));
+  return objectives.filter((one) => one.state === 'missed' || isOpenWithoutDrills(one));
 }
 
 /** The objectives with their notes. A reason that several share stands only with the first. */

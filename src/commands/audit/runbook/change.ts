@@ -40,7 +40,10 @@ export async function planChange(
     .update(JSON.stringify([combined.stack, operations]))
     .digest('hex')
     .slice(0, 6);
-  const standard = await standardOf({ ...input, stack: combined.stack }, objectives);
+  const standard = {
+    ...(await standardOf({ ...input, stack: combined.stack }, objectives)),
+    warnings: combined.warnings,
+  };
   const warningsAfter = await secondAudit(input, objectives, combined.edits);
   return { ...combined, made: withShortfalls(combined.made, warningsAfter), id, operations, standard, warningsAfter };
 }

@@ -1,5 +1,5 @@
 import { formatList } from '../../../cluster/deployment/describe.js';
-import { writtenFor, type Files } from '../../../cluster/deployment/files.js';
+import type { Files } from '../../../cluster/deployment/files.js';
 import { type Fix, type Severity, bothFixes } from '../../../cluster/deployment/fix.js';
 import {
   describeHost,
@@ -20,6 +20,7 @@ import {
   type Situation,
   type Symptom,
 } from '../rule.js';
+import { grouped } from '../../judge/events/grouped.js';
 import { followWrites, type Break } from '../way/follow.js';
 
 /** Makes warnings of what the walk of a write has met. */
@@ -60,9 +61,10 @@ export function onTheWay(problem: Problem): Problem {
       .filter(({ flaws }) => flaws[0].rule === problem.name)
       .map((mistake) => tell(files, mistake))
       .toSorted(bySeverity);
-    const [first, ...others] = told.filter(({ isGuess }) => !isGuess);
+    const shown = told.filter(({ isGuess }) => !isGuess).toSorted((a, b) => Number(!!a.restsOn) - Number(!!b.restsOn));
+    const groups = [...grouped(shown, ({ restsOn }) => restsOn?.subject ?? '').values()];
     const guesses = told.filter(({ isGuess }) => isGuess).map((one) => joined(one, []));
-    return [...own, ...(first ? [joined(first, others)] : []), ...guesses];
+    return [...own, ...groups.flatMap(([first, ...others]) => (first ? joined(first, others) : [])), ...guesses];
   };
   return { ...problem, warn };
 }
@@ -79,12 +81,16 @@ function mistakesOf(files: Files): Mistake[] {
   if (known) return known;
   const mistakes: Mistake[] = [];
   for (const one of followWrites(files)) {
-    const { rule, fact, setting, assumption } = one.flaw;
+    const { rule, fact, setting, assumption, restsOn } = one.flaw;
     const isAtLine = (other: Flaw): boolean =>
       setting !== undefined && JSON.stringify(other.setting) === JSON.stringify(setting);
     const same = mistakes.find(({ flaws }) =>
       flaws.some(
-        (other) => other.rule === rule && other.assumption === assumption && (other.fact === fact || isAtLine(other)),
+        (other) =>
+          other.rule === rule &&
+          other.assumption === assumption &&
+          other.restsOn?.subject === restsOn?.subject &&
+          (other.fact === fact || isAtLine(other)),
       ),
     );
     if (!same) mistakes.push({ flaws: [one.flaw], breaks: [one] });
@@ -100,7 +106,7 @@ function isWhole(moment: Moment | undefined): boolean {
 }
 
 function tell(files: Files, { flaws, breaks }: Mistake): Told {
-  const [{ rule, fact, setting, effect, assumption, isRefusal }] = flaws;
+  const [{ rule, fact, setting, effect, assumption, isRefusal, restsOn }] = flaws;
   const whole = breaks.filter(({ moment }) => isWhole(moment));
   const moments = (whole.length > 0 ? whole : breaks).flatMap(({ moment }) => moment ?? []);
   const failure = describeFailure(files, moments);
@@ -108,7 +114,7 @@ function tell(files: Files, { flaws, breaks }: Mistake): Told {
     isWhole(moment) ||
     (moment?.dead !== undefined && !moment.dead.program && nodeOn(files, moment.dead.host)?.mayLead === true);
   const isFatal = breaks.some(
-    ({ flaw, moment }) => isOfFailover(moment) && !flaw.mayWork && !(flaw.isScriptable && hasScripts(files)),
+    ({ flaw, moment }) => isOfFailover(moment) && !flaw.mayWork && !(flaw.isScriptable && files.isPathUntested),
   );
   const isOfDcs = !isFatal && moments.every(({ dead }) => dead?.host.startsWith('dcs'));
   const places = formatList(flaws.flatMap((one) => (one.setting && files.placeOf(one.setting)) ?? []).toSorted());
@@ -118,6 +124,7 @@ function tell(files: Files, { flaws, breaks }: Mistake): Told {
     text: places ? `${fact} (${places})` : fact,
     harm: effect?.harm ?? failure.harm,
     cause: setting,
+    ...(restsOn && { of: restsOn.subject, restsOn }),
     ...(assumption !== undefined && { of: fact, isGuess: true, assumption }),
     // The twin's load has a line of its own in pg_hba.
     symptoms: rule === 'hba-application' ? [] : moments.flatMap((moment) => symptomsIn(files, moment)),
@@ -129,12 +136,6 @@ function tell(files: Files, { flaws, breaks }: Mistake): Told {
     rulesOut: isFatal && assumption === undefined ? 'rto' : undefined,
     fix: flaws.map(({ remedy }) => toFix(remedy)).reduce(bothFixes),
   };
-}
-
-/** A callback of Patroni, or a script that the twin has left out, may change the way whenever the leader does. */
-function hasScripts(files: Files): boolean {
-  const hasCallback = files.nodes.some((node) => writtenFor(files, node, 'callbacks', 'on_role_change'));
-  return hasCallback || (files.stack.changes ?? []).some(({ replaces }) => replaces === 'way');
 }
 
 function describeFailure(files: Files, moments: readonly Moment[]): { predicate: string; harm: string } {
