@@ -70,17 +70,17 @@ export async function readUserText(path: string, what: string, maxMiB = 1): Prom
 
 /**
  * As readUserText, for the file of a program that takes any bytes: HAProxy, PgBouncer, a shell. Those that are not UTF-8
- * are read as Latin-1.
+ * are read as Latin-1. `keepsMark` is for a program that fails on the byte-order mark of UTF-8.
  */
-export async function readUserTextOrLatin1(path: string, what: string): Promise<string> {
-  return withLatin1(await readText(path, what, 1));
+export async function readUserTextOrLatin1(path: string, what: string, { keepsMark = false } = {}): Promise<string> {
+  return withLatin1(await readText(path, what, 1, keepsMark));
 }
 
-async function readText(path: string, what: string, maxMiB: number): Promise<string> {
+async function readText(path: string, what: string, maxMiB: number, keepsMark = false): Promise<string> {
   const bytes = await readBytes(path, what, maxMiB);
   const marked = UTF_16.find(({ mark }) => mark.every((byte, index) => bytes[index] === byte));
   const decoded = marked ? new TextDecoder(marked.encoding).decode(bytes) : decodeLossless(bytes);
-  const text = decoded.replace(/^\ufeff/, '').replace(/\r\n?/g, '\n');
+  const text = (keepsMark ? decoded : decoded.replace(/^\ufeff/, '')).replace(/\r\n?/g, '\n');
   const end = text.search(marked ? /[\0\ufffd]/ : /\0/);
   if (end >= 0) throw encodingError({ path, what, before: text.slice(0, end) }, 'another encoding', 'UTF-16LE');
   return text;

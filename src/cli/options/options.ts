@@ -90,7 +90,7 @@ export function addSourceOptions(command: Command): Command {
     .option('--show-config <file>', 'the output of `patronictl show-config`')
     .option('--env-file <file>', 'PATRONI_* variables, and values for placeholders in the files', collect)
     .option('--haproxy <file>', 'a haproxy.cfg or a folder of *.cfg; once for each `haproxy -f`', collect)
-    .option('--pgbouncer <file>', 'your pgbouncer.ini, wherever it runs')
+    .option('--pgbouncer <file>', 'a pgbouncer.ini; once for each host', collect)
     .option('--etcd <file>', "etcd's YAML file, variables or systemd unit; once for each member", collect)
     .option('--keepalived <file>', 'a keepalived.conf; once for each host', collect)
     .option('--vip-manager <file>', "vip-manager's file; once for each node", collect)

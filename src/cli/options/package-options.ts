@@ -63,12 +63,12 @@ export function parseVersions(text: string, before: Packages['versions'] = {}): 
 
 export const RUNNING_OPTION = new Option(
   '--running <program=version,...>',
-  'your releases of patroni, postgresql, haproxy, etcd, vip-manager: etcd=3.5.16',
+  'your releases of patroni, postgresql, haproxy, pgbouncer, etcd, vip-manager',
 ).argParser(parseRunning);
 
 /** A package's revision may follow. A bug comes and goes with a patch release, so "3.0" is not enough. */
 const RUNNING =
-  /^(?:(haproxy|patroni|etcd|vip-manager)=v?(\d+\.\d+\.\d+)|(postgresql)=([1-9]\d)(?:\.\d+)?)(?:[-+~][\w.+~-]+)?$/;
+  /^(?:(haproxy|pgbouncer|patroni|etcd|vip-manager)=v?(\d+\.\d+\.\d+)|(postgresql)=([1-9]\d)(?:\.\d+)?)(?:[-+~][\w.+~-]+)?$/;
 
 /** Adds to what earlier uses of the option have said. @throws InvalidArgumentError */
 export function parseRunning(text: string, before: Running = {}): Running {
@@ -76,7 +76,7 @@ export function parseRunning(text: string, before: Running = {}): Running {
     const [program, version] = RUNNING.exec(pair.trim().toLowerCase())?.slice(1).filter(Boolean) ?? [];
     if (program === undefined)
       throw new InvalidArgumentError(
-        'Expected whole versions of these programs: haproxy=3.0.11,patroni=4.0.7,postgresql=17,etcd=3.5.16,vip-manager=4.0.0.',
+        'Expected whole versions of these programs: haproxy=3.0.11,patroni=4.0.7,postgresql=17,etcd=3.5.16,vip-manager=4.0.0,pgbouncer=1.24.1.',
       );
     if (program in all) throw new InvalidArgumentError(`Expected one version of ${program}, got two.`);
     return { ...all, [program]: version };

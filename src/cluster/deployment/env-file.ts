@@ -137,3 +137,13 @@ export function variablesOfHosts(paths: readonly string[], envFiles: readonly En
   );
   return paths.map((_path, index) => variablesOf((byHost?.[index] ?? envFiles).flat()));
 }
+
+/** Returns the variables for one of the files that a program has on several hosts. */
+export function findHostEnv(
+  files: readonly { path: string }[],
+  index: number,
+  envFiles: readonly EnvEntry[][],
+): EnvEntry[] {
+  const hosts = files.map((file) => [file]);
+  return (envFilesOfHosts(hosts, envFiles)?.[index] ?? envFiles).flat();
+}

@@ -4,7 +4,6 @@ import type { Change } from '../topology/changes.js';
 import type { Legend, NodeLayout, PodLayout, Unit } from '../topology/layout.js';
 import type { EnvEntry } from './env-file.js';
 import type { Launch, SourceHost } from './source.js';
-import type { EtcdSource } from '../components/etcd/deployment/source.js';
 import type { Endpoint } from './addresses.js';
 import type { VipSources } from '../components/vip/deployment/sources.js';
 import type { Text } from '../components/patroni/deployment/source.js';
@@ -90,10 +89,10 @@ export interface HostFacts extends Notes, VipSources {
   wal?: WalReport | undefined;
   /** The twin has the first. */
   proxies: ProxyFacts[];
-  poolers: JoinedText[];
+  poolers: (Launch & { files: readonly HostFile[] })[];
   /** Of HAProxy. */
   env: EnvEntry[];
-  etcd: EtcdSource[];
+  etcd: Launch[];
   /** The voting members, as the DCS itself lists them. */
   dcsMembers: Endpoint[] | undefined;
   running: Running;

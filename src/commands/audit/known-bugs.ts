@@ -76,7 +76,7 @@ export function limitsOfReleases(configuration: Configuration, runs: readonly Ru
 
 /** One line for each of the user's releases that the tables of bugs and settings do not reach. */
 export function limitsOfTables(running: Running = {}): string[] {
-  const titles = { ...PROGRAM_TITLES, postgresql: 'PostgreSQL' };
+  const titles = { ...PROGRAM_TITLES, postgresql: 'PostgreSQL', pgbouncer: 'PgBouncer' };
   return (Object.keys(titles) as (keyof Running)[]).flatMap((program) => {
     const release = running[program];
     if (release === undefined || !isNewerThanTables(program, release)) return [];

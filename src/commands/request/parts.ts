@@ -18,7 +18,7 @@ export interface SourceOptions extends RestOptions {
   envFile?: readonly string[] | undefined;
   /** One path in the requests of older audits. */
   haproxy?: string | readonly string[] | undefined;
-  pgbouncer?: string | undefined;
+  pgbouncer?: string | readonly string[] | undefined;
   etcd?: readonly string[] | undefined;
   keepalived?: readonly string[] | undefined;
   vipManager?: readonly string[] | undefined;

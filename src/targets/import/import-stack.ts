@@ -35,7 +35,7 @@ export interface Sources {
   envFile?: readonly string[] | undefined;
   /** Files and folders, as after `haproxy -f`. */
   haproxy?: string | readonly string[] | undefined;
-  pgbouncer?: string | undefined;
+  pgbouncer?: string | readonly string[] | undefined;
   /** One for each member or host. */
   etcd?: readonly string[] | undefined;
   keepalived?: readonly string[] | undefined;

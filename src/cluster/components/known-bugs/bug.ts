@@ -15,12 +15,13 @@ export const NEWEST_KNOWN: Readonly<Record<keyof Running, string>> = {
   patroni: '4.1.5',
   postgresql: '18',
   haproxy: '3.4',
+  pgbouncer: '1.25',
   etcd: '3.7',
   'vip-manager': '5.0',
 };
 
 /** The versions that a cluster tells, or that its user states. That of PostgreSQL is the major one. */
-export type Running = Partial<Record<Program | 'postgresql', string | undefined>>;
+export type Running = Partial<Record<Program | 'postgresql' | 'pgbouncer', string | undefined>>;
 
 /** What decides which known bugs a cluster has, beside Patroni's settings. A field is absent where it is not known. */
 export interface Software {

@@ -5,9 +5,11 @@ import { scalarText, sectionOf, type Mapping } from '../../../cluster/components
 import { UsageError } from '../../../core/errors.js';
 import type { Host } from '../../inspect/connect.js';
 import type { HostProgram } from '../../inspect/survey.js';
-import { flagOf, settingOf } from '../../../cluster/topology/programs/etcd/file.js';
-import { flagsOf, variablesIn } from '../../../cluster/components/etcd/deployment/command-line.js';
-import { parseYamlSource, type EtcdSource } from '../../../cluster/components/etcd/deployment/source.js';
+import { settingOf } from '../../../cluster/topology/programs/etcd/file.js';
+import { parseFlags, pickVariables } from '../../../cluster/components/etcd/deployment/command-line.js';
+import { parseEtcdLaunch } from '../../../cluster/components/etcd/deployment/source.js';
+import { openDeployedFiles } from '../../../cluster/deployment/file-system.js';
+import type { Launch } from '../../../cluster/deployment/source.js';
 import { isLocal, parseEndpoints, type Endpoint } from '../../../cluster/deployment/addresses.js';
 import { environmentOf, type Notes } from '../../../cluster/deployment/host-facts.js';
 import { ask, noteChanged, pathFor, readFiles, Unread } from './host-files.js';
@@ -86,11 +88,7 @@ export async function readDcsMembers(patroni: Patroni): Promise<Endpoint[]> {
 }
 
 /** What each member of the etcd that these Patronis use has been started with. @throws Unread */
-export async function readEtcd(
-  hosts: readonly Host[],
-  patronis: readonly Patroni[],
-  notes: Notes,
-): Promise<EtcdSource[]> {
+export async function readEtcd(hosts: readonly Host[], patronis: readonly Patroni[], notes: Notes): Promise<Launch[]> {
   const ports = patronis
     .map((one) => dcsOf(one)[1])
     .flatMap((section) => ['url', 'hosts', 'host'].flatMap((key) => listOf(section[key])))
@@ -101,38 +99,34 @@ export async function readEtcd(
     hosts.flatMap((host) =>
       programsNamed(host, 'etcd')
         .filter(isOurs)
-        .map((program) => sourceOf(host, program, notes)),
+        .map((program) => readLaunch(host, program, notes)),
     ),
   );
   if (all.length === 0) throw new Unread('no etcd runs on the named hosts');
-  return all.filter(({ length }) => length > 0);
+  return all.flat();
 }
 
-/** With a configuration file, etcd ignores its flags and variables. */
-async function sourceOf(host: Host, program: HostProgram, notes: Notes): Promise<EtcdSource> {
+/** Empty for an etcd that has only defaults. */
+async function readLaunch(host: Host, program: HostProgram, notes: Notes): Promise<Launch[]> {
   const at = environmentOf(host.name, 'etcd');
   const entries = Object.entries(program.environment).filter(([name]) => name.startsWith('ETCD_'));
-  const started = [
-    ...variablesIn(entries.map(([name, value]) => ({ name, value, file: at, line: 1 }))),
-    ...flagsOf(
-      program.argv.slice(1).map((text) => ({ text, line: 1 })),
-      at,
-    ),
-  ];
-  const path = scalarText(settingOf(started, 'config-file')?.value);
-  const [file] = path ? await readFiles(host, { path: pathFromHost(program, pathFor(program, path)) }) : [];
-  if (!file) {
-    // This etcd runs, so it has each of its flags.
-    const unknown = started.filter((one) => one.way !== 'variable' && !flagOf(one));
-    for (const { name } of unknown.filter(({ way }) => way === 'flag'))
-      notes.changes.push({ at, was: name, why: "left out: the twin's etcd lacks it" });
-    return started.filter((one) => !unknown.includes(one));
-  }
-  noteChanged([file], 'etcd', program.startedAtMs, notes);
-  try {
-    return parseYamlSource(file);
-  } catch (error) {
+  const env = entries.map(([name, value]) => ({ name, value, file: at, line: 1 }));
+  const args = program.argv.slice(1).map((text) => ({ text, path: at, line: 1 }));
+  const path = scalarText(settingOf([...pickVariables(env), ...parseFlags(args)], 'config-file')?.value);
+  const files = path ? await readFiles(host, { path: pathFromHost(program, pathFor(program, path)) }) : [];
+  noteChanged(files, 'etcd', program.startedAtMs, notes);
+  const { name, addresses } = host;
+  const launch: Launch = {
+    program: 'etcd',
+    host: { name, addresses },
+    files,
+    args,
+    env,
+    fileSystem: openDeployedFiles([]),
+  };
+  const { settings } = await parseEtcdLaunch(launch).catch((error: unknown) => {
     // This etcd runs, so the file has changed since.
     throw error instanceof UsageError ? new Unread(error.message) : error;
-  }
+  });
+  return settings.length > 0 ? [launch] : [];
 }

@@ -10,7 +10,8 @@ import type { HostFacts, HostFile, Notes } from '../../../cluster/deployment/hos
 import { addReason, orAssume, readFiles, Unread } from './host-files.js';
 import { readDcsMembers, readEtcd } from './read-dcs.js';
 import { dataDirectoryOf, HBA, portIn, readNode, readPatroni, UNIT, type Patroni } from './read-node.js';
-import { noteDifferences, readHaproxy, readPgbouncer, type Signs } from './read-proxies.js';
+import { noteDifferences, readHaproxy, type Signs } from './read-proxies.js';
+import { readPgbouncer } from './read-pgbouncer.js';
 import { readReleases } from './read-releases.js';
 import { readKeepalivedOf, readVipManagerOf } from './read-virtual-ips.js';
 import type { WalReport } from '../../../cluster/state/lasting-troubles.js';
@@ -75,7 +76,8 @@ export async function readHosts(hosts: readonly Host[], options: ReadOptions): P
   addReason('way of clients', 'no HAProxy on the named hosts leads to this cluster', notes);
   const isEnclosed =
     patronis.some(({ program }) => program.enclosure) ||
-    [...proxies, ...poolers].some(({ lines }) => lines[0]?.file.isEnclosed);
+    poolers.some(({ files }) => files[0]?.isEnclosed) ||
+    proxies.some(({ lines }) => lines[0]?.file.isEnclosed);
   return {
     nodes: isEnclosed ? nodes.map((node) => ({ ...node, isEnclosed })) : nodes,
     ...{ cluster, saved, wal, proxies, keepalived, vipManager, dcsMembers, reasons: notes.reasons },

@@ -8,7 +8,6 @@ import type { Host } from '../../inspect/connect.js';
 import type { HostProgram } from '../../inspect/survey.js';
 import type { EnvEntry } from '../../../cluster/deployment/env-file.js';
 import { isLocal, parseHost } from '../../../cluster/deployment/addresses.js';
-import { pgbouncerOnHost, portsOfPooler } from '../../../cluster/components/pgbouncer/deployment/source.js';
 import {
   environmentOf,
   type HostLine,
@@ -96,28 +95,6 @@ export async function readHaproxy(host: Host, program: HostProgram, signs: Signs
 
 function hasPatroni({ programs }: Host): boolean {
   return programs.some(({ name }) => name === 'patroni');
-}
-
-/** A pgbouncer.ini with its includes. @throws Unread, also if it only leads to other clusters. */
-export async function readPgbouncer(host: Host, program: HostProgram, signs: Signs, notes: Notes): Promise<JoinedText> {
-  const { argv, startedAtMs } = program;
-  const path = argv.findLast((word, at) => at > 0 && !word.startsWith('-') && argv[at - 1] !== '-u');
-  if (path === undefined) throw new Unread(`the PgBouncer on ${host.name} names no file`);
-  const lines = await readLines(host, { path: pathFor(program, path) }, (line) => {
-    const other = /^\s*%include\s+(.*\S)/.exec(line)?.[1];
-    return other === undefined ? undefined : { path: pathFor(program, other) };
-  });
-  const text = joined(`${host.name}:PgBouncer`, lines);
-  const ports = portsOfPooler(pgbouncerOnHost(text)).upstreamPorts;
-  if (ports.length > 0 && ports.every((port) => signs.foreignPorts.includes(port)))
-    throw new Unread(`the PgBouncer on ${host.name} leads to another cluster`);
-  noteChanged(
-    lines.map(({ file }) => file),
-    'PgBouncer',
-    startedAtMs,
-    notes,
-  );
-  return text;
 }
 
 /** The twin has one file for all hosts. Names the first line in which another differs by more than its own address. */

@@ -7,10 +7,10 @@ import { ask, Unread } from './host-files.js';
 /** The process's own file comes first, since an upgrade may have replaced the one on the disk. */
 const SHOW_VERSION = '{ "/proc/$1/exe" --version || "$2" --version; } 2> /dev/null | head -n 1';
 
-/** The releases of etcd and vip-manager. Of several it is the newest, since the rules are about what new ones drop. */
+/** The releases of etcd, PgBouncer and vip-manager. Of several it is the newest, since the rules are about what new ones drop. */
 export async function readReleases(hosts: readonly Host[]): Promise<Running> {
   const running: Running = {};
-  for (const name of ['etcd', 'vip-manager'] as const) {
+  for (const name of ['etcd', 'pgbouncer', 'vip-manager'] as const) {
     const asked = hosts.flatMap((host) =>
       host.programs.filter((one) => one.name === name).map((one) => releaseOf(seenBy(host, one), one)),
     );
@@ -26,6 +26,6 @@ async function releaseOf(host: Host, { pid, executable, user, enclosure }: HostP
     if (error instanceof Unread) return '';
     throw error;
   });
-  const [, branch, patch = '.0'] = /version:? v?(\d+\.\d+)(\.\d+)?/i.exec(output) ?? [];
+  const [, branch, patch = '.0'] = /(?:version:?|^PgBouncer) v?(\d+\.\d+)(\.\d+)?/i.exec(output) ?? [];
   return branch && `${branch}${patch}`;
 }

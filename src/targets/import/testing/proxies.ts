@@ -1,8 +1,9 @@
 import { loadTopology } from '../../../cluster/topology/topology.js';
 import { parseHaproxy } from '../../../cluster/components/haproxy/deployment/source.js';
+import { openDeployedFiles } from '../../../cluster/deployment/file-system.js';
 import { Network } from '../../../cluster/deployment/network.js';
 import { Members } from '../../../cluster/deployment/members.js';
-import { parsePgbouncer } from '../../../cluster/components/pgbouncer/deployment/source.js';
+import { parsePgbouncerLaunch } from '../../../cluster/components/pgbouncer/deployment/source.js';
 import { importProxies } from '../../../cluster/components/haproxy/deployment/proxies.js';
 
 const topology = loadTopology('haproxy');
@@ -21,9 +22,16 @@ export async function importTexts(
   target: Partial<Parameters<typeof importProxies>[1]> = {},
 ) {
   const { members = new Members() } = target;
+  const files = pgbouncer === undefined ? [] : [{ path: 'p.ini', text: pgbouncer }];
+  const pooler = await parsePgbouncerLaunch({
+    program: 'pgbouncer',
+    files,
+    env: [],
+    fileSystem: openDeployedFiles([]),
+  });
   const sources = {
     haproxy: haproxy === undefined ? undefined : parseHaproxy(haproxy, 'h.cfg', variables),
-    poolers: pgbouncer === undefined ? [] : [parsePgbouncer(pgbouncer, 'p.ini', variables)],
+    poolers: pooler ? [pooler] : [],
   };
   const result = importProxies(sources, {
     members,

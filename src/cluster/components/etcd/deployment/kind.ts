@@ -1,10 +1,10 @@
 import type { ProgramKind } from '../../../deployment/program-kind.js';
+import { collectEtcd } from './collect.js';
 import { isEtcdFile } from './detect.js';
 
 export const ETCD_KIND: ProgramKind = {
   name: 'etcd',
   detect: isEtcdFile,
-  // OLD PATH
-  collect: () => Promise.resolve([]),
+  collect: collectEtcd,
   translate: ({ etcd }) => etcd.twin,
 };

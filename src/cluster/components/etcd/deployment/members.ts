@@ -9,8 +9,13 @@ import {
   type EtcdUrl,
 } from '../../../topology/programs/etcd/file.js';
 import { isLocal, isSameHost, isWildcard, LOOPBACK, parseHost, type Endpoint } from '../../../deployment/addresses.js';
+import { placeholderIn } from '../../../deployment/placeholders.js';
 import { USUAL_SIZE } from '../../patroni/deployment/layout/dcs-members.js';
+import type { Launch } from '../../../deployment/source.js';
 import type { EtcdSource } from './source.js';
+
+/** The settings of one launch. There is at least one. */
+export type MemberSource = EtcdSource & { launch: Launch };
 
 /** A member of the user's etcd. */
 export interface UsersMember {
@@ -19,7 +24,7 @@ export interface UsersMember {
   hosts: string[];
   peerPort?: number | undefined;
   /** Its own file. */
-  source?: EtcdSource | undefined;
+  source?: MemberSource | undefined;
   /** No file names it, so it has joined since they were written. */
   isAdded?: boolean;
 }
@@ -29,6 +34,8 @@ export interface Listed {
   members: readonly Endpoint[];
   /** The DCS has told them. */
   isReal: boolean;
+  /** Every member's settings are given. */
+  isComplete: boolean;
   isSame: (one: string, other: string) => boolean;
 }
 
@@ -69,24 +76,63 @@ export function memberAt(members: readonly UsersMember[], { host, port }: Endpoi
   return there.length > 1 ? there.find(({ peerPort }) => peerPort === port) : there[0];
 }
 
-/** Who the members are, and whose file each source is. Files that belong to no member are not among them. */
-export function findMembers(sources: readonly EtcdSource[], listed: Listed): UsersMember[] {
+/** Returns the members, each with its own file. Files that belong to no member are not among them. */
+export function findMembers(sources: readonly MemberSource[], listed: Listed): UsersMember[] {
   const entries = entriesOf(latestList(sources));
   const members = entries.map((one) => ({ ...one }));
-  const votes = sources.flatMap((source) =>
-    entries.map((entry, index) => ({ source, index, count: votesFor(source, entry, entries) })),
+  const isAt = (source: MemberSource, host: string): boolean =>
+    listHostNames(source, sources).some((one) => isSameHost(one, host));
+  const votes = sources.flatMap((source, position) =>
+    entries.map((entry, index) => {
+      const owners = sources.filter((one) => entry.hosts.some((host) => isAt(one, host)));
+      // A known host outweighs all that a file says.
+      const byHost = owners.length === 0 ? 0 : owners.includes(source) ? 100 : -100;
+      const tieBreak = 2 * Number(isNamedInPath(entry, source)) + Number(position === index);
+      return { source, index, count: byHost + votesFor(source, entry, entries), tieBreak };
+    }),
   );
-  for (const { source, index, count } of votes.toSorted((a, b) => b.count - a.count)) {
+  const isFree = (source: MemberSource): boolean => !members.some((one) => one.source === source);
+  for (const { source, index, count } of votes.toSorted((a, b) => b.count - a.count || b.tieBreak - a.tieBreak)) {
     const member = members[index];
-    if (count > 0 && member && !member.source && !members.some((one) => one.source === source)) member.source = source;
+    if (count > 0 && member && !member.source && isFree(source)) member.source = source;
+  }
+  const copied: MemberSource[] = [];
+  for (const source of sources.filter((one) => isWhole(one) && isFree(one))) {
+    const [peer] = [...urlsOf(source, 'initial-advertise-peer-urls'), ...urlsOf(source, 'listen-peer-urls')];
+    const isCopied = members.some(
+      ({ source: other }) => other && OWN_FLAGS.every((flag) => textOf(other, flag) === textOf(source, flag)),
+    );
+    const isTemplate = OWN_FLAGS.some((flag) => placeholderIn(textOf(source, flag) ?? ''));
+    if (!source.launch.host && (isCopied || isTemplate)) copied.push(source);
+    else members.push({ name: textOf(source, 'name'), hosts: [], peerPort: peer?.port, source });
   }
   const isListed = (host: string): boolean => listed.members.some((one) => listed.isSame(one.host, host));
-  for (const source of sources.filter((one) => isWhole(one) && !members.some((member) => member.source === one))) {
-    const [peer] = [...urlsOf(source, 'initial-advertise-peer-urls'), ...urlsOf(source, 'listen-peer-urls')];
-    members.push({ name: textOf(source, 'name'), hosts: [], peerPort: peer?.port, source });
+  for (const member of members) {
+    const known = member.source ? listHostNames(member.source, sources) : [];
+    const written = hostsOf(member, entries, isListed).filter(
+      (host) => !member.source || isAt(member.source, host) || !sources.some((one) => isAt(one, host)),
+    );
+    member.hosts = [...new Set([...written.filter((host) => !isLocal(host)), ...known, ...written])];
   }
-  for (const member of members) member.hosts = hostsOf(member, entries, isListed);
-  return withListed(members, listed);
+  const all = withListed(members, listed);
+  // A file with the addresses of another one is still the file of its own member.
+  for (const source of copied) {
+    const free = all.filter((one) => !one.source);
+    const member = free.find((one) => isNamedInPath(one, source)) ?? free[0];
+    if (member) Object.assign(member, { source, isAdded: false });
+  }
+  return all.filter(({ source }) => source ?? !listed.isComplete);
+}
+
+/** Returns the names of a launch's host. Other hosts may share an address, such as that of Docker's bridge. */
+function listHostNames({ launch: { host } }: MemberSource, all: readonly MemberSource[]): string[] {
+  const shared = all.flatMap(({ launch }) => (launch.host?.name === host?.name ? [] : (launch.host?.addresses ?? [])));
+  const names = host ? [host.name, ...host.addresses.filter((one) => !shared.includes(one))] : [];
+  return names.flatMap((one) => parseHost(one) ?? []).filter((one) => !isLocal(one));
+}
+
+function isNamedInPath({ name, hosts }: UsersMember, [first]: EtcdSource): boolean {
+  return [name, ...hosts].some((one) => one && first?.path.split('/').slice(-2).join('/').includes(one));
 }
 
 function entriesOf(urls: readonly EtcdUrl[]): UsersMember[] {

@@ -1,4 +1,15 @@
 import { basename } from 'node:path';
+import { UsageError } from '../../../../core/errors.js';
+import { parseVariables, variablesOf } from '../../../deployment/env-file.js';
+import { fillIn, maskPlaceholders, placeholderIn, refuseStatements, unmask } from '../../../deployment/placeholders.js';
+import { locateLine, type Launch, type SourceFile } from '../../../deployment/source.js';
+import {
+  isUnit,
+  parseUnit,
+  readEnvironmentFiles,
+  readUnitCommand,
+  splitWords,
+} from '../../../deployment/systemd-unit.js';
 import type { Change } from '../../../topology/changes.js';
 import {
   flagOf,
@@ -8,124 +19,140 @@ import {
   settingOf,
   type EtcdSetting,
 } from '../../../topology/programs/etcd/file.js';
-import { UsageError } from '../../../../core/errors.js';
-import { readUserText } from '../../../../core/user-text.js';
-import { parseEnvFile, variablesOf, variablesOfHosts, type EnvEntry } from '../../../deployment/env-file.js';
-import { fillIn, maskPlaceholders, placeholderIn, refuseStatements, unmask, type Variables } from '../../../deployment/placeholders.js';
-import { isUnit, parseUnit, variablesIn } from './command-line.js';
+import { findValueType } from '../../../topology/programs/etcd/value-types.js';
+import { isEtcdVariable, parseFlags, pickVariables } from './command-line.js';
 
 /** A setting as the user has it, with its secrets. */
 export interface Written extends EtcdSetting {
   path: string;
 }
 
-/** All that one member of etcd gets. It has at least one setting. */
+/** All settings that one member of etcd gets. */
 export type EtcdSource = readonly Written[];
 
-type Text = { path: string; text: string };
+interface ParsedLaunch {
+  /** Empty where the settings are in a file that was not given. */
+  settings: EtcdSource;
+  differences: Change[];
+}
 
 const OWN_KEY = /^(initial-|(listen|advertise)-\w+-urls$|data-dir$|heartbeat-interval$|election-timeout$)/;
 export const TIMERS = ['heartbeat-interval', 'election-timeout'];
 const INVALID = { code: 'IMPORT_ETCD' };
+/** In place of an unknown value, where the default could cause a warning. */
+const SAFE_VALUES: Readonly<Record<string, string | boolean>> = {
+  'initial-cluster-state': 'existing',
+  'auto-compaction-retention': '1',
+  'enable-v2': true,
+  'enable-grpc-gateway': true,
+  'auto-tls': true,
+  'peer-auto-tls': true,
+};
+export const MONITORING = /^(log-|logger$|debug$|metrics$|enable-pprof$)|log-rotation|tracing|warning-/;
 
 /** "etcd1.yml:4" */
 export function placeOf({ path, line }: Pick<Written, 'path' | 'line'>): string {
   return `${/^[^/]*:/.test(path) ? path : basename(path)}:${line}`;
 }
 
-/**
- * The YAML file of `etcd --config-file`.
- * @throws UsageError for another kind of file, and for a timer with which etcd does not start.
- */
-export function parseYamlSource({ path, text }: Text, variables: Variables = {}): EtcdSource {
-  refuseStatements(text, path, INVALID.code);
-  const parsed = parseEtcdYaml(path, maskPlaceholders(fillIn(text, variables)));
-  const settings = parsed.map((one) => ({ ...one, value: unmask(one.value), path }));
+export function sortFiles(files: readonly SourceFile[]): Record<'units' | 'variables' | 'yaml', SourceFile[]> {
+  const others = files.filter(({ text }) => !isUnit(text));
+  const variables = others.filter(({ text }) => /^[ \t]*(export\s+)?(ETCD_\w+|DAEMON_ARGS)[ \t]*=/m.test(text));
+  return {
+    units: files.filter((one) => !others.includes(one)),
+    variables,
+    yaml: others.filter((one) => !variables.includes(one)),
+  };
+}
+
+const parsedLaunches = new WeakMap<Launch, ParsedLaunch>();
+
+/** Returns the settings of a launch. With a YAML file, etcd ignores its flags and variables. @throws UsageError */
+export async function parseEtcdLaunch(launch: Launch): Promise<ParsedLaunch> {
+  const known = parsedLaunches.get(launch);
+  if (known) return known;
+  const started = await readCommand(launch);
+  const named = settingOf(started.settings, 'config-file');
+  const [first = { path: launch.host?.name ?? '', text: '' }] = launch.files;
+  const [found] = named && launch.host ? await launch.fileSystem.find(String(named.value), first) : [];
+  const yaml = found ?? (named || !isWhole(started.settings) ? sortFiles(launch.files).yaml[0] : undefined);
+  const { settings, differences } = yaml ? { settings: parseYaml(yaml, launch), differences: [] } : started;
+  const isUnread = !yaml && (named !== undefined || settings.length === 0);
+  if (isUnread)
+    differences.push({
+      at: placeOf(named ?? { path: first.path, line: 1 }),
+      was: "etcd's settings",
+      why: `left out: give the file that it ${named ? 'names' : 'starts etcd with'} as --etcd FILE`,
+      ...{ kind: 'unread', affects: 'dcs', name: 'etcd-settings', option: '--etcd FILE' },
+    });
+  const parsed = { settings: isUnread ? [] : settings.flatMap((one) => replaceUnknown(one, differences)), differences };
+  parsedLaunches.set(launch, parsed);
+  return parsed;
+}
+
+/** Returns the flags and variables. Beside loose files, `env` only fills placeholders, unless a unit asks for a file. */
+async function readCommand({ files, host, args, env, fileSystem }: Launch): Promise<ParsedLaunch> {
+  const { units, variables } = sortFiles(files);
+  const [unit, placeholders] = [parseUnit(units), variablesOf(env)];
+  const reader = unit.some(({ key }) => key === 'EnvironmentFile') ? 'systemd' : undefined;
+  const named = host ? await readEnvironmentFiles(unit, fileSystem) : [];
+  const ofFiles = named.length > 0 ? named : variables.flatMap((file) => parseVariables(file, reader));
+  const takesEnv = files.length === 0 || (reader !== undefined && variables.length === 0);
+  const entries = [
+    ...env.filter((one) => host ?? (takesEnv && isEtcdVariable(one))),
+    ...ofFiles.map((one) => ({ ...one, value: fillIn(one.value, placeholders) })),
+  ].map((one) => (reader ? { ...one, value: one.systemdValue ?? one.value } : one));
+  const command = readUnitCommand(unit, 'etcd', entries, placeholders);
+  // Debian's unit passes DAEMON_ARGS on as flags.
+  const extra = command.env.findLast(({ name }) => name === 'DAEMON_ARGS');
+  const isDebian = extra && !unit.some(({ key }) => key === 'ExecStart');
+  const words = args ?? (isDebian ? splitWords([{ ...extra, path: extra.file, text: extra.value }]) : command.args);
+  const differences = entries
+    .filter((one) => !reader && one.systemdValue !== undefined && (one === extra || isEtcdVariable(one)))
+    .map(({ name, file, line }): Change => ({
+      at: placeOf({ path: file, line }),
+      was: name,
+      why: 'assumed: a shell or Compose reads this file; systemd would keep a comment or a variable as part of the value',
+      ...{ kind: 'assumed', affects: 'dcs', name, option: '--etcd UNIT' },
+    }));
+  return { settings: words ? [...pickVariables(command.env), ...parseFlags(words)] : [], differences };
+}
+
+/** @throws UsageError for another kind of file, and for a timer that is no number. */
+function parseYaml(file: SourceFile, { env }: Launch): Written[] {
+  const { path, text, renderedBy } = file;
+  if (!renderedBy) refuseStatements(text, path, INVALID.code);
+  const parsed = parseEtcdYaml(path, maskPlaceholders(fillIn(text, variablesOf(env))));
+  const settings = parsed.map((one) => ({ ...one, value: unmask(one.value), ...locateLine(file, one.line) }));
   if (!settings.some((one) => OWN_KEY.test(intendedFlag(one) ?? '')))
     throw new UsageError(
       `${path}:1:1: expected etcd's YAML file, with a key such as initial-cluster, got none`,
       INVALID,
     );
-  for (const { name, value, line } of TIMERS.flatMap((flag) => settingOf(settings, flag) ?? [])) {
-    if (Number.isInteger(value)) continue;
+  for (const { name, value, ...at } of TIMERS.flatMap((flag) => settingOf(settings, flag) ?? [])) {
     const placeholder = placeholderIn(String(value));
+    if (Number.isInteger(value) || (placeholder && renderedBy)) continue;
     const expected = placeholder
       ? `a value for ${name}, got the placeholder ${placeholder}: fill in the variable, here or with --env-file`
       : `milliseconds without a unit or quotes for ${name}`;
-    throw new UsageError(`${path}:${line}:1: expected ${expected}`, INVALID);
+    throw new UsageError(`${at.path}:${at.line}:1: expected ${expected}`, INVALID);
   }
   return settings;
 }
 
-/**
- * The members in the files of `--etcd`, or else in the env files. A unit goes with the files of variables.
- * @throws UsageError
- */
-export async function readEtcdSources(
-  paths: readonly string[],
-  envFiles: readonly EnvEntry[][],
-  changes: Change[],
-): Promise<EtcdSource[]> {
-  const variables = variablesOf(envFiles.flat());
-  const texts: Text[] = [];
-  for (const path of new Set(paths)) texts.push({ path, text: await readUserText(path, "etcd's file") });
-  const units = texts.filter(({ text }) => isUnit(text));
-  const others = texts.filter((one) => !units.includes(one));
-  const ofVariables = others.filter(({ text }) => /^\s*(export\s+)?(ETCD_\w+|DAEMON_ARGS)=/m.test(text));
-  const ofYaml = others.filter((one) => !ofVariables.includes(one));
-  const ofHosts = variablesOfHosts(
-    ofYaml.map(({ path }) => path),
-    envFiles,
-  );
-  const yaml = ofYaml.map((one, index) => parseYamlSource(one, ofHosts[index] ?? variables));
-  const own = ofVariables.map(({ path, text }) =>
-    parseEnvFile(text, path).map((one) => ({ ...one, value: fillIn(one.value, variables) })),
-  );
-  const takesEnv =
-    texts.length === 0 || (others.length === 0 && units.some(({ text }) => /^\s*EnvironmentFile/m.test(text)));
-  const ofEnv = membersInEnv(envFiles);
-  if (!takesEnv)
-    for (const { name, file, line } of new Set(ofEnv.flat()))
-      if (!texts.some(({ text }) => new RegExp(`[$ {]${name}\\b`).test(text)))
-        changes.push({
-          at: placeOf({ path: file, line }),
-          was: name,
-          why: 'left out: with its own file, etcd ignores variables',
-        });
-  const entries = takesEnv ? ofEnv : own;
-  const count = Math.max(units.length, entries.length);
-  const started = Array.from({ length: count }, (_one, index): EtcdSource => {
-    const [unit = units[0], ofFile = entries[0] ?? []] = [units[index], entries[index]];
-    const settings = unit ? parseUnit(unit, ofFile, variables) : variablesIn(ofFile);
-    const file = settings && settingOf(settings, 'config-file');
-    if (settings?.length && !file) return settings;
-    if (yaml.length > 0 || !(unit ?? file)) return [];
-    const why = `left out: give the file that it ${settings ? 'names' : 'starts etcd with'} as --etcd FILE`;
-    changes.push({
-      at: placeOf(file ?? { path: unit?.path ?? '', line: 1 }),
-      was: "etcd's settings",
-      why,
-      replaces: 'dcs',
-    });
-    return [];
+/** Replaces a placeholder whose value etcd would check. Names, paths and addresses get stand-ins later. */
+function replaceUnknown(setting: Written, differences: Change[]): Written[] {
+  const flag = flagOf(setting) ?? '';
+  const placeholder = placeholderIn(String(setting.value));
+  if (placeholder === undefined || (setting.way !== 'argument' && !findValueType(flag)?.pattern)) return [setting];
+  const value = SAFE_VALUES[flag];
+  differences.push({
+    at: placeOf(setting),
+    was: setting.name || 'an argument',
+    why: `assumed: ${value ?? "etcd's default"}, since its value is not known`,
+    ...(MONITORING.test(flag)
+      ? { kind: 'monitoring' }
+      : { kind: 'assumed', affects: 'dcs', name: flag || 'etcd-arguments', option: '--env-file FILE' }),
   });
-  // Beside YAML, what has no address is the rest of a unit, which etcd then ignores.
-  const all = [...yaml, ...started.filter((one) => one.length > 0 && (isWhole(one) || !yaml.some(isWhole)))];
-  const keyOf = (one: EtcdSource): string => JSON.stringify(one.map(({ name, value }) => [name, value]));
-  return all.filter((one) => all.find((other) => keyOf(other) === keyOf(one)) === one);
-}
-
-/** Each env file that names a member or its addresses is one member, and the others hold for all. They also have variables of their own. */
-function membersInEnv(envFiles: readonly EnvEntry[][]): EnvEntry[][] {
-  const isOfEtcd = (entry: EnvEntry): boolean =>
-    entry.name !== 'DAEMON_ARGS' && variablesIn([entry]).some((one) => intendedFlag(one));
-  const files = envFiles.map((entries) => entries.filter(isOfEtcd)).filter(({ length }) => length > 0);
-  const named = files.filter((entries) => {
-    const settings = variablesIn(entries);
-    return isWhole(settings) || settings.some((one) => ['name', 'initial-cluster'].includes(flagOf(one) ?? ''));
-  });
-  const whole = named.filter((entries) => isWhole(variablesIn(entries)));
-  const members = whole.length > 0 ? whole : named;
-  if (members.length === 0) return files.length > 0 ? [files.flat()] : [];
-  return members.map((own) => files.filter((one) => one === own || !members.includes(one)).flat());
+  return value === undefined ? [] : [{ ...setting, value }];
 }

@@ -19,15 +19,25 @@ import { listedMembers, USUAL_SIZE, type DeclaredDcs } from '../../patroni/deplo
 import type { Network } from '../../../deployment/network.js';
 import { leftOut } from '../../patroni/deployment/rules.js';
 import { placeholderIn } from '../../../deployment/placeholders.js';
-import type { Findings } from '../../../deployment/section.js';
+import { Findings } from '../../../deployment/section.js';
 import { asNewCluster } from './first-start.js';
-import { clientPortsOf, findMembers, hasJoined, hasPeers, memberAt, urlsOf, type UsersMember } from './members.js';
+import {
+  clientPortsOf,
+  findMembers,
+  hasJoined,
+  hasPeers,
+  memberAt,
+  urlsOf,
+  type MemberSource,
+  type UsersMember,
+} from './members.js';
 import { placeOf, TIMERS, type EtcdSource, type Written } from './source.js';
 import { SPECIFIER, takesUrls, Translator } from './translate.js';
 
 /** What is known of the user's etcd. */
 export interface EtcdSources {
-  sources: readonly EtcdSource[];
+  sources: readonly MemberSource[];
+  isComplete: boolean;
   /** As the DCS itself lists them. */
   real: readonly Endpoint[] | undefined;
   release: string | undefined;
@@ -40,14 +50,19 @@ interface TakenEtcd {
 }
 
 /** The members of the user's etcd, and their files for the twin. */
-export function takeEtcd({ sources, real, release }: EtcdSources, network: Network, findings: Findings): TakenEtcd {
+export function takeEtcd(
+  { sources, real, release, isComplete }: EtcdSources,
+  network: Network,
+  findings: Findings,
+): TakenEtcd {
   const isSame = (one: string, other: string): boolean =>
     isSameHost(one, other) ||
     (one !== LOOPBACK && network.named(one).some((machine) => network.named(other).includes(machine)));
-  const listed = { members: real ?? listedMembers(network), isReal: real !== undefined, isSame };
+  const listed = { members: real ?? listedMembers(network), isReal: real !== undefined, isSame, isComplete };
   const whole = sources.filter(isWhole);
   const members = findMembers(whole.length > 0 ? whole : sources, listed).slice(0, MOST_NODES);
-  const used = whole.length > 0 ? members.flatMap(({ source }) => (source ? [source] : [])) : sources;
+  const used =
+    whole.length > 0 && members.length > 0 ? members.flatMap(({ source }) => (source ? [source] : [])) : sources;
   for (const [first] of sources.filter((one) => !used.includes(one)))
     if (first)
       findings.changes.push({
@@ -74,7 +89,9 @@ export function takeEtcd({ sources, real, release }: EtcdSources, network: Netwo
   const translator = new Translator(members, { standIns: network.standIns, findings, isTrial: network.isTrial });
   return {
     declared:
-      list && members.length > 0
+      list &&
+      members.length > 0 &&
+      members.every(({ hosts, source }) => hosts.length > 0 || (source && isRunnable([source], new Findings())))
         ? { members: declared, place: { at: placeOf(list), exact: `${list.path}:${list.line}:1` } }
         : undefined,
     programsFor: (size = USUAL_SIZE) => {

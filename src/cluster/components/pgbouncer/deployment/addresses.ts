@@ -8,16 +8,7 @@ import { CLOSED_PORT } from '../../../topology/layout.js';
 import { MOVERS, type Program } from '../../../topology/programs/program.js';
 import { addressStandIn } from '../../../topology/programs/stand-ins.js';
 import { isLocal, isWildcard, LOOPBACK, parseHost } from '../../../deployment/addresses.js';
-import {
-  hostAt,
-  hostsWith,
-  isNamedHaproxy,
-  listenerAt,
-  OWN,
-  portAt,
-  serversOf,
-  type Surroundings,
-} from './place.js';
+import { hostAt, hostsWith, isNamedHaproxy, listenerAt, OWN, portAt, serversOf, type Surroundings } from './place.js';
 import type { PgbouncerSource } from './source.js';
 import { placeholderIn } from '../../../deployment/placeholders.js';
 
@@ -209,6 +200,6 @@ export function listenPort(site: Site): number {
   );
   if (isTaken) return USUAL_PORTS.postgres;
   const served = serversOf(site).find(({ node, reaches }) => node === host && reaches === 'pooler');
-  const isMissed = source.host !== undefined && port !== (served?.port ?? commonPort);
+  const isMissed = source.launch.host?.name !== undefined && port !== (served?.port ?? commonPort);
   return USUAL_PORTS.pgbouncer + Number(isMissed);
 }

@@ -41,9 +41,10 @@ export function translatePgbouncer(site: Site, suite: Suite): PgbouncerFile {
   const entries = entriesOfLoad(source, site);
   const changes: Change[] = [];
   const lines = source.statements.flatMap((statement) => {
-    const { path = source.path, line = 1 } = source.lines[statement.line - 1] ?? {};
+    const { path = `${source.lines[0]?.path}`, line = 1 } = source.lines[statement.line - 1] ?? {};
     const note: Context['note'] = (was, fate) => {
-      if (fate) changes.push({ at: `${source.host === undefined ? basename(path) : path}:${line}`, was, ...fate });
+      if (fate)
+        changes.push({ at: `${source.launch.host?.name === undefined ? basename(path) : path}:${line}`, was, ...fate });
     };
     return translate(statement, { ...site, ...entries, suite, note }).map((text) => ({ path, line, text }));
   });

@@ -1,10 +1,10 @@
 import type { ProgramKind } from '../../../deployment/program-kind.js';
 import { isPgbouncerFile } from './detect.js';
+import { collectPgbouncer } from './source.js';
 
 export const PGBOUNCER_KIND: ProgramKind = {
   name: 'pgbouncer',
   detect: isPgbouncerFile,
-  // OLD PATH
-  collect: () => Promise.resolve([]),
+  collect: collectPgbouncer,
   translate: ({ pgbouncer }) => pgbouncer.twin,
 };

@@ -1,11 +1,10 @@
-import { variablesOf } from '../../../deployment/env-file.js';
 import type { StackSource } from '../../../deployment/from-stack.js';
 import type { Loading } from '../../../deployment/load.js';
 import type { TwinPart } from '../../../deployment/program-kind.js';
 import { Findings } from '../../../deployment/section.js';
-import type { Source } from '../../../deployment/source.js';
+import { findLaunches, type Source } from '../../../deployment/source.js';
 import { importPoolers } from './programs.js';
-import { type PgbouncerSource, pgbouncerOnHost, readPgbouncerSource } from './source.js';
+import { type PgbouncerSource, parsePgbouncerLaunch } from './source.js';
 
 export type ParsedPgbouncer = readonly PgbouncerSource[];
 
@@ -14,11 +13,17 @@ export interface PgbouncerDeployment {
   twin: TwinPart;
 }
 
-export async function parsePgbouncerLaunches({ hosts, old }: Source, _findings: Findings): Promise<ParsedPgbouncer> {
-  const path = old.sources.pgbouncer;
-  return path === undefined
-    ? (hosts?.poolers ?? []).map(pgbouncerOnHost)
-    : [await readPgbouncerSource(path, variablesOf(old.env))];
+/** @throws UsageError */
+export async function parsePgbouncerLaunches(source: Source, findings: Findings): Promise<ParsedPgbouncer> {
+  const parsed = await Promise.all(findLaunches(source, 'pgbouncer').map(parsePgbouncerLaunch));
+  const unread = { kind: 'left-out', affects: 'way', name: 'pgbouncer.ini', option: '--pgbouncer FILE' } as const;
+  if (parsed.includes(undefined))
+    findings.assume(
+      "PgBouncer's file",
+      'it passes each session on; the twin lacks a PgBouncer that has no file',
+      unread,
+    );
+  return parsed.filter((one) => one !== undefined);
 }
 
 export function resolvePgbouncer({

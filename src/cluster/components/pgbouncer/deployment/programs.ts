@@ -65,7 +65,7 @@ function place(sources: readonly PgbouncerSource[], twin: Twin, changes: Change[
   const placed: Placed[] = [];
   for (const source of sources) {
     const { hosts, isBeside, where } = guessHosts(source, { ...twin, nodes });
-    if (source.host === undefined) {
+    if (source.launch.host?.name === undefined) {
       changes.push({ at: 'not known', was: "PgBouncer's hosts", why: `assumed: ${where}; --ssh finds them` });
       return (hosts.length > 0 ? hosts : [freeHost(twin, [])]).map((host) => ({
         source,
@@ -74,8 +74,8 @@ function place(sources: readonly PgbouncerSource[], twin: Twin, changes: Change[
         isCopy: hosts.length > 1,
       }));
     }
-    const node = network.machines.find(({ onHost }) => onHost?.host.name === source.host)?.node;
-    const host = node ?? hostAt(source.host, twin) ?? freeHost(twin, placed);
+    const node = network.machines.find(({ onHost }) => onHost?.host.name === source.launch.host?.name)?.node;
+    const host = node ?? hostAt(source.launch.host?.name, twin) ?? freeHost(twin, placed);
     // Several processes may share a port, each with a file that differs only in its paths.
     if (!placed.some((one) => one.host === host))
       placed.push({ source, host, isBeside: isBeside && node !== undefined, isCopy: false });
@@ -117,7 +117,7 @@ function assumptionsOf({ source, isBeside }: Placed, twin: Twin): Change[] {
       : []),
   ];
   const servers = haproxy && (plan?.servers.get(haproxy.write.back) ?? serversOf(twin));
-  const at = source.host === undefined ? basename(source.path) : source.path;
+  const at = source.launch.host?.name === undefined ? basename(`${source.lines[0]?.path}`) : `${source.lines[0]?.path}`;
   if (isBeside && servers?.every(({ reaches }) => reaches !== 'pooler' && reaches !== 'closed'))
     changes.push({ at, was: 'PgBouncer', why: "kept, but in no drill: HAProxy's port for writes leads past it" });
   if (isBeside && hostsWith(programs, 'haproxy', ...MOVERS).length === 0) {

@@ -1,59 +1,91 @@
-import {
-  PARAMETERS,
-  parsePgbouncerConfig,
-  type PgbouncerConfig,
-} from '../config-file.js';
+import { basename, resolve } from 'node:path';
 import { UsageError } from '../../../../core/errors.js';
-import type { FileLine } from '../../../../core/user-text.js';
-import type { JoinedText } from '../../../deployment/host-facts.js';
-import { readWithIncludes } from '../../../deployment/includes.js';
+import { readUserTextOrLatin1, type FileLine } from '../../../../core/user-text.js';
+import { findHostEnv, variablesOf } from '../../../deployment/env-file.js';
+import { expandIncludes } from '../../../deployment/includes.js';
+import type { SourceLine } from '../../../deployment/origin.js';
+import { fillIn } from '../../../deployment/placeholders.js';
+import type { LooseFiles } from '../../../deployment/program-kind.js';
+import type { Launch, SourceFile } from '../../../deployment/source.js';
+import { isUnit } from '../../../deployment/systemd-unit.js';
 import type { PoolerPorts } from '../../haproxy/deployment/servers.js';
-import { fillIn, refuseStatements, type Variables } from '../../../deployment/placeholders.js';
+import { PARAMETERS, parsePgbouncerConfig, type PgbouncerConfig } from '../config-file.js';
 
 /** A pgbouncer.ini of the user, with the files that it includes. */
 export interface PgbouncerSource extends PgbouncerConfig {
+  launch: Launch;
   /** As it is written. */
   text: string;
-  path: string;
   /** Where each line of `text` stands. */
   lines: readonly FileLine[];
-  /** With `--ssh`, the name of the host that runs it. */
-  host?: string | undefined;
 }
 
 const code = 'IMPORT_PGBOUNCER';
+const INCLUDES = { code, include: /^[ \t]*%include[ \t]+(.*\S)/ };
 
-/** @throws UsageError */
-export async function readPgbouncerSource(path: string, variables: Variables): Promise<PgbouncerSource> {
-  const lines = await readWithIncludes(path, { what: 'a pgbouncer.ini', code, include: /^\s*%include\s+(.*\S)/ });
-  return sourceOf(lines, path, variables);
+/** Returns a launch for each file that no other one includes. @throws UsageError */
+export async function collectPgbouncer({ paths, envFiles, fileSystem }: LooseFiles): Promise<Launch[]> {
+  const [files, included] = [[] as SourceFile[], new Set<string>()];
+  for (const path of new Set(paths.flat())) {
+    const file = { path, text: await readUserTextOrLatin1(path, 'a pgbouncer.ini', { keepsMark: true }) };
+    files.push(file);
+    for (const line of await expandIncludes(file, fileSystem, INCLUDES))
+      if (line.file !== file) included.add(resolve(line.path));
+  }
+  return files
+    .filter(({ path }) => !included.has(resolve(path)))
+    .map((file, index, all) => ({
+      program: 'pgbouncer',
+      files: [file],
+      env: findHostEnv(all, index, envFiles),
+      fileSystem,
+    }));
 }
 
-/** @throws UsageError `IMPORT_PGBOUNCER` for a text without the section [pgbouncer]. */
-export function parsePgbouncer(whole: string, path: string, variables: Variables): PgbouncerSource {
-  refuseStatements(whole, path, code);
-  const lines = whole.split('\n').map((text, index) => ({ path, line: index + 1, text }));
-  return sourceOf(lines, path, variables);
+const parsedLaunches = new WeakMap<Launch, PgbouncerSource>();
+
+/** Undefined for a launch without a file. @throws UsageError for a file without the section [pgbouncer]. */
+export async function parsePgbouncerLaunch(launch: Launch): Promise<PgbouncerSource | undefined> {
+  const files = launch.files.filter(({ text }) => launch.host === undefined || !isUnit(text));
+  const file =
+    files.find(({ deployedAt }) => launch.args?.some(({ text }) => text === deployedAt)) ??
+    files.find(({ text }) => text.includes(`[${PARAMETERS}]`)) ??
+    files[0];
+  if (!file) return undefined;
+  const parsed =
+    parsedLaunches.get(launch) ?? parseLines(await expandIncludes(file, launch.fileSystem, INCLUDES), launch);
+  if (!parsed.statements.some(({ section }) => section.trim().toLowerCase() === PARAMETERS))
+    throw new UsageError(`${file.path}:1:1: expected a pgbouncer.ini with a section [pgbouncer], got none`, { code });
+  parsedLaunches.set(launch, parsed);
+  return parsed;
 }
 
-/** The file of a PgBouncer that runs on a host. @throws as parsePgbouncer */
-export function pgbouncerOnHost({ path, lines }: JoinedText): PgbouncerSource {
-  const located = lines.map(({ file, number, text }) => ({ path: file.path, line: number, text }));
-  return { ...sourceOf(located, located[0]?.path ?? path, {}), host: lines[0]?.file.host.name };
+function parseLines(lines: readonly FileLine[], launch: Launch): PgbouncerSource {
+  const text = lines.map((line) => line.text).join('\n');
+  // An unknown name may be any name, and an unknown line is like a file that was not found.
+  const filled = fillIn(text, variablesOf(launch.env))
+    .replaceAll(/^[ \t]*([\w.-]*(?:\{\{[^'\n]*?\}\}|\$\{?\w+\}?)[\w.-]*)(?=[ \t]*=.*=)/gm, "'$1'")
+    .replaceAll(/^[ \t]*(?:\{\{|\$[{\w]).*/gm, '%include (a placeholder)');
+  const config = parsePgbouncerConfig(filled);
+  const unread = lines[(config.statements.findLast(({ kind }) => kind === 'include')?.line ?? 0) - 1];
+  if (config.databases.length > 0 || !unread) return { ...config, launch, text, lines };
+  // The databases are in a file that was not found. The twin says so, and takes the most common entry.
+  const added = ['[databases]', '* = host=127.0.0.1'].map((line) => ({ ...unread, text: line }));
+  return parseLines([...lines, ...added], launch);
 }
 
 export function portsOfPooler({ listens, databases }: PgbouncerConfig): PoolerPorts {
   return { port: listens.port, upstreamPorts: databases.map(({ port }) => port) };
 }
 
-function sourceOf(lines: readonly FileLine[], path: string, variables: Variables): PgbouncerSource {
-  const text = lines.map((line) => line.text).join('\n');
-  const config = parsePgbouncerConfig(fillIn(text, variables));
-  if (!config.statements.some(({ section }) => section.trim().toLowerCase() === PARAMETERS))
-    throw new UsageError(`${path}:1:1: expected a pgbouncer.ini with a section [pgbouncer], got none`, { code });
-  const unread = lines[(config.statements.findLast(({ kind }) => kind === 'include')?.line ?? 0) - 1];
-  if (config.databases.length > 0 || !unread) return { ...config, text, path, lines };
-  // The databases are in a file that was not found. The twin says so, and takes the most common entry.
-  const added = ['[databases]', '* = host=127.0.0.1'].map((line) => ({ ...unread, text: line }));
-  return sourceOf([...lines, ...added], path, variables);
+/** Returns the user's line for a line of the whole text. */
+export function locateStatement({ lines }: Pick<PgbouncerSource, 'lines'>, number: number): SourceLine {
+  const { path = '', line = 1 } = lines[number - 1] ?? {};
+  return { path, line };
+}
+
+/** "pgbouncer.ini:4", or "db1:/etc/pgbouncer.ini:4" */
+export function formatPlace(source: Pick<PgbouncerSource, 'lines'>, number: number): string {
+  const { path, line } = locateStatement(source, number);
+  return `${/^[^/]*:/.test(path) ? path : basename(path)}:${line}`;
 }
