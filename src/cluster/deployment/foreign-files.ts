@@ -9,8 +9,7 @@ function fromPod(container = '', patronictl = 'patronictl'): string {
 }
 
 function fromHosts(file: string): string {
-  const command = `ansible -i INVENTORY GROUP -b -m fetch -a 'src=${file} dest=fetched'`;
-  return `Give the rendered file of each node. \`${command}\` gets them, if that is their path.`;
+  return `Name the folder of the Ansible playbook, and add --inventory FILE. Or read the hosts with --ssh HOSTS, or give ${file} of each.`;
 }
 
 /** How to get what a template of that file becomes. */
@@ -42,8 +41,11 @@ export function describeOtherSource(text: string): string | undefined {
   return /^[\w-]+:(\s|$)/.test(first) ? 'YAML. Give it as --patroni FILE or --etcd FILE.' : undefined;
 }
 
-/** The first row that matches holds. Without a hint, the file is Ansible's. */
-const KINDS: readonly [sign: RegExp, kind: string, hint?: string][] = [
+type Kind = [sign: RegExp, kind: string, hint?: string];
+
+const COMPOSE = /^services:/m;
+
+const OF_KUBERNETES: readonly Kind[] = [
   [group('acid\\.zalan\\.do'), "a Kubernetes manifest of Zalando's operator (kind postgresql)", fromPod('postgres')],
   [
     group('[\\w.-]*crunchydata\\.com'),
@@ -68,10 +70,15 @@ const KINDS: readonly [sign: RegExp, kind: string, hint?: string][] = [
     'a file of a Helm chart',
     fromPod('', 'patronictl -c FILE'),
   ],
+];
+
+/** The first row that matches holds. Without a hint, the file is Ansible's. */
+const KINDS: readonly Kind[] = [
+  ...OF_KUBERNETES,
   [
-    /^services:/m,
+    COMPOSE,
     'a Compose file',
-    `Give the patroni.yml that each container runs with; \`docker compose cp SERVICE:${PATRONI_FILE} db1.yml\` gets one, if that is its path. Or give the URL of a running Patroni: http://HOST:PORT.`,
+    'Give it without an option, or name its folder. Or give the URL of a running Patroni, or read hosts with --ssh HOSTS.',
   ],
   [/^- (hosts|import_playbook|block|ansible\.[\w.]+):/m, 'an Ansible playbook'],
   // Below a key, any list may have names.
@@ -91,9 +98,13 @@ const KINDS: readonly [sign: RegExp, kind: string, hint?: string][] = [
 ];
 
 /** The tool that a YAML file or a unit belongs to, and how to get the files that an import reads. */
-export function foreignKindOf(text: string): { kind: string; hint: string } | undefined {
+export function foreignKindOf(
+  text: string,
+): { kind: string; hint: string; runsIn: 'pods' | 'containers' | undefined } | undefined {
   const row = KINDS.find((one) => !OTHER_SOURCES.some((other) => other === one) && one[0].test(text));
-  return row && { kind: row[1], hint: row[2] ?? fromHosts(PATRONI_FILE) };
+  if (!row) return undefined;
+  const runsIn = OF_KUBERNETES.includes(row) ? 'pods' : row[0] === COMPOSE ? 'containers' : undefined;
+  return { kind: row[1], hint: row[2] ?? fromHosts(PATRONI_FILE), runsIn };
 }
 
 /** What only the expected file has at the start of a line. */

@@ -58,6 +58,8 @@ export interface Source {
   launches: readonly Launch[];
   /** The source lists every host and program, so none is assumed beside `launches`. */
   isComplete: boolean;
+  /** The voting members of Consul or ZooKeeper, of which no file is read. */
+  dcsHosts?: readonly SourceHost[] | undefined;
   /** The output of `patronictl show-config`. */
   dynamic?: SourceFile | undefined;
   /** What Patroni's REST API has answered. */

@@ -47,7 +47,12 @@ export interface Sources {
   /** What was found in folders, as `LooseFiles.paths`. */
   found?: Partial<Record<Launch['program'], LooseFiles['paths']>> | undefined;
   /** What a Compose project or an Ansible playbook deploys. */
-  deployed?: Pick<Source, 'launches' | 'isComplete' | 'dynamic' | 'differences'> | undefined;
+  deployed?:
+    | (Pick<Source, 'launches' | 'isComplete' | 'dynamic' | 'dcsHosts' | 'differences'> &
+        Partial<Pick<Source, 'releases'>>)
+    | undefined;
+  /** The files of a folder that were left, and that may overrule those found. */
+  differences?: readonly Change[] | undefined;
   /** What the REST API tells wins. */
   running?: Running | undefined;
 }
@@ -125,14 +130,20 @@ async function readSource(sources: Sources, refusesBroken: boolean): Promise<Sou
     hosts,
     via,
     refusesBroken,
+    dcsHosts: deployed?.dcsHosts,
     isComplete: deployed?.isComplete ?? false,
     dynamic:
       showConfig === undefined
         ? (hosts?.saved ?? deployed?.dynamic)
         : { path: showConfig, text: await readUserText(showConfig, 'a patroni.yml') },
     cluster: rest === undefined ? hosts?.cluster : await discoverCluster(rest),
-    releases: { ...(Object.fromEntries(told) as Running), ...sources.running, ...hosts?.running },
-    differences: [...(deployed?.differences ?? []), ...findings.changes],
+    releases: {
+      ...(Object.fromEntries(told) as Running),
+      ...deployed?.releases,
+      ...sources.running,
+      ...hosts?.running,
+    },
+    differences: [...(deployed?.differences ?? sources.differences ?? []), ...findings.changes],
     old: { sources, envFiles, env: hosts?.env ?? envFiles.flat() },
   };
 }

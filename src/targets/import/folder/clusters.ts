@@ -5,7 +5,7 @@ import { keysOf } from '../../../cluster/deployment/file-forms.js';
 import { placeholderIn } from '../../../cluster/deployment/placeholders.js';
 import { UsageError } from '../../../core/errors.js';
 import { shellQuoted } from '../../../core/shell.js';
-import { AMBIGUOUS, type Found, type Leave } from './file-list.js';
+import { AMBIGUOUS, raiseDoubt, type Found, type Leave } from './file-list.js';
 
 /** The files of one Patroni, in the order in which it merges them. */
 export type Node = Found[];
@@ -16,7 +16,12 @@ const MOST_LISTED = 8;
 export function nodesOf(files: readonly Found[], parts: readonly Found[], leave: Leave): Node[] {
   const all = [...files, ...parts];
   return [...new Set(all.map(({ path }) => dirname(path)))].flatMap((folder) => {
-    const own = all.filter(({ path }) => dirname(path) === folder);
+    const beside = all.filter(({ path }) => dirname(path) === folder);
+    const own = beside.filter((file) => {
+      const original = beside.find((other) => isVariant(file, other));
+      if (original) leave(file, `another version of ${original.path}`, raiseDoubt('patroni'));
+      return !original;
+    });
     // Patroni reads only these of a directory, and in this order.
     const merged = own.filter(({ path }) => /\.ya?ml$/.test(path)).toSorted((a, b) => (a.path < b.path ? -1 : 1));
     const hasParts = own.some((one) => parts.includes(one)) || merged.some((one) => !identityOf(one).hasDataDir);
@@ -31,6 +36,17 @@ export function nodesOf(files: readonly Found[], parts: readonly Found[], leave:
       leave(part, 'a part of a patroni.yml, beside whole ones');
     return nodes;
   });
+}
+
+/** Whether a file is for the same node as another, and named after it, as db1-tuned.yml is after db1.yml. */
+function isVariant(file: Found, other: Found): boolean {
+  const stem = other.path.replace(/\.\w+$/, '');
+  if (!file.path.startsWith(stem) || !/^[-_. ][a-z].*\./i.test(file.path.slice(stem.length))) return false;
+  return (
+    identityOf(file).hasDataDir &&
+    nameOf([file]) !== undefined &&
+    identityOf(file).own.join() === identityOf(other).own.join()
+  );
 }
 
 /**

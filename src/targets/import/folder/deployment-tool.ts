@@ -7,6 +7,8 @@ export interface Repository {
   roots: readonly string[];
   /** Every file below them. `text` is the start of a YAML file, and empty for any other. */
   files: readonly (Entry & { text: string })[];
+  /** The scope that `--cluster` names. */
+  cluster?: string | undefined;
   envFile: readonly string[];
   inventory?: string | readonly string[] | undefined;
 }

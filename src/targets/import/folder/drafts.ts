@@ -1,13 +1,13 @@
 import { basename, dirname, sep } from 'node:path';
 import { hasStatements } from '../../../cluster/deployment/placeholders.js';
-import type { Found, Leave } from './file-list.js';
+import { raiseDoubt, type Found, type Leave } from './file-list.js';
 
 /**
  * Files that a program does not run as they are, with the endings of their names. The likeliest source comes first.
  * A runbook leaves `*.before-ID` and `*.after-ID`, and keepalived.conf.backup is the file of the backup host.
  */
 const DRAFTS: readonly [why: string, ending: RegExp][] = [
-  ['a template', /(\.(j2|jinja2?|c?tmpl|tpl|tftpl|template|erb|in))+$|[.-]template(?=\.\w+$)/],
+  ['a template', /(\.(j2|jinja2?|c?tmpl|tpl|tftpl|template|erb|epp|in))+$|[.-]template(?=\.\w+$)/],
   ['an example', /[._-](example|sample|dist)$|(^|[._-])(example|sample)(?=\.\w+$)/],
   [
     'a backup',
@@ -32,7 +32,7 @@ export function draftOf({ path, text, below }: Pick<Found, 'path' | 'text'> & { 
  * The files of one kind that a program runs. Without any, its likeliest drafts stand in for them: those that were named,
  * or with `takesDrafts` all. A reader refuses a template with statements, so that is taken only if it was named.
  */
-export function withoutDrafts<File extends Found & { draft: string | undefined }>(
+export function withoutDrafts<File extends Found & { kind: string; draft: string | undefined }>(
   files: readonly File[],
   takesDrafts: boolean,
   leave: Leave,
@@ -42,6 +42,15 @@ export function withoutDrafts<File extends Found & { draft: string | undefined }
     draft === undefined || isNamed || (takesDrafts && ranks.indexOf(draft) <= 2);
   const best = ranks.findIndex((rank) => files.some((one) => one.draft === rank && mayBeTaken(one)));
   const taken = files.filter((one) => ranks.indexOf(one.draft) === best && mayBeTaken(one));
-  for (const file of files) if (!taken.includes(file)) leave(file, file.draft ?? '');
+  for (const { path, kind, draft = '' } of files.filter((file) => !taken.includes(file)))
+    leave({ path }, draft, draft.startsWith('a template') && kind !== 'envFile' ? raiseDoubt(kind) : undefined);
   return taken;
+}
+
+/** Returns the file of which this one is an old copy, as patroni-old.yml or old/patroni.yml is of patroni.yml. */
+export function nameOriginal(path: string): string {
+  return path.replace(
+    /(?<=^|\/)(old|bak|archive)[-_/](?=[^/]*$)|([-_. ]+(old|bak|orig(inal)?|copy|prev(ious)?|(?<!keepalived.)backup|\d{4}-?\d\d-?\d\d) ?\d*| \(\d\))(?=\.\w+$)/i,
+    '',
+  );
 }

@@ -1,4 +1,5 @@
 import type { Launch } from '../../../cluster/deployment/source.js';
+import type { Change } from '../../../cluster/topology/changes.js';
 
 /** What became of the files that a command was given: the contract of `files` in audit.json. */
 
@@ -53,7 +54,20 @@ export interface Found {
   isNamed: boolean;
 }
 
-export type Leave = (file: { path: string }, why: string) => void;
+/** What a file that is left may overrule, and the option that settles it. */
+export type Doubt = Pick<Change, 'affects' | 'option'>;
+
+export type Leave = (file: { path: string }, why: string, doubt?: Doubt) => void;
+
+/** Returns the doubt that an unread file of this kind raises. */
+export function raiseDoubt(kind: string): Doubt {
+  const affects = /^(haproxy|pgbouncer|keepalived|vipManager)$/.test(kind)
+    ? 'way'
+    : kind === 'etcd'
+      ? 'dcs'
+      : 'cluster';
+  return { affects, option: kind === 'showConfig' ? '--show-config FILE' : '--ssh HOSTS' };
+}
 
 export const AMBIGUOUS = { code: 'IMPORT_FOLDER' };
 

@@ -1,15 +1,13 @@
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { symlinkSync } from 'node:fs';
+import { join } from 'node:path';
 import fc from 'fast-check';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { UsageError } from '../../../core/errors.js';
 import { importWithDefaults } from '../import-stack.js';
+import { writeTree, type Tree } from '../testing/write-tree.js';
 import { findSources, type FileOptions } from './find-sources.js';
 import { recognise } from './recognise.js';
-
-type Tree = Record<string, string | Buffer>;
 
 const node = (n: number, scope = 'shop', name = `db${n}`): string => `scope: ${scope}
 name: ${name}
@@ -32,19 +30,9 @@ const KEEPALIVED = 'vrrp_instance a {\n  virtual_ipaddress {\n    192.0.2.100\n 
 const ETCD_UNIT = '[Service]\nExecStart=/usr/bin/etcd --name e1 \\\n  --initial-cluster e1=http://192.0.2.21:2380\n';
 const NODES = ['patroni db1.yml', 'patroni db2.yml', 'patroni db3.yml'];
 
-function write(tree: Tree): string {
-  const root = mkdtempSync(join(tmpdir(), 'folder-'));
-  onTestFinished(() => rmSync(root, { recursive: true }));
-  for (const [path, text] of Object.entries(tree)) {
-    mkdirSync(dirname(join(root, path)), { recursive: true });
-    writeFileSync(join(root, path), text);
-  }
-  return root;
-}
-
 /** What is found in a folder, with paths below it. */
 async function found(tree: Tree | string, options: (root: string) => FileOptions = () => ({})) {
-  const root = typeof tree === 'string' ? tree : write(tree);
+  const root = typeof tree === 'string' ? tree : writeTree(tree);
   const short = (text: string): string => text.replaceAll(`${root}/`, '');
   const { sources, files } = await findSources({ paths: [root], ...options(root) }).catch((error: unknown) => {
     const { message, hint = '' } = error as UsageError;
@@ -139,7 +127,7 @@ describe('a file is known by its content', () => {
 describe('the walk', () => {
   it('skips what tools keep, and survives links, pipes and binaries', async () => {
     const skipped = ['.git/a.yml', 'node_modules/x/a.yml', 'reports/1/a.yml', 'data/a.yml'];
-    const root = write({
+    const root = writeTree({
       ...nodes(),
       ...Object.fromEntries(skipped.map((path) => [path, node(9)])),
       ...{ 'reports/1/request.json': '', 'reports/1/stack.yaml': '', 'data/PG_VERSION': '17' },
@@ -148,7 +136,7 @@ describe('the walk', () => {
     symlinkSync('..', join(root, 'a/loop'));
     symlinkSync('../db1.yml', join(root, 'a/link.yml'));
     symlinkSync('self', join(root, 'a/self'));
-    symlinkSync(write({ 'a.yml': node(9) }), join(root, 'a/far'));
+    symlinkSync(writeTree({ 'a.yml': node(9) }), join(root, 'a/far'));
     execFileSync('mkfifo', [join(root, 'a/pipe.yml')]);
     expect(await found(root)).toMatchObject({
       taken: NODES,
@@ -168,7 +156,7 @@ describe('the walk', () => {
   });
 
   it('says which of the named files it has left, and refuses one that is not there', async () => {
-    const root = write({ ...nodes(), 'notes.txt': 'hello' });
+    const root = writeTree({ ...nodes(), 'notes.txt': 'hello' });
     const { left } = await found(root, () => ({ paths: [join(root, 'db1.yml'), join(root, 'notes.txt')] }));
     expect(left).toEqual(["notes.txt: not a file of the cluster's programs"]);
     await expect(found(root, () => ({ paths: [join(root, 'db4.yml')] }))).rejects.toThrow(
@@ -188,6 +176,19 @@ describe('nodes', () => {
     const { stack } = await importWithDefaults((await found({ ...directory(1), ...directory(2) })).sources);
     expect(stack).toMatchObject({ nodes: 2, patroni: { ttl: 44 } });
     expect(stack.tags).toEqual({ patroni1: { nosync: false }, patroni2: { nosync: true } });
+  });
+
+  it('have the unit and the pg_hba.conf that lie with them', async () => {
+    const hba = 'host all all all md5\n';
+    const unit = '[Service]\nExecStart=/usr/bin/patroni /etc/patroni.yml\n';
+    const { sources, left } = await found({
+      ...nodes(),
+      'pg_hba.conf': hba,
+      'dev/pg_hba.conf': hba,
+      'a.service': unit,
+    });
+    expect(sources.found?.patroni?.map(({ length }) => length)).toEqual([3, 3, 3]);
+    expect(left).toEqual(['dev/pg_hba.conf: no file says which node has it']);
   });
 
   it('may each have variables in their own folder', async () => {
@@ -239,21 +240,19 @@ describe('copies', () => {
   });
   const bound = (address: string): string => HAPROXY.replace(':5000', `${address}:5000`);
 
-  it('are read once, also where each host has its own address and comments', async () => {
-    const tree = onHosts('haproxy.cfg', bound('192.0.2.31'), `# lb2\n${bound('192.0.2.32')}`);
-    const { taken, sources } = await found({ ...tree, ...onHosts('pgbouncer.ini', PGBOUNCER, `; lb2\n${PGBOUNCER}`) });
-    expect(taken.slice(3, 5)).toEqual(['haproxy lb1/haproxy.cfg', 'haproxy lb2/haproxy.cfg = lb1/haproxy.cfg']);
-    expect(taken.filter((one) => one.startsWith('pgbouncer'))).toHaveLength(2);
-    expect((await importWithDefaults(sources)).read.haproxy?.files).toHaveLength(1);
+  it('are all passed on, whether they differ or not', async () => {
+    const tree = onHosts('haproxy.cfg', HAPROXY, HAPROXY, HAPROXY.replace('/primary', '/health'));
+    const { taken, sources } = await found({
+      ...tree,
+      ...onHosts('pgbouncer.ini', PGBOUNCER, `${PGBOUNCER}pool_mode = transaction`),
+    });
+    expect(taken.slice(4, 6)).toEqual(['haproxy lb2/haproxy.cfg = lb1/haproxy.cfg', 'haproxy lb3/haproxy.cfg']);
+    const programs = (await importWithDefaults(sources)).source.launches.map(({ program }) => program);
+    expect(programs.slice(3)).toEqual(['haproxy', 'haproxy', 'haproxy', 'pgbouncer', 'pgbouncer']);
   });
 
-  it.each([
-    [HAPROXY.replace('/primary', '/health'), 'lb2/haproxy.cfg:7:1: expected a copy of lb1/haproxy.cfg:7'],
-    [bound('192.0.2.32'), 'lb2/haproxy.cfg:6:1: expected a copy of lb1/haproxy.cfg:6'],
-    [HAPROXY.replace('writes', 'other'), 'lb2/haproxy.cfg:5:1: expected a copy of lb1/haproxy.cfg:5'],
-  ])('that differ are refused at the line, until an option chooses (%#)', async (text, message) => {
-    const tree = onHosts('haproxy.cfg', HAPROXY, text);
-    await expect(found(tree)).rejects.toThrow(message);
+  it('are left where an option chooses one', async () => {
+    const tree = onHosts('haproxy.cfg', HAPROXY, bound('192.0.2.32'));
     const { taken, left } = await found(tree, (root) => ({ haproxy: [join(root, 'lb2/haproxy.cfg')] }));
     expect([taken[3], ...left]).toEqual(['haproxy lb2/haproxy.cfg', 'lb1/haproxy.cfg: --haproxy names another']);
   });
@@ -263,15 +262,8 @@ describe('copies', () => {
     const tree = { ...nodes(), 'haproxy.cfg': HAPROXY, 'first.cfg': bound('192.0.2.31'), 'web/haproxy.cfg': web };
     expect((await found(tree)).left).toEqual([
       'web/haproxy.cfg: an HAProxy without a port for PostgreSQL',
-      'first.cfg: it differs from haproxy.cfg; --haproxy chooses it instead',
+      'first.cfg: it differs from haproxy.cfg; name the files that run',
     ]);
-  });
-
-  it('of a pgbouncer.ini may each lead to their own node, but no two to the same', async () => {
-    const leadingTo = (...hosts: number[]): Tree =>
-      onHosts('pgbouncer.ini', ...hosts.map((n) => PGBOUNCER.replace('127.0.0.1', `192.0.2.${n}`)));
-    expect((await found(leadingTo(1, 2, 3))).taken).toContain('pgbouncer lb3/pgbouncer.ini = lb1/pgbouncer.ini');
-    await expect(found(leadingTo(1, 2, 1))).rejects.toThrow('lb2/pgbouncer.ini:2:1: expected a copy of');
   });
 
   it('may each have a conf.d', async () => {
@@ -299,7 +291,7 @@ it('takes an included file only through the one that includes it', async () => {
     'keepalived keepalived.conf',
     'keepalived conf.d/a.conf < keepalived.conf',
   ]);
-  expect(sources.keepalived).toHaveLength(1);
+  expect(sources.found?.keepalived).toHaveLength(1);
 });
 
 it("takes etcd's unit and its variables as one member", async () => {
@@ -332,7 +324,7 @@ describe('templates, examples and backups', () => {
   });
 
   it.each<[Tree, RegExp]>([
-    [{ 'patroni.yml.j2': LOOP, 'haproxy.cfg': HAPROXY }, /patroni.yml.j2:10:1: .* template.* -m fetch/],
+    [{ 'patroni.yml.j2': LOOP, 'haproxy.cfg': HAPROXY }, /patroni.yml.j2:10:1: .* template.* --inventory/],
     [{ 'values.yaml': 'replicaCount: 3\npatroni: {}\n' }, /values.yaml: a file of a Helm chart .*--kube/],
     [{ 'keepalived.conf': KEEPALIVED }, /expected a patroni.yml .* keepalived.conf: it shows no Patroni .*--ssh/],
   ])('and no cluster get a message that says what to do (%#)', async (tree, message) => {
@@ -369,4 +361,35 @@ it('fills in the placeholders of every kind of file, on each host with its own v
   const texts = [stack.haproxy, ...(stack.programs ?? []).map(({ file }) => file)].join('\n');
   for (const line of [/maxconn 321/, /pool_size = 17/, /priority 101/, /priority 102/, /interval: 750/])
     expect(texts).toMatch(line);
+});
+
+describe('a file that is left', () => {
+  const cluster = { ...nodes(), 'db1.yml': `${node(1)}bootstrap:\n  dcs:\n    ttl: 30\n    failsafe_mode: true\n` };
+  const SCRIPT = `cat > /etc/p.yml <<E\n${node(1)}E\n`;
+
+  it.each([
+    ['timers.yml', 'ttl: 25\nloop_wait: 4\n', undefined],
+    ['app.yml', 'ttl: 60\npostgresql:\n  host: a\n', undefined],
+    ['db2-old.yml', node(2), undefined],
+    ['vip-db2.yml', '', undefined],
+    ['notes.md', SCRIPT, undefined],
+    ['alerts.yml', 'kind: PrometheusRule\nexpr: patroni_primary\n', undefined],
+    ['db2-tuned.yml', node(2), '--ssh HOSTS'],
+    ['db4.yml', '', '--ssh HOSTS'],
+    ['install.sh', SCRIPT, '--ssh HOSTS'],
+    ['db.pp', "class { 'patroni': ttl => 9 }\n", '--ssh HOSTS'],
+    ['default.rb', "template '/etc/patroni.yml' do\nend\n", '--ssh HOSTS'],
+    ['live.yml.j2', 'ttl: 9\nloop_wait: 2\n{% if a %}\n', '--show-config FILE'],
+    ['pods.yml', 'kind: StatefulSet\nspec:\n  image: patroni\n', '--kube NAMESPACE/CLUSTER'],
+  ])('is named, and is a difference if it may overrule the others: %s', async (name, text, option) => {
+    const { taken, left, sources } = await found({ ...cluster, [name]: text });
+    expect([taken, left.map((one) => one.split(':')[0])]).toEqual([NODES, [name]]);
+    expect(sources.differences ?? []).toMatchObject(option ? [{ kind: 'unread', name, option }] : []);
+  });
+
+  it("allows no verdict if it has Patroni's only settings", async () => {
+    await expect(found({ 'install.sh': SCRIPT, 'haproxy.cfg': HAPROXY })).rejects.toThrow(
+      /install.sh: a script.*--ssh/,
+    );
+  });
 });

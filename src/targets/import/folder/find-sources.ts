@@ -1,21 +1,20 @@
-import { realpathSync, statSync } from 'node:fs';
-import { dirname, resolve } from 'node:path';
+import { basename, resolve } from 'node:path';
+import type { Change } from '../../../cluster/topology/changes.js';
 import { UsageError } from '../../../core/errors.js';
-import { nearestTo } from '../../../core/nearest-path.js';
-import { readUserTextOrLatin1 } from '../../../core/user-text.js';
-import { PATRONI_FILE, renderingHint } from '../../../cluster/deployment/foreign-files.js';
 import type { Sources } from '../import-stack.js';
-import { refuseStatements } from '../../../cluster/deployment/placeholders.js';
-import { nodesOf, oneCluster, type Node } from './clusters.js';
-import { linesOf, oneOfCopies, type Instance } from './copies.js';
-import { withoutDrafts } from './drafts.js';
-import { namesIn, orderEnvFiles, usedBy } from './env-files.js';
-import { FILE_KINDS, type FileKind, type FileList, type Found, type Leave, type TakenFile } from './file-list.js';
-import { haproxyInstances } from './haproxy-instances.js';
-import { mainFiles, type MainFile } from './included.js';
-import { poolerInstances } from './pooler-instances.js';
+import type { Project } from './deployment-tool.js';
+import {
+  FILE_KINDS,
+  OPTION_KEYS,
+  raiseDoubt,
+  type Doubt,
+  type FileKind,
+  type FileList,
+  type Leave,
+} from './file-list.js';
+import { LooseChoice } from './loose-files.js';
 import { findProject, listProjectFiles } from './projects.js';
-import { survey, type Candidate } from './survey.js';
+import { survey, type Survey } from './survey.js';
 
 export type FileOptions = Partial<Record<FileKind, string | readonly string[] | undefined>> & {
   /** Folders and files, which are known by their content. */
@@ -28,213 +27,107 @@ export type FileOptions = Partial<Record<FileKind, string | readonly string[] | 
 
 export interface FoundSources {
   /** Those of the options, and those that were found. `stack`: a stack file, where there is nothing else. */
-  sources: Pick<Sources, FileKind | 'found' | 'deployed'> & { stack?: string };
+  sources: Pick<Sources, FileKind | 'found' | 'differences' | 'deployed'> & { stack?: string };
   files: FileList;
 }
 
-/** An etcd, a keepalived or a PgBouncer that is found without one of these may serve anything. */
-const OF_PATRONI = ['patroni', 'showConfig', 'haproxy'];
-const OPTIONS = { showConfig: '--show-config', haproxy: '--haproxy', pgbouncer: '--pgbouncer' };
+type Left = FileList['left'][number] & { doubt?: Doubt | undefined };
 
 /**
- * Sorts the files at `paths` into the sources of an import. An option adds a file, but replaces those that were found
- * where a cluster has only one. @throws UsageError where it is not clear which files count, or none does.
+ * Sorts the files at `paths` into the sources of an import. What Compose or Ansible deploys counts first. Without that,
+ * each file is known by its content. @throws UsageError where it is not clear which files count, or none does.
  */
 export async function findSources(options: FileOptions): Promise<FoundSources> {
-  const choice = new Choice(options);
-  const { candidates, paths, files, hints } = survey(options.paths ?? [], choice.leave);
-  const { paths: roots = [], envFile = [], inventory } = options;
-  const project = await findProject({ roots, files, envFile: [envFile].flat(), inventory });
-  await choice.makeAmong(project ? [] : candidates);
+  const notes: Left[] = [];
+  const leave: Leave = ({ path }, why, doubt) => void notes.push({ path, why, doubt });
+  const { paths: roots = [], url } = options;
+  const found = survey(roots, leave);
+  const project = await askTools(found, options);
+  const choice = new LooseChoice(options, leave);
+  await choice.makeAmong(project ? [] : found.candidates);
+  const taken = [...choice.taken];
+  const isTaken = (file: { path: string }): boolean => taken.some(({ path }) => resolve(path) === resolve(file.path));
   if (project) {
-    choice.taken.push(...listProjectFiles(project));
-    choice.sources.deployed = project.deployed;
-    choice.hasCluster = true;
-    for (const file of candidates) choice.leave(file, 'nothing deploys it');
+    taken.unshift(...(await listProjectFiles(project)).filter((file) => !isTaken(file)));
+    for (const file of found.candidates)
+      if (file.kind !== 'includer')
+        leave(file, file.draft === 'an example' ? file.draft : 'it is not deployed with this cluster');
   }
-  const { taken } = choice;
-  const left = choice.left.filter((file) => !taken.some(({ path }) => path === file.path));
-  const isListed = new Set([...taken, ...left].map(({ path }) => resolve(path)));
-  const unlisted = paths.filter((path) => !isListed.has(resolve(path)));
-  const named = unlisted.filter((path) => options.paths?.some((one) => resolve(one) === resolve(path)));
-  for (const path of named) left.push({ path, why: "not a file of the cluster's programs" });
-  if (options.paths?.length && options.url === undefined && !choice.hasCluster)
-    throw nothingIn(
-      options.paths,
+  const left = notes.filter((file) => !isTaken(file));
+  const listed = new Set([...taken, ...left].map(({ path }) => resolve(path)));
+  const unlisted = found.paths.filter((path) => !listed.has(resolve(path)));
+  const named = unlisted.filter((path) => roots.some((one) => resolve(one) === resolve(path)));
+  left.push(...named.map((path) => ({ path, why: "not a file of the cluster's programs" })));
+  const lacksNodes =
+    left.some(({ doubt }) => doubt?.affects === 'cluster') &&
+    !taken.some(({ kind }) => /^(patroni|showConfig|stack)$/.test(kind));
+  if (roots.length > 0 && url === undefined && !project && (!choice.hasCluster || lacksNodes))
+    throw describeNothing(
+      roots,
       [...left, ...taken.map(({ path }) => ({ path, why: 'it shows no Patroni' }))],
-      hints,
+      found.hints,
     );
-  const kindsNotGiven = FILE_KINDS.filter((kind) => !taken.some((one) => one.kind === kind));
-  return { sources: choice.sources, files: { taken, left, others: unlisted.length - named.length, kindsNotGiven } };
+  const drafts = found.candidates.flatMap(({ path, kind, draft, isNamed }) =>
+    draft &&
+    !isNamed &&
+    isTaken({ path }) &&
+    ![options[kind as FileKind]].flat().some((one) => one && resolve(one) === resolve(path))
+      ? { path, why: `what becomes of ${draft}; name the file if it runs as it is`, doubt: raiseDoubt(kind) }
+      : [],
+  );
+  const differences = [...left, ...drafts].flatMap(describeDoubt);
+  const kindsNotGiven = FILE_KINDS.filter(
+    (kind) =>
+      !taken.some((one) => one.kind === kind) &&
+      !project?.deployed.launches.some(({ program }) => OPTION_KEYS[program] === kind),
+  );
+  return {
+    sources: {
+      ...choice.sources,
+      ...(project ? { deployed: project.deployed } : differences.length > 0 && { differences }),
+    },
+    files: {
+      taken,
+      left: left.map(({ path, why }) => ({ path, why })),
+      others: unlisted.length - named.length,
+      kindsNotGiven,
+    },
+  };
 }
 
-/** Which files count. */
-class Choice {
-  readonly taken: TakenFile[] = [];
-  readonly left: FileList['left'] = [];
-  readonly sources: FoundSources['sources'] = {};
-  /** Whether there is anything to audit. */
-  hasCluster = false;
-  private readonly texts: { text: string }[] = [];
-
-  constructor(private readonly options: FileOptions) {}
-
-  readonly leave: Leave = ({ path }, why) => void this.left.push({ path, why });
-
-  async makeAmong(all: readonly Candidate[]): Promise<void> {
-    const isGiven = ({ realPath, kind }: Candidate): boolean =>
-      FILE_KINDS.some((option) => {
-        const given = this.given(option).map(realPathOf);
-        return (
-          given.includes(realPath) ||
-          (option === (kind === 'part' ? 'patroni' : kind) && given.includes(dirname(realPath)))
-        );
-      });
-    const { nodes, files, takesDrafts } = await this.chooseNodes(all.filter((one) => !isGiven(one)));
-    const of = (kind: Candidate['kind']): Promise<Candidate[]> => {
-      const own = files.filter((one) => one.kind === kind);
-      const option = (OPTIONS as Partial<Record<string, string>>)[kind];
-      if (option === undefined || this.given(kind as FileKind).length === 0)
-        return readWhole(withoutDrafts(own, takesDrafts, this.leave));
-      for (const file of own) this.leave(file, `${option} names another`);
-      return Promise.resolve([]);
-    };
-    this.take('patroni', nodes.flat());
-    this.sources.patroni = this.options.patroni;
-    if (nodes.length > 0)
-      this.sources.found = { ...this.sources.found, patroni: nodes.map((node) => node.map(({ path }) => path)) };
-    this.takeOne('showConfig', (await of('showConfig')).map(dynamicInstance), 'patroni.dynamic.json');
-    this.takeOne('haproxy', haproxyInstances(await of('haproxy'), this.leave), 'haproxy.cfg');
-    const poolers = await mainFiles('pgbouncer', await of('pgbouncer'));
-    this.takeOne('pgbouncer', poolerInstances(poolers, nodes), 'pgbouncer.ini');
-    this.noteIncluded('pgbouncer', poolers);
-    this.take('etcd', await of('etcd'));
-    const includers = files.filter(({ kind, draft }) => kind === 'includer' && draft === undefined);
-    const keepalived = await mainFiles('keepalived', await of('keepalived'), includers);
-    this.take(
-      'keepalived',
-      keepalived.map(({ file }) => file),
-    );
-    this.noteIncluded('keepalived', keepalived);
-    this.take('vipManager', await of('vipManager'));
-    this.hasCluster = this.taken.some(
-      ({ path, kind }) => OF_PATRONI.includes(kind) || all.find((one) => one.path === path)?.isNamed !== false,
-    );
-    const chosen = all.filter((one) => one.kind === 'envFile' && isGiven(one));
-    await this.takeVariables(files, { nodes, chosen, takesDrafts });
-    this.takeStack(files.filter(({ kind }) => kind === 'stack'));
-  }
-
-  /** Also returns the other files, without those that lie nearer to another cluster. */
-  private async chooseNodes(all: readonly Candidate[]) {
-    const { url, cluster } = this.options;
-    const own = all.filter(({ kind }) => kind === 'patroni');
-    const hasOthers = url !== undefined || this.given('patroni').length > 0;
-    const takesDrafts = !hasOthers && own.every(({ draft }) => draft !== undefined);
-    const whole = await readWhole(withoutDrafts(own, takesDrafts, this.leave));
-    // An audit without the nodes' files would look sound.
-    for (const { text, path } of takesDrafts && whole.length === 0 ? own : [])
-      refuseStatements(text, path, 'IMPORT_PATRONI', renderingHint(text, PATRONI_FILE));
-    const parts = all.filter(({ kind, draft }) => kind === 'part' && draft === undefined);
-    const found = nodesOf(whole, parts, this.leave);
-    const nodes = oneCluster(found, this.options.paths?.length ? cluster : undefined);
-    const isOurs = ({ path }: Found): boolean =>
-      nodes.length === found.length || nearestTo(path, found, (node) => node).some((node) => nodes.includes(node));
-    const others = all.filter(({ kind }) => kind !== 'patroni' && kind !== 'part');
-    const strangers = [
-      ...found.filter((node) => !nodes.includes(node)).flat(),
-      ...others.filter((one) => !isOurs(one)),
-    ];
-    for (const file of new Set(strangers)) this.leave(file, 'of another cluster');
-    return { nodes, files: others.filter(isOurs), takesDrafts };
-  }
-
-  private async takeVariables(
-    files: readonly Candidate[],
-    { nodes, chosen, takesDrafts }: { nodes: Node[]; chosen: Candidate[]; takesDrafts: boolean },
-  ): Promise<void> {
-    const isFile = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isFile() === true;
-    const own = files.filter(({ kind }) => kind === 'envFile');
-    const given = FILE_KINDS.flatMap((kind) => (kind === 'envFile' || own.length === 0 ? [] : this.given(kind)));
-    const texts = await Promise.all(given.filter(isFile).map((path) => readUserTextOrLatin1(path, 'a file')));
-    const isUsed = usedBy([...this.texts, ...texts.map((text) => ({ text }))]);
-    const used = own.filter((file) => namesIn(file).some(isUsed));
-    const plain = await readWhole(withoutDrafts(used, takesDrafts && chosen.length === 0, this.leave));
-    const named = used.length === 0 ? [] : await readWhole(chosen);
-    const hosts = [this.sources.etcd, this.sources.keepalived, this.sources.vipManager].map((paths) => paths ?? []);
-    const ordered = orderEnvFiles([...plain, ...named], { nodes, hosts, isUsed, chosen: named }, this.leave);
-    this.take(
-      'envFile',
-      ordered.filter((file) => plain.some((one) => one === file)),
-    );
-    const namesNode = (file: Found): boolean =>
-      namesIn(file).some((name) => /^PATRONI_(SCOPE|CONFIGURATION)$/.test(name));
-    this.hasCluster ||= [...plain, ...chosen].some(namesNode);
-  }
-
-  /** A stack file holds a whole cluster, so it counts only alone. */
-  private takeStack(files: readonly Found[]): void {
-    const [only, second] = files;
-    if (!only || second || this.hasCluster || this.options.url !== undefined) {
-      for (const file of files) this.leave(file, 'a stack file; --stack reads it');
-      return;
-    }
-    this.taken.push({ path: only.path, kind: 'stack' });
-    this.sources.stack = only.path;
-    this.hasCluster = true;
-  }
-
-  private takeOne(kind: keyof typeof OPTIONS, instances: readonly Instance[], usualName: string): void {
-    const { chosen, copies } = oneOfCopies(instances, { usualName, option: OPTIONS[kind] }, this.leave);
-    this.take(kind, chosen);
-    for (const copy of copies) this.taken.push({ ...copy, kind });
-  }
-
-  private take(kind: FileKind, files: readonly Found[]): void {
-    const paths = [...new Set(files.map(({ path }) => path)), ...this.given(kind)];
-    this.taken.push(...paths.map((path) => ({ path, kind })));
-    this.texts.push(...files);
-    const isSingle = ['showConfig', 'pgbouncer'].includes(kind);
-    if (paths.length > 0) Object.assign(this.sources, { [kind]: isSingle ? paths[0] : paths });
-  }
-
-  private noteIncluded(kind: FileKind, mains: readonly MainFile[]): void {
-    for (const { file, included, lines } of mains.filter((one) =>
-      this.taken.some(({ path }) => path === one.file.path),
-    )) {
-      this.texts.push(...lines);
-      for (const path of included.filter((one) => !this.taken.some((other) => other.path === one)))
-        this.taken.push({ path, kind, includedBy: file.path });
-    }
-  }
-
-  private given(kind: FileKind): string[] {
-    return [this.options[kind] ?? []].flat();
-  }
-}
-
-/** The option's reader says so if the file is not there. */
-function realPathOf(path: string): string {
+/** A program's option replaces what a tool deploys of that program. No tool is asked where the nodes' files are named. */
+async function askTools({ files, candidates }: Survey, options: FileOptions): Promise<Project | undefined> {
+  const { paths: roots = [], envFile = [], inventory, cluster } = options;
+  const isGiven = (kind: FileKind): boolean => !!options[kind]?.length;
+  const namesNodes =
+    candidates.some(({ kind, isNamed }) => kind === 'patroni' && isNamed) && !files.every(({ isNamed }) => isNamed);
+  if (isGiven('patroni') || namesNodes) return undefined;
   try {
-    return realpathSync(path);
-  } catch {
-    return path;
+    const project = await findProject({ roots, files, envFile: [envFile].flat(), inventory, cluster });
+    const launches = project?.deployed.launches.filter(({ program }) => !isGiven(OPTION_KEYS[program])) ?? [];
+    return project && { ...project, deployed: { ...project.deployed, launches } };
+  } catch (error) {
+    // A running Patroni tells of its nodes itself.
+    if (options.url !== undefined && error instanceof UsageError && error.code === 'NOTHING_TO_IMPORT')
+      return undefined;
+    throw error;
   }
 }
 
-/** @throws as readUserTextOrLatin1, for a file that is too large or in another encoding. */
-async function readWhole(files: readonly Candidate[]): Promise<Candidate[]> {
-  const whole: Candidate[] = [];
-  for (const file of files) whole.push({ ...file, text: await readUserTextOrLatin1(file.path, 'a configuration') });
-  return whole;
+function describeDoubt({ path, why, doubt }: Left): Change[] {
+  const name = basename(path);
+  return doubt ? [{ at: `${path}:1`, was: name, why: `not read: ${why}`, kind: 'unread', name, ...doubt }] : [];
 }
 
-function dynamicInstance(file: Found): Instance {
-  return { files: [file], lines: linesOf(file, (line) => line.replace(/(^|\s)#.*/, '').trimEnd()) };
-}
-
-function nothingIn(paths: readonly string[], left: FileList['left'], hints: ReadonlyMap<string, string>): UsageError {
-  const first = left.find(({ path }) => hints.has(path) && !/compose|\.service/.test(path)) ?? left[0];
+function describeNothing(
+  paths: readonly string[],
+  all: readonly Left[],
+  hints: ReadonlyMap<string, string>,
+): UsageError {
+  const rank = ({ doubt, path }: Left): number =>
+    doubt?.affects === 'cluster' ? 0 : hints.has(path) && !path.includes('.service') ? 1 : 2;
+  const left = all.toSorted((a, b) => rank(a) - rank(b));
+  const [first] = left;
   const shown = left.slice(0, 5).map(({ path, why }) => `  ${path}: ${why}`);
   const more = left.length > shown.length ? [`  and ${left.length - shown.length} more`] : [];
   const message = `expected a patroni.yml in ${paths.map((path) => (path === '.' ? 'this folder' : path)).join(', ')}, got none${left.length > 0 ? '. Left:' : ''}`;

@@ -1,3 +1,4 @@
+import { extname } from 'node:path';
 import { NODE_KEYS, isDynamicConfigFile } from '../../../cluster/components/patroni/deployment/detect.js';
 import { tryPyYaml } from '../../../cluster/components/patroni/pyyaml.js';
 import {
@@ -10,12 +11,13 @@ import {
   hasAll,
   hasForm,
   keysOf,
+  withoutComments,
 } from '../../../cluster/deployment/file-forms.js';
 import { foreignKindOf } from '../../../cluster/deployment/foreign-files.js';
 import { maskPlaceholders } from '../../../cluster/deployment/placeholders.js';
 import type { Sample } from '../../../cluster/deployment/program-kind.js';
 import { detectProgram } from '../../../cluster/deployment/registry.js';
-import { type FileKind, OPTION_KEYS } from './file-list.js';
+import { type Doubt, type FileKind, OPTION_KEYS, raiseDoubt } from './file-list.js';
 
 /**
  * Tells what a file is by a few lines that only its kind has. It parses nothing, so a broken file is known too, and its
@@ -32,20 +34,32 @@ function detectKind(file: Sample): FileKind | 'stack' | undefined {
 /** Spares nearly all files of a large repository the closer look. */
 const ANY_SIGN =
   /^[ \t]*(["']?(scope|restapi|bootstrap|postgresql|loop_wait|ttl|topology|ip)["']? *:|global|defaults|listen|frontend|backend|\[(pgbouncer|databases)\]|%include)|^\s*\{|vrrp_instance|etcd|trigger-|VIP_|-urls|initial-cluster|heartbeat-interval|election-timeout/im;
-const SETTINGS_INSIDE =
-  /^\s*((restapi|loop_wait|trigger-key):|option httpchk|vrrp_instance\s|listen_port *=)|(initial-cluster|INITIAL_CLUSTER)[=: ].*=http/m;
+/** The signs that a script or a document has a program's settings in it. */
+const SETTINGS_INSIDE: readonly [FileKind, RegExp][] = [
+  ['patroni', /^\s*(restapi|loop_wait):|(sed -i.{0,200}|(tee|>) ?\S{0,80})patroni[\w/-]{0,80}\.ya?ml/m],
+  ['haproxy', /^\s*(trigger-key:|option httpchk|vrrp_instance\s|listen_port *=)/m],
+  ['etcd', /(initial-cluster|INITIAL_CLUSTER)[=: ].*=http/],
+];
+const SCRIPT = /\.(sh|bash|ps1|tf|nomad|hcl|nix)$|dockerfile|vagrantfile|cloud-?init|user-?data/;
+const MANAGERS: Readonly<Record<string, string>> = { '.pp': 'Puppet', '.rb': 'Chef', '.sls': 'Salt' };
+/** Tells a file that starts Patroni from one that only monitors it, or connects to it. */
+const STARTS_PATRONI =
+  /\b(PATRONI|SPILO)_[A-Z]|(image|repository|build|context|dockerfile):.*(patroni|spilo)(?!.exporter)|^\s*(patroni|restapi):|patroni[\w-]*\.ya?ml/m;
+const OPERATOR = /zalan\.do|crunchydata\.com|pg(v2)?\.percona\.com|stackgres\.io/;
 const PROGRAM = /patroni|spilo|haproxy|pgbouncer|etcd|keepalived|vip.manager/i;
-const NOT_READ = /^(pg_hba|postgresql|pgpool)\.conf$|^zoo\.cfg$|^consul.*\.(hcl|json)$/;
+const NOT_READ = /^(postgresql|pgpool)\.conf$|^zoo\.cfg$|^consul.*\.(hcl|json)$/;
 
 export type Recognition =
-  /** `part`: YAML that may be one of the files in Patroni's configuration directory. */
-  | { kind: FileKind | 'stack' | 'part' }
+  /** `part`: YAML that may be one of the files in Patroni's configuration directory. `unit`: Patroni's. */
+  | { kind: FileKind | 'stack' | 'part' | 'hba' | 'unit' }
   /** It may belong to a cluster. `hint` says how to get the files that it stands for. */
-  | { why: string; hint?: string | undefined }
+  | { why: string; hint?: string | undefined; doubt?: Doubt | undefined }
   | undefined;
 
 /** `name` is that of the file, without an ending such as .j2 or .bak. */
 export function recognise(name: string, text: string): Recognition {
+  if (name === 'pg_hba.conf') return { kind: 'hba' };
+  if (UNIT.name.test(name) && /^ExecStart=(\S+ )?\S*\bpatroni(\s|$)/m.test(text)) return { kind: 'unit' };
   const isYaml = YAML.name.test(name);
   if (isYaml || ANY_SIGN.test(text)) {
     const keys = keysOf(text);
@@ -57,10 +71,23 @@ export function recognise(name: string, text: string): Recognition {
   }
   if (/^\s*(export\s+)?\w+=/m.test(text) && hasForm(VARIABLES, name, text) && !/^\[/m.test(text))
     return { kind: 'envFile' };
-  const foreign = (isYaml || UNIT.name.test(name)) && PROGRAM.test(text) ? foreignKindOf(text) : undefined;
-  if (foreign) return { why: foreign.kind, hint: foreign.hint };
+  const isOfOperator = isYaml && OPERATOR.test(text);
+  const foreign =
+    isOfOperator || ((isYaml || UNIT.name.test(name)) && PROGRAM.test(text)) ? foreignKindOf(text) : undefined;
+  if (foreign) {
+    const option = foreign.runsIn === 'pods' ? '--kube NAMESPACE/CLUSTER' : '--ssh HOSTS';
+    const sign = foreign.runsIn ? STARTS_PATRONI : /^Environment=.*PATRONI_|^\s+restapi:/m;
+    const overrules = isOfOperator || sign.test(withoutComments(text));
+    return { why: foreign.kind, hint: foreign.hint, doubt: overrules ? { affects: 'cluster', option } : undefined };
+  }
+  const manager = MANAGERS[extname(name)];
+  if (manager && /patroni(::|[\w-]*\.ya?ml|['"]?\]?\[)|(class|include|service|package)\W+patroni/.test(text))
+    return { why: `a file of ${manager}`, doubt: raiseDoubt('patroni') };
   if (/^patroni[\w-]*\.ya?ml$/.test(name) && isBrokenYaml(text)) return { kind: 'patroni' };
-  if (SETTINGS_INSIDE.test(text)) return { why: 'a script or a document with settings in it' };
+  const [inside] = SETTINGS_INSIDE.find(([, sign]) => sign.test(text)) ?? [];
+  const isScript = SCRIPT.test(name) || /^#(!.*sh\b|cloud-config)/.test(text);
+  if (inside)
+    return { why: 'a script or a document with settings in it', doubt: isScript ? raiseDoubt(inside) : undefined };
   return NOT_READ.test(name) ? { why: 'a kind of file that is not read' } : undefined;
 }
 

@@ -1,15 +1,14 @@
 import { basename } from 'node:path';
 import { EnvironmentError } from '../../../core/errors.js';
 import type { Repository } from './deployment-tool.js';
-import { draftOf, plainName } from './drafts.js';
-import type { FileKind, Found, Leave } from './file-list.js';
-import { mayInclude } from './included.js';
+import { draftOf, nameOriginal, plainName } from './drafts.js';
+import { raiseDoubt, type FileKind, type Found, type Leave } from './file-list.js';
 import { hasUsualName, recognise } from './recognise.js';
 import { headOf, walk } from './walk.js';
 
 export interface Candidate extends Found {
-  /** `part`: as in `Recognition`. `includer`: it may consist of includes. */
-  kind: FileKind | 'stack' | 'part' | 'includer';
+  /** As in `Recognition`. `includer`: it may consist of includes. */
+  kind: FileKind | 'stack' | 'part' | 'hba' | 'unit' | 'includer';
   realPath: string;
   /** As `draftOf` gives it. */
   draft: string | undefined;
@@ -34,6 +33,7 @@ const OUR_NAME = /^(patroni[\w-]*\.ya?ml|haproxy\.cfg|pgbouncer\.ini|keepalived\
 export function survey(paths: readonly string[], leave: Leave): Survey {
   const entries = walk(paths, leave);
   const found: Survey = { candidates: [], paths: entries.map(({ path }) => path), files: [], hints: new Map() };
+  const unknown: string[] = [];
   for (const entry of entries) {
     const { path, isNamed } = entry;
     const [name, head] = [plainName(path), headOf(path)];
@@ -46,12 +46,26 @@ export function survey(paths: readonly string[], leave: Leave): Survey {
     const { text } = head;
     found.files.push({ ...entry, text: /\.ya?ml$/.test(name) ? text : '' });
     const what =
-      recognise(name, text) ?? (name.endsWith('.conf') && mayInclude(text) ? { kind: 'includer' as const } : {});
+      recognise(name, text) ??
+      (name.endsWith('.conf') && /^\s*include\w*\s[^;\n]*$/m.test(text) ? { kind: 'includer' as const } : {});
     if ('kind' in what) found.candidates.push({ ...entry, text, kind: what.kind, draft: draftOf({ ...entry, text }) });
     else if ('why' in what) {
-      leave(entry, what.why);
+      leave(entry, what.why, what.doubt);
       if (what.hint !== undefined) found.hints.set(path, what.hint);
-    } else if (OUR_NAME.test(name)) leave(entry, 'it has none of the settings that its name suggests');
+    } else if (hasUsualName(name)) unknown.push(path);
+  }
+  const { candidates } = found;
+  for (const file of candidates)
+    if (candidates.some((other) => other !== file && other.path === nameOriginal(file.path))) file.draft ??= 'a backup';
+  // The files of several hosts often differ only in a number.
+  const blur = (path: string): string => path.replaceAll(/\d+/g, '0');
+  const kinds = new Map(
+    candidates.filter(({ kind }) => kind !== 'envFile').map(({ path, kind }) => [blur(path), kind]),
+  );
+  for (const path of unknown) {
+    const kind = kinds.get(blur(path));
+    if (kind ?? /^(patroni|haproxy|pgbouncer|keepalived|etcd|vip)(?![a-z])/.test(basename(path)))
+      leave({ path }, 'it has none of the settings that its name suggests', kind && raiseDoubt(kind));
   }
   return found;
 }

@@ -94,6 +94,14 @@ function behind(link: Entry, roots: readonly string[], leave: Leave): Entry[] {
   }
 }
 
+export function isFile(path: string): boolean {
+  try {
+    return statSync(path, { throwIfNoEntry: false })?.isFile() === true;
+  } catch {
+    return false;
+  }
+}
+
 const buffer = Buffer.alloc(HEAD_BYTES);
 
 /** The start of a file, in whatever encoding: only its ASCII counts. `isBinary` also holds for UTF-16. */

@@ -1,0 +1,69 @@
+import type { Launch } from '../../../cluster/deployment/source.js';
+import type { Change } from '../../../cluster/topology/changes.js';
+
+/** Of Consul and ZooKeeper, only the members are counted. */
+export type ContainerProgram = Launch['program'] | 'consul' | 'zookeeper';
+
+interface Conventions {
+  affects: NonNullable<Change['affects']>;
+  /** Matches the option before the path of a configuration. Without it, that path is an operand. */
+  option?: RegExp;
+  /** The files that it reads of a folder. */
+  ending?: RegExp;
+  /** The variables that it reads. A program without any needs a file. */
+  variables?: RegExp;
+  /** Images that start it with the given configuration, and the file that it reads there by default. */
+  images?: RegExp;
+  file?: string;
+}
+
+export const PROGRAMS: Readonly<Record<ContainerProgram, Conventions>> = {
+  patroni: { affects: 'cluster', ending: /\.ya?ml$/, variables: /^PATRONI_/ },
+  etcd: {
+    affects: 'dcs',
+    option: /^--?config-file$/,
+    variables: /^ETCD_/,
+    images: /(coreos|etcd-development|k8s\.io|bitnami\w*)\/etcd$/,
+  },
+  haproxy: {
+    affects: 'way',
+    option: /^-f$/,
+    ending: /\.cfg$/,
+    images: /^haproxy(tech\/.*)?$/,
+    file: '/usr/local/etc/haproxy/haproxy.cfg',
+  },
+  pgbouncer: { affects: 'way', images: /^edoburu\/pgbouncer$/, file: '/etc/pgbouncer/pgbouncer.ini' },
+  keepalived: { affects: 'way', option: /^(-f|--use-file)$/, file: '/etc/keepalived/keepalived.conf' },
+  'vip-manager': { affects: 'way', option: /^--config$/, variables: /^VIP_/, images: /^cybertec[\w-]*\/vip-manager$/ },
+  consul: {
+    affects: 'dcs',
+    option: /^--?config-(file|dir)$/,
+    ending: /\.(json|hcl)$/,
+    variables: /^CONSUL_/,
+    images: /consul$/,
+    file: '/consul/config',
+  },
+  zookeeper: { affects: 'dcs', option: /^--config$/, variables: /^ZOO/, images: /zookeeper$/ },
+};
+
+export function isProgram(name: string): name is ContainerProgram {
+  return Object.hasOwn(PROGRAMS, name);
+}
+
+/** Splits `docker.io/library/haproxy:3.0-alpine` into `haproxy` and `3.0`, and finds the program that it is named after. */
+export function parseImageName(image: string): {
+  name: string;
+  release: string | undefined;
+  program: ContainerProgram | undefined;
+} {
+  const [name = '', tag = ''] = image.replaceAll(/^(docker\.io\/)?(.*library\/)?|@.*/g, '').split(/:(?=[^/]*$)/);
+  const last = name.replace(/.*\//, '').replace('spilo', 'patroni');
+  const [program] = Object.keys(PROGRAMS)
+    .filter(isProgram)
+    .filter(
+      (one) =>
+        new RegExp(`(^|[-_])${one}($|[-_\\d])`).test(last) && !/exporter|template|ui\b|browser|viewer/.test(last),
+    )
+    .toSorted((a, b) => last.indexOf(a) - last.indexOf(b));
+  return { name, program, release: /^v?(\d+(\.\d+){0,2})(-|$)/.exec(tag)?.[1] };
+}

@@ -1,0 +1,166 @@
+import { mkdir, writeFile } from 'node:fs/promises';
+import { dirname, isAbsolute, join, resolve } from 'node:path';
+import { parseEnvFile, variablesOf, type EnvEntry } from '../../../cluster/deployment/env-file.js';
+import type { SourceLine } from '../../../cluster/deployment/origin.js';
+import { fillIn } from '../../../cluster/deployment/placeholders.js';
+import { UsageError } from '../../../core/errors.js';
+import { readUserTextOrLatin1 } from '../../../core/user-text.js';
+import { isFile } from '../folder/walk.js';
+import { getChild, INVALID, keepKeys, listItems, parseTree, printTree, type Tree } from './yaml-tree.js';
+
+const SERVICE_KEYS =
+  /^(image|build|command|entrypoint|environment|env_file|extends|volumes|configs|secrets|networks|network_mode|ports|links|hostname|container_name|working_dir|profiles|deploy|scale)$/;
+/** Matches `$$`, and a variable that has no default. */
+const VARIABLE = /\$\$|\$\{(\w+)(?::?\?[^}]*)?\}|\$([A-Za-z_]\w*)/g;
+/** An unset variable passes through Compose as this word. Compose itself would take it for empty. */
+export const UNSET = /unset--(\w+)--/g;
+
+/** What one file says of a service. */
+export interface Definition {
+  name: string;
+  tree: Tree;
+  base?: { path: string; name: string | undefined };
+  /** The variables of its env files. */
+  env: EnvEntry[];
+  unread: Unread[];
+}
+
+/** Something that may decide a setting, and that cannot be read. */
+export interface Unread extends SourceLine {
+  name: string;
+  why: string;
+  option?: string;
+}
+
+/**
+ * The copy of a project that Compose gets to see. It has only keys that describe containers, and refers only to other
+ * copies. So no release of Compose can fetch an include or run a provider, and a missing env file stops nothing.
+ */
+export class ProjectCopy {
+  readonly definitions: Definition[] = [];
+  readonly unread: Unread[] = [];
+  /** The Compose files, by their paths. */
+  readonly trees = new Map<string, Tree>();
+  readonly variables: EnvEntry[] = [];
+
+  /** `envFiles` are those of `--env-file`. They also stand in for a missing `env_file`. */
+  constructor(
+    private readonly root: string,
+    private readonly envFiles: readonly string[],
+  ) {}
+
+  locate(path: string): string {
+    return join(this.root, resolve(path));
+  }
+
+  /** Copies an env file, appends its variables to `entries`, and returns the copy's path. */
+  async addEnvFile(path: string, entries: EnvEntry[] = this.variables): Promise<string> {
+    const text = await readUserTextOrLatin1(path, 'an env file');
+    // Compose also takes `NAME: value`.
+    entries.push(...parseEnvFile(text.replaceAll(/^(\w+): /gm, '$1='), path));
+    return this.write(
+      path,
+      text.replaceAll(/(?<![$\\])\$\{\w+\}/g, (variable) => this.markUnset(variable, entries)),
+    );
+  }
+
+  /** Copies a Compose file with all that it refers to, and returns the copy's path. Its paths start at `folder`. */
+  async addFile(path: string, folder: string = dirname(path)): Promise<string> {
+    if (this.trees.has(path)) return this.locate(path);
+    const tree = parseTree(path, await readUserTextOrLatin1(path, 'a Compose file'));
+    this.trees.set(path, tree);
+    keepKeys(tree, /^(name|include|services|configs|secrets)$/);
+    const items: Tree[] = [];
+    for (const entry of listItems(getChild(tree, 'include'))) items.push(...(await this.addInclude(entry, folder)));
+    if (tree.keys?.delete('include') && items.length > 0) tree.keys.set('include', { path, line: 1, items });
+    for (const [name, service] of getChild(tree, 'services')?.keys ?? []) await this.addService(name, service, folder);
+    return this.write(
+      path,
+      printTree(tree, (text) => this.markUnset(text)),
+    );
+  }
+
+  private async addInclude(entry: Tree, folder: string): Promise<Tree[]> {
+    const files = listItems(getChild(entry, 'path') ?? entry).map((one) => this.resolvePath(one, folder));
+    const place = { path: entry.path, line: entry.line };
+    if (!files.every(isFile)) {
+      this.unread.push({ ...place, name: 'include', why: 'it is not a file of the repository' });
+      return [];
+    }
+    const directory = getChild(entry, 'project_directory');
+    const home = directory ? this.resolvePath(directory, folder) : dirname(files[0] ?? '');
+    const named = listItems(getChild(entry, 'env_file')).map((one) => this.resolvePath(one, folder));
+    const [paths, envFiles]: [Tree[], Tree[]] = [[], []];
+    for (const file of (named.length > 0 ? named : [join(home, '.env')]).filter(isFile))
+      envFiles.push({ ...place, text: await this.addEnvFile(file) });
+    for (const file of files) paths.push({ ...place, text: await this.addFile(file, home) });
+    const keys = new Map<string, Tree>()
+      .set('path', { ...place, items: paths })
+      .set('env_file', { ...place, items: envFiles })
+      .set('project_directory', { ...place, text: this.locate(home) });
+    return [{ ...place, keys }];
+  }
+
+  private async addService(name: string, tree: Tree, folder: string): Promise<void> {
+    const definition: Definition = { name, tree, env: [], unread: [] };
+    keepKeys(tree, SERVICE_KEYS);
+    keepKeys(getChild(tree, 'deploy'), /^(replicas|mode)$/);
+    keepKeys(getChild(tree, 'build'), /^(context|dockerfile|dockerfile_inline|args|target)$/);
+    const isUnset = (one: Tree): boolean => printTree(one, (text) => this.markUnset(text)).search(UNSET) >= 0;
+    // Compose wants numbers here.
+    for (const [key, value] of tree.keys ?? []) {
+      if (!/^(ports|deploy|scale)$/.test(key) || !(isUnset(value) || getChild(value, 'mode')?.text === 'global'))
+        continue;
+      tree.keys?.delete(key);
+      if (key !== 'ports')
+        definition.unread.push({ ...value, name: key, why: 'the number of containers is not known' });
+    }
+    const [base, baseFile] = [getChild(tree, 'extends'), getChild(tree, 'extends', 'file')];
+    const path = baseFile ? this.resolvePath(baseFile, folder) : tree.path;
+    if (baseFile && !isFile(path))
+      throw new UsageError(
+        `${tree.path}:${baseFile.line}:1: expected a file of the repository to extend, got none`,
+        INVALID,
+      );
+    if (baseFile) base?.keys?.set('file', { path, line: 1, text: await this.addFile(path) });
+    if (base) definition.base = { path, name: (getChild(base, 'service') ?? base).text };
+    await this.addServiceEnv(definition, folder);
+    this.definitions.push(definition);
+  }
+
+  private async addServiceEnv({ tree, env, unread }: Definition, folder: string): Promise<void> {
+    const list = getChild(tree, 'env_file');
+    const copies = new Set<string>();
+    for (const entry of listItems(list)) {
+      const path = this.resolvePath(getChild(entry, 'path') ?? entry, folder);
+      const standIns = this.envFiles.filter(
+        (one) => path === join(folder, '.env') || resolve(one).startsWith(resolve(path)),
+      );
+      const files = isFile(path) ? [path] : standIns;
+      for (const file of files) copies.add(await this.addEnvFile(file, env));
+      if (files.length === 0 && getChild(entry, 'required')?.literal !== 'false')
+        unread.push({ ...entry, name: 'env_file', why: 'the file is missing', option: '--env-file FILE' });
+    }
+    if (list) list.items = [...copies].map((text) => ({ path: list.path, line: list.line, text }));
+  }
+
+  /** An absolute path is one on the user's Docker host, so it gives no file here. */
+  private resolvePath({ text = '' }: Tree, folder: string): string {
+    const path = fillIn(text, { ...variablesOf(this.variables), PWD: '.' });
+    return isAbsolute(path) || path.includes('$') ? '' : join(folder, path);
+  }
+
+  private markUnset(text: string, more: readonly EnvEntry[] = []): string {
+    return text.replaceAll(VARIABLE, (all: string, braced?: string, bare?: string) => {
+      const name = braced ?? bare;
+      const isSet = [...this.variables, ...more].some((entry) => entry.name === name);
+      return name === undefined || isSet || /^(PWD|COMPOSE_PROJECT_NAME)$/.test(name) ? all : `unset--${name}--`;
+    });
+  }
+
+  private async write(path: string, text: string): Promise<string> {
+    await mkdir(dirname(this.locate(path)), { recursive: true });
+    await writeFile(this.locate(path), text);
+    return this.locate(path);
+  }
+}

@@ -1,0 +1,220 @@
+import { servesDatabase } from '../../../cluster/components/haproxy/deployment/collect.js';
+import { variablesOf } from '../../../cluster/deployment/env-file.js';
+import { withoutComments } from '../../../cluster/deployment/file-forms.js';
+import type { Launch, SourceHost } from '../../../cluster/deployment/source.js';
+import type { Change } from '../../../cluster/topology/changes.js';
+import { UsageError } from '../../../core/errors.js';
+import type { Project } from '../folder/deployment-tool.js';
+import { readImage } from './dockerfile.js';
+import { parseImageName, PROGRAMS } from './programs.js';
+import type { Unread } from './project-copy.js';
+import { readContainer, type ContainerLaunch } from './read-container.js';
+import type { ComposeProject, Service } from './read-services.js';
+
+/** The containers of one Patroni cluster. */
+export interface Cluster {
+  scope: string;
+  launches: ContainerLaunch[];
+  differences: Change[];
+  used: string[];
+}
+
+/** More than a twin can have, so that the import still refuses a larger number. */
+const MOST_REPLICAS = 20;
+
+export const isNode = ({ program }: ContainerLaunch): boolean => program === 'patroni';
+
+/** Returns the Patroni clusters that `docker compose up` starts. */
+export async function readClusters(project: ComposeProject): Promise<Cluster[]> {
+  const containers = [];
+  for (const service of project.services) {
+    const { image: name, build, hostname, ...config } = service.config;
+    const builder = build ? service : project.services.find((one) => one.config.build && one.config.image === name);
+    const image = await readImage(builder ?? service);
+    for (let index = 1; index <= Math.min(config.scale ?? config.deploy?.replicas ?? 1, MOST_REPLICAS); index += 1) {
+      const host = describeHost(service, index, project);
+      const { launches, edits } = await readContainer(service, image, hostname ?? host?.name ?? '{{ HOSTNAME }}');
+      containers.push({ profiles: config.profiles ?? [], edits, launches: launches.map((one) => ({ ...one, host })) });
+    }
+  }
+  const isActive = (own: string[], active: string[]): boolean =>
+    own.length === 0 || active.some((one) => one === '*' || own.includes(one));
+  const ofNodes = containers.filter(({ launches }) => launches.some(isNode)).map(({ profiles }) => profiles);
+  // Where every node needs a profile, the cluster is what that profile starts.
+  const chosen = ofNodes.some((own) => isActive(own, project.profiles)) ? [] : (ofNodes[0]?.slice(0, 1) ?? []);
+  const active = containers.filter(({ profiles }) => isActive(profiles, [...project.profiles, ...chosen]));
+  const idle = containers.filter((one) => !active.includes(one)).flatMap(({ launches }) => launches);
+  const differences = [
+    ...project.unread.map((one) => describeUnread(one)),
+    ...active
+      .flatMap(({ edits }) => edits.slice(0, 1))
+      .map((word) =>
+        describeUnread({
+          ...word,
+          name: 'edit-config',
+          why: 'a container changes the dynamic configuration',
+          option: '--show-config FILE',
+        }),
+      ),
+    ...idle.map(({ service: { place, name }, program }): Change => ({
+      ...describeUnread(
+        { ...place, name, why: 'its profile is not in COMPOSE_PROFILES', option: '--env-file FILE' },
+        PROGRAMS[program].affects,
+      ),
+      kind: chosen.length > 0 ? 'unread' : 'unused',
+    })),
+  ];
+  return splitByScope(active.flatMap(({ launches }) => launches)).map((cluster) => ({
+    ...cluster,
+    differences,
+    used: project.used,
+  }));
+}
+
+/** Undefined on the network of the Docker host, whose addresses only the programs' own files tell. */
+function describeHost(service: Service, index: number, project: ComposeProject): SourceHost | undefined {
+  const shared = /^(?:service|container):(.*)/.exec(service.config.network_mode ?? '')?.[1] ?? '';
+  const { name, config } =
+    project.services.find((one) => [one.name, one.config.container_name].includes(shared)) ?? service;
+  if (config.network_mode === 'host') return undefined;
+  const container = config.container_name ?? `${project.name}-${name}-${index}`;
+  if ((config.scale ?? config.deploy?.replicas ?? 1) > 1) return { name: container, addresses: [] };
+  const networks = Object.values(config.networks ?? {}).flatMap((one) => [
+    one?.ipv4_address,
+    one?.ipv6_address,
+    ...(one?.aliases ?? []),
+  ]);
+  const links = project.services.flatMap((one) => one.config.links ?? []).map((link) => link.split(':'));
+  const addresses = [
+    ...networks,
+    config.hostname,
+    container,
+    ...links.map(([to, alias]) => (to === name ? alias : undefined)),
+  ];
+  return { name, addresses: [...new Set(addresses)].flatMap((one) => (one && one !== name ? one : [])) };
+}
+
+function printLaunch({ files, args = [], env, program }: ContainerLaunch): string {
+  const variables = env.filter(({ name }) => PROGRAMS[program].variables?.test(name) ?? name !== 'HOSTNAME');
+  return [
+    ...[...files, ...args].map(({ text }) => withoutComments(text)),
+    ...variables.map(({ name, value }) => `${name}=${value}`),
+  ].join('\n');
+}
+
+function mentions(launch: ContainerLaunch, { host }: ContainerLaunch): boolean {
+  const words = printLaunch(launch).split(/[^\w.-]+/);
+  return !host || [host.name, ...host.addresses].some((name) => words.includes(name));
+}
+
+function splitByScope(all: readonly ContainerLaunch[]): Pick<Cluster, 'scope' | 'launches'>[] {
+  const findScope = (node: ContainerLaunch): string =>
+    variablesOf(node.env)['PATRONI_SCOPE'] ?? /(?:^|=)scope: *["']?([^\s"']+)/m.exec(printLaunch(node))?.[1] ?? '';
+  const nodes = all.filter(isNode);
+  const groups = [...new Set(nodes.map(findScope))].map((scope) => ({
+    scope,
+    own: nodes.filter((node) => findScope(node) === scope),
+  }));
+  // One node with another scope is a mistake, which the rules name, unless it is a standby cluster.
+  const most = groups.find(({ own }) => own.length > 1 && own.length === nodes.length - 1);
+  const isMistake = most && !nodes.some((node) => printLaunch(node).includes('standby_cluster'));
+  const only = isMistake ? most : groups.find(({ scope }) => scope.includes('{{'));
+  return (only ? [{ ...only, own: nodes }] : groups).map(({ scope, own }) => {
+    const belongs = (launch: ContainerLaunch): boolean => {
+      const { program, isConfigured } = launch;
+      if (isNode(launch)) return own.includes(launch);
+      if (PROGRAMS[program].affects === 'dcs') {
+        const listed = all.filter((one) => one.program === program && own.some((node) => mentions(node, one)));
+        const isUsed = own.some((node) => new RegExp(`(^ *|PATRONI_)${program}3?[:_]`, 'im').test(printLaunch(node)));
+        const isPeer = listed.some((one) => one === launch || mentions(one, launch) || mentions(launch, one));
+        return isUsed && (listed.length === 0 || isPeer || program === 'consul');
+      }
+      if (
+        program === 'haproxy' &&
+        isConfigured &&
+        !servesDatabase(launch.files) &&
+        !own.some((node) => mentions(launch, node))
+      )
+        return false;
+      return own.some((node) => mentions(launch, node)) || !nodes.some((node) => mentions(launch, node));
+    };
+    return { scope, launches: all.filter(belongs) };
+  });
+}
+
+export function describeUnread(
+  { path, line, name, why, option }: Unread,
+  affects: Change['affects'] = 'cluster',
+): Change {
+  return {
+    at: `${path}:${line}`,
+    was: name,
+    why: `not read: ${why}`,
+    kind: 'unread',
+    affects,
+    name: name.replaceAll(' ', '-'),
+    ...(option && { option }),
+  };
+}
+
+/** @throws UsageError `NOTHING_TO_IMPORT` if the repository does not have the configuration of a node. */
+export function describeDeployment({ launches, differences }: Cluster): Project['deployed'] {
+  const nodes = launches.filter(isNode);
+  for (const {
+    service,
+    unread: [cause],
+  } of nodes.filter(({ isConfigured }) => !isConfigured))
+    throw new UsageError(
+      `${cause?.path}:${cause?.line}:1: expected the patroni.yml of ${service.name} in the repository, got none (${cause?.name}: ${cause?.why})`,
+      {
+        code: 'NOTHING_TO_IMPORT',
+        hint: `Copy it from each running container, and give those files: \`docker compose cp ${service.name}:FILE ${service.name}.yml\`. Or give the URL of a running Patroni, or read hosts with --ssh HOSTS.`,
+      },
+    );
+  const isServer = (one: ContainerLaunch): boolean =>
+    /^--?(server(=true)?|dev)$|\bserver"? *[:=] *true|MODE=server/m.test(printLaunch(one));
+  const dcsHosts = launches.flatMap((one) =>
+    one.program === 'zookeeper' || (one.program === 'consul' && isServer(one)) ? (one.host ?? []) : [],
+  );
+  const { name, release } = parseImageName(nodes[0]?.image.base ?? '');
+  const unread = launches.flatMap((one) =>
+    [...(one.isConfigured ? one.unread : one.unread.slice(0, 1)), ...findDetours(one, launches)].map((cause) =>
+      describeUnread(cause, PROGRAMS[one.program].affects),
+    ),
+  );
+  return {
+    launches: launches.flatMap(
+      ({ program, host, files, args, env, release: own, fileSystem, isConfigured }): Launch[] =>
+        program === 'consul' || program === 'zookeeper' || !isConfigured
+          ? []
+          : [{ program, host, files, args, env, release: own, fileSystem }],
+    ),
+    isComplete: nodes.length > 1,
+    dcsHosts: dcsHosts.length > 0 ? dcsHosts : undefined,
+    releases: name === 'postgres' && release ? { postgresql: release.split('.')[0] } : undefined,
+    differences: [
+      ...differences,
+      ...unread.filter(
+        (one, index) => unread.findIndex((other) => other.name === one.name && other.affects === one.affects) === index,
+      ),
+    ],
+  };
+}
+
+/** Returns the signs that a container is reached otherwise than by its own name on the project's network. */
+function findDetours(launch: ContainerLaunch, all: readonly ContainerLaunch[]): Unread[] {
+  const { place, name, config } = launch.service;
+  const names = all.flatMap(({ host }) => (host ? [host.name, ...host.addresses] : []));
+  const addresses = all.flatMap((one) => [...printLaunch(one).matchAll(/([\w.-]+):(\d+)/g)]);
+  const isPublished = (port?: string): boolean =>
+    config.ports?.some(({ published, target }) => published === port && port !== `${target}`) ?? false;
+  const reasons = {
+    'the project has one node, and other hosts may run more': isNode(launch) && all.filter(isNode).length === 1,
+    'an address leads through a port that Docker publishes': addresses.some(
+      ([, host = '', port]) => isPublished(port) && ![...names, '0.0.0.0'].includes(host),
+    ),
+    'its name leads to any of several containers':
+      !!launch.host && !names.includes(name) && !config.network_mode && addresses.some(([, host]) => host === name),
+  };
+  return Object.entries(reasons).flatMap(([why, holds]) => (holds ? { ...place, name, why } : []));
+}

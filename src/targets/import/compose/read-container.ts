@@ -1,0 +1,214 @@
+import { basename } from 'node:path';
+import type { EnvEntry } from '../../../cluster/deployment/env-file.js';
+import { keysOf } from '../../../cluster/deployment/file-forms.js';
+import { detectProgram } from '../../../cluster/deployment/registry.js';
+import { splitLines, type Launch, type SourceFile } from '../../../cluster/deployment/source.js';
+import type { FileLine } from '../../../core/user-text.js';
+import { plainName } from '../folder/drafts.js';
+import { ContainerFiles } from './container-files.js';
+import type { Image } from './dockerfile.js';
+import { parseImageName, PROGRAMS, type ContainerProgram } from './programs.js';
+import type { Unread } from './project-copy.js';
+import type { Service } from './read-services.js';
+import { Startup, type Process } from './startup.js';
+
+/** A program in a container. */
+export interface ContainerLaunch extends Omit<Launch, 'program'> {
+  program: ContainerProgram;
+  service: Service;
+  image: Image;
+  /** False if the repository does not have its configuration. `unread` then says why. */
+  isConfigured: boolean;
+  unread: Unread[];
+  used: string[];
+}
+
+interface Container {
+  service: Service;
+  image: Image;
+  startup: Startup;
+}
+
+/** Commands that start programs which the repository does not name. */
+const SUPERVISOR = /^(supervisord|runsvdir|s6-svscan|init|systemd)$|\.(sh|py)$/;
+/** The twin has its own accounts, so their unknown values decide nothing. */
+const ACCOUNT = /pass|secret|token|user|pwd|auth/i;
+
+/** Returns the programs that a container starts, and its commands that change the dynamic configuration. */
+export async function readContainer(
+  service: Service,
+  image: Image,
+  hostname: string,
+): Promise<{ launches: ContainerLaunch[]; edits: FileLine[] }> {
+  const { place, config } = service;
+  const base = parseImageName(image.base);
+  const defaults = {
+    HOSTNAME: hostname,
+    ...(/^bitnami\w*\/etcd$/.test(base.name) && { ETCD_LISTEN_CLIENT_URLS: 'http://0.0.0.0:2379' }),
+  };
+  const env: EnvEntry[] = [
+    ...Object.entries(defaults).map(([name, value]) => ({ name, value, file: place.path, line: place.line })),
+    ...image.env,
+    ...service.env,
+  ];
+  const build = new Startup(new ContainerFiles([...image.copies]), new Map(), image.folder);
+  for (const run of image.runs) await build.readScript(run);
+  const files = new ContainerFiles([...build.files.mounts, ...service.mounts]);
+  const startup = new Startup(
+    files,
+    new Map(env.map((entry) => [entry.name, entry])),
+    config.working_dir ?? image.folder,
+  );
+  const argv = [
+    ...(service.entrypoint ?? image.entrypoint ?? []),
+    ...(service.command ?? (service.entrypoint ? [] : image.command) ?? []),
+  ];
+  const isFollowed = await startup.follow(argv);
+  const passesOn = [...(isFollowed ? [] : argv.slice(0, 2)), ...startup.touched].some(({ text }) =>
+    SUPERVISOR.test(basename(text)),
+  );
+  const isForImage = /^(-|agent$|$)|\.(ya?ml|ini)$/.test(argv[0]?.text ?? '');
+  const isMounted = (path: string): boolean => service.mounts.some(({ target }) => `${path}/`.startsWith(`${target}/`));
+  startup.touched.push(...build.touched.filter(({ text }) => text.includes('.') && !isMounted(startup.resolve(text))));
+  const container = { service, image, startup };
+  const processes = [...new Map(startup.processes.map((one) => [one.program, one])).values()];
+  const launches = await Promise.all(processes.map((one) => configure(one, container)));
+  if (launches.length === 0 && (isForImage || passesOn))
+    launches.push(...(await inferLaunch(container, isForImage ? argv : [])));
+  return { launches, edits: startup.edits };
+}
+
+/** Returns the program of a container whose command names none, as its image, variables or files suggest it. */
+async function inferLaunch(container: Container, args: FileLine[]): Promise<ContainerLaunch[]> {
+  const { service, image, startup } = container;
+  const [{ name, program: named }, env] = [parseImageName(image.base), [...startup.env.values()]];
+  if (named && PROGRAMS[named].images?.test(name)) return [await configure({ program: named, args, env }, container)];
+  const paths = startup.files.mounts.flatMap(({ target }) => [target, ...(named ? startup.files.list(target) : [])]);
+  const found = new Map<string, SourceFile & { program: ContainerProgram }>();
+  for (const path of paths) {
+    const file = await startup.files.read(path).catch(() => undefined);
+    const program = file && detectProgram({ name: plainName(path), text: file.text, keys: keysOf(file.text) });
+    if (file && program) found.set(file.path, { ...file, program });
+  }
+  const isNode = startup.env.has('PATRONI_NAME') || [...found.values()].some((file) => file.program === 'patroni');
+  const program = named ?? (isNode ? 'patroni' : [...found.values()][0]?.program);
+  if (program === undefined) return [];
+  const own = [...found.values()].filter((file) => file.program === program);
+  const launch = await configure({ program, args, env }, container, own.length === 1 ? own : []);
+  const why = `it starts ${program} in its own way, and may write or overrule the configuration`;
+  return [
+    {
+      ...launch,
+      unread: [
+        { ...service.place, name: `image ${(!image.dockerfile && basename(name)) || service.name}`, why },
+        ...launch.unread,
+      ],
+    },
+  ];
+}
+
+/** Finds the files that a process reads, and all that may overrule them. `likely` count if its arguments name none. */
+async function configure(process: Process, container: Container, likely: SourceFile[] = []): Promise<ContainerLaunch> {
+  const { program, env } = process;
+  const { service, image, startup } = container;
+  const { ending, variables, file: usual } = PROGRAMS[program];
+  const named = listConfigPaths(process).map((path) => startup.resolve(path));
+  const paths = named.length > 0 || usual === undefined ? named : [usual];
+  const found = await Promise.all(
+    paths.map(async (path) => {
+      const file = await startup.files.read(path);
+      return file ? [file] : startup.files.readAll(startup.files.list(path).filter((one) => ending?.test(one)));
+    }),
+  );
+  const files = named.length === 0 && likely.length > 0 ? likely : found.flat();
+  const missing = named.find((_path, index) => found[index]?.length === 0);
+  const hasVariables =
+    program === 'patroni'
+      ? env.some(({ name }) => /^PATRONI_(SCOPE|CONFIGURATION)$/.test(name))
+      : variables !== undefined;
+  const isConfigured = missing === undefined && (files.length > 0 || hasVariables);
+  const targets = [...paths, ...files.flatMap(({ deployedAt }) => deployedAt ?? [])];
+  const describe = ({ args }: Process): string => args.map(({ text }) => text).join();
+  const writers = [
+    ...startup.touched.filter(({ text }) => targets.some((one) => text.includes(one) || startup.resolve(text) === one)),
+    ...startup.opaque,
+    ...startup.processes.flatMap((one) =>
+      one.program === program && describe(one) !== describe(process) ? (one.args[0] ?? service.place) : [],
+    ),
+  ];
+  const unread: Unread[] = [
+    ...writers.slice(0, 1).map((word) => ({
+      ...word,
+      name: basename(word.path),
+      why: `a command may write or overrule the configuration of ${program}`,
+    })),
+    ...(isConfigured
+      ? []
+      : [
+          {
+            ...service.place,
+            name: service.name,
+            why: `no mount and no COPY gives it ${missing ?? `a configuration of ${program}`}`,
+          },
+        ]),
+    ...service.unread,
+    ...findUnknownValues(process, files),
+  ];
+  const used = [image.dockerfile ?? [], startup.scripts, env.map(({ file }) => file)].flat();
+  return {
+    ...process,
+    service,
+    image,
+    files,
+    isConfigured,
+    unread,
+    used,
+    fileSystem: startup.files,
+    release: findRelease(program, image),
+  };
+}
+
+function listConfigPaths({ program, args, env }: Process): string[] {
+  const { option } = PROGRAMS[program];
+  const words = args.flatMap(({ text }) => (text.startsWith('-') ? text.split(/=(.*)/, 2) : text));
+  if (!option) return words.filter((word) => !word.startsWith('-')).slice(-1);
+  const variable = env
+    .filter(({ name }) => program === 'etcd' && name === 'ETCD_CONFIG_FILE')
+    .map(({ value }) => value);
+  return [...words.filter((_word, index) => option.test(words[index - 1] ?? '')), ...variable];
+}
+
+function findUnknownValues({ program, args, env }: Process, files: readonly SourceFile[]): Unread[] {
+  const isRead = ({ name }: EnvEntry): boolean =>
+    PROGRAMS[program].variables?.test(name) ?? files.some(({ text }) => text.includes(name));
+  const lines = [
+    ...args,
+    ...env
+      .filter(isRead)
+      .flatMap(({ name, value, file, line }) =>
+        splitLines({ path: file, text: `${name}=${value}`, origins: [{ path: file, line }] }),
+      ),
+    ...files.flatMap(splitLines),
+  ];
+  return lines.flatMap((line): Unread[] => {
+    const [, before = '', unknown, literal = ''] = /^([^#]*?)(?:\{\{ (\w+) \}\}|\$\{(\w+))/.exec(line.text) ?? [];
+    if (ACCOUNT.test(before + (unknown ?? literal))) return [];
+    if (unknown)
+      return [{ ...line, name: unknown, why: 'the repository does not have its value', option: '--env-file FILE' }];
+    const isOverruled = literal.startsWith('PATRONI_') && env.some(({ name }) => name === literal);
+    const why = 'no command is seen to replace it, and Patroni does not';
+    return literal && program === 'patroni' && !isOverruled && !/_command/.test(before)
+      ? [{ ...line, name: literal, why }]
+      : [];
+  });
+}
+
+function findRelease(program: ContainerProgram, { base, runs }: Image): string | undefined {
+  if (program === 'patroni')
+    return /\bpatroni(?:\[[^\]]*\])?["']?==(\d+\.\d+\.\d+)/.exec(runs.map(({ text }) => text).join())?.[1];
+  const { name, release } = parseImageName(base);
+  // The tags of other images may count the image's own versions.
+  const isOfProgram =
+    PROGRAMS[program].images?.test(name) || (program === 'etcd' && name.endsWith('/etcd') && release?.startsWith('3.'));
+  return isOfProgram && release?.includes('.') ? release : undefined;
+}

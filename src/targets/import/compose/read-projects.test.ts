@@ -1,0 +1,236 @@
+import { once } from 'node:events';
+import { chmodSync, readdirSync } from 'node:fs';
+import { createServer, type AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { variablesOf } from '../../../cluster/deployment/env-file.js';
+import { locateLine } from '../../../cluster/deployment/source.js';
+import { composeVersionOfCommand } from '../../../infra/setup/compose-plugin.js';
+import { findSources, type FileOptions } from '../folder/find-sources.js';
+import { importWithDefaults } from '../import-stack.js';
+import { writeTree, type Tree } from '../testing/write-tree.js';
+
+const NODE =
+  'scope: shop\nrestapi:\n  listen: 0.0.0.0:8008\netcd3:\n  host: dcs:2379\npostgresql:\n  listen: 0.0.0.0:5432\n  data_dir: /data\n';
+const PLAIN = 'image: own, command: patroni /p.yml, volumes: ["./node.yml:/p.yml"]';
+const compose = (node = PLAIN, more = ''): string => `x-node: &node { ${node} }
+services:
+  db1: { <<: *node, environment: { PATRONI_NAME: db1 } }
+  db2: { <<: *node, environment: [PATRONI_NAME=db2] }
+${more}`;
+const withScript = (script: string): Tree => ({
+  'compose.yaml': compose('build: .'),
+  Dockerfile:
+    'ARG V=16\nFROM postgres:$V\nRUN pip install \\\n patroni[etcd3]==4.0.4\nCOPY node.yml /p.yml\nCOPY *.sh /usr/bin\nCMD ["start.sh"]\n',
+  'start.sh': `#!/bin/sh\n${script}\n`,
+});
+
+async function read(tree: Tree, options: (root: string) => FileOptions = () => ({})) {
+  const root = writeTree({ 'node.yml': NODE, 'compose.yaml': compose(), ...tree });
+  const short = (text = ''): string => text.replaceAll(`${root}/`, '');
+  const { sources, files } = await findSources({ paths: [root], ...options(root) });
+  const { launches = [], differences = [] } = sources.deployed ?? {};
+  return {
+    sources,
+    launches,
+    short,
+    runs: launches.map((one) => short([one.host?.name, one.program, ...one.files.map(({ path }) => path)].join(' '))),
+    unread: differences.filter(({ kind }) => kind === 'unread').map(({ at, name }) => short(`${at} ${name}`)),
+    left: files.left.map(({ path }) => short(path)),
+  };
+}
+
+const BOTH = ['db1 patroni node.yml', 'db2 patroni node.yml'];
+
+function putOnPath(name: string, script: string): void {
+  const folder = writeTree({ [name]: `#!/bin/sh\n${script}\n` });
+  chmodSync(join(folder, name), 0o755);
+  vi.stubEnv('PATH', `${folder}:${process.env['PATH']}`);
+  onTestFinished(() => void vi.unstubAllEnvs());
+}
+
+it('says that Compose is missing, and needs none for plain files', async () => {
+  putOnPath('docker', `echo "docker: 'compose' is not a docker command." >&2; exit 1`);
+  await expect(read({})).rejects.toMatchObject({ code: 'COMPOSE_MISSING' });
+  const { sources } = await read({
+    'compose.yaml': 'services:\n  web:\n    image: web\n    environment:\n      DB_HOST: patroni\n',
+  });
+  expect([sources.found?.patroni?.length, sources.differences]).toEqual([1, undefined]);
+});
+
+describe.skipIf((await composeVersionOfCommand()) === null)('a Compose project', { timeout: 60_000 }, () => {
+  it('gives hosts, files, flags and releases, and leaves what it does not deploy', async () => {
+    const more = `  dcs:
+    image: quay.io/coreos/etcd:v3.5.9
+    networks: { default: { aliases: [store], ipv4_address: 192.0.2.9 } }
+    container_name: one
+    command: >
+      etcd --listen-client-urls=http://0.0.0.0:2379 --advertise-client-urls=http://dcs:2379
+      --election-timeout=2000
+  lb: { image: "haproxy:3.0-alpine", configs: [{ source: lb, target: /usr/local/etc/haproxy/haproxy.cfg }] }
+  spare: { <<: *node, profiles: [later] }
+  ctl: { <<: *node, command: patronictl -c /p.yml list }
+configs:
+  lb:
+    content: |
+      listen writes
+        bind :5000
+        option httpchk GET /primary
+        server db1 db1:5432 check port 8008
+`;
+    const { runs, launches, left, unread, sources } = await read({
+      'compose.yaml': compose(PLAIN, more),
+      'try.yml': NODE,
+    });
+    expect([runs, left, unread]).toEqual([[...BOTH, 'dcs etcd', 'lb haproxy compose.yaml'], ['try.yml'], []]);
+    expect(launches[2]).toMatchObject({ release: '3.5.9', host: { addresses: ['192.0.2.9', 'store', 'one'] } });
+    expect(launches[2]?.args?.map(({ line }) => line)).toEqual([10, 10, 11]);
+    expect(launches[3]?.files.map((file) => locateLine(file, 2).line)).toEqual([19]);
+    expect((await importWithDefaults(sources)).stack).toMatchObject({ nodes: 2, settings: { etcdElectionMs: 2000 } });
+  });
+
+  it("points each variable at the line that sets it, and takes none from the caller's environment", async () => {
+    vi.stubEnv('ABSENT', 'ours');
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const { launches, short, unread } = await read({
+      'compose.yaml': compose(`${PLAIN}, extends: { file: base/b.yml, service: b }`),
+      'base/b.yml': 'services:\n  b:\n    env_file: b.env\n',
+      'base/b.env': '\nPATRONI_A=a\n',
+      '.env': '\n\nB=b\n',
+      'compose.override.yaml':
+        'services:\n  db1:\n    environment:\n      PATRONI_B: ${B}\n      PATRONI_C: ${ABSENT:-c}$$\n      PATRONI_D: ${ABSENT:?}\n',
+    });
+    expect(launches[0]?.env.slice(1).map(({ value, file, line }) => short(`${value} ${file}:${line}`))).toEqual([
+      'a base/b.env:2',
+      'b .env:3',
+      'c$ compose.override.yaml:5',
+      '{{ ABSENT }} compose.override.yaml:6',
+      'db1 compose.yaml:3',
+    ]);
+    expect(unread).toEqual(['compose.override.yaml:6 ABSENT']);
+  });
+
+  it('takes --env-file for a missing env file', async () => {
+    const tree = {
+      'compose.yaml': compose(`${PLAIN}, env_file: .env, ports: ["\${PORT}:5432"]`),
+      sample: 'PATRONI_SCOPE=lab\n',
+    };
+    expect((await read(tree)).unread).toEqual(['compose.yaml:1 env_file']);
+    const { unread, launches } = await read(tree, (root) => ({ envFile: [join(root, 'sample')] }));
+    expect([unread, variablesOf(launches[0]?.env ?? [])['PATRONI_SCOPE']]).toEqual([[], 'lab']);
+  });
+
+  it.each<[string, Tree, string[]]>([
+    ['an include', { 'compose.yaml': 'include: [db/a.yml]\n', 'db/a.yml': compose(PLAIN.replace('./', '../')) }, []],
+    ['a profile of all nodes', { 'compose.yaml': compose(`${PLAIN}, profiles: [ha]`) }, []],
+    [
+      'a script that only prepares',
+      withScript('F=/p.yml\nchown a "$F"\nuntil nc dcs; do :; done\nexec gosu patroni patroni "$F"'),
+      [],
+    ],
+    [
+      'a script that edits',
+      withScript('sed -i /ttl/d /p.yml\ncp /p.yml /q.yml\nsu a -c "patroni /q.yml"'),
+      ['start.sh:2 start.sh'],
+    ],
+    ['a script that appends', withScript('cat >>/p.yml <<E\npatroni x\nE\npatroni /p.yml'), ['start.sh:2 start.sh']],
+    ['a condition', withScript('[ -f /a ] && export PATRONI_SCOPE=b\npatroni /p.yml'), ['start.sh:2 PATRONI_SCOPE']],
+    ["a script of the image's", withScript('. /more\npatroni /p.yml'), ['start.sh:2 start.sh']],
+    [
+      'an unknown image',
+      { 'compose.yaml': compose('image: own, volumes: ["./node.yml:/p.yml"]') },
+      ['compose.yaml:3 image-own'],
+    ],
+    [
+      'a later change',
+      { 'compose.yaml': compose(PLAIN, '  init: { image: own, command: patronictl edit-config }') },
+      ['compose.yaml:5 edit-config'],
+    ],
+    [
+      'a further file',
+      { 'compose.prod.yaml': 'services:\n  db1: { command: patroni }\n' },
+      ['compose.prod.yaml:1 compose.prod.yaml'],
+    ],
+    [
+      'a pooler without a file',
+      { 'compose.yaml': compose(PLAIN, '  pool: { image: edoburu/pgbouncer }') },
+      ['compose.yaml:5 pool'],
+    ],
+  ])('has its nodes with %s', async (_what, tree, unread) => {
+    expect(await read(tree)).toMatchObject({ runs: BOTH, unread });
+  });
+
+  it.each(['envsubst <', 'sed -e "s|\\${ME}|$ME|g"'])(
+    'fills a template as %s does, and reads releases from the Dockerfile',
+    async (command) => {
+      const script = withScript(
+        `if [ -z "$ME" ]; then\n export ME=$(hostname)\nfi\n${command} /p.yml > /q.yml\nexec patroni /q.yml`,
+      );
+      const { launches, unread, sources } = await read({ ...script, 'node.yml': `${NODE}name: \${ME}\n` });
+      expect(launches[1]).toMatchObject({
+        release: '4.0.4',
+        files: [{ text: `${NODE}name: db2\n`, renderedBy: 'Compose' }],
+      });
+      expect([unread, sources.deployed?.releases]).toEqual([[], { postgresql: '16' }]);
+    },
+  );
+
+  it('counts replicas, and only the servers of Consul', async () => {
+    const agents = '  dcs: { image: consul, command: agent -server }\n  client: { image: consul, command: agent }\n';
+    const { launches, sources } = await read({
+      'compose.yaml': compose(`${PLAIN}, deploy: { replicas: 2 }`, agents),
+      'node.yml': NODE.replace('etcd3', 'consul'),
+    });
+    expect([launches.length, sources.deployed?.dcsHosts?.map(({ name }) => name)]).toEqual([4, ['dcs']]);
+  });
+
+  it('may consist of variables alone', async () => {
+    const { sources } = await read({
+      'compose.yaml': compose('image: own, command: patroni, env_file: a.env'),
+      'a.env': 'PATRONI_SCOPE=lab\nPATRONI_ETCD3_HOST=dcs:2379\n',
+    });
+    expect((await importWithDefaults(sources)).members.map(({ name }) => name)).toEqual(['db1', 'db2']);
+  });
+
+  it.each<[Tree, RegExp]>([
+    [withScript('cat > /q.yml <<E\nscope: a\nE\npatroni /q.yml'), /start.sh:2:1: expected the patroni.yml of db1/],
+    [
+      { 'compose.yaml': compose(PLAIN.replace('./', '/etc/')) },
+      /compose.yaml:3:1: .*no mount and no COPY gives it \/p.yml/,
+    ],
+    [{ 'compose.yaml': compose(PLAIN, '  a: [') }, /compose.yaml:5:\d+: expected one valid YAML/],
+    [{ 'compose.yaml': compose(`${PLAIN}, hostname: "CANARY\${"`) }, /^(?![^]*CANARY).*Compose accepts/],
+    [
+      { 'compose.yaml': '', 'a/compose.yaml': compose(), 'b/compose.yaml': compose() },
+      /of 2:\n.*a.compose.yaml\n.*b.compose.yaml/,
+    ],
+  ])('gets no verdict where its cluster is not known (%#)', async (tree, message) => {
+    await expect(read(tree)).rejects.toThrow(message);
+  });
+
+  it('runs no command of the repository, and fetches nothing', async () => {
+    const marks = writeTree({});
+    const touch = `touch ${marks}/ran`;
+    let connections = 0;
+    const server = createServer((socket) => {
+      connections += 1;
+      socket.destroy();
+    }).listen(0, '127.0.0.1');
+    onTestFinished(() => void server.close());
+    await once(server, 'listening');
+    const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+    for (const name of ['git', 'planted']) putOnPath(name, touch);
+    const more = `  a: { provider: { type: planted } }
+  b: { build: "http://${address}/b.git", entrypoint: ${touch}, post_start: [{ command: ${touch} }], healthcheck: { test: ${touch} } }
+include: ["http://${address}/a.git", "oci://${address}/a", "\${FAR}"]
+`;
+    const tree = withScript(`${touch}\nA=$(${touch})\npatroni /p.yml`);
+    const { runs, unread } = await read({
+      ...tree,
+      Dockerfile: `${String(tree['Dockerfile'])}RUN ${touch}\n`,
+      'compose.yaml': compose('build: .', more),
+      '.env': `A=\`${touch}\`\nFAR=http://${address}/c.git\nDOCKER_HOST=tcp://${address}\n`,
+    });
+    expect([readdirSync(marks), connections, runs, unread[0]]).toEqual([[], 0, BOTH, 'compose.yaml:7 include']);
+  });
+});

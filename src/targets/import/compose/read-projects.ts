@@ -1,0 +1,131 @@
+import { basename, dirname, join, resolve } from 'node:path';
+import { readEnvFile, variablesOf } from '../../../cluster/deployment/env-file.js';
+import type { Change } from '../../../cluster/topology/changes.js';
+import { UsageError } from '../../../core/errors.js';
+import { shellQuoted } from '../../../core/shell.js';
+import { withOverride } from '../../compose/compose-file.js';
+import type { Project, Repository } from '../folder/deployment-tool.js';
+import { isFile } from '../folder/walk.js';
+import type { ComposeFile } from './find-files.js';
+import { parseImageName, PROGRAMS } from './programs.js';
+import { describeDeployment, describeUnread, isNode, readClusters, type Cluster } from './read-clusters.js';
+import { readServices } from './read-services.js';
+import { getChild, parseTree } from './yaml-tree.js';
+
+type Choice = Cluster & Pick<Project, 'choice'>;
+
+const isDefault = ({ path }: ComposeFile): boolean => /^(docker-)?compose\.ya?ml$/.test(basename(path));
+
+/**
+ * Returns the clusters of these Compose files. Files that the command line names count first, then what
+ * `docker compose up` starts in the given folder, then all others. @throws as readServices and describeDeployment
+ */
+export async function readProjects(
+  files: readonly ComposeFile[],
+  { envFile, cluster }: Repository,
+): Promise<Project[]> {
+  const rank = (file: ComposeFile): number =>
+    file.isNamed ? 0 : !isDefault(file) ? 3 : dirname(file.below) === '.' ? 1 : 2;
+  const [found, read, errors] = [[] as Choice[], new Set<string>(), [] as UsageError[]];
+  for (const file of files.toSorted((a, b) => rank(a) - rank(b))) {
+    const paths = read.has(file.path) ? [] : await listMergedFiles(file, files);
+    if (!files.some((one) => one.showsPatroni && paths.includes(one.path))) continue;
+    try {
+      const project = await readServices(paths, envFile);
+      const clusters = await readClusters(project);
+      for (const path of project.used) read.add(path);
+      for (const one of clusters.filter(({ scope }) => (cluster ?? scope) === scope))
+        found.push({
+          ...one,
+          choice: [...paths, ...(clusters.length > 1 ? ['--cluster', one.scope] : [])].map(shellQuoted).join(' '),
+        });
+    } catch (error) {
+      if (!(error instanceof UsageError) || rank(file) < 2) throw error;
+      errors.push(error);
+    }
+    if (rank(file) < 2 && found.some(({ launches }) => launches.filter(isNode).length > 1)) break;
+  }
+  if (errors[0] && found.length < 2) throw errors[0];
+  const isPart = ({ used: [first = ''] }: Choice): boolean => found.some(({ used }) => used.indexOf(first) > 0);
+  return joinHosts(found.filter((one) => !isPart(one))).map((one) => ({
+    tool: 'compose',
+    choice: one.choice,
+    used: [...one.used, ...one.launches.flatMap((launch) => [...launch.used, ...launch.files.map(({ path }) => path)])],
+    // Only the project that is chosen must be readable.
+    get deployed() {
+      return describeDeployment({ ...one, differences: [...one.differences, ...findAdditions(one, files)] });
+    },
+  }));
+}
+
+/** Returns the files that Compose merges with this one, in their order. */
+async function listMergedFiles(file: ComposeFile, all: readonly ComposeFile[]): Promise<string[]> {
+  const folder = dirname(file.path);
+  const beside = all.filter(({ path }) => dirname(path) === folder);
+  const named = all.filter((one) => one.isNamed && (beside.includes(one) || !one.showsPatroni || !file.showsPatroni));
+  if (file.isNamed && named.length > 1) return named.map(({ path }) => path);
+  if (!isDefault(file))
+    return [...(isOverride(file) ? beside.filter(isDefault).slice(0, 1) : []), file].map(({ path }) => path);
+  const variables = isFile(join(folder, '.env')) ? await readEnvFile(join(folder, '.env')).catch(() => []) : [];
+  const names =
+    variablesOf(variables)['COMPOSE_FILE']?.split(/[:;]/) ??
+    withOverride(resolve(file.path)).map((path) => basename(path));
+  return names.map((name) => join(folder, name));
+}
+
+/** Whether a file has a service that cannot run without another file; with `names`, one of those. */
+function isOverride({ path, text }: ComposeFile, names?: readonly string[]): boolean {
+  try {
+    return [...(getChild(parseTree(path, text), 'services')?.keys ?? [])].some(
+      ([name, { keys }]) =>
+        (names?.includes(name) ?? true) && !['image', 'build', 'extends'].some((key) => keys?.has(key)),
+    );
+  } catch {
+    return false;
+  }
+}
+
+/** Projects of one node each, with one scope, are the hosts of one cluster. The names of services mean nothing there. */
+function joinHosts(all: readonly Choice[]): readonly Choice[] {
+  const [first, second] = all;
+  if (
+    !first ||
+    !second ||
+    all.some(({ scope, launches }) => scope !== first.scope || launches.filter(isNode).length > 1)
+  )
+    return all;
+  const why = 'no file says on which hosts these projects run together';
+  const assumption = describeUnread({ path: second.used[0] ?? '', line: 1, name: 'projects', why });
+  return [
+    {
+      ...first,
+      launches: all.flatMap(({ launches }) => launches.map((launch) => ({ ...launch, host: undefined }))),
+      differences: [assumption, ...all.flatMap(({ differences }) => differences)],
+      used: all.flatMap(({ used }) => used),
+    },
+  ];
+}
+
+/** Returns the other Compose files that change a cluster's services, or that have a program which it lacks. */
+function findAdditions({ launches, used }: Cluster, files: readonly ComposeFile[]): Change[] {
+  const services = launches.map(({ service }) => service.name);
+  return files
+    .filter(({ path }) => !used.includes(path))
+    .flatMap((file) => {
+      const { path, text } = file;
+      const programs = [...text.matchAll(/^ *image: *["']?([^\s"']+)/gm)].flatMap(
+        ([, image = '']) => parseImageName(image).program ?? [],
+      );
+      const lacking = programs.find(
+        (program) => !file.showsPatroni && !launches.some((one) => one.program === program),
+      );
+      const unread = {
+        path,
+        line: 1,
+        name: basename(path),
+        why: 'it may add to the project; name the Compose files that you use',
+      };
+      if (dirname(path) === dirname(used[0] ?? '') && isOverride(file, services)) return describeUnread(unread);
+      return lacking ? describeUnread(unread, PROGRAMS[lacking].affects) : [];
+    });
+}

@@ -1,0 +1,206 @@
+import { homedir } from 'node:os';
+import { basename, dirname, join, posix, relative, resolve } from 'node:path';
+import { execa } from 'execa';
+import { variablesOf, type EnvEntry } from '../../../cluster/deployment/env-file.js';
+import type { SourceLine } from '../../../cluster/deployment/origin.js';
+import type { SourceFile } from '../../../cluster/deployment/source.js';
+import { EnvironmentError, UsageError } from '../../../core/errors.js';
+import { findProgram } from '../../../core/programs.js';
+import { withTemporaryFolder } from '../../../core/temporary-folder.js';
+import { timeout } from '../../../core/timeouts.js';
+import type { FileLine } from '../../../core/user-text.js';
+import { isFile } from '../folder/walk.js';
+import type { Mount } from './container-files.js';
+import { ProjectCopy, UNSET, type Definition, type Unread } from './project-copy.js';
+import { getChild, INVALID, type Tree } from './yaml-tree.js';
+
+/** A service as `docker compose config` prints it. */
+interface ServiceConfig {
+  image?: string;
+  build?: { context?: string; dockerfile?: string; target?: string; args?: Record<string, string | null> };
+  command?: string[] | null;
+  entrypoint?: string[] | null;
+  environment?: Record<string, string | null>;
+  volumes?: { type: string; source?: string; target: string }[];
+  configs?: { source: string; target?: string }[];
+  secrets?: ServiceConfig['configs'];
+  networks?: Record<string, { aliases?: string[]; ipv4_address?: string; ipv6_address?: string } | null>;
+  network_mode?: string;
+  ports?: { target: number; published?: string }[];
+  links?: string[];
+  hostname?: string;
+  container_name?: string;
+  working_dir?: string;
+  profiles?: string[];
+  deploy?: { replicas?: number };
+  scale?: number;
+}
+
+interface Config extends Partial<Record<'configs' | 'secrets', Record<string, { file?: string; content?: string }>>> {
+  name: string;
+  services?: Record<string, ServiceConfig>;
+}
+
+/** A service whose values know their lines. */
+export interface Service {
+  name: string;
+  place: SourceLine;
+  config: ServiceConfig;
+  /** The folder of its build, if the repository has that. */
+  context: string | undefined;
+  env: EnvEntry[];
+  entrypoint: FileLine[] | undefined;
+  command: FileLine[] | undefined;
+  mounts: Mount[];
+  unread: Unread[];
+}
+
+export interface ComposeProject {
+  name: string;
+  services: Service[];
+  /** Those of COMPOSE_PROFILES. */
+  profiles: string[];
+  used: string[];
+  unread: Unread[];
+}
+
+/** Asks Compose for the services of these files. @throws UsageError `COMPOSE_FILE`, EnvironmentError `COMPOSE_MISSING` */
+export function readServices(paths: readonly string[], envFiles: readonly string[]): Promise<ComposeProject> {
+  return withTemporaryFolder(async (root) => {
+    const [copy, folder] = [new ProjectCopy(root, envFiles), dirname(paths[0] ?? '')];
+    const variableFiles = envFiles.length > 0 ? envFiles : [join(folder, '.env')].filter(isFile);
+    const args = ['--profile', '*'];
+    for (const path of variableFiles) args.push('--env-file', await copy.addEnvFile(path));
+    for (const path of paths) args.push('--file', await copy.addFile(path, folder));
+    // Compose makes the project's name of the folder's Latin letters and digits.
+    if (!/[a-z\d]/i.test(basename(resolve(folder)))) args.push('--project-name', 'project');
+    const config = await runConfig(args, { root, folder: copy.locate(folder), path: paths[0] ?? '' });
+    const findOriginal = (path = ''): string | undefined =>
+      path.startsWith(root) ? join(folder, relative(copy.locate(folder), path)) : undefined;
+    return {
+      name: config.name,
+      services: Object.keys(config.services ?? {}).map((name) => locateService(name, config, copy, findOriginal)),
+      profiles: variablesOf(copy.variables)['COMPOSE_PROFILES']?.split(/ *, */) ?? [],
+      used: [...copy.trees.keys(), ...variableFiles],
+      unread: copy.unread,
+    };
+  });
+}
+
+async function runConfig(
+  args: string[],
+  { root, folder, path }: Record<'root' | 'folder' | 'path', string>,
+): Promise<Config> {
+  const env = {
+    PATH: process.env['PATH'],
+    PWD: folder,
+    HOME: homedir(),
+    DOCKER_CONFIG: process.env['DOCKER_CONFIG'] ?? join(homedir(), '.docker'),
+    // Compose would take these from the repository's .env.
+    DOCKER_HOST: `unix://${root}/none`,
+    DOCKER_CONTEXT: '',
+    OTEL_EXPORTER_OTLP_ENDPOINT: '',
+    OTEL_EXPORTER_OTLP_TRACES_ENDPOINT: '',
+  };
+  const { stdout, stderr, failed, timedOut, code } = await execa(
+    findProgram('docker') ?? 'docker',
+    ['compose', ...args, 'config', '--no-consistency', '--format', 'json'],
+    { cwd: root, env, extendEnv: false, stdin: 'ignore', reject: false, timeout: timeout('engineAnswer') },
+  );
+  const restore = (_key: string, value: unknown): unknown =>
+    typeof value === 'string' ? value.replaceAll('$$', '$').replaceAll(UNSET, '{{ $1 }}') : value;
+  if (!failed) return JSON.parse(stdout, restore) as Config;
+  if (timedOut || code === 'ENOENT' || /not a docker command|unknown (command|flag)/.test(stderr))
+    throw new EnvironmentError(
+      `cannot read ${path}: Docker Compose v2 ${timedOut ? 'does not answer' : 'is missing'}`,
+      {
+        code: 'COMPOSE_MISSING',
+        hint: 'Install Compose, which needs no engine for this. Or name the files of the cluster in place of the folder.',
+      },
+    );
+  // Compose quotes the values that it refuses, or prints them on a further line. They may be secrets.
+  const reason = stderr.split('\n').find((line) => !/^(time=|WARN|$)/.test(line)) ?? '';
+  const shown = reason.replaceAll(root, '').replace(/"(?![\w.-]*").*/, '…');
+  throw new UsageError(`${path}:1:1: expected a file that Docker Compose accepts, got: ${shown}`, INVALID);
+}
+
+function locateService(
+  name: string,
+  all: Config,
+  copy: ProjectCopy,
+  findOriginal: (path?: string) => string | undefined,
+): Service {
+  const config = all.services?.[name] ?? {};
+  const withBases = (own: Definition): Definition[] => {
+    const base = copy.definitions.find((one) => one.name === own.base?.name && one.tree.path === own.base.path);
+    return [...(base && base !== own ? withBases(base) : []), own];
+  };
+  const definitions = copy.definitions.filter((one) => one.name === name).flatMap(withBases);
+  const { path = '', line = 1 } = definitions.find((one) => one.name === name)?.tree ?? {};
+  const locateWords = (key: 'command' | 'entrypoint'): FileLine[] | undefined => {
+    const tree: Tree = definitions.flatMap((one) => getChild(one.tree, key) ?? []).at(-1) ?? { path, line };
+    let offset = 0;
+    return config[key]?.map((text) => {
+      const start = text.split(/[=\s]/)[0] ?? '';
+      const found = tree.lines?.findIndex((one, index) => index >= offset && one.split(/[=\s"',[\]]/).includes(start));
+      offset = Math.max(offset, found ?? 0);
+      return { path: tree.path, line: tree.line + offset, text };
+    });
+  };
+  const mountAll = (key: 'configs' | 'secrets', folder: string): Mount[] =>
+    (config[key] ?? []).map(({ source, target = source }) => {
+      const { file, content } = all[key]?.[source] ?? {};
+      const tree = [...copy.trees.values()].flatMap((one) => getChild(one, key, source, 'content') ?? []).at(-1);
+      return {
+        target: posix.resolve(folder, target),
+        source: tree && content ? embedFile(content, tree) : findOriginal(file),
+      };
+    });
+  // A named volume starts with what the image has at its place.
+  const binds = (config.volumes ?? []).filter(({ type, source }) => type === 'bind' || source?.includes('{{'));
+  return {
+    name,
+    config,
+    place: { path, line },
+    context: findOriginal(config.build?.context),
+    env: Object.entries(config.environment ?? {}).map(([key, value]) => ({
+      ...(locateVariable(key, definitions, copy.variables) ?? { file: path, line }),
+      name: key,
+      value: value ?? `{{ ${key} }}`,
+    })),
+    entrypoint: locateWords('entrypoint'),
+    command: locateWords('command'),
+    mounts: [
+      ...binds.map(({ source, target }) => ({ target, source: findOriginal(source) })),
+      ...mountAll('configs', '/'),
+      ...mountAll('secrets', '/run/secrets'),
+    ].toSorted((a, b) => a.target.length - b.target.length),
+    unread: definitions.flatMap(({ unread }) => unread),
+  };
+}
+
+/** A value that only passes on a variable is edited where that variable is set. */
+function locateVariable(
+  name: string,
+  definitions: readonly Definition[],
+  variables: readonly EnvEntry[],
+): Pick<EnvEntry, 'file' | 'line'> | undefined {
+  const own = definitions
+    .flatMap(({ tree }) => getChild(tree, 'environment') ?? [])
+    .flatMap(({ keys, items }) => keys?.get(name) ?? items?.findLast(({ text }) => text?.split('=')[0] === name) ?? [])
+    .at(-1);
+  const isBare = !own || own.text === name || own.literal === 'null';
+  const passed = isBare ? name : /^(?:\w+=)?\$\{?(\w+)(?:[-:?][^}]*)?\}?$/.exec(own.text ?? '')?.[1];
+  const entry = (own ? variables : definitions.flatMap(({ env }) => env)).findLast((one) => one.name === passed);
+  return entry ? { file: entry.file, line: entry.line } : own && { file: own.path, line: findFirstLine(own) };
+}
+
+function findFirstLine({ line, lines }: Tree): number {
+  return line + Number(/^[|>]/.test(lines?.[0] ?? ''));
+}
+
+/** Returns a text that stands within a Compose file as a file of its own. */
+function embedFile(text: string, tree: Tree): SourceFile {
+  const origins = text.split('\n').map((_line, index) => ({ path: tree.path, line: findFirstLine(tree) + index }));
+  return { path: tree.path, text, origins, renderedBy: 'Compose' };
+}

@@ -1,0 +1,61 @@
+import type { FileLine } from '../../../core/user-text.js';
+
+/** One simple command of a script. Its words still have their quotes and variables. */
+export interface ShellCommand {
+  words: FileLine[];
+  /** It stands in a branch, a loop or a function, so it may not run. */
+  isConditional: boolean;
+}
+
+const SUBSTITUTION = /\$\((?:[^()]|\([^()]*\))*\)|\$\{(?:[^{}]|\{[^{}]*\})*\}|`[^`]*`/.source;
+const QUOTED = `'[^']*'|"(?:${SUBSTITUTION}|\\\\[^]|[^"\\\\])*(?:"|$)`;
+const TOKEN = new RegExp(
+  `#.*|\\\\\n|\\d?[<>]&[\\d-]|<<-|<+|[\\d&]?>+|&&|\\|\\||[;&|()\n]|(?:${QUOTED}|${SUBSTITUTION}|\\\\.|[^\\s;&|()<>\\\\])+`,
+  'g',
+);
+const EXPANSION = new RegExp(`\\\\(["$\\\\])|${SUBSTITUTION}|\\$\\w+`, 'g');
+
+/** Splits a script into its simple commands. It skips here-documents, and decides no condition. */
+export function splitCommands({ path, line, text }: FileLine): ShellCommand[] {
+  const commands: ShellCommand[] = [];
+  const script = text.replaceAll(
+    /(<<-? *["'\\]?(\w+)["']?.*)(\n(?:[^]*?\n)??\s*\2$)/gm,
+    (_all, start: string, _end, body: string) => start + body.replaceAll(/.+/g, ''),
+  );
+  const state = { line, depth: 0, isGuarded: false, words: [] as FileLine[] };
+  for (const [token] of `${script}\n`.matchAll(TOKEN)) {
+    const { words, depth, isGuarded } = state;
+    const isFirst = words.length === 0;
+    if (/^([;&|()\n]|&&|\|\|)$/.test(token)) {
+      if (!isFirst) commands.push({ words, isConditional: depth > 0 || isGuarded });
+      const isTest = /^(\[\[?|test|grep)$/.test(words[0]?.text ?? '');
+      if (!isFirst) state.isGuarded = token === '||' || (token === '&&' && (isGuarded || isTest));
+      state.words = [];
+    } else if (token === '{' || (isFirst && /^(if|case|for|while|until)$/.test(token))) state.depth += 1;
+    else if (isFirst && /^(fi|esac|done|\})$/.test(token)) state.depth -= 1;
+    else if (!/^(#|\\\n|\d?[<>]&)/.test(token) && !(isFirst && /^(then|elif|else|do|!)$/.test(token)))
+      words.push({ path, line: state.line, text: token });
+    state.line += token.split('\n').length - 1;
+  }
+  return commands;
+}
+
+/** Removes a word's quotes and fills in its variables. What only a command could tell stands as `{{ name }}`. */
+export function expandWord(word: string, lookUp: (name: string) => string | undefined): string {
+  const expand = (all: string, escaped?: string): string => {
+    if (escaped !== undefined) return escaped;
+    // Every name and address of a container leads to the same host.
+    if (/^(\$\(|`)hostname( -[-\w]+)?( *\| *awk '\{ ?print \$1 ?\}')?.$/.test(all)) return lookUp('HOSTNAME') ?? all;
+    const [, name = 'output', operator = '', rest = ''] = /^\$\{?(\w+)(?:(:?[-=?])([^]*)(?=\}))?\}?$/.exec(all) ?? [];
+    const value = lookUp(name);
+    const isUnset = value === undefined || (value === '' && operator.startsWith(':'));
+    return isUnset && /[-=]/.test(operator) ? expandWord(rest, lookUp) : (value ?? `{{ ${name} }}`);
+  };
+  return word.replaceAll(
+    new RegExp(`${QUOTED}|\\\\(.)|${SUBSTITUTION}|\\$\\w+`, 'g'),
+    (all: string, escaped?: string) => {
+      if (all.startsWith("'")) return all.slice(1, -1);
+      return all.startsWith('"') ? all.slice(1, -1).replaceAll(EXPANSION, expand) : expand(all, escaped);
+    },
+  );
+}

@@ -1,0 +1,166 @@
+import { posix } from 'node:path';
+import type { EnvEntry } from '../../../cluster/deployment/env-file.js';
+import type { FileLine } from '../../../core/user-text.js';
+import type { ContainerFiles } from './container-files.js';
+import { parseCopies, type Copy } from './copy-command.js';
+import { isProgram, type ContainerProgram } from './programs.js';
+import { expandWord, splitCommands } from './shell-commands.js';
+
+export interface Process {
+  program: ContainerProgram;
+  args: FileLine[];
+  env: EnvEntry[];
+}
+
+/** Commands that run the rest of their words, after options and perhaps a user's name. */
+const WRAPPER =
+  /^(exec|env|nohup|gosu|su-exec|su|sudo|runuser|setpriv|chpst|tini|dumb-init|python[\d.]*|(ba|da|a)?sh|source|\.|docker-entrypoint\.sh|wait-for[\w.-]*)$/;
+const READS_ONLY = /^(\[\[?|test|:|echo|printf|log\w*|cat|grep|head|ls|chown|chmod|mkdir|patronictl)$/;
+const PATH = ['/usr/local/bin', '/usr/bin', '/bin'];
+const MOST_SCRIPTS = 100;
+
+/**
+ * Follows a container's command to the programs that it starts, and runs nothing. Of a script it applies assignments
+ * and plain copies. Every other command counts as a possible change of each file that it names.
+ */
+export class Startup {
+  readonly processes: Process[] = [];
+  readonly scripts: string[] = [];
+  /** The words of commands that may write files. */
+  readonly touched: FileLine[] = [];
+  /** Commands that may change any setting. */
+  readonly opaque: FileLine[] = [];
+  /** Commands that change Patroni's dynamic configuration. */
+  readonly edits: FileLine[] = [];
+  private readonly locals = new Map<string, EnvEntry>();
+
+  constructor(
+    readonly files: ContainerFiles,
+    readonly env: Map<string, EnvEntry>,
+    private folder: string,
+  ) {}
+
+  resolve(path: string): string {
+    return posix.resolve(this.folder, path);
+  }
+
+  /** Returns whether the command is one of our programs, or a script of the repository. */
+  async follow(argv: readonly FileLine[], isConditional = false): Promise<boolean> {
+    if (editsDynamicConfig(argv.map(({ text }) => text).join(' '))) this.edits.push(...argv.slice(0, 1));
+    for (const [index, word] of argv.entries()) {
+      const [name, args] = [posix.basename(word.text).replace(/\.py$/, ''), argv.slice(index + 1)];
+      const isUser = /^(gosu|su-exec|su|-u|-)$/.test(posix.basename(argv[index - 1]?.text ?? ''));
+      if (isUser || name === '.' || name === args[0]?.text || this.assign(word, { isExported: true, isConditional }))
+        continue;
+      if (/^-[a-z]*c$/.test(word.text) && args[0] && index > 0)
+        return this.readScript(args[0], args.slice(2), isConditional);
+      const paths = [this.resolve(word.text), ...PATH.map((folder) => posix.resolve(folder, word.text))];
+      const [script] = await this.files.readAll(paths).catch(() => []);
+      if (script && (/^#!.*sh\b/.test(script.text) || name.endsWith('.sh')))
+        return this.readScript({ ...script, line: script.origins?.[0]?.line ?? 1 }, args, isConditional);
+      if (isProgram(name)) {
+        const isCheck = args.some(({ text }) => /^(--(version|help|validate-config)|-c)$/.test(text));
+        if (!isCheck) this.processes.push({ program: name, args, env: [...this.env.values()] });
+        return true;
+      }
+      if (script) this.opaque.push(word);
+      if (!argv.slice(0, index + 1).some(({ text }) => WRAPPER.test(posix.basename(text)))) break;
+    }
+    return false;
+  }
+
+  async readScript(script: FileLine, args: readonly FileLine[] = [], isInBranch = false): Promise<boolean> {
+    if (this.scripts.push(script.path) > MOST_SCRIPTS) {
+      this.opaque.push(script);
+      return false;
+    }
+    const lookUp = (name: string): string | undefined =>
+      args[Number(name) - 1]?.text ?? (this.env.get(name) ?? this.locals.get(name))?.value;
+    // `if [ -z "$A" ]; then A=b; fi` only gives a default.
+    const text = script.text.replaceAll(
+      /if \[+ -z "\$\{?(\w+)(?::-)?\}?" \]+; then(\s+(?:export )?)\1=([^;\n]*)(;?\s+)fi/g,
+      '$2$1=$${$1:-$3}$4',
+    );
+    const wrappers = [...text.matchAll(/(\w+) ?\(\) *\{[^}]*\bexec [^}]*"\$@"/g)].map(([, name]) => name);
+    for (const command of splitCommands({ ...script, text })) {
+      const [first] = command.words;
+      if (first && wrappers.includes(first.text)) first.text = 'exec';
+      const words = command.words.flatMap((word) =>
+        /^"?\$\{?[@*]\}?"?$/.test(word.text) ? args : { ...word, text: expandWord(word.text, lookUp).slice(0, 65_536) },
+      );
+      const isConditional = isInBranch || command.isConditional;
+      for (const word of command.words) {
+        const [all, name] = /\$\{(\w+):?=.*\}/.exec(word.text) ?? [];
+        if (all)
+          this.assign({ ...word, text: `${name}=${expandWord(all, lookUp)}` }, { isExported: false, isConditional });
+      }
+      await this.readCommand(words, isConditional);
+    }
+    return true;
+  }
+
+  private async readCommand(words: readonly FileLine[], isConditional: boolean): Promise<void> {
+    const isRedirection = (word?: FileLine): boolean => /^[\d&]?[<>]+-?$/.test(word?.text ?? '');
+    const findTarget = (sign: RegExp): FileLine | undefined =>
+      words.find((_word, index) => sign.test(words[index - 1]?.text ?? ''));
+    const argv = words.filter((word, index) => !isRedirection(word) && !isRedirection(words[index - 1]));
+    const [name = '', first = ''] = argv.map(({ text }) => text);
+    const text = argv.map((word) => word.text).join(' ');
+    if (/^(export|readonly|local|declare)$/.test(name) || argv.every((word) => /^\w+=/.test(word.text))) {
+      for (const word of argv) {
+        const local = this.locals.get(word.text);
+        if (local && name === 'export') this.env.set(local.name, local);
+        this.assign(word, { isExported: name === 'export' || first === '-x', isConditional });
+      }
+      if (!text.startsWith('export {{')) return;
+    }
+    if (name === 'cd') this.folder = this.resolve(first);
+    if (name === 'unset' && !isConditional) for (const word of argv) this.env.delete(word.text);
+    const command = {
+      argv: argv.map((word) => word.text),
+      input: findTarget(/^<$/)?.text,
+      output: findTarget(/^>$/)?.text,
+    };
+    const copies = parseCopies(command, (variable) => this.env.get(variable)?.value);
+    const done = await Promise.all(copies.map((copy) => this.copy(copy)));
+    if (done.length > 0 && !done.includes(false) && !isConditional) return;
+    const isFollowed = await this.follow(argv, isConditional);
+    const isHidden =
+      !isFollowed && /^(source|\.|eval|export|set -\w*a\w*)( |$)/.test(text) && !first.endsWith('/activate');
+    if (isHidden) this.opaque.push(...argv.slice(0, 1));
+    this.touched.push(
+      ...(isFollowed || READS_ONLY.test(name) || name === 'cd' ? [] : argv),
+      ...[findTarget(/^>+$/) ?? []].flat(),
+    );
+  }
+
+  private async copy({ from, to, fill }: Copy): Promise<boolean> {
+    const file = await this.files.read(this.resolve(from)).catch(() => undefined);
+    if (!file) return false;
+    const text = fill(file.text);
+    this.files.mounts.push({
+      target: this.resolve(to),
+      source: text === file.text ? file : { ...file, text, renderedBy: 'Compose' },
+    });
+    const change = this.touched.find((word) => this.resolve(word.text) === file.deployedAt);
+    if (change) this.touched.push({ ...change, text: to });
+    return true;
+  }
+
+  private assign(
+    { text, path, line }: FileLine,
+    { isExported, isConditional }: Record<'isExported' | 'isConditional', boolean>,
+  ): boolean {
+    const [, name, value = ''] = /^(\w+)=(.*)/s.exec(text) ?? [];
+    if (name === undefined) return false;
+    const scope = isExported || this.env.has(name) ? this.env : this.locals;
+    if (scope.get(name)?.value !== value)
+      scope.set(name, { name, value: isConditional ? `{{ ${name} }}` : value, file: path, line });
+    return true;
+  }
+}
+
+function editsDynamicConfig(command: string): boolean {
+  if (/^(echo|printf) /.test(command)) return false;
+  return /\bedit-config\b/.test(command) || (/(PATCH|PUT)\b/.test(command) && /\/config\b/.test(command));
+}
