@@ -37,6 +37,7 @@ const TABLE = {
   dataPerGigabyte: 300_000,
   archive: 300_000,
   helperContainer: 20_000,
+  ansibleRender: 300_000,
   hatestFinalRead: 20_000,
   tearDown: 60_000,
   queueAnswer: 60_000,

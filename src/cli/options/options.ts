@@ -76,6 +76,7 @@ export const SOURCE_FILES = [
   'patroni',
   'showConfig',
   'envFile',
+  'inventory',
   'haproxy',
   'pgbouncer',
   'etcd',
@@ -89,6 +90,7 @@ export function addSourceOptions(command: Command): Command {
     .option('--patroni <file>', 'a patroni.yml, once for each node, or a folder of them', collect)
     .option('--show-config <file>', 'the output of `patronictl show-config`')
     .option('--env-file <file>', 'PATRONI_* variables, and values for placeholders in the files', collect)
+    .option('--inventory <file>', "the Ansible inventory for the folder's playbooks", collect)
     .option('--haproxy <file>', 'a haproxy.cfg or a folder of *.cfg; once for each `haproxy -f`', collect)
     .option('--pgbouncer <file>', 'a pgbouncer.ini; once for each host', collect)
     .option('--etcd <file>', "etcd's YAML file, variables or systemd unit; once for each member", collect)

@@ -16,6 +16,7 @@ export interface SourceOptions extends RestOptions {
   patroni?: readonly string[] | undefined;
   showConfig?: string | undefined;
   envFile?: readonly string[] | undefined;
+  inventory?: readonly string[] | undefined;
   /** One path in the requests of older audits. */
   haproxy?: string | readonly string[] | undefined;
   pgbouncer?: string | readonly string[] | undefined;
@@ -60,7 +61,7 @@ function all<Name extends string, Kind extends string>(kind: Kind, ...names: Nam
 /** The compiler asks for each option here, so none can be lost on its way to a run or to a resumed one. */
 export const SOURCE: Part<SourceOptions> = {
   ...all('stored', 'url', 'patroni', 'showConfig', 'envFile', 'haproxy', 'pgbouncer', 'cluster', 'running'),
-  ...all('stored', 'paths', 'etcd', 'keepalived', 'vipManager', 'cacert', 'cert', 'key', 'insecure'),
+  ...all('stored', 'paths', 'inventory', 'etcd', 'keepalived', 'vipManager', 'cacert', 'cert', 'key', 'insecure'),
 };
 
 export const PLACE: Part<PlaceOptions> = all('stored', 'ssh', 'sshConfig', 'kube', 'context', 'kubeconfig', 'via');
