@@ -7,6 +7,8 @@ import {
   describeHost,
   isDead,
   isFlaw,
+  leads,
+  nodeOn,
   TITLES,
   VIRTUAL_IP,
   type Call,
@@ -42,17 +44,21 @@ export function followWrites(files: Files): Break[] {
     .filter(({ mayLead }) => mayLead)
     .flatMap((leader) => {
       const whole = walk.breaksIn({ leader });
-      // What fails anyway says nothing about a failure.
-      if (whole.some(({ flaw }) => !flaw.mayWork && !flaw.assumption)) return whole;
-      return [...whole, ...walk.failuresUnder(leader).flatMap((moment) => walk.breaksIn(moment))];
+      const broken = whole.flatMap(({ flaw }) => (flaw.mayWork || flaw.assumption || flaw.restsOn ? [] : flaw.rule));
+      const behind = broken.length > 0 ? walk.probeUnreached({ leader }) : [];
+      // A hop that fails anyway says nothing about a failure.
+      const failing = walk.failuresUnder(leader).flatMap((moment) => walk.breaksIn(moment));
+      return [...whole, ...behind, ...failing.filter(({ flaw }) => !broken.includes(flaw.rule))];
     });
-  return [...breaks, ...(walk.mover?.remarks ?? []).map((flaw) => ({ flaw }))];
+  return [...breaks, ...[...walk.findRefusals(), ...(walk.mover?.remarks ?? [])].map((flaw) => ({ flaw }))];
 }
 
 class Walk {
   readonly mover: Mover | undefined;
   private readonly way: Way;
   private readonly listeners: Listener[];
+  /** The programs that the latest write has reached. */
+  private readonly reached = new Set<Listener['program']>();
 
   constructor(private readonly files: Files) {
     this.way = files.way;
@@ -81,8 +87,33 @@ class Walk {
   }
 
   breaksIn(moment: Moment): Break[] {
+    this.reached.clear();
     const flaws = this.enter(moment).flatMap((stop) => (isFlaw(stop) ? stop : (this.blameEntry(stop) ?? [])));
     return flaws.map((flaw) => ({ flaw, moment }));
+  }
+
+  /** Calls the programs behind a broken hop. The mended path may go past them, so their flaws rule nothing out. */
+  probeUnreached(moment: Moment): Break[] {
+    const { files, way, reached } = this;
+    return this.listeners
+      .filter(({ program, host }) => !reached.has(program) && (!nodeOn(files, host) || leads(files, moment, host)))
+      .flatMap(({ program, host }) => this.arrive(host, { to: host, at: program, trail: [way.first] }, moment))
+      .filter(isFlaw)
+      .map((flaw) => ({ flaw: { ...flaw, mayWork: true }, moment }));
+  }
+
+  /** Returns the lines with which a program does not start, whether or not a write reaches it. */
+  findRefusals(): Flaw[] {
+    const [leader] = this.files.nodes;
+    return this.listeners.flatMap(({ program, host, take }) => {
+      const stops = leader ? take({ to: host, at: program, trail: [] }, { leader }, () => []) : [];
+      const effect = {
+        title: `${TITLES[program]} does not start`,
+        harm: 'its clients cannot connect',
+        severity: 'outage',
+      } as const;
+      return stops.filter(isFlaw).flatMap((flaw) => (flaw.isRefusal ? { ...flaw, effect } : []));
+    });
   }
 
   /** Without a virtual IP, the applications have a list of their program's hosts, and take any that answers. */
@@ -111,7 +142,12 @@ class Walk {
       return seen.get(host) ?? [];
     };
     const { holders, flaws } = this.mover.elect(moment, (host) => !stopsAt(host).some(isOfHost));
-    const stops = holders.flatMap(stopsAt);
+    // Where no host gets the address, the walk goes on at the one that should.
+    const hosts = this.way.movers.map(({ host }) => host);
+    const due =
+      hosts.find((host) => leads(this.files, moment, host)) ?? hosts.find((host) => !nodeOn(this.files, host));
+    const isUnheld = holders.length === 0 && due !== undefined && flaws.some(({ mayWork }) => !mayWork);
+    const stops = (isUnheld ? [due] : holders).flatMap(stopsAt);
     if (flaws.some(({ mayWork }) => !mayWork)) return [...flaws, ...stops.filter((stop) => !isOfHost(stop))];
     const isOrphaned = this.way.movers.every(({ host }) => isDead(this.files, moment, host));
     return isOrphaned ? this.way.movers.flatMap(({ host }) => stopsAt(host)) : [...flaws, ...stops];
@@ -133,6 +169,7 @@ class Walk {
     const isClosed = at === CLOSED_PORT || (files.isFromHosts && /^patroni/.test(host) && program !== undefined);
     if (!listener) return isClosed ? [{ end: 'closed', host, program }] : [];
     if (trail.filter((one) => one === listener.program).length > 1) return [circleAt(listener)];
+    this.reached.add(listener.program);
     return listener.take(call, moment, (next) =>
       this.connect({ ...next, from: listener.host, trail: [...trail, listener.program] }, moment),
     );
