@@ -55,7 +55,7 @@ export async function auditCommand(url: string | undefined, options: AuditComman
   return endAudit(audit, failure, { ...options, report, resume: resumeCommand('audit', shownPath(store.path)) });
 }
 
-/** Runs of a twin without the user's layout or programs may have passed for that reason alone, so such an audit begins anew. */
+/** Runs of an earlier release's twin say nothing of one that differs, so such an audit begins anew. */
 async function storeFor(
   request: AuditRequest,
   twin: Stack,
@@ -63,7 +63,9 @@ async function storeFor(
 ): Promise<{ store: AuditStore; startedAt: string }> {
   const store = resume ? AuditStore.open(resume) : await AuditStore.create(out, request);
   if (!store.lacksPartsOf(twin)) return { store, startedAt: request.startedAt };
-  log(`The twin of ${shownPath(store.path)} lacked parts of your cluster. That audit stays, and a new one begins.`);
+  log(
+    `The twin of ${shownPath(store.path)} differs from the one that this release makes of your cluster. That audit stays, and a new one begins.`,
+  );
   const [parent, startedAt] = [dirname(store.path), wallNow().toISOString()];
   return {
     store: await AuditStore.create(basename(parent) === 'audit' ? dirname(parent) : out, { ...request, startedAt }),

@@ -1,8 +1,10 @@
 import { existsSync, readFileSync, realpathSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { parse, stringify } from 'yaml';
 import { storeRequest } from '../campaign/resume.js';
 import { writeWhole } from '../campaign/store.js';
+import { packageVersion } from '../../core/paths.js';
 import { wallNow } from '../../core/clock.js';
 import { encodeLossless } from '../../core/user-text.js';
 import { UsageError } from '../../core/errors.js';
@@ -64,21 +66,23 @@ export class AuditStore {
     return storedResult(this.path, this.command)?.record;
   }
 
-  /** Whether its runs are of a twin with our addresses, logins or programs, while this one has the user's. */
+  /** Whether its runs are of another twin, which another release has made, or which lacked the user's layout or programs. */
   lacksPartsOf(stack: Stack): boolean {
     const path = join(this.path, 'stack.yaml');
     if (!existsSync(path)) return false;
-    const [stored, now] = [comparable(readFileSync(path, 'utf8')), comparable(stringify(stack))];
-    return [/^layout:/m, /^programs:/m].some((key) => key.test(now) && !key.test(stored));
+    const text = readFileSync(path, 'utf8');
+    const [stored, now] = [comparable(text), comparable(stringify(stack))];
+    if (!text.startsWith(formatHeader())) return !isDeepStrictEqual(stored, now);
+    return ['layout', 'programs'].some((key) => key in now && !(key in stored));
   }
 
   /** @throws UsageError `AUDIT_CHANGED` if the runs that are there are of another twin. */
   async storeTwin(stack: Stack): Promise<void> {
     const [path, text] = [join(this.path, 'stack.yaml'), stringify(stack, { lineWidth: 0 })];
-    if (!existsSync(path)) return writeWhole(path, text);
+    if (!existsSync(path)) return writeWhole(path, formatHeader() + text);
     // The way to a user's cluster may differ from one day to the next, but not its settings.
     const gist = stack.project ? settingsIn : comparable;
-    if (gist(readFileSync(path, 'utf8')) === gist(text)) return;
+    if (isDeepStrictEqual(gist(readFileSync(path, 'utf8')), gist(text))) return;
     const hint = `Begin a new ${this.command}, without --resume.`;
     throw new UsageError(`the configuration has changed since this ${this.command} began`, {
       code: 'AUDIT_CHANGED',
@@ -154,8 +158,8 @@ export function storedResult(directory: string, command: AuditCommand): AuditRes
 }
 
 /** Without the timers of etcd, which a game day knows only if it could read the files, and earlier ones never did. */
-function settingsIn(stack: string): string {
-  return stringify({ ...(parse(stack) as Stack).settings, etcdElectionMs: undefined, etcdHeartbeatMs: undefined });
+function settingsIn(stack: string): object {
+  return { ...(parse(stack) as Stack).settings, etcdElectionMs: undefined, etcdHeartbeatMs: undefined };
 }
 
 /** An earlier `import` spelt two sizes otherwise. */
@@ -166,10 +170,12 @@ function withSizesOfToday(stack: string): string {
 }
 
 /** Twins of earlier releases did not have to ask for HAProxy's bug. The notes on the import change no twin. */
-function comparable(stack: string): string {
-  return withSizesOfToday(stack)
-    .replace(/^changes:.*\n( .*\n)*/m, '')
-    .replace(/^programs:\n {2}- program: haproxy\n {4}host: proxy1\n(?! )/m, '')
-    .replace(/^ {2}haproxyWorkaround: false\n/m, '')
-    .replace(/^settings: \{\}$/m, 'settings:');
+function comparable(text: string): object {
+  const { changes: _changes, programs, settings, ...stack } = parse(withSizesOfToday(text)) as Stack;
+  const isUsual = !programs || isDeepStrictEqual(programs, parse('[{ program: haproxy, host: proxy1 }]'));
+  return { ...stack, settings: { haproxyWorkaround: false, ...settings }, ...(!isUsual && { programs }) };
+}
+
+function formatHeader(): string {
+  return `# Stored by patroni-chaos ${packageVersion()}\n`;
 }
