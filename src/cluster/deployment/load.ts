@@ -70,6 +70,6 @@ async function parseFiles(source: Source, findings: Findings): Promise<ParsedFil
 }
 
 /** Returns the source with these fixes made in its texts. @throws UsageError */
-export function editSource(source: Source, edits: readonly Edit[], deployment: Deployment): Source {
+export function editSource(source: Source, edits: readonly Edit[], deployment: Loading): Source {
   return PROGRAM_KINDS.reduce((before, { edit }) => edit?.(before, edits, deployment) ?? before, source);
 }

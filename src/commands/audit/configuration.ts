@@ -2,7 +2,6 @@ import { findDcs, recordedDcs } from '../../cluster/components/dcs-models.js';
 import { portsOf } from '../../cluster/components/haproxy/deployment/proxy-ports.js';
 import { readDynamicConfig } from '../../cluster/components/patroni/dynamic-config.js';
 import { dynamicConfig } from '../../cluster/components/patroni/dynamic-settings.js';
-import { withValue } from '../../cluster/components/patroni/node-config.js';
 import { tryPyYaml } from '../../cluster/components/patroni/pyyaml.js';
 import { readTags } from '../../cluster/components/patroni/tags.js';
 import { haproxyTimeMs } from '../../cluster/components/settings-table.js';
@@ -12,9 +11,7 @@ import type { Deployment } from '../../cluster/deployment/deployment.js';
 import type { Edit } from '../../cluster/deployment/edit.js';
 import type { Files } from '../../cluster/deployment/files.js';
 import { readStackDeployment } from '../../cluster/deployment/from-stack.js';
-import { editSource, loadDeployment } from '../../cluster/deployment/load.js';
 import type { TwinPart } from '../../cluster/deployment/program-kind.js';
-import { Findings } from '../../cluster/deployment/section.js';
 import { resolveStack, type ResolvedStack } from '../../cluster/topology/resolve-stack.js';
 import { loadTopology, usesSetting } from '../../cluster/topology/topology.js';
 import type { EffectiveConfig } from '../../history/events.js';
@@ -31,7 +28,8 @@ import { boundsOf } from './bounds.js';
 import { withRoleSettings } from './by-role.js';
 import { consumerSlotOf } from './consumer-stack.js';
 import { LOAD } from './drills/parts.js';
-import { parseProxy, withEdits } from './edit-stack.js';
+import { editInput } from './edit-input.js';
+import { parseProxy } from './edit-stack.js';
 import { entranceOf } from './entrance.js';
 import { labelOf, type Input, type Stack } from './input.js';
 import { softwareOf } from './known-bugs.js';
@@ -39,42 +37,32 @@ import { placeOf, versionOf } from './places.js';
 import { listOpenParts, markAssumed } from './untested.js';
 import { wayIn } from './way.js';
 
-/** What the rules say of the user's configuration, or of that with some edits. @throws as withEdits */
+/** What the rules say of the user's configuration, or of that with some edits. @throws as editInput */
 export async function warningsOf(
   input: Input,
   objectives: Objectives,
   edits: readonly Edit[] = [],
-  rewrite = (files: Files): Files => files,
 ): Promise<Warning[]> {
-  const stack = edits.length === 0 ? input.stack : await withEdits(input.stack, edits);
-  const dynamic = edits.reduce(
-    (before, edit) => (edit.of === 'dynamic' ? withValue(before, edit.path, edit.value) : before),
-    input.imported?.read.dynamic.values ?? {},
-  );
-  const configuration = await configurationOf({ ...input, stack });
-  const files = stack.project
-    ? undefined
-    : rewrite(await filesOf(input, stack, configuration, await findDeployment(input, stack, edits)));
+  const edited = await editInput(input, edits);
+  const configuration = await configurationOf(edited);
+  const files = input.stack.project ? undefined : await filesOf(input, edited, configuration);
   const warnings = applyRules({
     configuration,
     objectives,
     files,
     walTroubles: input.wal?.troubles,
-    stored: input.imported && asStored(dynamic),
+    stored: edited.imported && asStored(edited.imported.read.dynamic.values),
   });
   return warnings.map((warning) => markAssumed(input, withRoleSettings(input, warning)));
 }
 
-/** `stack` is that of the input, or that with edits. Places are always those of the input. */
-async function filesOf(
-  input: Input,
-  stack: Stack,
-  configuration: Configuration,
-  deployment: Deployment,
-): Promise<Files> {
+/** Returns what the rules read of `edited`. Places are always those of the input. */
+async function filesOf(input: Input, edited: Input, configuration: Configuration): Promise<Files> {
+  const { stack } = edited;
+  const deployment = findDeployment(edited);
   const { services } = await loadTopology(stack.topology);
   const restPort = services.find(({ role }) => role === 'patroni')?.ports['rest']?.container;
-  const { read, legend, haproxyLines: lines = [] } = input.imported ?? {};
+  const { read, legend, haproxyLines: lines = [] } = edited.imported ?? {};
   const layout = stack.layout ?? { nodes: {} };
   const [proxy, original] = [stack, input.stack].map(({ haproxy }) => parseProxy(haproxy ?? ''));
   const origin = read?.haproxy && original && { written: read.haproxy, original, lines };
@@ -93,7 +81,7 @@ async function filesOf(
     })),
     ports: ports.filter(({ side }) => side === undefined),
     otherPorts: ports.filter(({ side }) => side !== undefined),
-    way: wayIn({ ...input, stack }),
+    way: wayIn(edited),
     isPathUntested: listOpenParts({ ...input, whyNoAddress: undefined }).some(({ affects }) => affects === 'way'),
     isFromHosts: read?.hosts !== undefined,
     dynamic: read?.dynamic.values ?? {},
@@ -176,16 +164,8 @@ function keepsSessions({ haproxy = '' }: Stack): boolean {
   return parseProxy(haproxy)?.write.servers.some(({ options }) => !options.includes('shutdown-sessions')) ?? false;
 }
 
-/** Returns the deployment with these fixes. `stack` has them already. */
-async function findDeployment(
-  { imported, stackFile, running }: Input,
-  stack: Stack,
-  edits: readonly Edit[],
-): Promise<Deployment> {
-  if (imported) {
-    const source = edits.length === 0 ? imported.source : editSource(imported.source, edits, imported.deployment);
-    return source === imported.source ? imported.deployment : loadDeployment(source, new Findings());
-  }
+function findDeployment({ imported, stack, stackFile, running }: Input): Deployment {
+  if (imported) return imported.deployment;
   const yaml = stackFile && tryPyYaml(stackFile.text);
   return readStackDeployment({
     stack: stack as TwinPart,

@@ -2,11 +2,11 @@ import { fileLineOf } from '../../cluster/components/haproxy/deployment/files.js
 import { lineOfSetting, listenerOf } from '../../cluster/components/haproxy/edit-file.js';
 import { usedDcsSection, valueAt } from '../../cluster/components/patroni/node-config.js';
 import { tryPyYaml } from '../../cluster/components/patroni/pyyaml.js';
-import { PATRONI_IN, withNamesOf } from '../../cluster/components/patroni/versions.js';
+import { PATRONI_IN } from '../../cluster/components/patroni/versions.js';
 import { formatEdit, formatList } from '../../cluster/deployment/describe.js';
 import { UNIT_PATHS, type Edit, type Setting } from '../../cluster/deployment/edit.js';
 import { located } from '../../cluster/deployment/host-facts.js';
-import type { Section } from '../../cluster/deployment/section.js';
+import { findLine, spellPath } from '../../cluster/components/patroni/deployment/edit.js';
 import { shownPath } from '../../core/shown-path.js';
 import type { ImportedStack } from '../../targets/import/import-stack.js';
 import { parseProxy, pathsInStack } from './edit-stack.js';
@@ -39,7 +39,7 @@ export function nameSetting(input: Input, setting: Setting | Edit): string | und
   switch (setting.of) {
     case 'dynamic':
     case 'node': {
-      const path = setting.of === 'dynamic' ? pathIn(versionOf(input), setting.path) : setting.path;
+      const path = setting.of === 'dynamic' ? spellPath(versionOf(input), setting.path) : setting.path;
       return path.join('.').replace(/^postgresql\.parameters\./, '') || undefined;
     }
     case 'proxy':
@@ -57,17 +57,6 @@ export function nameSetting(input: Input, setting: Setting | Edit): string | und
   }
 }
 
-/** Undefined for what a running cluster has answered. */
-export function lineIn(section: Section | undefined, path: readonly string[]): FileLine | undefined {
-  const [, file, line] = /^(.*):(\d+):\d+$/.exec(section?.place(...path).exact ?? '') ?? [];
-  return file === undefined ? undefined : { path: file, line: Number(line) };
-}
-
-/** The files whose own value overrules a key of the dynamic configuration. */
-export function overriding(nodes: Iterable<Section>, path: readonly string[]): Section[] {
-  return [...nodes].filter(({ values }) => path[0] === 'postgresql' && valueAt(values, path) !== undefined);
-}
-
 function inSources(
   input: Input,
   { read: { dynamic, nodes, haproxy }, haproxyLines, legend }: ImportedStack,
@@ -76,17 +65,20 @@ function inSources(
   const [first] = nodes.values();
   switch (setting.of) {
     case 'dynamic': {
-      if (setting.isAsStored) return lineIn(dynamic, setting.path);
-      const section = overriding(nodes.values(), setting.path)[0] ?? dynamic;
-      const names = [versionOf(input), PATRONI_IN.bullseye].map((version) => pathIn(version, setting.path));
-      return lineIn(section, names.find((path) => valueAt(section.values, path) !== undefined) ?? setting.path);
+      if (setting.isAsStored) return findLine(dynamic, setting.path);
+      const section =
+        [...nodes.values()].find(
+          ({ values }) => setting.path[0] === 'postgresql' && valueAt(values, setting.path) !== undefined,
+        ) ?? dynamic;
+      const names = [versionOf(input), PATRONI_IN.bullseye].map((version) => spellPath(version, setting.path));
+      return findLine(section, names.find((path) => valueAt(section.values, path) !== undefined) ?? setting.path);
     }
     case 'line':
       return setting;
     case 'node':
-      return lineIn(setting.node === undefined ? first : nodes.get(setting.node), setting.path);
+      return findLine(setting.node === undefined ? first : nodes.get(setting.node), setting.path);
     case 'dcs-members':
-      return legend?.places['dcsNodes'] ?? lineIn(first, [usedDcsSection(first?.values) ?? '', 'hosts']);
+      return legend?.places['dcsNodes'] ?? findLine(first, [usedDcsSection(first?.values) ?? '', 'hosts']);
     case 'layout': {
       const line = haproxyLines[Number(setting.path.split('haproxy:')[1]) - 1];
       return haproxy && line !== undefined ? fileLineOf(haproxy, line) : legend?.places[setting.path];
@@ -117,7 +109,7 @@ function inStackFile({ stackFile, stack }: Input, setting: Setting): FileLine | 
 
 /** "`failsafe_mode: true`", with where it goes unless that is the dynamic configuration. `nodes` replace its own. */
 export function describeEdit(input: Input, edit: Edit, nodes?: readonly string[]): string {
-  const named = edit.of === 'dynamic' ? { ...edit, path: pathIn(versionOf(input), edit.path) } : edit;
+  const named = edit.of === 'dynamic' ? { ...edit, path: spellPath(versionOf(input), edit.path) } : edit;
   const proxy = input.imported?.read.haproxy;
   const port = edit.of === 'proxy' && proxy ? listenerOf(proxy, edit).port : undefined;
   return formatEdit(named, (node) => formatList((nodes ?? [node]).map((one) => labelOf(input, one))), port);
@@ -126,15 +118,4 @@ export function describeEdit(input: Input, edit: Edit, nodes?: readonly string[]
 /** The user's version of Patroni, or else the twin's. */
 export function versionOf({ stack, running }: Input): string {
   return running?.patroni ?? PATRONI_IN[stack.versions?.['patroni'] ?? stack.suite];
-}
-
-/** A path of the dynamic configuration, with the name that this version of Patroni reads. */
-export function pathIn(version: string, [key = '', ...below]: readonly string[]): string[] {
-  return [...Object.keys(withNamesOf(version, { [key]: null })), ...below];
-}
-
-/** The path that a setting had before Patroni 3.0; undefined if this version reads no other. */
-export function oldNameOf(version: string, path: readonly string[]): string[] | undefined {
-  const old = pathIn(PATRONI_IN.bullseye, path);
-  return old[0] === pathIn(version, path)[0] ? undefined : old;
 }

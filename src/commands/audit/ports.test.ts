@@ -109,7 +109,7 @@ describe('the rules', () => {
       const input = await readInput({ ...sources, patroni: [sources.patroni ?? []].flat(), via, running });
       const warnings = (await warningsOf(input, {})).filter(({ about }) => OF_PORTS.test(about));
       const { edits, warnings: left } = await combineFixes(input, {}, warnings);
-      const [patched] = editFiles(input, edits, '4.0.7').files.changed();
+      const [patched] = editFiles(input, edits).files.changed();
       return {
         warnings,
         said: warnings.map(({ about, text }) => `${about}: ${text.replaceAll(/\(\S*h\.cfg/g, '(h.cfg')}`),

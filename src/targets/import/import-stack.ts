@@ -3,11 +3,10 @@ import type { Running } from '../../cluster/components/known-bugs/bug.js';
 import { filled } from '../../cluster/components/patroni/deployment/settings.js';
 import { discoverCluster, type RunningCluster } from '../../cluster/components/patroni/discover.js';
 import type { SettingOverrides } from '../../cluster/components/settings.js';
-import type { Deployment } from '../../cluster/deployment/deployment.js';
 import { readEnvFile, type EnvEntry } from '../../cluster/deployment/env-file.js';
 import { openLocalFiles } from '../../cluster/deployment/file-system.js';
 import { located, withHostFacts, type HostFacts, type NodeFacts } from '../../cluster/deployment/host-facts.js';
-import { loadDeployment } from '../../cluster/deployment/load.js';
+import { loadDeployment, type Loading } from '../../cluster/deployment/load.js';
 import { Members } from '../../cluster/deployment/members.js';
 import type { LooseFiles } from '../../cluster/deployment/program-kind.js';
 import { PROGRAM_KINDS } from '../../cluster/deployment/registry.js';
@@ -15,7 +14,7 @@ import { Findings, Section } from '../../cluster/deployment/section.js';
 import type { Launch, Source } from '../../cluster/deployment/source.js';
 import { overruledVersions, unusedOfEnv } from '../../cluster/deployment/unused-inputs.js';
 import { withEtcdOfTwin } from '../../cluster/deployment/versions.js';
-import type { Change } from '../../cluster/topology/changes.js';
+import { deriveReleasedKeys, type Change } from '../../cluster/topology/changes.js';
 import type { Legend } from '../../cluster/topology/layout.js';
 import { UsageError } from '../../core/errors.js';
 import type { HttpEndpoint } from '../../core/http.js';
@@ -59,7 +58,7 @@ export interface Sources {
 
 export interface ImportedStack {
   source: Source;
-  deployment: Deployment;
+  deployment: Loading;
   stack: StackInput;
   members: ReturnType<Members['list']>;
   origins: Findings['origins'];
@@ -205,6 +204,6 @@ export async function importSource(source: Source): Promise<ImportedStack> {
 /** Each difference once: first those that can change a result, then assumptions, then routine ones. */
 function inOrder(changes: readonly Change[]): Change[] {
   const rank = ({ routine, at }: Change): number => (routine ? 2 : Number(at === 'not known'));
-  const distinct = new Map(changes.map((change) => [JSON.stringify(change), change]));
+  const distinct = new Map(changes.map(deriveReleasedKeys).map((change) => [JSON.stringify(change), change]));
   return [...distinct.values()].toSorted((a, b) => rank(a) - rank(b));
 }

@@ -4,7 +4,7 @@ import type { Fix } from '../../../cluster/deployment/fix.js';
 import { UsageError } from '../../../core/errors.js';
 import type { Objectives, Warning } from '../../../verdict/rules/rule.js';
 import { warningsOf } from '../configuration.js';
-import { withEdits } from '../edit-stack.js';
+import { editInput } from '../edit-input.js';
 import type { Input, Stack } from '../input.js';
 
 export interface CombinedFixes {
@@ -52,7 +52,7 @@ export async function combineFixes(
   await make(state.warnings.filter((one) => one.isRefinement && !first.some(isLike(one))));
   const { edits } = state;
   const made = state.made.map((warning) => withFinalEdits(warning, edits));
-  const stack = await withEdits(input.stack, edits);
+  const { stack } = await editInput(input, edits);
   return { ...state, stack, made, leftOut: leftOut.filter(({ warning }) => !made.some(isLike(warning))) };
 }
 
@@ -95,7 +95,9 @@ async function withFix(before: State, warning: Warning, judge: Judge): Promise<S
   // A refinement is not worth a longer outage than one that is too long already.
   const isAsBad = (old: Warning, one: Warning): boolean =>
     Boolean(old.rulesOut ?? !one.rulesOut) && !(warning.isRefinement && (one.outageMs ?? 0) > (old.outageMs ?? 0));
+  // A line that Patroni ignores does no harm, even once it contradicts the new value.
   const isKnown = (one: Warning): boolean =>
+    one.about === 'ignored-settings' ||
     before.warnings.some((old) => isLike(one)(old) && !old.isGuess && isAsBad(old, one));
   for (const caused of state.warnings.filter((one) => !one.isGuess && !one.isRefinement && !isKnown(one))) {
     if (before.made.some(isLike(caused))) return describeCaused(caused);

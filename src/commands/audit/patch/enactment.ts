@@ -2,7 +2,7 @@ import { valueAt } from '../../../cluster/components/patroni/node-config.js';
 import type { Configuration } from '../../../verdict/rules/promises.js';
 import type { Edit } from '../../../cluster/deployment/edit.js';
 import type { Input } from '../input.js';
-import { pathIn } from '../places.js';
+import { spellPath } from '../../../cluster/components/patroni/deployment/edit.js';
 import { isOfDynamicHba } from './live-values.js';
 import { variableFor } from './node-files.js';
 
@@ -37,7 +37,7 @@ export function enactmentOf(input: Input, configuration: Configuration, edit: Ed
     case 'dynamic': {
       const [key = '', ...below] = edit.path;
       if (key === 'pause') return { where: 'dynamic', nodes: [], by: 'resume' };
-      const path = pathIn(configuration.version, edit.path);
+      const path = spellPath(configuration.version, edit.path);
       const name = path.join('.');
       const nodes = all.filter(
         (node) =>

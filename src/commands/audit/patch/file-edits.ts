@@ -1,7 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { sectionsOf } from '../../../cluster/components/haproxy/config-file.js';
 import { isInForce, listenerOf, withSetting } from '../../../cluster/components/haproxy/edit-file.js';
-import { valueAt } from '../../../cluster/components/patroni/node-config.js';
 import { checkOf } from '../../../cluster/components/haproxy/health-check.js';
 import { UsageError } from '../../../core/errors.js';
 import { shownPath } from '../../../core/shown-path.js';
@@ -14,11 +13,11 @@ import { parse } from '../../../cluster/components/patroni/deployment/source.js'
 import { formatList } from '../../../cluster/deployment/describe.js';
 import type { Edit } from '../../../cluster/deployment/edit.js';
 import type { Input } from '../input.js';
-import { describeEdit, lineIn, oldNameOf, overriding, pathIn, placeOf } from '../places.js';
+import { findLine, listAssignments, type Assignment } from '../../../cluster/components/patroni/deployment/edit.js';
+import { describeEdit, placeOf } from '../places.js';
 import { withoutYamlKey, withYamlValue } from './edit-yaml.js';
-import { isOfDynamicHba } from './live-values.js';
 import { describeSetting, generatorOf, type Generator } from './generators.js';
-import { variableFor } from './node-files.js';
+import { listVariables, variableFor } from './node-files.js';
 import { PatchedFiles } from './patched-files.js';
 
 /** An edit that no patch makes at one place. */
@@ -39,23 +38,22 @@ export interface FileEdits {
 }
 
 /** A value in the configuration of one node. */
-interface Target {
+interface Target extends Assignment {
   edit: Edit;
   node: string;
-  path: readonly string[];
-  value: Edit['value'];
-  /** Its former name, which goes. */
-  old?: readonly string[] | undefined;
 }
 
 const NOT_PLAIN = 'the line may hold a secret, or is not written plainly';
 
-export function editFiles(input: Input, edits: readonly Edit[], version: string): FileEdits {
+export function editFiles(input: Input, edits: readonly Edit[]): FileEdits {
   const { imported } = input;
   const hosts = imported?.read.hosts;
   const texts = hosts && [...hosts.nodes.flatMap((node) => node.files), ...hosts.proxies];
-  const files = new PatchedFiles(texts && new Map(texts.map(({ path, text }) => [path, text])));
-  const targets = edits.flatMap((edit) => targetsOf(input, edit, version));
+  const files = new PatchedFiles(
+    texts && new Map(texts.map(({ path, text }) => [path, text])),
+    imported?.source.launches.flatMap((one) => one.files),
+  );
+  const targets = edits.flatMap((edit) => listTargets(input, edit));
   const done = new Map<string, boolean>();
   const left = edits.flatMap((edit): Leftover[] => {
     if (edit.of === 'unit' || (!imported && edit.of === 'dynamic')) return [];
@@ -84,27 +82,11 @@ export function describeLeftovers(input: Input, left: readonly Leftover[]): stri
 }
 
 /** The values that an edit sets in the nodes' own configurations. */
-export function targetsOf(input: Input, edit: Edit, version: string): Target[] {
-  const sections = [...(input.imported?.read.nodes ?? [])];
-  const at = (nodes: readonly string[], path: readonly string[]): Target[] =>
-    nodes.map((node) => ({ edit, node, path, value: edit.of === 'hba' ? [edit.value] : edit.value }));
-  const having = (path: readonly string[]): string[] =>
-    sections.flatMap(([node, { values }]) => (valueAt(values, path) === undefined ? [] : node));
-  const [dcs, hba] = [
-    ['bootstrap', 'dcs'],
-    ['postgresql', 'pg_hba'],
-  ];
-  if (edit.of === 'dynamic') {
-    const overruling = sections.flatMap(([node, one]) => (overriding([one], edit.path).length > 0 ? node : []));
-    const old = oldNameOf(version, edit.path);
-    const initial = at(having(dcs), [...dcs, ...pathIn(version, edit.path)]);
-    return [...initial.map((one) => ({ ...one, old: old && [...dcs, ...old] })), ...at(overruling, edit.path)];
-  }
-  if (edit.of === 'hba')
-    return isOfDynamicHba(input, edit) ? at(having([...dcs, ...hba]), [...dcs, ...hba]) : at(edit.nodes, hba);
-  if (edit.of !== 'node') return [];
-  const all = Array.from({ length: input.stack.nodes ?? 3 }, (_none, index) => `patroni${index + 1}`);
-  return at(edit.node === undefined ? all : [edit.node], edit.path);
+function listTargets({ imported, stack }: Input, edit: Edit): Target[] {
+  if (!imported) return [];
+  return Array.from({ length: stack.nodes ?? 3 }, (_none, index) => `patroni${index + 1}`).flatMap((node) =>
+    listAssignments(edit, node, imported.deployment).map((one) => ({ ...one, edit, node })),
+  );
 }
 
 /** Returns why the patch does not make the edit. `done` has the edits that were tried, since nodes may share a file. */
@@ -112,20 +94,22 @@ function editNode(
   { node, path, value, old }: Target,
   { files, input, targets, done }: { files: PatchedFiles; input: Input; targets: Target[]; done: Map<string, boolean> },
 ): Omit<Leftover, 'edit'> | undefined {
-  const { nodes = new Map<string, never>(), env = [], hosts } = input.imported?.read ?? {};
-  const place = lineIn(nodes.get(node), path);
+  const { nodes = new Map<string, never>(), hosts } = input.imported?.read ?? {};
+  const place = findLine(nodes.get(node), path);
   if (!place) return { why: 'wherever the file was not audited' };
   const at = hosts ? located(`${place.path}:${place.line}`, hosts) : `${shownPath(place.path)}:${place.line}`;
   const variable = variableFor(input, node, path);
   if (variable) return { at, why: `it is set by \`${variable}\`, which Patroni reads only when it starts` };
-  const generator = generatorOf(files.textOf(place.path) ?? '');
+  const generator = files.findRenderer(place.path) ?? generatorOf(files.textOf(place.path) ?? '');
   if (generator) return { at, generator };
-  const sharing = [...nodes].filter(([, section]) => lineIn(section, path)?.path === place.path);
+  if (nodes.get(node)?.place(...path).isRendered) return { at, why: 'the configuration is rendered from that line' };
+  const sharing = [...nodes].filter(([, section]) => findLine(section, path)?.path === place.path);
   const wants = (name: string): boolean =>
     targets.some((one) => one.node === name && isDeepStrictEqual([one.path, one.value], [path, value]));
   if (!sharing.every(([name]) => wants(name))) return { at, why: 'other nodes share the file, and must not get this' };
   const key = JSON.stringify([place.path, path, value]);
-  const read = (text: string): ReturnType<typeof parse> => parse({ path: place.path, label: '', text }, env);
+  const read = (text: string): ReturnType<typeof parse> =>
+    parse({ path: place.path, text }, listVariables(input, node));
   const change = (lines: readonly string[]): string[] | undefined => {
     const edited = withYamlValue(lines, path, value, read);
     return edited && old ? withoutYamlKey(edited, old, read) : edited;
@@ -152,7 +136,9 @@ function editProxies(
     const { front, back } = listenerOf(haproxy, edit);
     const hasPort = (text: string): boolean =>
       sectionsOf(text).some(({ kind, name }) => [front, back].some((one) => one.kind === kind && one.name === name));
-    const [generator] = (texts.length > 1 ? texts.filter(hasPort) : texts).flatMap((text) => generatorOf(text) ?? []);
+    const [generator = files.findRenderer(paths[0] ?? '')] = (texts.length > 1 ? texts.filter(hasPort) : texts).flatMap(
+      (text) => generatorOf(text) ?? [],
+    );
     if (generator) return [{ edit, at: where, generator }];
     const isMade = files.editJoined(paths, (lines) => editedProxy(lines, edit, input.imported));
     return isMade ? [] : [{ edit, at: where, why: NOT_PLAIN }];

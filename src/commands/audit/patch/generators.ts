@@ -7,6 +7,8 @@ export interface Generator {
   setting?: (key: string, value: string, edit: Edit) => string | undefined;
   /** Where any other edit of patroni.yml, and of HAProxy's file, belongs. */
   otherwise?: [patroni: string, haproxy: string];
+  /** The audit has read the tool's own files, so a place is the line to edit. */
+  isRenderer?: true;
   /** What to know before it runs. */
   note?: string;
 }

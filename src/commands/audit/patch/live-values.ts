@@ -2,7 +2,7 @@ import { listOf, valueAt } from '../../../cluster/components/patroni/node-config
 import type { Edit } from '../../../cluster/deployment/edit.js';
 import { pathsInStack } from '../edit-stack.js';
 import type { Input } from '../input.js';
-import { oldNameOf, pathIn } from '../places.js';
+import { findOldPath, spellPath } from '../../../cluster/components/patroni/deployment/edit.js';
 import { printLines, words } from '../../../run/change/script/shell.js';
 import { HBA_KEY, PRINT_VALUES, setArgument, valueLine, type Overwrite } from '../../../run/change/script/values.js';
 
@@ -21,7 +21,7 @@ export function auditedValue(input: Input, path: readonly string[]): unknown {
 export function overwritesOf(input: Input, version: string, edits: readonly Edit[]): Overwrite[] {
   const settings = edits.flatMap((edit): Overwrite[] => {
     if (edit.of !== 'dynamic') return [];
-    const [path, old] = [pathIn(version, edit.path), oldNameOf(version, edit.path)];
+    const [path, old] = [spellPath(version, edit.path), findOldPath(version, edit.path)];
     const audited = auditedValue(input, input.imported ? path : edit.path);
     const oldValue = old && auditedValue(input, old);
     return [

@@ -2,12 +2,12 @@ import { pathOfVariable } from '../../../cluster/components/patroni/node-config.
 import { sectionOf } from '../../../cluster/components/patroni/values.js';
 import type { EnvEntry } from '../../../cluster/deployment/env-file.js';
 import type { Input } from '../input.js';
-import { lineIn } from '../places.js';
+import { findLine } from '../../../cluster/components/patroni/deployment/edit.js';
 
 /** Where a node's configuration stands: in its YAML files, or in variables. */
 
-function envOf({ imported }: Input, node: string): readonly EnvEntry[] {
-  return imported?.read.onHosts.get(node)?.env ?? imported?.read.env ?? [];
+export function listVariables({ imported }: Input, node: string): readonly EnvEntry[] {
+  return imported?.deployment.nodes.network.machines.find((one) => one.node === node)?.launch?.env ?? [];
 }
 
 /** The YAML files from which a node has a setting. An env file is never one of them. */
@@ -17,14 +17,14 @@ export function filesOf(input: Input, node: string): string[] {
     path,
     ...Object.entries(sectionOf(value)).flatMap(([key, one]) => below(one, [...path, key])),
   ];
-  const paths = new Set(below(section?.values, []).flatMap((path) => lineIn(section, path)?.path ?? []));
-  return [...paths].filter((path) => !envOf(input, node).some(({ file }) => file === path)).toSorted();
+  const paths = new Set(below(section?.values, []).flatMap((path) => findLine(section, path)?.path ?? []));
+  return [...paths].filter((path) => !listVariables(input, node).some(({ file }) => file === path)).toSorted();
 }
 
 /** The variable that gives a node this setting, over any file. */
 export function variableFor(input: Input, node: string, path: readonly string[]): string | undefined {
-  const place = lineIn(input.imported?.read.nodes.get(node), path);
-  const names = envOf(input, node).flatMap(({ file, name }) => (file === place?.path ? name : []));
+  const place = findLine(input.imported?.read.nodes.get(node), path);
+  const names = listVariables(input, node).flatMap(({ file, name }) => (file === place?.path ? name : []));
   const own = names.find((name) => pathOfVariable(name)?.join('.') === path.join('.'));
   return own ?? (names.length === 0 ? undefined : 'PATRONI_CONFIGURATION');
 }

@@ -2,8 +2,9 @@ import { readFileSync, realpathSync, statSync } from 'node:fs';
 import { dirname, relative, resolve, sep } from 'node:path';
 import { diffLines, formatPatch, FILE_HEADERS_ONLY, structuredPatch } from 'diff';
 import { isPlainServer } from '../../../cluster/components/haproxy/plain-lines.js';
+import type { SourceFile } from '../../../cluster/deployment/source.js';
 import { decodeLossless, withLatin1 } from '../../../core/user-text.js';
-import { generatorOf } from './generators.js';
+import { generatorOf, type Generator } from './generators.js';
 
 interface File {
   before: string;
@@ -49,7 +50,19 @@ export class PatchedFiles {
   private readonly files = new Map<string, File | undefined>();
 
   /** `texts`: by their paths, where the files are not on this machine. */
-  constructor(private readonly texts?: ReadonlyMap<string, string>) {}
+  constructor(
+    private readonly texts?: ReadonlyMap<string, string>,
+    private readonly sources: readonly SourceFile[] = [],
+  ) {}
+
+  /** Returns the tool that renders a configuration from this file. No patch changes such a file. */
+  findRenderer(path: string): Generator | undefined {
+    const { renderedBy: name, text = '' } =
+      this.sources.find(
+        (file) => file.renderedBy && [file, ...(file.origins ?? [])].some((one) => one.path === path),
+      ) ?? {};
+    return name && { name, ...generatorOf(text), isRenderer: true };
+  }
 
   /** Applies a change, unless it fails, a tool writes the file, or the patch would show a line that may hold a secret. */
   edit(path: string, change: (lines: readonly string[]) => string[] | undefined): boolean {
@@ -89,6 +102,7 @@ export class PatchedFiles {
   }
 
   private open(path: string): File | undefined {
+    if (this.findRenderer(path)) return undefined;
     const key = this.texts ? path : realPathOf(path);
     if (!this.files.has(key)) this.files.set(key, fileOf(this.texts ? this.texts.get(key) : readFile(key)));
     return this.files.get(key);

@@ -14,7 +14,7 @@ export function remediesFor(
   edits: readonly Edit[],
   { patchPath, version }: { patchPath: string; version: string },
 ): { remedies: Remedies; patch: string | null } {
-  const { files, left } = editFiles(input, edits, version);
+  const { files, left } = editFiles(input, edits);
   const patch = input.imported?.read.hosts ? null : files.toPatch();
   const settings = overwritesOf(
     input,

@@ -7,7 +7,7 @@ import { prepareDrill, type Runnable, type Standard, type Additions } from '../d
 import type { Drill } from '../drills/define-drill.js';
 import { twinDrills } from '../drills/registry.js';
 import { combineFixes, type CombinedFixes } from '../patch/combine-fixes.js';
-import { secondAudit, withShortfalls } from '../patch/second-audit.js';
+import { editInput } from '../edit-input.js';
 import { standardOf, type Plan, type Trial } from '../plan.js';
 import { operationsFor } from './order.js';
 import { editFiles } from '../patch/file-edits.js';
@@ -32,7 +32,7 @@ export async function planChange(
 ): Promise<Change> {
   const {
     input,
-    standard: { objectives },
+    standard: { objectives, untested = [] },
   } = plan;
   const combined = await combineFixes(input, objectives, warnings, refused);
   const operations = operationsFor(plan, combined.edits, 'after');
@@ -41,11 +41,24 @@ export async function planChange(
     .digest('hex')
     .slice(0, 6);
   const standard = {
-    ...(await standardOf({ ...input, stack: combined.stack }, objectives)),
+    ...(await standardOf(await editInput(input, combined.edits), objectives)),
+    untested,
     warnings: combined.warnings,
   };
-  const warningsAfter = await secondAudit(input, objectives, combined.edits);
+  const warningsAfter = combined.warnings.filter(({ isGuess }) => !isGuess);
   return { ...combined, made: withShortfalls(combined.made, warningsAfter), id, operations, standard, warningsAfter };
+}
+
+/** A fix whose own warning outlasts the change says what remains. */
+function withShortfalls(made: CombinedFixes['made'], after: readonly Warning[]): CombinedFixes['made'] {
+  return made.map((warning) => {
+    const { fix, about } = warning;
+    const left = after.find((one) => one.about === about);
+    if (!fix || !left) return warning;
+    const verdict =
+      left.outageMs === undefined && !left.rulesOut ? 'It is not enough' : 'It does not reach the objective';
+    return { ...warning, fix: { ...fix, cost: `${fix.cost} ${verdict}: after the runbook, ${left.text}.` } };
+  });
 }
 
 /** The name of the run of a drill, or of the `rehearsal`, with a change. */
@@ -82,7 +95,7 @@ export async function prepareChanged(
   const { scenario, loopShare } = await prepareDrill(drill, stack, standard, additions);
   // The fault has to hit the node at which it did harm.
   const after = { ...scenario.stack, firstLeader: before.firstLeader };
-  const variant = chooseVariant(plan.input, editFiles(plan.input, edits, plan.standard.configuration.version).files);
+  const variant = chooseVariant(plan.input, editFiles(plan.input, edits).files);
   return {
     scenario: { ...scenario, stack: after, change: { before, after, operations, variant } },
     loopShare,

@@ -30,7 +30,7 @@ const change = await planChange(
 const rollback = operationsFor(plan, change.edits, 'before');
 const place = { patchPath: join(root, 'audit.patch'), version: plan.standard.configuration.version };
 const { remedies } = remediesFor(plan.input, change.edits, place);
-const site = describeUsersSite(plan, change, editFiles(plan.input, change.edits, place.version), {
+const site = describeUsersSite(plan, change, editFiles(plan.input, change.edits), {
   ...place,
   ...remedies,
 });

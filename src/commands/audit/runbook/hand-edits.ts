@@ -16,7 +16,8 @@ export function generatorNotes(left: readonly Leftover[]): string[] {
     if (!generator) return [];
     const { name, note = '' } = generator;
     const files = left.flatMap((one) => (one.generator?.name === name && one.at ? one.at.replace(/:\d+$/, '') : []));
-    const text = `By the look of it, ${name} writes ${formatList(files)}. Its next run would take an edit out again, so the change belongs in its variables, and no such file is patched or copied. Have the edits ready, but let it run only where a step says so. ${note}`;
+    const subject = generator.isRenderer ? `${name} renders` : `By the look of it, ${name} writes`;
+    const text = `${subject} ${formatList(files)}. Its next run would take an edit out again, so the change belongs in its variables, and no such file is patched or copied. Have the edits ready, but let it run only where a step says so. ${note}`;
     return text.trim();
   });
   return [...new Set(notes)];
@@ -46,7 +47,8 @@ export function describeHandEdits(input: Input, left: readonly Leftover[], as: S
     const settings = [...ways].map(([how, same]) => {
       const what = formatList([...new Set(same.map(({ edit }) => describeEdit(input, edit)))]);
       if (!isForward) return what;
-      return how.includes(what) ? how : `for ${what}, ${how}`;
+      const lines = formatList(same.flatMap(({ at, generator }) => (generator?.isRenderer && at) || []));
+      return (how.includes(what) ? how : `for ${what}, ${how}`) + (lines && ` (${lines})`);
     });
     const list = settings.join('; ');
     const run = 'Let it write only these files, never deploy anew, and check the values on each host.';

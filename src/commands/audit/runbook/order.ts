@@ -50,9 +50,7 @@ export function operationsFor(
   ];
   const pause: Operation = { do: 'pause', ...way };
   const opensWatchdog = edits.some((edit) => edit.of === 'node' && edit.path[0] === 'watchdog');
-  const isByTool = editFiles(input, edits, configuration.version).left.some(
-    ({ edit, generator }) => generator && edit.of !== 'proxy',
-  );
+  const isByTool = editFiles(input, edits).left.some(({ edit, generator }) => generator && edit.of !== 'proxy');
   // Under a ttl below twice loop_wait Patroni opens no watchdog, and then no node may lead (watchdog/base.py).
   const timers = pairs.filter((pair) => opensWatchdog && TIMERS.some((key) => pair.startsWith(`${key}=`)));
   const parts = [

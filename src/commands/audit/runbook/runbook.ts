@@ -59,7 +59,7 @@ export function writeRunbook(
   const { remedies, patch } = ofPods
     ? { remedies: ofPods, patch: null }
     : remediesFor(plan.input, edits, { patchPath, version: plan.standard.configuration.version });
-  const files = editFiles(plan.input, edits, plan.standard.configuration.version);
+  const files = editFiles(plan.input, edits);
   const site = describeUsersSite(plan, change, files, { patchPath, patchCommand: remedies.patchCommand });
   const { steps, back } = writeScript(site, operationsFor(plan, edits, 'before'));
   const runbook = {
