@@ -10,7 +10,8 @@ export const findComposeProjects: DeploymentTool = async (repository) => {
   const files = repository.files
     .filter(({ path, below, text }) => isComposeFile(path, text) && !/(^|\/)(templates|roles)\//.test(below))
     .map((file) => ({ ...file, showsPatroni: showsPatroni(file.path, new Set()) }));
-  if (repository.inventory !== undefined || !files.some((file) => file.showsPatroni)) return [];
+  const namesPlaybook = repository.files.some(({ isNamed, text }) => isNamed && /^- [\w.]+:/m.test(text));
+  if (repository.inventory !== undefined || namesPlaybook || !files.some((file) => file.showsPatroni)) return [];
   return (await import('./read-projects.js')).readProjects(files, repository);
 };
 

@@ -1,3 +1,4 @@
+import { isIPv4 } from 'node:net';
 import { servesDatabase } from '../../../cluster/components/haproxy/deployment/collect.js';
 import { variablesOf } from '../../../cluster/deployment/env-file.js';
 import { withoutComments } from '../../../cluster/deployment/file-forms.js';
@@ -22,6 +23,8 @@ export interface Cluster {
 /** More than a twin can have, so that the import still refuses a larger number. */
 const MOST_REPLICAS = 20;
 
+const OTHER_PROXY = /(pgpool|pgcat|pgdog|odyssey)(?!.*exporter)/;
+
 export const isNode = ({ program }: ContainerLaunch): boolean => program === 'patroni';
 
 /** Returns the Patroni clusters that `docker compose up` starts. */
@@ -33,7 +36,15 @@ export async function readClusters(project: ComposeProject): Promise<Cluster[]> 
     const image = await readImage(builder ?? service);
     for (let index = 1; index <= Math.min(config.scale ?? config.deploy?.replicas ?? 1, MOST_REPLICAS); index += 1) {
       const host = describeHost(service, index, project);
-      const { launches, edits } = await readContainer(service, image, hostname ?? host?.name ?? '{{ HOSTNAME }}');
+      // Docker chooses the address unless it is fixed. The rules know that one of 198.18.0.0/15 is made up.
+      const address =
+        host?.addresses.find((one) => isIPv4(one)) ?? `198.18.${project.services.indexOf(service) % 256}.${index}`;
+      const { launches, edits } = await readContainer(service, image, {
+        hostname: hostname ?? host?.name ?? '{{ HOSTNAME }}',
+        address,
+      });
+      if (host && launches.some((one) => printLaunch(one).includes(address)))
+        host.addresses = [...new Set([...host.addresses, address])];
       containers.push({ profiles: config.profiles ?? [], edits, launches: launches.map((one) => ({ ...one, host })) });
     }
   }
@@ -55,6 +66,11 @@ export async function readClusters(project: ComposeProject): Promise<Cluster[]> 
           why: 'a container changes the dynamic configuration',
           option: '--show-config FILE',
         }),
+      ),
+    ...project.services
+      .filter(({ config }) => OTHER_PROXY.test(config.image ?? '') && isActive(config.profiles ?? [], project.profiles))
+      .map(({ place, name }) =>
+        describeUnread({ ...place, name, why: 'the audit does not know this kind of proxy' }, 'way'),
       ),
     ...idle.map(({ service: { place, name }, program }): Change => ({
       ...describeUnread(

@@ -10,6 +10,7 @@ import type { Image } from './dockerfile.js';
 import { parseImageName, PROGRAMS, type ContainerProgram } from './programs.js';
 import type { Unread } from './project-copy.js';
 import type { Service } from './read-services.js';
+import { OWN_ADDRESS } from './shell-commands.js';
 import { Startup, type Process } from './startup.js';
 
 /** A program in a container. */
@@ -38,7 +39,7 @@ const ACCOUNT = /pass|secret|token|user|pwd|auth/i;
 export async function readContainer(
   service: Service,
   image: Image,
-  hostname: string,
+  { hostname, address }: Record<'hostname' | 'address', string>,
 ): Promise<{ launches: ContainerLaunch[]; edits: FileLine[] }> {
   const { place, config } = service;
   const base = parseImageName(image.base);
@@ -59,6 +60,7 @@ export async function readContainer(
     new Map(env.map((entry) => [entry.name, entry])),
     config.working_dir ?? image.folder,
   );
+  startup.locals.set(OWN_ADDRESS, { name: OWN_ADDRESS, value: address, file: place.path, line: place.line });
   const argv = [
     ...(service.entrypoint ?? image.entrypoint ?? []),
     ...(service.command ?? (service.entrypoint ? [] : image.command) ?? []),
@@ -68,21 +70,41 @@ export async function readContainer(
     SUPERVISOR.test(basename(text)),
   );
   const isForImage = /^(-|agent$|$)|\.(ya?ml|ini)$/.test(argv[0]?.text ?? '');
+  const isProxy = base.program !== undefined && PROGRAMS[base.program].affects === 'way';
   const isMounted = (path: string): boolean => service.mounts.some(({ target }) => `${path}/`.startsWith(`${target}/`));
   startup.touched.push(...build.touched.filter(({ text }) => text.includes('.') && !isMounted(startup.resolve(text))));
   const container = { service, image, startup };
   const processes = [...new Map(startup.processes.map((one) => [one.program, one])).values()];
   const launches = await Promise.all(processes.map((one) => configure(one, container)));
-  if (launches.length === 0 && (isForImage || passesOn))
-    launches.push(...(await inferLaunch(container, isForImage ? argv : [])));
+  if (launches.length === 0 && (isForImage || passesOn || isProxy))
+    launches.push(...(await inferLaunch(container, isForImage ? argv : undefined)));
   return { launches, edits: startup.edits };
 }
 
-/** Returns the program of a container whose command names none, as its image, variables or files suggest it. */
-async function inferLaunch(container: Container, args: FileLine[]): Promise<ContainerLaunch[]> {
+/** Returns what Spilo's variables say of a node's identity and DCS. All else that Spilo writes stays unread. */
+function translateSpilo({ env, place }: Service, hostname: string): EnvEntry[] {
+  const own = {
+    NAME: hostname,
+    RESTAPI_CONNECT_ADDRESS: `${hostname}:8008`,
+    POSTGRESQL_CONNECT_ADDRESS: `${hostname}:5432`,
+  };
+  return [
+    ...Object.entries(own).map(([name, value]) => ({ name, value, file: place.path, line: place.line })),
+    ...env.filter(({ name }) => /^(SCOPE|(ETCD3?|ZOOKEEPER|CONSUL)_(HOSTS?|URL))$/.test(name)),
+  ].map((entry) => ({ ...entry, name: `PATRONI_${entry.name}` }));
+}
+
+/**
+ * Returns the program of a container whose command names none, as its image, variables or files suggest it.
+ * `given` are the arguments for the image's own entrypoint, unless the container starts with something else.
+ */
+async function inferLaunch(container: Container, given: FileLine[] | undefined): Promise<ContainerLaunch[]> {
+  const args = given ?? [];
   const { service, image, startup } = container;
   const [{ name, program: named }, env] = [parseImageName(image.base), [...startup.env.values()]];
-  if (named && PROGRAMS[named].images?.test(name)) return [await configure({ program: named, args, env }, container)];
+  if (given && named && PROGRAMS[named].images?.test(name))
+    return [await configure({ program: named, args, env }, container)];
+  if (name.includes('spilo')) env.unshift(...translateSpilo(service, startup.env.get('HOSTNAME')?.value ?? ''));
   const paths = startup.files.mounts.flatMap(({ target }) => [target, ...(named ? startup.files.list(target) : [])]);
   const found = new Map<string, SourceFile & { program: ContainerProgram }>();
   for (const path of paths) {

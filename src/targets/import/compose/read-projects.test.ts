@@ -121,6 +121,7 @@ configs:
   });
 
   it.each<[string, Tree, string[]]>([
+    ['an unknown proxy', { 'compose.yaml': compose(PLAIN, '  pool: { image: pgcat }') }, ['compose.yaml:5 pool']],
     ['an include', { 'compose.yaml': 'include: [db/a.yml]\n', 'db/a.yml': compose(PLAIN.replace('./', '../')) }, []],
     ['a profile of all nodes', { 'compose.yaml': compose(`${PLAIN}, profiles: [ha]`) }, []],
     [
@@ -182,6 +183,23 @@ configs:
       'node.yml': NODE.replace('etcd3', 'consul'),
     });
     expect([launches.length, sources.deployed?.dcsHosts?.map(({ name }) => name)]).toEqual([4, ['dcs']]);
+  });
+
+  it("gives a script an IP address where it asks for the container's", async () => {
+    const { launches } = await read(
+      withScript('etcd --listen-client-urls "http://$(hostname -i):2379" &\npatroni /p.yml'),
+    );
+    expect(launches[0]?.args?.[1]?.text).toBe('http://198.18.0.1:2379');
+    expect(launches[0]?.host?.addresses).toContain('198.18.0.1');
+  });
+
+  it('has the nodes of Spilo, whose settings stay unread', async () => {
+    const tree = {
+      'compose.yaml': compose('image: ghcr.io/zalando/spilo-16, env_file: a.env'),
+      'a.env': 'SCOPE=a\nETCD3_HOST=b:2379\n',
+    };
+    const { sources, unread } = await read(tree);
+    expect([(await importWithDefaults(sources)).stack.nodes, unread]).toEqual([2, ['compose.yaml:3 image-spilo-16']]);
   });
 
   it('may consist of variables alone', async () => {

@@ -7,6 +7,9 @@ export interface ShellCommand {
   isConditional: boolean;
 }
 
+/** The name under which `expandWord` looks up the container's IP address. */
+export const OWN_ADDRESS = 'hostname -i';
+
 const SUBSTITUTION = /\$\((?:[^()]|\([^()]*\))*\)|\$\{(?:[^{}]|\{[^{}]*\})*\}|`[^`]*`/.source;
 const QUOTED = `'[^']*'|"(?:${SUBSTITUTION}|\\\\[^]|[^"\\\\])*(?:"|$)`;
 const TOKEN = new RegExp(
@@ -44,8 +47,8 @@ export function splitCommands({ path, line, text }: FileLine): ShellCommand[] {
 export function expandWord(word: string, lookUp: (name: string) => string | undefined): string {
   const expand = (all: string, escaped?: string): string => {
     if (escaped !== undefined) return escaped;
-    // Every name and address of a container leads to the same host.
-    if (/^(\$\(|`)hostname( -[-\w]+)?( *\| *awk '\{ ?print \$1 ?\}')?.$/.test(all)) return lookUp('HOSTNAME') ?? all;
+    if (/^(\$\(|`)hostname( -[-\w]+)?( *\| *awk '\{ ?print \$1 ?\}')?.$/.test(all))
+      return lookUp(/ --?i/i.test(all) ? OWN_ADDRESS : 'HOSTNAME') ?? all;
     const [, name = 'output', operator = '', rest = ''] = /^\$\{?(\w+)(?:(:?[-=?])([^]*)(?=\}))?\}?$/.exec(all) ?? [];
     const value = lookUp(name);
     const isUnset = value === undefined || (value === '' && operator.startsWith(':'));

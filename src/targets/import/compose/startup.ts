@@ -32,7 +32,8 @@ export class Startup {
   readonly opaque: FileLine[] = [];
   /** Commands that change Patroni's dynamic configuration. */
   readonly edits: FileLine[] = [];
-  private readonly locals = new Map<string, EnvEntry>();
+  /** The shell's variables that are not exported. */
+  readonly locals = new Map<string, EnvEntry>();
 
   constructor(
     readonly files: ContainerFiles,
