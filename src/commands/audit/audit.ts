@@ -24,7 +24,7 @@ import { changedTrial, keyWith, prepareChanged, prepareRehearsal, type Change } 
 import { jobOf, runStage, type StageContext, type StageListener, type Task } from './stage.js';
 import type { AuditStore } from './store.js';
 import { assumedWayOf, listUntestedParts } from './untested.js';
-import { verdictOf } from './verdict.js';
+import { DEFAULT_SUBJECT, verdictOf } from './verdict.js';
 import { namesOfPlace } from '../../targets/name-target.js';
 
 export interface AuditListener extends StageListener {
@@ -244,5 +244,5 @@ function subjectOf(request: AuditRequest): string {
     stack,
   ].flatMap((path) => path ?? []);
   const sources = [...namesOfPlace(request), url ?? [], files.map((path) => basename(path))].flat();
-  return sources.length === 0 ? "Patroni's defaults" : [...new Set(sources)].join(', ');
+  return sources.length === 0 ? DEFAULT_SUBJECT : [...new Set(sources)].join(', ');
 }

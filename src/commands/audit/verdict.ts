@@ -20,6 +20,13 @@ export type Judged = Pick<
   | 'assumedWay'
 >;
 
+/** The subject of an audit that was given no source. */
+export const DEFAULT_SUBJECT = "Patroni's defaults";
+
+export function lacksSource({ subject, files }: Pick<Judged, 'subject' | 'files'>): boolean {
+  return subject === DEFAULT_SUBJECT && files === undefined;
+}
+
 export function verdictOf(judged: Judged): AuditResult['verdict'] {
   const { state, objectives, error } = judged;
   if (objectives.some((one) => one.state === 'missed')) return 'fail';

@@ -6,6 +6,7 @@ import { colorsFor, columns, oneLine } from '../../../verdict/report/terminal/te
 import { formatList } from '../../../cluster/deployment/describe.js';
 import { SEVERITY_TITLES } from '../../../verdict/rules/rule.js';
 import type { AuditResult, Finding, FixStatus, ObjectiveOutcome, Remark } from '../result.js';
+import { lacksSource } from '../verdict.js';
 import {
   describeDrill,
   describeState,
@@ -89,7 +90,7 @@ function itemsOf(result: AuditResult): Item[] {
   const { findings, warnings } = result;
   const accepted = warnings.filter((one) => one.accepted !== undefined).map(({ rule }) => rule);
   const ofWarning = (warning: Remark): Item => ({
-    group: `In the files: ${SEVERITY_TITLES[warning.severity]}`,
+    group: `In the ${lacksSource(result) ? 'defaults' : 'files'}: ${SEVERITY_TITLES[warning.severity]}`,
     title: titleOf(warning),
     detail: sentence(warning.text),
     tags: [

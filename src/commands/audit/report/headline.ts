@@ -5,7 +5,7 @@ import { drillNamed } from '../drills/registry.js';
 import { cancelledIn, harmsOf, observationsOf } from '../outcomes.js';
 import { describeFailedCheck } from '../readings.js';
 import { allDrills, type DrillOutcome, type ObjectiveOutcome, type Observation, type Remark } from '../result.js';
-import { verdictOf, type Judged } from '../verdict.js';
+import { lacksSource, verdictOf, type Judged } from '../verdict.js';
 import { measureOf } from './drill-rows.js';
 import { listObjectives, nameOfObjective, sentence, shownObjectives } from './words.js';
 
@@ -20,6 +20,11 @@ export function headlineOf(judged: Judged): string {
 }
 
 function summarizeFiles(judged: Judged): Headline {
+  if (lacksSource(judged))
+    return [
+      "no file was read, so these are Patroni's defaults",
+      'run "patroni-chaos audit ." in the folder of your cluster',
+    ];
   const { warnings } = judged;
   const first = warnings.find(({ accepted }) => accepted === undefined);
   const ruledOut = summarizeRuledOut(judged);

@@ -20,11 +20,14 @@ import { formatList } from '../../../cluster/deployment/describe.js';
 import { SEVERITY_TITLES } from '../../../verdict/rules/rule.js';
 import { describeBreak } from '../runbook/regressions.js';
 import type { AuditCommand } from '../request.js';
+import { lacksSource } from '../verdict.js';
 
 /** The words that all forms of the page share. Backticks mark code. */
 
 /** The files alone never make a PASS, and none stands above a failed run. `tone`: the verdict whose colour it has. */
-export function verdictLabel(result: Pick<AuditResult, 'state' | 'verdict' | 'drills' | 'closing'>): {
+export function verdictLabel(
+  result: Pick<AuditResult, 'state' | 'verdict' | 'drills' | 'closing' | 'subject' | 'files'>,
+): {
   label: string;
   tone: AuditResult['verdict'];
 } {
@@ -32,7 +35,7 @@ export function verdictLabel(result: Pick<AuditResult, 'state' | 'verdict' | 'dr
   if (verdict === 'pass' && allDrills(result).some((drill) => drill.state === 'harm'))
     return { label: 'FINDINGS', tone: 'inconclusive' };
   if (state !== 'static' || verdict !== 'pass') return { label: VERDICT_LABELS[verdict], tone: verdict };
-  return { label: 'FILES ONLY', tone: 'inconclusive' };
+  return { label: lacksSource(result) ? 'NO FILES' : 'FILES ONLY', tone: 'inconclusive' };
 }
 
 export const OBJECTIVE_STATES = {
