@@ -46,13 +46,13 @@ backend archive
 `;
 
 async function check(haproxy: string): Promise<void> {
-  const { text, haproxyLines } = await importTexts({ haproxy });
+  const { text, lineNumbers } = await importTexts({ haproxy });
   expect(text).not.toMatch(/192\.0|example/);
   const engine = await connectEngine();
   const { names } = await ensureImages(engine, { targets: ['haproxy'], log: () => undefined });
   await checkHaproxy(engine, names.haproxy, text, {
     file: 'h.cfg',
-    places: haproxyLines.map((line) => `h.cfg:${line}`),
+    places: lineNumbers.map((line) => `h.cfg:${line}`),
   });
 }
 

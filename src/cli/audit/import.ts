@@ -1,27 +1,28 @@
 import { writeFile } from 'node:fs/promises';
 import { basename } from 'node:path';
-import { EnvironmentError, ExitCode, messageOf, UsageError } from '../../core/errors.js';
-import { restEndpoint } from '../../cluster/components/patroni/rest.js';
-import type { HttpEndpoint } from '../../core/http.js';
-import { connectEngine, type Engine } from '../../infra/docker/engine.js';
-import { located } from '../../cluster/deployment/host-facts.js';
-import { checkHaproxy } from '../../targets/import/check-haproxy.js';
-import { findSources } from '../../targets/import/folder/find-sources.js';
-import { printFileList } from './file-list.js';
+import { rewriteHaproxy } from '../../cluster/components/haproxy/deployment/file.js';
 import { shortPlace } from '../../cluster/components/haproxy/deployment/files.js';
-import { importStack } from '../../targets/import/import-stack.js';
-import { renderStack } from '../../targets/import/write-stack.js';
+import { findInstances } from '../../cluster/components/haproxy/deployment/load.js';
+import { restEndpoint } from '../../cluster/components/patroni/rest.js';
+import { packagesOf } from '../../cluster/topology/packages.js';
+import type { PlaceOptions, SourceOptions } from '../../commands/request/parts.js';
+import { EnvironmentError, ExitCode, messageOf, UsageError } from '../../core/errors.js';
+import type { HttpEndpoint } from '../../core/http.js';
+import { shellQuoted, formatFlags } from '../../core/shell.js';
+import { connectEngine, type Engine } from '../../infra/docker/engine.js';
 import { ensureImages } from '../../infra/images/images.js';
 import type { Packages } from '../../infra/images/packages.js';
 import { stackImages } from '../../infra/setup/stack-images.js';
+import { checkHaproxy } from '../../targets/import/check-haproxy.js';
+import { findSources } from '../../targets/import/folder/find-sources.js';
+import { importStack } from '../../targets/import/import-stack.js';
 import { parseImported } from '../../targets/import/parse-imported.js';
-import { packagesOf } from '../../cluster/topology/packages.js';
-import { shellQuoted, formatFlags } from '../../core/shell.js';
-import { formatChanges } from '../../verdict/report/changes.js';
-import type { CommandResult } from '../scenarios/list.js';
-import type { PlaceOptions, SourceOptions } from '../../commands/request/parts.js';
-import { SOURCE_FILES } from '../options/options.js';
+import { renderStack } from '../../targets/import/write-stack.js';
 import { readTarget } from '../../targets/name-target.js';
+import { formatChanges } from '../../verdict/report/changes.js';
+import { SOURCE_FILES } from '../options/options.js';
+import type { CommandResult } from '../scenarios/list.js';
+import { printFileList } from './file-list.js';
 
 export interface ImportCommandOptions extends SourceOptions, PlaceOptions {
   output?: string;
@@ -41,22 +42,15 @@ export async function importCommand(url: string | undefined, options: ImportComm
       hint: 'It needs no import: give it to `run` or `audit` as --stack FILE.',
     });
   const imported = await importStack({ ...sources, rest, hosts, via: options.via });
-  const { haproxy, changes = [] } = imported.stack;
+  const { changes = [] } = imported.stack;
   const text = renderStack(imported, commandOf(rest, options));
   await parseImported(imported, options);
-  const source = imported.read.haproxy;
-  if (haproxy !== undefined && source)
-    await askHaproxy(
-      haproxy,
-      {
-        file: source.files.map(({ path }) => basename(path)).join(', '),
-        places: imported.haproxyLines.map((line) => shortPlace(source, line)),
-      },
-      packagesOf(imported.stack),
-    ).catch((error: unknown) => {
-      if (hosts && error instanceof Error) error.message = located(error.message, hosts);
-      throw error;
-    });
+  const proxies = findInstances(imported.deployment.haproxy).flatMap(({ config }) => config.placed ?? []);
+  for (const [own, proxy] of new Map(proxies.map((one) => [rewriteHaproxy(one).text, one]))) {
+    const file = proxy.source.files.map(({ path }) => basename(path)).join(', ');
+    const places = rewriteHaproxy(proxy).lineNumbers.map((line) => shortPlace(proxy.source, line));
+    await askHaproxy(own, { file, places }, packagesOf(imported.stack));
+  }
   if (options.output === undefined) {
     notify(formatChanges(changes));
     return { exitCode: ExitCode.pass, stdout: text };

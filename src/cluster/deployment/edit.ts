@@ -13,7 +13,7 @@ export type Setting =
   | ({ of: 'proxy' } & ProxySetting)
   | { of: 'dcs-members' }
   | ({ of: 'line' } & SourceLine)
-  /** A path of the legend, or `haproxy:<line of stack.haproxy>`. */
+  /** A path of the legend, or a line of a proxy in a twin: `haproxy2:12`. */
   | { of: 'layout'; path: string };
 
 export type Value = string | number | boolean;
@@ -44,8 +44,7 @@ export type Edit =
     }
   /** A new first line of pg_hba. */
   | { of: 'hba'; nodes: readonly string[]; rule: HbaRule; value: string }
-  /** `inTwin`: the value with the twin's hosts and ports. */
-  | ({ of: 'proxy'; inTwin?: string } & ProxyEdit)
+  | ({ of: 'proxy' } & ProxyEdit)
   /** A key of the node's systemd unit, with times in seconds. `device` is that of its watchdog. */
   | { of: 'unit'; node: string; key: UnitKey; value: Value }
   /** What a person has to do, as an imperative. `sets` has the settings that it names. */

@@ -1,13 +1,14 @@
 import type { Running } from '../components/known-bugs/bug.js';
+import type { Text } from '../components/patroni/deployment/source.js';
+import type { RunningCluster } from '../components/patroni/discover.js';
+import type { VipSources } from '../components/vip/deployment/sources.js';
 import type { WalReport } from '../state/lasting-troubles.js';
 import type { Change } from '../topology/changes.js';
 import type { Legend, NodeLayout, PodLayout, Unit } from '../topology/layout.js';
-import type { EnvEntry } from './env-file.js';
-import type { Launch, SourceHost } from './source.js';
 import type { Endpoint } from './addresses.js';
-import type { VipSources } from '../components/vip/deployment/sources.js';
-import type { Text } from '../components/patroni/deployment/source.js';
-import type { RunningCluster } from '../components/patroni/discover.js';
+import type { EnvEntry } from './env-file.js';
+import type { SourceLine } from './origin.js';
+import type { Launch, SourceHost } from './source.js';
 
 /** What the hosts of a cluster have told. Its texts hold secrets, so nothing of it may be written. */
 
@@ -35,11 +36,6 @@ export interface HostLine {
   text: string;
 }
 
-/** Files that a program reads as one text. `path` is a name for it, which `located` replaces. */
-export interface JoinedText extends Text {
-  lines: HostLine[];
-}
-
 export interface UnitFacts {
   name: string;
   settings: Unit;
@@ -65,8 +61,10 @@ export interface NodeFacts extends Launch {
   watchdog?: { path: string; owner: string; device: NonNullable<NodeLayout['watchdog']>['device'] } | undefined;
 }
 
-export interface ProxyFacts extends JoinedText {
-  host: HostAccess;
+export interface ProxyFacts extends Launch {
+  host: HostAccess & SourceHost;
+  /** The lines of other services are blank in them. */
+  files: HostFile[];
   unit: string | undefined;
   executable: string;
   /** What follows each `-f`. */
@@ -87,7 +85,6 @@ export interface HostFacts extends Notes, VipSources {
   saved: HostFile | undefined;
   leader: string | undefined;
   wal?: WalReport | undefined;
-  /** The twin has the first. */
   proxies: ProxyFacts[];
   poolers: (Launch & { files: readonly HostFile[] })[];
   /** Of HAProxy. */
@@ -103,14 +100,13 @@ export function environmentOf(host: string, program: string): string {
   return `${host}:environment of ${program}`;
 }
 
-/** Replaces each line of a joined text by `host:/path:line`, and drops the line numbers of environments. */
-export function located(text: string, { proxies }: Pick<HostFacts, 'proxies'>): string {
-  return text
-    .replaceAll(/(:environment of [\w-]+)(:\d+)+/g, '$1')
-    .replaceAll(/([^\s(]+:HAProxy):(\d+)/g, (all, name: string, number: string) => {
-      const line = proxies.find((one) => one.path === name)?.lines[Number(number) - 1];
-      return line ? `${line.file.path}:${line.number}` : all;
-    });
+/** Drops the line that an `EnvEntry` needs from each place in the environment of a process, which has none. */
+export function dropEnvironmentLines(text: string): string {
+  return text.replaceAll(/(:environment of [\w-]+)(:\d+)+/g, '$1');
+}
+
+export function formatHostLine({ path, line }: SourceLine): string {
+  return dropEnvironmentLines(`${path}:${line}`);
 }
 
 /** The differences of an import from hosts. An assumption says why it remains, in place of the option that ends it. */
@@ -118,6 +114,6 @@ export function withHostFacts(changes: readonly Change[], hosts: HostFacts): Cha
   return [...changes, ...hosts.changes].map((change) => {
     const reason = change.at === 'not known' ? hosts.reasons.get(change.was) : undefined;
     const why = reason === undefined ? change.why : `${change.why.split(';')[0]}; ${reason}`;
-    return { ...change, at: located(change.at, hosts), why };
+    return { ...change, at: dropEnvironmentLines(change.at), why };
   });
 }

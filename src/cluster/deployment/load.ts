@@ -1,11 +1,6 @@
 import { type ParsedEtcd, parseEtcdLaunches, resolveEtcd } from '../components/etcd/deployment/load.js';
-import {
-  type ParsedHaproxy,
-  type ResolvedServers,
-  parseHaproxyLaunches,
-  resolveHaproxy,
-  resolveServers,
-} from '../components/haproxy/deployment/load.js';
+import { type ResolvedServers, resolveHaproxy, resolveServers } from '../components/haproxy/deployment/load.js';
+import { type ParsedHaproxy, parseHaproxyLaunches } from '../components/haproxy/deployment/parse.js';
 import {
   type ParsedPatroni,
   type PlacedNodes,
@@ -66,7 +61,7 @@ async function parseFiles(source: Source, findings: Findings): Promise<ParsedFil
     patroni: await parsePatroniLaunches(source, findings),
     pgbouncer: await parsePgbouncerLaunches(source, findings),
   };
-  return { ...others, haproxy: await parseHaproxyLaunches(source, findings, others) };
+  return { ...others, haproxy: parseHaproxyLaunches(source, findings, others) };
 }
 
 /** Returns the source with these fixes made in its texts. @throws UsageError */

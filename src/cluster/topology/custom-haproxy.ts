@@ -2,11 +2,13 @@ import { sectionsOf } from '../components/haproxy/config-file.js';
 import { settingsIn } from '../components/haproxy/file-settings.js';
 import { NO_HTTP_CHECK, passedBy } from '../components/haproxy/health-check.js';
 import { boundPorts, listenersOfStack } from '../components/haproxy/listeners.js';
+import { checkTlsOf } from '../components/haproxy/tls-checks.js';
 import { settingsSchema, type SettingName, type SettingOverrides } from '../components/settings.js';
 import { joined, type ComposeService } from './compose-services.js';
+import { containersOf } from './programs/containers.js';
+import type { WayKeys } from './programs/way.js';
 import type { StackServices } from './resize.js';
 import type { Topology } from './topology.js';
-import { checkTlsOf } from '../components/haproxy/tls-checks.js';
 
 /** A haproxy.cfg of the user in the place of ours: `stack.haproxy`, as `patroni-chaos import` writes it. */
 
@@ -16,6 +18,7 @@ const NO_LEADER = 'expected a port whose health check only the leader passes: op
 export function withHaproxySettings<
   Stack extends {
     haproxy?: string | undefined;
+    programs?: WayKeys['programs'];
     project?: unknown;
     layout?: unknown;
     tls?: boolean | string[] | undefined;
@@ -34,6 +37,9 @@ export function withHaproxySettings<
   if (!hasRestTls && !stack.project && sectionsOf(stack.haproxy).some((one, _index, all) => checkTlsOf(one, all)))
     complain(['haproxy'], 'expected tls: [rest] beside health checks with check-ssl');
   const own = haproxySettings(stack.haproxy, (message) => complain(['haproxy'], message));
+  for (const [index, { program, file }] of (stack.programs ?? []).entries())
+    if (program === 'haproxy' && file !== undefined)
+      haproxySettings(file, (message) => complain(['programs', String(index), 'file'], message));
   // Only the twin of a cluster keeps such a mistake.
   const check = own.haproxyRwCheck;
   if (
@@ -72,14 +78,17 @@ export function isProxy({ ports }: Service): boolean {
   return 'readWrite' in ports && 'stats' in ports;
 }
 
-/** The stack whose HAProxies have that file: it goes in by a variable, and their ports are those of the file. */
-export function withCustomHaproxy({ services, compose }: StackServices, text: string): StackServices {
-  const proxies = services.filter(isProxy).map((service) => ({ ...service, ports: customPorts(service, text) }));
+/** Gives each HAProxy its own file, or else `text`. The file goes in by a variable, and decides the ports. */
+export function withCustomHaproxy({ services, compose }: StackServices, text: string, keys: WayKeys): StackServices {
+  const own = new Map(containersOf(keys).map(({ name, programs }) => [name, programs[0]?.file]));
+  const proxies = services
+    .filter(isProxy)
+    .map((service) => ({ ...service, ports: customPorts(service, own.get(service.name) ?? text) }));
   const changed = proxies.map(({ name, ports }): [string, ComposeService] => {
     const before = compose[name] ?? {};
     const environment = {
       ...(before['environment'] ?? {}),
-      CHAOS_OWN_HAPROXY_CFG: escaped(text),
+      CHAOS_OWN_HAPROXY_CFG: escaped(own.get(name) ?? text),
       CHAOS_HAPROXY_STATS_PORT: String(ports.stats.container),
     };
     return [name, { ...before, environment, ports: publishedPorts(ports) }];

@@ -3,12 +3,14 @@ import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from '
 import { join } from 'node:path';
 import { stringify } from 'yaml';
 import { z } from 'zod';
-import { isDcs } from '../components/dcs-models.js';
 import { Cache } from '../../core/cache.js';
 import { UsageError } from '../../core/errors.js';
 import { stateDirectory } from '../../core/paths.js';
+import { isDcs } from '../components/dcs-models.js';
+import { hasSites } from '../components/sites.js';
 import type { StackPlan } from './add-ons/add-on.js';
 import { addOnsOf, addOnsShape } from './add-ons/registry.js';
+import type { Change } from './changes.js';
 import { readCompose } from './compose-services.js';
 import { isProxy, withCustomHaproxy } from './custom-haproxy.js';
 import { withPgbouncer, withPgbouncerInFront } from './custom-pgbouncer.js';
@@ -17,12 +19,10 @@ import { programsSchema, type Program } from './programs/program.js';
 import { withContainers } from './programs/with-containers.js';
 import { copyAs, resized, type StackServices } from './resize.js';
 import type { Topology } from './topology.js';
-import { hasSites } from '../components/sites.js';
-import { withTwoSites } from './two-sites.js';
-import type { Change } from './changes.js';
 import { isolated } from './twin/isolated.js';
 import { NETWORK } from './twin/variables.js';
 import { withLayout, type TwinKeys } from './twin/with-layout.js';
+import { withTwoSites } from './two-sites.js';
 
 export const MOST_NODES = 9;
 const countOf = (what: string) => {
@@ -139,7 +139,7 @@ function changed(topology: Topology, own: CustomParts, pooled: Topology): Unwrit
   }
   if (place === 'beside') ({ routes, ...stack } = withPgbouncer(stack, routes, pgbouncer, pooled));
   if (own.programs) ({ routes, ...stack } = withContainers(stack, topology, own));
-  if (haproxy !== undefined) stack = withCustomHaproxy(stack, haproxy);
+  if (haproxy !== undefined) stack = withCustomHaproxy(stack, haproxy, own);
   if (place === 'before-haproxy') ({ routes, ...stack } = withPgbouncerInFront(stack, routes, pgbouncer, pooled));
   const { dataDiskFile, ...rest } = topology;
   const volumes = (file: string) => volumesOf(stack.services, file);

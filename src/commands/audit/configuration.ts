@@ -1,19 +1,16 @@
 import { findDcs, recordedDcs } from '../../cluster/components/dcs-models.js';
-import { portsOf } from '../../cluster/components/haproxy/deployment/proxy-ports.js';
+import { type ProxyPort, listPorts } from '../../cluster/components/haproxy/deployment/proxy-ports.js';
+import { readStackFile } from '../../cluster/components/haproxy/edit-file.js';
 import { readDynamicConfig } from '../../cluster/components/patroni/dynamic-config.js';
 import { dynamicConfig } from '../../cluster/components/patroni/dynamic-settings.js';
-import { tryPyYaml } from '../../cluster/components/patroni/pyyaml.js';
 import { readTags } from '../../cluster/components/patroni/tags.js';
 import { haproxyTimeMs } from '../../cluster/components/settings-table.js';
 import { membersAt } from '../../cluster/components/sites.js';
 import { needsDcs } from '../../cluster/components/vip-manager/deployment/follow.js';
-import type { Deployment } from '../../cluster/deployment/deployment.js';
 import type { Edit } from '../../cluster/deployment/edit.js';
 import type { Files } from '../../cluster/deployment/files.js';
-import { readStackDeployment } from '../../cluster/deployment/from-stack.js';
-import type { TwinPart } from '../../cluster/deployment/program-kind.js';
 import { resolveStack, type ResolvedStack } from '../../cluster/topology/resolve-stack.js';
-import { loadTopology, usesSetting } from '../../cluster/topology/topology.js';
+import { usesSetting } from '../../cluster/topology/topology.js';
 import type { EffectiveConfig } from '../../history/events.js';
 import type { FailureMode } from '../../history/failure-mode.js';
 import { dcsInForce, programsInForce } from '../../run/config/effective.js';
@@ -28,10 +25,10 @@ import { boundsOf } from './bounds.js';
 import { withRoleSettings } from './by-role.js';
 import { consumerSlotOf } from './consumer-stack.js';
 import { LOAD } from './drills/parts.js';
+import { judgeEachProxy } from './each-proxy.js';
 import { editInput } from './edit-input.js';
-import { parseProxy } from './edit-stack.js';
 import { entranceOf } from './entrance.js';
-import { labelOf, type Input, type Stack } from './input.js';
+import { labelOf, type Input, type Stack, findDeployment } from './input.js';
 import { softwareOf } from './known-bugs.js';
 import { placeOf, versionOf } from './places.js';
 import { listOpenParts, markAssumed } from './untested.js';
@@ -44,29 +41,25 @@ export async function warningsOf(
   edits: readonly Edit[] = [],
 ): Promise<Warning[]> {
   const edited = await editInput(input, edits);
-  const configuration = await configurationOf(edited);
-  const files = input.stack.project ? undefined : await filesOf(input, edited, configuration);
-  const warnings = applyRules({
-    configuration,
-    objectives,
-    files,
-    walTroubles: input.wal?.troubles,
-    stored: edited.imported && asStored(edited.imported.read.dynamic.values),
+  const warnings = await judgeEachProxy(input, edited.stack, findDeployment(edited).haproxy, async (stack, proxy) => {
+    const configuration = await configurationOf({ ...edited, stack });
+    return applyRules({
+      configuration,
+      objectives,
+      files: stack.project ? undefined : filesOf(input, edited, configuration, proxy ? listPorts(proxy.config) : []),
+      walTroubles: input.wal?.troubles,
+      stored: edited.imported && asStored(edited.imported.read.dynamic.values),
+    });
   });
   return warnings.map((warning) => markAssumed(input, withRoleSettings(input, warning)));
 }
 
 /** Returns what the rules read of `edited`. Places are always those of the input. */
-async function filesOf(input: Input, edited: Input, configuration: Configuration): Promise<Files> {
+function filesOf(input: Input, edited: Input, configuration: Configuration, ports: readonly ProxyPort[]): Files {
   const { stack } = edited;
   const deployment = findDeployment(edited);
-  const { services } = await loadTopology(stack.topology);
-  const restPort = services.find(({ role }) => role === 'patroni')?.ports['rest']?.container;
-  const { read, legend, haproxyLines: lines = [] } = edited.imported ?? {};
+  const { read, legend } = edited.imported ?? {};
   const layout = stack.layout ?? { nodes: {} };
-  const [proxy, original] = [stack, input.stack].map(({ haproxy }) => parseProxy(haproxy ?? ''));
-  const origin = read?.haproxy && original && { written: read.haproxy, original, lines };
-  const ports = proxy ? portsOf(proxy, origin, String(restPort)) : [];
   return {
     deployment,
     stack,
@@ -161,15 +154,5 @@ function hasOwnProxy({ settings }: Stack): boolean {
 
 /** The table of settings has only the options of the first server. */
 function keepsSessions({ haproxy = '' }: Stack): boolean {
-  return parseProxy(haproxy)?.write.servers.some(({ options }) => !options.includes('shutdown-sessions')) ?? false;
-}
-
-function findDeployment({ imported, stack, stackFile, running }: Input): Deployment {
-  if (imported) return imported.deployment;
-  const yaml = stackFile && tryPyYaml(stackFile.text);
-  return readStackDeployment({
-    stack: stack as TwinPart,
-    releases: running,
-    locate: (path) => yaml && { path: stackFile.path, line: yaml.at(path).line },
-  });
+  return readStackFile(haproxy)?.write.servers.some(({ options }) => !options.includes('shutdown-sessions')) ?? false;
 }

@@ -1,6 +1,5 @@
 import type { Edit } from '../../cluster/deployment/edit.js';
 import { editSource } from '../../cluster/deployment/load.js';
-import { HAPROXY_KIND } from '../../cluster/components/haproxy/deployment/kind.js';
 import { importSource } from '../../targets/import/import-stack.js';
 import { checkedStack, withEdits } from './edit-stack.js';
 import type { Input } from './input.js';
@@ -24,8 +23,6 @@ async function loadEdited(input: Input, edits: readonly Edit[]): Promise<Input> 
   const { suite, versions, patroniSource, changes } = input.stack;
   const stack = await checkedStack({ ...imported.stack, suite, versions, patroniSource, changes }, '');
   // Without any file of a node, only the twin can take a node's setting.
-  const ofTwin = edits.filter(
-    ({ of }) => (of === 'node' && deployment.nodes.files.size === 0) || (of === 'proxy' && !HAPROXY_KIND.edit),
-  );
+  const ofTwin = edits.filter(({ of }) => of === 'node' && deployment.nodes.files.size === 0);
   return { ...input, imported, stack: ofTwin.length > 0 ? await withEdits(stack, ofTwin) : stack };
 }

@@ -1,11 +1,11 @@
-import { sectionsOf } from '../../cluster/components/haproxy/config-file.js';
-import { isInForce, tableNameOf, withSetting, type ParsedFile } from '../../cluster/components/haproxy/edit-file.js';
-import { settingsIn } from '../../cluster/components/haproxy/file-settings.js';
-import { listenersOfStack, otherListeners } from '../../cluster/components/haproxy/listeners.js';
+import { refuseOverruled } from '../../cluster/components/haproxy/deployment/edit.js';
+import { tableNameOf, withSetting, readStackFile } from '../../cluster/components/haproxy/edit-file.js';
 import { patroniSettingOf } from '../../cluster/components/patroni/dynamic-settings.js';
 import { valueAt, withValue } from '../../cluster/components/patroni/node-config.js';
 import type { Mapping } from '../../cluster/components/patroni/values.js';
 import { UNIT_PATHS, type Edit, type Setting } from '../../cluster/deployment/edit.js';
+import { haproxySettings } from '../../cluster/topology/custom-haproxy.js';
+import type { Program } from '../../cluster/topology/programs/program.js';
 import { UsageError } from '../../core/errors.js';
 import { stackFrom } from '../../scenario/file/stack-file.js';
 import type { Stack } from './input.js';
@@ -53,7 +53,7 @@ function withEdit(stack: Mapping, edit: Edit): Mapping {
     return withValue(stack, ['layout', 'nodes', edit.node, ...edit.inLayout.path], edit.inLayout.value);
   if (edit.of === 'dynamic' && edit.path[0] === 'pause') return withValue(stack, ['layout', 'paused'], undefined);
   if (edit.of === 'node' && edit.path[0] === 'watchdog') return withWatchdog(stack as Stack, edit);
-  if (edit.of === 'proxy') return withProxyEdit(stack as Stack, { ...edit, value: edit.inTwin ?? edit.value });
+  if (edit.of === 'proxy') return withProxyEdit(stack as Stack, edit);
   const [path = []] = pathsInStack(edit);
   const { local = {} } = stack as Stack;
   const edited = withValue(stack, path, edit.value);
@@ -71,13 +71,6 @@ function withEdit(stack: Mapping, edit: Edit): Mapping {
     .reduce((before, own) => withValue(before, own, edit.value), edited);
 }
 
-/** The haproxy.cfg of a stack. */
-export function parseProxy(text: string): ParsedFile | undefined {
-  const sections = sectionsOf(text);
-  const listeners = listenersOfStack(sections);
-  return listeners ? { sections, ...listeners, others: otherListeners(sections, listeners) } : undefined;
-}
-
 /** A node's mode in the layout wins over that of the stack. The runbook gives each such node a device. */
 function withWatchdog(stack: Stack, { node, path, value }: Edit & { of: 'node' }): Mapping {
   return Object.entries(stack.layout?.nodes ?? {})
@@ -93,10 +86,26 @@ function withWatchdog(stack: Stack, { node, path, value }: Edit & { of: 'node' }
 
 function withProxyEdit(stack: Stack, edit: Edit & { of: 'proxy' }): Mapping {
   if (stack.haproxy === undefined) return withValue(stack, pathsInStack(edit)[0] ?? [], edit.value);
-  const file = parseProxy(stack.haproxy);
-  const haproxy = file ? withSetting(stack.haproxy.split('\n'), file, edit).join('\n') : '';
-  const now = parseProxy(haproxy);
-  if (!now || !isInForce(now, edit))
-    throw new UsageError(`another line of the haproxy.cfg overrules ${edit.option}`, { code: 'FIX_OVERRULED' });
-  return { ...stack, haproxy, settings: { ...stack.settings, ...settingsIn(now.sections, now.write, now.read) } };
+  const change = (text: string): string => {
+    const file = readStackFile(text);
+    const edited = file ? withSetting(text.split('\n'), file, edit).join('\n') : '';
+    refuseOverruled(readStackFile(edited), edit);
+    return edited;
+  };
+  const old = stack.haproxy;
+  const isMeant = ({ program, host }: Program): boolean =>
+    program === 'haproxy' && (edit.hosts?.includes(host) ?? true);
+  const haproxy =
+    !edit.hosts || stack.programs?.some((one) => isMeant(one) && one.file === undefined) ? change(old) : old;
+  const programs = stack.programs?.map((one) => {
+    const { file: own = old, ...rest } = one;
+    const file = isMeant(one) ? change(own) : own;
+    return one.program === 'haproxy' ? { ...rest, ...(file !== haproxy && { file }) } : one;
+  });
+  return {
+    ...stack,
+    haproxy,
+    ...(programs && { programs }),
+    settings: { ...stack.settings, ...haproxySettings(haproxy) },
+  };
 }

@@ -12,13 +12,12 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
 import { assert, describe, expect, it } from 'vitest';
 import { readHosts } from '../../targets/import/hosts/read-hosts.js';
-import { parseTimespan } from '../../targets/inspect/units.js';
 import { importWithDefaults } from '../../targets/import/import-stack.js';
 import { parseImported } from '../../targets/import/parse-imported.js';
 import { renderStack } from '../../targets/import/write-stack.js';
+import { parseTimespan } from '../../targets/inspect/units.js';
 import { Audit } from './audit.js';
 import { planAudit } from './plan.js';
 import { AuditStore } from './store.js';
@@ -26,15 +25,14 @@ import { program, sampleHosts, type HostsVariation } from './testing/hosts.js';
 import { fileCommandsOf } from './testing/paste.js';
 import { all, drop, replace, SECRET } from './testing/sample.js';
 
+import fc from 'fast-check';
+
 type Sample = Awaited<ReturnType<typeof sampleHosts>>;
 
 async function auditOf({ hosts, directory }: Sample, cluster?: string) {
   const imported = await importWithDefaults({ hosts: await readHosts(hosts, { cluster }) });
   const stack = await parseImported(imported, {});
-  const plan = await planAudit(
-    { stack, imported, running: imported.running, haproxyPath: imported.read.haproxy?.path },
-    {},
-  );
+  const plan = await planAudit({ stack, imported, running: imported.running }, {});
   const request = { ssh: ['db1'], seed: 1, startedAt: new Date().toISOString() };
   const store = await AuditStore.create(join(directory, 'out'), request);
   await store.storeTwin(stack);

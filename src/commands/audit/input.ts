@@ -1,20 +1,24 @@
 import { DCS_MODELS, isDcs } from '../../cluster/components/dcs-models.js';
+import type { Running } from '../../cluster/components/known-bugs/bug.js';
 import { discoverCluster } from '../../cluster/components/patroni/discover.js';
 import { usedDcsSection } from '../../cluster/components/patroni/node-config.js';
+import { tryPyYaml } from '../../cluster/components/patroni/pyyaml.js';
 import { restEndpoint } from '../../cluster/components/patroni/rest.js';
+import type { Deployment } from '../../cluster/deployment/deployment.js';
+import { readStackDeployment } from '../../cluster/deployment/from-stack.js';
+import type { TwinPart } from '../../cluster/deployment/program-kind.js';
+import { settingsForRelease, withNearestPackages } from '../../cluster/deployment/versions.js';
 import type { WalReport } from '../../cluster/state/lasting-troubles.js';
+import { chosenSettings } from '../../cluster/topology/replication.js';
+import { loadTopology, usesSetting } from '../../cluster/topology/topology.js';
 import { readUserText } from '../../core/user-text.js';
+import { readClients } from '../../scenario/file/chosen-clients.js';
+import type { Scenario } from '../../scenario/file/schema.js';
+import { parseStack } from '../../scenario/file/stack-file.js';
 import { FILE_KINDS, type FileList } from '../../targets/import/folder/file-list.js';
 import { findSources, type FoundSources } from '../../targets/import/folder/find-sources.js';
 import { importWithDefaults, type ImportedStack } from '../../targets/import/import-stack.js';
 import { parseImported } from '../../targets/import/parse-imported.js';
-import { readClients } from '../../scenario/file/chosen-clients.js';
-import type { Scenario } from '../../scenario/file/schema.js';
-import { parseStack } from '../../scenario/file/stack-file.js';
-import { chosenSettings } from '../../cluster/topology/replication.js';
-import { loadTopology, usesSetting } from '../../cluster/topology/topology.js';
-import type { Running } from '../../cluster/components/known-bugs/bug.js';
-import { settingsForRelease, withNearestPackages } from '../../cluster/deployment/versions.js';
 import { readTarget, readWal } from '../../targets/name-target.js';
 import type { Request } from '../request/request.js';
 import { checkedStack } from './edit-stack.js';
@@ -31,8 +35,6 @@ export interface Input {
   imported?: ImportedStack;
   /** The user's versions, as far as they are known. */
   running?: Running | undefined;
-  /** Only if one file is all of HAProxy's configuration; `imported.read.haproxy.files` has each. */
-  haproxyPath?: string | undefined;
   /** Only of a cluster that runs. */
   wal?: WalReport | undefined;
   /** Why a twin on this engine can have no virtual IP. */
@@ -84,10 +86,8 @@ async function readSources(options: InputOptions, sources: FoundSources['sources
   const rest = url === undefined ? undefined : restEndpoint(url, options);
   const hosts = options.paths ? undefined : await readTarget({ ...options, readWal });
   const imported = await importWithDefaults({ ...options, ...sources, rest, hosts });
-  const [only, second] = imported.read.haproxy?.files ?? [];
-  const haproxyPath = second || only?.folder !== undefined ? undefined : only?.path;
   const wal = rest ? await readWal(await discoverCluster(rest), []) : hosts?.wal;
-  return { stack: await parseImported(imported, options), imported, running: imported.running, haproxyPath, wal };
+  return { stack: await parseImported(imported, options), imported, running: imported.running, wal };
 }
 
 async function withReleases(stack: Stack, running: Running): Promise<Stack> {
@@ -105,4 +105,15 @@ function withoutMode({ replication, ...stack }: Stack): Stack {
 export function labelOf({ imported }: Input, node: string): string {
   if (!imported) return node;
   return imported.members.find((one) => one.node === node)?.name ?? node.replace('patroni', 'node ');
+}
+
+/** Returns the deployment of an import, or that which a stack file describes. */
+export function findDeployment({ imported, stack, stackFile, running }: Input): Deployment {
+  if (imported) return imported.deployment;
+  const yaml = stackFile && tryPyYaml(stackFile.text);
+  return readStackDeployment({
+    stack: stack as TwinPart,
+    releases: running,
+    locate: (path) => yaml && { path: stackFile.path, line: yaml.at(path).line },
+  });
 }

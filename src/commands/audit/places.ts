@@ -1,16 +1,17 @@
-import { fileLineOf } from '../../cluster/components/haproxy/deployment/files.js';
+import { findInstances } from '../../cluster/components/haproxy/deployment/load.js';
+import { locateTwinLine } from '../../cluster/components/haproxy/deployment/translate.js';
 import { lineOfSetting, listenerOf } from '../../cluster/components/haproxy/edit-file.js';
+import { findLine, spellPath } from '../../cluster/components/patroni/deployment/edit.js';
 import { usedDcsSection, valueAt } from '../../cluster/components/patroni/node-config.js';
 import { tryPyYaml } from '../../cluster/components/patroni/pyyaml.js';
 import { PATRONI_IN } from '../../cluster/components/patroni/versions.js';
 import { formatEdit, formatList } from '../../cluster/deployment/describe.js';
 import { UNIT_PATHS, type Edit, type Setting } from '../../cluster/deployment/edit.js';
-import { located } from '../../cluster/deployment/host-facts.js';
-import { findLine, spellPath } from '../../cluster/components/patroni/deployment/edit.js';
+import { formatHostLine } from '../../cluster/deployment/host-facts.js';
 import { shownPath } from '../../core/shown-path.js';
 import type { ImportedStack } from '../../targets/import/import-stack.js';
-import { parseProxy, pathsInStack } from './edit-stack.js';
-import { labelOf, type Input } from './input.js';
+import { pathsInStack } from './edit-stack.js';
+import { labelOf, type Input, findDeployment } from './input.js';
 
 export interface FileLine {
   path: string;
@@ -18,7 +19,8 @@ export interface FileLine {
 }
 
 /** Where the user has a setting, or the nearest line that could have it: "patroni.yml:12". */
-export function placeOf(input: Input, setting: Setting | Edit): string | null {
+export function placeOf(input: Input, named: Setting | Edit): string | null {
+  const setting = findProxyLine(input, named) ?? named;
   if (setting.of === 'hand') return null;
   if (setting.of === 'unit')
     return placeOf(input, { of: 'layout', path: `nodes.${setting.node}.${UNIT_PATHS[setting.key]}` });
@@ -30,8 +32,19 @@ export function placeOf(input: Input, setting: Setting | Edit): string | null {
         ? inSources(input, input.imported, setting)
         : inStackFile(input, setting);
   const hosts = input.imported?.read.hosts;
-  if (found && hosts) return located(`${found.path}:${found.line}`, hosts);
+  if (found && hosts) return formatHostLine(found);
   return found ? `${shownPath(found.path)}:${found.line}` : null;
+}
+
+/** Returns the line of a setting of HAProxy, or the user's line for one of a proxy in the twin. */
+function findProxyLine(input: Input, setting: Setting | Edit): Setting | undefined {
+  if (setting.of === 'proxy') {
+    const config = findInstances(findDeployment(input).haproxy, setting)[0]?.config;
+    return config?.locate(lineOfSetting(config.file, setting));
+  }
+  const [, number, line] = (setting.of === 'layout' && /^haproxy(\d*):(\d+)$/.exec(setting.path)) || [];
+  const proxy = line === undefined ? undefined : findDeployment(input).haproxy.instances[Number(number || 1) - 1];
+  return proxy && locateTwinLine(proxy, Number(line));
 }
 
 /** A setting as a noun in a sentence: "failsafe_mode". Undefined where only its line names it. */
@@ -59,7 +72,7 @@ export function nameSetting(input: Input, setting: Setting | Edit): string | und
 
 function inSources(
   input: Input,
-  { read: { dynamic, nodes, haproxy }, haproxyLines, legend }: ImportedStack,
+  { read: { dynamic, nodes }, legend }: ImportedStack,
   setting: Setting,
 ): FileLine | undefined {
   const [first] = nodes.values();
@@ -79,15 +92,10 @@ function inSources(
       return findLine(setting.node === undefined ? first : nodes.get(setting.node), setting.path);
     case 'dcs-members':
       return legend?.places['dcsNodes'] ?? findLine(first, [usedDcsSection(first?.values) ?? '', 'hosts']);
-    case 'layout': {
-      const line = haproxyLines[Number(setting.path.split('haproxy:')[1]) - 1];
-      return haproxy && line !== undefined ? fileLineOf(haproxy, line) : legend?.places[setting.path];
-    }
-    case 'proxy': {
-      const file = parseProxy(input.stack.haproxy ?? '');
-      const line = file && haproxyLines[lineOfSetting(file, setting) - 1];
-      return haproxy && line ? fileLineOf(haproxy, line) : undefined;
-    }
+    case 'layout':
+      return legend?.places[setting.path];
+    case 'proxy':
+      return undefined;
   }
 }
 
@@ -95,10 +103,6 @@ function inStackFile({ stackFile, stack }: Input, setting: Setting): FileLine | 
   const yaml = stackFile && tryPyYaml(stackFile.text);
   if (!yaml) return undefined;
   const { path } = stackFile;
-  const proxy = parseProxy(stack.haproxy ?? '');
-  if (setting.of === 'proxy' && proxy) return { path, line: yaml.at(['haproxy']).line + lineOfSetting(proxy, setting) };
-  if (setting.of === 'layout' && setting.path.startsWith('haproxy:'))
-    return { path, line: yaml.at(['haproxy']).line + Number(setting.path.split(':')[1]) };
   const [part, program, host, line] = setting.of === 'layout' ? setting.path.split('.') : [];
   const index = stack.programs?.findIndex((one) => one.program === program && one.host === host) ?? -1;
   if (part === 'programs' && index >= 0)
@@ -110,9 +114,14 @@ function inStackFile({ stackFile, stack }: Input, setting: Setting): FileLine | 
 /** "`failsafe_mode: true`", with where it goes unless that is the dynamic configuration. `nodes` replace its own. */
 export function describeEdit(input: Input, edit: Edit, nodes?: readonly string[]): string {
   const named = edit.of === 'dynamic' ? { ...edit, path: spellPath(versionOf(input), edit.path) } : edit;
-  const proxy = input.imported?.read.haproxy;
-  const port = edit.of === 'proxy' && proxy ? listenerOf(proxy, edit).port : undefined;
-  return formatEdit(named, (node) => formatList((nodes ?? [node]).map((one) => labelOf(input, one))), port);
+  if (edit.of !== 'proxy')
+    return formatEdit(named, (node) => formatList((nodes ?? [node]).map((one) => labelOf(input, one))));
+  const proxies = findInstances(findDeployment(input).haproxy, edit);
+  const port = input.imported && proxies[0] && listenerOf(proxies[0].config.file, edit).port;
+  const names = proxies.map(
+    ({ launch, host }) => launch.host?.name ?? (input.imported ? shownPath(launch.files[0]?.path ?? '') : host.value),
+  );
+  return formatEdit(edit, String, port) + (edit.hosts ? ` of ${formatList(names)}` : '');
 }
 
 /** The user's version of Patroni, or else the twin's. */

@@ -1,12 +1,12 @@
 import { patroniNodes, type StackNode } from '../../cluster/components/cluster.js';
-import { discoverCluster, type RunningCluster } from '../../cluster/components/patroni/discover.js';
 import { restOf } from '../../cluster/components/patroni/client.js';
+import { discoverCluster, type RunningCluster } from '../../cluster/components/patroni/discover.js';
+import { openDeployedFiles } from '../../cluster/deployment/file-system.js';
+import type { HostFile, NodeFacts, ProxyFacts } from '../../cluster/deployment/host-facts.js';
 import { WATCHDOG_DEVICE } from '../../cluster/topology/add-ons/watchdog.js';
 import { retry } from '../../core/wait.js';
-import type { HostFile, NodeFacts, ProxyFacts } from '../../cluster/deployment/host-facts.js';
 import { dynamicHbaOf, previewFile } from '../../targets/stack/rewrite.js';
 import { describeHost, listProxies, NODE, runOn, type Twin } from './twin.js';
-import { openDeployedFiles } from '../../cluster/deployment/file-system.js';
 
 /** A program's file on the twin, with its text after the change. */
 export interface TwinFile extends HostFile {
@@ -71,6 +71,14 @@ async function readNode(twin: Twin, node: StackNode): Promise<TwinReading['nodes
 
 async function readProxy(twin: Twin, node: StackNode): Promise<TwinReading['proxies'][number]> {
   const file = await readFile(twin, node);
-  const lines = file.text.split('\n').map((text, index) => ({ file, number: index + 1, text }));
-  return { ...file, file, lines, unit: 'haproxy', executable: 'haproxy', paths: [file.ownPath] };
+  const launch = { program: 'haproxy', env: [], fileSystem: openDeployedFiles([]) } as const;
+  return {
+    ...launch,
+    file,
+    files: [file],
+    host: { ...file.host, addresses: [] },
+    unit: 'haproxy',
+    executable: 'haproxy',
+    paths: [file.ownPath],
+  };
 }

@@ -3,8 +3,8 @@ import { basename, join } from 'node:path';
 import { createTwoFilesPatch } from 'diff';
 import { valueAt } from '../../cluster/components/patroni/node-config.js';
 import { tryPyYaml } from '../../cluster/components/patroni/pyyaml.js';
-import type { Operation, ScriptVariant } from '../../scenario/steps/operations.js';
 import { UNIT_PATHS, type Edit } from '../../cluster/deployment/edit.js';
+import type { Operation, ScriptVariant } from '../../scenario/steps/operations.js';
 import type { TwinFile, TwinReading } from './read-twin.js';
 import { describeMachine } from './script/machines.js';
 import { changesOnHosts, copyToHost } from './script/replacements.js';
@@ -47,8 +47,8 @@ export function prepareTwinSite(change: Twin['change'], reading: TwinReading, wo
   const files = writes
     .flatMap((kind) => reading[kind].map(({ file }) => file))
     .filter(({ text, after }) => text !== after);
-  // The commands of a patch copy one file to all proxies.
-  const canPatch = workstation.hasPatch && new Set(reading.proxies.map(({ text }) => text)).size < 2;
+  const proxyHosts = reading.proxies.map(({ host }) => host.name);
+  const isShared = new Set(reading.proxies.map(({ file }) => file.text + file.after)).size < 2;
   return {
     operations,
     stacks: change,
@@ -62,14 +62,15 @@ export function prepareTwinSite(change: Twin['change'], reading: TwinReading, wo
     control: { ...first, configPath: NODE.file },
     logins: [...workstation.logins, `${HERE}) sh -c "$line" ;;`, '*) false ;;'],
     hosts: source === 'hosts' ? reading : undefined,
-    proxies: { hosts: reading.proxies.map(({ host }) => host.name), paths: [PROXY_NODE.file] },
+    proxies: (isShared ? [undefined] : proxyHosts).map((host) => ({ host, paths: [PROXY_NODE.file] })),
+    proxyHosts,
     edits: members.flatMap((node) => listUnitEdits(change, node)),
     overwrites: operations
       .flatMap((one) => listWanted(one, reading))
       .map((one) => ({ ...one, audited: readAudited(one.key) })),
     readAudited,
-    ...(source !== 'hosts' && canPatch && files.length > 0
-      ? writePatch(files, workstation.directory)
+    ...(source !== 'hosts' && workstation.hasPatch && files.length > 0
+      ? writePatch(files, workstation.directory, isShared)
       : editInPlace(files, reading)),
     describeHandEdits: () => [],
     backup: BACKUP,
@@ -100,10 +101,17 @@ function editInPlace(files: readonly TwinFile[], reading: TwinReading): FileComm
   return { changed, patchCommand: null, copies: changesOnHosts(changed, reading) };
 }
 
-/** Writes the audited files and their patch, as an audit of files leaves them. */
-function writePatch(files: readonly TwinFile[], directory: string): FileCommands {
+/** Writes the audited files and their patch, as an audit of files leaves them. `isShared`: all proxies have one file. */
+function writePatch(files: readonly TwinFile[], directory: string, isShared: boolean): FileCommands {
   const byName = new Map(
-    files.map((file) => [file.ownPath === NODE.file ? `${file.host.name}.yml` : basename(file.ownPath), file]),
+    files.map((file) => [
+      file.ownPath === NODE.file
+        ? `${file.host.name}.yml`
+        : isShared
+          ? basename(file.ownPath)
+          : `${file.host.name}.cfg`,
+      file,
+    ]),
   );
   const changed = [...byName].map(([name, file]) => ({
     ...file,
@@ -121,7 +129,15 @@ function writePatch(files: readonly TwinFile[], directory: string): FileCommands
     changed,
     patchCommand: `patch --binary -p1 -d ${localWord(directory)} < ${localWord(patchPath)}`,
     copies: changed.map(({ path, ownPath, host }) =>
-      copyToHost({ file: path, path: ownPath, ...(ownPath === NODE.file && { host: host.name }) }, BACKUP),
+      copyToHost(
+        {
+          file: path,
+          path: ownPath,
+          isOfProxy: ownPath !== NODE.file,
+          ...((ownPath === NODE.file || !isShared) && { host: host.name }),
+        },
+        BACKUP,
+      ),
     ),
   };
 }

@@ -3,11 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { sectionsOf } from '../../cluster/components/haproxy/config-file.js';
+import { rewriteHaproxy } from '../../cluster/components/haproxy/deployment/file.js';
 import { writeAndReadListeners } from '../../cluster/components/haproxy/listeners.js';
-import { packageRoot } from '../../core/paths.js';
-import { scenarioFrom } from '../../scenario/file/load.js';
 import { haproxySettings } from '../../cluster/topology/custom-haproxy.js';
 import { topologyOf } from '../../cluster/topology/topology.js';
+import { packageRoot } from '../../core/paths.js';
+import { scenarioFrom } from '../../scenario/file/load.js';
 import { importStack, type Sources } from './import-stack.js';
 
 const sample = (name: string) => join(packageRoot(), 'src/targets/import/testing/samples', name);
@@ -82,14 +83,15 @@ describe('a haproxy.cfg of the user', () => {
     const { readUserText } = await import('../../core/user-text.js');
     const file = `${name}.haproxy.cfg`;
     const before = (await readUserText(sample(file), 'a file')).split('\n');
-    const { stack, haproxyLines } = await importStack({ haproxy: sample(file) });
+    const { stack, deployment } = await importStack({ haproxy: sample(file) });
+    const { lineNumbers } = rewriteHaproxy(deployment.haproxy.instances[0]!.config.placed!);
     const { haproxy = '', changes = [] } = stack;
     const after = sectionsOf(haproxy).flatMap(({ lines }) => lines);
     const fatesOf = (number: number) => changes.filter(({ at }) => at === `${file}:${number}`).map(({ why }) => why);
     const unlisted = sectionsOf(before.join('\n'))
       .filter(({ number }) => !fatesOf(number).some((why) => why.startsWith('left out')))
       .flatMap(({ lines }) => lines.filter(({ number }) => fatesOf(number).length === 0));
-    expect(after.map(({ number, words }) => ({ number: haproxyLines[number - 1], words }))).toEqual(
+    expect(after.map(({ number, words }) => ({ number: lineNumbers[number - 1], words }))).toEqual(
       expect.arrayContaining(unlisted),
     );
     expect(haproxy).not.toMatch(/#|\n\n\n/);

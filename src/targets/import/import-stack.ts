@@ -5,7 +5,12 @@ import { discoverCluster, type RunningCluster } from '../../cluster/components/p
 import type { SettingOverrides } from '../../cluster/components/settings.js';
 import { readEnvFile, type EnvEntry } from '../../cluster/deployment/env-file.js';
 import { openLocalFiles } from '../../cluster/deployment/file-system.js';
-import { located, withHostFacts, type HostFacts, type NodeFacts } from '../../cluster/deployment/host-facts.js';
+import {
+  withHostFacts,
+  type HostFacts,
+  type NodeFacts,
+  dropEnvironmentLines,
+} from '../../cluster/deployment/host-facts.js';
 import { loadDeployment, type Loading } from '../../cluster/deployment/load.js';
 import { Members } from '../../cluster/deployment/members.js';
 import type { LooseFiles } from '../../cluster/deployment/program-kind.js';
@@ -64,8 +69,6 @@ export interface ImportedStack {
   origins: Findings['origins'];
   legend?: Legend;
   running?: Running;
-  /** For each line of `stack.haproxy`, the number of the user's line, counted through all files. */
-  haproxyLines: number[];
   /** The sources as they were read, with their secrets. `nodes` is by the twin's names. */
   read: {
     dynamic: Section;
@@ -102,7 +105,7 @@ export async function importWithDefaults(sources: Sources, { refusesBroken = fal
   try {
     return await importSource(await readSource(sources, refusesBroken));
   } catch (error) {
-    if (error instanceof UsageError && sources.hosts) error.message = located(error.message, sources.hosts);
+    if (error instanceof UsageError && sources.hosts) error.message = dropEnvironmentLines(error.message);
     throw error;
   }
 }
@@ -154,11 +157,11 @@ export async function importSource(source: Source): Promise<ImportedStack> {
   const parts = PROGRAM_KINDS.map(({ translate }) => translate(deployment, findings));
   findings.refuseProblems();
   const { hosts, cluster, old } = source;
-  const { parsed, nodes, servers, patroni, etcd } = deployment;
+  const { parsed, nodes, patroni, etcd } = deployment;
   const texts = [
     parsed.patroni.texts ?? [],
     parsed.virtualIp.texts ?? [],
-    parsed.haproxy.haproxy?.files ?? [],
+    parsed.haproxy.proxies.flatMap(({ launch }) => launch.files),
     parsed.pgbouncer,
   ].flat();
   const found = [
@@ -196,7 +199,6 @@ export async function importSource(source: Source): Promise<ImportedStack> {
     running: nodes.releases,
     origins: findings.origins,
     legend: { names, places },
-    haproxyLines: servers.haproxyLines,
     read,
   };
 }

@@ -1,8 +1,9 @@
+import { exactPlace } from '../../cluster/components/haproxy/deployment/files.js';
+import { findInstances } from '../../cluster/components/haproxy/deployment/load.js';
+import { dropEnvironmentLines } from '../../cluster/deployment/host-facts.js';
 import { UsageError } from '../../core/errors.js';
 import type { Scenario } from '../../scenario/file/schema.js';
 import { parseStack } from '../../scenario/file/stack-file.js';
-import { exactPlace } from '../../cluster/components/haproxy/deployment/files.js';
-import { located } from '../../cluster/deployment/host-facts.js';
 import type { ImportedStack, Sources } from './import-stack.js';
 import { renderStack } from './write-stack.js';
 
@@ -23,7 +24,7 @@ export async function parseImported(imported: ImportedStack, sources: Sources): 
       return `${place}: ${withOwnNames(message)}`;
     });
     const all = [...new Set(problems)].join('\n');
-    throw new UsageError(imported.read.hosts ? located(all, imported.read.hosts) : all, { code: error.code });
+    throw new UsageError(dropEnvironmentLines(all), { code: error.code });
   }
 }
 
@@ -32,8 +33,7 @@ function placeOf(lines: readonly string[], message: string, imported: ImportedSt
   const keyOf = (line = ''): string => /[\w.]+/.exec(line)?.[0] ?? '';
   const key = message.includes('safety_margin') ? 'safety_margin' : keyOf(lines.at(-1));
   const part = keyOf(lines.findLast((line) => /^\w/.test(line)));
-  const finder = FINDERS[part];
-  if (finder) return finder(message, imported);
+  if (part === 'haproxy' || /\(haproxy\w+\)$/.test(message)) return placeInHaproxy(message, imported);
   const variable = imported.read.env.findLast(({ name }) => name === withOwnNames(key));
   if (variable) return `${variable.file}:${variable.line}:1`;
   const names = [withOwnNames(key), ...(withOwnNames(message).match(/\w+/g) ?? [])];
@@ -41,17 +41,18 @@ function placeOf(lines: readonly string[], message: string, imported: ImportedSt
   return `${origins[0]?.at ?? [sources.patroni, sources.showConfig].flat().find(Boolean) ?? 'GET /config'}: ${names[0]}`;
 }
 
-/** For the keys of a stack that hold a whole file. */
-const FINDERS: Readonly<Record<string, typeof placeInHaproxy>> = { haproxy: placeInHaproxy };
-
 function placeInHaproxy(message: string, imported: ImportedStack): string {
   const [, value = '\n', setting = ''] = /got (?:[A-Z]+ )?(.*) \((\w+)\)$/.exec(message) ?? [];
   const keyword = withOwnNames(setting);
-  const own = imported.stack.haproxy?.split('\n') ?? [];
-  const index = [`${keyword} ${value}`, ` ${keyword} `, value]
-    .map((words) => own.findIndex((line) => line.includes(words)))
-    .find((found) => found >= 0);
-  return `${exactPlace(imported.read.haproxy ?? { files: [] }, imported.haproxyLines[index ?? 0] ?? 1)}:1`;
+  const lines = findInstances(imported.deployment.haproxy).flatMap(({ config: { placed } }) =>
+    placed
+      ? placed.source.sections.flatMap((one) => one.lines.map((line) => ({ ...line, source: placed.source })))
+      : [],
+  );
+  const [found = lines[0]] = [`${keyword} ${value}`, ` ${keyword} `, value].flatMap((text) =>
+    lines.filter(({ words }) => ` ${words.join(' ')}`.includes(text)),
+  );
+  return `${found ? exactPlace(found.source, found.number) : 'haproxy.cfg'}:1`;
 }
 
 const OWN_NAMES: Readonly<Record<string, string>> = {

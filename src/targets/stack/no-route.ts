@@ -1,4 +1,3 @@
-import type Docker from 'dockerode';
 import { endpointOf, type Cluster, type StackNode } from '../../cluster/components/cluster.js';
 import { describeServers, isInService, isUndecided } from '../../cluster/components/haproxy/checked.js';
 import { haproxyServers, type ServerRow } from '../../cluster/components/haproxy/client.js';
@@ -7,13 +6,15 @@ import { listenersOfStack, type Listener } from '../../cluster/components/haprox
 import { serversOf } from '../../cluster/components/haproxy/servers.js';
 import { haproxyTimeMs } from '../../cluster/components/settings-table.js';
 import { observerTlsAt } from '../../cluster/components/tls.js';
+import { layoutSchema } from '../../cluster/topology/layout.js';
 import { messageOf } from '../../core/errors.js';
 import { queryOnce } from '../../core/postgres.js';
-import { lastLogLines } from '../../infra/docker/container-log.js';
 import type { ClusterProblem } from '../../history/no-cluster.js';
-import { layoutSchema } from '../../cluster/topology/layout.js';
+import { lastLogLines } from '../../infra/docker/container-log.js';
 import { containerIdOf } from '../../infra/remote/docker.js';
 import { variableOf } from './twin-environment.js';
+
+import type Docker from 'dockerode';
 
 type Twin = Omit<Cluster, 'versions'>;
 
@@ -25,6 +26,8 @@ interface Port {
   name: 'readWrite' | 'readOnly';
   listener: Listener;
   sections: ConfigSection[];
+  /** The name of its file in `ClusterProblem.setting`. */
+  fileName: string;
 }
 
 export const LOOK_EVERY_MS = 1000;
@@ -35,24 +38,30 @@ const ANSWER_MS = 5000;
 
 /** The looks that show a user's HAProxy which does not start, or which leads no client to a sound cluster. */
 export function proxyChecks(docker: Docker, cluster: Twin): ProxyCheck[] {
-  return cluster.nodes.flatMap((proxy) => {
-    if (!proxy.ports.has('stats')) return [];
-    const sections = sectionsOf(variableOf(cluster, cluster.topology, proxy.name, 'CHAOS_OWN_HAPROXY_CFG'));
+  const proxies = cluster.nodes.filter(({ ports }) => ports.has('stats'));
+  const texts = proxies.map(({ name }) => variableOf(cluster, cluster.topology, name, 'CHAOS_OWN_HAPROXY_CFG'));
+  return proxies.flatMap((proxy, index) => {
+    const sections = sectionsOf(texts[index] ?? '');
+    const fileName = texts[index] === texts[0] ? 'haproxy' : proxy.name;
     const { write, read } = listenersOfStack(sections) ?? {};
     if (!write || !read) return [];
-    const ports: Port[] = [{ proxy, sections, name: 'readWrite', listener: write }];
-    if (read.port !== write.port) ports.push({ proxy, sections, name: 'readOnly', listener: read });
-    return [() => refusedFile(docker, proxy), ...ports.map((port) => deadEnd(docker, cluster, port))];
+    const ports: Port[] = [{ proxy, sections, fileName, name: 'readWrite', listener: write }];
+    if (read.port !== write.port) ports.push({ proxy, sections, fileName, name: 'readOnly', listener: read });
+    return [() => refusedFile(docker, proxy, fileName), ...ports.map((port) => deadEnd(docker, cluster, port))];
   });
 }
 
-async function refusedFile(docker: Docker, { name, ref }: StackNode): Promise<ClusterProblem | undefined> {
+async function refusedFile(
+  docker: Docker,
+  { name, ref }: StackNode,
+  fileName: string,
+): Promise<ClusterProblem | undefined> {
   const lines = await lastLogLines(docker, containerIdOf({ ref }), 50);
   if (!lines.some((line) => /errors?\S* found in configuration/i.test(line))) return undefined;
   const logLine = lines.find((line) => line.includes('[ALERT]')) ?? '';
   const [, number] = /haproxy\.cfg\S*?:(\d+)/.exec(logLine) ?? [];
   const text = 'HAProxy does not start with its file';
-  return { node: name, text, logLine, ...(number !== undefined && { setting: `haproxy:${number}` }) };
+  return { node: name, text, logLine, ...(number !== undefined && { setting: `${fileName}:${number}` }) };
 }
 
 /** A port that turns every client away, although HAProxy has had clear answers to two checks of each server. */
@@ -128,7 +137,7 @@ function httpModeOf({
 
 function explain(
   cluster: Twin,
-  { name, listener, sections }: Port,
+  { name, listener, sections, fileName }: Port,
   leader: string,
   rows: readonly ServerRow[],
 ): Pick<ClusterProblem, 'text' | 'setting' | 'sign'> {
@@ -138,19 +147,19 @@ function explain(
     return {
       text: `port ${port} of HAProxy speaks HTTP, not PostgreSQL`,
       sign: 'speaks-http',
-      setting: `haproxy:${http.number}`,
+      setting: `${fileName}:${http.number}`,
     };
   if (name === 'readOnly')
     return {
       text: `port ${port} of HAProxy leads to no node (${describeServers(rows)})`,
       sign: 'read-dead-end',
-      setting: `haproxy:${back.number}`,
+      setting: `${fileName}:${back.number}`,
     };
   const own = servers.find(({ host }) => cluster.nodes.some((node) => node.name === leader && node.ip === host));
   if (!own) {
     const stray = servers.find(({ host }) => !cluster.nodes.some(({ ip }) => ip === host));
     const text = `port ${port} of HAProxy has no server for the leader ${leader}`;
-    return { text, sign: 'write-dead-end', setting: `haproxy:${stray?.line ?? back.number}` };
+    return { text, sign: 'write-dead-end', setting: `${fileName}:${stray?.line ?? back.number}` };
   }
   const node = layoutSchema.parse(cluster.topology.twin?.layout).nodes[leader];
   const hidden = (['rest', 'postgres'] as const).find((key) =>
@@ -159,7 +168,7 @@ function explain(
   return {
     text: `port ${port} of HAProxy does not lead to the leader ${leader} (${describeServers(rows)})`,
     sign: 'write-dead-end',
-    setting: hidden ? `nodes.${leader}.${hidden}.listens` : `haproxy:${own.line}`,
+    setting: hidden ? `nodes.${leader}.${hidden}.listens` : `${fileName}:${own.line}`,
   };
 }
 

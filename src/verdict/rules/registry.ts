@@ -1,5 +1,4 @@
 import { FROZEN_CONNECTIONS, KNOWN_BUGS } from '../../cluster/components/known-bugs/table.js';
-import { promisesOf, type Promises } from './promises.js';
 import { onEveryPort } from './every-port.js';
 import { notListening, wrongAddress } from './kinds/addresses.js';
 import { archiveOnMember } from './kinds/archive-on-member.js';
@@ -7,13 +6,13 @@ import { asynchronous, notStrict, syncCount } from './kinds/asynchronous.js';
 import { delayedCandidate, failoverLag } from './kinds/candidates.js';
 import { DCS_RULES } from './kinds/dcs-members.js';
 import { noFsync, noFullPageWrites } from './kinds/durability.js';
+import { frozenConnections } from './kinds/frozen-connections.js';
 import { HBA_RULES } from './kinds/hba-refuses.js';
 import { duplicateName, twoClusters } from './kinds/identity.js';
 import { bootstrapDiffers, ignoredSettings } from './kinds/ignored-settings.js';
 import { WAL_RULES } from './kinds/kept-wal.js';
-import { failsafeRefused, loginsDiffer, restLoginsDiffer } from './kinds/logins.js';
-import { frozenConnections } from './kinds/frozen-connections.js';
 import { knownBug } from './kinds/known-bugs.js';
+import { failsafeRefused, loginsDiffer, restLoginsDiffer } from './kinds/logins.js';
 import { lostSlots, stalledSlots } from './kinds/lost-slots.js';
 import { brokenWatchdog, clockOffset, cutFromDcs, replayBacklog } from './kinds/members.js';
 import { misreadValues } from './kinds/misread-values.js';
@@ -24,7 +23,8 @@ import { noShutdownSessions } from './kinds/no-shutdown-sessions.js';
 import { noSuccessor } from './kinds/no-successor.js';
 import { nodesOnOneHost } from './kinds/nodes-on-one-host.js';
 import { paused } from './kinds/paused.js';
-import { proxyMaxconn, proxyMode, shortProxyTimeouts } from './kinds/proxy-options.js';
+import { POD_RULES } from './kinds/pods.js';
+import { proxyMaxconn, proxyMode, proxyProtocol, shortProxyTimeouts } from './kinds/proxy-options.js';
 import { wrongServers } from './kinds/proxy-servers.js';
 import { recentFailsafe } from './kinds/recent-failsafe.js';
 import { nostreamWithoutArchive, REPLICATEFROM_RULES } from './kinds/replicatefrom.js';
@@ -34,19 +34,19 @@ import { singleReadReplica } from './kinds/single-read-replica.js';
 import { slowCrashRecovery } from './kinds/slow-crash-recovery.js';
 import { slowFailover } from './kinds/slow-failover.js';
 import { socketInDataDir } from './kinds/socket-in-data-dir.js';
+import { noSpareStandby } from './kinds/standby-names.js';
 import { storedTimers } from './kinds/stored-timers.js';
 import { strictNosync } from './kinds/strict-nosync.js';
-import { noSpareStandby } from './kinds/standby-names.js';
 import { strictTwoNodes } from './kinds/strict-two-nodes.js';
 import { UNAVOIDABLE } from './kinds/unavoidable.js';
 import { unfencedLeader } from './kinds/unfenced-leader.js';
 import { UNIT_RULES } from './kinds/units.js';
 import { WAL_TROUBLE_RULES } from './kinds/wal-troubles.js';
-import { onTheWay, wayRule } from './kinds/way.js';
 import { earlyWatchdog, lateWatchdog } from './kinds/watchdog-margin.js';
+import { onTheWay, wayRule } from './kinds/way.js';
 import { deadReadPort, writesToReplicas } from './kinds/writes-to-replicas.js';
+import { promisesOf, type Promises } from './promises.js';
 import type { HarmKind, Hazard, Problem, Subject, Warning } from './rule.js';
-import { POD_RULES } from './kinds/pods.js';
 
 /** In the order in which their fixes are made, and in which warnings of one severity are shown. */
 export const PROBLEMS: readonly Problem[] = [
@@ -78,6 +78,7 @@ export const PROBLEMS: readonly Problem[] = [
   noFullPageWrites,
   noFsync,
   onEveryPort(proxyMode),
+  onEveryPort(proxyProtocol),
   ...REST_CALLER_RULES,
   onTheWay(onEveryPort(writesToReplicas, 'write')),
   onTheWay(onEveryPort(wrongServers('write'))),

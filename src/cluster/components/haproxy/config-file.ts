@@ -51,7 +51,27 @@ function wordsOf(line: string, section: ConfigSection | undefined): string[] {
   return (tokens[0] === 'tcp-check' ? tokens.map(withLineEnds) : tokens).map(unquoted);
 }
 
+const MOST_TEXTS = 64;
+const parsedTexts = new Map<string, ConfigSection[]>();
+
+/** Parses a text. Callers share the result for a recent text, and must not change it. */
 export function sectionsOf(text: string): ConfigSection[] {
+  const sections = parsedTexts.get(text) ?? parseSections(text);
+  if (parsedTexts.size > MOST_TEXTS) parsedTexts.clear();
+  parsedTexts.set(text, sections);
+  return sections;
+}
+
+/** Makes a function of a parsed file compute its result once. */
+export function cacheByFile<File extends object, Result>(compute: (file: File) => Result): (file: File) => Result {
+  const results = new WeakMap<File, Result>();
+  return (file) => {
+    if (!results.has(file)) results.set(file, compute(file));
+    return results.get(file) as Result;
+  };
+}
+
+function parseSections(text: string): ConfigSection[] {
   const sections: ConfigSection[] = [];
   for (const [index, line] of text.split(/\r?\n/).entries()) {
     const words = wordsOf(line, sections.at(-1));

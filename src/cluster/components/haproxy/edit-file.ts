@@ -1,7 +1,22 @@
 import { UsageError } from '../../../core/errors.js';
-import { after, checkOptionIn, scopeOf, valuesOf, type ConfigLine, type ConfigSection } from './config-file.js';
+import {
+  after,
+  checkOptionIn,
+  scopeOf,
+  sectionsOf,
+  valuesOf,
+  type ConfigLine,
+  type ConfigSection,
+} from './config-file.js';
 import { checkIn, checkScopeOf } from './health-check.js';
-import { otherName, type AllListeners, type Listener, type WriteAndReadListeners } from './listeners.js';
+import {
+  listenersOfStack,
+  otherListeners,
+  otherName,
+  type AllListeners,
+  type Listener,
+  type WriteAndReadListeners,
+} from './listeners.js';
 import { serversOf } from './servers.js';
 
 const SERVER_OPTIONS = ['on-marked-down', 'inter', 'fastinter', 'downinter', 'fall', 'maxconn', 'port'] as const;
@@ -11,6 +26,8 @@ type Directive = 'mode' | 'filter' | `timeout ${'client' | 'server' | 'connect' 
 export interface PortName {
   port: keyof WriteAndReadListeners;
   side?: string | undefined;
+  /** The hosts whose HAProxy is meant. By default it is that of all. */
+  hosts?: readonly string[] | undefined;
 }
 
 /** The health check of a port, an option of all its servers, a line of its section, or a whole server. */
@@ -32,6 +49,13 @@ export interface ProxyEdit extends ProxySetting {
 
 export interface ParsedFile extends AllListeners {
   sections: readonly ConfigSection[];
+}
+
+/** Reads the haproxy.cfg of a stack. Undefined: no port leads to a leader. */
+export function readStackFile(text = ''): ParsedFile | undefined {
+  const sections = sectionsOf(text);
+  const listeners = listenersOfStack(sections);
+  return listeners ? { sections, ...listeners, others: otherListeners(sections, listeners) } : undefined;
 }
 
 const TABLE_NAMES: Partial<Record<ProxySetting['option'], string>> = {
@@ -156,13 +180,13 @@ function lineFor({ option, value }: ProxyEdit): string {
   return `${isOfServers(option) ? 'default-server ' : ''}${option} ${value}`;
 }
 
-/** The lines of a file with one setting changed, for that port alone. Ask `isInForce` afterwards. */
+/** Changes one setting, for that port alone. A new line shares the item of its neighbour. Ask `isInForce` afterwards. */
 export function withSetting(lines: readonly string[], file: ParsedFile, edit: ProxyEdit): string[] {
   const edited = [...lines];
   for (const section of sectionsWith(file, edit))
     for (const [line, pattern, now] of replacementsIn(section, file, edit))
       if (line) edited[line.number - 1] = (edited[line.number - 1] ?? '').replace(pattern, now);
-  return edited.join('\n').split('\n');
+  return edited;
 }
 
 type Replacement = [line: ConfigLine | undefined, pattern: RegExp, now: (found: string) => string];

@@ -1,4 +1,4 @@
-import { scopeOf, valuesOf, type ConfigSection } from './config-file.js';
+import { cacheByFile, scopeOf, valuesOf, type ConfigSection } from './config-file.js';
 import { acceptsLeaderOnly, checkOf, hasUnreadCheck, NO_HTTP_CHECK, passedBy } from './health-check.js';
 import { backendNamed, checkedBy, isSameNode, serversOf, splitAddress, type Server } from './servers.js';
 import { usualBackend } from './usual-backend.js';
@@ -39,7 +39,7 @@ export function otherName(name: string): string {
   return Object.values<string>(STACK_NAMES).includes(name) ? `${name}_other` : name;
 }
 
-const READ_NAME = /replica|standby|slave|read(?!.?write)|(\b|_)ro\b/i;
+export const READ_NAME = /replica|standby|slave|read(?!.?write)|(\b|_)ro\b/i;
 /** Only the end of a name counts, since its start is often the name of the cluster. */
 const WRITE_NAME = /(^|[^a-z])(primary|master|leader|write[sr]?|rw)([-_](direct|pool\w*|pgbouncer|\d+))?$/i;
 
@@ -82,11 +82,11 @@ export function listenersOf(all: readonly ConfigSection[]): Listener[] {
   return allListeners(all).filter((listener) => isDatabase(listener, all));
 }
 
-function allListeners(all: readonly ConfigSection[]): Listener[] {
-  return all
+const allListeners = cacheByFile((all: readonly ConfigSection[]): Listener[] =>
+  all
     .filter((front) => ['listen', 'frontend'].includes(front.kind) && valuesOf([front], 'disabled').length === 0)
-    .flatMap((front) => listenerAt(front, all) ?? []);
-}
+    .flatMap((front) => listenerAt(front, all) ?? []),
+);
 
 /** The ways in that lead to a leader. Any service may be asked for "/", so surer signs of Patroni are preferred. */
 export function writeListenersOf(all: readonly ConfigSection[]): Listener[] {
@@ -190,7 +190,7 @@ export function intendedListeners(
 }
 
 /** The same for the file of a stack. `import` has chosen them and given them their names, and that choice holds. */
-export function listenersOfStack(all: readonly ConfigSection[]): WriteAndReadListeners | null {
+export const listenersOfStack = cacheByFile((all: readonly ConfigSection[]): WriteAndReadListeners | null => {
   const [write, read] = [STACK_NAMES.write, STACK_NAMES.read].map((name) => {
     const back = backendNamed(name, all);
     const fronts = all.filter((one) => boundPorts(one).length > 0);
@@ -198,4 +198,4 @@ export function listenersOfStack(all: readonly ConfigSection[]): WriteAndReadLis
     return front && back && listenerAt(front, all, back);
   });
   return write ? { write, read: read ?? write } : writeAndReadListeners(all);
-}
+});

@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import { after, connectIn, scopeOf, scopeOfCheck, type ConfigSection } from './config-file.js';
+import { after, cacheByFile, connectIn, scopeOf, scopeOfCheck, type ConfigSection } from './config-file.js';
 
 export interface Server {
   name: string;
@@ -17,6 +17,14 @@ const MOST_SLOTS = 100;
 
 /** The servers of a section, with one for each slot of a `server-template`. */
 export function serversOf(section: ConfigSection, all: readonly ConfigSection[]): Server[] {
+  return cachedServers(all)(section);
+}
+
+const cachedServers = cacheByFile((all: readonly ConfigSection[]) =>
+  cacheByFile((one: ConfigSection) => parseServers(one, all)),
+);
+
+function parseServers(section: ConfigSection, all: readonly ConfigSection[]): Server[] {
   const scope = scopeOf(section, all);
   const defaults = scope.flatMap(({ lines }) => lines.filter(({ words }) => words[0] === 'default-server')).reverse();
   return section.lines.flatMap(({ number, words: [keyword, name = '', ...rest] }) => {
@@ -59,4 +67,9 @@ export function backendNamed(name: string | undefined, all: readonly ConfigSecti
 export function checkedBy(section: ConfigSection, all: readonly ConfigSection[]): ConfigSection {
   const tracked = after(serversOf(section, all)[0]?.options ?? [], 'track') ?? '';
   return backendNamed(/^(.*)\//.exec(tracked)?.[1], all) ?? section;
+}
+
+/** Whether the strongest of a server's options that speaks of a switch turns it on. */
+export function isOn({ options }: Server, on: string, off = `no-${on}`): boolean {
+  return options.find((word) => word === on || word === off) === on;
 }

@@ -36,19 +36,15 @@ function checksWithTls({ options }: Server): boolean {
   return said('ssl') === 'ssl' && !options.includes('port') && !options.includes('addr');
 }
 
-const PLAIN = ' no-check-ssl';
-
-/** Marks a file whose checks lack the TLS that the REST API demands, so that `withTlsChecks` keeps that mistake. */
-export function withPlainChecks(text: string): string {
-  return text.replaceAll(/^\s*server .*/gm, (line) => (/ check-ssl\b/.test(line) ? line : line + PLAIN));
-}
+/** Marks a server whose check lacks the TLS that the REST API demands, so that `withTlsChecks` keeps that mistake. */
+export const PLAIN = 'no-check-ssl';
 
 /** A haproxy.cfg in which all HTTP checks use TLS. Lines keep their numbers. `verify`: for those that had none. */
 export function withTlsChecks(text: string, verify: string): string {
   const all = sectionsOf(text);
   const added = new Map<number, string>();
   for (const section of all.filter((one) => checkIn(scopeOf(one, all)) !== undefined && !checkTlsOf(one, all))) {
-    if (section.lines.some(({ words }) => words[0] === 'server' && words.includes(PLAIN.trim()))) continue;
+    if (section.lines.some(({ words }) => words[0] === 'server' && words.includes(PLAIN))) continue;
     for (const { line } of serversOf(section, all)) added.set(line, `check-ssl ${verify}`);
     for (const { number, words } of section.lines)
       if (/^(http|tcp)-check$/.test(words[0] ?? '') && words[1] === 'connect' && !words.includes('ssl'))

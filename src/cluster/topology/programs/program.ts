@@ -24,7 +24,9 @@ export const programSchema = z.strictObject({
   file: z
     .string()
     .optional()
-    .describe("Its file, with addresses such as patroni1.twin and vip1.twin. HAProxy's is the stack's `haproxy`."),
+    .describe(
+      "Its file, with addresses such as patroni1.twin and vip1.twin. HAProxy's default is the stack's `haproxy`.",
+    ),
   checks: z
     .record(z.string(), checkSchema)
     .optional()

@@ -1,12 +1,12 @@
+import { readStackFile } from '../../../cluster/components/haproxy/edit-file.js';
 import { NO_HTTP_CHECK } from '../../../cluster/components/haproxy/health-check.js';
 import { useOf, type Listener } from '../../../cluster/components/haproxy/listeners.js';
 import { usedDcsSection } from '../../../cluster/components/patroni/node-config.js';
 import { programsOnHostOf, CLOSED_PORT, type Address, type NodeLayout } from '../../../cluster/topology/layout.js';
 import type { Warning } from '../../../verdict/rules/rule.js';
-import { listDifferences } from '../untested.js';
 import { assumptionsOf } from '../assumptions.js';
-import { parseProxy } from '../edit-stack.js';
 import { labelOf, type Input } from '../input.js';
+import { listDifferences } from '../untested.js';
 import { addressEntries, hopsOf, poolerEntries, type Entry, type Hop } from './way.js';
 
 /** `isOdd` marks what differs from a sound cluster. Whether it does harm is for the rules and drills to say. */
@@ -138,7 +138,7 @@ function entriesOf(input: Input, hostOf: (program: string) => string): ClusterEn
       ]),
     ),
   });
-  const { write, read, others = [] } = parseProxy(haproxy) ?? {};
+  const { write, read, others = [] } = readStackFile(haproxy) ?? {};
   const drawn = ({ hosts, ...one }: Entry): ClusterEntry => ({ ...one, targets: hosts.map((host) => target(host)) });
   const poolers = poolerEntries(input);
   if (pgbouncer && poolers.length === 0)

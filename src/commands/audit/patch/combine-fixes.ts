@@ -130,7 +130,7 @@ function withLongerOutage(fix: Fix, before: readonly Warning[], after: readonly 
 }
 
 function keyOf({ value: _value, ...setting }: Edit): string {
-  return JSON.stringify({ ...setting, inLayout: undefined, inTwin: undefined, form: undefined, isRestated: undefined });
+  return JSON.stringify({ ...setting, inLayout: undefined, form: undefined, isRestated: undefined });
 }
 
 /** A new server is a copy of one in the user's file, so it has to be there before the options of all change. */

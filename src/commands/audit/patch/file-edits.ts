@@ -1,19 +1,19 @@
 import { isDeepStrictEqual } from 'node:util';
 import { sectionsOf } from '../../../cluster/components/haproxy/config-file.js';
+import { parseEdited } from '../../../cluster/components/haproxy/deployment/edit.js';
+import { findInstances } from '../../../cluster/components/haproxy/deployment/load.js';
+import type { HaproxySource } from '../../../cluster/components/haproxy/deployment/source.js';
 import { isInForce, listenerOf, withSetting } from '../../../cluster/components/haproxy/edit-file.js';
 import { checkOf } from '../../../cluster/components/haproxy/health-check.js';
-import { UsageError } from '../../../core/errors.js';
-import { shownPath } from '../../../core/shown-path.js';
-import { variablesOf } from '../../../cluster/deployment/env-file.js';
-import type { HaproxyText } from '../../../cluster/components/haproxy/deployment/files.js';
-import { parseHaproxy } from '../../../cluster/components/haproxy/deployment/source.js';
-import { located } from '../../../cluster/deployment/host-facts.js';
-import type { ImportedStack } from '../../../targets/import/import-stack.js';
+import { findLine, listAssignments, type Assignment } from '../../../cluster/components/patroni/deployment/edit.js';
 import { parse } from '../../../cluster/components/patroni/deployment/source.js';
 import { formatList } from '../../../cluster/deployment/describe.js';
 import type { Edit } from '../../../cluster/deployment/edit.js';
+import { formatHostLine } from '../../../cluster/deployment/host-facts.js';
+import { UsageError } from '../../../core/errors.js';
+import { shownPath } from '../../../core/shown-path.js';
+import type { ImportedStack } from '../../../targets/import/import-stack.js';
 import type { Input } from '../input.js';
-import { findLine, listAssignments, type Assignment } from '../../../cluster/components/patroni/deployment/edit.js';
 import { describeEdit, placeOf } from '../places.js';
 import { withoutYamlKey, withYamlValue } from './edit-yaml.js';
 import { describeSetting, generatorOf, type Generator } from './generators.js';
@@ -48,7 +48,7 @@ const NOT_PLAIN = 'the line may hold a secret, or is not written plainly';
 export function editFiles(input: Input, edits: readonly Edit[]): FileEdits {
   const { imported } = input;
   const hosts = imported?.read.hosts;
-  const texts = hosts && [...hosts.nodes.flatMap((node) => node.files), ...hosts.proxies];
+  const texts = hosts && [...hosts.nodes, ...hosts.proxies].flatMap((one) => one.files);
   const files = new PatchedFiles(
     texts && new Map(texts.map(({ path, text }) => [path, text])),
     imported?.source.launches.flatMap((one) => one.files),
@@ -97,7 +97,7 @@ function editNode(
   const { nodes = new Map<string, never>(), hosts } = input.imported?.read ?? {};
   const place = findLine(nodes.get(node), path);
   if (!place) return { why: 'wherever the file was not audited' };
-  const at = hosts ? located(`${place.path}:${place.line}`, hosts) : `${shownPath(place.path)}:${place.line}`;
+  const at = hosts ? formatHostLine(place) : `${shownPath(place.path)}:${place.line}`;
   const variable = variableFor(input, node, path);
   if (variable) return { at, why: `it is set by \`${variable}\`, which Patroni reads only when it starts` };
   const generator = files.findRenderer(place.path) ?? generatorOf(files.textOf(place.path) ?? '');
@@ -123,59 +123,36 @@ function editProxies(
   input: Input & { imported: ImportedStack },
   edit: Edit & { of: 'proxy' },
 ): Leftover[] {
-  const { hosts, haproxy } = input.imported.read;
-  const at = placeOf(input, edit);
-  if (!haproxy) return [{ edit, at }];
-  const proxies =
-    hosts?.proxies.map((one) => ({
-      paths: [one.path],
-      texts: [...new Set(one.lines.map(({ file }) => file.text))],
-      where: at?.startsWith(`${one.host.name}:`) ? at : (one.lines[0]?.file.path ?? one.host.name),
-    })) ?? withCopies(input, haproxy.files, at);
-  return proxies.flatMap(({ paths, texts, where }): Leftover[] => {
-    const { front, back } = listenerOf(haproxy, edit);
+  const proxies = findInstances(input.imported.deployment.haproxy, edit).filter(({ isCopy }) => !isCopy);
+  if (proxies.length === 0) return [{ edit, at: null }];
+  return proxies.flatMap(({ host, launch, config: { file, placed } }): Leftover[] => {
+    const at = placeOf(input, { ...edit, hosts: [host.value] });
+    const { front, back } = listenerOf(file, edit);
     const hasPort = (text: string): boolean =>
       sectionsOf(text).some(({ kind, name }) => [front, back].some((one) => one.kind === kind && one.name === name));
-    const [generator = files.findRenderer(paths[0] ?? '')] = (texts.length > 1 ? texts.filter(hasPort) : texts).flatMap(
-      (text) => generatorOf(text) ?? [],
+    const [generator] = launch.files.flatMap(
+      ({ path, text }) =>
+        files.findRenderer(path) ?? (((launch.files.length === 1 || hasPort(text)) && generatorOf(text)) || []),
     );
-    if (generator) return [{ edit, at: where, generator }];
-    const isMade = files.editJoined(paths, (lines) => editedProxy(lines, edit, input.imported));
-    return isMade ? [] : [{ edit, at: where, why: NOT_PLAIN }];
+    if (generator) return [{ edit, at, generator }];
+    const isMade = files.editJoined(
+      launch.files.map(({ path }) => path),
+      (lines) => placed && editedProxy(lines, edit, placed.source),
+    );
+    return isMade ? [] : [{ edit, at, why: NOT_PLAIN }];
   });
-}
-
-/** HAProxy's files, and the same with each copy in the place of its original, so that copies stay equal. */
-function withCopies({ files: list }: Input, files: readonly HaproxyText[], at: string | null) {
-  const [paths, texts] = [files.map(({ path }) => path), files.map(({ text }) => text)];
-  const copies = (list?.taken ?? []).filter(({ copyOf }) => paths.some((path) => path === copyOf));
-  return [
-    { paths, texts, where: at },
-    ...copies.map(({ path, copyOf }) => ({
-      paths: paths.map((one) => (one === copyOf ? path : one)),
-      texts,
-      where: shownPath(path),
-    })),
-  ];
 }
 
 function editedProxy(
   lines: readonly string[],
   edit: Edit & { of: 'proxy' },
-  { read: { env, haproxy }, stack, running }: ImportedStack,
+  source: HaproxySource,
 ): string[] | undefined {
-  const reading = {
-    keepsBroken: true,
-    release: running?.haproxy,
-    // After an earlier edit, another section may look like one of these ports.
-    via: haproxy && [haproxy.write.front.name, haproxy.read.front.name],
-    postgresPorts: haproxy?.write.servers.flatMap(({ port }) => port ?? []) ?? [],
-    isStandbyCluster: stack.layout?.isStandbyCluster ?? false,
-  };
-  const read = (from: readonly string[]): ReturnType<typeof parseHaproxy> =>
-    parseHaproxy(from.join('\n'), '', variablesOf(env), reading);
+  const read = (from: readonly string[]): HaproxySource => parseEdited(source, [{ path: '', text: from.join('\n') }]);
   try {
     const before = read(lines);
+    // Proxies may share a file.
+    if (isInForce(before, edit) && !isInForce(source, edit)) return [...lines];
     const edited = withSetting(lines, before, edit);
     const after = read(edited);
     // Several ports may name one `healthcheck` section.

@@ -1,5 +1,7 @@
 import { basename, dirname, resolve } from 'node:path';
+import type { HaproxyText } from '../../../cluster/components/haproxy/deployment/files.js';
 import { copyToHost, type Replacement } from '../../../run/change/script/replacements.js';
+import { PROXY } from '../../../run/change/script/shell.js';
 import { labelOf, type Input } from '../input.js';
 import { filesOf } from '../patch/node-files.js';
 import { realPathOf, type PatchedFiles } from '../patch/patched-files.js';
@@ -32,16 +34,34 @@ export function configPathOf(input: Input): string {
   return first && second ? dirname(first.path) : (first?.path ?? PATRONI_YML);
 }
 
-/** HAProxy's files in its order. The first is its main file, unless that was found in a folder. */
-export function proxyPaths({ imported }: Input): { file?: string; path: string }[] {
-  const files = imported?.read.haproxy?.files ?? [];
+/** Returns each proxy with its files. Where all have the same ones, the operator lists the hosts. */
+export function listProxies(input: Input): { host?: string; files: ReturnType<typeof guessProxyPaths> }[] {
+  const all = (input.imported?.deployment.haproxy.instances ?? []).map(
+    ({ host: { value, origin }, launch }, index, others) => {
+      const isOnNode = origin.kind === 'stated' && value.startsWith('patroni');
+      const unnamed = others
+        .slice(0, index)
+        .filter(({ host }) => host.origin.kind !== 'stated' || !host.value.startsWith('patroni'));
+      return {
+        host: isOnNode ? hostOf(input, value) : `${PROXY}${unnamed.length + 1}`,
+        files: guessProxyPaths(launch.files),
+      };
+    },
+  );
+  return new Set(all.map(({ files }) => JSON.stringify(files))).size > 1
+    ? all
+    : [{ files: all[0]?.files ?? guessProxyPaths([]) }];
+}
+
+/** The first file is HAProxy's main one, unless it was found in a folder. */
+function guessProxyPaths(files: readonly HaproxyText[]): { file?: string; path: string }[] {
   const main = files[0]?.folder === undefined ? files[0]?.path : undefined;
-  const paths = files.map(({ path: file }) => {
+  const paths = files.map(({ path: file, deployedAt }) => {
     const folder = dirname(resolve(file));
     const isBeside =
       basename(folder) === basename(dirname(HAPROXY_CFG)) || (main !== undefined && folder === dirname(resolve(main)));
     const usual = `${dirname(HAPROXY_CFG)}/${isBeside ? '' : `${basename(folder)}/`}${basename(file)}`;
-    return { file, path: likelyPath(file, file === main ? HAPROXY_CFG : usual) };
+    return { file, path: deployedAt ?? likelyPath(file, file === main ? HAPROXY_CFG : usual) };
   });
   return paths.length > 0 ? paths : [{ path: HAPROXY_CFG }];
 }
@@ -60,7 +80,9 @@ export function copiesOf(input: Input, files: PatchedFiles, backup: string): Rep
   const patched = files.changed().map(({ path }) => path);
   return [
     ...nodes.flatMap((node) => nodePaths(input, node).map((one) => ({ ...one, host: hostOf(input, node) }))),
-    ...proxyPaths(input).flatMap(({ file, path }) => (file ? { file, path } : [])),
+    ...listProxies(input).flatMap(({ host, files: own }) =>
+      own.flatMap(({ file, path }) => (file ? { file, path, host, isOfProxy: true } : [])),
+    ),
   ]
     .filter(({ file }) => patched.includes(realPathOf(file)))
     .map((copy) => copyToHost({ ...copy, realFile: realPathOf(copy.file) }, backup));

@@ -1,21 +1,22 @@
 import { dirname, join } from 'node:path';
+import type { HostAccess } from '../../../cluster/deployment/host-facts.js';
 import { shellQuoted } from '../../../core/shell.js';
+import { shownPath } from '../../../core/shown-path.js';
 import { describeMachine, type Machine } from '../../../run/change/script/machines.js';
 import { changesOnHosts, type Replacement } from '../../../run/change/script/replacements.js';
 import { parseRestAccess, type RestAccess } from '../../../run/change/script/rest-access.js';
 import { HERE, PROXY, words } from '../../../run/change/script/shell.js';
 import type { Site } from '../../../run/change/script/site.js';
 import type { ScriptVariant } from '../../../scenario/steps/operations.js';
-import type { HostAccess } from '../../../cluster/deployment/host-facts.js';
+import { identifyCluster } from '../identity.js';
 import { labelOf, type Input } from '../input.js';
 import type { FileEdits } from '../patch/file-edits.js';
 import { auditedValue, overwritesOf } from '../patch/live-values.js';
 import type { PatchedFiles } from '../patch/patched-files.js';
 import type { Plan } from '../plan.js';
 import type { Change } from './change.js';
-import { configPathOf, copiesOf, hostOf, proxyPaths } from './copies.js';
+import { configPathOf, copiesOf, hostOf, listProxies } from './copies.js';
 import { describeHandEdits, findPart } from './hand-edits.js';
-import { identifyCluster } from '../identity.js';
 
 /** The user's cluster, as the printed runbook names and reaches it. */
 export function describeUsersSite(
@@ -38,7 +39,12 @@ export function describeUsersSite(
     control: findControl(input),
     logins: loginArms(input, machines),
     hosts: input.imported?.read.hosts,
-    proxies: { hosts: [PROXY], paths: proxyPaths(input).map(({ path }) => path) },
+    proxies: listProxies(input).map(({ host, files: own }) => ({
+      host,
+      name: shownPath(own[0]?.file ?? ''),
+      paths: own.map(({ path }) => path),
+    })),
+    proxyHosts: [PROXY],
     edits,
     overwrites: overwritesOf(input, version, edits),
     readAudited: (key) => auditedValue(input, key.split('.')),
@@ -98,10 +104,12 @@ function findControl(input: Input): Site['control'] {
   return { host, facts, access: findRestAccess(input, node), configPath: configPathOf(input) };
 }
 
-function loginArms({ imported }: Input, machines: readonly Machine[]): string[] {
+function loginArms(input: Input, machines: readonly Machine[]): string[] {
+  const { imported } = input;
   const hosts = imported?.read.hosts;
   if (!hosts) {
-    const guesses = machines.map(({ host }) => `${host}) ssh -- ${host} "$line" ;;`);
+    const names = new Set([...machines, ...listProxies(input)].flatMap(({ host }) => host ?? []));
+    const guesses = [...names].map((host) => `${host}) ssh -- ${host} "$line" ;;`);
     return [...guesses, `${HERE}) sh -c "$line" ;;`, '*) ssh -- "$host" "$line" ;;'];
   }
   const armOf = ({ name, ssh, isRoot }: HostAccess): string =>

@@ -60,7 +60,7 @@ function stepsOf(copies: readonly Replacement[], part: FilePart, site: Site, as:
   const isGuessed = !site.hosts;
   const all = (command: 'check' | 'write' | 'restore'): string[] => {
     const commands = copies.map((copy) => copy[command]);
-    return isGuessed && copies[0]?.isOfProxy ? forProxies(commands) : commands;
+    return isGuessed && copies[0]?.isOfProxy && !site.proxies[0]?.host ? forProxies(commands) : commands;
   };
   if (copies.length > 0 && isForward) {
     const what = isGuessed ? 'Copy each patched file to its host' : 'Edit each file on its host';

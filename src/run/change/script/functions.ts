@@ -1,10 +1,10 @@
 import { shellQuoted } from '../../../core/shell.js';
+import { DRIFT_FUNCTIONS } from './drift-step.js';
 import { controlOf, patronictl } from './machines.js';
+import { defineMemberChecks } from './member-checks.js';
 import { localWord, PROXY, words, type ScriptStep } from './shell.js';
 import type { Site } from './site.js';
 import { PRINT_VALUES } from './values.js';
-import { defineMemberChecks } from './member-checks.js';
-import { DRIFT_FUNCTIONS } from './drift-step.js';
 
 /** The shell functions that the steps call. They have no comment and no tab, which an interactive shell may misread. */
 
@@ -27,7 +27,7 @@ function definitionsOf(site: Site): Record<string, string | string[]> {
   const restore = `f=$1; test ! -e ${before} || { { cmp -s "$f" ${before} || cmp "$f" ${after}; } && cp -p ${before} "$f" && rm -f ${before} ${after}; }`;
   return {
     send: ['host=$1; shift; line=$(quoted "$@"); case $host in', ...site.logins, 'esac'],
-    proxies: words('echo', ...site.proxies.hosts),
+    proxies: words('echo', ...site.proxyHosts),
     live: `if [ "\${read_once-}" ]; then cat "$saved/show-config"; else ${patronictl(site, ['show-config'])}; fi | ${words('send', host, ...python, '-c', PRINT_VALUES)} "$@"`,
     apply: String.raw`sed 's/^/--set=/' | tr '\n' '\0' | ${words('send', host, 'xargs', '-0', ...controlOf(site, ['edit-config', '--force']).patronictl)}`,
     ...defineMemberChecks(site),
@@ -97,11 +97,14 @@ export function functionsStep(site: Site, others: readonly ScriptStep[]): Script
   );
   // A set also visits what is added meanwhile.
   for (const { code } of used) for (const one of calledBy(code)) used.add(one);
+  const proxies = site.proxies.flatMap(({ host, name }) =>
+    host?.startsWith(PROXY) ? ` \`${host}\` stands for the host of ${name}.` : [],
+  );
   const guesses = site.hosts
     ? ''
     : ` A member's name stands for its host: put your own logins into \`send\`${[...used].some(({ name }) => name === 'proxies') ? `, and all hosts of HAProxy in the place of \`${PROXY}\`` : ''}.`;
   return {
-    text: `Define the functions that the steps call. This changes nothing in the cluster.${guesses}`,
+    text: `Define the functions that the steps call. This changes nothing in the cluster.${guesses}${site.hosts ? '' : proxies.join('')}`,
     commands: [
       `saved=${localWord(site.saved)}`,
       ...all.filter((one) => used.has(one)).map(({ code }) => code),

@@ -2,12 +2,12 @@ import { patronictlArguments, type Operation, type Side } from '../../../scenari
 import { asAudited, awaitCycle, editConfigStep, verifySettingsStep } from './dynamic-steps.js';
 import { fileSteps } from './file-steps.js';
 import { leaderLast, patronictl, type Machine } from './machines.js';
+import { identityStep } from './member-checks.js';
 import { isUnchanged } from './replacements.js';
 import { forProxies, words, type Instruction } from './shell.js';
 import type { Site } from './site.js';
 import { deviceIsFree, deviceIsOpen, deviceStep, unitLines, unitShows, unitStep } from './unit-steps.js';
 import { TIMERS } from './values.js';
-import { identityStep } from './member-checks.js';
 
 /** The words and commands by which an administrator carries out operations. Backticks mark code. */
 
@@ -213,18 +213,23 @@ function reloadProxiesStep(site: Site): Instruction {
   const options = (paths: readonly string[]): string[] => ['-c', ...paths.flatMap((path) => ['-f', path])];
   const proxies = site.hosts?.proxies;
   if (!proxies) {
-    const check = `on "$proxy" ${words('haproxy', ...options(site.proxies.paths))}`;
+    const onEach = (command: (paths: string[]) => string[]): string[] =>
+      site.proxies.flatMap(({ host, paths }) =>
+        host === undefined
+          ? forProxies([`on "$proxy" ${words(...command(paths))}`])
+          : words('on', host, ...command(paths)),
+      );
     return {
       text,
-      checks: forProxies([check]),
-      commands: forProxies(['on "$proxy" systemctl reload haproxy']),
+      checks: onEach((paths) => ['haproxy', ...options(paths)]),
+      commands: onEach(() => ['systemctl', 'reload', 'haproxy']),
       changes,
     };
   }
   const manual = proxies.filter(({ unit }) => !unit).map(({ host }) => ` On ${host.name}, do it by hand.`);
   return {
     text: text + manual.join(''),
-    early: proxies.flatMap(({ lines }) => [...new Set(lines.map(({ file }) => file))].map(isUnchanged)),
+    early: proxies.flatMap(({ files }) => files.map(isUnchanged)),
     checks: proxies.map(({ host, executable, paths }) => words('on', host.name, executable, ...options(paths))),
     commands: proxies.flatMap(({ host, unit }) => (unit ? words('on', host.name, 'systemctl', 'reload', unit) : [])),
     changes,

@@ -1,5 +1,5 @@
 import { structuredPatch } from 'diff';
-import type { HostFacts, HostFile, HostLine } from '../../../cluster/deployment/host-facts.js';
+import type { HostFacts, HostFile } from '../../../cluster/deployment/host-facts.js';
 import { shellQuoted } from '../../../core/shell.js';
 import { localWord, printLines, words } from './shell.js';
 import type { ChangedFile } from './site.js';
@@ -17,16 +17,22 @@ export interface Replacement {
   restore: string;
 }
 
-/** `patch -b` has kept the audited file as `<realFile>.<backup>`. Without a host, the file is HAProxy's. */
+/** `patch -b` has kept the audited file as `<realFile>.<backup>`. Without a host, the file is that of every HAProxy. */
 export function copyToHost(
-  { file, realFile = file, path, host }: { file: string; realFile?: string; path: string; host?: string },
+  {
+    file,
+    realFile = file,
+    path,
+    host,
+    isOfProxy = false,
+  }: { file: string; realFile?: string; path: string; host?: string | undefined; isOfProxy?: boolean },
   backup: string,
 ): Replacement {
   const place = `${host ?? '"$proxy"'} ${shellQuoted(path)}`;
   const read = `on ${host ?? '"$proxy"'} cat ${shellQuoted(path)}`;
   const [audited, patched] = [localWord(`${realFile}.${backup}`), localWord(file)];
   return {
-    isOfProxy: host === undefined,
+    isOfProxy,
     check: `${read} | diff - ${patched}`,
     // The audit may have run on that very host, whose file `patch` has then changed already.
     write: `{ ${read} | cmp -s - ${patched} || { ${read} | cmp - ${audited} &&\n  replace ${place} cat < ${patched}; }; }`,
@@ -46,26 +52,18 @@ export function changesOnHosts(
   changed: readonly ChangedFile[],
   { nodes, proxies }: Pick<HostFacts, 'nodes' | 'proxies'>,
 ): Replacement[] {
-  const changes = new Map<HostFile, FileChange>();
-  for (const { path, before, after } of changed) {
-    const proxy = proxies.find((one) => one.path === path);
-    const own = nodes.flatMap(({ files }) => files).find((one) => one.path === path);
-    const add = (number: number, commands: (at: number) => string[]): void => {
-      const line: Pick<HostLine, 'file' | 'number'> | undefined =
-        proxy?.lines[number - 1] ?? (own && { file: own, number });
-      if (!line) throw new Error(`an edit of line ${number} of ${path}, which no host has`);
-      const { file } = line;
-      const script = [...(changes.get(file)?.script ?? []), ...commands(line.number)];
-      changes.set(file, { file, script, isOfProxy: proxy !== undefined });
-    };
+  return changed.map(({ path, before, after }) => {
+    const file = [...proxies, ...nodes].flatMap(({ files }) => files).find((one) => one.path === path);
+    if (!file) throw new Error(`an edit of ${path}, which no host has`);
+    const script: string[] = [];
     for (const { oldStart, oldLines, lines } of structuredPatch('', '', before, after, '', '', { context: 0 }).hunks) {
       const added = lines.filter((line) => line.startsWith('+')).map((line) => line.slice(1).replaceAll('\\', '\\\\'));
       const isAfter = oldLines === 0 && oldStart > 1;
-      add(isAfter ? oldStart - 1 : oldStart, (at) => added.map((text) => `${at}${isAfter ? 'a' : 'i'}\\${text}`));
-      for (let number = oldStart; number < oldStart + oldLines; number += 1) add(number, (at) => [`${at}d`]);
+      script.push(...added.map((text) => `${isAfter ? `${oldStart - 1}a` : `${oldStart}i`}\\${text}`));
+      for (let number = oldStart; number < oldStart + oldLines; number += 1) script.push(`${number}d`);
     }
-  }
-  return [...changes.values()].map(replacementOf);
+    return replacementOf({ file, script, isOfProxy: proxies.some(({ files }) => files.includes(file)) });
+  });
 }
 
 /** A checksum would tell more than a time, also to someone who guesses the file's passwords. */

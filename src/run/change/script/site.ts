@@ -1,7 +1,7 @@
+import type { Edit } from '../../../cluster/deployment/edit.js';
+import type { HostFacts, NodeFacts } from '../../../cluster/deployment/host-facts.js';
 import type { Scenario } from '../../../scenario/file/schema.js';
 import type { Operation, Side } from '../../../scenario/steps/operations.js';
-import type { HostFacts, NodeFacts } from '../../../cluster/deployment/host-facts.js';
-import type { Edit } from '../../../cluster/deployment/edit.js';
 import type { Machine } from './machines.js';
 import type { Replacement } from './replacements.js';
 import type { RestAccess } from './rest-access.js';
@@ -44,8 +44,9 @@ export interface Site {
   logins: string[];
   /** Undefined unless the hosts were read. */
   hosts: Pick<HostFacts, 'nodes' | 'proxies'> | undefined;
-  /** HAProxy's hosts and files, where the hosts were not read. */
-  proxies: { hosts: string[]; paths: string[] };
+  /** HAProxy's hosts and files, where the hosts were not read. A proxy without a host stands for all of `proxyHosts`. */
+  proxies: { host?: string | undefined; name?: string; paths: string[] }[];
+  proxyHosts: string[];
   /** The script reads only the edits of units. */
   edits: readonly Edit[];
   overwrites: readonly Overwrite[];

@@ -1,9 +1,9 @@
 import { posix } from 'node:path';
-import { timeout } from '../../../core/timeouts.js';
+import type { HostAccess, HostFile, HostLine, Notes } from '../../../cluster/deployment/host-facts.js';
 import type { FileSystem } from '../../../cluster/deployment/source.js';
+import { timeout } from '../../../core/timeouts.js';
 import type { Host } from '../../inspect/connect.js';
 import type { HostProgram } from '../../inspect/survey.js';
-import type { HostAccess, HostFile, HostLine, JoinedText, Notes } from '../../../cluster/deployment/host-facts.js';
 
 /** The host was reached, but could not tell this. It becomes the reason of an assumption. */
 export class Unread extends Error {}
@@ -130,10 +130,6 @@ export async function readLines(
     }
   }
   return lines;
-}
-
-export function joined(name: string, lines: HostLine[]): JoinedText {
-  return { path: name, label: name, text: lines.map(({ text }) => `${text}\n`).join(''), lines };
 }
 
 /** A path of a command line, as that process finds it. */

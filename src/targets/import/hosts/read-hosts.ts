@@ -1,21 +1,21 @@
 import { LEADER_ROLES } from '../../../cluster/components/patroni/client.js';
+import { discoverCluster, type RunningCluster } from '../../../cluster/components/patroni/discover.js';
 import { memberName, valueAt } from '../../../cluster/components/patroni/node-config.js';
 import { tlsOf, type RestOptions } from '../../../cluster/components/patroni/rest.js';
 import { scalarText } from '../../../cluster/components/patroni/values.js';
+import type { HostFacts, HostFile, Notes } from '../../../cluster/deployment/host-facts.js';
+import type { WalReport } from '../../../cluster/state/lasting-troubles.js';
 import { EnvironmentError, UsageError } from '../../../core/errors.js';
+import type { KubeOptions } from '../../../infra/remote/kube/kubectl.js';
 import { seenBy, type Host, type SshOptions } from '../../inspect/connect.js';
 import type { HostProgram } from '../../inspect/survey.js';
-import { discoverCluster, type RunningCluster } from '../../../cluster/components/patroni/discover.js';
-import type { HostFacts, HostFile, Notes } from '../../../cluster/deployment/host-facts.js';
 import { addReason, orAssume, readFiles, Unread } from './host-files.js';
 import { readDcsMembers, readEtcd } from './read-dcs.js';
 import { dataDirectoryOf, HBA, portIn, readNode, readPatroni, UNIT, type Patroni } from './read-node.js';
-import { noteDifferences, readHaproxy, type Signs } from './read-proxies.js';
 import { readPgbouncer } from './read-pgbouncer.js';
+import { readHaproxy, type Signs } from './read-proxies.js';
 import { readReleases } from './read-releases.js';
 import { readKeepalivedOf, readVipManagerOf } from './read-virtual-ips.js';
-import type { WalReport } from '../../../cluster/state/lasting-troubles.js';
-import { type KubeOptions } from '../../../infra/remote/kube/kubectl.js';
 
 export interface ReadOptions extends RestOptions, SshOptions, KubeOptions {
   /** Its scope, where the hosts have several clusters. */
@@ -68,7 +68,6 @@ export async function readHosts(hosts: readonly Host[], options: ReadOptions): P
   const vipManager = (
     await each('vip-manager', VIRTUAL_IP, (host, one) => readVipManagerOf(host, one, strangers))
   ).flat();
-  noteDifferences(proxies, notes);
   const names = patronis.map(({ values }) => memberName(values));
   const unread = (cluster?.members ?? []).map(({ name }) => name).filter((name) => !names.includes(name));
   for (const subject of unread.length > 0 ? [OTHER_NODES, UNIT, 'watchdog device'] : [])
@@ -76,16 +75,15 @@ export async function readHosts(hosts: readonly Host[], options: ReadOptions): P
   addReason('way of clients', 'no HAProxy on the named hosts leads to this cluster', notes);
   const isEnclosed =
     patronis.some(({ program }) => program.enclosure) ||
-    poolers.some(({ files }) => files[0]?.isEnclosed) ||
-    proxies.some(({ lines }) => lines[0]?.file.isEnclosed);
+    [...poolers, ...proxies].some(({ files }) => files[0]?.isEnclosed);
   return {
     nodes: isEnclosed ? nodes.map((node) => ({ ...node, isEnclosed })) : nodes,
     ...{ cluster, saved, wal, proxies, keepalived, vipManager, dcsMembers, reasons: notes.reasons },
     leader: cluster?.members.find(({ role }) => LEADER_ROLES.includes(role))?.name,
     poolers,
-    env: proxies[0]?.env ?? [],
+    env: proxies.flatMap(({ env }) => env),
     etcd,
-    running: { ...(await readReleases(hosts)), ...(proxies[0]?.version && { haproxy: proxies[0].version }) },
+    running: { ...(await readReleases(hosts)), ...(proxies[0]?.release && { haproxy: proxies[0].release }) },
     changes: [
       ...notes.changes.toSorted((a, b) => (a.at + a.was).localeCompare(b.at + b.was)),
       ...ownAssumptions(notes),

@@ -1,10 +1,12 @@
-import { loadTopology } from '../../../cluster/topology/topology.js';
-import { parseHaproxy } from '../../../cluster/components/haproxy/deployment/source.js';
-import { openDeployedFiles } from '../../../cluster/deployment/file-system.js';
-import { Network } from '../../../cluster/deployment/network.js';
-import { Members } from '../../../cluster/deployment/members.js';
+import { listBinds } from '../../../cluster/components/haproxy/deployment/binds.js';
+import { rewriteHaproxy } from '../../../cluster/components/haproxy/deployment/file.js';
+import { type PlannedProxy, planProxy } from '../../../cluster/components/haproxy/deployment/proxies.js';
+import { parseHaproxyFiles } from '../../../cluster/components/haproxy/deployment/source.js';
 import { parsePgbouncerLaunch } from '../../../cluster/components/pgbouncer/deployment/source.js';
-import { importProxies } from '../../../cluster/components/haproxy/deployment/proxies.js';
+import { openDeployedFiles } from '../../../cluster/deployment/file-system.js';
+import { Members } from '../../../cluster/deployment/members.js';
+import { Network } from '../../../cluster/deployment/network.js';
+import { loadTopology } from '../../../cluster/topology/topology.js';
 
 const topology = loadTopology('haproxy');
 
@@ -19,7 +21,7 @@ export const WRITES = listen('writes', 6000, 'option httpchk GET /primary');
 /** Imports texts as h.cfg and p.ini. */
 export async function importTexts(
   { haproxy, pgbouncer, variables = {} }: { haproxy?: string; pgbouncer?: string; variables?: Record<string, string> },
-  target: Partial<Parameters<typeof importProxies>[1]> = {},
+  target: Partial<Parameters<typeof planProxy>[2]> = {},
 ) {
   const { members = new Members() } = target;
   const files = pgbouncer === undefined ? [] : [{ path: 'p.ini', text: pgbouncer }];
@@ -29,17 +31,22 @@ export async function importTexts(
     env: [],
     fileSystem: openDeployedFiles([]),
   });
-  const sources = {
-    haproxy: haproxy === undefined ? undefined : parseHaproxy(haproxy, 'h.cfg', variables),
-    poolers: pooler ? [pooler] : [],
-  };
-  const result = importProxies(sources, {
+  const source = parseHaproxyFiles([{ path: 'h.cfg', text: haproxy ?? WRITES }], variables);
+  const planned = planProxy(source, pooler ? [pooler] : [], {
     members,
     network: new Network(),
     topology: await topology,
     isComplete: false,
     ...target,
   });
-  const listed = result.changes.map(({ at, was, why }) => `${at} ${was} ${why}`).join('\n');
-  return { ...result, text: result.parts.haproxy ?? '', nodes: members.count, listed };
+  const result = rewriteAlone(planned);
+  const changes = [...planned.changes, ...result.changes];
+  const listed = changes.map(({ at, was, why }) => `${at} ${was} ${why}`).join('\n');
+  return { ...result, changes, nodes: members.count, listed };
+}
+
+/** Rewrites an HAProxy that has a host to itself. */
+export function rewriteAlone(planned: PlannedProxy): ReturnType<typeof rewriteHaproxy> {
+  const binds = listBinds(planned.source, planned.plan).map((bind) => ({ ...bind, at: 'all', twinHost: '*' }));
+  return rewriteHaproxy({ ...planned, binds });
 }

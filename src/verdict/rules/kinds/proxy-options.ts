@@ -1,6 +1,6 @@
-import type { ProxyPort } from '../../../cluster/components/haproxy/deployment/proxy-ports.js';
-import { formatList } from '../../../cluster/deployment/describe.js';
-import { setProxy } from '../../../cluster/deployment/edit.js';
+import { DEAD_END, type ProxyPort } from '../../../cluster/components/haproxy/deployment/proxy-ports.js';
+import { formatList, nameOf } from '../../../cluster/deployment/describe.js';
+import { byHand, setProxy } from '../../../cluster/deployment/edit.js';
 import { listenPortOf } from '../../../cluster/deployment/files.js';
 import { formatBound } from '../../../core/units.js';
 import { inAnyDrill, LASTING_OUTAGE, fileRule } from '../rule.js';
@@ -19,6 +19,43 @@ export const proxyMode = fileRule('proxy-mode', ({ ports }) => {
       edits: wrong.map(({ use }) => setProxy(use, 'mode', 'tcp')),
       preconditions: ['The section serves only PostgreSQL.'],
       cost: 'Its rules for HTTP stop working. The health check stays one over HTTP.',
+    },
+  };
+});
+
+export const proxyProtocol = fileRule('proxy-protocol', (files) => {
+  const found = files.ports.flatMap(({ use, label, servers, rejection }) => {
+    if (rejection)
+      return {
+        use,
+        cause: rejection,
+        fact: `${label} rejects every client`,
+        remedy: `remove the \`tcp-request\` rule that has no condition from the ${label}`,
+      };
+    const isNeeded = (host: string): boolean =>
+      files.nodes.some(({ name, mayLead }) => name === host && (mayLead || use === 'read'));
+    const wrong = servers.filter(({ wrongOpening, isDisabled, host }) => wrongOpening && !isDisabled && isNeeded(host));
+    if (!wrong[0]) return [];
+    const options = formatList(wrong.map(({ wrongOpening }) => `\`${wrongOpening}\``));
+    const fact = `${label} has ${options} for ${formatList(wrong.map(({ host }) => nameOf(files, host)))}, and a node closes a connection that starts that way`;
+    return { use, cause: wrong[0].setting, fact, remedy: `remove ${options} from the ${label}` };
+  });
+  if (!found[0]) return undefined;
+  const { use, cause } = found[0];
+  return {
+    title: 'No session starts through HAProxy',
+    severity: use === 'write' ? 'no-failover' : 'outage',
+    text: `${found.map(({ fact }) => `HAProxy's ${fact}`).join('; ')}: no session starts there`,
+    cause,
+    sign: DEAD_END[use],
+    symptoms: [...inAnyDrill('no-cluster', 'no-route'), ...(use === 'write' ? [LASTING_OUTAGE] : [])],
+    rulesOut: use === 'write' ? 'rto' : undefined,
+    fix: {
+      edits: found.map(({ remedy }) => byHand(`${remedy}, and reload HAProxy`)),
+      preconditions: [
+        'The port is meant to be open, and its servers are PostgreSQL or PgBouncer, with no other proxy between.',
+      ],
+      cost: "PostgreSQL sees HAProxy's address as the client's. Only the client's `sslmode` encrypts a session.",
     },
   };
 });

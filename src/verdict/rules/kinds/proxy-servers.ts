@@ -89,7 +89,7 @@ export function checkAtRest(files: Files, port: ProxyPort): Edit[] {
   const [value, other] = new Set(files.nodes.flatMap((node) => listenPortOf(node, 'restapi') ?? []));
   if (value === undefined || other !== undefined)
     return [byHand("give each server `check port` with the port of its node's REST API, and reload HAProxy")];
-  return [{ of: 'proxy', port: port.use, option: 'port', value, inTwin: port.restPort }];
+  return [{ of: 'proxy', port: port.use, option: 'port', value }];
 }
 
 /** Gives each unserved node a copy of a sound server, in place of a wrong one. Undefined: the files do not decide it. */
@@ -116,9 +116,8 @@ function repair(
       ' ',
     );
     if (!isPlainServer(`server ${value}`)) return undefined;
-    const inTwin = [name, `${name}:${model.port}`, ...model.own].join(' ');
     const index = old ? port.servers.indexOf(old) : end++;
-    edits.push({ of: 'proxy', port: port.use, option: 'server', index, value, inTwin });
+    edits.push({ of: 'proxy', port: port.use, option: 'server', index, value });
   }
   return edits;
 }

@@ -1,12 +1,12 @@
-import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { UsageError } from '../../../../core/errors.js';
-import { Network } from '../../../deployment/network.js';
+import { rewriteAlone, WRITES } from '../../../../targets/import/testing/proxies.js';
 import { Members } from '../../../deployment/members.js';
-import { rewriteHaproxy } from './file.js';
+import { Network } from '../../../deployment/network.js';
 import { planHaproxy } from './plan.js';
-import { parseHaproxy } from './source.js';
-import { WRITES } from '../../../../targets/import/testing/proxies.js';
+import { parseHaproxyFiles } from './source.js';
+
+import fc from 'fast-check';
 
 /** The places where HAProxy's configuration manual takes an address. */
 const GLOBAL = [
@@ -60,14 +60,14 @@ const SECTIONS = [
 ];
 
 function rewritten(text: string, variables: Record<string, string> = {}): string {
-  const source = parseHaproxy(text, 'h.cfg', variables);
+  const source = parseHaproxyFiles([{ path: 'h.cfg', text }], variables);
   const plan = planHaproxy(source, {
     members: new Members(),
     isComplete: false,
     network: new Network(),
     poolers: [],
   });
-  return rewriteHaproxy({ source, plan, ports: { clients: () => 5432, rest: 8008, postgres: 5432 } }).text;
+  return rewriteAlone({ source, plan, ports: { clients: () => 5432, rest: 8008, postgres: 5432 } }).text;
 }
 
 it('keeps no address of the user, wherever it stands, and keeps the options around it', () => {

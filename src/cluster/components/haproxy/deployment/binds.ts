@@ -1,69 +1,84 @@
 import { isIP } from 'node:net';
-import { tokensOf } from '../config-file.js';
-import { splitAddress } from '../servers.js';
-import { addressStandIn } from '../../../topology/programs/stand-ins.js';
-import type { HaproxySource } from './source.js';
 import { isWildcard, LOOPBACK, parseHost } from '../../../deployment/addresses.js';
 import type { Hosts } from '../../../deployment/hosts.js';
+import type { Reason } from '../../../deployment/section.js';
+import { addressStandIn } from '../../../topology/programs/stand-ins.js';
+import type { ConfigSection } from '../config-file.js';
+import type { ParsedFile } from '../edit-file.js';
+import { splitAddress } from '../servers.js';
+import type { HaproxyPlan } from './plan.js';
 
-/** The addresses that HAProxy binds. They matter in a twin only where the load comes through a virtual IP. */
-
+/** One address of a `bind` line. */
 export interface Bind {
   /** Empty for all addresses. */
   host: string;
   port: number;
   twinPort: number;
-  /** The index of its line in the twin's text. */
-  index: number;
+  front: ConfigSection;
+  line: number;
   use: 'write' | 'read' | undefined;
 }
 
-export interface HaproxyTexts {
-  source: HaproxySource;
-  /** Undefined where the twin has an HAProxy of ours. */
-  text: string | undefined;
-  /** For each line of `text`, the number of the user's line. */
-  lineNumbers: readonly number[];
+export interface ResolvedBind extends Bind {
+  /** A host, a virtual IP, `loopback` or `all`. */
+  at: string;
+  /** The address is surely that of another host. */
+  isForeign?: boolean;
+  twinHost: string;
+  difference?: Reason;
 }
 
-/** Those of the port for writes come first. */
-export function bindsOf({ source, text = '', lineNumbers }: HaproxyTexts): Bind[] {
-  const all = text.split('\n').flatMap((line, index) => {
-    const [keyword, list = ''] = tokensOf(line);
-    const number = lineNumbers[index] ?? 0;
-    if (keyword !== 'bind') return [];
-    const twinPorts = list.split(',').flatMap((one) => splitAddress(one).port ?? []);
-    const written = (tokensOf(source.lines[number - 1] ?? '')[1] ?? '')
-      .replaceAll('"', '')
-      .split(',')
-      .map(splitAddress);
-    const ports = [...new Set(written.map(({ port }) => port))];
-    return written.flatMap(({ host, port }): Bind[] => {
-      const isSplit = twinPorts.length < ports.length;
-      const twinPort = isSplit ? twinPorts.find((one) => one === port) : twinPorts[ports.indexOf(port)];
-      const use = (['write', 'read'] as const).find(
-        (one) => source[one].port === port && source[one].front.lines.some((own) => own.number === number),
-      );
-      const named = parseHost(host) ?? host;
-      return port && twinPort ? [{ host: isWildcard(named) ? '' : named, port, twinPort, index, use }] : [];
-    });
+/** Where an HAProxy runs, and how its clients come to it. */
+export interface BindSite {
+  hosts: Hosts;
+  /** The host whose file it has. */
+  owner: string;
+  /** Whether a source, and no guess, has put it there. */
+  isStated: boolean;
+  entrance: 'virtual-ip' | 'pooler' | 'direct';
+}
+
+const LOCAL_CLIENTS: Reason = {
+  why: "assumed: the applications run on HAProxy's host, since it listens only on the loopback",
+  kind: 'assumed',
+  affects: 'way',
+};
+
+export function listBinds(file: ParsedFile, plan?: HaproxyPlan): Bind[] {
+  const fronts = file.sections.filter((one) => !plan?.foreign.has(one));
+  return fronts.flatMap((front) =>
+    front.lines.flatMap(({ number: line, words: [keyword, list = ''] }) =>
+      (keyword === 'bind' ? list.split(',') : []).map(splitAddress).flatMap(({ host, port }) => {
+        if (port === undefined) return [];
+        const use = (['write', 'read'] as const).find((one) => file[one].port === port && file[one].front === front);
+        const named = parseHost(host) ?? host;
+        return {
+          host: isWildcard(named) ? '' : named,
+          port,
+          twinPort: plan?.ports.get(front)?.get(port) ?? port,
+          front,
+          line,
+          use,
+        };
+      }),
+    ),
+  );
+}
+
+/** A name may be any address, so it stands for all. So does the host's own address, unless a virtual IP is in use. */
+export function resolveBinds(binds: readonly Bind[], { hosts, owner, isStated, entrance }: BindSite): ResolvedBind[] {
+  return binds.map((bind) => {
+    const { host, front, use } = bind;
+    const isKept = entrance === 'virtual-ip' && use !== undefined;
+    if (host === LOOPBACK) {
+      const isOnly = binds.every((one) => one.front !== front || one.host === LOOPBACK);
+      const isOpened = use && isOnly && entrance === 'direct' && !hosts.network.isTrial;
+      return { ...bind, at: 'loopback', twinHost: isKept ? host : '*', ...(isOpened && { difference: LOCAL_CLIENTS }) };
+    }
+    const at = hosts.vipAt(host) ?? (isIP(host) === 0 ? 'all' : (hosts.at(host) ?? owner));
+    const nodes = isIP(host) === 0 ? [] : hosts.network.at(host).map(({ node }) => node);
+    const isForeign = isStated && entrance !== 'virtual-ip' && nodes.length > 0 && !nodes.includes(owner);
+    const twinHost = at !== 'all' && (isKept || isForeign) ? addressStandIn(at) : '*';
+    return { ...bind, at: entrance === 'direct' && !isForeign ? 'all' : at, isForeign, twinHost };
   });
-  return all.toSorted((a, b) => Number(b.use === 'write') - Number(a.use === 'write'));
-}
-
-/** The twin's text in which the ports of the load listen where the user's do. A name may be any address, and so is all. */
-export function withBinds(text: string, binds: readonly Bind[], hosts: Hosts, firstHost: string): string {
-  const addressOf = ({ host, use }: Bind): string => {
-    const vip = hosts.vipAt(host);
-    if (use === undefined || (!vip && isIP(host) === 0)) return '*';
-    return host === LOOPBACK ? host : addressStandIn(vip ?? hosts.at(host) ?? firstHost);
-  };
-  return text
-    .split('\n')
-    .map((line, index) => {
-      const own = binds.filter((one) => one.index === index);
-      const list = [...new Set(own.map((one) => `${addressOf(one)}:${one.twinPort}`))].join(',');
-      return own.length === 0 ? line : line.replace(/(?<=bind )\S+/, list);
-    })
-    .join('\n');
 }

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
+import { problemsIn } from '../../../../targets/import/check-haproxy.js';
+import { importTexts, listen, WRITES } from '../../../../targets/import/testing/proxies.js';
+import { Members } from '../../../deployment/members.js';
+import { haproxySettings } from '../../../topology/custom-haproxy.js';
 import { sectionsOf } from '../config-file.js';
 import { listenersOfStack } from '../listeners.js';
-import { haproxySettings } from '../../../topology/custom-haproxy.js';
-import { problemsIn } from '../../../../targets/import/check-haproxy.js';
-import { Members } from '../../../deployment/members.js';
-import { importTexts, listen, WRITES } from '../../../../targets/import/testing/proxies.js';
 
 const READS = listen('reads', 6001, 'option httpchk GET /replica');
 const backend = (text: string) => text.replace('listen', 'backend').replace(/bind.*\n/, '');
@@ -93,7 +93,9 @@ it('lists an agent as a difference that counts, without its address or what it i
   const result = await importTexts({ haproxy: listen('w', 6000, 'option httpchk', options) });
   expect(result.text).not.toContain('agent');
   expect(JSON.stringify(result)).not.toMatch(/192|WORD/);
-  expect(result.changes.find(({ routine }) => !routine)?.was).toBe('agent-check, agent-addr, agent-port, agent-send');
+  expect(result.changes.find(({ kind }) => kind === 'left-out')?.was).toBe(
+    'agent-check, agent-addr, agent-port, agent-send',
+  );
 });
 
 it('makes a node of each slot of a server-template, or of each member of a running cluster', async () => {
@@ -128,13 +130,13 @@ it('lets the load in past a list of clients, and keeps other rules', async () =>
 });
 
 it("gives HAProxy's messages the user's line", async () => {
-  const { haproxyLines } = await importTexts({ haproxy: `# a\n# b\n${WRITES}typo` });
+  const { lineNumbers } = await importTexts({ haproxy: `# a\n# b\n${WRITES}typo` });
   const said = '[ALERT] (1) : config : parsing [/tmp/own.cfg:6] : unknown';
   expect(
     problemsIn(
       said,
       'h.cfg',
-      haproxyLines.map((line) => `h.cfg:${line}`),
+      lineNumbers.map((line) => `h.cfg:${line}`),
     ),
   ).toEqual(['h.cfg:8: unknown']);
 });

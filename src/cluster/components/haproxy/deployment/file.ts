@@ -1,13 +1,14 @@
-import { scopeOf, scopeOfCheck, tokensOf, type ConfigLine } from '../config-file.js';
+import type { Reason } from '../../../deployment/section.js';
+import type { Change } from '../../../topology/changes.js';
+import { cacheByFile, scopeOf, scopeOfCheck, tokensOf, type ConfigLine } from '../config-file.js';
 import { checkIn, checkScopeOf } from '../health-check.js';
 import { boundPorts, useOf } from '../listeners.js';
 import { serversOf } from '../servers.js';
 import { usualBackend } from '../usual-backend.js';
-import type { Change } from '../../../topology/changes.js';
 import { shortPlace } from './files.js';
-import { keywordOf, RENAMED, rewriteLine, type LineContext, type Rewritten } from './lines.js';
-import { sectionsOfWrites } from './release.js';
-import { linesLeftOut, SECTIONS_LEFT_OUT, type Reason } from './rules.js';
+import { keywordOf, RENAMED, rewriteLine, type LineContext, type PlacedProxy, type Rewritten } from './lines.js';
+import { listSections } from './release.js';
+import { leaveOut, linesLeftOut, SECTIONS_LEFT_OUT } from './rules.js';
 import { refusePlaceholder } from './source.js';
 
 interface RewrittenHaproxy {
@@ -19,8 +20,18 @@ interface RewrittenHaproxy {
 
 type NumberedLine = Rewritten & { number: number };
 
-const OTHER_SERVICE: Reason = { why: 'left out: its servers are not the databases of this cluster' };
-const ONE_CHECK: Reason = { why: 'changed: the twin gives all its servers the same check', replaces: 'way' };
+const OTHER_SERVICE: Reason = { why: 'left out: its servers are not the databases of this cluster', kind: 'unused' };
+const ONE_CHECK: Reason = {
+  why: 'changed: the twin gives all its servers the same check',
+  kind: 'changed',
+  affects: 'way',
+};
+const UNKNOWN_VALUE: Reason = {
+  why: 'assumed: a default, since its value is not known',
+  kind: 'assumed',
+  affects: 'way',
+  option: '--ssh HOST',
+};
 const OF_CHECK = /^(option \S*(chk|-check)|(http|tcp)-check)( |$)/;
 const INDENT = '    ';
 
@@ -28,15 +39,17 @@ const INDENT = '    ';
  * A haproxy.cfg of the user with the addresses of the stack. Comments go: one may be an old line with a password.
  * @throws UsageError `IMPORT_HAPROXY` for a placeholder whose value the stack needs.
  */
-export function rewriteHaproxy(context: Omit<LineContext, 'section'>): RewrittenHaproxy {
+export const rewriteHaproxy = cacheByFile((context: PlacedProxy): RewrittenHaproxy => {
   const { source } = context;
-  const way = sectionsOfWrites(source).filter(({ kind }) => kind !== 'healthcheck');
   const before = source.lines.slice(0, (source.sections[0]?.number ?? 1) - 1).flatMap(outsideSections);
   const all = [
     ...before,
     ...source.sections.flatMap((section) => {
-      const lines = rewriteSection({ ...context, section });
-      return way.includes(section) ? lines : lines.map(besideWay);
+      const [isOfWrites, isOfReads] = [source.write, source.read].map((one) =>
+        listSections(one, source.sections).includes(section),
+      );
+      const part = isOfWrites || /^(global|program)$/.test(section.kind) ? 'way' : isOfReads ? 'reads' : undefined;
+      return rewriteSection({ ...context, section }).map((line) => limitEffect(dropUnknown(line, source), part));
     }),
   ];
   const kept = all.flatMap(({ number, lines }) => lines.map((text) => ({ number, text })));
@@ -49,11 +62,29 @@ export function rewriteHaproxy(context: Omit<LineContext, 'section'>): Rewritten
       changes.map((change) => ({ at: shortPlace(source, number), ...change })),
     ),
   };
+});
+
+/** A difference affects only the sessions that pass its section. */
+function limitEffect(line: NumberedLine, part: Change['affects']): NumberedLine {
+  const changes = line.changes.map(({ affects, ...change }): NumberedLine['changes'][number] => {
+    if (!affects) return change;
+    return part
+      ? { name: change.was.replace(/,.*|^option /, '').replace(/ .*/, ''), ...change, affects: part }
+      : { ...change, kind: 'unused' };
+  });
+  return { ...line, changes };
 }
 
-/** What the twin lacks in another section does not change where writes go. */
-function besideWay(line: NumberedLine): NumberedLine {
-  return { ...line, changes: line.changes.map(({ replaces: _replaces, ...change }) => change) };
+/** Leaves out a line that still has an unknown value, and notes one for which a default stands. */
+function dropUnknown(line: NumberedLine, { unknown }: PlacedProxy['source']): NumberedLine {
+  const replaced = unknown.get(line.number);
+  if (!replaced) return line;
+  const [lost, lines] = [
+    line.lines.find((text) => text.includes('{{')),
+    line.lines.filter((text) => !text.includes('{{')),
+  ];
+  const names = [...replaced, ...tokensOf(lost ?? '').slice(0, 1)];
+  return { ...line, lines, changes: [...line.changes, ...names.map((was) => ({ was, ...UNKNOWN_VALUE }))] };
 }
 
 /** The lines of a section, with those of the `healthcheck` that it names in the place of its own check. */
@@ -73,7 +104,9 @@ function outsideSections(line: string, index: number): NumberedLine[] {
   const [was] = tokens;
   if (was === undefined) return [];
   if (was.startsWith('.')) return [{ number: index + 1, lines: [tokens.join(' ')], changes: [] }];
-  return [{ number: index + 1, lines: [], changes: [{ was, why: 'left out: it stands before the first section' }] }];
+  return [
+    { number: index + 1, lines: [], changes: [{ was, name: was, ...leaveOut('it stands before the first section') }] },
+  ];
 }
 
 function rewriteSection(context: LineContext): NumberedLine[] {
@@ -116,5 +149,5 @@ function unused({ source: { sections, write, read, others }, plan, section }: Li
     read === write && !others.some((one) => useOf(one) === 'read')
       ? `reads go to the port for writes, ${write.port}, since no other asks Patroni for replicas`
       : `writes go to port ${write.port}, reads to ${read.port}`;
-  return [{ why: `not used by the test load: ${ports}` }];
+  return [{ why: `not used by the test load: ${ports}`, kind: 'unused' }];
 }

@@ -1,94 +1,197 @@
-import { sectionsOf, valuesOf } from '../config-file.js';
-import { acceptsLeaderOnly } from '../health-check.js';
-import {
-  boundPorts,
-  databaseListeners,
-  listenersOfStack,
-  useOf,
-  type Listener as Section,
-} from '../listeners.js';
-import { splitAddress } from '../servers.js';
-import { USUAL_PORTS } from '../../usual-ports.js';
-import { CLOSED_PORT } from '../../../topology/layout.js';
-import type { Program } from '../../../topology/programs/program.js';
-import { hostOfStandIn } from '../../../topology/programs/stand-ins.js';
 import { formatHost } from '../../../deployment/describe.js';
 import type { Setting } from '../../../deployment/edit.js';
 import type { Files } from '../../../deployment/files.js';
-import { describeAddress, describeHost, isFlaw, VIRTUAL_IP, type Flaw, type Listener, type Stop } from '../../../deployment/hop.js';
+import {
+  describeAddress,
+  describeHost,
+  isDead,
+  isFlaw,
+  VIRTUAL_IP,
+  type Call,
+  type Flaw,
+  type Listener,
+  type Moment,
+  type Stop,
+} from '../../../deployment/hop.js';
+import { CLOSED_PORT } from '../../../topology/layout.js';
+import type { Program } from '../../../topology/programs/program.js';
+import { isSameHost } from '../../../topology/programs/way.js';
+import { USUAL_PORTS } from '../../usual-ports.js';
+import { acceptsLeaderOnly } from '../health-check.js';
+import { databaseListeners, useOf, type Listener as Section } from '../listeners.js';
+import type { ResolvedBind } from './binds.js';
+import { findInstances, type HaproxyConfig } from './load.js';
+import { listServers } from './proxy-ports.js';
 
-interface Bind {
-  section: Section;
-  /** A stand-in, `loopback` or `all`. */
+type Bind = ResolvedBind & { section: Section; setting: Setting };
+
+interface Proxy {
   host: string;
-  port: number;
-  setting: Setting;
+  config: HaproxyConfig;
+  /** Those that lead to databases. The port for writes comes first. */
+  binds: Bind[];
 }
 
 /**
  * HAProxy on each of its hosts. Checks and servers are judged for every port by their own rules, so a call goes on only
- * to the leader's server.
+ * to the leader's server. A program without an instance is the twin's own, of which nothing is judged.
  */
-export function haproxyListeners(files: Files, proxies: readonly Program[]): Listener[] {
-  const sections = sectionsOf(files.stack.haproxy ?? '');
-  const write = listenersOfStack(sections)?.write;
-  const others = databaseListeners(sections).filter(({ front }) => front !== write?.front);
-  const binds = write ? [write, ...others].flatMap(bindsOf) : [];
-  const take: Listener['take'] = ({ to, at }, { leader }, connect) => {
-    if (!write) return [];
-    const atPort = binds.filter(({ port }) => port === (typeof at === 'number' ? at : write.port));
-    const reached = reachedAt(to, atPort);
-    if (!reached[0]) return atPort[0] ? [unbound(files, atPort[0])] : [];
-    const isForWrites = ({ section }: Bind): boolean => section === write || useOf(section) === 'write';
-    const sharing = reached.find((one) => !isForWrites(one));
-    if (sharing && reached.some(isForWrites)) return [sharedPort(sharing)];
-    const { section } = reached[0];
-    if (sharing && !acceptsLeaderOnly(section.check)) return [{ end: 'for-reads', host: to, program: 'haproxy' }];
-    const server = section.servers.find(({ host, port }) => host === leader.name && port !== CLOSED_PORT);
-    if (!server) return [];
-    return connect({ to: leader.name, at: server.port ?? section.port }).map((stop): Stop => {
-      if (isFlaw(stop) || stop.end !== 'closed') return stop;
-      return {
-        rule: 'write-servers',
-        fact: `HAProxy leads to PgBouncer's port on ${describeHost(files, stop.host)}, where none listens`,
-        setting: { of: 'layout', path: `haproxy:${server.line}` },
-        remedy: 'run PgBouncer at that port on each node that may lead',
-      };
-    });
-  };
-  const ports = write ? sections.flatMap(boundPorts) : [USUAL_PORTS.haproxy];
-  return proxies.map(({ host }) => ({ program: 'haproxy', host, ports, setting: binds[0]?.setting, take }));
+export function haproxyListeners(files: Files, programs: readonly Program[]): Listener[] {
+  const all = findInstances(files.deployment.haproxy).map(({ host, config }): Proxy => ({
+    host: host.value,
+    config,
+    binds: listDatabaseBinds(config),
+  }));
+  const unjudged = programs.filter(({ host }) => !all.some((one) => one.host === host));
+  return [
+    ...all.map((proxy): Listener => ({
+      program: 'haproxy',
+      host: proxy.host,
+      ports: all.flatMap(({ config }) => config.binds.map(({ twinPort }) => twinPort)),
+      setting: proxy.binds[0]?.setting,
+      take: (call, moment, connect) => take({ files, proxy, all }, call, moment, connect),
+    })),
+    ...unjudged.map(({ host }): Listener => ({
+      program: 'haproxy',
+      host,
+      ports: [USUAL_PORTS.haproxy],
+      setting: undefined,
+      take: () => [],
+    })),
+  ];
 }
 
-function bindsOf(section: Section): Bind[] {
-  return section.front.lines.flatMap((line) =>
-    valuesOf([{ ...section.front, lines: [line] }], 'bind').flatMap(([list = '']) =>
-      list.split(',').flatMap((address): Bind[] => {
-        const { host, port } = splitAddress(address);
-        const where = hostOfStandIn(host) ?? (/^(127\.|localhost$|::1$)/.test(host) ? 'loopback' : 'all');
-        return port ? [{ section, host: where, port, setting: { of: 'layout', path: `haproxy:${line.number}` } }] : [];
-      }),
-    ),
+function listDatabaseBinds({ file: { sections, write, read }, binds, locate }: HaproxyConfig): Bind[] {
+  const ports = write.servers.flatMap(({ port }) => port ?? []);
+  const others = databaseListeners(sections, ports).filter(
+    ({ front }) => front !== write.front && front !== read.front,
+  );
+  return [...new Set([write, read, ...others])].flatMap((section) =>
+    binds
+      .filter(({ front }) => front === section.front)
+      .map((bind) => ({ ...bind, section, setting: locate(bind.line) })),
   );
 }
 
-/** The kernel prefers a socket with that very address. One file stands for those of all hosts, each with its own address. */
+interface Hop {
+  files: Files;
+  proxy: Proxy;
+  all: readonly Proxy[];
+}
+
+function take(hop: Hop, ...[call, moment, connect]: Parameters<Listener['take']>): Stop[] {
+  const { files, proxy, all } = hop;
+  const { to, at } = call;
+  const { config, binds } = proxy;
+  // The applications have one port for the virtual IP, whichever host has it.
+  const port = typeof at === 'number' ? at : findUsualPort(to === VIRTUAL_IP ? all : [proxy], 'write');
+  const atPort = binds.filter(({ twinPort }) => twinPort === port);
+  const reached = reachedAt(to, atPort);
+  if (!reached[0]) {
+    if (atPort[0]) return [blameAddress(files, atPort[0])];
+    return to === VIRTUAL_IP && binds[0] && port === findUsualPort(all, 'write')
+      ? [blamePort(files, binds[0], port)]
+      : [];
+  }
+  const isForWrites = ({ section }: Bind): boolean => section === config.file.write || useOf(section) === 'write';
+  const sharing = reached.find((one) => !isForWrites(one));
+  if (sharing && reached.some(isForWrites)) return [sharedPort(sharing)];
+  const { section } = reached[0];
+  if (sharing && !acceptsLeaderOnly(section.check)) return [{ end: 'for-reads', host: to, program: 'haproxy' }];
+  const flaws = to === VIRTUAL_IP ? checkVirtualIp(hop) : checkOwnAddress(hop, atPort, call, moment);
+  const server = listServers(config, section.back).find(
+    (one) => one.host === moment.leader.name && one.port !== CLOSED_PORT,
+  );
+  if (!server) return flaws;
+  const stops = connect({ to: server.host, at: server.port ?? section.port }).map((stop): Stop => {
+    if (isFlaw(stop) || stop.end !== 'closed') return stop;
+    return {
+      rule: 'write-servers',
+      fact: `HAProxy leads to PgBouncer's port on ${describeHost(files, stop.host)}, where none listens`,
+      setting: config.locate(server.line),
+      remedy: 'run PgBouncer at that port on each node that may lead',
+    };
+  });
+  return [...flaws, ...stops];
+}
+
+/** Returns the port that most of these proxies have for that use. */
+function findUsualPort(proxies: readonly Proxy[], use: Bind['use']): number | undefined {
+  const ports = proxies.flatMap(({ binds }) => binds.find((one) => one.use === use)?.twinPort ?? []);
+  const count = (port: number): number =>
+    proxies.filter(({ binds }) => binds.some((one) => one.twinPort === port)).length;
+  return ports.toSorted((a, b) => count(b) - count(a))[0];
+}
+
+/** The kernel prefers a socket with that very address. */
 function reachedAt(to: string, binds: readonly Bind[]): Bind[] {
-  const own = binds.filter(({ host }) => host === to);
-  const any = binds.filter(({ host }) => host === 'all');
+  const own = binds.filter(({ at }) => at === to);
+  const any = binds.filter(({ at }) => at === 'all');
   return [own, any, to === VIRTUAL_IP ? [] : binds.slice(0, 1)].find((some) => some.length > 0) ?? [];
 }
 
+/** Finds what else is wrong with a proxy that takes writes at the virtual IP. */
+function checkVirtualIp({ files, proxy, all }: Hop): Flaw[] {
+  const port = findUsualPort(all, 'read');
+  const listReads = ({ binds }: Proxy): Bind[] => binds.filter(({ twinPort }) => twinPort === port);
+  const servesReads = (one: Proxy): boolean => reachedAt(VIRTUAL_IP, listReads(one)).length > 0;
+  const [[bind], [first]] = [listReads(proxy), proxy.binds];
+  const flaws: Flaw[] = [];
+  if (first && !servesReads(proxy) && all.some(servesReads))
+    flaws.push({
+      ...(bind ? blameAddress(files, bind) : blamePort(files, first, port)),
+      effect: {
+        title: 'One HAProxy takes no reads at the virtual IP',
+        harm: 'reads fail while its host has the address',
+        severity: 'outage',
+      },
+      mayWork: true,
+    });
+  return flaws;
+}
+
+/** Finds the bind that keeps a caller from the address of the proxy's host. */
+function checkOwnAddress({ files, proxy, all }: Hop, binds: readonly Bind[], { from }: Call, moment: Moment): Flaw[] {
+  const isRemote = from !== undefined && !isSameHost(from, proxy.host, files.layout);
+  const [bind] = binds;
+  const isStated = files.deployment.haproxy.instances.every(({ host }) => host.origin.kind === 'stated');
+  if (!bind || !binds.every(({ at, isForeign }) => isForeign || (at === 'loopback' && isRemote && isStated))) return [];
+  const where = bind.isForeign ? `the address of ${describeHost(files, bind.at)}` : 'the loopback';
+  return [
+    {
+      rule: 'write-servers',
+      fact: `the HAProxy on ${describeHost(files, proxy.host)} binds port ${bind.port} on ${where}`,
+      setting: bind.setting,
+      effect: { title: "HAProxy does not listen at its host's address", harm: 'no write gets through that proxy' },
+      remedy: "give that `bind` its own host's address, and restart HAProxy there",
+      mayWork:
+        from === undefined &&
+        all.some((one) => !one.binds[0]?.isForeign && !isDead(files, moment, one.host, 'haproxy')),
+    },
+  ];
+}
+
+function describeSysctl({ names }: Files): string {
+  return `set \`net.${names[VIRTUAL_IP]?.includes(':') ? 'ipv6' : 'ipv4'}.ip_nonlocal_bind = 1\` on HAProxy's hosts, now and in sysctl.conf`;
+}
+
 /** A bind to all addresses would fail where PostgreSQL has the same port on that host. */
-function unbound(files: Files, { host, port, setting }: Bind): Flaw {
-  const where = host === 'loopback' ? 'the loopback' : (files.names[host] ?? host);
-  const address = files.names[VIRTUAL_IP] ?? '<virtual IP>';
-  const family = address.includes(':') ? 'ipv6' : 'ipv4';
+function blameAddress(files: Files, { at, host, port, setting }: Bind): Flaw {
+  const address = formatHost(files.names[VIRTUAL_IP] ?? '<virtual IP>');
   return {
     rule: 'virtual-ip',
-    fact: `HAProxy binds port ${port} on ${where}, and not on ${describeAddress(files)}`,
+    fact: `HAProxy binds port ${port} on ${at === 'loopback' ? 'the loopback' : host}, and not on ${describeAddress(files)}`,
     setting,
-    remedy: `set \`net.${family}.ip_nonlocal_bind = 1\` on HAProxy's hosts, now and in sysctl.conf, add \`bind ${formatHost(address)}:${port}\` to that section, and reload HAProxy`,
+    remedy: `${describeSysctl(files)}, add \`bind ${address}:${port}\` to that section, and reload HAProxy`,
+  };
+}
+
+function blamePort(files: Files, { setting }: Bind, port: number | undefined): Flaw {
+  return {
+    rule: 'virtual-ip',
+    fact: `one HAProxy lacks port ${port}, which another has at ${describeAddress(files)}`,
+    setting,
+    remedy: 'give HAProxy the ports that your applications use on each host of the virtual IP, and reload it',
   };
 }
 

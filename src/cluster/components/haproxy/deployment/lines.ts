@@ -1,20 +1,25 @@
+import type { Reason } from '../../../deployment/section.js';
+import type { Change } from '../../../topology/changes.js';
 import { tokensOf, type ConfigLine, type ConfigSection } from '../config-file.js';
 import { checkOf } from '../health-check.js';
-import { backendNamed, checkedBy, splitAddress } from '../servers.js';
-import type { Change } from '../../../topology/changes.js';
-import { CLOSED_PORT } from '../../../topology/layout.js';
-import type { PlacedServer } from './servers.js';
+import { backendNamed } from '../servers.js';
+import { checkTlsOf, PLAIN, UNVERIFIED, VERIFIED } from '../tls-checks.js';
+import type { ResolvedBind } from './binds.js';
 import { keptOptions } from './options.js';
-import type { HaproxyPlan } from './plan.js';
-import { ADDRESS, SECRET, type Reason } from './rules.js';
-import { refusePlaceholder, type HaproxySource } from './source.js';
+import { isDatabase, resolveCheckPort, resolvePort, type PlannedProxy } from './proxies.js';
+import { ADDRESS, leaveOut, ROUTE, SECRET } from './rules.js';
+import type { PlacedServer } from './servers.js';
+import { refusePlaceholder } from './source.js';
 
-export interface LineContext {
-  source: HaproxySource;
-  plan: HaproxyPlan;
+/** One HAProxy with all that its file in the twin depends on. */
+export interface PlacedProxy extends PlannedProxy {
+  binds: readonly ResolvedBind[];
+  /** Whether a node's own REST API has TLS. Undefined unless the twin's APIs have it. */
+  demandsTls?: ((node: string) => boolean) | undefined;
+}
+
+export interface LineContext extends PlacedProxy {
   section: ConfigSection;
-  /** The port of a node that stands for a server's, and that of Patroni's REST API. */
-  ports: { clients: (server: PlacedServer) => number; rest: number; postgres: number };
 }
 
 /** What a line becomes: none, one or several. */
@@ -23,9 +28,11 @@ export interface Rewritten {
   changes: Omit<Change, 'at'>[];
 }
 
-const CONTAINER: Reason = { why: 'changed: the address of the container', routine: true };
-const LOG: Reason = { why: 'changed: the run reads the log of the container', routine: true };
-export const RENAMED: Reason = { why: 'changed: the name by which the run finds it', routine: true };
+const CONTAINER: Reason = { why: 'changed: the address of the container', kind: 'stand-in' };
+const LOG: Reason = { why: 'changed: the run reads the log of the container', kind: 'monitoring' };
+export const RENAMED: Reason = { why: 'changed: the name by which the run finds it', kind: 'stand-in' };
+const SESSION_TLS = leaveOut("the twin's sessions negotiate TLS in PostgreSQL's protocol, and HAProxy cannot");
+const UNKNOWN_PEER = leaveOut('no file describes the program that gets this header');
 
 /** The keyword of a line, without its values: these may be secrets or addresses. */
 export function keywordOf(words: readonly string[]): string {
@@ -73,9 +80,16 @@ function withAddresses(line: ConfigLine, context: LineContext): Rewritten {
       return start ? as(`tcp-check send "${start}\\r\\n\\r\\n"`, SECRET) : { lines: [], changes: [{ was, ...SECRET }] };
     }
     case 'tcp-check connect':
+    case 'http-check connect': {
+      const { lines, changes } = withOptions(was, tokens.slice(2), context);
+      const [first] = context.plan.servers.get(context.section) ?? [];
+      const hasTls = first
+        ? translateCheckTls(first, context).options.startsWith(' check-ssl')
+        : context.demandsTls && line.words.includes('ssl');
+      return { lines: lines.map((text) => (hasTls ? `${text} ssl` : text)), changes };
+    }
     case 'default-server':
     case 'stick-table':
-    case 'http-check connect':
     case 'http-check send':
       return withOptions(was, tokens.slice(was.split(' ').length), context);
     default:
@@ -90,52 +104,66 @@ function withOptions(
   context: LineContext,
   server?: PlacedServer,
 ): Rewritten {
-  const { kept, changes } = keptOptions(options, checkPortOf(context, server));
+  const { source, plan, section, ports } = context;
+  const servers = server ? [server] : (plan.servers.get(section) ?? plan.servers.get(source.write.back) ?? []);
+  const isOfCheck =
+    start.includes('-check ') || servers.every((one) => resolvePort(one, section, context) === ports.rest);
+  const { kept, changes } = keptOptions(options, resolveCheckPort(server, section, context), {
+    ssl: !isOfCheck && SESSION_TLS,
+    addr: start.endsWith('-check connect') && ROUTE,
+    'send-proxy': !isOfCheck && !servers.every(isDatabase) && UNKNOWN_PEER,
+  });
   return { lines: [[start, ...kept].join(' ')], changes };
 }
 
-/** The twin's port for the check of a server, or for a line that holds for all servers of the section. */
-function checkPortOf({ source, plan, section, ports }: LineContext, own?: PlacedServer): number {
-  const all = plan.servers.get(section) ?? [];
-  const server = own ?? all.find(({ checks }) => checks === 'rest') ?? all[0];
-  if (!server) return ports.rest;
-  const isHttp = checkOf(section, source.sections) !== undefined;
-  if (server.checks === 'rest' || server.checks === 'postgres') return ports[server.checks];
-  if (isHttp) return server.checks === 'closed' ? CLOSED_PORT : ports.rest;
-  const asksPatroni =
-    server.checkPort !== String(server.port) && source.write.checkPorts.includes(server.checkPort ?? '');
-  return asksPatroni ? ports.rest : ports.clients(server);
+/** A check that lacks the TLS of its node's REST API lacks it in the twin too, where all nodes have TLS or none. */
+function translateCheckTls(
+  server: PlacedServer,
+  context: LineContext,
+): { options: string } & Pick<Rewritten, 'changes'> {
+  const {
+    source: { sections, write },
+    section,
+    demandsTls,
+  } = context;
+  const own = checkTlsOf(section, sections, server);
+  const isDemanded = demandsTls?.(server.checkHost ?? server.node) ?? false;
+  const why = "changed: it passes in the twin, although the node's REST API has no TLS";
+  const changes = own && !isDemanded ? [{ was: 'check-ssl', why, kind: 'changed', affects: 'way' } as const] : [];
+  const isHttp = checkOf(section, sections) !== undefined;
+  if (!demandsTls || (!isHttp && checkTlsOf(write.checked, sections))) return { options: '', changes };
+  if (own) return { options: ` check-ssl ${own.verifies ? VERIFIED : UNVERIFIED}`, changes };
+  if (isDemanded || !isHttp) return { options: ` ${PLAIN}`, changes };
+  const added = { was: 'check-ssl', why: 'changed: all REST APIs of the twin have TLS', kind: 'equivalent' } as const;
+  return { options: ` check-ssl ${UNVERIFIED}`, changes: [added] };
 }
 
 function serverLine({ number, words }: ConfigLine, tokens: readonly string[], context: LineContext): Rewritten {
-  const { source, plan, section, ports } = context;
+  const { plan, section } = context;
   const servers = (plan.servers.get(section) ?? []).filter(({ line }) => line === number);
-  if (servers.length === 0)
-    return { lines: [], changes: [{ was: words.slice(0, 2).join(' '), why: 'left out: not a member of the cluster' }] };
   const isTemplate = words[0] === 'server-template';
   const start = isTemplate ? 4 : 3;
-  const isTracked = [...plan.servers.keys()].some(
-    (one) => one !== section && checkedBy(one, source.sections) === section,
-  );
+  const was = words.slice(0, start - 1).join(' ');
+  if (servers.length === 0)
+    return { lines: [], changes: [{ was, why: 'left out: not a member of the cluster', kind: 'unused' }] };
   const all = servers.map((server) => {
-    // A section that is only there to be tracked has the REST APIs as its servers.
-    const isRest = server.reaches === 'rest' || (isTracked && server.checkPort === undefined);
-    const open = isRest ? ports.rest : ports.clients(server);
-    const address = `${server.node}:${server.reaches === 'closed' ? CLOSED_PORT : open}`;
+    const address = `${server.node}:${resolvePort(server, section, context)}`;
     const options = tokens.slice(start);
-    const checkPort = checkPortOf(context, server);
+    const checkPort = resolveCheckPort(server, section, context);
     const isAstray =
-      server.checkPort !== undefined && (server.checks === 'closed' || checkPort !== checkPortOf(context));
+      server.checkPort !== undefined &&
+      (server.checks === 'closed' || checkPort !== resolveCheckPort(undefined, section, context));
     if (isAstray && !options.includes('port')) options.push('port', String(checkPort));
     const addr = server.checkHost === undefined ? '' : ` addr ${server.checkHost}`;
-    return withOptions(`server ${server.twinName} ${address}${addr}`, options, context, server);
-  });
-  const assumption = isTemplate ? `${servers.length} of its slots have a node` : servers[0]?.assumption;
-  const reason = assumption === undefined ? CONTAINER : { why: `assumed: ${assumption}` };
-  return {
+    const { lines, changes } = withOptions(`server ${server.twinName} ${address}${addr}`, options, context, server);
+    const tls = translateCheckTls(server, context);
     // A node comes back with another address.
-    lines: all.flatMap(({ lines }) => lines.map((text) => `${text} resolvers docker init-addr none`)),
-    changes: [{ was: words.slice(0, start - 1).join(' '), ...reason }, ...(all[0]?.changes ?? [])],
+    return { text: `${lines[0]} resolvers docker init-addr none${tls.options}`, changes: [...changes, ...tls.changes] };
+  });
+  const slots: Reason = { why: `assumed: ${servers.length} of its slots have a node`, kind: 'premise' };
+  return {
+    lines: all.map(({ text }) => text),
+    changes: [{ was, ...(isTemplate ? slots : (servers[0]?.assumption ?? CONTAINER)) }, ...(all[0]?.changes ?? [])],
   };
 }
 
@@ -145,16 +173,16 @@ function bindLine(
   context: LineContext,
 ): Rewritten {
   const { source, plan, section } = context;
-  const written = list.split(',').flatMap((address) => splitAddress(address).port ?? []);
-  if (written.length === 0) {
+  const binds = context.binds.filter(({ line, front }) => line === number && front === section);
+  if (binds.length === 0) {
     if (plan.ports.get(section)?.size === 0) refusePlaceholder(source, number, list);
     // A socket, which only that host can reach. A `frontend` needs some address.
     return { lines: [`bind abns@line${number}`], changes: [{ was: 'bind', ...ADDRESS }] };
   }
-  const own = [...new Set(written)].map((port) => `*:${plan.ports.get(section)?.get(port)}`).join(',');
+  const own = [...new Set(binds.map(({ twinHost, twinPort }) => `${twinHost}:${twinPort}`))].join(',');
   const { lines, changes } = withOptions(`bind ${own}`, tokens.slice(2), context);
-  const moved = { was: `bind :${written.join(',:')}`, ...CONTAINER };
-  return { lines, changes: own === list ? changes : [moved, ...changes] };
+  const moved = binds.map(({ port, difference = CONTAINER }) => ({ was: `bind :${port}`, ...difference }));
+  return { lines, changes: own === list ? changes : [...moved, ...changes] };
 }
 
 /** Keeps what refers to a section or a server that has another name now. */

@@ -1,152 +1,215 @@
-import { UsageError } from '../../../../core/errors.js';
-import { servesDatabase } from './collect.js';
 import { isIP } from 'node:net';
-import { LOOPBACK, parseEndpoints } from '../../../deployment/addresses.js';
-import { variablesOf } from '../../../deployment/env-file.js';
+import { LOOPBACK } from '../../../deployment/addresses.js';
+import type { Instance } from '../../../deployment/deployment.js';
+import type { Setting } from '../../../deployment/edit.js';
+import { openDeployedFiles } from '../../../deployment/file-system.js';
 import type { StackSource } from '../../../deployment/from-stack.js';
-import type { Loading, ParsedFiles } from '../../../deployment/load.js';
-import type { TwinPart } from '../../../deployment/program-kind.js';
-import { Findings, Section } from '../../../deployment/section.js';
-import { findLaunches, type Source } from '../../../deployment/source.js';
+import type { Loading } from '../../../deployment/load.js';
+import type { Sourced } from '../../../deployment/origin.js';
+import type { Launch } from '../../../deployment/source.js';
 import { settingsForRelease } from '../../../deployment/versions.js';
-import type { Program } from '../../../topology/programs/program.js';
-import { readDynamicConfig } from '../../patroni/dynamic-config.js';
-import { bootstrapConfig, valueAt } from '../../patroni/node-config.js';
-import type { Mapping } from '../../patroni/values.js';
+import { hostOfStandIn } from '../../../topology/programs/stand-ins.js';
+import { valueAt } from '../../patroni/node-config.js';
+import { isTruthy } from '../../patroni/values.js';
 import { portsOfPooler } from '../../pgbouncer/deployment/source.js';
+import type { SettingOverrides } from '../../settings.js';
 import { hasFirstAddress } from '../../vip/deployment/take-programs.js';
-import { type Bind, bindsOf, withBinds } from './binds.js';
-import { type ImportedProxies, type ProxySources, importProxies } from './proxies.js';
-import { parseHaproxyFiles, type HaproxyReading } from './source.js';
+import { readStackFile, type PortName } from '../edit-file.js';
+import { listBinds, resolveBinds, type Bind, type BindSite, type ResolvedBind } from './binds.js';
+import { fileLineOf } from './files.js';
+import type { PlacedProxy } from './lines.js';
+import type { HaproxyPlan } from './plan.js';
+import { planProxy, type PlannedProxy } from './proxies.js';
+import type { ProxyFile } from './proxy-ports.js';
 
-export type ParsedHaproxy = ProxySources;
+export interface HaproxyConfig extends ProxyFile {
+  placed?: PlacedProxy | undefined;
+  binds: readonly ResolvedBind[];
+}
+
+export type HaproxyInstance = Instance<HaproxyConfig>;
 
 export interface HaproxyDeployment {
-  /** OLD PATH */
-  twin: TwinPart;
+  instances: HaproxyInstance[];
+  /** What makes the twin's release behave as the user's. */
+  settings?: SettingOverrides;
 }
 
-export function parseHaproxyLaunches(
-  source: Source,
-  _findings: Findings,
-  { patroni, pgbouncer }: Omit<ParsedFiles, 'haproxy'>,
-): Promise<ParsedHaproxy> {
-  const { hosts, via, cluster, releases, refusesBroken } = source;
-  const [launch] = findLaunches(source, 'haproxy').filter(({ host, files }) => !host || servesDatabase(files));
-  if (!launch && via?.length)
-    throw new UsageError('expected the files of an HAProxy with --via, got none', {
-      hint: 'In a twin, --via chooses among the ports of HAProxy. Add --haproxy FILE, or its host to --ssh.',
-    });
-  const haproxy =
-    launch &&
-    parseHaproxyFiles(launch.files, variablesOf(launch.env), {
-      via,
-      pooler: pgbouncer.map(portsOfPooler)[0],
-      keepsBroken: !refusesBroken,
-      release: launch.release ?? releases?.haproxy,
-      knowsVariables: hosts !== undefined || launch.env.length > 0,
-      ...readingFor(patroni.nodes, cluster?.config ?? patroni.shown?.values),
-    });
-  return Promise.resolve({
-    haproxy: haproxy && { ...haproxy, hasNamesakes: hosts !== undefined },
-    poolers: pgbouncer,
-    via,
-  });
-}
-
-export interface ResolvedServers extends ImportedProxies {
+export interface ResolvedServers {
+  proxies: (PlannedProxy & { launch: Launch; binds: Bind[] })[];
+  /** That of the first proxy. */
+  plan: HaproxyPlan | undefined;
+  /** Those of all proxies. The ports for writes come first. */
   binds: readonly Bind[];
   nodeCount: number;
   knowsNodes: boolean;
 }
+
+type Surroundings = Omit<Loading, 'haproxy' | 'pgbouncer'>;
+type Placement = ResolvedServers['proxies'][number] & { host: Sourced<string>; isCopy?: boolean };
 
 export function resolveServers({
   source,
   parsed,
   nodes,
   findings,
-}: Omit<Loading, 'servers' | 'etcd' | 'patroni' | 'hosts' | 'virtualIp' | 'haproxy' | 'pgbouncer'>): ResolvedServers {
-  const { haproxy } = parsed.haproxy;
-  const proxies = importProxies(parsed.haproxy, { ...nodes, isComplete: source.cluster !== undefined });
-  findings.changes.push(...proxies.changes);
-  const knowsNodes = source.cluster !== undefined || haproxy !== undefined || nodes.files.size > 1;
+}: Pick<Loading, 'source' | 'parsed' | 'nodes' | 'findings'>): ResolvedServers {
+  const proxies = parsed.haproxy.proxies.map(({ launch, source: own }) => {
+    const { changes, ...planned } = planProxy(own, parsed.pgbouncer, {
+      ...nodes,
+      isComplete: source.isComplete || source.cluster !== undefined,
+    });
+    findings.changes.push(...changes);
+    return { ...planned, launch, binds: own.hasUnreadCheck ? [] : listBinds(own, planned.plan) };
+  });
+  const knowsNodes = source.isComplete || source.cluster !== undefined || proxies.length > 0 || nodes.files.size > 1;
   const nodeCount = knowsNodes
     ? nodes.members.count
     : nodes.topology.services.filter(({ role }) => role === 'patroni').length;
-  const binds = haproxy
-    ? bindsOf({ source: haproxy, text: proxies.parts.haproxy, lineNumbers: proxies.haproxyLines })
-    : [];
-  return { ...proxies, binds, knowsNodes, nodeCount };
+  const binds = proxies
+    .flatMap((one) => one.binds)
+    .toSorted((a, b) => Number(b.use === 'write') - Number(a.use === 'write'));
+  return { proxies, plan: proxies[0]?.plan, binds, knowsNodes, nodeCount };
 }
 
-export function resolveHaproxy(loading: Omit<Loading, 'haproxy' | 'pgbouncer'>): HaproxyDeployment {
-  const { parsed, nodes, servers, patroni, virtualIp, hosts, findings } = loading;
-  const haproxy = parsed.haproxy.haproxy && {
-    source: parsed.haproxy.haproxy,
-    text: patroni.haproxyText ?? servers.parts.haproxy,
-  };
-  const { binds } = servers;
-  const movers = virtualIp.twin.programs ?? [];
-  const holders = movers.filter(hasFirstAddress);
+export function resolveHaproxy(loading: Surroundings): HaproxyDeployment {
+  const {
+    parsed,
+    nodes,
+    servers,
+    patroni,
+
+    hosts,
+    findings,
+  } = loading;
+  const controllers = listControllers(loading);
+  const write = parsed.haproxy.haproxy?.write;
+  if (!write) return { instances: [] };
   const [pooler] = parsed.pgbouncer.map(portsOfPooler);
-  const settings = settingsForRelease(nodes.releases);
-  if (!haproxy) return { twin: {} };
-  const own = binds.filter(({ use }) => use === 'write');
   const isBehindPooler =
-    pooler?.upstreamPorts.includes(haproxy.source.write.port) &&
-    !haproxy.source.write.servers.some(({ port }) => port === pooler.port || port === haproxy.source.write.port);
+    pooler?.upstreamPorts.includes(write.port) &&
+    !write.servers.some(({ port }) => port === pooler.port || port === write.port);
+  const addresses = servers.binds.flatMap(({ use, host }) => (use === 'write' ? host : []));
+  const hasAddress = controllers.some((one) => one.hasAddress);
   // vip-manager's address leads to the leader without a proxy.
   const isApart =
-    movers.every(({ program }) => program !== 'keepalived') &&
-    holders.length > 0 &&
-    own.length > 0 &&
-    own.every(({ host }) => isIP(host) !== 0 && host !== LOOPBACK && !hosts.vipAt(host));
+    hasAddress &&
+    controllers.every(({ program }) => program !== 'keepalived') &&
+    addresses.length > 0 &&
+    addresses.every((host) => isIP(host) !== 0 && host !== LOOPBACK && !hosts.vipAt(host));
   if (isApart)
     findings.assume(
       'way of clients',
       'the virtual IP, at which HAProxy does not listen; leave out --vip-manager for HAProxy',
+      { kind: 'premise' },
     );
-  const where = hostsOfHaproxy(isApart ? [] : movers.filter(({ program }) => program === movers[0]?.program), loading);
-  const programs = where.map((host): Program => ({ program: 'haproxy', host }));
-  if (holders.length === 0 || isApart || isBehindPooler || haproxy.text === undefined)
-    return { twin: { programs, settings, ...(haproxy.text !== undefined && { haproxy: haproxy.text }) } };
-  if (own.some(({ host }) => hosts.vipAt(host)))
+  const entrance: BindSite['entrance'] = isBehindPooler ? 'pooler' : hasAddress && !isApart ? 'virtual-ip' : 'direct';
+  if (
+    entrance === 'virtual-ip' &&
+    addresses.some((host) => hosts.vipAt(host)) &&
+    controllers.some((one) => one.allowsNonlocalBind === undefined)
+  )
     findings.assume(
       'net.ipv4.ip_nonlocal_bind',
       '1, without which HAProxy does not start on a host that lacks the address',
+      { kind: 'premise', option: '--ssh HOST' },
     );
-  return { twin: { programs, settings, haproxy: withBinds(haproxy.text, binds, hosts, where[0] ?? '') } };
-}
-
-function hostsOfHaproxy(
-  holders: readonly Program[],
-  { source: { hosts: facts }, hosts, findings }: Pick<Loading, 'source' | 'hosts' | 'findings'>,
-): string[] {
-  const beside = holders.map(({ host }) => host);
-  if (facts) {
-    const read = [...facts.keepalived, ...facts.vipManager].flatMap(({ onHost }) =>
-      onHost ? hosts.reached(onHost) : [],
-    );
-    const found = facts.proxies.map(({ host }) => hosts.reached(host));
-    const hasOneBeside = found.some((host) => beside.includes(host));
-    return [...new Set([...found, ...beside.filter((host) => hasOneBeside && !read.includes(host))])];
-  }
-  if (beside.length > 0)
-    findings.assume('hosts of HAProxy', 'each host that can have the virtual IP, with the same file');
-  return beside.length > 0 ? [...new Set(beside)] : [hosts.addProxy()];
-}
-
-/** Without any dynamic configuration, a check for the standby leader is believed. */
-function readingFor(nodes: readonly Section[], current: Mapping | undefined): HaproxyReading {
-  const dynamic =
-    current ?? nodes.map(({ values }) => bootstrapConfig(values)).find((one) => Object.keys(one).length > 0);
-  const listens = nodes.flatMap(({ values }) => parseEndpoints(valueAt(values, ['postgresql', 'listen'])));
-  return {
-    isStandbyCluster: !dynamic || Boolean(readDynamicConfig(dynamic).standby_cluster),
-    postgresPorts: listens.flatMap(({ port }) => port ?? []),
+  const demandsTls = (node: string): boolean => {
+    const restapi = (nodes.files.get(node) ?? [...nodes.files.values()][0])?.values['restapi'];
+    return isTruthy(valueAt(restapi, ['certfile'])) || valueAt(restapi, ['listen']) === undefined;
   };
+  const all = placeProxies(
+    isApart ? [] : controllers.filter(({ program }) => program === controllers[0]?.program),
+    loading,
+  );
+  const instances = all.map(({ launch, host, isCopy = false, ...proxy }): HaproxyInstance => {
+    const owner = all.find((one) => one.launch === launch && !one.isCopy)?.host ?? host;
+    const isStated = owner.origin.kind === 'stated' && hosts.nodes.includes(owner.value);
+    const binds = resolveBinds(proxy.binds, { hosts, owner: owner.value, isStated, entrance });
+    const placed = { ...proxy, binds, demandsTls: patroni.tls.includes('rest') ? demandsTls : undefined };
+    const locate = (line: number): Setting => ({ of: 'line', ...fileLineOf(proxy.source, line) });
+    return { host, launch, isCopy, config: { file: proxy.source, placed, binds, locate } };
+  });
+  return { instances, settings: settingsForRelease(nodes.releases) };
 }
 
-export function readStackHaproxy({ stack }: StackSource): HaproxyDeployment {
-  return { twin: stack };
+/** A host of the virtual IP whose programs no source lists is assumed to have the HAProxy of its peers. */
+function placeProxies(
+  holders: ReturnType<typeof listControllers>,
+  { source, servers: { proxies }, hosts, findings }: Surroundings,
+): Placement[] {
+  const beside = [...new Set(holders.map(({ host }) => host))];
+  const assume = (value: string): Sourced<string> => ({
+    value,
+    origin: { kind: 'assumption', subject: 'the hosts of HAProxy', assumed: value, option: '--ssh HOST' },
+  });
+  const isLoose = proxies.every(({ launch }) => !launch.host);
+  const placed: Placement[] =
+    isLoose && proxies.length === 1
+      ? proxies.map((one) => ({ ...one, host: assume(beside[0] ?? hosts.addProxy()) }))
+      : hosts.place(proxies, {
+          signs: [
+            ({ binds }) => binds.map(({ host }) => (hosts.vipAt(host) ? undefined : hosts.at(host))).find(Boolean),
+          ],
+          guess: (_proxy, taken) => beside.find((host) => !taken.includes(host)),
+        });
+  const model = placed.find(({ host }) => beside.includes(host.value));
+  const isListed = (host: string): boolean =>
+    source.isComplete || (!isLoose && holders.some((one) => one.host === host && !one.isCopy));
+  const lacking = beside.filter((host) => !isListed(host) && !placed.some((one) => one.host.value === host));
+  if (!model || lacking.length === 0) return placed;
+  findings.assume('hosts of HAProxy', 'each host that can have the virtual IP, with the same file', {
+    kind: 'premise',
+    option: '--haproxy FILE',
+  });
+  return [...placed, ...lacking.map((host) => ({ ...model, host: assume(host), isCopy: true }))];
+}
+
+export function readStackHaproxy({ stack, locate }: StackSource): HaproxyDeployment {
+  const listed = [...(stack.programs ?? []).entries()].filter(([, { program }]) => program === 'haproxy');
+  const programs = listed.length > 0 ? listed : [[0, { host: 'proxy1', file: undefined }] as const];
+  const instances = programs.flatMap(([index, { host, file: own }]): HaproxyInstance[] => {
+    const text = own ?? stack.haproxy ?? '';
+    const file = readStackFile(text);
+    if (!file) return [];
+    const { path = '', line: start = 0 } =
+      locate(own === undefined ? ['haproxy'] : ['programs', String(index), 'file']) ?? {};
+    const binds = listBinds(file).map((bind) => ({
+      ...bind,
+      at: hostOfStandIn(bind.host) ?? (bind.host === LOOPBACK ? 'loopback' : 'all'),
+      twinHost: bind.host,
+    }));
+    return [
+      {
+        host: { value: host, origin: { kind: 'stated' } },
+        launch: { program: 'haproxy', files: [{ path, text }], env: [], fileSystem: openDeployedFiles([]) },
+        isCopy: false,
+        config: { file, binds, locate: (line) => ({ of: 'line', path, line: start + line }) },
+      },
+    ];
+  });
+  return { instances };
+}
+
+/** Returns the instances that a setting or an edit is about. One whose check cannot be read is never judged. */
+export function findInstances(
+  { instances }: HaproxyDeployment,
+  { hosts }: Pick<PortName, 'hosts'> = {},
+): HaproxyInstance[] {
+  return instances.filter(
+    ({ host, config }) => !config.placed?.source.hasUnreadCheck && (hosts?.includes(host.value) ?? true),
+  );
+}
+
+/** OLD PATH: `virtualIp.controllers` replaces it. */
+function listControllers({ virtualIp, source, hosts }: Surroundings) {
+  const read = source.launches.flatMap(({ program, host }) =>
+    host && /keepalived|vip/.test(program) ? hosts.reached(host) : [],
+  );
+  return (virtualIp.twin.programs ?? []).map((one) => ({
+    ...one,
+    hasAddress: hasFirstAddress(one),
+    isCopy: !read.includes(one.host),
+    allowsNonlocalBind: undefined,
+  }));
 }

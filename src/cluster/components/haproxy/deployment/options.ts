@@ -1,9 +1,10 @@
-import { unquoted } from '../config-file.js';
+import type { Reason } from '../../../deployment/section.js';
 import type { Change } from '../../../topology/changes.js';
-import { ADDRESS, CERTIFICATE, OWN, SECRET, type Reason } from './rules.js';
+import { unquoted } from '../config-file.js';
+import { ADDRESS, BALANCER, CERTIFICATE, leaveOut, OWN, ROUTE, SECRET, SIZING } from './rules.js';
 
 const oneOf = (names: string) => new RegExp(`^(${names.replaceAll(' ', '|')})$`);
-const AGENT: Reason = { why: 'left out: the stack has no agent, so only the health check decides', replaces: 'way' };
+const AGENT = leaveOut('the stack has no agent, so only the health check decides');
 
 /**
  * Options of `bind`, `server`, `http-check` and `stick-table` (configuration manual, 4.2 and 5), each with the number
@@ -17,25 +18,35 @@ const LEFT_OUT: readonly [names: RegExp, values: number, reason: Reason][] = [
   [oneOf('ciphers ciphersuites ssl-m..-ver curves ecdhe ech ktls (client-)?sigalgs tls-ticket-keys'), 1, CERTIFICATE],
   [oneOf('agent-check'), 0, AGENT],
   [oneOf('agent-\\S+'), 1, AGENT],
-  [oneOf('addr source usesrc interface namespace socks4 redir peers resolvers resolve-\\S+ init-addr'), 1, ADDRESS],
-  [oneOf('accept-netscaler-cip proxy-v2-options set-proxy-v2-\\S+'), 1, ADDRESS],
-  [oneOf('transparent v4v6 v6only accept-proxy (check-)?(send-proxy\\S* via-socks4)'), 0, ADDRESS],
-  [oneOf('cookie id process'), 1, OWN],
-  [oneOf('healthcheck'), 1, { why: 'changed: its check stands in the section of the server', routine: true }],
+  [oneOf('addr redir resolvers resolve-\\S+ init-addr set-proxy-v2-\\S+'), 1, ADDRESS],
+  [oneOf('source usesrc interface namespace socks4'), 1, ROUTE],
+  [oneOf('(check-)?via-socks4 v6only'), 0, ROUTE],
+  [oneOf('peers'), 1, leaveOut("the twin's proxies share no table")],
+  [oneOf('accept-netscaler-cip'), 1, BALANCER],
+  [oneOf('accept-proxy'), 0, BALANCER],
+  [oneOf('transparent v4v6'), 0, ADDRESS],
+  [oneOf('cookie id'), 1, OWN],
+  [oneOf('process'), 1, SIZING],
+  [oneOf('healthcheck'), 1, { why: 'changed: its check stands in the section of the server', kind: 'equivalent' }],
   [oneOf('tcp-md5sig body body-lf comment'), 1, SECRET],
   [oneOf('hdr'), 2, SECRET],
 ];
 
-/** The options without those that have no place in a stack. The changes name these, but not their values. */
+/**
+ * The options without those that have no place in a stack. The changes name these, but not their values.
+ * `ownReasons` has the options that mean something else on this line.
+ */
 export function keptOptions(
   options: readonly string[],
   checkPort: number,
+  ownReasons: Readonly<Record<string, Reason | false>>,
 ): { kept: string[]; changes: Omit<Change, 'at'>[] } {
   const kept: string[] = [];
   const names = new Map<Reason, string[]>();
   for (let index = 0; index < options.length; index += 1) {
     const option = unquoted(options[index] ?? '');
-    const [, values = 0, reason] = LEFT_OUT.find(([pattern]) => pattern.test(option)) ?? [];
+    const [, values = 0, usual] = LEFT_OUT.find(([pattern]) => pattern.test(option)) ?? [];
+    const reason = new Map(Object.entries(ownReasons)).get(option.replace(/(?<=^send-proxy).*/, '')) || usual;
     if (reason) {
       names.set(reason, [...(names.get(reason) ?? []), option]);
       index += values;
@@ -43,7 +54,9 @@ export function keptOptions(
       index += 1;
       kept.push(option, String(checkPort));
       if (options[index] !== String(checkPort))
-        names.set({ why: `changed: the check goes to port ${checkPort}`, routine: true }, [`port ${options[index]}`]);
+        names.set({ why: `changed: the check goes to port ${checkPort}`, kind: 'stand-in' }, [
+          `port ${options[index]}`,
+        ]);
     } else if (option === 'name' || option === 'track') {
       // Their values are the user's names, which may look like an option.
       kept.push(...options.slice(index, index + 2));

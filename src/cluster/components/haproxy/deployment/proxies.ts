@@ -1,28 +1,21 @@
 import type { Members } from '../../../deployment/members.js';
 import type { Network } from '../../../deployment/network.js';
 import type { Change } from '../../../topology/changes.js';
-import type { CustomParts } from '../../../topology/custom-parts.js';
+import { CLOSED_PORT } from '../../../topology/layout.js';
 import type { Topology } from '../../../topology/topology.js';
 import { isBehindHaproxy } from '../../pgbouncer/deployment/place.js';
 import { portsOfPooler, type PgbouncerSource } from '../../pgbouncer/deployment/source.js';
 import { USUAL_PORTS } from '../../usual-ports.js';
-import { NO_HTTP_CHECK, passedBy } from '../health-check.js';
+import type { ConfigSection } from '../config-file.js';
+import { checkOf, NO_HTTP_CHECK, passedBy } from '../health-check.js';
 import { useOf } from '../listeners.js';
+import { checkedBy } from '../servers.js';
 import { isPooled } from './choice.js';
-import { rewriteHaproxy } from './file.js';
 import { shortPlace } from './files.js';
-import type { LineContext } from './lines.js';
 import { planHaproxy, type HaproxyPlan } from './plan.js';
 import { assumedConditions } from './release.js';
-import type { PlacedServer } from './servers.js';
+import { UNSEEN_POOLER, type PlacedServer } from './servers.js';
 import type { HaproxySource } from './source.js';
-
-export interface ProxySources {
-  haproxy: HaproxySource | undefined;
-  /** One file, or that of each host. */
-  poolers: readonly PgbouncerSource[];
-  via?: readonly string[] | undefined;
-}
 
 interface Target {
   /** HAProxy's servers are added to them, unless they are complete: those of a running cluster. */
@@ -32,63 +25,88 @@ interface Target {
   topology: Topology;
 }
 
-export interface ImportedProxies {
-  parts: Pick<CustomParts, 'haproxy'>;
-  plan: HaproxyPlan | undefined;
-  changes: Change[];
-  /** For each line of `parts.haproxy`, the number of the user's line. */
-  haproxyLines: number[];
+/** An HAProxy whose servers are matched with the members. */
+export interface PlannedProxy {
+  source: HaproxySource;
+  plan: HaproxyPlan;
+  /** The port of a node that stands for a server's, and those of Patroni's REST API and PostgreSQL. */
+  ports: { clients: (server: PlacedServer) => number; rest: number; postgres: number };
 }
 
-/**
- * What a stack takes from the user's HAProxy, whose servers may be their PgBouncers.
- * @throws UsageError for a placeholder whose value the stack needs, and for too many servers.
- */
-export function importProxies(sources: ProxySources, target: Target): ImportedProxies {
-  const { haproxy, poolers } = sources;
-  const { members } = target;
-  const plan = haproxy && planHaproxy(haproxy, { ...target, poolers: poolers.map(portsOfPooler) });
-  const hasPoolers = poolers.some((one) => isBehindHaproxy(one, { ...target, haproxy, plan }));
-  const proxy =
-    haproxy && plan && !haproxy.hasUnreadCheck
-      ? rewriteHaproxy({ source: haproxy, plan, ports: portsOf(target.topology, hasPoolers) })
-      : undefined;
-  const servers = (haproxy && plan?.servers.get(haproxy.write.back)) ?? [];
+/** Matches servers with members, or with their PgBouncers. @throws UsageError for too many servers. */
+export function planProxy(
+  source: HaproxySource,
+  poolers: readonly PgbouncerSource[],
+  target: Target,
+): PlannedProxy & { changes: Change[] } {
+  const plan = planHaproxy(source, { ...target, poolers: poolers.map(portsOfPooler) });
+  const hasPoolers = poolers.some((one) => isBehindHaproxy(one, { ...target, haproxy: source, plan }));
   const isUnseen = ({ port, reaches }: PlacedServer): boolean =>
     reaches === 'pooler'
       ? !hasPoolers && port !== USUAL_PORTS.postgres
       : reaches === undefined && port === USUAL_PORTS.pgbouncer;
-  return {
-    plan,
-    parts: { ...(proxy && { haproxy: proxy.text }) },
-    changes: [
-      ...(servers.some(isUnseen) ? [NO_POOLER] : []),
-      ...(haproxy && plan ? unreachable(haproxy, plan, members) : []),
-      ...(haproxy ? [...passedByReplicas(haproxy), ...assumedConditions(haproxy)] : []),
-      ...chosenPorts(sources),
-      ...(proxy?.changes ?? []),
-    ],
-    haproxyLines: proxy?.lineNumbers ?? [],
-  };
+  const changes = [
+    ...(plan.servers.get(source.write.back)?.some(isUnseen) ? [NO_POOLER] : []),
+    ...unreachable(source, plan, target.members),
+    ...passedByReplicas(source),
+    ...assumedConditions(source),
+    ...chosenPorts(source),
+  ];
+  return { source, plan, ports: portsOf(target.topology, hasPoolers), changes };
+}
+
+/** Whether a server is PostgreSQL or PgBouncer, and no program that the files do not show. */
+export function isDatabase({ reaches, port }: Pick<PlacedServer, 'reaches' | 'port'>): boolean {
+  return reaches !== undefined || port === USUAL_PORTS.postgres || port === USUAL_PORTS.pgbouncer;
+}
+
+/** Returns the canonical port of a server. A section that is only there to be tracked has the REST APIs as its servers. */
+export function resolvePort(
+  server: PlacedServer,
+  section: ConfigSection,
+  { source, plan, ports }: PlannedProxy,
+): number {
+  if (server.reaches === 'closed') return CLOSED_PORT;
+  const isTracked = [...plan.servers.keys()].some(
+    (one) => one !== section && checkedBy(one, source.sections) === section,
+  );
+  return server.reaches === 'rest' || (isTracked && server.checkPort === undefined)
+    ? ports.rest
+    : ports.clients(server);
+}
+
+/** Returns the canonical port for the check of a server, or for a line that holds for all servers of the section. */
+export function resolveCheckPort(
+  own: PlacedServer | undefined,
+  section: ConfigSection,
+  { source, plan, ports }: PlannedProxy,
+): number {
+  const all = plan.servers.get(section) ?? [];
+  const server = own ?? all.find(({ checks }) => checks === 'rest') ?? all[0];
+  if (!server) return ports.rest;
+  if (server.checks === 'rest' || server.checks === 'postgres') return ports[server.checks];
+  if (checkOf(section, source.sections) !== undefined) return server.checks === 'closed' ? CLOSED_PORT : ports.rest;
+  const asksPatroni =
+    server.checkPort !== String(server.port) && source.write.checkPorts.includes(server.checkPort ?? '');
+  return asksPatroni ? ports.rest : ports.clients(server);
 }
 
 const NO_POOLER: Change = {
   at: 'not known',
   was: "HAProxy leads to PgBouncer's usual port",
   why: 'assumed: PostgreSQL itself; --pgbouncer FILE puts a PgBouncer beside each node',
-  replaces: 'way',
+  ...UNSEEN_POOLER,
 };
 
 /** A note where the applications may use other ports than the load. */
-function chosenPorts({ haproxy, poolers: [pgbouncer], via = [] }: ProxySources): Change[] {
-  if (!haproxy || via.length > 1) return [];
-  const { write, read, others } = haproxy;
+function chosenPorts({ write, read, others, reading: { via = [], pooler } }: HaproxySource): Change[] {
+  if (via.length > 1) return [];
   const rivals = others.filter((one) => via.length === 0 || useOf(one) === 'read');
   if (rivals.length === 0) return [];
-  const isByPooler = pgbouncer && [write, read].every((one) => isPooled(one, portsOfPooler(pgbouncer)));
+  const isByPooler = pooler && [write, read].every((one) => isPooled(one, pooler));
   const chosen = `${write.port} for writes and ${read.port} for reads${isByPooler ? ', both with PgBouncer' : ''}`;
   const why = `assumed: ${chosen}, not ${rivals.map(({ port }) => port).join(' or ')}; --via PORT chooses`;
-  return [{ at: 'not known', was: "the applications' ports", why }];
+  return [{ at: 'not known', was: "the applications' ports", why, kind: 'premise', option: '--via PORT' }];
 }
 
 /** A note where members are missing among the servers for writes. */
@@ -102,7 +120,9 @@ function unreachable(source: HaproxySource, plan: HaproxyPlan, members: Members)
   ).size;
   if (served >= members.count) return [];
   const why = `kept: it has ${served} of the ${members.count} nodes, so writes fail while another one leads`;
-  return [{ at: shortPlace(source, back.number), was: `${back.kind} ${back.name}`, why }];
+  return [
+    { at: shortPlace(source, back.number), was: `${back.kind} ${back.name}`, why, kind: 'equivalent', routine: false },
+  ];
 }
 
 /** A note where the port for writes is only a guess. */
@@ -115,10 +135,14 @@ function passedByReplicas(source: HaproxySource): Change[] {
     ? "assumed: the file's script, agent or tcp-check finds the leader; the twin has an HAProxy of its own, so this file is not tested"
     : `assumed: the port for writes, although ${check === NO_HTTP_CHECK ? 'it does not ask Patroni' : flaw}`;
   const change = { at: shortPlace(source, front.number), was: `${front.kind} ${front.name}`, why };
-  return [source.hasUnreadCheck ? { ...change, replaces: 'way' } : change];
+  return [
+    source.hasUnreadCheck
+      ? { ...change, kind: 'left-out', affects: 'way', name: 'check' }
+      : { ...change, kind: 'premise', option: '--via PORT' },
+  ];
 }
 
-function portsOf({ services }: Topology, hasPoolers: boolean): LineContext['ports'] {
+function portsOf({ services }: Topology, hasPoolers: boolean): PlannedProxy['ports'] {
   const { postgres, rest } = services.find(({ role }) => role === 'patroni')?.ports ?? {};
   if (!postgres || !rest) throw new Error('a topology whose nodes have no ports');
   return {

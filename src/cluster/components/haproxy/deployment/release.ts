@@ -1,10 +1,11 @@
+import { UsageError } from '../../../../core/errors.js';
+import type { Change } from '../../../topology/changes.js';
+import { isSince } from '../../patroni/versions.js';
 import { after, scopeOf, sectionsOf, type ConfigSection } from '../config-file.js';
 import { checkScopeOf } from '../health-check.js';
-import { serversOf } from '../servers.js';
+import type { Listener } from '../listeners.js';
+import { backendNamed, serversOf } from '../servers.js';
 import type { AssumedCondition } from '../variables.js';
-import { isSince } from '../../patroni/versions.js';
-import type { Change } from '../../../topology/changes.js';
-import { UsageError } from '../../../../core/errors.js';
 import { exactPlace, joinedText, shortPlace, type HaproxyFiles } from './files.js';
 import type { HaproxySource } from './source.js';
 
@@ -38,10 +39,12 @@ export function refuseUnknownSyntax(
   }
 }
 
-/** The sections that decide where writes go. */
-export function sectionsOfWrites({ write, sections }: HaproxySource): ConfigSection[] {
-  const { front, back, checked } = write;
-  return [...[front, back, checked].flatMap((one) => scopeOf(one, sections)), ...checkScopeOf(checked, sections)];
+/** Returns the sections that decide where the sessions of a port go, with the backends that it may fall back to. */
+export function listSections({ front, back, checked }: Listener, all: readonly ConfigSection[]): ConfigSection[] {
+  const named = front.lines.flatMap(
+    ({ words }) => (words[0]?.endsWith('_backend') && backendNamed(words[1], all)) || [],
+  );
+  return [...[front, back, checked, ...named].flatMap((one) => scopeOf(one, all)), ...checkScopeOf(checked, all)];
 }
 
 /** An assumption for each condition that nothing decides. */
@@ -50,21 +53,23 @@ export function assumedConditions(source: HaproxySource): Change[] {
   return source.assumed.map((condition) => {
     // Its arguments may be secrets.
     const names = new Set(lines[condition.line - 1]?.replace(/#.*/, '').match(/\b[a-z_]+(?=\()/g));
-    const hint = [...names].some((name) => name.startsWith('version_'))
-      ? '; --running haproxy=X.Y.Z names your release'
-      : '; --env-file FILE has your variables';
+    const isOfRelease = [...names].some((name) => name.startsWith('version_'));
+    const hint = isOfRelease ? '; --running haproxy=X.Y.Z names your release' : '; --env-file FILE has your variables';
     const isOfBuild = [...names].some((name) => !/^(version_|str|defined)/.test(name));
     return {
       at: shortPlace(source, condition.line),
       was: `the condition ${[...names].join(', ')}`.trim(),
       why: `assumed: ${condition.isMet ? 'true' : 'false'}, as for Debian's HAProxy${isOfBuild ? '' : hint}`,
-      ...(bearsOnWrites(condition, source, lines) && { replaces: 'way' }),
+      ...(bearsOnWrites(condition, source, lines)
+        ? { kind: 'assumed', affects: 'way', name: '.if' }
+        : { kind: 'unused' }),
+      ...(!isOfBuild && { option: isOfRelease ? '--running haproxy=VERSION' : '--env-file FILE' }),
     };
   });
 }
 
 function bearsOnWrites({ line, lastLine }: AssumedCondition, source: HaproxySource, lines: readonly string[]): boolean {
-  const way = sectionsOfWrites(source);
+  const way = listSections(source.write, source.sections);
   // The block's first lines belong to the section that it stands in.
   const [own, ...inside] = sectionsOf(['global', ...lines.slice(line, lastLine)].join('\n'));
   const around = source.sections.findLast(({ number }) => number < line);

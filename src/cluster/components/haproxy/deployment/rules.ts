@@ -1,29 +1,39 @@
+import type { Reason } from '../../../deployment/section.js';
 import { checkOptionIn, type ConfigSection } from '../config-file.js';
 import { checkIn } from '../health-check.js';
-import type { Change } from '../../../topology/changes.js';
 
 /** The sections and lines of a haproxy.cfg that have no place in a stack, and why. All others are carried over. */
 
-export type Reason = Pick<Change, 'why' | 'routine' | 'replaces'>;
+export function leaveOut(why: string): Reason {
+  return { why: `left out: ${why}`, kind: 'left-out', affects: 'way' };
+}
 
-export const CERTIFICATE: Reason = { why: 'changed: `tls` decides, with certificates of the stack', routine: true };
-export const ADDRESS: Reason = { why: 'left out: addresses of your network', routine: true };
-export const SECRET: Reason = { why: 'left out: a secret', routine: true };
-export const OWN: Reason = { why: 'left out: the container has its own', routine: true };
-const PATH: Reason = { why: 'left out: a path of your host', routine: true };
-const PROGRAM: Reason = { why: 'left out: it needs a program or a file of your host', replaces: 'way' };
-const DESTINATION: Reason = { why: 'left out: it would send clients to your network', replaces: 'way' };
-const CLIENTS: Reason = { why: 'left out: it depends on addresses, credentials or files that the stack lacks' };
+export const CERTIFICATE: Reason = { why: 'changed: `tls` decides, with certificates of the stack', kind: 'stand-in' };
+export const ADDRESS: Reason = { why: 'left out: addresses of your network', kind: 'stand-in' };
+export const SECRET: Reason = { why: 'left out: a secret', kind: 'stand-in' };
+export const OWN: Reason = { why: 'left out: the container has its own', kind: 'stand-in' };
+export const SIZING: Reason = { ...OWN, kind: 'sizing' };
+export const ROUTE = leaveOut('the twin lacks this address or route, on which pg_hba and the connection depend');
+export const BALANCER = leaveOut(
+  'clients must come through a balancer that sends this header, which no file describes',
+);
+const MONITORING: Reason = { why: 'left out: it only reports', kind: 'monitoring' };
+const PATH: Reason = { why: 'left out: a path of your host', kind: 'stand-in' };
+const FOR_HTTP: Reason = { why: 'left out: a port in mode tcp ignores it', kind: 'ignored', routine: true };
+const DEFINITION: Reason = { why: 'left out: it has no effect without the lines that use it', kind: 'equivalent' };
+const PROGRAM = leaveOut('it needs a program or a file of your host');
+const DESTINATION = leaveOut('it would send clients to your network');
+const CLIENTS = leaveOut('it depends on addresses, credentials or files that the stack lacks');
 
 export const SECTIONS_LEFT_OUT: Readonly<Record<string, Reason>> = {
   resolvers: ADDRESS,
   peers: ADDRESS,
-  mailers: ADDRESS,
-  ring: ADDRESS,
-  'log-forward': ADDRESS,
-  'fcgi-app': ADDRESS,
-  traces: OWN,
-  healthcheck: { why: 'changed: its check stands in the sections that name it', routine: true },
+  mailers: MONITORING,
+  ring: MONITORING,
+  'log-forward': MONITORING,
+  'fcgi-app': DEFINITION,
+  traces: MONITORING,
+  healthcheck: { why: 'changed: its check stands in the sections that name it', kind: 'equivalent' },
   'http-errors': PATH,
   userlist: SECRET,
   program: PROGRAM,
@@ -36,8 +46,11 @@ const action = (names: string) => new RegExp(`^(http-\\S+|tcp-re\\S+ \\S+) (${na
 
 const RULES: readonly [RegExp, Reason][] = [
   [begins('chroot daemon master-worker pidfile user group uid gid node description localpeer unix-bind'), OWN],
-  [begins('set-dumpable cpu-\\S+ nbproc (stats\\s)?bind-process ulimit-n setcap log-send-hostname trace'), OWN],
-  [begins('zero-warning debug resetenv unsetenv'), OWN],
+  [begins('set-dumpable cpu-\\S+ nbproc (stats\\s)?bind-process ulimit-n setcap'), SIZING],
+  [begins('debug log-send-hostname trace email-alert'), MONITORING],
+  [begins('zero-warning'), { why: 'assumed: your HAProxy starts without a warning', kind: 'premise' }],
+  [begins('resetenv unsetenv'), OWN],
+  [/^external-check( preserve-env)?$|^httpclient/, DEFINITION],
   [
     begins('crt ca-base crt-base key-base ssl-\\S+ tune\\.ssl\\S* issuers-chain-path ocsp-update\\S+ acme\\S+'),
     CERTIFICATE,
@@ -51,8 +64,11 @@ const RULES: readonly [RegExp, Reason][] = [
     PROGRAM,
   ],
   [action('send-spoe-group (use-service\\s)?lua\\.\\S+'), PROGRAM],
-  [begins('source email-alert httpclient\\S+ errorloc\\d* redirect monitor-net cookie'), ADDRESS],
-  [action('redirect expect-proxy expect-netscaler-cip set-src set-src-port'), ADDRESS],
+  [begins('errorloc\\d* redirect cookie http-\\S+\\sredirect'), FOR_HTTP],
+  [begins('source'), ROUTE],
+  [begins('monitor-net'), CLIENTS],
+  [action('set-src set-src-port'), CLIENTS],
+  [action('expect-proxy expect-netscaler-cip'), BALANCER],
   [begins('dispatch (option\\s)?transparent option\\shttp_proxy'), DESTINATION],
   [action('set-dst set-dst-port do-resolve attach-srv'), DESTINATION],
   // Headers may log in somewhere; variables often hold a password.
@@ -60,7 +76,7 @@ const RULES: readonly [RegExp, Reason][] = [
   [action('\\S+-header'), SECRET],
   [/^(http-\S+ )?set-var(-fmt|.* str\()/, SECRET],
 ];
-const RAW_CHECK: Reason = { why: 'left out: it may hold a secret, so the check only connects', replaces: 'way' };
+const RAW_CHECK = leaveOut('it may hold a secret, so the check only connects');
 
 /** A test that the load cannot meet as the user's clients do. HAProxy also looks up the host names in it. */
 const FOREIGN_TEST =
@@ -83,16 +99,17 @@ export function linesLeftOut(scope: readonly ConfigSection[]): Map<number, Reaso
     const refusesAll = hasLostException && named.length === 0 && REFUSES.test(text);
     const known =
       words[0] === 'tcp-check' ? reasonAgainstRaw(words, scope) : RULES.find(([rule]) => rule.test(text))?.[1];
-    const reason = known ?? (depends || refusesAll ? CLIENTS : undefined);
+    const lost = words[0] === 'acl' ? DEFINITION : /^(http-re|stats )/.test(text) ? FOR_HTTP : CLIENTS;
+    const reason = known ?? (depends || refusesAll ? lost : undefined);
     if (reason) reasons.set(number, reason);
     hasLostException ||= depends;
   }
   return reasons;
 }
 
-/** Only the rules of a `tcp-check` that asks Patroni over HTTP are kept. The bytes of others may log in somewhere. */
+/** The bytes of a `tcp-check` may log in somewhere, so they are kept only if they ask Patroni over HTTP. */
 function reasonAgainstRaw([, rule]: readonly string[], scope: readonly ConfigSection[]): Reason | undefined {
   const [kind = 'tcp-check'] = checkOptionIn(scope);
   if (kind !== 'tcp-check' || rule === 'comment') return SECRET;
-  return checkIn(scope) === undefined ? RAW_CHECK : undefined;
+  return rule !== 'connect' && checkIn(scope) === undefined ? RAW_CHECK : undefined;
 }

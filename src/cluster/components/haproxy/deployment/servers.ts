@@ -1,10 +1,11 @@
 import { isIP } from 'node:net';
-import { after } from '../config-file.js';
-import type { Server } from '../servers.js';
-import { USUAL_PORTS } from '../../usual-ports.js';
-import type { Address } from '../../../topology/layout.js';
 import { isLocal, LOOPBACK, parseHost } from '../../../deployment/addresses.js';
 import type { Network } from '../../../deployment/network.js';
+import type { Reason } from '../../../deployment/section.js';
+import type { Address } from '../../../topology/layout.js';
+import { USUAL_PORTS } from '../../usual-ports.js';
+import { after } from '../config-file.js';
+import type { Server } from '../servers.js';
 
 /** A server of HAProxy, and where it leads in the twin. */
 export interface PlacedServer extends Server {
@@ -18,8 +19,15 @@ export interface PlacedServer extends Server {
   /** Where `addr` sends its check, if that is another host. */
   checkHost?: string | undefined;
   hasNoPort?: boolean;
-  assumption?: string | undefined;
+  assumption?: Reason | undefined;
 }
+
+export const UNSEEN_POOLER = {
+  kind: 'assumed',
+  affects: 'way',
+  name: 'pgbouncer',
+  option: '--pgbouncer FILE',
+} as const;
 
 /** The node that is surely at a server's address. On a host with several, the ports tell them apart. */
 export function nodeAt(server: Server, section: readonly Server[], network: Network): string | undefined {
@@ -75,7 +83,11 @@ export function placeServers(
   return placed.map(({ isGuess, ...server }, index) => {
     const earlier = placed.slice(0, index).filter(({ node }) => node === server.node).length;
     const twinName = earlier === 0 ? server.node : `${server.node}-${earlier + 1}`;
-    const named = { ...server, twinName, assumption: isGuess ? guess : undefined };
+    const named = {
+      ...server,
+      twinName,
+      assumption: isGuess ? ({ why: `assumed: ${guess}`, kind: 'premise' } as const) : undefined,
+    };
     if (isPooler(server, placed, poolers, network)) return { ...named, reaches: 'pooler' };
     const isAstray =
       server.port === USUAL_PORTS.pgbouncer &&
@@ -87,7 +99,11 @@ export function placeServers(
       upstreamPorts.some((port) => network.serviceAt(network.machine(server.node), port, 'postgres') === 'postgres'),
     );
     return !isKnown && mayBePooler(server, placed)
-      ? { ...named, reaches: undefined, assumption: 'a pooler at its port leads to the PostgreSQL beside it' }
+      ? {
+          ...named,
+          reaches: undefined,
+          assumption: { ...UNSEEN_POOLER, why: 'assumed: a pooler at its port leads to the PostgreSQL beside it' },
+        }
       : named;
   });
 }

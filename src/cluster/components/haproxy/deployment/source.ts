@@ -1,3 +1,6 @@
+import { UsageError } from '../../../../core/errors.js';
+import { refuseForeignFile, renderingHint } from '../../../deployment/foreign-files.js';
+import { fillIn, placeholderIn, refuseStatements } from '../../../deployment/placeholders.js';
 import { scopeOf, sectionsOf, tokensOf, type ConfigSection } from '../config-file.js';
 import { acceptsLeaderOnly, checkIn, hasUnreadCheck } from '../health-check.js';
 import {
@@ -10,13 +13,11 @@ import {
 } from '../listeners.js';
 import { isSameNode } from '../servers.js';
 import { withVariables, type AssumedCondition } from '../variables.js';
-import { UsageError } from '../../../../core/errors.js';
-import { refuseForeignFile, renderingHint } from '../../../deployment/foreign-files.js';
 import { chooseListeners, type PortSigns } from './choice.js';
 import { exactPlace, joinedText, refuseMisfits, type HaproxyFiles, type HaproxyText } from './files.js';
-import { refuseUnknownSyntax } from './release.js';
 import { rulesByPort, splitByPort } from './ports.js';
-import { fillIn, placeholderIn, refuseStatements } from '../../../deployment/placeholders.js';
+import { refuseUnknownSyntax } from './release.js';
+import { hidesRoute, replaceUnknown } from './unknown-values.js';
 
 /** The files of the user's HAProxy, which lead to one cluster. */
 export interface HaproxySource extends AllListeners, HaproxyFiles {
@@ -28,6 +29,11 @@ export interface HaproxySource extends AllListeners, HaproxyFiles {
   /** It finds the leader by a script, an agent or raw bytes, which the twin cannot have. */
   hasUnreadCheck: boolean;
   assumed: AssumedCondition[];
+  /** As `replaceUnknown` returns it. */
+  unknown: ReadonlyMap<number, readonly string[]>;
+  /** How it was parsed, for parsing it again after an edit. */
+  variables: Readonly<Record<string, string>>;
+  reading: HaproxyReading;
 }
 
 /** What the other sources tell about the cluster. */
@@ -40,23 +46,20 @@ export interface HaproxyReading extends PortSigns {
   release?: string | undefined;
   /** Whether a variable that is not given is surely unset. */
   knowsVariables?: boolean;
+  hasNamesakes?: boolean;
 }
+
+/** A value that its tool could not tell decides where sessions go. The message is its place. */
+export class UnknownRoute extends UsageError {}
 
 const USUAL_PATH = '/etc/haproxy/haproxy.cfg';
 
 type Lines = Pick<HaproxySource, 'files' | 'lines'>;
 
-/** @throws UsageError `IMPORT_HAPROXY` where no port leads to a leader; `TWO_CLUSTERS`. */
-export function parseHaproxy(
-  written: string,
-  path: string,
-  variables: Readonly<Record<string, string>>,
-  reading?: HaproxyReading,
-): HaproxySource {
-  return parseHaproxyFiles([{ path, text: written }], variables, reading);
-}
-
-/** As `parseHaproxy`, for several files. Variables and `defaults` hold in later files too. */
+/**
+ * Parses the files of one HAProxy. Variables and `defaults` hold in later files too.
+ * @throws UsageError `IMPORT_HAPROXY` where no port leads to a leader; `TWO_CLUSTERS`; UnknownRoute.
+ */
 export function parseHaproxyFiles(
   files: readonly HaproxyText[],
   variables: Readonly<Record<string, string>>,
@@ -71,7 +74,7 @@ export function parseHaproxyFiles(
     knowsVariables = false,
   } = reading;
   const assumed: AssumedCondition[] = [];
-  for (const { text, path } of files) {
+  for (const { text, path } of files.filter(({ renderedBy }) => !renderedBy)) {
     refuseForeignFile(text, path, USUAL_PATH, 'IMPORT_HAPROXY');
     refuseStatements(text, path, 'IMPORT_HAPROXY', renderingHint(text, USUAL_PATH));
   }
@@ -79,19 +82,32 @@ export function parseHaproxyFiles(
   const plain = joinedText({ files })
     .replace(/[^\S\n\t]/g, ' ')
     .replace(/\{\{[^{}\n]*\}\}|__\w{1,80}__/g, (all) => fillIn(all.replaceAll(' ', ''), variables));
-  const text = withVariables(
+  const filled = withVariables(
     isStandbyCluster
       ? plain.replaceAll(/^(\s*(?:(?:option|type)\s+httpchk|(?:http|tcp)-check)\s.*\/)standby[-_]leader/gm, '$1leader')
       : plain,
     variables,
     { release, knowsVariables, assumed },
   );
-  const source = { files, lines: text.split('\n'), sections: sectionsOf(text).flatMap(splitByPort) };
+  const { text, unknown } = replaceUnknown(filled, files);
+  const source = {
+    files,
+    unknown,
+    variables,
+    reading,
+    hasNamesakes: reading.hasNamesakes ?? false,
+    lines: text.split('\n'),
+    sections: sectionsOf(text).flatMap(splitByPort),
+  };
+  const hidden = [...unknown.keys()].find((number) => hidesRoute(source.lines[number - 1] ?? ''));
+  if (hidden) throw new UnknownRoute(exactPlace(source, hidden));
   refuseMisfits(source, source.lines);
   refuseUnknownSyntax(source, release);
   const usual = keepsBroken
     ? intendedListeners(source.sections, postgresPorts)
     : writeAndReadListeners(source.sections);
+  const [first] = unknown.keys();
+  if (!usual && first) throw new UnknownRoute(exactPlace(source, first));
   if (!usual) refuseWithoutLeader(source);
   const listeners = chooseListeners(source.sections, usual, reading);
   // Writes may well take the port whose check we cannot read.

@@ -33,8 +33,6 @@ export interface PatroniDeployment {
   /** Undefined for a stack file. */
   dynamic?: Section;
   /** OLD PATH */
-  haproxyText?: string | undefined;
-  /** OLD PATH */
   twin: TwinPart;
 }
 
@@ -132,10 +130,11 @@ export function resolvePatroni(
     nodes,
     current: cluster?.config ?? shown?.values,
     rest: source.hosts ? undefined : cluster?.rest,
-    ...parsed.haproxy,
+    haproxy: parsed.haproxy.haproxy,
+    poolers: parsed.pgbouncer,
     etcd: dcs.etcd,
   };
-  const { haproxy: haproxyText, ...tls } = takeTls(tlsSources, servers.parts.haproxy, findings);
+  const tls = takeTls(tlsSources, findings);
   const { layout } = takeLayout({ network, nodeCount: servers.nodeCount, dynamic, etcd }, findings);
   findings.refuseProblems();
   noteUnknown(
@@ -147,7 +146,6 @@ export function resolvePatroni(
   return {
     layout,
     dynamic,
-    haproxyText,
     tls: tls.tls ?? [],
     twin: { ...(servers.knowsNodes && { nodes: members.count }), settings, ...filled(taken), ...tls, layout },
   };

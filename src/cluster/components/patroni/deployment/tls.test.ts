@@ -1,9 +1,6 @@
 import { expect, it } from 'vitest';
 import { parseStack } from '../../../../scenario/file/stack-file.js';
-import { parseHaproxy } from '../../haproxy/deployment/source.js';
-import { Findings } from '../../../deployment/section.js';
 import { importTexts } from '../../../../targets/import/testing/import-texts.js';
-import { takeTls } from './tls.js';
 import { renderStack } from '../../../../targets/import/write-stack.js';
 
 const imported = (text: string, env = '') =>
@@ -55,9 +52,8 @@ it.each([
   [`global\n ssl-server-verify none\n${proxy('http-check connect ssl')}`, 'check-ssl verify none'],
   [proxy('default-server ssl verify none'), undefined],
   [proxy('default-server check-ssl\n default-server no-check-ssl'), undefined],
-])("carries over the TLS of HAProxy's checks: %j", (text, options) => {
-  const sources = { nodes: [], current: undefined, rest: undefined, haproxy: parseHaproxy(text, 'haproxy.cfg', {}) };
-  const { tls, haproxy } = takeTls({ ...sources, poolers: [] }, proxy(), new Findings());
+])("carries over the TLS of HAProxy's checks: %j", async (text, options) => {
+  const { tls, haproxy } = (await importTexts({ 'h.cfg': text })).stack;
   expect(tls).toEqual(options && ['rest']);
-  expect(haproxy?.match(/8008 (.*)/)?.[1]).toBe(options);
+  expect(haproxy?.match(/init-addr none (.*)/)?.[1]).toBe(options);
 });

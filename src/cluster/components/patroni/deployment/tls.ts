@@ -1,30 +1,18 @@
+import type { HttpEndpoint } from '../../../../core/http.js';
+import type { Findings, Section } from '../../../deployment/section.js';
+import { flagOf, isWhole } from '../../../topology/programs/etcd/file.js';
 import { DCS_MODELS } from '../../dcs-models.js';
+import type { EtcdSource } from '../../etcd/deployment/source.js';
+import type { HaproxySource } from '../../haproxy/deployment/source.js';
 import { checkedBy } from '../../haproxy/servers.js';
-import {
-  checkTlsOf,
-  UNVERIFIED,
-  VERIFIED,
-  withPlainChecks,
-  withTlsChecks,
-} from '../../haproxy/tls-checks.js';
-import { usedDcsSection, valueAt } from '../node-config.js';
-import {
-  isTruthy,
-  parseBoolean,
-  scalarText,
-  sectionOf,
-  type Mapping,
-} from '../values.js';
+import { checkTlsOf } from '../../haproxy/tls-checks.js';
 import type { PgbouncerConfig } from '../../pgbouncer/config-file.js';
 import { demandsServerTls } from '../../pgbouncer/file-settings.js';
 import { TLS_PARTS, type TlsPart } from '../../tls.js';
-import type { HttpEndpoint } from '../../../../core/http.js';
-import { flagOf, isWhole } from '../../../topology/programs/etcd/file.js';
-import type { EtcdSource } from '../../etcd/deployment/source.js';
-import type { HaproxySource } from '../../haproxy/deployment/source.js';
+import { usedDcsSection, valueAt } from '../node-config.js';
+import { isTruthy, parseBoolean, scalarText, sectionOf, type Mapping } from '../values.js';
 import { dcsSchemeOf } from './layout/dcs-client.js';
 import { leftOut } from './rules.js';
-import type { Findings, Section } from '../../../deployment/section.js';
 
 interface TlsSources {
   nodes: readonly Section[];
@@ -38,12 +26,11 @@ interface TlsSources {
 
 const NO_CLIENT_CERTIFICATES = { why: 'changed: clients of the twin log in with a password' };
 
-/** The twin's `tls`, and its haproxy.cfg with the health checks that go with it. */
+/** The twin's `tls`. */
 export function takeTls(
   { nodes, current, rest, haproxy, poolers, etcd = [] }: TlsSources,
-  twinHaproxy: string | undefined,
   findings: Findings,
-): { tls?: TlsPart[]; haproxy?: string } {
+): { tls?: TlsPart[] } {
   const check = haproxy && checkTlsOf(checkedBy(haproxy.write.back, haproxy.sections), haproxy.sections);
   const has: Record<TlsPart, boolean> = {
     postgresql: hasSsl(nodes, current) || (nodes.length === 0 && poolers.some(demandsServerTls)),
@@ -59,15 +46,11 @@ export function takeTls(
   if (tls.length === 0) return {};
   findings.assume('certificates', 'they are valid, and accepted wherever they are checked; the twin has its own');
   if (nodes.length === 0) findings.assume('TLS of other servers', 'none; --patroni FILE tells it');
-  if (!has.rest || twinHaproxy === undefined) return { tls };
-  if (!check && (rest?.tls !== undefined || nodes.every(hasRestTls)))
-    return { tls, haproxy: withPlainChecks(twinHaproxy) };
   // Where a file has the rest of the section, a rule warns of it.
   const listens = nodes.some(({ values }) => valueAt(values, ['restapi', 'listen']) !== undefined);
   if (check && nodes.length > 0 && !listens && !nodes.some(hasRestTls) && rest?.tls === undefined)
     findings.assume('restapi.certfile', "the environment sets it, since HAProxy's checks use TLS");
-  if (!check) findings.assume("HAProxy's checks have no check-ssl", 'they use TLS, since the REST API demands it');
-  return { tls, haproxy: withTlsChecks(twinHaproxy, check?.verifies ? VERIFIED : UNVERIFIED) };
+  return { tls };
 }
 
 /** A node's own parameter wins over the dynamic one. */

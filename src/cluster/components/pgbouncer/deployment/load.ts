@@ -36,7 +36,10 @@ export function resolvePgbouncer({
   findings,
 }: Omit<Loading, 'pgbouncer'>): PgbouncerDeployment {
   if (!dynamic) return { twin: {} };
-  const others = [haproxy, virtualIp].flatMap(({ twin }) => twin.programs ?? []);
+  const others = [
+    ...haproxy.instances.map(({ host }) => ({ program: 'haproxy', host: host.value }) as const),
+    ...(virtualIp.twin.programs ?? []),
+  ];
   const { programs, changes } = importPoolers(parsed.pgbouncer, {
     ...nodes,
     ...servers,
