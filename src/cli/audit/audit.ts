@@ -30,7 +30,9 @@ export async function auditCommand(url: string | undefined, options: AuditComman
   if (request.target) return (await import('./drill.js')).runDrills(request.target, kept, options, 'audit');
   const { source, stack, execution } = request;
   const { rtoMs, rpoMs } = kept;
-  const input = await readInput({ ...source, ...stack }, (files) => printFileList(files, options.verbose));
+  const input = await readInput({ dsn: options.dsn, ...source, ...stack }, (files) =>
+    printFileList(files, options.verbose),
+  );
   const usesEngine = options.static !== true && execution.queue === undefined;
   const fitted = usesEngine ? await fittedToEngine(input) : input;
   const names = listUntestedParts(fitted).map(({ name }) => name);

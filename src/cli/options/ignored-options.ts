@@ -17,7 +17,7 @@ const IDLE: readonly { options: string[]; commands: string[]; when: (all: Option
     why: 'it is for an https URL, --ssh or --kube',
   },
   {
-    options: ['dsn', 'allowFaults'],
+    options: ['allowFaults'],
     commands: ['audit'],
     when: ({ ssh, kube }) => Boolean(ssh ?? kube),
     why: 'the drills of this audit run on a twin',

@@ -1,5 +1,6 @@
 import type { Scenario } from '../../scenario/file/schema.js';
 import type { ProxyPort } from '../components/haproxy/deployment/proxy-ports.js';
+import type { NodeSettings } from '../components/patroni/deployment/in-force.js';
 import { valueAt } from '../components/patroni/node-config.js';
 import { parseInteger, scalarText, type Mapping, isTruthy } from '../components/patroni/values.js';
 import { programsOnHostOf, type Layout, type NodeLayout } from '../topology/layout.js';
@@ -41,6 +42,10 @@ export interface Files {
   placeOf: (setting: Setting) => string | null;
 }
 
+interface OfPatroni {
+  deployment: Pick<Deployment, 'patroni'>;
+}
+
 /** The setting at a path of a node's layout: `rest.announces`. */
 export function inLayout({ name }: { name: string }, path: string): Setting {
   return { of: 'layout', path: `nodes.${name}.${path}` };
@@ -52,13 +57,18 @@ export function covers({ layout }: Files, hosts: readonly string[], program: str
   return hosts.some((host) => host === 'all' || beside.includes(host));
 }
 
-/** A parameter of PostgreSQL as it is in force on a node. */
-export function parameterOf({ stack }: Files, { name }: FileNode, parameter: string): unknown {
-  return stack.local?.[name]?.parameters?.[parameter] ?? stack.postgresql?.[parameter];
+/** Returns what is in force on a node, or without `node` on all that do not overrule it. */
+export function findSettings({ deployment: { patroni } }: OfPatroni, node?: string): NodeSettings {
+  return patroni.instances.find(({ host }) => host.value === node)?.config ?? patroni.shared;
 }
 
-export function usesSlots({ stack }: Pick<Files, 'stack'>): boolean {
-  return valueAt(stack.patroni, ['postgresql', 'use_slots']) !== false;
+/** A parameter of PostgreSQL as it is in force on a node. */
+export function parameterOf(files: Files, { name }: FileNode, parameter: string): unknown {
+  return findSettings(files, name).parameters[parameter];
+}
+
+export function usesSlots(files: OfPatroni): boolean {
+  return valueAt(findSettings(files).dynamic, ['postgresql', 'use_slots']) !== false;
 }
 
 /** A key of the user's section `postgresql`, also one that the twin does not take. */
@@ -76,9 +86,8 @@ export function listenPortOf({ written }: FileNode, section: 'restapi' | 'postgr
 }
 
 /** A node's recovery_min_apply_delay as it is written; undefined: none of a second or more. */
-export function applyDelayOf({ stack }: Files, node: string): string | undefined {
-  const section = stack.local?.[node]?.recovery_conf ?? valueAt(stack.patroni, ['postgresql', 'recovery_conf']);
-  const delay = scalarText(valueAt(section, ['recovery_min_apply_delay'])).replace(/^\d+$/, '$&ms');
+export function applyDelayOf(files: Files, node: string): string | undefined {
+  const delay = scalarText(findSettings(files, node).recovery['recovery_min_apply_delay']).replace(/^\d+$/, '$&ms');
   return (parseInteger(delay, 's') ?? 0) > 0 ? delay : undefined;
 }
 

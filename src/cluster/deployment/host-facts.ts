@@ -1,3 +1,4 @@
+import type { FileLine } from '../../core/user-text.js';
 import type { Running } from '../components/known-bugs/bug.js';
 import type { Text } from '../components/patroni/deployment/source.js';
 import type { RunningCluster } from '../components/patroni/discover.js';
@@ -57,7 +58,9 @@ export interface NodeFacts extends Launch {
   pod?: PodLayout | undefined;
   /** Its Patroni or a proxy of its cluster has files of its own, which commands on a host would not find. */
   isEnclosed?: true;
-  hba?: HostLine[] | undefined;
+  hba?: FileLine[] | undefined;
+  /** The users, or `*`, for whom libpq finds a password in Patroni's environment or in ~/.pgpass. */
+  libpqUsers?: string[] | undefined;
   watchdog?: { path: string; owner: string; device: NonNullable<NodeLayout['watchdog']>['device'] } | undefined;
 }
 
@@ -85,6 +88,8 @@ export interface HostFacts extends Notes, VipSources {
   saved: HostFile | undefined;
   leader: string | undefined;
   wal?: WalReport | undefined;
+  /** The units beside Patroni's that do not start at boot. `isNeeded`: too few of that program's do. */
+  disabledUnits?: { host: string; unit: string; isNeeded: boolean }[] | undefined;
   proxies: ProxyFacts[];
   poolers: (Launch & { files: readonly HostFile[] })[];
   /** Of HAProxy. */

@@ -1,9 +1,10 @@
 import { isIP } from 'node:net';
+import type { FileLine } from '../../core/user-text.js';
 import { USUAL_PORTS } from '../components/usual-ports.js';
 import type { Server } from '../components/haproxy/servers.js';
 import { DCS_SECTIONS, listOf, memberName, valueAt } from '../components/patroni/node-config.js';
 import { sectionOf } from '../components/patroni/values.js';
-import type { NodeFacts } from './host-facts.js';
+import type { NodeFacts, UnitFacts } from './host-facts.js';
 import type { KnownMember } from './members.js';
 import type { Section } from './section.js';
 import type { Launch } from './source.js';
@@ -29,6 +30,10 @@ export interface Machine extends Record<ServiceName, Service> {
   alias?: string;
   launch?: Launch | undefined;
   onHost?: NodeFacts | undefined;
+  /** Its pg_hba.conf, its unit and its `custom_conf`, where the source has them. */
+  hba?: readonly FileLine[] | undefined;
+  unit?: UnitFacts | undefined;
+  customConf?: Section | undefined;
 }
 
 /** Returns the names that a repository gives a node's host. A running host also has addresses that are not its alone. */

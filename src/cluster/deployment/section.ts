@@ -2,7 +2,7 @@ import { basename } from 'node:path';
 import { UsageError } from '../../core/errors.js';
 import { SLOT_KEYS } from '../components/patroni/ignored.js';
 import { scalarText, sectionOf, type Mapping } from '../components/patroni/values.js';
-import type { Change } from '../topology/changes.js';
+import { HARMLESS_KINDS, type Change } from '../topology/changes.js';
 import { isMapping } from '../topology/pass-through-settings.js';
 import { PATRONI_FILE, renderingHint } from './foreign-files.js';
 import { placeholderIn } from './placeholders.js';
@@ -19,7 +19,7 @@ export interface Place {
   isRendered?: boolean;
 }
 
-export const MALFORMED: Reason = { why: 'left out: Patroni fails on it in this form' };
+export const MALFORMED: Reason = { why: 'left out: Patroni fails on it in this form', kind: 'left-out' };
 /** The twin can do without these sections, and an audit warns of their form. */
 const DISPENSABLE = [...SLOT_KEYS, 'tags', 'recovery_conf'];
 
@@ -29,6 +29,8 @@ export class Findings {
   /** Where each value that was carried over stands, by its path in its source. */
   readonly origins: { setting: string; at: string }[] = [];
   readonly problems = new Set<string>();
+  /** The settings of Patroni whose rendered values are not known: `ttl`, `tags.nosync`. */
+  readonly unknownSettings = new Set<string>();
   private readonly shortPaths = new Set<string>();
 
   /** Makes `locate` call these files by their base names, where those differ. */
@@ -113,14 +115,15 @@ export class Section {
 
   /** Lists a difference, without the value: that may be a secret. */
   note(key: string, reason: Reason, was = this.nameOf(key)): void {
-    this.findings.changes.push({ at: this.place(key).at, was, ...reason });
+    const isOpen = reason.kind !== undefined && !(reason.kind in HARMLESS_KINDS);
+    this.findings.changes.push({ at: this.place(key).at, was, ...(isOpen && { name: key }), ...reason });
   }
 
   /** Lists a difference with the value, for numbers and switches. */
-  noteValue(key: string, why: string): void {
+  noteValue(key: string, why: string, typed: Omit<Reason, 'why'>): void {
     const value = this.values[key];
     const shown = typeof value === 'string' ? JSON.stringify(value) : scalarText(value);
-    this.note(key, { why }, this.nameOf(key) + (shown === '' ? '' : `: ${shown}`));
+    this.note(key, { why, ...typed }, this.nameOf(key) + (shown === '' ? '' : `: ${shown}`));
   }
 
   refuse(key: string, message: string): void {

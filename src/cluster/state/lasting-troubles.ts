@@ -1,6 +1,6 @@
 import { sleep } from '../../core/wait.js';
 import { readDynamicConfig } from '../components/patroni/dynamic-config.js';
-import type { PartName, StateReading, Unread } from './reading.js';
+import type { PartName, Slot, StateReading, Unread } from './reading.js';
 import { walTroublesIn, type WalTrouble } from './wal-troubles.js';
 
 /** Beside a cycle of Patroni, in which it points a replica to a new leader: PostgreSQL connects again every 5 s. */
@@ -68,6 +68,19 @@ function hides({ kind, member }: WalTrouble): (unread: Unread) => boolean {
 export interface WalReport {
   troubles: WalTrouble[];
   unread: Unread[];
+  /** The primary's lasting ones; undefined if they were not read. */
+  logicalSlots?: Slot[] | undefined;
+}
+
+/** A subscription makes a slot pg_<oid>_sync_… only while it copies a table. */
+function listLogicalSlots({ members }: StateReading): Slot[] | undefined {
+  return members
+    .find(({ server }) => server?.inRecovery === false)
+    ?.slots?.filter(
+      ({ type, name, isTemporary, isInvalid }) =>
+        type === 'logical' && !isTemporary && !isInvalid && !/^pg_\d+_sync_/.test(name),
+    )
+    .toSorted((a, b) => (a.name < b.name ? -1 : 1));
 }
 
 /** Reads until each trouble of the first reading has moved, gone or lasted. A healthy cluster is read once. */
@@ -81,7 +94,7 @@ export async function awaitWalReport(read: () => Promise<StateReading>, version?
     const dueMs = nowMs + Math.min(...doubtful.map(({ dueInMs }) => dueInMs));
     firstDueMs ??= dueMs;
     if (doubtful.length === 0 || nowMs >= firstDueMs || dueMs > firstDueMs + POLL_MS / 2)
-      return { troubles: lasting, unread: reading.unread };
+      return { troubles: lasting, unread: reading.unread, logicalSlots: listLogicalSlots(reading) };
     await sleep(POLL_MS);
   }
 }

@@ -137,7 +137,16 @@ export const layoutSchema = z
     paused: z.boolean().optional(),
     isStandbyCluster: z.boolean().optional().describe('For the rules: the twin is a primary cluster all the same.'),
     logicalSlots: z
-      .array(z.strictObject({ name: z.string(), isValid: z.boolean() }))
+      .array(
+        z.strictObject({
+          name: z.string(),
+          isValid: z.boolean(),
+          onPrimary: z
+            .strictObject({ isFailover: z.boolean(), isIgnored: z.boolean() })
+            .optional()
+            .describe('The primary has this slot, and `slots` does not list it.'),
+        }),
+      )
       .optional()
       .describe('The logical entries of `slots`, and whether Patroni takes each. A drill has one in their place.'),
     slotLibrary: z

@@ -17,7 +17,7 @@ import { readHosts } from '../../targets/import/hosts/read-hosts.js';
 import { importWithDefaults } from '../../targets/import/import-stack.js';
 import { parseImported } from '../../targets/import/parse-imported.js';
 import { renderStack } from '../../targets/import/write-stack.js';
-import { parseTimespan } from '../../targets/inspect/units.js';
+import { parseTimespan } from '../../cluster/deployment/systemd-unit.js';
 import { Audit } from './audit.js';
 import { planAudit } from './plan.js';
 import { AuditStore } from './store.js';

@@ -26,7 +26,7 @@ import { checkedStack } from './edit-stack.js';
 export type Stack = Scenario['stack'];
 
 /** Where the configuration comes from: the sources of `import`, a stack file, or nowhere. */
-export type InputOptions = Request['source'] & Request['stack'];
+export type InputOptions = Request['source'] & Request['stack'] & { dsn?: string | undefined };
 
 /** The cluster under audit, with the texts in which its settings stand. */
 export interface Input {

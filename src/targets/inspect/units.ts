@@ -1,6 +1,7 @@
 import type { RunningProgram } from '../../cluster/components/host.js';
 import { timeout } from '../../core/timeouts.js';
 import { execute, type Remote } from '../../infra/remote/remote.js';
+import { parseTimespan } from '../../cluster/deployment/systemd-unit.js';
 
 /** The units that systemd stops with one. A start does not bring them back (systemd.unit(5)). */
 const STOPPED_WITH = ['RequiredBy', 'RequisiteOf', 'BoundBy', 'ConsistsOf', 'PropagatesStopTo'];
@@ -12,22 +13,6 @@ interface Unit {
   /** Undefined: it has no limit. */
   stopTimeoutMs: number | undefined;
   stoppedWith: string[];
-}
-
-const DAY_MS = 86_400_000;
-const MS: Readonly<Record<string, number>> = {
-  ...{ us: 0.001, ms: 1, s: 1000, min: 60_000, h: 3_600_000 },
-  ...{ d: DAY_MS, w: 7 * DAY_MS, month: 30.44 * DAY_MS, y: 365.25 * DAY_MS },
-};
-
-/** A time as `systemctl show` prints it: "1min 30s". Undefined for "infinity". */
-export function parseTimespan(text: string): number | undefined {
-  const parts = text.split(' ').map((part) => {
-    const [, amount, unit = 's'] = /^([\d.]+)([a-z]+)?$/.exec(part) ?? [];
-    return Number(amount) * (MS[unit] ?? Number.NaN);
-  });
-  const ms = Math.round(parts.reduce((sum, part) => sum + part));
-  return Number.isFinite(ms) ? ms : undefined;
 }
 
 /** The program with what a stop of its unit entails. Only reads. @throws when the host does not tell. */

@@ -9,14 +9,16 @@ import { Client } from '../../core/libpq/client.js';
 import { configOf } from '../compose/logins.js';
 import { logIn, type HostMember } from './members.js';
 import { postmasterOf, type Patroni } from '../import/hosts/read-node.js';
+import { readDsn } from '../shared/dsn.js';
 
 /** Where the WAL of a running cluster does not move on. Without a member's Patroni, only the REST API tells of it. */
-export function readWal(cluster: RunningCluster, patronis: readonly Patroni[]): Promise<WalReport> {
+export function readWal(cluster: RunningCluster, patronis: readonly Patroni[], dsn?: string): Promise<WalReport> {
+  const given = dsn === undefined ? undefined : readDsn(dsn).login;
   const members = cluster.members.map(({ name }, index): MemberAccess => {
     const patroni = patronis.find(({ values }) => memberName(values) === name);
     let login: Promise<pg.ClientConfig> | undefined;
     const connect = async (): Promise<SqlSession> => {
-      const client = new Client(await (login ??= loginAt(name, patroni)));
+      const client = new Client(await (login ??= loginAt(name, patroni, given)));
       await client.connect();
       return client;
     };
@@ -25,8 +27,12 @@ export function readWal(cluster: RunningCluster, patronis: readonly Patroni[]): 
   return awaitWalReport(() => readState(members, { parts: WAL_PARTS }), cluster.versions.patroni);
 }
 
-/** That of the superuser in its Patroni's configuration. */
-async function loginAt(name: string, patroni: Patroni | undefined): Promise<pg.ClientConfig> {
+/** Returns the login of `--dsn`, or else that of the superuser in its Patroni's configuration. */
+async function loginAt(
+  name: string,
+  patroni: Patroni | undefined,
+  given: Parameters<typeof logIn>[1],
+): Promise<pg.ClientConfig> {
   if (!patroni) throw new Error('only --ssh or --kube with that member can ask its PostgreSQL');
   if (!postmasterOf(patroni)) throw new Error('its PostgreSQL does not run');
   const { ref, login } = patroni.host;
@@ -34,6 +40,6 @@ async function loginAt(name: string, patroni: Patroni | undefined): Promise<pg.C
     ...patroni,
     node: { name, role: 'patroni', ref, ip: login.serverAddress, ports: new Map() },
   };
-  const access = await logIn([member], undefined);
+  const access = await logIn([member], given);
   return configOf(endpointOf(member.node, 'postgres'), access);
 }

@@ -4,7 +4,10 @@ import { parseBoolean } from '../../cluster/components/patroni/values.js';
 import type { HbaRule } from '../../cluster/topology/layout.js';
 import { formatNodes, nameOf } from '../../cluster/deployment/describe.js';
 import { byHand, type Edit, type Setting } from '../../cluster/deployment/edit.js';
-import { covers, inLayout, writtenFor, type FileNode, type Files } from '../../cluster/deployment/files.js';
+import { findSettings, inLayout, writtenFor, type FileNode, type Files } from '../../cluster/deployment/files.js';
+import type { Found, Subject } from './rule.js';
+import { listLogins, matchHba, type NodeLogin } from '../../cluster/components/patroni/deployment/layout/logins.js';
+import { judgeTakeover } from './takeover.js';
 
 /** A login that Patroni, PostgreSQL or an application needs. */
 export interface Connection {
@@ -17,6 +20,37 @@ export interface Connection {
   hasTls?: boolean | undefined;
 }
 
+/** Returns the logins that the nodes make to their own PostgreSQL, to each possible leader and to their upstream. */
+export function findLogins(files: Files, purpose: NodeLogin['purpose']): (Omit<NodeLogin, 'to'> & Connection)[] {
+  return listLogins(files.layout).flatMap((login) => {
+    const to = files.nodes.find(({ name }) => name === login.to);
+    const upstream = purpose === 'replication' && findSettings(files, login.caller).tags['replicatefrom'];
+    return to && login.purpose === purpose && (to.mayLead || [login.caller, upstream].includes(to.name))
+      ? { ...login, to }
+      : [];
+  });
+}
+
+/** Returns what it means for the RTO that these logins fail. */
+export function judgeFailedLogins(
+  files: Files,
+  subject: Subject,
+  failed: ReturnType<typeof findLogins>,
+): ReturnType<typeof judgeTakeover> {
+  const down = failed.flatMap(({ purpose, to }) => (purpose === 'patroni' ? to : []));
+  const cut = failed.filter(({ purpose }) => purpose === 'replication');
+  if (down.length + cut.length === 0) return {};
+  const canStream = (replica: FileNode, leader: FileNode): boolean =>
+    !cut.some(({ caller, to }) => caller === replica.name && to === leader);
+  return { ...judgeTakeover(files, subject, canStream, down), ...assumeUnedited(failed[0]?.to) };
+}
+
+/** Patroni writes `bootstrap.pg_hba` only once, and installers often replace the file afterwards. */
+export function assumeUnedited(node: FileNode | undefined): Pick<Found, 'restsOn'> {
+  const restsOn = { subject: 'pg_hba.conf', assumed: 'as bootstrap wrote it', option: '--patroni pg_hba.conf' };
+  return node?.postgres?.hbaFrom === 'bootstrap' ? { restsOn } : {};
+}
+
 /** The line of pg_hba that refuses a connection, or the list where none matches. Undefined: it gets in. */
 export function refusalOf(
   files: Files,
@@ -24,16 +58,9 @@ export function refusalOf(
 ): Setting | undefined {
   const hba = to.postgres?.hba;
   if (!hba || hba.some(({ method }) => method === 'invalid')) return undefined;
-  const fits = (rule: HbaRule): boolean =>
-    // `all` does not match physical replication.
-    rule.databases.some((one) => one === database || (one === 'all' && database !== 'replication')) &&
-    rule.users.some((one) => one === user || one === 'all') &&
-    (from === 'socket' ? rule.type === 'local' : covers(files, rule.from ?? [], from));
   // With sslmode=prefer, libpq tries again without TLS.
-  const tried = hasTls(files, to) ? ['hostnossl', 'hostssl'] : ['hostssl'];
-  const matches = (insists === undefined ? tried : [insists ? 'hostnossl' : 'hostssl']).map((skipped) =>
-    hba.find((rule) => rule.type !== skipped && fits(rule)),
-  );
+  const tried = insists === undefined ? [hasTls(files, to), false] : [insists];
+  const matches = tried.map((isTls) => matchHba(files.layout, { to: to.name, from, user, database }, isTls));
   if (matches.some((rule) => rule && (rule.method === 'peer' ? user === 'postgres' : rule.method !== 'reject')))
     return undefined;
   return inLayout(to, matches[0] ? `postgres.hba.${hba.indexOf(matches[0])}` : 'postgres.hba');
@@ -41,7 +68,9 @@ export function refusalOf(
 
 function hasTls(files: Files, node: FileNode): boolean {
   const like = [node, ...files.nodes].find(({ written }) => written);
-  return like ? parseBoolean(writtenFor(files, like, 'parameters', 'ssl')) === true : Boolean(files.stack.tls);
+  return like
+    ? parseBoolean(writtenFor(files, like, 'parameters', 'ssl')) === true
+    : files.deployment.patroni.tls.includes('postgresql');
 }
 
 /** The narrowest lines that let these connections in, each with a password. */

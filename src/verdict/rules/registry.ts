@@ -12,7 +12,7 @@ import { duplicateName, twoClusters } from './kinds/identity.js';
 import { bootstrapDiffers, ignoredSettings } from './kinds/ignored-settings.js';
 import { WAL_RULES } from './kinds/kept-wal.js';
 import { knownBug } from './kinds/known-bugs.js';
-import { failsafeRefused, loginsDiffer, restLoginsDiffer } from './kinds/logins.js';
+import { failsafeRefused, loginsDiffer, noPassword, restLoginsDiffer } from './kinds/logins.js';
 import { lostSlots, stalledSlots } from './kinds/lost-slots.js';
 import { brokenWatchdog, clockOffset, cutFromDcs, replayBacklog } from './kinds/members.js';
 import { misreadValues } from './kinds/misread-values.js';
@@ -47,6 +47,7 @@ import { onTheWay, wayRule } from './kinds/way.js';
 import { deadReadPort, writesToReplicas } from './kinds/writes-to-replicas.js';
 import { promisesOf, type Promises } from './promises.js';
 import type { HarmKind, Hazard, Problem, Subject, Warning } from './rule.js';
+import { weighDoubts } from './doubts.js';
 
 /** In the order in which their fixes are made, and in which warnings of one severity are shown. */
 export const PROBLEMS: readonly Problem[] = [
@@ -58,6 +59,7 @@ export const PROBLEMS: readonly Problem[] = [
   onTheWay(notListening('postgres')),
   notListening('rest'),
   loginsDiffer,
+  noPassword,
   ...HBA_RULES,
   wayRule('hba-application'),
   recentFailsafe,
@@ -126,7 +128,9 @@ export const PROBLEMS: readonly Problem[] = [
 export function applyRules(known: Omit<Subject, 'promises'>): Warning[] {
   const subject = { ...known, promises: promisesOf(known.configuration) };
   return PROBLEMS.flatMap(({ name, warn }) =>
-    [warn?.(subject) ?? []].flat().map((found) => ({ about: name, ...found })),
+    [warn?.(subject) ?? []]
+      .flat()
+      .flatMap((found) => weighDoubts({ about: name, ...found }, known.files?.deployment.patroni)),
   );
 }
 

@@ -62,6 +62,7 @@ export function misplacedInDynamic(dynamic: Mapping): Ignored[] {
   return [
     ...misplaced(dynamic, [[], ['postgresql'], PARAMETERS, ...PASTED], 'dynamic', dynamic),
     ...PASTED.flatMap((path) => below(dynamic, path, (key) => key === 'postgresql' && AT_TOP)),
+    ...findBuriedSettings(dynamic),
     ...refusedParameters(dynamic, 'dynamic', dynamic),
     ...below(dynamic, ['postgresql'], (key) => LOCAL_KEYS.includes(key) && "counts only in a node's own file"),
     ...below(dynamic, [], (key, value) => {
@@ -70,6 +71,30 @@ export function misplacedInDynamic(dynamic: Mapping): Ignored[] {
       return key === 'synchronous_mode_strict' && isStrictAlone && 'needs synchronous_mode';
     }),
   ];
+}
+
+/** Returns the unknown keys that hold settings at any depth, such as `members.db3.tags` (patroni#3489). */
+function findBuriedSettings(dynamic: Mapping): Ignored[] {
+  const inForce = readDynamicConfig(dynamic);
+  const search = (section: unknown): string[] =>
+    (Array.isArray(section) ? section : [section])
+      .flatMap((one) => Object.entries(sectionOf(one)))
+      .flatMap(([key, value]) => {
+        const why = elsewhere(key, value, { at: 'unknown', level: 'dynamic' }, inForce);
+        return why ? `its ${key} ${why}` : search(value);
+      });
+  const known = new Set([...DYNAMIC_SECTIONS, ...POSTGRESQL_KEYS, ...PASTED.flat(), 'postgresql', 'tags', 'watchdog']);
+  return [[], ['postgresql']].flatMap((path) =>
+    below(dynamic, path, (key, value) => {
+      const isOther =
+        known.has(key) ||
+        BY_ROLE.test(key) ||
+        'command' in sectionOf(value) ||
+        misspelled(key, value, { at: path.join(), level: 'dynamic' }, dynamic);
+      const [why] = isOther ? [] : search(value);
+      return why !== undefined && `is no setting, and ${why}`;
+    }),
+  );
 }
 
 /** The dynamic settings that are switched on, and that only a later Patroni reads. */

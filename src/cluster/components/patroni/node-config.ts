@@ -23,6 +23,7 @@ export function usedDcsSection(...configs: readonly (Mapping | undefined)[]): st
 const VARIABLES: readonly [RegExp, string][] = [
   [/^(name|namespace|scope)$/, '$1'],
   [/^(restapi|ctl)_(username|password)$/, '$1.authentication.$2'],
+  [/^(etcd3?)_(username|password)$/, '$1.$2'],
   [
     /^(replication|superuser|rewind)_(username|password|ssl\w+|gssencmode|channel_binding)$/,
     'postgresql.authentication.$1.$2',

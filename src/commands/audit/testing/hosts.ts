@@ -17,7 +17,9 @@ export interface HostsVariation {
   change?: Change;
   /** By their paths below that folder. */
   files?: Record<string, string>;
-  /** What `systemctl show` says. */
+  /** The units beside Patroni's that are not enabled. */
+  disabled?: string[];
+  /** What `systemctl show` says of Patroni's. */
   unit?: Record<string, string>;
   programs?: (usual: HostProgram[], host: string, root: string) => HostProgram[];
   dcsMembers?: string[];
@@ -53,7 +55,9 @@ export async function sampleHosts(variation: HostsVariation = {}): Promise<{ hos
       'pg_hba.conf': config.postgresql.pg_hba?.join('\n') ?? '',
       'patroni.service': `[Service]\nEnvironment=KEY=${SECRET}-unit\nKillMode=process\nRestart=${shown.Restart}\n`,
       watchdog: '',
-      'bin/systemctl': `#!/bin/sh\ncat <<'END'\n${Object.entries(shown)
+      'bin/systemctl': `#!/bin/sh\ncase $5 in ''|patroni*) ;; ${variation.disabled?.join('|') || 'none'}) exec echo UnitFileState=disabled;; *) exec echo UnitFileState=enabled;; esac\ncat <<'END'\n${Object.entries(
+        shown,
+      )
         .map((pair) => pair.join('='))
         .join('\n')}\nEND`,
       'bin/runuser': '#!/bin/sh\nshift 3; exec "$@"',

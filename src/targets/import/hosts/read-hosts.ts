@@ -1,6 +1,6 @@
 import { LEADER_ROLES } from '../../../cluster/components/patroni/client.js';
 import { discoverCluster, type RunningCluster } from '../../../cluster/components/patroni/discover.js';
-import { memberName, valueAt } from '../../../cluster/components/patroni/node-config.js';
+import { usedDcsSection, memberName, valueAt } from '../../../cluster/components/patroni/node-config.js';
 import { tlsOf, type RestOptions } from '../../../cluster/components/patroni/rest.js';
 import { scalarText } from '../../../cluster/components/patroni/values.js';
 import type { HostFacts, HostFile, Notes } from '../../../cluster/deployment/host-facts.js';
@@ -16,15 +16,18 @@ import { readPgbouncer } from './read-pgbouncer.js';
 import { readHaproxy, type Signs } from './read-proxies.js';
 import { readReleases } from './read-releases.js';
 import { readKeepalivedOf, readVipManagerOf } from './read-virtual-ips.js';
+import { findDisabledUnits } from './read-unit.js';
 
 export interface ReadOptions extends RestOptions, SshOptions, KubeOptions {
   /** Its scope, where the hosts have several clusters. */
   cluster?: string | undefined;
   /** Called while the ways to the members are open. */
-  readWal?: (cluster: RunningCluster, patronis: readonly Patroni[]) => Promise<WalReport>;
+  readWal?: (cluster: RunningCluster, patronis: readonly Patroni[], dsn?: string) => Promise<WalReport>;
+  dsn?: string | undefined;
 }
 
 const OTHER_NODES = "the other nodes' files";
+const AT_BOOT = 'the units of the other programs';
 const PROXY = 'an HAProxy';
 const VIRTUAL_IP = 'a virtual IP';
 export const MEMBERS = "the DCS's own list of members";
@@ -35,6 +38,7 @@ export const MEMBERS = "the DCS's own list of members";
  */
 export async function readHosts(hosts: readonly Host[], options: ReadOptions): Promise<HostFacts> {
   const notes: Notes = { changes: [], reasons: new Map() };
+  const used = new Set<HostProgram>();
   const each = async <T>(
     name: string,
     subject: string,
@@ -43,7 +47,11 @@ export async function readHosts(hosts: readonly Host[], options: ReadOptions): P
     const readings = hosts.flatMap((host) =>
       host.programs
         .filter((one) => one.name === name)
-        .map((one) => orAssume(subject, notes, read(seenBy(host, one), one))),
+        .map(async (one) => {
+          const facts = await orAssume(subject, notes, read(seenBy(host, one), one));
+          if (name !== 'patroni' && [facts ?? []].flat().length > 0) used.add(one);
+          return facts;
+        }),
     );
     return (await Promise.all(readings)).filter((one) => one !== undefined);
   };
@@ -61,7 +69,7 @@ export async function readHosts(hosts: readonly Host[], options: ReadOptions): P
     each('haproxy', PROXY, (host, program) => readHaproxy(host, program, signs, notes)),
     each('pgbouncer', 'PgBouncer', (host, program) => readPgbouncer(host, program, signs, notes)),
     cluster ? undefined : orAssume('later edits of bootstrap.dcs', notes, readSaved(first)),
-    cluster && options.readWal?.(cluster, patronis),
+    cluster && options.readWal?.(cluster, patronis, options.dsn),
   ]);
   const strangers = all.filter((one) => !patronis.includes(one));
   const keepalived = await each('keepalived', VIRTUAL_IP, readKeepalivedOf);
@@ -73,12 +81,17 @@ export async function readHosts(hosts: readonly Host[], options: ReadOptions): P
   for (const subject of unread.length > 0 ? [OTHER_NODES, UNIT, 'watchdog device'] : [])
     addReason(subject, `no named host runs the Patroni of ${unread.join(', ')}`, notes);
   addReason('way of clients', 'no HAProxy on the named hosts leads to this cluster', notes);
+  const isUsed = (one: HostProgram): boolean =>
+    used.has(one) || usedDcsSection(first.values)?.startsWith(one.name) === true;
+  const programs = hosts.flatMap((host) => host.programs.filter(isUsed).map((one) => [host, one] as const));
+  const disabledUnits = await orAssume(AT_BOOT, notes, findDisabledUnits(programs));
   const isEnclosed =
     patronis.some(({ program }) => program.enclosure) ||
     [...poolers, ...proxies].some(({ files }) => files[0]?.isEnclosed);
   return {
     nodes: isEnclosed ? nodes.map((node) => ({ ...node, isEnclosed })) : nodes,
     ...{ cluster, saved, wal, proxies, keepalived, vipManager, dcsMembers, reasons: notes.reasons },
+    disabledUnits,
     leader: cluster?.members.find(({ role }) => LEADER_ROLES.includes(role))?.name,
     poolers,
     env: proxies.flatMap(({ env }) => env),
@@ -96,6 +109,7 @@ function ownAssumptions({ reasons }: Notes): Notes['changes'] {
   const assumed = {
     [UNIT]: 'it starts Patroni again at once, and leaves PostgreSQL running',
     'REST API': 'the named hosts have all members, with the dynamic configuration that Patroni has saved',
+    [AT_BOOT]: 'they start at boot',
     [HBA]: "as Patroni's configuration has it",
     [MEMBERS]: 'as in the configuration of etcd or Patroni',
     [PROXY]: 'clients do not use it',

@@ -12,6 +12,7 @@ import {
   type Symptom,
   fileRule,
 } from '../rule.js';
+import { judgeTakeover } from '../takeover.js';
 
 const SERVICES = {
   rest: {
@@ -65,6 +66,16 @@ function announceOwn(files: Files, node: FileNode, service: Service): Edit {
   };
 }
 
+function judgeUnreachable(
+  files: Files,
+  subject: Subject,
+  nodes: readonly FileNode[],
+): ReturnType<typeof judgeTakeover> {
+  return nodes.some(({ mayLead }) => mayLead)
+    ? judgeTakeover(files, subject, (_replica, leader) => !nodes.includes(leader))
+    : {};
+}
+
 export function wrongAddress(service: Service): Problem {
   const { section, title, harm } = SERVICES[service];
   return fileRule(`${service}-address`, (files, subject) => {
@@ -82,6 +93,7 @@ export function wrongAddress(service: Service): Problem {
       cause: inLayout(wrong[0], path),
       logged: new RegExp(`\\.${path}`),
       symptoms: symptomsOf(service, subject),
+      ...(service === 'postgres' && judgeUnreachable(files, subject, wrong)),
       fix: {
         edits: wrong.map((node) => announceOwn(files, node, service)),
         preconditions: ['The other nodes reach the new address. With TLS, the certificate has it.'],
@@ -122,6 +134,8 @@ export function notListening(service: Service): Problem {
       cause: inLayout(wrong[0], path),
       logged: new RegExp(`\\.${path}`),
       symptoms: [...symptomsOf(service, subject), ...inAnyDrill('no-route'), LASTING_OUTAGE],
+      // A proxy sends nothing to a leader whose REST API it cannot reach.
+      ...((service === 'postgres' || files.ports.length > 0) && judgeUnreachable(files, subject, wrong)),
       fix: listenOnAll(files, wrong, service),
     };
   });

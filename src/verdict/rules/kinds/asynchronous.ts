@@ -83,8 +83,8 @@ export const notStrict = fileRule('not-strict', (_files, { configuration, promis
   };
 });
 
-export const syncCount = fileRule('sync-count', ({ stack }, { configuration: { patroni, nodes } }) => {
-  const wanted = stack.settings.synchronousNodeCount ?? 1;
+export const syncCount = fileRule('sync-count', ({ deployment }, { configuration: { patroni, nodes } }) => {
+  const wanted = Number(deployment.patroni.shared.dynamic['synchronous_node_count'] ?? 1);
   const most = Math.min(nodes.length - 1, nodes.filter(({ tags }) => !tags.nosync).length);
   if (!patroni.synchronousMode || most === 0 || wanted <= most) return undefined;
   return {

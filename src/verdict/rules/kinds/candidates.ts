@@ -1,7 +1,7 @@
 import { valueAt } from '../../../cluster/components/patroni/node-config.js';
 import { formatList, formatNodes } from '../../../cluster/deployment/describe.js';
 import { byHand, setDynamic, switchTag } from '../../../cluster/deployment/edit.js';
-import { applyDelayOf } from '../../../cluster/deployment/files.js';
+import { findSettings, applyDelayOf } from '../../../cluster/deployment/files.js';
 import type { Fix } from '../../../cluster/deployment/fix.js';
 import { formatBytes } from '../../../core/units.js';
 import { inAnyDrill, fileRule } from '../rule.js';
@@ -13,7 +13,7 @@ export const delayedCandidate = fileRule('delayed-candidate', (files, { configur
   if (!delayed[0]) return undefined;
   const tags = patroni.synchronousMode ? (['nofailover', 'nosync'] as const) : (['nofailover'] as const);
   const keepOut: Fix = {
-    edits: delayed.flatMap(({ name }) => tags.map((tag) => switchTag(files.stack.tags?.[name], name, tag, true))),
+    edits: delayed.flatMap(({ name }) => tags.map((tag) => switchTag(findSettings(files, name).tags, name, tag, true))),
     preconditions: ['The delay is wanted, and a node without it leads now.'],
     cost: 'Fewer nodes can take over.',
   };

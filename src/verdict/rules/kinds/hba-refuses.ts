@@ -1,7 +1,7 @@
 import { formatList, formatNodes, nameOf } from '../../../cluster/deployment/describe.js';
 import { byHand } from '../../../cluster/deployment/edit.js';
-import { covers, inLayout, type FileNode, type Files } from '../../../cluster/deployment/files.js';
-import { admit, describeHba, refusalOf, type Connection } from '../hba.js';
+import { inLayout, type FileNode, type Files } from '../../../cluster/deployment/files.js';
+import { admit, describeHba, refusalOf, assumeUnedited, findLogins, judgeFailedLogins } from '../hba.js';
 import {
   cannotStream,
   inAnyDrill,
@@ -13,43 +13,14 @@ import {
   type Symptom,
   fileRule,
 } from '../rule.js';
-
-type Role = 'superuser' | 'replication' | 'rewind';
-
-function connection(caller: FileNode, role: Role, to: FileNode, from: string): Connection[] {
-  const accounts = caller.postgres?.accounts;
-  if (!accounts) return [];
-  const { user } = accounts[role] ?? accounts.superuser;
-  return [{ to, from, user, database: role === 'replication' ? role : 'postgres' }];
-}
-
-/** From each node to each other that may lead, or that it cascades from. */
-function betweenNodes({ nodes, stack }: Files, role: Role): Connection[] {
-  return nodes.flatMap((caller) => {
-    const upstream = role === 'replication' && stack.tags?.[caller.name]?.['replicatefrom'];
-    return nodes
-      .filter((to) => to !== caller && (to.mayLead || to.name === upstream))
-      .flatMap((to) => connection(caller, role, to, caller.name));
-  });
-}
-
-/** From Patroni to its own PostgreSQL (postgresql/config.py, resolve_connection_addresses). */
-function withinNodes(files: Files, role: Role): Connection[] {
-  return files.nodes.flatMap((node) => {
-    const { listens, usesSocket, usesSocketToReplicate } = node.postgres ?? {};
-    const isBySocket = role === 'replication' ? usesSocketToReplicate : usesSocket;
-    if (isBySocket) return connection(node, role, node, 'socket');
-    if (isBySocket === undefined || !listens) return [];
-    return connection(node, role, node, covers(files, listens, 'loopback') ? 'loopback' : node.name);
-  });
-}
+import { judgeTakeover } from '../takeover.js';
 
 const REFUSED_REPLICATION = /pg_hba\.conf.*replication connection/;
 const REFUSED_REWIND = /pg_hba\.conf.*host "(?!127\.|::1|\[local).*database "/;
 
 function hbaRule(
   name: string,
-  needed: (files: Files, subject: Subject) => Connection[],
+  needed: (files: Files, subject: Subject) => ReturnType<typeof findLogins>,
   harm: (callers: string) => string,
   shows: Pick<Found, 'title' | 'severity' | 'logged' | 'sign'> & { symptoms: (subject: Subject) => readonly Symptom[] },
 ): Problem {
@@ -68,6 +39,7 @@ function hbaRule(
       cause: refusalOf(files, first),
       logged: shows.logged,
       sign: shows.sign,
+      ...judgeFailedLogins(files, subject, refused),
       symptoms: shows.symptoms(subject),
       fix: {
         edits: admit(files, refused),
@@ -78,15 +50,17 @@ function hbaRule(
   });
 }
 
-const invalidLine = fileRule('hba-invalid', ({ nodes }) => {
+const invalidLine = fileRule('hba-invalid', (files, subject) => {
   const indexIn = (node: FileNode): number => node.postgres?.hba?.findIndex(({ method }) => method === 'invalid') ?? -1;
-  const wrong = nodes.filter((node) => indexIn(node) >= 0);
+  const wrong = files.nodes.filter((node) => indexIn(node) >= 0);
   if (!wrong[0]) return undefined;
   return {
     title: 'PostgreSQL cannot read a line of pg_hba',
     severity: 'outage',
     text: `pg_hba of ${formatNodes(wrong)} has a line that PostgreSQL cannot read: it keeps its old rules at a reload, and does not start again`,
     cause: inLayout(wrong[0], `postgres.hba.${indexIn(wrong[0])}`),
+    ...judgeTakeover(files, subject, () => true, wrong),
+    ...assumeUnedited(wrong[0]),
     logged: /could not load \S*pg_hba/,
     symptoms: inAnyDrill('no-cluster', 'stuck'),
     fix: {
@@ -105,7 +79,7 @@ export const HBA_RULES = [
   invalidLine,
   hbaRule(
     'hba-patroni',
-    (files) => withinNodes(files, 'superuser'),
+    (files) => findLogins(files, 'patroni'),
     () => 'Patroni cannot log in to its own PostgreSQL',
     {
       title: 'pg_hba locks Patroni out of its own PostgreSQL',
@@ -116,7 +90,7 @@ export const HBA_RULES = [
   ),
   hbaRule(
     'hba-replication',
-    (files) => betweenNodes(files, 'replication'),
+    (files) => findLogins(files, 'replication'),
     (callers) => `${callers} cannot stream once such a node leads`,
     {
       title: 'pg_hba refuses a replica',
@@ -129,7 +103,7 @@ export const HBA_RULES = [
   // Patroni needs this login also to decide on a new copy (postgresql/rewind.py, _check_timeline_and_lsn).
   hbaRule(
     'hba-rewind',
-    (files, { promises }) => (promises.rejoins ? betweenNodes(files, 'rewind') : []),
+    (files, { promises }) => (promises.rejoins ? findLogins(files, 'rewind') : []),
     () => 'pg_rewind cannot log in, so an old leader stays on its own timeline',
     {
       title: 'pg_hba refuses pg_rewind',
@@ -141,7 +115,7 @@ export const HBA_RULES = [
   ),
   hbaRule(
     'hba-timeline',
-    (files) => withinNodes(files, 'replication'),
+    (files) => findLogins(files, 'timeline'),
     () => 'Patroni cannot read the timeline of its own replica, and does not rewind a running one that has diverged',
     { title: 'pg_hba keeps Patroni from reading the timeline', severity: 'outage', symptoms: () => STAYS_OUT },
   ),

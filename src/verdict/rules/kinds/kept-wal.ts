@@ -2,6 +2,7 @@ import { isTruthy, parseInteger, scalarText } from '../../../cluster/components/
 import { formatNodes } from '../../../cluster/deployment/describe.js';
 import { byHand, setDynamic, type Setting } from '../../../cluster/deployment/edit.js';
 import {
+  findSettings,
   hasRestoreCommand,
   parameterOf,
   usesSlots,
@@ -46,7 +47,7 @@ const unboundedSlots = fileRule('unbounded-slots', (files) => {
 
 const noKeptWal: Problem = {
   ...fileRule('no-kept-wal', (files) => {
-    const keptMb = parseInteger(files.stack.postgresql?.['wal_keep_size'], 'MB') ?? DEFAULT_WAL_MB;
+    const keptMb = parseInteger(findSettings(files).parameters['wal_keep_size'], 'MB') ?? DEFAULT_WAL_MB;
     const restores = files.nodes.some((node) => hasRestoreCommand(files, node));
     if (usesSlots(files) || restores || keptMb >= ENOUGH_WAL_MB) return undefined;
     const edit = files.nodes.some((node) => isUnbounded(files, node))
@@ -97,15 +98,16 @@ const noArchiveCommand = fileRule('no-archive-command', (files) => {
 });
 
 const fewSenders = fileRule('few-senders', (files) => {
-  const { stack, nodes } = files;
+  const { nodes } = files;
+  const { parameters } = findSettings(files);
   const names = ['max_wal_senders', ...(usesSlots(files) ? ['max_replication_slots'] : [])];
   // A base backup takes two.
-  const name = names.find((one) => Number(stack.postgresql?.[one]) < nodes.length);
+  const name = names.find((one) => Number(parameters[one]) < nodes.length);
   if (name === undefined) return undefined;
   return {
     title: 'There are too few WAL senders or slots',
     severity: 'outage',
-    text: `${name} is ${stack.postgresql?.[name]} for ${nodes.length} nodes: that is too few to copy one replica while the others stream`,
+    text: `${name} is ${parameters[name]} for ${nodes.length} nodes: that is too few to copy one replica while the others stream`,
     logged: /number of requested standby connections/,
     symptoms: inAnyDrill('no-cluster', 'stuck'),
     fix: {

@@ -4,7 +4,9 @@ import { formatList, formatNodes, withPlace } from '../../../cluster/deployment/
 import { byHand, type Edit } from '../../../cluster/deployment/edit.js';
 import { covers, inLayout, type FileNode, type Files } from '../../../cluster/deployment/files.js';
 import type { Login } from '../../../cluster/topology/layout.js';
-import { cannotStream, type Symptom, fileRule } from '../rule.js';
+import { STAYS_OUT, type Subject, cannotStream, type Symptom, fileRule } from '../rule.js';
+import { findLogins, judgeFailedLogins } from '../hba.js';
+import { needsPassword } from '../../../cluster/components/patroni/deployment/layout/logins.js';
 
 const WITHOUT_FAILSAFE: readonly Symptom[] = [
   { harm: 'outage', when: ['dcs-gone', 'dcs-member-gone'], unless: ['leader-gone'], lastsUntilHeal: true },
@@ -19,12 +21,62 @@ function differing(nodes: readonly FileNode[], loginOf: (node: FileNode) => Logi
   return nodes.filter((_node, index) => keys[index] !== usual);
 }
 
+/** What follows when a login fails, the most severe first. */
+const HARM_OF_LOGIN = {
+  patroni: 'Patroni cannot log in to its own PostgreSQL',
+  replication: 'such a node cannot stream',
+  rewind: 'pg_rewind cannot log in, so an old primary stays on its own timeline',
+  timeline: 'Patroni cannot read the timeline of its own replica',
+};
+
+function findPasswordLogins(files: Files, { promises }: Subject): ReturnType<typeof findLogins> {
+  return (Object.keys(HARM_OF_LOGIN) as (keyof typeof HARM_OF_LOGIN)[])
+    .flatMap((purpose) => (purpose !== 'rewind' || promises.rejoins ? findLogins(files, purpose) : []))
+    .filter((login) => needsPassword(files.layout, { ...login, to: login.to.name }));
+}
+
+export const noPassword = fileRule('no-password', (files, subject) => {
+  const failed = findPasswordLogins(files, subject).filter(
+    ({ caller, role }) => files.layout.nodes[caller]?.postgres?.accounts?.[role]?.password === null,
+  );
+  if (!failed[0]) return undefined;
+  const { purpose, role, caller } = failed[0];
+  const nodes = formatNodes(
+    files.nodes.filter(({ name }) => failed.some((one) => one.caller === name && one.role === role)),
+  );
+  const stopsNode = purpose === 'patroni' || purpose === 'replication';
+  return {
+    title: 'An account lacks the password that pg_hba asks for',
+    severity: stopsNode ? 'no-failover' : 'outage',
+    text: `the ${role} account of ${nodes} has no password, and pg_hba asks for one: ${HARM_OF_LOGIN[purpose]}`,
+    cause: inLayout({ name: caller }, `postgres.accounts.${role}`),
+    logged: /no password supplied|\.accounts\./,
+    symptoms: stopsNode ? cannotStream(subject) : STAYS_OUT,
+    ...judgeFailedLogins(files, subject, failed),
+    fix: {
+      edits: [
+        byHand(`write the role's password into \`postgresql.authentication.${role}\` on ${nodes}, and reload Patroni`),
+      ],
+      preconditions: [
+        'The role has that password. If it has none, set one with `\\password` in psql on the primary: Patroni does not.',
+      ],
+      cost: 'With the password, the role can log in from every host that pg_hba admits.',
+    },
+  };
+});
+
 export const loginsDiffer = fileRule('logins-differ', (files, subject) => {
   const wrong = (['superuser', 'replication', 'rewind'] as const).flatMap((role) => {
-    const loginOf = ({ postgres }: FileNode): Login | undefined => postgres?.accounts?.[role];
+    const loginOf = ({ postgres }: FileNode): Login | undefined =>
+      postgres?.accounts?.[role]?.password === null ? undefined : postgres?.accounts?.[role];
     return differing(files.nodes.filter(loginOf), loginOf).map((node) => {
       const cause = inLayout(node, `postgres.accounts.${role}`);
-      return { cause, text: withPlace(files, `the ${role} account of ${node.label}`, cause) };
+      // Another user may be a second role that exists.
+      const hasSameUser = files.nodes.every((one) => loginOf(one)?.user === loginOf(node)?.user);
+      const failed = findPasswordLogins(files, subject).filter(
+        (one) => hasSameUser && one.caller === node.name && one.role === role,
+      );
+      return { cause, failed, text: withPlace(files, `the ${role} account of ${node.label}`, cause) };
     });
   });
   if (!wrong[0]) return undefined;
@@ -35,6 +87,11 @@ export const loginsDiffer = fileRule('logins-differ', (files, subject) => {
     cause: wrong[0].cause,
     logged: /password|role "\w+" does not exist|to start WAL ?sender/i,
     symptoms: cannotStream(subject),
+    ...judgeFailedLogins(
+      files,
+      subject,
+      wrong.flatMap(({ failed }) => failed),
+    ),
     fix: {
       edits: [byHand('write the same accounts into every file, and reload Patroni')],
       preconditions: ['You have tried with psql which user and password the leader takes.'],

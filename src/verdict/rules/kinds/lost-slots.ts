@@ -31,11 +31,11 @@ function keepApplying(obstacles: readonly [applies: boolean, why: string, edit: 
 
 /** Sources: dcs/__init__.py, _get_permanent_slots. Patroni turns hot_standby_feedback on by itself for these. */
 function againstPermanent({ node, earlier, files, subject }: Successor): Obstacle[] {
-  const needed = files.nodes.length - 1 + logicalSlotsOf(files.stack).length;
-  const most = Number(files.stack.postgresql?.['max_replication_slots'] ?? DEFAULT_MAX_SLOTS);
+  const needed = files.nodes.length - 1 + logicalSlotsOf(files.deployment.patroni).length;
+  const most = Number(files.deployment.patroni.shared.parameters['max_replication_slots'] ?? DEFAULT_MAX_SLOTS);
   return keepApplying([
     [
-      !hasLogicalWal(files.stack),
+      !hasLogicalWal(files.deployment.patroni),
       'wal_level is not logical, so Patroni cannot create such a slot',
       setByHand(
         { 'postgresql.parameters.wal_level': 'logical' },
@@ -66,7 +66,7 @@ function againstFailover({ isIgnored }: LogicalSlot, { node, earlier, files, sub
   const { version, software } = subject.configuration;
   const isOff = (name: string): boolean => parseBoolean(parameterOf(files, node, name)) !== true;
   const turnOn = (name: string): Edit => setDynamic(`postgresql.parameters.${name}`, 'on');
-  const hasPermanent = logicalSlotsOf(files.stack).some(({ kind }) => kind === 'permanent');
+  const hasPermanent = logicalSlotsOf(files.deployment.patroni).some(({ kind }) => kind === 'permanent');
   return keepApplying([
     [isOff('sync_replication_slots'), 'sync_replication_slots is off', turnOn('sync_replication_slots')],
     [
@@ -104,6 +104,7 @@ function findObstacles(slot: LogicalSlot, successor: Successor): Obstacle[] {
 function explainUnlisted(slot: LogicalSlot): Obstacle {
   if (slot.isIgnored)
     return { why: '`ignore_slots` keeps Patroni from dropping a slot, but nothing copies it', edit: LIST_IT };
+  if (slot.exists) return { why: 'it exists on the primary, and `slots` does not list it', edit: LIST_IT };
   const why =
     slot.name === ''
       ? 'a plugin for logical decoding is preloaded, and `slots` lists no logical slot'
@@ -116,7 +117,7 @@ export const lostSlots = walkRule<Obstacle & { slot: LogicalSlot }>('lost-logica
   breaksIn: (situation, files, subject) => {
     const earlier = beforeTakeover(situation, subject);
     if (!earlier || subject.configuration.isStandbyCluster) return [];
-    return logicalSlotsOf(files.stack).flatMap((slot) => {
+    return logicalSlotsOf(files.deployment.patroni).flatMap((slot) => {
       const obstacles = findObstacles(slot, { node: situation.leader, earlier, files, subject });
       return obstacles.map((obstacle) => ({ ...obstacle, slot }));
     });

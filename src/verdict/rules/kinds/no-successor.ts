@@ -1,6 +1,6 @@
 import { formatNodes } from '../../../cluster/deployment/describe.js';
 import { byHand, switchTag } from '../../../cluster/deployment/edit.js';
-import { applyDelayOf, type Files } from '../../../cluster/deployment/files.js';
+import { findSettings, applyDelayOf, type Files } from '../../../cluster/deployment/files.js';
 import type { Fix } from '../../../cluster/deployment/fix.js';
 import { leaderOf, type ClusterState } from '../cluster-state.js';
 import { candidatesOf } from '../eligibility.js';
@@ -59,7 +59,7 @@ function freeTwoNodes({ nodes, patroni }: Configuration, files: Files | undefine
     .toSorted((a, b) => rank(a) - rank(b))
     .slice(0, 2);
   const edits = pair.flatMap((node) =>
-    obstaclesOf(node).map((tag) => switchTag(files?.stack.tags?.[node.name], node.name, tag, false)),
+    obstaclesOf(node).map((tag) => switchTag(files && findSettings(files, node.name).tags, node.name, tag, false)),
   );
   if (pair.length < 2)
     return {

@@ -157,6 +157,7 @@ export const nostreamWithoutArchive = walkRule<Tagged & { source: Member }>('nos
       title: 'A nostream node gets no WAL',
       severity: isAlone ? 'no-failover' : 'outage',
       text: `on ${sources}, the tag nostream is set without a restore_command: no WAL reaches ${formatNodes(breaks.map(({ node }) => node))}${isAlone ? ', so no current replica can take over' : ''}`,
+      rulesOut: isAlone ? 'rto' : undefined,
       cause: { of: 'node', node: breaks[0].source.name, path: ['tags', 'nostream'] },
       symptoms: isAlone ? CANNOT_FOLLOW : [...inAnyDrill('no-cluster', 'no-lead'), ...STAYS_OUT],
       fix: {

@@ -35,6 +35,7 @@ export const noSpareStandby: Problem = fileRule('no-spare-standby', (files, { co
     cause: { of: 'dynamic', path: ['postgresql', 'parameters', STANDBY_NAMES] },
     symptoms: [{ harm: 'outage', when: ['standby-gone', 'leader-gone'], lastsUntilHeal: true }],
     rulesOut: 'rto',
+    restsOn: files.deployment.patroni.assumedCount,
     fix: {
       edits: [setDynamic('synchronous_mode', true)],
       preconditions: ['Taking writes matters more to you than a second copy of each.'],

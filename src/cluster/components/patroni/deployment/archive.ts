@@ -7,7 +7,11 @@ export interface ImportedArchive {
   createReplicas: boolean;
 }
 
-export const BY_PGBACKREST: Reason = { why: 'changed: the twin uses its own pgBackRest, and never runs your command' };
+export const BY_PGBACKREST: Reason = {
+  why: 'changed: the twin uses its own pgBackRest, and never runs your command',
+  kind: 'stand-in',
+  routine: false,
+};
 
 /** Placeholders that keep archive_mode on without an archive. */
 const DOES_NOTHING = /^((\S*\/)?(true|false)|:|exit \d+|cd [./]|cp \S+ \/dev\/null)?\s*;?\s*(#.*)?$/;

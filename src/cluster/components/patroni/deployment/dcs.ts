@@ -4,9 +4,10 @@ import { DCS_SECTIONS, listOf } from '../node-config.js';
 import type { SettingOverrides } from '../../settings.js';
 import { settingOf } from '../../../topology/programs/etcd/file.js';
 import { timersOf } from '../../../topology/programs/etcd/member.js';
-import { leftOut, routine } from './rules.js';
 import { placeOf, TIMERS, type EtcdSource, type Written } from '../../etcd/deployment/source.js';
 import type { Findings, Section } from '../../../deployment/section.js';
+import { decidedText } from '../../../deployment/addresses.js';
+import { omit, leaveUntested, PREMISE, OWN, IGNORED, NO_SETTING } from './reasons.js';
 
 /** The twin's DCS. */
 export interface TwinDcs {
@@ -40,21 +41,45 @@ export function takeDcs(
   const topology = found[0]?.topology ?? WITH_ETCD;
   for (const { node, name } of found.filter((one) => refusesBroken && one.topology !== topology))
     node.refuse(name, `expected the same DCS on all nodes, got ${found[0]?.name} and ${name}`);
+  noteDifferingLogins(found.map(({ node, name }) => node.section(name)));
   if (found.length === 0)
-    findings.assume('DCS', `3 × etcd; ${nodes.length === 0 ? '--patroni FILE names it' : 'the file names none'}`);
+    findings.assume(
+      'DCS',
+      `3 × etcd; ${nodes.length === 0 ? '--patroni FILE names it' : 'the file names none'}`,
+      nodes.length === 0 ? PREMISE : { kind: 'assumed', affects: 'dcs', name: 'dcs', option: '--env-file FILE' },
+    );
   const etcd = found[0]?.name.startsWith('etcd') === false ? [] : given;
   for (const [first] of given)
     if (first && etcd.length === 0)
       findings.changes.push({
         at: placeOf(first),
         was: 'the whole file',
-        ...leftOut(`Patroni uses ${found[0]?.name}`),
+        ...omit('ignored', `Patroni uses ${found[0]?.name}`),
       });
   const { title = '', timing } =
     Object.values(DCS_MODELS).find(({ sections }) => (found[0]?.name ?? '') in sections) ?? {};
-  if (topology !== WITH_ETCD && timing?.assumed !== undefined) findings.assume(`${title}'s timers`, timing.assumed);
+  if (topology !== WITH_ETCD && timing?.assumed !== undefined)
+    findings.assume(`${title}'s timers`, timing.assumed, PREMISE);
   const checks = found.some(({ checksAgent }) => checksAgent) ? ({ consulChecks: AGENT_CHECK } as const) : {};
   return { topology, etcd, settings: topology === WITH_ETCD ? etcdTimes(etcd, findings) : checks };
+}
+
+/** The twin's DCS asks for no login, so a wrong or missing one would not show. */
+function noteDifferingLogins(sections: readonly Section[]): void {
+  for (const section of sections) {
+    const { username, password } = section.values;
+    const conflicts = ({ values }: Section): boolean =>
+      decidedText(values['password']) !== undefined &&
+      values['username'] === (username ?? values['username']) &&
+      values['password'] !== password;
+    if ((!password || decidedText(password)) && sections.some(conflicts))
+      section.note('password', {
+        why: "assumed: the DCS accepts it, although another node's differs",
+        kind: 'assumed',
+        affects: 'dcs',
+        name: 'dcs-login',
+      });
+  }
 }
 
 function dcsOf(node: Section) {
@@ -66,17 +91,21 @@ function dcsOf(node: Section) {
   node.note(
     name,
     why === undefined
-      ? { why: 'changed: the addresses of the containers', routine: true }
-      : { why, ...(isReplaced && { replaces: 'dcs' }) },
+      ? { why: 'changed: the addresses of the containers', kind: 'stand-in' }
+      : { why, ...(isReplaced ? { kind: 'changed', affects: 'dcs' } : { kind: 'equivalent', routine: false }) },
   );
-  for (const other of unused) node.note(other, leftOut(`Patroni uses only one DCS, ${name}`));
+  for (const other of unused) node.note(other, omit('ignored', `Patroni uses only one DCS, ${name}`));
   const section = node.section(name);
   const checks = listOf(section.take('checks'));
   for (const key of section.keys.filter((one) => !isReplaced && !ADDRESS.test(one))) {
-    if (ACCOUNT.test(key)) section.note(key, routine('accounts and certificates'));
-    else if (key !== 'checks') section.note(key, leftOut('the stack has no setting for it'));
+    if (ACCOUNT.test(key)) section.note(key, omit('stand-in', 'accounts and certificates'));
+    else if (/^(register_service|service_\w+)$/.test(key))
+      section.note(key, omit('unused', "the twin's clients do not ask Consul's DNS"));
+    else if (key === 'consistency' && section.values[key] === 'stale')
+      section.note(key, { ...NO_SETTING, affects: 'dcs' });
+    else if (key !== 'checks') section.note(key, key === 'consistency' ? OWN : IGNORED);
     else if (checks.some((check) => check !== AGENT_CHECK))
-      section.note(key, leftOut(`the stack has no check but ${AGENT_CHECK}`));
+      section.note(key, leaveUntested('dcs', `the stack has no check but ${AGENT_CHECK}`));
   }
   return { node, name, topology, checksAgent: checks.includes(AGENT_CHECK) };
 }
@@ -84,7 +113,7 @@ function dcsOf(node: Section) {
 /** The timers that the bounds and a game day go by. No file of Patroni has them. */
 function etcdTimes(sources: readonly EtcdSource[], findings: Findings): SettingOverrides {
   if (sources.length === 0)
-    findings.assume("etcd's heartbeat and election", "etcd's defaults, 100 ms and 1 s; --etcd FILE has yours");
+    findings.assume("etcd's heartbeat and election", "etcd's defaults, 100 ms and 1 s; --etcd FILE has yours", PREMISE);
   const refuse = (setting: Written | undefined, expected: string): void => {
     findings.problems.add(`${setting?.path}:${setting?.line}:1: expected ${expected}: etcd does not start with that`);
   };

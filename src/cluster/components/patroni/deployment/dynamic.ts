@@ -1,26 +1,16 @@
-import {
-  misreadValues,
-  readDynamicConfig,
-  SCALAR_NAMES,
-  type DynamicConfig,
-} from '../dynamic-config.js';
+import { misreadValues, readDynamicConfig, SCALAR_NAMES, type DynamicConfig } from '../dynamic-config.js';
 import { DYNAMIC_NAMES } from '../dynamic-settings.js';
 import { SLOT_KEYS } from '../ignored.js';
 import { inIgnoreSlots, SLOT_NAME } from '../malformed-settings.js';
 import { misplacedInDynamic } from '../misplaced-settings.js';
 import { timesInForce } from '../times-in-force.js';
-import {
-  isTruthy,
-  pythonInteger,
-  scalarText,
-  sectionOf,
-  type Mapping,
-} from '../values.js';
+import { isTruthy, pythonInteger, scalarText, sectionOf, type Mapping } from '../values.js';
 import { isSince, withNewNames } from '../versions.js';
 import type { Twin } from './parameters.js';
-import { IGNORED, leftOut, OFF, routine } from './rules.js';
 import { MALFORMED, type Reason, type Section } from '../../../deployment/section.js';
+import { omit, leaveUntested, OFF, IGNORED } from './reasons.js';
 
+const CHANGED = { kind: 'changed', affects: 'promotion' } as const;
 const TIMES = ['ttl', 'loop_wait', 'retry_timeout'] as const;
 /** The least values that a stack takes. */
 const LEAST = {
@@ -41,7 +31,7 @@ export function takeDynamic(section: Section, twin: Pick<Twin, 'patroni' | 'node
   const slotKey = SLOT_KEYS.find((key) => isTruthy(section.values[key]));
   for (const key of section.keys.filter((one) => one !== 'postgresql')) {
     const [name = key] = Object.keys(withNewNames({ [key]: null }));
-    if (name !== key && name in section.values) section.noteValue(key, `left out: ${name} wins`);
+    if (name !== key && name in section.values) section.noteValue(key, `left out: ${name} wins`, { kind: 'ignored' });
     else if (key === slotKey) taken['slots'] = takeSlots(section.section(key), twin.nodeOf);
     else if (key === 'ignore_slots' && Array.isArray(section.values[key]) && !trips(section.values[key]))
       taken[key] = section.take(key);
@@ -51,11 +41,13 @@ export function takeDynamic(section: Section, twin: Pick<Twin, 'patroni' | 'node
       section.take(key);
       taken[name] = config[name];
       if (unreadable.has(name))
-        section.noteValue(key, `changed: Patroni cannot read it, and uses ${scalarText(config[name])}`);
+        section.noteValue(key, `changed: Patroni cannot read it, and uses ${scalarText(config[name])}`, {
+          kind: 'ignored',
+        });
     }
   }
   if (config.primary_race_backoff > 0)
-    section.noteValue('primary_race_backoff', `kept, but the twin's Patroni ${twin.patroni} may not know it`);
+    section.noteValue('primary_race_backoff', `kept, but the twin's Patroni ${twin.patroni} may not know it`, CHANGED);
   return { ...taken, ...takeTimes(section, config, twin.patroni), ...adjustments(section, config, twin.patroni) };
 }
 
@@ -67,12 +59,12 @@ function reasonAgainst(key: string, config: DynamicConfig, written: Mapping): Re
   if (key === 'ignore_slots') return trips(written[key]) ? MALFORMED : OFF;
   if (key === 'standby_cluster')
     return config.standby_cluster
-      ? leftOut('the twin is a primary cluster; topology: standby-cluster adds a site that follows it')
+      ? leaveUntested('cluster', 'the twin is a primary cluster; topology: standby-cluster adds a site that follows it')
       : OFF;
   if (config[key] === null || SLOT_KEYS.includes(key)) return OFF;
   return misplacedInDynamic(written).some(({ path }) => path[0] === key)
     ? IGNORED
-    : routine('Patroni has no such setting');
+    : omit('equivalent', 'Patroni has no such setting');
 }
 
 function takeTimes(section: Section, config: DynamicConfig, version: string): Mapping {
@@ -86,7 +78,12 @@ function takeTimes(section: Section, config: DynamicConfig, version: string): Ma
         `expected whole seconds for ${name}, got ${JSON.stringify(written)}: Patroni cannot read that`,
       );
     const rule = times[name] < config[name] ? ', so that loop_wait + 2 × retry_timeout ≤ ttl' : '';
-    if (times[name] !== config[name]) section.noteValue(name, `changed: ${who} runs it as ${times[name]}${rule}`);
+    if (times[name] !== config[name])
+      section.noteValue(
+        name,
+        `changed: ${who} runs it as ${times[name]}${rule}`,
+        isSince(version, '3.2') ? { kind: 'ignored' } : CHANGED,
+      );
   }
   return { ...times };
 }
@@ -96,7 +93,7 @@ function adjustments(section: Section, config: DynamicConfig, version: string): 
   const adjusted: Record<string, unknown> = {};
   const adjust = (name: string, value: unknown, why: string): void => {
     adjusted[name] = value;
-    section.noteValue(name, `changed: ${why}`);
+    section.noteValue(name, `changed: ${why}`, name === 'maximum_lag_on_failover' ? CHANGED : { kind: 'ignored' });
   };
   for (const [name, least] of Object.entries(LEAST))
     if (Number(config[name]) < least) adjust(name, least, `the least that the twin takes is ${least}`);
@@ -114,13 +111,13 @@ function takeSlots(slots: Section, nodeOf: Twin['nodeOf']): Mapping {
   const physical = slots.keys.filter((name) => {
     const { type, database } = sectionOf(slots.values[name]);
     if (!SLOT_NAME.test(name)) {
-      slots.note(name, leftOut('Patroni refuses its name'));
+      slots.note(name, omit('ignored', 'Patroni refuses its name'));
       return false;
     }
     if (type === 'physical' || (type === undefined && database === undefined)) return true;
-    slots.note(name, leftOut('a logical slot, of a database that the twin does not have'));
+    slots.note(name, { ...omit('data', 'a logical slot, of a database that the twin does not have'), routine: false });
     return false;
   });
   for (const name of physical) slots.take(name);
-  return Object.fromEntries(physical.map((name) => [nodeOf(name, true) ?? name, { type: 'physical' }]));
+  return Object.fromEntries(physical.map((name) => [nodeOf(name, 'slot') ?? name, { type: 'physical' }]));
 }

@@ -33,7 +33,12 @@ export function editPatroni(source: Source, edits: readonly Edit[], loaded: Load
       machines.find((one) => one.launch?.env === given.env && one.launch.host === given.host) ?? {};
     if (given.program !== 'patroni' || node === undefined || !file || !launch) return given;
     const withFacts = edits.reduce((before, edit) => editHostFacts(before, edit, node), given);
-    return { ...withFacts, ...editLaunch(launch, file, listOwn(node)) };
+    const edited = { ...withFacts, ...editLaunch(launch, file, listOwn(node)) };
+    const unit = launch.files.find((one) => classifyFile(one) === 'unit');
+    const lines = edits.flatMap((edit) =>
+      edit.of === 'unit' && edit.node === node ? `${edit.key}=${edit.value}` : [],
+    );
+    return unit ? { ...edited, files: [...edited.files, { ...unit, text: lines.join('\n') }] } : edited;
   };
   const { hosts, cluster } = source;
   const launches = source.launches.map(editNode);

@@ -9,6 +9,7 @@ import { findLaunches, type Launch, type Source, type SourceFile } from '../../.
 import { fileSection, INVALID, mergedSection, parse } from './source.js';
 import { fillIn, placeholderIn } from '../../../deployment/placeholders.js';
 import { Section, type Findings, type Place } from '../../../deployment/section.js';
+import { parseUnit, readEnvironmentFiles, readUnitCommand } from '../../../deployment/systemd-unit.js';
 
 /** The user's files about Patroni. */
 export interface PatroniFiles {
@@ -55,7 +56,7 @@ export async function parsePatroniFiles(source: Source, findings: Findings): Pro
   if (shown && !source.hosts) isDynamic(parse(shown, envOfNodes.flat()).values, shown.path);
   const launches = new Map(
     own
-      .map((one) => [nodeSection(one, findings), one] as const)
+      .map((one) => [nodeSection({ ...one, env: [...one.unitEnv, ...one.env] }, findings), one] as const)
       .filter(([{ keys }, { host }]) => host ?? keys.length > 0),
   );
   findings.refuseProblems();
@@ -80,9 +81,12 @@ export async function parsePatroniFiles(source: Source, findings: Findings): Pro
   };
 }
 
-/** Returns the launch with the file or directory that its command line names, unless it has a configuration already. */
-async function addNamedFiles(launch: Launch, findings: Findings): Promise<Launch> {
-  const named = launch.args?.find(({ text }) => !text.startsWith('-'));
+/** Returns the launch with its unit's variables, and with the files that its command line names unless it has some. */
+async function addNamedFiles(given: Launch, findings: Findings): Promise<Launch & { unitEnv: EnvEntry[] }> {
+  const unit = parseUnit(given.files.filter((file) => classifyFile(file) === 'unit'));
+  const { env, args } = readUnitCommand(unit, 'patroni', await readEnvironmentFiles(unit, given.fileSystem));
+  const launch = { ...given, unitEnv: env };
+  const named = (launch.args ?? args)?.find(({ text }) => !text.startsWith('-'));
   if (!named || launch.files.some((file) => classifyFile(file) === 'config')) return launch;
   const found = await Promise.all(['', '/*.y*ml'].map((ending) => launch.fileSystem.find(named.text + ending, named)));
   if (found.flat().length === 0)

@@ -8,5 +8,5 @@ export const PATRONI_KIND: ProgramKind = {
   detect: isPatroniFile,
   collect: collectPatroni,
   edit: editPatroni,
-  translate: ({ patroni }) => patroni.twin,
+  translate: ({ patroni }) => patroni.portable,
 };

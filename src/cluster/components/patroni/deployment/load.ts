@@ -1,22 +1,24 @@
 import { POSTGRESQL_IN } from '../../../../infra/images/packages.js';
 import type { StackSource } from '../../../deployment/from-stack.js';
-import type { NodeFacts } from '../../../deployment/host-facts.js';
+import type { HostFacts, NodeFacts } from '../../../deployment/host-facts.js';
+import type { Instance } from '../../../deployment/deployment.js';
+import type { Assumption } from '../../../deployment/origin.js';
 import type { Loading } from '../../../deployment/load.js';
-import { readMachine } from '../../../deployment/machines.js';
+import { readMachine, type Machine } from '../../../deployment/machines.js';
 import { Members } from '../../../deployment/members.js';
 import { Network } from '../../../deployment/network.js';
 import type { TwinPart } from '../../../deployment/program-kind.js';
 import { Findings, Section } from '../../../deployment/section.js';
-import type { Source } from '../../../deployment/source.js';
+import type { Launch, Source } from '../../../deployment/source.js';
 import { nearestPackages, runningOf } from '../../../deployment/versions.js';
 import type { Layout } from '../../../topology/layout.js';
 import { loadTopology } from '../../../topology/topology.js';
 import type { Running } from '../../known-bugs/bug.js';
-import type { TlsPart } from '../../tls.js';
+import { TLS_PARTS, type TlsPart } from '../../tls.js';
 import type { Topology } from '../../topology-schema.js';
 import { virtualIpsOf } from '../../vip/deployment/sources.js';
 import type { RunningCluster } from '../discover.js';
-import { memberName } from '../node-config.js';
+import { bootstrapConfig, patched, memberName } from '../node-config.js';
 import { BY_ROLE_SINCE, PATRONI_IN, isSince } from '../versions.js';
 import { type TwinDcs, takeDcs } from './dcs.js';
 import { type PatroniFiles, parsePatroniFiles, refuseStrangers } from './file.js';
@@ -24,16 +26,35 @@ import { takeLayout } from './layout/take-layout.js';
 import { assignNodes, nodeFinder } from './nodes.js';
 import { filled, takeSettings } from './settings.js';
 import { takeTls } from './tls.js';
+import { PREMISE } from './reasons.js';
+import { isTruthy, sectionOf, type Mapping } from '../values.js';
+import { mergeSettings, type NodeSettings } from './in-force.js';
+import { readCustomConf, readHbaFile } from './postgres-files.js';
+import { readUnitFile } from './unit.js';
+
+const NO_LAUNCH: Launch = { program: 'patroni', files: [], env: [], fileSystem: { find: () => Promise.resolve([]) } };
+const THREE_NODES: Assumption = { subject: 'the number of nodes', assumed: 'three', option: '--patroni FILE' };
 
 export type ParsedPatroni = PatroniFiles;
 
 export interface PatroniDeployment {
+  /** One for each node. A stack file has only the nodes with settings of their own. */
+  instances: readonly Instance<NodeSettings>[];
+  /** What holds on a node that does not overrule it. */
+  shared: NodeSettings;
   layout: Layout;
   tls: readonly TlsPart[];
   /** Undefined for a stack file. */
   dynamic?: Section;
-  /** OLD PATH */
-  twin: TwinPart;
+  /** The settings, with the nodes' ids for their names, that a twin can run. */
+  portable: TwinPart;
+  /** Set where no source tells the number of nodes. */
+  assumedCount?: Assumption | undefined;
+  /** As in `Findings`. */
+  unknownSettings?: ReadonlySet<string>;
+  /** Each node's bootstrap.dcs, unless a source has the dynamic configuration in force. */
+  bootstrapConfigs?: readonly Mapping[] | undefined;
+  disabledUnits?: HostFacts['disabledUnits'];
 }
 
 export async function parsePatroniLaunches(source: Source, findings: Findings): Promise<ParsedPatroni> {
@@ -83,6 +104,11 @@ export async function placeNodes({
     onHost: onHosts.get(machine.node),
     launch: machine.file && launches.get(machine.file),
   }));
+  const dynamic =
+    cluster?.config ??
+    parsed.patroni.shown?.values ??
+    nodes.map(({ values }) => bootstrapConfig(values)).find(isTruthy);
+  for (const machine of machines) Object.assign(machine, await readOtherFiles(machine, dynamic, findings));
   const network = new Network(machines, parsed.haproxy.haproxy?.write.servers, virtualIpsOf(parsed.virtualIp));
   const dcs = takeDcs(nodes, parsed.etcd, findings, refusesBroken);
   const topology = await loadTopology(dcs.topology);
@@ -98,6 +124,30 @@ export async function placeNodes({
     packages,
     releases: runningOf(cluster?.versions ?? {}, stated),
   };
+}
+
+async function readOtherFiles(
+  { launch, file, onHost }: Machine,
+  dynamic: Mapping | undefined,
+  findings: Findings,
+): Promise<Pick<Machine, 'hba' | 'unit' | 'customConf'>> {
+  if (!launch || !file) return {};
+  const postgresql = patched(sectionOf(dynamic?.['postgresql']), sectionOf(file.values['postgresql']));
+  return {
+    hba: onHost ? onHost.hba : await readHbaFile(launch, postgresql),
+    unit: onHost ? onHost.unit : readUnitFile(launch, findings),
+    customConf: await readCustomConf(launch, postgresql, findings),
+  };
+}
+
+/** A node without a file has the parameters that all given files share. */
+function listInstances({ machines }: Network, portable: TwinPart, dynamic: Section): Instance<NodeSettings>[] {
+  return machines.map(({ node, file, launch, customConf }) => ({
+    host: { value: node, origin: { kind: file ? 'stated' : 'default' } },
+    launch: launch ?? machines.find((one) => one.launch)?.launch ?? NO_LAUNCH,
+    isCopy: !file,
+    config: mergeSettings(portable, node, { customConf, dynamic, file }),
+  }));
 }
 
 export function resolvePatroni(
@@ -119,7 +169,12 @@ export function resolvePatroni(
   };
   const knowsDevices = machines.every(({ onHost }) => onHost?.watchdog?.device);
   const { maxRate, dynamic, ...taken } = takeSettings(
-    { files, knowsDevices, ...inForce(cluster, shown, findings) },
+    {
+      files,
+      knowsDevices,
+      bases: new Map(machines.map(({ file, customConf }) => [file, customConf])),
+      ...inForce(cluster, shown, findings),
+    },
     twin,
     findings,
   );
@@ -135,19 +190,30 @@ export function resolvePatroni(
     etcd: dcs.etcd,
   };
   const tls = takeTls(tlsSources, findings);
-  const { layout } = takeLayout({ network, nodeCount: servers.nodeCount, dynamic, etcd }, findings);
+  const { layout } = takeLayout(
+    { network, nodeCount: servers.nodeCount, dynamic, etcd, wal: source.hosts?.wal },
+    findings,
+  );
   findings.refuseProblems();
-  noteUnknown(
+  const assumedCount = noteUnknown(
     { rest: cluster, haproxy: parsed.haproxy.haproxy, running: stated },
     { files: files.size, members: members.count, isComplete: source.isComplete },
     findings,
   );
   const settings = { ...dcs.settings, ...(maxRate === '' ? {} : { basebackupMaxRate: `${maxRate}B/s` }) };
+  const portable = { ...(servers.knowsNodes && { nodes: members.count }), settings, ...filled(taken), ...tls, layout };
   return {
+    instances: listInstances(network, portable, dynamic),
+    shared: mergeSettings(portable, '', { dynamic }),
+    assumedCount,
+    unknownSettings: findings.unknownSettings,
+    bootstrapConfigs:
+      (cluster ?? shown) ? undefined : nodes.map(({ values }) => bootstrapConfig(values)).filter(isTruthy),
+    disabledUnits: source.hosts?.disabledUnits,
     layout,
     dynamic,
     tls: tls.tls ?? [],
-    twin: { ...(servers.knowsNodes && { nodes: members.count }), settings, ...filled(taken), ...tls, layout },
+    portable,
   };
 }
 
@@ -160,6 +226,7 @@ function inForce(cluster: RunningCluster | undefined, shown: Section | undefined
       at: shown.place().at,
       was: 'the whole file',
       why: 'left out: GET /config has what is in force',
+      kind: 'ignored',
     });
   const tags = (cluster?.members ?? []).map(
     (member, index) =>
@@ -168,30 +235,50 @@ function inForce(cluster: RunningCluster | undefined, shown: Section | undefined
   return { current: cluster ? answer('GET /config', cluster.config) : shown, tags: new Map(tags) };
 }
 
-/** What none of the sources says. */
+/** Notes what no source says. Returns the assumption about the number of nodes, if that is a guess. */
 function noteUnknown(
   { rest, haproxy, running }: { rest: unknown; haproxy: unknown; running: Running | undefined },
   known: { files: number; members: number; isComplete: boolean },
   findings: Findings,
-): void {
+): Assumption | undefined {
   const { files, members } = known;
   const countsFiles = !known.isComplete && rest === undefined && haproxy === undefined;
+  const isGuess = countsFiles && files === 1;
   if (countsFiles)
     findings.assume(
       'number of nodes',
       `${files > 1 ? 'one for each file' : 'three'}; give --patroni once for each node`,
+      isGuess ? { kind: 'assumed', affects: 'promotion', name: 'node-count', option: THREE_NODES.option } : PREMISE,
     );
-  if (files > 0 && (files < members || (countsFiles && files === 1)))
+  if (files > 0 && (files < members || isGuess))
     findings.assume(
       "the other nodes' files",
       'the same, but for addresses, tags and recovery_conf; give --patroni once for each node',
+      PREMISE,
     );
   if (rest === undefined && files > 1 && files < members)
-    findings.assume('number of nodes', `${members}: each server of HAProxy is a node, also one without a file`);
+    findings.assume(
+      'number of nodes',
+      `${members}: each server of HAProxy is a node, also one without a file`,
+      PREMISE,
+    );
   if (rest === undefined && running?.patroni === undefined && running?.postgresql === undefined)
-    findings.assume('versions', "yours behave as the twin's, which are Debian's; --running names yours");
+    findings.assume('versions', "yours behave as the twin's, which are Debian's; --running names yours", PREMISE);
+  return isGuess ? THREE_NODES : undefined;
 }
 
-export function readStackPatroni({ stack }: StackSource): PatroniDeployment {
-  return { twin: stack, layout: stack.layout ?? { nodes: {} }, tls: [] };
+export function readStackPatroni({ stack }: Pick<StackSource, 'stack'>): PatroniDeployment {
+  const instances = Object.keys({ ...stack.tags, ...stack.local }).map((node): Instance<NodeSettings> => ({
+    host: { value: node, origin: { kind: 'stated' } },
+    launch: NO_LAUNCH,
+    isCopy: false,
+    config: mergeSettings(stack, node),
+  }));
+  return {
+    instances,
+    shared: mergeSettings(stack),
+    portable: stack,
+    layout: stack.layout ?? { nodes: {} },
+    tls: Array.isArray(stack.tls) ? stack.tls : stack.tls ? TLS_PARTS : [],
+  };
 }

@@ -1,10 +1,11 @@
 import { memberName, valueAt } from '../node-config.js';
-import { isTruthy, scalarText } from '../values.js';
+import { scalarText } from '../values.js';
 import type { KnownMember, Members } from '../../../deployment/members.js';
 import type { Twin } from './parameters.js';
 import { placeholderIn } from '../../../deployment/placeholders.js';
 import type { Section } from '../../../deployment/section.js';
 import type { Launch } from '../../../deployment/source.js';
+import { readTags } from '../tags.js';
 
 /**
  * The twin's node for each file. Adds the files' members, unless those of a running cluster are there already.
@@ -29,10 +30,16 @@ export function assignNodes(launches: ReadonlyMap<Section, Launch>, members: Mem
   for (const file of unknown) {
     const node = files.map((_file, index) => `patroni${index + 1}`).find((one) => !nodes.has(one)) ?? '';
     nodes.set(node, file);
-    const why = 'assumed: of one node alone, since the file names no member';
-    if (Object.values(file.section('tags').values).some(isTruthy)) file.note('tags', { why });
+    const reason = {
+      why: 'assumed: of one node alone, since the file names no member',
+      kind: 'assumed',
+      affects: 'promotion',
+      option: '--patroni FILE',
+    } as const;
+    const { nofailover, nosync, nostream } = readTags(file.section('tags').values);
+    if (nofailover || nosync || nostream) file.note('tags', reason);
     if (valueAt(file.values, ['postgresql', 'recovery_conf', 'recovery_min_apply_delay']) !== undefined)
-      file.section('postgresql').note('recovery_conf', { why });
+      file.section('postgresql').note('recovery_conf', reason);
   }
   return nodes;
 }
@@ -48,14 +55,16 @@ function memberOf({ values }: Section, unnamed: string | undefined, ownHost?: st
 }
 
 /**
- * Finds a node by the name of its member, or with `isSlot` by the name that Patroni gives that member's slot. Patroni
+ * Finds a node by the name of its member, or by the name that Patroni gives that member's slot. Patroni
  * knows no member by its host, so that is a guess only for a node whose name no source has.
  */
 export function nodeFinder(members: Members, names: readonly string[]): Twin['nodeOf'] {
   const slotOf = (name: string): string => name.toLowerCase().replaceAll(/[-.]/g, '_');
   const find = (name: string): string | null => members.find({ name, host: name });
-  return (wanted, isSlot) => {
-    const name = names.find((one) => one === wanted || (isSlot && slotOf(one) === wanted));
+  return (wanted, as) => {
+    const name = names.find((one) =>
+      as === 'standby' ? one.toLowerCase() === wanted.toLowerCase() : one === wanted || (as && slotOf(one) === wanted),
+    );
     if (name !== undefined) return find(name);
     return names.map(find).includes(find(wanted)) ? null : find(wanted);
   };

@@ -262,7 +262,7 @@ it.each<[Record<string, string>, string]>([
   [{ 'a.env': 'Environment=PATRONI_NAME=a' }, 'a.env:1 Environment left out'],
   [{ 'a.env': 'PATRONI_CONFIGURATION={}', 'p.yml': 'name: a' }, 'a.env:1 PATRONI_CONFIGURATION left out'],
   [{ 'p.yml': 'tags: { failover_priority: never }' }, '"never" changed: Patroni cannot read it, and uses 1'],
-  [{ 'p.yml': parameters('include_dir: conf.d') }, 'include_dir left out: a program or a file of your host'],
+  [{ 'p.yml': parameters('include_dir: conf.d') }, 'include_dir left out: Patroni drops it'],
 ])('lists what it does not take of %j', async (texts, line) => {
   expect((await twinOf(texts)).listed).toContain(line);
 });

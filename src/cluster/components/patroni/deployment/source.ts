@@ -7,6 +7,7 @@ import { PATRONI_FILE, refuseForeignFile, renderingHint } from '../../../deploym
 import { locateLine, type SourceFile } from '../../../deployment/source.js';
 import { fillIn, maskPlaceholders, refuseStatements, unmask } from '../../../deployment/placeholders.js';
 import { Section, type Findings, type Place } from '../../../deployment/section.js';
+import { dropUnknownValues } from './unknown-values.js';
 
 export interface Text {
   path: string;
@@ -17,6 +18,8 @@ export interface Text {
 
 export const INVALID = { code: 'IMPORT_PATRONI' };
 
+const UNKNOWN_LINE = /^ *\{\{[^{}\n]*\}\} *$/gm;
+
 /** The files of one node as one configuration. A value stands in the last file that has it. */
 export function mergedSection(texts: readonly SourceFile[], env: readonly EnvEntry[], findings: Findings): Section {
   const files = texts.map((text) => fileSection(text, env, findings));
@@ -24,6 +27,7 @@ export function mergedSection(texts: readonly SourceFile[], env: readonly EnvEnt
   for (const file of files.filter(({ values: { name } }) => typeof name === 'string' && name !== values['name']))
     file.note('name', {
       why: 'left out: a directory is one node, and its last file wins; give --patroni once for each node',
+      kind: 'ignored',
     });
   const fileWith = (path: readonly string[]): Section | undefined =>
     files.findLast((one) => valueAt(one.values, path) !== undefined) ??
@@ -37,7 +41,7 @@ export function mergedSection(texts: readonly SourceFile[], env: readonly EnvEnt
 
 /** One file, with its variables filled in. */
 export function fileSection(file: SourceFile, env: readonly EnvEntry[], findings: Findings): Section {
-  const { values, at, replaced } = parse(file, env);
+  const { values: written, at, replaced } = parse(file, env);
   for (const { key, line } of replaced)
     findings.changes.push({
       at: findings.locate(file, line).at,
@@ -49,8 +53,22 @@ export function fileSection(file: SourceFile, env: readonly EnvEntry[], findings
     const { line, column } = at(path);
     return findings.locate(file, line, column);
   };
+  const values = file.renderedBy ? dropUnknownValues(written, locate, findings) : written;
+  for (const [index, text] of (file.renderedBy ? file.text.split('\n') : []).entries())
+    if (text.match(UNKNOWN_LINE))
+      findings.changes.push({
+        at: findings.locate(file, index + 1).at,
+        was: text.trim(),
+        why: 'left out: it stands for settings that are not known',
+        kind: 'unread',
+      });
   for (const [path, was] of placeholdersOf(values))
-    findings.changes.push({ at: locate(path).at, was, why: 'not filled in: the twin does without it', routine: true });
+    findings.changes.push({
+      at: locate(path).at,
+      was,
+      why: 'not filled in: the twin does without it',
+      kind: 'stand-in',
+    });
   return new Section(values, locate, findings);
 }
 
@@ -94,7 +112,7 @@ export function parse(file: SourceFile | Text, env: readonly EnvEntry[]): Return
   }
 }
 
-function parseFilled({ path, text }: SourceFile, filled: string) {
+function parseFilled({ path, text, renderedBy }: SourceFile, filled: string) {
   refuseForeignFile(text, path, PATRONI_FILE, INVALID.code);
   refuseStatements(text, path, INVALID.code, renderingHint(text, PATRONI_FILE));
   for (const [index, line] of filled.split('\n').entries()) {
@@ -103,6 +121,6 @@ function parseFilled({ path, text }: SourceFile, filled: string) {
       if (before !== undefined) throw new UsageError(`${path}:${index + 1}:${before.length + 1}: ${message}`, INVALID);
     }
   }
-  const parsed = parsePyYaml(path, maskPlaceholders(filled));
+  const parsed = parsePyYaml(path, maskPlaceholders(renderedBy ? filled.replaceAll(UNKNOWN_LINE, '') : filled));
   return { ...parsed, values: sectionOf(unmask(parsed.value)) };
 }

@@ -3,8 +3,8 @@ import { parseInteger, scalarText } from '../values.js';
 import { isSince } from '../versions.js';
 import type { Twin } from './parameters.js';
 import { takeSwitch } from './postgresql.js';
-import { leftOut, routine } from './rules.js';
 import type { Section } from '../../../deployment/section.js';
+import { omit } from './reasons.js';
 
 type Tags = Record<string, string | number | boolean>;
 
@@ -17,7 +17,10 @@ export function takeTags(section: Section, twin: Twin): Tags {
   }
   for (const [tag, since] of TAG_SINCE) {
     if (tag in taken && taken[tag] !== false && !isSince(twin.patroni, since))
-      section.noteValue(tag, `kept, but it needs Patroni ${since} and the twin has ${twin.patroni}; write versions`);
+      section.noteValue(tag, `kept, but it needs Patroni ${since} and the twin has ${twin.patroni}; write versions`, {
+        kind: 'changed',
+        affects: 'promotion',
+      });
   }
   return taken;
 }
@@ -27,12 +30,13 @@ function takeTag(section: Section, key: string, { nodeOf }: Twin): Tags[string] 
   if (key === 'nostream') return readTags({ nostream: section.take(key) }).nostream;
   if (key === 'failover_priority' || key === 'sync_priority') {
     const priority = parseInteger(section.take(key));
-    if (priority === undefined) section.noteValue(key, 'changed: Patroni cannot read it, and uses 1');
+    if (priority === undefined)
+      section.noteValue(key, 'changed: Patroni cannot read it, and uses 1', { kind: 'ignored' });
     return priority ?? 1;
   }
   if (key !== 'replicatefrom') return takeLabel(section, key);
   const node = nodeOf(scalarText(section.take(key)));
-  if (node === null) section.note(key, leftOut('no source names that member, so the node follows the leader'));
+  if (node === null) section.note(key, omit('ignored', 'no source names that member, so the node follows the leader'));
   return node ?? undefined;
 }
 
@@ -40,9 +44,10 @@ function takeTag(section: Section, key: string, { nodeOf }: Twin): Tags[string] 
 function takeLabel(section: Section, key: string): Tags[string] | undefined {
   const text = scalarText(section.values[key]);
   const meant = tagMeant(key);
-  if (meant !== undefined) section.note(key, { why: `kept, but Patroni does not act on it: did you mean ${meant}?` });
+  if (meant !== undefined)
+    section.note(key, { why: `kept, but Patroni does not act on it: did you mean ${meant}?`, kind: 'ignored' });
   if (/^([\p{L}\d_ -]+|\d+\.\d+)$/u.test(text) && !/pass|secret|token|(api|access|private).?key/i.test(key))
     return section.take(key) as Tags[string];
-  section.note(key, routine('a label that may hold an address or a secret'));
+  section.note(key, omit('monitoring', 'a label that may hold an address or a secret'));
   return undefined;
 }

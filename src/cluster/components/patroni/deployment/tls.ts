@@ -12,7 +12,7 @@ import { TLS_PARTS, type TlsPart } from '../../tls.js';
 import { usedDcsSection, valueAt } from '../node-config.js';
 import { isTruthy, parseBoolean, scalarText, sectionOf, type Mapping } from '../values.js';
 import { dcsSchemeOf } from './layout/dcs-client.js';
-import { leftOut } from './rules.js';
+import { omit, PREMISE } from './reasons.js';
 
 interface TlsSources {
   nodes: readonly Section[];
@@ -24,7 +24,11 @@ interface TlsSources {
   etcd?: readonly EtcdSource[];
 }
 
-const NO_CLIENT_CERTIFICATES = { why: 'changed: clients of the twin log in with a password' };
+const NO_CLIENT_CERTIFICATES = {
+  why: 'changed: clients of the twin log in with a password',
+  kind: 'stand-in',
+  routine: false,
+} as const;
 
 /** The twin's `tls`. */
 export function takeTls(
@@ -44,12 +48,16 @@ export function takeTls(
   };
   const tls = TLS_PARTS.filter((part) => has[part]);
   if (tls.length === 0) return {};
-  findings.assume('certificates', 'they are valid, and accepted wherever they are checked; the twin has its own');
-  if (nodes.length === 0) findings.assume('TLS of other servers', 'none; --patroni FILE tells it');
+  findings.assume(
+    'certificates',
+    'they are valid, and accepted wherever they are checked; the twin has its own',
+    PREMISE,
+  );
+  if (nodes.length === 0) findings.assume('TLS of other servers', 'none; --patroni FILE tells it', PREMISE);
   // Where a file has the rest of the section, a rule warns of it.
   const listens = nodes.some(({ values }) => valueAt(values, ['restapi', 'listen']) !== undefined);
   if (check && nodes.length > 0 && !listens && !nodes.some(hasRestTls) && rest?.tls === undefined)
-    findings.assume('restapi.certfile', "the environment sets it, since HAProxy's checks use TLS");
+    findings.assume('restapi.certfile', "the environment sets it, since HAProxy's checks use TLS", PREMISE);
   return { tls };
 }
 
@@ -68,7 +76,10 @@ function hasRestTls(node: Section): boolean {
   if (!isTruthy(valueAt(node.values, ['restapi', 'certfile']))) return false;
   const restapi = node.section('restapi');
   if (/^(optional|required)$/i.test(scalarText(restapi.values['verify_client'])))
-    restapi.note('verify_client', NO_CLIENT_CERTIFICATES);
+    restapi.note('verify_client', {
+      ...NO_CLIENT_CERTIFICATES,
+      ...(!valueAt(node.values, ['ctl', 'certfile']) && { kind: 'changed', affects: 'promotion' }),
+    });
   return true;
 }
 
@@ -79,7 +90,7 @@ function hasDcsTls(node: Section, hasOwnEtcd: boolean): boolean {
   const { use_ssl: usesSsl, cert } = section.values;
   if (dcsSchemeOf(section.values) !== 'https' && parseBoolean(usesSsl) !== true) return false;
   if (!Object.values(DCS_MODELS).some(({ sections, tls }) => tls && name in sections)) {
-    node.note(name, leftOut('the twin has it only for etcd'), `TLS of ${name}`);
+    node.note(name, omit('premise', 'the twin has it only for etcd'), `TLS of ${name}`);
     return false;
   }
   if (isTruthy(cert) && !hasOwnEtcd) section.note('cert', NO_CLIENT_CERTIFICATES);

@@ -1,7 +1,7 @@
 import { scalarText } from '../values.js';
 import type { NodeLayout } from '../../../topology/layout.js';
-import { leftOut, routine } from './rules.js';
 import type { Findings, Section } from '../../../deployment/section.js';
+import { omit, PREMISE } from './reasons.js';
 
 export interface ImportedWatchdog {
   mode: 'required' | 'automatic';
@@ -17,9 +17,17 @@ export function takeWatchdog(
   const all = files.map((file) => ({ file, ...readWatchdog(file) }));
   const required = all.filter(({ mode }) => mode === 'required');
   for (const { file, safetyMargin } of required)
-    file.note('watchdog', { why: `changed: an emulated device with safety_margin ${safetyMargin}` });
+    file.note('watchdog', {
+      why: `changed: an emulated device with safety_margin ${safetyMargin}`,
+      kind: 'stand-in',
+      routine: false,
+    });
   if (!knowsDevices && (all.length === 0 || all.some(({ mode }) => mode === 'automatic')))
-    findings.assume('watchdog device', 'none exists on the hosts; in the mode automatic, Patroni uses one if it does');
+    findings.assume(
+      'watchdog device',
+      'none exists on the hosts; in the mode automatic, Patroni uses one if it does',
+      PREMISE,
+    );
   return required[0] && { mode: 'required', safetyMargin: required[0].safetyMargin };
 }
 
@@ -32,11 +40,14 @@ export function readWatchdog(file: Section): NonNullable<NodeLayout['watchdog']>
   const mode = modeOf(section);
   if (!mode) return NO_WATCHDOG;
   if (!['default', 'testing'].includes(scalarText(section.take('driver') ?? 'default'))) {
-    section.note('driver', leftOut('Patroni has no such driver, and uses no watchdog'));
+    section.note('driver', omit('ignored', 'Patroni has no such driver, and uses no watchdog'));
     return NO_WATCHDOG;
   }
   for (const key of section.keys.filter((one) => !['mode', 'driver', 'safety_margin'].includes(one)))
-    section.note(key, key === 'device' ? routine('a path of your host') : leftOut('Patroni has no such setting'));
+    section.note(
+      key,
+      key === 'device' ? omit('stand-in', 'a path of your host') : omit('ignored', 'Patroni has no such setting'),
+    );
   return { mode, safetyMargin: marginOf(section) };
 }
 
@@ -45,7 +56,7 @@ function modeOf(section: Section): ImportedWatchdog['mode'] | undefined {
   if (/^required?$/.test(mode)) return 'required';
   if (/^auto(matic)?$/.test(mode)) return 'automatic';
   if (!/^(false|off|disabled?)$/.test(mode))
-    section.noteValue('mode', 'changed: Patroni takes it as off; it knows required and automatic');
+    section.noteValue('mode', 'changed: Patroni takes it as off; it knows required and automatic', { kind: 'ignored' });
   return undefined;
 }
 
@@ -53,6 +64,7 @@ function marginOf(section: Section): number {
   const written = section.take('safety_margin') ?? 5;
   const seconds = Number(scalarText(written));
   const taken = seconds === -1 ? -1 : Math.max(0, Number.isFinite(seconds) ? Math.ceil(seconds) : 5);
-  if (taken !== written) section.noteValue('safety_margin', `changed: the twin needs a whole number, and has ${taken}`);
+  if (taken !== written)
+    section.noteValue('safety_margin', `changed: the twin needs a whole number, and has ${taken}`, { kind: 'changed' });
   return taken;
 }

@@ -5,9 +5,10 @@ import { placeholderIn } from '../../../../deployment/placeholders.js';
 import type { Findings, Section } from '../../../../deployment/section.js';
 import { decidedText } from '../../../../deployment/addresses.js';
 import type { StandIns } from '../../../../deployment/stand-ins.js';
+import { PREMISE } from '../reasons.js';
 
 const OWN_NAMES = { superuser: 'postgres', replication: 'replicator', rewind: 'rewinder' } as const;
-type Role = keyof typeof OWN_NAMES;
+export type Role = keyof typeof OWN_NAMES;
 export const ROLES: readonly Role[] = ['superuser', 'replication', 'rewind'];
 
 /** The accounts with which the nodes log in to each other. What a file lacks is as in the first file that has it. */
@@ -41,10 +42,11 @@ export class Accounts {
     const passwords = [file, ...this.files].flatMap((one) =>
       roles.filter((each) => this.nameOf(one, each) === name).map((each) => passwordIn(accountIn(one, each))),
     );
-    if (passwords[0] === undefined)
+    if (passwords[0] === undefined && (role === 'rest' || !lacksPassword(file, role)))
       this.findings.assume(
         'passwords that the files lack',
         'the right ones come from the environment; --env-file FILE',
+        PREMISE,
       );
     return { user, password: this.standIns.numberOf('password', passwords.find(Boolean) ?? `\0${user}`) };
   }
@@ -66,7 +68,11 @@ export function pathOfAccount({ values }: Section, role: Role | 'rest'): string[
   return isOld && role !== 'rewind' ? [section, role] : [section, 'authentication', role];
 }
 
-function accountIn(file: Section, role: Role | 'rest'): Mapping {
+export function lacksPassword(file: Section, role: Role): boolean {
+  return scalarText(accountIn(file, role)['password']) === '';
+}
+
+export function accountIn(file: Section, role: Role | 'rest'): Mapping {
   const account = valueAt(file.values, pathOfAccount(file, role));
   const [, username, password] = /^(.*?):(.*)$/.exec(scalarText(account)) ?? [];
   return username === undefined ? sectionOf(account) : { username, password };

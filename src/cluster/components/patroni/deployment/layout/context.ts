@@ -48,3 +48,12 @@ export function initdbOptions({ values }: Section): Map<string, string> | undefi
   });
   return new Map(entries);
 }
+
+/** Whether a postgresql.conf may have parameters beside Patroni's. */
+export function hasUnseenSettings(context: NodeContext): boolean {
+  return (
+    !context.file ||
+    context.machine.onHost !== undefined ||
+    ['custom_conf', 'config_dir'].some((key) => sectionWith(context, key))
+  );
+}

@@ -3,6 +3,9 @@ import { LOOPBACK, parseHost, parseSubnet, type Subnet } from '../../../../deplo
 import { SERVICES, type Machine } from '../../../../deployment/machines.js';
 import type { Network } from '../../../../deployment/network.js';
 
+/** A source takes an address from 198.18.0.0/15 where it does not know the host's own. */
+const INVENTED = /^198\.1[89]\./;
+
 /** The stand-ins that an entry surely matches, and those for which the files do not decide it. */
 export interface Coverage<T = string> {
   sure: T[];
@@ -34,6 +37,15 @@ function isInSubnet(machine: Machine, subnet: Subnet, written: string, network: 
   const [base = ''] = written.split('/');
   const addresses = machine.addresses.filter((one) => isIP(one) !== 0);
   if (addresses.some(subnet.has)) return true;
+  if (
+    subnet.size !== 'all' &&
+    parseHost(base) !== LOOPBACK &&
+    !INVENTED.test(base) &&
+    machine.launch?.host &&
+    !machine.onHost &&
+    addresses.some((one) => INVENTED.test(one))
+  )
+    return undefined;
   if (subnet.size === 'all') return addresses.length === 0 && (isIP(base) === 4 || undefined);
   if (parseHost(base) === LOOPBACK) return network.isTrial;
   // Behind NAT, connections come from an address that no file has.

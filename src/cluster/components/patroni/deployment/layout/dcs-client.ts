@@ -4,6 +4,7 @@ import type { NodeLayout } from '../../../../topology/layout.js';
 import { placeholderIn } from '../../../../deployment/placeholders.js';
 import { isLocal, parseEndpoints } from '../../../../deployment/addresses.js';
 import type { NodeContext } from './context.js';
+import { PREMISE } from '../reasons.js';
 
 const API_OF: Readonly<Record<string, 2 | 3>> = { etcd: 2, etcd3: 3 };
 
@@ -24,13 +25,13 @@ export function takeDcsClient(
   if (!file || !api || (api === 3 && !hasEtcdFiles)) return undefined;
   locate('dcsClient', file.place(name));
   if (!hasEtcdFiles) {
-    findings.assume("etcd's API 2", 'it is on, which takes enable-v2 since etcd 3.4; --etcd FILE tells it');
+    findings.assume("etcd's API 2", 'it is on, which takes enable-v2 since etcd 3.4; --etcd FILE tells it', PREMISE);
     return { api };
   }
   const section = file.section(name);
   const { url, hosts, host, proxy, cert, use_proxies: usesProxies, username } = section.values;
   if (isTruthy(username))
-    section.note('username', { why: "assumed: etcd accepts this login; the twin's asks for none" });
+    section.note('username', { why: "assumed: etcd accepts this login; the twin's asks for none", ...PREMISE });
   const scheme = dcsSchemeOf(section.values);
   const viaLoopback = listOf(url ?? hosts ?? host).some((one) => parseEndpoints(one).some((own) => isLocal(own.host)));
   return {

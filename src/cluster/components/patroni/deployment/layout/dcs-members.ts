@@ -10,6 +10,7 @@ import type { Findings, Place } from '../../../../deployment/section.js';
 import { isLocal, isSameHost, LOOPBACK, parseEndpoints, type Endpoint } from '../../../../deployment/addresses.js';
 import type { Machine } from '../../../../deployment/machines.js';
 import type { Network } from '../../../../deployment/network.js';
+import { PREMISE } from '../reasons.js';
 
 /** A member of the DCS. `beside` is the node on whose host it runs. */
 interface Member extends Endpoint {
@@ -66,24 +67,32 @@ export function takeDcsMembers(
     (network.isTrial && found[0]?.host === LOOPBACK);
   const count = isDeclared ? found.length : Math.max(longest, found.length);
   const size = isDeclared || isWhole ? Math.min(count, MOST_NODES) : undefined;
-  if (count > MOST_NODES) findings.assume('members of the DCS', `${MOST_NODES} of ${count}, the most that a stack has`);
+  if (count > MOST_NODES)
+    findings.assume('members of the DCS', `${MOST_NODES} of ${count}, the most that a stack has`, {
+      kind: 'equivalent',
+      routine: false,
+    });
   const [name] = network.machines.flatMap((one) => dcsName(one) ?? []);
   const hint = name?.startsWith('etcd') ? '; --etcd FILE has them' : '';
   if (!isDeclared && longest < 2 && name !== undefined)
-    findings.assume('members of the DCS', `${size ?? USUAL_SIZE}${hint}`);
+    findings.assume('members of the DCS', `${size ?? USUAL_SIZE}${hint}`, PREMISE);
   const members = found.slice(0, MOST_NODES);
   const place = declared?.place ?? listings[0]?.place;
   if (place) for (const setting of ['dcsNodes', 'sharedHosts']) standIns.locate(setting, place);
   for (const [index, { host }] of members.entries()) standIns.names[`dcs${index + 1}`] = host;
   if (listings[0]?.key === RAFT) placeRaft(members, listings, network);
   if (members.some(({ host, beside }) => !beside && (isIP(host) === 0 || !network.machines.every(hasIp))))
-    findings.assume('hosts of the DCS', 'its own, where a member has neither the address nor the name of a node');
+    findings.assume(
+      'hosts of the DCS',
+      'its own, where a member has neither the address nor the name of a node',
+      PREMISE,
+    );
   const listed = new Map<string, Address[]>();
   for (const listing of listings.filter(({ key }) => key !== RAFT)) {
     const addresses = addressesOf(listing, members, network);
     standIns.locate(`nodes.${listing.machine.node}.dcs`, listing.place);
     if (addresses) listed.set(listing.machine.node, addresses);
-    else findings.assume('addresses of the DCS', 'they lead to all of its members');
+    else findings.assume('addresses of the DCS', 'they lead to all of its members', PREMISE);
   }
   const beside = members.flatMap((one, index): [string, string][] =>
     one.beside ? [[one.beside.node, `dcs${index + 1}`]] : [],
@@ -136,7 +145,8 @@ function listingOf(machine: Machine, network: Network): Listing | undefined {
   const written = listOf(section.values[key]);
   const placeholder = placeholderIn(written.join());
   if (placeholder !== undefined && (written.length === 1 || placeholder.includes(','))) {
-    if (key === 'hosts') section.note(key, { why: 'not filled in: give the variable with --env-file' }, placeholder);
+    if (key === 'hosts')
+      section.note(key, { why: 'not filled in: give the variable with --env-file', ...PREMISE }, placeholder);
     return undefined;
   }
   const list = [...new Set([...listOf(section.values['self_addr']), ...written])];

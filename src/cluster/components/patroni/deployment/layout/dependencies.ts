@@ -1,12 +1,14 @@
 import { valueAt } from '../../node-config.js';
 import { ignoredLogicalSlots, logicalEntries } from '../../slots.js';
-import { isTruthy, parseBoolean, scalarText } from '../../values.js';
+import { isTruthy, parseBoolean, scalarText, sectionOf } from '../../values.js';
+import type { WalReport } from '../../../../state/lasting-troubles.js';
 import type { ArchiveUse, Layout, NodeLayout } from '../../../../topology/layout.js';
 import { doesSomething } from '../archive.js';
 import { SLOT_KEYS } from '../../ignored.js';
 import { isLocal, parseHost } from '../../../../deployment/addresses.js';
 import { readArchiveCommand } from './archive-command.js';
 import { parameterIn, sectionWith, type NodeContext } from './context.js';
+import { PREMISE } from '../reasons.js';
 
 /** What depends on a failover, for the rules that follow it through one. What the files cannot tell is assumed. */
 
@@ -24,6 +26,7 @@ export function takeVerifyClient({ file, findings, locate }: NodeContext): NodeL
     findings.assume(
       'restapi.verify_client: required',
       "each check of the REST API outside HAProxy, such as Consul's or a script's, shows a client certificate",
+      PREMISE,
     );
   return { verifyClient };
 }
@@ -67,11 +70,13 @@ function useOf(written: Written, use: 'push' | 'restore', context: NodeContext):
   findings.assume(
     'the WAL archive',
     'it really gets the WAL, lies on no member, and every node reaches it; its commands do not tell',
+    PREMISE,
   );
   if (use === 'restore' && fatalHosts.length > 0)
     findings.assume(
       'the host of restore_command',
       'it is up during a failover; if not, ssh exits with 255, and a code above 125 stops PostgreSQL',
+      PREMISE,
     );
   return undefined;
 }
@@ -81,7 +86,10 @@ const LIBRARIES = [
   ['decodes', /wal2json|decoderbufs|pglogical/],
 ] as const;
 
-export function takeLogicalSlots(context: NodeContext): Pick<Layout, 'logicalSlots' | 'slotLibrary'> {
+export function takeLogicalSlots(
+  context: NodeContext,
+  wal: WalReport | undefined,
+): Pick<Layout, 'logicalSlots' | 'slotLibrary'> {
   const { dynamic, findings, network } = context;
   const key = SLOT_KEYS.find((one) => isTruthy(dynamic.values[one])) ?? 'slots';
   const slots = logicalEntries(dynamic.values[key]);
@@ -89,12 +97,29 @@ export function takeLogicalSlots(context: NodeContext): Pick<Layout, 'logicalSlo
     network.standIns.locate(`logicalSlots.${index}`, dynamic.place(key, name));
   const valueOf = (name: string, from = context): string => scalarText(parameterIn(from, name)?.value).toLowerCase();
   const slotLibrary = LIBRARIES.find(([, names]) => names.test(valueOf('shared_preload_libraries')))?.[0];
+  if (wal?.logicalSlots && slotLibrary !== 'copies') {
+    const matchers = [dynamic.values['ignore_slots'] ?? []].flat().map(sectionOf);
+    const unlisted = wal.logicalSlots
+      .filter(({ name }) => !slots.some((one) => one.name === name))
+      .map((slot) => {
+        const isIgnored = matchers.some((one) =>
+          (['name', 'type', 'database', 'plugin'] as const).every((part) => (one[part] ?? slot[part]) === slot[part]),
+        );
+        return { name: slot.name, isValid: false, onPrimary: { isFailover: slot.isFailover, isIgnored } };
+      });
+    return { logicalSlots: slots.length + unlisted.length > 0 ? [...slots, ...unlisted] : undefined };
+  }
   // Patroni takes it only from the dynamic configuration.
   if (valueOf('wal_level', { ...context, file: undefined }) === 'logical') {
     const isNamed = slots.length + ignoredLogicalSlots(dynamic.values['ignore_slots']).length > 0;
     const isSynced = parseBoolean(valueOf('sync_replication_slots')) === true;
-    if (slotLibrary === 'copies') findings.assume('logical slots', 'pg_failover_slots copies each');
-    else if (isSynced || isNamed || !slotLibrary) findings.assume('logical slots', assumedSlots(isSynced, isNamed));
+    if (slotLibrary === 'copies') findings.assume('logical slots', 'pg_failover_slots copies each', PREMISE);
+    else if (isSynced || isNamed || !slotLibrary)
+      findings.assume(
+        'logical slots',
+        assumedSlots(isSynced, isNamed),
+        wal ? { kind: 'assumed', affects: 'rejoin', name: 'logical-slots', option: '--dsn URL' } : PREMISE,
+      );
   }
   return { logicalSlots: slots.length > 0 ? slots : undefined, slotLibrary };
 }

@@ -6,9 +6,10 @@ import { isTruthy, scalarText } from '../../values.js';
 import type { HbaRule, NodeLayout } from '../../../../topology/layout.js';
 import type { Place } from '../../../../deployment/section.js';
 import { decidedText, LOOPBACK, parseHost, parseSubnet } from '../../../../deployment/addresses.js';
-import { initdbOptions, parameterIn, sectionWith, type NodeContext } from './context.js';
+import { hasUnseenSettings, initdbOptions, parameterIn, sectionWith, type NodeContext } from './context.js';
 import { hostsCovered, mirrored, type Coverage } from './coverage.js';
 import { parseHbaLine, withoutQuotes, type HbaLine } from './hba-line.js';
+import { PREMISE } from '../reasons.js';
 
 type Hba = Pick<NonNullable<NodeLayout['postgres']>, 'hba' | 'hbaFrom'>;
 type Assume = (what: string) => void;
@@ -24,15 +25,20 @@ const INVALID: HbaRule = { type: 'local', databases: ['other'], users: ['all'], 
 /** A node's pg_hba.conf; empty where the sources do not have all of it. */
 export function takeHba(context: NodeContext): Hba {
   const { findings, locate } = context;
-  const source = inForce(context) ?? sourceOf(context);
+  const source = findHba(context);
   const lines = (source?.lines ?? []).map(({ text, place }) => ({ line: parseHbaLine(text), place }));
   if (!source || lines.some(({ line }) => line === 'unknown')) {
-    findings.assume('pg_hba.conf', 'it lets the nodes replicate and rewind; the sources do not have all of its lines');
+    findings.assume(
+      'pg_hba.conf',
+      'it lets the nodes replicate and rewind; the sources do not have all of its lines',
+      PREMISE,
+    );
     return {};
   }
-  if (source.from === 'bootstrap') findings.assume('later edits of pg_hba.conf', 'none since bootstrap.pg_hba');
+  if (source.from === 'bootstrap')
+    findings.assume('later edits of pg_hba.conf', 'none since bootstrap.pg_hba', PREMISE);
   locate('postgres.hba', source.place);
-  const assume: Assume = (what) => findings.assume('pg_hba', what);
+  const assume: Assume = (what) => findings.assume('pg_hba', what, PREMISE);
   const hba: HbaRule[] = [];
   for (const { line, place } of lines.filter((one) => one.line !== 'empty')) {
     const rule = typeof line === 'string' ? INVALID : translate(line, source, context, assume);
@@ -42,13 +48,15 @@ export function takeHba(context: NodeContext): Hba {
 }
 
 /** The file that PostgreSQL uses, unless that is the list which Patroni writes: a fix has to go there. */
-function inForce(context: NodeContext): HbaSource | undefined {
-  const lines = context.machine.onHost?.hba?.map(({ file, number, text }) => ({
-    text,
-    place: { at: `${file.path}:${number}`, exact: `${file.path}:${number}:1` },
-  }));
-  if (!lines?.[0]) return undefined;
+function findHba(context: NodeContext): HbaSource | undefined {
+  const { machine, owner, findings } = context;
   const written = sourceOf(context);
+  const lines = (owner.onHost ? machine : owner).hba?.map((one) => ({
+    text: one.text,
+    place: findings.locate(one, one.line),
+  }));
+  if (!lines || (!machine.onHost && written && written.from !== 'bootstrap')) return written;
+  if (!lines[0]) return undefined;
   const rulesOf = (source: HbaSource['lines']): unknown[] =>
     source.map(({ text }) => parseHbaLine(text)).filter((line) => line !== 'empty');
   if (written && written.from !== 'bootstrap' && isDeepStrictEqual(rulesOf(written.lines), rulesOf(lines)))
@@ -119,7 +127,7 @@ function translate(line: HbaLine, source: HbaSource, context: NodeContext, assum
   );
   if (type === undefined || databases.length === 0 || users.length === 0) return undefined;
   if (line.address === undefined) return { type, databases, users, method };
-  const isCopy = source.from === 'file' && owner !== machine;
+  const isCopy = (source.from === 'file' || source.from === 'host') && owner !== machine;
   const covered = hostsCovered(line.address, isCopy ? owner : machine, network);
   const from = isCopy
     ? decide([mirrored(covered, owner.node, machine.node)])
@@ -137,9 +145,10 @@ function translate(line: HbaLine, source: HbaSource, context: NodeContext, assum
  * rules can tell a node that lacks a line from one that has a wider line.
  */
 function disputedWithin(address: string, { network }: NodeContext): string[] {
-  const lists = network.machines.flatMap(({ file, onHost }) => {
+  const lists = network.machines.flatMap(({ file, onHost, hba }) => {
     const written = valueAt(file?.values, ['postgresql', 'pg_hba']);
-    const texts = onHost?.hba?.map(({ text }) => text) ?? (Array.isArray(written) ? written.map(scalarText) : []);
+    const texts =
+      Array.isArray(written) && !(onHost && hba) ? written.map(scalarText) : (hba ?? []).map(({ text }) => text);
     const lines = texts.map((text) => parseHbaLine(text)).filter((line) => typeof line !== 'string');
     return lines.length > 0 ? [lines] : [];
   });
@@ -160,11 +169,7 @@ function typeOf({ type, method }: HbaLine, context: NodeContext, assume: Assume)
     assume('the nodes use the encryption by GSSAPI that it asks for');
     return method === 'reject' ? undefined : 'host';
   }
-  const hasUnseenSettings =
-    !context.file ||
-    context.machine.onHost !== undefined ||
-    ['custom_conf', 'config_dir'].some((key) => sectionWith(context, key));
-  if (parameterIn(context, 'ssl') || !hasUnseenSettings) return type;
+  if (parameterIn(context, 'ssl') || !hasUnseenSettings(context)) return type;
   assume('a file that is not given turns ssl on; the twin takes hostssl for host');
   return type === 'hostssl' ? 'host' : undefined;
 }

@@ -12,6 +12,7 @@ import { hostsCovered, mirrored } from './coverage.js';
 import { takeArchive, takeVerifyClient } from './dependencies.js';
 import { takeHba } from './hba.js';
 import { listDeclaredNames, SECTION_OF, type ServiceName } from '../../../../deployment/machines.js';
+import { PREMISE } from '../reasons.js';
 
 type Rest = NonNullable<NodeLayout['rest']>;
 type Postgres = NonNullable<NodeLayout['postgres']>;
@@ -34,10 +35,10 @@ export function takeNode(context: NodeContext): NodeLayout {
   };
 }
 
-function takeUnit({ machine: { node, onHost }, network: { standIns } }: NodeContext): NodeLayout['unit'] {
+function takeUnit({ machine: { node, onHost, unit }, network: { standIns } }: NodeContext): NodeLayout['unit'] {
   if (onHost?.watchdog?.owner) standIns.names[`${node}.watchdog`] = onHost.watchdog.owner;
-  if (!onHost?.unit) return undefined;
-  const { name, places, settings } = onHost.unit;
+  if (!unit) return undefined;
+  const { name, places, settings } = unit;
   standIns.names[`${node}.unit`] = name;
   for (const [setting, place] of Object.entries(places)) standIns.places[`nodes.${node}.${setting}`] = place;
   return settings;
@@ -53,14 +54,16 @@ function addressesOf(context: NodeContext, service: ServiceName): Pick<Rest, 'li
   if (!announces && machine[service].announces)
     section.note('connect_address', {
       why: "assumed: a virtual address that follows the leader; Patroni needs each node's own, as the twin has",
+      kind: 'changed',
+      affects: 'promotion',
     });
   else if (!announces)
-    findings.assume('connect_address', 'each node announces its own; --env-file FILE fills in variables');
+    findings.assume('connect_address', 'each node announces its own; --env-file FILE fills in variables', PREMISE);
   const isForwarded = network.isForwarded(machine, service);
   if (isForwarded)
-    section.note('connect_address', { why: 'assumed: it is forwarded to the address and port of listen' });
+    section.note('connect_address', { why: 'assumed: it is forwarded to the address and port of listen', ...PREMISE });
   else if (machine.addresses.filter((one) => !listDeclaredNames(machine).includes(one)).length > 1 && !network.isTrial)
-    findings.assume("several addresses in a node's file", 'they all lead to its host');
+    findings.assume("several addresses in a node's file", 'they all lead to its host', PREMISE);
   const listens = machine[service].listens.map(({ host }) => {
     if (isWildcard(host) || network.isTrial) return 'all';
     if (network.virtualIps.includes(host))
@@ -74,7 +77,7 @@ function addressesOf(context: NodeContext, service: ServiceName): Pick<Rest, 'li
 
 function accountsOf(file: Section, { accounts, locate }: NodeContext): Postgres['accounts'] {
   locate('postgres.accounts', file.place('postgresql', 'authentication'));
-  for (const role of ROLES.filter((one) => hasAccount(file, one)))
+  for (const role of ROLES.filter((one) => one !== 'rewind' || hasAccount(file, one)))
     locate(`postgres.accounts.${role}`, file.place(...pathOfAccount(file, role)));
   return {
     superuser: accounts.login(file, 'superuser'),
@@ -93,23 +96,26 @@ function accessOf(file: Section, { machine, owner, network, accounts, findings, 
   }
   const sent = valueAt(file.values, ['ctl', 'authentication']);
   if (access.login && sent && !isDeepStrictEqual(sent, section.values['authentication']))
-    file
-      .section('ctl')
-      .note('authentication', { why: 'assumed: the other nodes accept it, although restapi has another login' });
+    file.section('ctl').note('authentication', {
+      why: 'assumed: the other nodes accept it, although restapi has another login',
+      kind: 'assumed',
+      affects: 'promotion',
+      name: 'ctl.authentication',
+    });
   if (isTruthy(allowsMembers)) {
     access.allowsMembers = true;
     locate('rest.allowsMembers', section.place('allowlist_include_members'));
   }
   if (!isTruthy(allowlist)) return access;
   if (!Array.isArray(allowlist)) {
-    section.note('allowlist', { why: 'left out: Patroni ignores it unless it is a list' });
+    section.note('allowlist', { why: 'left out: Patroni ignores it unless it is a list', kind: 'ignored' });
     return access;
   }
   locate('rest.allowlist', section.place('allowlist'));
   const hosts = listOf(allowlist).flatMap((entry) => {
     const covered = hostsCovered(entry, owner, network);
     if (covered.maybe.length > 0)
-      findings.assume('restapi.allowlist', 'it admits the nodes, where the files do not tell their addresses');
+      findings.assume('restapi.allowlist', 'it admits the nodes, where the files do not tell their addresses', PREMISE);
     const { sure, maybe } = mirrored(covered, owner.node, machine.node);
     return sure.length + maybe.length > 0 ? [...sure, ...maybe] : network.standIns.nameOf('nobody', entry);
   });

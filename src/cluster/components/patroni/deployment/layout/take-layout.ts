@@ -2,28 +2,31 @@ import { decidedText } from '../../../../deployment/addresses.js';
 import { listDeclaredNames } from '../../../../deployment/machines.js';
 import type { Network } from '../../../../deployment/network.js';
 import type { Findings, Place, Section } from '../../../../deployment/section.js';
+import type { WalReport } from '../../../../state/lasting-troubles.js';
 import type { Layout, Legend, NodeLayout } from '../../../../topology/layout.js';
 import type { EtcdDeployment } from '../../../etcd/deployment/load.js';
 import { readDynamicConfig } from '../../dynamic-config.js';
 import { usedDcsSection } from '../../node-config.js';
 import { isTruthy, parseInteger } from '../../values.js';
-import { leftOut, routine } from '../rules.js';
 import { Accounts } from './accounts.js';
 import { initdbOptions, type NodeContext } from './context.js';
 import { takeDcsClient } from './dcs-client.js';
 import { takeLogicalSlots } from './dependencies.js';
 import { takeNode } from './node.js';
+import { settleLogins } from './logins.js';
+import { omit, PREMISE } from '../reasons.js';
 
 interface LayoutSources {
   network: Network;
   nodeCount: number;
+  wal: WalReport | undefined;
   dynamic: Section;
   etcd: EtcdDeployment;
 }
 
 /** Translates the user's hosts, addresses and logins into stand-ins, with their mistakes. */
 export function takeLayout(
-  { network, nodeCount, dynamic, etcd }: LayoutSources,
+  { network, nodeCount, dynamic, etcd, wal }: LayoutSources,
   findings: Findings,
 ): { layout: Layout; legend: Legend } {
   const { standIns } = network;
@@ -45,7 +48,7 @@ export function takeLayout(
       { ...identityOf(context, files), dcs: etcd.members?.listed.get(node), dcsClient, ...takeNode(context) },
     ];
   });
-  if (network.isTrial) findings.assume('addresses of the loopback', 'a trial with all nodes on one host');
+  if (network.isTrial) findings.assume('addresses of the loopback', 'a trial with all nodes on one host', PREMISE);
   const { pause, standby_cluster: standby } = readDynamicConfig(dynamic.values);
   if (pause) standIns.locate('paused', dynamic.place('pause'));
   if (standby) standIns.locate('isStandbyCluster', dynamic.place('standby_cluster'));
@@ -56,8 +59,9 @@ export function takeLayout(
     initdb: bootstrap && initdbOf(bootstrap),
     paused: pause || undefined,
     isStandbyCluster: standby ? true : undefined,
-    ...(contexts[0] && takeLogicalSlots(contexts[0])),
+    ...(contexts[0] && takeLogicalSlots(contexts[0], wal)),
   };
+  for (const context of contexts) settleLogins(layout, context);
   // The copy has no undefined values, and no object twice, which YAML would write as an alias.
   const plain = JSON.parse(JSON.stringify(layout)) as Layout;
   return { layout: plain, legend: { names: standIns.names, places: standIns.places } };
@@ -106,7 +110,7 @@ function initdbOf(bootstrap: Section): Layout['initdb'] {
   for (const name of options.keys()) {
     if (/^((no-)?data-checksums|auth(-host|-local)?)$/.test(name) || (name === 'wal-segsize' && hasSize)) continue;
     const isLocale = /encoding|locale|^(lc|icu)-/.test(name);
-    const reason = isLocale ? routine('locale and encoding') : leftOut('the stack has no setting for it');
+    const reason = omit('data', isLocale ? 'locale and encoding' : 'it counts once, when the data directory is made');
     bootstrap.note('initdb', reason, `bootstrap.initdb.${/^[\w-]*/.exec(name)?.[0]}`);
   }
   const last = [...options.keys()].findLast((name) => name.endsWith('data-checksums'));
