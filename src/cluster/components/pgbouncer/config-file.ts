@@ -113,13 +113,18 @@ function statementsOf(text: string): Statement[] {
       statements.push({
         kind,
         line: index + 1,
-        column: whole.trimEnd().length - value.length + 1,
+        column: whole.replace(/[ \t\r]+$/, '').length - value.length + 1,
         section,
         name,
         value,
       });
     };
-    let rest = whole.trim();
+    let rest = whole.replaceAll(/^[ \t\r\f\v]+|[ \t\r\f\v]+$/g, '');
+    // PgBouncer knows only the spaces of ASCII. The line is read all the same, so that it hides no other mistake.
+    if (/^[^=;#']*[^\S \t]/.test(rest)) {
+      add('malformed', '', rest);
+      rest = rest.replaceAll(/\s/g, ' ').trim();
+    }
     for (const [all, name = ''] of rest.matchAll(/\[([^\]]*)\]\s*/gy)) {
       section = name;
       add('header', name, '');

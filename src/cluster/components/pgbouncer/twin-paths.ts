@@ -5,6 +5,8 @@ import { AUTHORITY_FILE, filesOf } from '../tls.js';
 /** PgBouncer's own. No PostgreSQL has its socket there. */
 export const OWN_DIRECTORY = '/run/pgbouncer';
 export const POSTGRES_SOCKETS = '/run/postgresql';
+/** The twin's PostgreSQL always listens on 127.0.0.1, for the harness, but here only if it listens on all addresses. */
+export const OTHER_LOOPBACK = '127.0.0.2';
 export const PASSWORD_STAND_IN = 'twin-password';
 
 const { cert, key } = filesOf('pgbouncer');

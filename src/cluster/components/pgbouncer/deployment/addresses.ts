@@ -1,9 +1,10 @@
 import { isIP } from 'node:net';
 import { posix } from 'node:path';
-import { isSocketDirectory, type Database } from '../config-file.js';
-import { OWN_DIRECTORY, POSTGRES_SOCKETS } from '../twin-paths.js';
+import { isSocketDirectory, optionsOf, parameterOf, type Database } from '../config-file.js';
+import { OTHER_LOOPBACK, OWN_DIRECTORY, POSTGRES_SOCKETS } from '../twin-paths.js';
+import { isSpoiled } from '../validate.js';
 import { USUAL_PORTS } from '../../usual-ports.js';
-import type { Change } from '../../../topology/changes.js';
+import type { Difference } from '../../../topology/changes.js';
 import { CLOSED_PORT } from '../../../topology/layout.js';
 import { MOVERS, type Program } from '../../../topology/programs/program.js';
 import { addressStandIn } from '../../../topology/programs/stand-ins.js';
@@ -14,7 +15,12 @@ import { placeholderIn } from '../../../deployment/placeholders.js';
 
 /** The addresses and ports of one host's pgbouncer.ini as stand-ins. What does not meet stays apart in the twin. */
 
-export type Fate = Omit<Change, 'at' | 'was'>;
+export type Fate = Omit<Difference, 'at' | 'was'>;
+
+/** A guess about an address that could hide a mistake. */
+function guess(what: string, option = '--ssh HOST'): Fate {
+  return { why: `assumed: ${what}`, kind: 'assumed', affects: 'way', name: 'pgbouncer-address', option };
+}
 
 /** A PgBouncer on its host. */
 export interface Site extends Surroundings {
@@ -22,8 +28,10 @@ export interface Site extends Surroundings {
   host: string;
   /** Whether it is meant to serve the PostgreSQL of that host. */
   isBeside: boolean;
-  /** Whether the file was given for several hosts, each of which has its own address in it. */
-  isCopy: boolean;
+  /** Of a file that stands for those of several hosts: the host whose addresses it has. */
+  owner: string | undefined;
+  /** Whether a source or a path tells that the file is this host's. */
+  isPlaced: boolean;
   /** The other programs of the way. */
   programs: readonly Program[];
   /** The host for an HAProxy of ours, which stands for a balancer that no file describes. */
@@ -39,6 +47,8 @@ export interface Upstream {
   port: number;
   /** HAProxy's port for reads, where `port` is one of HAProxy's. */
   readPort?: number | undefined;
+  /** The host of the HAProxy that the twin adds, in place of a balancer that no file describes. */
+  balancer?: string;
   fate?: Fate | undefined;
 }
 
@@ -48,14 +58,26 @@ function isGarbled(host: string): boolean {
 }
 
 /** Where an entry of [databases] connects in the twin. */
-export function upstreamOf(entry: Database, site: Site): Upstream {
+export function resolveUpstream(entry: Database, site: Site): Upstream {
+  const upstream = resolveKnown(entry, site);
+  const { rest } = optionsOf(site.source.statements.findLast(({ line }) => line === entry.line)?.value ?? '');
+  const isOpen = placeholderIn(entry.options.get('port') ?? '') && upstream.port === CLOSED_PORT;
+  if (!isOpen && !placeholderIn(rest)) return upstream;
+  return {
+    ...upstream,
+    port: USUAL_PORTS.postgres,
+    fate: guess('its placeholder leads to PostgreSQL', '--env-file FILE'),
+  };
+}
+
+function resolveKnown(entry: Database, site: Site): Upstream {
   const { host: own, network, programs, haproxy } = site;
   const [first = ''] = entry.hosts;
   if (isSocketDirectory(first)) return bySocket(first, entry.port, site);
   const found = entry.hosts.map((host) => (isGarbled(host) ? nobodyAt(host, site) : hostAt(host, site)));
   if (found.every((host) => host === undefined)) return unknownUpstream(entry, site);
   const hosts = found.map((host, index) => {
-    const isOwn = host === OWN || (site.isCopy && site.isBeside && found.length === 1 && host?.startsWith('patroni'));
+    const isOwn = host === OWN || (site.isBeside && found.length === 1 && host === site.owner);
     return isOwn ? own : (host ?? nobodyAt(entry.hosts[index] ?? '', site));
   });
   const standIns = hosts.map(addressStandIn);
@@ -66,23 +88,19 @@ export function upstreamOf(entry: Database, site: Site): Upstream {
     if (found[0] === OWN || /^(vip|nobody)/.test(target) || proxies.includes(target))
       return { hosts: standIns, ...ports };
     const why = `assumed: HAProxy runs at this address; the twin has it on ${proxies.join(', ')}`;
-    return { hosts: proxies.slice(0, 1).map(addressStandIn), ...ports, fate: { why } };
+    return { hosts: proxies.slice(0, 1).map(addressStandIn), ...ports, fate: { why, kind: 'premise' } };
   }
   if (!haproxy && entry.port === USUAL_PORTS.haproxy) return throughBalancer(site);
   const port = twinPort(target, entry.port, site);
   if (found[0] === OWN && found.length === 1 && own.startsWith('patroni')) {
-    // The twin's PostgreSQL always listens on the loopback, for the harness.
     const machine = [network.machine(own), ...network.machines].find(({ file }) => file);
     const { listens = [] } = machine?.postgres ?? {};
     const isDeaf = port === USUAL_PORTS.postgres && listens.length > 0 && !listens.some(({ host }) => isLocal(host));
-    const fate = isDeaf
-      ? { why: 'changed: a closed port, since PostgreSQL does not listen on the loopback' }
-      : undefined;
-    return { hosts: [LOOPBACK], port: isDeaf ? CLOSED_PORT : port, fate };
+    return { hosts: [isDeaf ? OTHER_LOOPBACK : LOOPBACK], port };
   }
-  const isMirrored = target === own && site.isCopy && found[0] !== OWN;
-  const why = "assumed: each node's file has its own address here; --ssh reads each file";
-  return { hosts: standIns, port, fate: isMirrored ? { why } : undefined };
+  const isMirrored = target === own && found[0] !== own && found[0] !== OWN;
+  const fate = guess("each node's file has its own address here", '--pgbouncer FILE for each host');
+  return { hosts: standIns, port, fate: isMirrored ? fate : undefined };
 }
 
 function nobodyAt(host: string, { network }: Site): string {
@@ -104,7 +122,7 @@ function bySocket(directory: string, port: number, site: Site): Upstream {
   return {
     hosts: [isThere === false ? OWN_DIRECTORY : POSTGRES_SOCKETS],
     port: portAt(host, port, site) === 'postgres' ? USUAL_PORTS.postgres : CLOSED_PORT,
-    fate: isThere === undefined ? { why } : undefined,
+    fate: isThere === undefined ? { why, kind: 'premise' } : undefined,
   };
 }
 
@@ -130,9 +148,8 @@ function portsFor(
 const OUR_PROXY = { port: USUAL_PORTS.haproxy, readPort: USUAL_PORTS.haproxy + 1 };
 
 function throughBalancer({ spareHost }: Site): Upstream {
-  const why =
-    'assumed: a balancer that follows the leader; the twin has an HAProxy of its own, and --haproxy FILE takes yours';
-  return { hosts: [addressStandIn(spareHost)], ...OUR_PROXY, fate: { why, replaces: 'way' } };
+  const fate = guess('a balancer that follows the leader; the twin has an HAProxy of its own', '--haproxy FILE');
+  return { hosts: [addressStandIn(spareHost)], ...OUR_PROXY, balancer: spareHost, fate };
 }
 
 /** An address that no file has gets what would work there. Unless its port or its name tells, nothing is proved by that. */
@@ -141,10 +158,7 @@ function unknownUpstream(entry: Database, site: Site): Upstream {
   const isName = entry.hosts.every((host) => isIP(host) === 0 && parseHost(host) !== undefined);
   const hasAddress = 'vip1' in network.standIns.names;
   if (site.isBeside && !listenerAt(entry, site)) {
-    const fate = {
-      why: 'assumed: its own host, although no file of a node has this address',
-      replaces: 'way',
-    } as const;
+    const fate = guess('its own host, although no file of a node has this address');
     return { hosts: [addressStandIn(site.host)], port: twinPort(site.host, entry.port, site), fate };
   }
   if (haproxy) {
@@ -152,45 +166,54 @@ function unknownUpstream(entry: Database, site: Site): Upstream {
     const hosts = [addressStandIn(isName && hasAddress ? 'vip1' : proxy)];
     const ports = proxyPorts(entry, site);
     const why = `assumed: its address is ${isName && hasAddress ? 'the virtual IP' : 'that of HAProxy'}`;
-    if (ports) return { hosts, ...ports, fate: { why } };
-    if (entry.hosts.some(isNamedHaproxy)) return { hosts, port: CLOSED_PORT, fate: { why } };
-    const guess =
-      "assumed: a balancer that leads to HAProxy's port for writes, although HAProxy does not have this port";
-    return { hosts, ...portsFor(haproxy.write, haproxy.write.port, site), fate: { why: guess, replaces: 'way' } };
+    if (ports) return { hosts, ...ports, fate: { why, kind: 'premise' } };
+    if (entry.hosts.some(isNamedHaproxy)) return { hosts, port: CLOSED_PORT, fate: { why, kind: 'premise' } };
+    const fate = guess("a balancer that leads to HAProxy's port for writes, although HAProxy does not have this port");
+    return { hosts, ...portsFor(haproxy.write, haproxy.write.port, site), fate };
   }
   if (!hasAddress) return throughBalancer(site);
-  const fate: Fate = { why: 'assumed: its address leads to the virtual IP', ...(!isName && { replaces: 'way' }) };
-  return { hosts: [addressStandIn('vip1')], port: twinPort('vip1', entry.port, site), fate };
+  const fate: Fate = guess('its address leads to the virtual IP');
+  return {
+    hosts: [addressStandIn('vip1')],
+    port: twinPort('vip1', entry.port, site),
+    fate: isName ? { why: fate.why, kind: 'premise' } : fate,
+  };
 }
 
-/** The twin's listen_addr. */
-export function listenAddresses(site: Site): { value: string; fate?: Fate | undefined } {
-  const { source, host: own, isCopy } = site;
+/** Returns the hosts of listen_addr as stand-ins. */
+export function resolveListenHosts(site: Site): { hosts: string[]; fate?: Fate | undefined } {
+  const { source, host: own, owner } = site;
   const written = source.listens.hosts;
+  if (isSpoiled('listen_addr', parameterOf(source.statements, 'listen_addr')?.value ?? ''))
+    return { hosts: ['no address'] };
+  const isMirrored = owner !== undefined && written.some((host) => hostAt(host, site) === owner);
   const found = written.map((host) => {
     if (isGarbled(host)) return 'no address';
     if (isWildcard(parseHost(host) ?? host)) return host === '0.0.0.0' ? host : '*';
     const there = hostAt(host, site);
     if (there === OWN) return LOOPBACK;
-    return there && addressStandIn(there.startsWith('vip') || !isCopy ? there : own);
+    const isOwn = !there?.startsWith('vip') && (isMirrored || source.launch.host?.addresses.includes(host));
+    return there && addressStandIn(isOwn ? own : there);
   });
-  const value = [...new Set(found.map((host) => host ?? addressStandIn(own)))].join(',');
+  const hosts = [...new Set(found.map((host) => host ?? addressStandIn(own)))];
+  if (source.launch.host && written.some(placeholderIn))
+    return { hosts: ['*'], fate: guess('all addresses, since its value is not known') };
   const isEntrance = !site.isBeside && !hostsWith(site.programs, ...MOVERS).includes(own);
-  if (isEntrance && value === LOOPBACK) {
-    const why =
-      "assumed: the applications run on PgBouncer's host, since no other can connect; the twin's listens on all addresses";
-    return { value: '*', fate: { why, replaces: 'way' } };
+  if (isEntrance && hosts.join() === LOOPBACK) {
+    const what =
+      "the applications run on PgBouncer's host, since no other can connect; the twin's listens on all addresses";
+    return { hosts: ['*'], fate: { ...guess(what), option: undefined } };
   }
   // A host without a node has no file that would tell its addresses.
   const isStrange = site.network.machines.some(({ node, addresses }) => node === own && addresses.length > 0);
-  if (!isStrange || !found.includes(undefined)) return { value };
+  if (!isStrange || !found.includes(undefined)) return { hosts };
   const isAlone = found.every((host) => host === undefined || host === LOOPBACK);
-  const why = 'assumed: an address of its host, although no file of a node has it';
-  return { value, fate: { why, ...(isAlone && { replaces: 'way' }) } };
+  const fate = guess('an address of its host, although no file of a node has it');
+  return { hosts, fate: isAlone ? fate : { why: fate.why, kind: 'stand-in' } };
 }
 
 /** The twin's listen_port: the usual one, unless this PgBouncer is not where its clients look for it. */
-export function listenPort(site: Site): number {
+export function resolveListenPort(site: Site): number {
   const { source, host, network, commonPort } = site;
   const { port, hosts } = source.listens;
   const postgres = network.machines.find(({ node }) => node === host)?.postgres.listens ?? [];
@@ -200,6 +223,6 @@ export function listenPort(site: Site): number {
   );
   if (isTaken) return USUAL_PORTS.postgres;
   const served = serversOf(site).find(({ node, reaches }) => node === host && reaches === 'pooler');
-  const isMissed = source.launch.host?.name !== undefined && port !== (served?.port ?? commonPort);
+  const isMissed = site.isPlaced && port !== (served?.port ?? commonPort);
   return USUAL_PORTS.pgbouncer + Number(isMissed);
 }

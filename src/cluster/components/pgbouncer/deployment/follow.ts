@@ -1,12 +1,11 @@
 import { formatList } from '../../../deployment/describe.js';
 import type { Setting } from '../../../deployment/edit.js';
-import { covers, type Files } from '../../../deployment/files.js';
+import type { Files } from '../../../deployment/files.js';
 import type { Fix } from '../../../deployment/fix.js';
 import {
   describeAddress,
   describeHost,
   isFlaw,
-  lineOf,
   nodeOn,
   toFix,
   VIRTUAL_IP,
@@ -16,19 +15,16 @@ import {
   type Listener,
   type Stop,
 } from '../../../deployment/hop.js';
-import { CLOSED_PORT } from '../../../topology/layout.js';
-import type { Program } from '../../../topology/programs/program.js';
 import { hostOfStandIn } from '../../../topology/programs/stand-ins.js';
 import { isSameHost } from '../../../topology/programs/way.js';
 import { USUAL_PORTS } from '../../usual-ports.js';
-import {
-  isSocketDirectory,
-  parameterOf,
-  parsePgbouncerConfig,
-  type Database,
-  type PgbouncerConfig,
-} from '../config-file.js';
+import { NEWEST_KNOWN } from '../../known-bugs/bug.js';
+import { isSocketDirectory, parameterOf } from '../config-file.js';
 import { POSTGRES_SOCKETS } from '../twin-paths.js';
+import type { Mistake } from '../validate.js';
+import type { Entry, Pooler } from './config.js';
+import { FOR_MAINTENANCE } from './place.js';
+import { locateStatement } from './source.js';
 
 export const OWN_POSTGRES =
   "give each PgBouncer an entry with only the `host` and `port` at which its own node's PostgreSQL listens, and reload it";
@@ -43,117 +39,199 @@ function redirectEntry({ way: { proxies, movers } }: Files, { to, trail }: Call)
   return toFix(isAtLeader ? OWN_POSTGRES : toProxy);
 }
 
-/** One PgBouncer, with the entry that the applications' writes take. */
-export function pgbouncerListener(files: Files, pooler: Program): Listener {
-  const config = parsePgbouncerConfig(pooler.file ?? '');
-  const { listens, write, statements } = config;
-  const at = (line: number): Setting =>
-    files.stack.programs ? lineOf(pooler, { line }) : { of: 'layout', path: 'poolerHosts' };
-  const mode = parameterOf(statements, 'server_tls_sslmode')?.value ?? '';
+const LISTEN_ON_ALL = toFix(
+  'set `listen_addr = *`, and restart PgBouncer',
+  "PgBouncer's `auth_type` is neither `trust` nor `any`, or a firewall keeps strangers out: it then listens on all interfaces.",
+);
+
+/** A call at one PgBouncer. */
+interface Visit {
+  files: Files;
+  pooler: Pooler;
+  call: Call;
+  connect: Parameters<Listener['take']>[2];
+}
+
+/** Returns a listener for each PgBouncer. It follows every entry that may carry writes. */
+export function listPgbouncerListeners(files: Files): Listener[] {
+  return files.deployment.pgbouncer.instances.map((pooler) => {
+    const { entries, listens, mistakes } = pooler.config;
+    const write = entries.find(({ use }) => use === 'write');
+    const isOther = ({ use, hosts, port }: Entry): boolean =>
+      use === 'other' && (hosts.join() !== write?.hosts.join() || port !== write.port);
+    const ofFile = [...mistakes.map((one) => describeMistake(pooler, one)), ...findMissingEntries(files, pooler)];
+    const take: Listener['take'] = (call, _moment, connect) => {
+      const visit = { files, pooler, call, connect };
+      return [
+        ...ofFile,
+        ...checkListening(visit),
+        ...(write
+          ? followEntry(write, visit)
+          : [blame(pooler, 1, 'has no entry under [databases]', redirectEntry(files, call))]),
+        ...entries.filter(isOther).flatMap((entry) => followOther(entry, visit)),
+      ];
+    };
+    return {
+      program: 'pgbouncer',
+      host: pooler.host.value,
+      ports: [listens.port],
+      setting: locate(pooler, write?.line ?? 1),
+      take,
+    };
+  });
+}
+
+function locate({ config }: Pooler, line: number): Setting {
+  return { of: 'line', ...locateStatement(config, line) };
+}
+
+function blame(pooler: Pooler, line: number, clause: string, remedy: Flaw['remedy']): Flaw {
+  const { restsOn } = pooler.config;
+  return { rule: 'pooler-address', fact: `PgBouncer ${clause}`, setting: locate(pooler, line), remedy, restsOn };
+}
+
+function describeMistake(pooler: Pooler, { kind, fact, line }: Mistake): Flaw {
+  const remedy =
+    kind === 'syntax'
+      ? 'write that line as `name = value`, or remove it, and start PgBouncer'
+      : 'correct that line, with any comment on a line of its own, and restart PgBouncer';
+  const isRefusal = kind !== 'login';
+  const flaw = blame(pooler, line, isRefusal ? `${fact}, and does not start` : fact, remedy);
+  const entry = pooler.config.entries.find((one) => one.line === line && one.use !== 'write');
+  const release = {
+    subject: 'the release of PgBouncer',
+    assumed: `${NEWEST_KNOWN.pgbouncer} or older`,
+    option: '--running pgbouncer=VERSION',
+  };
+  return entry && !isRefusal
+    ? assumeUsed(entry, flaw)
+    : { ...flaw, isRefusal, restsOn: kind === 'unknown' ? release : undefined };
+}
+
+/** No file tells whether the applications write through a further entry. */
+function assumeUsed({ name }: Entry, flaw: Flaw): Flaw {
+  const restsOn = {
+    subject: `the use of PgBouncer's entry ${name}`,
+    assumed: 'applications write through it',
+    option: `--accept ${flaw.rule}=REASON`,
+  };
+  return FOR_MAINTENANCE.test(name) ? { ...flaw, mayWork: true } : { ...flaw, restsOn };
+}
+
+/** Finds the entries that only the PgBouncers of other nodes have. */
+function findMissingEntries({ deployment }: Files, pooler: Pooler): Flaw[] {
+  const { entries, isBeside, restsOn } = pooler.config;
+  if (!isBeside || restsOn || !entries[0] || entries.some(({ name }) => name === '*')) return [];
+  const { line } = entries[0];
+  const remedy = 'give the PgBouncers of all nodes the same names under [databases], and reload them';
+  return deployment.pgbouncer.instances
+    .flatMap(({ config }) => (config.isBeside ? config.entries : []))
+    .filter(({ use, name }) => /write|other/.test(use) && !entries.some((one) => one.name === name))
+    .map((entry) =>
+      assumeUsed(entry, blame(pooler, line, `lacks the entry ${entry.name}, which another node has`, remedy)),
+    );
+}
+
+function checkListening({ files, pooler, call }: Visit): Flaw[] {
+  const { listens, mistakes, allowsNonlocalBind } = pooler.config;
+  if (listens.port === USUAL_PORTS.postgres && nodeOn(files, pooler.host.value)) {
+    const remedy = 'give PgBouncer a free `listen_port`, start it, and send its clients there';
+    return [
+      { ...blame(pooler, listens.portLine, "has PostgreSQL's port, and cannot listen there", remedy), isRefusal: true },
+    ];
+  }
+  if (
+    listens.hosts.some((one) => /^(\*|0\.0\.0\.0|::)$/.test(one)) ||
+    mistakes.some(({ line }) => line === listens.line)
+  )
+    return [];
+  const isThere = listens.hosts.some((one) => isSameHost(hostOfStandIn(one) ?? '', call.to, files.layout));
+  const flaw = (clause: string): Flaw => blame(pooler, listens.line, clause, LISTEN_ON_ALL);
+  if (call.to !== VIRTUAL_IP) {
+    // An application may have its PgBouncer on its own host. An unknown address may be a second one of this host.
+    const mayReach = isThere || !call.from || listens.hosts.some((one) => one.startsWith('nobody'));
+    return mayReach || !/^(vip|patroni|proxy)/.test(call.to)
+      ? []
+      : [flaw("does not listen on its host's address, to which HAProxy connects")];
+  }
+  if (!isThere) return [flaw(`does not listen on ${describeAddress(files)}`)];
+  if (allowsNonlocalBind) return [];
+  const restsOn = {
+    subject: 'net.ipv4.ip_nonlocal_bind',
+    assumed: "0, which is Linux's default",
+    option: '--ssh HOST',
+  };
+  const unbound = flaw(
+    `cannot bind ${describeAddress(files)} before its host has it, unless net.ipv4.ip_nonlocal_bind is 1`,
+  );
+  const effect = {
+    title: 'PgBouncer binds a virtual IP that its host may lack',
+    harm: 'nothing listens there after a failover',
+  };
+  return [{ ...unbound, effect, isScriptable: true, ...(allowsNonlocalBind === undefined && { restsOn }) }];
+}
+
+/** An entry may lead to the port for reads on purpose, and one for maintenance may use a `peer` login. */
+function followOther(entry: Entry, visit: Visit): Flaw[] {
+  return followEntry(entry, visit)
+    .filter(isFlaw)
+    .filter(
+      ({ rule }) =>
+        rule === 'pooler-fixed-node' || (rule !== 'writes-to-replicas' && !FOR_MAINTENANCE.test(entry.name)),
+    )
+    .map((flaw) => assumeUsed(entry, flaw));
+}
+
+function followEntry(entry: Entry, { files, pooler, call, connect }: Visit): Stop[] {
+  const {
+    host: { value: host },
+    config: { statements, mistakes },
+  } = pooler;
+  if (mistakes.some(({ line }) => line === entry.line)) return [];
+  const flaw = (clause: string, remedy: Flaw['remedy'] = redirectEntry(files, call)): Flaw =>
+    blame(pooler, entry.line, entry.use === 'write' ? clause : `${clause} for the entry ${entry.name}`, remedy);
+  const isGuessed = entry.fate?.kind === 'assumed';
+  if (
+    !isGuessed &&
+    host.startsWith('patroni') &&
+    entry.hosts.some((one) => isSocketDirectory(one) && one !== POSTGRES_SOCKETS)
+  )
+    return [
+      flaw(
+        "looks for PostgreSQL's socket in a directory that is not among `unix_socket_directories`",
+        'set `host` of that entry to one of `unix_socket_directories`, admit the applications by a `local` line with a password at the top of pg_hba, and reload both programs',
+      ),
+    ];
+  const mode = parameterOf(statements, 'server_tls_sslmode')?.value.toLowerCase() ?? '';
   const hasTls = mode === 'disable' ? false : /^(require|verify-)/.test(mode) || undefined;
-  const take: Listener['take'] = (call, _moment, connect) => {
-    const refusal = refusalOf(files, pooler, config, call);
-    if (refusal) return [{ rule: 'pooler-address', ...refusal, setting: at(refusal.line) }];
-    if (!write) return [];
-    const targets = write.hosts.map((host) => hostOfStandIn(host) ?? (isSocketDirectory(host) ? 'socket' : 'loopback'));
-    // For a PostgreSQL that is not on the loopback, the import has put in a closed port.
-    const isDeaf =
-      targets[0] === 'loopback' && !covers(files, nodeOn(files, pooler.host)?.postgres?.listens ?? ['all'], 'loopback');
-    const port = isDeaf && write.port === CLOSED_PORT ? USUAL_PORTS.postgres : write.port;
-    const stops = targets.map((to) => connect({ to, at: port, hasTls }));
-    // It tries the next host of its list.
-    const running = stops.filter((some) => some.every((stop) => isFlaw(stop) || stop.end !== 'dead'));
-    const isChosen = (to: string): boolean => /^(patroni|proxy)/.test(to) && !isSameHost(to, pooler.host, files.layout);
-    return (running.length > 0 ? running : stops).flat().map((stop): Stop => {
-      if (isFlaw(stop)) return stop;
-      const isCentral = call.trail.length === 0 && call.to !== VIRTUAL_IP && !targets.includes(VIRTUAL_IP);
-      const isToBlame = {
-        closed: true,
-        'for-reads': true,
-        replica: isCentral || targets.some(isChosen),
-        dead:
-          targets.includes(stop.host) &&
-          isChosen(stop.host) &&
-          (stop.program === 'postgres' || files.way.proxies.length > 1),
-      }[stop.end];
-      return isToBlame
-        ? { ...blameEntry(files, write, targets, stop), remedy: redirectEntry(files, call), setting: at(write.line) }
-        : stop;
-    });
-  };
-  return { program: 'pgbouncer', host: pooler.host, ports: [listens.port], setting: at(write?.line ?? 1), take };
-}
-
-type Refusal = Pick<Flaw, 'fact' | 'remedy' | 'isRefusal'> & { line: number };
-
-/** Why a call gets no further than this PgBouncer, whatever is behind it. */
-function refusalOf(files: Files, { host }: Program, config: PgbouncerConfig, call: Call): Refusal | undefined {
-  const { listens, write, statements } = config;
-  const malformed = statements.find(({ kind }) => kind === 'malformed');
-  if (malformed) {
-    const fact = 'PgBouncer cannot read a line, and does not start';
-    return {
-      fact,
-      line: malformed.line,
-      remedy: 'write that line as `name = value`, or remove it, and start PgBouncer',
-      isRefusal: true,
-    };
-  }
-  if (listens.port === USUAL_PORTS.postgres && nodeOn(files, host)) {
-    const fact = "PgBouncer has PostgreSQL's port, and cannot listen there";
-    return {
-      fact,
-      line: listens.portLine,
-      remedy: 'give PgBouncer a free `listen_port`, start it, and send its clients there',
-      isRefusal: true,
-    };
-  }
-  const listensOn = (to: string): boolean =>
-    listens.hosts.some(
-      (one) => /^(\*|0\.0\.0\.0|::)$/.test(one) || isSameHost(hostOfStandIn(one) ?? '', to, files.layout),
-    );
-  // An application may have its PgBouncer on its own host. An unknown address may be a second one of this host.
-  const mayReach = call.to === VIRTUAL_IP ? false : !call.from || listens.hosts.some((one) => one.startsWith('nobody'));
-  if (!mayReach && /^(vip|patroni|proxy)/.test(call.to) && !listensOn(call.to)) {
-    const address = call.to === VIRTUAL_IP ? describeAddress(files) : "its host's address, to which HAProxy connects";
-    const remedy = toFix(
-      'set `listen_addr = *`, and restart PgBouncer',
-      "PgBouncer's `auth_type` is neither `trust` nor `any`, or a firewall keeps strangers out: it then listens on all interfaces.",
-    );
-    return { fact: `PgBouncer does not listen on ${address}`, line: listens.line, remedy };
-  }
-  if (!write) return { fact: 'PgBouncer has no entry under [databases]', line: 1, remedy: redirectEntry(files, call) };
-  const sockets = write.hosts.filter(isSocketDirectory);
-  if (!host.startsWith('patroni') || sockets.every((one) => one === POSTGRES_SOCKETS)) return undefined;
-  return {
-    fact: "PgBouncer looks for PostgreSQL's socket in a directory that is not among `unix_socket_directories`",
-    line: write.line,
-    remedy:
-      'set `host` of that entry to one of `unix_socket_directories`, admit the applications by a `local` line with a password at the top of pg_hba, and reload both programs',
-  };
-}
-
-function blameEntry(
-  files: Files,
-  entry: Database,
-  targets: readonly string[],
-  stop: DeadEnd,
-): Omit<Flaw, 'setting' | 'remedy'> {
-  if (stop.end === 'closed')
-    return {
-      rule: 'pooler-address',
-      fact: 'PgBouncer connects to a port at which neither PostgreSQL nor HAProxy listens',
-    };
-  if (stop.end === 'for-reads')
-    return {
-      rule: 'writes-to-replicas',
-      fact: `PgBouncer connects to HAProxy's port ${entry.port}, which is for reads`,
-      effect: {
+  const targets = entry.hosts.map((one) => hostOfStandIn(one) ?? (isSocketDirectory(one) ? 'socket' : 'loopback'));
+  const stops = targets.map((to) => connect({ to, at: entry.port, hasTls }));
+  // PgBouncer tries the next host of its list.
+  const running = stops.filter((some) => some.every((stop) => isFlaw(stop) || stop.end !== 'dead'));
+  const isChosen = (to: string): boolean => /^(patroni|proxy)/.test(to) && !isSameHost(to, host, files.layout);
+  const isCentral = call.trail.length === 0 && call.to !== VIRTUAL_IP && !targets.includes(VIRTUAL_IP);
+  const isPinnedTo = ({ end, host: to, program }: DeadEnd): boolean =>
+    end === 'replica'
+      ? isCentral || targets.some(isChosen)
+      : targets.includes(to) && isChosen(to) && (program === 'postgres' || files.way.proxies.length > 1);
+  return (running.length > 0 ? running : stops).flat().flatMap((stop): Stop | Stop[] => {
+    if (isFlaw(stop)) return stop;
+    if (stop.end === 'closed')
+      return isGuessed ? [] : flaw('connects to a port at which neither PostgreSQL nor HAProxy listens');
+    if (stop.end === 'for-reads') {
+      const effect = {
         title: "PgBouncer sends writes to HAProxy's port for reads",
         harm: 'replicas get them and refuse them',
-      },
-    };
-  const hosts = formatList(targets.map((to) => describeHost(files, /^(socket|loopback)$/.test(to) ? stop.host : to)));
-  const fact = targets.length > 1 ? `PgBouncer takes ${hosts} in turn, replicas too` : `PgBouncer stays with ${hosts}`;
-  return { rule: 'pooler-fixed-node', fact, isScriptable: targets.length === 1 };
+      };
+      return {
+        ...flaw(`connects to HAProxy's port ${entry.port}, which is for reads`),
+        rule: 'writes-to-replicas',
+        effect,
+      };
+    }
+    if (!isPinnedTo(stop)) return stop;
+    const hosts = formatList(targets.map((to) => describeHost(files, /^(socket|loopback)$/.test(to) ? stop.host : to)));
+    const clause = targets.length > 1 ? `takes ${hosts} in turn, replicas too` : `stays with ${hosts}`;
+    return { ...flaw(clause), rule: 'pooler-fixed-node', isScriptable: targets.length === 1 };
+  });
 }

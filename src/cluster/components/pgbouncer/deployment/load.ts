@@ -1,22 +1,35 @@
+import type { Suite } from '../../../../infra/images/packages.js';
+import { LOOPBACK } from '../../../deployment/addresses.js';
+import { openDeployedFiles } from '../../../deployment/file-system.js';
 import type { StackSource } from '../../../deployment/from-stack.js';
 import type { Loading } from '../../../deployment/load.js';
-import type { TwinPart } from '../../../deployment/program-kind.js';
-import { Findings } from '../../../deployment/section.js';
+import type { Findings } from '../../../deployment/section.js';
 import { findLaunches, type Source } from '../../../deployment/source.js';
-import { importPoolers } from './programs.js';
-import { type PgbouncerSource, parsePgbouncerLaunch } from './source.js';
+import type { StandIns } from '../../../deployment/stand-ins.js';
+import { CLOSED_PORT } from '../../../topology/layout.js';
+import type { Program } from '../../../topology/programs/program.js';
+import { addressStandIn } from '../../../topology/programs/stand-ins.js';
+import { USUAL_PORTS } from '../../usual-ports.js';
+import { LOAD_DATABASES, parsePgbouncerConfig } from '../config-file.js';
+import { findMistakes } from '../validate.js';
+import type { Entry, Pooler } from './config.js';
+import { resolveInstances } from './instances.js';
+import { parsePgbouncerLaunch, type PgbouncerSource } from './source.js';
 
 export type ParsedPgbouncer = readonly PgbouncerSource[];
 
 export interface PgbouncerDeployment {
-  /** OLD PATH */
-  twin: TwinPart;
+  instances: Pooler[];
+  /** The Debian release that the twin's PgBouncer comes from. */
+  suite?: Suite;
+  /** The legend, which gets the user's line for each line of the twin. */
+  places?: StandIns['places'];
 }
 
 /** @throws UsageError */
 export async function parsePgbouncerLaunches(source: Source, findings: Findings): Promise<ParsedPgbouncer> {
   const parsed = await Promise.all(findLaunches(source, 'pgbouncer').map(parsePgbouncerLaunch));
-  const unread = { kind: 'left-out', affects: 'way', name: 'pgbouncer.ini', option: '--pgbouncer FILE' } as const;
+  const unread = { kind: 'unread', affects: 'way', name: 'pgbouncer.ini', option: '--pgbouncer FILE' } as const;
   if (parsed.includes(undefined))
     findings.assume(
       "PgBouncer's file",
@@ -26,32 +39,60 @@ export async function parsePgbouncerLaunches(source: Source, findings: Findings)
   return parsed.filter((one) => one !== undefined);
 }
 
-export function resolvePgbouncer({
-  parsed,
-  nodes,
-  servers,
-  patroni: { dynamic },
-  virtualIp,
-  haproxy,
-  findings,
-}: Omit<Loading, 'pgbouncer'>): PgbouncerDeployment {
-  if (!dynamic) return { twin: {} };
-  const others = [
-    ...haproxy.instances.map(({ host }) => ({ program: 'haproxy', host: host.value }) as const),
-    ...(virtualIp.twin.programs ?? []),
-  ];
-  const { programs, changes } = importPoolers(parsed.pgbouncer, {
-    ...nodes,
-    ...servers,
+export function resolvePgbouncer(loading: Omit<Loading, 'pgbouncer'>): PgbouncerDeployment {
+  const { source, parsed, nodes, servers, hosts, patroni, virtualIp, haproxy, findings } = loading;
+  if (!patroni.dynamic) return { instances: [] };
+  const instances = resolveInstances(parsed.pgbouncer, {
+    ...{ ...nodes, ...servers, hosts, findings },
     haproxy: parsed.haproxy.haproxy,
-    programs: others,
-    dynamic,
-    suite: nodes.packages.suite,
+    programs: [
+      ...haproxy.instances.map(({ host }) => ({ program: 'haproxy', host: host.value }) as const),
+      ...(virtualIp.twin.programs ?? []),
+    ],
+    dynamic: patroni.dynamic,
+    isComplete: source.isComplete,
+    release: source.releases?.pgbouncer,
   });
-  findings.changes.push(...changes);
-  return { twin: { programs } };
+  return { instances, suite: nodes.packages.suite, places: nodes.network.standIns.places };
 }
 
-export function readStackPgbouncer({ stack }: StackSource): PgbouncerDeployment {
-  return { twin: stack };
+export function readStackPgbouncer({ stack, releases, locate }: StackSource): PgbouncerDeployment {
+  const instances = (stack.programs ?? listImpliedPoolers(stack)).flatMap(
+    ({ program, host, file = '' }, index): Pooler[] => {
+      if (program !== 'pgbouncer') return [];
+      const { path = '', line = 0 } =
+        locate(stack.programs ? ['programs', String(index), 'file'] : ['layout', 'poolerHosts']) ?? {};
+      const lines = file.split('\n').map((text, at) => ({ path, text, line: stack.programs ? line + at + 1 : line }));
+      const { statements, listens, databases, write, read } = parsePgbouncerConfig(file);
+      // Earlier releases wrote a closed port for a PostgreSQL that does not listen on the loopback.
+      const isDeaf = stack.layout?.nodes[host]?.postgres?.listens?.every((one) => !/^(all|loopback)$/.test(one));
+      const entries = databases.map((one): Entry => ({
+        ...one,
+        port: isDeaf && one.hosts[0] === LOOPBACK && one.port === CLOSED_PORT ? USUAL_PORTS.postgres : one.port,
+        // A stack file does not have the names that tell what the other entries are for.
+        use: one === write ? 'write' : one === read ? 'read' : 'aside',
+      }));
+      const mistakes = findMistakes(statements, releases?.pgbouncer);
+      const config = { statements, lines, listens, entries, mistakes, isBeside: host.startsWith('patroni') };
+      const launch = { program, files: [], env: [], fileSystem: openDeployedFiles([]) };
+      return [{ host: { value: host, origin: { kind: 'stated' } }, launch, isCopy: false, config }];
+    },
+  );
+  return { instances };
+}
+
+/** A stack without `programs` tells only the nodes that its PgBouncer names: a central one, or one on each node. */
+export function listImpliedPoolers({
+  layout,
+  settings,
+  nodes = 3,
+}: Pick<StackSource['stack'], 'layout' | 'settings' | 'nodes'>): Program[] {
+  const named = layout?.poolerHosts ?? settings?.pgbouncerHost?.split(',') ?? [];
+  if (!layout?.poolerHosts && named.length < 2) return [];
+  const entry = `${LOAD_DATABASES.write} = host=${named.map(addressStandIn).join(',')}`;
+  const file = `[databases]\n${entry}\n[pgbouncer]\nlisten_addr = *\n`;
+  const hosts = layout?.poolerHosts
+    ? ['proxy2']
+    : Array.from({ length: nodes }, (_one, index) => `patroni${index + 1}`);
+  return hosts.map((host) => ({ program: 'pgbouncer', host, file }));
 }

@@ -5,6 +5,7 @@ import { MOVERS, type Program, type ProgramName } from '../../../topology/progra
 import type { HaproxyPlan } from '../../haproxy/deployment/plan.js';
 import type { HaproxySource } from '../../haproxy/deployment/source.js';
 import { isLocal, isSameHost, parseHost } from '../../../deployment/addresses.js';
+import type { Hosts } from '../../../deployment/hosts.js';
 import type { Network } from '../../../deployment/network.js';
 import type { PlacedServer } from '../../haproxy/deployment/servers.js';
 import type { Members } from '../../../deployment/members.js';
@@ -17,13 +18,14 @@ export interface Surroundings {
   plan: HaproxyPlan | undefined;
   network: Network;
   members: Pick<Members, 'find'>;
+  hosts?: Hosts;
 }
 
 /** The host of the program that has the file. */
 export const OWN = 'own';
 
-const FOR_MAINTENANCE = /^(postgres|template[01]|pgbouncer)$/;
-const FOR_READS = /(^|[_.-])(ro|reads?|read_?only|replicas?|standby|slave)\d*$/i;
+export const FOR_MAINTENANCE = /^(postgres|template[01]|pgbouncer)$/;
+export const FOR_READS = /(^|[_.-])(ro|reads?|read_?only|replicas?|standby|slave)\d*$/i;
 
 export function serversOf({ plan }: Surroundings): PlacedServer[] {
   return [...(plan?.servers.values() ?? [])].flat();
@@ -40,7 +42,13 @@ export function hostAt(written: string, around: Surroundings): string | undefine
   if (known?.startsWith('vip')) return known;
   // A node whose file has placeholders is known only by its server.
   const served = serversOf(around).find((one) => one.host === written && one.node.startsWith('patroni'))?.node;
-  return network.named(host ?? written)[0]?.node ?? members.find({ name: written, host: written }) ?? served ?? known;
+  return (
+    network.named(host ?? written)[0]?.node ??
+    members.find({ name: written, host: written }) ??
+    served ??
+    known ??
+    around.hosts?.at(written)
+  );
 }
 
 /** The port of HAProxy that an entry connects to, if any. HAProxy may have the port that PostgreSQL has on the nodes. */
@@ -96,7 +104,7 @@ export function isNamedHaproxy(host: string): boolean {
   return /^[^/]*haproxy/i.test(host);
 }
 
-export function hostsWith(programs: readonly Program[], ...names: ProgramName[]): string[] {
+export function hostsWith(programs: readonly Pick<Program, 'program' | 'host'>[], ...names: ProgramName[]): string[] {
   return [...new Set(programs.filter(({ program }) => names.includes(program)).map(({ host }) => host))];
 }
 

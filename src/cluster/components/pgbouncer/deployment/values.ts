@@ -1,5 +1,7 @@
 import { PASSWORD_STAND_IN, TWIN_PATHS } from '../twin-paths.js';
-import { SUITES, type Suite } from '../../../../infra/images/packages.js';
+import type { Suite } from '../../../../infra/images/packages.js';
+import { isSince } from '../../patroni/versions.js';
+import { findSetting, isSpoiled } from '../validate.js';
 import type { Fate } from './addresses.js';
 import { equivalentAuthQuery, equivalentSql } from './sql.js';
 
@@ -13,7 +15,7 @@ export interface Translated {
 
 /** In place of a text that may be a secret or an address. No number and no keyword of PgBouncer is spelled so. */
 export const HIDDEN = 'hidden';
-export const STAND_IN: Fate = { why: 'changed: a name, address or path of the twin', routine: true };
+export const STAND_IN: Fate = { why: 'changed: a name, address or path of the twin', kind: 'stand-in' };
 /** The twin's accounts. The first is also the user of the system that runs PgBouncer. */
 export const ACCOUNTS = { staff: 'postgres', application: 'app' } as const;
 
@@ -22,28 +24,21 @@ const WORDS = /^(\w+_parameters|\w+_tls\w*_(protocols|ciphers)|client_encoding|d
 /** With a unit or quotes, as people write it by mistake. */
 const NUMBER = /^["']?-?(\d*\.?\d+|0x[\da-f]+) ?[a-z]{0,3}["']?$/i;
 
-/** The first release whose PgBouncer has a setting, where not all have it: PgBouncer does not start with an unknown one. */
-const NEW_IN: Readonly<Record<string, Readonly<Partial<Record<Suite | 'later', RegExp>>>>> = {
-  pgbouncer: {
-    trixie:
-      /^(auth_(dbname|ident_file)|cancel_wait_timeout|max_(db|user)_client_connections|max_prepared_statements|peer_id|track_extra_parameters)$/,
-    forky: /^(auth_ldap_options|(client|server)_tls13_ciphers|query_wait_notify|scram_iterations|transaction_timeout)$/,
-    later: /^(login_notify_message|pool_idle_timeout)$/,
-  },
-  databases: {
-    trixie: /^(auth_(dbname|query)|reserve_pool_size|max_db_client_connections|server_lifetime|load_balance_hosts)$/,
-    later: /^query_wait_timeout$/,
-  },
-  users: {
-    trixie: /^((reserve_)?pool_size|(idle_transaction|query|client_idle)_timeout|max_user_client_connections)$/,
-    forky: /^transaction_timeout$/,
-    later: /^query_wait_timeout$/,
-  },
+export const PGBOUNCER_IN: Readonly<Record<Suite, string>> = {
+  bullseye: '1.15',
+  bookworm: '1.18',
+  trixie: '1.24',
+  forky: '1.25',
 };
 
-export function isBefore(suite: Suite, other: string): boolean {
-  const index = SUITES.findIndex((one) => one === other);
-  return index < 0 || SUITES.indexOf(suite) < index;
+/** Returns what the twin's lack of a setting can affect. */
+export function classifyLack(name: string): Omit<Fate, 'why'> {
+  if (/^(log_|stats_|syslog|verbose)|notify/.test(name)) return { kind: 'monitoring' };
+  if (/^(max_|peer_id$|scram_)|_size$/.test(name)) return { kind: 'sizing' };
+  if (/^auth_|ciphers$/.test(name)) return { kind: 'stand-in' };
+  // The load sends no cancel request through PgBouncer, and sets no such parameter.
+  if (/^(cancel_|track_extra)/.test(name)) return { kind: 'data' };
+  return { kind: 'left-out', affects: 'way', name };
 }
 
 /** Whether the twin takes the value as it is, so that a placeholder in it has to be filled in. */
@@ -52,15 +47,19 @@ export function isTakenAsWritten(name: string): boolean {
 }
 
 export function translateValue(section: string, name: string, value: string, suite: Suite): Translated {
-  if (Object.entries(NEW_IN[section] ?? {}).some(([since, names]) => names.test(name) && isBefore(suite, since))) {
+  const setting = findSetting(section, name);
+  if (setting && !isSince(PGBOUNCER_IN[suite], setting.since)) {
     const why = "left out: the twin's PgBouncer is too old for it";
-    return { value: undefined, fate: { why, ...(name === 'load_balance_hosts' && { replaces: 'way' }) } };
+    return { value: undefined, fate: { why, ...(value === '0' ? { kind: 'equivalent' } : classifyLack(name)) } };
   }
   // The observer needs the admin console too.
   if (value === '' && name !== 'admin_users') return { value };
   const standIn = standInFor(section, name, value);
+  if (standIn !== undefined && section === 'pgbouncer' && isSpoiled(name, value))
+    return { value: `"${standIn}"`, fate: STAND_IN };
   if (standIn !== undefined) return { value: standIn, fate: standIn === value ? undefined : STAND_IN };
-  return forTheLoad(name, value) ?? asSql(name, value) ?? withoutSecrets(name, value);
+  const isPlain = setting?.isText === false && setting.values.test(value);
+  return forTheLoad(name, value) ?? asSql(name, value) ?? (isPlain ? { value } : withoutSecrets(name, value));
 }
 
 function standInFor(section: string, name: string, value: string): string | undefined {
@@ -75,25 +74,33 @@ function standInFor(section: string, name: string, value: string): string | unde
 /** What would shut out the twin's load, but not the user's applications. */
 function forTheLoad(name: string, value: string): Translated | undefined {
   const is = (pattern: RegExp): boolean => pattern.test(`${name}=${value}`);
-  const changed = (to: string, why: string): Translated => ({ value: to, fate: { why: `changed: ${why}` } });
+  const changed = (to: string, why: string, kind: Fate['kind'] = 'stand-in'): Translated => ({
+    value: to,
+    fate: { why: `changed: ${why}`, kind, routine: false },
+  });
   if (is(/^auth_type=(cert|pam|ldap)$/i)) return changed('md5', "the twin's load logs in with a password");
   if (is(/^client_tls_sslmode=verify-(ca|full)$/i)) return changed('require', "the twin's load has no certificate");
   if (is(/^server_tls_sslmode=verify-full$/i)) return changed('verify-ca', "the twin's certificates have other names");
-  return is(/^disable_pqexec=1$/) ? changed('0', "the twin's load uses the simple query protocol") : undefined;
+  return is(/^disable_pqexec=1$/)
+    ? changed('0', "the twin's load uses the simple query protocol", 'equivalent')
+    : undefined;
 }
 
 function asSql(name: string, value: string): Translated | undefined {
   if (name === 'auth_query') {
     const why = "assumed: it returns the user's password, as the twin's own query does";
-    return { value: equivalentAuthQuery(value), fate: { why } };
+    return { value: equivalentAuthQuery(value), fate: { why, kind: 'premise' } };
   }
   if (!/^(connect|server_check|server_reset)_query$/.test(name)) return undefined;
   // PgBouncer's own word for an empty query, since 1.25.
   const { sql, isWhole } = equivalentSql(value === '<empty>' ? ';' : value);
   if (isWhole)
-    return { value: sql, fate: sql === value ? undefined : { why: 'changed: an equivalent', routine: true } };
+    return { value: sql, fate: sql === value ? undefined : { why: 'changed: an equivalent', kind: 'equivalent' } };
   const why = 'left out: the twin runs no SQL of yours';
-  return { value: sql, fate: { why, ...(name !== 'server_reset_query' && { replaces: 'way' }) } };
+  return {
+    value: sql,
+    fate: { why, ...(name === 'server_reset_query' ? { kind: 'data', routine: false } : classifyLack(name)) },
+  };
 }
 
 /** PgBouncer takes a comment for a part of the value, so one stays in its place. */
@@ -107,5 +114,5 @@ function withoutSecrets(name: string, written: string): Translated {
         !/pas+w|secret|token/i.test(name) &&
         (NUMBER.test(value) || /^(on|off|yes|no|true|false)$/i.test(value));
   const shown = (isPlain ? value : HIDDEN) + (mark === undefined ? '' : ` ${mark} comment`);
-  return { value: shown, fate: isPlain ? undefined : { why: 'changed: it may be a secret', routine: true } };
+  return { value: shown, fate: isPlain ? undefined : { why: 'changed: it may be a secret', kind: 'stand-in' } };
 }
