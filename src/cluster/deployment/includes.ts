@@ -1,8 +1,7 @@
 import { readdir, stat } from 'node:fs/promises';
 import { basename, dirname, isAbsolute, join } from 'node:path';
 import { UsageError } from '../../core/errors.js';
-import { readUserTextOrLatin1, type FileLine } from '../../core/user-text.js';
-import { openLocalFiles } from './file-system.js';
+import type { FileLine } from '../../core/user-text.js';
 import { refuseStatements } from './placeholders.js';
 import { splitLines, type FileSystem, type SourceFile } from './source.js';
 
@@ -58,16 +57,6 @@ export async function expandIncludes(
         lines.push({ ...one, text: prefix + one.text });
   }
   return lines;
-}
-
-/** OLD PATH */
-export async function readWithIncludes(path: string, format: IncludeSyntax & { what: string }): Promise<FileLine[]> {
-  const lines = await expandIncludes(
-    { path, text: await readUserTextOrLatin1(path, format.what) },
-    openLocalFiles(),
-    format,
-  );
-  return lines.map(({ file: _file, ...line }) => line);
 }
 
 function expandBraces(written: string): string[] {

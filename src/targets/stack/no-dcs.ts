@@ -2,7 +2,7 @@ import type Docker from 'dockerode';
 import { portOf, type Cluster, type StackNode } from '../../cluster/components/cluster.js';
 import { dcsNodes, dcsOf } from '../../cluster/components/dcs-registry.js';
 import { layoutSchema } from '../../cluster/topology/layout.js';
-import type { EtcdMember } from '../../cluster/topology/programs/etcd/member.js';
+import { membersOf, type EtcdMember } from '../../cluster/topology/programs/etcd/member.js';
 import { DcsWalk } from '../../cluster/topology/programs/etcd/walk.js';
 import { OBSERVER_PORT } from '../../cluster/topology/programs/etcd/with-etcd.js';
 import { programsSchema } from '../../cluster/topology/programs/program.js';
@@ -46,7 +46,10 @@ export class DcsLooks {
     private readonly cluster: Twin,
   ) {
     const { layout = {}, programs = {} } = cluster.topology.twin ?? {};
-    this.walk = new DcsWalk(layoutSchema.parse(layout), programsSchema.parse(Object.values(programs).flat()));
+    this.walk = new DcsWalk(
+      layoutSchema.parse(layout),
+      membersOf(programsSchema.parse(Object.values(programs).flat())),
+    );
     this.members = dcsNodes(cluster).flatMap((node, index) =>
       this.walk.members.flatMap((member) => (member.host === `dcs${index + 1}` ? { node, member } : [])),
     );
@@ -90,7 +93,7 @@ export class DcsLooks {
     if (failures.length < 3) return [];
     const { why = 'finds no majority', setting = member.placeOf('initial-cluster') } = this.walk.whyOut(member) ?? {};
     const logLine = wordsOf(lines.findLast((line) => OF_PEERS.test(line)) ?? failures[0] ?? '');
-    return [{ node: node.name, text: `${member.host} ${why}`, logLine, setting, sign: 'dcs-member-out' }];
+    return [{ node: node.name, text: `${member.host} ${why}`, logLine, setting: setting.path, sign: 'dcs-member-out' }];
   }
 
   /** The members of the smaller clusters. */
@@ -104,7 +107,7 @@ export class DcsLooks {
       .map(({ node, member }) => ({
         node: node.name,
         text: `${member.host} has formed another DCS than ${first?.member.host}, and each can grant the leader key`,
-        setting: member.placeOf('initial-cluster'),
+        setting: member.placeOf('initial-cluster').path,
         sign: 'dcs-split',
       }));
   }
@@ -120,7 +123,7 @@ export class DcsLooks {
     const [broken] = this.walk.from(node.name).breaks;
     if (!broken && /time(d )?out/i.test(logLine)) return [];
     const text = `${node.name} cannot use the DCS${broken ? `: ${broken.host} ${broken.why}` : ''}`;
-    const setting = broken?.setting ?? `nodes.${node.name}.dcs`;
+    const setting = broken?.setting.path ?? `nodes.${node.name}.dcs`;
     return [{ node: node.name, text, logLine, setting, sign: broken?.kind === 'api' ? 'dcs-api' : 'dcs-address' }];
   }
 }

@@ -5,7 +5,7 @@ import type { FileNode, Files } from '../../../cluster/deployment/files.js';
 import { type Fix, bothFixes } from '../../../cluster/deployment/fix.js';
 import { flagOf, intendedFlag } from '../../../cluster/topology/programs/etcd/file.js';
 import { DcsWalk, type Break } from '../../../cluster/topology/programs/etcd/walk.js';
-import { placeKey } from '../../../cluster/topology/programs/stand-ins.js';
+import { TWIN_RELEASE } from '../../../cluster/topology/programs/etcd/flags.js';
 import { inAnyDrill, type Found, type Problem, type Subject, fileRule } from '../rule.js';
 
 /** The rules that follow each Patroni to one DCS with a majority. */
@@ -23,14 +23,21 @@ export const LIST_ALL = byHandOnly(
   'The DCS has three members or more, and each node reaches them all.',
 );
 
+const RELEASE = { subject: 'the release of etcd', assumed: TWIN_RELEASE, option: '--running etcd=VERSION' };
+const COPIES = { subject: "etcd's other files", assumed: 'like the first', option: '--etcd FILE for each member' };
+
 const walks = new WeakMap<Files, DcsWalk>();
 
 function dcsRule(name: string, check: (walk: DcsWalk, files: Files) => Found | undefined): Problem {
   return fileRule(name, (files, { configuration: { software = { releases: {} } } }: Subject) => {
     const [release] = releasesOf(software, 'etcd');
-    const walk = walks.get(files) ?? new DcsWalk(files.layout, files.stack.programs, release);
+    const { instances } = files.deployment.etcd;
+    const members = instances.map(({ config }) => config);
+    const walk = walks.get(files) ?? new DcsWalk(files.layout, members, release);
     walks.set(files, walk);
-    return check(walk, files);
+    const found = check(walk, files);
+    const isOfCopies = found?.rulesOut && found.cause?.of === 'line' && instances.some(({ isCopy }) => isCopy);
+    return isOfCopies ? { restsOn: COPIES, ...found } : found;
   });
 }
 
@@ -87,7 +94,7 @@ const splitDcs = dcsRule('split-dcs', (walk, files) => {
     title: 'The members of etcd form separate clusters',
     severity: 'data-loss',
     text: `${why}, so etcd forms ${clusters.length} clusters (${each.join(', ')}): each can grant the leader key, and make a primary`,
-    cause: at(misspelled ? placeKey(odd.program, misspelled.line) : odd.placeOf('initial-cluster')),
+    cause: misspelled ? odd.locate(misspelled) : odd.placeOf('initial-cluster'),
     sign: 'dcs-split',
     symptoms: inAnyDrill('split-brain', 'no-cluster'),
     rulesOut: 'one-primary',
@@ -111,7 +118,8 @@ const memberOut = dcsRule('dcs-member-out', (walk, files) => {
     ...outcome,
     title: faults[0].isRefusal ? 'etcd does not start with its settings' : 'A member of etcd cannot join the others',
     text: `etcd on ${describeFaults(files, faults)}: ${so}`,
-    cause: at(faults[0].setting),
+    cause: faults[0].setting,
+    ...(faults.every(({ restsOnRelease }) => restsOnRelease) && { restsOn: RELEASE }),
     sign: 'dcs-member-out',
     logged: /programs\.etcd\./,
     symptoms: UNFORMED,
@@ -147,7 +155,8 @@ const dcsApi = dcsRule('dcs-api', (walk, files) => {
     ...outcome,
     title: 'etcd does not serve the API that Patroni speaks',
     text: `Patroni's section ${section} speaks API ${isOld ? 2 : 3}, but ${describeFaults(files, breaks)}: ${so}`,
-    cause: at(isOld ? `nodes.${nodes[0].name}.dcsClient` : breaks[0].setting),
+    cause: isOld ? at(`nodes.${nodes[0].name}.dcsClient`) : breaks[0].setting,
+    ...(breaks.some(({ restsOnRelease }) => restsOnRelease) && { restsOn: RELEASE }),
     sign: 'dcs-api',
     symptoms: UNFORMED,
     fix: isOld ? { ...USE_V3, edits: [...(lacksGateway ? OPEN_GATEWAY.edits : []), ...USE_V3.edits] } : OPEN_GATEWAY,
@@ -155,7 +164,7 @@ const dcsApi = dcsRule('dcs-api', (walk, files) => {
 });
 
 function mendAddress({ setting, isOfTls }: Break): Fix {
-  if (setting.startsWith('nodes.')) return LIST_ALL;
+  if (setting.of === 'layout') return LIST_ALL;
   return byHandOnly(
     isOfTls
       ? 'give each Patroni the `protocol` at which all members of etcd listen, for https with `cacert`, `cert` and `key`, and restart it in a paused cluster'
@@ -167,12 +176,12 @@ const dcsAddress = dcsRule('dcs-address', (walk, files) => {
   const { breaks, nodes, cutOff } = breaksOf('address', walk, files);
   if (!breaks[0]) return undefined;
   const { so, ...outcome } = outcomeFor(cutOff, `Patroni on ${formatNodes(nodes)} has fewer members to turn to`);
-  const isOfList = breaks[0].setting.startsWith('nodes.');
+  const isOfList = breaks[0].setting.of === 'layout';
   return {
     ...outcome,
     title: isOfList ? 'Patroni has a wrong address of the DCS' : 'etcd does not answer where Patroni asks it',
     text: `in the DCS, ${describeFaults(files, breaks)}: ${so}`,
-    cause: at(breaks[0].setting),
+    cause: breaks[0].setting,
     sign: 'dcs-address',
     logged: /nodes\.\w+\.dcs/,
     symptoms: UNFORMED,
@@ -187,7 +196,7 @@ const forcedCluster = dcsRule('dcs-force-new-cluster', (walk, files) => {
     title: 'A member of etcd splits off at its next start',
     severity: 'data-loss',
     text: `etcd on ${formatList(forced.map(({ host }) => hostOf(files, host)))} has force-new-cluster: at its next start it drops its peers and grants the leader key by itself, so there can be two primaries`,
-    cause: at(forced[0].placeOf('force-new-cluster')),
+    cause: forced[0].placeOf('force-new-cluster'),
     symptoms: [
       { harm: 'split-brain', when: ['dcs-member-gone', 'dcs-gone', 'host-lost'] },
       { harm: 'failover', when: ['dcs-member-gone'] },
@@ -201,13 +210,13 @@ const forcedCluster = dcsRule('dcs-force-new-cluster', (walk, files) => {
 });
 
 const ignoredSetting = dcsRule('dcs-ignored-setting', (walk) => {
-  const slips = walk.members.flatMap(({ program, settings }) =>
-    settings.flatMap((one) => {
+  const slips = walk.members.flatMap((member) =>
+    member.settings.flatMap((one) => {
       const meant = one.way === 'flag' || flagOf(one) ? undefined : intendedFlag(one);
       return meant
         ? {
             text: meant === one.name ? `${meant} at that place` : `${one.name} (did you mean ${meant}?)`,
-            setting: placeKey(program, one.line),
+            setting: member.locate(one),
           }
         : [];
     }),
@@ -217,9 +226,27 @@ const ignoredSetting = dcsRule('dcs-ignored-setting', (walk) => {
     title: 'etcd ignores a misspelled or misplaced setting',
     severity: 'advice',
     text: `etcd ignores ${formatList(slips.map(({ text }) => text))}, and uses its default`,
-    cause: at(slips[0].setting),
+    cause: slips[0].setting,
     fix: byHandOnly('correct the setting or remove it, and restart one member of etcd at a time'),
   };
 });
 
-export const DCS_WAY_RULES = [splitDcs, dcsApi, dcsAddress, memberOut, forcedCluster, ignoredSetting];
+/** Only etcd's leader compacts, and any member can lead (patroni#2342, etcd#13716). */
+const neverCompacts = dcsRule('etcd-never-compacts', ({ members }, files) => {
+  const lacking = members.filter(
+    (one) => one.isWhole && /^0+[hms]?$/.test(one.text('auto-compaction-retention') ?? '0'),
+  );
+  if (!lacking[0] || !files.nodes.some(({ dcsClient }) => dcsClient?.api === 3)) return undefined;
+  return {
+    title: 'etcd never compacts its history',
+    severity: 'advice',
+    text: `etcd on ${formatList(lacking.map(({ host }) => hostOf(files, host)))} has no auto-compaction-retention: it keeps every revision of Patroni's keys, and refuses writes once they fill its quota`,
+    cause: lacking[0].placeOf('auto-compaction-retention'),
+    fix: byHandOnly(
+      "set etcd's `auto-compaction-mode` to `periodic` and its `auto-compaction-retention` to `1h`, and restart one member at a time",
+      `Nothing else compacts this etcd, and no client needs revisions older than an hour. All members are healthy. ${SNAPSHOT}`,
+    ),
+  };
+});
+
+export const DCS_WAY_RULES = [splitDcs, dcsApi, dcsAddress, memberOut, forcedCluster, ignoredSetting, neverCompacts];

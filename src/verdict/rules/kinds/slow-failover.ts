@@ -6,7 +6,7 @@ import { isSince } from '../../../cluster/components/patroni/versions.js';
 import { HAPROXY_TIME, haproxyTimeMs } from '../../../cluster/components/settings-table.js';
 import { byHand, setDynamic, setProxy, type Edit } from '../../../cluster/deployment/edit.js';
 import type { Fix } from '../../../cluster/deployment/fix.js';
-import { membersOf, type EtcdMember } from '../../../cluster/topology/programs/etcd/member.js';
+import type { EtcdMember } from '../../../cluster/topology/programs/etcd/member.js';
 import { formatBound } from '../../../core/units.js';
 import { ENOUGH_RETRY_TIMEOUT_S, type Configuration } from '../promises.js';
 import { rule, type Found, type Subject } from '../rule.js';
@@ -89,8 +89,10 @@ function blame({ configuration, files }: Subject): Pick<Found, 'cause'> & { sett
 /** The line of the longest one, which sets the floor of etcd's leases. */
 function electionTimeoutOf(files: Subject['files']): Found['cause'] {
   const msOf = (member: EtcdMember): number => Number(member.text('election-timeout') ?? 0);
-  const [slowest] = membersOf(files?.stack.programs).toSorted((a, b) => msOf(b) - msOf(a));
-  return slowest?.isWhole ? { of: 'layout', path: slowest.placeOf('election-timeout') } : undefined;
+  const [slowest] = (files?.deployment.etcd.instances ?? [])
+    .map(({ config }) => config)
+    .toSorted((a, b) => msOf(b) - msOf(a));
+  return slowest?.isWhole ? slowest.placeOf('election-timeout') : undefined;
 }
 
 /** The longest outage that the settings surely allow, with nothing that is assumed or only taken for a slow machine. */

@@ -1,12 +1,5 @@
 import { USUAL_PORTS } from '../../usual-ports.js';
-import {
-  flagOf,
-  formatUrls,
-  parseUrls,
-  settingOf,
-  textOf,
-  withFlag,
-} from '../../../topology/programs/etcd/file.js';
+import { flagOf, formatUrls, parseUrls, settingOf, textOf, withFlag } from '../../../topology/programs/etcd/file.js';
 import { addressStandIn } from '../../../topology/programs/stand-ins.js';
 import type { Findings } from '../../../deployment/section.js';
 import { placeOf, type Written } from './source.js';
@@ -36,7 +29,7 @@ export function asNewCluster(members: readonly Starter[], findings: Findings): W
   const token = members.map(({ settings }) => textOf(settings, 'initial-cluster-token')).find(Boolean);
   return members.map((member) => {
     const note = (setting: Written | undefined, was: string): void => {
-      if (setting) findings.changes.push({ at: placeOf(setting), was, why: WHY });
+      if (setting) findings.changes.push({ at: placeOf(setting), was, why: WHY, kind: 'ignored' });
     };
     const dropped = member.settings.filter((one) => flagOf(one)?.startsWith('discovery'));
     for (const setting of dropped) note(setting, flagOf(setting) ?? '');

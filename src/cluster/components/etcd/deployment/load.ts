@@ -1,13 +1,17 @@
 import type { StackSource } from '../../../deployment/from-stack.js';
 import type { Loading } from '../../../deployment/load.js';
-import type { TwinPart } from '../../../deployment/program-kind.js';
-import { Findings } from '../../../deployment/section.js';
+import { isSameHost } from '../../../deployment/addresses.js';
+import type { Instance } from '../../../deployment/deployment.js';
+import { openDeployedFiles } from '../../../deployment/file-system.js';
+import type { Findings } from '../../../deployment/section.js';
+import type { StandIns } from '../../../deployment/stand-ins.js';
+import { EtcdMember } from '../../../topology/programs/etcd/member.js';
 import { findLaunches, type Source } from '../../../deployment/source.js';
-import { takeDcsMembers } from '../../patroni/deployment/layout/dcs-members.js';
-import { flagOf, isWhole } from '../../../topology/programs/etcd/file.js';
+import { listedMembers, takeDcsMembers } from '../../patroni/deployment/layout/dcs-members.js';
+import { ETCD, flagOf, isWhole, parseEtcdFile } from '../../../topology/programs/etcd/file.js';
 import type { MemberSource } from './members.js';
 import { parseEtcdLaunch, placeOf } from './source.js';
-import { takeEtcd } from './take-etcd.js';
+import { placeMembers } from './instances.js';
 
 export type ParsedEtcd = readonly MemberSource[];
 
@@ -15,8 +19,10 @@ export interface EtcdDeployment {
   /** Undefined for a stack file. */
   members?: ReturnType<typeof takeDcsMembers>;
   hasOwnFiles: boolean;
-  /** OLD PATH */
-  twin: TwinPart;
+  /** In the order of their hosts. Empty where no file says more than the stack's settings do. */
+  instances: Instance<EtcdMember>[];
+  /** The legend, which gets the user's line for each line of the twin. */
+  places?: StandIns['places'];
 }
 
 /** @throws UsageError */
@@ -52,16 +58,34 @@ export function resolveEtcd({
   const sources = dcs.etcd.length > 0 ? parsed.etcd : [];
   const isComplete = source.isComplete && sources.filter(isWhole).length === findLaunches(source, 'etcd').length;
   const etcd = { sources, isComplete, real: source.hosts?.dcsMembers, release: source.releases?.etcd };
-  const { declared, programsFor } = takeEtcd(etcd, network, findings);
-  const members = takeDcsMembers(network, declared, findings, etcd.real);
-  const programs = programsFor(members.size);
-  return {
-    members,
-    hasOwnFiles: programs.length > 0,
-    twin: { programs, ...(members.size !== undefined && { dcsNodes: members.size }) },
-  };
+  const { declared, listInstances } = placeMembers(etcd, network, findings);
+  const deployed = source.dcsHosts?.map(
+    ({ name, addresses }) =>
+      listedMembers(network).find(({ host }) => [name, ...addresses].some((one) => isSameHost(one, host))) ?? {
+        host: name,
+        port: undefined,
+      },
+  );
+  const members = takeDcsMembers(network, declared, findings, etcd.real ?? (deployed?.length ? deployed : undefined));
+  const instances = listInstances(members.size);
+  return { members, instances, hasOwnFiles: instances.length > 0, places: network.standIns.places };
 }
 
-export function readStackEtcd({ stack }: StackSource): EtcdDeployment {
-  return { twin: stack, hasOwnFiles: stack.programs?.some(({ program }) => program === 'etcd') ?? false };
+export function readStackEtcd({ stack: { programs = [] }, releases, locate }: StackSource): EtcdDeployment {
+  const instances = programs.flatMap(({ program, host, file }, index): Instance<EtcdMember>[] => {
+    if (program !== ETCD || file === undefined) return [];
+    const { path, line = 0 } = locate(['programs', String(index), 'file']) ?? {};
+    const settings = parseEtcdFile(`the file of etcd on ${host}`, file).map((one) => ({
+      ...one,
+      path,
+      line: line + one.line,
+    }));
+    const launch = { program, files: [], env: [], fileSystem: openDeployedFiles([]) };
+    const config = new EtcdMember(host, settings, releases?.etcd);
+    return [{ host: { value: host, origin: { kind: 'stated' } }, launch, isCopy: false, config }];
+  });
+  return {
+    instances: instances.toSorted((a, b) => a.host.value.localeCompare(b.host.value)),
+    hasOwnFiles: instances.length > 0,
+  };
 }

@@ -123,7 +123,11 @@ function parseYaml(file: SourceFile, { env }: Launch): Written[] {
   const { path, text, renderedBy } = file;
   if (!renderedBy) refuseStatements(text, path, INVALID.code);
   const parsed = parseEtcdYaml(path, maskPlaceholders(fillIn(text, variablesOf(env))));
-  const settings = parsed.map((one) => ({ ...one, value: unmask(one.value), ...locateLine(file, one.line) }));
+  const settings = parsed.map((one) => ({
+    ...one,
+    value: readAsGo({ ...one, value: unmask(one.value) }),
+    ...locateLine(file, one.line),
+  }));
   if (!settings.some((one) => OWN_KEY.test(intendedFlag(one) ?? '')))
     throw new UsageError(
       `${path}:1:1: expected etcd's YAML file, with a key such as initial-cluster, got none`,
@@ -138,6 +142,14 @@ function parseYaml(file: SourceFile, { env }: Launch): Written[] {
     throw new UsageError(`${at.path}:${at.line}:1: expected ${expected}`, INVALID);
   }
   return settings;
+}
+
+/** Go's YAML has `y`, `n` and `1e4`, which are texts to the parser of Patroni's files. */
+function readAsGo(setting: EtcdSetting): unknown {
+  const { value } = setting;
+  const type = findValueType(flagOf(setting) ?? '')?.inYaml;
+  if (type === undefined || type === 'a text in quotes' || typeof value !== 'string') return value;
+  return /^[yn]$/i.test(value) ? /y/i.test(value) : /^[\d.]+e\d+$/i.test(value) ? Number(value) : value;
 }
 
 /** Replaces a placeholder whose value etcd would check. Names, paths and addresses get stand-ins later. */

@@ -18,6 +18,8 @@ export interface EtcdSetting {
   parent?: string | undefined;
   /** Undefined for a flag without one. */
   value: unknown;
+  /** The user's file. Without one, `line` is that of the twin's file. */
+  path?: string | undefined;
   line: number;
 }
 

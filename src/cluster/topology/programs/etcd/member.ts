@@ -1,7 +1,8 @@
 import { isSince } from '../../../components/patroni/versions.js';
 import { USUAL_PORTS } from '../../../components/usual-ports.js';
+import type { Setting } from '../../../deployment/edit.js';
 import type { Program } from '../program.js';
-import { addressStandIn, placeKey } from '../stand-ins.js';
+import { addressStandIn, hostOfStandIn, placeKey } from '../stand-ins.js';
 import {
   clientListenFlag,
   ETCD,
@@ -15,12 +16,18 @@ import {
   type EtcdSetting,
   type EtcdUrl,
 } from './file.js';
-import { hasFlag, isSwitch } from './flags.js';
+import { hasFlag } from './flags.js';
+import { describeBadValue } from './value-types.js';
+
+/** A line of the user's, or a key of the legend. */
+export type Place = Extract<Setting, { of: 'line' | 'layout' }>;
 
 /** What is wrong, as a clause about a member, and the line to blame. */
 export interface Fault {
   why: string;
-  setting: string;
+  setting: Place;
+  /** The release is not known, and another one has no such fault. */
+  restsOnRelease?: boolean;
   /** The client's own settings for TLS do not fit the member. */
   isOfTls?: boolean;
 }
@@ -30,38 +37,26 @@ export const LOCAL = /^(localhost|127\.0\.0\.1|\[::1\])$/;
 /** The stand-in for a host's name where etcd wants an IP address. */
 export const HOST_NAME = 'name.invalid';
 
-const CHOICES: Readonly<Record<string, RegExp>> = {
-  'initial-cluster-state': /^(new|existing)$/,
-  'auto-compaction-mode': /^(periodic|revision)$/,
-  'election-timeout': /^\d+$/,
-  'heartbeat-interval': /^\d+$/,
-  'quota-backend-bytes': /^-?\d+$/,
-  'snapshot-count': /^\d+$/,
-};
-
-/** The members that have a file, in the order of their hosts. `release` is the user's, where that is known. */
-export function membersOf(programs: readonly Program[] = [], release?: string): EtcdMember[] {
+/** The members of a twin that have a file, in the order of their hosts. */
+export function membersOf(programs: readonly Program[] = []): EtcdMember[] {
   return programs
     .filter(({ program, file }) => program === ETCD && file !== undefined)
     .toSorted((a, b) => a.host.localeCompare(b.host))
-    .map((program) => new EtcdMember(program, release));
+    .map(({ host, file = '' }) => new EtcdMember(host, parseEtcdFile(`the file of etcd on ${host}`, file)));
 }
 
 /** What a member of etcd makes of its file (embed/config.go). */
 export class EtcdMember {
-  readonly host: string;
-  readonly settings: EtcdSetting[];
   readonly isWhole: boolean;
   /** Why it ends at its first start. The twin finds what this does not know. */
   readonly refusal: Fault | undefined;
   private readonly texts = new Map<string, string | undefined>();
 
   constructor(
-    readonly program: Program,
-    private readonly release?: string,
+    readonly host: string,
+    readonly settings: EtcdSetting[],
+    readonly release?: string,
   ) {
-    this.host = program.host;
-    this.settings = parseEtcdFile(`the file of etcd on ${program.host}`, program.file ?? '');
     this.isWhole = isWhole(this.settings);
     this.refusal = this.findRefusal();
   }
@@ -77,8 +72,14 @@ export class EtcdMember {
   }
 
   /** The line of the first of these flags that is set, or else the first line. */
-  placeOf(...flags: string[]): string {
-    return placeKey(this.program, flags.map((flag) => settingOf(this.settings, flag)).find(Boolean)?.line ?? 1);
+  placeOf(...flags: string[]): Place {
+    return this.locate(flags.map((flag) => settingOf(this.settings, flag)).find(Boolean) ?? this.settings[0]);
+  }
+
+  locate({ path, line = 1 }: Partial<EtcdSetting> = {}): Place {
+    return path === undefined
+      ? { of: 'layout', path: placeKey({ program: ETCD, host: this.host }, line) }
+      : { of: 'line', path, line };
   }
 
   get name(): string {
@@ -130,15 +131,21 @@ export class EtcdMember {
     if (isOn) return undefined;
     const what = api === 2 ? 'API 2' : 'the JSON gateway of API 3';
     const unset = api === 2 ? 'since etcd 3.4' : 'in the YAML file of etcd 3.4';
-    return { why: `has ${what} off${this.text(flag) === undefined ? `, as is the default ${unset}` : ''}`, setting };
+    if (this.text(flag) !== undefined) return { why: `has ${what} off`, setting };
+    return { why: `has ${what} off, as is the default ${unset}`, setting, restsOnRelease: this.release === undefined };
   }
 
   private findRefusal(): Fault | undefined {
     for (const setting of this.settings) {
       const why = this.whyRefusing(setting);
-      if (why !== undefined) return { why, setting: placeKey(this.program, setting.line) };
+      if (why !== undefined)
+        return { why, setting: this.locate(setting), restsOnRelease: !this.release && this.isShadowed(setting) };
     }
     return this.isWhole ? this.refusalOfAddresses() : undefined;
+  }
+
+  private isShadowed(setting: EtcdSetting): boolean {
+    return setting.way === 'variable' && settingOf(this.settings, flagOf(setting) ?? '')?.way === 'flag';
   }
 
   private whyRefusing(setting: EtcdSetting): string | undefined {
@@ -146,14 +153,10 @@ export class EtcdMember {
     const flag = flagOf(setting);
     if (way === 'argument') return 'has a word on its command line that is no flag; a switch takes its value after `=`';
     if (way === 'flag' && !hasFlag(name, this.release)) return `knows no flag --${name}`;
-    if (flag === undefined || value === null || value === '') return undefined;
-    const holding = settingOf(this.settings, flag);
-    if (way === 'variable' && holding?.way === 'flag') return `has ${flag} both as a flag and as a variable`;
-    if (holding !== setting) return undefined;
+    if (this.isShadowed(setting)) return `has ${flag} both as a flag and as a variable`;
+    const bad = describeBadValue(setting, this.release);
+    if (bad !== undefined || flag === undefined || settingOf(this.settings, flag) !== setting) return bad;
     const text = this.text(flag) ?? '';
-    const isBoolean = way === 'yaml' ? typeof value === 'boolean' : /^([01tf]|true|false)$/i.test(text);
-    if (isSwitch(flag) && !isBoolean) return `takes only true or false for ${flag}`;
-    if (CHOICES[flag]?.test(text) === false) return `does not take that value of ${flag}`;
     if (!/-urls$|^initial-cluster$/.test(flag)) return undefined;
     const urls = parseUrls(text).filter(({ scheme }) => !scheme?.startsWith('unix'));
     if (
@@ -180,6 +183,9 @@ export class EtcdMember {
     }
     if (this.settings[0]?.way !== 'yaml' && this.text('listen-client-urls') && !this.text('advertise-client-urls'))
       return fault('needs advertise-client-urls beside listen-client-urls', 'listen-client-urls');
+    const advertised = this.advertises('peer').map(({ host }) => hostOfStandIn(host));
+    if (advertised.every((host) => host?.startsWith('dcs') && host !== this.host))
+      return fault("has another member's address in initial-advertise-peer-urls", 'initial-advertise-peer-urls');
     const own = this.peers.filter(({ name }) => name === this.name);
     if (own.length === 0) return fault('does not find its name in initial-cluster', 'name', 'initial-cluster');
     const keyOf = (urls: EtcdUrl[]): string =>

@@ -2,10 +2,9 @@ import { majorityOf } from '../../../components/dcs.js';
 import { isSince } from '../../../components/patroni/versions.js';
 import { USUAL_PORTS } from '../../../components/usual-ports.js';
 import type { Address, Layout } from '../../layout.js';
-import type { Program } from '../program.js';
 import { hostOfStandIn } from '../stand-ins.js';
 import { clientListenFlag, formatUrls, type EtcdUrl } from './file.js';
-import { LOCAL, membersOf, WILDCARD, type EtcdMember, type Fault } from './member.js';
+import { LOCAL, WILDCARD, type EtcdMember, type Fault, type Place } from './member.js';
 
 /** Why a node gets no answer from a host. `member`: it is no part of a majority, whoever asks. */
 export interface Break extends Fault {
@@ -21,24 +20,22 @@ interface NodeWalk {
 }
 
 /** How a node asks a member. An absent field is not known, and has what works. */
-type Request = Pick<EtcdUrl, 'port'> & { viaLoopback: boolean; https: boolean | undefined; line?: string };
+type Request = Pick<EtcdUrl, 'port'> & { viaLoopback: boolean; https: boolean | undefined; line?: Place };
 
 /**
  * The way from each Patroni to a DCS with a majority. The rules warn of its breaks, and a twin that does not come up is
  * explained by them. A member without a whole file has what works.
  */
 export class DcsWalk {
-  readonly members: EtcdMember[];
   /** A cluster's ID is a hash of the token and the peers' addresses. */
   private readonly ids: ReadonlyMap<EtcdMember, string>;
   private readonly faults: ReadonlyMap<EtcdMember, Fault | undefined>;
 
   constructor(
     private readonly layout: Layout,
-    programs: readonly Program[] | undefined,
+    readonly members: readonly EtcdMember[],
     private readonly release?: string,
   ) {
-    this.members = membersOf(programs, release);
     this.ids = new Map(this.members.map((one) => [one, `${one.text('initial-cluster-token')} ${listOf(one)}`]));
     this.faults = new Map(this.members.map((one) => [one, this.findFault(one)]));
   }
@@ -74,7 +71,7 @@ export class DcsWalk {
     const hosts = this.members.length > 0 ? this.members.map(({ host }) => host) : ['dcs1'];
     const listed = dcs ?? hosts.map((host): Address => ({ host, port: 'dcs' }));
     const first = listed.map(({ host, port }) => {
-      const line = `nodes.${node}.dcs`;
+      const line: Place = { of: 'layout', path: `nodes.${node}.dcs` };
       if (port !== 'dcs' || host.startsWith('nobody'))
         return {
           host,
@@ -139,7 +136,7 @@ export class DcsWalk {
         kind: 'api',
         host,
         why: 'has no API 2, which is gone since etcd 3.6',
-        setting: `nodes.${node}.dcsClient`,
+        setting: { of: 'layout', path: `nodes.${node}.dcsClient` },
       };
     if (!member) return undefined;
     const out = this.whyOut(member);

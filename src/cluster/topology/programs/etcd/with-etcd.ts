@@ -67,7 +67,10 @@ export function withEtcd(plan: StackPlan, twin: Twin, programs: readonly Program
       return [name, joined(service, { environment })];
     });
   const known = plan.topology.twin ?? { layout: twin.layout, founders: [] };
-  const own = [...members].map(([name = '', { program }]) => [name, Array.of(program)] as const);
+  const own = [...members].map(
+    ([name = '', { host }]) =>
+      [name, (programs ?? []).filter((one) => one.program === ETCD && one.host === host)] as const,
+  );
   const topology = {
     ...plan.topology,
     services,

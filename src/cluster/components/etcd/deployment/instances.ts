@@ -1,25 +1,13 @@
 import { isSince } from '../../patroni/versions.js';
 import { MOST_NODES } from '../../../topology/custom-parts.js';
-import {
-  ETCD,
-  flagOf,
-  intendedFlag,
-  isWhole,
-  renderEtcdFile,
-  settingOf,
-  textOf,
-  withFlag,
-} from '../../../topology/programs/etcd/file.js';
-import { TWIN_RELEASE } from '../../../topology/programs/etcd/flags.js';
-import { defaultOf, VARYING } from '../../../topology/programs/etcd/member.js';
-import type { Program } from '../../../topology/programs/program.js';
-import { placeKey } from '../../../topology/programs/stand-ins.js';
+import { flagOf, intendedFlag, isWhole, settingOf, textOf, withFlag } from '../../../topology/programs/etcd/file.js';
+import { EtcdMember } from '../../../topology/programs/etcd/member.js';
+import type { Instance } from '../../../deployment/deployment.js';
 import { isSameHost, LOOPBACK, type Endpoint } from '../../../deployment/addresses.js';
 import { listedMembers, USUAL_SIZE, type DeclaredDcs } from '../../patroni/deployment/layout/dcs-members.js';
 import type { Network } from '../../../deployment/network.js';
-import { leftOut } from '../../patroni/deployment/rules.js';
 import { placeholderIn } from '../../../deployment/placeholders.js';
-import { Findings } from '../../../deployment/section.js';
+import type { Findings } from '../../../deployment/section.js';
 import { asNewCluster } from './first-start.js';
 import {
   clientPortsOf,
@@ -32,10 +20,10 @@ import {
   type UsersMember,
 } from './members.js';
 import { placeOf, TIMERS, type EtcdSource, type Written } from './source.js';
-import { SPECIFIER, takesUrls, Translator } from './translate.js';
+import { SPECIFIER, takesUrls, Translator } from './stand-ins.js';
 
 /** What is known of the user's etcd. */
-export interface EtcdSources {
+interface EtcdSources {
   sources: readonly MemberSource[];
   isComplete: boolean;
   /** As the DCS itself lists them. */
@@ -43,18 +31,18 @@ export interface EtcdSources {
   release: string | undefined;
 }
 
-interface TakenEtcd {
+interface PlacedMembers {
   declared: DeclaredDcs | undefined;
   /** For a DCS of that many members. Empty where no file says more than the stack's settings do. */
-  programsFor: (size: number | undefined) => Program[];
+  listInstances: (size: number | undefined) => Instance<EtcdMember>[];
 }
 
-/** The members of the user's etcd, and their files for the twin. */
-export function takeEtcd(
+/** Finds the members of the user's etcd, and resolves the addresses in their files. */
+export function placeMembers(
   { sources, real, release, isComplete }: EtcdSources,
   network: Network,
   findings: Findings,
-): TakenEtcd {
+): PlacedMembers {
   const isSame = (one: string, other: string): boolean =>
     isSameHost(one, other) ||
     (one !== LOOPBACK && network.named(one).some((machine) => network.named(other).includes(machine)));
@@ -68,13 +56,15 @@ export function takeEtcd(
       findings.changes.push({
         at: placeOf(first),
         was: 'the whole file',
-        ...leftOut("it is not that of a member of Patroni's DCS"),
+        why: "left out: it is not that of a member of Patroni's DCS",
+        kind: 'unused',
       });
   const added = members.filter(({ isAdded }) => isAdded).length;
   if (added > 0 && !real)
     findings.assume(
       'members of the DCS',
       `${members.length}, though etcd's files name ${members.length - added}: the others joined later`,
+      { kind: 'assumed', affects: 'dcs', name: 'etcd-members', option: '--etcd FILE for each member' },
     );
   const declared = members.map(({ hosts, source }) => ({
     host:
@@ -86,42 +76,48 @@ export function takeEtcd(
     ports: source && isWhole(source) ? clientPortsOf(source) : undefined,
   }));
   const list = used.map((one) => settingOf(one, 'initial-cluster')).find(Boolean) ?? used[0]?.[0];
-  const translator = new Translator(members, { standIns: network.standIns, findings, isTrial: network.isTrial });
+  const translator = new Translator(members, {
+    standIns: network.standIns,
+    findings,
+    isTrial: network.isTrial,
+    release,
+  });
   return {
     declared:
       list &&
       members.length > 0 &&
-      members.every(({ hosts, source }) => hosts.length > 0 || (source && isRunnable([source], new Findings())))
+      members.every(({ hosts, source }) => hosts.length > 0 || (source && !source.some(findOpenAddress)))
         ? { members: declared, place: { at: placeOf(list), exact: `${list.path}:${list.line}:1` } }
         : undefined,
-    programsFor: (size = USUAL_SIZE) => {
-      if (!isRunnable(used, findings)) return [];
+    listInstances: (size = USUAL_SIZE) => {
+      const open = used.filter(isWhole).flat().filter(findOpenAddress);
+      for (const setting of open)
+        findings.changes.push({
+          at: placeOf(setting),
+          was: setting.name,
+          why: `not filled in: give ${findOpenAddress(setting)} with --env-file; until then the twin has an etcd of its own`,
+          ...{ kind: 'assumed', affects: 'dcs', name: 'etcd-addresses', option: '--env-file FILE' },
+        });
+      const [model] = used;
+      if (open.length > 0 || !model) return [];
       const files =
         whole.length > 0
           ? wholeFiles(members, translator, listed.isReal, findings)
           : excerpts(used, size, translator, findings);
-      return files.map((settings, index) => programOf(forRelease(settings, release, findings), index, network));
+      return files.map((settings, index) => {
+        const [value, own] = [`dcs${index + 1}`, whole.length > 0 ? members[index]?.source : used[index]];
+        const { launch } = own ?? model;
+        const config = new EtcdMember(value, dropShadowed(settings, release), release);
+        return { host: { value, origin: { kind: 'stated' } }, launch, isCopy: !own, config };
+      });
     },
   };
 }
 
-/** An address that is a placeholder tells neither who the member is nor whom it reaches. */
-function isRunnable(sources: readonly EtcdSource[], findings: Findings): boolean {
-  const open = sources
-    .filter(isWhole)
-    .flat()
-    .flatMap((setting) => {
-      const flag = flagOf(setting) ?? '';
-      const isKept = takesUrls(flag) || /timeout|interval|state|mode|retention|bytes|count|^enable-|auth$/.test(flag);
-      const text = typeof setting.value === 'string' && isKept ? setting.value : '';
-      const placeholder = placeholderIn(text) ?? SPECIFIER.exec(text)?.[0];
-      return placeholder === undefined ? [] : { setting, placeholder };
-    });
-  for (const { setting, placeholder } of open) {
-    const why = `not filled in: give ${placeholder} with --env-file; until then the twin has an etcd of its own`;
-    findings.changes.push({ at: placeOf(setting), was: setting.name, why, replaces: 'dcs' });
-  }
-  return open.length === 0;
+/** Returns the placeholder in an address, which tells neither who the member is nor whom it reaches. */
+function findOpenAddress(setting: Written): string | undefined {
+  const text = takesUrls(flagOf(setting) ?? '') ? String(setting.value) : '';
+  return placeholderIn(text) ?? SPECIFIER.exec(text)?.[0];
 }
 
 function excerpts(
@@ -133,7 +129,7 @@ function excerpts(
   const [first] = sources;
   if (!first?.[0]) return [];
   const why = 'assumed: a file that was not given has addresses that work; --etcd FILE takes it';
-  findings.changes.push({ at: placeOf(first[0]), was: "etcd's addresses", why });
+  findings.changes.push({ at: placeOf(first[0]), was: "etcd's addresses", why, kind: 'premise' });
   const isInSettings = (one: Written): boolean =>
     [...TIMERS, 'name', 'data-dir'].includes(flagOf(one) ?? '') ||
     /^(initial-cluster|discovery)/.test(flagOf(one) ?? '');
@@ -159,6 +155,7 @@ function wholeFiles(
     findings.assume(
       'the other files of etcd',
       `like the first, for ${members.length - given} of ${members.length} members; give --etcd once for each`,
+      { kind: 'premise' },
     );
   const files = members.map((member) => {
     const source = member.source ?? model?.source?.filter((one) => intendedFlag(one) !== 'force-new-cluster') ?? [];
@@ -202,40 +199,12 @@ function grownCluster(members: readonly UsersMember[], isReal: boolean): UsersMe
   return members.filter((one) => grown.has(one));
 }
 
-/** The twin's etcd behaves as the user's release does, where a setting can make it. */
-function forRelease(written: Written[], release: string | undefined, findings: Findings): Written[] {
-  // Before 3.4 a flag hides its variable, and units pass variables on as flags.
+/** Before 3.4 a flag hides its variable, and units pass variables on as flags. */
+function dropShadowed(written: Written[], release: string | undefined): Written[] {
   const isShadowed = (one: Written): boolean =>
     one.way === 'variable' &&
     !isSince(release ?? '0', '3.4') &&
     settingOf(written, flagOf(one) ?? '')?.way === 'flag' &&
     (release !== undefined || textOf(written, flagOf(one) ?? '') === one.value);
-  const settings = written.filter((one) => !isShadowed(one));
-  if (release === undefined || !isWhole(settings)) return settings;
-  const note = (was: string, why: string): number => findings.changes.push({ at: '--running', was, why });
-  if (!release.startsWith(`${TWIN_RELEASE}.`) && release !== TWIN_RELEASE)
-    note(
-      `etcd ${release}`,
-      `changed: the twin has etcd ${TWIN_RELEASE}, with the defaults of your release for both APIs and pre-vote`,
-    );
-  const withDefaults = VARYING.reduce((before, flag) => {
-    const own = defaultOf(flag, settings, release);
-    return settingOf(before, flag) || own === defaultOf(flag, settings, TWIN_RELEASE)
-      ? before
-      : withFlag(before, flag, own);
-  }, settings);
-  return isSince(release, '3.6') && settingOf(settings, 'enable-v2')
-    ? withFlag(withDefaults, 'enable-v2', false)
-    : withDefaults;
-}
-
-function programOf(settings: readonly Written[], index: number, { standIns }: Network): Program {
-  const lines = renderEtcdFile(settings);
-  const program = {
-    program: ETCD,
-    host: `dcs${index + 1}`,
-    file: lines.map(([text]) => `${text}\n`).join(''),
-  } as const;
-  for (const [at, [, { path, line }]] of lines.entries()) standIns.places[placeKey(program, at + 1)] = { path, line };
-  return program;
+  return written.filter((one) => !isShadowed(one));
 }
