@@ -129,15 +129,6 @@ export function envFilesOfHosts(
   return hasOwn ? byHost.map((own) => own.map(({ entries }) => entries)) : undefined;
 }
 
-/** The variables for the placeholders of each file, where these are the files of one program on several hosts. */
-export function variablesOfHosts(paths: readonly string[], envFiles: readonly EnvEntry[][]): Variables[] {
-  const byHost = envFilesOfHosts(
-    paths.map((path) => [{ path }]),
-    envFiles,
-  );
-  return paths.map((_path, index) => variablesOf((byHost?.[index] ?? envFiles).flat()));
-}
-
 /** Returns the variables for one of the files that a program has on several hosts. */
 export function findHostEnv(
   files: readonly { path: string }[],

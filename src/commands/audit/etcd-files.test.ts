@@ -33,6 +33,7 @@ const AS_UNIT: Replacement[] = [
 ];
 const only = (...kept: number[]): Replacement[] =>
   [1, 2, 3].filter((n) => !kept.includes(n)).map((n) => [`etcd${n}`, /.*/s, '']);
+const COMMENT = add('etcd', 'initial-cluster-state: "new" # at first');
 const API_2: Replacement = ['db', 'etcd3:', 'etcd:'];
 const BESIDE: Replacement = ['', /192\.0\.2\.2/g, '192.0.2.1'];
 const TLS: Replacement[] = [
@@ -61,14 +62,14 @@ function read(replacements: readonly Replacement[], etcd?: string): Promise<Inpu
   });
 }
 
-/** "dcs-api! db1.yml:6", with the mark where it rules out an objective. */
+/** "dcs-api! db1.yml:6", with the mark where it rules out an objective, or `?` if that rests on an assumption. */
 async function warningsIn(input: Input): Promise<string[]> {
   const warnings = await warningsOf(input, {});
   return warnings
     .filter(({ about }) => about.includes('dcs'))
     .map(
-      ({ about, rulesOut, cause }) =>
-        `${about}${rulesOut ? '!' : ''} ${(cause && placeOf(input, cause))?.split('/').at(-1)}`,
+      ({ about, rulesOut, restsOn, cause }) =>
+        `${about}${restsOn ? '?' : rulesOut ? '!' : ''} ${(cause && placeOf(input, cause))?.split('/').at(-1)}`,
     );
 }
 
@@ -79,7 +80,24 @@ type Row = [what: string, replacements: Replacement[], expected: string, release
 
 describe('the way from Patroni to etcd', () => {
   it.each<Row>([
-    ['API 2 that is off', [API_2], 'dcs-api! db1.yml:6'],
+    ['API 2 that is off', [API_2], 'dcs-api! db1.yml:6', '3.5.16'],
+    ['API 2 on an unknown release', [API_2], 'dcs-api? db1.yml:6'],
+    ['a mistake in the only given file', [add('etcd', 'pre-vote: 1'), ...only(1)], 'dcs-member-out? etcd1:9'],
+    ["a file that equals another member's", [['etcd1', /.*/s, yaml(2)]], 'dcs-member-out etcd1:2'],
+    ...[
+      'log-outputs: stderr',
+      'snapshot-count: "5"',
+      'auto-compaction-retention: 1',
+      'auto-compaction-retention: 1d',
+      'grpc-keepalive-timeout: 20s',
+      'cors: []',
+      'wal-dir: 7',
+    ].map((line): Row => [line, [add('etcd2', line)], 'dcs-member-out etcd2:9']),
+    [
+      'a comment that systemd keeps',
+      [COMMENT, ...AS_VARIABLES, ['etcd', /^/, '[Member]\n']],
+      'dcs-member-out! etcd1:10',
+    ],
     ['API 2 on etcd 3.6', [API_2, add('etcd', 'enable-v2: true')], 'dcs-api! db1.yml:6', '3.6.1'],
     ['API 2 on etcd 3.6 without its files', [API_2, ...only()], 'dcs-api! db1.yml:6', '3.6.1'],
     ['a gateway that is off', [add('etcd', 'enable-grpc-gateway: false')], 'dcs-api! etcd1:9'],
@@ -143,6 +161,13 @@ describe('the way from Patroni to etcd', () => {
     ['variables', AS_VARIABLES, ''],
     ['the variables of etcd 3.4', AS_VARIABLES, 'the defaults of your release', '3.4.23'],
     ['flags', AS_UNIT, ''],
+    ['a comment for an unknown reader', [COMMENT, ...AS_VARIABLES], 'part of the value dcs'],
+    ["values of Go's YAML", [add('etcd', 'pre-vote: y\nsnapshot-count: 1e4\nlog-outputs: [stderr]\nwal-dir:')], ''],
+    [
+      'a template for all members',
+      [['etcd', /192.0.2.2(\d)/g, '{{ ip$1 }}'], ['etcd', /name: .*/, 'name: {{ n }}'], ...only(1)],
+      'an etcd of its own dcs',
+    ],
     ['a name that systemd fills in', [['etcd', /name: .*/, 'name: %H'], ...AS_UNIT], ''],
     ['one file for all', only(2), 'like the first, for 2 of 3 members'],
     ['API 2 that is on', [API_2, add('etcd', 'enable-v2: true')], ''],
@@ -262,6 +287,14 @@ describe('a fix of etcd by hand', () => {
       {
         'keep the etcd that has the leader key; one at a time, stop each member outside its cluster, move its data directory aside, run `etcdctl member add`, and start it with the settings that this prints':
           edit(set('etcd2', 'initial-cluster', LIST), set('etcd3', 'initial-cluster', LIST), ...GROWN),
+      },
+    ],
+    [
+      'etcd-never-compacts',
+      [],
+      {
+        "set etcd's `auto-compaction-mode` to `periodic` and its `auto-compaction-retention` to `1h`, and restart one member at a time":
+          edit(add('etcd', 'auto-compaction-mode: periodic\nauto-compaction-retention: 1h')),
       },
     ],
     [

@@ -78,16 +78,23 @@ export async function parseEtcdLaunch(launch: Launch): Promise<ParsedLaunch> {
   const yaml = found ?? (named || !isWhole(started.settings) ? sortFiles(launch.files).yaml[0] : undefined);
   const { settings, differences } = yaml ? { settings: parseYaml(yaml, launch), differences: [] } : started;
   const isUnread = !yaml && (named !== undefined || settings.length === 0);
-  if (isUnread)
+  const partial = launch.files.find((file) => dropUnknownLines(file).text !== file.text);
+  if (isUnread || partial)
     differences.push({
       at: placeOf(named ?? { path: first.path, line: 1 }),
       was: "etcd's settings",
-      why: `left out: give the file that it ${named ? 'names' : 'starts etcd with'} as --etcd FILE`,
+      why: partial
+        ? 'left out: a line whose text is not known'
+        : `left out: give the file that it ${named ? 'names' : 'starts etcd with'} as --etcd FILE`,
       ...{ kind: 'unread', affects: 'dcs', name: 'etcd-settings', option: '--etcd FILE' },
     });
   const parsed = { settings: isUnread ? [] : settings.flatMap((one) => replaceUnknown(one, differences)), differences };
   parsedLaunches.set(launch, parsed);
   return parsed;
+}
+
+function dropUnknownLines(file: SourceFile): SourceFile {
+  return file.renderedBy ? { ...file, text: file.text.replaceAll(/^\{\{.*/gm, '') } : file;
 }
 
 /** Returns the flags and variables. Beside loose files, `env` only fills placeholders, unless a unit asks for a file. */
@@ -96,7 +103,8 @@ async function readCommand({ files, host, args, env, fileSystem }: Launch): Prom
   const [unit, placeholders] = [parseUnit(units), variablesOf(env)];
   const reader = unit.some(({ key }) => key === 'EnvironmentFile') ? 'systemd' : undefined;
   const named = host ? await readEnvironmentFiles(unit, fileSystem) : [];
-  const ofFiles = named.length > 0 ? named : variables.flatMap((file) => parseVariables(file, reader));
+  const ofFiles =
+    named.length > 0 ? named : variables.flatMap((file) => parseVariables(dropUnknownLines(file), reader));
   const takesEnv = files.length === 0 || (reader !== undefined && variables.length === 0);
   const entries = [
     ...env.filter((one) => host ?? (takesEnv && isEtcdVariable(one))),
@@ -120,7 +128,7 @@ async function readCommand({ files, host, args, env, fileSystem }: Launch): Prom
 
 /** @throws UsageError for another kind of file, and for a timer that is no number. */
 function parseYaml(file: SourceFile, { env }: Launch): Written[] {
-  const { path, text, renderedBy } = file;
+  const { path, text, renderedBy } = dropUnknownLines(file);
   if (!renderedBy) refuseStatements(text, path, INVALID.code);
   const parsed = parseEtcdYaml(path, maskPlaceholders(fillIn(text, variablesOf(env))));
   const settings = parsed.map((one) => ({

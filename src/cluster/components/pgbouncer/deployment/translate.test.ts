@@ -60,7 +60,7 @@ describe('the host of PgBouncer, and where it connects', () => {
   it.each([
     ['host=127.0.0.1', 6432, ON_NODES, '127.0.0.1', 5432],
     ['host=/run/postgresql/', 6432, ON_NODES, '/run/postgresql', 5432],
-    ['host=192.0.2.11', 6432, ON_NODES, 'patroni1.twin', 5432],
+
     ['host=db1,db2', 6432, ON_NODES, 'patroni1.twin,patroni2.twin', 5432],
     ['host=127.0.0.1 port=5000', 5432, ['proxy1'], 'proxy1.twin', 5000],
     ['host=192.0.2.30 port=5000', 5432, ['proxy2'], 'proxy1.twin', 5000],
@@ -83,6 +83,7 @@ describe('the host of PgBouncer, and where it connects', () => {
     ['host=127.0.0.1 port=5000', 0],
     ['host=lb.example port=7777', 5432],
     ['host=192.0.2.99', 6432],
+    ['host=192.0.2.11', 6432],
     ['host=127.0.0.1', 0],
   ])('vouches for nothing with %s and HAProxy to %i', async (options, serverPort) => {
     const { replaced, stack } = await twinOf(ini(`shop = ${options}`), { serverPort });
@@ -103,7 +104,10 @@ describe('the host of PgBouncer, and where it connects', () => {
 
   it('keeps a loopback at which PostgreSQL does not listen closed, and a port that it has taken', async () => {
     const ofPatroni = (text: string) => text.replace(/listen: 0.0.0.0(:5432\s+connect_address: (.*):)/, 'listen: $2$1');
-    expect((await twinOf(ini('shop = host=localhost'), { ofPatroni })).write?.port).toBe(9);
+    expect((await twinOf(ini('shop = host=localhost'), { ofPatroni })).write).toMatchObject({
+      hosts: ['127.0.0.2'],
+      port: 5432,
+    });
     expect((await twinOf(ini('shop = host=localhost', 'listen_port = 5432'))).listens.port).toBe(5432);
   });
 
