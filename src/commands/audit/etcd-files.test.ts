@@ -150,6 +150,7 @@ describe('the way from Patroni to etcd', () => {
     ['a misspelled flag', [add('etcd2', 'electon-timeout: 5000'), ...AS_UNIT], 'dcs-member-out etcd2:11'],
     ['a switch with its value after a space', [add('etcd', 'enable-v2: true'), ...AS_UNIT], 'dcs-member-out! etcd1:11'],
     ['two members', [['', /,(e3=http:..)?192.0.2.23:\d+/, ''], ...only(1, 2)], 'small-dcs etcd1:6'],
+    ['two members on nodes', [['', /,(e3=http:..)?192.0.2.23:\d+/, ''], BESIDE, ...only(1, 2)], 'small-dcs! etcd1:6'],
   ])('breaks at %s', async (_what, replacements, expected, release) => {
     const input = await read(replacements, release);
     expect((await warningsIn(input)).join()).toBe(expected);

@@ -4,6 +4,7 @@ import type { Replacement } from '../../targets/import/testing/three-nodes.js';
 import { warningsOf } from './configuration.js';
 import { readInput, type Input } from './input.js';
 import { placeOf } from './places.js';
+import { expectFixed } from './testing/make-fix.js';
 import { readWay, replaceIn, WAYS } from './testing/ways.js';
 
 const { 'p.ini': INI, ...CLUSTER } = WAYS.pooled;
@@ -80,3 +81,23 @@ it('names the kernel setting that a bind of the virtual IP needs', async () => {
   expect(await listWarnings(input)).toBe('pooler-address? p.ini:4');
   expect(input.stack.changes).toContainEqual(expect.objectContaining({ name: 'ip_nonlocal_bind', kind: 'added' }));
 });
+
+it.each<[string, Replacement, Replacement]>([
+  [
+    'correct that line, with any comment on a line of its own, and restart PgBouncer',
+    add('verbose = 0 ; quiet'),
+    ['p-', ' ;', '\n;'],
+  ],
+  [
+    'give the PgBouncers of all nodes the same names under [databases], and reload them',
+    ['p-db2', 'shop', 'shpo'],
+    ['p-', 'shpo', 'shop'],
+  ],
+])('ends its warning if a person follows: %s', (sentence, mistake, repair) =>
+  expectFixed<Replacement[]>({
+    rule: 'pooler-address',
+    setup: [mistake],
+    steps: { [sentence]: (earlier) => [...earlier, repair] },
+    audit: async (replacements) => warningsOf(await read(replacements), {}),
+  }),
+);

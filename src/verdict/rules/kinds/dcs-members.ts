@@ -1,3 +1,4 @@
+import { programsOnHostOf } from '../../../cluster/topology/layout.js';
 import { formatList, formatNodes, nameOf } from '../../../cluster/deployment/describe.js';
 import { byHand } from '../../../cluster/deployment/edit.js';
 import { inLayout, type FileNode } from '../../../cluster/deployment/files.js';
@@ -28,12 +29,16 @@ function changeMembers(remedy: string): Fix {
 const smallDcs = rule('small-dcs', ({ configuration: { dcsMembers = 0 }, promises, files }) => {
   if (promises.dcsSurvivesMember !== false) return undefined;
   const sharesHost = files?.layout.sharedHosts?.flat().some((program) => program.startsWith('dcs'));
+  const diesWithLeader = files?.nodes.some(
+    ({ name, mayLead }) => mayLead && programsOnHostOf(name, files.layout).some((one) => one.startsWith('dcs')),
+  );
   return {
     title: 'The DCS does not survive the loss of one member',
     severity: 'no-failover',
     text: `the DCS has ${plural(dcsMembers, 'member')}, as far as the files tell: it loses its majority with any of them, and then there is no failover`,
     cause: { of: 'dcs-members' },
     symptoms: sharesHost ? [MEMBER_LOST, HOST_LOST] : [MEMBER_LOST],
+    rulesOut: diesWithLeader && files?.deployment.etcd.isCounted ? 'rto' : undefined,
     fix: changeMembers('grow the DCS to 3 members'),
   };
 });

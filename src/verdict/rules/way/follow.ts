@@ -20,7 +20,7 @@ import {
   type Stop,
 } from '../../../cluster/deployment/hop.js';
 import { keepalivedMover } from '../../../cluster/components/keepalived/deployment/follow.js';
-import { OWN_POSTGRES, pgbouncerListener } from '../../../cluster/components/pgbouncer/deployment/follow.js';
+import { listPgbouncerListeners, OWN_POSTGRES } from '../../../cluster/components/pgbouncer/deployment/follow.js';
 import { postgresListener } from './postgres.js';
 import { vipManagerMover } from '../../../cluster/components/vip-manager/deployment/follow.js';
 
@@ -62,11 +62,11 @@ class Walk {
 
   constructor(private readonly files: Files) {
     this.way = files.way;
-    const { movers, proxies, poolers } = this.way;
+    const { movers, proxies } = this.way;
     this.listeners = [
       ...haproxyListeners(files, proxies),
       ...files.nodes.map((node) => postgresListener(files, node)),
-      ...poolers.map((pooler) => pgbouncerListener(files, pooler)),
+      ...listPgbouncerListeners(files),
     ];
     const own = movers.filter(({ program }) => program === movers[0]?.program);
     this.mover = own[0] && MOVERS[own[0].program]?.(files, own, this.listeners);
