@@ -14,8 +14,15 @@ it('reads any value back with its line, however it is quoted', () => {
     const lines = entries.map(
       ({ name, value, before, quote, after }) => `#\n${before}${name}=${quote}${value}${quote}${after}`,
     );
+    const mayBeForSystemd = entries.every(({ before }) => before !== 'export ');
     expect(parseEnvFile(lines.join('\n'), 'e')).toEqual(
-      entries.map(({ name, value }, index) => ({ name, value, file: 'e', line: 2 * index + 2 })),
+      entries.map(({ name, value, quote, after }, index) => ({
+        name,
+        value,
+        file: 'e',
+        line: 2 * index + 2,
+        ...(mayBeForSystemd && after.includes('#') && { systemdValue: value + (quote ? after.trim() : after) }),
+      })),
     );
   });
   fc.assert(property, { seed: 1 });

@@ -12,9 +12,9 @@ const { 'p.ini': INI, ...CLUSTER } = WAYS.pooled;
 /** HAProxy leads to a PgBouncer on each node, and each has its own file. */
 function read(replacements: Replacement[], release?: string): Promise<Input> {
   const texts = replaceIn({ ...CLUSTER, 'p-db1.ini': INI, 'p-db2.ini': INI, 'p-db3.ini': INI }, replacements);
-  return withSources(texts, ({ patroni, haproxy, pgbouncer }) =>
+  return withSources(texts, ({ patroni = [], haproxy, pgbouncer }) =>
     readInput({
-      ...{ patroni, haproxy, running: release ? { pgbouncer: release } : undefined },
+      ...{ patroni: [patroni].flat(), haproxy, running: release ? { pgbouncer: release } : undefined },
       pgbouncer: [3, 1, 2].map((n) => String(pgbouncer).replace('db1.ini', `db${n}.ini`)),
     }),
   );

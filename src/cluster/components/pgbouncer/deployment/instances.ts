@@ -40,12 +40,12 @@ export function resolveInstances(sources: readonly PgbouncerSource[], context: C
     placed.map(({ host }) => host.value),
   );
   const haveSameText = new Set(sources.map(({ text }) => text)).size === 1;
-  const instances = placed.map(({ host, launch, isCopy, ...one }) => {
+  const instances = placed.map(({ host, launch, isCopy, source, isBeside, owner }) => {
     const { value, origin } = host;
     const sockets = findSocketDirectories(value, context);
     const isPlaced = origin.kind !== 'assumption';
     const config = resolveConfig(
-      { ...context, ...one, host: value, isPlaced, spareHost, commonPort, sockets },
+      { ...context, source, isBeside, owner, host: value, isPlaced, spareHost, commonPort, sockets },
       context,
     );
     if (!isPlaced && !haveSameText) config.restsOn ??= origin;
