@@ -50,7 +50,9 @@ export class Startup {
     if (editsDynamicConfig(argv.map(({ text }) => text).join(' '))) this.edits.push(...argv.slice(0, 1));
     for (const [index, word] of argv.entries()) {
       const [name, args] = [posix.basename(word.text).replace(/\.py$/, ''), argv.slice(index + 1)];
-      const isUser = /^(gosu|su-exec|su|-u|-)$/.test(posix.basename(argv[index - 1]?.text ?? ''));
+      const isUser = /^(gosu|su-exec|su|-[uUg]?|--(re[ug]id|user|group))$/.test(
+        posix.basename(argv[index - 1]?.text ?? ''),
+      );
       if (isUser || name === '.' || name === args[0]?.text || this.assign(word, { isExported: true, isConditional }))
         continue;
       if (/^-[a-z]*c$/.test(word.text) && args[0] && index > 0)
