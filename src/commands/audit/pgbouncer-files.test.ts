@@ -66,6 +66,14 @@ it.each<[what: string, Replacement[], expected: string, release?: string]>([
   expect(await listWarnings(await read(replacements, release))).toBe(expected);
 });
 
+it.each([
+  ['shop =', 2],
+  ['[pgbouncer]', 3],
+])('follows a pinned entry before %s in a single file', async (before, line) => {
+  const input = await readWay(WAYS.pooled, [['p.ini', before, 'crm = host=192.0.2.11\n$&']]);
+  expect(await listWarnings(input)).toBe(`pooler-fixed-node? p.ini:${line}`);
+});
+
 it('keeps a copied address in the twin', async () => {
   const { stack } = await read([['p-', '127.0.0.1', '192.0.2.11']]);
   expect(stack.programs?.filter(({ file }) => file?.includes('host=patroni1.twin'))).toHaveLength(3);

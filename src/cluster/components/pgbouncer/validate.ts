@@ -148,6 +148,7 @@ export function isSpoiled(name: string, value: string): boolean {
 function checkText(statement: Statement, all: readonly Statement[]): Found {
   const { name, value } = statement;
   if (!isSpoiled(name, value) || parameterOf(all, name) !== statement) return undefined;
+  if (name.startsWith('auth_') && parameterOf(all, 'auth_type')?.value === 'any') return undefined;
   return {
     kind: name.startsWith('auth_') ? 'login' : 'value',
     fact: `cannot use the value of ${name}${explain(value)}`,

@@ -9,7 +9,17 @@ import { CLOSED_PORT } from '../../../topology/layout.js';
 import { MOVERS, type Program } from '../../../topology/programs/program.js';
 import { addressStandIn } from '../../../topology/programs/stand-ins.js';
 import { isLocal, isWildcard, LOOPBACK, parseHost } from '../../../deployment/addresses.js';
-import { hostAt, hostsWith, isNamedHaproxy, listenerAt, OWN, portAt, serversOf, type Surroundings } from './place.js';
+import {
+  entriesOfLoad,
+  hostAt,
+  hostsWith,
+  isNamedHaproxy,
+  listenerAt,
+  OWN,
+  portAt,
+  serversOf,
+  type Surroundings,
+} from './place.js';
 import type { PgbouncerSource } from './source.js';
 import { placeholderIn } from '../../../deployment/placeholders.js';
 
@@ -76,8 +86,11 @@ function resolveKnown(entry: Database, site: Site): Upstream {
   if (isSocketDirectory(first)) return bySocket(first, entry.port, site);
   const found = entry.hosts.map((host) => (isGarbled(host) ? nobodyAt(host, site) : hostAt(host, site)));
   if (found.every((host) => host === undefined)) return unknownUpstream(entry, site);
+  // Only a file that names its own node by its address can have another address on each node.
+  const isPerHost =
+    site.isBeside && entriesOfLoad(site.source, site).write?.hosts.every((one) => hostAt(one, site) === site.owner);
   const hosts = found.map((host, index) => {
-    const isOwn = host === OWN || (site.isBeside && found.length === 1 && host === site.owner);
+    const isOwn = host === OWN || (isPerHost && found.length === 1 && host === site.owner);
     return isOwn ? own : (host ?? nobodyAt(entry.hosts[index] ?? '', site));
   });
   const standIns = hosts.map(addressStandIn);

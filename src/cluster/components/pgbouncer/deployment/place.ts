@@ -85,6 +85,7 @@ export function entriesOfLoad(
     ({ name }) => !FOR_READS.test(name),
     (one) => (haproxy ? listenerAt(one, around) === haproxy.write : one.port === USUAL_PORTS.haproxy),
     ({ hosts }) => hosts.every((host) => hostAt(host, around) !== undefined),
+    ({ hosts }) => !hosts.some((host) => hostAt(host, around)?.startsWith('patroni')),
     ({ name }) => name !== '*',
   ];
   const [write] = signs.reduce((left, sign) => (left.some(sign) ? left.filter(sign) : left), databases);

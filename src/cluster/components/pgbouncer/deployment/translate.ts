@@ -85,7 +85,7 @@ function printParameter(statement: Statement, context: Context): string[] {
     const [value, fate] = [listens.hosts.join(), listens.fate];
     if (isInForce && value.includes('vip') && context.allowsNonlocalBind !== true)
       note('net.ipv4.ip_nonlocal_bind', {
-        why: 'assumed: 1, as in the twin; without it PgBouncer does not listen on a virtual IP that comes later',
+        why: 'added: the twin sets it; without it PgBouncer does not listen on a virtual IP that comes later',
         ...{ kind: 'added', affects: 'way', name: 'ip_nonlocal_bind' },
         ...(context.allowsNonlocalBind === undefined && { option: '--ssh HOST' }),
       });
