@@ -87,18 +87,13 @@ function take(hop: Hop, ...[call, moment, connect]: Parameters<Listener['take']>
   const port = typeof at === 'number' ? at : findUsualPort(to === VIRTUAL_IP ? all : [proxy], 'write');
   const atPort = binds.filter(({ twinPort }) => twinPort === port);
   const reached = reachedAt(to, atPort);
-  if (!reached[0]) {
-    if (atPort[0]) return [blameAddress(files, atPort[0])];
-    return to === VIRTUAL_IP && binds[0] && port === findUsualPort(all, 'write')
-      ? [blamePort(files, binds[0], port)]
-      : [];
-  }
+  const flaws = to === VIRTUAL_IP ? checkVirtualIp(hop, port) : checkOwnAddress(hop, atPort, call, moment);
+  if (!reached[0]) return flaws;
   const isForWrites = ({ section }: Bind): boolean => section === config.file.write || useOf(section) === 'write';
   const sharing = reached.find((one) => !isForWrites(one));
-  if (sharing && reached.some(isForWrites)) return [sharedPort(sharing)];
+  if (sharing && reached.some(isForWrites)) return [...flaws, sharedPort(sharing)];
   const { section } = reached[0];
   if (sharing && !acceptsLeaderOnly(section.check)) return [{ end: 'for-reads', host: to, program: 'haproxy' }];
-  const flaws = to === VIRTUAL_IP ? checkVirtualIp(hop) : checkOwnAddress(hop, atPort, call, moment);
   const server = listServers(config, section.back).find(
     (one) => one.host === moment.leader.name && one.port !== CLOSED_PORT,
   );
@@ -130,24 +125,31 @@ function reachedAt(to: string, binds: readonly Bind[]): Bind[] {
   return [own, any, to === VIRTUAL_IP ? [] : binds.slice(0, 1)].find((some) => some.length > 0) ?? [];
 }
 
-/** Finds what else is wrong with a proxy that takes writes at the virtual IP. */
-function checkVirtualIp({ files, proxy, all }: Hop): Flaw[] {
-  const port = findUsualPort(all, 'read');
-  const listReads = ({ binds }: Proxy): Bind[] => binds.filter(({ twinPort }) => twinPort === port);
-  const servesReads = (one: Proxy): boolean => reachedAt(VIRTUAL_IP, listReads(one)).length > 0;
-  const [[bind], [first]] = [listReads(proxy), proxy.binds];
-  const flaws: Flaw[] = [];
-  if (first && !servesReads(proxy) && all.some(servesReads))
-    flaws.push({
-      ...(bind ? blameAddress(files, bind) : blamePort(files, first, port)),
-      effect: {
-        title: 'One HAProxy takes no reads at the virtual IP',
-        harm: 'reads fail while its host has the address',
-        severity: 'outage',
-      },
-      mayWork: true,
+/** Checks every proxy whose host can take the virtual IP, whichever has it now. */
+function checkVirtualIp({ files, all }: Hop, writePort: number | undefined): Flaw[] {
+  const holders = all.filter((one) => files.way.movers.some(({ host }) => isSameHost(host, one.host, files.layout)));
+  const ports = { writes: writePort, reads: findUsualPort(holders, 'read') };
+  return Object.entries(ports).flatMap(([use, port]) => {
+    const listBinds = ({ binds }: Proxy): Bind[] => binds.filter(({ twinPort }) => twinPort === port);
+    const deaf = holders.filter((one) => reachedAt(VIRTUAL_IP, listBinds(one)).length === 0);
+    // Readers may have another address.
+    if (deaf.length === holders.length)
+      return deaf
+        .flatMap((one) => listBinds(one).slice(0, Number(use === 'writes')))
+        .map((bind) => blameAddress(files, bind));
+    const names = new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(
+      deaf.map(({ host }) => describeHost(files, host)),
+    );
+    const effect = {
+      title: `Not every HAProxy takes ${use} at the virtual IP`,
+      harm: `${use} fail while ${names} holds the virtual IP`,
+      ...(use === 'reads' && { severity: 'outage' as const }),
+    };
+    return deaf.map((one) => {
+      const [bind] = listBinds(one);
+      return { ...(bind ? blameAddress(files, bind) : blamePort(files, one, port)), effect, mayWork: use === 'reads' };
     });
-  return flaws;
+  });
 }
 
 /** Finds the bind that keeps a caller from the address of the proxy's host. */
@@ -186,11 +188,11 @@ function blameAddress(files: Files, { at, host, port, setting }: Bind): Flaw {
   };
 }
 
-function blamePort(files: Files, { setting }: Bind, port: number | undefined): Flaw {
+function blamePort(files: Files, { binds }: Proxy, port: number | undefined): Flaw {
   return {
     rule: 'virtual-ip',
     fact: `one HAProxy lacks port ${port}, which another has at ${describeAddress(files)}`,
-    setting,
+    setting: binds[0]?.setting,
     remedy: 'give HAProxy the ports that your applications use on each host of the virtual IP, and reload it',
   };
 }
