@@ -5,7 +5,7 @@ import { isLocal, isSameHost, LOOPBACK, parseHost } from './addresses.js';
 import type { Machine, ServiceName } from './machines.js';
 import type { Network } from './network.js';
 import type { Origin, Sourced } from './origin.js';
-import type { Launch } from './source.js';
+import type { Launch, SourceHost } from './source.js';
 
 const MOST_OF_A_KIND = 8;
 
@@ -25,6 +25,7 @@ export class Hosts {
   private readonly reachedAs = new Map<string, string>();
   /** Hosts by what tells their files from those of other hosts: `lb2` of lb2/keepalived.conf. */
   private readonly labelled = new Map<string, string>();
+  private readonly sysctls = new Map<string, SourceHost['sysctls']>();
   private proxies = 0;
 
   constructor(
@@ -133,7 +134,7 @@ export class Hosts {
   }
 
   /** Returns the host that a source knows by this name, and learns its addresses. */
-  reached({ name, addresses = [] }: { name: string; addresses?: readonly string[] }): string {
+  reached({ name, addresses = [], sysctls }: Partial<SourceHost> & { name: string }): string {
     // Other hosts may have some of its addresses too, such as that of Docker's bridge.
     const own = addresses.filter((one) => !this.vipAt(one));
     const host =
@@ -142,8 +143,16 @@ export class Hosts {
       [name, ...own].map((one) => this.network.at(one)[0]?.node ?? this.membersAt(one)[0]).find(Boolean) ??
       this.addProxy();
     this.reachedAs.set(name, host);
+    if (sysctls) this.sysctls.set(host, sysctls);
     for (const one of [name, ...own]) this.learn(host, one);
     return host;
+  }
+
+  /** Whether a program on a host can bind the applications' virtual IP without holding it. Undefined: no source tells. */
+  allowsNonlocalBind(host: string): boolean | undefined {
+    const family = isIP(this.network.standIns.names['vip1'] ?? '') || 4;
+    const value = this.sysctls.get(host)?.get(`net.ipv${family}.ip_nonlocal_bind`);
+    return value === undefined ? undefined : value !== 0;
   }
 
   /** A node's own file, or the one that stands for it. */
@@ -206,16 +215,4 @@ function listLabels(path: string): string[] {
     )
     .filter((label) => !/^(\d*|haproxy|keepalived|pgbouncer|patroni|vip-manager)$/.test(label))
     .reverse();
-}
-
-/** A file and the host that runs it. It is a copy where `owner` is another host. */
-export interface Placed<Source> {
-  source: Source;
-  host: string;
-  owner: string;
-}
-
-/** A copy has its own host where the file has its owner, and the other way round. */
-export function asSeenBy({ host, owner }: Placed<unknown>, named: string): string {
-  return named === owner ? host : named === host ? owner : named;
 }

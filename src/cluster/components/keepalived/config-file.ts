@@ -1,13 +1,13 @@
 import { isIP } from 'node:net';
+import type { SourceLine } from '../../deployment/origin.js';
 import type { Written } from '../vip/virtual-ip.js';
 import { linesOf, statementsOf, type Statement } from './statements.js';
 
 /** What decides which host has an address. Sources: keepalived.conf(5), vrrp_parser.c and vrrp_track.c of 2.3.3. */
 
 /** A value in force. A default has the line of its block. */
-interface Valued<T> {
+interface Valued<T> extends SourceLine {
   value: T;
-  line: number;
 }
 
 const DEFINED_BY = {
@@ -19,10 +19,9 @@ const DEFINED_BY = {
 };
 
 /** Something that an instance, or its sync group, tracks. */
-export interface Track {
+export interface Track extends SourceLine {
   kind: keyof typeof DEFINED_BY;
   name: string;
-  line: number;
   /** keepalived ignores a name that has no block before this line. */
   isDefined: boolean;
   /** With 0, a failure takes the instance out of the election. Otherwise it is added while it passes, or fails. */
@@ -36,9 +35,9 @@ export interface Track {
   rise: Valued<number>;
 }
 
-export interface VrrpInstance {
+export interface VrrpInstance extends SourceLine {
   name: string;
-  line: number;
+  hasInterface: boolean;
   /** Without their prefixes. An excluded one is not in the adverts. */
   addresses: (Written & { isExcluded: boolean })[];
   state: Valued<'MASTER' | 'BACKUP'>;
@@ -61,6 +60,7 @@ export interface VrrpInstance {
   isStrict: Valued<boolean>;
   /** Whether its holder takes packets for the address. Strict mode drops them, unless version 3 has `accept`. */
   accepts: Valued<boolean>;
+  /** keepalived clears it with `state MASTER`, with `nopreempt` and in strict mode. */
   preemptDelayMs: Valued<number>;
   /** As the owner of its address, or in a sync group, it ignores each script and process that has a weight. */
   ignoresWeights: boolean;
@@ -76,7 +76,7 @@ class Block {
   constructor(
     private readonly all: readonly Statement[],
     heads: readonly (Statement | undefined)[],
-    readonly line = heads[0]?.line ?? 1,
+    readonly start: SourceLine = heads[0] ?? { path: '', line: 1 },
   ) {
     this.own = all.filter(({ parent, keyword }) => heads.includes(parent) && !/^[{}]$/.test(keyword));
   }
@@ -93,17 +93,17 @@ class Block {
 
   text(keyword: string | RegExp): Written | undefined {
     const found = this.named(keyword).at(-1);
-    return found && written(found, found.values[0]);
+    return found && locate(found, found.values[0] ?? '');
   }
 
   /** keepalived ignores a value that is no number in its range. */
   number(keyword: string, fallback: number, [least, most]: readonly [number, number], factor = 1): Valued<number> {
     const valid = this.named(keyword).findLast(({ values: [one] }) => Number(one) >= least && Number(one) <= most);
-    return { value: valid ? Number(valid.values[0]) * factor : fallback, line: valid?.line ?? this.line };
+    return locate(valid ?? this.start, valid ? Number(valid.values[0]) * factor : fallback);
   }
 }
 
-function written({ path, line }: Statement, value = ''): Written {
+function locate<T>({ path, line }: SourceLine, value: T): Valued<T> {
   return { value, path, line };
 }
 
@@ -131,14 +131,17 @@ function instanceOf(head: Statement, all: readonly Statement[]): VrrpInstance {
   const password = authType && login.text('auth_pass');
   const [preempt, accept] = [own.named(/^(no)?preempt$/).at(-1), own.named(/^(no_)?accept$/).at(-1)];
   const priority = own.number('priority', master ? 255 : 100, [1, 255]);
+  const preempts = master !== undefined || priority.value === 255 || preempt?.keyword !== 'nopreempt';
   return {
     name,
+    path: head.path,
     line: head.line,
+    hasInterface: own.text('interface') !== undefined,
     addresses: own.below(/^virtual_ipaddress(_excluded)?$/).own.map((one) => ({
-      ...written(one, one.keyword.replace(/\/.*/, '')),
+      ...locate(one, one.keyword.replace(/\/.*/, '')),
       isExcluded: one.parent?.keyword !== 'virtual_ipaddress',
     })),
-    state: { value: master ? 'MASTER' : 'BACKUP', line: (master ?? own.text('state') ?? head).line },
+    state: locate(master ?? own.text('state') ?? head, master ? 'MASTER' : 'BACKUP'),
     priority,
     routerId: own.text('virtual_router_id'),
     advertMs: own.number('advert_int', 1000, [0.01, 255], 1000),
@@ -146,17 +149,16 @@ function instanceOf(head: Statement, all: readonly Statement[]): VrrpInstance {
     authType,
     authPass: password && { ...password, value: password.value.slice(0, 8) },
     source: own.text(/^(uni|m)cast_src_ip$/),
-    peers: own.below('unicast_peer').own.map((one) => written(one, one.keyword)),
+    peers: own.below('unicast_peer').own.map((one) => locate(one, one.keyword)),
     group: own.text('mcast_dst_ip') ?? global.text('vrrp_mcast_group4'),
-    preempts: { value: master !== undefined || preempt?.keyword !== 'nopreempt', line: (preempt ?? head).line },
-    isStrict: { value: isStrict, line: (strict ?? head).line },
-    accepts: {
-      value:
-        priority.value === 255 ||
+    preempts: locate(preempt ?? head, preempts),
+    isStrict: locate(strict ?? head, isStrict),
+    accepts: locate(
+      accept ?? strict ?? head,
+      priority.value === 255 ||
         (accept ? accept.keyword === 'accept' && !(isStrict && version.value === 2) : !isStrict),
-      line: (accept ?? strict ?? head).line,
-    },
-    preemptDelayMs: own.number('preempt_delay', 0, [0, 1000], 1000),
+    ),
+    preemptDelayMs: master || isStrict || !preempts ? locate(head, 0) : own.number('preempt_delay', 0, [0, 1000], 1000),
     ignoresWeights:
       priority.value === 255 ||
       (membersOf(syncGroup, all).length > 1 &&
@@ -173,25 +175,26 @@ function membersOf(group: Statement | undefined, all: readonly Statement[]): str
 }
 
 function trackOf(entry: Statement, all: readonly Statement[]): Track {
-  const { keyword: name, values, line } = entry;
+  const { keyword: name, values, path, line } = entry;
   const kind = entry.parent?.keyword.replace('track_', '') as Track['kind'];
   const head = all
     .slice(0, all.indexOf(entry))
     .find((one) => !one.parent && DEFINED_BY[kind]?.test(one.keyword) && one.values[0] === name);
-  const own = new Block(all, head ? [head] : [], head?.line ?? line);
+  const own = new Block(all, head ? [head] : [], head ?? entry);
   const check = own.text(kind);
   const hasWeight = values[0] === 'weight' && Math.abs(Number(values[1])) <= 254;
   const intervalMs = own.number('interval', kind === 'script' ? 1000 : 0, [0.001, Infinity], 1000);
   return {
     kind,
     name,
+    path,
     line,
     isDefined:
       (values.length === 0 || values[0] === 'weight') &&
       (kind === 'interface' || (check ?? (kind === 'bfd' ? head : undefined)) !== undefined),
-    weight: hasWeight ? { value: Number(values[1]), line } : own.number('weight', Number(kind === 'file'), [-254, 254]),
+    weight: hasWeight ? locate(entry, Number(values[1])) : own.number('weight', Number(kind === 'file'), [-254, 254]),
     isReverse: (values[2] ?? own.named('weight').at(-1)?.values[1]) === 'reverse',
-    check: check && { value: check.value, line: check.line },
+    check,
     intervalMs,
     timeoutMs: own.number('timeout', intervalMs.value, [0.001, Infinity], 1000),
     fall: own.number('fall', 1, [1, Infinity]),

@@ -9,6 +9,8 @@ const KINDS = {
   balancer: /^(virtual_server(_group)?|SSL|lvs_\w+)$/,
   network:
     /^(static_(ipaddress|routes|rules)|virtual_(routes|rules)|net_namespace\w*|namespace_with_ipsets|vrf|use_(vmac\w*|ipvlan)|vmac_\w+|bfd_instance|track_bfd|linkbeat_interfaces|garp_group|interface_up_down_delays|native_ipv6|vrrp_mcast_group6)$/,
+  /** Of keepalived 2.4. */
+  newer: /^auth_hmac$/,
   housekeeping:
     /^(smtp_\w+|notification_email\w*|instance|(enable_)?(dbus|snmp)\w*|enable_traps|reload_\w+|\w+_(dump_file|dir|directory)|init_file|include_check|\w+_(cpu_affinity|rt_priority|no_swap)|\w*process_names?)$/,
 };

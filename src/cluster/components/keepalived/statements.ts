@@ -14,6 +14,9 @@ export interface Statement extends FileLine {
 /** A line that stands for other files: `include`, or a stricter form such as `includem`. */
 export const KEEPALIVED_INCLUDE = /^\s*(?<prefix>(?:@\S+\s+)*)include[rmwba]?\s+"?(?<path>[^\s"#!]+)/;
 
+/** The blocks that others refer to by name. */
+export const NAMED_BLOCK = /^(vrrp_(instance|script|sync_group|track_(process|file))|track_(file|group))$/;
+
 /** The keywords that open a block, by the keyword of the block around them. */
 const BLOCKS = new Map(
   Object.entries({
@@ -23,7 +26,7 @@ const BLOCKS = new Map(
     garp_group: /^interfaces$/,
     vrrp_sync_group: /^(group|track_(interface|script|file|process|bfd))$/,
     vrrp_instance:
-      /^(unicast_peer|track_(interface|script|file|process|bfd)|virtual_(ipaddress(_excluded)?|routes|rules)|authentication)$/,
+      /^(unicast_peer|track_(interface|script|file|process|bfd)|virtual_(ipaddress(_excluded)?|routes|rules)|authentication|auth_hmac)$/,
   }),
 );
 

@@ -1,6 +1,7 @@
 import { isIP } from 'node:net';
 import type { FileLine } from '../../../core/user-text.js';
 import type { EnvEntry } from '../../deployment/env-file.js';
+import type { SourceLine } from '../../deployment/origin.js';
 import { tryPyYaml } from '../patroni/pyyaml.js';
 import { scalarText, sectionOf } from '../patroni/values.js';
 import { isSince } from '../patroni/versions.js';
@@ -102,6 +103,11 @@ export function overrideEntries(inFile: readonly Entry[], overrides: readonly En
 }
 
 export interface VipManagerConfig {
+  entries: readonly Entry[];
+  /** The release that reads them, where that is known. */
+  version: string | undefined;
+  /** The line that stands for a missing setting. */
+  start: SourceLine;
   ip: Written | undefined;
   /** `etcd`, `etcd3`, `consul` or `patroni`; it does not start with another. */
   dcsType: Written;
@@ -111,10 +117,11 @@ export interface VipManagerConfig {
   value: Written | undefined;
   /** Empty: the loopback, at the usual port. With `patroni` and `consul`, it asks only the first. */
   endpoints: Written[];
-  managerType: Written;
   intervalMs: number;
   /** The settings that it lacks, and does not start without. */
   missing: SettingName[];
+  /** A setting that has to be a number, and is none. vip-manager does not start with it. */
+  notNumber: Entry | undefined;
   /** The older names that it has. */
   oldNames: Written[];
 }
@@ -128,7 +135,8 @@ export function readVipManager(file: string | readonly Entry[], version?: string
     const found = read.findLast((one) => settingOf(one.name) === name && one.value !== '');
     return found && { value: found.value, path: found.path, line: found.line };
   };
-  const byDefault = (value: string): Written => ({ value, path: all[0]?.path ?? '', line: 1 });
+  const start = { path: all[0]?.path ?? '', line: all[0]?.line ?? 1 };
+  const byDefault = (value: string): Written => ({ value, ...start });
   const dcsType = setting('dcs-type') ?? byDefault('etcd');
   const asksPatroni = dcsType.value === 'patroni';
   const endpoints = setting('dcs-endpoints');
@@ -137,12 +145,17 @@ export function readVipManager(file: string | readonly Entry[], version?: string
   if (setting('etcd-password')) needed.push('etcd-user');
   if (setting('etcd-cert-file')) needed.push('etcd-key-file', 'etcd-ca-file');
   return {
+    entries: all,
+    version,
+    start,
+    notNumber: read.find(
+      ({ name, value }) => /^(netmask|interval|retry-)/.test(settingOf(name) ?? '') && Number.isNaN(Number(value)),
+    ),
     ip: setting('ip'),
     dcsType,
     key: setting('trigger-key') ?? (asksPatroni ? byDefault('/leader') : undefined),
     value: setting('trigger-value') ?? (asksPatroni ? byDefault('200') : undefined),
     endpoints: endpoints?.value.split(',').map((value) => ({ ...endpoints, value: value.trim() })) ?? [],
-    managerType: setting('manager-type') ?? byDefault('basic'),
     intervalMs: Number(setting('interval')?.value) || 1000,
     missing: needed.filter((name) => !setting(name)),
     oldNames: old.map(({ name, path, line }) => ({ value: name, path, line })),

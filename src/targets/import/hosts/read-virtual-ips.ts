@@ -46,9 +46,10 @@ export async function readVipManagerOf(
   strangers: readonly Patroni[],
 ): Promise<Launch[]> {
   const entries = await readVipManagerEntries(host.remote, program);
-  const { ip, key } = readVipManager(entries);
+  const { ip, key, value: trigger } = readVipManager(entries);
   if (!ip) throw unread(host, program);
   if (strangers.some(({ values }) => key?.value.split('/').includes(scalarText(values['scope'])))) return [];
+  if (!trigger) entries.push({ ...ip, name: 'trigger-value', value: (await ask(host, ['uname', '-n'])).trim() });
   const args = entries.map(({ name, value, path, line }) => ({
     path: `${host.name}:${path}`,
     line,

@@ -6,7 +6,6 @@ import {
   describeHost,
   isDead,
   leads,
-  lineOf,
   needsLeader,
   nodeOn,
   TITLES,
@@ -16,14 +15,15 @@ import {
   type Moment,
   type Mover,
 } from '../../../deployment/hop.js';
-import type { Program } from '../../../topology/programs/program.js';
+import type { SourceLine } from '../../../deployment/origin.js';
 import { hostOfStandIn } from '../../../topology/programs/stand-ins.js';
 import { isSameHost } from '../../../topology/programs/way.js';
-import { findRestUrl, groupHosts } from '../../vip-manager/deployment/endpoints.js';
+import { toSetting } from '../../vip/deployment/context.js';
+import { findRestUrl, groupHosts } from '../../vip/deployment/endpoints.js';
 import { passes } from '../check.js';
 import type { Track } from '../config-file.js';
 import { answerTo } from './probes.js';
-import { deafness, lastingMasters, priorityOf, routersOf, tracksOf, type Candidate, type Router } from './vrrp.js';
+import { deafness, lastingMasters, listRouters, priorityOf, tracksOf, type Candidate, type Router } from './vrrp.js';
 
 const TWO_HOLDERS = {
   title: 'Two hosts take the virtual IP at once',
@@ -31,8 +31,15 @@ const TWO_HOLDERS = {
 };
 
 /** keepalived on each of its hosts. A script that we cannot read is taken to pass exactly on the hosts that work. */
-export function keepalivedMover(files: Files, programs: readonly Program[], listeners: readonly Listener[]): Mover {
-  const routers = routersOf(programs);
+export function keepalivedMover(files: Files, listeners: readonly Listener[]): Mover {
+  const { keepalived } = files.deployment.virtualIp;
+  const routers = listRouters(keepalived);
+  // A value that Ansible or Compose could not tell may decide the election.
+  if (keepalived.some(({ launch, config }) => launch.files[0]?.renderedBy && config.unknown.length > 0))
+    return {
+      remarks: [],
+      elect: (_moment, works) => ({ holders: routers.map(({ host }) => host).filter(works), flaws: [] }),
+    };
   const deaf = routers.flatMap((one) =>
     routers.flatMap((other) => {
       const flaw = one === other ? undefined : blameDeafness(files, one, other);
@@ -71,16 +78,16 @@ export function keepalivedMover(files: Files, programs: readonly Program[], list
   const remarks = [
     ...deaf.map(({ flaw }) => ({ ...flaw, effect: unheard })),
     ...routers.flatMap((router) => blameIgnored(router).map((flaw) => ({ ...flaw, effect }))),
+    ...routers.flatMap((router) => adviseOnUpgrade(files, router)),
   ];
   return { remarks, elect };
 }
 
-function flawAt(router: Router, place: { line: number }, fact: string, remedy: string | Fix): Flaw {
-  const setting = lineOf(router, place);
+function flawAt(place: SourceLine, fact: string, remedy: string | Fix): Flaw {
   return {
     rule: 'virtual-ip',
     fact,
-    setting,
+    setting: toSetting(place),
     remedy: typeof remedy === 'string' ? `${remedy}, and reload keepalived` : remedy,
   };
 }
@@ -106,7 +113,7 @@ function trackScript(files: Files, program: string | undefined, replaced?: Track
     const login = node?.rest?.verifyClient === 'required' ? ' --cert <certificate> --key <key>' : '';
     return `/usr/bin/curl -sf${url.startsWith('https') ? 'k' : ''}${login} ${url}/${files.layout.isStandbyCluster ? 'leader' : 'primary'}`;
   };
-  return groupHosts(files, findScript)
+  return groupHosts(files, files.deployment.virtualIp.keepalived, findScript)
     .map(({ value, where }) =>
       toFix(
         `on ${where}, put a new \`vrrp_script\` with \`script "${value}"\` and \`weight 0\` above the instance, list it in \`track_script\`${replaced ? ` in place of ${replaced.name}` : ''}, and reload keepalived`,
@@ -139,9 +146,11 @@ class Round {
     return tracksOf(router)
       .filter((track) => this.isUp(router, track, this.moment) === false)
       .map((track) => {
+        const { role } = router.checks.get(track.check?.value ?? '') ?? {};
+        if (role?.isReported === false) return { ...blameRole(this.files, track, role.name), restsOn: role.restsOn };
         const fact = `keepalived's check ${track.name} fails on a host that should have the address`;
         const program = needsLeader(this.files.way) ? undefined : this.files.way.atAddress;
-        return flawAt(router, track.check ?? track, fact, trackScript(this.files, program, track));
+        return flawAt(track.check ?? track, fact, trackScript(this.files, program, track));
       });
   }
 
@@ -166,10 +175,10 @@ class Round {
         return failing.length > 0 ? failing : this.blameGap();
       if (best.priority > priority) {
         const fact = 'with `nopreempt`, keepalived does not take the address from a host whose weight has fallen';
-        return [flawAt(best.router, best.router.preempts, fact, removeWeights(noticing))];
+        return [flawAt(best.router.preempts, fact, removeWeights(noticing))];
       }
       const fact = `keepalived's weight is too small: a failed check leaves priority ${priority}, against ${best.priority} on a host that works`;
-      return [flawAt(router, noticing[0]?.weight ?? router, fact, removeWeights(noticing))];
+      return [flawAt(noticing[0]?.weight ?? router, fact, removeWeights(noticing))];
     })();
     const isUnread = tracks.some((track) => this.isUp(router, track, moment) === undefined);
     return flaws.map((flaw) => ({ ...flaw, isScriptable: !flaw.isRefusal, ...(isUnread && { mayWork: true }) }));
@@ -178,7 +187,7 @@ class Round {
   /** Only the hosts can tell that the leader has no keepalived. */
   private blameGap(): Flaw[] {
     const { files, moment } = this;
-    const isThere = files.way.movers.some(({ host }) => leads(files, moment, host));
+    const isThere = files.deployment.virtualIp.controllers.some(({ host }) => leads(files, moment, host));
     if (!files.isFromHosts || isThere || moment.dead) return [];
     const fact = `${moment.leader.label} runs no keepalived`;
     return [
@@ -200,7 +209,7 @@ class Round {
   /** Undefined where the files do not tell. */
   private isUp(router: Router, { kind, check: key, isReverse }: Track, moment: Moment): boolean | undefined {
     if (kind === 'interface') return !isReverse;
-    const check = key && router.checks?.[key.value];
+    const check = key && router.checks.get(key.value)?.check;
     const { files, listeners } = this;
     const answers = new Map(check?.asks.map((one) => [one, answerTo(one, router.host, moment, { files, listeners })]));
     if (!check || [...answers.values()].includes(undefined)) return undefined;
@@ -219,13 +228,30 @@ function blameBlindness(files: Files, router: Router, program: Listener['program
   if (!first)
     return flawAt(
       router,
-      router,
       `keepalived tracks nothing, so ${dead ? `a dead ${dead}` : 'a replica'} keeps the address`,
       remedy,
     );
   const names = formatList(tracks.map(({ name }) => name));
   const fact = `keepalived's check ${names} does not tell ${dead ? `a dead ${dead} from a running one` : 'a replica from the leader'}`;
-  return flawAt(router, first.check ?? first, fact, remedy);
+  return flawAt(first.check ?? first, fact, remedy);
+}
+
+function blameRole(files: Files, track: Track, role: string): Flaw {
+  const other = role === 'master' ? 'Patroni 4 calls `primary`' : 'Patroni calls `master` before release 4';
+  const fact = `keepalived's check ${track.name} looks for the role \`${role}\`, which ${other}`;
+  return flawAt(track.check ?? track, fact, trackScript(files, undefined, track));
+}
+
+function adviseOnUpgrade(files: Files, router: Router): Flaw[] {
+  const effect = {
+    title: "keepalived's check will fail with Patroni 4",
+    harm: 'after that upgrade the check fails on the primary',
+    severity: 'advice',
+  } as const;
+  return tracksOf(router).flatMap((track) => {
+    const { role } = router.checks.get(track.check?.value ?? '') ?? {};
+    return role?.name === 'master' && role.isReported ? { ...blameRole(files, track, role.name), effect } : [];
+  });
 }
 
 function blameIgnored(router: Router): Flaw[] {
@@ -233,13 +259,11 @@ function blameIgnored(router: Router): Flaw[] {
   return ignored.map((track) =>
     track.isDefined
       ? flawAt(
-          router,
           track.weight,
           `keepalived ignores ${track.name}, since it has a weight beside priority 255 or a sync group`,
           removeWeights([track]),
         )
       : flawAt(
-          router,
           track,
           `keepalived ignores ${track.name}, which no block above defines`,
           `put the block of that check above the instance, with the name ${track.name}`,
@@ -249,8 +273,8 @@ function blameIgnored(router: Router): Flaw[] {
 
 function blameStart(files: Files, router: Router): Flaw | undefined {
   const { routerId, isStrict, peers, source } = router;
-  const refusal = (place: { line: number }, fact: string, remedy: string): Flaw => ({
-    ...flawAt(router, place, fact, toFix(`${remedy}, and restart keepalived`)),
+  const refusal = (place: SourceLine, fact: string, remedy: string): Flaw => ({
+    ...flawAt(place, fact, toFix(`${remedy}, and restart keepalived`)),
     isRefusal: true,
   });
   if (!(Number(routerId?.value) >= 1 && Number(routerId?.value) <= 255))
@@ -258,6 +282,12 @@ function blameStart(files: Files, router: Router): Flaw | undefined {
       routerId ?? router,
       'keepalived does not start without a `virtual_router_id` from 1 to 255',
       'give all hosts the same `virtual_router_id`, which no other cluster on the network has',
+    );
+  if (!router.hasInterface && !source)
+    return refusal(
+      router,
+      'keepalived does not start without an `interface`',
+      "set `interface` in the instance to the host's interface in the network of the address",
     );
   if (isStrict.value && peers.length > 0)
     return refusal(isStrict, 'keepalived does not start with `unicast_peer` in strict mode', LEAVE_STRICT_MODE);
@@ -275,7 +305,6 @@ function blameUseless(files: Files, router: Router): Flaw[] {
   if (!router.hasAddress) {
     const fact = `keepalived has another address than ${describeAddress(files)} on ${describeHost(files, router.host)}`;
     const flaw = flawAt(
-      router,
       router.addresses[0] ?? router,
       fact,
       'give all hosts the `virtual_ipaddress` that the applications use',
@@ -285,24 +314,22 @@ function blameUseless(files: Files, router: Router): Flaw[] {
   }
   if (router.accepts.value) return [];
   const fact = `with ${router.isStrict.value ? '`vrrp_strict`' : '`no_accept`'}, keepalived has the firewall drop all packets to the address`;
-  return [flawAt(router, router.accepts, fact, LEAVE_STRICT_MODE)];
+  return [flawAt(router.accepts, fact, LEAVE_STRICT_MODE)];
 }
 
 function blameDeafness(files: Files, receiver: Router, sender: Router): Flaw | undefined {
   const found = deafness(receiver, sender, files.layout);
   if (!found) return undefined;
-  const { setting, router } = found;
+  const { setting, place } = found;
   const flaw =
     setting === 'unicast_peer'
       ? flawAt(
-          router,
-          found,
+          place,
           "keepalived's `unicast_peer` lacks another host with the address",
           'list all other hosts in `unicast_peer` of each host',
         )
       : flawAt(
-          router,
-          found,
+          place,
           `keepalived's \`${setting}\` differs among the hosts, so they ignore each other's adverts`,
           setting === 'vrrp_version'
             ? 'give all hosts the same `version` in the instance'

@@ -1,4 +1,5 @@
 import type { ProgramKind } from '../../../deployment/program-kind.js';
+import { translateVirtualIp } from '../../vip/deployment/translate.js';
 import { isKeepalivedFile } from './detect.js';
 import { collectKeepalived } from './parse.js';
 
@@ -6,5 +7,5 @@ export const KEEPALIVED_KIND: ProgramKind = {
   name: 'keepalived',
   detect: isKeepalivedFile,
   collect: collectKeepalived,
-  translate: ({ virtualIp }) => virtualIp.twin,
+  translate: translateVirtualIp,
 };

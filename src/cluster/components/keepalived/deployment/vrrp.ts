@@ -1,5 +1,7 @@
-import { readKeepalived, type Track, type VrrpInstance } from '../config-file.js';
-import type { Program } from '../../../topology/programs/program.js';
+import type { Track, VrrpInstance } from '../config-file.js';
+import type { Instance } from '../../../deployment/deployment.js';
+import type { SourceLine } from '../../../deployment/origin.js';
+import type { KeepalivedConfig } from './load.js';
 import { addressStandIn, hostOfStandIn } from '../../../topology/programs/stand-ins.js';
 import { isSameHost, type WayKeys } from '../../../topology/programs/way.js';
 import { VIRTUAL_IP } from '../../../deployment/hop.js';
@@ -7,7 +9,8 @@ import { VIRTUAL_IP } from '../../../deployment/hop.js';
 /** VRRP's election as keepalived holds it. Source: vrrp.c of 2.3.3. */
 
 /** One host's instance for the applications' address. */
-export interface Router extends Omit<Program, 'version'>, VrrpInstance {
+export interface Router extends VrrpInstance, Pick<KeepalivedConfig, 'checks'> {
+  host: string;
   hasAddress: boolean;
 }
 
@@ -29,16 +32,19 @@ const SHARED = [
   ['advert_int', 'advertMs'],
 ] as const;
 
-/** Where a script moves the address, no instance names it, and each host's first one counts. */
-export function routersOf(programs: readonly Program[]): Router[] {
-  const hasIt = ({ addresses }: VrrpInstance): boolean =>
-    addresses.some(({ value }) => value === addressStandIn(VIRTUAL_IP));
-  const all = programs.map((program) => ({ program, ...readKeepalived(program.file ?? '') }));
-  const model = all.flatMap(({ instances }) => instances).find(hasIt);
-  return all.flatMap(({ program, instances }) => {
-    const own = instances.find(hasIt) ?? instances.find(({ routerId }) => routerId?.value === model?.routerId?.value);
+/** Whether an instance has the applications' address. */
+export function holdsAddress({ addresses }: VrrpInstance): boolean {
+  return addresses.some(({ value }) => value === addressStandIn(VIRTUAL_IP));
+}
+
+/** Returns each host's instance for the applications' address. If none names it, each host's first one counts. */
+export function listRouters(all: readonly Instance<KeepalivedConfig>[]): Router[] {
+  const model = all.flatMap(({ config }) => config.instances).find(holdsAddress);
+  return all.flatMap(({ host, config: { instances, checks } }) => {
+    const own =
+      instances.find(holdsAddress) ?? instances.find(({ routerId }) => routerId?.value === model?.routerId?.value);
     const instance = own ?? (instances.length === 1 || !model ? instances[0] : undefined);
-    return instance ? [{ ...program, ...instance, hasAddress: !model || hasIt(instance) }] : [];
+    return instance ? [{ ...instance, host: host.value, checks, hasAddress: !model || holdsAddress(instance) }] : [];
   });
 }
 
@@ -56,16 +62,16 @@ export function priorityOf(router: Router, isUp: (track: Track) => boolean): num
   return router.priority.value === OWNER ? OWNER : Math.min(OWNER - 1, Math.max(1, sum));
 }
 
-/** The setting by which the adverts of `sender` do not count for `receiver`, with the router and line to blame. */
+/** The setting by which the adverts of `sender` do not count for `receiver`, with the line to blame. */
 export function deafness(
   receiver: Router,
   sender: Router,
   layout: WayKeys['layout'],
-): { setting: string; router: Router; line: number } | undefined {
+): { setting: string; place: SourceLine } | undefined {
   const router = receiver.host > sender.host ? receiver : sender;
   // Version 3 takes the interval from the adverts.
   for (const [setting, key] of SHARED.filter(([, one]) => one !== 'advertMs' || sender.version.value === 2))
-    if (receiver[key]?.value !== sender[key]?.value) return { setting, router, line: (router[key] ?? router).line };
+    if (receiver[key]?.value !== sender[key]?.value) return { setting, place: router[key] ?? router };
   const peers = sender.peers.map(({ value }) => hostOfStandIn(value) ?? 'nobody');
   const isUnicast = peers.length > 0;
   // Without unicast_src_ip, an unknown address may be a second one of the receiver.
@@ -74,7 +80,7 @@ export function deafness(
   );
   if (isUnicast === receiver.peers.length > 0 && (!isUnicast || isListed)) return undefined;
   const blamed = isUnicast && receiver.peers.length === 0 ? receiver : sender;
-  return { setting: 'unicast_peer', router: blamed, line: (blamed.peers[0] ?? blamed).line };
+  return { setting: 'unicast_peer', place: blamed.peers[0] ?? blamed };
 }
 
 /**

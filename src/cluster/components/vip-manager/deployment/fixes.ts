@@ -4,8 +4,8 @@ import { type Files, hasRestTls } from '../../../deployment/files.js';
 import type { Fix } from '../../../deployment/fix.js';
 import { NOT_OVERRULED } from '../../../deployment/hop.js';
 import { isSince } from '../../patroni/versions.js';
-import { readVipManager, settingOf, STRICT_RELEASE, type VipManagerConfig } from '../config-file.js';
-import { findRestUrl, groupHosts } from './endpoints.js';
+import { settingOf, STRICT_RELEASE, type VipManagerConfig } from '../config-file.js';
+import { findRestUrl, groupHosts } from '../../vip/deployment/endpoints.js';
 
 export const PATRONI_RELEASE = '2.8';
 /** Since this release, the `etcd-*-file` settings also apply to Patroni's REST API. */
@@ -20,13 +20,14 @@ export function renameSettings({ oldNames }: VipManagerConfig): Edit {
  * Has each vip-manager ask its own Patroni. Before 5.0 it keeps the address while Patroni does not answer, so a stopped
  * leader would share it with its successor. Source: checker/patroni_leader_checker.go.
  */
-export function followPatroni(files: Files, manager: VipManagerConfig & { version?: string | undefined }): Fix {
+export function followPatroni(files: Files, manager: VipManagerConfig): Fix {
   const hasTls = files.nodes.some(hasRestTls);
   const { version, dcsType } = manager;
   const least = dcsType.value !== 'patroni' ? STRICT_RELEASE : hasTls ? REST_TLS_RELEASE : PATRONI_RELEASE;
   const isOld = !isSince(version ?? PATRONI_RELEASE, least);
-  const renames = files.way.movers
-    .map(({ file = '' }) => readVipManager(file))
+  const { vipManager } = files.deployment.virtualIp;
+  const renames = vipManager
+    .map(({ config }) => config)
     .filter(({ oldNames }) => oldNames[0])
     .map(renameSettings);
   const values = {
@@ -44,7 +45,7 @@ export function followPatroni(files: Files, manager: VipManagerConfig & { versio
       ...new Map(renames.map((edit) => [edit.value, edit])).values(),
       ...(isOld ? [byHand(`install vip-manager ${STRICT_RELEASE} or later`)] : []),
       setByHand(values, 'for each vip-manager'),
-      ...groupHosts(files, (node) => findRestUrl(files, node)).map(({ value, where }) =>
+      ...groupHosts(files, vipManager, (node) => findRestUrl(files, node)).map(({ value, where }) =>
         setByHand({ 'dcs-endpoints': value }, `on ${where}`),
       ),
       byHand('then restart vip-manager, on the leader last'),

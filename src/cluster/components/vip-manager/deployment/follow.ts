@@ -7,7 +7,6 @@ import {
   describeHost,
   isDead,
   leads,
-  lineOf,
   toFix,
   VIRTUAL_IP,
   type Flaw,
@@ -15,7 +14,7 @@ import {
   type Mover,
 } from '../../../deployment/hop.js';
 import { CLOSED_PORT } from '../../../topology/layout.js';
-import type { Program } from '../../../topology/programs/program.js';
+import type { SourceLine } from '../../../deployment/origin.js';
 import { addressStandIn, hostOfStandIn } from '../../../topology/programs/stand-ins.js';
 import { isSameHost } from '../../../topology/programs/way.js';
 import { passedBy } from '../../haproxy/health-check.js';
@@ -24,12 +23,13 @@ import { usedDcsSection, valueAt } from '../../patroni/node-config.js';
 import { scalarText } from '../../patroni/values.js';
 import { isSince } from '../../patroni/versions.js';
 import { USUAL_PORTS } from '../../usual-ports.js';
-import { readVipManager, STRICT_RELEASE, TWIN_LEADER_KEY, type VipManagerConfig } from '../config-file.js';
+import { toSetting } from '../../vip/deployment/context.js';
+import { settingOf, STRICT_RELEASE, TWIN_LEADER_KEY, type VipManagerConfig } from '../config-file.js';
 import { followPatroni, PATRONI_RELEASE, renameSettings } from './fixes.js';
 
 /** Sources: checker/ and vipconfig/config.go of vip-manager 1.0.2 to 5.0.0. */
 
-type Manager = Program & VipManagerConfig;
+type Manager = VipManagerConfig & { host: string };
 
 /** Whether it takes the address, and the line to blame if it is wrong in that. */
 type Stance = { holds: boolean; flaw?: Flaw | undefined };
@@ -43,8 +43,8 @@ function hasEtcdClient({ dcsType }: VipManagerConfig): boolean {
 }
 
 /** vip-manager on each of its nodes. What the files leave open is taken to be right. */
-export function vipManagerMover(files: Files, programs: readonly Program[]): Mover {
-  const managers = programs.map((one) => ({ ...one, ...readVipManager(one.file ?? '', one.version) }));
+export function vipManagerMover(files: Files): Mover {
+  const managers = files.deployment.virtualIp.vipManager.map(({ host, config }) => ({ ...config, host: host.value }));
   const elect: Mover['elect'] = (moment, works) => {
     const alive = managers.filter(({ host }) => !isDead(files, moment, host));
     const stances = alive.map((manager) => ({ host: manager.host, ...stanceOf(files, manager, moment) }));
@@ -65,15 +65,15 @@ export function vipManagerMover(files: Files, programs: readonly Program[]): Mov
 }
 
 /** Whether the leader loses the address while the DCS is away. For an unknown release, the import lists an assumption. */
-export function needsDcs({ file = '', version }: Program): boolean {
+export function needsDcs(config: VipManagerConfig): boolean {
+  const { version } = config;
   if (version === undefined) return false;
-  const config = readVipManager(file, version);
   if (isSince(version, STRICT_RELEASE)) return config.dcsType.value !== 'patroni';
   return hasEtcdClient(config) && !isSince(version, API_3_RELEASE);
 }
 
-function flawAt(manager: Manager, place: { line: number } | undefined, fact: string, remedy: Flaw['remedy']): Flaw {
-  const setting = lineOf(manager, place ?? { line: 1 });
+function flawAt(manager: Manager, place: SourceLine | undefined, fact: string, remedy: Flaw['remedy']): Flaw {
+  const setting = toSetting(place ?? manager.start);
   return {
     rule: 'virtual-ip',
     fact: `vip-manager ${fact}`,
@@ -115,7 +115,17 @@ function askDcs(files: Files, manager: Manager, moment: Moment): Stance {
 }
 
 function blameStart(files: Files, manager: Manager): Flaw | undefined {
-  const { missing, oldNames, dcsType, version } = manager;
+  const { missing, oldNames, dcsType, version, notNumber } = manager;
+  if (notNumber) {
+    const { name } = notNumber;
+    const unit = settingOf(name) === 'netmask' ? 'bits' : settingOf(name) === 'retry-num' ? 'attempts' : 'milliseconds';
+    return flawAt(
+      manager,
+      notNumber,
+      `does not start, since \`${name}\` is not a number`,
+      `write \`${name}\` as a plain number of ${unit}`,
+    );
+  }
   if (missing.length > 0) {
     const names = formatList(missing.map((name) => `\`${name}\``));
     const isRenamed = oldNames.length > 0 && version !== undefined && isSince(version, STRICT_RELEASE);
@@ -145,7 +155,13 @@ function blameStart(files: Files, manager: Manager): Flaw | undefined {
 function askPatroni(files: Files, manager: Manager, moment: Moment): Stance {
   const { key, value, endpoints, host } = manager;
   const [asked = { host, port: USUAL_PORTS.rest, tls: false }] = endpointsOf(manager);
-  const path = key?.value ?? '';
+  const url = (endpoints[0]?.value ?? 'http://localhost/') + (key?.value ?? '');
+  const path = /^https?:\/\/[\w.]+(?::\d+)?\/*(\/.*)/.exec(url)?.[1];
+  if (path === undefined) {
+    const [place, lacking] = url.includes('://') ? [key, 'a slash between them'] : [endpoints[0], '`http://`'];
+    const fact = `joins its endpoint and its key to a URL, which lacks ${lacking}`;
+    return { holds: false, flaw: flawAt(manager, place, fact, followPatroni(files, manager)) };
+  }
   const probe = { kind: 'http', ...asked, port: asked.port ?? CLOSED_PORT, path } as const;
   const answer = answerTo(probe, host, moment, { files, listeners: [] });
   if (answer === undefined) return { holds: leads(files, moment, host) };

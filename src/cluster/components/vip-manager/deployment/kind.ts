@@ -6,5 +6,6 @@ export const VIP_MANAGER_KIND: ProgramKind = {
   name: 'vip-manager',
   detect: isVipManagerFile,
   collect: collectVipManagers,
+  // `translateVirtualIp` prints it together with keepalived.
   translate: () => ({}),
 };

@@ -1,65 +1,189 @@
+import type { Instance } from '../../../deployment/deployment.js';
+import { openDeployedFiles } from '../../../deployment/file-system.js';
 import type { StackSource } from '../../../deployment/from-stack.js';
+import { VIRTUAL_IP } from '../../../deployment/hop.js';
+import type { Hosts } from '../../../deployment/hosts.js';
 import type { Loading } from '../../../deployment/load.js';
-import type { TwinPart } from '../../../deployment/program-kind.js';
-import { Findings } from '../../../deployment/section.js';
-import { parseKeepalived } from '../../keepalived/deployment/parse.js';
-import { parseVipManager } from '../../vip-manager/deployment/parse.js';
-import { findLaunches, type Launch, type Source } from '../../../deployment/source.js';
+import type { Findings } from '../../../deployment/section.js';
+import { findLaunches, type Source, type SourceFile } from '../../../deployment/source.js';
+import type { MOVERS, Program } from '../../../topology/programs/program.js';
+import { addressStandIn } from '../../../topology/programs/stand-ins.js';
+import { keepalivedIps } from '../../keepalived/config-file.js';
+import { readStackKeepalived, resolveKeepalived, type KeepalivedConfig } from '../../keepalived/deployment/load.js';
+import { parseKeepalived, type ParsedKeepalived } from '../../keepalived/deployment/parse.js';
+import { holdsAddress } from '../../keepalived/deployment/vrrp.js';
+import { noteCallbacks } from '../../patroni/deployment/callbacks.js';
+import { readDynamicConfig } from '../../patroni/dynamic-config.js';
 import { PATRONI_IN } from '../../patroni/versions.js';
 import { portsOfPooler } from '../../pgbouncer/deployment/source.js';
-import type { VipSources } from './sources.js';
-import { takePrograms } from './take-programs.js';
+import { vipManagerIps, type VipManagerConfig } from '../../vip-manager/config-file.js';
+import { readStackVipManager, resolveVipManagers } from '../../vip-manager/deployment/load.js';
+import { parseVipManager, type ParsedVipManager } from '../../vip-manager/deployment/parse.js';
+import { chooseRelease } from '../../vip-manager/deployment/releases.js';
+import { note, type VipContext } from './context.js';
+import { numberAddresses } from './number-addresses.js';
 
-export type ParsedVirtualIp = VipSources & { texts?: { text: string }[] };
-
-export interface VirtualIpDeployment {
-  /** OLD PATH */
-  twin: TwinPart;
+export interface ParsedVirtualIp {
+  keepalived: ParsedKeepalived[];
+  vipManager: ParsedVipManager[];
+  /** All IP addresses that they move. */
+  addresses: string[];
+  /** The texts that may have placeholders. */
+  texts: { text: string }[];
 }
 
-export async function parseVirtualIpLaunches(source: Source, _findings: Findings): Promise<ParsedVirtualIp> {
-  const keepalived = await Promise.all(findLaunches(source, 'keepalived').map(parseKeepalived));
-  const vipManager = await Promise.all(findLaunches(source, 'vip-manager').map(parseVipManager));
-  const locate = <T extends { launch: Launch }>(one: T) => ({
-    ...one,
-    path: one.launch.files[0]?.path ?? '',
-    onHost: one.launch.host,
-  });
+/** A keepalived or a vip-manager on one host. */
+export interface VipController {
+  program: (typeof MOVERS)[number];
+  host: string;
+  isCopy: boolean;
+  /** It can hold the applications' address. */
+  hasAddress: boolean;
+  /** Whether a program on its host can bind that address without holding it. Undefined: no source tells. */
+  allowsNonlocalBind: boolean | undefined;
+}
+
+export interface VirtualIpDeployment {
+  keepalived: Instance<KeepalivedConfig>[];
+  vipManager: Instance<VipManagerConfig>[];
+  /** Those that a twin can run. The program that moves the applications' address comes first. */
+  controllers: VipController[];
+  /** Gives the twin its stand-ins. A stack file has them already. */
+  hosts?: Hosts;
+}
+
+export async function parseVirtualIpLaunches(source: Source, findings: Findings): Promise<ParsedVirtualIp> {
+  const routers = await Promise.all(findLaunches(source, 'keepalived').map(parseKeepalived));
+  const managers = await Promise.all(findLaunches(source, 'vip-manager').map(parseVipManager));
+  const keepalived = routers.filter(({ instances }) => instances.length > 0);
+  const vipManager = managers.filter(({ isUnread }) => !isUnread);
+  const read = new Set([...keepalived, ...vipManager]);
+  for (const { launch } of [...routers, ...managers].filter((one) => !read.has(one))) {
+    const path = launch.files[0]?.path ?? launch.host?.name ?? '';
+    note(
+      findings,
+      { path, line: 1 },
+      {
+        was: launch.program,
+        why: 'left out: the file with its address was not found',
+        kind: 'unread',
+        option: '--ssh HOST',
+      },
+    );
+  }
   return {
-    keepalived: keepalived.filter(({ instances }) => instances.length > 0).map(locate),
-    vipManager: vipManager.filter(({ isUnread }) => !isUnread).map(locate),
-    texts: [...keepalived.flatMap(({ lines }) => lines), ...vipManager.flatMap(({ launch }) => launch.files)],
+    keepalived,
+    vipManager,
+    addresses: [
+      ...keepalived.flatMap(({ statements }) => keepalivedIps(statements)),
+      ...vipManager.flatMap(({ entries }) => vipManagerIps(entries)),
+    ],
+    texts: [...routers.flatMap(({ lines }) => lines), ...managers.flatMap(({ launch }) => launch.files)],
   };
 }
 
-export function resolveVirtualIp({
+type Loaded = Omit<Loading, 'virtualIp' | 'haproxy' | 'pgbouncer'>;
+
+export function resolveVirtualIp(loading: Loaded): VirtualIpDeployment {
+  const {
+    parsed: { virtualIp: parsed },
+    nodes,
+    patroni,
+    hosts,
+    findings,
+  } = loading;
+  const context = createContext(loading);
+  numberAddresses(parsed, context);
+  const keepalived = resolveKeepalived(parsed.keepalived, context);
+  const hasFailsafe = readDynamicConfig(patroni.dynamic?.values ?? {}).failsafe_mode;
+  const facts = { stated: nodes.releases['vip-manager'], suite: nodes.packages.suite, hasFailsafe };
+  const release = parsed.vipManager[0] && chooseRelease(parsed.vipManager[0], facts, context);
+  const vipManager = resolveVipManagers(parsed.vipManager, release?.version, context);
+  const hasPath = context.proxy !== undefined || parsed.keepalived.length + parsed.vipManager.length > 0;
+  if (patroni.dynamic) noteCallbacks(patroni.dynamic, hasPath, context);
+  if (!hasPath && context.poolerPort === undefined)
+    findings.assume(
+      'way of clients',
+      "libpq's list of all nodes; --haproxy, --keepalived or --vip-manager FILE has yours",
+      { kind: 'premise' },
+    );
+  return {
+    keepalived,
+    vipManager,
+    hosts,
+    controllers: listControllers(keepalived, release?.isRunnable ? vipManager : [], hosts),
+  };
+}
+
+function createContext({
+  source,
   parsed,
   nodes: { releases, packages },
-  servers,
+  servers: { binds },
   etcd,
   patroni,
   hosts,
   findings,
-}: Omit<Loading, 'virtualIp' | 'haproxy' | 'pgbouncer'>): VirtualIpDeployment {
-  if (!patroni.dynamic) return { twin: {} };
-  const twin = takePrograms(
-    parsed.virtualIp,
-    {
-      hosts,
-      binds: servers.binds,
-      dcsPrograms: [...(etcd.twin.programs ?? [])],
-      tls: [...patroni.tls],
-      patroniVersion: releases.patroni ?? PATRONI_IN[packages.versions?.patroni ?? packages.suite],
-      haproxy: parsed.haproxy.haproxy && { source: parsed.haproxy.haproxy },
-      pooler: parsed.pgbouncer.map(portsOfPooler)[0],
-      dynamic: patroni.dynamic,
-      release: { stated: releases['vip-manager'], suite: packages.suite },
-    },
+}: Loaded): VipContext {
+  const assumed = PATRONI_IN[packages.versions?.patroni ?? packages.suite];
+  return {
+    hosts,
     findings,
-  );
-  return { twin };
+    isComplete: source.isComplete,
+    proxy: parsed.haproxy.haproxy && { binds, servers: parsed.haproxy.haproxy.write.servers },
+    proxyPorts: new Map(binds.map(({ port, twinPort, use }) => [port, use ? twinPort : (binds[0]?.twinPort ?? port)])),
+    dcsPrograms: etcd.twin.programs ?? [],
+    tls: [...patroni.tls],
+    poolerPort: parsed.pgbouncer.map(portsOfPooler)[0]?.port,
+    patroniRelease: {
+      value: releases.patroni ?? assumed,
+      origin: releases.patroni
+        ? { kind: 'stated' }
+        : { kind: 'assumption', subject: 'the release of Patroni', assumed, option: '--running patroni=VERSION' },
+    },
+  };
 }
 
-export function readStackVirtualIp({ stack }: StackSource): VirtualIpDeployment {
-  return { twin: stack };
+function listControllers(
+  keepalived: readonly Instance<KeepalivedConfig>[],
+  vipManager: readonly Instance<VipManagerConfig>[],
+  hosts?: Hosts,
+): VipController[] {
+  const describe = (
+    program: VipController['program'],
+    { host, isCopy }: Instance<unknown>,
+    hasAddress: boolean,
+  ): VipController => ({
+    program,
+    host: host.value,
+    isCopy,
+    hasAddress,
+    allowsNonlocalBind: hosts?.allowsNonlocalBind(host.value),
+  });
+  const routers = keepalived.map((one) => describe('keepalived', one, one.config.instances.some(holdsAddress)));
+  const managers = vipManager.map((one) =>
+    describe('vip-manager', one, !!one.config.ip?.value.startsWith(addressStandIn(VIRTUAL_IP))),
+  );
+  const isManaged = [...routers, ...managers].find(({ hasAddress }) => hasAddress)?.program === 'vip-manager';
+  return isManaged ? [...managers, ...routers] : [...routers, ...managers];
+}
+
+export function readStackVirtualIp({ stack, releases, locate }: StackSource): VirtualIpDeployment {
+  const read = <Config>(
+    program: VipController['program'],
+    parse: (one: Program, file: SourceFile) => Config,
+  ): Instance<Config>[] =>
+    (stack.programs ?? []).flatMap((one, index) => {
+      if (one.program !== program) return [];
+      const { path = '', line = 0 } = locate(['programs', String(index), 'file']) ?? {};
+      const text = one.file ?? '';
+      const file = { path, text, origins: text.split('\n').map((_text, row) => ({ path, line: line + row + 1 })) };
+      const launch = { program, files: [file], env: [], fileSystem: openDeployedFiles([]) };
+      return { host: { value: one.host, origin: { kind: 'stated' } }, launch, isCopy: false, config: parse(one, file) };
+    });
+  const keepalived = read('keepalived', readStackKeepalived);
+  const vipManager = read('vip-manager', ({ version }, file) =>
+    readStackVipManager(file, releases?.['vip-manager'] ?? version),
+  );
+  return { keepalived, vipManager, controllers: listControllers(keepalived, vipManager) };
 }

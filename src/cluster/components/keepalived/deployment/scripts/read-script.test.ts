@@ -13,6 +13,7 @@ const contextOf = (path: string, text: string) => ({
   files: new Map([[path, text]]),
   member: 'db1',
   primaryRole: 'primary',
+  user: 'root',
 });
 const inFile = (text: string, path = '/etc/check.sh') => readCheck([path], contextOf(path, `#!/bin/bash\n${text}\n`));
 const inline = (command: string) =>
@@ -83,7 +84,8 @@ it.each([
 });
 
 it('tells a script that only reports from one that acts', () => {
-  const reports = (text: string): boolean => onlyReports(['/n'], contextOf('/n', `case $3 in MASTER) ${text};; esac`));
+  const reports = (text: string): boolean =>
+    onlyReports(['/n'], contextOf('/n', `case $3 in MASTER) ${text};; esac`).files);
   expect([reports('echo "$(date) $2" | mail -s x root'), reports('hcloud floating-ip assign')]).toEqual([true, false]);
 });
 

@@ -82,12 +82,18 @@ function exitCodeOf(argv: readonly string[], shell: Shell): number {
 }
 
 /** Whether a command for changes of state only logs or sends mail, in each state. */
-export function onlyReports(argv: readonly string[], context: ScriptContext): boolean {
+export function onlyReports(argv: readonly string[], files: ScriptContext['files']): boolean {
   const ask = (): never => {
     throw new Unreadable();
   };
   const run = (state: string): unknown =>
-    new Shell({ ...context, ask }).call([...argv, 'INSTANCE', 'name', state, '1']);
+    new Shell({ files, ask, member: 'member', primaryRole: '', user: 'root' }).call([
+      ...argv,
+      'INSTANCE',
+      'name',
+      state,
+      '1',
+    ]);
   return orUnknown(() => ['MASTER', 'BACKUP', 'FAULT', 'STOP'].map(run)) !== undefined;
 }
 

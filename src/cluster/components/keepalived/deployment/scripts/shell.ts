@@ -29,7 +29,10 @@ class Exit extends Error {
   }
 }
 
-export type World = Pick<Asker, 'ask' | 'member' | 'primaryRole'> & { files: ReadonlyMap<string, string> };
+export type World = Pick<Asker, 'ask' | 'member' | 'primaryRole'> & {
+  files: ReadonlyMap<string, string>;
+  user: string;
+};
 
 export class Shell implements Asker {
   readonly ask: Asker['ask'];

@@ -1,8 +1,12 @@
-import type { Track } from '../../keepalived/config-file.js';
+import type { Track } from '../config-file.js';
 import type { Way } from '../../../topology/programs/way.js';
 import type { Setting } from '../../../deployment/edit.js';
-import { lineOf, needsLeader } from '../../../deployment/hop.js';
-import { routersOf, tracksOf, type Router } from '../../keepalived/deployment/vrrp.js';
+import { needsLeader } from '../../../deployment/hop.js';
+import { holdsAddress, listRouters, tracksOf, type Router } from './vrrp.js';
+import type { Instance } from '../../../deployment/deployment.js';
+import type { SettingOverrides } from '../../settings.js';
+import { toSetting } from '../../vip/deployment/context.js';
+import type { KeepalivedConfig } from './load.js';
 
 /** How long keepalived takes to move the virtual IP, by its slowest host. */
 export interface AddressTimes {
@@ -15,8 +19,11 @@ export interface AddressTimes {
 }
 
 /** Undefined without keepalived. vip-manager follows the key, which comes before the promotion. */
-export function addressTimesOf(way: Way): AddressTimes | undefined {
-  const all = routersOf(way.movers).map(timesOf);
+export function predictAddressTimes(
+  keepalived: readonly Instance<KeepalivedConfig>[],
+  way: Way,
+): AddressTimes | undefined {
+  const all = listRouters(keepalived).map(timesOf);
   const [slowest] = all.toSorted((a, b) => Math.max(b.followMs, b.leaveMs) - Math.max(a.followMs, a.leaveMs));
   if (!slowest) return undefined;
   const most = (key: 'followMs' | 'leaveMs'): number => Math.max(...all.map((one) => one[key]));
@@ -32,15 +39,29 @@ function timesOf(router: Router): AddressTimes {
   const silenceMs = (3 + (256 - priority.value) / 256) * advertMs.value;
   // A host whose weight has fallen goes on as the master, until another one preempts.
   const delayMs = tracks.some(({ weight }) => weight.value !== 0) ? preemptDelayMs.value : 0;
-  const lengthOf = ({ intervalMs, rise, fall }: Track): number => intervalMs.value * Math.max(rise.value, fall.value);
   const parts = [
     { ...advertMs, value: silenceMs },
     { ...preemptDelayMs, value: delayMs },
-    ...tracks.map((track) => ({ ...track.intervalMs, value: lengthOf(track) })),
+    ...tracks.map((track) => ({ ...track.intervalMs, value: measureTrack(track) })),
   ];
   return {
     followMs: checksMs('rise') + delayMs + silenceMs,
     leaveMs: checksMs('fall') + delayMs + silenceMs,
-    cause: lineOf(router, parts.toSorted((a, b) => b.value - a.value)[0] ?? router),
+    cause: toSetting(parts.toSorted((a, b) => b.value - a.value)[0] ?? router),
+  };
+}
+
+/** Returns how long a track takes to change its result, in ms. */
+function measureTrack({ intervalMs, rise, fall }: Track): number {
+  return intervalMs.value * Math.max(rise.value, fall.value);
+}
+
+/** Returns the stack's settings, from which the bounds of an outage come. They have whole seconds. */
+export function deriveSettings([first]: readonly Instance<KeepalivedConfig>[]): SettingOverrides {
+  const instance = first?.config.instances.find(holdsAddress) ?? first?.config.instances[0];
+  if (!instance) return {};
+  return {
+    keepalivedAdvertInt: Math.ceil(instance.advertMs.value / 1000),
+    keepalivedCheckInterval: Math.ceil(Math.max(1000, ...instance.tracks.map(measureTrack)) / 1000),
   };
 }

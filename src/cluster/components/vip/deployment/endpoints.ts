@@ -1,3 +1,4 @@
+import type { Instance } from '../../../deployment/deployment.js';
 import { formatHost, formatList } from '../../../deployment/describe.js';
 import { covers, listenPortOf, type FileNode, type Files, hasRestTls } from '../../../deployment/files.js';
 import { describeHost, nodeOn } from '../../../deployment/hop.js';
@@ -17,9 +18,10 @@ export function findRestUrl(files: Files, node: FileNode | undefined): string {
 /** Groups the hosts of the virtual IP by the value that each needs. `where` is "each host" or "db1 and db2". */
 export function groupHosts(
   files: Files,
+  instances: readonly Instance<unknown>[],
   findValue: (node: FileNode | undefined) => string,
 ): { value: string; where: string }[] {
-  const all = files.way.movers.map(({ host }) => ({ host, value: findValue(nodeOn(files, host)) }));
+  const all = instances.map(({ host: { value: host } }) => ({ host, value: findValue(nodeOn(files, host)) }));
   return [...new Set(all.map(({ value }) => value))].map((value) => {
     const hosts = all.filter((one) => one.value === value).map(({ host }) => describeHost(files, host));
     return { value, where: hosts.length === all.length ? 'each host' : formatList(hosts) };

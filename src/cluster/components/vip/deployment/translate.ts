@@ -1,0 +1,22 @@
+import type { Deployment } from '../../../deployment/deployment.js';
+import type { TwinPart } from '../../../deployment/program-kind.js';
+import type { Findings } from '../../../deployment/section.js';
+import { noteDifferences } from '../../keepalived/deployment/differences.js';
+import { deriveSettings } from '../../keepalived/deployment/timing.js';
+import { translateKeepalived } from '../../keepalived/deployment/translate.js';
+import { translateVipManager } from '../../vip-manager/deployment/translate.js';
+
+/** Returns the twin's keepalived and vip-manager together, since the first of them decides the route of the load. */
+export function translateVirtualIp({ virtualIp }: Deployment, findings: Findings): TwinPart {
+  const { keepalived, vipManager, controllers, hosts } = virtualIp;
+  if (!hosts || !controllers[0]) return {};
+  noteDifferences(keepalived, hosts, findings);
+  const routers = keepalived.map((one) => translateKeepalived(one, hosts));
+  const managers = (controllers.length > routers.length ? vipManager : []).map((one) =>
+    translateVipManager(one, hosts, findings),
+  );
+  if (controllers[0].program === 'keepalived')
+    return { programs: [...routers, ...managers], settings: deriveSettings(keepalived) };
+  const vipManagerInterval = Math.max(1, Math.ceil(vipManager[0]?.config.intervalMs ?? 1));
+  return { programs: [...managers, ...routers], settings: { vipManagerInterval } };
+}
