@@ -12,7 +12,6 @@ import { keepalivedIps } from '../../keepalived/config-file.js';
 import { readStackKeepalived, resolveKeepalived, type KeepalivedConfig } from '../../keepalived/deployment/load.js';
 import { parseKeepalived, type ParsedKeepalived } from '../../keepalived/deployment/parse.js';
 import { holdsAddress } from '../../keepalived/deployment/vrrp.js';
-import { noteCallbacks } from '../../patroni/deployment/callbacks.js';
 import { readDynamicConfig } from '../../patroni/dynamic-config.js';
 import { PATRONI_IN } from '../../patroni/versions.js';
 import { portsOfPooler } from '../../pgbouncer/deployment/source.js';
@@ -100,7 +99,6 @@ export function resolveVirtualIp(loading: Loaded): VirtualIpDeployment {
   const release = parsed.vipManager[0] && chooseRelease(parsed.vipManager[0], facts, context);
   const vipManager = resolveVipManagers(parsed.vipManager, release?.version, context);
   const hasPath = context.proxy !== undefined || parsed.keepalived.length + parsed.vipManager.length > 0;
-  if (patroni.dynamic) noteCallbacks(patroni.dynamic, hasPath, context);
   if (!hasPath && context.poolerPort === undefined)
     findings.assume(
       'way of clients',

@@ -1,13 +1,12 @@
-import { valueAt } from '../../../patroni/node-config.js';
 import { sectionOf } from '../../../patroni/values.js';
-import { Unreadable } from './syntax.js';
+import { ensure, Unreadable } from './syntax.js';
 
 /** What the shell's tools make of a text. Each knows only its usual options, and throws Unreadable for others. */
 
-export interface Result {
-  code: number;
-  output: string;
-}
+export type Result = { code: number; output: string };
+
+/** Stands for output that is not known, such as a date. A script that decides by it is unreadable. */
+export const OPAQUE = '\ufffd';
 
 export function printed(lines: readonly string[], code = 0): Result {
   return { code, output: lines.map((line) => `${line}\n`).join('') };
@@ -34,8 +33,8 @@ export function parseOptions(args: readonly string[], known: string): Options {
     const tail = word.slice((long === undefined ? 1 : 3) + (name?.length ?? 0));
     if (name === undefined) operands.push(word);
     else if (names.includes(`${name}=`)) found.set(name, tail || (rest.shift() ?? ''));
-    else if (!names.includes(name)) throw new Unreadable();
     else {
+      ensure(names.includes(name));
       found.set(name, '');
       if (tail !== '') rest.unshift(`-${tail}`);
     }
@@ -54,15 +53,12 @@ function literal(text: string): string {
 
 /** A pattern with many repetitions could take very long. */
 function toRegExp(source: string, flags = ''): RegExp {
-  if (/\)[*+{]|\[:|\\[<>K]/.test(source) || (source.match(/(?<!\\)[*+{]/g) ?? []).length > 3) throw new Unreadable();
-  try {
-    return new RegExp(source, flags);
-  } catch {
-    throw new Unreadable();
-  }
+  if (/\)[*+{]|\[:|\\[<>Kd]/.test(source) || (source.match(/(?<!\\)[*+{]/g) ?? []).length > 3) throw new Unreadable();
+  return new RegExp(source, flags);
 }
 
 export function matchesGlob(text: string, pattern: string): boolean {
+  ensure(!(text + pattern).includes(OPAQUE) && !pattern.includes('['));
   return toRegExp(`^${literal(pattern).replaceAll('\\*', '.*').replaceAll('\\?', '.')}$`, 's').test(text);
 }
 
@@ -82,11 +78,12 @@ function grep(args: readonly string[], input: string): Result {
 /** `.role` or `.role == "primary"`. */
 function jq(args: readonly string[], input: string): Result {
   const { operands, has } = parseOptions(args, 'r raw-output e exit-status');
-  const [, path, wanted] = /^\.([\w.]+)(?: *== *"(\w+)")?$/.exec(operands.join(' ').trim()) ?? [];
+  const [, path, wanted] = /^\.(role|(?:replication_)?state)(?: *== *"(\w+)")?$/.exec(operands.join(' ').trim()) ?? [];
   if (path === undefined || !/^(\{.*\})?$/.test(input.trim())) throw new Unreadable();
   // Releases differ in their exit code for no input.
-  if (input.trim() === '') return passIf(!has('e', 'exit-status'), 4);
-  const found = valueAt(sectionOf(JSON.parse(input)), path.split('.')) ?? null;
+  ensure(input.trim() !== '' || !has('e', 'exit-status'));
+  if (input.trim() === '') return passIf(true);
+  const found = sectionOf(JSON.parse(input))[path] ?? null;
   const value = wanted === undefined ? found : found === wanted;
   const text = typeof value === 'string' && has('r', 'raw-output') ? value : JSON.stringify(value);
   return printed([text], Number(has('e', 'exit-status') && (value === null || value === false)));
@@ -124,8 +121,6 @@ function only(pattern: RegExp, filter: (lines: string[]) => string[]): (typeof F
   };
 }
 
-const ONE_LINE = /^-(n ?)?1$/;
-
 export const FILTERS: Record<string, (args: readonly string[], input: string) => Result> = {
   grep,
   egrep: (args, input) => grep(['-E', ...args], input),
@@ -134,39 +129,36 @@ export const FILTERS: Record<string, (args: readonly string[], input: string) =>
   cut,
   tr,
   wc: only(/^-l$/, (lines) => [String(lines.length)]),
-  head: only(ONE_LINE, (lines) => lines.slice(0, 1)),
-  tail: only(ONE_LINE, (lines) => lines.slice(-1)),
+  head: only(/^-(n ?)?1$/, (lines) => lines.slice(0, 1)),
+  tail: only(/^-(n ?)?1$/, (lines) => lines.slice(-1)),
   xargs: only(/^$/, (lines) => [lines.join(' ').trim()]),
 };
 
-const COMPARISONS = new Map<string, (difference: number) => boolean>([
-  ['-eq', (by) => by === 0],
-  ['-ne', (by) => by !== 0],
-  ['-gt', (by) => by > 0],
-  ['-ge', (by) => by >= 0],
-  ['-lt', (by) => by < 0],
-  ['-le', (by) => by <= 0],
-]);
+/** The signs of the difference with which each comparison holds. */
+const SIGNS = new Map(Object.entries({ '-eq': '=', '-ne': '<>', '-gt': '>', '-ge': '>=', '-lt': '<', '-le': '<=' }));
 
 /** The exit code of `test`, or of `[[`, which has patterns and takes an empty word for 0. */
 export function test(words: readonly string[], isExtended: boolean): number {
   for (const joint of [/^(\|\||-o)$/, /^(&&|-a)$/]) {
     const at = words.findIndex((word) => joint.test(word));
     if (at < 0) continue;
-    const left = test(words.slice(0, at), isExtended);
-    return (left === 0) === joint.test('-o') || left === 2 ? left : test(words.slice(at + 1), isExtended);
+    const codes = [words.slice(0, at), words.slice(at + 1)].map((some) =>
+      some.length > 1 ? test(some, isExtended) : 2,
+    );
+    ensure(!codes.includes(2) && words[at]?.startsWith('-') !== isExtended);
+    return joint.test('-o') ? Math.min(...codes) : Math.max(...codes);
   }
   const [a = '', operator = '', b = ''] = words;
-  if (a === '!') return [1, 0, 2][test(words.slice(1), isExtended)] ?? 2;
+  if (a === '!' && words.length > 1 && !/^[!=]?=$/.test(operator))
+    return [1, 0, 2][test(words.slice(1), isExtended)] ?? 2;
   if (words.length < 2) return Number(a === '');
   if (words.length === 2 && /^-[nz]$/.test(a)) return Number((operator === '') === (a === '-n'));
   // An unquoted variable was empty.
-  if (words.length === 2 && (COMPARISONS.has(a) || /^[!=]?=$/.test(a))) return 2;
+  if (words.length === 2 && (SIGNS.has(a) || /^[!=]?=$/.test(a))) return 2;
   if (words.length !== 3) throw new Unreadable();
   if (/^[!=]?=$/.test(operator)) return Number((isExtended ? matchesGlob(a, b) : a === b) === (operator === '!='));
-  if (operator === '=~') return Number(!toRegExp(b).test(a));
-  const compare = COMPARISONS.get(operator);
-  if (!compare) throw new Unreadable();
-  if (!isExtended && ![a, b].every((one) => /^\s*-?\d+\s*$/.test(one))) return 2;
-  return Number(!compare((Number(a) || 0) - (Number(b) || 0)));
+  if (operator === '=~' && isExtended) return Number(!toRegExp(b).test(a));
+  const areNumbers = [a, b].every((one) => (isExtended ? /^(0*|[1-9]\d*)$/ : /^ *-?\d+ *$/).test(one));
+  ensure(SIGNS.has(operator) && (areNumbers || !isExtended));
+  return areNumbers ? Number(!SIGNS.get(operator)?.includes('<=>'.charAt(Math.sign(Number(a) - Number(b)) + 1))) : 2;
 }

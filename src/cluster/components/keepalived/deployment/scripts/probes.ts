@@ -1,17 +1,25 @@
 import { posix } from 'node:path';
 import { PROCESSES, URL_PATH, type Answer, type Probe } from '../../check.js';
 import { USUAL_PORTS } from '../../../usual-ports.js';
-import { parseOptions, passIf, printed, type Result } from './filters.js';
-import { Unreadable } from './syntax.js';
+import { OPAQUE, parseOptions, passIf, printed, type Result } from './filters.js';
+import { ensure, Unreadable } from './syntax.js';
 
 /** The commands that ask a program something, and what each prints for an answer. Hosts and ports are the user's. */
 
-export interface Asker {
+export interface World {
   ask: (probe: Probe) => Answer;
   /** The name of its host's member. */
   member: string;
   /** What the user's Patroni calls a primary: `master` before 4.0. */
   primaryRole: string;
+  user: string;
+  files: ReadonlyMap<string, string>;
+  /** How many processes a running program has. */
+  processes: number;
+}
+
+export interface Asker {
+  world: World;
   /** Of the script's file, which `pgrep` finds too. */
   path: string;
   /** From `timeout`, around the command. */
@@ -19,10 +27,8 @@ export interface Asker {
   variables: Map<string, string>;
 }
 
-const OWN_HOST = 'localhost';
-
 function within({ timeoutS }: Asker, written?: string): { timeoutS?: number } {
-  const least = Math.min(timeoutS ?? Infinity, Number(written) || Infinity);
+  const least = Math.min(timeoutS || Infinity, Number(written) || Infinity);
   return least > 0 && least <= 3600 ? { timeoutS: least } : {};
 }
 
@@ -30,23 +36,20 @@ function askOverHttp(asker: Asker, urls: readonly string[], timeout?: string): {
   const [, scheme = 'http', host, port, path = '/'] =
     /^(?:(https?):\/\/)?(?:[^/]*@)?(\[[^\]]*\]|[^:/]+):(\d+)(\/.*)?$/.exec(urls.join(' ')) ?? [];
   // These have other bodies than a member's state.
-  if (host === undefined || !URL_PATH.test(path) || /^\/(cluster|config|history|metrics)/.test(path))
-    throw new Unreadable();
+  ensure(host !== undefined && URL_PATH.test(path) && !/^\/(cluster|config|history|metrics)/.test(path));
   const tls = scheme === 'https' ? { tls: true } : {};
-  const answer = asker.ask({ kind: 'http', host, port: Number(port), path, ...tls, ...within(asker, timeout) });
+  const answer = asker.world.ask({ kind: 'http', host, port: Number(port), path, ...tls, ...within(asker, timeout) });
   const [status = '', role] = answer.split('-');
-  return { status: { ok: '200', error: '503' }[status] ?? '000', body: role ? bodyOf(role, asker) : '' };
+  return { status: { ok: '200', error: '503' }[status] ?? '000', body: role ? formatBody(role, asker.world) : '' };
 }
 
 /** As Patroni's `get_postgresql_status` gives it. */
-function bodyOf(role: string, { member, primaryRole }: Asker): string {
-  const running = '"state": "running", "postmaster_start_time": "", "role"';
+function formatBody(role: string, { member, primaryRole }: World): string {
   const state = {
-    primary: `${running}: "${primaryRole}", "xlog": {"location": 1}, "replication": [{"state": "streaming"}]`,
-    replica: `${running}: "replica", "xlog": {"received_location": 1, "replayed_location": 1, "paused": false}, "replication_state": "streaming"`,
+    primary: `"running", "postmaster_start_time": "", "role": "${primaryRole}", "replication": [{"state": "streaming"}]`,
+    replica: '"running", "postmaster_start_time": "", "role": "replica", "replication_state": "streaming"',
   }[role];
-  const own = `"dcs_last_seen": 1, "patroni": {"version": "", "scope": "", "name": ${JSON.stringify(member)}}`;
-  return `{${state ? `${state}, "server_version": 1, "timeline": 1` : '"state": "stopped", "role": "replica"'}, ${own}}`;
+  return `{"state": ${state ?? '"stopped", "role": "replica"'}, "patroni": {"scope": "${OPAQUE}", "name": "${member}"}}`;
 }
 
 function curl(args: readonly string[], asker: Asker): Result {
@@ -59,7 +62,7 @@ function curl(args: readonly string[], asker: Asker): Result {
   if (!/^(GET|OPTIONS)$/.test(method)) throw new Unreadable();
   const { status, body } = askOverHttp(asker, operands, get('m', 'max-time'));
   const code = status === '000' ? 7 : status !== '200' && has('f', 'fail') ? 22 : 0;
-  const head = `HTTP/1.0 ${status} ${status === '200' ? 'OK' : 'Service Unavailable'}\n`;
+  const head = `HTTP/1.0 ${status} ${status === '200' ? 'OK' : 'Service Unavailable'}\r\n`;
   const shown = (has('I', 'head', 'i', 'include') ? head : '') + (has('I', 'head') || method !== 'GET' ? '' : body);
   const written = (get('w', 'write-out') ?? '').replaceAll(/%\{(http|response)_code\}/g, status);
   if (written.includes('%{')) throw new Unreadable();
@@ -78,7 +81,7 @@ function wget(args: readonly string[], asker: Asker): Result {
 
 export function connects(asker: Asker, host = '', port = '', timeout?: string): boolean {
   if (!/^\d+$/.test(port)) throw new Unreadable();
-  return asker.ask({ kind: 'tcp', host, port: Number(port), ...within(asker, timeout) }) === 'yes';
+  return asker.world.ask({ kind: 'tcp', host, port: Number(port), ...within(asker, timeout) }) === 'yes';
 }
 
 function nc(args: readonly string[], asker: Asker): Result {
@@ -92,17 +95,16 @@ const LOGIN = 'h= host= p= port= U= username= d= dbname= q quiet';
 /** A socket's folder stands for the host's own address, since `listen` does not matter for it. */
 function serverOf(get: (...names: string[]) => string | undefined, { variables }: Asker): [string, number] {
   const host = get('h', 'host') ?? variables.get('PGHOST') ?? '/';
-  return [
-    host.startsWith('/') ? '' : host,
-    Number(get('p', 'port') ?? variables.get('PGPORT') ?? USUAL_PORTS.postgres),
-  ];
+  const port = get('p', 'port') ?? variables.get('PGPORT') ?? USUAL_PORTS.postgres;
+  return [host.startsWith('/') ? '' : host, Number(port)];
 }
 
 function pgIsReady(args: readonly string[], asker: Asker): Result {
   const { operands, get } = parseOptions(args, `${LOGIN} t= timeout=`);
   if (operands.length > 0) throw new Unreadable();
   const [host, port] = serverOf(get, asker);
-  const isReady = asker.ask({ kind: 'ready', host, port, ...within(asker, get('t', 'timeout') ?? '3') }) === 'yes';
+  const isReady =
+    asker.world.ask({ kind: 'ready', host, port, ...within(asker, get('t', 'timeout') ?? '3') }) === 'yes';
   return printed(args.includes('-q') ? [] : [isReady ? 'accepting connections' : 'no response'], isReady ? 0 : 2);
 }
 
@@ -112,7 +114,7 @@ function psql(args: readonly string[], asker: Asker): Result {
   const query = /^select (not )?pg_is_in_recovery\(\) ?;?$/i.exec(get('c', 'command')?.trim() ?? '');
   const isOwn = /^(|localhost|127\.0\.0\.1)$/.test(host) && port === USUAL_PORTS.postgres;
   if (!query || !isOwn || operands.some((one) => !/^\w+$/.test(one))) throw new Unreadable();
-  const role = asker.ask({ kind: 'recovery', ...within(asker) });
+  const role = asker.world.ask({ kind: 'recovery', ...within(asker) });
   if (role === 'none') return passIf(false, 2);
   const value = `${has('A', 'no-align') ? '' : ' '}${(role === 'replica') === !query[1] ? 't' : 'f'}`;
   return printed(has('t', 'tuples-only') ? [value] : [query[1] ? '?column?' : 'pg_is_in_recovery', value, '(1 row)']);
@@ -122,17 +124,14 @@ function patronictl(args: readonly string[], asker: Asker): Result {
   const { operands, get } = parseOptions(args, 'c= config-file= k insecure f= format=');
   const format = get('f', 'format') ?? 'pretty';
   if (operands[0] !== 'list' || !/^(pretty|tsv)$/.test(format)) throw new Unreadable();
-  const role = asker.ask({ kind: 'leader', ...within(asker) });
+  const role = asker.world.ask({ kind: 'leader', ...within(asker) });
   if (role === 'none') return passIf(false);
-  const rows = [asker.member, 'another'].map((name, index) => {
-    const cells = [
-      name,
-      name,
-      ...((role === 'primary') === (index === 0) ? ['Leader', 'running'] : ['Replica', 'streaming']),
-    ];
-    return format === 'tsv' ? ['scope', ...cells, '1'].join('\t') : `| ${cells.join(' | ')} | 1 |`;
+  const rows = [asker.world.member, OPAQUE].map((name, index) => {
+    const state = (role === 'primary') === (index === 0) ? ['Leader', 'running'] : ['Replica', 'streaming'];
+    const cells = [name, OPAQUE, ...state, OPAQUE];
+    return format === 'tsv' ? [OPAQUE, ...cells].join('\t') : `| ${cells.join(' | ')} |`;
   });
-  return printed(rows);
+  return printed([OPAQUE, ...rows]);
 }
 
 /** A process's id stands for its program, so that `kill -0` knows which one it asks for. */
@@ -148,18 +147,19 @@ export function pidOf(text: string): string {
   return String(FIRST_PID + PROCESSES.indexOf(programIn(text.replace('postmaster', 'postgres'), false)));
 }
 
-function listProcess(asker: Asker, names: readonly string[]): Result {
+function listProcess({ world }: Asker, names: readonly string[]): Result {
   const name = programIn(posix.basename(names.join(' ')).replace(/\.service$/, ''), true);
-  return asker.ask({ kind: 'process', name }) === 'yes' ? printed([pidOf(name)]) : passIf(false);
+  const count = world.ask({ kind: 'process', name }) === 'yes' ? world.processes : 0;
+  return printed(Array<string>(count).fill(pidOf(name)), Number(count === 0));
 }
 
 function pgrep(args: readonly string[], asker: Asker): Result {
-  const { operands, has } = parseOptions(args, 'x exact f full c o n u=');
+  const { operands, has } = parseOptions(args, 'x exact f full c o n');
   // The kernel names a process after the first 15 characters of its script.
   const own = has('f', 'full') ? asker.path : posix.basename(asker.path).slice(0, 15);
   const findsItself = !has('x', 'exact') && own.includes(operands.join(' '));
   const { code, output } = findsItself ? printed(['1']) : listProcess(asker, operands);
-  return has('c') ? printed([String(1 - code)], code) : { code, output };
+  return has('c') ? printed([String((1 - code) * asker.world.processes)], code) : { code, output };
 }
 
 /** Signal 0 only asks whether the process is there. */
@@ -179,16 +179,24 @@ function systemctl(args: readonly string[], asker: Asker): Result {
   const [verb, ...units] = operands;
   if (verb !== 'is-active' && verb !== 'status') throw new Unreadable();
   const isActive = listProcess(asker, units).code === 0;
-  const [active, inactive] = verb === 'status' ? ['Active: active (running)', 'Active: inactive (dead)'] : [];
-  const text = isActive ? (active ?? 'active') : (inactive ?? 'inactive');
+  const state = isActive ? 'active' : 'inactive';
+  const text = verb === 'status' ? `Active: ${state} (${isActive ? 'running' : 'dead'})` : state;
   return printed(has('q', 'quiet') ? [] : [text], isActive ? 0 : 3);
 }
 
 function ps(args: readonly string[], asker: Asker): Result {
   const { has, get } = parseOptions(args, 'C= no-header no-headers no-heading');
-  const { code } = listProcess(asker, [get('C') ?? '']);
-  const header = has('no-header', 'no-headers', 'no-heading') ? [] : ['PID TTY TIME CMD'];
-  return printed([...header, ...(code === 0 ? [`1 ? 00:00:00 ${get('C')}`] : [])], code);
+  const { code, output } = listProcess(asker, [get('C') ?? '']);
+  const header = has('no-header', 'no-headers', 'no-heading') ? '' : 'PID TTY TIME CMD\n';
+  return { code, output: header + output.replaceAll('\n', ` ? 00:00:00 ${get('C')}\n`) };
+}
+
+/** Without -x, it finds a Python script only in some releases. */
+function pidof(args: readonly string[], asker: Asker): Result {
+  const { operands, has } = parseOptions(args, 's x q');
+  ensure(has('x') || !operands.join().includes('patroni'));
+  const { code, output } = listProcess(asker, operands);
+  return { code, output: has('q') ? '' : output.replaceAll(/\n(?=.)/g, ' ') };
 }
 
 export const PROBES: Record<string, (args: readonly string[], asker: Asker) => Result> = {
@@ -203,9 +211,9 @@ export const PROBES: Record<string, (args: readonly string[], asker: Asker) => R
   kill,
   systemctl,
   ps,
-  pidof: (args, asker) => listProcess(asker, parseOptions(args, 's x q').operands),
+  pidof,
   killall: (args, asker) => passIf(listProcess(asker, withoutSignal(args)).code === 0),
-  pkill: (args, asker) =>
-    passIf(pgrep([...args.filter((one) => one === '-x'), ...withoutSignal(args)], asker).code === 0),
-  hostname: (args, { member }) => printed([args.some((one) => /^-i$/i.test(one)) ? OWN_HOST : member]),
+  pkill: (args, asker) => passIf(!pgrep([...args.filter((one) => one === '-x'), ...withoutSignal(args)], asker).code),
+  hostname: ([flag = '-s'], { world }) =>
+    printed([/^-i$/i.test(flag) ? '0.0.0.0' : flag === '-s' ? world.member : OPAQUE]),
 };

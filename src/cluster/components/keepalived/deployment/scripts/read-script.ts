@@ -1,12 +1,13 @@
 import { posix } from 'node:path';
 import { ANSWERS, type Answer, type Check, type Probe } from '../../check.js';
 import type { Statement } from '../../statements.js';
-import { isKnownCommand, Shell, type World } from './shell.js';
-import { Unreadable } from './syntax.js';
+import type { World } from './probes.js';
+import { isKnownCommand, Shell } from './shell.js';
+import { ensure, Unreadable } from './syntax.js';
 
 /** Turns a command of a keepalived.conf into data, by working out its exit code for each answer that it can get. */
 
-export type ScriptContext = Omit<World, 'ask'>;
+export type ScriptContext = Omit<World, 'ask' | 'processes'>;
 
 /** The keywords whose first value is a command. */
 export const RUNS_COMMAND =
@@ -49,7 +50,9 @@ export function readCheck(argv: readonly string[], context: ScriptContext): Chec
       if (index < 0 && asks.push(probe) > MOST_QUESTIONS) throw new Unreadable();
       return answers[index] ?? ANSWERS[probe.kind][0];
     };
-    return exitCodeOf(argv, new Shell({ ...context, ask })) === 0;
+    const [one, many] = [1, 3].map((processes) => findExitCode(argv, new Shell({ ...context, ask, processes })) === 0);
+    ensure(one === many);
+    return one === true;
   };
   return orUnknown(() => {
     // One answer can lead to a further question.
@@ -65,20 +68,13 @@ export function readCheck(argv: readonly string[], context: ScriptContext): Chec
   });
 }
 
-function exitCodeOf(argv: readonly string[], shell: Shell): number {
-  const [first = ''] = argv;
-  if (first.startsWith('<')) return shell.call(['sh', '-c', argv.join(' ')]).code;
+function findExitCode(argv: readonly string[], shell: Shell): number {
   if (!lacksShell(argv)) return shell.call(argv).code;
-  const name = posix.basename(first);
+  const [name, end] = [posix.basename(argv[0] ?? ''), argv.findIndex((word) => OPERATOR.test(word))];
   if (/^(curl|wget|pgrep|killall|pg_isready)$/.test(name)) return 1;
   // These are content if one of their arguments is found.
-  if (!/^(pidof|systemctl)$/.test(name)) throw new Unreadable();
-  return shell.call(
-    argv.slice(
-      0,
-      argv.findIndex((word) => OPERATOR.test(word)),
-    ),
-  ).code;
+  ensure(/^(pidof|systemctl)$/.test(name));
+  return shell.call(argv.slice(0, end)).code;
 }
 
 /** Whether a command for changes of state only logs or sends mail, in each state. */
@@ -86,14 +82,8 @@ export function onlyReports(argv: readonly string[], files: ScriptContext['files
   const ask = (): never => {
     throw new Unreadable();
   };
-  const run = (state: string): unknown =>
-    new Shell({ files, ask, member: 'member', primaryRole: '', user: 'root' }).call([
-      ...argv,
-      'INSTANCE',
-      'name',
-      state,
-      '1',
-    ]);
+  const world = { files, ask, member: 'member', primaryRole: '', user: 'root', processes: 1 };
+  const run = (state: string): unknown => new Shell(world).call([...argv, 'INSTANCE', 'name', state, '1']);
   return orUnknown(() => ['MASTER', 'BACKUP', 'FAULT', 'STOP'].map(run)) !== undefined;
 }
 
@@ -101,7 +91,7 @@ function orUnknown<T>(read: () => T): T | undefined {
   try {
     return read();
   } catch (error) {
-    // `jq` may get a text that is no JSON.
+    // `jq` may get a text that is no JSON, and `grep` a pattern that JavaScript lacks.
     if (error instanceof Unreadable || error instanceof SyntaxError) return undefined;
     throw error;
   }

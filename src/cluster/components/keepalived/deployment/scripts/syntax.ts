@@ -3,19 +3,20 @@
 /** A script has something whose effect is not known. */
 export class Unreadable extends Error {}
 
+export function ensure(isSure: unknown): asserts isSure {
+  if (!isSure) throw new Unreadable();
+}
+
 type Part = { isQuoted: boolean } & ({ text: string } | { variable: string; fallback: string } | { output: Command });
 export type Word = Part[];
 
-interface Redirection {
-  operator: string;
-  target: Word;
-}
+type Redirection = { operator: string; target: Word };
 
 export type Command =
-  | { kind: 'simple'; words: Word[]; redirections: Redirection[] }
-  | { kind: 'list' | 'pipe'; commands: Command[] }
+  | { kind: 'simple'; words: Word[]; redirections: Redirection[]; body?: Command | undefined }
+  | { kind: 'list' | 'pipe' | 'subshell'; commands: Command[] }
   | { kind: '&&' | '||'; left: Command; right: Command }
-  | { kind: 'not' | 'subshell'; body: Command }
+  | { kind: 'not'; body: Command }
   | { kind: 'if'; condition: Command; body: Command; otherwise: Command | undefined }
   | { kind: 'case'; word: Word; arms: { patterns: Word[]; body: Command }[] }
   | { kind: 'function'; name: string; body: Command };
@@ -24,8 +25,8 @@ const DEEPEST = 30;
 const END_OF_LIST = /$|\)|;;|(?:then|elif|else|fi|esac|\})(?![^\s;&|)])/y;
 
 /** @throws Unreadable */
-export function parseShell(text: string): Command {
-  const parser = new Parser(text);
+export function parseShell(text: string, isBash: boolean): Command {
+  const parser = new Parser(text, isBash);
   const list = parser.list();
   parser.expect(/$/y);
   return list;
@@ -35,7 +36,10 @@ class Parser {
   private offset = 0;
   private depth = 0;
 
-  constructor(private readonly text: string) {}
+  constructor(
+    private readonly text: string,
+    private readonly isBash: boolean,
+  ) {}
 
   list(): Command {
     if ((this.depth += 1) > DEEPEST) throw new Unreadable();
@@ -45,6 +49,7 @@ class Parser {
       if (!this.sees(END_OF_LIST)) this.expect(/[;\n]/y);
     }
     this.depth -= 1;
+    ensure(commands.length > 0 || this.sees(/$|;;|esac/y));
     return { kind: 'list', commands };
   }
 
@@ -61,7 +66,9 @@ class Parser {
 
   private token(pattern: RegExp): RegExpExecArray | null {
     this.take(/(?:[ \t]|\\\n)*(?:#.*)?/y);
-    return this.take(pattern);
+    const found = this.take(pattern);
+    ensure(this.isBash || !/^(function\s|\[\[|&>|\d?<<<)/.test(found?.[0] ?? ''));
+    return found;
   }
 
   private sees(pattern: RegExp): boolean {
@@ -88,7 +95,7 @@ class Parser {
     const isNegated = this.token(/!\s/y) !== null;
     const commands = [this.command()];
     while (this.token(/\|(?!\|)\s*/y)) commands.push(this.command());
-    const body: Command = { kind: 'pipe', commands };
+    const body: Command = { kind: commands.length > 1 ? 'pipe' : 'list', commands };
     return isNegated ? { kind: 'not', body } : body;
   }
 
@@ -99,16 +106,15 @@ class Parser {
     const compound = this.compound();
     const [words, redirections]: [Word[], Redirection[]] = [[], []];
     for (;;) {
-      const operator = this.token(/\d?(?:<<<|<>|>>|[<>]&?)|&>>?/y)?.[0];
+      const operator = this.token(/\d?(?:<<<|<>|>>|[<>](?:&(?=\d))?)|&>>?/y)?.[0];
       const word = operator !== undefined || !compound ? this.word() : [];
-      if (word.length === 0 && operator !== undefined) throw new Unreadable();
+      ensure(word.length > 0 || operator === undefined);
       if (word.length === 0) break;
       if (operator === undefined) words.push(word);
       else redirections.push({ operator, target: word });
     }
-    if (compound) return compound;
-    if (words.length + redirections.length === 0) throw new Unreadable();
-    return { kind: 'simple', words, redirections };
+    ensure(compound ?? words.length + redirections.length > 0);
+    return { kind: 'simple', words, redirections, body: compound };
   }
 
   private compound(): Command | undefined {
@@ -118,7 +124,7 @@ class Parser {
     if (opening === undefined) return undefined;
     const body = this.list();
     this.expect(opening === '(' ? /\)/y : /\}/y);
-    return opening === '(' ? { kind: 'subshell', body } : body;
+    return opening === '(' ? { kind: 'subshell', commands: [body] } : body;
   }
 
   private branches(): Command {
@@ -136,8 +142,8 @@ class Parser {
     this.expect(/\s*in\s/y);
     const arms = [];
     while (!this.skipLines().token(/esac/y)) {
-      const patterns = [this.word()];
-      while (this.token(/\|/y)) patterns.push(this.word());
+      const patterns = [this.pattern()];
+      while (this.token(/\|/y)) patterns.push(this.pattern());
       this.expect(/\)/y);
       arms.push({ patterns, body: this.list() });
       this.token(/;;/y);
@@ -150,11 +156,18 @@ class Parser {
     const words: Word[] = [[{ text: '[[', isQuoted: true }]];
     while (!this.token(/\]\]/y)) {
       const operator = this.token(/&&|\|\|/y)?.[0];
-      const word = operator === undefined ? this.word() : [{ text: operator, isQuoted: true }];
+      const word = operator === undefined ? this.pattern() : [{ text: operator, isQuoted: true }];
       if (word.length === 0) throw new Unreadable();
       words.push(word.map((part) => ({ ...part, isQuoted: true })));
     }
     return words;
+  }
+
+  /** Quotes take the meaning from a pattern's signs, which the matching does not know. */
+  private pattern(): Word {
+    const word = this.word();
+    ensure(!word.some((part) => part.isQuoted && 'text' in part && /[*?.+|^$()[]/.test(part.text)));
+    return word;
   }
 
   private word(): Word {
@@ -178,10 +191,10 @@ class Parser {
   }
 
   private expansion(isQuoted: boolean): Part {
-    const named = this.take(/\$(?:([A-Za-z_]\w*|[\d?*@])|\{(\w+)(?::?-([^}$`"']*))?\})/y);
+    const named = this.take(/\$(?:([A-Za-z_]\w*|[\d?*@])|\{(\w+)(?::-([^}$`"']*))?\})/y);
     if (named) return { variable: named[1] ?? named[2] ?? '', fallback: named[3] ?? '', isQuoted };
-    const old = this.take(/`([^`]*)`/y);
-    if (old) return { output: parseShell(old[1] ?? ''), isQuoted };
+    const old = this.take(/`([^`\\]*)`/y);
+    if (old) return { output: parseShell(old[1] ?? '', this.isBash), isQuoted };
     if (this.take(/\$(?=["\s]|$)/y)) return { text: '$', isQuoted };
     if (!this.take(/\$\((?!\()/y)) throw new Unreadable();
     const output = this.list();
