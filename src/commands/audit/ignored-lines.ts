@@ -15,7 +15,8 @@ export function ignoredLines({ drills, standard }: Plan, endings: Endings): Find
     return (ending && 'runs' in ending ? ending.runs : []).flatMap(({ run, result }) => {
       const observations = result.ignoredLines?.map(({ text, ...where }): Observation => {
         const reading = occurred('failed-check', true, 'is ignored', withUsersNames(text, standard.configuration));
-        return { ...reading, ...where, isHarm: true, drill: name, when: 'The cluster starts', run };
+        const when = `${where.setting?.split('.')[1] ?? 'A program'} ignores a line`;
+        return { ...reading, ...where, isHarm: true, drill: name, when, run };
       });
       return observations ? [observations] : [];
     });

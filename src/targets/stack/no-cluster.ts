@@ -55,7 +55,10 @@ export async function awaitNoCluster(
     const members = seen();
     const statuses = members.map(({ status }) => status);
     const primaries = members.flatMap(({ node, status }) => (status && isLeader(status) ? [node.name] : []));
-    const refused = await refusals.look(primaries.length > 0).catch(() => []);
+    const refused = await refusals.look(primaries.length > 0).catch((error: unknown) => {
+      if (error instanceof EnvironmentError && error.code === 'IMAGE_INCOMPLETE') throw error;
+      return [];
+    });
     if (refused.length > 0) return noClusterOf(primaries, refused, refusals);
     const unready = members.filter(
       ({ node, status }) => !status || !(isLeader(status) || isStreaming(node.name, status, ...statuses)),

@@ -66,3 +66,7 @@ it('tells the programs of one container apart', () => {
   expect(linesOf('vip-manager', false, lines)).toEqual([]);
   expect(linesOf('etcd', true, ['b'])).toEqual(['b']);
 });
+
+it.each(['./run: 3: exec: vip-manager: not found', 'exited with code 127'])('blames our image for %j', (line) => {
+  expect(() => refusalOf(logOf('vip-manager', '', line))).toThrow("the twin's image cannot run");
+});

@@ -1,4 +1,5 @@
 import { stripVTControlCharacters } from 'node:util';
+import { EnvironmentError } from '../../../core/errors.js';
 import type { ClusterProblem } from '../../../history/no-cluster.js';
 import type { Program, ProgramName } from './program.js';
 import { placeKey } from './stand-ins.js';
@@ -49,6 +50,9 @@ const COMPLAINTS: Partial<Record<ProgramName, Complaints>> = {
 
 /** The supervisor logs it at each end of a program. */
 const EXIT = /^exited with code \d+$/;
+/** The shell cannot start the program, or Debian has built it without a feature. */
+const IMAGE_LACKS =
+  /^exited with code 12[67]$|exec: .*not found|error while loading shared lib|(built|compiled) without|not (built|compiled) with/;
 const MOST_COLUMNS = 300;
 
 /** A program of the user with the node that runs it, and what it has logged there. */
@@ -67,9 +71,18 @@ export function countExits({ lines }: ProgramLog): number {
   return lines.filter((line) => EXIT.test(line)).length;
 }
 
-/** Why a program has ended, from its last whole attempt. */
+/**
+ * Why a program has ended, from its last whole attempt.
+ * @throws EnvironmentError `IMAGE_INCOMPLETE` if the twin's image is to blame, and not the user's file.
+ */
 export function refusalOf(log: ProgramLog): ClusterProblem | undefined {
   const complaints = COMPLAINTS[log.program];
+  const lacking = log.lines.find((line) => IMAGE_LACKS.test(line));
+  if (lacking !== undefined)
+    throw new EnvironmentError(`the twin's image cannot run this ${log.program}: ${wordsOf(lacking)}`, {
+      code: 'IMAGE_INCOMPLETE',
+      hint: 'That says nothing about your files. `audit --static` judges them without a twin.',
+    });
   if (!complaints) return undefined;
   const exits = log.lines.flatMap((line, index) => (EXIT.test(line) ? index : []));
   const attempt = log.lines.slice((exits.at(-2) ?? -1) + 1, exits.at(-1));
