@@ -3,7 +3,7 @@ import type { MemberTags } from '../../cluster/components/patroni/tags.js';
 import { isSince } from '../../cluster/components/patroni/versions.js';
 import type { ProxyName } from '../../cluster/components/router-models.js';
 import type { EffectiveConfig } from '../../history/events.js';
-import type { AddressTimes } from '../../cluster/components/vip/deployment/timing.js';
+import type { AddressTimes } from '../../cluster/components/keepalived/deployment/timing.js';
 import type { Software } from '../../cluster/components/known-bugs/bug.js';
 
 /** The slot of a twin's subscriber, which stands for the user's least protected logical slot. */

@@ -10,7 +10,7 @@ const KINDS = {
   network:
     /^(static_(ipaddress|routes|rules)|virtual_(routes|rules)|net_namespace\w*|namespace_with_ipsets|vrf|use_(vmac\w*|ipvlan)|vmac_\w+|bfd_instance|track_bfd|linkbeat_interfaces|garp_group|interface_up_down_delays|native_ipv6|vrrp_mcast_group6)$/,
   /** Of keepalived 2.4. */
-  newer: /^auth_hmac$/,
+  newer: /^(auth_hmac|vrrp_delay_after_boot)$/,
   housekeeping:
     /^(smtp_\w+|notification_email\w*|instance|(enable_)?(dbus|snmp)\w*|enable_traps|reload_\w+|\w+_(dump_file|dir|directory)|init_file|include_check|\w+_(cpu_affinity|rt_priority|no_swap)|\w*process_names?)$/,
 };

@@ -67,6 +67,7 @@ function describeLeftOut(statement: Statement, { movesByScript, scripts }: Keepa
     const isOnPath = keyword === 'virtual_server' && (isIP(first) === 0 || hosts.vipAt(first) === VIRTUAL_IP);
     return { why: 'left out: the twin has no load balancer in the kernel', kind: isOnPath ? 'left-out' : 'unused' };
   }
+  if (hostLineKind(keyword) === 'newer') return { why: "left out: the twin's release lacks it", kind: 'left-out' };
   if (hostLineKind(keyword) === 'network') {
     const kind = /^(static_ipaddress|native_ipv6|vrrp_mcast_group6)$/.test(keyword) ? 'stand-in' : 'left-out';
     return { why: "left out: the twin's hosts have one plain interface", kind };

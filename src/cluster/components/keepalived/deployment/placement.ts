@@ -32,8 +32,9 @@ function findAddresses(all: readonly ParsedKeepalived[]): Unicast[] {
 export function placeKeepalived(
   parsed: readonly ParsedKeepalived[],
   suggestsNodes: boolean,
-  { hosts, findings, isComplete }: VipContext,
+  context: VipContext,
 ): Placed<ParsedKeepalived>[] {
+  const { hosts, findings, isComplete } = context;
   const all = findAddresses(parsed);
   const peers = all.flatMap((one) => one.peers);
   const isNode = (host: string | undefined): boolean => hosts.nodes.includes(host ?? '');
@@ -70,7 +71,7 @@ export function placeKeepalived(
     if (host.origin.kind === 'assumption' && (address === '' || isNode(host.value)))
       findings.assume('hosts of keepalived', where, { kind: 'premise' });
   }
-  if (isComplete) return addCopies(placed, [], findings);
+  if (isComplete) return addCopies(placed, [], context);
   const isUnread = (host: string): boolean =>
     !taken.includes(host) && !(isNode(host) && hosts.network.machine(host).onHost);
   for (const address of new Set(peers.filter((peer) => all.every((one) => one.peers.includes(peer))))) {
@@ -79,5 +80,5 @@ export function placeKeepalived(
   }
   if (peers.length === 0 && isOnNodes(taken)) taken.push(...hosts.nodes.filter(isUnread));
   else if (peers.length === 0 && all.length === 1) taken.push(hosts.addProxy());
-  return addCopies(placed, taken.slice(placed.length), findings);
+  return addCopies(placed, taken.slice(placed.length), context);
 }

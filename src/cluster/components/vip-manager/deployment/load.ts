@@ -17,10 +17,8 @@ export function resolveVipManagers(
   );
 }
 
-function placeVipManagers(
-  all: readonly ParsedVipManager[],
-  { hosts, findings, isComplete }: VipContext,
-): Placed<ParsedVipManager>[] {
+function placeVipManagers(all: readonly ParsedVipManager[], context: VipContext): Placed<ParsedVipManager>[] {
+  const { hosts, findings, isComplete } = context;
   const named = all.map(({ entries }) => {
     const { value, dcsType, endpoints } = readVipManager(entries);
     if (dcsType.value === 'patroni') return hosts.at(parseEndpoints(endpoints[0]?.value)[0]?.host ?? '');
@@ -47,7 +45,7 @@ function placeVipManagers(
   return addCopies(
     placed.filter(({ host }) => host.value !== ''),
     others,
-    findings,
+    context,
   );
 }
 

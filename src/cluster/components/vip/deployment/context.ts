@@ -60,19 +60,17 @@ export function isAddress(text: string): boolean {
 export function addCopies<Item extends Omit<Placed, 'owner'>>(
   given: readonly Item[],
   others: readonly string[],
-  findings: Findings,
+  { hosts, findings }: VipContext,
 ): Placed<Item>[] {
   const own = given.map((one) => ({ ...one, owner: one.host.value }));
   const last = own.at(-1);
   if (!last || others.length === 0) return own;
   const { program: name } = last.launch;
   const [subject, assumed, option] = [`the other hosts' ${name}`, 'the same, but for addresses', `--${name} FILE`];
-  findings.assume(subject, `${assumed}; give --${name} once for each host`, {
-    kind: 'assumed',
-    affects: 'way',
-    name: `${name}-copies`,
-    option,
-  });
+  // A node without any file is a copy as a whole, which is a premise of the audit already.
+  const isPremise = others.every((host) => hosts.nodes.includes(host) && !hosts.network.machine(host).file);
+  const typed = { kind: 'assumed', affects: 'way', name: `${name}-copies`, option } as const;
+  findings.assume(subject, `${assumed}; give --${name} once for each host`, isPremise ? { kind: 'premise' } : typed);
   const origin = { kind: 'assumption', subject, assumed, option } as const;
   return [...own, ...others.map((value) => ({ ...last, host: { value, origin } }))];
 }
