@@ -80,7 +80,11 @@ async function readText(path: string, what: string, maxMiB: number, keepsMark = 
   const bytes = await readBytes(path, what, maxMiB);
   const marked = UTF_16.find(({ mark }) => mark.every((byte, index) => bytes[index] === byte));
   const decoded = marked ? new TextDecoder(marked.encoding).decode(bytes) : decodeLossless(bytes);
-  const text = (keepsMark ? decoded : decoded.replace(/^\ufeff/, '')).replace(/\r\n?/g, '\n');
+  // A script does not start with CR after its interpreter, so that one stays.
+  const text = (keepsMark ? decoded : decoded.replace(/^\ufeff/, '')).replace(
+    /^(#!.{0,40}sh\b.*\r(?=\n))|\r\n?/g,
+    (_all, kept?: string) => kept ?? '\n',
+  );
   const end = text.search(marked ? /[\0\ufffd]/ : /\0/);
   if (end >= 0) throw encodingError({ path, what, before: text.slice(0, end) }, 'another encoding', 'UTF-16LE');
   return text;

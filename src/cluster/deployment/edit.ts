@@ -12,7 +12,7 @@ export type Setting =
   | { of: 'node'; path: readonly string[]; node?: string }
   | ({ of: 'proxy' } & ProxySetting)
   | { of: 'dcs-members' }
-  | ({ of: 'line' } & SourceLine)
+  | ({ of: 'line'; program?: string } & SourceLine)
   /** A path of the legend, or a line of a proxy in a twin: `haproxy2:12`. */
   | { of: 'layout'; path: string };
 

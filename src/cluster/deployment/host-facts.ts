@@ -2,7 +2,6 @@ import type { FileLine } from '../../core/user-text.js';
 import type { Running } from '../components/known-bugs/bug.js';
 import type { Text } from '../components/patroni/deployment/source.js';
 import type { RunningCluster } from '../components/patroni/discover.js';
-import type { VipSources } from '../components/vip/deployment/sources.js';
 import type { WalReport } from '../state/lasting-troubles.js';
 import type { Change } from '../topology/changes.js';
 import type { Legend, NodeLayout, PodLayout, Unit } from '../topology/layout.js';
@@ -81,7 +80,7 @@ export interface Notes {
   reasons: Map<string, string>;
 }
 
-export interface HostFacts extends Notes, VipSources {
+export interface HostFacts extends Notes {
   nodes: NodeFacts[];
   /** Absent where no REST API has answered; then `saved` is Patroni's copy of the dynamic configuration. */
   cluster: RunningCluster | undefined;
@@ -95,6 +94,8 @@ export interface HostFacts extends Notes, VipSources {
   /** Of HAProxy. */
   env: EnvEntry[];
   etcd: Launch[];
+  keepalived: Launch[];
+  vipManager: Launch[];
   /** The voting members, as the DCS itself lists them. */
   dcsMembers: Endpoint[] | undefined;
   running: Running;

@@ -6,14 +6,12 @@ import { Network } from './network.js';
 import type { Launch } from './source.js';
 
 function place(hosts: Hosts, paths: string): string {
-  const launches = paths
-    .split(' ')
-    .map((path): Launch => ({
-      program: 'haproxy',
-      files: [{ path, text: '' }],
-      env: [],
-      fileSystem: openDeployedFiles([]),
-    }));
+  const launches = paths.split(' ').map((path): Launch => ({
+    program: 'haproxy',
+    files: [{ path, text: '' }],
+    env: [],
+    fileSystem: openDeployedFiles([]),
+  }));
   const placed = hosts.place(launches.map((launch) => ({ launch })));
   return placed.map(({ host }) => host.value + (host.origin.kind === 'assumption' ? '?' : '')).join(' ');
 }

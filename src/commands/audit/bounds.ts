@@ -8,7 +8,8 @@ import { leaseOf } from '../../verdict/judge/bounds/lease.js';
 import { leaderDropOf, standbyLostMs } from '../../verdict/judge/bounds/silent-nodes.js';
 import { predict } from '../../verdict/judge/failover/predictions.js';
 import type { Configuration } from '../../verdict/rules/promises.js';
-import { addressTimesOf } from '../../cluster/components/vip/deployment/timing.js';
+import { predictAddressTimes } from '../../cluster/components/keepalived/deployment/timing.js';
+import type { VirtualIpDeployment } from '../../cluster/components/vip/deployment/load.js';
 import { wayOf } from '../../cluster/topology/programs/way.js';
 import { LOAD } from './drills/parts.js';
 import type { Stack } from './input.js';
@@ -31,7 +32,12 @@ type Bounds = Pick<
 const SENDER_TIMEOUT_MS = 60_000;
 
 /** What the judge's formulas give for a stack that has not run yet. */
-export function boundsOf(stack: Stack, resolved: ResolvedStack, config: EffectiveConfig, commitsWait = true): Bounds {
+export function boundsOf(
+  { stack, keepalived }: { stack: Stack } & Pick<VirtualIpDeployment, 'keepalived'>,
+  resolved: ResolvedStack,
+  config: EffectiveConfig,
+  commitsWait = true,
+): Bounds {
   const { services } = resolved.topology;
   const [found, nodes] = [findDcs(services), membersAt(services)];
   const alone = {
@@ -46,7 +52,7 @@ export function boundsOf(stack: Stack, resolved: ResolvedStack, config: Effectiv
   );
   const worst = { ...alone, dcsLeaderLostMs: hasDcsBeside ? 0 : undefined };
   const { outage, phases, electedMs = outage.maxMs } = predict(worst);
-  const address = addressTimesOf(wayOf(stack));
+  const address = predictAddressTimes(keepalived, wayOf(stack));
   // The judge's bound of the routing knows neither `rise` nor `preempt_delay`.
   const laterMs = Math.max(0, (address?.followMs ?? 0) - phases.routing.maxMs);
   const failoverMs = Math.max(outage.maxMs + laterMs, address?.leaveMs ?? 0);

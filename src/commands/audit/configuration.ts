@@ -75,7 +75,10 @@ function filesOf(input: Input, edited: Input, configuration: Configuration, port
     ports: ports.filter(({ side }) => side === undefined),
     otherPorts: ports.filter(({ side }) => side !== undefined),
     way: wayIn(edited),
-    isPathUntested: listOpenParts({ ...input, whyNoAddress: undefined }).some(({ affects }) => affects === 'way'),
+    // What an option can settle is no script, so it cannot make up for a mistake.
+    isPathUntested: listOpenParts({ ...input, whyNoAddress: undefined }).some(
+      ({ affects, option }) => affects === 'way' && option === undefined,
+    ),
     isFromHosts: read?.hosts !== undefined,
     dynamic: read?.dynamic.values ?? {},
     names: legend?.names ?? {},
@@ -93,6 +96,7 @@ export async function configurationOf(input: Input): Promise<Configuration> {
   const dcs = findDcs(topology.services);
   const nodes = membersAt(topology.services);
   const { haproxy } = config;
+  const { keepalived, vipManager } = findDeployment(input).virtualIp;
   const written = writtenIn(stack, nodes, config.patroni.ttlMs);
   return {
     patroni: config.patroni,
@@ -112,8 +116,8 @@ export async function configurationOf(input: Input): Promise<Configuration> {
             timeoutServerMs: haproxyTimeMs(settings.haproxyTimeoutServer),
           }
         : undefined,
-    ...boundsOf(stack, resolved, config, written.commitsWait),
-    addressNeedsDcs: wayIn(input).movers.some(needsDcs),
+    ...boundsOf({ stack, keepalived }, resolved, config, written.commitsWait),
+    addressNeedsDcs: vipManager.some((one) => needsDcs(one.config)),
     entrance: entranceOf(input),
     knowsUnits: nodes.some((name) => stack.layout?.nodes[name]?.unit),
     isStandbyCluster: stack.layout?.isStandbyCluster,

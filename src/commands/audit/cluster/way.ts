@@ -1,14 +1,14 @@
 import { parsePgbouncerConfig } from '../../../cluster/components/pgbouncer/config-file.js';
 import { USUAL_PORTS } from '../../../cluster/components/usual-ports.js';
-import { readVipManager, TWIN_LEADER_KEY } from '../../../cluster/components/vip-manager/config-file.js';
+import { TWIN_LEADER_KEY } from '../../../cluster/components/vip-manager/config-file.js';
 import type { Program } from '../../../cluster/topology/programs/program.js';
 import { ADDRESS_STAND_IN } from '../../../cluster/topology/programs/stand-ins.js';
 import { plural } from '../../../core/units.js';
 import { formatList } from '../../../cluster/deployment/describe.js';
 import type { Warning } from '../../../verdict/rules/rule.js';
 import { TITLES, VIRTUAL_IP } from '../../../cluster/deployment/hop.js';
-import { routersOf, tracksOf } from '../../../cluster/components/keepalived/deployment/vrrp.js';
-import { labelOf, type Input } from '../input.js';
+import { listRouters, tracksOf } from '../../../cluster/components/keepalived/deployment/vrrp.js';
+import { findDeployment, labelOf, type Input } from '../input.js';
 import { wayIn } from '../way.js';
 
 /** The programs between the applications and the leader, in the user's names. */
@@ -35,6 +35,7 @@ export function hopsOf(input: Input, warnings: readonly Warning[]): Hop[] {
     const setting =
       isGuess || severity === 'advice' || about === 'slow-failover' ? undefined : (cause ?? fix?.edits[0]);
     if (setting?.of === 'proxy') return rulesOut ? 'haproxy' : [];
+    if (setting?.of === 'line' && !about.startsWith('read-')) return setting.program ?? [];
     return setting?.of === 'layout' && !about.startsWith('read-') ? setting.path.replace(/^programs\./, '') : [];
   });
   const hop = (program: string, name: string, detail: string): Hop & { program: string } => ({
@@ -98,18 +99,17 @@ export function addressEntries(input: Input): Entry[] {
   return kinds.map((first) => {
     const own = movers.filter(isLike(first));
     const hosts = own.map(({ host }) => host).filter((host) => host.startsWith('patroni'));
-    return { name: nameOfAddress(input, own), detail: describeMoves(own), hosts: hosts.toSorted() };
+    return { name: nameOfAddress(input, own), detail: describeMoves(input, first), hosts: hosts.toSorted() };
   });
 }
 
-function describeMoves(movers: readonly Program[]): string {
-  const routers = routersOf(movers);
-  if (routers.length > 0) {
-    const tracks = routers.flatMap((router) => tracksOf(router).map(({ name }) => name));
+function describeMoves(input: Input, { program }: Program): string {
+  const { keepalived, vipManager } = findDeployment(input).virtualIp;
+  if (program === 'keepalived') {
+    const tracks = listRouters(keepalived).flatMap((router) => tracksOf(router).map(({ name }) => name));
     return `tracks ${tracks.length > 0 ? formatList(tracks) : 'nothing'}`;
   }
-  const follows = movers.map(({ file = '', version }) => {
-    const { dcsType, key } = readVipManager(file, version);
+  const follows = vipManager.map(({ config: { dcsType, key } }) => {
     if (!key) return 'no key';
     if (dcsType.value === 'patroni') return `Patroni's ${key.value}`;
     if (`/${key.value}` === TWIN_LEADER_KEY) return 'the leader key without its slash';

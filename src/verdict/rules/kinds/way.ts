@@ -130,9 +130,7 @@ function tell(files: Files, { flaws, breaks }: Mistake): Told {
     symptoms: rule === 'hba-application' ? [] : moments.flatMap((moment) => symptomsIn(files, moment)),
     sign: isRefusal ? 'program-refuses' : 'no-way-in',
     logged:
-      whole.length > 0 && isRefusal && setting?.of === 'layout'
-        ? new RegExp(setting.path.split('.', 2).join('.'))
-        : undefined,
+      whole.length > 0 && isRefusal && setting?.of === 'line' ? new RegExp(`programs.${setting.program}`) : undefined,
     rulesOut: isFatal && assumption === undefined ? 'rto' : undefined,
     fix: flaws.map(({ remedy }) => toFix(remedy)).reduce(bothFixes),
   };

@@ -1,5 +1,4 @@
 import { CLOSED_PORT } from '../../../cluster/topology/layout.js';
-import type { ProgramName } from '../../../cluster/topology/programs/program.js';
 import { isSameHost, type Way } from '../../../cluster/topology/programs/way.js';
 import type { Files } from '../../../cluster/deployment/files.js';
 import { haproxyListeners } from '../../../cluster/components/haproxy/deployment/follow.js';
@@ -19,10 +18,9 @@ import {
   type Mover,
   type Stop,
 } from '../../../cluster/deployment/hop.js';
-import { keepalivedMover } from '../../../cluster/components/keepalived/deployment/follow.js';
 import { listPgbouncerListeners, OWN_POSTGRES } from '../../../cluster/components/pgbouncer/deployment/follow.js';
 import { postgresListener } from './postgres.js';
-import { vipManagerMover } from '../../../cluster/components/vip-manager/deployment/follow.js';
+import { createMover } from '../../../cluster/components/vip/deployment/follow.js';
 
 /** A flaw in the moment in which a write has met it. Without a moment, no write does. */
 export interface Break {
@@ -31,11 +29,6 @@ export interface Break {
 }
 
 const USUAL_DCS_SIZE = 3;
-
-const MOVERS: Partial<Record<ProgramName, typeof keepalivedMover>> = {
-  keepalived: keepalivedMover,
-  'vip-manager': vipManagerMover,
-};
 
 /** Follows a write from the application's address to its commit: under each leader, and then with each thing dead. */
 export function followWrites(files: Files): Break[] {
@@ -62,14 +55,13 @@ class Walk {
 
   constructor(private readonly files: Files) {
     this.way = files.way;
-    const { movers, proxies } = this.way;
+    const { proxies } = this.way;
     this.listeners = [
       ...haproxyListeners(files, proxies),
       ...files.nodes.map((node) => postgresListener(files, node)),
       ...listPgbouncerListeners(files),
     ];
-    const own = movers.filter(({ program }) => program === movers[0]?.program);
-    this.mover = own[0] && MOVERS[own[0].program]?.(files, own, this.listeners);
+    this.mover = createMover(files, this.listeners);
   }
 
   failuresUnder(leader: Moment['leader']): Moment[] {

@@ -8,7 +8,7 @@ import type { StandIns } from '../../../deployment/stand-ins.js';
 import { EtcdMember } from '../../../topology/programs/etcd/member.js';
 import { findLaunches, type Source } from '../../../deployment/source.js';
 import { listedMembers, takeDcsMembers } from '../../patroni/deployment/layout/dcs-members.js';
-import { ETCD, flagOf, isWhole, parseEtcdFile, renderEtcdFile } from '../../../topology/programs/etcd/file.js';
+import { ETCD, flagOf, isWhole, parseEtcdFile } from '../../../topology/programs/etcd/file.js';
 import type { MemberSource } from './members.js';
 import { parseEtcdLaunch, placeOf } from './source.js';
 import { placeMembers } from './instances.js';
@@ -21,8 +21,6 @@ export interface EtcdDeployment {
   hasOwnFiles: boolean;
   /** More than Patroni's list of addresses tells the number of members. */
   isCounted: boolean;
-  /** OLD PATH */
-  twin: { programs?: { program: 'etcd'; host: string; file: string }[] };
   /** In the order of their hosts. Empty where no file says more than the stack's settings do. */
   instances: Instance<EtcdMember>[];
   /** The legend, which gets the user's line for each line of the twin. */
@@ -74,15 +72,6 @@ export function resolveEtcd({
   const instances = listInstances(members.size);
   const isCounted = Boolean(declared ?? etcd.real ?? deployed?.length);
   return {
-    twin: {
-      programs: instances.map(({ config }) => ({
-        program: ETCD,
-        host: config.host,
-        file: renderEtcdFile(config.settings)
-          .map(([text]) => text)
-          .join('\n'),
-      })),
-    },
     members,
     instances,
     isCounted,
@@ -105,7 +94,6 @@ export function readStackEtcd({ stack: { programs = [] }, releases, locate }: St
     return [{ host: { value: host, origin: { kind: 'stated' } }, launch, isCopy: false, config }];
   });
   return {
-    twin: {},
     isCounted: instances.some(({ config }) => config.isWhole),
     instances: instances.toSorted((a, b) => a.host.value.localeCompare(b.host.value)),
     hasOwnFiles: instances.length > 0,

@@ -13,7 +13,7 @@ import { valueAt } from '../../patroni/node-config.js';
 import { isTruthy } from '../../patroni/values.js';
 import { portsOfPooler } from '../../pgbouncer/deployment/source.js';
 import type { SettingOverrides } from '../../settings.js';
-import { hasFirstAddress } from '../../vip/deployment/take-programs.js';
+import type { VipController } from '../../vip/deployment/load.js';
 import { readStackFile, type PortName } from '../edit-file.js';
 import { listBinds, resolveBinds, type Bind, type BindSite, type ResolvedBind } from './binds.js';
 import { fileLineOf } from './files.js';
@@ -82,7 +82,7 @@ export function resolveHaproxy(loading: Surroundings): HaproxyDeployment {
     hosts,
     findings,
   } = loading;
-  const controllers = listControllers(loading);
+  const { controllers } = loading.virtualIp;
   const write = parsed.haproxy.haproxy?.write;
   if (!write) return { instances: [] };
   const [pooler] = parsed.pgbouncer.map(portsOfPooler);
@@ -127,7 +127,7 @@ export function resolveHaproxy(loading: Surroundings): HaproxyDeployment {
     const isStated = owner.origin.kind === 'stated' && hosts.nodes.includes(owner.value);
     const binds = resolveBinds(proxy.binds, { hosts, owner: owner.value, isStated, entrance });
     const placed = { ...proxy, binds, demandsTls: patroni.tls.includes('rest') ? demandsTls : undefined };
-    const locate = (line: number): Setting => ({ of: 'line', ...fileLineOf(proxy.source, line) });
+    const locate = (line: number): Setting => ({ of: 'line', program: 'haproxy', ...fileLineOf(proxy.source, line) });
     return { host, launch, isCopy, config: { file: proxy.source, placed, binds, locate } };
   });
   return { instances, settings: settingsForRelease(nodes.releases) };
@@ -135,7 +135,7 @@ export function resolveHaproxy(loading: Surroundings): HaproxyDeployment {
 
 /** A host of the virtual IP whose programs no source lists is assumed to have the HAProxy of its peers. */
 function placeProxies(
-  holders: ReturnType<typeof listControllers>,
+  holders: readonly VipController[],
   { source, servers: { proxies }, hosts, findings }: Surroundings,
 ): Placement[] {
   const beside = [...new Set(holders.map(({ host }) => host))];
@@ -184,7 +184,7 @@ export function readStackHaproxy({ stack, locate }: StackSource): HaproxyDeploym
         host: { value: host, origin: { kind: 'stated' } },
         launch: { program: 'haproxy', files: [{ path, text }], env: [], fileSystem: openDeployedFiles([]) },
         isCopy: false,
-        config: { file, binds, locate: (line) => ({ of: 'line', path, line: start + line }) },
+        config: { file, binds, locate: (line) => ({ of: 'line', program: 'haproxy', path, line: start + line }) },
       },
     ];
   });
@@ -199,17 +199,4 @@ export function findInstances(
   return instances.filter(
     ({ host, config }) => !config.placed?.source.hasUnreadCheck && (hosts?.includes(host.value) ?? true),
   );
-}
-
-/** OLD PATH: `virtualIp.controllers` replaces it. */
-function listControllers({ virtualIp, source, hosts }: Surroundings) {
-  const read = source.launches.flatMap(({ program, host }) =>
-    host && /keepalived|vip/.test(program) ? hosts.reached(host) : [],
-  );
-  return (virtualIp.twin.programs ?? []).map((one) => ({
-    ...one,
-    hasAddress: hasFirstAddress(one),
-    isCopy: !read.includes(one.host),
-    allowsNonlocalBind: undefined,
-  }));
 }

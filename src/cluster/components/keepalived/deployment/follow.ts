@@ -87,7 +87,7 @@ function flawAt(place: SourceLine, fact: string, remedy: string | Fix): Flaw {
   return {
     rule: 'virtual-ip',
     fact,
-    setting: toSetting(place),
+    setting: toSetting('keepalived', place),
     remedy: typeof remedy === 'string' ? `${remedy}, and reload keepalived` : remedy,
   };
 }

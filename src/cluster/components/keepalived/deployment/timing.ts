@@ -47,7 +47,7 @@ function timesOf(router: Router): AddressTimes {
   return {
     followMs: checksMs('rise') + delayMs + silenceMs,
     leaveMs: checksMs('fall') + delayMs + silenceMs,
-    cause: toSetting(parts.toSorted((a, b) => b.value - a.value)[0] ?? router),
+    cause: toSetting('keepalived', parts.toSorted((a, b) => b.value - a.value)[0] ?? router),
   };
 }
 

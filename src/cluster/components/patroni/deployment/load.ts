@@ -16,7 +16,6 @@ import { loadTopology } from '../../../topology/topology.js';
 import type { Running } from '../../known-bugs/bug.js';
 import { TLS_PARTS, type TlsPart } from '../../tls.js';
 import type { Topology } from '../../topology-schema.js';
-import { virtualIpsOf } from '../../vip/deployment/sources.js';
 import type { RunningCluster } from '../discover.js';
 import { bootstrapConfig, patched, memberName } from '../node-config.js';
 import { BY_ROLE_SINCE, PATRONI_IN, isSince } from '../versions.js';
@@ -109,7 +108,7 @@ export async function placeNodes({
     parsed.patroni.shown?.values ??
     nodes.map(({ values }) => bootstrapConfig(values)).find(isTruthy);
   for (const machine of machines) Object.assign(machine, await readOtherFiles(machine, dynamic, findings));
-  const network = new Network(machines, parsed.haproxy.haproxy?.write.servers, virtualIpsOf(parsed.virtualIp));
+  const network = new Network(machines, parsed.haproxy.haproxy?.write.servers, parsed.virtualIp.addresses);
   const dcs = takeDcs(nodes, parsed.etcd, findings, refusesBroken);
   const topology = await loadTopology(dcs.topology);
   const { changes: other, ...packages } = nearestPackages(cluster?.versions ?? {}, stated);

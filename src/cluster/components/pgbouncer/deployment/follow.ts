@@ -82,7 +82,7 @@ export function listPgbouncerListeners(files: Files): Listener[] {
 }
 
 function locate({ config }: Pooler, line: number): Setting {
-  return { of: 'line', ...locateStatement(config, line) };
+  return { of: 'line', program: 'pgbouncer', ...locateStatement(config, line) };
 }
 
 function blame(pooler: Pooler, line: number, clause: string, remedy: Flaw['remedy']): Flaw {

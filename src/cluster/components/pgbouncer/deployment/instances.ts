@@ -70,7 +70,7 @@ function resolveConfig(site: Site, context: Context): PoolerConfig {
     ...{ statements, lines, entries, isBeside, release },
     listens: { ...source.listens, ...resolveListenHosts(site), port: resolveListenPort(site) },
     mistakes: findMistakes(statements, release),
-    allowsNonlocalBind: undefined, // OLD PATH
+    allowsNonlocalBind: context.hosts.allowsNonlocalBind(site.host),
     restsOn: statements.some(({ kind, section }) => kind === 'include' && section !== 'users')
       ? UNREAD_INCLUDE
       : undefined,

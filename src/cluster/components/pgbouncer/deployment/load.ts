@@ -47,7 +47,7 @@ export function resolvePgbouncer(loading: Omit<Loading, 'pgbouncer'>): Pgbouncer
     haproxy: parsed.haproxy.haproxy,
     programs: [
       ...haproxy.instances.map(({ host }) => ({ program: 'haproxy', host: host.value }) as const),
-      ...(virtualIp.twin.programs ?? []),
+      ...virtualIp.controllers,
     ],
     dynamic: patroni.dynamic,
     isComplete: source.isComplete,

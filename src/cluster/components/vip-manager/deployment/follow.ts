@@ -73,7 +73,7 @@ export function needsDcs(config: VipManagerConfig): boolean {
 }
 
 function flawAt(manager: Manager, place: SourceLine | undefined, fact: string, remedy: Flaw['remedy']): Flaw {
-  const setting = toSetting(place ?? manager.start);
+  const setting = toSetting('vip-manager', place ?? manager.start);
   return {
     rule: 'virtual-ip',
     fact: `vip-manager ${fact}`,

@@ -12,7 +12,6 @@ import {
 } from '../config-file.js';
 import { asksAgent } from '../releases.js';
 import { CLOSED_PORT } from '../../../topology/layout.js';
-import { membersOf } from '../../../topology/programs/etcd/member.js';
 import { addressStandIn } from '../../../topology/programs/stand-ins.js';
 import { decidedText, isLocal, parseEndpoints } from '../../../deployment/addresses.js';
 import { placeholderIn } from '../../../deployment/placeholders.js';
@@ -214,7 +213,7 @@ class Resolver {
     const { members } = hosts;
     const node = endpoint && (isLocal(endpoint.host) ? this.placed.host.value : hosts.at(endpoint.host));
     const [member] = endpoint ? hosts.membersAt(node ?? endpoint.host) : [];
-    const own = membersOf(this.context.dcsPrograms).find((one) => one.host === member && one.isWhole);
+    const own = this.context.etcdMembers.find((one) => one.host === member && one.isWhole);
     const isRefused = endpoint && isLocal(endpoint.host) && own?.listenersAt('client', port, true).length === 0;
     if (member) return [member, isRefused ? CLOSED_PORT : port];
     const knowsAll = members.length > 1 && members.every((one) => isIP(hosts.network.standIns.names[one] ?? '') !== 0);

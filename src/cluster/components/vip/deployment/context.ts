@@ -9,6 +9,7 @@ import { placeholderIn } from '../../../deployment/placeholders.js';
 import type { Findings } from '../../../deployment/section.js';
 import type { Launch } from '../../../deployment/source.js';
 import { HARMLESS_KINDS, type Difference } from '../../../topology/changes.js';
+import type { EtcdMember } from '../../../topology/programs/etcd/member.js';
 import type { Program } from '../../../topology/programs/program.js';
 import { placeKey } from '../../../topology/programs/stand-ins.js';
 import type { TlsPart } from '../../tls.js';
@@ -25,7 +26,7 @@ export interface VipContext {
     | undefined;
   /** The twin's port for each of the user's HAProxy; the first is that for writes. */
   proxyPorts: ReadonlyMap<number, number>;
-  dcsPrograms: readonly Program[];
+  etcdMembers: readonly EtcdMember[];
   tls: readonly TlsPart[];
   poolerPort: number | undefined;
   patroniRelease: Sourced<string>;
@@ -84,8 +85,8 @@ export function toInstance<Config>({ host, owner, launch }: Placed, config: Conf
   return { host, launch, isCopy: host.value !== owner, config };
 }
 
-export function toSetting({ path, line }: SourceLine): Setting {
-  return { of: 'line', path, line };
+export function toSetting(program: Launch['program'], { path, line }: SourceLine): Setting {
+  return { of: 'line', program, path, line };
 }
 
 /** A client keeps its scheme, right or wrong, unless no file of Patroni tells that of the server. */

@@ -206,6 +206,15 @@ initial-advertise-peer-urls: http://192.0.2.1${n}:2380`,
 });
 
 describe('the way is replaced', () => {
+  /** Gives each host its own file, so that no copy is assumed. */
+  const onEachHost = ({ k, vip }: Record<string, string>): Record<string, string> => ({
+    ...(k && { k1: k, k2: conf() }),
+    ...(vip && {
+      vip1: `${vip}trigger-value: db1`,
+      vip2: manager('trigger-value: db2'),
+      vip3: manager('trigger-value: db3'),
+    }),
+  });
   const FAILSAFE: Replacement = ['db', 'ttl: 30', 'failsafe_mode: true'];
   const FIVE = { running: { 'vip-manager': '5.0.0' } };
   const CALLBACK: Replacement = ['db', '  data_dir', '  callbacks: { on_role_change: /opt/move_vip.sh }\n  data_dir'];
@@ -220,13 +229,13 @@ describe('the way is replaced', () => {
     ['vip-manager 5.0.0', { vip: manager() }, [FAILSAFE], FIVE],
     ['postgresql.callbacks.on_role_change', {}, [CALLBACK]],
   ])('for %s', async (was, files, replacements, more) => {
-    expect(replaced(await read(files, replacements, more))).toMatchObject([{ was, replaces: 'way' }]);
+    expect(replaced(await read(onEachHost(files), replacements, more))).toMatchObject([{ was, replaces: 'way' }]);
   });
 
   it("but not for another service's script, a script that only logs, or a release that decides no drill", async () => {
     const other =
       'vrrp_script web { script /opt/web }\nvrrp_instance b {\nvirtual_ipaddress { 192.0.2.80 }\ntrack_script { web }\n}';
-    expect(replaced(await read({ k: conf('notify "/usr/bin/logger moved"') + other }))).toEqual([]);
-    expect(replaced(await read({ vip: manager() }, [], FIVE))).toEqual([]);
+    expect(replaced(await read(onEachHost({ k: conf('notify "/usr/bin/logger moved"') + other })))).toEqual([]);
+    expect(replaced(await read(onEachHost({ vip: manager() }), [], FIVE))).toEqual([]);
   });
 });

@@ -130,7 +130,7 @@ function createContext({
     isComplete: source.isComplete,
     proxy: parsed.haproxy.haproxy && { binds, servers: parsed.haproxy.haproxy.write.servers },
     proxyPorts: new Map(binds.map(({ port, twinPort, use }) => [port, use ? twinPort : (binds[0]?.twinPort ?? port)])),
-    dcsPrograms: etcd.twin.programs ?? [],
+    etcdMembers: etcd.instances.map(({ config }) => config),
     tls: [...patroni.tls],
     poolerPort: parsed.pgbouncer.map(portsOfPooler)[0]?.port,
     patroniRelease: {
