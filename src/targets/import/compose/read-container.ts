@@ -1,4 +1,5 @@
 import { basename } from 'node:path';
+import { pathOfVariable } from '../../../cluster/components/patroni/node-config.js';
 import type { EnvEntry } from '../../../cluster/deployment/env-file.js';
 import { keysOf } from '../../../cluster/deployment/file-forms.js';
 import { detectProgram } from '../../../cluster/deployment/registry.js';
@@ -217,7 +218,8 @@ function findUnknownValues({ program, args, env }: Process, files: readonly Sour
     if (ACCOUNT.test(before + (unknown ?? literal))) return [];
     if (unknown)
       return [{ ...line, name: unknown, why: 'the repository does not have its value', option: '--env-file FILE' }];
-    const isOverruled = literal.startsWith('PATRONI_') && env.some(({ name }) => name === literal);
+    const key = /(\w+):/.exec(before)?.[1]?.toUpperCase();
+    const isOverruled = env.some(({ name }) => pathOfVariable(name) && (name === literal || name.endsWith(`_${key}`)));
     const why = 'no command is seen to replace it, and Patroni does not';
     return literal && program === 'patroni' && !isOverruled && !/_command/.test(before)
       ? [{ ...line, name: literal, why }]

@@ -123,6 +123,7 @@ configs:
   it.each<[string, Tree, string[]]>([
     ['an unknown proxy', { 'compose.yaml': compose(PLAIN, '  pool: { image: pgcat }') }, ['compose.yaml:5 pool']],
     ['a user that is named after a program', withScript('setpriv --reuid patroni --regid etcd patroni /p.yml'), []],
+    ['a placeholder that nothing fills', { 'node.yml': `${NODE}name: \${A}\nnamespace: \${B}\n` }, ['node.yml:10 B']],
     ['an include', { 'compose.yaml': 'include: [db/a.yml]\n', 'db/a.yml': compose(PLAIN.replace('./', '../')) }, []],
     ['a profile of all nodes', { 'compose.yaml': compose(`${PLAIN}, profiles: [ha]`) }, []],
     [
