@@ -3,7 +3,7 @@ import { grouped } from '../../verdict/judge/events/grouped.js';
 import { formatCount } from '../../verdict/report/format.js';
 import { terminalWidth } from '../run/screen.js';
 
-/** Of the files that were left for one reason. */
+/** Of the files that were left for one reason, and of Ansible's many files. */
 const MOST_SHOWN = 3;
 const NAME_WIDTH = 13;
 
@@ -13,16 +13,18 @@ export function printFileList(files: FileList, verbose = false): void {
 }
 
 export function formatFileList({ taken, left, others }: FileList, width: number, verbose = false): string {
+  const shorten = (items: string[], most: number): string[] =>
+    verbose || items.length <= most + 1 ? items : [...items.slice(0, most), `and ${items.length - most} more`];
   const ofKinds = [...grouped(taken, ({ kind }) => kind)].flatMap(([kind, own]) =>
-    fill(`  ${(kind === 'stack' ? 'stack file' : KIND_NAMES[kind]).padEnd(NAME_WIDTH)}`, own.map(describeTaken), width),
+    fill(
+      `  ${(kind === 'stack' ? 'stack file' : KIND_NAMES[kind]).padEnd(NAME_WIDTH)}`,
+      shorten(own.map(describeTaken), kind === 'ansible' ? MOST_SHOWN : Infinity),
+      width,
+    ),
   );
   const ofReasons = [...grouped(left, ({ why }) => why)].flatMap(([why, own]) => {
-    const shown = verbose || own.length <= MOST_SHOWN + 1 ? own : own.slice(0, MOST_SHOWN);
-    const more = own.length > shown.length ? [`and ${own.length - shown.length} more`] : [];
-    return [
-      ...fill('  ', `${why}:`.split(' '), width, ''),
-      ...fill('    ', [...shown.map(({ path }) => path), ...more], width),
-    ];
+    const paths = own.map(({ path }) => path);
+    return [...fill('  ', `${why}:`.split(' '), width, ''), ...fill('    ', shorten(paths, MOST_SHOWN), width)];
   });
   const unrelated = others > 0 ? [`  ${formatCount(others, 'other file')}`] : [];
   const lines = [

@@ -1,10 +1,11 @@
 import { UsageError } from '../../../core/errors.js';
+import { findAnsibleProjects } from '../ansible/find-projects.js';
 import { findComposeProjects } from '../compose/find-files.js';
 import type { DeploymentTool, Project, Repository } from './deployment-tool.js';
 import { OPTION_KEYS, type TakenFile } from './file-list.js';
 import { findReferencedFiles } from './referenced-files.js';
 
-const TOOLS: readonly DeploymentTool[] = [findComposeProjects];
+const TOOLS: readonly DeploymentTool[] = [findComposeProjects, findAnsibleProjects];
 
 /** Returns the cluster that a tool deploys from a repository. @throws UsageError for several, and as the tools. */
 export async function findProject(repository: Repository): Promise<Project | undefined> {

@@ -1,0 +1,187 @@
+"""The files that tasks would put on a host, and the tasks that may change them in ways that are not read."""
+
+import fnmatch
+import json
+import os
+import re
+
+from ansible.module_utils.parsing.convert_bool import boolean
+from ansible.template import Templar
+
+import loading
+from loading import locate, make_gap
+from repository import PROGRAM, ROOT, list_files, read_text
+from templates import render
+from unknowns import TOKEN, evaluate
+
+COMMANDS = ('shell', 'command', 'raw', 'script', 'expect')
+READERS = ('stat', 'slurp', 'fetch', 'find', 'wait_for', 'acl', 'mount', 'include_vars', 'set_fact', 'archive')
+NO_CONFIGURATION = re.compile(r'\.(sql|html|js|css|svg|md|repo|list|crt|pem|key)$|/(logrotate\.d|grafana|dashboards)/')
+SETTINGS_CHANGE = re.compile(
+    r'edit-config|patronictl\b.*\spause\b|(PATCH|PUT)\b[\s\S]*/config\b|/config\b[\s\S]*(PATCH|PUT)\b|pg_createconfig_patroni'
+    r'|(?i:(alter system set|postgresql_set)\b.*(synchronous_|fsync|wal_|full_page|standby))'
+)
+# Each group has the words of a command among which the written path is.
+WRITE = re.compile(
+    r'>\s*([^\s;|&]+)|\btee\s([^|;&<\n]*)|\b(?:(?:sed|perl|yq)\b(?=.*\s-(?:\w*i|-in))|crudini|patch\s)(.*)'
+    r'|\b(?:cp|mv|ln|install|rsync)\s[^|;&\n]*\s([^\s|;&]+)|\s-[oO]\s+(\S+)'
+)
+DELIMITERS = [f'{kind}_{end}_string' for kind in ('block', 'variable', 'comment') for end in ('start', 'end')]
+
+
+def find_effect(module, args):
+    """Returns the method that stands for a task, if the task can matter. Most cannot, and need no variables."""
+    text = f'{module} {args}'
+    if module in ('template', 'copy'):
+        return HostFiles.deploy
+    if module == 'file':
+        return HostFiles.link_or_remove if args.get('state') in ('absent', 'link') else None
+    if module in ('service', 'systemd', 'systemd_service'):
+        return HostFiles.set_service
+    if (
+        module in COMMANDS
+        or module == 'uri'
+        or SETTINGS_CHANGE.search(text)
+        or re.search('docker|podman|patroni|_set$', module)
+    ):
+        return HostFiles.run_command
+    return (
+        HostFiles.edit
+        if module not in READERS and re.search(r"'(path|dest|destfile|src)':|^\w+infile|^replace", text)
+        else None
+    )
+
+
+class HostFiles:
+    def __init__(self, name, addresses):
+        self.name, self.addresses = name, addresses
+        self.files, self.services, self.host_lines = {}, {}, []
+
+    def describe(self):
+        return {
+            'name': self.name,
+            'addresses': self.addresses,
+            'files': [{**file, 'deployedAt': TOKEN.sub(r'{{ \1 }}', path)} for path, file in self.files.items()],
+            'services': self.services,
+            'hostsFile': '\n'.join([self.files.get('/etc/hosts', {}).get('text', ''), *self.host_lines]),
+        }
+
+    def note(self, path, gap):
+        before = self.files.get(os.path.normpath(path), {'gaps': []})
+        self.files[os.path.normpath(path)] = {**before, 'gaps': [*before['gaps'], gap]}
+
+    def put(self, path, file, step):
+        path = os.path.normpath(path)
+        before = self.files.get(path, {})
+        if 'text' in before and (
+            step.read('force') in (False, 'no') or (step.doubt and before['text'] == file.get('text'))
+        ):
+            return
+        self.files[path] = {**file, 'playbook': step.playbook}
+        if step.doubt:
+            self.note(path, make_gap('branch', step.doubt, step.at))
+        elif before.get('playbook', step.playbook) != step.playbook and before.get('text') != file.get('text'):
+            self.note(path, make_gap('edit', os.path.basename(step.playbook), step.at))
+
+    def deploy(self, step):
+        dest, name = str(step.read('dest')), str(step.read('src'))
+        if NO_CONFIGURATION.search(dest):
+            return
+        if 'content' in step.task.args:
+            return self.put(dest, render_content(step), step)
+        is_remote = boolean(step.read('remote_src'), strict=False)
+        source = None if is_remote else step.find('templates' if step.module == 'template' else 'files', name)
+        if source and source.startswith(ROOT) and os.path.isdir(source):
+            for path in list_files(source):
+                below = os.path.relpath(path, source if name.endswith('/') else os.path.dirname(source))
+                if not NO_CONFIGURATION.search(os.path.join(dest, below)):
+                    self.put(os.path.join(dest, below), read_file(step, path), step)
+            return
+        # Packages make these folders.
+        if dest.endswith(('/', '.d', '/systemd/system', '/bin')) or PROGRAM.fullmatch(dest.removeprefix('/etc/')):
+            dest = os.path.join(dest, os.path.basename(name))
+        self.put(dest, self.files[name] if is_remote and name in self.files else read_file(step, source), step)
+
+    def link_or_remove(self, step):
+        path = os.path.normpath(str(step.read('path', 'dest', 'name')))
+        if step.read('state') == 'link':
+            if step.read('src') in self.files:
+                self.put(path, self.files[step.read('src')], step)
+            return
+        for one in [one for one in self.files if one == path or one.startswith(f'{path}/')]:
+            if step.doubt or self.files[one].get('playbook', step.playbook) != step.playbook:
+                self.note(one, make_gap('edit', step.module, step.at))
+            else:
+                del self.files[one]
+
+    def set_service(self, step):
+        name, state = str(step.read('name')).removesuffix('.service'), step.read('state')
+        enabled = step.read('enabled')
+        if state in ('started', 'restarted') or boolean(enabled, strict=False):
+            self.services[name] = {'runs': True, 'at': step.at}
+        elif state == 'stopped' and enabled is not None and not step.doubt:
+            self.services[name] = {'runs': False, 'at': step.at}
+
+    def edit(self, step):
+        path = str(step.read('path', 'dest', 'destfile', 'name', 'src'))
+        if path == '/etc/hosts':
+            self.host_lines.append(str(step.read('line', 'block', 'content')))
+        elif (
+            step.module == 'blockinfile' and path not in self.files and 'patroni' in path and 'block' in step.task.args
+        ):
+            # No package installs a file for Patroni, so the block is all of it.
+            self.put(path, render_content(step, 'block'), step)
+        else:
+            self.note_write(path, step)
+
+    def note_write(self, path, step):
+        pattern = TOKEN.sub('*', path if path.startswith('/') else f'*/{path}')
+        known = fnmatch.filter(self.files, pattern) if re.search(r'\w', pattern) else []
+        for one in known or ([path] if path.startswith('/') else []):
+            self.note(one, make_gap('edit', step.module, step.at))
+
+    def run_command(self, step):
+        values = [step.read(key) for key in step.task.args]
+        text = ' '.join(' '.join(map(str, one)) if isinstance(one, list) else str(one) for one in values)
+        scripts = [self.files.get(word, {}).get('text', '') for word in text.split()[:2]]
+        if step.module == 'script':
+            scripts.append(read_text(step.find('files', str(step.read('_raw_params', 'cmd')).split(' ')[0]) or ''))
+        text = re.sub(r'\\\n|(?m:^\s*#.*)', ' ', '\n'.join([text, *scripts]))
+        if SETTINGS_CHANGE.search(f'{step.module} {text}') or 'patroni' in step.module:
+            loading.state.gaps.append(
+                make_gap('command', 'edit-config' if 'edit-config' in text else step.module, step.at)
+            )
+        elif re.search('docker|podman', f'{step.module} {text}') and re.search(r'\bPATRONI_[A-Z]', text):
+            loading.state.gaps.append(make_gap('command', step.module, step.at))
+        for name in re.findall(r'systemctl (?:--\w+ )*(?:enable|start|restart) (?:--\w+ )*([\w-]+)', text):
+            self.services[name] = {'runs': True, 'at': step.at}
+        for words in WRITE.findall(text) if step.module in COMMANDS else []:
+            for word in ' '.join(words).split():
+                self.note_write(word.strip('"\';'), step)
+
+
+def read_file(step, path):
+    text = read_text(path) if path and path.startswith(ROOT) else None
+    if text is None or text.startswith('$ANSIBLE_VAULT'):
+        return {'gaps': [make_gap('missing', step.module, step.at)]}
+    if step.module == 'copy':
+        # A script with CRLF does not start.
+        return {'path': path, 'text': read_text(path, '') if text.startswith('#!') else text, 'gaps': []}
+    folders = [*step.variables['ansible_search_path'], os.path.dirname(path)]
+    variables = {'ansible_managed': 'Ansible managed', 'template_path': os.path.basename(path), **step.variables}
+    search_path = [one for folder in folders for one in (os.path.join(folder, 'templates'), folder)]
+    templar = Templar(step.loader).copy_with_new_env(searchpath=search_path, available_variables=variables)
+    overrides = {key: str(step.task.args[key]) for key in DELIMITERS if key in step.task.args}
+    overrides |= {
+        key: boolean(step.read(key), strict=False) for key in ('trim_blocks', 'lstrip_blocks') if key in step.task.args
+    }
+    return render(text, [path, 1], templar, escape_backslashes=False, overrides=overrides)
+
+
+def render_content(step, key='content'):
+    content = step.task.args[key]
+    path, line = locate(content) or step.at
+    if not isinstance(content, str):
+        content = json.dumps(evaluate(step.templar, content), default=str)
+    is_block = re.search(r':\s*[|>][-+\d]*\s*(#.*)?$', read_text(path).split('\n')[line - 1])
+    return render(content, [path, line + bool(is_block)], Templar(step.loader, step.variables))

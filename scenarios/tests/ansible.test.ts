@@ -1,0 +1,123 @@
+import { readFileSync, readdirSync } from 'node:fs';
+import { join, relative } from 'node:path';
+import { expect, it } from 'vitest';
+import { splitLines } from '../../src/cluster/deployment/source.js';
+import { folderUntilExit } from '../../src/core/temporary-folder.js';
+import { findSources } from '../../src/targets/import/folder/find-sources.js';
+import { TEMPLATE, WRITE_TEMPLATE, writeRepository } from './support/ansible.js';
+import { startCli } from './support/cli.js';
+
+const [TASKS, NODE] = ['roles/node/tasks/main.yml', 'roles/node/templates/patroni.yml.j2'];
+
+/** Returns the first node's lines with their origins, and what was not read. */
+async function read(files: Record<string, string | null>, inventory?: string) {
+  const folder = await writeRepository(files);
+  const { sources } = await findSources({ paths: [folder], inventory: inventory && join(folder, inventory) });
+  const { launches = [], differences = [] } = sources.deployed ?? {};
+  const lines = launches[0]?.files.flatMap(splitLines) ?? [];
+  return {
+    launches: launches.map(({ program, host }) => `${program}@${host?.name}`),
+    lines: lines.map(({ text, path, line }) => `${text.trim()} < ${relative(folder, path)}:${line}`),
+    unread: [...new Set(differences.flatMap(({ kind, name }) => (kind === 'unread' ? `${name}` : [])))].toSorted(),
+  };
+}
+
+it('follows tasks, and leads each line to the one that a person edits', async () => {
+  const { launches, lines, unread } = await read({
+    'site.yml':
+      '- hosts: db\n  sudo: yes\n  tasks:\n    - group_by: key=on_{{ ansible_system }}\n- include: nodes.yml\n',
+    'nodes.yml': '- hosts: on_Linux\n  tasks:\n    - include_role: name=node\n',
+    'remove.yml': '- hosts: db\n  tasks:\n    - shell: sed -i d /etc/patroni/patroni.yml\n',
+    'group_vars/db.yml': `is_synchronous: false
+admin_password: !vault |
+  $ANSIBLE_VAULT;1.1;AES256
+  3030
+built: "[{% for n in [1, 2] %}'n{{ n }}',{% endfor %}]"
+mixed: { known: 1, other: '{{ answer.stdout }}' }
+`,
+    'roles/node/vars/Debian.yml': '# A comment\nttl: 40\n',
+    [TASKS]: `- include_vars: '{{ ansible_os_family }}.yml'
+- { some.other.module: {}, register: answer }
+- { set_fact: { sum: '{{ sum | default(0) + item }}' }, with_items: [1, 2] }
+- { stat: path=/data, register: data }
+- { include: '{{ item }}.yml', loop: [write], when: not data.stat.exists }
+- { lineinfile: path=/etc/patroni/patroni.yml line=a, when: answer.rc == 0 and is_synchronous }
+- shell: grep ttl /etc/patroni/patroni.yml > /tmp/out
+`,
+    'roles/node/tasks/write.yml': WRITE_TEMPLATE,
+    [NODE]: `${TEMPLATE}{% if admin_password | length > 0 %}\n{% include 'tags.j2' %}\n{% endif %}\n`,
+    'roles/node/templates/tags.j2': `tags:
+  a: {{ sum }} {{ built | last }} {{ '10.1.0.1/24' | ipaddr('network') }} {{ [{'a': 5}] | json_query('[0].a') }}
+  b: x {{ mixed | to_json }} {{ answer.stdout | int * 2 }} {{ answer.stdout | default('none') }}
+`,
+  });
+  expect([launches, unread]).toEqual([['patroni@db1', 'patroni@db2', 'patroni@db3'], []]);
+  for (const line of [
+    'ttl: 40 < roles/node/vars/Debian.yml:2',
+    'synchronous_mode: false < group_vars/db.yml:1',
+    `hosts: 10.1.0.1:2379,10.1.0.2:2379,10.1.0.3:2379 < ${NODE}:7`,
+    `superuser: { username: postgres, password: '{{ admin_password }}' } < ${NODE}:22`,
+    'a: 3 n2 10.1.0.0 5 < roles/node/templates/tags.j2:2',
+    'b: x {"known": 1, "other": "{{ other }}"} {{ answer }} {{ answer }} < roles/node/templates/tags.j2:3',
+  ])
+    expect(lines.join('\n')).toContain(line);
+});
+
+it('names all that may overrule the files', async () => {
+  const { unread } = await read({
+    'site.yml': '- hosts: db\n  vars_files: [local.yml]\n  roles: [node, somebody.haproxy]\n',
+    'tune.yml': '- hosts: db\n  tasks:\n    - command: patronictl edit-config -s ttl=60\n',
+    [TASKS]: `- { command: date, register: first }
+- { command: date, register: second }
+${WRITE_TEMPLATE}  when: first.rc == 0
+- lineinfile: path=/etc/patroni/patroni.yml line=a
+- shell: sed -i 's/a/b/' /etc/patroni/patroni.yml
+- replace: path=/etc/pgbouncer/pgbouncer.ini regexp=a
+- service: name=keepalived state=started
+`,
+    [NODE]: `${TEMPLATE}{% if second.stdout == 'a' %}\ntags: { nofailover: true }\n{% endif %}\n`,
+  });
+  expect(unread.join(' ')).toBe(
+    'edit-config first keepalived lineinfile local.yml replace second shell somebody.haproxy',
+  );
+});
+
+it('gives a bare role to the hosts of --inventory', async () => {
+  const { launches } = await read({ 'site.yml': null, 'group_vars/db.yml': null }, 'hosts');
+  expect(launches).toHaveLength(3);
+});
+
+it.each([
+  [{ hosts: null }, /expected an Ansible inventory for .*site.yml, got none/],
+  [{ hosts: '[web]\nweb1\n' }, /no host matches db/],
+  [{ staging: '[db]\ndb9 ansible_host=10.2.0.1\n' }, /--inventory .*hosts\n.*--inventory .*staging/],
+  [{ 'group_vars/db.yml': 'a: 1\nb: CANARY: c\n' }, /group_vars\/db.yml:2:10: expected a file that ansible-core/],
+  [{ [NODE]: `${TEMPLATE}{% if %}\n` }, /patroni.yml.j2:24: template/],
+])('gives no verdict, case %#', async (files, message) => {
+  await expect(read(files)).rejects.toThrow(message);
+});
+
+it('says that it needs an engine', async () => {
+  const folder = await writeRepository();
+  const { stderr } = await startCli(['audit', folder, '--static'], { DOCKER_HOST: `unix://${folder}/none.sock` });
+  expect(stderr).toMatch(/rendered in a container[^]*--ssh HOSTS/);
+});
+
+it("points SARIF at the variable's line, and writes neither a secret nor a patch", async () => {
+  const [folder, out] = [await writeRepository(), await folderUntilExit()];
+  const sarif = join(out, 'audit.sarif');
+  const { exitCode } = await startCli(['audit', folder, '--static', '--rpo', '0', '--out', out, '--sarif', sarif]);
+  expect(exitCode).toBe(1);
+  expect(readFileSync(sarif, 'utf8')).toMatch(/group_vars\/db.yml"[^\]]*"startLine": ?2/);
+  for (const entry of readdirSync(out, { recursive: true, withFileTypes: true }).filter((one) => one.isFile()))
+    expect(readFileSync(join(entry.parentPath, entry.name), 'utf8')).not.toMatch(/CANARY|^\+\+\+ /m);
+});
+
+it.each([
+  { [TASKS]: `${WRITE_TEMPLATE}- command: patronictl edit-config --apply /etc/dynamic.yml\n` },
+  { 'group_vars/db.yml': `is_synchronous: "{{ lookup('env', 'SYNC') }}"\n` },
+])('neither fails nor passes by a setting that is not known, case %#', async (files) => {
+  const args = [await writeRepository(files), '--static', '--rpo', '0', '--out', await folderUntilExit()];
+  const { exitCode, stdout } = await startCli(['audit', ...args]);
+  expect(exitCode, stdout).toBe(2);
+});
