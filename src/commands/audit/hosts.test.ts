@@ -197,7 +197,7 @@ it('runs the flags of an etcd on the hosts, as one cluster of the members that i
       ...(host === 'db1' ? [program(root, 'etcd', ['etcd', ...flags], 2379)] : []),
     ],
   });
-  expect(rules(warnings)).toEqual([]);
+  expect(rules(warnings)).toEqual(['etcd-never-compacts']);
   const files = stack.programs?.flatMap(({ program, file }) => (program === 'etcd' ? file : []));
   expect(files).toEqual(
     [1, 2, 3].map((n) => expect.stringMatching(`client-urls=http://dcs${n}[^]*member3=`) as string),

@@ -4,7 +4,7 @@ import type { Replacement } from '../../targets/import/testing/three-nodes.js';
 import { warningsOf } from './configuration.js';
 import { readInput, type Input } from './input.js';
 import { placeOf } from './places.js';
-import { expectFixed } from './testing/make-fix.js';
+import { expectFixed, type Steps } from './testing/make-fix.js';
 import { readWay, replaceIn, WAYS } from './testing/ways.js';
 
 const { 'p.ini': INI, ...CLUSTER } = WAYS.pooled;
@@ -90,22 +90,30 @@ it('names the kernel setting that a bind of the virtual IP needs', async () => {
   expect(input.stack.changes).toContainEqual(expect.objectContaining({ name: 'ip_nonlocal_bind', kind: 'added' }));
 });
 
-it.each<[string, Replacement, Replacement]>([
+it.each<[Replacement, Steps<Replacement[]>]>([
   [
-    'correct that line, with any comment on a line of its own, and restart PgBouncer',
     add('verbose = 0 ; quiet'),
-    ['p-', ' ;', '\n;'],
+    {
+      'correct that line, with any comment on a line of its own, and restart PgBouncer': (earlier) => [
+        ...earlier,
+        ['p-', ' ;', '\n;'],
+      ],
+    },
   ],
   [
-    'give the PgBouncers of all nodes the same names under [databases], and reload them',
     ['p-db2', 'shop', 'shpo'],
-    ['p-', 'shpo', 'shop'],
+    {
+      'give the PgBouncers of all nodes the same names under [databases], and reload them': (earlier) => [
+        ...earlier,
+        ['p-', 'shpo', 'shop'],
+      ],
+    },
   ],
-])('ends its warning if a person follows: %s', (sentence, mistake, repair) =>
-  expectFixed<Replacement[]>({
+])('ends a warning by its fix by hand (%#)', (mistake, steps) =>
+  expectFixed({
     rule: 'pooler-address',
     setup: [mistake],
-    steps: { [sentence]: (earlier) => [...earlier, repair] },
+    steps,
     audit: async (replacements) => warningsOf(await read(replacements), {}),
   }),
 );
