@@ -97,7 +97,7 @@ it.each([
   ],
   ['audit --patroni a --cacert ca.pem', '--cacert is ignored: it is for an https URL'],
   ['audit https://db1 --cacert ca.pem --cert c.pem', ''],
-  ['audit --ssh db1 --cert c.pem --dsn user=a', '--dsn is ignored: the drills of this audit run on a twin'],
+  ['audit --ssh db1 --cert c.pem --dsn user=a', ''],
 ])('%s says "%s"', async (line, warning) => {
   expect((await parse(line.split(' '))).said).toBe(warning && `warning: ${warning}\n`);
 });

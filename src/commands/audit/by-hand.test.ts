@@ -447,7 +447,7 @@ async function auditHosts({ runs, ...variation }: Hosts, edits: readonly Edit[])
     ...variation,
     programs: (usual, host, root) =>
       [
-        ...usual,
+        ...(variation.programs?.(usual, host, root) ?? usual),
         program(root, 'keepalived', ['keepalived', '-f', `${root}/k.conf`], 0),
         program(root, 'vip-manager', ['vip-manager', `--config=${root}/vip.yml`], 0),
         program(root, 'pgbouncer', ['pgbouncer', 'p.ini'], 6432),
@@ -464,6 +464,24 @@ const fileIn = (texts: UserFiles['texts'], name: string): string => texts[name] 
 const VIP_MANAGER = { 'vip.yml': fileIn(WAYS.askers, 'vip1.yml') };
 
 const OF_HOSTS: Row<Hosts>[] = [
+  [
+    'program-not-enabled',
+    { runs: { haproxy: [1, 2] }, disabled: ['haproxy@shop.service'] },
+    { 'run `systemctl enable haproxy@shop.service` on db1 and db2': (hosts) => ({ ...hosts, disabled: [] }) },
+  ],
+  [
+    'no-password',
+    {
+      runs: {},
+      change: replace(/(username: postgres\n).*\n/g, '$1'),
+      programs: (usual, _host, root) => usual.map((one) => ({ ...one, environment: { HOME: root } })),
+    },
+    {
+      "write the role's password into `postgresql.authentication.superuser` on db1, db2 and db3, and reload Patroni": (
+        hosts,
+      ) => ({ ...hosts, change: all() }),
+    },
+  ],
   [
     'single-proxy',
     { runs: { haproxy: [1] } },

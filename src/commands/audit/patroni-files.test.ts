@@ -155,7 +155,7 @@ it.each<[string, HostsVariation, string, Slot[]?]>([
     [SLOT],
   ],
   ['unread slots', { change: LOGICAL }, 'logical-slots:rejoin'],
-  ['a disabled proxy', { disabled: ['haproxy@shop.service'] }, 'unit-not-enabled'],
+  ['a disabled proxy', { disabled: ['haproxy@shop.service'] }, 'program-not-enabled'],
   ['a disabled unit that requires Patroni', { unit: REQUIRED, disabled: ['job.service'] }, 'unit-not-enabled'],
   ['an enabled one', { unit: REQUIRED }, ''],
 ])('hosts with %s', async (_name, variation, expected, logicalSlots?) => {

@@ -81,7 +81,7 @@ function findBuriedSettings(dynamic: Mapping): Ignored[] {
       .flatMap((one) => Object.entries(sectionOf(one)))
       .flatMap(([key, value]) => {
         const why = elsewhere(key, value, { at: 'unknown', level: 'dynamic' }, inForce);
-        return why ? `its ${key} ${why}` : search(value);
+        return why ? `its key ${key} ${why}` : search(value);
       });
   const known = new Set([...DYNAMIC_SECTIONS, ...POSTGRESQL_KEYS, ...PASTED.flat(), 'postgresql', 'tags', 'watchdog']);
   return [[], ['postgresql']].flatMap((path) =>

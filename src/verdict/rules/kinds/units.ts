@@ -4,7 +4,7 @@ import { inLayout, type FileNode, type Files } from '../../../cluster/deployment
 import type { Unit } from '../../../cluster/topology/layout.js';
 import { downtimeMs, sparesPostgres, usesWatchdog } from '../../../cluster/topology/twin/unit.js';
 import { formatBound } from '../../../core/units.js';
-import { inAnyDrill, fileRule, rule, type Found } from '../rule.js';
+import { inAnyDrill, fileRule } from '../rule.js';
 
 type Supervised = FileNode & { unit: Unit };
 
@@ -62,23 +62,14 @@ const noRestart = fileRule('unit-no-restart', (files, { configuration: { patroni
   };
 });
 
-const notEnabled = rule(
-  'unit-not-enabled',
-  ({ files }) => files && [warnOfPatroni(files), warnOfOtherUnits(files)].filter((one) => one !== undefined),
-);
-
-function warnOfOtherUnits({
-  deployment: {
-    patroni: { disabledUnits = [] },
-  },
-}: Files): Found | undefined {
+const otherNotEnabled = fileRule('program-not-enabled', ({ deployment }) => {
+  const { disabledUnits = [] } = deployment.patroni;
   if (!disabledUnits[0]) return undefined;
   const units = [...new Set(disabledUnits.map(({ unit }) => unit))].map((unit) => ({
     unit,
     hosts: formatList(disabledUnits.flatMap((one) => (one.unit === unit ? one.host : []))),
   }));
   return {
-    of: 'other programs',
     title: 'A program of the cluster does not start at boot',
     severity: disabledUnits.some(({ isNeeded }) => isNeeded) ? 'outage' : 'advice',
     text: `${units.map(({ unit, hosts }) => `${unit} on ${hosts} is not enabled`).join('; ')}: after a reboot, such a program stays down until a person starts it`,
@@ -88,9 +79,9 @@ function warnOfOtherUnits({
       cost: 'Nothing restarts now. The program starts with its host.',
     },
   };
-}
+});
 
-function warnOfPatroni(files: Files): Found | undefined {
+const notEnabled = fileRule('unit-not-enabled', (files) => {
   const nodes = withUnit(files, ({ unit }) => unit.startsAtBoot === false);
   if (!nodes[0]) return undefined;
   const isOfAll = files.nodes.every((node) => !node.mayLead || nodes.some(({ name }) => name === node.name));
@@ -108,7 +99,7 @@ function warnOfPatroni(files: Files): Found | undefined {
       cost: 'A former leader rejoins by itself, and a rewind then discards the writes that only it has.',
     },
   };
-}
+});
 
 /** `mixed` gets no warning: it signals Patroni alone, and kills only a PostgreSQL that Patroni has left behind. */
 const killsPostgres = fileRule('unit-kill-mode', (files, { promises }) => {
@@ -192,4 +183,4 @@ const noDevice = fileRule('watchdog-device', (files) => {
   };
 });
 
-export const UNIT_RULES = [noRestart, noDevice, killsPostgres, shortStop, notEnabled];
+export const UNIT_RULES = [noRestart, noDevice, killsPostgres, shortStop, notEnabled, otherNotEnabled];
