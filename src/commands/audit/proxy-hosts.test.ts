@@ -5,7 +5,8 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { openDeployedFiles } from '../../cluster/deployment/file-system.js';
 import { withCustomHaproxy } from '../../cluster/topology/custom-haproxy.js';
 import { resolveStack } from '../../cluster/topology/resolve-stack.js';
-import { importSource } from '../../targets/import/import-stack.js';
+import { readHosts } from '../../targets/import/hosts/read-hosts.js';
+import { importSource, importWithDefaults } from '../../targets/import/import-stack.js';
 import { parseImported } from '../../targets/import/parse-imported.js';
 import { renderStack } from '../../targets/import/write-stack.js';
 import { warningsOf } from './configuration.js';
@@ -13,6 +14,8 @@ import { readInput, type Input } from './input.js';
 import { combineFixes } from './patch/combine-fixes.js';
 import { editFiles } from './patch/file-edits.js';
 import { placeOf } from './places.js';
+import { sampleHosts } from './testing/hosts.js';
+import { expectFixed, type Steps } from './testing/make-fix.js';
 import { auditSite, expectPasted, sample, write } from './testing/mock-site.js';
 import { above, all, OBJECTIVES, readPort, replace, sampleText, writeCluster, type Change } from './testing/sample.js';
 
@@ -45,7 +48,9 @@ async function read(proxies: Record<string, Change>, by = 'options'): Promise<In
 
 const warn = async (input: Input) => (await warningsOf(input, OBJECTIVES)).filter(({ isGuess }) => !isGuess);
 const listOpen = ({ stack }: Input) => [
-  ...new Set(stack.changes?.flatMap(({ kind, name }) => (/left-out|changed|assumed/.test(kind ?? '') ? name : []))),
+  ...new Set(
+    stack.changes?.flatMap(({ kind, name }) => (/left-out|added|changed|assumed/.test(kind ?? '') ? name : [])),
+  ),
 ];
 
 describe.for([
@@ -74,13 +79,7 @@ describe.for([
 });
 
 it.for<[string, Record<string, Change>, string[]]>([
-  ['other limits', { lb1: all(), lb2: replace('client 1h', 'client 2h') }, []],
-  ['other ports at one virtual IP', { lb1: all(), lb2: replace(':5000', ':5010') }, ['virtual-ip']],
-  [
-    "another node's address",
-    { db1: replace('*:', '192.0.2.11:'), db2: replace('*:', '192.0.2.11:') },
-    ['write-servers'],
-  ],
+  ['other limits', { lb1: all(), lb2: replace('client 30m', 'client 2h') }, []],
   ['their own addresses', { db1: replace('*:', '192.0.2.11:'), db2: replace('*:', '192.0.2.12:') }, []],
 ])('judges proxies with %s', async ([, proxies, rules]) => {
   expect((await warn(await read(proxies))).map(({ about }) => about)).toEqual(rules);
@@ -139,6 +138,7 @@ it.for<[string, Change, boolean, string[], string[]]>([
   ['accept-proxy', replace(':5000', '$& accept-proxy'), false, [], ['accept-proxy']],
   [' ssl', replace(':5000', '$& ssl crt /a.pem'), false, [], ['ssl']],
   [' ssl', (text) => `${text}listen page\n bind :7000 ssl crt /a.pem\n`, false, [], []],
+  ['ca-file', option('check-ssl'), true, ['check-with-tls'], ['check-ssl', 'ca-file']],
   ['source', line('source 192.0.2.9'), false, [], ['source']],
   ['127.0.0.1', replace('*:5000', '127.0.0.1:5000'), false, [], ['bind']],
   [
@@ -167,7 +167,7 @@ describe('a rendered file', () => {
 
   it.for([
     ['fall 3', 'fall {{ a }}', ['fall']],
-    ['client 1h', 'client {{ a | b }}', ['timeout']],
+    ['client 30m', 'client {{ a | b }}', ['timeout']],
     [':5000', ':{{ a }}', ['bind']],
     ['/primary', '{{ a }}', ['haproxy']],
     ['mode tcp', 'mode tcp\n stats auth a:{{ a }}', []],
@@ -180,5 +180,70 @@ describe('a rendered file', () => {
     const input = await render(HEALTH);
     const { files, left } = editFiles(input, (await combineFixes(input, OBJECTIVES, await warn(input))).edits);
     expect([files.changed(), left.map(({ generator }) => generator?.name)]).toEqual([[], ['Ansible']]);
+  });
+});
+
+it('finds a mistake on the second host of --ssh, and edits only its file', async () => {
+  const { hosts, directory } = await sampleHosts();
+  write(join(directory, 'db2/haproxy.cfg'), HEALTH(sampleText('haproxy.cfg'), ''));
+  const imported = await importWithDefaults({ hosts: await readHosts(hosts, {}) });
+  const input = { imported, stack: await parseImported(imported, {}) };
+  const found = (await warn(input)).find(({ about }) => about === 'writes-to-replicas');
+  const changed = editFiles(input, found?.fix?.edits ?? []).files.changed();
+  expect(changed.map(({ path }) => path)).toEqual([expect.stringMatching(/^db2:.*haproxy.cfg$/)]);
+});
+
+describe('a fix by hand', () => {
+  type Proxies = Record<string, Change>;
+  const then =
+    (change: Change) =>
+    (proxies: Proxies): Proxies =>
+      Object.fromEntries(Object.entries(proxies).map(([host, own]) => [host, all(own, change)]));
+
+  it.for<[string, Proxies, Steps<Proxies>]>([
+    [
+      'proxy-protocol',
+      { one: line('default-server send-proxy') },
+      { 'remove `send-proxy` from the port for writes (5000), and reload HAProxy': then(replace(' send-proxy', '')) },
+    ],
+    [
+      'proxy-protocol',
+      { one: line('tcp-request content reject') },
+      {
+        'remove the `tcp-request` rule that has no condition from the port for writes (5000), and reload HAProxy': then(
+          replace(/tcp-request.*/g, ''),
+        ),
+      },
+    ],
+    [
+      'virtual-ip',
+      { lb1: all(), lb2: replace(':5000', ':5010') },
+      {
+        'give HAProxy the ports that your applications use on each host of the virtual IP, and reload it': then(
+          replace(':5010', ':5000'),
+        ),
+      },
+    ],
+    [
+      'write-servers',
+      { db1: all(), db2: replace('*:', '192.0.2.11:') },
+      {
+        "give that `bind` its own host's address, and restart HAProxy there": then(
+          replace('bind 192.0.2.11', 'bind 192.0.2.12'),
+        ),
+      },
+    ],
+  ])('ends %s (%#)', ([rule, setup, steps]) =>
+    expectFixed({ rule, setup, steps, audit: async (one) => warn(await read(one)) }),
+  );
+
+  it('lets HAProxy bind a virtual IP that its host lacks', () => {
+    const audit = async (allowsNonlocalBind: boolean) => {
+      const input = await read({ lb1: replace('*:', '192.0.2.100:'), lb2: all() });
+      for (const one of input.imported!.deployment.virtualIp.controllers) Object.assign(one, { allowsNonlocalBind });
+      return warn(input);
+    };
+    const steps = { "set `net.ipv4.ip_nonlocal_bind = 1` on HAProxy's hosts, now and in sysctl.conf": () => true };
+    return expectFixed<boolean>({ rule: 'virtual-ip', setup: false, steps, audit });
   });
 });

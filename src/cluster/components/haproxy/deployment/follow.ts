@@ -87,7 +87,10 @@ function take(hop: Hop, ...[call, moment, connect]: Parameters<Listener['take']>
   const port = typeof at === 'number' ? at : findUsualPort(to === VIRTUAL_IP ? all : [proxy], 'write');
   const atPort = binds.filter(({ twinPort }) => twinPort === port);
   const reached = reachedAt(to, atPort);
-  const flaws = to === VIRTUAL_IP ? checkVirtualIp(hop, port) : checkOwnAddress(hop, atPort, call, moment);
+  const flaws =
+    to === VIRTUAL_IP
+      ? [...checkVirtualIp(hop, port), ...checkSysctl(hop)]
+      : checkOwnAddress(hop, atPort, call, moment);
   if (!reached[0]) return flaws;
   const isForWrites = ({ section }: Bind): boolean => section === config.file.write || useOf(section) === 'write';
   const sharing = reached.find((one) => !isForWrites(one));
@@ -150,6 +153,27 @@ function checkVirtualIp({ files, all }: Hop, writePort: number | undefined): Fla
       return { ...(bind ? blameAddress(files, bind) : blamePort(files, one, port)), effect, mayWork: use === 'reads' };
     });
   });
+}
+
+/** Finds the proxies that bind the virtual IP on a host whose kernel allows that only while it has the address. */
+function checkSysctl({ files, all }: Hop): Flaw[] {
+  const strict = files.deployment.virtualIp.controllers.filter((one) => one.allowsNonlocalBind === false);
+  const isTransparent = ({ front, line }: Bind): boolean =>
+    front.lines.some(({ number, words }) => number === line && words.includes('transparent'));
+  return all
+    .filter(({ host }) => strict.some((one) => one.host === host))
+    .flatMap(({ binds }) => binds.find((one) => one.at === VIRTUAL_IP && !isTransparent(one)) ?? [])
+    .map(({ setting }) => ({
+      rule: 'virtual-ip',
+      fact: `HAProxy binds ${describeAddress(files)}, and ip_nonlocal_bind is 0`,
+      setting,
+      effect: {
+        title: 'HAProxy starts only where the virtual IP is',
+        harm: 'it does not start on a host that lacks the address',
+      },
+      remedy: describeSysctl(files),
+      isScriptable: true,
+    }));
 }
 
 /** Finds the bind that keeps a caller from the address of the proxy's host. */

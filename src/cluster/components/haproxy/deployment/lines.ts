@@ -32,6 +32,11 @@ const CONTAINER: Reason = { why: 'changed: the address of the container', kind: 
 const LOG: Reason = { why: 'changed: the run reads the log of the container', kind: 'monitoring' };
 export const RENAMED: Reason = { why: 'changed: the name by which the run finds it', kind: 'stand-in' };
 const SESSION_TLS = leaveOut("the twin's sessions negotiate TLS in PostgreSQL's protocol, and HAProxy cannot");
+const NO_CA: Reason = {
+  why: 'added: without it or `verify none`, HAProxy 3.0 does not start',
+  kind: 'added',
+  affects: 'way',
+};
 const UNKNOWN_PEER = leaveOut('no file describes the program that gets this header');
 
 /** The keyword of a line, without its values: these may be secrets or addresses. */
@@ -129,7 +134,9 @@ function translateCheckTls(
   const own = checkTlsOf(section, sections, server);
   const isDemanded = demandsTls?.(server.checkHost ?? server.node) ?? false;
   const why = "changed: it passes in the twin, although the node's REST API has no TLS";
-  const changes = own && !isDemanded ? [{ was: 'check-ssl', why, kind: 'changed', affects: 'way' } as const] : [];
+  const changes: Rewritten['changes'] =
+    own && !isDemanded ? [{ was: 'check-ssl', why, kind: 'changed', affects: 'way' }] : [];
+  if (own?.verifies && !server.options.includes('ca-file')) changes.push({ was: 'ca-file', ...NO_CA });
   const isHttp = checkOf(section, sections) !== undefined;
   if (!demandsTls || (!isHttp && checkTlsOf(write.checked, sections))) return { options: '', changes };
   if (own) return { options: ` check-ssl ${own.verifies ? VERIFIED : UNVERIFIED}`, changes };
