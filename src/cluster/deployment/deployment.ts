@@ -3,6 +3,7 @@ import type { HaproxyDeployment } from '../components/haproxy/deployment/load.js
 import type { PatroniDeployment } from '../components/patroni/deployment/load.js';
 import type { PgbouncerDeployment } from '../components/pgbouncer/deployment/load.js';
 import type { VirtualIpDeployment } from '../components/vip/deployment/load.js';
+import type { ClientPath, Placed } from '../topology/programs/way.js';
 import type { Sourced } from './origin.js';
 import type { Launch } from './source.js';
 
@@ -10,7 +11,22 @@ import type { Launch } from './source.js';
  * What the user has: hosts, the programs on each, and each program's own configuration, mistakes included. Sources fill
  * it, rules read it, and the twin is derived from it. It holds secrets, so no output may contain it.
  */
-export interface Deployment {
+export interface Deployment extends Programs {
+  hosts: Host[];
+  clientPath: ClientPath<Placed>;
+  /** Undefined where no source tells it. `hosts` then has the usual three members. */
+  dcsSize: number | undefined;
+}
+
+/** A machine, a container or a pod. */
+export interface Host {
+  /** That of its first program. */
+  id: string;
+  /** `host` is the id by which that program's instance knows this host. */
+  programs: (Placed | { program: 'patroni' | 'dcs'; host: string })[];
+}
+
+export interface Programs {
   patroni: PatroniDeployment;
   etcd: EtcdDeployment;
   virtualIp: VirtualIpDeployment;

@@ -4,10 +4,8 @@ import { setDynamic } from './edit.js';
 
 it('prints advice only with its precondition and cost', () => {
   const fix = { edits: [setDynamic('pause', false)], preconditions: ['The work is over.'], cost: 'It acts.' } as const;
-  expect(formatWarning({ about: 'pause', title: 'Patroni is paused', severity: 'no-failover', text: 'paused' })).toBe(
-    'paused',
+  expect(formatWarning({ text: 'paused' })).toBe('paused');
+  expect(formatWarning({ text: 'paused', fix })).toBe(
+    'paused. Fix: `patronictl resume`. Check first: The work is over. Cost: It acts.',
   );
-  expect(
-    formatWarning({ about: 'pause', title: 'Patroni is paused', severity: 'no-failover', text: 'paused', fix }),
-  ).toBe('paused. Fix: `patronictl resume`. Check first: The work is over. Cost: It acts.');
 });

@@ -1,7 +1,7 @@
 import { describePort, describeProxyEdit } from '../components/haproxy/edit-file.js';
 import { changing, type Edit, type Setting } from './edit.js';
 import type { Files } from './files.js';
-import type { Warning } from '../../verdict/rules/rule.js';
+import type { Fix } from './fix.js';
 
 /** "a, b and c", each once. */
 export function formatList(items: readonly string[]): string {
@@ -53,7 +53,15 @@ export function formatEdit(edit: Edit, labelOf: (node: string) => string = Strin
 }
 
 /** A warning with all of its advice, in one line. */
-export function formatWarning({ text, fix, whyNoFix }: Warning): string {
+export function formatWarning({
+  text,
+  fix,
+  whyNoFix,
+}: {
+  text: string;
+  fix?: Fix | undefined;
+  whyNoFix?: string | undefined;
+}): string {
   if (!fix) return whyNoFix === undefined ? text : `${text}. ${whyNoFix}`;
   const edits = changing(fix.edits)
     .map((edit) => formatEdit(edit))

@@ -1,10 +1,8 @@
-import type { Scenario } from '../../scenario/file/schema.js';
 import type { ProxyPort } from '../components/haproxy/deployment/proxy-ports.js';
 import type { NodeSettings } from '../components/patroni/deployment/in-force.js';
 import { valueAt } from '../components/patroni/node-config.js';
 import { parseInteger, scalarText, type Mapping, isTruthy } from '../components/patroni/values.js';
 import { programsOnHostOf, type Layout, type NodeLayout } from '../topology/layout.js';
-import type { Way } from '../topology/programs/way.js';
 import type { Deployment } from './deployment.js';
 import type { Setting } from './edit.js';
 
@@ -22,19 +20,17 @@ export interface FileNode extends Omit<NodeLayout, 'name'> {
 /** What only the files of a cluster tell. */
 export interface Files {
   deployment: Deployment;
-  /** OLD PATH */
-  stack: Scenario['stack'];
   layout: Layout;
   nodes: readonly FileNode[];
   /** Those of the drills, that for writes first. `onEveryPort` puts each of `otherPorts` in their place. */
   ports: readonly ProxyPort[];
   otherPorts: readonly ProxyPort[];
-  way: Way;
+  way: Deployment['clientPath'];
   /** The twin lacks a part of the client path, such as a script, and the user has not accepted that. */
   isPathUntested: boolean;
   /** The hosts were read, so a program that is not listed does not run on them. */
   isFromHosts: boolean;
-  /** The dynamic configuration as the user has it, before any fix; empty where no source has it. */
+  /** The dynamic configuration as it is written; empty where no source has it. */
   dynamic: Mapping;
   /** The user's address or account for a stand-in. */
   names: Readonly<Record<string, string>>;

@@ -1,6 +1,6 @@
 import type { Program } from '../topology/programs/program.js';
 import { placeKey } from '../topology/programs/stand-ins.js';
-import { isSameHost, type Way } from '../topology/programs/way.js';
+import { isSameHost, type ClientPath } from '../topology/programs/way.js';
 import { nameOf } from './describe.js';
 import { byHand, type Edit, type Setting } from './edit.js';
 import type { FileNode, Files } from './files.js';
@@ -9,7 +9,7 @@ import type { Assumption } from './origin.js';
 
 /** What the walk of a write (follow.ts) and the model of each program know of each other. */
 
-type Service = Way['first'];
+type Service = ClientPath['first'];
 
 export const TITLES = { haproxy: 'HAProxy', pgbouncer: 'PgBouncer', postgres: 'PostgreSQL' } as const;
 
@@ -17,7 +17,7 @@ export const TITLES = { haproxy: 'HAProxy', pgbouncer: 'PgBouncer', postgres: 'P
 export const VIRTUAL_IP = 'vip1';
 
 /** The cluster under one leader, with one thing dead at most. */
-export interface Moment {
+export interface FailureCase {
   leader: FileNode;
   /** Without a program, the whole host. */
   dead?: { host: string; program?: Service };
@@ -38,7 +38,7 @@ export interface Call {
   trail: readonly Service[];
 }
 
-export type WayRule =
+export type PathRule =
   | 'virtual-ip'
   | 'writes-to-replicas'
   | 'write-servers'
@@ -50,7 +50,7 @@ export type WayRule =
 
 /** A line of the user's that is to blame. The walk adds when it does harm. */
 export interface Flaw {
-  rule: WayRule;
+  rule: PathRule;
   fact: string;
   setting: Setting | undefined;
   /** A text is an imperative for a person. */
@@ -86,15 +86,15 @@ export interface Listener {
   host: string;
   ports: readonly number[];
   setting: Setting | undefined;
-  take: (call: Call, moment: Moment, connect: (next: Omit<Call, 'from' | 'trail'>) => Stop[]) => Stop[];
+  take: (call: Call, moment: FailureCase, connect: (next: Omit<Call, 'from' | 'trail'>) => Stop[]) => Stop[];
 }
 
 /** The programs that move the virtual IP. `works` tells whether a host would lead the calls to the leader. */
-export interface Mover {
+export interface VipElection {
   /** What is wrong whether or not it does harm. */
   remarks: Flaw[];
   /** All hosts that can have the address, and the lines by which it is on none, on several, or on a wrong one. */
-  elect: (moment: Moment, works: (host: string) => boolean) => { holders: string[]; flaws: Flaw[] };
+  elect: (moment: FailureCase, works: (host: string) => boolean) => { holders: string[]; flaws: Flaw[] };
 }
 
 export const NOT_OVERRULED =
@@ -111,7 +111,7 @@ export function toFix(remedy: Flaw['remedy'], ...preconditions: string[]): Fix {
 }
 
 /** Whether the virtual IP has to be on the leader's host, since no proxy behind it finds the leader. */
-export function needsLeader({ atAddress, proxies, upstream }: Way): boolean {
+export function needsLeader({ atAddress, proxies, upstream }: Files['way']): boolean {
   return atAddress === 'postgres' || (proxies.length === 0 && upstream === undefined);
 }
 
@@ -120,11 +120,11 @@ export function isFlaw(stop: Stop): stop is Flaw {
 }
 
 /** Whether a host, or one of its programs, is dead. */
-export function isDead({ layout }: Files, { dead }: Moment, host: string, program?: string): boolean {
+export function isDead({ layout }: Files, { dead }: FailureCase, host: string, program?: string): boolean {
   return dead !== undefined && isSameHost(dead.host, host, layout) && (dead.program ?? program) === program;
 }
 
-export function leads({ layout }: Files, { leader }: Moment, host: string): boolean {
+export function leads({ layout }: Files, { leader }: FailureCase, host: string): boolean {
   return isSameHost(leader.name, host, layout);
 }
 

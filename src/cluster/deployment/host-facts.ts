@@ -3,7 +3,7 @@ import type { Running } from '../components/known-bugs/bug.js';
 import type { Text } from '../components/patroni/deployment/source.js';
 import type { RunningCluster } from '../components/patroni/discover.js';
 import type { WalReport } from '../state/lasting-troubles.js';
-import type { Change } from '../topology/changes.js';
+import type { Difference } from '../topology/changes.js';
 import type { Legend, NodeLayout, PodLayout, Unit } from '../topology/layout.js';
 import type { Endpoint } from './addresses.js';
 import type { EnvEntry } from './env-file.js';
@@ -75,7 +75,7 @@ export interface ProxyFacts extends Launch {
 
 /** What is left to say beside the facts. */
 export interface Notes {
-  changes: Change[];
+  changes: Difference[];
   /** By the subject of one of the import's assumptions: why the hosts have not settled it. */
   reasons: Map<string, string>;
 }
@@ -91,8 +91,6 @@ export interface HostFacts extends Notes {
   disabledUnits?: { host: string; unit: string; isNeeded: boolean }[] | undefined;
   proxies: ProxyFacts[];
   poolers: (Launch & { files: readonly HostFile[] })[];
-  /** Of HAProxy. */
-  env: EnvEntry[];
   etcd: Launch[];
   keepalived: Launch[];
   vipManager: Launch[];
@@ -116,7 +114,7 @@ export function formatHostLine({ path, line }: SourceLine): string {
 }
 
 /** The differences of an import from hosts. An assumption says why it remains, in place of the option that ends it. */
-export function withHostFacts(changes: readonly Change[], hosts: HostFacts): Change[] {
+export function withHostFacts(changes: readonly Difference[], hosts: HostFacts): Difference[] {
   return [...changes, ...hosts.changes].map((change) => {
     const reason = change.at === 'not known' ? hosts.reasons.get(change.was) : undefined;
     const why = reason === undefined ? change.why : `${change.why.split(';')[0]}; ${reason}`;

@@ -14,7 +14,8 @@ import {
   resolvePgbouncer,
 } from '../components/pgbouncer/deployment/load.js';
 import { type ParsedVirtualIp, parseVirtualIpLaunches, resolveVirtualIp } from '../components/vip/deployment/load.js';
-import type { Deployment } from './deployment.js';
+import { assembleDeployment } from './assemble.js';
+import type { Deployment, Programs } from './deployment.js';
 import type { Edit } from './edit.js';
 import { Hosts } from './hosts.js';
 import { PROGRAM_KINDS } from './registry.js';
@@ -22,7 +23,7 @@ import { Findings } from './section.js';
 import type { Source } from './source.js';
 
 /** What a step of `loadDeployment` may ask for, once an earlier step has added it. */
-export interface Loading extends Deployment {
+export interface Loading extends Programs {
   source: Source;
   findings: Findings;
   parsed: ParsedFiles;
@@ -30,6 +31,9 @@ export interface Loading extends Deployment {
   servers: ResolvedServers;
   hosts: Hosts;
 }
+
+/** A deployment with the texts that it was loaded from. */
+export interface LoadedDeployment extends Deployment, Pick<Loading, 'parsed' | 'nodes'> {}
 
 /** Each program's files, parsed once. */
 export interface ParsedFiles {
@@ -41,7 +45,7 @@ export interface ParsedFiles {
 }
 
 /** Parses a source's files, places each program on its host, and resolves their addresses. @throws UsageError */
-export async function loadDeployment(source: Source, findings: Findings): Promise<Loading> {
+export async function loadDeployment(source: Source, findings: Findings): Promise<LoadedDeployment> {
   const read = { source, findings, parsed: await parseFiles(source, findings) };
   const placed = { ...read, nodes: await placeNodes(read) };
   // HAProxy's servers tell of nodes whose files are not given.
@@ -51,7 +55,9 @@ export async function loadDeployment(source: Source, findings: Findings): Promis
   const withHosts = { ...withEtcd, patroni, hosts: new Hosts(placed.nodes.network, patroni.layout) };
   const withVirtualIp = { ...withHosts, virtualIp: resolveVirtualIp(withHosts) };
   const withHaproxy = { ...withVirtualIp, haproxy: resolveHaproxy(withVirtualIp) };
-  return { ...withHaproxy, pgbouncer: resolvePgbouncer(withHaproxy) };
+  const { etcd, virtualIp, haproxy, parsed, nodes } = withHaproxy;
+  const programs = { patroni, etcd, virtualIp, haproxy, pgbouncer: resolvePgbouncer(withHaproxy) };
+  return { ...assembleDeployment(programs, etcd.members?.size), parsed, nodes };
 }
 
 async function parseFiles(source: Source, findings: Findings): Promise<ParsedFiles> {
@@ -65,6 +71,6 @@ async function parseFiles(source: Source, findings: Findings): Promise<ParsedFil
 }
 
 /** Returns the source with these fixes made in its texts. @throws UsageError */
-export function editSource(source: Source, edits: readonly Edit[], deployment: Loading): Source {
+export function editSource(source: Source, edits: readonly Edit[], deployment: LoadedDeployment): Source {
   return PROGRAM_KINDS.reduce((before, { edit }) => edit?.(before, edits, deployment) ?? before, source);
 }

@@ -3,7 +3,7 @@ import type { CustomParts } from '../topology/custom-parts.js';
 import type { Deployment } from './deployment.js';
 import type { Edit } from './edit.js';
 import type { EnvEntry } from './env-file.js';
-import type { Loading } from './load.js';
+import type { LoadedDeployment } from './load.js';
 import { Findings } from './section.js';
 import type { FileSystem, Launch, Source } from './source.js';
 
@@ -33,7 +33,7 @@ export interface ProgramKind {
   /** Reads loose files, and sorts them into one launch for each host. @throws UsageError */
   collect: (given: LooseFiles) => Promise<Launch[]>;
   /** Returns the source with those of the edits that are about this program. @throws UsageError */
-  edit?: (source: Source, edits: readonly Edit[], deployment: Loading) => Source;
+  edit?: (source: Source, edits: readonly Edit[], deployment: LoadedDeployment) => Source;
   /** Returns the program's part of the twin, and notes each difference. */
   translate: (deployment: Deployment, findings: Findings) => TwinPart;
 }

@@ -1,6 +1,5 @@
 import type { FileLine } from '../../core/user-text.js';
-import type { Sources } from '../../targets/import/import-stack.js';
-import type { Change } from '../topology/changes.js';
+import type { Difference } from '../topology/changes.js';
 import type { ProgramName } from '../topology/programs/program.js';
 import type { Running } from '../components/known-bugs/bug.js';
 import type { RunningCluster } from '../components/patroni/discover.js';
@@ -71,11 +70,11 @@ export interface Source {
   /** HAProxy's port for writes, then that for reads. */
   via?: readonly string[] | undefined;
   /** What the source could not read, or has assumed. */
-  differences: readonly Change[];
+  differences: readonly Difference[];
   /** Whether a cluster that cannot work is an error. An audit keeps it, to name its mistakes. */
   refusesBroken: boolean;
-  /** OLD PATH */
-  old: { sources: Sources; envFiles: EnvEntry[][]; env: readonly EnvEntry[] };
+  /** What the options name, so that the import can list what has no effect. */
+  given: { envFiles: readonly string[]; releases: Running | undefined };
 }
 
 /** Returns the line that a person edits to change a line of a file's text. Lines count from 1. */

@@ -24,11 +24,11 @@ it('says nothing of env files that each belong to a node', async () => {
 });
 
 it('gives each env file to the node of its name, in whichever order they come', async () => {
-  const { read } = await importTexts({
+  const { deployment } = await importTexts({
     ...{ '1.yml': `${node('db1')}tags: {nofailover: true}`, '2.yml': node('db2') },
     ...{ 'b.env': 'PATRONI_NAME=db2\nADDRESS=10.0.0.2', 'a.env': 'PATRONI_NAME=db1\nADDRESS=10.0.0.1' },
   });
-  const tagged = [...read.nodes.values()].filter(({ keys }) => keys.includes('tags'));
+  const tagged = [...deployment.nodes.files.values()].filter(({ keys }) => keys.includes('tags'));
   expect(tagged.map(({ values }) => values)).toMatchObject([{ name: 'db1', postgresql: { listen: '10.0.0.1:5432' } }]);
 });
 

@@ -1,9 +1,14 @@
 import { isSince, PATRONI_IN } from '../components/patroni/versions.js';
 import { DEFAULT_SUITE, HAPROXY_IN, POSTGRESQL_IN, SUITES, type Suite } from '../../infra/images/packages.js';
-import type { Change } from '../topology/changes.js';
+import type { Change, Difference } from '../topology/changes.js';
 import { branchOf, presenceIn, type Running } from '../components/known-bugs/bug.js';
 import { FROZEN_CONNECTIONS } from '../components/known-bugs/table.js';
-import type { Scenario } from '../../scenario/file/schema.js';
+
+interface StackPackages {
+  suite: Suite;
+  versions?: Partial<Record<string, Suite>> | undefined;
+  changes?: Change[] | undefined;
+}
 
 const HOW = 'changed: the nearest version that Debian has is';
 
@@ -22,7 +27,7 @@ export function nearestPackages(told: Running, stated?: Running) {
   // The Patroni of bullseye cannot rewind with the psycopg2 of later releases (psycopg2#1313).
   const ofPatroni = nearest === 'bullseye' && suite !== 'bullseye' ? 'bookworm' : nearest;
   const ofHaproxy = haproxy === undefined ? suite : suiteWithHaproxy(haproxy);
-  const changes: Change[] = [];
+  const changes: Difference[] = [];
   const compare = (program: keyof Running, title: string, got: string) => {
     const [wanted, at] = [running[program], told[program] === undefined ? '--running' : 'GET /patroni'];
     if (wanted !== undefined && wanted !== got)
@@ -45,7 +50,7 @@ export function withEtcdOfTwin<Packages extends { suite: Suite; versions?: objec
 }
 
 /** A stack whose stated programs come from the nearest releases. The others stay as they are. */
-export function withNearestPackages(stack: Scenario['stack'], stated: Running): Scenario['stack'] {
+export function withNearestPackages<Stack extends StackPackages>(stack: Stack, stated: Running): Stack {
   const from = (program: string): Suite => stack.versions?.[program] ?? stack.suite;
   const own = { patroni: PATRONI_IN[from('patroni')], postgresql: POSTGRESQL_IN[from('postgresql')] };
   const { suite, versions, changes } = nearestPackages({}, { ...own, ...stated });

@@ -23,11 +23,13 @@ export function withRoleSettings(input: Input, warning: Warning): Warning {
 }
 
 function byRole(input: Input, setting: Setting | Edit): (Setting & { of: 'node' | 'dynamic' }) | undefined {
-  const read = input.imported?.read;
-  if (!read || !isSince(versionOf(input), BY_ROLE_SINCE)) return undefined;
+  const deployment = input.imported?.deployment;
+  if (!deployment || !isSince(versionOf(input), BY_ROLE_SINCE)) return undefined;
   if ((setting.of !== 'dynamic' && setting.of !== 'node') || setting.path[1] !== 'parameters') return undefined;
   const path = setting.path.with(1, 'parameters_primary');
-  const [node] = [...read.nodes].find(([, { values }]) => valueAt(values, path) !== undefined) ?? [];
+  const [node] = [...deployment.nodes.files].find(([, { values }]) => valueAt(values, path) !== undefined) ?? [];
   if (node !== undefined) return { of: 'node', node, path };
-  return valueAt(read.dynamic.values, path) === undefined ? undefined : { of: 'dynamic', path, isAsStored: true };
+  return valueAt(deployment.patroni.dynamic?.values, path) === undefined
+    ? undefined
+    : { of: 'dynamic', path, isAsStored: true };
 }

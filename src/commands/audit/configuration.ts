@@ -32,7 +32,6 @@ import { labelOf, type Input, type Stack, findDeployment } from './input.js';
 import { softwareOf } from './known-bugs.js';
 import { placeOf, versionOf } from './places.js';
 import { listOpenParts, markAssumed } from './untested.js';
-import { wayIn } from './way.js';
 
 /** What the rules say of the user's configuration, or of that with some edits. @throws as editInput */
 export async function warningsOf(
@@ -48,7 +47,7 @@ export async function warningsOf(
       objectives,
       files: stack.project ? undefined : filesOf(input, edited, configuration, proxy ? listPorts(proxy.config) : []),
       walTroubles: input.wal?.troubles,
-      stored: edited.imported && asStored(edited.imported.read.dynamic.values),
+      stored: edited.imported && asStored(edited.imported.deployment.patroni.dynamic?.values ?? {}),
     });
   });
   return warnings.map((warning) => markAssumed(input, withRoleSettings(input, warning)));
@@ -56,13 +55,11 @@ export async function warningsOf(
 
 /** Returns what the rules read of `edited`. Places are always those of the input. */
 function filesOf(input: Input, edited: Input, configuration: Configuration, ports: readonly ProxyPort[]): Files {
-  const { stack } = edited;
   const deployment = findDeployment(edited);
-  const { read, legend } = edited.imported ?? {};
-  const layout = stack.layout ?? { nodes: {} };
+  const { source, legend } = edited.imported ?? {};
+  const { layout, dynamic } = deployment.patroni;
   return {
     deployment,
-    stack,
     layout,
     nodes: configuration.nodes.map(({ name, label, tags }) => ({
       ...layout.nodes[name],
@@ -70,17 +67,17 @@ function filesOf(input: Input, edited: Input, configuration: Configuration, port
       label,
       namesake: layout.nodes[name]?.name,
       mayLead: !tags.nofailover,
-      written: read?.nodes.get(name)?.values,
+      written: edited.imported?.deployment.nodes.files.get(name)?.values,
     })),
     ports: ports.filter(({ side }) => side === undefined),
     otherPorts: ports.filter(({ side }) => side !== undefined),
-    way: wayIn(edited),
+    way: deployment.clientPath,
     // What an option can settle is no script, so it cannot make up for a mistake.
     isPathUntested: listOpenParts({ ...input, whyNoAddress: undefined }).some(
       ({ affects, option }) => affects === 'way' && option === undefined,
     ),
-    isFromHosts: read?.hosts !== undefined,
-    dynamic: read?.dynamic.values ?? {},
+    isFromHosts: source?.hosts !== undefined,
+    dynamic: dynamic?.values ?? {},
     names: legend?.names ?? {},
     placeOf: (setting) => placeOf(input, setting),
   };

@@ -38,7 +38,10 @@ describe('an HAProxy with several files', () => {
     const others = { 'conf.d/.0.cfg': WRITES, 'conf.d/0.cfg.bak': WRITES, 'conf.d/old.cfg/0.cfg': WRITES };
     const { input, warnings } = await audit({ ...SOUND, ...others }, given);
     expect(warnings).toEqual([]);
-    expect(input.imported?.read.haproxy).toMatchObject({ write: { port: 5000 }, read: { port: 5001 } });
+    expect(input.imported?.deployment.parsed.haproxy.haproxy).toMatchObject({
+      write: { port: 5000 },
+      read: { port: 5001 },
+    });
     expect(input.stack.settings).toMatchObject({ haproxyTimeoutServer: '30m' });
   });
 

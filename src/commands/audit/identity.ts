@@ -5,7 +5,7 @@ import type { Input } from './input.js';
 
 /** HAProxy's names for its servers need not be those of the members, so they only count. */
 export function identifyCluster({ imported, stack }: Input): Identity {
-  const { cluster, nodes } = imported?.read ?? {};
+  const [cluster, nodes] = [imported?.source.cluster, imported?.deployment.nodes.files];
   if (cluster) {
     const { scope, members, systemId } = cluster;
     return { scope, members: members.map(({ name }) => name), size: members.length, systemId };

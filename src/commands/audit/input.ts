@@ -31,7 +31,7 @@ export type InputOptions = Request['source'] & Request['stack'] & { dsn?: string
 /** The cluster under audit, with the texts in which its settings stand. */
 export interface Input {
   stack: Stack;
-  /** It holds the user's secrets: nothing of `read` may be written. */
+  /** It holds the user's secrets: nothing of its source or deployment may be written. */
   imported?: ImportedStack;
   /** The user's versions, as far as they are known. */
   running?: Running | undefined;
@@ -62,13 +62,15 @@ export async function readInput(options: InputOptions, onFiles?: (files: FileLis
   if (chosen.length > 0 && input.imported) {
     const written = { ...input.imported.stack, versions: found.versions, ...Object.fromEntries(chosen) };
     await parseImported({ ...input.imported, stack: written }, options);
+    // A fix spells its settings as the chosen release does.
+    Object.assign(input.imported.deployment.nodes.packages, { suite: stack.suite, versions: stack.versions });
   } else if (chosen.length > 0) await checkedStack(stack, `${input.stackFile?.path}: `);
   return { ...input, stack };
 }
 
 /** A cluster with another DCS lacks no file of etcd. */
 function withDcs(files: FileList, { imported }: Input): FileList {
-  const nodes = [...(imported?.read.nodes.values() ?? [])];
+  const nodes = [...(imported?.deployment.nodes.files.values() ?? [])];
   const dcs = usedDcsSection(...nodes.map(({ values }) => values));
   if (dcs === undefined) return files;
   const unused = FILE_KINDS.filter((kind) => isDcs(kind) && !(dcs in DCS_MODELS[kind].sections));
@@ -108,8 +110,15 @@ export function labelOf({ imported }: Input, node: string): string {
 }
 
 /** Returns the deployment of an import, or that which a stack file describes. */
-export function findDeployment({ imported, stack, stackFile, running }: Input): Deployment {
-  if (imported) return imported.deployment;
+export function findDeployment(input: Input): Deployment {
+  const deployment = input.imported?.deployment ?? deployments.get(input) ?? readDeployment(input);
+  deployments.set(input, deployment);
+  return deployment;
+}
+
+const deployments = new WeakMap<Input, Deployment>();
+
+function readDeployment({ stack, stackFile, running }: Input): Deployment {
   const yaml = stackFile && tryPyYaml(stackFile.text);
   return readStackDeployment({
     stack: stack as TwinPart,

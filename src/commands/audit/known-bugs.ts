@@ -28,7 +28,7 @@ export function softwareOf(
   own: ProgramsInForce,
   { services }: Topology,
 ): Software {
-  const files = [...(imported?.read.nodes.values() ?? [])];
+  const files = [...(imported?.deployment.nodes.files.values() ?? [])];
   const isReplaced = files.some(({ values }) => REPLACED_BY_ETCD.some((section) => section in values));
   return {
     ...exposureOf(stack, own),

@@ -71,7 +71,7 @@ function limitsOfEntrance(standard: Standard): string[] {
 
 /** Of a running cluster: where nothing is known of slots and the archive. */
 function limitsOfWal({ wal, imported }: Plan['input']): string[] {
-  if (!wal && imported?.read.hosts)
+  if (!wal && imported?.source.hosts)
     return ['No REST API has answered, so streams, slots and the WAL archive were not checked.'];
   return [...grouped(wal?.unread ?? [], ({ reason }) => reason)].map(([reason, same]) => {
     const members = formatList(same.map(({ member }) => member ?? 'the cluster'));

@@ -8,15 +8,11 @@ import { PATRONI_IN } from '../../cluster/components/patroni/versions.js';
 import { formatEdit, formatList } from '../../cluster/deployment/describe.js';
 import { UNIT_PATHS, type Edit, type Setting } from '../../cluster/deployment/edit.js';
 import { formatHostLine } from '../../cluster/deployment/host-facts.js';
+import type { SourceLine } from '../../cluster/deployment/origin.js';
 import { shownPath } from '../../core/shown-path.js';
 import type { ImportedStack } from '../../targets/import/import-stack.js';
 import { pathsInStack } from './edit-stack.js';
 import { labelOf, type Input, findDeployment } from './input.js';
-
-export interface FileLine {
-  path: string;
-  line: number;
-}
 
 /** Where the user has a setting, or the nearest line that could have it: "patroni.yml:12". */
 export function placeOf(input: Input, named: Setting | Edit): string | null {
@@ -31,7 +27,7 @@ export function placeOf(input: Input, named: Setting | Edit): string | null {
       : input.imported
         ? inSources(input, input.imported, setting)
         : inStackFile(input, setting);
-  const hosts = input.imported?.read.hosts;
+  const hosts = input.imported?.source.hosts;
   if (found && hosts) return formatHostLine(found);
   return found ? `${shownPath(found.path)}:${found.line}` : null;
 }
@@ -70,11 +66,8 @@ export function nameSetting(input: Input, setting: Setting | Edit): string | und
   }
 }
 
-function inSources(
-  input: Input,
-  { read: { dynamic, nodes }, legend }: ImportedStack,
-  setting: Setting,
-): FileLine | undefined {
+function inSources(input: Input, { deployment, legend }: ImportedStack, setting: Setting): SourceLine | undefined {
+  const [{ dynamic }, nodes] = [deployment.patroni, deployment.nodes.files];
   const [first] = nodes.values();
   switch (setting.of) {
     case 'dynamic': {
@@ -84,7 +77,7 @@ function inSources(
           ({ values }) => setting.path[0] === 'postgresql' && valueAt(values, setting.path) !== undefined,
         ) ?? dynamic;
       const names = [versionOf(input), PATRONI_IN.bullseye].map((version) => spellPath(version, setting.path));
-      return findLine(section, names.find((path) => valueAt(section.values, path) !== undefined) ?? setting.path);
+      return findLine(section, names.find((path) => valueAt(section?.values, path) !== undefined) ?? setting.path);
     }
     case 'line':
       return setting;
@@ -99,7 +92,7 @@ function inSources(
   }
 }
 
-function inStackFile({ stackFile, stack }: Input, setting: Setting): FileLine | undefined {
+function inStackFile({ stackFile, stack }: Input, setting: Setting): SourceLine | undefined {
   const yaml = stackFile && tryPyYaml(stackFile.text);
   if (!yaml) return undefined;
   const { path } = stackFile;

@@ -41,7 +41,10 @@ function pictureOf(input: Input): { entries: string[]; assumptions: string } {
 }
 
 function chosenOf({ imported }: Input): (number | undefined)[] {
-  return [imported?.read.haproxy?.write.port, imported?.read.haproxy?.read.port];
+  return [
+    imported?.deployment.parsed.haproxy.haproxy?.write.port,
+    imported?.deployment.parsed.haproxy.haproxy?.read.port,
+  ];
 }
 
 describe('the ports of the drills', () => {

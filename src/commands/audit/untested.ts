@@ -99,8 +99,8 @@ function explainParts({ affects, kind, option, name }: UntestedPart, same: reado
 
 /** Without any file, Patroni's defaults are what is audited, so nothing is lacking. */
 function lacksDynamicConfig({ imported, stack }: Input): boolean {
-  const { dynamic, nodes, haproxy } = imported?.read ?? {};
-  return !stack.project && dynamic?.keys.length === 0 && (!!nodes?.size || !!haproxy);
+  const { patroni, nodes, haproxy } = imported?.deployment ?? {};
+  return !stack.project && patroni?.dynamic?.keys.length === 0 && (!!nodes?.files.size || !!haproxy?.instances[0]);
 }
 
 /** Returns the first part that keeps an objective from being met. */

@@ -34,7 +34,9 @@ function placeOf(lines: readonly string[], message: string, imported: ImportedSt
   const key = message.includes('safety_margin') ? 'safety_margin' : keyOf(lines.at(-1));
   const part = keyOf(lines.findLast((line) => /^\w/.test(line)));
   if (part === 'haproxy' || /\(haproxy\w+\)$/.test(message)) return placeInHaproxy(message, imported);
-  const variable = imported.read.env.findLast(({ name }) => name === withOwnNames(key));
+  const variable = imported.source.launches
+    .flatMap(({ env }) => env)
+    .findLast(({ name }) => name === withOwnNames(key));
   if (variable) return `${variable.file}:${variable.line}:1`;
   const names = [withOwnNames(key), ...(withOwnNames(message).match(/\w+/g) ?? [])];
   const origins = names.flatMap((name) => imported.origins.filter(({ setting }) => `.${setting}`.endsWith(`.${name}`)));

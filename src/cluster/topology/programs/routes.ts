@@ -4,7 +4,7 @@ import type { TopologyRoute } from '../../components/topology-routes.js';
 import { VIP_PLACE } from '../twin/variables.js';
 import type { ProgramContainer } from './containers.js';
 import type { Program } from './program.js';
-import type { Way } from './way.js';
+import type { ClientPath } from './way.js';
 
 type Routes = Record<string, TopologyRoute>;
 
@@ -32,7 +32,7 @@ const LIBPQ: TopologyRoute = {
 };
 
 /** The routes of a twin with the user's programs, that of the applications first. */
-export function routesOf(way: Way, containers: readonly ProgramContainer[]): Routes {
+export function routesOf(way: ClientPath, containers: readonly ProgramContainer[]): Routes {
   const servicesOf = (programs: readonly Program[]): string[] =>
     containers.filter((one) => one.programs.some((own) => programs.some(isLike(own)))).map(({ name }) => name);
   const [proxies, poolers] = [servicesOf(way.proxies), servicesOf(way.poolers)];
@@ -56,14 +56,14 @@ export function routesOf(way: Way, containers: readonly ProgramContainer[]): Rou
 const isLike = (one: Program) => (other: Program) => one.program === other.program && one.host === other.host;
 
 /** The router of a PgBouncer in front, and the services that it takes for its hosts. */
-function frontOf({ upstream = [] }: Way, proxies: readonly string[], nodes: string[]): [RouterName, string[]] {
+function frontOf({ upstream = [] }: ClientPath, proxies: readonly string[], nodes: string[]): [RouterName, string[]] {
   const [proxy] = proxies;
   if (proxy !== undefined) return ['pgbouncer-haproxy', [proxy]];
   return nodes.length > 0 ? ['pgbouncer-hosts', nodes] : ['pgbouncer-address', upstream];
 }
 
 /** The route through HAProxy or the virtual IP; none where the user has neither. */
-function innerRoute({ movers: [mover], atAddress, isPooled }: Way, proxies: readonly string[]): Routes {
+function innerRoute({ movers: [mover], atAddress, isPooled }: ClientPath, proxies: readonly string[]): Routes {
   const routers = mover && AT_ADDRESS[mover.program === 'keepalived' ? 'keepalived' : 'vip-manager'];
   if (proxies.length > 0) {
     const ports = { ...servedBy(proxies), write: endpoint('readWrite'), read: endpoint('readOnly') };

@@ -1,5 +1,6 @@
 import { sectionsOf } from '../../components/haproxy/config-file.js';
 import { listenersOfStack } from '../../components/haproxy/listeners.js';
+import type { Server } from '../../components/haproxy/servers.js';
 import { parsePgbouncerConfig } from '../../components/pgbouncer/config-file.js';
 import { USUAL_PORTS } from '../../components/usual-ports.js';
 import type { Layout } from '../layout.js';
@@ -13,30 +14,45 @@ export interface WayKeys {
   layout?: Pick<Layout, 'sharedHosts'> | undefined;
 }
 
+export type Placed = Pick<Program, 'program' | 'host'>;
+
+/** Where a PgBouncer's entry for writes leads. */
+type PoolerEntry = { hosts: readonly string[]; port: number } | undefined;
+
 /** The programs between the applications and PostgreSQL. */
-export interface Way {
+export interface ClientPath<One extends Placed = Program> {
   /** Those that move the virtual IP. */
-  movers: Program[];
-  proxies: Program[];
-  poolers: Program[];
+  movers: One[];
+  proxies: One[];
+  poolers: One[];
   /** What the applications connect to. `postgres` without a virtual IP is libpq's list of all nodes. */
   first: 'pgbouncer' | 'haproxy' | 'postgres';
   /** The program that is reached at the virtual IP. It is not the first one where a PgBouncer connects to the address. */
-  atAddress: Way['first'];
+  atAddress: ClientPath['first'];
   /** Whether HAProxy's servers for writes are the PgBouncers. */
   isPooled: boolean;
   /** Where a PgBouncer leads that does not serve only the PostgreSQL beside it: stand-ins such as patroni1 or vip1. */
   upstream: string[] | undefined;
 }
 
-/** The way that a stack's programs make. The twin's load takes it, and the rules follow it. */
-export function wayOf({ programs = [], haproxy, layout }: WayKeys): Way {
+/** The way that a stack's programs make. The twin's load takes it. */
+export function wayOf({ programs = [], haproxy, layout }: WayKeys): ClientPath {
   const named = (...names: ProgramName[]): Program[] => programs.filter(({ program }) => names.includes(program));
   const [movers, poolers, listed] = [named(...MOVERS), named('pgbouncer'), named('haproxy')];
   const proxies: Program[] =
     listed.length === 0 && haproxy !== undefined ? [{ program: 'haproxy', host: 'proxy1' }] : listed;
-  const upstream = poolers.map((pooler) => upstreamOf(pooler, layout)).find(Boolean);
   const servers = haproxy === undefined ? undefined : listenersOfStack(sectionsOf(haproxy))?.write.servers;
+  const entries = poolers.map(({ file = '' }) => parsePgbouncerConfig(file).write);
+  return connectPrograms({ movers, proxies, poolers }, { entries, servers }, layout);
+}
+
+/** Puts programs in the order of a write, by each PgBouncer's entry and by HAProxy's servers. */
+export function connectPrograms<One extends Placed>(
+  { movers, proxies, poolers }: Pick<ClientPath<One>, 'movers' | 'proxies' | 'poolers'>,
+  { entries, servers }: { entries: readonly PoolerEntry[]; servers: readonly Pick<Server, 'port'>[] | undefined },
+  layout: WayKeys['layout'],
+): ClientPath<One> {
+  const upstream = poolers.map(({ host }, index) => findUpstream(host, entries[index], layout)).find(Boolean);
   const isPooled =
     proxies.length > 0 && poolers.length > 0 && (servers?.some(({ port }) => port === POOLER) ?? !upstream);
   const isInFront = upstream !== undefined && !isPooled;
@@ -64,8 +80,8 @@ export function isSameHost(one: string, other: string, layout: WayKeys['layout']
 const POOLER = USUAL_PORTS.pgbouncer;
 
 /** Undefined for a PgBouncer that serves the PostgreSQL of its own host. */
-function upstreamOf({ host: own, file = '' }: Program, layout: WayKeys['layout']): string[] | undefined {
-  const { hosts: written = [], port = USUAL_PORTS.postgres } = parsePgbouncerConfig(file).write ?? {};
+function findUpstream(own: string, entry: PoolerEntry, layout: WayKeys['layout']): string[] | undefined {
+  const { hosts: written = [], port = USUAL_PORTS.postgres } = entry ?? {};
   const hosts = written.map((host) => hostOfStandIn(host) ?? own);
   const isBeside = own.startsWith('patroni') && hosts.every((host) => isSameHost(host, own, layout));
   return isBeside && port === USUAL_PORTS.postgres ? undefined : hosts;

@@ -5,7 +5,7 @@ import { usedDcsSection } from '../../../cluster/components/patroni/node-config.
 import { programsOnHostOf, CLOSED_PORT, type Address, type NodeLayout } from '../../../cluster/topology/layout.js';
 import type { Warning } from '../../../verdict/rules/rule.js';
 import { assumptionsOf } from '../assumptions.js';
-import { labelOf, type Input } from '../input.js';
+import { findDeployment, labelOf, type Input } from '../input.js';
 import { listDifferences } from '../untested.js';
 import { addressEntries, hopsOf, poolerEntries, type Entry, type Hop } from './way.js';
 
@@ -50,11 +50,12 @@ const AT_PORT: Record<Address['port'], string> = {
 
 /** Undefined for a stack file without a layout. */
 export function describeCluster(input: Input, warnings: readonly Warning[] = []): ClusterPicture | undefined {
-  const { layout, dcsNodes = USUAL_DCS_SIZE, nodes = 3 } = input.stack;
+  const { layout } = input.stack;
   if (!layout) return undefined;
-  const numbered = (prefix: string, length: number): string[] =>
-    Array.from({ length }, (_one, index) => `${prefix}${index + 1}`);
-  const programs = [...numbered('patroni', nodes), ...numbered('dcs', dcsNodes)];
+  // The programs of the client path are drawn as entries.
+  const programs = findDeployment(input)
+    .hosts.flatMap((one) => one.programs)
+    .flatMap(({ program, host }) => (program === 'patroni' || program === 'dcs' ? host : []));
   const hostOf = (program: string): string => programsOnHostOf(program, layout)[0] ?? program;
   const entries = entriesOf(input, hostOf);
   const ids = new Set([...programs.map(hostOf), ...entries.flatMap(({ targets }) => targets.map(({ host }) => host))]);
@@ -77,7 +78,7 @@ function programOf(program: string, input: Input): ClusterHost['programs'][numbe
       name: labelOf(input, program),
       facts: factsOf(program, input.stack.layout?.nodes[program] ?? {}, input),
     };
-  const [file] = input.imported?.read.nodes.values() ?? [];
+  const [file] = input.imported?.deployment.nodes.files.values() ?? [];
   const kind = usedDcsSection(file?.values)?.replace(/3$/, '') ?? 'DCS';
   const isKnown = input.stack.dcsNodes !== undefined || program === 'dcs1' || input.imported?.legend?.names[program];
   return { kind: 'dcs', name: `${kind} member ${program.slice(3)}${isKnown ? '' : ' (assumed)'}`, facts: [] };

@@ -1,7 +1,6 @@
-import { parsePgbouncerConfig } from '../../../cluster/components/pgbouncer/config-file.js';
 import { USUAL_PORTS } from '../../../cluster/components/usual-ports.js';
 import { TWIN_LEADER_KEY } from '../../../cluster/components/vip-manager/config-file.js';
-import type { Program } from '../../../cluster/topology/programs/program.js';
+import type { Placed } from '../../../cluster/topology/programs/way.js';
 import { ADDRESS_STAND_IN } from '../../../cluster/topology/programs/stand-ins.js';
 import { plural } from '../../../core/units.js';
 import { formatList } from '../../../cluster/deployment/describe.js';
@@ -9,7 +8,6 @@ import type { Warning } from '../../../verdict/rules/rule.js';
 import { TITLES, VIRTUAL_IP } from '../../../cluster/deployment/hop.js';
 import { listRouters, tracksOf } from '../../../cluster/components/keepalived/deployment/vrrp.js';
 import { findDeployment, labelOf, type Input } from '../input.js';
-import { wayIn } from '../way.js';
 
 /** The programs between the applications and the leader, in the user's names. */
 
@@ -30,7 +28,7 @@ export interface Entry {
 /** Empty for a stack without `programs`, whose way is that of its topology. */
 export function hopsOf(input: Input, warnings: readonly Warning[]): Hop[] {
   if (!input.stack.programs) return [];
-  const { movers, proxies, poolers, atAddress, isPooled, upstream } = wayIn(input);
+  const { movers, proxies, poolers, atAddress, isPooled, upstream } = findDeployment(input).clientPath;
   const blamed = warnings.flatMap(({ cause, fix, isGuess, severity, rulesOut, about }) => {
     const setting =
       isGuess || severity === 'advice' || about === 'slow-failover' ? undefined : (cause ?? fix?.edits[0]);
@@ -71,18 +69,19 @@ export function hopsOf(input: Input, warnings: readonly Warning[]): Hop[] {
   return hops.map(({ name, detail, isOdd }) => ({ name, detail, isOdd }));
 }
 
-function isLike({ program }: Program): (other: Program) => boolean {
+function isLike({ program }: Placed): (other: Placed) => boolean {
   return (other) => other.program === program;
 }
 
 /** With the first of their addresses. */
-function nameOfAddress({ imported }: Input, movers: readonly Program[]): string {
-  const named = movers.flatMap(({ file = '' }) => [...file.matchAll(ADDRESS_STAND_IN)].map(([, host = '']) => host));
+function nameOfAddress({ imported, stack }: Input, movers: readonly Placed[]): string {
+  const own = (stack.programs ?? []).filter(({ program }) => program === movers[0]?.program);
+  const named = own.flatMap(({ file = '' }) => [...file.matchAll(ADDRESS_STAND_IN)].map(([, host = '']) => host));
   const [address = VIRTUAL_IP] = named.filter((host) => host.startsWith('vip')).toSorted();
   return `${movers[0]?.program} ${imported?.legend?.names[address] ?? address}`;
 }
 
-function describeHosts(input: Input, programs: readonly Program[]): string {
+function describeHosts(input: Input, programs: readonly Placed[]): string {
   if (programs.length === 1) return 'single point of failure';
   const nodes = programs.filter(({ host }) => host.startsWith('patroni'));
   if (nodes.length < programs.length) return `on ${plural(programs.length, 'host')}`;
@@ -94,7 +93,7 @@ function describeHosts(input: Input, programs: readonly Program[]): string {
 
 /** What moves the virtual IP. It leads to the nodes that can have it. */
 export function addressEntries(input: Input): Entry[] {
-  const { movers } = wayIn(input);
+  const { movers } = findDeployment(input).clientPath;
   const kinds = movers.filter((one) => movers.find(isLike(one)) === one);
   return kinds.map((first) => {
     const own = movers.filter(isLike(first));
@@ -103,7 +102,7 @@ export function addressEntries(input: Input): Entry[] {
   });
 }
 
-function describeMoves(input: Input, { program }: Program): string {
+function describeMoves(input: Input, { program }: Placed): string {
   const { keepalived, vipManager } = findDeployment(input).virtualIp;
   if (program === 'keepalived') {
     const tracks = listRouters(keepalived).flatMap((router) => tracksOf(router).map(({ name }) => name));
@@ -120,19 +119,20 @@ function describeMoves(input: Input, { program }: Program): string {
 
 /** A PgBouncer in front leads to the nodes that it names. */
 export function poolerEntries(input: Input): Entry[] {
-  const { poolers, upstream, isPooled, atAddress } = wayIn(input);
+  const { poolers, upstream, isPooled, atAddress } = findDeployment(input).clientPath;
   const name = TITLES.pgbouncer;
   if (!poolers[0]) return [];
   const isOnTheWay = isPooled || TITLES[atAddress] === name;
   if (!upstream) return [{ name, detail: `beside each node${isOnTheWay ? '' : ', in no drill'}`, hosts: [] }];
   const nodes = upstream.filter((host) => host.startsWith('patroni'));
-  const { port } = parsePgbouncerConfig(poolers[0].file ?? '').write ?? {};
+  const { port } =
+    findDeployment(input).pgbouncer.instances[0]?.config.entries.find(({ use }) => use === 'write') ?? {};
   if (nodes.length > 0 && port === USUAL_PORTS.postgres) return [{ name, detail: 'with a fixed node', hosts: nodes }];
   const next = upstream.includes(VIRTUAL_IP) ? 'the virtual IP' : hasOwnProxy(input) ? TITLES.haproxy : 'a balancer';
   return [{ name, detail: `in front of ${next}`, hosts: [] }];
 }
 
 /** Otherwise the twin's HAProxy stands for a balancer that no file describes. */
-function hasOwnProxy({ stack, imported }: Input): boolean {
-  return (stack.haproxy ?? imported?.read.haproxy) !== undefined;
+function hasOwnProxy(input: Input): boolean {
+  return findDeployment(input).haproxy.instances.length > 0;
 }

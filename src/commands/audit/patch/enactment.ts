@@ -31,7 +31,7 @@ const AT_START =
 /** `input` and `configuration` are those before the edit. */
 export function enactmentOf(input: Input, configuration: Configuration, edit: Edit): Enactment {
   const all = configuration.nodes.map(({ name }) => name);
-  const files = input.imported?.read.nodes;
+  const files = input.imported?.deployment.nodes.files;
   const fileOf = (node: string): unknown => (files?.get(node) ?? [...(files?.values() ?? [])][0])?.values;
   switch (edit.of) {
     case 'dynamic': {

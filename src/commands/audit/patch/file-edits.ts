@@ -47,7 +47,7 @@ const NOT_PLAIN = 'the line may hold a secret, or is not written plainly';
 
 export function editFiles(input: Input, edits: readonly Edit[]): FileEdits {
   const { imported } = input;
-  const hosts = imported?.read.hosts;
+  const hosts = imported?.source.hosts;
   const texts = hosts && [...hosts.nodes, ...hosts.proxies].flatMap((one) => one.files);
   const files = new PatchedFiles(
     texts && new Map(texts.map(({ path, text }) => [path, text])),
@@ -94,7 +94,8 @@ function editNode(
   { node, path, value, old }: Target,
   { files, input, targets, done }: { files: PatchedFiles; input: Input; targets: Target[]; done: Map<string, boolean> },
 ): Omit<Leftover, 'edit'> | undefined {
-  const { nodes = new Map<string, never>(), hosts } = input.imported?.read ?? {};
+  const nodes = input.imported?.deployment.nodes.files ?? new Map<string, never>();
+  const hosts = input.imported?.source.hosts;
   const place = findLine(nodes.get(node), path);
   if (!place) return { why: 'wherever the file was not audited' };
   const at = hosts ? formatHostLine(place) : `${shownPath(place.path)}:${place.line}`;

@@ -13,7 +13,7 @@ export function isOfDynamicHba({ stack }: Input, edit: Edit): boolean {
 /** The value that the audit has taken for the live one. */
 export function auditedValue(input: Input, path: readonly string[]): unknown {
   return input.imported
-    ? valueAt(input.imported.read.dynamic.values, path)
+    ? valueAt(input.imported.deployment.patroni.dynamic?.values, path)
     : valueAt(input.stack, pathsInStack({ of: 'dynamic', path })[0] ?? []);
 }
 

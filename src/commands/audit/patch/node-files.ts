@@ -12,7 +12,7 @@ export function listVariables({ imported }: Input, node: string): readonly EnvEn
 
 /** The YAML files from which a node has a setting. An env file is never one of them. */
 export function filesOf(input: Input, node: string): string[] {
-  const section = input.imported?.read.nodes.get(node);
+  const section = input.imported?.deployment.nodes.files.get(node);
   const below = (value: unknown, path: string[]): string[][] => [
     path,
     ...Object.entries(sectionOf(value)).flatMap(([key, one]) => below(one, [...path, key])),
@@ -23,7 +23,7 @@ export function filesOf(input: Input, node: string): string[] {
 
 /** The variable that gives a node this setting, over any file. */
 export function variableFor(input: Input, node: string, path: readonly string[]): string | undefined {
-  const place = findLine(input.imported?.read.nodes.get(node), path);
+  const place = findLine(input.imported?.deployment.nodes.files.get(node), path);
   const names = listVariables(input, node).flatMap(({ file, name }) => (file === place?.path ? name : []));
   const own = names.find((name) => pathOfVariable(name)?.join('.') === path.join('.'));
   return own ?? (names.length === 0 ? undefined : 'PATRONI_CONFIGURATION');

@@ -179,7 +179,12 @@ it('gives a twin with the same files the printed text, but for names', async () 
     return { ...launch, host: { ...host, addresses: [] }, file, user: '', python: '', patronictl: [] };
   });
   const versions = { patroni: site.version, postgresql: '17' };
-  const cluster = { scope: 'shop', systemId: '71', config: plan.input.imported?.read.dynamic.values ?? {}, versions };
+  const cluster = {
+    scope: 'shop',
+    systemId: '71',
+    config: plan.input.imported?.deployment.patroni.dynamic?.values ?? {},
+    versions,
+  };
   const twin = prepareTwinSite(
     stored,
     { cluster, nodes, proxies: [], hba: undefined },

@@ -29,7 +29,7 @@ function nodePaths(input: Input, node: string): { file: string; path: string }[]
 
 /** What follows `patronictl -c` on the first node. */
 export function configPathOf(input: Input): string {
-  const [node = ''] = input.imported?.read.nodes.keys() ?? [];
+  const [node = ''] = input.imported?.deployment.nodes.files.keys() ?? [];
   const [first, second] = nodePaths(input, node);
   return first && second ? dirname(first.path) : (first?.path ?? PATRONI_YML);
 }
@@ -68,7 +68,7 @@ function guessProxyPaths(files: readonly HaproxyText[]): { file?: string; path: 
 
 /** The member's name stands for its host, since the address in the file may be the very mistake. */
 export function hostOf(input: Input, node: string): string {
-  const nodes = [...(input.imported?.read.nodes.keys() ?? [])];
+  const nodes = [...(input.imported?.deployment.nodes.files.keys() ?? [])];
   const label = labelOf(input, node);
   const isUsable = /^\w[\w.-]*$/.test(label) && !nodes.some((one) => one !== node && labelOf(input, one) === label);
   return isUsable && input.imported?.members.length ? label : node.replace('patroni', 'NODE');
@@ -76,7 +76,7 @@ export function hostOf(input: Input, node: string): string {
 
 /** Each patched file, once for each node that reads it. */
 export function copiesOf(input: Input, files: PatchedFiles, backup: string): Replacement[] {
-  const nodes = [...(input.imported?.read.nodes.keys() ?? [])];
+  const nodes = [...(input.imported?.deployment.nodes.files.keys() ?? [])];
   const patched = files.changed().map(({ path }) => path);
   return [
     ...nodes.flatMap((node) => nodePaths(input, node).map((one) => ({ ...one, host: hostOf(input, node) }))),

@@ -10,13 +10,15 @@ import { byHandOf } from './on-pods.js';
 
 /** What the steps take for granted, beside the preconditions of each fix. */
 export function preconditionsOf(input: Input, { operations, control }: Site, left: readonly Leftover[]): string[] {
-  const { hosts, env = [] } = input.imported?.read ?? {};
+  const { hosts, launches = [] } = input.imported?.source ?? {};
   const shell = control.host === HERE ? 'on a node' : 'in the directory where this audit ran';
   const guesses = hosts
     ? ''
     : ` They assume root, systemd, a \`python3\` with PyYAML, and files at paths such as \`${control.configPath}\`. Put in your own.`;
   const where = `Paste the commands into a shell ${shell}: they reach each host by \`ssh\`.${guesses}`;
-  const variables = (hosts?.nodes[0]?.env ?? env).some(({ name }) => name.startsWith('PATRONI_'))
+  const variables = (hosts?.nodes[0]?.env ?? launches.flatMap(({ env }) => env)).some(({ name }) =>
+    name.startsWith('PATRONI_'),
+  )
     ? " patronictl needs the `PATRONI_*` variables of Patroni's process."
     : '';
   const general = [

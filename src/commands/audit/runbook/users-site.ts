@@ -38,7 +38,7 @@ export function describeUsersSite(
     machines,
     control: findControl(input),
     logins: loginArms(input, machines),
-    hosts: input.imported?.read.hosts,
+    hosts: input.imported?.source.hosts,
     proxies: listProxies(input).map(({ host, files: own }) => ({
       host,
       name: shownPath(own[0]?.file ?? ''),
@@ -64,19 +64,19 @@ export function describeUsersSite(
 
 /** What a twin has to know of the user's site to get the same commands. */
 export function chooseVariant(input: Input, files: PatchedFiles): ScriptVariant {
-  const { hosts, cluster } = input.imported?.read ?? {};
+  const { hosts, cluster } = input.imported?.source ?? {};
   const writes = listCopies(input, files, '').map(({ isOfProxy }) => (isOfProxy ? 'proxies' : 'nodes'));
   return { source: hosts ? 'hosts' : cluster ? 'rest' : 'files', writes: [...new Set(writes)] };
 }
 
 function listCopies(input: Input, files: PatchedFiles, backup: string): Replacement[] {
-  const hosts = input.imported?.read.hosts;
+  const hosts = input.imported?.source.hosts;
   return hosts ? changesOnHosts(files.changed(), hosts) : copiesOf(input, files, backup);
 }
 
 /** The access from the first node with a file, unless another node is named. */
 export function findRestAccess({ imported, stack }: Input, node?: string): RestAccess {
-  const nodes = imported?.read.nodes;
+  const nodes = imported?.deployment.nodes.files;
   const file = node === undefined ? [...(nodes?.values() ?? [])][0] : nodes?.get(node);
   return parseRestAccess(
     file?.values,
@@ -86,7 +86,8 @@ export function findRestAccess({ imported, stack }: Input, node?: string): RestA
 
 /** Where the hosts were read, a member that none of them runs has no machine. */
 function findMachine(input: Input, node: string): Machine | undefined {
-  const { hosts, onHosts, nodes: files } = input.imported?.read ?? {};
+  const hosts = input.imported?.source.hosts;
+  const { onHosts, files } = input.imported?.deployment.nodes ?? {};
   const facts = onHosts?.get(node);
   if (hosts && !facts) return undefined;
   const own = files?.get(node)?.values;
@@ -97,7 +98,7 @@ function findMachine(input: Input, node: string): Machine | undefined {
 
 /** Without a node's file, patronictl runs where the shell is. */
 function findControl(input: Input): Site['control'] {
-  const { onHosts = [], nodes } = input.imported?.read ?? {};
+  const { onHosts = [], files: nodes } = input.imported?.deployment.nodes ?? {};
   const [[node, facts] = []] = onHosts;
   const [first] = nodes?.keys() ?? [];
   const host = facts?.host.name ?? (first === undefined ? HERE : hostOf(input, first));
@@ -106,7 +107,7 @@ function findControl(input: Input): Site['control'] {
 
 function loginArms(input: Input, machines: readonly Machine[]): string[] {
   const { imported } = input;
-  const hosts = imported?.read.hosts;
+  const hosts = imported?.source.hosts;
   if (!hosts) {
     const names = new Set([...machines, ...listProxies(input)].flatMap(({ host }) => host ?? []));
     const guesses = [...names].map((host) => `${host}) ssh -- ${host} "$line" ;;`);

@@ -1,7 +1,7 @@
 import { isIPv4 } from 'node:net';
 import { withoutComments } from '../../../cluster/deployment/file-forms.js';
 import { splitLines, type SourceHost } from '../../../cluster/deployment/source.js';
-import type { Change } from '../../../cluster/topology/changes.js';
+import type { Difference } from '../../../cluster/topology/changes.js';
 import type { Project } from '../folder/deployment-tool.js';
 import { findInstallations, type Installation } from './launches.js';
 import { GAP_CAUSES, type Gap, type PlanResult, type RenderedHost } from './rendering.js';
@@ -130,11 +130,11 @@ function findUnplacedAddress(installations: readonly Installation[]): Gap[] {
   return [{ cause: 'address', name: stray.address, at: [stray.path, stray.line] }];
 }
 
-function describeGap({ cause, name, at }: Gap, affects: Change['affects']): Change {
+function describeGap({ cause, name, at }: Gap, affects: Difference['affects']): Difference {
   return { at: at?.join(':') ?? 'not known', was: name, why: GAP_CAUSES[cause], kind: 'unread', affects, name };
 }
 
-function describeStandIns({ vaults }: PlanResult): Change[] {
+function describeStandIns({ vaults }: PlanResult): Difference[] {
   const listed = { kind: 'stand-in', routine: false } as const;
   return [
     {

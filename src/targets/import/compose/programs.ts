@@ -1,11 +1,11 @@
 import type { Launch } from '../../../cluster/deployment/source.js';
-import type { Change } from '../../../cluster/topology/changes.js';
+import type { Difference } from '../../../cluster/topology/changes.js';
 
 /** Of Consul and ZooKeeper, only the members are counted. */
 export type ContainerProgram = Launch['program'] | 'consul' | 'zookeeper';
 
 interface Conventions {
-  affects: NonNullable<Change['affects']>;
+  affects: NonNullable<Difference['affects']>;
   /** Matches the option before the path of a configuration. Without it, that path is an operand. */
   option?: RegExp;
   /** The files that it reads of a folder. */

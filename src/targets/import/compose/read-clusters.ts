@@ -3,7 +3,7 @@ import { servesDatabase } from '../../../cluster/components/haproxy/deployment/c
 import { variablesOf } from '../../../cluster/deployment/env-file.js';
 import { withoutComments } from '../../../cluster/deployment/file-forms.js';
 import type { Launch, SourceHost } from '../../../cluster/deployment/source.js';
-import type { Change } from '../../../cluster/topology/changes.js';
+import type { Difference } from '../../../cluster/topology/changes.js';
 import { UsageError } from '../../../core/errors.js';
 import type { Project } from '../folder/deployment-tool.js';
 import { readImage } from './dockerfile.js';
@@ -16,7 +16,7 @@ import type { ComposeProject, Service } from './read-services.js';
 export interface Cluster {
   scope: string;
   launches: ContainerLaunch[];
-  differences: Change[];
+  differences: Difference[];
   used: string[];
 }
 
@@ -72,7 +72,7 @@ export async function readClusters(project: ComposeProject): Promise<Cluster[]> 
       .map(({ place, name }) =>
         describeUnread({ ...place, name, why: 'the audit does not know this kind of proxy' }, 'way'),
       ),
-    ...idle.map(({ service: { place, name }, program }): Change => ({
+    ...idle.map(({ service: { place, name }, program }): Difference => ({
       ...describeUnread(
         { ...place, name, why: 'its profile is not in COMPOSE_PROFILES', option: '--env-file FILE' },
         PROGRAMS[program].affects,
@@ -160,8 +160,8 @@ function splitByScope(all: readonly ContainerLaunch[]): Pick<Cluster, 'scope' | 
 
 export function describeUnread(
   { path, line, name, why, option }: Unread,
-  affects: Change['affects'] = 'cluster',
-): Change {
+  affects: Difference['affects'] = 'cluster',
+): Difference {
   return {
     at: `${path}:${line}`,
     was: name,

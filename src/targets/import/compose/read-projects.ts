@@ -1,6 +1,6 @@
 import { basename, dirname, join, resolve } from 'node:path';
 import { readEnvFile, variablesOf } from '../../../cluster/deployment/env-file.js';
-import type { Change } from '../../../cluster/topology/changes.js';
+import type { Difference } from '../../../cluster/topology/changes.js';
 import { UsageError } from '../../../core/errors.js';
 import { shellQuoted } from '../../../core/shell.js';
 import { withOverride } from '../../compose/compose-file.js';
@@ -107,7 +107,7 @@ function joinHosts(all: readonly Choice[]): readonly Choice[] {
 }
 
 /** Returns the other Compose files that change a cluster's services, or that have a program which it lacks. */
-function findAdditions({ launches, used }: Cluster, files: readonly ComposeFile[]): Change[] {
+function findAdditions({ launches, used }: Cluster, files: readonly ComposeFile[]): Difference[] {
   const services = launches.map(({ service }) => service.name);
   return files
     .filter(({ path }) => !used.includes(path))

@@ -1,5 +1,5 @@
 import type { Launch } from '../../../cluster/deployment/source.js';
-import type { Change } from '../../../cluster/topology/changes.js';
+import type { Difference } from '../../../cluster/topology/changes.js';
 
 /** What became of the files that a command was given: the contract of `files` in audit.json. */
 
@@ -55,7 +55,7 @@ export interface Found {
 }
 
 /** What a file that is left may overrule, and the option that settles it. */
-export type Doubt = Pick<Change, 'affects' | 'option'>;
+export type Doubt = Pick<Difference, 'affects' | 'option'>;
 
 export type Leave = (file: { path: string }, why: string, doubt?: Doubt) => void;
 

@@ -1,5 +1,5 @@
 import { basename, resolve } from 'node:path';
-import type { Change } from '../../../cluster/topology/changes.js';
+import type { Difference } from '../../../cluster/topology/changes.js';
 import { UsageError } from '../../../core/errors.js';
 import type { Sources } from '../import-stack.js';
 import type { Project } from './deployment-tool.js';
@@ -114,7 +114,7 @@ async function askTools({ files, candidates }: Survey, options: FileOptions): Pr
   }
 }
 
-function describeDoubt({ path, why, doubt }: Left): Change[] {
+function describeDoubt({ path, why, doubt }: Left): Difference[] {
   const name = basename(path);
   return doubt ? [{ at: `${path}:1`, was: name, why: `not read: ${why}`, kind: 'unread', name, ...doubt }] : [];
 }

@@ -94,7 +94,6 @@ export async function readHosts(hosts: readonly Host[], options: ReadOptions): P
     disabledUnits,
     leader: cluster?.members.find(({ role }) => LEADER_ROLES.includes(role))?.name,
     poolers,
-    env: proxies.flatMap(({ env }) => env),
     etcd,
     running: { ...(await readReleases(hosts)), ...(proxies[0]?.release && { haproxy: proxies[0].release }) },
     changes: [
@@ -104,6 +103,9 @@ export async function readHosts(hosts: readonly Host[], options: ReadOptions): P
   };
 }
 
+/** What is assumed of a program that runs, and whose files could not be read. */
+const UNUSED = 'clients do not use it';
+
 /** Those that an import of files does not make. */
 function ownAssumptions({ reasons }: Notes): Notes['changes'] {
   const assumed = {
@@ -112,13 +114,18 @@ function ownAssumptions({ reasons }: Notes): Notes['changes'] {
     [AT_BOOT]: 'they start at boot',
     [HBA]: "as Patroni's configuration has it",
     [MEMBERS]: 'as in the configuration of etcd or Patroni',
-    [PROXY]: 'clients do not use it',
-    PgBouncer: 'clients do not use it',
-    [VIRTUAL_IP]: 'clients do not use it',
+    [PROXY]: UNUSED,
+    PgBouncer: UNUSED,
+    [VIRTUAL_IP]: UNUSED,
   };
   return Object.entries(assumed)
     .filter(([was]) => reasons.has(was))
-    .map(([was, what]) => ({ at: 'not known', was, why: `assumed: ${what}` }));
+    .map(([was, what]) => ({
+      at: 'not known',
+      was,
+      why: `assumed: ${what}`,
+      ...(what === UNUSED ? { kind: 'assumed', affects: 'way' } : { kind: 'premise' }),
+    }));
 }
 
 function chooseCluster(all: readonly Patroni[], wanted: string | undefined, notes: Notes): [Patroni, ...Patroni[]] {

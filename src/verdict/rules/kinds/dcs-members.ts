@@ -76,7 +76,7 @@ const oneDcsAddress = fileRule('one-dcs-address', (files, { promises }) => {
   const nodes = files.nodes.filter((node) => node.dcs?.length === 1 && !isBeside(node));
   if (!nodes[0] || promises.dcsSurvivesMember === false) return undefined;
   const address = formatList(nodes.map(({ dcs }) => nameOf(files, dcs?.[0]?.host ?? '')));
-  const alone = files.stack.dcsNodes === undefined ? 'either the DCS has only this member, or ' : '';
+  const alone = files.deployment.dcsSize === undefined ? 'either the DCS has only this member, or ' : '';
   return {
     title: 'Patroni knows only one address of the DCS',
     severity: 'outage',

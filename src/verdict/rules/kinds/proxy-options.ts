@@ -99,8 +99,8 @@ export const shortProxyTimeouts = fileRule('short-proxy-timeouts', ({ ports }) =
 /** Room for superusers, and for sessions that do not come through this port. */
 const SPARE_CONNECTIONS = 10;
 
-export const proxyMaxconn = fileRule('proxy-maxconn', ({ ports, stack, nodes, dynamic }) => {
-  const most = Number(stack.postgresql?.['max_connections']);
+export const proxyMaxconn = fileRule('proxy-maxconn', ({ ports, deployment, nodes, dynamic }) => {
+  const most = Number(deployment.patroni.shared.parameters['max_connections']);
   const direct = nodes.map((node) => listenPortOf(node, 'postgresql'));
   const limitOf = ({ valuesOf, maxconn }: ProxyPort): number =>
     Math.min(maxconn, Math.max(...valuesOf('maxconn').map((value) => Number(value ?? 0))));

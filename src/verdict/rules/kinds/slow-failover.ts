@@ -64,8 +64,7 @@ export const slowFailover = rule('slow-failover', (subject) => [ofDrills(subject
 function blame({ configuration, files }: Subject): Pick<Found, 'cause'> & { settings: string } {
   const { patroni, proxy, address, leaseMs = 0, leaderDropMs = 0 } = configuration;
   const rising = risingMs(configuration);
-  const pooler =
-    files?.way.poolers[0] || files?.stack.routes?.[0]?.includes('pgbouncer') ? " and PgBouncer's timers" : '';
+  const pooler = files?.way.poolers[0] || files?.deployment.pgbouncer.isOfTopology ? " and PgBouncer's timers" : '';
   const ttl = `ttl ${formatBound(patroni.ttlMs)}`;
   if (proxy && leaderDropMs > Math.max(patroni.ttlMs, leaseMs) + ELECTION_S * 1000 + rising) {
     const checks = `inter ${formatBound(proxy.interMs)}, fall ${proxy.fall}`;

@@ -7,8 +7,8 @@ import {
   TITLES,
   toFix,
   type Flaw,
-  type Moment,
-  type WayRule,
+  type FailureCase,
+  type PathRule,
 } from '../../../cluster/deployment/hop.js';
 import {
   bySeverity,
@@ -25,7 +25,7 @@ import { followWrites, type Break } from '../way/follow.js';
 
 /** Makes warnings of what the walk of a write has met. */
 
-const SUBJECTS: Record<WayRule, string> = {
+const SUBJECTS: Record<PathRule, string> = {
   'virtual-ip': 'The virtual IP',
   'writes-to-replicas': 'HAProxy',
   'write-servers': 'HAProxy',
@@ -47,7 +47,7 @@ type Told = Found & { fix: Fix; severity: Severity; harm: string };
 const walks = new WeakMap<Files, Mistake[]>();
 
 /** A rule that only the walk has. */
-export function wayRule(name: WayRule): Problem {
+export function wayRule(name: PathRule): Problem {
   return onTheWay({ name });
 }
 
@@ -101,7 +101,7 @@ function mistakesOf(files: Files): Mistake[] {
   return mistakes;
 }
 
-function isWhole(moment: Moment | undefined): boolean {
+function isWhole(moment: FailureCase | undefined): boolean {
   return moment !== undefined && !moment.dead && !moment.isDcsLost;
 }
 
@@ -110,7 +110,7 @@ function tell(files: Files, { flaws, breaks }: Mistake): Told {
   const whole = breaks.filter(({ moment }) => isWhole(moment));
   const moments = (whole.length > 0 ? whole : breaks).flatMap(({ moment }) => moment ?? []);
   const failure = describeFailure(files, moments);
-  const isOfFailover = (moment: Moment | undefined): boolean =>
+  const isOfFailover = (moment: FailureCase | undefined): boolean =>
     isWhole(moment) ||
     (moment?.dead !== undefined && !moment.dead.program && nodeOn(files, moment.dead.host)?.mayLead === true);
   const isFatal = breaks.some(
@@ -136,7 +136,7 @@ function tell(files: Files, { flaws, breaks }: Mistake): Told {
   };
 }
 
-function describeFailure(files: Files, moments: readonly Moment[]): { predicate: string; harm: string } {
+function describeFailure(files: Files, moments: readonly FailureCase[]): { predicate: string; harm: string } {
   const anyOf = (names: readonly string[]): string =>
     new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(new Set(names));
   if (!isWhole(moments[0])) {
@@ -152,7 +152,7 @@ function describeFailure(files: Files, moments: readonly Moment[]): { predicate:
     : { predicate: 'lets no write through', harm: 'writes fail whichever node leads' };
 }
 
-function symptomsIn(files: Files, { dead, isDcsLost }: Moment): Symptom[] {
+function symptomsIn(files: Files, { dead, isDcsLost }: FailureCase): Symptom[] {
   const outageWhen = (...when: Situation[]): Symptom[] => [{ harm: 'outage', when, lastsUntilHeal: true }];
   if (isDcsLost) return outageWhen('dcs-gone');
   if (!dead) return [...inAnyDrill('no-cluster', 'no-route', 'misroutes'), LASTING_OUTAGE, failing('two-holders')];

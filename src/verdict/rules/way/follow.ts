@@ -1,5 +1,5 @@
 import { CLOSED_PORT } from '../../../cluster/topology/layout.js';
-import { isSameHost, type Way } from '../../../cluster/topology/programs/way.js';
+import { isSameHost } from '../../../cluster/topology/programs/way.js';
 import type { Files } from '../../../cluster/deployment/files.js';
 import { haproxyListeners } from '../../../cluster/components/haproxy/deployment/follow.js';
 import {
@@ -14,21 +14,19 @@ import {
   type DeadEnd,
   type Flaw,
   type Listener,
-  type Moment,
-  type Mover,
+  type FailureCase,
+  type VipElection,
   type Stop,
 } from '../../../cluster/deployment/hop.js';
 import { listPgbouncerListeners, OWN_POSTGRES } from '../../../cluster/components/pgbouncer/deployment/follow.js';
 import { postgresListener } from './postgres.js';
-import { createMover } from '../../../cluster/components/vip/deployment/follow.js';
+import { createElection } from '../../../cluster/components/vip/deployment/follow.js';
 
 /** A flaw in the moment in which a write has met it. Without a moment, no write does. */
 export interface Break {
   flaw: Flaw;
-  moment?: Moment;
+  moment?: FailureCase;
 }
-
-const USUAL_DCS_SIZE = 3;
 
 /** Follows a write from the application's address to its commit: under each leader, and then with each thing dead. */
 export function followWrites(files: Files): Break[] {
@@ -43,12 +41,12 @@ export function followWrites(files: Files): Break[] {
       const failing = walk.failuresUnder(leader).flatMap((moment) => walk.breaksIn(moment));
       return [...whole, ...behind, ...failing.filter(({ flaw }) => !broken.includes(flaw.rule))];
     });
-  return [...breaks, ...[...walk.findRefusals(), ...(walk.mover?.remarks ?? [])].map((flaw) => ({ flaw }))];
+  return [...breaks, ...[...walk.findRefusals(), ...(walk.election?.remarks ?? [])].map((flaw) => ({ flaw }))];
 }
 
 class Walk {
-  readonly mover: Mover | undefined;
-  private readonly way: Way;
+  readonly election: VipElection | undefined;
+  private readonly way: Files['way'];
   private readonly listeners: Listener[];
   /** The programs that the latest write has reached. */
   private readonly reached = new Set<Listener['program']>();
@@ -61,13 +59,13 @@ class Walk {
       ...files.nodes.map((node) => postgresListener(files, node)),
       ...listPgbouncerListeners(files),
     ];
-    this.mover = createMover(files, this.listeners);
+    this.election = createElection(files, this.listeners);
   }
 
-  failuresUnder(leader: Moment['leader']): Moment[] {
-    const { stack, layout } = this.files;
-    const members = Array.from({ length: stack.dcsNodes ?? USUAL_DCS_SIZE }, (_one, index) => `dcs${index + 1}`);
-    const hosts = new Set([...[...this.listeners, ...this.way.movers].map(({ host }) => host), ...members]);
+  failuresUnder(leader: FailureCase['leader']): FailureCase[] {
+    const { deployment, layout } = this.files;
+    const members = deployment.hosts.flatMap(({ programs }) => programs).filter(({ program }) => program === 'dcs');
+    const hosts = new Set([...this.listeners, ...this.way.movers, ...members].map(({ host }) => host));
     const proxies = this.listeners.filter(({ program }) => program !== 'postgres');
     return [
       ...proxies.map(({ host, program }) => ({ leader, dead: { host, program } })),
@@ -78,14 +76,14 @@ class Walk {
     ];
   }
 
-  breaksIn(moment: Moment): Break[] {
+  breaksIn(moment: FailureCase): Break[] {
     this.reached.clear();
     const flaws = this.enter(moment).flatMap((stop) => (isFlaw(stop) ? stop : (this.blameEntry(stop) ?? [])));
     return flaws.map((flaw) => ({ flaw, moment }));
   }
 
   /** Calls the programs behind a broken hop. The mended path may go past them, so their flaws rule nothing out. */
-  probeUnreached(moment: Moment): Break[] {
+  probeUnreached(moment: FailureCase): Break[] {
     const { files, way, reached } = this;
     return this.listeners
       .filter(({ program, host }) => !reached.has(program) && (!nodeOn(files, host) || leads(files, moment, host)))
@@ -109,7 +107,7 @@ class Walk {
   }
 
   /** Without a virtual IP, the applications have a list of their program's hosts, and take any that answers. */
-  private enter(moment: Moment): Stop[] {
+  private enter(moment: FailureCase): Stop[] {
     const { first, atAddress } = this.way;
     const call = (to: string): Stop[] => this.connect({ to, at: first, trail: [] }, moment);
     const { layout } = this.files;
@@ -117,23 +115,23 @@ class Walk {
       one.program === first && this.way.movers.some(({ host }) => isSameHost(host, one.host, layout));
     // A proxy that runs on no host of the virtual IP is another way than that.
     const at = this.listeners.some(isBeside) ? first : 'postgres';
-    if (this.mover && first === atAddress) return this.connect({ to: VIRTUAL_IP, at, trail: [] }, moment);
+    if (this.election && first === atAddress) return this.connect({ to: VIRTUAL_IP, at, trail: [] }, moment);
     if (first === 'postgres') return call(moment.leader.name);
     const all = this.listeners.filter(({ program }) => program === first);
     const running = all.filter(({ host }) => !isDead(this.files, moment, host, first));
     return (running.length > 0 ? running : all).flatMap(({ host }) => call(host));
   }
 
-  private connect(call: Call, moment: Moment): Stop[] {
+  private connect(call: Call, moment: FailureCase): Stop[] {
     const { to, from = to } = call;
     if (to !== VIRTUAL_IP) return this.arrive(/^(loopback|socket)$/.test(to) ? from : to, call, moment);
-    if (!this.mover) return [];
+    if (!this.election) return [];
     const seen = new Map<string, Stop[]>();
     const stopsAt = (host: string): Stop[] => {
       if (!seen.has(host)) seen.set(host, this.arrive(host, call, moment));
       return seen.get(host) ?? [];
     };
-    const { holders, flaws } = this.mover.elect(moment, (host) => !stopsAt(host).some(isOfHost));
+    const { holders, flaws } = this.election.elect(moment, (host) => !stopsAt(host).some(isOfHost));
     // Where no host gets the address, the walk goes on at the one that should.
     const hosts = this.way.movers.map(({ host }) => host);
     const due =
@@ -145,7 +143,7 @@ class Walk {
     return isOrphaned ? this.way.movers.flatMap(({ host }) => stopsAt(host)) : [...flaws, ...stops];
   }
 
-  private arrive(host: string, call: Call, moment: Moment): Stop[] {
+  private arrive(host: string, call: Call, moment: FailureCase): Stop[] {
     const { files, listeners } = this;
     const { at, trail } = call;
     const fitting = listeners.filter(({ program, ports }) =>

@@ -1,5 +1,5 @@
 import type { Reason } from '../../../deployment/section.js';
-import type { Change } from '../../../topology/changes.js';
+import type { Difference } from '../../../topology/changes.js';
 import { cacheByFile, scopeOf, scopeOfCheck, tokensOf, type ConfigLine } from '../config-file.js';
 import { checkIn, checkScopeOf } from '../health-check.js';
 import { boundPorts, useOf } from '../listeners.js';
@@ -15,7 +15,7 @@ interface RewrittenHaproxy {
   text: string;
   /** For each line of `text`, the number of the user's line that it comes from. */
   lineNumbers: number[];
-  changes: Change[];
+  changes: Difference[];
 }
 
 type NumberedLine = Rewritten & { number: number };
@@ -65,7 +65,7 @@ export const rewriteHaproxy = cacheByFile((context: PlacedProxy): RewrittenHapro
 });
 
 /** A difference affects only the sessions that pass its section. */
-function limitEffect(line: NumberedLine, part: Change['affects']): NumberedLine {
+function limitEffect(line: NumberedLine, part: Difference['affects']): NumberedLine {
   const changes = line.changes.map(({ affects, ...change }): NumberedLine['changes'][number] => {
     if (!affects) return change;
     return part

@@ -10,7 +10,7 @@ import {
   type Call,
   type Flaw,
   type Listener,
-  type Moment,
+  type FailureCase,
   type Stop,
 } from '../../../deployment/hop.js';
 import { CLOSED_PORT } from '../../../topology/layout.js';
@@ -177,7 +177,12 @@ function checkSysctl({ files, all }: Hop): Flaw[] {
 }
 
 /** Finds the bind that keeps a caller from the address of the proxy's host. */
-function checkOwnAddress({ files, proxy, all }: Hop, binds: readonly Bind[], { from }: Call, moment: Moment): Flaw[] {
+function checkOwnAddress(
+  { files, proxy, all }: Hop,
+  binds: readonly Bind[],
+  { from }: Call,
+  moment: FailureCase,
+): Flaw[] {
   const isRemote = from !== undefined && !isSameHost(from, proxy.host, files.layout);
   const [bind] = binds;
   const isStated = files.deployment.haproxy.instances.every(({ host }) => host.origin.kind === 'stated');

@@ -1,5 +1,5 @@
 import type { Reason } from '../../../deployment/section.js';
-import type { Change } from '../../../topology/changes.js';
+import type { Difference } from '../../../topology/changes.js';
 import { tokensOf, type ConfigLine, type ConfigSection } from '../config-file.js';
 import { checkOf } from '../health-check.js';
 import { backendNamed } from '../servers.js';
@@ -25,7 +25,7 @@ export interface LineContext extends PlacedProxy {
 /** What a line becomes: none, one or several. */
 export interface Rewritten {
   lines: string[];
-  changes: Omit<Change, 'at'>[];
+  changes: Omit<Difference, 'at'>[];
 }
 
 const CONTAINER: Reason = { why: 'changed: the address of the container', kind: 'stand-in' };

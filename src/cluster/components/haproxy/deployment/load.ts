@@ -31,6 +31,8 @@ export type HaproxyInstance = Instance<HaproxyConfig>;
 
 export interface HaproxyDeployment {
   instances: HaproxyInstance[];
+  /** The hosts on which a stack file has a balancer that no file describes. */
+  withoutFile?: string[];
   /** What makes the twin's release behave as the user's. */
   settings?: SettingOverrides;
 }
@@ -188,7 +190,7 @@ export function readStackHaproxy({ stack, locate }: StackSource): HaproxyDeploym
       },
     ];
   });
-  return { instances };
+  return { instances, withoutFile: instances.length > 0 ? [] : listed.map(([, { host }]) => host) };
 }
 
 /** Returns the instances that a setting or an edit is about. One whose check cannot be read is never judged. */

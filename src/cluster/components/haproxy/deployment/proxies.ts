@@ -1,6 +1,6 @@
 import type { Members } from '../../../deployment/members.js';
 import type { Network } from '../../../deployment/network.js';
-import type { Change } from '../../../topology/changes.js';
+import type { Difference } from '../../../topology/changes.js';
 import { CLOSED_PORT } from '../../../topology/layout.js';
 import type { Topology } from '../../../topology/topology.js';
 import { isBehindHaproxy } from '../../pgbouncer/deployment/place.js';
@@ -38,7 +38,7 @@ export function planProxy(
   source: HaproxySource,
   poolers: readonly PgbouncerSource[],
   target: Target,
-): PlannedProxy & { changes: Change[] } {
+): PlannedProxy & { changes: Difference[] } {
   const plan = planHaproxy(source, { ...target, poolers: poolers.map(portsOfPooler) });
   const hasPoolers = poolers.some((one) => isBehindHaproxy(one, { ...target, haproxy: source, plan }));
   const isUnseen = ({ port, reaches }: PlacedServer): boolean =>
@@ -91,7 +91,7 @@ export function resolveCheckPort(
   return asksPatroni ? ports.rest : ports.clients(server);
 }
 
-const NO_POOLER: Change = {
+const NO_POOLER: Difference = {
   at: 'not known',
   was: "HAProxy leads to PgBouncer's usual port",
   why: 'assumed: PostgreSQL itself; --pgbouncer FILE puts a PgBouncer beside each node',
@@ -99,7 +99,7 @@ const NO_POOLER: Change = {
 };
 
 /** A note where the applications may use other ports than the load. */
-function chosenPorts({ write, read, others, reading: { via = [], pooler } }: HaproxySource): Change[] {
+function chosenPorts({ write, read, others, reading: { via = [], pooler } }: HaproxySource): Difference[] {
   if (via.length > 1) return [];
   const rivals = others.filter((one) => via.length === 0 || useOf(one) === 'read');
   if (rivals.length === 0) return [];
@@ -110,7 +110,7 @@ function chosenPorts({ write, read, others, reading: { via = [], pooler } }: Hap
 }
 
 /** A note where members are missing among the servers for writes. */
-function unreachable(source: HaproxySource, plan: HaproxyPlan, members: Members): Change[] {
+function unreachable(source: HaproxySource, plan: HaproxyPlan, members: Members): Difference[] {
   const { back } = source.write;
   const served = new Set(
     plan.servers
@@ -126,7 +126,7 @@ function unreachable(source: HaproxySource, plan: HaproxyPlan, members: Members)
 }
 
 /** A note where the port for writes is only a guess. */
-function passedByReplicas(source: HaproxySource): Change[] {
+function passedByReplicas(source: HaproxySource): Difference[] {
   const { front, check } = source.write;
   if (passedBy(check) === 'leader') return [];
   const flaw =

@@ -12,8 +12,8 @@ import {
   toFix,
   type Flaw,
   type Listener,
-  type Moment,
-  type Mover,
+  type FailureCase,
+  type VipElection,
 } from '../../../deployment/hop.js';
 import type { SourceLine } from '../../../deployment/origin.js';
 import { hostOfStandIn } from '../../../topology/programs/stand-ins.js';
@@ -31,7 +31,7 @@ const TWO_HOLDERS = {
 };
 
 /** keepalived on each of its hosts. A script that we cannot read is taken to pass exactly on the hosts that work. */
-export function keepalivedMover(files: Files, listeners: readonly Listener[]): Mover {
+export function modelKeepalived(files: Files, listeners: readonly Listener[]): VipElection {
   const { keepalived } = files.deployment.virtualIp;
   const routers = listRouters(keepalived);
   // A value that Ansible or Compose could not tell may decide the election.
@@ -47,7 +47,7 @@ export function keepalivedMover(files: Files, listeners: readonly Listener[]): M
     }),
   );
   const hears = (one: Router, other: Router): boolean => !deaf.some((pair) => pair.one === one && pair.other === other);
-  const elect: Mover['elect'] = (moment, works) => {
+  const elect: VipElection['elect'] = (moment, works) => {
     const alive = routers.filter(({ host }) => !isDead(files, moment, host));
     const good = alive.filter(({ host }) => works(host));
     const round = new Round(files, listeners, moment, good);
@@ -128,7 +128,7 @@ class Round {
   constructor(
     private readonly files: Files,
     private readonly listeners: readonly Listener[],
-    private readonly moment: Moment,
+    private readonly moment: FailureCase,
     private readonly good: readonly Router[],
   ) {}
 
@@ -159,7 +159,7 @@ class Round {
     const { files, moment } = this;
     const dead = isDead(files, moment, router.host, moment.dead?.program) ? moment.dead?.program : undefined;
     const node = nodeOn(files, router.host);
-    const atBest: Moment = { leader: dead || !node ? moment.leader : node };
+    const atBest: FailureCase = { leader: dead || !node ? moment.leader : node };
     const tracks = tracksOf(router).filter(({ kind }) => kind !== 'interface');
     const noticing = tracks.filter(
       (track) => this.isUp(router, track, moment) !== true && this.isUp(router, track, atBest) !== false,
@@ -207,7 +207,7 @@ class Round {
   }
 
   /** Undefined where the files do not tell. */
-  private isUp(router: Router, { kind, check: key, isReverse }: Track, moment: Moment): boolean | undefined {
+  private isUp(router: Router, { kind, check: key, isReverse }: Track, moment: FailureCase): boolean | undefined {
     if (kind === 'interface') return !isReverse;
     const check = key && router.checks.get(key.value)?.check;
     const { files, listeners } = this;

@@ -1,5 +1,5 @@
 import { type Files, hasRestTls } from '../../../deployment/files.js';
-import { isDead, leads, nodeOn, VIRTUAL_IP, type Listener, type Moment } from '../../../deployment/hop.js';
+import { isDead, leads, nodeOn, VIRTUAL_IP, type Listener, type FailureCase } from '../../../deployment/hop.js';
 import { CLOSED_PORT } from '../../../topology/layout.js';
 import { isSameHost } from '../../../topology/programs/way.js';
 import { passedBy } from '../../haproxy/health-check.js';
@@ -10,7 +10,7 @@ import type { Answer, Probe } from '../check.js';
 export function answerTo(
   probe: Probe,
   own: string,
-  moment: Moment,
+  moment: FailureCase,
   { files, listeners }: { files: Files; listeners: readonly Listener[] },
 ): Answer | undefined {
   const asked = 'host' in probe ? probe.host : own;

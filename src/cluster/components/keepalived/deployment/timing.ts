@@ -1,5 +1,5 @@
 import type { Track } from '../config-file.js';
-import type { Way } from '../../../topology/programs/way.js';
+import type { ClientPath } from '../../../topology/programs/way.js';
 import type { Setting } from '../../../deployment/edit.js';
 import { needsLeader } from '../../../deployment/hop.js';
 import { holdsAddress, listRouters, tracksOf, type Router } from './vrrp.js';
@@ -21,7 +21,7 @@ export interface AddressTimes {
 /** Undefined without keepalived. vip-manager follows the key, which comes before the promotion. */
 export function predictAddressTimes(
   keepalived: readonly Instance<KeepalivedConfig>[],
-  way: Way,
+  way: ClientPath,
 ): AddressTimes | undefined {
   const all = listRouters(keepalived).map(timesOf);
   const [slowest] = all.toSorted((a, b) => Math.max(b.followMs, b.leaveMs) - Math.max(a.followMs, a.leaveMs));

@@ -1,6 +1,6 @@
 import { UNIT_PATHS, type Edit } from '../../../deployment/edit.js';
 import type { NodeFacts } from '../../../deployment/host-facts.js';
-import type { Loading } from '../../../deployment/load.js';
+import type { LoadedDeployment } from '../../../deployment/load.js';
 import type { SourceLine } from '../../../deployment/origin.js';
 import type { Section } from '../../../deployment/section.js';
 import type { Launch, Source, SourceFile } from '../../../deployment/source.js';
@@ -24,7 +24,7 @@ const HBA = ['postgresql', 'pg_hba'];
  * Returns the source with the fixes of Patroni. A node gets one more file that overrules its others, as in a
  * configuration directory. That also works where no patch can, such as behind a YAML alias or in a template.
  */
-export function editPatroni(source: Source, edits: readonly Edit[], loaded: Loading): Source {
+export function editPatroni(source: Source, edits: readonly Edit[], loaded: LoadedDeployment): Source {
   const { machines } = loaded.nodes.network;
   const listOwn = (node: string): Assignment[] => edits.flatMap((edit) => listAssignments(edit, node, loaded));
   const editNode = <Given extends Launch>(given: Given): Given => {
@@ -62,7 +62,7 @@ export function editPatroni(source: Source, edits: readonly Edit[], loaded: Load
 }
 
 /** Returns what an edit sets in one node's own configuration. */
-export function listAssignments(edit: Edit, node: string, loaded: Loading): Assignment[] {
+export function listAssignments(edit: Edit, node: string, loaded: LoadedDeployment): Assignment[] {
   if (edit.of === 'node') return (edit.node ?? node) === node ? [{ path: edit.path, value: edit.value }] : [];
   const dynamic = findDynamicAssignment(edit, loaded);
   if (!dynamic) return edit.of === 'hba' && edit.nodes.includes(node) ? [{ path: HBA, value: [edit.value] }] : [];
@@ -76,7 +76,7 @@ export function listAssignments(edit: Edit, node: string, loaded: Loading): Assi
 
 function findDynamicAssignment(
   edit: Edit,
-  { patroni, nodes: { releases, packages } }: Loading,
+  { patroni, nodes: { releases, packages } }: LoadedDeployment,
 ): Assignment | undefined {
   if (edit.of === 'hba' && patroni.layout.nodes[edit.nodes[0] ?? '']?.postgres?.hbaFrom === 'dynamic')
     return { path: HBA, value: [edit.value] };

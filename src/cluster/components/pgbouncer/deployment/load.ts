@@ -20,6 +20,8 @@ export type ParsedPgbouncer = readonly PgbouncerSource[];
 
 export interface PgbouncerDeployment {
   instances: Pooler[];
+  /** A stack file's route passes the PgBouncer of its topology, which has no file. */
+  isOfTopology?: boolean | undefined;
   /** The Debian release that the twin's PgBouncer comes from. */
   suite?: Suite;
   /** The legend, which gets the user's line for each line of the twin. */
@@ -78,11 +80,11 @@ export function readStackPgbouncer({ stack, releases, locate }: StackSource): Pg
       return [{ host: { value: host, origin: { kind: 'stated' } }, launch, isCopy: false, config }];
     },
   );
-  return { instances };
+  return { instances, isOfTopology: stack.routes?.[0]?.includes('pgbouncer') };
 }
 
 /** A stack without `programs` tells only the nodes that its PgBouncer names: a central one, or one on each node. */
-export function listImpliedPoolers({
+function listImpliedPoolers({
   layout,
   settings,
   nodes = 3,

@@ -10,8 +10,8 @@ import {
   toFix,
   VIRTUAL_IP,
   type Flaw,
-  type Moment,
-  type Mover,
+  type FailureCase,
+  type VipElection,
 } from '../../../deployment/hop.js';
 import { CLOSED_PORT } from '../../../topology/layout.js';
 import type { SourceLine } from '../../../deployment/origin.js';
@@ -43,9 +43,9 @@ function hasEtcdClient({ dcsType }: VipManagerConfig): boolean {
 }
 
 /** vip-manager on each of its nodes. What the files leave open is taken to be right. */
-export function vipManagerMover(files: Files): Mover {
+export function modelVipManager(files: Files): VipElection {
   const managers = files.deployment.virtualIp.vipManager.map(({ host, config }) => ({ ...config, host: host.value }));
-  const elect: Mover['elect'] = (moment, works) => {
+  const elect: VipElection['elect'] = (moment, works) => {
     const alive = managers.filter(({ host }) => !isDead(files, moment, host));
     const stances = alive.map((manager) => ({ host: manager.host, ...stanceOf(files, manager, moment) }));
     const holding = stances.filter(({ holds }) => holds);
@@ -83,7 +83,7 @@ function flawAt(manager: Manager, place: SourceLine | undefined, fact: string, r
 }
 
 /** A release that needs the DCS is told to ask Patroni anyway. A fix of its key or endpoints would contradict that. */
-function stanceOf(files: Files, manager: Manager, moment: Moment): Stance {
+function stanceOf(files: Files, manager: Manager, moment: FailureCase): Stance {
   const unfit = blameStart(files, manager);
   const flaw = unfit ? { ...unfit, isRefusal: true } : blameAddress(files, manager);
   const ask = manager.dcsType.value === 'patroni' ? askPatroni : askDcs;
@@ -100,7 +100,7 @@ function blameAddress(files: Files, manager: Manager): Flaw | undefined {
   return flawAt(manager, manager.ip, fact, 'give all nodes the `ip` that the applications use');
 }
 
-function askDcs(files: Files, manager: Manager, moment: Moment): Stance {
+function askDcs(files: Files, manager: Manager, moment: FailureCase): Stance {
   const { value, host } = manager;
   const flaw = blameDcs(files, manager) ?? blameKey(files, manager) ?? blameEndpoints(files, manager, moment);
   if (flaw) return { holds: false, flaw };
@@ -152,7 +152,7 @@ function blameStart(files: Files, manager: Manager): Flaw | undefined {
 }
 
 /** It asks only its first endpoint, and compares the HTTP status with its value. */
-function askPatroni(files: Files, manager: Manager, moment: Moment): Stance {
+function askPatroni(files: Files, manager: Manager, moment: FailureCase): Stance {
   const { key, value, endpoints, host } = manager;
   const [asked = { host, port: USUAL_PORTS.rest, tls: false }] = endpointsOf(manager);
   const url = (endpoints[0]?.value ?? 'http://localhost/') + (key?.value ?? '');
@@ -231,7 +231,7 @@ function blameKey(files: Files, manager: Manager): Flaw | undefined {
 }
 
 /** Why it cannot read the key in this moment. Consul's agent may run on any host. */
-function blameEndpoints(files: Files, manager: Manager, moment: Moment): Flaw | undefined {
+function blameEndpoints(files: Files, manager: Manager, moment: FailureCase): Flaw | undefined {
   const { endpoints, host: own } = manager;
   if (moment.isDcsLost) return needsDcs(manager) ? blameRelease(files, manager) : undefined;
   const isConsul = !hasEtcdClient(manager);
@@ -249,7 +249,7 @@ function blameEndpoints(files: Files, manager: Manager, moment: Moment): Flaw | 
     return { ...flawAt(manager, endpoints[0], fact, remedy), effect, mayWork: true };
   }
   // A smaller DCS is lost with any member, which has its own rule.
-  if ((files.stack.dcsNodes ?? Infinity) < 3 || serving.some(({ host }) => !isDead(files, moment, host)))
+  if ((files.deployment.dcsSize ?? Infinity) < 3 || serving.some(({ host }) => !isDead(files, moment, host)))
     return undefined;
   return {
     ...flawAt(

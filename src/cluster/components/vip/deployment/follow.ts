@@ -1,11 +1,11 @@
 import type { Files } from '../../../deployment/files.js';
-import type { Listener, Mover } from '../../../deployment/hop.js';
-import { keepalivedMover } from '../../keepalived/deployment/follow.js';
-import { vipManagerMover } from '../../vip-manager/deployment/follow.js';
+import type { Listener, VipElection } from '../../../deployment/hop.js';
+import { modelKeepalived } from '../../keepalived/deployment/follow.js';
+import { modelVipManager } from '../../vip-manager/deployment/follow.js';
 
 /** Returns the model of the program that moves the applications' virtual IP, also if the twin cannot run it. */
-export function createMover(files: Files, listeners: readonly Listener[]): Mover | undefined {
+export function createElection(files: Files, listeners: readonly Listener[]): VipElection | undefined {
   const { controllers, vipManager } = files.deployment.virtualIp;
-  if (controllers[0]?.program === 'keepalived') return keepalivedMover(files, listeners);
-  return vipManager.length > 0 ? vipManagerMover(files) : undefined;
+  if (controllers[0]?.program === 'keepalived') return modelKeepalived(files, listeners);
+  return vipManager.length > 0 ? modelVipManager(files) : undefined;
 }
