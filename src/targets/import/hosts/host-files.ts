@@ -16,8 +16,6 @@ export interface Include {
 }
 
 const MOST_BYTES = 1024 ** 2;
-/** As in PostgreSQL and PgBouncer. */
-const DEEPEST_INCLUDE = 10;
 
 const SHOW_FILES = `
 show() { echo "$(stat -Lc %Y -- "$1") $(printf %s "$1" | base64 -w0) $(head -c ${MOST_BYTES + 1} -- "$1" | base64 -w0)"; }
@@ -114,22 +112,14 @@ export function openHostFiles(host: Host, directory?: string): FileSystem & { fi
   };
 }
 
-/** The lines of these files, with those of other files in the place of each include. @throws Unread */
-export async function readLines(
-  host: Host,
-  source: Include,
-  includeIn: (line: string, file: string) => Include | undefined = () => undefined,
-  depth = 0,
-): Promise<HostLine[]> {
-  if (depth > DEEPEST_INCLUDE) throw new Unread(`${host.name}:${source.path} is included too deeply`);
-  const lines: HostLine[] = [];
-  for (const file of await readFiles(host, source)) {
-    for (const [index, text] of file.text.replace(/\n$/, '').split('\n').entries()) {
-      const other = includeIn(text, file.ownPath);
-      lines.push(...(other ? await readLines(host, other, includeIn, depth + 1) : [{ file, number: index + 1, text }]));
-    }
-  }
-  return lines;
+/** Returns the lines of these files. @throws Unread */
+export async function readLines(host: Host, source: Include): Promise<HostLine[]> {
+  return (await readFiles(host, source)).flatMap((file) =>
+    file.text
+      .replace(/\n$/, '')
+      .split('\n')
+      .map((text, index) => ({ file, number: index + 1, text })),
+  );
 }
 
 /** A path of a command line, as that process finds it. */
