@@ -71,7 +71,7 @@ describe.for([
     const found = (await warn(input)).map((one) => [
       one.about,
       one.rulesOut,
-      placeOf(input, (one.cause ?? one.fix?.edits[0])!),
+      placeOf(input, one.cause ?? one.fix?.edits[0] ?? expect.fail()),
     ]);
     expect(found).toEqual([[about, rulesOut, expect.stringContaining(`${host}/haproxy.cfg:`)]]);
     expect(input.stack.programs?.filter(({ program, file }) => program === 'haproxy' && file)).toHaveLength(1);
@@ -104,7 +104,7 @@ it('runs each proxy on its own file, with the bounds of the slowest', async () =
 it('fixes only the proxy with the mistake, also in a stack file', async () => {
   const input = await read({ db1: replace('/primary', '/leader'), db2: HEALTH });
   const path = join(input.folder, 'stack.yaml');
-  write(path, renderStack(input.imported!, 'import'));
+  write(path, renderStack(input.imported ?? expect.fail(), 'import'));
   for (const one of [input, await readInput({ stack: path })]) {
     const { stack, warnings } = await combineFixes(one, OBJECTIVES, await warn(one));
     expect(warnings.filter(({ isGuess }) => !isGuess)).toEqual([]);
@@ -157,11 +157,11 @@ it.for<[string, Change, boolean, string[], string[]]>([
 
 describe('a rendered file', () => {
   async function render(change: Change): Promise<Input> {
-    const { imported: plain, folder } = await read({ one: change === HEALTH ? change : all() });
+    const { imported: plain = expect.fail(), folder } = await read({ one: change === HEALTH ? change : all() });
     const files = [{ path: join(folder, 'one/haproxy.cfg'), text: change(SOUND, ''), renderedBy: 'Ansible' } as const];
     const own = { files, host: { name: 'edge', addresses: [] }, fileSystem: openDeployedFiles([]) };
-    const launches = plain!.source.launches.map((one) => (one.program === 'haproxy' ? { ...one, ...own } : one));
-    const imported = await importSource({ ...plain!.source, launches });
+    const launches = plain.source.launches.map((one) => (one.program === 'haproxy' ? { ...one, ...own } : one));
+    const imported = await importSource({ ...plain.source, launches });
     return { imported, stack: await parseImported(imported, {}) };
   }
 
@@ -240,7 +240,8 @@ describe('a fix by hand', () => {
   it('lets HAProxy bind a virtual IP that its host lacks', () => {
     const audit = async (allowsNonlocalBind: boolean) => {
       const input = await read({ lb1: replace('*:', '192.0.2.100:'), lb2: all() });
-      for (const one of input.imported!.deployment.virtualIp.controllers) Object.assign(one, { allowsNonlocalBind });
+      for (const one of input.imported?.deployment.virtualIp.controllers ?? [])
+        Object.assign(one, { allowsNonlocalBind });
       return warn(input);
     };
     const steps = { "set `net.ipv4.ip_nonlocal_bind = 1` on HAProxy's hosts, now and in sysctl.conf": () => true };

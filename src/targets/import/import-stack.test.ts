@@ -84,7 +84,7 @@ describe('a haproxy.cfg of the user', () => {
     const file = `${name}.haproxy.cfg`;
     const before = (await readUserText(sample(file), 'a file')).split('\n');
     const { stack, deployment } = await importStack({ haproxy: sample(file) });
-    const { lineNumbers } = rewriteHaproxy(deployment.haproxy.instances[0]!.config.placed!);
+    const { lineNumbers } = rewriteHaproxy(deployment.haproxy.instances[0]?.config.placed ?? expect.fail());
     const { haproxy = '', changes = [] } = stack;
     const after = sectionsOf(haproxy).flatMap(({ lines }) => lines);
     const fatesOf = (number: number) => changes.filter(({ at }) => at === `${file}:${number}`).map(({ why }) => why);
