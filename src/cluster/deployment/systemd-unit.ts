@@ -98,7 +98,7 @@ export function splitWords(lines: readonly FileLine[]): FileLine[] {
   return [...words].map(({ 0: word, index }) => {
     const row = joined.slice(0, index).split('\n').length - 1;
     // A quoted word that is split again may span lines.
-    const { path = '', line = 1 } = lines[row] ?? { ...lines[0], line: (lines[0]?.line ?? 1) + row };
+    const { path = '', line } = lines[row] ?? { ...lines[0], line: (lines[0]?.line ?? 1) + row };
     const text = word.replaceAll(
       /"((?:\\.|[^"\\])*)"|'([^']*)'/gs,
       (_all, double?: string, single?: string) => single ?? double?.replaceAll(/\\(["\\])/g, '$1') ?? '',

@@ -2,7 +2,7 @@ import { isIP } from 'node:net';
 import { posix } from 'node:path';
 import { isSocketDirectory, optionsOf, parameterOf, type Database } from '../config-file.js';
 import { OTHER_LOOPBACK, OWN_DIRECTORY, POSTGRES_SOCKETS } from '../twin-paths.js';
-import { isSpoiled } from '../validate.js';
+import { isSpoiled } from './validate.js';
 import { USUAL_PORTS } from '../../usual-ports.js';
 import type { Difference } from '../../../topology/changes.js';
 import { CLOSED_PORT } from '../../../topology/layout.js';

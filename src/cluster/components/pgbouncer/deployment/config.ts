@@ -1,7 +1,7 @@
 import type { Instance } from '../../../deployment/deployment.js';
 import type { Assumption } from '../../../deployment/origin.js';
 import type { Database } from '../config-file.js';
-import type { Mistake } from '../validate.js';
+import type { Mistake } from './validate.js';
 import type { Fate, Upstream } from './addresses.js';
 import type { PgbouncerSource } from './source.js';
 

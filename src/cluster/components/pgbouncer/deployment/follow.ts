@@ -21,7 +21,7 @@ import { USUAL_PORTS } from '../../usual-ports.js';
 import { NEWEST_KNOWN } from '../../known-bugs/bug.js';
 import { isSocketDirectory, parameterOf } from '../config-file.js';
 import { POSTGRES_SOCKETS } from '../twin-paths.js';
-import type { Mistake } from '../validate.js';
+import type { Mistake } from './validate.js';
 import type { Entry, Pooler } from './config.js';
 import { FOR_MAINTENANCE } from './place.js';
 import { locateStatement } from './source.js';

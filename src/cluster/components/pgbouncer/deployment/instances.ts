@@ -5,7 +5,7 @@ import type { Findings, Section } from '../../../deployment/section.js';
 import { MOVERS, type Program } from '../../../topology/programs/program.js';
 import { parameterIn } from '../../patroni/deployment/layout/context.js';
 import { listOf } from '../../patroni/node-config.js';
-import { findMistakes } from '../validate.js';
+import { findMistakes } from './validate.js';
 import { resolveListenHosts, resolveListenPort, resolveUpstream, type Site } from './addresses.js';
 import type { Entry, Pooler, PoolerConfig } from './config.js';
 import { entriesOfLoad, FOR_READS, guessHosts, hostAt, hostsWith, serversOf, type Surroundings } from './place.js';

@@ -11,7 +11,7 @@ import type { Program } from '../../../topology/programs/program.js';
 import { addressStandIn } from '../../../topology/programs/stand-ins.js';
 import { USUAL_PORTS } from '../../usual-ports.js';
 import { LOAD_DATABASES, parsePgbouncerConfig } from '../config-file.js';
-import { findMistakes } from '../validate.js';
+import { findMistakes } from './validate.js';
 import type { Entry, Pooler } from './config.js';
 import { resolveInstances } from './instances.js';
 import { parsePgbouncerLaunch, type PgbouncerSource } from './source.js';

@@ -8,7 +8,7 @@ import { isNewerThanTables } from '../../known-bugs/bug.js';
 import { isSince } from '../../patroni/versions.js';
 import { DATABASES, LOAD_DATABASES, optionsOf, parameterOf, PARAMETERS, type Statement } from '../config-file.js';
 import { OWN_DIRECTORY, TWIN_PATHS } from '../twin-paths.js';
-import { findSetting } from '../validate.js';
+import { findSetting } from './validate.js';
 import type { Fate } from './addresses.js';
 import type { PoolerConfig } from './config.js';
 import { formatPlace, locateStatement } from './source.js';

@@ -1,7 +1,7 @@
 import { PASSWORD_STAND_IN, TWIN_PATHS } from '../twin-paths.js';
 import type { Suite } from '../../../../infra/images/packages.js';
 import { isSince } from '../../patroni/versions.js';
-import { findSetting, isSpoiled } from '../validate.js';
+import { findSetting, isSpoiled } from './validate.js';
 import type { Fate } from './addresses.js';
 import { equivalentAuthQuery, equivalentSql } from './sql.js';
 

@@ -1,6 +1,5 @@
 import { isSince } from '../../../components/patroni/versions.js';
 import { USUAL_PORTS } from '../../../components/usual-ports.js';
-import type { Setting } from '../../../deployment/edit.js';
 import type { Program } from '../program.js';
 import { addressStandIn, hostOfStandIn, placeKey } from '../stand-ins.js';
 import {
@@ -20,7 +19,7 @@ import { hasFlag } from './flags.js';
 import { describeBadValue } from './value-types.js';
 
 /** A line of the user's, or a key of the legend. */
-export type Place = Extract<Setting, { of: 'line' | 'layout' }>;
+export type Place = { of: 'line'; path: string; line: number } | { of: 'layout'; path: string };
 
 /** What is wrong, as a clause about a member, and the line to blame. */
 export interface Fault {

@@ -1,8 +1,8 @@
 import { distance } from 'fastest-levenshtein';
-import { placeholderIn } from '../../deployment/placeholders.js';
-import { isNewerThanTables } from '../known-bugs/bug.js';
-import { isSince } from '../patroni/versions.js';
-import { DATABASES, optionsOf, parameterOf, PARAMETERS, type Statement } from './config-file.js';
+import { placeholderIn } from '../../../deployment/placeholders.js';
+import { isNewerThanTables } from '../../known-bugs/bug.js';
+import { isSince } from '../../patroni/versions.js';
+import { DATABASES, optionsOf, parameterOf, PARAMETERS, type Statement } from '../config-file.js';
 
 /** The names and values that PgBouncer takes (main.c and loader.c). `name@19` has come with 1.19. */
 
