@@ -107,7 +107,7 @@ const fewSenders = fileRule('few-senders', (files) => {
   return {
     title: 'There are too few WAL senders or slots',
     severity: 'outage',
-    text: `${name} is ${parameters[name]} for ${nodes.length} nodes: that is too few to copy one replica while the others stream`,
+    text: `${name} is ${scalarText(parameters[name])} for ${nodes.length} nodes: that is too few to copy one replica while the others stream`,
     logged: /number of requested standby connections/,
     symptoms: inAnyDrill('no-cluster', 'stuck'),
     fix: {
