@@ -20,7 +20,7 @@ const PLANTED = {
   'cloud.sh': `#!/bin/sh\n${touch('inventory-script')}\necho {}\n`,
   'cloud.yml': 'plugin: cloud\n',
   'vault.sh': `#!/bin/sh\n${touch('vault-script')}\necho word\n`,
-  'group_vars/all.yml': '$ANSIBLE_VAULT;1.1;AES256\n3030\n',
+  'group_vars/all/vault.yml': '$ANSIBLE_VAULT;1.1;AES256\n3030\n',
   'own/one.py': filter('configured'),
   'filter_plugins/two.py': filter('beside'),
   'roles/node/filter_plugins/three.py': filter('role'),

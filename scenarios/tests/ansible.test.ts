@@ -66,6 +66,7 @@ mixed: { known: 1, other: '{{ answer.stdout }}' }
 it('names all that may overrule the files', async () => {
   const { unread } = await read({
     'site.yml': '- hosts: db\n  vars_files: [local.yml]\n  roles: [node, somebody.haproxy]\n',
+    'group_vars/all.yml': '$ANSIBLE_VAULT;1.1;AES256\n3030\n',
     'tune.yml': '- hosts: db\n  tasks:\n    - command: patronictl edit-config -s ttl=60\n',
     [TASKS]: `- { command: date, register: first }
 - { command: date, register: second }
@@ -78,7 +79,7 @@ ${WRITE_TEMPLATE}  when: first.rc == 0
     [NODE]: `${TEMPLATE}{% if second.stdout == 'a' %}\ntags: { nofailover: true }\n{% endif %}\n`,
   });
   expect(unread.join(' ')).toBe(
-    'edit-config first keepalived lineinfile local.yml replace second shell somebody.haproxy',
+    'all.yml edit-config first keepalived lineinfile local.yml replace second shell somebody.haproxy',
   );
 });
 

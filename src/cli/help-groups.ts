@@ -18,7 +18,8 @@ const OPTIONS: Groups = {
   'What to run:':
     'for faults shrink shrink-for static drills all tag only shard runs rounds seed bail resume allow-commands',
   'What to compare:': 'suites good bad matrix baseline max-regression save-baseline',
-  'Your cluster:': 'patroni show-config haproxy pgbouncer etcd keepalived vip-manager env-file via dcs host route',
+  'Your cluster:':
+    'patroni show-config haproxy pgbouncer etcd keepalived vip-manager env-file inventory via dcs host route',
   'The test cluster:': 'stack topology profile replication tls routes clients reuse-stacks keep setup',
   'Data and background load:': 'data extension locale background background-clients background-script wal-to-replay',
   'Versions:': 'running suite versions patroni-source',

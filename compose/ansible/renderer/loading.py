@@ -31,6 +31,7 @@ EMPTY_ROLE = '/tmp/missing-role'
 class State:
     def reset(self, repository, plan):
         self.repository, self.gaps, self.used, self.vaults = repository, [], set(), set()
+        self.has_hidden_variables = False
         settings = repository.read_settings((plan['playbooks'] or plan['roles'])[0])
         constants.DEFAULT_ROLES_PATH = settings['roles']
         if settings['merges']:
@@ -46,6 +47,16 @@ state = State()
 def make_gap(cause, name, at):
     """A gap is something that may change the cluster, and that was not read. rendering.ts lists the causes."""
     return {'cause': cause, 'name': str(name), 'at': at}
+
+
+def note_unread_variables(path, at):
+    """A file that is encrypted or absent may set anything, unless its name says that it holds secrets."""
+    name = os.path.basename(path)
+    state.has_hidden_variables = True
+    if re.search('vault|secret|password|credential', name):
+        state.vaults.add(at[0])
+    elif make_gap('missing', name, at) not in state.gaps:
+        state.gaps.append(make_gap('missing', name, at))
 
 
 def locate(value):
@@ -77,7 +88,7 @@ class Loader(DataLoader):
         path = self.path_dwim(file_name)
         state.used.add(path)
         if read_text(path).startswith('$ANSIBLE_VAULT'):
-            state.vaults.add(path)
+            note_unread_variables(path, [path, 1])
             return {}
         is_shared = unsafe or bool(re.search(r'/(defaults|vars)/[^/]+$', path))
         # Parsing again is quicker than the deep copy that ansible-core would make.

@@ -19,7 +19,7 @@ from ansible.vars.manager import VariableManager
 import loading
 from facts import Facts
 from host_files import HostFiles, find_effect
-from loading import Loader, locate, make_gap
+from loading import Loader, locate, make_gap, note_unread_variables
 from repository import PROGRAM, is_dynamic_inventory, list_files
 from unknowns import TOKEN, decide, evaluate, find_unknown, make_token
 
@@ -31,14 +31,6 @@ FIRST_RESULTS = {
     'stat': {'stat': {'exists': False}},
     **dict.fromkeys('apt yum dnf package pip get_url unarchive'.split(), CHANGED),
 }
-
-
-def note_missing_variables(name, at):
-    """Secrets are often kept out of a repository. Any other file may set anything."""
-    if re.search('vault|secret|password|credential', name):
-        loading.state.vaults.add(at[0])
-    else:
-        loading.state.gaps.append(make_gap('missing', TOKEN.sub('*', os.path.basename(name)), at))
 
 
 class Step:
@@ -182,7 +174,7 @@ class Walk:
         for entry in self.play.get_vars_files():
             names = [str(evaluate(templar, name)) for name in (entry if isinstance(entry, list) else [entry])]
             if not any(self.loader.is_file(os.path.join(folder, name)) for name in names for folder in ('', 'vars')):
-                note_missing_variables(names[0], locate(entry) or locate(self.play._ds))
+                note_unread_variables(TOKEN.sub('*', names[0]), locate(entry) or locate(self.play._ds))
 
     def walk(self, tasks, doubts):
         """`doubts` has the hosts, each with the unknown value that decides whether it gets here, or None."""
@@ -323,7 +315,7 @@ class Walk:
                 if os.path.isfile(path)
             ]
         if not paths:
-            note_missing_variables(name, step.at)
+            note_unread_variables(TOKEN.sub('*', name), step.at)
         for path in paths:
             data = self.loader.load_from_file(path, unsafe=True, trusted_as_template=True)
             values.update(data if isinstance(data, dict) else {})

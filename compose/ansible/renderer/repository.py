@@ -15,7 +15,7 @@ PLAY = re.compile(r'^[ -]+\{? *(hosts|(ansible\.builtin\.)?import_playbook|inclu
 ENTRY_NAME = re.compile(r'site|main|deploy|install|playbook|provision|setup|bootstrap|^all\b')
 MAINTENANCE_NAME = re.compile(
     r'remove|uninstall|destroy|delete|clean|purge|teardown|reset|upgrade|update|rollback|switchover|failover|restore'
-    r'|recover|pitr|migrat|reinit|(^|[\W_])(rm|scale|stop|test|add.?(pg)?(node|replica|balancer))[\W_]'
+    r'|backup|recover|pitr|migrat|reinit|(^|[\W_])(rm|scale|stop|test|add.?(pg)?(node|replica|balancer))[\W_]'
 )
 TEST_FOLDER = re.compile(r'/(molecule|tests?)/')
 DRAFT_NAME = re.compile(r'example|sample|\.(dist|bak|old|orig|j2|t[fm]?t?pl|template)$')
@@ -148,7 +148,7 @@ class Repository:
 
     @functools.cache
     def classify(self, path):
-        """Returns 'node' for tasks that may write Patroni's file, and 'program' for those that configure any program."""
+        """Returns 'node' for tasks that may write Patroni's file, and 'program' for those about any program."""
         if not path.startswith(ROOT):
             return PROGRAM.search(path) and 'program'
         tasks = [str(m) for m in list_mappings(read_yaml(path)) if any(key.split('.')[-1] in WRITERS for key in m)]
@@ -191,7 +191,7 @@ class Repository:
         return plans or [{'playbooks': [], 'roles': [role], 'inventory': inventory} for role in bare]
 
     def choose_playbooks(self):
-        """Returns each playbook that installs Patroni in its own way, and its sequence with those for other programs."""
+        """Returns each playbook that installs Patroni in its own way, in sequence with those for other programs."""
         top = len(os.path.commonpath(self.playbooks + self.roles or ['/']))
         real = [path for path in self.playbooks if not TEST_FOLDER.search(path[top:])]
         usual = [path for path in real if not MAINTENANCE_NAME.search(basename(path))]

@@ -20,8 +20,8 @@ TOKEN = re.compile(r'__unknown_(\w+?)_end__', re.I)
 ORIGIN_MARK = re.compile('\ue000(\\d+)\ue001')
 SECRET_NAME = re.compile(r'(pass(word|wd)?|pwd?|secret|token)$', re.I)
 PURE_LOOKUPS = (
-    'dict file fileglob first_found indexed_items ini csvfile inventory_hostnames items list nested sequence subelements '
-    'template together varnames vars flattened cartesian filetree'
+    'dict file fileglob first_found indexed_items ini csvfile inventory_hostnames items list nested sequence '
+    'subelements template together varnames vars flattened cartesian filetree'
 ).split()
 # These filters move values without looking at them, so one unknown value leaves the others known.
 MOVING_FILTERS = 'to_yaml to_nice_yaml to_json to_nice_json combine dictsort dict2items items2dict join'.split()
@@ -89,7 +89,7 @@ def read_host_variable(read, self, key):
 @wrap(bits.AnsibleContext, 'resolve_or_missing')
 def resolve_from_vault(resolve, self, name):
     value = resolve(self, name)
-    if value is bits.missing and loading.state.vaults and (SECRET_NAME.search(name) or name.startswith('vault')):
+    if value is bits.missing and loading.state.has_hidden_variables and (SECRET_NAME.search(name) or 'vault' in name):
         return read_variable(None, name, lambda: make_token(name))
     return value
 

@@ -86,7 +86,9 @@ export async function render({ docker, id, roots }: Sandbox, request: RenderRequ
     user: 'nobody',
     stdin: Readable.from([JSON.stringify({ ...request, playbooks, inventory })]),
     timeoutMs,
-    onOutput: (text, from) => void (from === 'stdout' && output.length < MOST_CHARACTERS && (output += text)),
+    onOutput: (text, from) => {
+      if (from === 'stdout' && output.length < MOST_CHARACTERS) output += text;
+    },
   });
   if (exitCode === 0 && output.length < MOST_CHARACTERS) return renderingSchema.parse(JSON.parse(output, restorePath));
   // Python's message may quote a secret, so only the error's class is told.
