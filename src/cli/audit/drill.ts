@@ -25,7 +25,7 @@ import { shownPath } from '../../core/shown-path.js';
 import { failureOf } from '../ending.js';
 import { resumeCommand } from '../../commands/campaign/resume.js';
 import type { DrillRecord } from '../../commands/audit/result.js';
-import { namesOfPlace } from '../../targets/name-target.js';
+import { namesOfPlace } from '../../targets/place.js';
 import { terminalWidth, useColor } from '../run/screen.js';
 import { stateOf } from '../../targets/shared/state.js';
 import { lackingNames } from '../../targets/shared/stakes.js';

@@ -18,7 +18,7 @@ import { findSources } from '../../targets/import/folder/find-sources.js';
 import { importStack } from '../../targets/import/import-stack.js';
 import { parseImported } from '../../targets/import/parse-imported.js';
 import { renderStack } from '../../targets/import/write-stack.js';
-import { readTarget } from '../../targets/name-target.js';
+import { readTarget } from '../../targets/place.js';
 import { formatChanges } from '../../verdict/report/changes.js';
 import { SOURCE_FILES } from '../options/options.js';
 import type { CommandResult } from '../scenarios/list.js';

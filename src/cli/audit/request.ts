@@ -1,8 +1,9 @@
-import { parseRequest, type Request } from '../../commands/request/request.js';
+import type { Request, RequestOptions } from '../../commands/request/request.js';
+import { sortOptions } from '../../commands/request/sort-options.js';
 import type { OutputOptions } from './output.js';
 import { type AuditRequest, type AuditCommand, readRequest } from '../../commands/audit/request.js';
 import { freshSeed } from '../../core/random.js';
-import { pinPlace } from '../../targets/name-target.js';
+import { namesPlace, pinPlace, refuseIdleOptions } from '../../targets/place.js';
 import { wallNow } from '../../core/clock.js';
 import { UsageError } from '../../core/errors.js';
 import { type AcceptOptions, readAcceptances } from '../../commands/audit/acceptance.js';
@@ -26,7 +27,7 @@ export async function requestOf(
   const { resume, url, rto: rtoMs, rpo: rpoMs, drills, seed = freshSeed() } = options;
   const use = command === 'audit' ? 'read' : 'break';
   if (resume === undefined) {
-    const request = parseRequest(await pinPlace(options), use);
+    const request = await loadRequest(await pinPlace(options), use);
     // An audit reads its acceptances later, once it knows the names of its untested parts.
     const accepted = request.target ? await readAcceptances(options, 'no-twin') : undefined;
     const startedAt = wallNow().toISOString();
@@ -40,7 +41,14 @@ export async function requestOf(
   if (url !== undefined && kept.url === undefined)
     throw new UsageError('expected --resume without a URL: this audit began without one', { code: 'RESUME' });
   // Only what is given again has its logins.
-  const request = parseRequest({ ...kept, ...options, url: url ?? kept.url }, use);
+  const request = await loadRequest({ ...kept, ...options, url: url ?? kept.url }, use);
   // The same cluster may be reached another way now, and its files are read that way too.
   return { request, kept: request.target ? { ...kept, ...request.stored } : kept };
+}
+
+/** As `parseRequest`, which takes longer to load than an audit of files takes to run. */
+async function loadRequest(options: RequestOptions, use: 'read' | 'break'): Promise<Request> {
+  if (namesPlace(options)) return (await import('../../commands/request/request.js')).parseRequest(options, use);
+  refuseIdleOptions(options, use);
+  return sortOptions(options);
 }

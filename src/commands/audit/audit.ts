@@ -25,7 +25,7 @@ import { jobOf, runStage, type StageContext, type StageListener, type Task } fro
 import type { AuditStore } from './store.js';
 import { assumedWayOf, listUntestedParts } from './untested.js';
 import { DEFAULT_SUBJECT, verdictOf } from './verdict.js';
-import { namesOfPlace } from '../../targets/name-target.js';
+import { namesOfPlace } from '../../targets/place.js';
 
 export interface AuditListener extends StageListener {
   /** What the files alone show. */

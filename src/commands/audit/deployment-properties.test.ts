@@ -119,11 +119,7 @@ const ADDED: Record<string, Record<string, string[]>> = {
       '  custom_conf: /etc/more.conf',
       '  pg_ctl_timeout: 1',
     ],
-    '    unix_socket_directories': [
-      '    default_transaction_read_only: on',
-      '    include: more.conf',
-      '    fsync: off',
-    ],
+    '    unix_socket_directories': ['    default_transaction_read_only: on', '    fsync: off'],
   },
   'haproxy.cfg': {
     '    http-check': [

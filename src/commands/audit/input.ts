@@ -19,7 +19,7 @@ import { FILE_KINDS, type FileList } from '../../targets/import/folder/file-list
 import { findSources, type FoundSources } from '../../targets/import/folder/find-sources.js';
 import { importWithDefaults, type ImportedStack } from '../../targets/import/import-stack.js';
 import { parseImported } from '../../targets/import/parse-imported.js';
-import { readTarget, readWal } from '../../targets/name-target.js';
+import { readTarget, readWal } from '../../targets/place.js';
 import type { Request } from '../request/request.js';
 import { checkedStack } from './edit-stack.js';
 

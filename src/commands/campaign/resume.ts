@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { messageOf, UsageError } from '../../core/errors.js';
 import { shellQuoted } from '../../core/shell.js';
 import { newRunOwner, ownerState, parseRunLabel, runLabelOf } from '../../infra/docker/labels.js';
-import { NO_CONSENT } from '../../targets/name-target.js';
+import { NO_CONSENT } from '../../targets/place.js';
 import { writeWhole } from './store.js';
 
 /** The commands that have `--resume DIR`, with what each calls its work. */

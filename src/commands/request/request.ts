@@ -1,7 +1,8 @@
 import { nameTarget } from '../../targets/name-target.js';
 import type { NamedTarget, TargetOptions } from '../../targets/shared/target.js';
 import type { Execution, PlaceOptions, SourceOptions, StackOptions } from './parts.js';
-import { EXECUTION, partOf, PLACE, SOURCE, STACK, TARGET } from './parts.js';
+import { partOf, TARGET } from './parts.js';
+import { sortOptions } from './sort-options.js';
 
 /** The options of a command line, or those that a directory has stored. */
 export type RequestOptions = SourceOptions & TargetOptions & StackOptions & Execution;
@@ -24,9 +25,5 @@ export interface Request {
  */
 export function parseRequest(options: RequestOptions, use: 'read' | 'break' = 'break'): Request {
   const target = nameTarget(partOf(TARGET, options), use);
-  const source = { ...partOf(SOURCE, options), ...(!target && partOf(PLACE, options)) };
-  const stack = partOf(STACK, options);
-  const url = source.url !== undefined && URL.canParse(source.url) ? new URL(source.url).origin : undefined;
-  const stored = { ...source, url, ...stack, ...(target && partOf(TARGET, options, 'stored')) };
-  return { source, target, stack, execution: partOf(EXECUTION, options), stored };
+  return sortOptions(options, target);
 }

@@ -16,7 +16,7 @@ const ORDER = Object.entries({
   scenario: ['workload', 'clients', 'faults', 'steps', 'file'],
   targets: [
     ...['stack', 'inspect', 'import', 'scripts', 'shared', 'compose', 'lab', 'ssh', 'containers', 'kube'],
-    ...['registry.ts', 'name-target.ts', 'restore-projects.ts', 'left.ts'],
+    ...['registry.ts', 'place.ts', 'name-target.ts', 'restore-projects.ts', 'left.ts'],
   ],
   verdict: ['rules', 'judge', 'report'],
   run: [],

@@ -1,0 +1,64 @@
+import { basename } from 'node:path';
+import { UsageError } from '../core/errors.js';
+import type { ReadOptions } from './import/hosts/read-hosts.js';
+import type { HostFacts } from '../cluster/deployment/host-facts.js';
+import type { TargetOptions } from './shared/target.js';
+
+/** The options that name a running cluster. The targets and their drivers load only once one is named. */
+
+/** Consent holds for one command, so what is stored has none of these options. */
+export const NO_CONSENT = { allowFaults: undefined, allowFaultsOn: undefined, allowCommands: undefined };
+
+export function namesPlace({ ssh, kube, compose }: TargetOptions): boolean {
+  return (ssh ?? kube ?? compose) !== undefined;
+}
+
+export const readWal: NonNullable<ReadOptions['readWal']> = async (...args) =>
+  (await import('./ssh/read-wal.js')).readWal(...args);
+
+/** What is in force on the hosts or pods that the options name; undefined if they name none. Only reads. */
+export async function readTarget(options: ReadOptions): Promise<HostFacts | undefined> {
+  if (namesPlace(options)) {
+    const { chooseRow } = await import('./registry.js');
+    return (await chooseRow(options)).read?.(options);
+  }
+  if ((options.cluster ?? options.sshConfig) === undefined) return undefined;
+  throw new UsageError('expected --ssh with --cluster and --ssh-config, got no hosts');
+}
+
+/** The hosts, pods or compose file that the options name, as a report shows them. */
+export function namesOfPlace({ ssh = [], kube, compose }: TargetOptions): string[] {
+  return [...ssh, kube ?? [], compose === undefined ? [] : basename(compose)].flat();
+}
+
+/** The options with what they leave to this moment fixed, since kubectl's current context may be another one later. */
+export async function pinPlace<Options extends TargetOptions>(options: Options): Promise<Options> {
+  if (!namesPlace(options)) return options;
+  const { rowsFor } = await import('./registry.js');
+  return { ...options, ...(await rowsFor(options).at(-1)?.pin?.(options)) };
+}
+
+/** @throws UsageError `NO_COMPOSE_FILE` for options that mean nothing without `--compose`. */
+export function refuseIdleOptions(options: TargetOptions, use: 'read' | 'break'): void {
+  const { compose, ssh, map, via, dsn, allowFaults = false, sshConfig, powerOff, powerOn, dryRun } = options;
+  if ((ssh ?? options.kube) !== undefined) return;
+  const ofHosts = { '--ssh-config': sshConfig, '--power-off': powerOff, '--power-on': powerOn, '--dry-run': dryRun };
+  const [flag] = Object.entries(ofHosts).find(([, value]) => value !== undefined) ?? [];
+  if (flag !== undefined)
+    throw new UsageError(`expected --ssh HOSTS${flag === '--dry-run' ? ' or --kube' : ''} with ${flag}`, {
+      code: 'NO_HOSTS',
+    });
+  if (compose !== undefined) return;
+  const given = Object.entries({
+    '--map': map,
+    // Where a cluster is only read, `--via` chooses among the ports of its files.
+    '--via': use === 'read' ? undefined : via,
+    '--dsn': dsn,
+    '--allow-faults': allowFaults || undefined,
+  });
+  const [option] = given.find(([, value]) => value !== undefined) ?? [];
+  if (option === undefined) return;
+  throw new UsageError(`expected --compose FILE with ${option}: stacks of our own do not need it`, {
+    code: 'NO_COMPOSE_FILE',
+  });
+}
