@@ -1,12 +1,11 @@
 import { isIP } from 'node:net';
-import type { SourceLine } from '../../deployment/origin.js';
-import type { Written } from '../vip/virtual-ip.js';
+import type { Position, Written } from '../vip/virtual-ip.js';
 import { linesOf, statementsOf, type Statement } from './statements.js';
 
 /** What decides which host has an address. Sources: keepalived.conf(5), vrrp_parser.c and vrrp_track.c of 2.3.3. */
 
 /** A value in force. A default has the line of its block. */
-interface Valued<T> extends SourceLine {
+interface Valued<T> extends Position {
   value: T;
 }
 
@@ -19,7 +18,7 @@ const DEFINED_BY = {
 };
 
 /** Something that an instance, or its sync group, tracks. */
-export interface Track extends SourceLine {
+export interface Track extends Position {
   kind: keyof typeof DEFINED_BY;
   name: string;
   /** keepalived ignores a name that has no block before this line. */
@@ -35,7 +34,7 @@ export interface Track extends SourceLine {
   rise: Valued<number>;
 }
 
-export interface VrrpInstance extends SourceLine {
+export interface VrrpInstance extends Position {
   name: string;
   hasInterface: boolean;
   /** Without their prefixes. An excluded one is not in the adverts. */
@@ -76,7 +75,7 @@ class Block {
   constructor(
     private readonly all: readonly Statement[],
     heads: readonly (Statement | undefined)[],
-    readonly start: SourceLine = heads[0] ?? { path: '', line: 1 },
+    readonly start: Position = heads[0] ?? { path: '', line: 1 },
   ) {
     this.own = all.filter(({ parent, keyword }) => heads.includes(parent) && !/^[{}]$/.test(keyword));
   }
@@ -103,7 +102,7 @@ class Block {
   }
 }
 
-function locate<T>({ path, line }: SourceLine, value: T): Valued<T> {
+function locate<T>({ path, line }: Position, value: T): Valued<T> {
   return { value, path, line };
 }
 

@@ -1,11 +1,9 @@
 import { isIP } from 'node:net';
 import type { FileLine } from '../../../core/user-text.js';
-import type { EnvEntry } from '../../deployment/env-file.js';
-import type { SourceLine } from '../../deployment/origin.js';
 import { tryPyYaml } from '../patroni/pyyaml.js';
 import { scalarText, sectionOf } from '../patroni/values.js';
 import { isSince } from '../patroni/versions.js';
-import type { Written } from '../vip/virtual-ip.js';
+import type { Position, Written } from '../vip/virtual-ip.js';
 
 /** vip-manager's settings, as each release reads them. Source: vipconfig/config.go of 1.0.2 to 5.0.0. */
 
@@ -81,7 +79,10 @@ function nameOfVariable(variable: string): string {
 }
 
 /** Returns the variables, then the flags. vip-manager takes an empty one as unset. */
-export function parseOverrides(env: readonly EnvEntry[], args: readonly FileLine[]): Entry[] {
+export function parseOverrides(
+  env: readonly (Omit<Entry, 'path'> & { file: string })[],
+  args: readonly FileLine[],
+): Entry[] {
   const variables = env
     .filter(({ name }) => name.startsWith('VIP_'))
     .map(({ name, value, file, line }) => ({ name: nameOfVariable(name), value, path: file, line }));
@@ -107,7 +108,7 @@ export interface VipManagerConfig {
   /** The release that reads them, where that is known. */
   version: string | undefined;
   /** The line that stands for a missing setting. */
-  start: SourceLine;
+  start: Position;
   ip: Written | undefined;
   /** `etcd`, `etcd3`, `consul` or `patroni`; it does not start with another. */
   dcsType: Written;

@@ -4,3 +4,5 @@ export interface Written {
   path: string;
   line: number;
 }
+
+export type Position = Omit<Written, 'value'>;

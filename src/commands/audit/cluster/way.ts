@@ -104,8 +104,9 @@ export function addressEntries(input: Input): Entry[] {
 
 function describeMoves(input: Input, { program }: Placed): string {
   const { keepalived, vipManager } = findDeployment(input).virtualIp;
-  if (program === 'keepalived') {
-    const tracks = listRouters(keepalived).flatMap((router) => tracksOf(router).map(({ name }) => name));
+  const routers = listRouters(keepalived.filter(({ launch }) => launch.program === program));
+  if (routers.length > 0) {
+    const tracks = routers.flatMap((router) => tracksOf(router).map(({ name }) => name));
     return `tracks ${tracks.length > 0 ? formatList(tracks) : 'nothing'}`;
   }
   const follows = vipManager.map(({ config: { dcsType, key } }) => {

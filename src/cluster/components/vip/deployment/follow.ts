@@ -5,7 +5,7 @@ import { modelVipManager } from '../../vip-manager/deployment/follow.js';
 
 /** Returns the model of the program that moves the applications' virtual IP, also if the twin cannot run it. */
 export function createElection(files: Files, listeners: readonly Listener[]): VipElection | undefined {
-  const { controllers, vipManager } = files.deployment.virtualIp;
-  if (controllers[0]?.program === 'keepalived') return modelKeepalived(files, listeners);
+  const { usesVrrp, vipManager } = files.deployment.virtualIp;
+  if (usesVrrp) return modelKeepalived(files, listeners);
   return vipManager.length > 0 ? modelVipManager(files) : undefined;
 }

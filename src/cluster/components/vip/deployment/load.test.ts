@@ -217,7 +217,7 @@ describe('the way is replaced', () => {
   });
   const FAILSAFE: Replacement = ['db', 'ttl: 30', 'failsafe_mode: true'];
   const FIVE = { running: { 'vip-manager': '5.0.0' } };
-  const CALLBACK: Replacement = ['db', '  data_dir', '  callbacks: { on_role_change: /opt/move_vip.sh }\n  data_dir'];
+  const CALLBACK: Replacement = ['db2', '  data_dir', '  callbacks: { on_role_change: /opt/move_vip.sh }\n  data_dir'];
 
   it.each<[string, Record<string, string>, Replacement[], Sources?]>([
     ['script', { k: conf('', '/nowhere/check.sh') }, []],

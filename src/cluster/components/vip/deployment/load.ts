@@ -47,6 +47,8 @@ export interface VirtualIpDeployment {
   vipManager: Instance<VipManagerConfig>[];
   /** Those that a twin can run. The program that moves the applications' address comes first. */
   controllers: VipController[];
+  /** VRRP moves the applications' address, so keepalived's model applies. */
+  usesVrrp: boolean;
   /** Gives the twin its stand-ins. A stack file has them already. */
   hosts?: Hosts;
 }
@@ -109,7 +111,7 @@ export function resolveVirtualIp(loading: Loaded): VirtualIpDeployment {
     keepalived,
     vipManager,
     hosts,
-    controllers: listControllers(keepalived, release?.isRunnable ? vipManager : [], hosts),
+    ...listControllers(keepalived, release?.isRunnable ? vipManager : [], hosts),
   };
 }
 
@@ -146,7 +148,7 @@ function listControllers(
   keepalived: readonly Instance<KeepalivedConfig>[],
   vipManager: readonly Instance<VipManagerConfig>[],
   hosts?: Hosts,
-): VipController[] {
+): Pick<VirtualIpDeployment, 'controllers' | 'usesVrrp'> {
   const describe = (
     program: VipController['program'],
     { host, isCopy }: Instance<unknown>,
@@ -162,8 +164,8 @@ function listControllers(
   const managers = vipManager.map((one) =>
     describe('vip-manager', one, !!one.config.ip?.value.startsWith(addressStandIn(VIRTUAL_IP))),
   );
-  const isManaged = [...routers, ...managers].find(({ hasAddress }) => hasAddress)?.program === 'vip-manager';
-  return isManaged ? [...managers, ...routers] : [...routers, ...managers];
+  const usesVrrp = routers.some(({ hasAddress }) => hasAddress || !managers.some((one) => one.hasAddress));
+  return { usesVrrp, controllers: usesVrrp ? [...routers, ...managers] : [...managers, ...routers] };
 }
 
 export function readStackVirtualIp({ stack, releases, locate }: StackSource): VirtualIpDeployment {
@@ -183,5 +185,5 @@ export function readStackVirtualIp({ stack, releases, locate }: StackSource): Vi
   const vipManager = read('vip-manager', ({ version }, file) =>
     readStackVipManager(file, releases?.['vip-manager'] ?? version),
   );
-  return { keepalived, vipManager, controllers: listControllers(keepalived, vipManager) };
+  return { keepalived, vipManager, ...listControllers(keepalived, vipManager) };
 }

@@ -15,8 +15,7 @@ export function translateVirtualIp({ virtualIp }: Deployment, findings: Findings
   const managers = (controllers.length > routers.length ? vipManager : []).map((one) =>
     translateVipManager(one, hosts, findings),
   );
-  if (controllers[0].program === 'keepalived')
-    return { programs: [...routers, ...managers], settings: deriveSettings(keepalived) };
+  if (virtualIp.usesVrrp) return { programs: [...routers, ...managers], settings: deriveSettings(keepalived) };
   const vipManagerInterval = Math.max(1, Math.ceil(vipManager[0]?.config.intervalMs ?? 1));
   return { programs: [...managers, ...routers], settings: { vipManagerInterval } };
 }
