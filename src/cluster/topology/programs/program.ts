@@ -15,6 +15,15 @@ export function isMover(program: string): boolean {
   return MOVERS.some((mover) => mover === program);
 }
 
+export function isHaproxy(program: string): boolean {
+  return program === 'haproxy';
+}
+
+/** Whether its hosts elect the holder of the virtual IP among themselves, instead of following Patroni's leader. */
+export function usesVrrp(program: string | undefined): boolean {
+  return program === 'keepalived';
+}
+
 /** `proxy<n>` has neither a node nor a member of the DCS. `layout.sharedHosts` says which of the others are one. */
 const host = z.string().regex(/^(patroni|dcs|proxy)[1-9]$/, 'expected a host: patroni1, dcs1 or proxy1');
 

@@ -7,7 +7,7 @@ import { translateKeepalived } from '../../keepalived/deployment/translate.js';
 import { translateVipManager } from '../../vip-manager/deployment/translate.js';
 
 /** Returns the twin's keepalived and vip-manager together, since the first of them decides the route of the load. */
-export function translateVirtualIp({ virtualIp }: Deployment, findings: Findings): TwinPart {
+export function translateVirtualIp({ virtualIp, clientPath }: Deployment, findings: Findings): TwinPart {
   const { keepalived, vipManager, controllers, hosts } = virtualIp;
   if (!hosts || !controllers[0]) return {};
   noteDifferences(keepalived, hosts, findings);
@@ -15,7 +15,10 @@ export function translateVirtualIp({ virtualIp }: Deployment, findings: Findings
   const managers = (controllers.length > routers.length ? vipManager : []).map((one) =>
     translateVipManager(one, hosts, findings),
   );
-  if (virtualIp.usesVrrp) return { programs: [...routers, ...managers], settings: deriveSettings(keepalived) };
+  // The route of a PgBouncer at the address that leads elsewhere takes no settings of the address.
+  const takesSettings = !(clientPath.upstream && clientPath.first === clientPath.atAddress);
+  if (virtualIp.usesVrrp)
+    return { programs: [...routers, ...managers], settings: takesSettings ? deriveSettings(keepalived) : {} };
   const vipManagerInterval = Math.max(1, Math.ceil(vipManager[0]?.config.intervalMs ?? 1));
-  return { programs: [...managers, ...routers], settings: { vipManagerInterval } };
+  return { programs: [...managers, ...routers], settings: takesSettings ? { vipManagerInterval } : {} };
 }
