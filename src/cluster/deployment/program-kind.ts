@@ -5,7 +5,7 @@ import type { Edit } from './edit.js';
 import type { EnvEntry } from './env-file.js';
 import type { LoadedDeployment } from './load.js';
 import { Findings } from './section.js';
-import type { FileSystem, Launch, Source } from './source.js';
+import type { FileSystem, Launch, Source, SourceFile } from './source.js';
 
 /** A file whose kind is in question. */
 export interface Sample {
@@ -32,6 +32,8 @@ export interface ProgramKind {
   detect: (file: Sample) => boolean;
   /** Reads loose files, and sorts them into one launch for each host. @throws UsageError */
   collect: (given: LooseFiles) => Promise<Launch[]>;
+  /** Adds the file that a running process names to its launch. Returns none if it has only defaults. @throws UsageError */
+  complete?: (launch: Launch, read: (path: string) => Promise<SourceFile[]>) => Promise<Launch[]>;
   /** Returns the source with those of the edits that are about this program. @throws UsageError */
   edit?: (source: Source, edits: readonly Edit[], deployment: LoadedDeployment) => Source;
   /** Returns the program's part of the twin, and notes each difference. */

@@ -1,3 +1,4 @@
+import { isHaproxy } from './programs/program.js';
 import { sectionsOf } from '../components/haproxy/config-file.js';
 import { settingsIn } from '../components/haproxy/file-settings.js';
 import { NO_HTTP_CHECK, passedBy } from '../components/haproxy/health-check.js';
@@ -38,7 +39,7 @@ export function withHaproxySettings<
     complain(['haproxy'], 'expected tls: [rest] beside health checks with check-ssl');
   const own = haproxySettings(stack.haproxy, (message) => complain(['haproxy'], message));
   for (const [index, { program, file }] of (stack.programs ?? []).entries())
-    if (program === 'haproxy' && file !== undefined)
+    if (isHaproxy(program) && file !== undefined)
       haproxySettings(file, (message) => complain(['programs', String(index), 'file'], message));
   // Only the twin of a cluster keeps such a mistake.
   const check = own.haproxyRwCheck;

@@ -5,7 +5,7 @@ import { valueAt, withValue } from '../../cluster/components/patroni/node-config
 import type { Mapping } from '../../cluster/components/patroni/values.js';
 import { UNIT_PATHS, type Edit, type Setting } from '../../cluster/deployment/edit.js';
 import { haproxySettings } from '../../cluster/topology/custom-haproxy.js';
-import type { Program } from '../../cluster/topology/programs/program.js';
+import { isHaproxy, type Program } from '../../cluster/topology/programs/program.js';
 import { UsageError } from '../../core/errors.js';
 import { stackFrom } from '../../scenario/file/stack-file.js';
 import type { Stack } from './input.js';
@@ -93,14 +93,13 @@ function withProxyEdit(stack: Stack, edit: Edit & { of: 'proxy' }): Mapping {
     return edited;
   };
   const old = stack.haproxy;
-  const isMeant = ({ program, host }: Program): boolean =>
-    program === 'haproxy' && (edit.hosts?.includes(host) ?? true);
+  const isMeant = ({ program, host }: Program): boolean => isHaproxy(program) && (edit.hosts?.includes(host) ?? true);
   const haproxy =
     !edit.hosts || stack.programs?.some((one) => isMeant(one) && one.file === undefined) ? change(old) : old;
   const programs = stack.programs?.map((one) => {
     const { file: own = old, ...rest } = one;
     const file = isMeant(one) ? change(own) : own;
-    return one.program === 'haproxy' ? { ...rest, ...(file !== haproxy && { file }) } : one;
+    return isHaproxy(one.program) ? { ...rest, ...(file !== haproxy && { file }) } : one;
   });
   return {
     ...stack,

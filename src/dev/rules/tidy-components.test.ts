@@ -33,6 +33,10 @@ const LISTS = [
   'cluster/components/dcs-registry.ts',
   'cluster/components/process-models.ts',
   'cluster/components/settings-table.ts',
+  'cluster/deployment/deployment.ts',
+  'cluster/deployment/from-stack.ts',
+  'cluster/deployment/load.ts',
+  'cluster/deployment/registry.ts',
 ];
 
 /**

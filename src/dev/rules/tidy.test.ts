@@ -12,7 +12,7 @@ const ORDER = Object.entries({
   core: [],
   history: [],
   infra: ['docker', 'remote', 'images', 'setup'],
-  cluster: ['components', 'topology', 'deployment', 'state'],
+  cluster: ['components', 'topology', 'state', 'deployment'],
   scenario: ['workload', 'clients', 'faults', 'steps', 'file'],
   targets: [
     ...['stack', 'inspect', 'import', 'scripts', 'shared', 'compose', 'lab', 'ssh', 'containers', 'kube'],

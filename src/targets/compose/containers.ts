@@ -2,7 +2,7 @@ import type { ContainerInspectInfo } from 'dockerode';
 import { UsageError } from '../../core/errors.js';
 import type { Engine } from '../../infra/docker/engine.js';
 import { COMPOSE_PROJECT } from '../../infra/docker/labels.js';
-import type { ComposeFile } from './compose-file.js';
+import type { ComposeFile } from '../../infra/docker/compose-file.js';
 
 const SERVICE = `com.docker.compose.service`;
 const FILES = `${COMPOSE_PROJECT}.config_files`;

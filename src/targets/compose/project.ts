@@ -5,7 +5,7 @@ import { waitFor, type Seen } from '../../core/wait.js';
 import { isLeader, isStreaming, patroniCluster, patroniStatus } from '../../cluster/components/patroni/client.js';
 import type { StackNode } from '../../cluster/components/cluster.js';
 import type { ProjectDescription } from '../../cluster/topology/project.js';
-import type { ComposeFile } from './compose-file.js';
+import type { ComposeFile } from '../../infra/docker/compose-file.js';
 import { containersOf, type ProjectContainer } from './containers.js';
 import { findDcsMembers, usersOfDcs } from './dcs-members.js';
 import type { Logins } from './load-login.js';

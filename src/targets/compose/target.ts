@@ -4,7 +4,7 @@ import { type Engine, connectEngine } from '../../infra/docker/engine.js';
 import { newRunOwner, runLabelOf } from '../../infra/docker/labels.js';
 import { Journal } from '../../scenario/faults/journal.js';
 import { projectResources, restoreProject, type RestoreProject } from './restore-project.js';
-import { readComposeFile, startProject, type ComposeFile, withOverride } from './compose-file.js';
+import { readComposeFile, startProject, type ComposeFile, withOverride } from '../../infra/docker/compose-file.js';
 import { containersOf, runningProject } from './containers.js';
 import { findProject, startTimeoutMs, type ProjectOptions } from './project.js';
 import { remotesOf } from '../../infra/remote/remotes.js';

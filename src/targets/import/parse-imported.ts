@@ -1,3 +1,4 @@
+import { isHaproxy } from '../../cluster/topology/programs/program.js';
 import { exactPlace } from '../../cluster/components/haproxy/deployment/files.js';
 import { findInstances } from '../../cluster/components/haproxy/deployment/load.js';
 import { dropEnvironmentLines } from '../../cluster/deployment/host-facts.js';
@@ -33,7 +34,7 @@ function placeOf(lines: readonly string[], message: string, imported: ImportedSt
   const keyOf = (line = ''): string => /[\w.]+/.exec(line)?.[0] ?? '';
   const key = message.includes('safety_margin') ? 'safety_margin' : keyOf(lines.at(-1));
   const part = keyOf(lines.findLast((line) => /^\w/.test(line)));
-  if (part === 'haproxy' || /\(haproxy\w+\)$/.test(message)) return placeInHaproxy(message, imported);
+  if (isHaproxy(part) || /\(haproxy\w+\)$/.test(message)) return placeInHaproxy(message, imported);
   const variable = imported.source.launches
     .flatMap(({ env }) => env)
     .findLast(({ name }) => name === withOwnNames(key));

@@ -9,7 +9,7 @@ import type { Engine } from '../../infra/docker/engine.js';
 import { execute, runCommand } from '../../infra/docker/exec.js';
 import { newRunOwner, runLabelOf } from '../../infra/docker/labels.js';
 import { choosePorts } from '../../cluster/topology/ports.js';
-import { startProject } from '../compose/compose-file.js';
+import { startProject } from '../../infra/docker/compose-file.js';
 import { containersOf } from '../compose/containers.js';
 import { startTimeoutMs } from '../compose/project.js';
 import { requireOwnCgroup } from './cgroup.js';

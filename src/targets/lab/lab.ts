@@ -19,7 +19,7 @@ import { newRunOwner, ownScope, RUN_LABEL, runLabelOf } from '../../infra/docker
 import { createNetwork } from '../stack/network.js';
 import { removeStack } from '../stack/stack.js';
 import { choosePorts } from '../../cluster/topology/ports.js';
-import { startProject } from '../compose/compose-file.js';
+import { startProject } from '../../infra/docker/compose-file.js';
 import { containersOf } from '../compose/containers.js';
 import { startTimeoutMs } from '../compose/project.js';
 import { requireOwnCgroup } from './cgroup.js';

@@ -15,6 +15,14 @@ interface Conventions {
   /** Images that start it with the given configuration, and the file that it reads there by default. */
   images?: RegExp;
   file?: string;
+  /** The variable that names its configuration. */
+  fileVariable?: string;
+  /** Matches `name:release` of further images whose tag is its release. */
+  tagged?: RegExp;
+  /** Of a DCS whose members are only counted: matches the launch of a voting member. */
+  voter?: RegExp;
+  /** Patroni names only a local agent, and none of the members. */
+  hasAgents?: true;
 }
 
 export const PROGRAMS: Readonly<Record<ContainerProgram, Conventions>> = {
@@ -23,6 +31,8 @@ export const PROGRAMS: Readonly<Record<ContainerProgram, Conventions>> = {
     affects: 'dcs',
     option: /^--?config-file$/,
     variables: /^ETCD_/,
+    fileVariable: 'ETCD_CONFIG_FILE',
+    tagged: /\/etcd:3\./,
     images: /(coreos|etcd-development|k8s\.io|bitnami\w*)\/etcd$/,
   },
   haproxy: {
@@ -42,15 +52,21 @@ export const PROGRAMS: Readonly<Record<ContainerProgram, Conventions>> = {
     variables: /^CONSUL_/,
     images: /consul$/,
     file: '/consul/config',
+    hasAgents: true,
+    voter: /^--?(server(=true)?|dev)$|\bserver"? *[:=] *true|MODE=server/m,
   },
-  zookeeper: { affects: 'dcs', option: /^--config$/, variables: /^ZOO/, images: /zookeeper$/ },
+  zookeeper: { affects: 'dcs', option: /^--config$/, variables: /^ZOO/, images: /zookeeper$/, voter: /^/ },
 };
 
 export function isProgram(name: string): name is ContainerProgram {
   return Object.hasOwn(PROGRAMS, name);
 }
 
-/** Splits `docker.io/library/haproxy:3.0-alpine` into `haproxy` and `3.0`, and finds the program that it is named after. */
+export function isModelled(program: ContainerProgram): program is Launch['program'] {
+  return PROGRAMS[program].voter === undefined;
+}
+
+/** Splits `library/haproxy:3.0-alpine` into `haproxy` and `3.0`, and finds the program that it is named after. */
 export function parseImageName(image: string): {
   name: string;
   release: string | undefined;

@@ -1,4 +1,5 @@
 import { isIPv4 } from 'node:net';
+import { isHaproxy } from '../../../cluster/topology/programs/program.js';
 import { servesDatabase } from '../../../cluster/components/haproxy/deployment/collect.js';
 import { variablesOf } from '../../../cluster/deployment/env-file.js';
 import { withoutComments } from '../../../cluster/deployment/file-forms.js';
@@ -7,7 +8,7 @@ import type { Difference } from '../../../cluster/topology/changes.js';
 import { UsageError } from '../../../core/errors.js';
 import type { Project } from '../folder/deployment-tool.js';
 import { readImage } from './dockerfile.js';
-import { parseImageName, PROGRAMS } from './programs.js';
+import { isModelled, parseImageName, PROGRAMS } from './programs.js';
 import type { Unread } from './project-copy.js';
 import { readContainer, type ContainerLaunch } from './read-container.js';
 import type { ComposeProject, Service } from './read-services.js';
@@ -143,10 +144,10 @@ function splitByScope(all: readonly ContainerLaunch[]): Pick<Cluster, 'scope' | 
         const listed = all.filter((one) => one.program === program && own.some((node) => mentions(node, one)));
         const isUsed = own.some((node) => new RegExp(`(^ *|PATRONI_)${program}3?[:_]`, 'im').test(printLaunch(node)));
         const isPeer = listed.some((one) => one === launch || mentions(one, launch) || mentions(launch, one));
-        return isUsed && (listed.length === 0 || isPeer || program === 'consul');
+        return isUsed && (listed.length === 0 || isPeer || !!PROGRAMS[program].hasAgents);
       }
       if (
-        program === 'haproxy' &&
+        isHaproxy(program) &&
         isConfigured &&
         !servesDatabase(launch.files) &&
         !own.some((node) => mentions(launch, node))
@@ -187,10 +188,8 @@ export function describeDeployment({ launches, differences }: Cluster): Project[
         hint: `Copy it from each running container, and give those files: \`docker compose cp ${service.name}:FILE ${service.name}.yml\`. Or give the URL of a running Patroni, or read hosts with --ssh HOSTS.`,
       },
     );
-  const isServer = (one: ContainerLaunch): boolean =>
-    /^--?(server(=true)?|dev)$|\bserver"? *[:=] *true|MODE=server/m.test(printLaunch(one));
   const dcsHosts = launches.flatMap((one) =>
-    one.program === 'zookeeper' || (one.program === 'consul' && isServer(one)) ? (one.host ?? []) : [],
+    PROGRAMS[one.program].voter?.test(printLaunch(one)) ? (one.host ?? []) : [],
   );
   const { name, release } = parseImageName(nodes[0]?.image.base ?? '');
   const unread = launches.flatMap((one) =>
@@ -201,9 +200,7 @@ export function describeDeployment({ launches, differences }: Cluster): Project[
   return {
     launches: launches.flatMap(
       ({ program, host, files, args, env, release: own, fileSystem, isConfigured }): Launch[] =>
-        program === 'consul' || program === 'zookeeper' || !isConfigured
-          ? []
-          : [{ program, host, files, args, env, release: own, fileSystem }],
+        !isModelled(program) || !isConfigured ? [] : [{ program, host, files, args, env, release: own, fileSystem }],
     ),
     isComplete: nodes.length > 1,
     dcsHosts: dcsHosts.length > 0 ? dcsHosts : undefined,

@@ -8,6 +8,7 @@ import type { FileLine } from '../../../core/user-text.js';
 import { plainName } from '../folder/drafts.js';
 import { ContainerFiles } from './container-files.js';
 import type { Image } from './dockerfile.js';
+import { USUAL_PORTS } from '../../../cluster/components/usual-ports.js';
 import { parseImageName, PROGRAMS, type ContainerProgram } from './programs.js';
 import type { Unread } from './project-copy.js';
 import type { Service } from './read-services.js';
@@ -46,7 +47,7 @@ export async function readContainer(
   const base = parseImageName(image.base);
   const defaults = {
     HOSTNAME: hostname,
-    ...(/^bitnami\w*\/etcd$/.test(base.name) && { ETCD_LISTEN_CLIENT_URLS: 'http://0.0.0.0:2379' }),
+    ...(/^bitnami\w*\/etcd$/.test(base.name) && { ETCD_LISTEN_CLIENT_URLS: `http://0.0.0.0:${USUAL_PORTS.etcd}` }),
   };
   const env: EnvEntry[] = [
     ...Object.entries(defaults).map(([name, value]) => ({ name, value, file: place.path, line: place.line })),
@@ -86,8 +87,8 @@ export async function readContainer(
 function translateSpilo({ env, place }: Service, hostname: string): EnvEntry[] {
   const own = {
     NAME: hostname,
-    RESTAPI_CONNECT_ADDRESS: `${hostname}:8008`,
-    POSTGRESQL_CONNECT_ADDRESS: `${hostname}:5432`,
+    RESTAPI_CONNECT_ADDRESS: `${hostname}:${USUAL_PORTS.rest}`,
+    POSTGRESQL_CONNECT_ADDRESS: `${hostname}:${USUAL_PORTS.postgres}`,
   };
   return [
     ...Object.entries(own).map(([name, value]) => ({ name, value, file: place.path, line: place.line })),
@@ -195,9 +196,7 @@ function listConfigPaths({ program, args, env }: Process): string[] {
   const { option } = PROGRAMS[program];
   const words = args.flatMap(({ text }) => (text.startsWith('-') ? text.split(/=(.*)/, 2) : text));
   if (!option) return words.filter((word) => !word.startsWith('-')).slice(-1);
-  const variable = env
-    .filter(({ name }) => program === 'etcd' && name === 'ETCD_CONFIG_FILE')
-    .map(({ value }) => value);
+  const variable = env.filter(({ name }) => name === PROGRAMS[program].fileVariable).map(({ value }) => value);
   return [...words.filter((_word, index) => option.test(words[index - 1] ?? '')), ...variable];
 }
 
@@ -232,7 +231,6 @@ function findRelease(program: ContainerProgram, { base, runs }: Image): string |
     return /\bpatroni(?:\[[^\]]*\])?["']?==(\d+\.\d+\.\d+)/.exec(runs.map(({ text }) => text).join())?.[1];
   const { name, release } = parseImageName(base);
   // The tags of other images may count the image's own versions.
-  const isOfProgram =
-    PROGRAMS[program].images?.test(name) || (program === 'etcd' && name.endsWith('/etcd') && release?.startsWith('3.'));
+  const isOfProgram = PROGRAMS[program].images?.test(name) || PROGRAMS[program].tagged?.test(`${name}:${release}`);
   return isOfProgram && release?.includes('.') ? release : undefined;
 }

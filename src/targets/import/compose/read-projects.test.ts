@@ -61,7 +61,7 @@ it('says that Compose is missing, and needs none for plain files', async () => {
 describe.skipIf((await composeVersionOfCommand()) === null)('a Compose project', { timeout: 60_000 }, () => {
   it('gives hosts, files, flags and releases, and leaves what it does not deploy', async () => {
     const more = `  dcs:
-    image: quay.io/coreos/etcd:v3.5.9
+    image: registry.example/coreos/etcd:v3.5.9
     networks: { default: { aliases: [store], ipv4_address: 192.0.2.9 } }
     container_name: one
     command: >
@@ -197,7 +197,7 @@ configs:
 
   it('has the nodes of Spilo, whose settings stay unread', async () => {
     const tree = {
-      'compose.yaml': compose('image: ghcr.io/zalando/spilo-16, env_file: a.env'),
+      'compose.yaml': compose('image: registry.example/zalando/spilo-16, env_file: a.env'),
       'a.env': 'SCOPE=a\nETCD3_HOST=b:2379\n',
     };
     const { sources, unread } = await read(tree);

@@ -3,7 +3,7 @@ import { readEnvFile, variablesOf } from '../../../cluster/deployment/env-file.j
 import type { Difference } from '../../../cluster/topology/changes.js';
 import { UsageError } from '../../../core/errors.js';
 import { shellQuoted } from '../../../core/shell.js';
-import { withOverride } from '../../compose/compose-file.js';
+import { withOverride } from '../../../infra/docker/compose-file.js';
 import type { Project, Repository } from '../folder/deployment-tool.js';
 import { isFile } from '../folder/walk.js';
 import type { ComposeFile } from './find-files.js';

@@ -1,3 +1,4 @@
+import { isDcs } from '../../../cluster/components/dcs-models.js';
 import type { Launch } from '../../../cluster/deployment/source.js';
 import type { Difference } from '../../../cluster/topology/changes.js';
 
@@ -61,11 +62,7 @@ export type Leave = (file: { path: string }, why: string, doubt?: Doubt) => void
 
 /** Returns the doubt that an unread file of this kind raises. */
 export function raiseDoubt(kind: string): Doubt {
-  const affects = /^(haproxy|pgbouncer|keepalived|vipManager)$/.test(kind)
-    ? 'way'
-    : kind === 'etcd'
-      ? 'dcs'
-      : 'cluster';
+  const affects = /^(haproxy|pgbouncer|keepalived|vipManager)$/.test(kind) ? 'way' : isDcs(kind) ? 'dcs' : 'cluster';
   return { affects, option: kind === 'showConfig' ? '--show-config FILE' : '--ssh HOSTS' };
 }
 

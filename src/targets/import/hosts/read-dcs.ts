@@ -5,11 +5,9 @@ import { scalarText, sectionOf, type Mapping } from '../../../cluster/components
 import { UsageError } from '../../../core/errors.js';
 import type { Host } from '../../inspect/connect.js';
 import type { HostProgram } from '../../inspect/survey.js';
-import { settingOf } from '../../../cluster/topology/programs/etcd/file.js';
-import { parseFlags, pickVariables } from '../../../cluster/components/etcd/deployment/command-line.js';
-import { parseEtcdLaunch } from '../../../cluster/components/etcd/deployment/source.js';
+import { PROGRAM_KINDS } from '../../../cluster/deployment/registry.js';
 import { openDeployedFiles } from '../../../cluster/deployment/file-system.js';
-import type { Launch } from '../../../cluster/deployment/source.js';
+import type { Launch, SourceFile } from '../../../cluster/deployment/source.js';
 import { isLocal, parseEndpoints, type Endpoint } from '../../../cluster/deployment/addresses.js';
 import { environmentOf, type Notes } from '../../../cluster/deployment/host-facts.js';
 import { ask, noteChanged, pathFor, readFiles, Unread } from './host-files.js';
@@ -112,21 +110,24 @@ async function readLaunch(host: Host, program: HostProgram, notes: Notes): Promi
   const entries = Object.entries(program.environment).filter(([name]) => name.startsWith('ETCD_'));
   const env = entries.map(([name, value]) => ({ name, value, file: at, line: 1 }));
   const args = program.argv.slice(1).map((text) => ({ text, path: at, line: 1 }));
-  const path = scalarText(settingOf([...pickVariables(env), ...parseFlags(args)], 'config-file')?.value);
-  const files = path ? await readFiles(host, { path: pathFromHost(program, pathFor(program, path)) }) : [];
-  noteChanged(files, 'etcd', program.startedAtMs, notes);
+  const read = async (path: string): Promise<SourceFile[]> => {
+    const files = await readFiles(host, { path: pathFromHost(program, pathFor(program, path)) });
+    noteChanged(files, 'etcd', program.startedAtMs, notes);
+    return files;
+  };
   const { name, addresses } = host;
   const launch: Launch = {
     program: 'etcd',
     host: { name, addresses },
-    files,
+    files: [],
     args,
     env,
     fileSystem: openDeployedFiles([]),
   };
-  const { settings } = await parseEtcdLaunch(launch).catch((error: unknown) => {
+  const kind = PROGRAM_KINDS.find((one) => one.name === launch.program);
+  const launches = await kind?.complete?.(launch, read).catch((error: unknown) => {
     // This etcd runs, so the file has changed since.
     throw error instanceof UsageError ? new Unread(error.message) : error;
   });
-  return settings.length > 0 ? [launch] : [];
+  return launches ?? [];
 }

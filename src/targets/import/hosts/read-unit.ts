@@ -1,3 +1,4 @@
+import { isHaproxy, usesVrrp } from '../../../cluster/topology/programs/program.js';
 import type { Host } from '../../inspect/connect.js';
 import type { HostProgram } from '../../inspect/survey.js';
 import { STOP_POST, UNIT_KEYS } from '../../../cluster/components/patroni/deployment/unit.js';
@@ -45,11 +46,7 @@ export async function findDisabledUnits(
     const peers = all.filter((one) => one.name === name);
     const starting = peers.filter(({ isOff }) => !isOff).length;
     // Any node may become the primary, and then needs its own PgBouncer and vip-manager.
-    const enough = isDcs(name)
-      ? (peers.length + 1) / 2
-      : name === 'haproxy' || name === 'keepalived'
-        ? 1
-        : peers.length;
+    const enough = isDcs(name) ? (peers.length + 1) / 2 : isHaproxy(name) || usesVrrp(name) ? 1 : peers.length;
     disabled.push({ host, unit, isNeeded: starting < enough });
   }
   return disabled;

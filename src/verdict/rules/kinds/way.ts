@@ -20,7 +20,6 @@ import {
   type Situation,
   type Symptom,
 } from '../rule.js';
-import { grouped } from '../../judge/events/grouped.js';
 import { followWrites, type Break } from '../way/follow.js';
 
 /** Makes warnings of what the walk of a write has met. */
@@ -62,7 +61,7 @@ export function onTheWay(problem: Problem): Problem {
       .map((mistake) => tell(files, mistake))
       .toSorted(bySeverity);
     const shown = told.filter(({ isGuess }) => !isGuess).toSorted((a, b) => Number(!!a.restsOn) - Number(!!b.restsOn));
-    const groups = [...grouped(shown, ({ restsOn }) => restsOn?.subject ?? '').values()];
+    const groups = [...new Set(shown.map(({ of }) => of))].map((subject) => shown.filter(({ of }) => of === subject));
     const guesses = told.filter(({ isGuess }) => isGuess).map((one) => joined(one, []));
     return [...own, ...groups.flatMap(([first, ...others]) => (first ? joined(first, others) : [])), ...guesses];
   };

@@ -11,6 +11,8 @@ import { listedMembers, takeDcsMembers } from '../../patroni/deployment/layout/d
 import { ETCD, flagOf, isWhole, parseEtcdFile } from '../../../topology/programs/etcd/file.js';
 import type { MemberSource } from './members.js';
 import { parseEtcdLaunch, placeOf } from './source.js';
+import type { SettingOverrides } from '../../settings.js';
+import { readTimers } from './timers.js';
 import { placeMembers } from './instances.js';
 
 export type ParsedEtcd = readonly MemberSource[];
@@ -19,6 +21,7 @@ export interface EtcdDeployment {
   /** Undefined for a stack file. */
   members?: ReturnType<typeof takeDcsMembers>;
   hasOwnFiles: boolean;
+  timers?: SettingOverrides;
   /** More than Patroni's list of addresses tells the number of members. */
   isCounted: boolean;
   /** In the order of their hosts. Empty where no file says more than the stack's settings do. */
@@ -57,7 +60,16 @@ export function resolveEtcd({
   findings,
 }: Omit<Loading, 'etcd' | 'patroni' | 'hosts' | 'virtualIp' | 'haproxy' | 'pgbouncer'>): EtcdDeployment {
   for (let number = 1; number <= servers.nodeCount; number += 1) network.machine(`patroni${number}`);
-  const sources = dcs.etcd.length > 0 ? parsed.etcd : [];
+  const sources = dcs.etcd;
+  for (const [first] of sources.length === 0 ? parsed.etcd : [])
+    if (first)
+      findings.changes.push({
+        at: placeOf(first),
+        was: 'the whole file',
+        why: `left out: Patroni uses ${dcs.name}`,
+        kind: 'ignored',
+      });
+  const timers = dcs.runsEtcd ? readTimers(sources, findings) : {};
   const isComplete = source.isComplete && sources.filter(isWhole).length === findLaunches(source, 'etcd').length;
   const etcd = { sources, isComplete, real: source.hosts?.dcsMembers, release: source.releases?.etcd };
   const { declared, listInstances } = placeMembers(etcd, network, findings);
@@ -71,13 +83,7 @@ export function resolveEtcd({
   const members = takeDcsMembers(network, declared, findings, etcd.real ?? (deployed?.length ? deployed : undefined));
   const instances = listInstances(members.size);
   const isCounted = Boolean(declared ?? etcd.real ?? deployed?.length);
-  return {
-    members,
-    instances,
-    isCounted,
-    hasOwnFiles: instances.length > 0,
-    places: network.standIns.places,
-  };
+  return { timers, members, instances, isCounted, hasOwnFiles: instances.length > 0, places: network.standIns.places };
 }
 
 export function readStackEtcd({ stack: { programs = [] }, releases, locate }: StackSource): EtcdDeployment {

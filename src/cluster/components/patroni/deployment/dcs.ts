@@ -2,9 +2,7 @@ import type { DcsModel } from '../../dcs.js';
 import { DCS_MODELS } from '../../dcs-models.js';
 import { DCS_SECTIONS, listOf } from '../node-config.js';
 import type { SettingOverrides } from '../../settings.js';
-import { settingOf } from '../../../topology/programs/etcd/file.js';
-import { timersOf } from '../../../topology/programs/etcd/member.js';
-import { placeOf, TIMERS, type EtcdSource, type Written } from '../../etcd/deployment/source.js';
+import type { ParsedFiles } from '../../../deployment/load.js';
 import type { Findings, Section } from '../../../deployment/section.js';
 import { decidedText } from '../../../deployment/addresses.js';
 import { omit, leaveUntested, PREMISE, OWN, IGNORED, NO_SETTING } from './reasons.js';
@@ -14,7 +12,11 @@ export interface TwinDcs {
   topology: string;
   settings: SettingOverrides;
   /** The given files of etcd, if that is Patroni's DCS. */
-  etcd: readonly EtcdSource[];
+  etcd: ParsedFiles['etcd'];
+  /** The section that Patroni uses. */
+  name: string | undefined;
+  /** The twin runs etcd, also in the place of Kubernetes or Raft. */
+  runsEtcd: boolean;
 }
 
 const WITH_ETCD = 'haproxy';
@@ -33,7 +35,7 @@ const AGENT_CHECK = 'serfHealth';
 /** The DCS that the files of the nodes name, or etcd. */
 export function takeDcs(
   nodes: readonly Section[],
-  given: readonly EtcdSource[],
+  given: ParsedFiles['etcd'],
   findings: Findings,
   refusesBroken: boolean,
 ): TwinDcs {
@@ -49,19 +51,13 @@ export function takeDcs(
       nodes.length === 0 ? PREMISE : { kind: 'assumed', affects: 'dcs', name: 'dcs', option: '--env-file FILE' },
     );
   const etcd = found[0]?.name.startsWith('etcd') === false ? [] : given;
-  for (const [first] of given)
-    if (first && etcd.length === 0)
-      findings.changes.push({
-        at: placeOf(first),
-        was: 'the whole file',
-        ...omit('ignored', `Patroni uses ${found[0]?.name}`),
-      });
   const { title = '', timing } =
     Object.values(DCS_MODELS).find(({ sections }) => (found[0]?.name ?? '') in sections) ?? {};
   if (topology !== WITH_ETCD && timing?.assumed !== undefined)
     findings.assume(`${title}'s timers`, timing.assumed, PREMISE);
   const checks = found.some(({ checksAgent }) => checksAgent) ? ({ consulChecks: AGENT_CHECK } as const) : {};
-  return { topology, etcd, settings: topology === WITH_ETCD ? etcdTimes(etcd, findings) : checks };
+  const runsEtcd = topology === WITH_ETCD;
+  return { topology, etcd, name: found[0]?.name, runsEtcd, settings: runsEtcd ? {} : checks };
 }
 
 /** The twin's DCS asks for no login, so a wrong or missing one would not show. */
@@ -108,26 +104,4 @@ function dcsOf(node: Section) {
       section.note(key, leaveUntested('dcs', `the stack has no check but ${AGENT_CHECK}`));
   }
   return { node, name, topology, checksAgent: checks.includes(AGENT_CHECK) };
-}
-
-/** The timers that the bounds and a game day go by. No file of Patroni has them. */
-function etcdTimes(sources: readonly EtcdSource[], findings: Findings): SettingOverrides {
-  if (sources.length === 0)
-    findings.assume("etcd's heartbeat and election", "etcd's defaults, 100 ms and 1 s; --etcd FILE has yours", PREMISE);
-  const refuse = (setting: Written | undefined, expected: string): void => {
-    findings.problems.add(`${setting?.path}:${setting?.line}:1: expected ${expected}: etcd does not start with that`);
-  };
-  for (const source of sources) {
-    const [heartbeat, election] = TIMERS.map((flag) => settingOf(source, flag));
-    const [heartbeatName, electionName] = [heartbeat?.name ?? TIMERS[0], election?.name ?? TIMERS[1]];
-    const [heartbeatMs, electionMs] = [Number(heartbeat?.value ?? 100), Number(election?.value ?? 1000)];
-    if (heartbeatMs < 1) refuse(heartbeat, `${heartbeatName} above 0, got ${heartbeatMs}`);
-    else if (electionMs > 50_000) refuse(election, `${electionName} of at most 50000, got ${electionMs}`);
-    else if (electionMs < 5 * heartbeatMs)
-      refuse(
-        heartbeat ?? election,
-        `${heartbeatName} of at most a fifth of ${electionName} (${electionMs} ms), got ${heartbeatMs} ms`,
-      );
-  }
-  return timersOf(sources.length > 0 ? sources : [[]]);
 }

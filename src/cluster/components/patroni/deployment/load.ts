@@ -199,7 +199,11 @@ export function resolvePatroni(
     { files: files.size, members: members.count, isComplete: source.isComplete },
     findings,
   );
-  const settings = { ...dcs.settings, ...(maxRate === '' ? {} : { basebackupMaxRate: `${maxRate}B/s` }) };
+  const settings = {
+    ...dcs.settings,
+    ...etcd.timers,
+    ...(maxRate === '' ? {} : { basebackupMaxRate: `${maxRate}B/s` }),
+  };
   const portable = { ...(servers.knowsNodes && { nodes: members.count }), settings, ...filled(taken), ...tls, layout };
   return {
     instances: listInstances(network, portable, dynamic),

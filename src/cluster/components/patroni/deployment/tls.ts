@@ -2,7 +2,7 @@ import type { HttpEndpoint } from '../../../../core/http.js';
 import type { Findings, Section } from '../../../deployment/section.js';
 import { flagOf, isWhole } from '../../../topology/programs/etcd/file.js';
 import { DCS_MODELS } from '../../dcs-models.js';
-import type { EtcdSource } from '../../etcd/deployment/source.js';
+import type { TwinDcs } from './dcs.js';
 import type { HaproxySource } from '../../haproxy/deployment/source.js';
 import { checkedBy } from '../../haproxy/servers.js';
 import { checkTlsOf } from '../../haproxy/tls-checks.js';
@@ -21,7 +21,7 @@ interface TlsSources {
   rest: HttpEndpoint | undefined;
   haproxy: HaproxySource | undefined;
   poolers: readonly PgbouncerConfig[];
-  etcd?: readonly EtcdSource[];
+  etcd?: TwinDcs['etcd'];
 }
 
 const NO_CLIENT_CERTIFICATES = {

@@ -4,7 +4,7 @@ import type { Network } from '../../../../deployment/network.js';
 import type { Findings, Place, Section } from '../../../../deployment/section.js';
 import type { WalReport } from '../../../../state/lasting-troubles.js';
 import type { Layout, Legend, NodeLayout } from '../../../../topology/layout.js';
-import type { EtcdDeployment } from '../../../etcd/deployment/load.js';
+import type { Programs } from '../../../../deployment/deployment.js';
 import { readDynamicConfig } from '../../dynamic-config.js';
 import { usedDcsSection } from '../../node-config.js';
 import { isTruthy, parseInteger } from '../../values.js';
@@ -21,7 +21,7 @@ interface LayoutSources {
   nodeCount: number;
   wal: WalReport | undefined;
   dynamic: Section;
-  etcd: EtcdDeployment;
+  etcd: Programs['etcd'];
 }
 
 /** Translates the user's hosts, addresses and logins into stand-ins, with their mistakes. */

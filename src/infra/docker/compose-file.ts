@@ -5,7 +5,7 @@ import { z } from 'zod';
 import { UsageError, EnvironmentError } from '../../core/errors.js';
 import { lastOutputLines } from '../../core/programs.js';
 import { readUserText } from '../../core/user-text.js';
-import type { Engine } from '../../infra/docker/engine.js';
+import type { Engine } from './engine.js';
 
 /** The user's own compose file, as Compose itself reads it: with its variables, its .env file and its includes. */
 export interface ComposeFile {
