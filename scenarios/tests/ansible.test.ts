@@ -83,6 +83,18 @@ ${WRITE_TEMPLATE}  when: first.rc == 0
   );
 });
 
+it('copies into a folder that a task has made, and names the role of an unknown proxy', async () => {
+  const { launches, unread } = await read({
+    'site.yml': '- hosts: db\n  roles: [node, somebody.pgpool]\n',
+    'roles/node/templates/node.yml': TEMPLATE,
+    [TASKS]: `- file: path=/opt/db/ state=directory
+- template: src=node.yml dest=/opt/db
+- copy: { content: ExecStart=/bin/patroni /opt/db/node.yml, dest: /etc/systemd/system/patroni.service }
+`,
+  });
+  expect([launches.length, unread]).toEqual([3, ['somebody.pgpool']]);
+});
+
 it('gives a bare role to the hosts of --inventory', async () => {
   const { launches } = await read({ 'site.yml': null, 'group_vars/db.yml': null }, 'hosts');
   expect(launches).toHaveLength(3);

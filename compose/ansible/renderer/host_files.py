@@ -34,6 +34,8 @@ def find_effect(module, args):
     text = f'{module} {args}'
     if module in ('template', 'copy'):
         return HostFiles.deploy
+    if module == 'file' and args.get('state') == 'directory':
+        return HostFiles.make_folder
     if module == 'file':
         return HostFiles.link_or_remove if args.get('state') in ('absent', 'link') else None
     if module in ('service', 'systemd', 'systemd_service'):
@@ -55,7 +57,7 @@ def find_effect(module, args):
 class HostFiles:
     def __init__(self, name, addresses):
         self.name, self.addresses = name, addresses
-        self.files, self.services, self.host_lines = {}, {}, []
+        self.files, self.services, self.host_lines, self.folders = {}, {}, [], set()
 
     def describe(self):
         return {
@@ -98,9 +100,13 @@ class HostFiles:
                     self.put(os.path.join(dest, below), read_file(step, path), step)
             return
         # Packages make these folders.
-        if dest.endswith(('/', '.d', '/systemd/system', '/bin')) or PROGRAM.fullmatch(dest.removeprefix('/etc/')):
+        is_usual = dest.endswith(('.d', '/systemd/system', '/bin')) or PROGRAM.fullmatch(dest.removeprefix('/etc/'))
+        if is_usual or dest.endswith('/') or dest in self.folders:
             dest = os.path.join(dest, os.path.basename(name))
         self.put(dest, self.files[name] if is_remote and name in self.files else read_file(step, source), step)
+
+    def make_folder(self, step):
+        self.folders.add(os.path.normpath(str(step.read('path', 'dest', 'name'))))
 
     def link_or_remove(self, step):
         path = os.path.normpath(str(step.read('path', 'dest', 'name')))

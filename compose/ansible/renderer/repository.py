@@ -9,7 +9,7 @@ from os.path import basename, dirname, join, normpath
 import yaml
 
 ROOT = '/repository'
-PROGRAM = re.compile(r'patroni|haproxy|pgbouncer|etcd|keepalived|vip.manager', re.I)
+PROGRAM = re.compile(r'patroni|haproxy|pgbouncer|etcd|keepalived|vip.manager|pgpool|pgcat|pgdog|odyssey', re.I)
 NODE_FILE = re.compile(r'^ *(restapi|bootstrap):|PATRONI_SCOPE', re.M)
 PLAY = re.compile(r'^[ -]+\{? *(hosts|(ansible\.builtin\.)?import_playbook|include) *:', re.M)
 ENTRY_NAME = re.compile(r'site|main|deploy|install|playbook|provision|setup|bootstrap|^all\b')

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { findClusters } from './clusters.js';
+import type { Gap } from './rendering.js';
 
 type Hosts = Record<string, Record<string, string>>;
 
@@ -11,7 +12,8 @@ const PROXY = '/etc/haproxy/haproxy.cfg';
 /** Returns each cluster's first file of each launch, then the names of what was not read. */
 function summarise(given: Hosts): string[] {
   const hosts = Object.entries(given).map(([name, texts]) => {
-    const files = Object.entries(texts).map(([path, text]) => ({ path, text, deployedAt: path, gaps: [] }));
+    const gaps: Gap[] = name === 'maybe' ? [{ cause: 'branch', name: 'role', at: ['tasks.yml', 1] }] : [];
+    const files = Object.entries(texts).map(([path, text]) => ({ path, text, deployedAt: path, gaps }));
     return { name, addresses: [], hostsFile: '', services: {}, files };
   });
   return findClusters({ hosts, gaps: [], unmatched: [], used: [], vaults: [] }).clusters.map(({ deployed }) =>
@@ -48,5 +50,25 @@ it.each<[string, Hosts, string[]]>([
     "leaves a web server's proxy, and keeps one with a wrong address",
     { a: NODE, web: { [PROXY]: writeProxy('www:80') }, lb: { [PROXY]: writeProxy('old:5432') } },
     [`a:/etc/patroni.yml lb:${PROXY}`],
+  ],
+  [
+    'names a foreign proxy',
+    { a: NODE, lb: { '/etc/pgpool2/pgpool.conf': 'port = 9999' } },
+    ['a:/etc/patroni.yml pgpool'],
+  ],
+  [
+    "leaves a foreign file of keepalived's name",
+    { a: { ...NODE, '/etc/rsyslog.d/keepalived.conf': 'stop' } },
+    ['a:/etc/patroni.yml'],
+  ],
+  [
+    'makes no node by an unknown condition',
+    { a: NODE, b: NODE, maybe: NODE },
+    ['a:/etc/patroni.yml b:/etc/patroni.yml role'],
+  ],
+  [
+    'keeps a node under an unknown condition if a proxy lists it',
+    { a: NODE, b: NODE, maybe: NODE, lb: { [PROXY]: writeProxy('maybe:5432') } },
+    [`a:/etc/patroni.yml b:/etc/patroni.yml maybe:/etc/patroni.yml lb:${PROXY} role`],
   ],
 ])('%s', (_name, hosts, expected) => expect(summarise(hosts)).toEqual(expected));

@@ -2,7 +2,7 @@ import { isIPv4 } from 'node:net';
 import { withoutComments } from '../../../cluster/deployment/file-forms.js';
 import { splitLines, type SourceHost } from '../../../cluster/deployment/source.js';
 import type { Difference } from '../../../cluster/topology/changes.js';
-import type { Project } from '../folder/deployment-tool.js';
+import { OTHER_PROXY, type Project } from '../folder/deployment-tool.js';
 import { findInstallations, type Installation } from './launches.js';
 import { GAP_CAUSES, type Gap, type PlanResult, type RenderedHost } from './rendering.js';
 
@@ -24,7 +24,9 @@ const AFFECTS = {
 
 /** Returns each Patroni cluster among the hosts, with the programs that serve it, and all gaps about Patroni. */
 export function findClusters(result: PlanResult): { clusters: Cluster[]; gaps: Gap[] } {
-  const all = result.hosts.flatMap((host) => findInstallations(host, nameHost(host, result.hosts)));
+  const all = result.hosts
+    .flatMap((host) => findInstallations(host, nameHost(host, result.hosts)))
+    .map(dropDoubtfulNode);
   const patroni = all.filter(({ program }) => program === 'patroni');
   const groups = groupNodes(
     patroni.filter(({ launches }) => launches.length > 0),
@@ -37,6 +39,7 @@ export function findClusters(result: PlanResult): { clusters: Cluster[]; gaps: G
     const differences = [
       ...[...result.gaps, ...findUnplacedAddress(own)].map((gap) => describeGap(gap, 'cluster')),
       ...own.flatMap(({ program, gaps }) => gaps.map((gap) => describeGap(gap, AFFECTS[program]))),
+      ...findOtherProxies(result).map((gap) => describeGap(gap, 'way')),
       ...describeStandIns(result),
     ];
     const files = own.flatMap((one) => one.files).flatMap((file) => [file, ...(file.origins ?? [])]);
@@ -47,6 +50,29 @@ export function findClusters(result: PlanResult): { clusters: Cluster[]; gaps: G
     };
   });
   return { clusters, gaps: [...patroni.flatMap(({ gaps }) => gaps), ...result.gaps] };
+}
+
+/** Beside a certain cluster, an unknown `when` makes no node of a host that no other host names. Its gaps stay. */
+function dropDoubtfulNode(node: Installation, _index: number, all: readonly Installation[]): Installation {
+  if (node.program !== 'patroni' || !node.isConditional) return node;
+  const certain = all.filter((one) => one.program === 'patroni' && one.launches.length > 0 && !one.isConditional);
+  const isNamed = all.some((one) => one.host !== node.host && mentions(one, node));
+  return certain.length < 2 || isNamed ? node : { ...node, launches: [] };
+}
+
+/** Returns one gap for each unknown proxy that a host starts, or gets a configuration of. */
+function findOtherProxies({ hosts }: PlanResult): Gap[] {
+  const signs = hosts.flatMap(({ files, services }): Omit<Gap, 'cause'>[] => [
+    ...files
+      .filter(({ deployedAt }) => /\.(conf|toml)$/.test(deployedAt))
+      .map(({ deployedAt, path, gaps }): Omit<Gap, 'cause'> => ({
+        name: deployedAt,
+        at: path ? [path, 1] : (gaps[0]?.at ?? null),
+      })),
+    ...Object.entries(services).flatMap(([name, { runs, at }]) => (runs ? { name, at } : [])),
+  ]);
+  const places = new Map(signs.map(({ name, at }) => [OTHER_PROXY.exec(name)?.[0], at]));
+  return [...places].flatMap(([name, at]) => (name ? { cause: 'proxy', name, at } : []));
 }
 
 /** Adds the names and addresses that the playbook writes into any /etc/hosts. */

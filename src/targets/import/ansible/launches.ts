@@ -21,15 +21,17 @@ export interface Installation {
   /** The launches' files, and those that they name, such as includes and scripts. */
   files: DeployedFile[];
   gaps: Gap[];
+  /** The task that writes its configuration has an unknown condition. */
+  isConditional: boolean;
 }
 
 /** What the units of each program's packages read. */
 const USUAL_PATHS: Record<Program, RegExp> = {
   patroni: /^\/etc\/patroni(\/(patroni|config))?\.ya?ml$/,
   haproxy: /\/haproxy\/(haproxy|conf\.d\/[^/]+)\.cfg$/,
-  pgbouncer: /\/pgbouncer\.ini$/,
+  pgbouncer: /\/(etc|pgbouncer)\/pgbouncer\.ini$/,
   etcd: /^\/etc\/(default\/etcd|etcd\/etcd(\.conf)?(\.ya?ml)?)$/,
-  keepalived: /\/keepalived\.conf$/,
+  keepalived: /\/(etc|keepalived)\/keepalived\.conf$/,
   'vip-manager': /^\/etc\/default\/vip-manager(\.yml)?$/,
 };
 /** These programs take every file of a launch for their configuration. */
@@ -64,7 +66,9 @@ export function findInstallations(rendered: RenderedHost, host: SourceHost): Ins
       gaps.push({ cause: service.runs ? 'unconfigured' : 'stopped', name: program, at: service.at });
     for (const file of detected.filter((one) => !needed.includes(one) && isRival(one, files)))
       gaps.push({ cause: 'rival', name: posix.basename(file.deployedAt), at: [file.path, 1] });
-    return { program, host, launches, files: needed, gaps };
+    const main = rendered.files.find(({ deployedAt }) => deployedAt === launches[0]?.files[0]?.deployedAt);
+    const isConditional = main?.gaps.some(({ cause, at }) => cause === 'branch' && at?.[0] !== main.path) ?? false;
+    return { program, host, launches, files: needed, gaps, isConditional };
   }).filter(({ launches, gaps }) => launches.length + gaps.length > 0);
 }
 

@@ -25,6 +25,7 @@ export const GAP_CAUSES = {
   unconfigured: 'the playbook starts this program, but no template or copy task gives it a configuration',
   stopped: 'the playbook configures this program, but leaves it stopped',
   rival: 'the host gets this configuration, but it is not clear that its program reads it',
+  proxy: 'the audit does not know this kind of proxy',
   address: 'the inventory does not say which host has this address; set ansible_host there',
 } as const;
 

@@ -1,6 +1,9 @@
 import type { Sources } from '../import-stack.js';
 import type { Entry } from './walk.js';
 
+/** Proxies for PostgreSQL that the twin cannot run. */
+export const OTHER_PROXY = /(pgpool|pgcat|pgdog|odyssey)(?!.*exporter)/;
+
 /** The folders and files that a command was given. */
 export interface Repository {
   /** As the command line names them. */
