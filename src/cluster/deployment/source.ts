@@ -45,6 +45,8 @@ export interface Launch {
   host?: SourceHost | undefined;
   /** Its configuration in the order of reading, and its systemd unit if that is given. */
   files: readonly SourceFile[];
+  /** Its image has or writes a configuration that `files` lacks, so an absent setting may not have its default. */
+  hasHiddenFile?: boolean | undefined;
   /** The words after the executable, each with its line. */
   args?: readonly FileLine[] | undefined;
   env: readonly EnvEntry[];

@@ -48,7 +48,7 @@ export async function readImage({ context, config: { build, image: name = '' } }
     else if (keyword === 'RUN')
       image.runs.push({
         ...rest,
-        text: rest.text.replaceAll(/\$\{?(\w+)\}?/g, (all, key: string) => lookUp(key) ?? all),
+        text: rest.text.replaceAll(/'#![^']*'|\$\{?(\w+)\}?/g, (all, key?: string) => lookUp(key ?? '') ?? all),
       });
     else if (keyword === 'ENTRYPOINT') image.entrypoint = argv;
     else if (keyword === 'CMD') image.command = argv;

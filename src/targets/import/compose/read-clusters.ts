@@ -6,7 +6,7 @@ import { withoutComments } from '../../../cluster/deployment/file-forms.js';
 import type { Launch, SourceHost } from '../../../cluster/deployment/source.js';
 import type { Difference } from '../../../cluster/topology/changes.js';
 import { UsageError } from '../../../core/errors.js';
-import type { Project } from '../folder/deployment-tool.js';
+import { OTHER_PROXY, type Project } from '../folder/deployment-tool.js';
 import { readImage } from './dockerfile.js';
 import { isModelled, parseImageName, PROGRAMS } from './programs.js';
 import type { Unread } from './project-copy.js';
@@ -24,17 +24,18 @@ export interface Cluster {
 /** More than a twin can have, so that the import still refuses a larger number. */
 const MOST_REPLICAS = 20;
 
-const OTHER_PROXY = /(pgpool|pgcat|pgdog|odyssey)(?!.*exporter)/;
-
 export const isNode = ({ program }: ContainerLaunch): boolean => program === 'patroni';
 
-/** Returns the Patroni clusters that `docker compose up` starts. */
-export async function readClusters(project: ComposeProject): Promise<Cluster[]> {
+/** Returns the Patroni clusters that `docker compose up` starts. `findBuilder` is asked for images that it does not build. */
+export async function readClusters(
+  project: ComposeProject,
+  findBuilder: (image: string) => Promise<Service | undefined>,
+): Promise<Cluster[]> {
   const containers = [];
   for (const service of project.services) {
     const { image: name, build, hostname, ...config } = service.config;
     const builder = build ? service : project.services.find((one) => one.config.build && one.config.image === name);
-    const image = await readImage(builder ?? service);
+    const image = await readImage(builder ?? (await findBuilder(name ?? '')) ?? service);
     for (let index = 1; index <= Math.min(config.scale ?? config.deploy?.replicas ?? 1, MOST_REPLICAS); index += 1) {
       const host = describeHost(service, index, project);
       // Docker chooses the address unless it is fixed. The rules know that one of 198.18.0.0/15 is made up.
@@ -199,8 +200,10 @@ export function describeDeployment({ launches, differences }: Cluster): Project[
   );
   return {
     launches: launches.flatMap(
-      ({ program, host, files, args, env, release: own, fileSystem, isConfigured }): Launch[] =>
-        !isModelled(program) || !isConfigured ? [] : [{ program, host, files, args, env, release: own, fileSystem }],
+      ({ program, host, files, args, env, release: own, fileSystem, isConfigured, hasHiddenFile }): Launch[] =>
+        !isModelled(program) || !isConfigured
+          ? []
+          : [{ program, host, files, args, env, release: own, fileSystem, hasHiddenFile }],
     ),
     isComplete: nodes.length > 1,
     dcsHosts: dcsHosts.length > 0 ? dcsHosts : undefined,

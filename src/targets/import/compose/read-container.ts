@@ -78,6 +78,16 @@ export async function readContainer(
   const container = { service, image, startup };
   const processes = [...new Map(startup.processes.map((one) => [one.program, one])).values()];
   const launches = await Promise.all(processes.map((one) => configure(one, container)));
+  // An image of Patroni that also runs the DCS has an entrypoint for that, which adds flags.
+  const [first] = launches;
+  if (
+    base.program === 'patroni' &&
+    argv[0]?.text === first?.program &&
+    !(service.entrypoint ?? image.entrypoint) &&
+    first?.files.length === 0 &&
+    PROGRAMS[first.program].affects === 'dcs'
+  )
+    launches[0] = { ...first, isConfigured: false, unread: [describeImage(first)] };
   if (launches.length === 0 && (isForImage || passesOn || isProxy))
     launches.push(...(await inferLaunch(container, isForImage ? argv : undefined)));
   return { launches, edits: startup.edits };
@@ -119,16 +129,14 @@ async function inferLaunch(container: Container, given: FileLine[] | undefined):
   if (program === undefined) return [];
   const own = [...found.values()].filter((file) => file.program === program);
   const launch = await configure({ program, args, env }, container, own.length === 1 ? own : []);
+  const hasHiddenFile = launch.files.length === 0 && !startup.env.has('PATRONI_CONFIGURATION');
+  return [{ ...launch, hasHiddenFile, unread: [describeImage(launch), ...launch.unread] }];
+}
+
+function describeImage({ service, image, program }: ContainerLaunch): Unread {
+  const name = (!image.dockerfile && basename(parseImageName(image.base).name)) || service.name;
   const why = `it starts ${program} in its own way, and may write or overrule the configuration`;
-  return [
-    {
-      ...launch,
-      unread: [
-        { ...service.place, name: `image ${(!image.dockerfile && basename(name)) || service.name}`, why },
-        ...launch.unread,
-      ],
-    },
-  ];
+  return { ...service.place, name: `image ${name}`, why };
 }
 
 /** Finds the files that a process reads, and all that may overrule them. `likely` count if its arguments name none. */

@@ -121,6 +121,43 @@ configs:
   });
 
   it.each<[string, Tree, string[]]>([
+    [
+      'a supervisor',
+      withScript('exec supervisord -c /s.conf'),
+      ['compose.yaml:3 image-db1', 'compose.yaml:4 image-db2'],
+    ],
+    [
+      'a script that the Dockerfile prints',
+      {
+        ...withScript(''),
+        Dockerfile:
+          "FROM a\nCOPY node.yml /p.yml\nRUN echo '#!/bin/sh\\n\\\nexec patroni /p.yml' > /go.sh\nCMD /go.sh\n",
+      },
+      [],
+    ],
+    [
+      'an image that another file builds',
+      {
+        ...withScript('patroni /p.yml'),
+        'compose.yaml': compose('image: own'),
+        'ci/build.yml': 'services:\n  a: { image: "own:latest", build: .. }\n',
+      },
+      [],
+    ],
+    [
+      "etcd behind the entrypoint of Patroni's image",
+      { 'compose.yaml': compose(PLAIN, '  dcs: { image: patroni, command: etcd --name a }') },
+      ['compose.yaml:5 image-patroni'],
+    ],
+    [
+      'an override in a subfolder',
+      {
+        'compose.yaml': '',
+        'a/compose.yaml': compose(PLAIN.replace('./', '../')),
+        'a/compose.cpu.yaml': 'services:\n  db1: { cpus: 1 }\n',
+      },
+      ['a/compose.cpu.yaml:1 compose.cpu.yaml'],
+    ],
     ['an unknown proxy', { 'compose.yaml': compose(PLAIN, '  pool: { image: pgcat }') }, ['compose.yaml:5 pool']],
     ['a user that is named after a program', withScript('setpriv --reuid patroni --regid etcd patroni /p.yml'), []],
     ['a placeholder that nothing fills', { 'node.yml': `${NODE}name: \${A}\nnamespace: \${B}\n` }, ['node.yml:10 B']],
@@ -201,7 +238,23 @@ configs:
       'a.env': 'SCOPE=a\nETCD3_HOST=b:2379\n',
     };
     const { sources, unread } = await read(tree);
-    expect([(await importWithDefaults(sources)).stack.nodes, unread]).toEqual([2, ['compose.yaml:3 image-spilo-16']]);
+    const { stack, deployment } = await importWithDefaults(sources);
+    expect([stack.nodes, unread]).toEqual([2, ['compose.yaml:3 image-spilo-16']]);
+    expect(deployment.patroni.unknownSettings).toContain('watchdog');
+  });
+
+  it('sends no writes through a second PgBouncer that is for reads', async () => {
+    const pools = ['pool-ro', 'pool'].map(
+      (name) => `  ${name}: { image: edoburu/pgbouncer, volumes: ["./${name}.ini:/etc/pgbouncer/pgbouncer.ini"] }\n`,
+    );
+    const ini = (port: number): string => `[databases]\n* = host=db1 port=${port}\n[pgbouncer]\nlisten_addr = *\n`;
+    const { sources } = await read({
+      'compose.yaml': compose(PLAIN, pools.join('')),
+      'pool.ini': ini(5432),
+      'pool-ro.ini': ini(5001),
+    });
+    const { deployment } = await importWithDefaults(sources);
+    expect(deployment.pgbouncer.instances.map(({ launch }) => launch.host?.name)).toEqual(['pool']);
   });
 
   it('may consist of variables alone', async () => {

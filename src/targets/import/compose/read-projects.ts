@@ -9,8 +9,8 @@ import { isFile } from '../folder/walk.js';
 import type { ComposeFile } from './find-files.js';
 import { parseImageName, PROGRAMS } from './programs.js';
 import { describeDeployment, describeUnread, isNode, readClusters, type Cluster } from './read-clusters.js';
-import { readServices } from './read-services.js';
-import { getChild, parseTree } from './yaml-tree.js';
+import { readServices, type Service } from './read-services.js';
+import { getChild, parseTree, type Tree } from './yaml-tree.js';
 
 type Choice = Cluster & Pick<Project, 'choice'>;
 
@@ -30,9 +30,11 @@ export async function readProjects(
   for (const file of files.toSorted((a, b) => rank(a) - rank(b))) {
     const paths = read.has(file.path) ? [] : await listMergedFiles(file, files);
     if (!files.some((one) => one.showsPatroni && paths.includes(one.path))) continue;
+    if (!file.isNamed && found.some((one) => overrides(file, one))) continue;
     try {
       const project = await readServices(paths, envFile);
-      const clusters = await readClusters(project);
+      const others = files.filter(({ path }) => !project.used.includes(path));
+      const clusters = await readClusters(project, (image) => findBuilder(image, others, envFile));
       for (const path of project.used) read.add(path);
       for (const one of clusters.filter(({ scope }) => (cluster ?? scope) === scope))
         found.push({
@@ -58,6 +60,24 @@ export async function readProjects(
   }));
 }
 
+/** Returns the service that builds an image, if only one of these files has such a service. */
+async function findBuilder(
+  image: string,
+  files: readonly ComposeFile[],
+  envFile: readonly string[],
+): Promise<Service | undefined> {
+  const name = image.replace(/:latest$/, '');
+  const builders = files.flatMap((file) =>
+    listServices(file)
+      .filter(([, { keys }]) => keys?.has('build') && keys.get('image')?.text?.replace(/:latest$/, '') === name)
+      .slice(0, 1)
+      .map(([service]) => ({ service, path: file.path })),
+  );
+  const [only, second] = builders;
+  const project = only && !second ? await readServices([only.path], envFile).catch(() => undefined) : undefined;
+  return project?.services.find((one) => one.name === only?.service);
+}
+
 /** Returns the files that Compose merges with this one, in their order. */
 async function listMergedFiles(file: ComposeFile, all: readonly ComposeFile[]): Promise<string[]> {
   const folder = dirname(file.path);
@@ -74,14 +94,23 @@ async function listMergedFiles(file: ComposeFile, all: readonly ComposeFile[]): 
 }
 
 /** Whether a file has a service that cannot run without another file; with `names`, one of those. */
-function isOverride({ path, text }: ComposeFile, names?: readonly string[]): boolean {
+function isOverride(file: ComposeFile, names?: readonly string[]): boolean {
+  return listServices(file).some(
+    ([name, { keys }]) =>
+      (names?.includes(name) ?? true) && !['image', 'build', 'extends'].some((key) => keys?.has(key)),
+  );
+}
+
+function overrides(file: ComposeFile, { launches, used }: Cluster): boolean {
+  const services = launches.map(({ service }) => service.name);
+  return dirname(file.path) === dirname(used[0] ?? '') && isOverride(file, services);
+}
+
+function listServices({ path, text }: ComposeFile): [name: string, definition: Tree][] {
   try {
-    return [...(getChild(parseTree(path, text), 'services')?.keys ?? [])].some(
-      ([name, { keys }]) =>
-        (names?.includes(name) ?? true) && !['image', 'build', 'extends'].some((key) => keys?.has(key)),
-    );
+    return [...(getChild(parseTree(path, text), 'services')?.keys ?? [])];
   } catch {
-    return false;
+    return [];
   }
 }
 
@@ -107,8 +136,8 @@ function joinHosts(all: readonly Choice[]): readonly Choice[] {
 }
 
 /** Returns the other Compose files that change a cluster's services, or that have a program which it lacks. */
-function findAdditions({ launches, used }: Cluster, files: readonly ComposeFile[]): Difference[] {
-  const services = launches.map(({ service }) => service.name);
+function findAdditions(cluster: Cluster, files: readonly ComposeFile[]): Difference[] {
+  const { launches, used } = cluster;
   return files
     .filter(({ path }) => !used.includes(path))
     .flatMap((file) => {
@@ -125,7 +154,7 @@ function findAdditions({ launches, used }: Cluster, files: readonly ComposeFile[
         name: basename(path),
         why: 'it may add to the project; name the Compose files that you use',
       };
-      if (dirname(path) === dirname(used[0] ?? '') && isOverride(file, services)) return describeUnread(unread);
+      if (overrides(file, cluster)) return describeUnread(unread);
       return lacking ? describeUnread(unread, PROGRAMS[lacking].affects) : [];
     });
 }

@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import type { EnvEntry } from '../../../cluster/deployment/env-file.js';
+import type { SourceFile } from '../../../cluster/deployment/source.js';
 import type { FileLine } from '../../../core/user-text.js';
 import type { ContainerFiles } from './container-files.js';
 import { parseCopies, type Copy } from './copy-command.js';
@@ -15,6 +16,7 @@ export interface Process {
 /** Commands that run the rest of their words, after options and perhaps a user's name. */
 const WRAPPER =
   /^(exec|env|nohup|gosu|su-exec|su|sudo|runuser|setpriv|chpst|tini|dumb-init|python[\d.]*|(ba|da|a)?sh|source|\.|docker-entrypoint\.sh|wait-for[\w.-]*)$/;
+const SHELL = /^((ba|da|a)?sh|su|runuser)$/;
 const READS_ONLY = /^(\[\[?|test|:|echo|printf|log\w*|cat|grep|head|ls|chown|chmod|mkdir|patronictl)$/;
 const PATH = ['/usr/local/bin', '/usr/bin', '/bin'];
 const MOST_SCRIPTS = 100;
@@ -55,7 +57,8 @@ export class Startup {
       );
       if (isUser || name === '.' || name === args[0]?.text || this.assign(word, { isExported: true, isConditional }))
         continue;
-      if (/^-[a-z]*c$/.test(word.text) && args[0] && index > 0)
+      const isOfShell = argv.slice(0, index).some(({ text }) => SHELL.test(posix.basename(text)));
+      if (/^-[a-z]*c$/.test(word.text) && args[0] && isOfShell)
         return this.readScript(args[0], args.slice(2), isConditional);
       const paths = [this.resolve(word.text), ...PATH.map((folder) => posix.resolve(folder, word.text))];
       const [script] = await this.files.readAll(paths).catch(() => []);
@@ -124,6 +127,8 @@ export class Startup {
       input: findTarget(/^<$/)?.text,
       output: findTarget(/^>$/)?.text,
     };
+    const script = isConditional ? undefined : parsePrintedScript(argv);
+    if (script && command.output) this.files.mounts.push({ target: this.resolve(command.output), source: script });
     const copies = parseCopies(command, (variable) => this.env.get(variable)?.value);
     const done = await Promise.all(copies.map((copy) => this.copy(copy)));
     if (done.length > 0 && !done.includes(false) && !isConditional) return;
@@ -161,6 +166,14 @@ export class Startup {
       scope.set(name, { name, value: isConditional ? `{{ ${name} }}` : value, file: path, line });
     return true;
   }
+}
+
+/** Returns the script that `echo` or `printf` prints, if it ends with `exec`, so that no appended line matters. */
+function parsePrintedScript(argv: readonly FileLine[]): SourceFile | undefined {
+  const [name, word, more] = argv.filter(({ text }) => text !== '-e');
+  if (!word || more || !/^(echo|printf)$/.test(name?.text ?? '')) return undefined;
+  const text = word.text.replaceAll('\\n', '\n');
+  return /^#![^]*\n *exec .*$/.test(text.trimEnd()) ? { path: word.path, text, origins: [word] } : undefined;
 }
 
 function editsDynamicConfig(command: string): boolean {

@@ -43,6 +43,8 @@ export function holdsDynamicConfig({
 /** Parses each node's configuration, and the dynamic one. @throws UsageError `IMPORT_PATRONI` */
 export async function parsePatroniFiles(source: Source, findings: Findings): Promise<PatroniFiles> {
   const all = findLaunches(source, 'patroni');
+  // No variable sets the watchdog. Without a file, the rules already take the dynamic settings as unknown.
+  if (all.some(({ hasHiddenFile }) => hasHiddenFile)) findings.unknownSettings.add('watchdog');
   const own = await Promise.all(
     all.filter((one) => !holdsDynamicConfig(one)).map((one) => addNamedFiles(one, findings)),
   );

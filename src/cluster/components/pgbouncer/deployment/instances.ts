@@ -34,7 +34,10 @@ const UNREAD_INCLUDE: Assumption = {
 export function resolveInstances(sources: readonly PgbouncerSource[], context: Context): Pooler[] {
   const countAt = (port: number): number => sources.filter(({ listens }) => listens.port === port).length;
   const [commonPort = 0] = sources.map(({ listens }) => listens.port).toSorted((a, b) => countAt(b) - countAt(a));
-  const placed = placeSources(sources, context);
+  const placed = placeSources(
+    sources.filter((one) => takesWrites(one, sources, context)),
+    context,
+  );
   const spareHost = findFreeHost(
     context,
     placed.map(({ host }) => host.value),
@@ -53,6 +56,24 @@ export function resolveInstances(sources: readonly PgbouncerSource[], context: C
   });
   if (instances[0]) noteAssumptions(instances[0].config, context);
   return instances;
+}
+
+/** Leaves out a PgBouncer in front whose name says reads, if another one leads to a different port. */
+function takesWrites(source: PgbouncerSource, all: readonly PgbouncerSource[], context: Context): boolean {
+  const isNamedForReads = ({ launch }: PgbouncerSource): boolean =>
+    /(bouncer|pool).*[-_](ro|read|replica)/i.test(launch.host?.name ?? '');
+  const findPort = (one: PgbouncerSource): unknown => entriesOfLoad(one, context).write?.port;
+  if (!isNamedForReads(source) || serversOf(context).some(({ host }) => host === source.launch.host?.name)) return true;
+  if (all.every((one) => isNamedForReads(one) || findPort(one) === findPort(source))) return true;
+  context.findings.changes.push({
+    at: formatPlace(source, 1),
+    was: 'a further PgBouncer',
+    why: 'left out: its name and its upstream port suggest that it takes only reads',
+    kind: 'left-out',
+    affects: 'way',
+    name: 'pgbouncer-for-reads',
+  });
+  return false;
 }
 
 function resolveConfig(site: Site, context: Context): PoolerConfig {
