@@ -57,7 +57,7 @@ export function isHarmless({ kind }: Difference): boolean {
 
 /** Adds the released keys `routine` and `replaces`. A harmless difference may set `routine` itself. */
 export function deriveReleasedKeys(change: Change): Change {
-  const { routine, replaces: _replaces, ...rest } = change;
+  const { routine, ...rest } = change;
   const { kind, affects, option } = change;
   if (kind === undefined) return change;
   if (!(kind in HARMLESS_KINDS)) return affects === 'way' || affects === 'dcs' ? { ...rest, replaces: affects } : rest;

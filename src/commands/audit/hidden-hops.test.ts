@@ -22,10 +22,10 @@ it.for<[string, keyof typeof WAYS, Replacement[], string[]]>([
     ['virtual-ip', 'pooler-address'],
   ],
   [
-    'a proxy that checks a closed port',
+    'a proxy that goes past the pooler',
     'pooled',
     [
-      ['h', /port 8008/g, 'port 8009'],
+      ['h', /6432/g, '5432'],
       ['p', 'auth_type =', 'auth_type'],
     ],
     ['pooler-address'],

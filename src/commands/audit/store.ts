@@ -171,9 +171,9 @@ function withSizesOfToday(stack: string): string {
 
 /** Twins of earlier releases did not have to ask for HAProxy's bug. The notes on the import change no twin. */
 function comparable(text: string): object {
-  const { changes: _changes, programs, settings, ...stack } = parse(withSizesOfToday(text)) as Stack;
+  const { programs, settings, ...stack } = parse(withSizesOfToday(text)) as Stack;
   const isUsual = !programs || isDeepStrictEqual(programs, parse('[{ program: haproxy, host: proxy1 }]'));
-  return { ...stack, settings: { haproxyWorkaround: false, ...settings }, ...(!isUsual && { programs }) };
+  return { ...stack, changes: [], settings: { haproxyWorkaround: false, ...settings }, ...(!isUsual && { programs }) };
 }
 
 function formatHeader(): string {

@@ -33,7 +33,10 @@ export function deriveTwin(source: Source, deployment: LoadedDeployment, finding
     ...source.differences,
     ...findings.changes,
   ];
-  const { settings: _settings, programs: _programs, ...keys } = Object.assign({}, ...parts) as StackInput;
+  const keys = Object.assign(
+    {},
+    ...parts.map(({ settings: _settings, programs: _programs, ...own }) => own),
+  ) as StackInput;
   return {
     topology: nodes.topology.name,
     profile: PROFILE,

@@ -175,11 +175,14 @@ describe('a patroni.yml of the user', () => {
       at: 'lab-b.patroni.yml:29',
       was: 'shared_buffers',
       why: 'left out: the size of your machine',
+      kind: 'sizing',
+      routine: true,
     });
     expect(stack.changes).toContainEqual({
       at: 'lab-b.patroni.yml:56',
       was: 'postgresql.basebackup.checkpoint',
       why: 'left out: the stack has its own',
+      kind: 'stand-in',
       routine: true,
     });
   });
