@@ -115,7 +115,7 @@ export class Section {
 
   /** Lists a difference, without the value: that may be a secret. */
   note(key: string, reason: Reason, was = this.nameOf(key)): void {
-    const isOpen = reason.kind !== undefined && !(reason.kind in HARMLESS_KINDS);
+    const isOpen = !(reason.kind in HARMLESS_KINDS);
     this.findings.changes.push({ at: this.place(key).at, was, ...(isOpen && { name: key }), ...reason });
   }
 

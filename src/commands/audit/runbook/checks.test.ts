@@ -175,7 +175,7 @@ it('gives a twin with the same files the printed text, but for names', async () 
   const nodes = site.changed.map(({ path, before: text, after }, index) => {
     const host = { name: `patroni${index + 1}`, ssh: [], isRoot: true };
     const file = { host, path, label: '', ownPath: site.control.configPath, modifiedS: 0, text, after };
-    const launch = { program: 'patroni' as const, files: [], env: [], fileSystem: { find: async () => [] } };
+    const launch = { program: 'patroni' as const, files: [], env: [], fileSystem: { find: () => Promise.resolve([]) } };
     return { ...launch, host: { ...host, addresses: [] }, file, user: '', python: '', patronictl: [] };
   });
   const versions = { patroni: site.version, postgresql: '17' };
