@@ -76,6 +76,7 @@ export const CASES = {
   'duplicate-address': {
     change: replace('13:5432', '12:5432', 'db3.yml'),
     rules: ['postgres-address'],
+    rulesOut: 'rto',
     at: ['db3.yml', '12:5432'],
   },
   'duplicate-name': {
@@ -235,21 +236,24 @@ export const CASES = {
       ),
     ),
     rules: ['hba-replication'],
+    rulesOut: 'rto',
     says: '192.0.2.13/32 md5',
   },
   'hba-invalid': {
     change: replace('0/24 scram', '0 scram', 'db2.yml'),
     rules: ['hba-invalid'],
+    rulesOut: 'rto',
     at: ['db2.yml', '192.0.2.0 '],
     isByHand: true,
   },
   'hba-lacks-node': {
     change: drop('repl 192.0.2.11'),
     rules: ['hba-replication'],
+    rulesOut: 'rto',
     at: ['db2.yml', 'pg_hba'],
     says: 'host replication repl 192.0.2.11/32 scram-sha-256',
   },
-  'hba-lacks-patroni': { change: drop('all all 127'), rules: ['hba-patroni'] },
+  'hba-lacks-patroni': { change: drop('all all 127'), rules: ['hba-patroni'], rulesOut: 'rto' },
   'hba-lacks-rewind': {
     change: replace('host all all 192', 'host shop app 192'),
     rules: ['hba-rewind'],
@@ -259,10 +263,12 @@ export const CASES = {
   'hba-needs-tls': {
     change: replace('host replication repl 192', 'hostssl replication repl 192'),
     rules: ['hba-replication'],
+    rulesOut: 'rto',
   },
   'hba-rejects-first': {
     change: above('- local', '- host replication all 192.0.2.12/31 reject', 'db3.yml'),
     rules: ['hba-replication'],
+    rulesOut: 'rto',
     at: ['db3.yml', 'reject'],
   },
   'lag-limit-huge': {
@@ -319,6 +325,7 @@ export const CASES = {
   'password-differs': {
     change: replace('-replication', '-other', 'db3.yml'),
     rules: ['logins-differ'],
+    rulesOut: 'rto',
     at: ['db3.yml', 'replication:'],
     isByHand: true,
   },
@@ -334,6 +341,7 @@ export const CASES = {
   'postgres-listens-on-loopback': {
     change: replace('0.0.0.0:5432', '127.0.0.1:5432', 'db2.yml'),
     rules: ['postgres-listen'],
+    rulesOut: 'rto',
     at: ['db2.yml', '127.0.0.1:5432'],
   },
   'priority-zero-beside-delay': {
@@ -355,6 +363,7 @@ export const CASES = {
   'rest-listens-on-loopback': {
     change: replace('0.0.0.0:8008', '127.0.0.1:8008', 'db2.yml'),
     rules: ['rest-listen'],
+    rulesOut: 'rto',
     at: ['db2.yml', '127.0.0.1:8008'],
   },
   'rest-loopback': {
