@@ -13,6 +13,7 @@ const START_MS = 5000;
 /** That of Patroni's own unit (extras/startup-scripts/patroni.service), and Kubernetes' default. */
 export const USUAL_STOP_MS = 30_000;
 
+const NO_DEVICE = { subject: 'the watchdog device', assumed: 'the hosts have none', option: '--ssh HOSTS' };
 const NO_OTHER_MANAGER = 'No configuration management would remove the drop-in. Otherwise make the change there.';
 
 function withUnit({ nodes }: Files, isWanted: (node: Supervised) => boolean): Supervised[] {
@@ -43,6 +44,8 @@ const noRestart = fileRule('unit-no-restart', (files, { configuration: { patroni
     staysDown(node) ? `Restart=${node.unit.restart}` : `RestartSec=${formatBound(node.unit.restartDelayMs)}`,
   );
   const isUnfenced = nodes.some((node) => !isFenced(node, -1));
+  const knowsWatchdog = nodes.some((node) => !node.watchdog || usesWatchdog(node.watchdog) !== undefined);
+  const rulesOut = isUnfenced && !promises.keepsWrites && nodes.some(staysDown);
   const harm = promises.keepsWrites ? 'and the old one serves stale reads' : 'and writes to the old one are lost';
   return {
     title: 'A killed Patroni leaves PostgreSQL running',
@@ -50,7 +53,8 @@ const noRestart = fileRule('unit-no-restart', (files, { configuration: { patroni
     text: `${formatUnits(files, nodes)} has ${formatList(settings)} and leaves PostgreSQL running: when the leader's Patroni crashes or is killed, a replica is promoted beside it. ${isUnfenced ? 'Without a watchdog there are' : 'Until the watchdog fires there can be'} two primaries, ${harm}`,
     cause: inLayout(first, staysDown(first) ? 'unit.restart' : 'unit.restartDelayMs'),
     symptoms: (['split-brain', 'loss'] as const).map((kind) => ({ harm: kind, when: ['patroni-dies'] })),
-    rulesOut: isUnfenced && !promises.keepsWrites && nodes.some(staysDown) ? 'one-primary' : undefined,
+    rulesOut: rulesOut ? 'one-primary' : undefined,
+    restsOn: rulesOut && !knowsWatchdog ? NO_DEVICE : undefined,
     fix: {
       edits: nodes.flatMap((node) => [
         ...(staysDown(node) ? [setUnit(node, 'Restart', 'on-failure')] : []),
