@@ -133,7 +133,7 @@ export function nodeOn({ nodes, layout }: Files, host: string): FileNode | undef
 }
 
 /** The setting for a line of a program's file. */
-export function lineOf(program: Pick<Program, 'program' | 'host'>, { line }: { line: number }): Setting {
+function lineOf(program: Pick<Program, 'program' | 'host'>, { line }: { line: number }): Setting {
   return { of: 'layout', path: placeKey(program, line) };
 }
 

@@ -16,7 +16,7 @@ export const HARMLESS_KINDS = {
 const OTHER_KINDS = ['left-out', 'changed', 'added', 'assumed', 'unread'] as const;
 
 /** What a difference can affect. `way`: the clients' path to the primary. `settings`: what a commit guarantees. */
-export const CLUSTER_PARTS = ['way', 'reads', 'dcs', 'settings', 'promotion', 'rejoin', 'cluster'] as const;
+const CLUSTER_PARTS = ['way', 'reads', 'dcs', 'settings', 'promotion', 'rejoin', 'cluster'] as const;
 
 /** What `patroni-chaos import` changed or left out: reports list it, so that a reader knows how the stack differs. */
 export const changesSchema = z

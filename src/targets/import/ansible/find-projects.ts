@@ -55,7 +55,7 @@ function deploysPatroni(lists: Repository['files'], files: Repository['files']):
 }
 
 /** Returns the distinct clusters of all plans. @throws UsageError with the reason, if there is none. */
-export function chooseProjects(rendering: Rendering, folders: readonly string[], wanted?: string): Project[] {
+function chooseProjects(rendering: Rendering, folders: readonly string[], wanted?: string): Project[] {
   const { plans } = rendering;
   const hasOneSequence = new Set(plans.map(({ playbooks, roles }) => [playbooks, roles].join())).size === 1;
   const formatChoice = ({ playbooks, roles, inventory }: Plan, ...more: string[]): string => {

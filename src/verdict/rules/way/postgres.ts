@@ -4,7 +4,15 @@ import { formatNodes, nameOf } from '../../../cluster/deployment/describe.js';
 import { covers, inLayout, type FileNode, type Files } from '../../../cluster/deployment/files.js';
 import { describeHba, refusalOf, type Connection } from '../hba.js';
 import { listenOnAll } from '../kinds/addresses.js';
-import { describeAddress, describeHost, nodeOn, VIRTUAL_IP, type Call, type Flaw, type Listener } from '../../../cluster/deployment/hop.js';
+import {
+  describeAddress,
+  describeHost,
+  nodeOn,
+  VIRTUAL_IP,
+  type Call,
+  type Flaw,
+  type Listener,
+} from '../../../cluster/deployment/hop.js';
 
 type Login = Pick<Connection, 'user' | 'database' | 'from' | 'hasTls'>;
 

@@ -1,11 +1,5 @@
 import { valuesOf, type ConfigSection } from '../config-file.js';
-import {
-  boundPorts,
-  isOfCluster,
-  otherName,
-  STACK_NAMES,
-  type Listener,
-} from '../listeners.js';
+import { boundPorts, isOfCluster, otherName, STACK_NAMES, type Listener } from '../listeners.js';
 import { checkedBy, serversOf, splitAddress, type Server } from '../servers.js';
 import { usualBackend } from '../usual-backend.js';
 import { MOST_NODES } from '../../../topology/custom-parts.js';
