@@ -79,7 +79,7 @@ describe('a static audit', () => {
       'only a pg_hba that Patroni ignores',
       MISPLACED_HBA,
       {},
-      'pass',
+      'inconclusive',
       ['hba-replication', 'hba-rewind', 'ignored-settings'],
     ],
     ['no dynamic configuration', replace(/^bootstrap:\n( .*\n)*/gm, ''), {}, 'inconclusive', ['late-watchdog']],

@@ -5,7 +5,7 @@ import { inIgnoreSlots, SLOT_NAME } from '../malformed-settings.js';
 import { misplacedInDynamic } from '../misplaced-settings.js';
 import { timesInForce } from '../times-in-force.js';
 import { isTruthy, pythonInteger, scalarText, sectionOf, type Mapping } from '../values.js';
-import { isSince, withNewNames } from '../versions.js';
+import { isSince, SETTINGS_SINCE, withNewNames } from '../versions.js';
 import type { Twin } from './parameters.js';
 import { MALFORMED, type Reason, type Section } from '../../../deployment/section.js';
 import { omit, leaveUntested, OFF, IGNORED } from './reasons.js';
@@ -24,7 +24,10 @@ const LEAST = {
  * The twin's dynamic configuration, without `postgresql`. Every setting that a profile or the stack's template has is
  * written out, so that Patroni's default holds where the user's is unset.
  */
-export function takeDynamic(section: Section, twin: Pick<Twin, 'patroni' | 'nodeOf'>): Record<string, unknown> {
+export function takeDynamic(
+  section: Section,
+  twin: Pick<Twin, 'patroni' | 'running' | 'nodeOf'>,
+): Record<string, unknown> {
   const config = readDynamicConfig(section.values);
   const unreadable = new Set(misreadValues(section.values).map(({ path }) => path.join('.')));
   const taken = Object.fromEntries([...DYNAMIC_NAMES, 'check_timeline'].map((name) => [name, config[name]]));
@@ -46,7 +49,8 @@ export function takeDynamic(section: Section, twin: Pick<Twin, 'patroni' | 'node
         });
     }
   }
-  if (config.primary_race_backoff > 0)
+  const mayBackOff = !twin.running || isSince(twin.running, SETTINGS_SINCE.primary_race_backoff);
+  if (config.primary_race_backoff > 0 && mayBackOff)
     section.noteValue('primary_race_backoff', `kept, but the twin's Patroni ${twin.patroni} may not know it`, CHANGED);
   return { ...taken, ...takeTimes(section, config, twin.patroni), ...adjustments(section, config, twin.patroni) };
 }

@@ -163,6 +163,7 @@ export function resolvePatroni(
   const twin = {
     postgresql: Number(POSTGRESQL_IN[packages.suite]),
     patroni: PATRONI_IN[packages.versions?.patroni ?? packages.suite],
+    running: cluster?.versions.patroni ?? stated?.patroni,
     readsRoles: isSince(cluster?.versions.patroni ?? stated?.patroni ?? '0', BY_ROLE_SINCE),
     nodeOf: nodeFinder(members, names),
   };

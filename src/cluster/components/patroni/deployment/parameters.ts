@@ -12,6 +12,8 @@ type Parameters = PassThroughSettings['postgresql'];
 export interface Twin {
   postgresql: number;
   patroni: string;
+  /** The release of the user's Patroni, where it is known. */
+  running?: string | undefined;
   /** The user's Patroni reads `parameters_primary`, which the twin's does not. */
   readsRoles?: boolean;
   isSynchronous: boolean;
