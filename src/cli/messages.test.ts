@@ -80,6 +80,6 @@ describe('a file of another kind', () => {
   });
 
   it('leads from a Compose file to a command that only reads', () => {
-    expect(foreignKindOf('services:\n')?.hint).toMatch(/^(?!.*--compose).*docker compose cp/);
+    expect(foreignKindOf('services:\n')?.hint).toMatch(/^(?!.*--compose).*name its folder/);
   });
 });

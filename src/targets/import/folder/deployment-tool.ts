@@ -19,7 +19,7 @@ export interface Repository {
 /** One Patroni cluster that a tool sets up. */
 export interface Project {
   tool: 'compose' | 'ansible';
-  /** The arguments that choose this project among several: `prod/compose.yaml`, `. --inventory prod`. */
+  /** The arguments that choose this project among several: its Compose file, or `. --inventory prod`. */
   choice: string;
   deployed: NonNullable<Sources['deployed']>;
   /** The files that were read beside those of the launches, such as playbooks, variables and scripts. */
