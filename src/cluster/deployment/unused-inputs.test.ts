@@ -34,6 +34,6 @@ it('gives each env file to the node of its name, in whichever order they come', 
 
 it('names a version of --running that the cluster contradicts', () => {
   expect(overruledVersions({ patroni: '4.0.1', postgresql: '17' }, { patroni: '4.0.10', postgresql: '17.5' })).toEqual([
-    { at: '--running', was: 'patroni=4.0.1', why: 'left out: the cluster runs 4.0.10' },
+    { at: '--running', kind: 'ignored', was: 'patroni=4.0.1', why: 'left out: the cluster runs 4.0.10' },
   ]);
 });

@@ -50,7 +50,13 @@ describe('a running cluster', () => {
     const { stack } = await importStack({ rest, patroni });
     expect(stack.patroni).toMatchObject({ ttl: 40 });
     const why = 'left out: GET /config has what is in force';
-    expect(stack.changes).toContainEqual({ at: 'patroni.yml:3', was: 'bootstrap.dcs', why, routine: true });
+    expect(stack.changes).toContainEqual({
+      at: 'patroni.yml:3',
+      was: 'bootstrap.dcs',
+      why,
+      kind: 'equivalent',
+      routine: true,
+    });
   });
 
   it('has to list its members', async () => {
