@@ -154,7 +154,7 @@ export function resolvePatroni(
 ): PatroniDeployment {
   const { source, parsed, servers, etcd, findings } = loading;
   const { cluster, releases: stated, refusesBroken } = source;
-  const { members, network, files, dcs, packages } = loading.nodes;
+  const { members, network, files, dcs, packages, releases } = loading.nodes;
   const { nodes, shown } = parsed.patroni;
   const machines = network.machines.filter(({ file }, index) => file || index < (cluster?.members.length ?? 0));
   const names = [...nodes.map(({ values }) => values), ...(cluster?.members ?? [])].flatMap(
@@ -163,8 +163,8 @@ export function resolvePatroni(
   const twin = {
     postgresql: Number(POSTGRESQL_IN[packages.suite]),
     patroni: PATRONI_IN[packages.versions?.patroni ?? packages.suite],
-    running: cluster?.versions.patroni ?? stated?.patroni,
-    readsRoles: isSince(cluster?.versions.patroni ?? stated?.patroni ?? '0', BY_ROLE_SINCE),
+    running: releases.patroni,
+    readsRoles: isSince(releases.patroni ?? '0', BY_ROLE_SINCE),
     nodeOf: nodeFinder(members, names),
   };
   const knowsDevices = machines.every(({ onHost }) => onHost?.watchdog?.device);
