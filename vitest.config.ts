@@ -1,14 +1,12 @@
 import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type Reporter, type TestSpecification } from 'vitest/node';
-import { ofShard, STACKS, SUITE } from './scenarios/tests/support/suite.js';
+import { FILES_BY_SUITE, ofShard, STACKS, SUITE } from './scenarios/tests/support/suite.js';
 
 const tests = (...names: string[]) => names.map((name) => `scenarios/tests/${name}.test.ts`);
 const support = (...names: string[]) => names.map((name) => `scenarios/tests/support/${name}.ts`);
 
-/** What `npm test` runs on real stacks, beside its five scenarios. */
-const QUICK = tests('drill-short');
-const QUICK_EXCLUSIVE = tests('audit-short');
+const SELECTED = SUITE === 'all' ? null : tests(...FILES_BY_SUITE[SUITE]);
 const EXCLUSIVE = tests(
   'published-bugs',
   'library',
@@ -22,9 +20,11 @@ const EXCLUSIVE = tests(
   'explore',
   'twin-agrees',
   'tutorial',
+  'readme',
   'kube',
   'kube-safety',
   'swarm',
+  'targets-alone',
   'rootless',
   'exclusive',
 );
@@ -35,7 +35,16 @@ const WITH_MOCKS = ['src/infra/setup/podman.test.ts'];
 const IN_EACH_SHARD = tests('catalogue', 'release-images', 'published-bugs', 'exclusive');
 /** The slowest files, which begin first. A clean checkout has no durations of earlier runs. */
 const LONGEST = [
-  ...tests('published-bugs', 'campaign-workers', 'kill-9', 'release-images', 'hatest', 'campaign'),
+  ...tests(
+    'published-bugs',
+    'campaign-workers',
+    'kill-9',
+    'release-images',
+    'hatest',
+    'campaign',
+    'commands',
+    'targets',
+  ),
   ...['every-case', 'audit/cases', 'report/browser', 'audit/audit', 'audit/way', 'library/readme', 'zookeeper'].map(
     (name) => `${name}.test.ts`,
   ),
@@ -106,7 +115,7 @@ export default defineConfig({
         test: {
           ...onStacks,
           name: 'surroundings',
-          include: SUITE === 'quick' ? QUICK : ['scenarios/**/*.test.ts'],
+          include: SELECTED ?? ['scenarios/**/*.test.ts'],
           exclude: [...tests('catalogue'), ...EXCLUSIVE, ...WITHOUT_ENGINE],
           maxWorkers: STACKS,
           sequence: { groupOrder: 2 },
@@ -116,7 +125,7 @@ export default defineConfig({
         test: {
           ...onStacks,
           name: 'exclusive',
-          include: SUITE === 'quick' ? QUICK_EXCLUSIVE : EXCLUSIVE,
+          include: EXCLUSIVE.filter((file) => SELECTED?.includes(file) ?? true),
           maxConcurrency: STACKS,
           fileParallelism: false,
           sequence: { groupOrder: 3 },

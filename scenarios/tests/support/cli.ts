@@ -18,6 +18,18 @@ export function startCli(args: readonly string[], environment: Record<string, st
   });
 }
 
+/** The stdout of a command. @throws Error with all its output, unless it ends with 0. */
+export async function succeed(args: readonly string[], environment?: Record<string, string>): Promise<string> {
+  const { exitCode, stdout, stderr } = await startCli(args, environment);
+  if (exitCode !== 0) throw new Error(`${args.join(' ')} ended with ${exitCode}:\n${stderr}\n${stdout}`);
+  return stdout;
+}
+
+/** As `succeed`, with `--json`. */
+export async function succeedWithJson<T>(args: readonly string[], environment?: Record<string, string>): Promise<T> {
+  return JSON.parse(await succeed([...args, '--json'], environment)) as T;
+}
+
 /** Resolves when the process has written that on stderr, or has ended. */
 export function said(process: ReturnType<typeof startCli>, sign: RegExp): Promise<void> {
   return new Promise((resolve) => {

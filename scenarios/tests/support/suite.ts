@@ -3,13 +3,20 @@ import { z } from 'zod';
 
 const variables = z
   .object({
-    PATRONI_CHAOS_SUITE: z.enum(['quick', 'catalogue', 'all']).default('all'),
+    PATRONI_CHAOS_SUITE: z.enum(['quick', 'catalogue', 'release', 'all']).default('all'),
     PATRONI_CHAOS_STACKS: z.coerce.number().int().positive().optional(),
   })
   .parse(process.env);
 
-/** Which command runs: `npm test`, `test:catalogue` or `test:all`. */
+/** Which command runs: `npm test`, `test:catalogue`, `test:release` or `test:all`. */
 export const SUITE = variables.PATRONI_CHAOS_SUITE;
+
+/** The test files that run on real stacks beside the scenarios. `test:all` runs every file. */
+export const FILES_BY_SUITE = {
+  quick: ['drill-short', 'audit-short'],
+  catalogue: [],
+  release: ['drill-short', 'audit-short', 'commands', 'bisect', 'heal', 'targets', 'targets-alone', 'exclusive'],
+};
 
 /** How many stacks run at a time. A stack under load takes half a core, and a bring-up takes two. */
 export const STACKS = variables.PATRONI_CHAOS_STACKS ?? Math.min(SUITE === 'quick' ? 2 : 6, availableParallelism());
