@@ -27,7 +27,11 @@ export async function derivedSections(): Promise<Record<string, Record<string, s
   const { faults, expectations, settings } = referenceTables(JSON.parse(scenarioJsonSchema()));
   const baseline = await describeBaseline();
   return {
-    'README.md': { scenario: sampleScenario(), results: readmeResults() },
+    'README.md': {
+      scenario: quoteExample('yaml', 'audit', 'scenario.yaml'),
+      test: quoteExample('ts', 'failover-tests', 'failover.test.ts'),
+      results: readmeResults(),
+    },
     'docs/results.md': { baseline, subjects: subjectIndex() },
     'docs/commands.md': { options: optionReference() },
     'docs/findings.md': { bugs: knownBugsTable() },
@@ -62,6 +66,6 @@ function readmeResults(): string {
   return markdownTable(['what happens', 'scenario', 'longest write outage', 'outcome'], rows);
 }
 
-function sampleScenario(): string {
-  return `\`\`\`yaml\n${readFileSync(join(composeDirectory(), 'examples', 'audit', 'scenario.yaml'), 'utf8')}\`\`\``;
+function quoteExample(language: string, ...path: string[]): string {
+  return `\`\`\`${language}\n${readFileSync(join(composeDirectory(), 'examples', ...path), 'utf8')}\`\`\``;
 }
