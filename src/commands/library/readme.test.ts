@@ -33,8 +33,13 @@ function mistakesIn(examples: readonly Example[]): Promise<string[]> {
 describe('the examples of the manual', () => {
   it('compile, and would not with a mistake in them', async () => {
     const examples = readmeExamples();
-    expect(examples.map(({ name }) => name)).toEqual(['failover.test.ts', 'failover.ts', 'twin.ts']);
-    const text = (examples[2]?.text ?? '').replace("target: 'leader'", 'targets: 1');
+    expect(examples.map(({ name }) => name)).toEqual([
+      'failover.test.ts',
+      'failover.ts',
+      'application.test.ts',
+      'twin.ts',
+    ]);
+    const text = (examples[3]?.text ?? '').replace("target: 'leader'", 'targets: 1');
     const mistakes = await mistakesIn([...examples, { name: 'wrong.ts', text }]);
     expect(mistakes.filter((line) => !line.startsWith('wrong.ts('))).toEqual([]);
     expect(mistakes).not.toEqual([]);
