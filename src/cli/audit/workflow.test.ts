@@ -6,18 +6,22 @@ import { packageRoot } from '../../core/paths.js';
 import { program } from '../program.js';
 
 interface Workflow {
-  env: Record<string, string>;
+  env?: Record<string, string>;
   jobs: Record<string, { steps: { run?: string }[] }>;
 }
 
 const page = readFileSync(join(packageRoot(), 'docs/ci.md'), 'utf8');
-const { env, jobs } = parse(/^```yaml\n(.*?)^```$/ms.exec(page)?.[1] ?? '') as Workflow;
+const texts = [...page.matchAll(/^```yaml\n(.*?)^```$/gms)].map(([, text = '']) => text);
+const workflows = texts.map((text) => parse(text) as Workflow);
 
 /** The arguments of each call of patroni-chaos in a job. */
 function callsIn(job: string): string[][] {
+  const { env = {}, jobs = {} } = workflows.find((workflow) => job in workflow.jobs) ?? {};
   const script = (jobs[job]?.steps ?? []).map(({ run = '' }) => run).join('\n');
   const expanded = script.replaceAll('\\\n', ' ').replace(/\$(\w+)/g, (text, name: string) => env[name] ?? text);
-  return [...expanded.matchAll(/(?:^|\s)patroni-chaos ([^\n|]+)/g)].map(([, call = '']) => call.trim().split(/\s+/));
+  return [...expanded.matchAll(/(?:^|\s|\.bin\/)patroni-chaos ([^\n|]+)/g)].map(([, call = '']) =>
+    call.trim().split(/\s+/),
+  );
 }
 
 /** What the command line makes of these arguments. Throws for an unknown option or a bad value. */
@@ -38,10 +42,26 @@ const audit = (options: object) => ({
   options: { acceptFile: ['patroni/accepted.yaml'], ...options },
 });
 
-it("the manual's workflow uses commands and options that exist", async () => {
+it("the manual's workflow for audits uses commands and options that exist", async () => {
   expect(await Promise.all(callsIn('audit').map(parsed))).toMatchObject([
-    audit({ static: true, sarif: 'audit.sarif', failOn: 'outage' }),
+    audit({ static: true, failOn: 'outage' }),
     { command: 'setup' },
     audit({ static: false }),
   ]);
+});
+
+it("the manual's workflow for timing reports uses commands and options that exist", async () => {
+  expect(await Promise.all(callsIn('timing').map(parsed))).toMatchObject([
+    { command: 'setup' },
+    { command: 'campaign', operands: ['leader-kill'], options: { runs: 10, saveBaseline: true } },
+  ]);
+});
+
+it("the manual's first workflow is that of the sample project", () => {
+  const sample = join(packageRoot(), 'compose/examples/failover-tests/.github/workflows/failover.yml');
+  expect(texts[0]).toBe(readFileSync(sample, 'utf8'));
+});
+
+it('no workflow of the manual needs code scanning', () => {
+  expect(texts.filter((text) => /upload-sarif|security-events/.test(text))).toEqual([]);
 });
