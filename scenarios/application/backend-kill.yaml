@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../schema.json
 name: backend-kill
-title: A process of PostgreSQL is killed on the leader
+title: A PostgreSQL process is killed on the leader
 act: >
   Nothing: PostgreSQL recovers by itself within seconds. Afterwards look for the cause, first the OOM killer in
   `dmesg`.

@@ -1,10 +1,10 @@
 # yaml-language-server: $schema=../schema.json
 name: clients-shutdown-sessions
 title: HAProxy frees the pools that hang on a frozen leader
-act: Nothing. If an application stays down after the failover, shorten its pool's pause between attempts to connect.
+act: Nothing. If an application stays down after the failover, shorten its pool's delay between connection attempts.
 description: >
-  As clients-frozen-leader, but with `on-marked-down shutdown-sessions`. HAProxy ends the sessions, so drivers at their
-  defaults come back without a timeout. What remains of their excess is the back-off of their pools.
+  As clients-frozen-leader, but with `on-marked-down shutdown-sessions`. HAProxy ends the sessions, so drivers at
+  their defaults come back without a timeout. Any remaining delay is the back-off of their pools.
 reference: patroni#421
 tags: [drivers, leader, failover]
 stack:

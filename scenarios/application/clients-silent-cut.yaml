@@ -1,10 +1,10 @@
 # yaml-language-server: $schema=../schema.json
 name: clients-silent-cut
 title: Pools with a host list hang when the leader loses its network
-act: Restart the applications that hang. Then give each driver a limit on the wait for an answer, not only for a connection.
+act: Restart the applications that hang. Then give each driver a query timeout, not only a connect timeout.
 description: >
-  The leader drops all packets for 45 s. No proxy ends the sessions, and the kernel repeats their last packets for about
-  15 minutes. A full pool opens no new connection, so it never tries the other hosts.
+  The leader drops all packets for 45 s. No proxy ends the sessions, and the kernel retransmits their last packets
+  for about 15 minutes. A full pool opens no new connection, so it never tries the other hosts.
 reference: brianc/node-postgres#2973, psycopg/psycopg2#985
 hazard: node-postgres and psycopg at their defaults hang until the old leader answers again. The recommended settings close this.
 tags: [drivers, leader, network, failover, hazard, incident]

@@ -4,8 +4,8 @@ title: The application uses up max_connections
 act: >
   Do not fail over: the sessions would follow. Shrink the pools, and give the application's role a CONNECTION LIMIT.
 description: >
-  A surge takes every ordinary slot of the leader. Patroni has its own sessions and sees nothing wrong, but the rewind
-  user is locked out with the application. A second surge meets a limit on the application's role.
+  A surge takes every unreserved connection slot of the leader. Patroni has its own sessions and sees nothing wrong,
+  but the rewind user is locked out with the application. A second surge meets a limit on the application's role.
 reference: patroni#956
 hazard: >
   A leader that refuses new sessions stays healthy for Patroni and HAProxy. A CONNECTION LIMIT below max_connections

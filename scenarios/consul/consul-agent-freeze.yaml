@@ -4,9 +4,9 @@ title: The leader's Consul agent hangs
 act: >
   Restart the agent on the old leader's host. Patroni asks only that one, so give it a supervisor with a health check.
 description: >
-  The agent on the leader's host is frozen (SIGSTOP), and stays so. Patroni knows no other way to Consul, with three
-  healthy servers next to it (patroni#1588). It must demote its PostgreSQL before the key's ttl is over and a replica
-  leads. The old leader follows once its agent goes on.
+  The agent on the leader's host is frozen (SIGSTOP), and stays so. Patroni has no other Consul endpoint, although
+  three servers are healthy (patroni#1588). It must demote its PostgreSQL before the leader key expires and a
+  replica is promoted. The old leader rejoins once its agent resumes.
 reference: patroni#1588
 tags: [leader, failover, dcs, consul]
 stack: { topology: consul, profile: fast }

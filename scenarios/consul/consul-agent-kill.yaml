@@ -4,8 +4,8 @@ title: The leader's Consul agent is killed
 act: >
   Nothing: its supervisor starts the agent again. Without one, PostgreSQL is demoted within retry_timeout.
 description: >
-  The agent on the leader's host is killed (SIGKILL) and restarted by its supervisor. Its sessions are with the servers
-  and live on. Patroni tries again for retry_timeout, 9 s here, so the leader has to go on without a failed write.
+  The agent on the leader's host is killed (SIGKILL) and restarted by its supervisor. The servers hold its sessions,
+  which survive. Patroni retries for retry_timeout, 9 s here, so the leader has to go on without a failed write.
 reference: patroni#1588
 tags: [leader, dcs, consul]
 stack: { topology: consul, profile: fast, settings: { retryTimeout: 9 } }

@@ -5,9 +5,9 @@ act: >
   Stop PostgreSQL on the leader, then restart its Patroni; otherwise a replica may promote beside it. Let NTP slew
   the clock, and set up a watchdog.
 description: >
-  The leader's wall clock jumps back by 5 min. Patroni plans its next HA cycle by that clock, and sleeps for as long.
-  The key expires, and HAProxy takes the leader out. No replica takes over, since the REST API still shows a running
-  primary. Watched for 45 s.
+  The leader's wall clock jumps back by 5 min. Patroni plans its next HA cycle by that clock, and sleeps for as
+  long. The key expires, and HAProxy takes the leader out. No replica takes over, since the REST API still shows a
+  running primary. Observed for 45 s.
 reference: patroni/patroni#3560
 tags: [leader, clock, consul, hazard, incident]
 hazard: >

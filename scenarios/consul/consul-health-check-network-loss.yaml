@@ -5,9 +5,9 @@ act: >
   Set `consul.checks` to an empty list, Patroni's default, unless a failover that is faster than ttl matters more than
   the time that the old leader needs to demote itself.
 description: >
-  As consul-leader-network-loss, with `checks: [serfHealth]`. Consul's other members take the agent for dead after some
-  seconds, whatever the ttl, and Consul ends the session and deletes the leader key (patroni#2868). The replicas race
-  for the key at once.
+  As consul-leader-network-loss, with `checks: [serfHealth]`. Consul's other members declare the agent failed after
+  some seconds, whatever the ttl, and Consul ends the session and deletes the leader key (patroni#2868). The
+  replicas race for the key at once.
 reference: patroni#2868, docs/findings.md#consul-health-check
 tags: [leader, failover, network, consul]
 hazard: >

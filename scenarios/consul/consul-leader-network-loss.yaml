@@ -5,9 +5,9 @@ act: >
   Nothing while it fails over. If it takes less than ttl − loop_wait, look for a session with health checks
   (`consul.checks`), or for a Consul server on the database host.
 description: >
-  As leader-network-loss, in a cluster on Consul. Consul's members soon hold the agent for dead, but the session has no
-  health check (`checks: []`), so it lives for its ttl and the leader has the time to demote itself. With a session that
-  ends with its agent, replicas raced for the key within 15 s, whatever the ttl (patroni#2868, #522).
+  As leader-network-loss, in a cluster on Consul. Consul's members soon declare the agent failed, but the session
+  has no health check (`checks: []`), so it lives for its ttl and the leader has the time to demote itself. With a
+  session that ends with its agent, replicas raced for the key within 15 s, whatever the ttl (patroni#2868, #522).
 reference: patroni#2868, patroni#522
 tags: [leader, failover, network, consul]
 stack: { topology: consul, profile: fast }

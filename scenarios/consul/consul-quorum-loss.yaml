@@ -2,11 +2,12 @@
 name: consul-quorum-loss
 title: Consul loses its quorum
 act: >
-  Start a lost Consul server with its data. PostgreSQL needs nothing: it is read-only until then, and a node leads again
-  by itself.
+  Start a lost Consul server with its data. PostgreSQL needs nothing: it is read-only until then, and a node becomes
+  the primary again by itself.
 description: >
-  Two of three Consul servers are killed. The third answers no consistent read, so the leader has to demote itself: no
-  node takes writes, reads go on, and when Consul is back a node has to lead again without loss. Watched for 30 s.
+  Two of three Consul servers are killed. The third answers no consistent read, so the leader has to demote itself:
+  no node takes writes, reads go on, and when Consul is back a node has to become the primary again without losing
+  writes. Observed for 30 s.
 reference: Patroni's docs/faq.rst, patroni#2167
 tags: [dcs, read-only, consul]
 stack: { topology: consul, profile: fast }

@@ -5,8 +5,9 @@ act: >
   Renew the certificates; etcd needs no restart for that. Until then restart neither etcd nor Patroni: only open
   connections still work.
 description: >
-  The certificates that etcd shows to clients expire. For longer than ttl nothing happens, since Patroni keeps its
-  connections. After a rolling restart of etcd no Patroni can connect, and no node takes writes until the renewal.
+  The certificates that etcd presents to clients expire. For longer than ttl nothing happens, since Patroni keeps
+  its connections. After a rolling restart of etcd no Patroni can connect, and no node takes writes until the
+  renewal.
 reference: GitLab's blog, "The Consul outage that never happened" (2019), there with Consul
 tags: [dcs, tls, read-only, hazard, incident]
 hazard: >

@@ -2,10 +2,10 @@
 name: etcd-follower-loss
 title: An etcd follower dies
 act: >
-  Nothing at once. Bring the member back soon, since the next loss takes etcd's quorum, and check `etcdctl
-  endpoint health --cluster`.
+  Nothing at once. Bring the member back soon, since etcd loses its quorum if another member fails, and check
+  `etcdctl endpoint health --cluster`.
 description: >
-  One etcd member that does not lead is killed. Neither the cluster nor its clients may notice.
+  One etcd follower is killed. Neither the cluster nor its clients may notice.
 reference: etcd needs only a majority
 tags: [dcs]
 stack: { topology: haproxy, profile: fast }

@@ -1,11 +1,12 @@
 # yaml-language-server: $schema=../schema.json
 name: etcd-no-leader-failsafe
-title: Every member of etcd answers that it has no leader, failsafe mode on
+title: Every etcd member answers that it has no leader, failsafe mode on
 act: >
-  Repair the network between the members of etcd. Until then stop and restart no member of Patroni.
+  Repair the network between the members of etcd. Until then do not stop or restart any Patroni member.
 description: >
-  The members of etcd lose each other, and Patroni reaches all of them. They answer with errors ("etcdserver: no leader")
-  where a dead member refuses connections. Failsafe mode has to take both for an outage.
+  The etcd members are cut off from each other, but Patroni reaches all of them. They answer with errors
+  ("etcdserver: no leader") where a dead member refuses connections. Failsafe mode has to treat both as a DCS
+  outage.
 reference: patroni#3572, zalando/postgres-operator#3055
 tags: [dcs, network, failsafe, published]
 stack: { topology: haproxy, profile: fast, settings: { failsafeMode: true } }

@@ -1,8 +1,9 @@
 # yaml-language-server: $schema=../schema.json
 name: etcd-quorum-freeze-failsafe
-title: Most of etcd stands still, failsafe mode on
+title: A majority of etcd is frozen, failsafe mode on
 act: >
-  Bring a majority of etcd back. Until then stop and restart no member: the leader goes on only while every one answers.
+  Bring a majority of etcd back. Until then do not stop or restart any member: the leader stays primary only while
+  every one answers.
 description: >
   As etcd-quorum-loss-failsafe, but the members hang instead of refusing connections.
 reference: patroni#3403, patroni#3572

@@ -2,11 +2,11 @@
 name: etcd-quorum-loss-failsafe-replica-loss
 title: etcd loses its quorum, then a replica dies, failsafe mode on
 act: >
-  Restore etcd's quorum: only then can a node lead again. While failsafe mode holds the cluster up, every member
-  is needed, so stop and restart none.
+  Restore etcd's quorum: only then can a node become the primary again. Failsafe mode needs every member, so do not
+  stop or restart any.
 description: >
-  With failsafe_mode the leader goes on only while every member answers: when a replica dies as well, it has to
-  demote itself.
+  With failsafe_mode the leader stays primary only while every member answers: when a replica dies as well, it has
+  to demote itself.
 reference: Patroni's features/dcs_failsafe_mode.feature
 tags: [dcs, failsafe]
 stack: { topology: haproxy, profile: fast, settings: { failsafeMode: true } }

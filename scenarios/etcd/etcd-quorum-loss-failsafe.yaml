@@ -2,10 +2,10 @@
 name: etcd-quorum-loss-failsafe
 title: etcd loses its quorum, failsafe mode on
 act: >
-  Restore etcd's quorum soon. Until then stop and restart no member of the cluster: the leader goes on only while
+  Restore etcd's quorum soon. Until then do not stop or restart any member: the leader stays primary only while
   every one of them answers.
 description: >
-  As etcd-quorum-loss with failsafe_mode: the leader hears from all members and goes on. Watched for 30 s.
+  As etcd-quorum-loss with failsafe_mode: the leader hears from all members and goes on. Observed for 30 s.
 reference: Patroni's features/dcs_failsafe_mode.feature
 tags: [dcs, failsafe]
 stack: { topology: haproxy, profile: fast, settings: { failsafeMode: true } }

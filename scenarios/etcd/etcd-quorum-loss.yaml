@@ -3,10 +3,11 @@ name: etcd-quorum-loss
 title: etcd loses its quorum
 act: >
   Restore etcd's quorum: start a lost member, or rebuild etcd with a new `initial-cluster-token` if none comes back.
-  PostgreSQL needs nothing: a node leads again by itself.
+  PostgreSQL needs nothing: Patroni promotes a node by itself.
 description: >
   Two of three etcd members are killed. The leader cannot renew its key and has to demote itself: no node takes
-  writes, reads go on, and when etcd is back the same node has to lead again without loss. Watched for 30 s.
+  writes, reads go on, and when etcd is back the same node has to become the primary again without losing writes.
+  Observed for 30 s.
 reference: Patroni's docs/faq.rst
 tags: [dcs, read-only]
 stack: { topology: haproxy, profile: fast }

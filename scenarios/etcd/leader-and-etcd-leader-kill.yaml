@@ -5,8 +5,8 @@ act: >
   Nothing while it fails over, which takes some seconds longer than ttl. Then bring the etcd member back first, and
   check that the old leader streams again (`patronictl list`).
 description: >
-  One host lost that ran both. The new etcd leader lets all leases begin anew when it takes over. So ttl counts from
-  the election there, not from the last renewal.
+  The host that ran both is lost. The new etcd leader renews all leases when it takes over. So ttl counts from the
+  election there, not from the last renewal.
 reference: etcd server/lease/lessor.go
 tags: [leader, dcs, failover]
 stack: { topology: haproxy, profile: fast }

@@ -5,9 +5,9 @@ act: >
   If the old leader's last writes matter, stop Patroni there and copy its data directory before the network is back:
   the rewind throws them away. Then repair the network.
 description: >
-  The replicas lose the leader's port 5432, and 3 s later the leader is cut off from etcd. It demotes itself while it
-  is ahead of both replicas, and its REST API answers them. A replica is promoted nevertheless, and what only the old
-  leader had is lost: its PostgreSQL cannot finish its shutdown, so it does not say how far it was.
+  The replicas lose the leader's port 5432, and 3 s later the leader is cut off from etcd. It demotes itself while
+  it is ahead of both replicas, and its REST API answers them. A replica is promoted nevertheless, and what only the
+  old leader had is lost: its PostgreSQL cannot finish its shutdown, so it does not report its WAL position.
 reference: patroni#2070, patroni#1054
 hazard: >
   What the leader acknowledged after it had lost its replicas is lost, however reachable it is. synchronous_mode

@@ -2,11 +2,11 @@
 name: leader-etcd-cut-failsafe
 title: The leader loses etcd, failsafe mode on
 act: >
-  Repair the network between the leader and etcd. Until then stop and restart no member: the leader goes on only
-  while every one of them answers.
+  Repair the network between the leader and etcd. Until then do not stop or restart any member: the leader stays
+  primary only while every one of them answers.
 description: >
-  As leader-etcd-cut with failsafe_mode: all members still answer each other, so the leader stays primary and
-  no replica races for the key. Watched for 40 s, twice the ttl.
+  As leader-etcd-cut with failsafe_mode: all members still answer each other, so the leader stays primary and no
+  replica races for the key. Observed for 40 s, twice the ttl.
 reference: Patroni's docs/dcs_failsafe_mode.rst
 tags: [leader, network, dcs, failsafe]
 stack: { topology: haproxy, profile: fast, settings: { failsafeMode: true } }

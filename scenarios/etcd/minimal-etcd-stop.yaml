@@ -2,12 +2,13 @@
 name: minimal-etcd-stop
 title: The only etcd is shut down
 act: >
-  Start etcd again with its data. PostgreSQL needs nothing: both nodes are read-only until then, and one leads again by
-  itself.
+  Start etcd again with its data. PostgreSQL needs nothing: both nodes are read-only until then, and one becomes the
+  primary again by itself.
 description: >
-  The smallest cluster has one etcd, so any restart of it is a loss of the DCS. The leader cannot renew its key and has
-  to demote itself when its requests have failed for retry_timeout: no node takes writes, reads go on. etcd comes back
-  with its data, and the same node leads again without loss. Three members would survive the loss of one. Watched for 30 s.
+  The smallest cluster has one etcd, so any restart of it is a loss of the DCS. The leader cannot renew its key and
+  has to demote itself when its requests have failed for retry_timeout: no node takes writes, reads go on. etcd
+  comes back with its data, and the same node becomes the primary again without losing writes. Three members would
+  survive the loss of one. Observed for 30 s.
 reference: Patroni's docs/faq.rst
 tags: [dcs, read-only, minimal]
 stack: { topology: minimal, profile: fast }

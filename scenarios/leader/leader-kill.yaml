@@ -3,7 +3,7 @@ name: leader-kill
 title: The leader dies
 act: >
   Nothing while it fails over. Afterwards check that the old leader streams again (`patronictl list`), and
-  reinitialise it if it does not (`patronictl reinit`).
+  reinitialize it if it does not (`patronictl reinit`).
 description: >
   The leader's container is killed (SIGKILL), as in a power loss: the leader key is not released, so the replicas wait
   for its ttl to run out before one of them promotes. The writes that had not reached that replica are lost, within the

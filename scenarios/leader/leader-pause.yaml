@@ -1,12 +1,13 @@
 # yaml-language-server: $schema=../schema.json
 name: leader-pause
-title: The leader is frozen as a whole
+title: The leader's host is frozen
 act: >
   Nothing while it fails over. Expect to lose a few writes that the old leader acknowledged when it resumed, and set
   up a watchdog (`watchdog.mode: required`).
 description: >
-  The container of the leader is paused, as a stalled hypervisor does, and goes on after the failover. It must find that
-  it no longer leads; what it acknowledges until then is counted as stale (docs/findings.md#thawed-leader).
+  The container of the leader is paused, as a stalled hypervisor does, and resumes after the failover. It must
+  notice that it is no longer the leader; what it acknowledges until then is counted as stale
+  (docs/findings.md#thawed-leader).
 reference: patroni#2787
 hazard: >
   What clients had sent to the leader before it froze it carries out and acknowledges when it goes on, on the old

@@ -2,7 +2,7 @@
 name: leader-stop
 title: The leader is shut down
 act: >
-  Nothing: a clean stop hands the leader key over. Start the node when its maintenance is done, and check that it
+  Nothing: a clean stop releases the leader key. Start the node when its maintenance is done, and check that it
   streams (`patronictl list`).
 description: >
   The leader's container is stopped gracefully (SIGTERM), as for maintenance: PostgreSQL shuts down, its last WAL

@@ -4,8 +4,8 @@ title: The leader comes back at once with an empty disk
 act: >
   Nothing: a replica takes over, and the old leader is cloned from it. Find out what emptied the disk.
 description: >
-  The leader's host is replaced within its ttl, under the same name. Patroni finds no data but its own leader key. It
-  has to give the key away, and must not make a new cluster.
+  The leader's host is replaced within its ttl, under the same name. Patroni finds no data but its own leader key.
+  It has to release the key, and must not bootstrap a new cluster.
 reference: patroni#542, patroni#420
 tags: [leader, failover, published]
 stack: { topology: haproxy, profile: fast }

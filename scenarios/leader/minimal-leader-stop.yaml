@@ -5,10 +5,10 @@ act: >
   Nothing: the replica takes over and clients find it. Start the node after its maintenance, since the cluster has one
   copy of the data until it streams (`patronictl list`).
 description: >
-  The smallest cluster: one etcd, two nodes, no proxy. Clients have the list of both nodes and ask for a session that
-  takes writes (libpq, `target_session_attrs=read-write`). The leader's container is stopped gracefully; Patroni gives
-  the leader key away, the only replica is promoted on the next timeline, and a client finds it with its next attempt.
-  The old leader comes back as a replica and never as a second leader.
+  The smallest cluster: one etcd, two nodes, no proxy. Clients have the list of both nodes and ask for a session
+  that takes writes (libpq, `target_session_attrs=read-write`). The leader's container is stopped gracefully;
+  Patroni releases the leader key, the only replica is promoted on the next timeline, and a client finds it with its
+  next attempt. The old leader comes back as a replica and never as a second leader.
 reference: patroni/ha.py, patroni#2067
 tags: [leader, failover, minimal]
 stack: { topology: minimal, profile: fast }

@@ -2,14 +2,14 @@
 name: logical-leader-kill
 title: The leader dies, and a logical subscriber follows the next one
 act: >
-  Nothing while it fails over. Afterwards check that the subscriber follows (`pg_stat_subscription` there has a pid),
-  and compare its newest rows with those of the leader.
+  Nothing while it fails over. Afterwards check that the subscriber replicates (`pg_stat_subscription` there has a
+  pid), and compare its newest rows with those of the leader.
 description: >
   As leader-kill, with a logical subscriber that follows the leader through HAProxy. Its slot is permanent: Patroni
-  copies it to the replicas and advances it there about every loop_wait. The slot of the new leader is a little behind,
-  and the subscriber tells the new leader from where to go on. So no row is missed, and none arrives twice. HAProxy
-  gives up a connection to a dead server before it can mark that server down, so that even one without our workaround
-  seldom holds the subscriber in such a connection (docs/findings.md#hanging-subscriber).
+  copies it to the replicas and advances it there about every loop_wait. The slot of the new leader is a little
+  behind, and the subscriber tells the new leader where to resume. So no row is missed, and none arrives twice.
+  HAProxy gives up a connection to a dead server before it can mark that server down, so that even one without our
+  workaround seldom holds the subscriber in such a connection (docs/findings.md#hanging-subscriber).
 reference: Patroni's features/permanent_slots.feature
 tags: [leader, failover, logical]
 stack:

@@ -1,13 +1,13 @@
 # yaml-language-server: $schema=../schema.json
 name: logical-subscriber-ahead
-title: The leader dies, and its subscriber knew more than the replicas
+title: The leader dies, and its subscriber was ahead of the replicas
 act: >
   Compare the subscriber with the new leader. Remove the rows that only the subscriber has, and copy those that it
   lacks: nothing will do that later.
 description: >
-  The replicas are cut off from the leader for 4 s, then the leader dies. The subscriber was not cut off, and has the
-  rows of those 4 s; the cluster loses them, within what asynchronous replication allows. The subscriber then asks the
-  new leader to go on from a position of the WAL that the new leader has not reached. What the new leader writes up to
+  The replicas are cut off from the leader for 4 s, then the leader dies. The subscriber was not cut off, and has
+  the rows of those 4 s; the cluster loses them, within what asynchronous replication allows. The subscriber then
+  asks the new leader to resume from an LSN that the new leader has not reached. What the new leader writes up to
   that position is never sent.
 reference: docs/findings.md#subscriber-ahead
 tags: [leader, network, failover, logical, hazard]

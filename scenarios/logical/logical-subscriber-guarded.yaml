@@ -2,7 +2,7 @@
 name: logical-subscriber-guarded
 title: The leader dies, and its subscriber waited for the replicas
 act: >
-  Nothing for the rows. The subscriber stands still until every replica is back: bring the old leader back soon, or take
+  Nothing for the rows. The subscriber stalls until every replica is back: bring the old leader back soon, or take
   its name out of `synchronized_standby_slots` on the new one.
 description: >
   As logical-subscriber-ahead, with synchronized_standby_slots of PostgreSQL 17: a failover slot sends a row only once

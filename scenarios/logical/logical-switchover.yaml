@@ -2,10 +2,10 @@
 name: logical-switchover
 title: A planned switchover with a logical subscriber
 act: >
-  Nothing: it is planned. Afterwards check that the subscriber follows (`pg_stat_subscription` there has a pid).
+  Nothing: it is planned. Afterwards check that the subscriber replicates (`pg_stat_subscription` there has a pid).
 description: >
-  As switchover, with a logical subscriber that follows the leader through HAProxy, and a permanent slot. The subscriber
-  has to follow the new leader without a missed or doubled row.
+  As switchover, with a logical subscriber that follows the leader through HAProxy, and a permanent slot. The
+  subscriber has to follow the new leader without a missed or duplicated row.
 reference: Patroni's features/permanent_slots.feature
 tags: [operations, failover, logical]
 stack: { topology: logical, profile: fast }

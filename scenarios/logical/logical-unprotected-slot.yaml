@@ -2,12 +2,12 @@
 name: logical-unprotected-slot
 title: A switchover loses the slot of a logical subscriber
 act: >
-  Stop the subscription, copy what the subscriber lacks from the leader, and subscribe anew. Then make the slot
+  Stop the subscription, copy what the subscriber lacks from the leader, and subscribe again. Then make the slot
   permanent (`slots` in Patroni's dynamic configuration).
 description: >
-  As logical-switchover, but the subscription made its slot itself, and Patroni does not know it. The new leader has no
-  such slot. The subscriber asks for it every 5 s in vain, and misses every row that the new leader takes. A slot made
-  anew would begin at its own time: the rows before it would still be missed.
+  As logical-switchover, but the subscription created its own slot, and Patroni does not know it. The new leader has
+  no such slot. The subscriber asks for it every 5 s in vain, and misses every row that the new leader takes. A new
+  slot would begin at the current LSN: the rows before it would still be missed.
 reference: Patroni's features/permanent_slots.feature
 tags: [operations, failover, logical, hazard]
 hazard: >

@@ -6,8 +6,8 @@ act: >
   lost. Set up a watchdog (`watchdog.mode: required`).
 description: >
   No name resolves in the leader's container, and Patroni is killed there. Its supervisor restarts it, but it has to
-  look etcd up anew and cannot: it waits. The key expires, a replica is promoted, and PostgreSQL, which runs on
-  without Patroni, takes writes until names resolve again.
+  resolve etcd's name again and cannot: it waits. The key expires, a replica is promoted, and PostgreSQL, which runs
+  on without Patroni, takes writes until names resolve again.
 reference: patroni/dcs/etcd.py (DnsCachingResolver), Patroni's docs/watchdog.rst
 tags: [leader, network, process, failover, hazard]
 hazard: >

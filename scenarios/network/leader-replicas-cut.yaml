@@ -2,11 +2,11 @@
 name: leader-replicas-cut
 title: The leader loses its replicas
 act: >
-  Repair the network: writes go on, but no replica has them. Go by the lag in bytes: `patronictl list` may say
-  `streaming` all the while.
+  Repair the network: writes go on, but no replica has them. Check the lag in bytes: `patronictl list` may say
+  `streaming` throughout.
 description: >
   The leader is cut off from both replicas, and reaches etcd and its clients. No failover, and with asynchronous
-  replication no failed write. Watched for 25 s, longer than the ttl.
+  replication no failed write. Observed for 25 s, longer than the ttl.
 reference: patroni#1347
 tags: [leader, network]
 stack: { topology: haproxy, profile: fast }

@@ -1,12 +1,12 @@
 # yaml-language-server: $schema=../schema.json
 name: one-way-partition
-title: The leader hears no other node, but is heard
+title: The leader can send to other nodes, but receives nothing
 act: >
   Nothing while it fails over. Then repair the network in both directions, and check that the old leader streams
   again (`patronictl list`).
 description: >
   Only what comes in to the leader from other members is dropped; what it sends still arrives. TCP needs both
-  ways, so it has to demote itself as if it were cut off.
+  directions, so it has to demote itself as if it were cut off.
 reference: Patroni's docs/dcs_failsafe_mode.rst
 tags: [leader, failover, network]
 stack: { topology: haproxy, profile: fast }

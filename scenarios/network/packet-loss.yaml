@@ -2,11 +2,11 @@
 name: packet-loss
 title: The leader loses one packet in ten
 act: >
-  Repair the link, or switch over to a node with a good one (`patronictl switchover`). If HAProxy takes the leader
-  off and on, raise `inter` or `fall`.
+  Repair the link, or switch over to a node with a good one (`patronictl switchover`). If HAProxy marks the leader
+  down and up, raise `inter` or `fall`.
 description: >
-  Ten per cent of all packets from and to the leader vanish for 20 s. TCP repairs it: slower, but no failover
-  and nothing lost.
+  Ten per cent of all packets from and to the leader vanish for 20 s. TCP retransmits them: writes are slower, but
+  there is no failover and no write is lost.
 reference: docs/findings.md#packet-loss
 tags: [leader, network]
 # A retry_timeout of 3 s leaves each etcd member one second, and a lost SYN is repeated after one

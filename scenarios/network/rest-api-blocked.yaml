@@ -5,8 +5,8 @@ act: >
   Open port 8008 of the leader again: the database is healthy and keeps its leader key. Until then let
   applications connect to the leader's own port.
 description: >
-  A firewall rule takes port 8008 of the leader away and nothing else. Patroni keeps the key, so no replica takes
-  over, yet HAProxy finds no leader: a full write outage on a healthy database.
+  A firewall rule blocks port 8008 of the leader and nothing else. Patroni keeps the key, so no replica takes over,
+  yet HAProxy finds no leader: a full write outage on a healthy database.
 reference: patroni#2263
 tags: [leader, network, hazard]
 hazard: >

@@ -5,8 +5,8 @@ act: >
   Repair the link; nothing fails over. If commits wait for a standby behind it, keep Patroni from choosing that one
   (tag `nosync`).
 description: >
-  The leader's connections take 40 to 60 ms each way; then the link of the replica that commits do not wait for
-  carries 8 kB a second. Commits wait for the network, and no replica may take over.
+  The leader's connections take 40 to 60 ms in each direction; then the link of the replica that commits do not wait
+  for carries 8 kB a second. Commits wait for the network, and no replica may take over.
 reference: Patroni's docs/replication_modes.rst, docs/findings.md#slow-standby
 tags: [leader, network, sync]
 stack: { topology: haproxy, profile: fast, settings: { synchronousMode: true } }

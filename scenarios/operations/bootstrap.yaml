@@ -1,11 +1,12 @@
 # yaml-language-server: $schema=../schema.json
 name: bootstrap
-title: A cluster is made
+title: A cluster is bootstrapped
 act: >
   Nothing; `patronictl list` must show one leader and replicas that stream. If a member does not join, read its
   Patroni log before you delete anything.
 description: >
-  Three nodes start at once on empty disks: one of them makes the cluster, the others copy it, and nothing else happens.
+  Three nodes start at once on empty disks: one of them bootstraps the cluster, the others clone it, and nothing
+  else happens.
 reference: Patroni's docs/replica_bootstrap.rst
 tags: [operations, no-fault]
 stack: { topology: haproxy, profile: fast, fresh: true }

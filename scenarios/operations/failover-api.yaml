@@ -1,11 +1,11 @@
 # yaml-language-server: $schema=../schema.json
 name: failover-api
-title: A failover asked for by the API
+title: A manual failover through the REST API
 act: >
   Nothing: it is planned. Afterwards check that the old leader streams (`patronictl list`); while the leader is
-  well, prefer a switchover.
+  healthy, prefer a switchover.
 description: >
-  POST /failover with a candidate, while the leader is well: as a switchover.
+  POST /failover with a candidate, while the leader is healthy: as a switchover.
 reference: Patroni's docs/rest_api.rst
 tags: [operations, failover]
 stack: { topology: haproxy, profile: fast }

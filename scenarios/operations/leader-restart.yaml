@@ -2,7 +2,7 @@
 name: leader-restart
 title: The leader's host is restarted
 act: >
-  Nothing: another node leads within seconds. Afterwards check that the restarted node streams (`patronictl
+  Nothing: another node is promoted within seconds. Afterwards check that the restarted node streams (`patronictl
   list`).
 description: >
   The leader's container is stopped gracefully and started again at once, as after an update of its host.

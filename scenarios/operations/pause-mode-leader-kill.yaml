@@ -5,9 +5,9 @@ act: >
   End maintenance mode (`patronictl resume`), so that a replica takes over, or start PostgreSQL on the old leader
   by hand. Until then nothing happens by itself.
 description: >
-  Pause mode is on (maintenance) and the leader is killed: Patroni must not promote a replica. Watched for 50 s, much
-  longer than the ttl, the last 15 s with the node back: in pause mode Patroni does not start its PostgreSQL either
-  (docs/findings.md#crash-in-pause-mode). Then pause mode ends, and with it the outage.
+  Pause mode is on (maintenance) and the leader is killed: Patroni must not promote a replica. Observed for 50 s,
+  much longer than the ttl, the last 15 s with the node back: in pause mode Patroni does not start its PostgreSQL
+  either (docs/findings.md#crash-in-pause-mode). Then pause mode ends, and with it the outage.
 reference: Patroni's docs/pause.rst
 tags: [leader, operations]
 stack: { topology: haproxy, profile: fast }

@@ -1,9 +1,9 @@
 # yaml-language-server: $schema=../schema.json
 name: reinit-killed
-title: A replica dies while it is made anew
+title: A replica dies while it is reinitialized
 act: >
-  Reinitialise the replica again: `patronictl reinit`. It does not do that by itself, and the cluster has one replica less
-  until then.
+  Reinitialize the replica again: `patronictl reinit`. It does not do that by itself, and the cluster has one
+  replica fewer until then.
 description: >
   A replica takes a base backup when its host dies. What it had copied is neither empty nor a database. After the start
   Patroni says so in its log, and waits. A second reinit repairs it.

@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../schema.json
 name: reinit
-title: A replica is made anew
+title: A replica is reinitialized
 act: >
-  Nothing: there is one replica less until its base backup is done. Watch `patronictl list` until it streams.
+  Nothing: there is one replica fewer until its base backup is done. Watch `patronictl list` until it streams.
 description: >
   POST /reinitialize to a replica: it takes a new base backup while writers go on.
 reference: Patroni's docs/rest_api.rst

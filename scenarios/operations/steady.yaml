@@ -4,8 +4,8 @@ title: Nothing happens
 act: >
   Nothing. If this run does not pass, trust no other run on this machine until it does.
 description: >
-  No fault at all. It must show no outage, no lost write and no change of the leader: a run that cannot be quiet cannot
-  measure. Run it first on a machine whose numbers you want to trust.
+  No fault at all. It must show no outage, no lost write and no change of the leader: a machine that shows outages
+  without a fault cannot measure those of a fault. Run it first on a machine whose numbers you want to trust.
 reference: 'no fault: what a run without one has to show'
 tags: [baseline]
 stack: { topology: haproxy, profile: fast }

@@ -5,8 +5,9 @@ act: >
   Wait for ttl after etcd is back before you switch over or restart the leader. Once it has begun, wait: a replica takes
   over by itself.
 description: >
-  The leader is cut off from etcd for 40 s and goes on in failsafe mode. As soon as it has its key again, it hands over.
-  The replicas still follow it, since it told them to less than ttl ago, so for that long no node leads.
+  The leader is cut off from etcd for 40 s and goes on in failsafe mode. As soon as it has its key again, a
+  switchover begins. The replicas still follow it, since it told them to less than ttl ago, so the cluster has no
+  leader until that time has passed.
 reference: patroni/ha.py (Failsafe.update_cluster)
 hazard: >
   For ttl after failsafe mode, a planned switchover costs as much as the death of the leader. No setting changes that.

@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../schema.json
 name: switchover-replicas-frozen
-title: A switchover is asked for while both replicas stand still
+title: A switchover is requested while both replicas are frozen
 act: >
-  Bring the replicas back first, and ask again. The leader goes on serving meanwhile.
+  Bring the replicas back first, and retry the switchover. The leader goes on serving meanwhile.
 description: >
   Both replicas are frozen, and their keys are still in etcd. Patroni asks them, gets no answer, and refuses before it
   stops the leader.

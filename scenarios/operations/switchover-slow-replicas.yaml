@@ -2,10 +2,10 @@
 name: switchover-slow-replicas
 title: A switchover is reported as failed, and happens later
 act: >
-  Do not ask again: wait and look (`patronictl list`). Next time switch over only when the lag is small.
+  Do not repeat the request: wait and check (`patronictl list`). Next time switch over only when the lag is small.
 description: >
-  The replicas are behind and have a slow link, so the old leader takes long to hand over. Patroni's REST API answers after
-  20 s that the status is unknown, and goes on.
+  The replicas are behind and have a slow link, so the switchover takes long. Patroni's REST API answers after 20 s
+  that the status is unknown, and goes on.
 reference: patroni#743, patroni#3106
 tags: [operations, failover, published]
 stack: { topology: haproxy, profile: fast }

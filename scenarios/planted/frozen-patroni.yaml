@@ -3,8 +3,9 @@ name: frozen-patroni
 title: 'Planted bug: Patroni frozen on the leader, PostgreSQL left alone'
 description: >
   The Patroni process of the leader is stopped (SIGSTOP) and there is no watchdog. Its key expires and a replica is
-  promoted, but the old primary does not know: it still takes writes from all that reach it. Patroni's own test asserts
-  the same. The run has to fail on the stale writes, and has to say for how long two nodes were writable.
+  promoted, but the old primary does not know: it still takes writes from every client that reaches it. Patroni's
+  own test asserts the same. The run has to fail on the stale writes, and has to say for how long two nodes were
+  writable.
 reference: a planted bug
 tags: [planted]
 stack: { topology: haproxy, profile: fast }

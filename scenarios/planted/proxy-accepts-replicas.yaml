@@ -2,9 +2,9 @@
 name: proxy-accepts-replicas
 title: 'Planted bug: the read-write port also leads to replicas'
 description: >
-  HAProxy's check of port 5000 is /health, which every running node answers with 200, instead of /primary. Write sessions
-  land on replicas and fail with "cannot execute INSERT in a read-only transaction". The run has to fail on the misroutes
-  that it finds: a check that was never seen red proves nothing.
+  HAProxy's check of port 5000 is /health, which every running node answers with 200, instead of /primary. Write
+  sessions land on replicas and fail with "cannot execute INSERT in a read-only transaction". The run has to fail on
+  the misroutes that it finds: a check that has never been seen to fail proves nothing.
 reference: a planted bug
 tags: [planted]
 stack:

@@ -5,11 +5,12 @@ act: >
   Give the leader's host its CPU back, or stop that node so that a replica takes over: Patroni often does not. Alert
   on a proxy whose write server flaps.
 description: >
-  The leader's container may use 3 % of one core for 40 s, longer than the ttl: a noisy neighbour on an overbooked host.
-  As a rule it goes on renewing its leader key, so no replica takes over. Now and then it is too slow for HAProxy's
-  checks and is taken off for some seconds; in between it serves a part of the load, with a stall at every turn
-  (docs/findings.md#starved-leader). At times it misses the key; then another node takes over, and the old leader, too
-  slow to demote itself, can still acknowledge a write that reaches it directly (docs/findings.md#starved-leader).
+  The leader's container may use 3 % of one core for 40 s, longer than the ttl: a noisy neighbour on an overbooked
+  host. As a rule it goes on renewing its leader key, so no replica takes over. Now and then it is too slow for
+  HAProxy's checks and is marked down for some seconds; in between it serves a part of the load, with frequent
+  stalls (docs/findings.md#starved-leader). At times it fails to renew the key in time; then another node takes
+  over, and the old leader, too slow to demote itself, can still acknowledge a write that reaches it directly
+  (docs/findings.md#starved-leader).
 reference: docs/findings.md#starved-leader, Patroni's docs/dynamic_configuration.rst
 tags: [leader, resources, hazard]
 hazard: >

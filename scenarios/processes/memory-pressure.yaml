@@ -3,7 +3,7 @@ name: memory-pressure
 title: The leader is short of memory
 act: >
   Find what takes the memory (the page cache counts, and `dmesg` shows kills by the OOM killer), and raise the
-  limit. Patroni starts again what was killed.
+  limit. Patroni restarts PostgreSQL if it was killed.
 description: >
   The leader's container may have 144 MB, its page cache included, for 20 s.
 reference: PostgreSQL documentation, Linux Memory Overcommit

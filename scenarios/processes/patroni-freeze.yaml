@@ -5,8 +5,8 @@ act: >
   Stop the old leader's PostgreSQL or host at once: it still takes writes that will be lost. Copy its data directory if
   they matter; set up a watchdog (`watchdog.mode: required`).
 description: >
-  SIGSTOP of Patroni on the leader, PostgreSQL left alone, no watchdog: the key expires, a replica is promoted,
-  and the old primary still takes writes. The planted twin of this file asks for none and has to fail.
+  SIGSTOP of Patroni on the leader, PostgreSQL left alone, no watchdog: the key expires, a replica is promoted, and
+  the old primary still takes writes. The planted scenario frozen-patroni expects no stale write, and has to fail.
 reference: Patroni's features/frozen_patroni.feature
 tags: [leader, process, failover, hazard]
 hazard: >

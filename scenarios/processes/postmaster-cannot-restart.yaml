@@ -5,8 +5,8 @@ act: >
   Nothing while it fails over. Then repair PostgreSQL's installation on the old leader, and check that it streams
   again (`patronictl list`).
 description: >
-  The postmaster is killed and its program is gone, as after a broken upgrade. Patroni cannot restart it: it has to give
-  the leader key up, and a replica takes over.
+  The postmaster is killed and its binary is gone, as after a broken upgrade. Patroni cannot restart it: it has to
+  release the leader key, and a replica takes over.
 reference: Patroni's features/recovery.feature
 tags: [leader, postgresql]
 stack: { topology: haproxy, profile: fast }

@@ -5,8 +5,8 @@ act: >
   Resume the postmaster (`kill -CONT`) if it was stopped; else take that node down, so that a replica takes over.
   Patroni does nothing by itself.
 description: >
-  SIGSTOP of the postmaster and nothing else. Sessions that are open go on, new ones hang. Patroni sees a
-  process that exists and keeps the leader key. Watched for 30 s.
+  SIGSTOP of the postmaster and nothing else. Sessions that are open go on, new ones hang. Patroni sees a process
+  that exists and keeps the leader key. Observed for 30 s.
 reference: patroni#1371
 tags: [leader, process, hazard]
 hazard: >

@@ -5,8 +5,8 @@ act: >
   Nothing while it fails over. Afterwards look for the cause of the crash in PostgreSQL's log, and check that the
   old leader streams again (`patronictl list`).
 description: >
-  As postmaster-kill, with primary_start_timeout 0: Patroni gives the leader key away instead of waiting for
-  crash recovery.
+  As postmaster-kill, with primary_start_timeout 0: Patroni releases the leader key instead of waiting for crash
+  recovery.
 reference: Patroni's features/recovery.feature
 tags: [leader, process, failover]
 stack: { topology: haproxy, profile: fast, settings: { primaryStartTimeout: 0 } }

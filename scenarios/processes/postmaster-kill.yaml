@@ -6,7 +6,7 @@ act: >
   `dmesg`.
 description: >
   SIGKILL of the postmaster. Patroni starts PostgreSQL again in place (primary_start_timeout 300): the same node
-  leads on the same timeline, and nothing is lost.
+  stays the leader on the same timeline, and nothing is lost.
 reference: Patroni's features/recovery.feature
 tags: [leader, process]
 stack: { topology: haproxy, profile: fast }

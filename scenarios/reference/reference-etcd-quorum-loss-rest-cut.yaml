@@ -5,9 +5,9 @@ act: >
   Restore etcd's quorum. Then let every node reach port 8008 of every other one: failsafe mode needs it, and no alarm
   says so before etcd is lost.
 description: >
-  As reference-etcd-quorum-loss-failsafe, with a firewall between the nodes that passes PostgreSQL and not the REST API.
-  Nothing shows it while etcd is well. Without etcd, the leader asks the replica in vain and has to demote itself, so
-  the cluster is read-only (docs/findings.md#inactive-failsafe).
+  As reference-etcd-quorum-loss-failsafe, with a firewall between the nodes that passes PostgreSQL and not the REST
+  API. Nothing shows it while etcd is healthy. Without etcd, the leader asks the replica in vain and has to demote
+  itself, so the cluster is read-only (docs/findings.md#inactive-failsafe).
 reference: Patroni's docs/dcs_failsafe_mode.rst
 tags: [dcs, failsafe, read-only, reference]
 stack: { topology: reference, profile: reference }

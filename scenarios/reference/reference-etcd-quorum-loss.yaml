@@ -2,11 +2,12 @@
 name: reference-etcd-quorum-loss
 title: etcd loses its quorum, two nodes
 act: >
-  Restore etcd's quorum: start a lost member. PostgreSQL needs nothing: it is read-only until then, and a node leads
-  again by itself.
+  Restore etcd's quorum: start a lost member. PostgreSQL needs nothing: it is read-only until then, and a node
+  becomes the primary again by itself.
 description: >
   A second etcd member is lost, HAProxy has no leader, reads go on, and both nodes refuse writes; with etcd back the
-  same node leads again. That takes a cluster without failsafe_mode in force (docs/findings.md#inactive-failsafe).
+  same node becomes the primary again. That takes a cluster without failsafe_mode in force
+  (docs/findings.md#inactive-failsafe).
 reference: Patroni's docs/faq.rst
 tags: [dcs, read-only, reference]
 stack: { topology: reference, profile: reference, settings: { failsafeMode: false } }

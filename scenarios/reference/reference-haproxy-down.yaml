@@ -1,11 +1,12 @@
 # yaml-language-server: $schema=../schema.json
 name: reference-haproxy-down
-title: HAProxy is down, and the address stays with it
+title: HAProxy is down, and the virtual IP stays with it
 act: >
-  Start HAProxy, or stop keepalived beside it. Then give `weight` more points than the priorities differ.
+  Start HAProxy, or stop keepalived beside it. Then make `weight` larger than the difference between the priorities.
 description: >
-  Two HAProxies share an address by keepalived. HAProxy is killed and stays down, and keepalived beside it lives. The
-  check of the process is worth 2 points, and the priorities differ by 10, so the address never moves.
+  Two HAProxies share a virtual IP through keepalived. HAProxy is killed and stays down, and keepalived beside it
+  keeps running. The process check has a weight of 2, and the priorities differ by 10, so the virtual IP never
+  moves.
 reference: keepalived.conf(5) weight
 tags: [proxy, vip, reference]
 hazard: >

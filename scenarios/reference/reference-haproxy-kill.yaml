@@ -1,13 +1,13 @@
 # yaml-language-server: $schema=../schema.json
 name: reference-haproxy-kill
-title: The proxy with the address dies, and another one has it
+title: The proxy with the virtual IP dies, and the other one takes over
 act: >
-  Nothing at once: the address moves to the other proxy. Start the dead one soon, and expect a second, short interruption
-  when it takes the address back.
+  Nothing at once: the virtual IP moves to the other proxy. Start the dead one soon, and expect a second, short
+  interruption when it takes the virtual IP back.
 description: >
-  Two HAProxies share an address by keepalived. The host with the address is killed; keepalived on the other one takes
-  it after 3 × advert_int 2 s without an advertisement, and sessions reconnect. When the first one is back, it has the
-  higher priority and takes the address again, with a HAProxy that has checked no server yet.
+  Two HAProxies share a virtual IP through keepalived. The host with the virtual IP is killed; keepalived on the
+  other one takes it after 3 × advert_int 2 s without an advertisement, and sessions reconnect. When the first one
+  is back, it has the higher priority and takes the virtual IP again, with a HAProxy that has checked no server yet.
 reference: keepalived.conf(5)
 tags: [proxy, vip, reference]
 stack: { topology: reference, profile: reference }

@@ -1,12 +1,12 @@
 # yaml-language-server: $schema=../schema.json
 name: reference-keepalived-kill
-title: keepalived dies beside the proxy with the address
+title: keepalived dies beside the proxy with the virtual IP
 act: >
-  Nothing: the other keepalived takes the address. Start keepalived again; the address then goes back.
+  Nothing: the other keepalived takes over the virtual IP. Start keepalived again; the virtual IP then moves back.
 description: >
-  Two HAProxies share an address by keepalived. SIGKILL of keepalived on the host with the address, and it stays down;
-  HAProxy there goes on. keepalived's child process ends with it, removes the address and says so to the other host
-  (docs/findings.md#keepalived-weight).
+  Two HAProxies share a virtual IP through keepalived. SIGKILL of keepalived on the host with the virtual IP, and it
+  stays down; HAProxy there goes on. keepalived's child process ends with it, removes the virtual IP and notifies
+  the other host (docs/findings.md#keepalived-weight).
 reference: keepalived.conf(5)
 tags: [proxy, vip, reference]
 stack: { topology: reference, profile: reference }

@@ -4,9 +4,9 @@ title: Patroni dies and is restarted, two nodes
 act: >
   Nothing: its supervisor starts Patroni again, and PostgreSQL goes on. Afterwards look in its log for the cause.
 description: >
-  SIGKILL of Patroni on the leader; its supervisor starts it again at once, as systemd does. PostgreSQL goes on, the
-  same node leads on the same timeline. Clients notice all the same where HAProxy marks the leader down: its REST API is
-  away, and then says 503 until the first HA cycle is over.
+  SIGKILL of Patroni on the leader; its supervisor starts it again at once, as systemd does. PostgreSQL goes on, and
+  the same node stays the leader on the same timeline. Clients notice all the same where HAProxy marks the leader
+  down: its REST API is down, and then answers 503 until the first HA cycle is over.
 reference: a restart of Patroni within ttl causes no failover
 tags: [leader, process, sync, reference]
 stack: { topology: reference, profile: reference }

@@ -4,8 +4,8 @@ title: PgBouncer freezes on the leader
 act: >
   Restart PgBouncer on the leader, or switch over to the other node. Let HAProxy check PgBouncer's port as well.
 description: >
-  PgBouncer on the leader's host freezes; PostgreSQL and Patroni are well. HAProxy's check asks Patroni on port 8008,
-  which says that this node leads, and so sends every session to a pooler that does not answer.
+  PgBouncer on the leader's host freezes; PostgreSQL and Patroni are healthy. HAProxy's check asks Patroni on port
+  8008, which says that this node is the leader, and so sends every session to a pooler that does not answer.
 reference: HAProxy's check does not see PgBouncer
 tags: [leader, pooler, reference]
 hazard: >

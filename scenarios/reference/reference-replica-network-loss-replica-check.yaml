@@ -5,9 +5,9 @@ act: >
   Repair the replica's network, or let readers use the leader until then (port 5000, or `/health` as HAProxy's check of
   port 5001): no other node may serve them.
 description: >
-  As reference-replica-network-loss, with `/replica` as HAProxy's check of port 5001: it refuses the leader. The only
-  replica is away, so readers have no server for as long as that lasts. synchronous_mode_strict is off, to show reads
-  alone: writes wait until Patroni has given up the standby.
+  As reference-replica-network-loss, with `/replica` as HAProxy's check of port 5001: it refuses the leader. The
+  only replica is unreachable, so readers have no server for as long as that lasts. synchronous_mode_strict is off,
+  to show reads alone: writes wait until Patroni has removed the standby from synchronous_standby_names.
 reference: Patroni's docs/rest_api.rst
 tags: [replica, network, sync, reference]
 stack:

@@ -5,9 +5,9 @@ act: >
   Nothing: it is planned. Afterwards check that the old leader streams (`patronictl list`), and that no client gets
   `cannot execute … in a read-only transaction`.
 description: >
-  POST /switchover with a PgBouncer on each database host, which leads to the PostgreSQL beside it. Sessions of the old
-  leader's PgBouncer would stay on a read-only server (pgbouncer#1311); HAProxy ends them when it marks that node down
-  (on-marked-down shutdown-sessions), and new ones go to the new leader's PgBouncer.
+  POST /switchover with a PgBouncer on each database host, which connects to the PostgreSQL beside it. Sessions of
+  the old leader's PgBouncer would stay on a read-only server (pgbouncer#1311); HAProxy ends them when it marks that
+  node down (on-marked-down shutdown-sessions), and new ones go to the new leader's PgBouncer.
 reference: Patroni's docs/rest_api.rst, pgbouncer#1311
 tags: [operations, failover, sync, pooler, reference]
 stack: { topology: reference, profile: reference }

@@ -1,11 +1,12 @@
 # yaml-language-server: $schema=../schema.json
 name: reference-vip-cut
-title: The proxies lose each other, and both have the address
+title: The proxies lose each other, and both have the virtual IP
 act: >
-  Repair the network between the proxies. Both lead to the same leader meanwhile, so leave the database alone.
+  Repair the network between the proxies. Both route to the same leader meanwhile, so leave the database alone.
 description: >
-  The second proxy does not hear the first one any more, and takes the address as well. Clients reach the host that they
-  heard of last by ARP, and both of them lead to the leader that Patroni has: nothing may be lost or routed wrongly.
+  The second proxy no longer receives the first one's VRRP advertisements, and takes the virtual IP as well. Clients
+  reach the host whose ARP announcement came last, and both proxies route to Patroni's leader: nothing may be lost
+  or routed wrongly.
 reference: RFC 5798
 tags: [proxy, vip, network, reference]
 hazard: >

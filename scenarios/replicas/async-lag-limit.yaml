@@ -1,13 +1,13 @@
 # yaml-language-server: $schema=../schema.json
 name: async-lag-limit
-title: No replica is fresh enough to take over
+title: Every replica lags too much to take over
 act: >
   Bring the old leader back: only it has the newest writes. If its host is lost for good, accept the loss and promote
   a replica with `patronictl failover --candidate`.
 description: >
   The replicas are cut off from the leader for 5 s, then the leader dies: they are further behind than
-  maximum_lag_on_failover, so none may be promoted. Writes are down until the leader is back, and nothing is
-  lost. Watched for 35 s.
+  maximum_lag_on_failover, so none may be promoted. Writes are down until the leader is back, and nothing is lost.
+  Observed for 35 s.
 reference: Patroni's docs/dynamic_configuration.rst
 tags: [leader, replica, network]
 stack: { topology: haproxy, profile: fast, settings: { maximumLagOnFailover: 1000 } }

@@ -2,11 +2,11 @@
 name: replica-lag
 title: A replica receives WAL and does not replay it
 act: >
-  Take the replica out of the reads (tag `noloadbalance`, or `/replica?lag=` in the proxy's check) until it has caught
-  up. Find out why its replay stands still.
+  Take the replica out of the reads (tag `noloadbalance`, or `/replica?lag=` in the proxy's check) until it has
+  caught up. Find out why its replay has stalled.
 description: >
-  WAL replay stands still on one replica for 20 s while it streams on. Writes and the leader must not be affected.
-  Reads there return old data, and HAProxy's check does not see it.
+  WAL replay stalls on one replica for 20 s while it streams on. Writes and the leader must not be affected. Reads
+  there return old data, and HAProxy's check does not see it.
 reference: Patroni's docs/replication_modes.rst, maximum_lag_on_failover
 tags: [replica]
 stack: { topology: haproxy, profile: fast }

@@ -2,12 +2,12 @@
 name: rewind-impossible
 title: The old leader cannot be rewound
 act: >
-  Reinitialise the old leader (`patronictl reinit`); the sign is `running` instead of `streaming` in `patronictl
+  Reinitialize the old leader (`patronictl reinit`); the sign is `running` instead of `streaming` in `patronictl
   list`. Copy its data directory first if its last writes matter.
 description: >
-  The leader dies with writes that no replica has, and comes back without a working pg_rewind. Patroni keeps its data
-  directory (remove_data_directory_on_diverged_timelines is off): the node stays out, watched for 20 s, and does not
-  come back when pg_rewind does (docs/findings.md#failed-rewind). Then it is reinitialised.
+  The leader dies with writes that no replica has, and comes back without a working pg_rewind. Patroni keeps its
+  data directory (remove_data_directory_on_diverged_timelines is off): the node stays out, observed for 20 s, and
+  does not come back when pg_rewind does (docs/findings.md#failed-rewind). Then it is reinitialized.
 reference: Patroni's docs/yaml_configuration.rst
 tags: [leader, failover, hazard]
 hazard: >

@@ -2,10 +2,10 @@
 name: haproxy-kill
 title: The proxy dies
 act: >
-  Restart HAProxy or move its address to another one, and leave the database alone. If it can happen again, run
+  Restart HAProxy or move its virtual IP to another one, and leave the database alone. If it can happen again, run
   two proxies.
 description: >
-  HAProxy is killed and started again: the database is well, but out of reach. Nothing may fail over.
+  HAProxy is killed and started again: the database is healthy, but unreachable. Nothing may fail over.
 reference: docs/findings.md#haproxy-start
 tags: [proxy]
 stack: { topology: haproxy, profile: fast }

@@ -5,9 +5,9 @@ act: >
   Restart applications whose sessions hang on the old leader. Then add `on-marked-down shutdown-sessions` to every
   server line of HAProxy.
 description: >
-  As leader-network-loss without on-marked-down shutdown-sessions: sessions stay pinned to the silent leader
-  until the client gives up by itself. Our writers do so after their own time-out, so the outage stays near the
-  usual one; an application without such time-outs hangs until timeout server.
+  As leader-network-loss without on-marked-down shutdown-sessions: sessions stay pinned to the silent leader until
+  the client gives up by itself. Our writers do so after their own timeout, so the outage stays near the usual one;
+  an application without such timeouts hangs until timeout server.
 reference: autobase#1562
 tags: [proxy, network, failover]
 stack: { topology: haproxy, profile: fast, settings: { haproxyOnMarkedDown: '' } }

@@ -2,11 +2,11 @@
 name: pgbouncer-hosts
 title: PgBouncer with a list of all nodes sends writers to replicas
 act: >
-  Give PgBouncer one host: 127.0.0.1 where it runs beside PostgreSQL, or a proxy that follows the leader. No setting of
-  PgBouncer makes it ask which node leads.
+  Give PgBouncer one host: 127.0.0.1 where it runs beside PostgreSQL, or a proxy that follows the leader. No setting
+  of PgBouncer makes it ask which node is the primary.
 description: >
-  No fault at all. One [databases] entry names all nodes. PgBouncer takes them in turn, so that two of three new server
-  connections lead to a replica, and a writer that gets one is told 25006.
+  No fault at all. One [databases] entry names all nodes. PgBouncer takes them in turn, so that two of three new
+  server connections go to a replica, and a writer that gets one fails with SQLSTATE 25006.
 reference: pgbouncer#187
 tags: [pgbouncer, hazard, routes]
 hazard: >

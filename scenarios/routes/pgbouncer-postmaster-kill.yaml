@@ -5,8 +5,9 @@ act: >
   Nothing: PostgreSQL is back within seconds, and PgBouncer after server_login_retry. `RECONNECT` on PgBouncer's console
   does not shorten that; a restart of PgBouncer does.
 description: >
-  As postmaster-kill, with a PgBouncer before each PostgreSQL and its default server_login_retry of 15 s. PgBouncer
-  fails to connect once while PostgreSQL restarts, tries no more for 15 s, and refuses every client meanwhile.
+  As postmaster-kill, with a PgBouncer in front of each PostgreSQL and its default server_login_retry of 15 s.
+  PgBouncer fails to connect once while PostgreSQL restarts, does not retry for 15 s, and refuses every client
+  meanwhile.
 reference: pgbouncer#872
 tags: [pgbouncer, leader, process, routes]
 hazard: >

@@ -5,9 +5,9 @@ act: >
   Nothing while it fails over. If the difference between the routes matters, give applications the list of all nodes
   with `target_session_attrs=read-write`, or shorten the checks of HAProxy.
 description: >
-  As leader-kill, but clients reach the leader in two ways at the same time: through HAProxy, and with the list of all
-  nodes as libpq has it. All of them see the same failover on the same clock, so their outages can be compared within
-  one run, without the spread between two runs.
+  As leader-kill, but clients reach the leader on two routes at the same time: through HAProxy, and with the list of
+  all nodes as libpq has it. All of them see the same failover on the same clock, so their outages can be compared
+  within one run, without the spread between two runs.
 reference: Patroni's docs/replication_modes.rst
 tags: [leader, failover, routes]
 stack: { topology: haproxy, profile: fast, routes: [haproxy, libpq] }

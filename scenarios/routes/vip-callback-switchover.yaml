@@ -1,11 +1,11 @@
 # yaml-language-server: $schema=../schema.json
 name: vip-callback-switchover
-title: A planned switchover with an address that Patroni's callback moves
+title: A planned switchover with a virtual IP that Patroni's callback moves
 act: >
   Nothing: it is planned.
 description: >
-  The callback of the old leader removes the address, that of the new one adds it and announces it by gratuitous ARP.
-  Clients are on the network of the stack, so that they know the MAC of the old leader until then.
+  The callback of the old leader removes the virtual IP, that of the new one adds it and announces it by gratuitous
+  ARP. Clients are on the stack's network, so that they know the MAC of the old leader until then.
 reference: Patroni's docs/rest_api.rst
 tags: [operations, failover, vip]
 stack: { topology: routes, profile: fast, routes: [patroni-callback] }

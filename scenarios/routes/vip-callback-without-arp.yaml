@@ -1,11 +1,11 @@
 # yaml-language-server: $schema=../schema.json
 name: vip-callback-without-arp
-title: A callback moves the address, and announces it to no client
+title: A callback moves the virtual IP without a gratuitous ARP
 act: >
   Send a gratuitous ARP from the new leader: `arping -c 1 -A -I eth0 ADDRESS`. Then add that to the callback.
 description: >
-  As vip-callback-switchover, without the gratuitous ARP: a client goes on sending to the MAC of the old leader, which
-  drops that, until its entry for the address is too old and it asks again (docs/findings.md#missing-arp).
+  As vip-callback-switchover, without the gratuitous ARP: a client goes on sending to the MAC of the old leader,
+  which drops that, until its ARP cache entry expires and it asks again (docs/findings.md#missing-arp).
 reference: arp(7)
 tags: [operations, failover, vip]
 hazard: >

@@ -1,12 +1,12 @@
 # yaml-language-server: $schema=../schema.json
 name: vip-haproxy-down-weight
-title: HAProxy is down, and the address leaves it
+title: HAProxy is down, and the virtual IP leaves it
 act: >
-  Nothing while the address moves. Start HAProxy again; the address then goes back.
+  Nothing while the virtual IP moves. Start HAProxy again; the virtual IP then goes back.
 description: >
-  As vip-haproxy-down, with a weight of 20: a host without HAProxy has 100 points, and the other one 110. The outage
-  is that of one interval of the check, and of the time in which the other host waits for an advertisement of more
-  points than its own.
+  As vip-haproxy-down, with a weight of 20: a host without HAProxy has priority 100, and the other one 110. The
+  outage is that of one interval of the check, and of the time in which the other host waits for an advertisement
+  with a higher priority than its own.
 reference: keepalived.conf(5) weight
 tags: [proxy, vip]
 stack: { topology: routes, profile: fast, settings: { keepalivedWeight: 20 }, routes: [keepalived-vip] }

@@ -1,12 +1,12 @@
 # yaml-language-server: $schema=../schema.json
 name: vip-haproxy-down
-title: HAProxy is down, and the address stays with it
+title: HAProxy is down, and the virtual IP stays with it
 act: >
-  Start HAProxy, or stop keepalived beside it. Then give `weight` more points than the priorities differ.
+  Start HAProxy, or stop keepalived beside it. Then make `weight` larger than the difference between the priorities.
 description: >
-  HAProxy is killed and stays down, and keepalived beside it lives. A good check of the process adds 2 points to
-  priorities of 100 and 90: without them the host still has 100, and the other one 92. So the address never moves, and
-  clients are refused for as long as HAProxy is down.
+  HAProxy is killed and stays down, and keepalived beside it keeps running. A successful process check adds 2 to
+  priorities of 100 and 90: without it the host still has 100, and the other one 92. So the virtual IP never moves,
+  and clients are refused for as long as HAProxy is down.
 reference: keepalived.conf(5) weight
 tags: [proxy, vip]
 hazard: >

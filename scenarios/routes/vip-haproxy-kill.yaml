@@ -1,13 +1,13 @@
 # yaml-language-server: $schema=../schema.json
 name: vip-haproxy-kill
-title: The HAProxy that has the address dies
+title: The HAProxy that has the virtual IP dies
 act: >
-  Nothing: the address moves, and clients connect again. Bring the HAProxy back; the address then moves once more, and
-  ends every session.
+  Nothing: the virtual IP moves, and clients connect again. Bring the HAProxy back; the virtual IP then moves once
+  more, and ends every session.
 description: >
-  The host with HAProxy and keepalived is killed (SIGKILL of its container). The other keepalived hears no advertisement
-  for 3 × advert_int + skew and takes the address. Clients are on the network of the stack and learn of it by
-  gratuitous ARP. The first host is preferred, so the address goes back to it.
+  The host with HAProxy and keepalived is killed (SIGKILL of its container). The other keepalived receives no
+  advertisement for 3 × advert_int + skew and takes the virtual IP. Clients are on the stack's network and learn of
+  it by gratuitous ARP. The first host is preferred, so the virtual IP goes back to it.
 reference: RFC 5798 6.1
 tags: [proxy, vip]
 stack: { topology: routes, profile: fast, routes: [keepalived-vip] }

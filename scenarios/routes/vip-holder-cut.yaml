@@ -1,13 +1,15 @@
 # yaml-language-server: $schema=../schema.json
 name: vip-holder-cut
-title: Two hosts have the address
+title: Two hosts have the virtual IP
 act: >
-  Find the cut between the two hosts. Clients are served meanwhile, each by the host whose ARP answer it heard last.
+  Find the network partition between the two hosts. Clients are served meanwhile, each by the host whose ARP answer
+  it received last.
 description: >
-  The network between the two keepalived is cut, and both go on: each hears no other, and has the address. VRRP has no
-  quorum. It harms little here, since both HAProxies lead to the same leader: sessions are reset when the address
-  changes its MAC, and writes are down for less than a second. That takes `higher_prio_send_advert`. Without it, clients
-  may go on sending to the host that gave the address up at the heal, for about 8 s (docs/findings.md#healed-vrrp-cut).
+  The network between the two keepalived is cut, and both go on: each misses the other's advertisements, and holds
+  the virtual IP. VRRP has no quorum. The impact is small here, since both HAProxies route to the same leader:
+  sessions are reset when the virtual IP changes its MAC, and writes are down for less than a second. That takes
+  `higher_prio_send_advert`. Without it, clients may go on sending to the host that gave the virtual IP up at the
+  heal, for about 8 s (docs/findings.md#healed-vrrp-cut).
 reference: RFC 5798
 tags: [proxy, network, vip]
 hazard: >

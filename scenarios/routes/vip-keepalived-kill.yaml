@@ -1,11 +1,11 @@
 # yaml-language-server: $schema=../schema.json
 name: vip-keepalived-kill
-title: keepalived dies beside the HAProxy that has the address
+title: keepalived dies beside the HAProxy that has the virtual IP
 act: >
-  Nothing: the other keepalived takes the address. Start keepalived again; the address then goes back.
+  Nothing: the other keepalived takes over the virtual IP. Start keepalived again; the virtual IP then moves back.
 description: >
-  SIGKILL of keepalived, which stays down; HAProxy goes on. Its child process ends with it, removes the address and says
-  so to the other host (priority 0), which waits for its skew only (docs/findings.md#keepalived-weight).
+  SIGKILL of keepalived, which stays down; HAProxy goes on. Its child process ends with it, removes the virtual IP
+  and notifies the other host (priority 0), which waits for its skew only (docs/findings.md#keepalived-weight).
 reference: keepalived.conf(5)
 tags: [proxy, vip]
 stack: { topology: routes, profile: fast, routes: [keepalived-vip] }

@@ -1,12 +1,12 @@
 # yaml-language-server: $schema=../schema.json
 name: vip-leader-kill
-title: The leader dies, seen on the routes with a moving address
+title: The leader dies, seen on the routes with a virtual IP
 act: >
-  Nothing while it fails over. Clients at an address of the leader itself are reset and connect again.
+  Nothing while it fails over. Clients at a virtual IP of the leader itself are reset and connect again.
 description: >
-  Four ways to the leader see the same failover: HAProxy, the address that keepalived moves between two HAProxies, an
-  address that keepalived moves to the leader itself, and one that Patroni's callback moves. The clients are on the
-  network of the stack, so that the addresses move for them by gratuitous ARP.
+  Four routes to the leader see the same failover: HAProxy, the virtual IP that keepalived moves between two
+  HAProxies, a virtual IP that keepalived moves to the leader itself, and one that Patroni's callback moves. The
+  clients are on the stack's network, so that the addresses move for them by gratuitous ARP.
 reference: Patroni's docs/replication_modes.rst
 tags: [leader, failover, routes, vip]
 stack: { topology: routes, profile: fast, routes: [haproxy, keepalived-vip, keepalived-leader, patroni-callback] }

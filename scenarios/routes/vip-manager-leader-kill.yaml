@@ -1,12 +1,11 @@
 # yaml-language-server: $schema=../schema.json
 name: vip-manager-leader-kill
-title: The leader dies, and vip-manager moves the address
+title: The leader dies, and vip-manager moves the virtual IP
 act: >
-  Nothing while it fails over. Clients at the address are reset and connect again.
+  Nothing while it fails over. Clients at the virtual IP are reset and connect again.
 description: >
-  As consul-leader-kill, on two routes at once: HAProxy, and an address that vip-manager gives to the node whose name is
-  in the leader key. It follows the key and not the promotion, and looks every second: in the measured run the address
-  was there 0.2 s after the node took writes, and 0.3 s before HAProxy led there.
+  As consul-leader-kill, on two routes at once: HAProxy, and a virtual IP that vip-manager gives to the node whose
+  name is in the leader key. It follows the key and not the promotion, and checks the key every second.
 reference: Patroni's docs/replication_modes.rst
 tags: [leader, failover, consul, routes, vip]
 stack: { topology: consul, profile: fast, routes: [haproxy, vip-manager] }

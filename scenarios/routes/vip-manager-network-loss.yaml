@@ -1,12 +1,12 @@
 # yaml-language-server: $schema=../schema.json
 name: vip-manager-network-loss
-title: The old leader keeps the address of vip-manager
+title: The old leader keeps vip-manager's virtual IP
 act: >
-  Remove the address from the old leader, or stop vip-manager there: `ip address del ADDRESS dev eth0`.
+  Remove the virtual IP from the old leader, or stop vip-manager there: `ip address del ADDRESS dev eth0`.
 description: >
-  The leader loses its network; vip-manager there waits for an answer of Consul and meanwhile keeps the address, also
-  after the network is back (vip-manager#266). A client that shares the network of the old leader stays with it; others
-  are at the new one since its gratuitous ARP.
+  The leader loses its network; vip-manager there waits for an answer of Consul and meanwhile keeps the virtual IP,
+  also after the network is back (vip-manager#266). A client that shares the network of the old leader stays with
+  it; others reach the new leader after its gratuitous ARP.
 reference: vip-manager#266
 tags: [leader, network, failover, consul, vip]
 hazard: >

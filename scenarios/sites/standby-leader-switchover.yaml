@@ -5,8 +5,8 @@ act: >
   Nothing: the timeline stays, since no node is promoted. If Patroni answers 503, the standby leader's log has the
   reason.
 description: >
-  The standby leader hands over to its replica, which then streams from the first site. Writes must not notice. The
-  report behind this scenario got "503, Switchover failed".
+  The standby leader switches over to its replica, which then streams from the first site. Writes must not notice.
+  The report behind this scenario got "503, Switchover failed".
 reference: patroni#2700
 tags: [site, operation, incident]
 stack: { topology: standby-cluster, profile: fast }

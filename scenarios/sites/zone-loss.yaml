@@ -4,8 +4,8 @@ title: A zone with the leader and an etcd member is cut off, and comes back
 act: >
   Nothing while it fails over. Repair the network; the old leader rejoins by itself.
 description: >
-  The leader and etcd's leader lose the rest together. Another node leads. When the zone is back, its etcd member has an
-  old state for a moment. The new leader must not believe it.
+  The leader and etcd's leader are cut off from the rest together. Another node is promoted. When the zone is back,
+  its etcd member serves stale data for a moment. The new leader must not act on that data.
 reference: patroni#3314
 tags: [leader, network, dcs, failover, published]
 stack: { topology: haproxy, profile: fast }

@@ -4,9 +4,9 @@ title: Every standby dies
 act: >
   Bring a standby back at once: the leader has the only copy, or, in strict mode, takes no write until then.
 description: >
-  Both standbys are killed. With asynchronous replication the leader goes on; with synchronous replication it goes on
-  when Patroni has taken them off its list, and in strict mode not before one is back. Made for every replication mode
-  (`--replication`), for docs/results/sync.md.
+  Both standbys are killed. With asynchronous replication the leader goes on; with synchronous replication it goes
+  on when Patroni has taken them out of synchronous_standby_names, and in strict mode not before one is back. It
+  runs in every replication mode (`--replication`); docs/results/sync.md compares them.
 reference: Patroni's docs/replication_modes.rst
 tags: [replica, replication-modes]
 stack: { topology: haproxy, profile: fast }

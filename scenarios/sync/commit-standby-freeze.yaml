@@ -2,12 +2,13 @@
 name: commit-standby-freeze
 title: A standby is frozen
 act: >
-  Nothing at once: where commits wait for the frozen standby, Patroni names another after about ttl. Then take the node
-  down and bring it back.
+  Nothing at once: where commits wait for the frozen standby, Patroni picks another after about ttl. Then take the
+  node down and bring it back.
 description: >
-  A standby that commits wait for is frozen: it keeps its connection and confirms nothing. With asynchronous replication
-  no commit waits for it, with a quorum any other standby does; with named standbys every commit waits until Patroni
-  names others. Made for every replication mode (`--replication`), for docs/results/sync.md.
+  A standby that commits wait for is frozen: it keeps its connection and confirms nothing. With asynchronous
+  replication no commit waits for it, with a quorum any other standby does; with named standbys every commit waits
+  until Patroni picks others. It runs in every replication mode (`--replication`); docs/results/sync.md compares
+  them.
 reference: Patroni's docs/replication_modes.rst
 tags: [replica, replication-modes]
 stack: { topology: haproxy, profile: fast }

@@ -4,8 +4,8 @@ title: The leader dies while commits wait for a quorum
 act: >
   Nothing while it fails over. Start the host again and check that its node streams (`patronictl list`).
 description: >
-  As leader-kill with synchronous_mode quorum (Patroni 4.0 and later): a commit waits for any one of the two replicas,
-  and only a replica that has all of it may lead. No acknowledged write may be lost.
+  As leader-kill with synchronous_mode quorum (Patroni 4.0 and later): a commit waits for any one of the two
+  replicas, and only a replica that has all of it may be promoted. No acknowledged write may be lost.
 reference: Patroni's docs/replication_modes.rst
 tags: [leader, sync, failover]
 stack: { topology: haproxy, profile: fast, patroni: { synchronous_mode: quorum } }

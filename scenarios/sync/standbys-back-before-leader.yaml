@@ -2,12 +2,14 @@
 name: standbys-back-before-leader
 title: The standbys die, then the leader; the standbys come back first
 act: >
-  Bring the last leader back first: no other node has its last writes. A standby that leads already has lost them.
+  Bring the last leader back first: no other node has its last writes. If a standby was already promoted, they are
+  lost.
 description: >
-  Both standbys are killed, and ten seconds later the leader. The standbys are started again, the leader is not, for 40
-  s. With asynchronous replication one of them leads, without what the leader had acknowledged alone. In synchronous
-  mode the leader had taken them off its list, if it acknowledged anything without them, and none of them may lead. Made
-  for every replication mode (`--replication`), for docs/results/sync.md.
+  Both standbys are killed, and ten seconds later the leader. The standbys are started again, the leader is not, for
+  40 s. With asynchronous replication one of them is promoted, without what the leader had acknowledged alone. In
+  synchronous mode the leader had taken them out of synchronous_standby_names, if it acknowledged anything without
+  them, and none of them may be promoted. It runs in every replication mode (`--replication`); docs/results/sync.md
+  compares them.
 reference: Patroni's docs/replication_modes.rst, patroni#3327
 tags: [leader, replica, replication-modes]
 stack: { topology: haproxy, profile: fast }

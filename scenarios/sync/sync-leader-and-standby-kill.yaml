@@ -6,7 +6,7 @@ act: >
   third node with `patronictl failover --candidate`; that loses writes.
 description: >
   With synchronous_mode only the standby that died too has every acknowledged write. The third node must not be
-  promoted, however long it takes: watched for 40 s, twice the ttl.
+  promoted, however long it takes: observed for 40 s, twice the ttl.
 reference: Patroni's docs/replication_modes.rst
 tags: [leader, replica, sync]
 stack: { topology: haproxy, profile: fast, settings: { synchronousMode: true } }

@@ -2,11 +2,12 @@
 name: sync-standby-freeze
 title: The synchronous standby is frozen
 act: >
-  Nothing at once: Patroni names another standby after about ttl, and commits go on. Then take the frozen node
-  down and bring it back; keep the applications' time-outs above ttl.
+  Nothing at once: Patroni picks another standby after about ttl, and commits go on. Then take the frozen node down
+  and bring it back; keep the applications' timeouts above ttl.
 description: >
-  A frozen standby keeps its connection and confirms nothing, so every commit waits until its member key has expired and
-  Patroni names another standby. An application with a pool waits with it; nothing is lost and no client is refused.
+  A frozen standby keeps its connection and confirms nothing, so every commit waits until its member key has expired
+  and Patroni picks another synchronous standby. An application with a pool waits with it; nothing is lost and no
+  client is refused.
 reference: Patroni's docs/replication_modes.rst
 tags: [replica, sync]
 stack: { topology: haproxy, profile: fast, settings: { synchronousMode: true } }

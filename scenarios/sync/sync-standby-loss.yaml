@@ -2,10 +2,10 @@
 name: sync-standby-loss
 title: The synchronous standby dies
 act: >
-  Nothing at once: Patroni names another standby, and commits go on. Bring the lost one back soon, since the next
-  loss leaves the leader alone.
+  Nothing at once: Patroni picks another synchronous standby, and commits go on. Bring the lost one back soon, since
+  the next loss leaves the leader alone.
 description: >
-  With synchronous_mode writes wait for the standby that died until Patroni names another. No failover, no loss.
+  With synchronous_mode writes wait for the standby that died until Patroni picks another. No failover, no loss.
 reference: Patroni's docs/replication_modes.rst
 tags: [replica, sync]
 stack: { topology: haproxy, profile: fast, settings: { synchronousMode: true } }

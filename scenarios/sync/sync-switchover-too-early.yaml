@@ -1,11 +1,11 @@
 # yaml-language-server: $schema=../schema.json
 name: sync-switchover-too-early
-title: A switchover is asked for just after the synchronous standby died
+title: A switchover is requested just after the synchronous standby died
 act: >
-  Wait until `patronictl list` shows a synchronous standby again, then ask again. The leader is untouched.
+  Wait until `patronictl list` shows a synchronous standby again, then retry. The leader is untouched.
 description: >
-  etcd still names the dead standby as the only node that may lead. Patroni has to refuse the switchover as a whole,
-  and not to stop the leader first. Writes wait until another standby is named.
+  etcd still names the dead standby as the only node that may be promoted. Patroni has to refuse the switchover
+  outright, without stopping the leader first. Writes wait until Patroni picks another synchronous standby.
 reference: zalando/postgres-operator#2278
 tags: [operations, replica, sync, published]
 stack: { topology: haproxy, profile: fast, settings: { synchronousMode: true } }

@@ -4,7 +4,7 @@ title: A planned switchover with synchronous replication
 act: >
   Nothing: it is planned.
 description: >
-  As switchover, with synchronous_mode. Only the synchronous standby may lead.
+  As switchover, with synchronous_mode. Only the synchronous standby may be promoted.
 reference: patroni#2074
 tags: [operations, failover, sync, published]
 stack: { topology: haproxy, profile: fast, settings: { synchronousMode: true } }

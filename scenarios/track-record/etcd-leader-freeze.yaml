@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../schema.json
 name: etcd-leader-freeze
-title: The leader demotes itself when etcd's leader stands still for two seconds
+title: The leader demotes itself when etcd's leader freezes for two seconds
 description: >
   A snapshot of a virtual machine freezes etcd's leader for 2 s, and etcd elects another. If that member was just
   renewing Patroni's lease, it answers with an error that Patroni did not retry, though it had seconds left. Patroni talks

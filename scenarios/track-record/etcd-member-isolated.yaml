@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../schema.json
 name: etcd-member-isolated
-title: The leader demotes itself because one member of etcd has lost the others
+title: The leader demotes itself because one etcd member is cut off from the others
 description: >
   One member of etcd after another loses the other two, and Patroni still reaches it. It answers that etcd has no leader.
   Patroni asked the same member again until retry_timeout was up, though two others could have answered. etcd takes 7 s to

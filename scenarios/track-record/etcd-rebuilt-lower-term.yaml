@@ -1,9 +1,10 @@
 # yaml-language-server: $schema=../schema.json
 name: etcd-rebuilt-lower-term
-title: Patroni refuses a new etcd that has elected less often than the old one
+title: Patroni refuses a new etcd with a lower Raft term than the old one
 description: >
-  etcd has an election, and later loses all its data. Since the fix for members that return with old data, Patroni
-  takes the new cluster's lower Raft term for one of those and never asks it again. Older versions go on by themselves.
+  etcd has an election, and later loses all its data. Since the fix for members that return with stale data, Patroni
+  takes the new cluster's lower Raft term for one of those and never asks it again. Older versions go on by
+  themselves.
 reference: docs/findings.md#rebuilt-etcd; from patroni#3318 (4.0.6)
 tags: [track-record]
 bug: etcd-rebuilt-lower-term

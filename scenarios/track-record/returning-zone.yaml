@@ -1,10 +1,10 @@
 # yaml-language-server: $schema=../schema.json
 name: returning-zone
-title: A new leader gives up when the zone of the old one comes back
+title: A new leader demotes itself when the zone of the old one comes back
 description: >
-  The leader and etcd's leader lose the rest together, and another node leads. When they are back, the returning member
-  of etcd has old answers for a moment. Patroni believes them and stops a healthy leader: writes are down a second time,
-  and a new timeline begins.
+  The leader and etcd's leader are cut off from the rest together, and another node is promoted. When they are back,
+  the returning etcd member serves stale data for a moment. Patroni acts on it and stops a healthy leader: writes
+  are down a second time, and a new timeline begins.
 reference: patroni#3314
 tags: [track-record]
 bug: returning-zone

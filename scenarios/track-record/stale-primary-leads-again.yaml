@@ -1,10 +1,10 @@
 # yaml-language-server: $schema=../schema.json
 name: stale-primary-leads-again
-title: A primary that was frozen during two failovers leads again
+title: A primary that was frozen during two failovers becomes the leader again
 description: >
-  The leader freezes, a second node leads, and then dies together with the third. When the first one thaws, it still runs
-  as a primary on the old timeline. That alone used to be enough to take the free leader key, and the writes of the second
-  leader were lost.
+  The leader freezes, a second node is promoted, and then dies together with the third. When the first one thaws, it
+  still runs as a primary on the old timeline. That alone used to be enough to take the free leader key, and the
+  writes of the second leader were lost.
 reference: patroni#2779, fixed by patroni#2787 (3.1.0)
 tags: [track-record]
 bug: stale-primary-leads-again

@@ -2,9 +2,9 @@
 name: switchover-frozen-replica
 title: One frozen replica turns a switchover into an outage of a minute
 description: >
-  PostgreSQL ends only when its replicas have confirmed all WAL, or after wal_sender_timeout (60 s). Patroni used to keep
-  the leader key until then. It can hand it over as soon as the shutdown checkpoint is written and a healthy replica has
-  it.
+  PostgreSQL ends only when its replicas have confirmed all WAL, or after wal_sender_timeout (60 s). Patroni used to
+  keep the leader key until then. It can release it as soon as the shutdown checkpoint is written and a healthy
+  replica has it.
 reference: patroni#2067 (2.1.2)
 tags: [track-record]
 bug: switchover-frozen-replica

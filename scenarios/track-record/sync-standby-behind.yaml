@@ -3,8 +3,9 @@ name: sync-standby-behind
 title: A standby counts as synchronous before it has caught up
 description: >
   The synchronous standby dies, and the other one, far behind on a slow link, takes its place. PostgreSQL calls it
-  synchronous at once, and Patroni used to believe that. When the leader dies too, the laggard is promoted and loses what
-  the dead standby had confirmed. Since the fix no node is promoted until a node with all writes is back.
+  synchronous at once, and Patroni used to believe that. When the leader dies too, the lagging standby is promoted
+  and loses what the dead standby had confirmed. Since the fix no node is promoted until a node with all writes is
+  back.
 reference: patroni#2524 (3.0.0)
 tags: [track-record]
 bug: sync-standby-behind

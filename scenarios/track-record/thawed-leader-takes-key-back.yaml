@@ -2,10 +2,11 @@
 name: thawed-leader-takes-key-back
 title: A frozen Patroni takes the leader key back from the new leader
 description: >
-  Patroni freezes on the leader for longer than ttl, and a replica is promoted. Thawed, the old one finds its lease gone,
-  makes a new one and overwrites the leader key, because its cached view of etcd still has its own name in it. The new
-  leader is then demoted and rewound, with all that it had acknowledged. The cut from etcd keeps that view old for long
-  enough: TCP repeats what was lost during the cut about 51 s after its begin, while new requests work at once.
+  Patroni freezes on the leader for longer than ttl, and a replica is promoted. Thawed, the old one finds its lease
+  gone, makes a new one and overwrites the leader key, because its cached view of etcd still has its own name in it.
+  The new leader is then demoted and rewound, with all that it had acknowledged. The cut from etcd keeps that view
+  stale for long enough: TCP retransmits what was lost about 51 s after the cut began, while new requests work at
+  once.
 reference: patroni#2779, fixed by patroni#2689 and patroni#2693 (3.0.3)
 tags: [track-record]
 bug: thawed-leader-takes-key-back

@@ -2,12 +2,13 @@
 name: blue-green-upgrade
 title: PostgreSQL 15 is replaced by 17 with logical replication
 act: >
-  Before: give every table a primary key, and alter none until the switch. There is no way back: the old cluster lacks
-  what the new one has written.
+  Before: give every table a primary key, and alter none until the switch. There is no rollback: the old cluster
+  lacks what the new one has written.
 description: >
-  A replica leaves the cluster and becomes a new one, which subscribes to all tables. When it has caught up, the clients
-  of the old leader are shut out, the last rows and the sequences follow, and the new cluster takes the old one's place.
-  The other nodes are cloned from it. Two whole clusters side by side would spare the start of Patroni in the outage.
+  A replica leaves the cluster and becomes a new one, which subscribes to all tables. When it has caught up, the
+  clients of the old leader are shut out, the last rows and the sequences follow, and the new cluster takes the old
+  one's place. The other nodes are cloned from it. Two complete clusters side by side would spare the start of
+  Patroni in the outage.
 reference: Patroni's docs/existing_data.rst, PostgreSQL's documentation on upgrading by logical replication
 tags: [operations, upgrade]
 stack:

@@ -5,8 +5,8 @@ act: >
   Follow Patroni's guide: stop the replicas first, then the leader. Copy patroni.dynamic.json into the upgraded data
   before you remove the cluster's keys from the DCS, or its settings are lost.
 description: >
-  Every node is stopped, pg_upgrade takes over the leader's data, and the replicas are cloned anew. The cluster has a
-  new system identifier, so its keys in the DCS are removed in between.
+  Every node is stopped, pg_upgrade takes over the leader's data, and the replicas are cloned again. The cluster has
+  a new system identifier, so its keys in the DCS are removed in between.
 reference: Patroni's docs/existing_data.rst
 tags: [operations, upgrade]
 stack: { topology: haproxy, profile: fast, versions: { postgresql: bookworm }, postgresqlUpgrade: trixie, fresh: true }

@@ -5,8 +5,8 @@ act: >
   Patroni's notes ask for 3.1 or later before 4. Upgrade the replicas, switch over, then upgrade the old leader; between
   the steps wait until all stream (`patronictl list`).
 description: >
-  Both replicas get the new Patroni at the same time, while the old one leads. A planned switchover makes one of them
-  the leader, and then the old leader is upgraded. PostgreSQL stays at its version.
+  Both replicas get the new Patroni at the same time, while the leader still runs the old one. A planned switchover
+  makes one of them the leader, and then the old leader is upgraded. PostgreSQL stays at its version.
 reference: Patroni's docs/releases.rst (4.0.0)
 tags: [operations, upgrade]
 stack: { topology: haproxy, profile: fast, suite: bookworm, patroniUpgrade: trixie, fresh: true }

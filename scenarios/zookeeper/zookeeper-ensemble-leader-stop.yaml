@@ -2,12 +2,12 @@
 name: zookeeper-ensemble-leader-stop
 title: ZooKeeper's leader is shut down
 act: >
-  Nothing at once. Bring the server back soon, since the next loss takes ZooKeeper's quorum; if PostgreSQL was demoted
-  meanwhile, raise retry_timeout above ZooKeeper's election.
+  Nothing at once. Bring the server back soon, since ZooKeeper loses its quorum if another one fails; if PostgreSQL
+  was demoted meanwhile, raise retry_timeout above ZooKeeper's election.
 description: >
-  The leader of ZooKeeper is shut down; the two others elect a new one, and close all connections meanwhile. Sessions
-  survive it, with their timers begun anew. PostgreSQL has to go on under the same leader without a failed write.
-  retry_timeout is 9 s, as in etcd-leader-loss.
+  The leader of ZooKeeper is shut down; the two others elect a new one, and close all connections meanwhile.
+  Sessions survive it, with their timers restarted. PostgreSQL has to go on under the same leader without a failed
+  write. retry_timeout is 9 s, as in etcd-leader-loss.
 reference: patroni#3407
 tags: [dcs, zookeeper]
 stack: { topology: zookeeper, profile: fast, replication: sync, settings: { retryTimeout: 9 } }

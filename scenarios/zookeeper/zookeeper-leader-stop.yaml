@@ -5,9 +5,9 @@ act: >
   Nothing: the replica takes over. Start the node after its maintenance, since the cluster has one copy of the data
   until it streams (`patronictl list`).
 description: >
-  Two nodes with synchronous_mode, ZooKeeper, and HAProxy with one entry, port 5432. The leader's container is stopped
-  gracefully. Patroni closes its session, and ZooKeeper deletes the leader key with it; the replica is promoted with
-  every acknowledged row. The old leader comes back as a replica.
+  Two nodes with synchronous_mode, ZooKeeper, and HAProxy with one endpoint, port 5432. The leader's container is
+  stopped gracefully. Patroni closes its session, and ZooKeeper deletes the leader key with it; the replica is
+  promoted with every acknowledged row. The old leader comes back as a replica.
 reference: patroni/ha.py, patroni#2067
 tags: [leader, failover, sync, zookeeper]
 stack: { topology: zookeeper, profile: fast, replication: sync }

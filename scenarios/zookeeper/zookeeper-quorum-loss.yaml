@@ -2,12 +2,13 @@
 name: zookeeper-quorum-loss
 title: ZooKeeper loses its quorum
 act: >
-  Start a lost ZooKeeper server with its data. PostgreSQL needs nothing: it is read-only until then, and a node leads
-  again by itself.
+  Start a lost ZooKeeper server with its data. PostgreSQL needs nothing: it is read-only until then, and a node
+  becomes the primary again by itself.
 description: >
-  Two of three ZooKeeper servers are killed. The third closes all connections, so the leader cannot read the cluster's
-  keys and has to demote itself: no node takes writes, reads go on, and when ZooKeeper is back a node has to lead again
-  without loss. A Patroni of 2021 left its primary writable (patroni#1981). Watched for 30 s.
+  Two of three ZooKeeper servers are killed. The third closes all connections, so the leader cannot read the
+  cluster's keys and has to demote itself: no node takes writes, reads go on, and when ZooKeeper is back a node has
+  to become the primary again without losing writes. A Patroni of 2021 left its primary writable (patroni#1981).
+  Observed for 30 s.
 reference: patroni#1981
 tags: [dcs, read-only, zookeeper]
 stack: { topology: zookeeper, profile: fast, replication: sync }

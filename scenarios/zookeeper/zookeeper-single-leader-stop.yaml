@@ -5,7 +5,7 @@ act: >
   Nothing: the replica takes over. Start the node after its maintenance, since the cluster has one copy of the data
   until it streams (`patronictl list`).
 description: >
-  Rows are inserted through the entry port 5432, and an INSERT on the replica is refused. The leader's container is
+  Rows are inserted through HAProxy's port 5432, and an INSERT on the replica is refused. The leader's container is
   stopped; HAProxy marks the other node UP, which is no longer in recovery, takes inserts and has every row written
   before. The old leader is started again: it comes back in recovery, as a replica that refuses writes.
 reference: patroni/ha.py, patroni#2067

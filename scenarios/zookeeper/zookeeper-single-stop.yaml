@@ -2,12 +2,12 @@
 name: zookeeper-single-stop
 title: The only ZooKeeper is shut down
 act: >
-  Start ZooKeeper again with its data. PostgreSQL needs nothing: both nodes are read-only until then, and one leads again
-  by itself.
+  Start ZooKeeper again with its data. PostgreSQL needs nothing: both nodes are read-only until then, and one
+  becomes the primary again by itself.
 description: >
-  The cluster has one ZooKeeper, so any restart of it is a loss of the DCS. The leader cannot read the cluster's keys
-  and has to demote itself: no node takes writes, reads go on. ZooKeeper comes back with its data, and a node leads
-  again without loss. Three servers would survive the loss of one. Watched for 30 s.
+  The cluster has one ZooKeeper, so any restart of it is a loss of the DCS. The leader cannot read the cluster's
+  keys and has to demote itself: no node takes writes, reads go on. ZooKeeper comes back with its data, and a node
+  becomes the primary again without losing writes. Three servers would survive the loss of one. Observed for 30 s.
 reference: Patroni's docs/faq.rst
 tags: [dcs, read-only, zookeeper-single]
 stack: { topology: zookeeper-single, profile: fast, replication: sync }
