@@ -6,7 +6,6 @@ import { groupItems } from '../../cli/help-groups.js';
 import { program } from '../../cli/program.js';
 import { SPREAD, TARGET } from '../../commands/request/parts.js';
 import { packageRoot } from '../../core/paths.js';
-import { commandsByName } from '../tables/option-reference.js';
 import { tableRows } from '../tables/readme-sections.js';
 
 const page = readFileSync(join(packageRoot(), 'docs', 'commands.md'), 'utf8');
@@ -17,6 +16,17 @@ const HARMLESS = [
   ...['ssh-config', 'context', 'kubeconfig', 'cluster', 'via', 'map', 'dsn', 'tools-image', 'keep-all'],
   ...['name', 'shape', 'unit', 'idle', 'topologies'],
 ];
+
+/** Every command that does something, by the words that call it, in the order of `--help`. */
+function commandsByName(): Map<string, Command> {
+  const all = [...program(() => undefined).commands];
+  return new Map(
+    [...groupItems(all, all, () => '').values()].flat().flatMap((command): [string, Command][] => {
+      if (command.commands.length === 0) return [[command.name(), command]];
+      return command.commands.map((inner) => [`${command.name()} ${inner.name()}`, inner]);
+    }),
+  );
+}
 
 /** The options that the table has to name. One that `--help` has under no heading is new, and may be anything. */
 function consequential(commands: readonly Command[]): Set<Option> {

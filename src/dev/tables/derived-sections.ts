@@ -10,7 +10,6 @@ import { scenarioJsonSchema } from '../../scenario/file/json-schema.js';
 import { markdownTable } from './readme-sections.js';
 import { referenceTables } from './scenario-reference.js';
 import { storedRows, subjectIndex } from './subject-pages.js';
-import { optionReference } from './option-reference.js';
 import { knownBugsTable } from './known-bugs.js';
 
 const IN_README = [
@@ -33,7 +32,6 @@ export async function derivedSections(): Promise<Record<string, Record<string, s
       results: readmeResults(),
     },
     'docs/results.md': { baseline, subjects: subjectIndex() },
-    'docs/commands.md': { options: optionReference() },
     'docs/findings.md': { bugs: knownBugsTable() },
     'docs/scenarios.md': { faults, expectations },
     'docs/stacks.md': { settings },
