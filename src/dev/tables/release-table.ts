@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { SUITES } from '../../infra/images/packages.js';
+import { DEFAULT_SUITE, SUITES } from '../../infra/images/packages.js';
 import type { RunResult } from '../../verdict/judge/run-result.js';
 import { totalsOf } from '../../verdict/judge/outage/outage-totals.js';
 import { formatOutage } from '../../verdict/report/format.js';
@@ -12,9 +12,9 @@ import { scenarioLink } from './scenario-link.js';
 const PAGE = resultsPage('releases');
 
 /**
- * Writes a table of docs/results/releases.md: the longest write outage of each scenario on each Debian release, from the
- * runs of `patroni-chaos matrix` in reports/matrix. What has no run there keeps its cell, so that one scenario or
- * one release can be measured by itself. Usage: `npm run releases`.
+ * Writes a table of docs/results/releases.md: the longest write outage of each scenario on each Debian release but the
+ * default, from the runs of `patroni-chaos matrix` in reports/matrix. What has no run there keeps its cell, so that one
+ * scenario or one release can be measured by itself. Usage: `npm run releases`.
  */
 const OUT = process.argv[2] ?? join('reports', 'matrix');
 
@@ -22,7 +22,8 @@ const scenarios = await loadScenarios();
 const [oldHead = [], ...oldRows] = tableRows(readSection(PAGE, 'releases'));
 const names = oldRows.map(([link = '']) => /([\w-]+)\.yaml\)/.exec(link)?.[1] ?? '');
 
-const columns = SUITES.map((suite) => {
+// The default release has its figures on the pages of the subjects.
+const columns = SUITES.filter((suite) => suite !== DEFAULT_SUITE).map((suite) => {
   const index = oldHead.findIndex((cell) => cell.startsWith(`\`${suite}\``));
   const cells = index < 0 ? [] : names.map((name, row) => [name, oldRows[row]?.[index] ?? '–'] as const);
   return { suite, head: oldHead[index], cells: new Map(cells) };
@@ -38,6 +39,7 @@ for (const column of columns) {
 const measured = columns.flatMap(({ head, cells }) => (head === undefined ? [] : [{ head, cells }]));
 const rows = [...new Set(measured.flatMap(({ cells }) => [...cells.keys()]))]
   .filter((scenario) => fileOfScenario(scenario) !== undefined)
+  .filter((scenario) => measured.some(({ cells }) => (cells.get(scenario) ?? '–') !== '–'))
   .toSorted((a, b) => a.localeCompare(b))
   .map((scenario) => [scenarioLink(scenario), ...measured.map(({ cells }) => cells.get(scenario) ?? '–')]);
 const table = markdownTable(['scenario', ...measured.map(({ head }) => head)], rows);

@@ -29,10 +29,10 @@ it('has the rate on both releases', () => {
   const present = measured({ reproduced: 4, passed: 1, unclear: 1 });
   const results = { strict: { bookworm: present, trixie: measured({ passed: 5, patroni: '4.0.7' }) } };
   const table = recordTable(entries, results);
-  expect(table).toContain('bookworm: **4 of 5**, 1 more could not tell, Patroni 3.0.2 | trixie: **0 of 5**');
+  expect(table).toContain('bookworm: **4 of 5**, 1 more without a clear result, Patroni 3.0.2 | trixie: **0 of 5**');
   expect(table).toContain('campaign strict --suite bookworm --runs 5');
-  expect(table).toContain('| abc1234 |');
-  expect(recordTable(entries, {})).toContain('not run');
+  expect(table).not.toContain('abc1234');
+  expect(recordTable(entries, {})).toContain('not counted');
 });
 
 it('counts a bug as shown only if it was in each of five runs on the one release, and in none on the other', () => {

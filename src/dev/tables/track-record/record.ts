@@ -47,7 +47,7 @@ interface Entry {
   bug: Bug;
 }
 
-/** A row for each bug: number, what it is, both releases with their rates, the command, and our commit. */
+/** A row for each bug: number, what it is, both releases with their rates, and the command. */
 export function recordTable(entries: readonly Entry[], results: Results): string {
   const rows = entries.map(({ name, title, bug }) => {
     const [present, absent] = [bug.presentIn, bug.absentIn].map((suite) => results[name]?.[suite]);
@@ -57,10 +57,9 @@ export function recordTable(entries: readonly Entry[], results: Results): string
       `${bug.presentIn}: ${rateText(present)}`,
       `${bug.absentIn}: ${rateText(absent)}`,
       `\`patroni-chaos campaign ${name} --suite ${bug.presentIn} --runs 5\``,
-      present && present.reproduced > 0 ? present.commit : '–',
     ];
   });
-  return markdownTable(['upstream', 'the bug', 'has it', 'has it not', 'command', 'last reproduced'], rows);
+  return markdownTable(['upstream', 'the bug', 'with the bug', 'without the bug', 'command'], rows);
 }
 
 /** Patroni's repository redirects from an issue to a pull request of that number. */
@@ -76,11 +75,11 @@ function commitLinks(id: string): string[] {
 
 /** "**5 of 5**, 2 on a busy machine, Patroni 3.0.2" */
 function rateText(measured: Measured | undefined): string {
-  if (!measured) return 'not run';
+  if (!measured) return 'not counted';
   const { reproduced, onBusyMachine: busy, passed, unclear, patroni } = measured;
   const notes = [
     ...(busy === 0 ? [] : [`${busy} on a busy machine`]),
-    ...(unclear === 0 ? [] : [`${unclear} more could not tell`]),
+    ...(unclear === 0 ? [] : [`${unclear} more without a clear result`]),
   ];
   return [`**${reproduced} of ${reproduced + passed}**`, ...notes, `Patroni ${patroni}`].join(', ');
 }
@@ -101,7 +100,7 @@ export function headline(entries: readonly Entry[], results: Results): string {
     isShown(results[name]?.[bug.presentIn], results[name]?.[bug.absentIn]),
   );
   return (
-    `${shown.length} of ${entries.length} bugs are shown: at least ${ENOUGH_RUNS} runs could tell on the release ` +
+    `${shown.length} of ${entries.length} bugs are shown: at least ${ENOUGH_RUNS} runs gave a clear result on the release ` +
     'that has the bug, all of them failed, and none did on the other release.'
   );
 }
