@@ -189,7 +189,8 @@ export const KNOWN_BUGS: readonly KnownBug[] = [
     id: 'postmaster-kill-timeline',
     program: 'patroni',
     effect: 'a crashed primary is started as a standby and promoted, which takes longer',
-    releases: seenSince('2.0.2', '3.1.0'),
+    // 3.1.0 extends the fix to a primary that crashes during its crash recovery (patroni#2763).
+    releases: seenSince('2.0.2', '3.0.4'),
     upstream: [1733, 2726, 2763],
     record: { presentIn: 'bookworm', absentIn: 'trixie' },
     fails: ['timeline'],
