@@ -1,3 +1,4 @@
+import { formatJson } from './json-output.js';
 import { asChaosError, ExitCode, type ChaosError } from '../core/errors.js';
 import { terminalWidth, useColor } from './run/screen.js';
 import type { CommandResult } from './scenarios/list.js';
@@ -37,6 +38,6 @@ export function endWith({ exitCode, failure, resume, document, summary }: Ending
   const next = failure && resume !== undefined ? `\nTo go on: ${resume}\n` : '';
   if (json) process.stderr.write(next);
   const screen = { width: terminalWidth(process.stdout), color: useColor(process.stdout) };
-  const stdout = json ? `${JSON.stringify(document, null, 2)}\n` : `\n${summary(screen)}${next}`;
+  const stdout = json ? formatJson(document) : `\n${summary(screen)}${next}`;
   return { exitCode: failure?.exitCode ?? exitCode, stdout };
 }

@@ -1,5 +1,6 @@
 #!/usr/bin/env node
 import { CommanderError } from 'commander';
+import { formatJson } from './json-output.js';
 import { ChaosError, ExitCode, messageOf } from '../core/errors.js';
 import { pathHint } from './path-hint.js';
 import { program } from './program.js';
@@ -29,9 +30,7 @@ function explain(error: unknown): ExitCode {
   const known = error instanceof ChaosError;
   if (process.argv.includes('--json')) {
     const { code, hint } = known ? error : { code: 'HARNESS', hint: undefined };
-    process.stdout.write(
-      `${JSON.stringify({ error: { code, message: messageOf(error), hint: hint ?? null } }, null, 2)}\n`,
-    );
+    process.stdout.write(formatJson({ error: { code, message: messageOf(error), hint: hint ?? null } }));
   }
   if (known) {
     process.stderr.write(formatError(error));

@@ -9,8 +9,8 @@ const PACKAGE = 'patroni-chaos';
 function isPackageRoot(directory: string): boolean {
   const file = join(directory, 'package.json');
   if (!existsSync(file)) return false;
-  const manifest = JSON.parse(readFileSync(file, 'utf8')) as { name?: unknown };
-  return manifest.name === PACKAGE;
+  const { name } = JSON.parse(readFileSync(file, 'utf8')) as { name?: unknown };
+  return name === PACKAGE;
 }
 
 function findPackageRoot(from: string): string {
@@ -31,9 +31,11 @@ export function packageRoot(): string {
   return found;
 }
 
-/** The version of this package. */
+let manifest: { version: string } | undefined;
+
+/** The version of this package. Read once: an upgrade during a long command does not change the code that runs. */
 export function packageVersion(): string {
-  const manifest = JSON.parse(readFileSync(join(packageRoot(), 'package.json'), 'utf8')) as { version: string };
+  manifest ??= JSON.parse(readFileSync(join(packageRoot(), 'package.json'), 'utf8')) as { version: string };
   return manifest.version;
 }
 

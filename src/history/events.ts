@@ -35,6 +35,8 @@ export interface Base {
   unc: number;
   /** The source: `writer-3`, `etcd-watch`, `haproxy-stats`, `log:patroni1`, `fault:kill` … */
   src: string;
+  /** Only in the first event: the release of patroni-chaos that recorded the history. Absent before 0.9.0. */
+  harnessVersion?: string;
 }
 
 /** `rejected`: certainly not applied. `indeterminate`: may or may not have been applied. */

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { EnvironmentError } from '../core/errors.js';
+import { packageVersion } from '../core/paths.js';
 import { readHistory } from './read.js';
 import { Recorder } from './recorder.js';
 
@@ -23,7 +24,7 @@ describe('a history on disk', () => {
     recorder.record(phase(2.0005));
     await recorder.close();
     expect(await readHistory(file)).toEqual([
-      { id: 1, ...phase(1) },
+      { id: 1, ...phase(1), harnessVersion: packageVersion() },
       { id: 2, ...phase(2.001) },
     ]);
   });

@@ -1,5 +1,6 @@
 import { createWriteStream, type WriteStream } from 'node:fs';
 import { once } from 'node:events';
+import { packageVersion } from '../core/paths.js';
 import { EnvironmentError, messageOf } from '../core/errors.js';
 import type { HistoryEvent, NewEvent } from './events.js';
 
@@ -29,6 +30,7 @@ export class Recorder {
   readonly record = (event: NewEvent): void => {
     // `id` comes first, for readers with a pager. The annotation is needed: a spread of a union loses its discriminant.
     const numbered: HistoryEvent = { id: this.events.length + 1, ...event };
+    if (numbered.id === 1) numbered.harnessVersion = packageVersion();
     roundTimes(numbered);
     this.events.push(numbered);
     this.pending.push(JSON.stringify(numbered));

@@ -1,3 +1,4 @@
+import { packageVersion } from '../core/paths.js';
 import { clockFrom, newClockOrigin, wallNow, type Clock, type ClockOrigin } from '../core/clock.js';
 import { asChaosError, type ChaosError } from '../core/errors.js';
 import { Cleanup } from '../core/cleanup.js';
@@ -71,7 +72,7 @@ export async function runScenario(options: RunOptions): Promise<RunOutcome> {
   const [{ judge }, { writeReports }] = await loadJudge();
   // A run that ended before it had a stack has neither in its history.
   const known = { startedAt: startedAt.toISOString(), seed: options.seed };
-  const result = { ...judge(options.scenario, recorder.events), ...known };
+  const result = { ...judge(options.scenario, recorder.events, packageVersion()), ...known };
   // A full disk must not hide the verdict.
   const unwritten = await writeReports(directory, result, recorder.events, options.reproduce)
     .then(() => directory.markLatest())

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { formatJson } from '../json-output.js';
 import { readInput, type Input } from '../../commands/audit/input.js';
 import { withPollers } from '../../targets/shared/pollers.js';
 import type { AuditCommand, AuditRequest } from '../../commands/audit/request.js';
@@ -66,7 +67,7 @@ async function showPlan(target: NamedTarget, kept: AuditRequest, options: AuditC
   const exitCode = undecided.length > 0 ? ExitCode.inconclusive : ExitCode.pass;
   if (options.json) {
     const more = { command: buildCommand(offered).command, ...(offered !== plan && { withConsent }) };
-    return { exitCode, stdout: `${JSON.stringify({ ...shown, ...more, commands: listCommands(plan) }, null, 2)}\n` };
+    return { exitCode, stdout: formatJson({ ...shown, ...more, commands: listCommands(plan) }) };
   }
   const leftOut = formatCount(withConsent.drills.length - shown.drills.length, 'drill');
   const intro =

@@ -2,6 +2,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFil
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
+import { packageVersion } from '../../core/paths.js';
 import { analyse } from '../../commands/campaign/analyse.js';
 import { CampaignStore } from '../../commands/campaign/store.js';
 import { campaignByHand, cellByHand, roundByHand, roundsAround } from '../../commands/campaign/testing/example.js';
@@ -150,6 +151,10 @@ describe('campaign', () => {
     expect(await saveBaseline(file, analyse(campaignAround(22_700)))).toMatch(
       /is now the baseline: 12 of 12 rounds count/,
     );
-    expect(JSON.parse(readFileSync(file, 'utf8'))).toEqual(campaignAround(22_700));
+    expect(JSON.parse(readFileSync(file, 'utf8'))).toEqual({
+      ...campaignAround(22_700),
+      harnessVersion: packageVersion(),
+      recordedBy: [null],
+    });
   });
 });

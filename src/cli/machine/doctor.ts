@@ -1,5 +1,6 @@
 import { setMaxListeners } from 'node:events';
 import pc from 'picocolors';
+import { formatJson } from '../json-output.js';
 import { listTopologies, loadTopology } from '../../cluster/topology/topology.js';
 import { EnvironmentError, ExitCode } from '../../core/errors.js';
 import { stateDirectory } from '../../core/paths.js';
@@ -70,7 +71,7 @@ export async function doctorCommand({ json = false, topology }: DoctorOptions = 
     obstacle !== null || (topology !== undefined && topologies.some(({ canRun }) => canRun !== 'yes'));
   const exitCode = found.ready && !isImpossible ? ExitCode.pass : ExitCode.environment;
   const text = () => (topology === undefined ? formatDiagnosis(found) : formatTopologies(found));
-  return { exitCode, stdout: json ? `${JSON.stringify(found, null, 2)}\n` : `${text()}\n` };
+  return { exitCode, stdout: json ? formatJson(found) : `${text()}\n` };
 }
 
 /** Formats a diagnosis as text: set-up, machine, engine, faults, topologies, leftovers. */

@@ -1,3 +1,4 @@
+import { formatJson } from '../json-output.js';
 import { ExitCode, UsageError } from '../../core/errors.js';
 import { shellQuoted } from '../../core/shell.js';
 import { connectEngine, type Engine } from '../../infra/docker/engine.js';
@@ -26,12 +27,12 @@ export async function labUpCommand({ json, kube, ...options }: LabUpOptions): Pr
     const lab = await startKubeLab(engine, options.name, { log: notify, signal });
     return {
       exitCode: ExitCode.pass,
-      stdout: `${json ? JSON.stringify(lab, null, 2) : describeKubeLab(lab, engine)}\n`,
+      stdout: json ? formatJson(lab) : `${describeKubeLab(lab, engine)}\n`,
     };
   }
   await ensureSshClient(readHost(), notify);
   const lab = await startLab(engine, options, { log: notify, signal });
-  return { exitCode: ExitCode.pass, stdout: `${json ? JSON.stringify(lab, null, 2) : describeLab(lab)}\n` };
+  return { exitCode: ExitCode.pass, stdout: json ? formatJson(lab) : `${describeLab(lab)}\n` };
 }
 
 export async function labDownCommand({ name }: { name: string }): Promise<CommandResult> {

@@ -1,6 +1,7 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { isIPv6 } from 'node:net';
 import { dirname, join } from 'node:path';
+import { formatJson } from '../json-output.js';
 import { EnvironmentError, NotPossibleError, ExitCode, messageOf, UsageError } from '../../core/errors.js';
 import { stateDirectory } from '../../core/paths.js';
 import { freshSeed } from '../../core/random.js';
@@ -130,7 +131,7 @@ export async function upCommand(options: UpCommandOptions): Promise<CommandResul
     ports: Object.fromEntries([...ports.values()].map(({ container, host, port }) => [container, `${host}:${port}`])),
   }));
   const found = { project: cluster.composeProject, passwordFile, tls, versions: cluster.versions, times, nodes };
-  if (options.json) return { exitCode: ExitCode.pass, stdout: `${JSON.stringify(found, null, 2)}\n` };
+  if (options.json) return { exitCode: ExitCode.pass, stdout: formatJson(found) };
   const rows = nodes.map(({ name, ports }) => {
     const list = Object.entries(ports).map(([port, at]) => `${port} → ${at}`);
     return `  ${name.padEnd(10)} ${list.join('   ')}`;

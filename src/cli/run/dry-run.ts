@@ -1,3 +1,4 @@
+import { formatJson } from '../json-output.js';
 import { ExitCode } from '../../core/errors.js';
 import type { StackOptions } from '../../commands/request/parts.js';
 import { log } from './run-progress.js';
@@ -25,6 +26,6 @@ export async function dryRunCommand(
   const plan = dryRunOf(scenarios, project, reading, state);
   return {
     exitCode: plan.scenarios.some(({ skipped }) => skipped !== null) ? ExitCode.inconclusive : ExitCode.pass,
-    stdout: json ? `${JSON.stringify(plan, null, 2)}\n` : formatDryRun(plan, project.target.shown?.user),
+    stdout: json ? formatJson(plan) : formatDryRun(plan, project.target.shown?.user),
   };
 }

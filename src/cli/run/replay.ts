@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { packageVersion } from '../../core/paths.js';
 import { UsageError } from '../../core/errors.js';
 import type { HistoryEvent } from '../../history/events.js';
 import { readHistory } from '../../history/read.js';
@@ -47,7 +48,10 @@ async function rejudge(directory: string): Promise<Rejudged> {
   const events = await readHistory(file('history.ndjson'));
   const { scenario } = await loadScenarioFile(file('scenario.yaml'), { hasRun: true });
   const began = events.some(({ kind }) => kind === 'run-start');
-  return { result: { ...judge(scenario, events), ...(began ? {} : await storedStart(directory)) }, events };
+  return {
+    result: { ...judge(scenario, events, packageVersion()), ...(began ? {} : await storedStart(directory)) },
+    events,
+  };
 }
 
 /** Only run.json has the seed and the start of a run that ended before it had a stack. A killed run has no run.json. */

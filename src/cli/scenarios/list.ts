@@ -1,3 +1,4 @@
+import { formatJson } from '../json-output.js';
 import { ExitCode, UsageError } from '../../core/errors.js';
 import { loadScenarios } from '../../scenario/file/find.js';
 import { listedTopologies, topologyLines } from './list-topologies.js';
@@ -37,7 +38,7 @@ export async function listCommand(options: ListOptions = {}, catalogue = loadSce
     const all = await listedTopologies(loaded.map(({ scenario }) => scenario));
     const topologies = all.filter(({ scenarios }) => !isFiltered || scenarios.length > 0);
     const listed = topologies.map((topology) => topologyLines(topology, width)).join('\n');
-    return { exitCode: ExitCode.pass, stdout: json ? `${JSON.stringify(topologies, null, 2)}\n` : listed };
+    return { exitCode: ExitCode.pass, stdout: json ? formatJson(topologies) : listed };
   }
   const scenarios = loaded.map(({ scenario, file }) => ({
     name: scenario.name,
@@ -49,7 +50,7 @@ export async function listCommand(options: ListOptions = {}, catalogue = loadSce
     stack: scenario.stack,
     file,
   }));
-  if (json) return { exitCode: ExitCode.pass, stdout: `${JSON.stringify(scenarios, null, 2)}\n` };
+  if (json) return { exitCode: ExitCode.pass, stdout: formatJson(scenarios) };
   return { exitCode: ExitCode.pass, stdout: (isFiltered ? formatMatches : formatCatalogue)(scenarios, width) };
 }
 

@@ -1,3 +1,4 @@
+import { formatJson } from '../json-output.js';
 import { bisectScenario, type BisectRequest } from '../../commands/bisect/bisect-scenario.js';
 import { ExitCode, UsageError } from '../../core/errors.js';
 import { shownPath } from '../../core/shown-path.js';
@@ -18,6 +19,6 @@ export async function bisectCommand(name: string, { json, ...request }: BisectCo
   if (request.rounds === 0) throw new UsageError('expected --rounds of at least 1, got 0', { code: 'ROUNDS' });
   const context = { signal: interruptible(log), log, openView: openRunView };
   const { bisection, text, file } = await bisectScenario(await findScenario(name), request, context);
-  const stdout = json ? `${JSON.stringify(bisection, null, 2)}\n` : `\n${text}\nlog  ${shownPath(file)}\n`;
+  const stdout = json ? formatJson(bisection) : `\n${text}\nlog  ${shownPath(file)}\n`;
   return { exitCode: ExitCode.pass, stdout };
 }

@@ -1,3 +1,5 @@
+import { formatStamp } from '../../core/harness-version.js';
+import { packageVersion } from '../../core/paths.js';
 import { clockFrom, newClockOrigin, type Clock } from '../../core/clock.js';
 import { ExitCode } from '../../core/errors.js';
 import { formatHosts } from '../../commands/watch/hatest/describe-answer.js';
@@ -27,8 +29,12 @@ export async function hatestCommand(port: string | undefined, options: HatestCom
   const routes = await withPasswords(settingsOf(port, options), options.password);
   const clock = clockFrom(newClockOrigin());
   const summaries = await watched(routes, { clock, intervalMs, json: options.json });
+  const stamp = formatStamp({ harnessVersion: packageVersion() }).join('');
   const end = <T extends { verdict: HatestVerdict }>(document: T, format: (summary: T) => string) =>
-    endWith({ exitCode: exitCodeOfVerdict(document), document, summary: () => format(document) }, options.json);
+    endWith(
+      { exitCode: exitCodeOfVerdict(document), document, summary: () => `${stamp}\n${format(document)}` },
+      options.json,
+    );
   const names = routes.flatMap(({ route }) => route ?? []);
   const [single] = summaries;
   return names.length === 0 && single

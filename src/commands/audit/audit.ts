@@ -1,4 +1,6 @@
 import { basename, resolve } from 'node:path';
+import { stampVersion } from '../../core/harness-version.js';
+import { packageVersion } from '../../core/paths.js';
 import { withExecutor, type ExecutorRequest } from '../campaign/executor.js';
 import { isSpread } from '../campaign/queue/spread-options.js';
 import { UsageError } from '../../core/errors.js';
@@ -93,6 +95,7 @@ export class Audit {
     };
     const result: AuditResult = {
       schemaVersion: 1,
+      ...stampVersion(packageVersion(), known.results),
       verdict: verdictOf(judged),
       headline: headlineOf(judged),
       startedAt: request.startedAt,

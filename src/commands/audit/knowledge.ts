@@ -46,6 +46,12 @@ export class Knowledge {
     return all.find(({ patroni }) => patroni !== '') ?? null;
   }
 
+  /** The results of all runs, also of the rehearsals. */
+  get results(): RunResult[] {
+    const rehearsed = [...this.rehearsals.values()].flatMap((one) => ('result' in one ? one.result : []));
+    return [...resultsOf(this.endings), ...rehearsed];
+  }
+
   /** The number of twins that have formed no cluster; 0 as soon as one has. */
   get unformed(): number {
     const unformed = this.drills.filter(({ name }) => {

@@ -1,3 +1,4 @@
+import type { VersionStamp } from '../../core/harness-version.js';
 import type { Assumption } from '../../cluster/deployment/origin.js';
 import type { Severity } from '../../cluster/deployment/fix.js';
 import type { Difference } from '../../history/cluster-state.js';
@@ -265,7 +266,7 @@ export interface DrillRecord {
     | undefined;
 }
 
-export interface AuditResult {
+export interface AuditResult extends VersionStamp {
   schemaVersion: 1;
   state: 'static' | 'incomplete' | 'complete';
   /** `fail`: an objective is missed. `pass`: all are met, though findings that no objective covers may remain. */

@@ -1,5 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { packageVersion } from '../../core/paths.js';
 import { ChaosError } from '../../core/errors.js';
 import { readHistory } from '../../history/read.js';
 import { writeScenario } from '../../run/output/write-file.js';
@@ -24,7 +25,10 @@ export async function readRun(directory: string, expect: Scenario['expect']): Pr
   try {
     const events = await readHistory(file('history.ndjson'));
     const scenario = { ...(await loadScenarioFile(file('scenario.yaml'), { hasRun: true })).scenario, expect };
-    const result = { ...judge(scenario, events), ...(stored && { seed: stored.seed, startedAt: stored.startedAt }) };
+    const result = {
+      ...judge(scenario, events, packageVersion()),
+      ...(stored && { seed: stored.seed, startedAt: stored.startedAt }),
+    };
     await writeScenario({ file }, scenario);
     await writeReports({ file }, result, events);
     return result;

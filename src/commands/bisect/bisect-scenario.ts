@@ -1,4 +1,6 @@
 import { join } from 'node:path';
+import { formatStamp } from '../../core/harness-version.js';
+import { packageVersion } from '../../core/paths.js';
 import { writeWhole } from '../campaign/store.js';
 import { withTemporaryFolder } from '../../core/temporary-folder.js';
 import { hasFailed } from '../../verdict/judge/cluster/bug-outcome.js';
@@ -45,7 +47,8 @@ export function bisectScenario(
   return withTemporaryFolder(async (folder) => {
     const search = await GitSearch.open(patroniSource, { good, bad }, join(folder, 'patroni'));
     const bisection = await bisect({ search, run, rounds, log });
-    const text = [formatBisection(bisection), ...describeRepeats(runs).map((line) => `${line}\n`)].join('\n');
+    const notes = [...describeRepeats(runs), ...formatStamp({ harnessVersion: packageVersion() })];
+    const text = [formatBisection(bisection), ...notes.map((line) => `${line}\n`)].join('\n');
     const file = join(out, `${bisection.found[0]?.commit.slice(0, 8) ?? 'none'}.txt`);
     await writeWhole(file, text);
     return { bisection, text, file };

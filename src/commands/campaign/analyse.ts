@@ -1,3 +1,5 @@
+import { stampVersion } from '../../core/harness-version.js';
+import { packageVersion } from '../../core/paths.js';
 import { describeRepeats } from '../../run/jobs/repeats.js';
 import { effectsOf } from './effects.js';
 import { compareHosts, withoutOddHosts } from './hosts.js';
@@ -36,8 +38,13 @@ export function analyse(campaign: Campaign, comparison: Comparison | null = null
   const verdict = verdictOf(counts, comparison);
   const repeats = describeRepeats(cells.flatMap(({ rounds }) => rounds));
   const effects = effectsOf({ ...campaign, cells });
+  const { recordedBy: _stale, ...stored } = campaign;
   return {
-    ...campaign,
+    ...stored,
+    ...stampVersion(
+      packageVersion(),
+      campaign.cells.flatMap(({ rounds }) => rounds),
+    ),
     versions: commonVersions(campaign),
     verdict,
     headline: [headlineOf(analysis, counts, comparison, effects), ...repeats].join(' '),

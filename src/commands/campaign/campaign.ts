@@ -83,6 +83,8 @@ export const roundSchema = z.object({
   hostFacts: hostFactsSchema.optional(),
   /** Where workers ran the rounds: their hosts may have other builds of a program. */
   versions: versionsSchema.optional(),
+  /** The release of patroni-chaos that ran it. Absent before 0.9.0. */
+  harnessVersion: z.string().optional(),
   startedAt: z.string(),
   durationMs: z.number(),
   verdict: z.enum(['pass', 'fail', 'inconclusive', 'skipped', 'error']),
@@ -137,6 +139,9 @@ const cellSchema = z.object({
 export const campaignSchema = z.object({
   kind: z.literal('campaign'),
   schemaVersion: z.literal(1),
+  /** Both as in `VersionStamp`. */
+  harnessVersion: z.string().optional(),
+  recordedBy: z.array(z.string().nullable()).optional(),
   scenario: z.string(),
   /** On a user's cluster: what is different in its state after the latest round. */
   differences: z.array(z.object({ kind: z.string(), text: z.string() })).optional(),

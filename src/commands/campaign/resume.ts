@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { z } from 'zod';
+import { packageVersion } from '../../core/paths.js';
 import { messageOf, UsageError } from '../../core/errors.js';
 import { shellQuoted } from '../../core/shell.js';
 import { newRunOwner, ownerState, parseRunLabel, runLabelOf } from '../../infra/docker/labels.js';
@@ -29,7 +30,13 @@ export function refuseIfOwned(command: Resumable, directory: string, label = '')
 
 /** Stores what a command was asked to do, and locks its directory. A campaign has both in campaign.json. */
 export async function storeRequest(directory: string, request: object): Promise<void> {
-  const stored = { schemaVersion: 1, directory: process.cwd(), owner: thisOwner(), request };
+  const stored = {
+    schemaVersion: 1,
+    harnessVersion: packageVersion(),
+    directory: process.cwd(),
+    owner: thisOwner(),
+    request,
+  };
   await writeWhole(join(directory, FILE), `${JSON.stringify(stored, null, 2)}\n`);
 }
 

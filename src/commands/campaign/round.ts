@@ -57,6 +57,7 @@ export function roundOf(
   return {
     ...plan,
     ...rest,
+    ...(result.harnessVersion !== undefined && { harnessVersion: result.harnessVersion }),
     startedAt: result.startedAt,
     durationMs: result.durationMs,
     verdict: result.verdict,

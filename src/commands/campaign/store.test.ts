@@ -2,6 +2,7 @@ import { existsSync, mkdtempSync, readdirSync, readlinkSync, writeFileSync } fro
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
+import { packageVersion } from '../../core/paths.js';
 import { analyse } from './analyse.js';
 import { takeUp } from './new-campaign.js';
 import { thisOwner } from './resume.js';
@@ -26,7 +27,11 @@ describe('the directory of a campaign', () => {
   it('gives back what was written, reports beside it', async () => {
     const campaign = matrixByHand();
     await store.write(analyse(campaign));
-    expect(await readCampaignDirectory(store.path)).toEqual(campaign);
+    expect(await readCampaignDirectory(store.path)).toEqual({
+      ...campaign,
+      harnessVersion: packageVersion(),
+      recordedBy: [null],
+    });
     expect(readdirSync(store.path).sort()).toEqual(['campaign.json', 'report.html', 'report.md']);
   });
 

@@ -1,5 +1,6 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { packageVersion } from '../../core/paths.js';
 import { asChaosError, type ChaosError } from '../../core/errors.js';
 import type { Suite } from '../../infra/images/packages.js';
 import { toHtml } from '../../verdict/report/document/html.js';
@@ -53,9 +54,13 @@ export async function runMatrix(
     columns.push({ suite, runs: runsFrom(out) });
     // After each release, so that an interrupted matrix shows what there is.
     await writeIndex(folder, runsFrom(folder));
-    await writeMatrix(out, suiteMatrix(columns));
+    await writeMatrix(out, suiteMatrix(columns, packageVersion()));
   }
-  return { matrix: suiteMatrix(columns), outcomes, failure: signal.aborted ? asChaosError(signal.reason) : failure };
+  return {
+    matrix: suiteMatrix(columns, packageVersion()),
+    outcomes,
+    failure: signal.aborted ? asChaosError(signal.reason) : failure,
+  };
 }
 
 async function writeMatrix(folder: string, matrix: SuiteMatrix): Promise<void> {

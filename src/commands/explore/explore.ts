@@ -1,4 +1,6 @@
 import { basename, join } from 'node:path';
+import { stampVersion } from '../../core/harness-version.js';
+import { packageVersion } from '../../core/paths.js';
 import { withExecutor } from '../campaign/executor.js';
 import type { JobContext } from '../../run/jobs/job.js';
 import type { Cell } from './coverage.js';
@@ -87,7 +89,9 @@ export class Exploration {
         : { search: null, hazards: [], repeats: 0, unclear: [] }),
       failures: merged(this.ungrouped().map((one) => ({ ...one, ...this.shrunk.get(one.runs[0]?.name ?? '') }))),
     };
-    const result: ExploreResult = { schemaVersion: 1, verdict: verdictOf(found), ...found };
+    const runs = [...('failure' in subject ? [subject.failure.result] : []), ...store.records.values()];
+    const stamp = stampVersion(packageVersion(), runs);
+    const result: ExploreResult = { schemaVersion: 1, ...stamp, verdict: verdictOf(found), ...found };
     await store.write('explore.json', `${JSON.stringify(result, null, 2)}\n`);
     await store.write('report.html', toHtml(explorePage(result)));
     await store.write('report.md', toMarkdown(explorePage(result)));

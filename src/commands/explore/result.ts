@@ -1,3 +1,4 @@
+import type { VersionStamp } from '../../core/harness-version.js';
 import type { Tally } from '../bisect/sequential.js';
 import { HAZARDS } from '../../verdict/rules/registry.js';
 import { grouped } from '../../verdict/judge/events/grouped.js';
@@ -28,7 +29,7 @@ export interface Failure {
 }
 
 /** The contract of explore.json. */
-export interface ExploreResult {
+export interface ExploreResult extends VersionStamp {
   schemaVersion: 1;
   verdict: 'pass' | 'fail' | 'inconclusive' | 'error';
   /** False while it lasts, and after an interruption. */

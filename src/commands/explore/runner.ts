@@ -90,6 +90,7 @@ function summaryOf(result: RunResult): Omit<RunRecord, 'key' | 'cells' | 'isKept
     hazards: [...hazards],
     replication,
     versions,
+    harnessVersion: result.harnessVersion,
     knownBugs: result.knownBugs,
   };
 }

@@ -43,6 +43,8 @@ export interface RunRecord {
   cells: Cell[];
   replication: string;
   versions: RunResult['versions'];
+  /** Absent in older searches. */
+  harnessVersion?: string | undefined;
   isKept: boolean;
   /** A busy machine had made its first run inconclusive. */
   repeatedAfter?: string | undefined;

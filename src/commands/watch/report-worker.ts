@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { parentPort, workerData } from 'node:worker_threads';
+import { packageVersion } from '../../core/paths.js';
 import { readHistory } from '../../history/read.js';
 import { judge } from '../../verdict/judge/judge.js';
 import type { RunResult } from '../../verdict/judge/run-result.js';
@@ -26,7 +27,7 @@ async function main(port: NonNullable<typeof parentPort>): Promise<void> {
   const files = { file: (name: string) => join(directory, name) };
   const scenario = scenarioSchema.parse(input);
   const events = await readHistory(files.file('history.ndjson'));
-  const result = judge(scenario, events);
+  const result = judge(scenario, events, packageVersion());
   await writeScenario(files, scenario);
   await writeReports(files, result, events, command);
   const answer: ReportAnswer = { verdict: result.verdict, headline: result.headline };

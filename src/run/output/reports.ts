@@ -1,6 +1,8 @@
 import { existsSync } from 'node:fs';
 import { mkdir, readdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { stampVersion } from '../../core/harness-version.js';
+import { packageVersion } from '../../core/paths.js';
 import type { HistoryEvent } from '../../history/events.js';
 import type { RunResult } from '../../verdict/judge/run-result.js';
 import { renderHtml } from '../../verdict/report/html.js';
@@ -52,8 +54,10 @@ export async function writeJUnit(file: string, results: readonly RunResult[]): P
  */
 export async function writeIndex(folder: string, found: readonly Found[]): Promise<void> {
   await orRefuse(folder, () => mkdir(folder, { recursive: true }));
-  await write(join(folder, 'index.html'), toHtml(indexPage(found)));
-  await write(join(folder, 'index.md'), toMarkdown(indexPage(found)));
+  const results = found.flatMap((one) => ('result' in one ? one.result : []));
+  const page = indexPage(found, stampVersion(packageVersion(), results));
+  await write(join(folder, 'index.html'), toHtml(page));
+  await write(join(folder, 'index.md'), toMarkdown(page));
 }
 
 /** The files that the HTML report can link to. */

@@ -1,3 +1,4 @@
+import { stampVersion } from '../../core/harness-version.js';
 import { copyOf } from './writes/consumers.js';
 import type { HistoryEvent } from '../../history/events.js';
 import { packagesOfRun } from '../../infra/images/packages.js';
@@ -44,9 +45,9 @@ const UNKNOWN_LEADER = { before: null, after: null, timelineBefore: null, timeli
 
 /**
  * Judges a history against its scenario. Pure: the same history always gives the same result. A bug in one part makes
- * the checks that need it inconclusive; the other checks stand.
+ * the checks that need it inconclusive; the other checks stand. `harnessVersion` is the caller's release.
  */
-export function judge(written: Scenario, events: readonly HistoryEvent[]): RunResult {
+export function judge(written: Scenario, events: readonly HistoryEvent[], harnessVersion?: string): RunResult {
   const analysis = analyse(written, events);
   const { facts, scenario } = analysis;
   const found: Check[] = [];
@@ -68,6 +69,7 @@ export function judge(written: Scenario, events: readonly HistoryEvent[]): RunRe
   const explanation = aborted ? [] : orElse(() => explainCause(analysis, deciding, knownBugs), []);
   return {
     schemaVersion: 1,
+    ...(harnessVersion !== undefined && stampVersion(harnessVersion, events.slice(0, 1))),
     scenario: scenario.name,
     title: scenario.title,
     act: orElse(() => adviceOf(analysis, verdict, checks), null),

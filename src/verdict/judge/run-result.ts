@@ -1,3 +1,4 @@
+import type { VersionStamp } from '../../core/harness-version.js';
 import type { Condition } from './cluster/conditions.js';
 import type { DurationRange } from '../../core/units.js';
 import type { RunStart } from '../../history/events.js';
@@ -272,7 +273,7 @@ export interface Rejoin {
   evidence: number[];
 }
 
-export interface RunResult extends PackagesOfRun {
+export interface RunResult extends PackagesOfRun, VersionStamp {
   schemaVersion: 1;
   scenario: string;
   title: string;

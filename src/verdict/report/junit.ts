@@ -1,3 +1,4 @@
+import type { VersionStamp } from '../../core/harness-version.js';
 import type { Check, RunResult } from '../judge/run-result.js';
 import { formatWriteOutages } from './format.js';
 import { dataProperties } from './data.js';
@@ -59,13 +60,23 @@ function suite(result: RunResult, cases: readonly Case[]): string {
   const timestamp = result.startedAt.replace(/(\.\d+)?Z$/, '');
   return [
     `  <testsuite name="${xml(result.scenario)}" ${totals(cases)} time="${time}" timestamp="${xml(timestamp)}">`,
-    '    <properties>',
-    ...properties(result).map(([name, value]) => `      <property name="${xml(name)}" value="${xml(value)}"/>`),
-    '    </properties>',
+    ...renderProperties(result, properties(result)),
     ...cases.flatMap((one) => testcase(one, result, share)),
     `    <system-out>${xml(result.headline)}</system-out>`,
     '  </testsuite>',
   ].join('\n');
+}
+
+/** The properties of a suite, and last its version; no element if there are none. */
+export function renderProperties(
+  { harnessVersion, recordedBy }: VersionStamp,
+  own: readonly [string, string][] = [],
+): string[] {
+  const stamp = { harnessVersion, recordedBy: recordedBy?.map((version) => version ?? 'unknown').join(', ') };
+  const lines = [...own, ...Object.entries(stamp)].flatMap(([name, value]) =>
+    value === undefined ? [] : `      <property name="${xml(name)}" value="${xml(value)}"/>`,
+  );
+  return lines.length === 0 ? [] : ['    <properties>', ...lines, '    </properties>'];
 }
 
 export function testcase(one: Case, result: Pick<RunResult, 'scenario'>, time: string): string[] {

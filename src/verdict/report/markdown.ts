@@ -1,3 +1,4 @@
+import { formatStamp } from '../../core/harness-version.js';
 import type { HistoryEvent } from '../../history/events.js';
 import type { FailoverTimings, Check, PhaseTiming, RunResult } from '../judge/run-result.js';
 import { adaptedSection } from './adapted.js';
@@ -72,7 +73,14 @@ export function renderMarkdown(result: RunResult, events: readonly HistoryEvent[
     folded('Effective settings', { columns: ['setting', 'in force'], cells: Object.entries(result.settings) }),
     folded(countChanges(result.changes, result.projectOptions !== undefined), changes(result)),
     small(
-      [formatVersions(versions), `seed ${seed}`, formatProfile(result), duration(durationMs), startedAt].join(' · '),
+      [
+        formatVersions(versions),
+        `seed ${seed}`,
+        formatProfile(result),
+        duration(durationMs),
+        startedAt,
+        ...formatStamp(result),
+      ].join(' · '),
     ),
   ];
   return `${blocksToMarkdown({ title: [verdictMark(result.verdict), `: ${result.scenario}`], blocks }, 3)}\n`;

@@ -1,3 +1,4 @@
+import { formatStamp } from '../../core/harness-version.js';
 import type { HistoryEvent } from '../../history/events.js';
 import type { RunResult } from '../judge/run-result.js';
 import { adaptedLines } from './adapted.js';
@@ -139,7 +140,7 @@ function headlineLines(result: RunResult, width: number, c: Colors): string[] {
 function contextLines(result: RunResult, width: number, c: Colors): string[] {
   const context =
     `seed ${result.seed} · ${formatProfile(result)} · ${duration(result.durationMs)} · ` +
-    formatVersions(result.versions);
+    [formatVersions(result.versions), ...formatStamp(result)].join(' · ');
   return paragraph(context, width, 0).map((line) => c.dim(line));
 }
 

@@ -1,4 +1,4 @@
-import { testcase, totals, type Case } from '../../../verdict/report/junit.js';
+import { renderProperties, testcase, totals, type Case } from '../../../verdict/report/junit.js';
 import { isDeciding } from '../drills/registry.js';
 import { allDrills, type AuditResult, type DrillOutcome, type ObjectiveOutcome } from '../result.js';
 import { describeCaveats } from './caveats.js';
@@ -32,6 +32,7 @@ export function renderJUnit(result: AuditResult): string {
     '<?xml version="1.0" encoding="UTF-8"?>',
     `<testsuites name="patroni-chaos" ${sums}>`,
     `  <testsuite name="${command}" ${sums}>`,
+    ...renderProperties(result),
     ...cases.flatMap((one) => testcase(one, { scenario: command }, seconds(durationMs / cases.length))),
     '  </testsuite>',
     '</testsuites>',

@@ -1,3 +1,4 @@
+import { formatStamp } from '../../../core/harness-version.js';
 import { describeAssumption } from '../assumptions.js';
 import { isOpenWithoutDrills } from '../untested.js';
 import type { Verdict } from '../../../verdict/judge/run-result.js';
@@ -271,8 +272,9 @@ export function commandOf({ record }: AuditResult): AuditCommand {
   return record ? 'drill' : 'audit';
 }
 
-export function describeAudit({ subject, versions, seed, state, durationMs, record, startedAt }: AuditResult): string {
+export function describeAudit(result: AuditResult): string {
+  const { subject, versions, seed, state, durationMs, record, startedAt } = result;
   const ofRuns = state === 'static' ? [] : [`seed ${seed}`, `took ${duration(durationMs)}`];
   const what = record ? [`${record.cluster} (${record.place})`, formatDay(startedAt)] : [subject];
-  return [...what, versions && formatVersions(versions), ...ofRuns].filter(Boolean).join(' · ');
+  return [...what, versions && formatVersions(versions), ...ofRuns, ...formatStamp(result)].filter(Boolean).join(' · ');
 }

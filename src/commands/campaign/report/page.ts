@@ -1,3 +1,4 @@
+import { formatStamp } from '../../../core/harness-version.js';
 import { conditionsSection } from '../../../verdict/report/conditions.js';
 import {
   numbers,
@@ -62,7 +63,11 @@ export function campaignPage(all: CampaignResult, scenario = all.scenario): Docu
       state !== 'complete' && { text: unfinished, tone: 'inconclusive' },
       listCaveats(result).map((text) => ({ text, tone: 'inconclusive' })),
       soft(describeShortfall(result)),
-      soft(`${programs} · ${formatProfile(result)} · seed ${seed} · ${cores} cores · ${startedAt}`),
+      soft(
+        [programs, formatProfile(result), `seed ${seed}`, `${cores} cores`, startedAt, ...formatStamp(result)].join(
+          ' · ',
+        ),
+      ),
       { code: [commandOf(result, scenario)] },
     ],
     blocks: [

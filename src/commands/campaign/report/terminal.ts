@@ -1,4 +1,5 @@
 import asciichart from 'asciichart';
+import { formatStamp } from '../../../core/harness-version.js';
 import { excludesZero, sorted } from '../stats/quantile.js';
 import {
   duration,
@@ -79,7 +80,7 @@ function head(result: CampaignResult): Block {
     state === 'interrupted' && { text: 'Interrupted: this is what there is.', tone: 'inconclusive' },
     comparison?.warnings.map((text) => ({ text: `Note: ${text}.`, tone: 'inconclusive' })),
     listCaveats(result).map((text) => ({ text, tone: 'inconclusive' })),
-    soft(`seed ${seed} · ${formatProfile(result)} · ${programs} · ${cost}`),
+    soft([`seed ${seed}`, formatProfile(result), programs, cost, ...formatStamp(result)].join(' · ')),
   ];
 }
 

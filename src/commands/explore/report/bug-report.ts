@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { readdir, readFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
+import { formatStamp } from '../../../core/harness-version.js';
 import { formatTally, type Tally } from '../../bisect/sequential.js';
 import type { RunResult } from '../../../verdict/judge/run-result.js';
 import { formatLeaders, formatTimelines, formatVersions, formatWriteOutages } from '../../../verdict/report/format.js';
@@ -49,7 +50,7 @@ export async function renderBugReport({ result, directory, check, tally, text }:
     { title: 'What happened?', blocks: [own?.reason ?? result.cause ?? '', { list: seen }] },
     { title: 'How can we reproduce it?', blocks: steps },
     { title: 'What did you expect to happen?', blocks: EXPECTED[check] ?? `${check}: ${own?.expected ?? ''}` },
-    { title: 'Versions', blocks: [formatVersions(result.versions), suspects] },
+    { title: 'Versions', blocks: [formatVersions(result.versions), formatStamp(result), suspects] },
     { title: 'Configuration', blocks: { code: settings } },
     { title: 'Logs', blocks: [shortened, await logsOf(directory, result)] },
   ];

@@ -1,3 +1,4 @@
+import { formatStamp } from '../../../core/harness-version.js';
 import { formatTally } from '../../bisect/sequential.js';
 import {
   numbers,
@@ -23,9 +24,12 @@ export function headlineOf({ failures, search, verdict, isComplete }: ExploreRes
   return verdict === 'pass' ? `no promise was broken by ${told}` : `${search.conclusive} of ${runs} could tell`;
 }
 
-export function describeSubject({ versions, seed, search, repeats }: ExploreResult): string {
+export function describeSubject(result: ExploreResult): string {
+  const { versions, seed, search, repeats } = result;
   const repeated = repeats > 0 && `${formatCount(repeats, 'run')} repeated on a busy machine`;
-  return [versions && formatVersions(versions), search && `seed ${seed}`, repeated].filter(Boolean).join(' · ');
+  return [versions && formatVersions(versions), search && `seed ${seed}`, repeated, ...formatStamp(result)]
+    .filter(Boolean)
+    .join(' · ');
 }
 
 export function describeCoverage({ coverage }: NonNullable<ExploreResult['search']>): string {

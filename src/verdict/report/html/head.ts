@@ -1,3 +1,4 @@
+import { formatStamp } from '../../../core/harness-version.js';
 import type { RunResult } from '../../judge/run-result.js';
 import { duration, VERDICT_LABELS, formatProfile, formatVersions } from '../format.js';
 import { anchorOf } from './checks.js';
@@ -23,7 +24,11 @@ export function head(result: RunResult, reproduce: string): Markup {
     ${tellingBugs(result).map((text) => markup`<p>${withCode(text)}</p>`)}${result.act ? markup`<p><b>On call.</b> ${withCode(result.act)}</p>` : NOTHING}
     <p class="soft">
       ${formatVersions(result.versions)} · ${formatProfile(result)} · seed ${result.seed} ·
-      ${result.startedAt.replace('T', ' ').replace(/(\.\d+)?Z$/, ' UTC')} · took ${duration(result.durationMs)}
+      ${result.startedAt.replace('T', ' ').replace(/(\.\d+)?Z$/, ' UTC')} · took ${duration(result.durationMs)}${formatStamp(
+        result,
+      )
+        .map((text) => ` · ${text}`)
+        .join('')}
     </p>
     <pre>${reproduce}</pre>
   </header> `;

@@ -1,3 +1,4 @@
+import { formatStamp, type VersionStamp } from '../../../core/harness-version.js';
 import { coded, numbers, small, soft, strong, verdictMark } from '../document/model.js';
 import type { Block, Card, Document, Section, Span } from '../document/model.js';
 import { count, duration, formatCount, VERDICT_LABELS } from '../format.js';
@@ -22,7 +23,7 @@ const LEGEND =
   'newer one had taken writes. rejoin: from the heal until the member that was hit streams again.';
 
 /** index.html and index.md of many runs, with links to their reports. What did not pass comes first, and is not folded. */
-export function indexPage(found: readonly Found[]): Document {
+export function indexPage(found: readonly Found[], stamp: VersionStamp = {}): Document {
   const index = runIndex(found);
   const { verdict, rows, groups } = index;
   const machines = {
@@ -32,7 +33,7 @@ export function indexPage(found: readonly Found[]): Document {
   return {
     title: `${VERDICT_LABELS[verdict]} ${formatCount(rows.length, 'run')}`,
     verdict: { label: VERDICT_LABELS[verdict], tone: verdict },
-    subject: soft(describeSpan(index)),
+    subject: soft([describeSpan(index), ...formatStamp(stamp)].filter(Boolean).join(' · ')),
     headline: headlineOf(index),
     blocks: [
       { cards: cards(index) },

@@ -1,3 +1,4 @@
+import { stampVersion, type VersionStamp } from '../../../core/harness-version.js';
 import { totalsOf } from '../../judge/outage/outage-totals.js';
 import type { RunResult } from '../../judge/run-result.js';
 import { formatCount, VERDICT_LABELS } from '../format.js';
@@ -28,16 +29,18 @@ export interface MatrixRun {
   host: string | undefined;
 }
 
-export interface SuiteMatrix {
+export interface SuiteMatrix extends VersionStamp {
   suites: readonly { suite: string; versions: RunResult['versions'] | null }[];
   /** `runs` has one item for each suite, in the same order; null: not run there. */
   rows: readonly { scenario: string; title: string; runs: readonly (MatrixRun | null)[] }[];
 }
 
 /** Arranges the runs of several Debian releases by scenario. The order of both is that of the input. */
-export function suiteMatrix(columns: readonly SuiteRuns[]): SuiteMatrix {
-  const titles = new Map(columns.flatMap(({ runs }) => runs.map(({ result }) => [result.scenario, result.title])));
+export function suiteMatrix(columns: readonly SuiteRuns[], harnessVersion?: string): SuiteMatrix {
+  const results = columns.flatMap(({ runs }) => runs.map(({ result }) => result));
+  const titles = new Map(results.map(({ scenario, title }) => [scenario, title]));
   return {
+    ...(harnessVersion !== undefined && stampVersion(harnessVersion, results)),
     suites: columns.map(({ suite, runs }) => ({ suite, versions: runs[0]?.result.versions ?? null })),
     rows: [...titles].map(([scenario, title]) => ({ scenario, title, runs: rowOf(scenario, columns) })),
   };
@@ -104,7 +107,7 @@ export function headlineOf({ suites, rows }: SuiteMatrix): string {
 }
 
 /** The matrix as data, for `--json`. */
-export function matrixJson({ suites, rows }: SuiteMatrix) {
+export function matrixJson({ suites, rows, ...stamp }: SuiteMatrix) {
   const runOf = ({ suite, run, facts }: MatrixRun) => {
     const { verdict, cause, timings, writes, splitBrain, host } = run.result;
     return {
@@ -119,5 +122,9 @@ export function matrixJson({ suites, rows }: SuiteMatrix) {
       directory: run.path,
     };
   };
-  return { suites, scenarios: rows.map((row) => ({ ...row, runs: row.runs.map((run) => run && runOf(run)) })) };
+  return {
+    ...stamp,
+    suites,
+    scenarios: rows.map((row) => ({ ...row, runs: row.runs.map((run) => run && runOf(run)) })),
+  };
 }

@@ -1,3 +1,4 @@
+import { formatStamp } from '../../../core/harness-version.js';
 import { small, soft, strong, verdictMark, type Block, type Document, type Row } from '../document/model.js';
 import { formatVersions } from '../format.js';
 import { cellText, linkToRun } from '../run-index/page.js';
@@ -27,7 +28,7 @@ export function matrixPage(matrix: SuiteMatrix): Document {
     headline: headlineOf(matrix),
     blocks: [
       { id: 'suites', title: 'By Debian release', blocks: [runs, small(LEGEND)] },
-      { id: 'versions', title: 'Versions', blocks: programs },
+      { id: 'versions', title: 'Versions', blocks: [programs, formatStamp(matrix).map(small)] },
     ],
     style: STYLE,
   };

@@ -1,3 +1,4 @@
+import { formatStamp } from '../../../core/harness-version.js';
 import { formatVersions } from '../format.js';
 import { cell, clip, colorsFor, paragraph } from '../terminal/text.js';
 import { CHANGED, FACTS, headlineOf, LEGEND, type Fact, type MatrixRun, type SuiteMatrix } from './matrix.js';
@@ -19,6 +20,7 @@ export function renderMatrixText(matrix: SuiteMatrix, { width, color }: { width:
   const versions = matrix.suites.flatMap(({ suite, versions }) =>
     paragraph(`${suite}: ${versions ? formatVersions(versions) : 'not run'}`, width, 2),
   );
+  versions.push(...formatStamp(matrix).flatMap((text) => paragraph(text, width, 2)));
   const head = [...paragraph(headlineOf(matrix), width, 0), '', dim(line('', FACTS))];
   return `${[...head, ...blocks.flat(), ...versions, ...paragraph(LEGEND, width, 2)].join('\n')}\n`;
 }
