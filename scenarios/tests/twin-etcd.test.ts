@@ -41,7 +41,12 @@ function audit(name: string, etcd: (n: number) => string, drills: string, change
 }
 
 it.each([
-  ['gateway', withLine('enable-grpc-gateway: false'), /etcd1:9$/, /cannot use the DCS: .* JSON gateway of API 3 off/],
+  [
+    'gateway',
+    withLine('enable-grpc-gateway: false'),
+    /etcd1:9$/,
+    /cannot use the DCS: .* JSON gateway of the v3 API off/,
+  ],
   ['split', (n: number) => (n === 3 ? yaml(n).replace(/e1=.*,/, '') : yaml(n)), /etcd3:7$/, /has formed another DCS/],
   [
     'token',

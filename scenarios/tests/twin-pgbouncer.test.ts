@@ -98,7 +98,7 @@ it.each([
     { at: expect.stringMatching(/pgbouncer\.ini:19$/) as string },
     /PgBouncer on \w+ does not start: ERROR unknown parameter: pgbouncer\/pool_mdoe/,
   ],
-  ['other-port', BESIDE.replace('6432', '6543'), TO_POOLERS, {}, /port 5000 of HAProxy does not lead to the leader/],
+  ['other-port', BESIDE.replace('6432', '6543'), TO_POOLERS, {}, /port 5000 of HAProxy does not route to the leader/],
   ['to-read-port', IN_FRONT.replace('5000', '5001'), withReadPort, {}, /no write of an application reaches the leader/],
 ])('a twin fails for a mistake in pgbouncer.ini: %s', async (name, pgbouncer, change, finding, words) => {
   const { exitCode, result } = await audit(name, pgbouncer, change);

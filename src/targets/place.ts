@@ -58,7 +58,7 @@ export function refuseIdleOptions(options: TargetOptions, use: 'read' | 'break')
   });
   const [option] = given.find(([, value]) => value !== undefined) ?? [];
   if (option === undefined) return;
-  throw new UsageError(`expected --compose FILE with ${option}: stacks of our own do not need it`, {
+  throw new UsageError(`expected --compose FILE with ${option}: the built-in stacks do not need it`, {
     code: 'NO_COMPOSE_FILE',
   });
 }

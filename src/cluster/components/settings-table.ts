@@ -65,8 +65,8 @@ const haproxyTime = z.string(timeError).regex(HAPROXY_TIME, timeError);
 const checkError = { error: 'expected a method and a path: OPTIONS /primary' };
 const healthCheck = z.string(checkError).regex(/^(GET|HEAD|OPTIONS) \/\S*( expect [^'\n]+)?$|^TCP \/$/, checkError);
 
-const MAX_RATE = 'expected a rate with its unit, 100MB/s, or an empty text for no limit';
-const DATA_DISK = "expected a size with its unit, 512MB, or an empty text for the engine's disk";
+const MAX_RATE = 'expected a rate with its unit, 100MB/s, or an empty string for no limit';
+const DATA_DISK = "expected a size with its unit, 512MB, or an empty string for the engine's disk";
 /** The report puts the port of the route in the place of its endpoint. */
 const CHECK_OF = { rw: 'HAProxy check of {write}', ro: 'HAProxy check of {read}' };
 const INTERVALS = 'HAProxy inter / fastinter / downinter';
@@ -297,7 +297,7 @@ export function valueInForce({ unit }: Setting, value: unknown): unknown {
 /** A time in HAProxy notation, in ms. @throws Error (a bug) for a text that the schema should have refused. */
 export function haproxyTimeMs(text: string): number {
   const [, amount, unit] = HAPROXY_TIME.exec(text) ?? [];
-  if (amount === undefined || unit === undefined) throw new Error(`${text} is no time of HAProxy`);
+  if (amount === undefined || unit === undefined) throw new Error(`${text} is not a valid HAProxy time`);
   return Number(amount) * (HAPROXY_UNIT_MS[unit] ?? Number.NaN);
 }
 

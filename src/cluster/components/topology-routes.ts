@@ -20,13 +20,13 @@ const routeSchema = z.strictObject({
   standbys: z
     .array(z.string())
     .optional()
-    .describe('Services that may take over the moving address, with the same ports, or that take the reads.'),
+    .describe('Services that may take over the virtual IP, with the same ports, or that take the reads.'),
   vip: z
     .int()
     .min(1)
     .max(100)
     .optional()
-    .describe("Clients connect to an address that moves: the n-th from the end of the stack's network."),
+    .describe("Clients connect to a virtual IP: the n-th address from the end of the stack's network."),
   write: endpointSchema,
   read: endpointSchema,
   client: z
@@ -36,7 +36,7 @@ const routeSchema = z.strictObject({
   hazard: z
     .string()
     .optional()
-    .describe('A known danger of this route. Beside the route of the load it is shown, and not judged.'),
+    .describe('A known hazard of this route. Beside the route of the load it is shown, and not judged.'),
   settings: settingOverridesSchema
     .optional()
     .describe('Settings that its service has of its own, whatever the profile and the scenario say.'),

@@ -75,9 +75,9 @@ export const topologySchema = z.strictObject({
     .strictObject({
       layout: z.unknown(),
       founders: z.array(z.string()),
-      dcsApi: z.literal([2, 3]).optional().describe("etcd's API in which the harness finds Patroni's keys."),
+      dcsApi: z.literal([2, 3]).optional().describe("The etcd API version in which the harness finds Patroni's keys."),
       programs: z.record(z.string(), z.array(z.unknown())).optional().describe("The user's own, by their service."),
-      patienceMs: z.number().optional().describe('How long they may need to open the way.'),
+      patienceMs: z.number().optional().describe('How long they may need until the route accepts connections.'),
     })
     .optional()
     .describe('Set for a stack with a layout: the nodes that bootstrap.'),

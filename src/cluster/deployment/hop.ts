@@ -97,8 +97,7 @@ export interface VipElection {
   elect: (moment: FailureCase, works: (host: string) => boolean) => { holders: string[]; flaws: Flaw[] };
 }
 
-export const NOT_OVERRULED =
-  'This is the way of your applications, and no flag, variable or script overrules the file.';
+export const NOT_OVERRULED = 'Your applications use this route, and no flag, variable or script overrules the file.';
 
 /** Gives a remedy the precondition and the cost that all changes of the way share. */
 export function toFix(remedy: Flaw['remedy'], ...preconditions: string[]): Fix {
@@ -106,7 +105,7 @@ export function toFix(remedy: Flaw['remedy'], ...preconditions: string[]): Fix {
   return {
     edits: [typeof remedy === 'string' ? byHand(remedy) : remedy],
     preconditions: [NOT_OVERRULED, ...preconditions],
-    cost: 'Sessions on this way can end once. Change one host at a time.',
+    cost: 'Sessions on this route may be disconnected once. Change one host at a time.',
   };
 }
 

@@ -14,7 +14,7 @@ async function notesOnEnv(texts: Record<string, string>): Promise<string[]> {
 it('names an env file that nothing uses, and a value that another file overrules', async () => {
   expect(await notesOnEnv({ 'a.env': 'ADDRESS=10.0.0.1', 'b.env': 'OTHER=1', 'c.env': 'ADDRESS=10.0.0.2' })).toEqual([
     'b.env the whole file left out: no node and no other file uses its variables',
-    'a.env:1 ADDRESS left out: c.env sets it too, and the last file counts',
+    'a.env:1 ADDRESS left out: c.env sets it too, and the last file wins',
   ]);
 });
 

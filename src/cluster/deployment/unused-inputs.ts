@@ -26,7 +26,7 @@ export function unusedOfEnv(
     // Each of these files may be another member's.
     if (/^ETCD_(?!ELECTION_|HEARTBEAT_)/.test(name) || winners.some((one) => one.file === file || one.value === value))
       return [];
-    const why = `left out: ${basename(winners[0]?.file ?? '')} sets it too, and the last file counts`;
+    const why = `left out: ${basename(winners[0]?.file ?? '')} sets it too, and the last file wins`;
     return [{ at: `${basename(file)}:${line}`, was: name, why, kind: 'ignored' }];
   });
   const why = 'left out: no node and no other file uses its variables';

@@ -56,7 +56,7 @@ export async function readConfiguration(query: Query): Promise<Configuration> {
   return {
     ...values,
     unloadedFiles: unloaded.map(({ file }) => posix.basename(file)),
-    errors: [...errors, ...wrongRules.map(({ place }) => `${place}: a rule that PostgreSQL does not take`)],
+    errors: [...errors, ...wrongRules.map(({ place }) => `${place}: a rule that PostgreSQL rejects`)],
   };
 }
 

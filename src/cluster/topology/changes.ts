@@ -3,11 +3,11 @@ import { z } from 'zod';
 /** The only kinds of difference that leave no objective undecided, each with its reason. */
 export const HARMLESS_KINDS = {
   'stand-in': "An address, name, path, secret or certificate is the twin's own. A wrong or missing one stays so.",
-  equivalent: 'The twin behaves the same, in other words or with the nearest release.',
+  equivalent: 'The twin behaves the same, with an equivalent setting or with the nearest release.',
   ignored: 'Your own program ignores the line, or a later one overrules it.',
-  unused: 'No session of this cluster passes it.',
+  unused: 'No session of this cluster uses it.',
   monitoring: 'It only logs or counts.',
-  sizing: "It fits a program to its machine. The twin's load is small.",
+  sizing: "It sizes a program for its machine. The twin's load is small.",
   data: 'It is about your data, which the twin does not have.',
   premise: 'No file shows it, and it holds in any cluster that runs on these files today.',
 } as const;
@@ -23,7 +23,7 @@ export const changesSchema = z
   .array(
     z.strictObject({
       at: z.string().describe('The line: haproxy.cfg:12.'),
-      was: z.string().describe('What stood there, without secrets.'),
+      was: z.string().describe('The original text, without secrets.'),
       why: z.string().describe('What became of it, and why.'),
       kind: z
         .enum([...(Object.keys(HARMLESS_KINDS) as (keyof typeof HARMLESS_KINDS)[]), ...OTHER_KINDS])
@@ -31,12 +31,14 @@ export const changesSchema = z
         .describe('Unless its kind is harmless, a difference leaves objectives undecided.'),
       affects: z.enum(CLUSTER_PARTS).optional().describe('The part that it can affect; by default the whole cluster.'),
       name: z.string().optional().describe('Its name for --accept, without secrets: pre_promote.'),
-      option: z.string().optional().describe('The option that would settle it: --running etcd=VERSION.'),
+      option: z.string().optional().describe('The option that would resolve it: --running etcd=VERSION.'),
       routine: z.boolean().optional().describe('It cannot change a result: reports only count it.'),
       replaces: z
         .enum(['way', 'dcs'])
         .optional()
-        .describe("The twin lacks this part of the applications' way or of the DCS, so an audit cannot vouch for it."),
+        .describe(
+          "The twin lacks this part of the applications' route or of the DCS, so an audit cannot vouch for it.",
+        ),
     }),
   )
   .describe("What differs from the user's own configuration. Reports list it.");

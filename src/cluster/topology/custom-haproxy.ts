@@ -122,7 +122,7 @@ export function publishedPorts(ports: Service['ports']): string[] {
 function customPorts({ ports }: Service, text: string) {
   const listeners = listenersOfStack(sectionsOf(text));
   const { readWrite, readOnly, stats } = ports;
-  if (!listeners || !readWrite || !readOnly || !stats) throw new Error('a haproxy.cfg without a way to the leader');
+  if (!listeners || !readWrite || !readOnly || !stats) throw new Error('a haproxy.cfg without a route to the leader');
   const taken = sectionsOf(text).flatMap(boundPorts);
   let free = stats.container;
   while (taken.includes(free)) free += 1;

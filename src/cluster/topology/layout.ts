@@ -116,7 +116,7 @@ const node = z.strictObject({
   archive: z
     .strictObject({ push: archiveUse.optional(), restore: archiveUse.optional() })
     .optional()
-    .describe("For the rules: the twin's archive lies on no member."),
+    .describe("For the rules: the twin's archive is not stored on a member."),
   unit: unitSchema.optional().describe("The twin's supervisor behaves as this systemd unit does."),
   pod: podSchema.optional().describe('For the rules: the twin has no pods.'),
   isEnclosed: z.boolean().optional().describe("For the runbook: its programs do not use their host's files."),

@@ -13,7 +13,7 @@ import {
  */
 
 const MAPPING = { error: 'expected a map of names and values' };
-const SCALAR = { error: 'expected a text, a number, true or false' };
+const SCALAR = { error: 'expected a string, a number, true or false' };
 const scalar = z.union([z.string(), z.number(), z.boolean()], SCALAR);
 const localSection = z.strictObject({
   parameters: z.record(z.string(), scalar, MAPPING).optional(),

@@ -13,7 +13,7 @@ export const projectSchema = z
     file: z.string().describe('Its compose file.'),
     hosts: z.array(z.string()).optional().describe('With `--ssh` the hosts; the name is then that of the cluster.'),
     namespace: z.string().optional().describe('With `--kube` the namespace; the hosts are then pods.'),
-    options: z.string().describe('The options of `run` that lead to it, to repeat a run.'),
+    options: z.string().describe('The options of `run` that select it, to repeat a run.'),
     identity: z
       .strictObject({
         systemId: z.string().describe("PostgreSQL's system identifier."),
@@ -21,8 +21,8 @@ export const projectSchema = z
         wasDown: z.literal(true).optional().describe('The harness started it, and removes its new data at the end.'),
       })
       .optional()
-      .describe('By this `--resume` knows the cluster again.'),
-    leader: z.string().optional().describe('The member that led when the command began.'),
+      .describe('`--resume` identifies the cluster by this.'),
+    leader: z.string().optional().describe('The member that was the leader when the command began.'),
     services: z
       .array(
         z.strictObject({

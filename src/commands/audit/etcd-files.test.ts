@@ -173,7 +173,7 @@ describe('the way from Patroni to etcd', () => {
     ['one file for all', only(2), 'like the first, for 2 of 3 members'],
     ['API 2 that is on', [API_2, add('etcd', 'enable-v2: true')], ''],
     ['API 2 on etcd 3.3', [API_2], '', '3.3.27'],
-    ['API 2 without files', [API_2, ...only()], "etcd's API 2 assumed: it is on"],
+    ['API 2 without files', [API_2, ...only()], "etcd's v2 API assumed: it is on"],
     ['client certificates', [...TLS, client('  protocol: https\n  cert: /CANARY')], ''],
     ['keys of a guide that etcd does not have', [add('etcd', 'read-timeout: 20s\npassword: 1234\nnote: CANARY')], ''],
     ['a flag of a later release', [add('etcd', 'log-format: json'), ...AS_UNIT], "the twin's etcd 3.5 lacks it"],

@@ -165,7 +165,7 @@ describe('the archive', () => {
   it('elsewhere is an assumption', async () => {
     const { found, assumed } = await audit(restore('rsync -a 192.0.2.50:/wal/db1/%f %p'));
     expect(found).toEqual([]);
-    expect(assumed).toMatch(/lies on no member.*above 125/s);
+    expect(assumed).toMatch(/is not stored on a member.*above 125/s);
   });
 });
 

@@ -224,7 +224,7 @@ it('says what it could not read, and what is possibly not in force', async () =>
   const { notes } = await auditOf({ hosts: hosts.slice(0, 2), directory });
   expect(notes).toMatch(/^db2:\/patroni.yml the whole file: .*possibly not in force/m);
   expect(notes).toMatch(/other nodes' files: .*no named host runs the Patroni of db3$/m);
-  expect(notes).toMatch(/way of clients: .*no HAProxy on the named hosts/m);
+  expect(notes).toMatch(/client route: .*no HAProxy on the named hosts/m);
   expect(notes).toMatch(/pg_hba in force: .*db2: PostgreSQL does not run/);
 });
 

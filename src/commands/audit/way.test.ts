@@ -347,7 +347,7 @@ const MISTAKES: Mistake[] = [
     'managers',
     [['db', 'etcd3:', 'etcd:']],
     'virtual-ip vip1.yml:4 fails',
-    'by API 3',
+    'by the v3 API',
     release('3.0.0'),
   ],
   ['has names that 5.0 lacks', 'managers', OLD_NAMES, 'virtual-ip vip1.yml:6 advice', 'only up to release 4.2'],
@@ -373,7 +373,7 @@ const MISTAKES: Mistake[] = [
     'managers',
     [['db', 'etcd3:', 'etcd:'], ...OLD_NAMES],
     'virtual-ip vip1.yml:4 outage',
-    'removes the address',
+    'removes the virtual IP',
     release('1.0.2'),
   ],
   [
@@ -384,7 +384,7 @@ const MISTAKES: Mistake[] = [
       ['db3', '0.0.0.0', '192.0.2.13'],
     ],
     'virtual-ip vip1.yml:4 outage',
-    'removes the address',
+    'removes the virtual IP',
     release('5.0.0'),
   ],
   [
@@ -392,7 +392,7 @@ const MISTAKES: Mistake[] = [
     'managers',
     [['db', 'restapi:', '$&\n  certfile: /c.pem\n  verify_client: required']],
     'virtual-ip vip1.yml:4 outage',
-    'removes the address',
+    'removes the virtual IP',
     release('5.0.0'),
   ],
   [

@@ -43,8 +43,8 @@ describe('readYaml', () => {
     ['name: !secret x', ['f.yaml:1:7: expected valid YAML, got: Unresolved tag: !secret']],
     ['', ['f.yaml:1:1: expected a map of keys and values, got nothing']],
     ['just words', ['f.yaml:1:1: expected a map of keys and values, got "just words"']],
-    ['name:', ['f.yaml:1:6: expected a text, got nothing']],
-    ['size: 1', ['f.yaml:1:1: expected the key name: a text, got none']],
+    ['name:', ['f.yaml:1:6: expected a string, got nothing']],
+    ['size: 1', ['f.yaml:1:1: expected the key name: a string, got none']],
     ['name: x\nsize: smal', ['f.yaml:2:7: expected small or large, got "smal": did you mean small?']],
     ['name: x\ncolours: { red: yes }', ['f.yaml:2:17: expected true or false, got "yes"']],
     [

@@ -102,7 +102,7 @@ function refused(path: string, cause: unknown): Error {
     const hint = 'Run "npm run setup", or install Docker Compose v2: "docker compose version" must answer.';
     return new EnvironmentError('Docker Compose v2 is missing', { code: 'COMPOSE_MISSING', hint, cause });
   }
-  return new UsageError(`${path} is no compose file that Docker Compose accepts: ${words}`, {
+  return new UsageError(`${path} is not a compose file that Docker Compose accepts: ${words}`, {
     code: 'COMPOSE_FILE',
     cause,
     hint: `${commandFor(path)} config shows the same. Does it need variables, or a .env file beside it?`,

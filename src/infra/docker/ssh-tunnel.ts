@@ -76,7 +76,7 @@ async function forward(args: string[], onEnd: () => void): Promise<void> {
   ssh.stderr.on('data', (text: Buffer) => (said = text.toString()));
   const ready = new Promise<void>((resolve, reject) => {
     ssh.stdout.on('data', (text: Buffer) => text.includes(READY) && resolve());
-    ssh.once('error', reject).once('close', () => reject(new Error(said || 'ssh has ended')));
+    ssh.once('error', reject).once('close', () => reject(new Error(said || 'ssh has exited')));
   });
   await within(ready, 'ssh', timeout('engineAnswer')).catch((error: unknown) => {
     ssh.kill();

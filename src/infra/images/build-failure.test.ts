@@ -33,7 +33,7 @@ it.each([
 ])('names the cause in %j on one line, and saves the whole log', (lines, cause) => {
   const output = outputOf(...lines);
   const { message } = buildFailure({} as Engine, 'chaos/disk:1', output, EXITED);
-  expect(message).toBe(`building chaos/disk:1 failed: ${cause} (whole log: ${log})`);
+  expect(message).toBe(`building chaos/disk:1 failed: ${cause} (full log: ${log})`);
   expect(readFileSync(log, 'utf8')).toBe([...output, EXITED.message, ''].join('\n'));
 });
 
@@ -43,7 +43,7 @@ it('gives the same cause only once, and a new one again', () => {
   expect(fail(EXITED).message).toContain(UNRESOLVED);
   expect(fail(EXITED)).toMatchObject({
     code: 'IMAGE_BUILD_FAILED',
-    message: `building chaos/disk:1 failed as before (whole log: ${log})`,
+    message: `building chaos/disk:1 failed as before (full log: ${log})`,
     hint: undefined,
   });
   expect(fail(new Error('pull access denied')).message).toContain('failed: pull access denied');

@@ -56,7 +56,7 @@ function saveLog(what: string, lines: readonly string[]): string {
   try {
     mkdirSync(folder, { recursive: true, mode: 0o700 });
     writeFileSync(path, `${lines.join('\n')}\n`, { mode: 0o600 });
-    return `whole log: ${path}`;
+    return `full log: ${path}`;
   } catch (error) {
     return `its log could not be saved: ${messageOf(error)}`;
   }

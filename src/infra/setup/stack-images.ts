@@ -32,7 +32,7 @@ export async function stackImages(
     if (await hasImage(engine, baseImageName(suite))) continue;
     const info = (line: string) => progress.log?.(`${suite}: ${line}`);
     const make = () => ensureBaseImage(engine, readHost(), { suite, info, signal: progress.signal });
-    await withLock('setup', () => info('another set-up is at work; waiting for it'), make);
+    await withLock('setup', () => info('another set-up is running; waiting for it'), make);
   }
   return ensurePackages(engine, packages, { composeFiles, ...progress });
 }

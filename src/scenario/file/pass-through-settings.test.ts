@@ -67,7 +67,7 @@ describe('pass-through settings that are refused', () => {
   it.each([
     [['patroni: 5'], 'x.yaml:4:12: expected a map of names and values, got 5'],
     [['postgresql: [a]'], 'x.yaml:4:15: expected a map of names and values, got a list'],
-    [['postgresql: { work_mem: [1] }'], 'x.yaml:4:27: expected a text, a number, true or false, got a list'],
+    [['postgresql: { work_mem: [1] }'], 'x.yaml:4:27: expected a string, a number, true or false, got a list'],
     [['patroni: { postgresql: { parameters: 5 } }'], 'x.yaml:4:40: expected a map of names and values, got 5'],
     [['patroni: { postgresql: x }'], 'x.yaml:4:26: expected a map of names and values, got "x"'],
     [['settings: { ttl: 20 }', 'patroni:', '  ttl: 30'], 'x.yaml:6:10: expected 20, which settings.ttl has, got 30'],

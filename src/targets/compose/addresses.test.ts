@@ -121,7 +121,7 @@ describe('a pooler that refuses the superuser', () => {
     expect([route, unready, unmeasured]).toEqual([undefined, [], expect.arrayContaining([`${VIP}:5000`])]);
     expect(said).toContain(`${VIP}:5000 is not measured, since it refuses postgres (no such user)`);
     expect(said).toContain(REMEDY);
-    expect(ignored[0]).toMatchObject({ at: `${VIP}:5000`, was: 'way in' });
+    expect(ignored[0]).toMatchObject({ at: `${VIP}:5000`, was: 'endpoint' });
   });
 
   it('leaves the direct ports beside it', async () => {
@@ -181,7 +181,7 @@ describe('an address on no known host', () => {
 
   it('is named if it does not answer', async () => {
     await expect(find({ via: [`${BALANCER}:6000`], behind: { 6000: null } })).rejects.toThrow(
-      `expected a way to PostgreSQL in --via ${BALANCER}:6000, got none`,
+      `expected a connection to PostgreSQL in --via ${BALANCER}:6000, got none`,
     );
   });
 });

@@ -83,7 +83,7 @@ export function unusedProxy(service: string, title: string): Change {
 
 /** A port that the applications seem to use, and the load does not. */
 export function refusingPort(address: string, user: string): Change {
-  return { at: address, was: 'way in', why: `not measured, since it refuses ${user}: name a login with --via` };
+  return { at: address, was: 'endpoint', why: `not measured, since it refuses ${user}: name a login with --via` };
 }
 
 /** A proxy that did not lead to the cluster in time. The load takes another route, or another port. */

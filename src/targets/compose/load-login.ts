@@ -146,10 +146,10 @@ export class LoadLogin {
       case 'unproven':
         return new UsageError(`${option} got no password of the superuser ${this.user}: ${reason}`, {
           code: 'MAP',
-          hint: `It may be that it leads to another cluster. ${hint}`,
+          hint: `It may lead to another cluster. ${hint}`,
         });
       case 'silent':
-        return new EnvironmentError(`expected a way to PostgreSQL in ${option}, got none: ${reason}`, {
+        return new EnvironmentError(`expected a connection to PostgreSQL in ${option}, got none: ${reason}`, {
           code: ROUTE_NOT_READY,
           hint: 'Check the address, and that the proxy there has a server that is up.',
         });

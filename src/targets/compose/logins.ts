@@ -66,7 +66,7 @@ export async function findAccess(
   )) {
     try {
       if (port && (await askPostgres(port, access)).isSuperuser) return access;
-      failure = new Error(`${access.user} is no superuser`);
+      failure = new Error(`${access.user} is not a superuser`);
     } catch (error) {
       // That a server has no TLS says less than why it refused a plain session.
       failure ??= error;

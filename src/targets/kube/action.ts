@@ -48,7 +48,7 @@ export function notOnPods(reason: string, hint?: string): NotPossibleError {
 
 /** @throws NotPossibleError for the API and the Services. */
 export function patroniIn({ name, program }: StackNode): RunningProgram {
-  if (!program) throw notOnPods(`${name} is no pod of the cluster`);
+  if (!program) throw notOnPods(`${name} is not a pod of the cluster`);
   return program;
 }
 
@@ -115,9 +115,9 @@ export function killInLab(node: StackNode, { pods: { lab } }: PodScene): PodActi
   patroniIn(node);
   const container = lab?.nodeOf[node.name];
   if (container === undefined)
-    throw notOnPods('nodes are killed only in the lab, and a forced deletion is no crash', ON_A_TWIN);
+    throw notOnPods('nodes are killed only in the lab, and a forced deletion is not a crash', ON_A_TWIN);
   const [off, on] = ['kill', 'start'].map((verb) => `docker ${verb} ${shellQuoted(container)}`) as [string, string];
-  return { by: 'lab', off, on, proof: 'its node is killed; it answers no more' };
+  return { by: 'lab', off, on, proof: 'its node is killed; it no longer answers' };
 }
 
 /** `isAlone`: from everyone, an archive too. Only the loopback and the kubelet's probes remain. */

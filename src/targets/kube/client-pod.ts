@@ -35,7 +35,7 @@ function nameFor(scope: string): string {
 }
 
 function inUse(ref: KubeRef): EnvironmentError {
-  return new EnvironmentError(`another run has this cluster: there is a pod ${ref.id}`, {
+  return new EnvironmentError(`another run has locked this cluster: there is a pod ${ref.id}`, {
     code: 'PROJECT_IN_USE',
     hint: `Wait until it has ended. If its harness is dead, that pod ends by itself after ${LEASE_S} s.`,
   });
@@ -116,5 +116,6 @@ export async function startClientPod({ ref, manifest }: DrillPods['client'], con
   tunnel.touches = [ALIVE];
   await tunnel.start();
   // What the load would see from now on is no outage of the cluster.
-  tunnel.onLost = (reason) => crash(new NotPossibleError(`the load has lost its way to the pod ${ref.id}: ${reason}`));
+  tunnel.onLost = (reason) =>
+    crash(new NotPossibleError(`the load has lost its connection to the pod ${ref.id}: ${reason}`));
 }

@@ -17,7 +17,7 @@ export const deletePod = defineUndo<DeletePod>({
   order: 'any-time',
   restoresProject: true,
   undo: (_remotes, { ref, annotations }) => {
-    if (ref.via !== 'kube') throw new Error(`${ref.id} is no pod`);
+    if (ref.via !== 'kube') throw new Error(`${ref.id} is not a pod`);
     const look = async (): Promise<Seen<string>> => {
       const { metadata } = (await readPod(ref)) ?? {};
       if (!metadata || Object.entries(annotations).some(([key, value]) => metadata.annotations?.[key] !== value))

@@ -38,8 +38,8 @@ export async function readPods(options: ReadOptions): Promise<HostFacts> {
   const supervisors = await Promise.all(patronis.map(async (one) => [one.host.name, await supervisorOf(one)] as const));
   facts.reasons.set(UNIT, 'what restarts it in a pod is not read');
   for (const subject of ["etcd's heartbeat and election", 'members of the DCS'])
-    facts.reasons.set(subject, 'a pod does not tell');
-  facts.reasons.set('way of clients', 'the twin has no Services');
+    facts.reasons.set(subject, 'not readable from a pod');
+  facts.reasons.set('client route', 'the twin has no Services');
   return {
     ...facts,
     nodes: facts.nodes.map((node) => ({ ...node, pod: pods.get(node.host.name) })),

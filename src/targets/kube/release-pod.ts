@@ -28,7 +28,7 @@ export const releasePod = defineUndo<ReleasePod>({
   undo: release,
   undoOfEndedRun: async (remotes, record) =>
     `${await release(remotes, record)}; ${await awaitUnlessRetired(remotes, record)}`,
-  describeLeft: ({ ref }) => `${ref.id}: its fault. It undoes it ${LEASE_S} s after our last contact.`,
+  describeLeft: ({ ref }) => `${ref.id}: its fault. It undoes it ${LEASE_S} s after the harness's last contact.`,
   leftover: nothingLeft,
 });
 
@@ -51,7 +51,7 @@ function release(remotes: Remotes, record: UndoTarget & ReleasePod): Promise<str
       ? { done: true, value: left || 'nothing is left' }
       : { done: false, saw: left };
   };
-  const way = `its guard undoes it ${LEASE_S} s after our last contact; if the data is on a claim, deleting the pod ${ref.id} does so too`;
+  const way = `its guard undoes it ${LEASE_S} s after the harness's last contact; if the data is on a claim, deleting the pod ${ref.id} does so too`;
   return waitFor(attempt, {
     what: `the undo on ${record.node}`,
     timeoutMs: timeout('faultHealed'),

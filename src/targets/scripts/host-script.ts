@@ -37,7 +37,7 @@ export const hostScript = defineUndo<HostScript>({
     return awaitAnswersLate(remotes, record);
   },
   describeLeft: ({ ref }) =>
-    `${ref.id}: its faults. It undoes them ${LEASE_S} s after our last contact, or at once by \`${RELEASE_BY_HAND}\`.`,
+    `${ref.id}: its faults. It undoes them ${LEASE_S} s after the harness's last contact, or at once by \`${RELEASE_BY_HAND}\`.`,
   leftover: async (remotes, record) => {
     const left = await runOnHost(remotes, record, record.left);
     return left === '' ? null : `on ${record.node}: ${left.split('\n').join(', ')}`;
@@ -97,7 +97,7 @@ export function titlesOf(programs: readonly AskedProgram[]): string {
 function explained<T>({ ref }: UndoTarget, work: Promise<T>): Promise<T> {
   return work.catch((cause: unknown) => {
     if (ref.via !== 'ssh') throw cause;
-    const way = `${ref.id} undoes its faults ${LEASE_S} s after our last contact, or at once by \`${RELEASE_BY_HAND}\` there`;
+    const way = `${ref.id} undoes its faults ${LEASE_S} s after the harness's last contact, or at once by \`${RELEASE_BY_HAND}\` there`;
     throw new Error(`${messageOf(cause)}; ${way}`, { cause });
   });
 }

@@ -144,7 +144,7 @@ async function switchOff(node: StackNode, power: { off: string; on: string }, co
       ? { done: false as const, saw: 'it still answers' }
       : { done: true as const, value: null };
   await waitFor(isSilent, { what: `the end of ${node.name}`, timeoutMs: timeout('tearDown'), signal: context.signal });
-  return { atMs, uncertaintyMs, text: 'switched off by your command; it answers no more' };
+  return { atMs, uncertaintyMs, text: 'switched off by your command; it no longer answers' };
 }
 
 function awaitBoot(

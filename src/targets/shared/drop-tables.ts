@@ -35,7 +35,7 @@ export const dropTables = defineUndo<DropTables>({
     if (isGone) return 'the cluster is gone';
     if (is === 'down' && ref.via === 'docker') {
       throw new Error(
-        'our tables are still there, and its containers are stopped: start them, then `patroni-chaos heal`',
+        'the tables of the load are still there, and its containers are stopped: start them, then `patroni-chaos heal`',
       );
     }
     const look = async () => {
@@ -43,7 +43,7 @@ export const dropTables = defineUndo<DropTables>({
       return { done: true as const, value: `the tables of the load are gone${describeMove(lead, primary.name)}` };
     };
     return waitFor(look, {
-      what: 'a primary, to drop our tables',
+      what: 'a primary, to drop the tables of the load',
       timeoutMs: timeout(is === 'unknown' ? 'answer' : 'recovered'),
       intervalMs: 500,
     });
@@ -56,7 +56,7 @@ export const dropTables = defineUndo<DropTables>({
 function describeMove(lead: DropTables['lead'], primary: string | undefined): string {
   if (!lead || primary === undefined || primary === lead.member) return '';
   const command = `patronictl switchover ${shellQuoted(lead.scope)} --candidate ${shellQuoted(lead.member)}`;
-  return `\nthe lead stays with ${primary}. ${lead.member} had it before: \`${command}\` gives it back`;
+  return `\n${primary} remains the primary. ${lead.member} was the primary before: \`${command}\` switches back`;
 }
 
 async function dropAt(

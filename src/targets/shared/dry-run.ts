@@ -25,17 +25,17 @@ export interface DryRun {
   scenarios: { name: string; skipped: string | null; steps: PlannedCommands[]; state?: string[] }[];
 }
 
-const FORCED = `POST /failover: a forced handover, which can lose writes.
+const FORCED = `POST /failover: a forced failover, which can lose writes.
 # It skips Patroni's check for a synchronous standby.`;
-const SWITCHOVERS = `# POST /switchover, unless that member leads. Where it is not the synchronous standby, or
-# streams from a replica, others lead first: at most one switchover for each member.`;
+const SWITCHOVERS = `# POST /switchover, unless that member is the leader. If it is not the synchronous standby, or
+# streams from a replica, others are promoted first: at most one switchover for each member.`;
 
 /** The handovers that are no faults: `stack.firstLeader` and the steps `lead`. */
 function handoversOf({ stack, steps }: Scenario): PlannedCommands[] {
   const ofSteps = singleSteps(steps).flatMap(({ step, index }) =>
-    'lead' in step ? `step ${index + 1}, ${step.lead} leads` : [],
+    'lead' in step ? `step ${index + 1}, ${step.lead} becomes the leader` : [],
   );
-  const all = [...(stack.firstLeader === undefined ? [] : [`${stack.firstLeader} leads first`]), ...ofSteps];
+  const all = [...(stack.firstLeader === undefined ? [] : [`${stack.firstLeader} is the first leader`]), ...ofSteps];
   return all.map((name) => ({ hosts: ['the leader'], purpose: `${name}: no command`, commands: SWITCHOVERS }));
 }
 

@@ -53,7 +53,7 @@ it('work without an identity or a run resumes only under the same names', async 
   const begun = onHosts(['db1', 'db2'], undefined, ' --allow-faults main');
   await expect(resume(begun, onHosts(['db2', 'db1'], STAGE))).resolves.toBeUndefined();
   for (const other of [onHosts(['prod1', 'prod2'], STAGE), onHosts(['db1', 'db2'], STAGE, ' --ssh-config prod')])
-    await expect(resume(begun, other)).rejects.toThrow('only its options can tell');
+    await expect(resume(begun, other)).rejects.toThrow('only its options identify it');
 });
 
 it('a compose project that the harness starts may have new data', async () => {

@@ -43,7 +43,7 @@ export async function requireSameCluster(begun: Begun, now: ProjectDescription):
   if (difference === undefined) return;
   throw new UsageError(`expected to resume on the same cluster, got another: ${difference}`, {
     code: 'RESUME',
-    hint: `It began with ${withoutConsent(begun.project.options)}. For this cluster, begin anew without --resume.`,
+    hint: `It began with ${withoutConsent(begun.project.options)}. For this cluster, start again without --resume.`,
   });
 }
 
@@ -80,5 +80,5 @@ async function identityInRuns(directory: string, now: ProjectDescription): Promi
 function differenceOfNames(begun: ProjectDescription, now: ProjectDescription): string | undefined {
   const namesOf = ({ file, namespace = '', hosts = [], options }: ProjectDescription): string =>
     [file, namespace, ...(namespace === '' ? hosts.toSorted() : []), ...(options.match(WAY) ?? [])].join();
-  return namesOf(begun) === namesOf(now) ? undefined : `only its options can tell, and they are ${now.options}`;
+  return namesOf(begun) === namesOf(now) ? undefined : `only its options identify it, and they are now ${now.options}`;
 }

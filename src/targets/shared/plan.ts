@@ -66,7 +66,7 @@ function requireOnlyFaults(scenario: Scenario, refuse: (reason: string) => Error
   if (scenario.clients?.length || hasData(scenario.stack)) throw refuse('drivers and loads of your own need Docker');
   const isHarmless = (step: object): boolean => HARMLESS_STEPS.some((name) => name in step);
   const other = singleSteps(scenario.steps).find((one) => !isFault(one) && !isHarmless(one.step));
-  if (other) throw refuse(`step ${other.index + 1} is no fault, so nothing there could undo it by itself`);
+  if (other) throw refuse(`step ${other.index + 1} is not a fault, so nothing there could undo it by itself`);
 }
 
 /** The others whom a plan can hurt, and whose consent was not given. */

@@ -104,8 +104,8 @@ export async function withPollers(found: FoundProject): Promise<FoundProject> {
     const pollers = (await found.findPollers?.()) ?? [];
     if (pollers.length === 0) return found;
     const note =
-      `a proxy at ${pollers.join(', ')} asks the members which of them leads, and the load does not go through it. ` +
-      'Name the way of your applications with --via HOST:PORT';
+      `a proxy at ${pollers.join(', ')} asks the members which of them is the leader, and the load does not go through it. ` +
+      'Name the endpoint of your applications with --via HOST:PORT';
     return { ...found, pollers, routeNotes: noted(note) };
   } catch (error) {
     const note =

@@ -58,11 +58,8 @@ export function whyNotConsented(
   const others = lackingConsent(planOf(scenario, cluster), consent);
   const lacking = lackingNames(stakes, consent).filter((name) => !others.includes(name));
   if (lacking.length === 0) return undefined;
-  return new NotPossibleError(
-    `it can cost what cannot be brought back, and --allow-faults does not name ${lacking.join(', ')}`,
-    {
-      code: 'NOT_ALLOWED',
-      hint: `To accept that: ${consentOption(cluster, [...others, ...lacking])}`,
-    },
-  );
+  return new NotPossibleError(`it can cause permanent loss, and --allow-faults does not name ${lacking.join(', ')}`, {
+    code: 'NOT_ALLOWED',
+    hint: `To accept that: ${consentOption(cluster, [...others, ...lacking])}`,
+  });
 }

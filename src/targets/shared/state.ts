@@ -17,7 +17,7 @@ export async function stateOf(found: FoundProject): Promise<StateReading> {
   const members = patroniNodes(found).map(async (node): Promise<MemberAccess> => {
     const [rest, postgres] = await Promise.all([reopened(portOf(node, 'rest')), reopened(portOf(node, 'postgres'))]);
     const connect = async (database = description.database): Promise<Client> => {
-      if (!postgres) throw new Error('the way to it is closed');
+      if (!postgres) throw new Error('its PostgreSQL port cannot be reached');
       const client = new Client({
         ...{ host: postgres.host, port: postgres.port, database, user: description.superuser ?? description.user },
         password: () => requirePassword(credentials.superuser),

@@ -102,7 +102,7 @@ export async function useProject(
   );
   const statuses = await Promise.all(members.map((node) => patroniStatus(node)));
   const leader = statuses.find(isLeader);
-  if (!leader) throw new EnvironmentError(`no member of ${description.name} leads`, { code: 'STACK_UNFIT' });
+  if (!leader) throw new EnvironmentError(`no member of ${description.name} is the leader`, { code: 'STACK_UNFIT' });
   const [versions, proxies] = await Promise.all([versionsOf(versionless, leader), askProxies(remotes, nodes)]);
   if (proxies.haproxyVersion !== undefined) versions['haproxy'] = proxies.haproxyVersion;
   return { cluster: { ...versionless, versions, pooler: poolerOf(project, proxies) }, journal };

@@ -28,7 +28,7 @@ export const UNDO_ON_HOSTS = [hostScript, bootHost];
 /** The hosts of a cluster as a target. Each effect is a script, whose undo the host's guard gets first. */
 export function onHosts(drill: DrillHosts, consent: readonly string[]): FoundTarget<Action & HostAction> {
   const hosts = drill.hosts.map(({ name }) => name);
-  const renewal = `take the host, and renew its lease of ${LEASE_S} s every ${RENEW_EVERY_MS / 1000} s and before a fault`;
+  const renewal = `lock the host, and renew its lease of ${LEASE_S} s every ${RENEW_EVERY_MS / 1000} s and before a fault`;
   return {
     act: (node, effect, scene) => {
       const host = hostOfNode(node, drill);
@@ -59,7 +59,7 @@ export function onHosts(drill: DrillHosts, consent: readonly string[]): FoundTar
     checkPlan: refuseEarlyReturn,
     shown: {
       take: { hosts, purpose: renewal, commands: leaseScript(RUN) },
-      free: { hosts, purpose: 'free the host at the end', commands: releaseScript(RUN) },
+      free: { hosts, purpose: 'unlock the host at the end', commands: releaseScript(RUN) },
       user: 'root',
       placeOf: (node) => hostOfNode(node, drill).name,
     },
@@ -77,7 +77,8 @@ function scriptsOf(node: StackNode, effect: Effect, scene: Scene, drill: DrillHo
   // A cut of some ports spares the other programs of both hosts.
   const partsOthers = isPartial && !effect.ports?.length;
   const shared = [node, ...scene.peers].find((one) => partsOthers && nodesBeside(one, scene).length > 0);
-  if (shared) throw notOnHosts(`${shared.name} shares its host, so a cut from ${effect.from} would part others too`);
+  if (shared)
+    throw notOnHosts(`${shared.name} shares its host, so a cut from ${effect.from} would cut off other nodes too`);
   const others = isPartial ? scene.peers.map((peer) => hostOfNode(peer, drill)) : 'all';
   return cutHost(host, { ...effect, ...cutOf(host, others, drill) }, scene.tag);
 }

@@ -153,9 +153,9 @@ export function unhealthy(scope: string, lacks: string): EnvironmentError {
 async function refuseOtherDrill({ name, remote }: Host): Promise<void> {
   const owner = (await execute(remote, ['sh', '-c', OWNER_SCRIPT], { timeoutMs: timeout('answer') })).trim();
   if (owner === '') return;
-  throw new EnvironmentError(`another run has ${name}: ${owner}`, {
+  throw new EnvironmentError(`another run has locked ${name}: ${owner}`, {
     code: 'PROJECT_IN_USE',
-    hint: `Wait until it has ended. If its harness is dead, the host frees itself; \`${RELEASE_BY_HAND}\` there does so at once.`,
+    hint: `Wait until it has ended. If its harness is dead, the lock expires by itself; \`${RELEASE_BY_HAND}\` there does so at once.`,
   });
 }
 

@@ -51,7 +51,7 @@ export async function leaseHosts(hosts: readonly DrillHost[], context: LeaseCont
         if ((await remotes.remoteOf(ref).state()).is !== 'up') continue;
         await renew().catch((error: unknown) => {
           if (!/its lease ran out|another run has it/.test(messageOf(error))) return;
-          crash(new NotPossibleError(`${name} was out of our reach for too long: ${messageOf(error)}`));
+          crash(new NotPossibleError(`${name} was unreachable for too long: ${messageOf(error)}`));
         });
       }
     })();

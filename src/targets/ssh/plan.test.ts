@@ -116,7 +116,7 @@ describe('a plan for hosts', () => {
     ['leader-pause', 'could not thaw itself'],
     ['pause-mode-leader-kill', 'end the pause'],
     ['leader-etcd-cut', 'shares its host'],
-    ['connections-used-up', 'is no fault'],
+    ['connections-used-up', 'is not a fault'],
   ])('skips %s: %s', async (name, reason) => {
     await expect(plan(name)).rejects.toMatchObject({ exitCode: 2, message: expect.stringContaining(reason) as string });
   });
@@ -315,7 +315,7 @@ it("counts each Patroni's proxy among the addresses of the DCS", async () => {
   expect(found.addresses).toEqual(['192.0.2.21', '192.0.2.30', '192.0.2.31']);
 });
 
-it('names a forced handover as such in a dry run', async () => {
-  expect(await dryRun('failover-api', cluster())).toContain('POST /failover: a forced handover');
+it('names a forced failover as such in a dry run', async () => {
+  expect(await dryRun('failover-api', cluster())).toContain('POST /failover: a forced failover');
   expect(await dryRun('switchover', cluster())).not.toContain('forced');
 });

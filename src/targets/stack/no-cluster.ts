@@ -132,6 +132,6 @@ function withoutFounder({ nodes }: Layout, node: string, lines: readonly string[
   const logLine = lines.findLast((line) => line.includes('waiting for leader to bootstrap'));
   if (logLine === undefined) return undefined;
   const isSplit = Object.values(nodes).some(({ cluster = 1 }) => cluster !== 1);
-  const text = `no node of the cluster of ${node} may lead`;
+  const text = `no node of the cluster of ${node} can become the leader`;
   return { node, text, logLine, ...(isSplit && { setting: `nodes.${node}.cluster` }) };
 }

@@ -166,7 +166,7 @@ function explain(
     node?.[key]?.listens?.every((host) => host === 'loopback'),
   );
   return {
-    text: `port ${port} of HAProxy does not lead to the leader ${leader} (${describeServers(rows)})`,
+    text: `port ${port} of HAProxy does not route to the leader ${leader} (${describeServers(rows)})`,
     sign: 'write-dead-end',
     setting: hidden ? `nodes.${leader}.${hidden}.listens` : `${fileName}:${own.line}`,
   };

@@ -20,7 +20,7 @@ export async function pauseCluster(cluster: Pick<Cluster, 'nodes'>, signal: Abor
         const look = async (): Promise<Seen<null>> => {
           if (await isDone(node)) return { done: true, value: null };
           await wakePatroni(node);
-          return { done: false, saw: `${node.name} has not come to that` };
+          return { done: false, saw: `${node.name} has not reached that state` };
         };
         return waitFor(look, { what, ...limits });
       }),

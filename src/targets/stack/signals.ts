@@ -29,7 +29,10 @@ function injectionOf(node: StackNode, { process, signal }: Signalled, context: F
     // The user's unit may leave it down.
     const undo = { undo: 'execute', ref: node.ref, node: node.name } as const;
     const injection = signalProcess(node, process, signal, context);
-    return { ...injection, undo: { ...undo, command: supervisor.start, proof: 'Patroni is wanted up again' } };
+    return {
+      ...injection,
+      undo: { ...undo, command: supervisor.start, proof: 'the supervisor is set to restart Patroni' },
+    };
   }
   if (signal !== 'keep-down') return signalProcess(node, process, signal, context);
   if (process === 'postmaster') return keepPostgresDown(node, context);

@@ -30,7 +30,7 @@ export async function readApi2(node: StackNode, prefix: string, timeoutMs: numbe
   const revision = Number(headers['x-etcd-index']);
   // A folder that is not there yet has an index too. An API that is off has none.
   if (![200, 404].includes(status) || Number.isNaN(revision))
-    throw new Error(`${node.name} answers ${status} in API 2: ${body.slice(0, 200)}`);
+    throw new Error(`${node.name} answers ${status} in the v2 API: ${body.slice(0, 200)}`);
   const keys = status === 200 ? keysIn(z.object({ node: folderSchema }).parse(JSON.parse(body)).node) : [];
   const clusterId = String(headers['x-etcd-cluster-id']);
   return { clusterId, revision, keys: keys.map((one) => ({ ...one, key: one.key.slice(prefix.length) })) };

@@ -106,7 +106,7 @@ async function keysOfApi2(node: StackNode): Promise<string[]> {
   const endpoint = { ...endpointOf(node, ETCD_CLIENT_PORT), ...basic };
   const { status, body } = await get(endpoint, '/v2/keys/?recursive=true', timeout('answer'));
   if (status === 404) return [];
-  if (status !== 200) throw new Error(`${node.name} answers ${status} in API 2: ${body.slice(0, 200)}`);
+  if (status !== 200) throw new Error(`${node.name} answers ${status} in the v2 API: ${body.slice(0, 200)}`);
   return keysIn(z.object({ node: folderSchema }).parse(JSON.parse(body)).node).map(({ key }) => key);
 }
 

@@ -45,7 +45,7 @@ export function findBugs(setup: Setup): FoundBug[] {
 /** Release, settings, effect and fix, without a full stop. */
 export function describeBug({ bug, release, presence }: FoundBug): string {
   const doubt = isNewerThanTables(bug.program, release)
-    ? 'it is newer than our table'
+    ? 'it is newer than the table of known bugs'
     : 'not established for this release';
   const has = presence === 'present' ? 'has a known bug' : `may have a known bug (${doubt})`;
   const fixed = fixAfter(bug, release);

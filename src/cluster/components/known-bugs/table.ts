@@ -104,7 +104,7 @@ export const KNOWN_BUGS: readonly KnownBug[] = [
   {
     id: 'duplicate-leader-name',
     program: 'patroni',
-    effect: "a second node with the leader's name is let in, and can take the lead",
+    effect: "a second node with the leader's name can join, and can become the leader",
     releases: seenSince('2.0.2', '3.0.4'),
     upstream: [1804, 2724],
     record: { presentIn: 'bookworm', absentIn: 'trixie' },
@@ -115,7 +115,7 @@ export const KNOWN_BUGS: readonly KnownBug[] = [
   {
     id: 'etcd-leader-freeze',
     program: 'patroni',
-    effect: "the leader can demote itself when etcd's leader stands still for seconds",
+    effect: "the leader can demote itself when etcd's leader stalls for seconds",
     releases: seenSince('3.3.0', '3.3.10', '4.0.9', '4.1.3'),
     exposedBy: ETCD,
     upstream: [3407, 3595],
@@ -151,7 +151,7 @@ export const KNOWN_BUGS: readonly KnownBug[] = [
   {
     id: 'etcd-rebuilt-lower-term',
     program: 'patroni',
-    effect: 'no node leads after etcd was rebuilt with the same token',
+    effect: 'no node becomes the leader after etcd was rebuilt with the same token',
     releases: { since: ['3.3.7', '4.0.6'], fixedIn: [] },
     exposedBy: ETCD,
     upstream: [3318],
@@ -211,7 +211,7 @@ export const KNOWN_BUGS: readonly KnownBug[] = [
   {
     id: 'returning-zone',
     program: 'patroni',
-    effect: 'a new leader can give up when a member of etcd returns with old data',
+    effect: 'a new leader can demote itself when a member of etcd returns with old data',
     releases: seenSince('3.0.2', '3.3.7', '4.0.6'),
     exposedBy: ETCD,
     upstream: [3314, 3318],
@@ -223,7 +223,7 @@ export const KNOWN_BUGS: readonly KnownBug[] = [
   {
     id: 'stale-primary-leads-again',
     program: 'patroni',
-    effect: 'a primary that was frozen during two failovers leads again, and writes are lost',
+    effect: 'a primary that was frozen during two failovers becomes the leader again, and writes are lost',
     releases: seenSince('2.0.2', '3.1.0'),
     upstream: [2779, 2787],
     record: { presentIn: 'bookworm', absentIn: 'trixie' },
@@ -235,7 +235,7 @@ export const KNOWN_BUGS: readonly KnownBug[] = [
   {
     id: 'strict-leader-kill',
     program: 'patroni',
-    effect: 'writes may never come back after a failover',
+    effect: 'writes may never resume after a failover',
     releases: { since: ['3.0.0'], fixedIn: ['3.0.4'] },
     exposedBy: STRICT,
     upstream: [2738, 2741],

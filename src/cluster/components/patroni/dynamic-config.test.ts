@@ -26,6 +26,6 @@ it('names the values that do not mean what they seem to', () => {
   const stored = { ttl: '30', maximum_lag_on_failover: '16MB', postgresql: { use_pg_rewind: 'off' } };
   expect(misreadValues(stored).map(({ message }) => message)).toEqual([
     'Patroni cannot read maximum_lag_on_failover "16MB", and uses 1048576',
-    'Patroni takes use_pg_rewind "off" as true, like any other text',
+    'Patroni takes use_pg_rewind "off" as true, like any other string',
   ]);
 });

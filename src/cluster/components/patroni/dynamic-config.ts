@@ -93,7 +93,7 @@ export function misreadValues(stored: unknown): MisreadValue[] {
   const unreadable = Object.entries(RULES).flatMap(([name, { read, unset }]) => {
     const value = given[name] ?? unset;
     if (read(value) !== undefined) return [];
-    const result = read === pythonInteger ? 'keeps the times and parameters that it had before' : `uses ${unset}`;
+    const result = read === pythonInteger ? 'keeps the timeouts and parameters that it had before' : `uses ${unset}`;
     return [{ path: [name], message: `Patroni cannot read ${name} ${JSON.stringify(value)}, and ${result}` }];
   });
   return [...unreadable, ...textsTakenAsOn(given, 'postgresql', REWIND_SWITCHES)];
@@ -106,6 +106,6 @@ export function textsTakenAsOn(config: Mapping, section: string, names: readonly
     .filter((name) => isTruthy(values[name]) && parseBoolean(values[name]) === false)
     .map((name) => ({
       path: [section, name],
-      message: `Patroni takes ${name} ${JSON.stringify(values[name])} as true, like any other text`,
+      message: `Patroni takes ${name} ${JSON.stringify(values[name])} as true, like any other string`,
     }));
 }

@@ -30,7 +30,7 @@ describe('without synchronous mode', () => {
   });
 
   it('none leads to a delayed replica, which Patroni would promote', () => {
-    expect(wayToLead('db3', cluster({}, { delayed: ['db3'] }))).toEqual(because(/replays late/));
+    expect(wayToLead('db3', cluster({}, { delayed: ['db3'] }))).toEqual(because(/is a delayed replica/));
   });
 
   it('a cascading replica gets the lead only from the member that it streams from', () => {
@@ -49,7 +49,9 @@ describe('in synchronous mode', () => {
   });
 
   it('it never goes by way of a member that is a risk', () => {
-    expect(wayToLead('db3', cluster({}, { ...SYNCHRONOUS, delayed: ['db2'] }))).toEqual(because(/does not name it/));
+    expect(wayToLead('db3', cluster({}, { ...SYNCHRONOUS, delayed: ['db2'] }))).toEqual(
+      because(/has not chosen it as one/),
+    );
   });
 
   it.each([true, 'quorum'] as const)('(%s) it does not reach a member with nosync, nor return to one', (mode) => {

@@ -28,7 +28,7 @@ export function mostSwitchovers({ members }: Pick<Candidates, 'members'>): numbe
  */
 export function wayToLead(name: string, cluster: Candidates): WayToLead {
   const leader = cluster.members.find(({ role }) => LEADER_ROLES.includes(role))?.name;
-  if (leader === undefined) return { reason: 'no member leads' };
+  if (leader === undefined) return { reason: 'the cluster has no leader' };
   const standbys = cluster.members.filter(({ role }) => SYNCHRONOUS_ROLES.includes(role)).map((one) => one.name);
   return search(leader, name, cluster, cluster.synchronousMode ? standbys : undefined);
 }
@@ -51,14 +51,14 @@ function search(leader: string, name: string, cluster: Candidates, standbys?: re
   }
   const [way, member] = [ways.get(name), members.find((one) => one.name === name)];
   if (way) return { way };
-  return { reason: member ? (riskOf(member, cluster) ?? whyNoStandby(member, leader, members)) : 'it is no member' };
+  return { reason: member ? (riskOf(member, cluster) ?? whyNoStandby(member, leader, members)) : 'it is not a member' };
 }
 
 /** Patroni refuses only the first of these. The others it would promote. */
 function riskOf({ name, nofailover, nostream }: Member, { delayed }: Candidates): string | undefined {
-  if (nofailover) return 'its tag nofailover or failover_priority forbids it to lead';
+  if (nofailover) return 'its tag nofailover or failover_priority forbids its promotion';
   if (nostream) return "with its tag nostream it reads only the archive, and may lack the leader's last writes";
-  return delayed.includes(name) ? 'it replays late on purpose, which a promotion would end' : undefined;
+  return delayed.includes(name) ? 'it is a delayed replica, and a promotion would end the delay' : undefined;
 }
 
 /** A leader that shuts down sends its last WAL only to the replicas that stream from it. */
@@ -82,9 +82,9 @@ function whyNoStandby(member: Member, leader: string, members: readonly Member[]
   if (cascades(member, leader, members))
     return `it streams from ${member.replicatefrom}, and may lack the leader's last writes`;
   const why = member.nosync
-    ? 'its tag nosync or sync_priority forbids it to be one'
+    ? 'its tag nosync or sync_priority excludes it from that role'
     : members.some((other) => other.name !== leader && other.sync_priority > member.sync_priority)
       ? 'Patroni prefers those with a higher sync_priority'
-      : 'Patroni does not name it';
+      : 'Patroni has not chosen it as one';
   return `a switchover takes only a synchronous standby, and ${why}`;
 }

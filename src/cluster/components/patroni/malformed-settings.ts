@@ -12,7 +12,7 @@ const SLOT_FIELDS = ['type', 'database', 'plugin'];
 const STANDBY_KEYS = `host port primary_slot_name create_replica_methods restore_command archive_cleanup_command
   recovery_min_apply_delay`.split(/\s+/);
 const CALLBACKS = ['on_start', 'on_stop', 'on_restart', 'on_reload', 'on_role_change'];
-const NOT_A_SLOT = 'can be no slot, whose name has only lower-case letters, digits and underscores';
+const NOT_A_SLOT = 'is not a valid slot name, which has only lower-case letters, digits and underscores';
 
 export function malformedInDynamic(dynamic: Mapping): Ignored[] {
   return [
@@ -23,7 +23,8 @@ export function malformedInDynamic(dynamic: Mapping): Ignored[] {
     ...below(
       dynamic,
       ['postgresql'],
-      (key, value) => key === 'use_slots' && parseBoolean(value) === undefined && 'is no switch, and counts as off',
+      (key, value) =>
+        key === 'use_slots' && parseBoolean(value) === undefined && 'is not a boolean, and is treated as off',
     ),
   ];
 }
@@ -41,7 +42,7 @@ export function malformedInFile(file: Mapping): Ignored[] {
 function oneOfWords(file: Mapping, path: string[], words: RegExp, otherwise: string): Ignored[] {
   const value = valueAt(file, path) ?? otherwise;
   if (words.test(scalarText(value)) || isOpen(value)) return [];
-  return [ignored(path, `has a value that Patroni does not know, and counts as ${otherwise}`)];
+  return [ignored(path, `has a value that Patroni does not know, and is treated as ${otherwise}`)];
 }
 
 /** Source: dcs/__init__.py, _merge_permanent_slots. */
@@ -60,8 +61,9 @@ function inSlots(dynamic: Mapping): Ignored[] {
       return lost([...path, 'type'], 'has to be physical or logical');
     if (type === 'logical' && !isWhole) return lost(path, 'needs both database and plugin');
     if (type === undefined && !isWhole && isTruthy(database ?? plugin))
-      return lost(path, 'is made a physical slot, since a logical one needs both database and plugin');
-    if (type === 'physical' && isWhole) return lost(path, 'is made a physical slot, whatever its database and plugin');
+      return lost(path, 'is created as a physical slot, since a logical one needs both database and plugin');
+    if (type === 'physical' && isWhole)
+      return lost(path, 'is created as a physical slot, whatever its database and plugin');
     return unknownKeys(sectionOf(entry), path, [...SLOT_FIELDS, 'cluster_type']);
   });
   return [
@@ -107,7 +109,7 @@ function inStandbyCluster(dynamic: Mapping): Ignored[] {
 /** Patroni hands it to libpq as it is. */
 function inHost(host: unknown, path: string[]): Ignored[] {
   if (Array.isArray(host) && host.length > 0)
-    return [ignored(path, 'needs one text, with commas between the hosts', 'trips')];
+    return [ignored(path, 'needs one string, with commas between the hosts', 'trips')];
   const hasPort = /(^|,)\s*[\w.-]+:\d+\s*(,|$)/.test(scalarText(host));
   return hasPort ? [ignored(path, 'has a port, which belongs in standby_cluster.port', 'trips')] : [];
 }
@@ -136,12 +138,12 @@ function inTags(file: Mapping): Ignored[] {
     const meant = tagMeant(key);
     if (meant !== undefined) return isTruthy(value) && `is not the tag ${meant}`;
     if (isOpen(value)) return false;
-    if (key === 'nostream') return parseBoolean(value) === undefined && 'is no switch, and counts as off';
+    if (key === 'nostream') return parseBoolean(value) === undefined && 'is not a boolean, and is treated as off';
     if (key === 'replicatefrom')
-      return isTruthy(value) && typeof value !== 'string' && "needs one member's name, as a text";
+      return isTruthy(value) && typeof value !== 'string' && "needs one member's name, as a string";
     if (key !== 'failover_priority' && key !== 'sync_priority') return false;
     const [priority, tag] = [parseInteger(value), key === 'sync_priority' ? 'nosync' : 'nofailover'] as const;
-    if (priority === undefined) return 'is no number, and counts as 1';
+    if (priority === undefined) return 'is not a number, and is treated as 1';
     return inForce[tag] !== priority <= 0 && `is overruled by ${tag}`;
   };
   return [
@@ -167,7 +169,7 @@ function needs(
 function unknownKeys(section: Mapping, path: string[], known: readonly string[]): Ignored[] {
   return Object.keys(section)
     .filter((key) => !known.includes(key) && section[key] !== '')
-    .map((key) => ignored([...path, key], `is no setting${didYouMean(key, known)}`));
+    .map((key) => ignored([...path, key], `is not a setting${didYouMean(key, known)}`));
 }
 
 function isMapping(value: unknown): boolean {

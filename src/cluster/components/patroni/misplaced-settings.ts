@@ -15,7 +15,7 @@ import { BY_ROLE_SINCE, isSince, SETTINGS_SINCE, withNewNames } from './versions
 type Level = 'local' | 'dynamic';
 
 const PARAMETERS = ['postgresql', 'parameters'];
-const ONLY_DYNAMIC = 'counts only in the dynamic configuration';
+const ONLY_DYNAMIC = 'takes effect only in the dynamic configuration';
 const AT_TOP = `${ONLY_DYNAMIC}, at its top, beside ttl`;
 const DYNAMIC_SECTIONS = [...SLOT_KEYS, 'ignore_slots', 'standby_cluster'];
 /** The keys of `postgresql` that both a file and the DCS may have, and that mean nothing elsewhere. */
@@ -49,7 +49,7 @@ export function misplacedInFile(file: Mapping, dynamic: Mapping): Ignored[] {
     ...misplaced(file, [[], ['bootstrap'], ['dcs'], ['postgresql'], PARAMETERS], 'local', dynamic),
     ...refusedParameters(file, 'local', dynamic),
     ...below(file, ['postgresql'], (key, value) => key === 'use_slots' && !isSame(value, slots) && ONLY_DYNAMIC),
-    ...below(file, ['bootstrap'], (key) => key === 'postgresql' && 'counts only below bootstrap.dcs'),
+    ...below(file, ['bootstrap'], (key) => key === 'postgresql' && 'takes effect only below bootstrap.dcs'),
     ...typos(file, [], FILE_SECTIONS),
     ...typos(file, ['restapi'], REST_KEYS),
     ...typos(file, ['watchdog'], ['mode', 'device', 'driver', 'safety_margin']),
@@ -64,7 +64,7 @@ export function misplacedInDynamic(dynamic: Mapping): Ignored[] {
     ...PASTED.flatMap((path) => below(dynamic, path, (key) => key === 'postgresql' && AT_TOP)),
     ...findBuriedSettings(dynamic),
     ...refusedParameters(dynamic, 'dynamic', dynamic),
-    ...below(dynamic, ['postgresql'], (key) => LOCAL_KEYS.includes(key) && "counts only in a node's own file"),
+    ...below(dynamic, ['postgresql'], (key) => LOCAL_KEYS.includes(key) && "takes effect only in a node's own file"),
     ...below(dynamic, [], (key, value) => {
       const name = newNameOf(key);
       if (name !== key) return name in dynamic && !isSame(value, dynamic[name]) && `is overruled by ${name}`;
@@ -92,7 +92,7 @@ function findBuriedSettings(dynamic: Mapping): Ignored[] {
         'command' in sectionOf(value) ||
         misspelled(key, value, { at: path.join(), level: 'dynamic' }, dynamic);
       const [why] = isOther ? [] : search(value);
-      return why !== undefined && `is no setting, and ${why}`;
+      return why !== undefined && `is not a setting, and ${why}`;
     }),
   );
 }
@@ -138,17 +138,19 @@ function elsewhere(key: string, value: unknown, { at, level }: Place, inForce: M
   if (SCALAR_NAMES.includes(name)) return !isTopOf('dynamic') && !isSame(value, inForce[name]) && AT_TOP;
   if (DYNAMIC_SECTIONS.includes(key))
     return !isTopOf('dynamic') && isTruthy(value) && !isDeepStrictEqual(value, inForce[key]) && AT_TOP;
-  if (TAG_NAMES.includes(key)) return isTruthy(value) && "counts only below tags, in a node's file";
+  if (TAG_NAMES.includes(key)) return isTruthy(value) && "takes effect only below tags, in a node's file";
   if (key === 'tags' || key === 'watchdog')
     return (
-      !isTopOf('local') && Object.values(sectionOf(value)).some(isTruthy) && "counts only at the top of a node's file"
+      !isTopOf('local') &&
+      Object.values(sectionOf(value)).some(isTruthy) &&
+      "takes effect only at the top of a node's file"
     );
   if (SHARED_KEYS.includes(key))
-    return at !== 'postgresql' && `${at}.${key}` !== 'bootstrap.pg_hba' && 'counts only below postgresql';
+    return at !== 'postgresql' && `${at}.${key}` !== 'bootstrap.pg_hba' && 'takes effect only below postgresql';
   if (at === PARAMETERS.join('.') || scalarText(value) === '') return false;
-  if (RECOVERY_PARAMETER.test(key)) return 'counts only below postgresql.recovery_conf';
+  if (RECOVERY_PARAMETER.test(key)) return 'takes effect only below postgresql.recovery_conf';
   const current = valueAt(inForce, [...PARAMETERS, key]) ?? DEFAULT_PARAMETERS[key];
-  return PARAMETER_NAMES.has(key) && !isSame(value, current) && 'counts only below postgresql.parameters';
+  return PARAMETER_NAMES.has(key) && !isSame(value, current) && 'takes effect only below postgresql.parameters';
 }
 
 /** Installers keep labels of their own at the top, so only a key that resembles one of Patroni's counts there. */
@@ -164,7 +166,7 @@ function misspelled(key: string, value: unknown, { at, level }: Place, config: M
   if (isOfPostgresql && (methods.includes(key) || 'command' in sectionOf(value))) return false;
   const guess = didYouMean(key, isOfPostgresql ? [...POSTGRESQL_KEYS, 'ignore_slots'] : atTop);
   const isUnknown = isOfPostgresql && level === 'dynamic' && scalarText(value) !== '';
-  return (guess !== '' || isUnknown) && `is no setting${guess}`;
+  return (guess !== '' || isUnknown) && `is not a setting${guess}`;
 }
 
 /** Forks and later releases have parameters of their own, so only a slip of two letters counts. */
@@ -173,7 +175,7 @@ function misspelledParameter(name: string): string | false {
   const meant = [...PARAMETER_NAMES].find(
     (known) => distance(known, name.replaceAll('-', '_')) <= Math.min(2, name.length / 5),
   );
-  return meant !== undefined && `is no parameter: did you mean ${meant}?`;
+  return meant !== undefined && `is not a parameter: did you mean ${meant}?`;
 }
 
 /** Keys that resemble one that the section lacks. Any other may be a label, or hold a YAML anchor. */
@@ -181,7 +183,7 @@ function typos(config: Mapping, path: string[], known: readonly string[]): Ignor
   const lacking = known.filter((key) => !(key in sectionOf(valueAt(config, path))));
   return below(config, path, (key) => {
     const guess = known.includes(key) ? '' : didYouMean(key, lacking);
-    return guess !== '' && `is no setting${guess}`;
+    return guess !== '' && `is not a setting${guess}`;
   });
 }
 

@@ -149,7 +149,7 @@ function unreachable(url: string, { tls }: HttpEndpoint, cause: unknown): Enviro
     return new EnvironmentError(message, { code: 'REST_CERTIFICATE', hint, cause });
   }
   if (tls && REFUSED_CERTIFICATE.test(code)) {
-    const hint = 'Name the authority that signed it with --cacert FILE, or accept any certificate with --insecure.';
+    const hint = 'Name the CA that signed it with --cacert FILE, or accept any certificate with --insecure.';
     return new EnvironmentError(message, { code: 'REST_CERTIFICATE', hint, cause });
   }
   return new EnvironmentError(message, { code: 'REST_UNREACHABLE', hint: hintFor(code, tls !== undefined), cause });
@@ -157,6 +157,7 @@ function unreachable(url: string, { tls }: HttpEndpoint, cause: unknown): Enviro
 
 function hintFor(code: string, isSecure: boolean): string {
   if (isSecure && (code === 'EPROTO' || code.startsWith('ERR_SSL'))) return 'Does it speak plain HTTP? Try http://.';
-  const check = 'Check host and port (restapi.connect_address in patroni.yml), and whether a firewall is in between.';
+  const check =
+    'Check host and port (restapi.connect_address in patroni.yml), and whether a firewall blocks the connection.';
   return !isSecure && (code === '' || code === 'ECONNRESET') ? `Does it speak TLS? Try https://. ${check}` : check;
 }

@@ -65,7 +65,7 @@ const CONNECT = knob(
   'server_connect_timeout',
   'serverConnectTimeoutMs',
   [1000, 2000, 5000],
-  'a shorter one gives up a server that is slow to accept',
+  'a shorter one gives up on a server that is slow to accept',
 );
 
 /**
@@ -157,7 +157,7 @@ export const PGBOUNCER_HOSTS_MODEL: RouterModel = {
   title: 'PgBouncer with a list of hosts',
   hasView: false,
   endsSessions: false,
-  routing: () => ({ minMs: 0, maxMs: 0, rule: 'none: PgBouncer does not ask which host leads' }),
+  routing: () => ({ minMs: 0, maxMs: 0, rule: 'none: PgBouncer does not ask which host is the primary' }),
   leastRoutingMs: () => 0,
   untilGivenUp: () => NEVER,
   noticeMs: () => 0,

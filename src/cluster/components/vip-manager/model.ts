@@ -16,7 +16,7 @@ function routing(config: EffectiveConfig): Bound {
     maxMs: intervalMs + LOOK_MS,
     rule:
       `0 (it follows the leader key, which comes before the promotion) … interval ${formatBound(intervalMs)} ` +
-      '+ 1 s for its look at the key',
+      '+ 1 s for its read of the key',
   };
 }
 

@@ -10,7 +10,7 @@ import { requireBridgeAccess } from './bridge-access.js';
  * @throws Error (a bug) for a route without one.
  */
 export function addressOf({ vip }: RoutedNodes['route'], { subnet }: StackNetwork): string {
-  if (vip === undefined) throw new Error('a route with a moving address that has no `vip`');
+  if (vip === undefined) throw new Error('a route with a virtual IP that has no `vip`');
   return addressFromEnd(subnet, vip);
 }
 
@@ -31,6 +31,6 @@ export function describeMoving(routed: RoutedNodes, port: string): string {
 }
 
 function containerPort({ nodes: [node] }: RoutedNodes, port: string): number {
-  if (!node) throw new Error('a route with a moving address without a node that may have it');
+  if (!node) throw new Error('a route with a virtual IP without a node that may have it');
   return portOf(node, port).container;
 }

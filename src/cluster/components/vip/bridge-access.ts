@@ -57,13 +57,10 @@ export function requireRoutesInReach(
 }
 
 function noWayToBridge(why: string): NotPossibleError {
-  return new NotPossibleError(
-    `a route with a moving address needs the bridge of the stack on this machine, but ${why}`,
-    {
-      code: 'NO_WAY_TO_BRIDGE',
-      hint:
-        'Run on the Linux host of the Docker engine, not beside Docker Desktop, a remote or a rootless engine, ' +
-        'nor in a container without the network of the host; or name other routes in `stack.routes`.',
-    },
-  );
+  return new NotPossibleError(`a route with a virtual IP needs the bridge of the stack on this machine, but ${why}`, {
+    code: 'NO_WAY_TO_BRIDGE',
+    hint:
+      'Run on the Linux host of the Docker engine, not beside Docker Desktop, a remote or a rootless engine, ' +
+      'nor in a container without the network of the host; or name other routes in `stack.routes`.',
+  });
 }

@@ -46,7 +46,9 @@ export const VIP_SETTINGS = {
     'higher_prio_send_advert',
     z
       .boolean({ error: 'expected true or false' })
-      .describe('keepalived higher_prio_send_advert: a holder that gives way says so, and the other sends ARP again.'),
+      .describe(
+        'keepalived higher_prio_send_advert: a host that gives up the virtual IP announces it, and the other sends ARP again.',
+      ),
     {
       routers: OF_PROXIES,
       unit: 'toggle',
@@ -73,7 +75,7 @@ export const VIP_SETTINGS = {
     z
       .int({ error: 'expected whole milliseconds, without a unit: 1000' })
       .min(1)
-      .describe('vip-manager interval, ms: the pause between two looks at the leader key.'),
+      .describe('vip-manager interval, ms: the pause between two reads of the leader key.'),
     {
       routers: ['vip-manager', 'vip-manager-pgbouncer', 'vip-manager-haproxy', 'vip-manager-haproxy-pgbouncer'],
       unit: 'ms',

@@ -43,7 +43,7 @@ describe('a route with a moving address', () => {
 
   it('is refused where the bridge of the stack is on another machine', () => {
     expect(() => requireBridgeAccess(network, ['192.0.2.7'])).toThrow(
-      /^a route with a moving address needs the bridge .* 127\.0\.0\.1 is none/,
+      /^a route with a virtual IP needs the bridge .* 127\.0\.0\.1 is none/,
     );
     expect(() => keepalivedRouter.endpoints({ ...routed, network: { ...network, gateway: '198.51.100.1' } })).toThrow(
       expect.objectContaining({

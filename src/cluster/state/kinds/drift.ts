@@ -117,6 +117,6 @@ function predictRewind({ unshared }: Drift): SharedStake[] {
     .filter((file) => file !== 'postgresql.auto.conf')
     .map((file) => ({
       consent: consentName('file', file),
-      text: () => `${file} is not the same on all members. A rewind replaces a member's by the new leader's.`,
+      text: () => `${file} is not the same on all members. A rewind replaces a member's version with the new leader's.`,
     }));
 }

@@ -20,9 +20,12 @@ export function refuseModeOf(cluster: string, isPaused: boolean, members: readon
     });
   }
   if (members.some(({ role }) => role === 'standby_leader')) {
-    throw new NotPossibleError(`${cluster} is a standby cluster: it takes no writes, and a run measures by writes`, {
-      code: 'STANDBY_CLUSTER',
-      hint: 'Name the cluster that it follows instead.',
-    });
+    throw new NotPossibleError(
+      `${cluster} is a standby cluster: it takes no writes, and a run needs writes to measure`,
+      {
+        code: 'STANDBY_CLUSTER',
+        hint: 'Name the cluster that it follows instead.',
+      },
+    );
   }
 }

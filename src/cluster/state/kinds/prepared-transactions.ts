@@ -5,7 +5,7 @@ export const preparedTransactions: StateKind = {
   name: 'prepared-transactions',
   stakes: (state, { movesLead, crashesLeader }) => {
     const hasAny = (primaryOf(state)?.preparedTransactions ?? []).length > 0;
-    const text = 'The cluster has prepared transactions. They outlast a crash and a failover, and keep their locks.';
+    const text = 'The cluster has prepared transactions. They survive a crash and a failover, and keep their locks.';
     return hasAny && (movesLead || crashesLeader) ? [{ text }] : [];
   },
   compare: (before, after) => {

@@ -22,10 +22,10 @@ function foretell({ name, mayLeak, limits, whyUnknown }: ProxySlots, losesServer
   const tightest = limits.toSorted((a, b) => a.limit - a.taken - (b.limit - b.taken)).find(({ of }) => of !== 'server');
   const leaks = mayLeak && losesServer;
   if (!tightest) {
-    const text = `HAProxy on ${name} may keep dead connections after each failure of a server. How full it is cannot be read (${whyUnknown}), so nothing stops before it refuses clients. Reload it afterwards.`;
+    const text = `HAProxy on ${name} may keep dead connections after each failure of a server. Its connection count cannot be read (${whyUnknown}), so the harness cannot stop before HAProxy refuses clients. Reload it afterwards.`;
     return leaks ? [text] : [];
   }
-  const dead = `Each failure of a server can leave dead connections in HAProxy, also those of your applications, until you reload it. No run begins that could fill it.`;
+  const dead = `Each failure of a server can leave dead connections in HAProxy, also those of your applications, until you reload it. The harness starts no run that could exhaust its maxconn.`;
   return [
     ...(leaks ? [dead] : []),
     ...(leaks || 2 * tightest.taken > tightest.limit ? [`${describeSlots(name, tightest)}.`] : []),

@@ -8,12 +8,12 @@ export const receivers: StateKind = {
   stakes: (state, { rewinds, disconnects }) =>
     state.members.flatMap((member) =>
       foreignOf(member.senders ?? [], state).flatMap((sender): Stake[] => {
-        const title = `${titleOf(sender)} receives WAL from ${member.name}, and is no member.`;
+        const title = `${titleOf(sender)} receives WAL from ${member.name}, and is not a member.`;
         if (rewinds && !waitsForStandbys(sender, member)) {
           const text = `${title} It can keep changes that the cluster loses in a forced failover.`;
           return [{ consent: consentName('receiver', nameOf(sender)), text }];
         }
-        const text = `${title} It can lose its connection, and has to come back by itself.`;
+        const text = `${title} It can lose its connection, and has to reconnect by itself.`;
         return disconnects.includes(member.name) ? [{ text }] : [];
       }),
     ),

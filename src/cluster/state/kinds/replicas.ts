@@ -15,7 +15,7 @@ export const replicas: StateKind = {
         ? ['has paused its replay', `\`SELECT pg_wal_replay_resume()\` on ${name} ends the pause.`]
         : [
             `is a delayed replica, ${formatDuration(server.applyDelayMs)} behind by recovery_min_apply_delay`,
-            'Lift the delay for the game day, or use `audit`, which breaks a twin.',
+            'Remove the delay for the game day, or use `audit`, which breaks a twin.',
           ];
       throw new NotPossibleError(
         `${name} ${what}: until it has caught up it would follow no new leader, and no run on ${cluster} could check its rows`,

@@ -49,7 +49,7 @@ function stakeOf(slot: Slot, member: MemberReading, state: StateReading, impact:
     return lacking.length > 0 ? [{ consent, text, mayPass: true }] : [];
   }
   if (!isSpared(slot, dcs)) {
-    const text = `${title} is unknown to Patroni, which drops it when it next looks at its slots.`;
+    const text = `${title} is unknown to Patroni, which drops it when it next checks its slots.`;
     return impact.reloads.length + impact.disconnects.length > 0 ? [{ consent, text }] : [];
   }
   const isHit = impact.replaces.includes(member.name) || (member === primary && impact.movesLead);

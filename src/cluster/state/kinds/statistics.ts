@@ -5,7 +5,7 @@ export const statistics: StateKind = {
   name: 'statistics',
   stakes: (_state, { restarts }) => {
     const text =
-      "A crash or a rewind resets a member's table statistics (pg_stat_*) and pg_stat_statements, and a new leader has only its own. Autovacuum goes by these counters.";
+      "A crash or a rewind resets a member's table statistics (pg_stat_*) and pg_stat_statements, and a new leader has only its own. Autovacuum relies on these counters.";
     return restarts.length > 0 ? [{ text }] : [];
   },
   compare: (before, after) => {

@@ -9,7 +9,7 @@ export const subscriptions: StateKind = {
       .filter(({ isEnabled }) => isEnabled && rewinds)
       .map((one) => ({
         consent: consentName('subscription', `${one.database}.${one.name}`),
-        text: `${titleOf(one)} can miss rows after a forced failover, since the publisher sends none again that the old leader had confirmed.`,
+        text: `${titleOf(one)} can miss rows after a forced failover, since the publisher does not resend rows that the old leader had confirmed.`,
         losesRows: true,
       })),
   compare: (before, after) => {

@@ -8,7 +8,7 @@ export const unlogged: StateKind = {
     const relations = movesLead || crashesLeader ? (primaryOf(state)?.unlogged ?? []) : [];
     return relations.map((relation): Stake => {
       const { kind, database, name, owner } = relation;
-      const fate = kind === 'table' ? 'has rows. It is emptied' : 'is in use. It starts anew';
+      const fate = kind === 'table' ? 'has rows. It is emptied' : 'is in use. It is reset';
       return {
         consent: consentName(owner === null ? kind : 'table', `${database}.${owner ?? name}`),
         text: `${titleOf(relation)} ${fate} when the leader steps down or crashes.`,
@@ -26,7 +26,7 @@ export const unlogged: StateKind = {
       const now = is.find((one) => one.database === database && one.name === name)?.count;
       if (now !== undefined && now >= count) return [];
       if (kind === 'sequence')
-        return [`${titleOf(relation)} was at ${count}, and ${now ? `is at ${now}` : 'starts anew'}.`];
+        return [`${titleOf(relation)} was at ${count}, and ${now ? `is at ${now}` : 'was reset'}.`];
       return [`${titleOf(relation)} had ${formatRows(count)}, and ${now ? `has ${formatRows(now)}` : 'is empty'}.`];
     });
   },

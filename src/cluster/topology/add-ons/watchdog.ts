@@ -9,7 +9,10 @@ export const WATCHDOG_DEVICE = '/var/lib/watchdog/device';
 const MARGIN = { error: 'expected whole seconds, or -1 for half of ttl' };
 
 const options = z.strictObject({
-  mode: z.enum(['required', 'automatic']).default('required').describe('required: no node leads without its device.'),
+  mode: z
+    .enum(['required', 'automatic'])
+    .default('required')
+    .describe('required: a node cannot become the leader without its watchdog device.'),
   safetyMargin: z
     .int(MARGIN)
     .min(-1, MARGIN)

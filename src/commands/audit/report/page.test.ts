@@ -39,7 +39,7 @@ describe('an assumption', () => {
 
   it('about other addresses says which node each is', async () => {
     expect(await assumed(replace('192.0.2.', '198.51.100.', 'haproxy.cfg'))).toContainEqual(
-      expect.stringMatching(/their addresses are other ones of db1, db2 and db3, in this order$/),
+      expect.stringMatching(/their addresses are other addresses of db1, db2 and db3, in this order$/),
     );
   });
 

@@ -50,7 +50,7 @@ export function kubeRefOf(ref: NodeRef): KubeRef {
 }
 
 export function noKubectl(said: string, cause?: unknown): EnvironmentError {
-  const hint = '`kubectl get pods` must work in that namespace without a question. See --context and --kubeconfig.';
+  const hint = '`kubectl get pods` must work in that namespace without a prompt. See --context and --kubeconfig.';
   return new EnvironmentError(`cannot reach Kubernetes by kubectl: ${said.trim()}`, { code: 'KUBECTL', hint, cause });
 }
 

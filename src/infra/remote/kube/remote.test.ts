@@ -37,7 +37,7 @@ it('ends what follows a container, once another has its place', async () => {
   const following = remote.exec(['sleep', '30'], { signal: new AbortController().signal }).catch(String);
   cluster.pod = podWith('second', { postgres: { running: {} } });
   await remote.state();
-  expect(await following).toContain('has started anew');
+  expect(await following).toContain('has restarted');
 });
 
 // The judge takes a closed connection for a server that takes no writes.

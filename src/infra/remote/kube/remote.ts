@@ -45,7 +45,7 @@ export function kubeRemote(ref: KubeRef): Remote {
     state: async (): Promise<NodeState> => {
       const state = await stateOf(ref);
       if (state.bootId === undefined || state.bootId === boot.id) return state;
-      if (boot.id !== '') boot.over.abort(new Error(`${ref.id} has started anew`));
+      if (boot.id !== '') boot.over.abort(new Error(`${ref.id} has restarted`));
       boot = { id: state.bootId, over: boot.id === '' ? boot.over : new AbortController() };
       return state;
     },

@@ -112,7 +112,7 @@ export class SshConnection {
     const command = ['ssh', ...this.destination().filter((word) => word !== '--')].join(' ');
     return new EnvironmentError(`cannot reach ${this.target.id} by ssh: ${said.trim()}`, {
       code: 'HOST_UNREACHABLE',
-      hint: `\`${command}\` must log in without a question: by a key or an agent, and with a known host key.`,
+      hint: `\`${command}\` must log in without a prompt: by a key or an agent, and with a known host key.`,
       cause,
     });
   }
@@ -154,7 +154,7 @@ export class SshConnection {
     try {
       const login = await within(loginOf(ssh), 'the login', timeout('engineAnswer'));
       await Promise.all([...this.tunnels].map(async ([to, local]) => this.forward(await local, to)));
-      if (ssh.exitCode !== null) throw new Error('ssh has ended');
+      if (ssh.exitCode !== null) throw new Error('ssh has exited');
       ssh.once('exit', () => {
         this.opened = undefined;
         for (const listener of this.lostListeners) listener();
@@ -179,6 +179,6 @@ function loginOf(ssh: ChildProcessWithoutNullStreams): Promise<Login> {
       const [, uid, bootId = '', clientAddress = '', serverAddress = '', port] = found;
       resolve({ isRoot: uid === '0', bootId, clientAddress, serverAddress, serverPort: Number(port) || 22 });
     });
-    ssh.once('error', reject).once('close', () => reject(new Error(stderr || 'ssh has ended')));
+    ssh.once('error', reject).once('close', () => reject(new Error(stderr || 'ssh has exited')));
   });
 }

@@ -33,7 +33,7 @@ export function nodesOf(files: readonly Found[], parts: readonly Found[], leave:
       (group) => group.some((one) => files.includes(one)) || isNode(group.flatMap(({ text }) => keysOf(text))),
     );
     for (const part of own.filter((one) => nodes.length > 0 && !nodes.flat().includes(one)))
-      leave(part, 'a part of a patroni.yml, beside whole ones');
+      leave(part, 'a part of a patroni.yml, beside complete ones');
     return nodes;
   });
 }

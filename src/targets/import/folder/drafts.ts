@@ -14,7 +14,7 @@ const DRAFTS: readonly [why: string, ending: RegExp][] = [
     /(\.(bak|(?<!keepalived\.conf\.)backup|(before|after)-\w+|old|orig|save|rej|swp|rpm(new|save)|(dpkg|ucf)-\w+|\d{6}[\d_-]*)|(\.\d+\.[\d@:-]+)?~)$/,
   ],
 ];
-const WITH_STATEMENTS = 'a template with loops or conditions; give the file that it becomes';
+const WITH_STATEMENTS = 'a template with loops or conditions; give the rendered file';
 
 /** The name of the file that a template, an example or a backup stands for. */
 export function plainName(path: string): string {

@@ -37,7 +37,7 @@ export function chooseDynamicConfig(
       (/dynamic|dcs/.test(basename(file.path)) || hasAll(listKeys(file), 'loop_wait', 'postgresql'));
     leave(
       file,
-      'not the whole dynamic configuration; if it is, give it with --show-config',
+      'not the complete dynamic configuration; if it is, give it with --show-config',
       mayBeInForce ? { affects: 'cluster', option: '--show-config FILE' } : undefined,
     );
   }

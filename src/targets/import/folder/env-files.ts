@@ -66,7 +66,7 @@ export function orderEnvFiles(
       const message = `expected one value for ${entry.name}, got another than in ${earlier.path}`;
       throw new UsageError(`${file.path}:${entry.line}:1: ${message}`, {
         ...AMBIGUOUS,
-        hint: 'Choose the file that counts: add --env-file FILE.',
+        hint: 'Choose the file that is in force: add --env-file FILE.',
       });
     }
   }

@@ -140,7 +140,7 @@ describe('the walk', () => {
     execFileSync('mkfifo', [join(root, 'a/pipe.yml')]);
     expect(await found(root)).toMatchObject({
       taken: NODES,
-      left: ['a/far: a link to a folder elsewhere; name it to have it read', 'a/self: a link that leads nowhere'],
+      left: ['a/far: a link to a folder elsewhere; name it to have it read', 'a/self: a broken link'],
       others: 1,
     });
   });

@@ -72,7 +72,11 @@ export async function findSources(options: FileOptions): Promise<FoundSources> {
     !isNamed &&
     isTaken({ path }) &&
     ![options[kind as FileKind]].flat().some((one) => one && resolve(one) === resolve(path))
-      ? { path, why: `what becomes of ${draft}; name the file if it runs as it is`, doubt: raiseDoubt(kind) }
+      ? {
+          path,
+          why: `it is ${draft}, so the deployed file may differ; name the file if it runs as it is`,
+          doubt: raiseDoubt(kind),
+        }
       : [],
   );
   const differences = [...left, ...drafts].flatMap(describeDoubt);

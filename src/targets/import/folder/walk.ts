@@ -89,7 +89,7 @@ function behind(link: Entry, roots: readonly string[], leave: Leave): Entry[] {
       leave(link, 'a link to a folder elsewhere; name it to have it read');
     return stats.isFile() ? [{ ...link, realPath }] : [];
   } catch {
-    leave(link, 'a link that leads nowhere');
+    leave(link, 'a broken link');
     return [];
   }
 }

@@ -80,7 +80,7 @@ export async function readHosts(hosts: readonly Host[], options: ReadOptions): P
   const unread = (cluster?.members ?? []).map(({ name }) => name).filter((name) => !names.includes(name));
   for (const subject of unread.length > 0 ? [OTHER_NODES, UNIT, 'watchdog device'] : [])
     addReason(subject, `no named host runs the Patroni of ${unread.join(', ')}`, notes);
-  addReason('way of clients', 'no HAProxy on the named hosts leads to this cluster', notes);
+  addReason('client route', 'no HAProxy on the named hosts leads to this cluster', notes);
   const isUsed = (one: HostProgram): boolean =>
     used.has(one) || usedDcsSection(first.values)?.startsWith(one.name) === true;
   const programs = hosts.flatMap((host) => host.programs.filter(isUsed).map((one) => [host, one] as const));

@@ -156,7 +156,7 @@ function parseYaml(file: SourceFile, { env }: Launch): Written[] {
 function readAsGo(setting: EtcdSetting): unknown {
   const { value } = setting;
   const type = findValueType(flagOf(setting) ?? '')?.inYaml;
-  if (type === undefined || type === 'a text in quotes' || typeof value !== 'string') return value;
+  if (type === undefined || type === 'a quoted string' || typeof value !== 'string') return value;
   return /^[yn]$/i.test(value) ? /y/i.test(value) : /^[\d.]+e\d+$/i.test(value) ? Number(value) : value;
 }
 

@@ -105,7 +105,7 @@ function outsideSections(line: string, index: number): NumberedLine[] {
   if (was === undefined) return [];
   if (was.startsWith('.')) return [{ number: index + 1, lines: [tokens.join(' ')], changes: [] }];
   return [
-    { number: index + 1, lines: [], changes: [{ was, name: was, ...leaveOut('it stands before the first section') }] },
+    { number: index + 1, lines: [], changes: [{ was, name: was, ...leaveOut('it comes before the first section') }] },
   ];
 }
 

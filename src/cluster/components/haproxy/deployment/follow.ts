@@ -105,9 +105,9 @@ function take(hop: Hop, ...[call, moment, connect]: Parameters<Listener['take']>
     if (isFlaw(stop) || stop.end !== 'closed') return stop;
     return {
       rule: 'write-servers',
-      fact: `HAProxy leads to PgBouncer's port on ${describeHost(files, stop.host)}, where none listens`,
+      fact: `HAProxy forwards to PgBouncer's port on ${describeHost(files, stop.host)}, where none listens`,
       setting: config.locate(server.line),
-      remedy: 'run PgBouncer at that port on each node that may lead',
+      remedy: 'run PgBouncer at that port on each node that can become the leader',
     };
   });
   return [...flaws, ...stops];
@@ -144,7 +144,7 @@ function checkVirtualIp({ files, all }: Hop, writePort: number | undefined): Fla
       deaf.map(({ host }) => describeHost(files, host)),
     );
     const effect = {
-      title: `Not every HAProxy takes ${use} at the virtual IP`,
+      title: `Not every HAProxy accepts ${use} at the virtual IP`,
       harm: `${use} fail while ${names} holds the virtual IP`,
       ...(use === 'reads' && { severity: 'outage' as const }),
     };

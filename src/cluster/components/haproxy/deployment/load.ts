@@ -101,7 +101,7 @@ export function resolveHaproxy(loading: Surroundings): HaproxyDeployment {
     addresses.every((host) => isIP(host) !== 0 && host !== LOOPBACK && !hosts.vipAt(host));
   if (isApart)
     findings.assume(
-      'way of clients',
+      'client route',
       'the virtual IP, at which HAProxy does not listen; leave out --vip-manager for HAProxy',
       { kind: 'premise' },
     );

@@ -27,7 +27,7 @@ const LEFT_OUT: readonly [names: RegExp, values: number, reason: Reason][] = [
   [oneOf('transparent v4v6'), 0, ADDRESS],
   [oneOf('cookie id'), 1, OWN],
   [oneOf('process'), 1, SIZING],
-  [oneOf('healthcheck'), 1, { why: 'changed: its check stands in the section of the server', kind: 'equivalent' }],
+  [oneOf('healthcheck'), 1, { why: 'changed: its check is in the section of the server', kind: 'equivalent' }],
   [oneOf('tcp-md5sig body body-lf comment'), 1, SECRET],
   [oneOf('hdr'), 2, SECRET],
 ];

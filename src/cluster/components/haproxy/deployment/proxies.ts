@@ -93,7 +93,7 @@ export function resolveCheckPort(
 
 const NO_POOLER: Difference = {
   at: 'not known',
-  was: "HAProxy leads to PgBouncer's usual port",
+  was: "HAProxy forwards to PgBouncer's usual port",
   why: 'assumed: PostgreSQL itself; --pgbouncer FILE puts a PgBouncer beside each node',
   ...UNSEEN_POOLER,
 };
@@ -119,7 +119,7 @@ function unreachable(source: HaproxySource, plan: HaproxyPlan, members: Members)
       .filter((node) => node.startsWith('patroni')),
   ).size;
   if (served >= members.count) return [];
-  const why = `kept: it has ${served} of the ${members.count} nodes, so writes fail while another one leads`;
+  const why = `kept: it has ${served} of the ${members.count} nodes, so writes fail while another one is the leader`;
   return [
     { at: shortPlace(source, back.number), was: `${back.kind} ${back.name}`, why, kind: 'equivalent', routine: false },
   ];

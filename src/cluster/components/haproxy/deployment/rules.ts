@@ -33,7 +33,7 @@ export const SECTIONS_LEFT_OUT: Readonly<Record<string, Reason>> = {
   'log-forward': MONITORING,
   'fcgi-app': DEFINITION,
   traces: MONITORING,
-  healthcheck: { why: 'changed: its check stands in the sections that name it', kind: 'equivalent' },
+  healthcheck: { why: 'changed: its check is in the sections that name it', kind: 'equivalent' },
   'http-errors': PATH,
   userlist: SECRET,
   program: PROGRAM,

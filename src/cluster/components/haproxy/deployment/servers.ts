@@ -114,7 +114,9 @@ function describeGuess(servers: readonly (Server & { node: string })[], network:
   const [list, isOne] = [new Intl.ListFormat('en-GB').format(nodes), nodes.length === 1];
   if (servers.every(({ host }, index) => host === nodes[index]))
     return isOne ? `the name ${list} resolves to this node` : `the names ${list} resolve to these nodes`;
-  return isOne ? `its address is another one of ${list}` : `their addresses are other ones of ${list}, in this order`;
+  return isOne
+    ? `its address is another address of ${list}`
+    : `their addresses are other addresses of ${list}, in this order`;
 }
 
 /** Where a PgBouncer listens, and the ports that it connects to. */

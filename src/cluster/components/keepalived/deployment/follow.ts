@@ -195,7 +195,7 @@ class Round {
         rule: 'virtual-ip',
         fact,
         setting: undefined,
-        remedy: 'run keepalived with the same instance and checks on each node that may lead',
+        remedy: 'run keepalived with the same instance and checks on each node that can become the leader',
       },
     ];
   }

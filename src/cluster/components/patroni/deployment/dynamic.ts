@@ -100,7 +100,7 @@ function adjustments(section: Section, config: DynamicConfig, version: string): 
     section.noteValue(name, `changed: ${why}`, name === 'maximum_lag_on_failover' ? CHANGED : { kind: 'ignored' });
   };
   for (const [name, least] of Object.entries(LEAST))
-    if (Number(config[name]) < least) adjust(name, least, `the least that the twin takes is ${least}`);
+    if (Number(config[name]) < least) adjust(name, least, `the twin's minimum is ${least}`);
   const tooOld = `Patroni ${version} takes it as off`;
   if (config.failsafe_mode && !isSince(version, '3.0')) adjust('failsafe_mode', false, tooOld);
   if (config.synchronous_mode === 'quorum' && !isSince(version, '4.0')) adjust('synchronous_mode', false, tooOld);

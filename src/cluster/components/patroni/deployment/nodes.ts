@@ -31,7 +31,7 @@ export function assignNodes(launches: ReadonlyMap<Section, Launch>, members: Mem
     const node = files.map((_file, index) => `patroni${index + 1}`).find((one) => !nodes.has(one)) ?? '';
     nodes.set(node, file);
     const reason = {
-      why: 'assumed: of one node alone, since the file names no member',
+      why: 'assumed: it applies to one node only, since the file names no member',
       kind: 'assumed',
       affects: 'promotion',
       option: '--patroni FILE',

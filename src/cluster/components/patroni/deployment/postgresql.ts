@@ -56,7 +56,7 @@ export function takeOfPrimary(sections: readonly Section[], twin: Twin): LocalSe
 export function takeSwitch(section: Section, key: string): boolean {
   const value = section.take(key);
   if (isTruthy(value) && parseBoolean(value) !== true)
-    section.noteValue(key, 'changed: Patroni takes any text as true', { kind: 'ignored' });
+    section.noteValue(key, 'changed: Patroni takes any string as true', { kind: 'ignored' });
   return isTruthy(value);
 }
 
@@ -65,7 +65,8 @@ function noteCallbacks(postgresql: Section): void {
   const names = Object.entries(sectionOf(postgresql.values['callbacks'])).filter(
     ([name, command]) => /^on_(start|stop|restart|role_change)$/.test(name) && doesSomething(command),
   );
-  if (names.length === 0) postgresql.note('callbacks', omit('unused', 'no failover runs a script by it'));
+  if (names.length === 0)
+    postgresql.note('callbacks', omit('unused', 'none of its callbacks runs a script during a failover'));
   for (const [name] of names)
     postgresql.section('callbacks').note(name, { ...SCRIPT, affects: 'way', name: 'callbacks' });
 }
@@ -76,7 +77,7 @@ function explainOmission(key: string, value: unknown, { archive, copiesAnew, rea
   if (value === '' || (typeof value === 'object' && !isTruthy(value))) return OFF;
   if (readsRoles && /^(parameters|pg_hba|pg_ident)_(primary|replica|standby_leader)$/.test(key))
     return { ...NO_SETTING, affects: 'cluster' };
-  if ('command' in sectionOf(value)) return omit('equivalent', 'it counts only through create_replica_methods');
+  if ('command' in sectionOf(value)) return omit('equivalent', 'it takes effect only through create_replica_methods');
   if (!key.startsWith('create_replica_method')) return explainKey(`postgresql.${key}`);
   // Patroni goes on to the next method when one fails.
   const hasFallback = listOf(value).includes('basebackup');

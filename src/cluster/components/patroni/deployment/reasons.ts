@@ -32,7 +32,7 @@ const KEYS: Reasons = [
   [/^log$/, LOGGING],
   [/^citus$/, leaveUntested('cluster', 'the twin is one group, without Citus')],
   [/^thread_(pool|stack)_size$/, SIZING],
-  [/^bootstrap\.(method|post_init|post_bootstrap)$/, omit('data', 'it runs once, when the cluster is made')],
+  [/^bootstrap\.(method|post_init|post_bootstrap)$/, omit('data', 'it runs once, when the cluster is created')],
   [/^postgresql\.(pg_rewind|pgpass|pg_ident|krbsrvname|database)$/, OWN],
   [/^postgresql\.(scope|proxy_address|(data|config|bin)_dir|(bin|config_base)_name)$/, OWN],
   [/^postgresql\.use_unix_socket(_repl)?$/, TRANSLATED],
@@ -50,7 +50,7 @@ const PARAMETERS: Reasons = [
   // postgresql/validator.py, _transform_parameter_value
   [
     /^include(_dir|_if_exists)?$/,
-    omit('ignored', 'Patroni drops it, since it is no parameter; custom_conf includes a file'),
+    omit('ignored', 'Patroni drops it, since it is not a parameter; custom_conf includes a file'),
   ],
   [/^archive_(mode|command|library)$/, ARCHIVE],
   [/^(pg_stat_statements|auto_explain)\./, omit('monitoring', 'statistics of an extension')],

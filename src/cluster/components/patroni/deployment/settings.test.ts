@@ -23,7 +23,7 @@ describe('the twin', () => {
       { patroni: { ttl: 70, synchronous_mode: true } },
       'p.yml:1 x',
     ],
-    ['a key twice', dcs('ttl: 30', 'ttl: 45'), { patroni: { ttl: 45 } }, 'p.yml:3 ttl left out: the key stands twice'],
+    ['a key twice', dcs('ttl: 30', 'ttl: 45'), { patroni: { ttl: 45 } }, 'p.yml:3 ttl left out: the key appears twice'],
     [
       'Citus',
       `citus: { group: 1, database: shop }\n${dcs('ttl: 30')}`,
@@ -58,7 +58,7 @@ describe('the twin', () => {
       'tags without a name',
       `${dcs('ttl: 30')}tags: { nofailover: true, nosync: "false" }`,
       { tags: { patroni1: { nofailover: true, nosync: true } } },
-      'of one node alone',
+      'it applies to one node only',
     ],
     [
       'too few connections',

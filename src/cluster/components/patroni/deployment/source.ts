@@ -47,7 +47,7 @@ export function fileSection(file: SourceFile, env: readonly EnvEntry[], findings
       at: findings.locate(file, line).at,
       kind: 'ignored',
       was: key,
-      why: 'left out: the key stands twice, and the last one wins',
+      why: 'left out: the key appears twice, and the last one wins',
     });
   const locate = (path: readonly string[]): Place => {
     const { line, column } = at(path);
@@ -59,7 +59,7 @@ export function fileSection(file: SourceFile, env: readonly EnvEntry[], findings
       findings.changes.push({
         at: findings.locate(file, index + 1).at,
         was: text.trim(),
-        why: 'left out: it stands for settings that are not known',
+        why: 'left out: it is a placeholder for settings that are not known',
         kind: 'unread',
       });
   for (const [path, was] of placeholdersOf(values))

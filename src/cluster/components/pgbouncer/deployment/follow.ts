@@ -41,7 +41,7 @@ function redirectEntry({ way: { proxies, movers } }: Files, { to, trail }: Call)
 
 const LISTEN_ON_ALL = toFix(
   'set `listen_addr = *`, and restart PgBouncer',
-  "PgBouncer's `auth_type` is neither `trust` nor `any`, or a firewall keeps strangers out: it then listens on all interfaces.",
+  "PgBouncer's `auth_type` is neither `trust` nor `any`, or a firewall blocks untrusted clients: it then listens on all interfaces.",
 );
 
 /** A call at one PgBouncer. */

@@ -212,7 +212,7 @@ function noteAssumptions(config: PoolerConfig, context: Context): void {
   if (isBeside && servers?.every(({ reaches }) => reaches !== 'pooler' && reaches !== 'closed'))
     findings.changes.push({
       ...whole,
-      why: "kept, but in no drill: HAProxy's port for writes leads past it",
+      why: "kept, but in no drill: HAProxy's port for writes bypasses it",
       kind: 'unused',
     });
   if (isBeside && hostsWith(programs, 'haproxy', ...MOVERS).length === 0) {

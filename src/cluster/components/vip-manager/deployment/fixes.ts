@@ -51,6 +51,6 @@ export function followPatroni(files: Files, manager: VipManagerConfig): Fix {
       byHand('then restart vip-manager, on the leader last'),
     ],
     preconditions: [NOT_OVERRULED, 'On the leader, curl gets the status 200 from /leader at that endpoint.'],
-    cost: `Sessions can end once. Since ${STRICT_RELEASE}, the leader loses the address whenever its Patroni does not answer within a second, also during a restart of Patroni.`,
+    cost: `Sessions may be disconnected once. Since ${STRICT_RELEASE}, the leader loses the address whenever its Patroni does not answer within a second, also during a restart of Patroni.`,
   };
 }

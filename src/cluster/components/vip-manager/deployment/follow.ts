@@ -53,7 +53,8 @@ export function modelVipManager(files: Files): VipElection {
     const own = stances.filter(({ host }) => leads(files, moment, host));
     if (holders.length === 0 && own.length === 0 && files.isFromHosts) {
       const fact = `${moment.leader.label} runs no vip-manager`;
-      const remedy = "run vip-manager on each node that may lead, with that node's own name and address in its file";
+      const remedy =
+        "run vip-manager on each node that can become the leader, with that node's own name and address in its file";
       return { holders, flaws: [{ rule: 'virtual-ip', fact, setting: undefined, remedy }] };
     }
     const wrong = holding.filter(({ host }) => !leads(files, moment, host) && (holders.length > 1 || !works(host)));
@@ -209,7 +210,7 @@ function blameDcs(files: Files, manager: Manager): Flaw | undefined {
     );
   if (!hasEtcdClient(manager) || version === undefined || isSince(version, API_3_RELEASE) === (section === 'etcd3'))
     return undefined;
-  const fact = `${version} reads etcd by API ${section === 'etcd3' ? 2 : 3}, which does not show the keys of Patroni's \`${section}\``;
+  const fact = `${version} reads etcd by the v${section === 'etcd3' ? 2 : 3} API, which does not show the keys of Patroni's \`${section}\``;
   return flawAt(manager, dcsType, fact, followPatroni(files, manager));
 }
 
@@ -241,7 +242,7 @@ function blameEndpoints(files: Files, manager: Manager, moment: FailureCase): Fl
   if (serving.length === 0)
     return flawAt(manager, endpoints[0], 'has no endpoint at which a member of the DCS listens', remedy);
   if (serving.every(({ host }) => host.startsWith('nobody'))) {
-    const fact = `asks only ${formatList(serving.map(({ host }) => nameOf(files, host)))}, which is no member of the DCS`;
+    const fact = `asks only ${formatList(serving.map(({ host }) => nameOf(files, host)))}, which is not a member of the DCS`;
     const effect = {
       title: 'vip-manager asks no member of the DCS',
       harm: 'unless that is a load balancer, no leader gets the address',
@@ -260,13 +261,13 @@ function blameEndpoints(files: Files, manager: Manager, moment: FailureCase): Fl
     ),
     effect: {
       title: 'vip-manager needs one member of the DCS',
-      harm: 'while that is away, the address follows no leader',
+      harm: 'while that member is down, the virtual IP does not follow the leader',
     },
   };
 }
 
 function blameRelease(files: Files, manager: Manager): Flaw {
-  const fact = `${manager.version} removes the address while the DCS is away`;
+  const fact = `${manager.version} removes the virtual IP while the DCS is down`;
   return {
     ...flawAt(manager, manager.dcsType, fact, followPatroni(files, manager)),
     effect: {

@@ -48,7 +48,7 @@ export function chooseRelease(
     return differ('left out: the twin has no release of it for this DCS and these versions', 'left-out');
   if (isOnApi2)
     return differ(
-      "assumed: 1.x, since later ones do not see Patroni's keys in etcd's API 2; --running names yours",
+      "assumed: 1.x, since later ones do not see Patroni's keys in etcd's v2 API; --running names yours",
       'premise',
     );
   const asksPatroni = dcsType === 'patroni';

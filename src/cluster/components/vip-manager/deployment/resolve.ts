@@ -141,7 +141,7 @@ class Resolver {
       .map(scalarText)
       .join('/');
     if (placeholderIn(written + prefix) || !values['scope']) {
-      this.assume('trigger-key', "it has Patroni's namespace and scope, which the files do not tell");
+      this.assume('trigger-key', "it has Patroni's namespace and scope, which the files do not show");
       return written.startsWith('/') || placeholderIn(parts(written)[0] ?? '')
         ? TWIN_LEADER_KEY
         : TWIN_LEADER_KEY.slice(1);
@@ -164,7 +164,7 @@ class Resolver {
     if (!isOpen && hosts.network.machines.some(({ node, name }) => node === placed.owner && name !== undefined))
       return hosts.addStranger(written);
     if (isOpen && this.asksPatroni) return '200';
-    this.assume('trigger-value', "the name of its host's member, which the files do not tell");
+    this.assume('trigger-value', "the name of its host's member, which the files do not show");
     return placed.host.value;
   }
 

@@ -103,7 +103,7 @@ export function resolveVirtualIp(loading: Loaded): VirtualIpDeployment {
   const hasPath = context.proxy !== undefined || parsed.keepalived.length + parsed.vipManager.length > 0;
   if (!hasPath && context.poolerPort === undefined)
     findings.assume(
-      'way of clients',
+      'client route',
       "libpq's list of all nodes; --haproxy, --keepalived or --vip-manager FILE has yours",
       { kind: 'premise' },
     );

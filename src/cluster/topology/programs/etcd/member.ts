@@ -125,10 +125,10 @@ export class EtcdMember {
     const { release = '3.5' } = this;
     const flag = api === 2 ? 'enable-v2' : 'enable-grpc-gateway';
     const setting = this.placeOf(flag);
-    if (api === 2 && isSince(release, '3.6')) return { why: 'has no API 2, which is gone since etcd 3.6', setting };
+    if (api === 2 && isSince(release, '3.6')) return { why: 'has no v2 API, which was removed in etcd 3.6', setting };
     const isOn = this.isOn(flag) ?? (!this.isWhole || defaultOf(flag, this.settings, release));
     if (isOn) return undefined;
-    const what = api === 2 ? 'API 2' : 'the JSON gateway of API 3';
+    const what = api === 2 ? 'the v2 API' : 'the JSON gateway of the v3 API';
     const unset = api === 2 ? 'since etcd 3.4' : 'in the YAML file of etcd 3.4';
     if (this.text(flag) !== undefined) return { why: `has ${what} off`, setting };
     return { why: `has ${what} off, as is the default ${unset}`, setting, restsOnRelease: this.release === undefined };
@@ -150,8 +150,9 @@ export class EtcdMember {
   private whyRefusing(setting: EtcdSetting): string | undefined {
     const { way, name, value } = setting;
     const flag = flagOf(setting);
-    if (way === 'argument') return 'has a word on its command line that is no flag; a switch takes its value after `=`';
-    if (way === 'flag' && !hasFlag(name, this.release)) return `knows no flag --${name}`;
+    if (way === 'argument')
+      return 'has an argument on its command line that is not a flag; a boolean flag takes its value after `=`';
+    if (way === 'flag' && !hasFlag(name, this.release)) return `does not know the flag --${name}`;
     if (this.isShadowed(setting)) return `has ${flag} both as a flag and as a variable`;
     const bad = describeBadValue(setting, this.release);
     if (bad !== undefined || flag === undefined || settingOf(this.settings, flag) !== setting) return bad;
@@ -162,7 +163,7 @@ export class EtcdMember {
       typeof value !== 'string' ||
       urls.some(({ scheme = '', port, path }) => !/^https?$/.test(scheme) || !port || path)
     )
-      return `takes only a text of URLs, each with its scheme and port and without a path, for ${flag}`;
+      return `takes only a string of URLs, each with its scheme and port and without a path, for ${flag}`;
     if (!flag.startsWith('listen-')) return undefined;
     if (urls.some(({ host }) => host === HOST_NAME)) return `takes no host name in ${flag}, only an IP address`;
     const isOwn = (host: string): boolean =>

@@ -16,11 +16,11 @@ const YAML_TYPES = {
   'a number without a unit or quotes': Number.isInteger,
   'a number of nanoseconds': Number.isInteger,
   'a list': Array.isArray,
-  'a text in quotes': (value: unknown) => typeof value === 'string',
+  'a quoted string': (value: unknown) => typeof value === 'string',
 };
 
 const DURATION = /^-?(0|([\d.]+([nuµm]?s|m|h))+)$/;
-const text = (pattern: RegExp): ValueType => ({ inYaml: 'a text in quotes', pattern });
+const text = (pattern: RegExp): ValueType => ({ inYaml: 'a quoted string', pattern });
 
 /** The first row that matches a flag counts. */
 const TYPES: readonly [flag: RegExp, type: ValueType][] = [
@@ -35,7 +35,7 @@ const TYPES: readonly [flag: RegExp, type: ValueType][] = [
   [/^auto-compaction-retention$/, text(new RegExp(`^\\d+$|${DURATION.source}`))],
   [/^log-level$/, text(/^(debug|info|warn(ing)?|error|d?panic|fatal)$/i)],
   [/^(logger|metrics|tls-m..-version)$/, text(/^/)],
-  [/^(name|cors|host-whitelist)$|-(dir|token|(cert|key|ca)-file)$/, { inYaml: 'a text in quotes' }],
+  [/^(name|cors|host-whitelist)$|-(dir|token|(cert|key|ca)-file)$/, { inYaml: 'a quoted string' }],
 ];
 
 export function findValueType(flag: string): ValueType | undefined {

@@ -54,12 +54,15 @@ export class DcsWalk {
     const reached = running.filter((one) => one === member || hearsPeers(one) || hearsPeers(member));
     if (reached.length >= needed) return undefined;
     if (running.length >= needed)
-      return { why: 'does not listen for its peers where it says so', setting: member.placeOf('listen-peer-urls') };
+      return {
+        why: 'does not listen for its peers at the address that it advertises',
+        setting: member.placeOf('listen-peer-urls'),
+      };
     if (alike.length >= needed)
       return { why: 'has too few peers that start', setting: member.placeOf('initial-cluster') };
     const hasSameList = this.members.some((one) => !alike.includes(one) && listOf(one) === listOf(member));
     const flag = hasSameList ? 'initial-cluster-token' : 'initial-cluster';
-    return { why: `has another ${flag} than its peers, who then refuse it`, setting: member.placeOf(flag) };
+    return { why: `has another ${flag} than its peers, which then refuse it`, setting: member.placeOf(flag) };
   }
 
   clusterOf(member: EtcdMember): EtcdMember[] {
@@ -135,7 +138,7 @@ export class DcsWalk {
       return {
         kind: 'api',
         host,
-        why: 'has no API 2, which is gone since etcd 3.6',
+        why: 'has no v2 API, which was removed in etcd 3.6',
         setting: { of: 'layout', path: `nodes.${node}.dcsClient` },
       };
     if (!member) return undefined;

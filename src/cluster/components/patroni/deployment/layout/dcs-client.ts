@@ -25,7 +25,11 @@ export function takeDcsClient(
   if (!file || !api || (api === 3 && !hasEtcdFiles)) return undefined;
   locate('dcsClient', file.place(name));
   if (!hasEtcdFiles) {
-    findings.assume("etcd's API 2", 'it is on, which takes enable-v2 since etcd 3.4; --etcd FILE tells it', PREMISE);
+    findings.assume(
+      "etcd's v2 API",
+      'it is on, which requires enable-v2 since etcd 3.4; --etcd FILE has your setting',
+      PREMISE,
+    );
     return { api };
   }
   const section = file.section(name);

@@ -68,7 +68,7 @@ export function takeDcsMembers(
   const count = isDeclared ? found.length : Math.max(longest, found.length);
   const size = isDeclared || isWhole ? Math.min(count, MOST_NODES) : undefined;
   if (count > MOST_NODES)
-    findings.assume('members of the DCS', `${MOST_NODES} of ${count}, the most that a stack has`, {
+    findings.assume('members of the DCS', `${MOST_NODES} of ${count}, the maximum for a stack`, {
       kind: 'equivalent',
       routine: false,
     });

@@ -69,7 +69,7 @@ function useOf(written: Written, use: 'push' | 'restore', context: NodeContext):
   // A script may discard the WAL, as Timescale's does while its backups are off.
   findings.assume(
     'the WAL archive',
-    'it really gets the WAL, lies on no member, and every node reaches it; its commands do not tell',
+    'it really gets the WAL, is not stored on a member, and every node reaches it; its commands do not show this',
     PREMISE,
   );
   if (use === 'restore' && fatalHosts.length > 0)

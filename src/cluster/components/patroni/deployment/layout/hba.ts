@@ -131,7 +131,7 @@ function translate(line: HbaLine, source: HbaSource, context: NodeContext, assum
   const covered = hostsCovered(line.address, isCopy ? owner : machine, network);
   const from = isCopy
     ? decide([mirrored(covered, owner.node, machine.node)])
-    : decide([covered], 'its names and networks admit the nodes, where the files do not tell their addresses');
+    : decide([covered], 'its names and networks admit the nodes, where the files do not show their addresses');
   const within = from.includes('all') ? [] : disputedWithin(line.address, context);
   for (const address of from.length === 0 ? [line.address, ...within] : within) {
     const standIn = network.standIns.nameOf('nobody', address.replace(/\/(32|128)$/, ''));

@@ -115,7 +115,7 @@ function accessOf(file: Section, { machine, owner, network, accounts, findings, 
   const hosts = listOf(allowlist).flatMap((entry) => {
     const covered = hostsCovered(entry, owner, network);
     if (covered.maybe.length > 0)
-      findings.assume('restapi.allowlist', 'it admits the nodes, where the files do not tell their addresses', PREMISE);
+      findings.assume('restapi.allowlist', 'it admits the nodes, where the files do not show their addresses', PREMISE);
     const { sure, maybe } = mirrored(covered, owner.node, machine.node);
     return sure.length + maybe.length > 0 ? [...sure, ...maybe] : network.standIns.nameOf('nobody', entry);
   });

@@ -110,7 +110,10 @@ function initdbOf(bootstrap: Section): Layout['initdb'] {
   for (const name of options.keys()) {
     if (/^((no-)?data-checksums|auth(-host|-local)?)$/.test(name) || (name === 'wal-segsize' && hasSize)) continue;
     const isLocale = /encoding|locale|^(lc|icu)-/.test(name);
-    const reason = omit('data', isLocale ? 'locale and encoding' : 'it counts once, when the data directory is made');
+    const reason = omit(
+      'data',
+      isLocale ? 'locale and encoding' : 'it applies only once, when the data directory is created',
+    );
     bootstrap.note('initdb', reason, `bootstrap.initdb.${/^[\w-]*/.exec(name)?.[0]}`);
   }
   const last = [...options.keys()].findLast((name) => name.endsWith('data-checksums'));
