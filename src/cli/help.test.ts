@@ -29,6 +29,12 @@ it.each(['run', 'campaign', 'audit', 'drill'])('the help of %s has examples', (n
   expect(EXAMPLES.filter((example) => example.startsWith(`${name} `)).length).toBeGreaterThan(1);
 });
 
+it.each(['audit', 'drill'])('the help of %s lists each drill with its scenario', (name) => {
+  const help = new Map(HELPS).get(name);
+  expect(help).toMatch(/^ {2}host-dies +leader-kill$/m);
+  expect(help).toMatch(/^ {2}short-cut +\(none\)$/m);
+});
+
 it.each(EXAMPLES)('the parser takes the example %s', async (example) => {
   const words = example.trim().split(/ +/);
   const cli = program(() => undefined);

@@ -1,6 +1,7 @@
 import { Option, type Command } from 'commander';
 import { SEVERITIES } from '../../cluster/deployment/fix.js';
 import { TARGET } from '../../commands/request/parts.js';
+import { SCENARIO_BY_DRILL } from '../../scenario/file/suggest.js';
 import { formatExamples, formatExitCodes } from '../help-text.js';
 import { addDataOptions } from '../options/data-options.js';
 import {
@@ -56,6 +57,13 @@ const OLD_NAME: Readonly<Record<string, string>> = {
 
 const objective = lengthOrZero('Expected 0, or a length with its unit: 45s, 2min.');
 
+/** The names that `--drills` takes, each with the name that `run` has for its failure. */
+function formatDrills(): string {
+  const nameColumns = Math.max(...[...SCENARIO_BY_DRILL.keys()].map((name) => name.length));
+  const lines = [...SCENARIO_BY_DRILL].map(([drill, same]) => `  ${drill.padEnd(nameColumns)}  ${same ?? '(none)'}`);
+  return ['', 'Drills, and the scenario of `run` with the same failure:', ...lines].join('\n');
+}
+
 function addSharedOptions(command: Command): Command {
   return command
     .option('--rto <length>', 'the longest that writes may be down: 45s', objective)
@@ -72,6 +80,7 @@ function addSharedOptions(command: Command): Command {
     .option('--verbose', 'also print the fixes with their costs, the assumptions and the runbook', false)
     .addOption(outOption('where the directory with the results is created'))
     .addOption(JSON_OPTION)
+    .addHelpText('after', formatDrills)
     .addHelpText('after', EXIT_CODES);
 }
 
@@ -110,7 +119,8 @@ export function addDrillCommand(cli: Command, act: Act): void {
     'run the drills on your own cluster, which breaks it; without --allow-faults, only print the plan',
   );
   addDrillOptions(addProjectOptions(drill, [])).addHelpText('after', DRILL_EXAMPLES);
-  addResumeOption(drill, 'run the drills that an interruption has left', [...OUTPUT, ...Object.keys(TARGET)]).action(
-    act(async (options: AuditCommandOptions) => (await import('./drill.js')).drillCommand(options)),
-  );
+  addResumeOption(drill, 'run the remaining drills of an interrupted game day', [
+    ...OUTPUT,
+    ...Object.keys(TARGET),
+  ]).action(act(async (options: AuditCommandOptions) => (await import('./drill.js')).drillCommand(options)));
 }

@@ -23,7 +23,7 @@ export function operandsOf(command: Command): Operands {
   const [url, second] = command.args.filter(isUrl);
   const paths = command.args.filter((text) => !isUrl(text));
   const other = WHOLE_SOURCES.find((name) => command.getOptionValue(name) !== undefined);
-  if (second !== undefined) command.error('error: expected one URL, got a second; one Patroni tells of all nodes');
+  if (second !== undefined) command.error('error: expected one URL, got a second; one Patroni reports all nodes');
   if (other !== undefined && command.args.length > 0)
     command.error(`error: ${url === undefined ? 'a folder or a file' : 'a URL'} cannot be used with --${other}`);
   return { url, paths: paths.length > 0 ? paths : undefined };

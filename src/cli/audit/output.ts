@@ -78,10 +78,10 @@ export function listenerOf(spread: SpreadOptions, report: string, verbose = fals
       progress = new Progress(count, stage === 'alone' ? {} : spread);
       const what = {
         drills: `Running ${formatCount(count - rehearsals, 'drill')}${rehearsals > 0 ? ' and the rehearsal of the runbook' : ''}`,
-        alone: `Repeating ${formatCount(count, 'run')} without a sure result, alone`,
+        alone: `Repeating ${formatCount(count, 'run')} with an uncertain result, alone`,
         rehearsal: 'Rehearsing the runbook on a twin under load',
         fixes: `Running ${formatCount(count, 'drill')} again, after the runbook`,
-        lead: 'Handing the lead back',
+        lead: 'Switching back to the first leader',
       }[stage];
       const width = count > 1 ? `, ${progress.atOnce} at a time` : '';
       log(progress.atOnce === null ? what : `${what}${width}: about ${roughly(progress.leftMs(usualMs))}`);

@@ -6,6 +6,8 @@ interface ListedScenario {
   title: string;
   tags: readonly string[];
   file: string;
+  /** The drill with the same failure. */
+  drill: string | null;
 }
 
 /** The most common failures. All run on the default stack. */
@@ -40,15 +42,28 @@ export function formatCatalogue(all: readonly ListedScenario[], width: number): 
   const folders = [...new Set(others.map(({ file }) => dirname(file)))].toSorted();
   const groups = folders.map((folder) => {
     const own = others.filter(({ file }) => dirname(file) === folder);
-    return `${basename(folder)}:\n${formatMatches(own, width)}`;
+    return `${basename(folder)}:\n${formatTitles(own, width)}`;
   });
   const tags = [...new Set(all.flatMap((one) => one.tags))].toSorted();
   const end = ['Tags:', ...paragraph(tags.join(', '), width, 2), '', ...NEXT_COMMANDS, ''];
-  return [`Try these first:\n${formatMatches(first, width)}`, ...groups, ...end].join('\n');
+  return [`Try these first:\n${formatTitles(first, width)}`, ...groups, ...formatDrills(all), ...end].join('\n');
+}
+
+/** The scenarios that a filter has found, and their names as drills. */
+export function formatMatches(scenarios: readonly ListedScenario[], width: number): string {
+  return [formatTitles(scenarios, width), ...formatDrills(scenarios)].join('\n');
+}
+
+/** A paragraph with the scenarios that are drills too, or none. */
+function formatDrills(scenarios: readonly ListedScenario[]): string[] {
+  const both = scenarios.filter(({ drill }) => drill !== null);
+  const nameColumns = Math.max(NAME_COLUMNS, ...both.map(({ name }) => name.length));
+  const lines = both.map(({ name, drill }) => `  ${name.padEnd(nameColumns)}  --drills ${drill}\n`);
+  return lines.length === 0 ? [] : [`The same failure in \`audit\` and \`drill\`:\n${lines.join('')}`];
 }
 
 /** A line for each scenario. A title may be cut, but never a name. */
-export function formatMatches(scenarios: readonly ListedScenario[], width: number): string {
+function formatTitles(scenarios: readonly ListedScenario[], width: number): string {
   const lines = scenarios.map(({ name, title }) => {
     const start = `  ${name.padEnd(NAME_COLUMNS)}  `;
     return `${(start + clip(title, width - start.length)).trimEnd()}\n`;

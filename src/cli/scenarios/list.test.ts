@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { listCommand, type CommandResult, type ListOptions } from './list.js';
 import type { ListedTopology } from './list-topologies.js';
 import { loadScenarios, scenarioFiles } from '../../scenario/file/find.js';
+import { SCENARIO_BY_DRILL } from '../../scenario/file/suggest.js';
 
 const catalogue = loadScenarios();
 const list = (options?: ListOptions): Promise<CommandResult> => listCommand(options, catalogue);
@@ -12,13 +13,24 @@ describe('list', () => {
     expect(exitCode).toBe(0);
     expect(stdout).toMatch(/^Try these first:\n {2}leader-kill +The leader dies\n( {2}.+\n){9}\n/);
     const names = [...scenarioFiles().keys()].map((name) => name.replace(/.*\//, ''));
-    expect(stdout.match(/(?<=^ {2})\S+(?= {2})/gm)?.toSorted()).toEqual(names.toSorted());
+    const [titles = ''] = stdout.split('\nThe same failure in ');
+    expect(titles.match(/(?<=^ {2})\S+(?= {2})/gm)?.toSorted()).toEqual(names.toSorted());
     expect(stdout).not.toMatch(/\u001B| \n|.{81}/);
   });
 
   it('filters by words of the name, the title or the tags, and by a tag', async () => {
     const { stdout } = await list({ words: ['Kill', 'dies', 'failover'], tag: 'zookeeper' });
     expect(stdout).toMatch(/^ {2}zookeeper-leader-kill +The leader dies in a cluster on ZooKeeper\n$/);
+  });
+
+  it('names the drill that has the same failure as a scenario', async () => {
+    const pairs = (await list()).stdout.matchAll(/^ {2}(\S+) +--drills (\S+)$/gm);
+    expect(new Map([...pairs].map(([, scenario, drill]) => [drill, scenario]))).toEqual(
+      new Map([...SCENARIO_BY_DRILL].filter(([, scenario]) => scenario !== null)),
+    );
+    expect((await list({ words: ['leader-stop'] })).stdout).toMatch(
+      /\n\nThe same failure in `audit` and `drill`:\n {2}leader-stop +--drills leader-stops\n$/,
+    );
   });
 
   it.each([
@@ -32,8 +44,10 @@ describe('list', () => {
     const { exitCode, stdout } = await list({ json: true });
     const scenarios = JSON.parse(stdout) as { name: string }[];
     expect(exitCode).toBe(0);
+    expect(scenarios.find(({ name }) => name === 'sync-leader-kill')).toMatchObject({ drill: null });
     expect(scenarios.find(({ name }) => name === 'leader-kill')).toMatchObject({
       title: 'The leader dies',
+      drill: 'host-dies',
       tags: ['leader', 'failover'],
       reference: "Patroni's docs/replication_modes.rst",
       act: expect.stringMatching(/^Nothing while it fails over\./) as string,

@@ -6,7 +6,7 @@ import type { LoadedScenario } from '../../scenario/file/load.js';
 import { requireTag } from '../../scenario/file/select.js';
 import { terminalWidth } from '../run/screen.js';
 import { formatCatalogue, formatMatches } from './list-scenarios.js';
-import { suggestScenarios } from '../../scenario/file/suggest.js';
+import { findDrill, suggestScenarios } from '../../scenario/file/suggest.js';
 
 /** Output and exit code of a command; main.ts prints it. */
 export interface CommandResult {
@@ -49,6 +49,7 @@ export async function listCommand(options: ListOptions = {}, catalogue = loadSce
     act: scenario.act?.trim() ?? null,
     stack: scenario.stack,
     file,
+    drill: findDrill(scenario.name) ?? null,
   }));
   if (json) return { exitCode: ExitCode.pass, stdout: formatJson(scenarios) };
   return { exitCode: ExitCode.pass, stdout: (isFiltered ? formatMatches : formatCatalogue)(scenarios, width) };

@@ -161,7 +161,7 @@ const OF_FILES: Row<UserFiles>[] = [
     'no-successor',
     plant(CASES['strict-nostream'].change, replace('nofailover: false', 'nofailover: true', 'db1.yml')),
     {
-      'add replicas until two nodes stream without a delay and may lead, and list them in each pg_hba and proxy':
+      'add replicas until two nodes stream without a delay and may be promoted, and list them in each pg_hba and proxy':
         addNode,
     },
   ],
@@ -177,7 +177,7 @@ const OF_FILES: Row<UserFiles>[] = [
     'delayed-candidate',
     vary(CASES['apply-delay']),
     {
-      'remove recovery_min_apply_delay from at least two nodes that may lead, tag the others nofailover and nosync, and reload Patroni':
+      'remove recovery_min_apply_delay from at least two nodes that may be promoted, tag the others nofailover and nosync, and reload Patroni':
         edit(drop('apply_delay', 'db1.yml', 'db2.yml'), turnOn('nofailover'), turnOn('nosync')),
     },
   ],
@@ -504,7 +504,7 @@ const OF_HOSTS: Row<Hosts>[] = [
     'virtual-ip',
     { runs: { 'vip-manager': [1, 2], haproxy: [1, 3] }, files: VIP_MANAGER },
     {
-      'run HAProxy on each host that can take the address': run({ haproxy: [1, 2, 3] }),
+      'run HAProxy on each host that can take the virtual IP': run({ haproxy: [1, 2, 3] }),
       "run vip-manager on each node that can become the leader, with that node's own name and address in its file": run(
         {
           'vip-manager': [1, 2, 3],

@@ -123,7 +123,7 @@ describe('replicatefrom', () => {
     const { input, warnings } = await audit(all(drop('synchronous_mode'), follows(2, 'db1'), follows(3, 'db1')));
     const { edits, warnings: left } = await combineFixes(input, OBJECTIVES, warnings);
     expect(edits).toEqual([{ of: 'dynamic', path: ['synchronous_mode'], value: true }]);
-    const why = /while db2 leads, replicatefrom has db3 stream from db1.*strict mode.*does not turn it on/;
+    const why = /while db2 is the leader, replicatefrom has db3 stream from db1.*strict mode.*does not turn it on/;
     for (const some of [warnings, left]) expect(some.map(({ text }) => text).join('\n')).toMatch(why);
   });
 });

@@ -76,7 +76,7 @@ function withFixAsMade(warning: Warning, made: Fixes['made'], plan: Plan): Warni
   const further = made.flatMap((one) => (one.causedBy === own.about ? (remarkOf(one, plan).fix?.changes ?? []) : []));
   const costs = [
     mergedCost(alone ?? '', own.fix.cost),
-    further.length > 0 && `It calls for ${formatList(further)} too: see the runbook.`,
+    further.length > 0 && `It needs ${formatList(further)} too: see the runbook.`,
   ];
   return { ...warning, fix: { ...own.fix, cost: costs.filter(Boolean).join(' ') } };
 }
@@ -113,7 +113,7 @@ function withPlace(finding: Finding, { input }: Plan): Finding {
 
 function explained({ warning, harms: [harm, ...others] }: Diagnosis, plan: Plan, proof: Proof | undefined): Finding {
   const isUnreachable = warning.isUnreachable === true;
-  const advice = isUnreachable ? 'No setting reaches this objective: choose another one.' : undefined;
+  const advice = isUnreachable ? 'No setting meets this objective: choose another one.' : undefined;
   return { harm, others, cause: withProof(remarkOf(warning, plan), proof), advice, isUnreachable };
 }
 

@@ -6,7 +6,7 @@ import type { Finding, Observation } from './result.js';
 import { withUsersNames } from './users-names.js';
 
 export const CORRECT_LINE =
-  "Correct the line or remove it. The twin's release may differ from yours, whose own log tells.";
+  "Correct the line or remove it. The twin's release may differ from yours, so check your own log.";
 
 /** What the twin's programs have said that they go on without. It misses no objective: the drills show what follows. */
 export function ignoredLines({ drills, standard }: Plan, endings: Endings): Finding[] {

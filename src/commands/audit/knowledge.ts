@@ -118,7 +118,7 @@ export class Knowledge {
 
   outcomeOf(change: Change): RehearsalOutcome {
     const rehearsal = this.rehearsalOf(change) ?? {
-      refusal: this.obstacleTo(change) ?? 'the audit has not got that far',
+      refusal: this.obstacleTo(change) ?? 'the audit has not reached that stage',
     };
     if ('refusal' in rehearsal) return { status: 'not-tried', reason: rehearsal.refusal };
     const failed = this.drillsAfter(change).find(({ name }) => {

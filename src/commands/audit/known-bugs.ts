@@ -68,7 +68,7 @@ export function limitsOfReleases(configuration: Configuration, runs: readonly Ru
       )
       .map(
         ({ text, isShown }) =>
-          `The twin's ${text} It ${isShown ? 'showed' : 'may have struck'} in a drill, and is not known to be in your cluster.`,
+          `The twin's ${text} It ${isShown ? 'showed' : 'may have occurred'} in a drill, and is not known to be in your cluster.`,
       ),
   );
   return [...(unknown.length > 0 ? [hint] : []), ...notesOnBugs(configuration), ...new Set(ofTwin)];

@@ -134,7 +134,7 @@ describe('a pass', () => {
       { ...(await planAudit(defaults, { rtoMs: 60_000 })), warnings: [] },
       { 'dcs-lost': {} },
     );
-    expect(objectives[0]?.reason).toBe('The settings foretell an outage that dcs-lost has not shown.');
+    expect(objectives[0]?.reason).toBe('The settings predict an outage that dcs-lost has not shown.');
   });
 
   it.for([

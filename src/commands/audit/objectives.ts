@@ -73,7 +73,7 @@ function decide(plan: Plan, drills: readonly DrillOutcome[]): ObjectiveOutcome[]
 /** Chooses the reason of an undecided objective: unread configuration, a warning's assumption, or an untested part. */
 function explainDoubt([warning]: Plan['warnings'], untested: Untested | undefined): Untested | undefined {
   if (!warning?.restsOn || untested?.kind === 'unread') return untested;
-  const reason = `\`${warning.about}\` may rule it out. ${describeAssumption(warning.restsOn)}`;
+  const reason = `The warning \`${warning.about}\` may rule it out. ${describeAssumption(warning.restsOn)}`;
   return { part: 'cluster', kind: 'assumed', option: warning.restsOn.option, reason };
 }
 
@@ -138,7 +138,7 @@ function unshownOutage({ drills, standard }: Plan, outcomes: readonly DrillOutco
     ({ kind, isHarm, drill }) => kind === 'outage' && !isHarm && foretold.some(({ name }) => name === drill),
   );
   if (!unshown || standard.objectives.rtoMs === undefined) return undefined;
-  return `The settings foretell an outage that ${unshown.drill} has not shown.`;
+  return `The settings predict an outage that ${unshown.drill} has not shown.`;
 }
 
 /** The objectives that a plan cannot show to be met, whatever its drills measure, each with the reason. */
@@ -159,11 +159,11 @@ function beyondDrills(
   { standard: { configuration, promises, objectives }, unmeasured = [], pollers = [] }: Plan,
 ): string | undefined {
   if (name === 'rto' && pollers.length > 0)
-    return `The load goes past the proxy at ${pollers.join(', ')}, which applications may use. Name their way with --via.`;
+    return `The load bypasses the proxy at ${pollers.join(', ')}, which applications may use. Name their endpoint with --via.`;
   if (name === 'rto' && unmeasured.length > 0)
-    return `The load has no login at ${unmeasured.join(', ')}, where applications may connect. Name their way with --via.`;
+    return `The load has no login at ${unmeasured.join(', ')}, where applications may connect. Name their endpoint with --via.`;
   if (name === 'rto' && !configuration.dcsMembers)
-    return 'No drill can take the DCS away, since not all its members are in the project or on the named hosts.';
+    return 'No drill can stop the DCS, since not all its members are in the project or on the named hosts.';
   if (name === 'rto') return assumedBeyondRto(configuration, objectives.rtoMs);
   if (name === 'rpo' && objectives.rpoMs !== undefined && !promises.keepsWrites)
     return 'Asynchronous replication limits a loss in bytes of WAL. How many seconds that is depends on your load.';

@@ -68,13 +68,13 @@ export function outage({ timings: { writeOutages }, rejoin, drill }: RunResult, 
   if (ms === 0) return { ...reading, short: 'none', text: 'writes went on' };
   if (unended === 'cut-short' && !lastsUntilHeal) {
     const short = `at least ${reading.short}`;
-    return { ...reading, short, text: `writes were down for ${short}, until the run was broken off` };
+    return { ...reading, short, text: `writes were down for ${short}, until the run was aborted` };
   }
   if (unended !== 'for-good')
     return outages > 1 ? { ...reading, text: `${reading.text}, in ${outages} outages` } : reading;
-  if (!rejoin.lacksStandby) return { ...reading, short: 'for good', text: 'writes never came back' };
+  if (!rejoin.lacksStandby) return { ...reading, short: 'indefinitely', text: 'writes never came back' };
   const text = `writes never came back: ${NO_STANDBY}`;
-  return { ...reading, short: 'for good, without a standby', text, follows: 'stuck' };
+  return { ...reading, short: 'indefinitely, without a standby', text, follows: 'stuck' };
 }
 
 export function readOutage({ drill, timings }: RunResult, isHarm: boolean): Reading {
@@ -119,7 +119,7 @@ export function oldLeader({ rejoin: { node, ms }, leader }: RunResult): Reading[
 export function leads(kind: 'no-lead' | 'no-route' | 'stuck', { steps = [] }: RunResult, isHarm: boolean): Reading[] {
   const taken = steps.filter(({ name, outcome }) => name === 'lead' && outcome !== null);
   const said = taken.map(
-    ({ node, problem, outcome }) => `${node} ${problem?.kind === 'not-tried' ? 'is' : 'leads:'} ${outcome}`,
+    ({ node, problem, outcome }) => `${node} ${problem?.kind === 'not-tried' ? 'is' : 'is the leader:'} ${outcome}`,
   );
   if (!isHarm) return [occurred(kind, false, 'none', said.join('; '))];
   return taken.flatMap(({ problem, outcome, node: leader }): Reading[] => {
@@ -127,7 +127,7 @@ export function leads(kind: 'no-lead' | 'no-route' | 'stuck', { steps = [] }: Ru
     const { node, logLine, setting, sign, text = `${node} did not follow ${leader}` } = problem;
     const reading = {
       'no-lead': { ...broken(kind, 'refused', `${node} did not get the primary role`), reason: outcome ?? undefined },
-      'no-route': broken(kind, 'no way', `clients were not served while ${node} led`),
+      'no-route': broken(kind, 'unavailable', `clients were not served while ${node} was the leader`),
       stuck: broken(kind, 'stays out', text),
     }[kind];
     return [{ ...reading, node, logLine, setting, sign }];

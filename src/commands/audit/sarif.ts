@@ -91,7 +91,7 @@ function ofFinding(finding: Finding): Problem {
   const text = [sentence(`${harm.when}: ${harm.text}`), ...rowsOf(finding).map((row) => row.join(': '))].join('\n\n');
   if (cause) return { ...ofRemark(cause), text, at: cause.at ?? at };
   return {
-    ...{ rule: `finding/${harm.kind}`, title: `A drill has shown harm: ${harm.kind}`, text, at },
+    ...{ rule: `finding/${harm.kind}`, title: `A drill has a finding: ${harm.kind}`, text, at },
     level: [harm, ...others].some(({ misses }) => misses) ? 'error' : 'warning',
     help: 'No rule knows its cause. The report of the audit links to the run, which has the logs.',
   };

@@ -101,10 +101,10 @@ function assumptionOf(
   if (kind === 'unanswered' && bug === undefined && objectives.rtoMs !== undefined)
     return 'Sessions still hung when the drill ended, so their outage has no known length.';
   if (unended === 'cut-short' && !lastsUntilHeal && objectives.rtoMs === undefined && drill.isSurvived)
-    return 'Writes were still down when the drill was broken off, so it is unknown whether they would have come back.';
+    return 'Writes were still down when the drill was aborted, so it is unknown whether they would have come back.';
   if (result.projectOptions !== undefined) return undefined;
   if (kind === 'hang' && isBugOfTwin(bug, result, configuration))
-    return "A bug of the twin's release held the driver up. Name your releases with --running.";
+    return "A bug of the twin's release delayed the driver. Name your releases with --running.";
   const demoting = result.knownBugs?.find(
     ({ id, isShown }) => isShown && id !== FROZEN_CONNECTIONS.id && isBugOfTwin(id, result, configuration),
   );

@@ -47,7 +47,7 @@ type Way = keyof typeof WAYS;
 type Mistake = [name: string, way: Way, planted: Replacement[], expected: string, says: string, options?: InputOptions];
 
 const MISTAKES: Mistake[] = [
-  ['tracks nothing', 'keepalived', [NO_TRACKS], 'virtual-ip k1.conf:9 fails', 'writes fail while db2 or db3 leads'],
+  ['tracks nothing', 'keepalived', [NO_TRACKS], 'virtual-ip k1.conf:9 fails', 'writes fail while db2 or db3 is the leader'],
   [
     'checks /health',
     'keepalived',
@@ -71,8 +71,8 @@ const MISTAKES: Mistake[] = [
     'virtual-ip k1.conf:5 fails',
     'fails on a host that should',
   ],
-  ['checks a closed port', 'keepalived', [['k2', '8008', '8009']], 'virtual-ip k2.conf:5 fails', 'while db2 leads'],
-  ['checks with TLS', 'keepalived', [['k', 'http:', 'https:']], 'virtual-ip k1.conf:5 fails', 'whichever node leads'],
+  ['checks a closed port', 'keepalived', [['k2', '8008', '8009']], 'virtual-ip k2.conf:5 fails', 'while db2 is the leader'],
+  ['checks with TLS', 'keepalived', [['k', 'http:', 'https:']], 'virtual-ip k1.conf:5 fails', 'under every leader'],
   [
     'checks one node from all',
     'keepalived',
@@ -87,7 +87,7 @@ const MISTAKES: Mistake[] = [
     'virtual-ip k3.conf:5 fails',
     'db3',
   ],
-  ['weighs too little for one node', 'keepalived', [weight(15)], 'virtual-ip k1.conf:7 fails', 'while db3 leads'],
+  ['weighs too little for one node', 'keepalived', [weight(15)], 'virtual-ip k1.conf:7 fails', 'while db3 is the leader'],
   ['weighs just the difference', 'keepalived', [weight(20)], 'virtual-ip k1.conf:7 fails', 'priority 110, against 110'],
   [
     'weighs without preemption',
@@ -286,7 +286,7 @@ const MISTAKES: Mistake[] = [
     'managers',
     [['vip2', '/leader', '/leader/']],
     'virtual-ip vip2.yml:6 fails',
-    'while db2 leads',
+    'while db2 is the leader',
   ],
   [
     'has no key',
@@ -449,7 +449,7 @@ const MISTAKES: Mistake[] = [
       ['h', /.*/s, ''],
     ],
     'pooler-fixed-node p.ini:2 fails',
-    'while db2 or db3 leads',
+    'while db2 or db3 is the leader',
   ],
   [
     'names all nodes',
@@ -512,7 +512,7 @@ const MISTAKES: Mistake[] = [
   ],
   ["has PostgreSQL's port", 'managedPoolers', [['p', '6432', '5432']], 'pooler-address p.ini:5 fails', 'cannot listen'],
   ['has a broken line', 'pooled', [['p', 'auth_type =', 'auth_type']], 'pooler-address p.ini:6 fails', 'cannot read'],
-  ['connects to itself', 'pooled', [['p', '5432', '6432']], 'pooler-address p.ini:2 fails', 'in a circle'],
+  ['connects to itself', 'pooled', [['p', '5432', '6432']], 'pooler-address p.ini:2 fails', 'in a loop'],
   [
     'looks for the socket elsewhere',
     'pooled',
@@ -736,7 +736,7 @@ describe('the real way', () => {
     const input = await readWay(WAYS[way]);
     const picture = describeCluster(input, await warningsOf(input, {}));
     assert(picture);
-    expect(formatCluster(picture).at(-1)).toBe(`The way of a write: ${hops}`);
+    expect(formatCluster(picture).at(-1)).toBe(`The connection path for writes: ${hops}`);
     expect(picture.assumptions.some((text) => text.includes('single point of failure'))).toBe(way === 'haproxy');
   });
 });

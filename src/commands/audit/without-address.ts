@@ -26,7 +26,7 @@ export function addressLeftOut(why: string): Change {
   return deriveReleasedKeys({
     at: 'not known',
     was: `the virtual IP, since ${why}`,
-    why: 'left out: the load goes past it',
+    why: 'left out: the load bypasses it',
     kind: 'left-out',
     affects: 'way',
     name: 'unreachable-virtual-ip',

@@ -148,17 +148,17 @@ describe('the plan', () => {
   ])('with %j, names a member with %j and leaves out its turn', async (settings, db3, reason) => {
     const planned = await plan({ settings }, { drills: 'every-node-leads' }, { db3 });
     expect(planned.drills).toMatchObject([
-      { title: 'The lead goes to db1, then to db2', steps: [{ lead: 'db1' }, { lead: 'db2' }] },
+      { title: 'The primary role goes to db1, then to db2', steps: [{ lead: 'db1' }, { lead: 'db2' }] },
     ]);
-    expect(shownPlanOf(planned).leftOut.find(({ name }) => name === 'the turn of db3')?.reason).toMatch(reason);
+    expect(shownPlanOf(planned).leftOut.find(({ name }) => name === 'the switchover to db3')?.reason).toMatch(reason);
   });
 
   it('announces the detours of synchronous mode, and a lead that cannot return', async () => {
     const planned = await plan({ settings: { synchronousMode: true } }, {}, { db2: { nosync: true } });
     expect(planned.round).toMatchObject({ turns: ['db1', 'db3'], whyNoReturn: expect.any(String) as string });
     const text = JSON.stringify(planBlocks(shownPlanOf(planned)));
-    expect(text).toMatch(/db2 cannot get the lead back.*nosync.*up to 3 switchovers/);
-    expect(text).not.toContain('leads again');
+    expect(text).toMatch(/db2 cannot become the leader again.*nosync.*up to 3 switchovers/);
+    expect(text).not.toContain('is the leader again');
     expect(JSON.stringify(planBlocks(shownPlanOf(await plan())))).not.toContain('switchovers');
   });
 
@@ -290,7 +290,7 @@ describe('the drills', () => {
     expect(result).toMatchObject({ state: 'complete', verdict: 'inconclusive', record: { leader: { after: 'db2' } } });
     const page = readFileSync(join(store.path, 'report.md'), 'utf8');
     expect(page).toMatch(/2026-03-01 09:30 UTC[^]*host-dies[^]*silent-cut[a-z, -]*: Not among[^]*ttl: 30/);
-    expect(page).not.toMatch(/proven fix|patroni\d leads/);
+    expect(page).not.toMatch(/proven fix|patroni\d (leads|is the leader)/);
   });
 
   it('claim nothing of a twin, which they do not have', async () => {
@@ -427,7 +427,7 @@ describe('the drills', () => {
   it('go on after Ctrl-C with the one that was interrupted, and end with the first leader', async () => {
     const first = await day({ shows: (name) => (name === 'leader-stops' ? { brokenOff: 'interrupted' } : {}) });
     expect(first.failure).toBeInstanceOf(InterruptedError);
-    expect(readFileSync(join(first.store.path, 'report.md'), 'utf8')).toContain('Another member may lead now.');
+    expect(readFileSync(join(first.store.path, 'report.md'), 'utf8')).toContain('Another member may be the leader now.');
     const { ran, result } = await day({ store: first.store, leader: 'db3' });
     expect(ran).toEqual(['leader-stops', 'host-dies', 'lead to db2']);
     expect(result.state).toBe('complete');

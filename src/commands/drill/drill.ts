@@ -123,7 +123,7 @@ export class ClusterDrills extends Audit {
       if (!isProxyFull(error)) throw error;
       await this.returnLead(context).catch((refusal: unknown) => {
         if (!isProxyFull(refusal)) throw refusal;
-        this.record.leader.whyNotBack = 'The handover back could fill a proxy too.';
+        this.record.leader.whyNotBack = 'The switchover back could fill a proxy too.';
       });
       throw error;
     }
@@ -206,7 +206,7 @@ export class ClusterDrills extends Audit {
     record.leader.after = await leaderNow();
     if (record.leader.after === plan.leader) return;
     if (plan.round.whyNoReturn !== undefined) {
-      record.leader.whyNotBack = `As the plan said, no switchover gives it back: ${plan.round.whyNoReturn}.`;
+      record.leader.whyNotBack = `As the plan said, no switchover restores the first leader: ${plan.round.whyNoReturn}.`;
       return;
     }
     const [task] = await this.drillTasks([plan.closing]);
@@ -220,7 +220,7 @@ export class ClusterDrills extends Audit {
     const { steps: [step] = [], cause, headline = '' } = this.lastRunOf(task.key)?.result ?? {};
     const why = step?.outcome ? `${plan.leader}: ${step.outcome}` : (cause ?? headline);
     if (record.leader.after !== plan.leader)
-      record.leader.whyNotBack = `The handover back: ${why.replace(/\.?$/, '.')}`;
+      record.leader.whyNotBack = `The switchover back: ${why.replace(/\.?$/, '.')}`;
   }
 }
 

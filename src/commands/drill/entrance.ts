@@ -38,7 +38,7 @@ export function obstacleAtEntrance(
   const { title } = PROXY_MODELS[entrance.program];
   const { nodes = [] } = usersAddress(found, found.description.routes) ?? {};
   if (nodes.length < 2)
-    return `Fewer than two hosts were found that have both the virtual IP's program and a ${title} that drills can reach. Name all of them.`;
+    return `Fewer than two hosts were found that have both the VIP manager and a ${title} that drills can reach. Name all of them.`;
   return undefined;
 }
 

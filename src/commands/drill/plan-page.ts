@@ -88,10 +88,10 @@ function describeOutage({ outageMs, movesVirtualIp }: ShownPlan['drills'][number
 
 function describeHandovers({ leader, whyNoReturn, mostSwitchovers }: ShownPlan): string[] {
   const detours =
-    `Giving the lead to one member can take up to ${mostSwitchovers} switchovers, each with its outage: ` +
-    'the lead goes only to a synchronous standby, or in asynchronous mode to a replica that streams from the leader.';
+    `Making one member the leader can take up to ${mostSwitchovers} switchovers, each with its outage: ` +
+    'the primary role goes only to a synchronous standby, or in asynchronous mode to a replica that streams from the leader.';
   return [
-    ...(whyNoReturn === undefined ? [] : [`${leader} cannot get the lead back without risk: ${whyNoReturn}.`]),
+    ...(whyNoReturn === undefined ? [] : [`${leader} cannot become the leader again without risk: ${whyNoReturn}.`]),
     ...(mostSwitchovers > 1 ? [detours] : []),
   ];
 }
@@ -116,7 +116,9 @@ function describeExtent({ cluster, drills, finished, usualMs, leader, whyNoRetur
     drills.length === 0
       ? `No further drill runs on ${cluster}.`
       : `${formatCount(drills.length, finished.length > 0 ? 'more drill' : 'drill')} on ${cluster}, about ${roughly(usualMs)} in all.`,
-    whyNoReturn === undefined ? `${leader} leads again at the end.` : 'The lead stays where they leave it.',
+    whyNoReturn === undefined
+      ? `${leader} is the leader again at the end.`
+      : 'The primary role is not switched back at the end.',
   ].join(' ');
 }
 

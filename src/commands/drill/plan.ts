@@ -65,7 +65,8 @@ const ONLY_ON_TWIN = 'Only `audit` does this, on a twin.';
 export async function membersOf(found: FoundProject): Promise<{ members: PatroniMember[]; leader: string }> {
   const members = await Promise.any(patroniNodes(found).map((node) => patroniMembers(node)));
   const leader = members.find(({ role }) => LEADER_ROLES.includes(role))?.name;
-  if (leader === undefined) throw new EnvironmentError(`no member of ${found.scope} leads`, { code: 'STACK_UNFIT' });
+  if (leader === undefined)
+    throw new EnvironmentError(`no member of ${found.scope} is the leader`, { code: 'STACK_UNFIT' });
   return { members, leader };
 }
 
@@ -111,7 +112,7 @@ export async function planDrills(
     whyLeftOut.push(...drillsOfDcs(cluster).map((name) => ({ name, reason: sentence(whyNoDcs) })));
   if (!chosen.leftOut.some(({ situations }) => situations.includes('each-node-leads')))
     whyLeftOut.push(
-      ...round.leftOut.map(({ member, reason }) => ({ name: `the turn of ${member}`, reason: sentence(reason) })),
+      ...round.leftOut.map(({ member, reason }) => ({ name: `the switchover to ${member}`, reason: sentence(reason) })),
     );
   const possible: PlannedDrill[] = [];
   const stakes: DrillPlan['stakes'] = [];

@@ -7,7 +7,7 @@ import { programTitle } from '../../cluster/components/process-models.js';
 import { formatDuration } from '../../core/units.js';
 import type { FoundProject } from '../../targets/shared/target.js';
 import type { HarmKind } from '../../verdict/rules/rule.js';
-import { nameOfObjective, OBJECTIVE_STATES } from '../audit/report/words.js';
+import { formatDrillState, nameOfObjective, OBJECTIVE_STATES } from '../audit/report/words.js';
 import type { AuditCommand } from '../audit/request.js';
 import { allDrills, type AuditResult, type DrillOutcome, type DrillRecord } from '../audit/result.js';
 import { storedResult } from '../audit/store.js';
@@ -75,7 +75,9 @@ export function compareWithLast(
     ...differing(({ objectives, state }) =>
       state === 'complete' ? objectives.map((one) => [nameOfObjective(one), OBJECTIVE_STATES[one.state].label]) : [],
     ),
-    ...differing(({ drills }) => drills.flatMap(({ name, state }) => (state === 'not-run' ? [] : [[name, state]]))),
+    ...differing(({ drills }) =>
+      drills.flatMap(({ name, state }) => (state === 'not-run' ? [] : [[name, formatDrillState(state)]])),
+    ),
     ...moved,
     ...differing(({ versions }) => Object.entries(versions ?? {}).map(([name, value]) => [programTitle(name), value])),
     // Earlier releases stored what is hidden now.

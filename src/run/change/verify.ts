@@ -20,7 +20,7 @@ export async function verifyEffect(operation: Operation, twin: Twin, { nodes, pr
     for (const { host, file } of hosts) {
       const text = await runOn(twin, nodeOf(cluster, host.name), 'cat', file.ownPath);
       if (text !== (operation.as === 'after' ? file.after : file.text))
-        throw new Error(`${file.path} has not got the expected text`);
+        throw new Error(`${file.path} does not have the expected text`);
     }
   }
   if (operation.do === 'verify-settings') await verifySettings(twin, operation.as);

@@ -25,6 +25,11 @@ export const SCENARIO_BY_DRILL: ReadonlyMap<string, string | null> = new Map([
   ['switchover', 'switchover'],
 ]);
 
+/** The drill with the same failure as a built-in scenario. */
+export function findDrill(scenario: string): string | undefined {
+  return [...SCENARIO_BY_DRILL].find(([, same]) => same === scenario)?.[0];
+}
+
 /** The end of a message about an unknown scenario, as `didYouMean` gives it. It also knows the names of drills. */
 export function suggestScenarios(name: string, scenarios: readonly string[]): string {
   const same = SCENARIO_BY_DRILL.get(name);

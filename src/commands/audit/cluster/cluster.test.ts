@@ -26,7 +26,7 @@ it('shows shared hosts, a wrong announcement and a server that is no node', asyn
     'db3 on 192.0.2.13',
     'etcd member 3 on 192.0.2.23',
     'HAProxy :5000, writes: checks GET /primary → db1, db2, 192.0.2.31 (no node)',
-    'The way of a write: HAProxy (single point of failure) → PostgreSQL (of the leader)',
+    'The connection path for writes: HAProxy (single point of failure) → PostgreSQL (of the leader)',
   ]);
   expect(picture.assumptions).toContainEqual(expect.stringMatching(/^watchdog device: none/));
   expect(drawCluster(picture).text.match(/<rect|stroke-dasharray/g)).toHaveLength(8 + 1);

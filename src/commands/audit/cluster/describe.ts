@@ -169,5 +169,9 @@ export function formatCluster({ hosts, entries, way = [] }: ClusterPicture): str
     ({ name, detail, targets }) => `${name}: ${detail}${targets.length > 0 ? ` → ${texts(targets)}` : ''}`,
   );
   const hops = way.map(({ name, detail }) => `${name} (${detail})`);
-  return [...ofHosts, ...ofEntries, ...(hops.length > 0 ? [`The way of a write: ${hops.join(' → ')}`] : [])];
+  return [
+    ...ofHosts,
+    ...ofEntries,
+    ...(hops.length > 0 ? [`The connection path for writes: ${hops.join(' → ')}`] : []),
+  ];
 }

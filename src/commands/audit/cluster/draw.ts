@@ -64,7 +64,7 @@ function drawWay(hops: readonly Box[]): Markup | null {
     ({ x, y, height }) => markup`<path d="M${x - WIDTHS.arrow} ${y + height / 2}h${WIDTHS.arrow - 2}m-6 -5l6 5l-6 5"
 style="fill:none;stroke-width:1.5;stroke:var(--accent)"/>`,
   );
-  return markup`<text y="${hops[0].y - GAP / 2}" style="font-size:12.5px;fill:var(--soft)">The way of a write</text>${arrows}${hops.map(drawBox)}`;
+  return markup`<text y="${hops[0].y - GAP / 2}" style="font-size:12.5px;fill:var(--soft)">The connection path for writes</text>${arrows}${hops.map(drawBox)}`;
 }
 
 function rowsOf({ address, programs }: ClusterHost): Row[] {

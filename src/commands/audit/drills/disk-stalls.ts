@@ -11,7 +11,7 @@ export const diskStalls: DrillKind = {
   neededBy: [],
   demands: ['writes-return'],
   noRemedy:
-    'No setting reaches this: Patroni goes on renewing its key, and feeding a watchdog. ' +
+    'No setting prevents this: Patroni goes on renewing its key, and feeding a watchdog. ' +
     'Alert on commits that hang, and power the host off.',
   course: ({ configuration }) => ({
     steps: [{ fault: 'disk-stall', target: 'leader', hold: seconds(holdMs(configuration, {})) }, HEAL],

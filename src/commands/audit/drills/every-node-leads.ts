@@ -4,8 +4,8 @@ import { HEAL, leadTo } from './parts.js';
 
 export const everyNodeLeads: DrillKind = {
   name: 'every-node-leads',
-  title: 'Every node leads once',
-  failure: 'a handover to each node',
+  title: 'Every node becomes the leader once',
+  failure: 'a switchover to each node',
   hits: 'each member in turn',
   harshness: 90,
   situations: ['each-node-leads'],
@@ -29,7 +29,7 @@ export const everyNodeLeads: DrillKind = {
     const { turns, configuration } = cluster;
     if (turns.length === 0) return [];
     const isPartial = turns.length < configuration.nodes.length;
-    const title = isPartial ? { title: `The lead goes to ${turns.join(', then to ')}` } : {};
+    const title = isPartial ? { title: `The primary role goes to ${turns.join(', then to ')}` } : {};
     return [{ ...twin, ...title, steps: turns.map((node) => leadTo(node, cluster)), isSurvived: true, forces: [] }];
   },
 };

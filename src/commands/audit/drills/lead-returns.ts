@@ -4,8 +4,8 @@ import { leadTo } from './parts.js';
 /** Ends a game day that has left the lead elsewhere. As a run of its own, it has the lease and the checks of any other. */
 export const leadReturns: DrillKind = {
   name: 'lead-returns',
-  title: 'The first leader gets the lead back',
-  failure: 'the handover back',
+  title: 'The primary role is switched back to the first leader',
+  failure: 'the switchover back',
   hits: 'the leader',
   harshness: 200,
   situations: ['handover'],
@@ -14,6 +14,6 @@ export const leadReturns: DrillKind = {
   isOnlyReal: true,
   course: () => ({ steps: [], isSurvived: true, recoveryTimeout: '15s' }),
   onCluster: (course, cluster) => [
-    { ...course, title: `${cluster.leader} leads again`, steps: [leadTo(cluster.leader, cluster)] },
+    { ...course, title: `${cluster.leader} is the leader again`, steps: [leadTo(cluster.leader, cluster)] },
   ],
 };

@@ -79,7 +79,7 @@ export function waysOn(kind: DrillKind, cluster: RealCluster): Drill[] | 'twin-o
 export function closingDrill(cluster: RealCluster): Drill {
   const ways = waysOn(leadReturns, cluster);
   const [way] = ways === 'twin-only' ? [] : ways;
-  if (!way) throw new Error('the return of the lead has no course');
+  if (!way) throw new Error('the switchover back has no steps');
   return way;
 }
 

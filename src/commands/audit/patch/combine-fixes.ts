@@ -73,7 +73,7 @@ async function withFix(before: State, warning: Warning, judge: Judge): Promise<S
   const refusal = judge.refused.get(warning.about);
   if (refusal !== undefined) return refusal;
   const { fix } = current;
-  if (!fix) return 'a more urgent fix leaves no room for it';
+  if (!fix) return 'it conflicts with a more urgent fix';
   if (fix.edits.some(({ of }) => of === 'hand')) return 'you have to make it by hand';
   const edits = [...new Map([...before.edits, ...fix.edits].map((edit) => [keyOf(edit), edit])).values()].toSorted(
     (a, b) => rankOf(a) - rankOf(b),
@@ -114,7 +114,7 @@ async function withFix(before: State, warning: Warning, judge: Judge): Promise<S
 }
 
 function describeCaused({ about, text }: Warning): string {
-  return `it would cause \`${about}\` (${text})`;
+  return `it would cause the warning \`${about}\` (${text})`;
 }
 
 /** A failover that a fix makes longer is a cost of that fix, and no fault of the user's files. */

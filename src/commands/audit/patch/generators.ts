@@ -67,7 +67,7 @@ const TPA: Generator = {
 const JUJU: Generator = {
   name: 'a Juju charm',
   otherwise: ['the options of the charm (`juju config`)', 'the options of the charm (`juju config`)'],
-  note: 'What the charm has no option for cannot be changed for good.',
+  note: 'What the charm has no option for cannot be changed permanently.',
 };
 
 /** Autobase and TPA write no header, so they are known by what only their files have. */

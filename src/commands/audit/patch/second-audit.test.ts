@@ -56,7 +56,7 @@ it('names the outage that a fix leaves', async () => {
   const [left] = second;
   assert(left?.outageMs);
   expect(warnings.find(({ rule }) => rule === 'slow-failover')?.fix?.cost).toMatch(
-    new RegExp(`does not reach the objective: .* ${Math.ceil(left.outageMs / 1000)} s of writes`),
+    new RegExp(`does not meet the objective: .* ${Math.ceil(left.outageMs / 1000)} s of writes`),
   );
 });
 

@@ -168,7 +168,7 @@ describe('the drills', () => {
   it('have further outages, reads, and the way to a second primary in their table', () => {
     const page = toMarkdown(auditPage(failed));
     expect(page).toMatch(/host-dies.*\| 1 \(2\.\d+ s\) \| none \|/);
-    expect(page).toMatch(/patroni-frozen.*\| 7 writes, none by the applications' way \|/);
+    expect(page).toMatch(/patroni-frozen.*\| 7 writes, none through the applications' endpoint \|/);
     expect(page).toMatch(/dcs-lost.*█┃█/);
   });
 

@@ -108,7 +108,7 @@ function itemsOf(result: AuditResult): Item[] {
     ),
     ...findings
       .filter(({ standsApart }) => standsApart)
-      .map(({ harm }) => line('No configuration survives (it decides nothing)', `${harm.drill}: ${harm.text}`)),
+      .map(({ harm }) => line('No configuration survives (not part of the verdict)', `${harm.drill}: ${harm.text}`)),
     ...(accepted.length > 0 ? [line('Accepted', accepted.join(', '))] : []),
   ];
 }
@@ -142,7 +142,7 @@ const FIX: Readonly<Record<FixStatus, string>> = {
 
 /** What the drills say of the fix of a finding, in a few words. */
 function describeFix({ cause, isUnreachable }: Finding): string {
-  if (isUnreachable) return 'no setting reaches the objective';
+  if (isUnreachable) return 'no setting meets the objective';
   return cause?.fix ? FIX[cause.fix.status] : 'no fix of its own';
 }
 

@@ -1,6 +1,14 @@
 import type { Block, Row, Span } from '../../../verdict/report/document/model.js';
 import type { AuditResult, ObjectiveOutcome } from '../result.js';
-import { describeDrill, describeState, DRILL_TONES, linkToRuns, nameOfObjective, OBJECTIVE_STATES } from './words.js';
+import {
+  describeDrill,
+  describeState,
+  DRILL_TONES,
+  formatDrillState,
+  linkToRuns,
+  nameOfObjective,
+  OBJECTIVE_STATES,
+} from './words.js';
 
 /** Each objective before and after a runbook that was rehearsed, and the drills that ran again for it. */
 export function comparisonOf({ objectives, runbook }: AuditResult): Block {
@@ -12,7 +20,7 @@ export function comparisonOf({ objectives, runbook }: AuditResult): Block {
   ]);
   const drills = (runbook?.repeated ?? []).map((drill) => [
     linkToRuns(drill),
-    { text: drill.state, tone: DRILL_TONES[drill.state] ?? 'inconclusive' },
+    { text: formatDrillState(drill.state), tone: DRILL_TONES[drill.state] ?? 'inconclusive' },
     describeDrill(drill),
   ]);
   return [

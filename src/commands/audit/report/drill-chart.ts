@@ -91,7 +91,7 @@ ${drawMeasures(measures, xOf, false)}</g>${second ?? null}`;
 
 function signOf(drill: DrillOutcome): { sign: string; tone: string; meaning: string } {
   if (missesObjective(drill)) return { sign: '✗', tone: 'harm', meaning: 'misses an objective' };
-  if (drill.state === 'harm') return { sign: '!', tone: 'open', meaning: 'does harm that decides no objective' };
+  if (drill.state === 'harm') return { sign: '!', tone: 'open', meaning: 'has a finding that affects no objective' };
   if (drill.state === 'passed') return { sign: '✓', tone: 'good', meaning: 'passed' };
   return { sign: '?', tone: 'open', meaning: 'has no result' };
 }
@@ -148,7 +148,7 @@ function legendOf(rows: readonly DrillRow[], comparison: string): Markup {
   const meanings = {
     within: 'write outage',
     harm: 'too long',
-    forced: 'forced on purpose, and decides nothing',
+    forced: 'forced on purpose, and not part of the verdict',
     compared: comparison,
   };
   const bars = Object.entries(meanings).map(([style, meaning]) => {

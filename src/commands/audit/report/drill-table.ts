@@ -1,4 +1,5 @@
 import { formatDuration } from '../../../core/units.js';
+import { SCENARIO_BY_DRILL } from '../../../scenario/file/suggest.js';
 import { grouped } from '../../../verdict/judge/events/grouped.js';
 import { coded, small, type Block, type Section, type Span } from '../../../verdict/report/document/model.js';
 import { formatOutage } from '../../../verdict/report/format.js';
@@ -6,7 +7,7 @@ import type { HarmKind } from '../../../verdict/rules/rule.js';
 import { allDrills, type AuditResult, type DrillOutcome, type Measure } from '../result.js';
 import { axisMsOf, describeCompared, drawDrills } from './drill-chart.js';
 import { drillRows, measureOf, nameOfComparison, type DrillRow } from './drill-rows.js';
-import { describeDrill, describeRouted, DRILL_TONES, linkToRuns } from './words.js';
+import { describeDrill, describeRouted, DRILL_TONES, formatDrillState, linkToRuns } from './words.js';
 
 /** All drills at a glance: the chart, or in Markdown the table with bars. */
 export function overviewSection(result: AuditResult): Section {
@@ -19,7 +20,9 @@ export function overviewSection(result: AuditResult): Section {
 
 /** The numbers behind the chart. A terminal is too narrow for the table. */
 export function tableSection(result: AuditResult): Section {
-  const list = drillRows(result).map(({ drill }) => coded(`${drill.name}: ${drill.state}, ${describeDrill(drill)}`));
+  const list = drillRows(result).map(({ drill }) =>
+    coded(`${drill.name}: ${formatDrillState(drill.state)}, ${describeDrill(drill)}`),
+  );
   const blocks: Block = [
     { only: ['html'], blocks: table(result, false) },
     { only: ['terminal'], blocks: { list } },
@@ -64,14 +67,27 @@ function table(result: AuditResult, withBars: boolean): Block {
   ];
   const cells = rows.map((row): Block[] => [
     { text: [linkToRuns(row.drill), withBars ? [' ', small(row.drill.title)] : []] },
-    { text: row.drill.state, tone: DRILL_TONES[row.drill.state] ?? 'inconclusive' },
+    { text: formatDrillState(row.drill.state), tone: DRILL_TONES[row.drill.state] ?? 'inconclusive' },
     withBars && textBar(row, axisMs, rtoMs),
     ...COLUMNS.map(([, cell]) => cell(row.drill)),
     row.compared ? describeCompared(row.compared) : false,
   ]);
   const open = rows.flatMap(({ drill: { name, reason } }) => (reason === undefined ? [] : { name, reason }));
   const legend = withBars && rtoMs !== null && rows.length > 0 && small('A bar is the write outage, and ┃ the RTO.');
-  return [{ columns, cells }, legend, { list: byReason(open) }];
+  return [{ columns, cells }, legend, { list: byReason(open) }, listScenarios(rows)];
+}
+
+/** The names under which `run` has the failures of these drills. */
+function listScenarios(rows: readonly DrillRow[]): Block {
+  const cells = rows.flatMap(({ drill: { name } }) => {
+    const scenario = SCENARIO_BY_DRILL.get(name);
+    return scenario ? [[name, coded(`\`patroni-chaos run ${scenario}\``)]] : [];
+  });
+  return {
+    title: 'The same failures as scenarios',
+    foldedIn: ['html', 'markdown'],
+    blocks: cells.length > 0 && { columns: ['drill', 'scenario'], cells },
+  };
 }
 
 /** In characters. */
@@ -101,8 +117,8 @@ function cellOf({ measures }: DrillOutcome, [main, ...others]: readonly [HarmKin
   const all = measures.filter(({ kind }) => kind === main || others.includes(kind));
   if (all.some(({ doubt }) => doubt !== undefined)) return { text: 'unknown', tone };
   if (main !== 'stuck') return own ? describeAmount(own) : '';
-  if (own?.node !== undefined) return `whole, ${own.short}`;
-  return all.length > 0 ? 'whole' : '';
+  if (own?.node !== undefined) return `healthy, ${own.short}`;
+  return all.length > 0 ? 'healthy' : '';
 }
 
 function describeAmount(measure: Measure): string {

@@ -85,7 +85,7 @@ function describeUndecided(open: readonly ObjectiveOutcome[], { objectives, erro
   if (open.length === 0) return error === undefined ? 'the result is not complete' : 'an error ended the drills';
   const which = open.length === objectives.length ? 'all objectives' : listObjectives(open);
   const { untested: part, untestedKind: kind } = open.find(({ untested }) => untested) ?? {};
-  const ofFiles = kind === 'unread' ? 'a part of the configuration was not read' : 'the files do not tell enough';
+  const ofFiles = kind === 'unread' ? 'a part of the configuration was not read' : 'the files lack information';
   const why = kind === 'unread' || kind === 'assumed' ? ofFiles : part && UNTESTED[part];
   return `${which} ${open.length > 1 ? 'are' : 'is'} undecided${why ? `, since ${why}` : ''}`;
 }
@@ -131,7 +131,7 @@ function describeHarm(harm: Observation, { objectives }: Judged): string {
     case 'loss':
       return `${failure} lost ${formatCount(value, 'acknowledged write')}${formatLimit('rpo')}`;
     case 'outage':
-      return `${failure} stopped writes ${unended === 'for-good' ? 'for good' : length}`;
+      return `${failure} stopped writes ${unended === 'for-good' ? 'indefinitely' : length}`;
     case 'hang':
       return `${failure} left clients hanging ${length}`;
     case 'unanswered':
@@ -160,7 +160,7 @@ function pointToFinding({ drill, kind, check }: Observation, { findings }: Judge
   const finding = findings.find(({ harm, others }) =>
     [harm, ...others].some((one) => one.isHarm && one.drill === drill && one.kind === kind && one.check === check),
   );
-  if (finding?.isUnreachable) return 'no setting reaches that objective';
+  if (finding?.isUnreachable) return 'no setting meets that objective';
   if (finding?.cause) return pointToCause(finding.cause);
   if (finding?.at !== undefined) return `start at ${finding.at}`;
   if (finding?.advice !== undefined) return 'its finding says what to do';

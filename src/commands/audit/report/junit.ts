@@ -7,6 +7,7 @@ import {
   describeCause,
   describeDrill,
   describeWorst,
+  formatDrillState,
   nameOfObjective,
   remedyRows,
   rowsOf,
@@ -75,7 +76,7 @@ function ofDrill(drill: DrillOutcome, { findings }: AuditResult): Case {
   const { name, state, measures } = drill;
   const own = findings.filter(({ harm, others }) => [harm, ...others].some((one) => one.drill === name));
   const body = own.flatMap((finding) => rowsOf(finding).map((row) => row.join(': '))).join('\n');
-  const message = describeDrill(drill) || state;
+  const message = describeDrill(drill) || formatDrillState(state);
   if (measures.some(({ misses, doubt }) => misses && doubt === undefined))
     return { name, outcome: 'failure', message, body };
   if (own.some(({ standsApart }) => standsApart)) return { name, outcome: 'skipped', message, body };

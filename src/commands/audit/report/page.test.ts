@@ -95,7 +95,7 @@ describe('a figure', () => {
       { rule: 'asynchronous' },
       { rule: 'no-watchdog' },
       { rule: 'not-strict', cost: expect.stringContaining('15 s more: 56 s of writes') as string },
-      { rule: 'slow-failover', why: expect.stringMatching(/^after the fix of `not-strict`: /) as string },
+      { rule: 'slow-failover', why: expect.stringMatching(/^after the fix for the warning `not-strict`: /) as string },
     ]);
   });
 
@@ -124,7 +124,7 @@ describe('a fix that a reader may make alone', () => {
 
   it('names the change that it calls for', async () => {
     const change = all(timers(30, 10, 10), drop('synchronous_mode|watchdog|mode: required'));
-    expect(await costOf('no-watchdog', { change, objectives: {} })).toContain('It calls for `loop_wait: 4` too');
+    expect(await costOf('no-watchdog', { change, objectives: {} })).toContain('It needs `loop_wait: 4` too');
   });
 });
 
@@ -184,13 +184,13 @@ describe('the terminal', () => {
       const shown = text.match(/(?<=^ {4})[a-z-]+-\d$/gm) ?? [];
       expect(shown.slice(0, 5)).toEqual([1, 2, 3, 4, 5].map((one) => `data-loss-${one}`));
       expect(text).toContain(`\n${28 - shown.length} more in the report`);
-      expect(text).toMatch(/RTO 45 s +missed +the settings rule it out: slow-failover\n\nFAIL /);
+      expect(text).toMatch(/RTO 45 s +missed +the settings rule it out \(rule: slow-failover\)\n\nFAIL /);
     },
   );
 
   it('has the whole sentences of a few warnings', async () => {
     const text = terminalOf(await auditStatically({ change: drop('failsafe_mode') })).replaceAll(/\s+/g, ' ');
-    expect(text).toContain('DCS is away failsafe_mode is off: without its DCS, a healthy leader stops taking writes.');
+    expect(text).toContain('DCS is down failsafe_mode is off: without its DCS, a healthy leader stops taking writes.');
   });
 
   it('has them all with --verbose', async () => {

@@ -109,9 +109,9 @@ function clusterSection(result: AuditResult): Block {
     drawCluster(cluster),
     {
       only: ['markdown', 'terminal'],
-      blocks: { title: 'Hosts and ways in', foldedIn: ['markdown'], blocks: { list: formatCluster(cluster) } },
+      blocks: { title: 'Hosts and endpoints', foldedIn: ['markdown'], blocks: { list: formatCluster(cluster) } },
     },
-    { title: `Assumed, since the files do not tell (${assumptions.length})`, blocks: { list: assumptions.map(coded) } },
+    { title: `Assumed, since the files do not say (${assumptions.length})`, blocks: { list: assumptions.map(coded) } },
   ];
   return { id: 'cluster', title: `Your cluster, as the ${commandOf(result)} understood it`, blocks };
 }
@@ -120,7 +120,11 @@ function findingSections({ findings }: AuditResult): Section[] {
   const own = findings.filter(({ standsApart }) => !standsApart);
   return own.map((finding, index) => {
     const { harm, cause, isUnreachable } = finding;
-    const badge = isUnreachable ? 'no setting reaches it' : cause?.fix?.status === 'proven' ? 'fix proven' : '';
+    const badge = isUnreachable
+      ? 'no setting meets the objective'
+      : cause?.fix?.status === 'proven'
+        ? 'fix proven'
+        : '';
     const tone = isUnreachable ? 'inconclusive' : 'pass';
     return {
       id: `finding-${index + 1}`,
@@ -155,7 +159,7 @@ function warningSection({ warnings, state }: AuditResult): Section {
     const text = `${SEVERITY_TITLES[severity].replace(/^./, (first) => first.toUpperCase())} (${own.length})`;
     return { title: { text, tone: SEVERITY_TONES[severity] }, blocks: { list: own.map(warningItem) } };
   });
-  const title = state === 'static' ? 'What the files show' : 'In the files, and the cause of no finding';
+  const title = state === 'static' ? 'What the files show' : 'Warnings from the files that caused no finding';
   return { id: 'warnings', title, blocks };
 }
 
@@ -187,5 +191,5 @@ function listUntested({ untestedParts = [] }: AuditResult): Section {
 function apartSection({ findings }: AuditResult): Section {
   const apart = findings.filter(({ standsApart }) => standsApart);
   const list = apart.map(({ harm, advice = '' }) => coded(`${describeObservation(harm)}. ${advice}`));
-  return { id: 'apart', title: 'What no configuration survives (it decides nothing)', blocks: { list } };
+  return { id: 'apart', title: 'What no configuration survives (not part of the verdict)', blocks: { list } };
 }

@@ -14,7 +14,7 @@ export function recordSections(result: AuditResult): Block {
   );
   const rows = [
     ['Leader', describeLeader(record)],
-    ['State', differences?.length === 0 && 'Nothing in the state that was read is different afterwards.'],
+    ['State', differences?.length === 0 && 'The recorded state of the cluster is the same after the drills.'],
     ['Load', way.map(sentence).join(' ')],
     ['Settings', coded(values.join(' · '))],
   ] as const;
@@ -66,9 +66,9 @@ export function describeRecord(record: DrillRecord): string {
 }
 
 function describeLeader({ leader: { before, after, whyNotBack } }: DrillRecord): string {
-  if (after === null) return `${before} led before the drills. Another member may lead now.`;
-  if (after === before) return `${before} leads again.`;
-  return `${after} leads now, and ${before} led before. ${whyNotBack ?? 'The lead was not handed back.'}`;
+  if (after === null) return `${before} was the leader before the drills. Another member may be the leader now.`;
+  if (after === before) return `${before} is the leader again.`;
+  return `${after} is the leader now, and ${before} was before the drills. ${whyNotBack ?? 'The primary role was not switched back.'}`;
 }
 
 function sinceLast({ last }: DrillRecord): Block {

@@ -51,6 +51,11 @@ export const DRILL_TONES: Partial<Record<DrillOutcome['state'], Verdict>> = {
   error: 'fail',
 };
 
+/** The state of a drill as the pages show it. JSON keeps the released value `harm`. */
+export function formatDrillState(state: DrillOutcome['state']): string {
+  return state === 'harm' ? 'finding' : state;
+}
+
 const STATUS: Readonly<Record<FixStatus, string>> = {
   proven: 'proven',
   helps: 'helps, but is not enough',
@@ -84,7 +89,7 @@ export function titleOf({ title, rule }: Remark): string {
 /** Whether applications would have reached a second primary; empty where that is not known. */
 export function describeRouted({ routed, value }: Measure): string {
   if (routed === undefined) return '';
-  return `${routed === 0 ? 'none' : routed === value ? 'all' : count(routed)} by the applications' way`;
+  return `${routed === 0 ? 'none' : routed === value ? 'all' : count(routed)} through the applications' endpoint`;
 }
 
 /** "lost: 79 writes" */
@@ -185,7 +190,7 @@ const KIND: Readonly<Record<Measure['kind'], string>> = {
   'no-cluster': 'the twin',
   unanswered: 'never answered:',
   'no-route': 'route',
-  'no-lead': 'lead',
+  'no-lead': 'promotion',
   stuck: 'a node',
   'failed-check': 'a check',
   'read-outage': 'reads down',
@@ -194,7 +199,7 @@ const KIND: Readonly<Record<Measure['kind'], string>> = {
 };
 
 export function nameOfObjective({ name, limit }: ObjectiveOutcome): string {
-  if (name === 'integrity') return 'A whole cluster';
+  if (name === 'integrity') return 'A healthy cluster';
   if (name === 'one-primary') return 'One primary';
   return `${name.toUpperCase()} ${limit ?? 'as configured'}`;
 }
@@ -226,7 +231,8 @@ export function objectiveCards(result: AuditResult, describe: (objective: Object
 }
 
 function describeRuledOut(names: readonly string[] = []): string {
-  return `the settings rule it out: ${[...new Set(names)].join(', ')}`;
+  const rules = [...new Set(names)];
+  return `the settings rule it out (${rules.length > 1 ? 'rules' : 'rule'}: ${rules.join(', ')})`;
 }
 
 export function describeWorst({ worst, state, reason, ruledOutBy, except }: ObjectiveOutcome): string {

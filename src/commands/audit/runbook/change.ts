@@ -56,7 +56,7 @@ function withShortfalls(made: CombinedFixes['made'], after: readonly Warning[]):
     const left = after.find((one) => one.about === about);
     if (!fix || !left) return warning;
     const verdict =
-      left.outageMs === undefined && !left.rulesOut ? 'It is not enough' : 'It does not reach the objective';
+      left.outageMs === undefined && !left.rulesOut ? 'It is not enough' : 'It does not meet the objective';
     return { ...warning, fix: { ...fix, cost: `${fix.cost} ${verdict}: after the runbook, ${left.text}.` } };
   });
 }

@@ -143,8 +143,8 @@ it('ends a rollback only with the saved values, and with the members that stream
   const first = `note checked; note dynamic.${key}; echo ${key}=null > "$saved/dynamic.${key}"; echo db2 > "$saved/healthy"`;
   expect(paste(/old values/, { LIVE: `${key}=null` }, { first })).toBe('');
   expect(paste(/old values/, { LIVE: `${key}="on"` })).toContain('STOPPED');
-  expect(paste(/led or streamed/, { LIST: listMembers({ State: 'stopped' }) })).toBe('');
-  expect(paste(/led or streamed/, { LIST: listMembers({}, { State: 'stopped' }) })).toMatch(/db2 \nSTOPPED/);
+  expect(paste(/were healthy before/, { LIST: listMembers({ State: 'stopped' }) })).toBe('');
+  expect(paste(/were healthy before/, { LIST: listMembers({}, { State: 'stopped' }) })).toMatch(/db2 \nSTOPPED/);
 });
 
 describe('hand edits', () => {

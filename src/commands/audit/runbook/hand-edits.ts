@@ -16,8 +16,8 @@ export function generatorNotes(left: readonly Leftover[]): string[] {
     if (!generator) return [];
     const { name, note = '' } = generator;
     const files = left.flatMap((one) => (one.generator?.name === name && one.at ? one.at.replace(/:\d+$/, '') : []));
-    const subject = generator.isRenderer ? `${name} renders` : `By the look of it, ${name} writes`;
-    const text = `${subject} ${formatList(files)}. Its next run would take an edit out again, so the change belongs in its variables, and no such file is patched or copied. Have the edits ready, but let it run only where a step says so. ${note}`;
+    const subject = generator.isRenderer ? `${name} renders` : `It appears that ${name} writes`;
+    const text = `${subject} ${formatList(files)}. Its next run would overwrite an edit, so the change belongs in its variables, and no such file is patched or copied. Have the edits ready, but let it run only where a step says so. ${note}`;
     return text.trim();
   });
   return [...new Set(notes)];
@@ -51,7 +51,7 @@ export function describeHandEdits(input: Input, left: readonly Leftover[], as: S
       return (how.includes(what) ? how : `for ${what}, ${how}`) + (lines && ` (${lines})`);
     });
     const list = settings.join('; ');
-    const run = 'Let it write only these files, never deploy anew, and check the values on each host.';
+    const run = 'Let it write only these files, never redeploy, and check the values on each host.';
     texts.push(isForward ? `Make the change with ${name}: ${list}. ${run}` : `Undo with ${name}: ${list}. ${run}`);
   }
   const byHand = describeLeftovers(

@@ -15,7 +15,7 @@ const ON_PODS = {
   where: 'in a pod',
   source: 'the resource that describes the cluster',
   remedy: 'Set it in the resource of your operator, which overwrites changes made by hand.',
-  otherWay: 'Your operator has its own way, which may replace the pods and change the leader.',
+  otherWay: 'Your operator has its own procedure, which may replace the pods and change the leader.',
   change: (edits: string) =>
     `Change that resource: ${edits}. Without an operator, use \`patronictl edit-config\` and the pods' template.`,
 };
@@ -46,7 +46,7 @@ export function runbookOnPods(
   if (edits.length === 0) return { preconditions: [], steps: [], back: [], remedies };
   const say = (...texts: string[]): Runbook['steps'] => texts.map((text) => ({ text, commands: [] }));
   const { where, source, otherWay, change } = byHandOf(input) ?? ON_PODS;
-  const check = `Check with \`patronictl list\` ${where} that one member leads and all others stream.`;
+  const check = `Check with \`patronictl list\` ${where} that one member is the leader and all others stream.`;
   const settings = edits.filter(({ of }) => of === 'dynamic');
   const audited = overwritesOf(input, versionOf(input), settings).map(({ key, audited: value }) =>
     value === undefined ? `no \`${key}\`` : `\`${key}: ${JSON.stringify(value)}\``,
@@ -55,7 +55,7 @@ export function runbookOnPods(
   return {
     preconditions: [
       ...(losesData ? ['The data is on persistent volumes by then. Until it is, replacing the pods erases it.'] : []),
-      `${otherWay} That way is not rehearsed: a twin makes the change with patronictl, in containers.`,
+      `${otherWay} That procedure is not rehearsed: a twin makes the change with patronictl, in containers.`,
     ],
     steps: say(
       check,

@@ -42,7 +42,7 @@ export function preconditionsOf(input: Input, { operations, control }: Site, lef
     ...general,
     ...admitted,
     'Patroni is not PID 1 of a container. If it is, do not pause: restart the replicas one by one, switch over, and ' +
-      'restart the old leader. That way is not rehearsed.',
+      'restart the old leader. That procedure is not rehearsed.',
   ];
 }
 

@@ -33,7 +33,7 @@ export function proofOf({ warning, harms: [harm], rivals }: Diagnosis, compariso
   const status = isWorse ? 'no-help' : statusOf(harm, after, spreadMs);
   const unfixed = rivals.find((other) => !change.made.some(({ about }) => about === other.about));
   if (status === 'no-help' && !isWorse && unfixed)
-    return notTried(`another cause of this harm remains (${unfixed.about})`);
+    return notTried(`another cause of this finding remains (the rule ${unfixed.about})`);
   const hasOtherCause = harm.logLine !== undefined && !fitsEvidence(warning, after);
   if (status === 'no-help' && !isWorse && hasOtherCause) return notTried(`its log line is gone, but ${after.text}`);
   return { after, status, sideEffects: added.map(({ text }) => `With it, ${text}.`) };

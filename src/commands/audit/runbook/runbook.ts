@@ -94,7 +94,7 @@ export function writeRunbook(
 function whyOf({ about, text, causedBy }: Change['made'][number], { warnings }: Plan): string {
   const own = warnings.find((one) => one.about === about);
   if (own && (!own.isGuess || causedBy === undefined)) return own.text;
-  return `after ${causedBy === undefined ? 'the other fixes' : `the fix of \`${causedBy}\``}: ${text}`;
+  return `after ${causedBy === undefined ? 'the other fixes' : `the fix for the warning \`${causedBy}\``}: ${text}`;
 }
 
 /** What became of an operation in the rehearsal. An outage counts for the step during which it began. */

@@ -29,7 +29,7 @@ export const CASES = {
   'advice-without-cost': {
     change: drop('primary_start_timeout|watchdog|mode: required'),
     rules: ['no-watchdog', 'slow-crash-recovery'],
-    says: 'can no longer lead',
+    says: 'can no longer become the leader',
   },
   'allowlist-blocks-failsafe': {
     change: above('listen: .*8008', 'allowlist: [127.0.0.1]\n  allowlist_include_members: true'),

@@ -69,7 +69,7 @@ export function instructionsFor(operation: Operation, site: Site, as: Side): Ins
         .map((one) => `  ${words(one.member)}) soon ${deviceIsOpen(one)} ;;`);
       return [
         {
-          text: 'Check that a member still leads, and that its Patroni has the device open.',
+          text: 'Check that a member is still the leader, and that its Patroni has the device open.',
           commands: [
             'soon all_up',
             ...noWatchdogFailed,
@@ -91,13 +91,13 @@ export function instructionsFor(operation: Operation, site: Site, as: Side): Ins
       return as === 'after'
         ? [
             {
-              text: "Check that one member leads and all others stream. No step connects through your applications' endpoint, so try a write there afterwards.",
+              text: "Check that one member is the leader and all others stream. No step connects through your applications' endpoint, so try a write there afterwards.",
               commands: ['soon all_healthy'],
             },
           ]
         : [
             {
-              text: 'Check that the members that led or streamed before the change do so now.',
+              text: 'Check that the members that were healthy before the change are healthy now.',
               commands: ['soon healthy_again'],
               changes: 'checked',
             },

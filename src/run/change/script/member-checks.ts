@@ -46,7 +46,7 @@ export function defineMemberChecks(site: Site): Record<string, string | string[]
       'host=$1; shift; seen=$(status_of "$host") || fail "No answer from the Patroni of $host: see its address in status_of." || exit',
       'for pair; do case $seen in *"$pair"*) ;; *"${pair%%:*}"*) fail "The Patroni of $host does not say $pair." || exit ;; esac; done',
     ],
-    all_up: `members | ${awk(`!(${IS_UP}) { down++ } $3 ~ /Leader/ { led++ } END { exit down || !led }`)} || fail 'A member is down, or none leads.'`,
+    all_up: `members | ${awk(`!(${IS_UP}) { down++ } $3 ~ /Leader/ { led++ } END { exit down || !led }`)} || fail 'A member is down, or there is no leader.'`,
     healthy: [
       `old=0; grep -qw streaming "$saved/now" || old=$(${patronictl(site, ['version'])} | grep -Ec '${OLD_VERSION}')`,
       `${awk(healthy, '-v old="$old" ')} "$saved/now" "$saved/now"`,
@@ -77,7 +77,7 @@ export function identityStep(site: Site): Instruction {
     `Check that this is the audited cluster, by its scope${systemId ? ', its system identifier' : ''} and its members, and that all that later steps overwrite is as audited.`,
     `If it is not, audit it again${hosts ? '' : ', with `--show-config`'}.`,
     ...(scope === UNKNOWN_SCOPE ? [`The audit has not seen the scope: put it in the place of each \`${scope}\`.`] : []),
-    'One member has to lead, and all others to stream. If that is what you are fixing, run `accept unhealthy` first.',
+    'One member has to be the leader, and all others have to stream. If that is what you are fixing, run `accept unhealthy` first.',
   ];
   return {
     text: text.join(' '),

@@ -19,14 +19,14 @@ const SERVICES = {
     section: 'restapi',
     title: 'REST API',
     harm: 'the other nodes cannot ask such a node in an election, a switchover or failsafe mode',
-    guard: 'restapi.authentication or a firewall keeps strangers from the API, which can stop the cluster.',
-    cost: 'The API opens its port anew, on all interfaces. A health check can fail meanwhile.',
+    guard: 'restapi.authentication or a firewall blocks untrusted clients from the API, which can stop the cluster.',
+    cost: 'The API reopens its port, on all interfaces. A health check can fail meanwhile.',
   },
   postgres: {
     section: 'postgresql',
     title: 'PostgreSQL',
     harm: 'no replica can follow such a leader',
-    guard: 'pg_hba or a firewall keeps strangers from PostgreSQL.',
+    guard: 'pg_hba or a firewall blocks untrusted clients from PostgreSQL.',
     cost: 'PostgreSQL restarts, and then listens on all interfaces.',
   },
 } as const;

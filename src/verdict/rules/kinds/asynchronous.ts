@@ -44,7 +44,7 @@ export const asynchronous: Problem = {
     // A watchdog stands still with its machine.
     {
       name: 'leader-pause',
-      text: 'A leader that thaws takes writes until Patroni notices. Synchronous mode closes this.',
+      text: 'A leader that resumes after a freeze takes writes until Patroni notices. Synchronous mode prevents this.',
       explains: { 'split-brain': ({ keepsWrites }) => !keepsWrites },
     },
   ],
@@ -70,7 +70,7 @@ export const notStrict = fileRule('not-strict', (_files, { configuration, promis
   } as const;
   if (confirming.length < 3) {
     const whyNoFix =
-      'With fewer than three nodes that can confirm a commit, strict mode stops writes whenever one is away. Add a node, and then turn it on.';
+      'With fewer than three nodes that can confirm a commit, strict mode stops writes whenever one is down. Add a node, and then turn it on.';
     return { ...found, whyNoFix };
   }
   return {
@@ -90,7 +90,7 @@ export const syncCount = fileRule('sync-count', ({ deployment }, { configuration
   return {
     title: 'Commits have fewer copies than configured',
     severity: 'advice',
-    text: `synchronous_node_count is ${wanted}, with at most ${plural(most, 'standby')}: Patroni makes do with those, so commits have fewer copies than it says, and wait for each standby`,
+    text: `synchronous_node_count is ${wanted}, with at most ${plural(most, 'standby')}: Patroni uses only those, so commits have fewer copies than it says, and wait for each standby`,
     fix: {
       edits: [setDynamic('synchronous_node_count', most)],
       preconditions: ['The cluster has no further nodes.'],

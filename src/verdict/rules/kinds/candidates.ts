@@ -14,13 +14,13 @@ export const delayedCandidate = fileRule('delayed-candidate', (files, { configur
   const tags = patroni.synchronousMode ? (['nofailover', 'nosync'] as const) : (['nofailover'] as const);
   const keepOut: Fix = {
     edits: delayed.flatMap(({ name }) => tags.map((tag) => switchTag(findSettings(files, name).tags, name, tag, true))),
-    preconditions: ['The delay is wanted, and a node without it leads now.'],
+    preconditions: ['The delay is wanted, and a node without it is the leader now.'],
     cost: 'Fewer nodes can take over.',
   };
   const removeDelay: Fix = {
     edits: [
       byHand(
-        `remove recovery_min_apply_delay from at least two nodes that may lead, tag the others ${formatList(tags)}, and reload Patroni`,
+        `remove recovery_min_apply_delay from at least two nodes that may be promoted, tag the others ${formatList(tags)}, and reload Patroni`,
       ),
     ],
     preconditions: ['You do not need their delayed state to undo a recent mistake.'],
@@ -28,7 +28,9 @@ export const delayedCandidate = fileRule('delayed-candidate', (files, { configur
   };
   const path = ['postgresql', 'recovery_conf', 'recovery_min_apply_delay'];
   const who =
-    delayed.length === candidates.length ? 'every node that may lead' : `${formatNodes(delayed)} may lead, but`;
+    delayed.length === candidates.length
+      ? 'every node that may be promoted'
+      : `${formatNodes(delayed)} may be promoted, but`;
   return {
     title: 'A delayed replica may become the leader',
     severity: 'outage',

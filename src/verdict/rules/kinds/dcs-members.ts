@@ -80,7 +80,7 @@ const oneDcsAddress = fileRule('one-dcs-address', (files, { promises }) => {
   return {
     title: 'Patroni knows only one address of the DCS',
     severity: 'outage',
-    text: `${address} is the only address of the DCS on ${formatNodes(nodes)}: unless it is a load balancer, ${alone}Patroni cannot start while this member is away`,
+    text: `${address} is the only address of the DCS on ${formatNodes(nodes)}: unless it is a load balancer, ${alone}Patroni cannot start while this member is down`,
     cause: inLayout(nodes[0], 'dcs'),
     symptoms: [MEMBER_LOST],
     fix: LIST_ALL,

@@ -153,8 +153,8 @@ const dcsApi = dcsRule('dcs-api', (walk, files) => {
   const section = withPlace(files, isOld ? '`etcd`' : '`etcd3`', at(`nodes.${nodes[0].name}.dcsClient`));
   return {
     ...outcome,
-    title: 'etcd does not serve the API that Patroni speaks',
-    text: `Patroni's section ${section} speaks API ${isOld ? 2 : 3}, but ${describeFaults(files, breaks)}: ${so}`,
+    title: 'etcd does not serve the API that Patroni uses',
+    text: `Patroni's section ${section} uses the v${isOld ? 2 : 3} API, but ${describeFaults(files, breaks)}: ${so}`,
     cause: isOld ? at(`nodes.${nodes[0].name}.dcsClient`) : breaks[0].setting,
     ...(breaks.some(({ restsOnRelease }) => restsOnRelease) && { restsOn: RELEASE }),
     sign: 'dcs-api',
@@ -175,7 +175,7 @@ function mendAddress({ setting, isOfTls }: Break): Fix {
 const dcsAddress = dcsRule('dcs-address', (walk, files) => {
   const { breaks, nodes, cutOff } = breaksOf('address', walk, files);
   if (!breaks[0]) return undefined;
-  const { so, ...outcome } = outcomeFor(cutOff, `Patroni on ${formatNodes(nodes)} has fewer members to turn to`);
+  const { so, ...outcome } = outcomeFor(cutOff, `Patroni on ${formatNodes(nodes)} can reach fewer members`);
   const isOfList = breaks[0].setting.of === 'layout';
   return {
     ...outcome,

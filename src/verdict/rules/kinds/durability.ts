@@ -25,7 +25,7 @@ export const noFsync = switchedOff(
     text: 'a loss of power can lose acknowledged writes, and corrupt the database',
   },
   {
-    preconditions: ['The disks can flush as often as you commit: `pg_test_fsync` tells.'],
+    preconditions: ['The disks can flush as often as you commit: check with `pg_test_fsync`.'],
     cost: 'Commits wait for the disk. Earlier writes are safe only after you run `sync` on each host.',
   },
 );
@@ -41,6 +41,6 @@ export const noFullPageWrites = switchedOff(
   },
   {
     preconditions: ['The disks, the replicas and the archive can take several times as much WAL.'],
-    cost: 'PostgreSQL logs each page whole, once after each checkpoint. That protects from the next checkpoint on.',
+    cost: 'PostgreSQL logs a full image of each page, once after each checkpoint. That protects from the next checkpoint on.',
   },
 );

@@ -91,7 +91,7 @@ export const HBA_RULES = [
   hbaRule(
     'hba-replication',
     (files) => findLogins(files, 'replication'),
-    (callers) => `${callers} cannot stream once such a node leads`,
+    (callers) => `${callers} cannot stream once such a node is the leader`,
     {
       title: 'pg_hba refuses a replica',
       severity: 'no-failover',

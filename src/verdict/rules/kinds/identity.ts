@@ -27,7 +27,7 @@ export const twoClusters = fileRule('two-clusters', (files) => {
         `The cluster of ${largest?.label} has the data that you want to keep.`,
         'You have a backup of each primary: each may have writes that the other lacks.',
       ],
-      cost: 'The node copies all data anew. You have to merge its own writes by hand.',
+      cost: 'The node copies all data again. You have to merge its own writes by hand.',
     },
   };
 });

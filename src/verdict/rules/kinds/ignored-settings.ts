@@ -46,9 +46,9 @@ export const ignoredSettings = fileRule('ignored-settings', (files, subject) => 
   const found = all.filter((one) => all.find(({ text }) => text === one.text) === one).toSorted(bySeverity);
   if (!found[0]) return undefined;
   return {
-    title: 'Patroni does not run all that is written',
+    title: 'Patroni does not apply some settings',
     severity: found[0].severity,
-    text: `Patroni does not run all that is written: ${found.map(({ text, setting }) => withPlace(files, text, setting)).join('; ')}`,
+    text: `Patroni does not apply some settings: ${found.map(({ text, setting }) => withPlace(files, text, setting)).join('; ')}`,
     cause: found[0].setting,
     rulesOut: found.some(({ harm }) => harm === 'stops') ? 'rto' : undefined,
     fix: {
@@ -76,7 +76,7 @@ export const bootstrapDiffers = fileRule('bootstrap-differs', ({ nodes }) => {
       fix: {
         edits: [byHand('copy the output of `patronictl show-config` to bootstrap.dcs of every file')],
         preconditions: ['You have audited that output with --show-config.'],
-        cost: 'The running cluster does not change. One that you make anew gets these values.',
+        cost: 'The running cluster does not change. A new cluster gets these values.',
       },
     };
   }

@@ -54,7 +54,7 @@ const noKeptWal: Problem = {
       ? byHand('turn `postgresql.use_slots` on, with a `max_slot_wal_keep_size` that the disk can spare')
       : setDynamic('postgresql.use_slots', true);
     return {
-      title: 'A replica that was away may need a new copy',
+      title: 'A replica that was down may need a new copy',
       severity: 'advice',
       text: `use_slots is off, and there is no restore_command: a replica that misses more than ${keptMb} MB of WAL may need a new copy of all data`,
       cause: { of: 'dynamic', path: ['postgresql', 'use_slots'] },
@@ -64,7 +64,7 @@ const noKeptWal: Problem = {
           'Each slot of your own is listed under `slots` or `ignore_slots`: Patroni drops the others.',
           'The disk of pg_wal has room for max_slot_wal_keep_size.',
         ],
-        cost: 'The leader keeps WAL for a replica that is away. Before PostgreSQL 13, the replicas restart.',
+        cost: 'The leader keeps WAL for a replica that is down. Before PostgreSQL 13, the replicas restart.',
       },
     };
   }),

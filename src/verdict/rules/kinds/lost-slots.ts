@@ -45,7 +45,7 @@ function againstPermanent({ node, earlier, files, subject }: Successor): Obstacl
     [!usesSlots(files), 'with use_slots off, Patroni ignores `slots`', setDynamic('postgresql.use_slots', true)],
     [
       !isSince(subject.configuration.version, '2.1'),
-      'before 2.1, Patroni creates it anew after the promotion',
+      'before 2.1, Patroni recreates it after the promotion',
       byHand('upgrade Patroni to 2.1 or later'),
     ],
     [
@@ -139,7 +139,7 @@ export const lostSlots = walkRule<Obstacle & { slot: LogicalSlot }>('lost-logica
           'Each slot in `pg_replication_slots` on the leader is below `slots` or `ignore_slots`, with its own database and plugin: Patroni drops the others.',
           'The disk of pg_wal on every node has room for what a stalled consumer holds back.',
         ],
-        cost: 'Patroni restarts each replica once to copy a permanent slot. Replicas hold vacuum on the leader back. After a failover, a consumer can get some changes twice.',
+        cost: 'Patroni restarts each replica once to copy a permanent slot. Replicas hold back vacuum on the leader. After a failover, a consumer can get some changes twice.',
       },
     };
   },
@@ -154,9 +154,9 @@ export const stalledSlots = walkRule('stalled-logical-slot', {
   warn: (breaks) => {
     const [{ leader }] = breaks;
     return {
-      title: 'A logical slot stands still under some leaders',
+      title: 'A logical slot does not advance under some leaders',
       severity: 'outage',
-      text: `on ${formatNodes(breaks.map((one) => one.leader))}, synchronized_standby_slots names the node's own slot: while such a node leads, the consumer of a failover slot gets no change, and WAL piles up`,
+      text: `on ${formatNodes(breaks.map((one) => one.leader))}, synchronized_standby_slots names the node's own slot: while such a node is the leader, the consumer of a failover slot gets no change, and WAL piles up`,
       cause: valueAt(leader.written, WAITS_FOR)
         ? { of: 'node', node: leader.name, path: WAITS_FOR }
         : { of: 'dynamic', path: WAITS_FOR },
@@ -168,7 +168,7 @@ export const stalledSlots = walkRule('stalled-logical-slot', {
           ),
         ],
         preconditions: ['No callback of yours sets it after a promotion.'],
-        cost: 'A consumer still waits whenever one of those nodes is away, as the old leader is after a failover.',
+        cost: 'A consumer still waits whenever one of those nodes is down, as the old leader is after a failover.',
       },
     };
   },

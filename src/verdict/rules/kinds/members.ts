@@ -18,12 +18,12 @@ function memberRule(name: string, check: (member: MemberState, cluster: ClusterS
 const RESUME: Fix = {
   edits: [byHand('call pg_wal_replay_resume() on it')],
   preconditions: ['Replay was not paused for a dump, or to rescue data.'],
-  cost: 'The replica leaves its present state for good.',
+  cost: 'The replica leaves its present state permanently.',
 };
 
 const KEEP_OUT: Fix = {
   edits: [byHand('tag it nofailover and nosync, and reload its Patroni')],
-  preconditions: ['It is delayed on purpose, and another replica may lead.'],
+  preconditions: ['It is delayed on purpose, and another replica may be promoted.'],
   cost: 'Fewer nodes can take over, or be a synchronous standby.',
 };
 
@@ -48,7 +48,7 @@ export const cutFromDcs = memberRule('cut-from-dcs', (member, cluster) => {
 });
 
 export const brokenWatchdog = memberRule('broken-watchdog', ({ name, watchdogFailed }) => {
-  const text = `the watchdog of ${name} does not work: Patroni will not let it lead`;
+  const text = `the watchdog of ${name} does not work: Patroni will not let it become the leader`;
   const whyNoFix = "Only its Patroni's log tells whether the device is missing, busy or not writable.";
   return watchdogFailed
     ? { title: "A member's watchdog does not work", severity: 'no-failover', text, whyNoFix }

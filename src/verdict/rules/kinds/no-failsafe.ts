@@ -15,7 +15,7 @@ export const noFailsafe = rule('no-failsafe', ({ configuration: { version, patro
     cost: 'A switchover just after an outage of the DCS takes up to ttl.',
   };
   return {
-    title: 'Writes stop while the DCS is away',
+    title: 'Writes stop while the DCS is down',
     severity: 'outage',
     text: `${isKnown ? 'failsafe_mode is off' : `Patroni ${version} has no failsafe_mode`}: without its DCS, a healthy leader stops taking writes`,
     symptoms: [

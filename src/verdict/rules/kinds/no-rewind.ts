@@ -41,7 +41,7 @@ export const noRewind: Problem = {
   hazards: [
     {
       name: 'rewind-off',
-      text: 'A diverged node stays out. use_pg_rewind closes this.',
+      text: 'A diverged node stays out. use_pg_rewind prevents this.',
       explains: { stuck: ({ rejoins }) => rejoins === false },
       obstacle: 'timeline-forked',
     },

@@ -25,7 +25,7 @@ export const noSuccessor = rule('no-successor', ({ live, configuration, promises
 
 function ofRunning(cluster: ClusterState): Found | undefined {
   if (!leaderOf(cluster) || candidatesOf(cluster).some(({ obstacle }) => obstacle === null)) return undefined;
-  const what = cluster.isStandbyCluster ? 'no member would lead' : 'writes would be down';
+  const what = cluster.isStandbyCluster ? 'there would be no leader' : 'writes would be down';
   const text = `no replica is eligible: if the leader died, ${what} until a person acts`;
   return { title, severity, text, whyNoFix: 'The fix depends on what keeps each replica out.' };
 }
@@ -65,7 +65,7 @@ function freeTwoNodes({ nodes, patroni }: Configuration, files: Files | undefine
     return {
       edits: [
         byHand(
-          'add replicas until two nodes stream without a delay and may lead, and list them in each pg_hba and proxy',
+          'add replicas until two nodes stream without a delay and may be promoted, and list them in each pg_hba and proxy',
         ),
         ...edits,
       ],

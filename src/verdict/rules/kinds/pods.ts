@@ -38,7 +38,7 @@ const oneNode = fileRule('pods-on-one-node', (files, { configuration: { patroni 
   return {
     title: 'Several pods fail with one node',
     severity: hasSurvivor && !patroni.synchronousMode ? 'advice' : 'no-failover',
-    text: `${formatNodes(together)} run on the same node: they fail together${hasSurvivor ? standby : ', and no other pod may lead'}`,
+    text: `${formatNodes(together)} run on the same node: they fail together${hasSurvivor ? standby : ', and no other pod may become the leader'}`,
     rulesOut: hasSurvivor ? undefined : 'rto',
     fix: fixOf(
       'give the pods a required `podAntiAffinity` against each other, with `topologyKey: kubernetes.io/hostname`',
@@ -69,9 +69,9 @@ const emptyDir = fileRule('data-on-emptydir', (files) => {
   if (pods.length === 0) return undefined;
   const isAll = pods.length === files.nodes.length;
   return {
-    title: 'The data directory ends with its pod',
+    title: 'The data directory is deleted with its pod',
     severity: isAll ? 'data-loss' : 'outage',
-    text: `the data directory of ${formatNodes(pods)} is on an emptyDir or another volume that ends with the pod: each deletion or eviction erases it${isAll ? ', and when all pods go, the database is lost' : ''}`,
+    text: `the data directory of ${formatNodes(pods)} is on an emptyDir or another volume that is deleted with the pod: each deletion or eviction erases it${isAll ? ', and when all pods go, the database is lost' : ''}`,
     rulesOut: isAll ? 'rpo' : undefined,
     fix: {
       edits: [

@@ -11,6 +11,6 @@ export const recentFailsafe = rule('recent-failsafe', ({ live, configuration: { 
     title: 'A switchover is slow just after failsafe mode',
     severity: 'outage',
     text,
-    whyNoFix: 'It passes by itself.',
+    whyNoFix: 'It clears by itself.',
   };
 });

@@ -23,7 +23,7 @@ function removeTags(tagged: readonly [Tagged, ...Tagged[]]): Pick<Found, 'cause'
     cause: { of: 'node', node: tagged[0].node.name, path: ['tags', 'replicatefrom'] },
     fix: {
       edits: [byHand(`remove the tag \`replicatefrom\` from ${nodes}, and reload Patroni`)],
-      preconditions: [`Every node that may lead admits ${nodes} for replication, and has the bandwidth for it.`],
+      preconditions: [`Every node that may be promoted admits ${nodes} for replication, and has the bandwidth for it.`],
       cost: 'Each replica without the tag streams from the leader.',
     },
   };
@@ -46,9 +46,9 @@ const circle = walkRule<Tagged>('replicatefrom-circle', {
     );
     const leaders = formatNodes(breaks.map(({ leader }) => leader));
     return {
-      title: 'Replicas follow each other in a circle',
+      title: 'Replicas follow each other in a loop',
       severity: isAlone ? 'no-failover' : 'outage',
-      text: `the tags replicatefrom of ${formatNodes(breaks.map(({ node }) => node))} form a circle: under ${leaders} as the leader they follow each other, and get no WAL${isAlone ? ', so no current replica can confirm a commit or take over' : ''}`,
+      text: `the tags replicatefrom of ${formatNodes(breaks.map(({ node }) => node))} form a loop: under ${leaders} as the leader they follow each other, and get no WAL${isAlone ? ', so no current replica can confirm a commit or take over' : ''}`,
       symptoms: CANNOT_FOLLOW,
       rulesOut: isAlone ? 'rto' : undefined,
       ...removeTags(breaks),
@@ -93,7 +93,7 @@ const oneStandby = walkRule<Tagged>('replicatefrom-one-standby', {
       title: 'Other replicas depend on the only standby',
       severity: isStrict ? 'outage' : 'advice',
       isRefinement: true,
-      text: `while ${leader.label} leads, replicatefrom has ${node.label} stream from ${dead.label}, where it cannot be a synchronous standby: if ${dead.label} dies, ${harm}`,
+      text: `while ${leader.label} is the leader, replicatefrom has ${node.label} stream from ${dead.label}, where it cannot be a synchronous standby: if ${dead.label} dies, ${harm}`,
       symptoms: isStrict ? [{ harm: 'outage', when: ['standby-gone'] }] : [],
       ...removeTags(breaks),
     };

@@ -103,8 +103,8 @@ const checkWithoutCertificate = checkRule(
         value: 'optional',
         inLayout: { path: ['rest', 'verifyClient'], value: 'optional' },
       })),
-      preconditions: ["Strangers may read the API. If not, give HAProxy's servers a `crt` instead."],
-      cost: 'Whoever reaches the API can read the state and the dynamic configuration. A change still needs a certificate.',
+      preconditions: ["Any client may read the API. If not, give HAProxy's servers a `crt` instead."],
+      cost: 'Any client that reaches the API can read the state and the dynamic configuration. A change still needs a certificate.',
     },
   }),
 );

@@ -13,7 +13,7 @@ export const singleReadReplica = fileRule('single-read-replica', ({ ports }, { c
   return {
     title: 'Reads stay down when one node is lost',
     severity: 'outage',
-    text: `the ${port.label} checks ${port.check}, which the leader fails: reads stay down while their only replica is away or leads`,
+    text: `the ${port.label} checks ${port.check}, which the leader fails: reads stay down while their only replica is down or is the leader`,
     symptoms: [{ harm: 'read-outage' }, { harm: 'failed-check', check: 'read-outage' }],
     fix: {
       edits: [setCheck('read', port.check, `/read-only${query}`, port.isSent)],

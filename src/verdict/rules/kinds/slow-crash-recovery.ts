@@ -12,7 +12,7 @@ export const slowCrashRecovery = rule('slow-crash-recovery', ({ configuration, p
   if (patroni.primaryStartTimeoutMs === 0) return undefined;
   const loss = promises.keepsWrites ? '' : ' A failover can lose acknowledged writes, which waiting does not.';
   return {
-    title: 'A long crash recovery holds up the failover',
+    title: 'A long crash recovery delays the failover',
     severity: 'outage',
     text:
       `Patroni waits up to ${formatBound(patroni.primaryStartTimeoutMs)} (primary_start_timeout) for the crash ` +
@@ -22,7 +22,7 @@ export const slowCrashRecovery = rule('slow-crash-recovery', ({ configuration, p
     fix: {
       edits: [setDynamic('primary_start_timeout', 0)],
       preconditions: [
-        'A replica that may lead streams without lag.',
+        'A replica that may be promoted streams without lag.',
         'Before Patroni 3.0, you write master_start_timeout.',
       ],
       cost: `A crash of PostgreSQL becomes a failover. ${WITHOUT_SUCCESSOR}${loss}`,

@@ -55,7 +55,7 @@ const MOVE_SOONER: Fix = {
     ),
   ],
   preconditions: ['Its checks answer within a second, and you can reload all hosts within a few seconds.'],
-  cost: 'A short stall of a host moves the address. While `advert_int` differs among the hosts, two of them have it.',
+  cost: 'A short stall of a host moves the virtual IP. While `advert_int` differs among the hosts, two of them have it.',
 };
 
 export const slowFailover = rule('slow-failover', (subject) => [ofDrills(subject) ?? [], ofOtherPorts(subject)].flat());
@@ -73,7 +73,7 @@ function blame({ configuration, files }: Subject): Pick<Found, 'cause'> & { sett
       cause: { of: 'proxy', port: 'write', option: proxy.interMs > QUICK_CHECK_MS ? 'inter' : 'fall' },
     };
   }
-  const moving = `${formatBound(movingMs(configuration))} for keepalived to move the address`;
+  const moving = `${formatBound(movingMs(configuration))} for keepalived to move the virtual IP`;
   if (isSlowToMove(configuration)) return { settings: `${ttl} and ${moving}${pooler}`, cause: address?.cause };
   if (address?.followMs) return { settings: `${ttl} and ${moving}${pooler}`, cause: { of: 'dynamic', path: ['ttl'] } };
   const raised = `, which the DCS raises to ${formatBound(leaseMs)} because of its election timeout`;
@@ -279,7 +279,7 @@ function quicker(subject: Subject, rtoMs: number): Fix | undefined {
     ...(proxy && proxy.fastinterMs > QUICK_CHECK_MS ? [setProxy('write', 'fastinter', '1s')] : []),
   ];
   const costs = [
-    ttl < old.ttl && `A leader that cannot reach the DCS for ${newRetry} s may give way.`,
+    ttl < old.ttl && `A leader that cannot reach the DCS for ${newRetry} s may demote itself.`,
     isLoopSlow && 'Each Patroni asks the DCS more often.',
     ofProxy.length > 0 && QUICKER_CHECKS,
   ];

@@ -29,9 +29,9 @@ export const noSpareStandby: Problem = fileRule('no-spare-standby', (files, { co
   });
   if (leaders.length === 0) return undefined;
   return {
-    title: 'Commits stop when one standby is away',
+    title: 'Commits stop when one standby is down',
     severity: 'no-failover',
-    text: `${STANDBY_NAMES} is set by hand, and leaves ${formatNodes(leaders)} no spare standby: while one is away, no commit returns`,
+    text: `${STANDBY_NAMES} is set by hand, and leaves ${formatNodes(leaders)} no spare standby: while one is down, no commit returns`,
     cause: { of: 'dynamic', path: ['postgresql', 'parameters', STANDBY_NAMES] },
     symptoms: [{ harm: 'outage', when: ['standby-gone', 'leader-gone'], lastsUntilHeal: true }],
     rulesOut: 'rto',

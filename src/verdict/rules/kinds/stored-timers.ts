@@ -34,7 +34,7 @@ function fitting(written: Timers, run: Timers): Timers {
 function describeCost(run: Timers, now: Timers): string {
   const costs = [
     now.retry_timeout < run.retry_timeout &&
-      `A leader that cannot reach the DCS may give way after ${now.retry_timeout} s, instead of ${run.retry_timeout} s.`,
+      `A leader that cannot reach the DCS may demote itself after ${now.retry_timeout} s, instead of ${run.retry_timeout} s.`,
     now.loop_wait > run.loop_wait && `Patroni's loop, which now runs every ${run.loop_wait} s, gets slower.`,
     now.loop_wait < run.loop_wait && `Each Patroni asks the DCS and its PostgreSQL every ${now.loop_wait} s.`,
   ];

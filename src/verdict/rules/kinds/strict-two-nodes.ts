@@ -7,7 +7,7 @@ export const strictTwoNodes = rule('strict-two-nodes', ({ configuration, promise
   const text =
     fewestConfirmers(configuration) === 0
       ? 'synchronous_mode_strict, and a leader has no replica that can confirm its commits: no commit returns'
-      : `synchronous_mode_strict with two nodes${configuration.nodes.length > 2 ? ' that can confirm commits' : ''}: while either of them is away, no commit returns`;
+      : `synchronous_mode_strict with two nodes${configuration.nodes.length > 2 ? ' that can confirm commits' : ''}: while either of them is down, no commit returns`;
   return {
     title: 'Strict mode stops commits without a second standby',
     severity: 'no-failover',
@@ -18,7 +18,7 @@ export const strictTwoNodes = rule('strict-two-nodes', ({ configuration, promise
       edits: [setDynamic('synchronous_mode_strict', false)],
       preconditions: ['Taking writes matters more to you than a second copy of each.'],
       cost:
-        'While one node is away, new commits are on one disk only, and there is no failover. ' +
+        'While one node is down, new commits are on one disk only, and there is no failover. ' +
         'A third node would let you keep strict mode.',
     },
   };

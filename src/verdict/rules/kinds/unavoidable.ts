@@ -14,12 +14,12 @@ const ROWS: readonly [name: string, explains: Hazard['explains'], text: string][
   [
     'rewind-impossible',
     STUCK,
-    'A node whose pg_rewind has failed stays out. remove_data_directory_on_rewind_failure closes this.',
+    'A node whose pg_rewind has failed stays out. remove_data_directory_on_rewind_failure prevents this.',
   ],
   [
     'rewind-interrupted',
     STUCK,
-    'A node whose Patroni is stopped during pg_rewind may stay out. remove_data_directory_on_rewind_failure closes this.',
+    'A node whose Patroni is stopped during pg_rewind may stay out. remove_data_directory_on_rewind_failure prevents this.',
   ],
   ['reinit-killed', STUCK, 'A node that is killed during its base backup stays out until it is reinitialised.'],
 ];

@@ -16,17 +16,17 @@ export const unfencedLeader: Problem = {
   hazards: [
     {
       name: 'patroni-freeze',
-      text: 'A frozen Patroni cannot demote its PostgreSQL. A watchdog closes this.',
+      text: 'A frozen Patroni cannot demote its PostgreSQL. A watchdog prevents this.',
       explains: { 'split-brain': ({ fences }) => !fences },
     },
     {
       name: 'patroni-kill-stays-down',
-      text: 'A dead Patroni cannot demote its PostgreSQL. A watchdog closes this.',
+      text: 'A dead Patroni cannot demote its PostgreSQL. A watchdog prevents this.',
       explains: { 'split-brain': ({ fencesKilledPatroni }) => !fencesKilledPatroni },
     },
     {
       name: 'dns-outage-patroni-restart',
-      text: 'A Patroni that starts without its DCS does not demote. A watchdog closes this.',
+      text: 'A Patroni that starts without its DCS does not demote. A watchdog prevents this.',
       explains: { 'split-brain': ({ fencesKilledPatroni }) => !fencesKilledPatroni },
     },
   ],
@@ -95,7 +95,7 @@ function requireWatchdog(lacking: readonly FileNode[], isForAll: boolean): Fix {
       'Each host has a watchdog device that Patroni may write to, also after a boot (modprobe softdog, and chown).',
       'You restart each Patroni while the cluster is paused. A reload instead can leave it without a leader.',
     ],
-    cost: 'A host whose Patroni hangs is reset. A node without a working device can no longer lead.',
+    cost: 'A host whose Patroni hangs is reset. A node without a working device can no longer become the leader.',
   };
 }
 

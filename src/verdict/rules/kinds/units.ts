@@ -90,7 +90,7 @@ const notEnabled = fileRule('unit-not-enabled', (files) => {
   if (!nodes[0]) return undefined;
   const isOfAll = files.nodes.every((node) => !node.mayLead || nodes.some(({ name }) => name === node.name));
   const harm = isOfAll
-    ? 'after one loss of power the whole cluster stays down'
+    ? 'after one loss of power the entire cluster stays down'
     : 'after a reboot the node stays out of the cluster';
   return {
     title: 'Patroni does not start at boot',
@@ -174,7 +174,7 @@ const noDevice = fileRule('watchdog-device', (files) => {
   return {
     title: 'The required watchdog cannot be used',
     severity: 'no-failover',
-    text: `the watchdog is required, but ${describeDevices(files, nodes)}: Patroni does not let such a node lead`,
+    text: `the watchdog is required, but ${describeDevices(files, nodes)}: Patroni does not let such a node become the leader`,
     cause: inLayout(nodes[0], 'watchdog'),
     logged: /nodes\.\w+\.watchdog/,
     symptoms: [...inAnyDrill('no-lead', 'no-cluster'), { harm: 'outage', when: ['leader-gone'], lastsUntilHeal: true }],
@@ -182,7 +182,7 @@ const noDevice = fileRule('watchdog-device', (files) => {
     fix: {
       edits: manual.length > 0 ? manual : nodes.map((node) => setUnit(node, 'device', 'usable')),
       preconditions: ["No other program uses the device, such as systemd's RuntimeWatchdogSec.", NO_OTHER_MANAGER],
-      cost: 'Once the node leads, its host is reset if Patroni hangs.',
+      cost: 'Once the node is the leader, its host is reset if Patroni hangs.',
     },
   };
 });

@@ -55,7 +55,7 @@ export const earlyWatchdog = fileRule('early-watchdog', ({ nodes }, { configurat
   const isRefused = mustRefuse(node);
   const able = nodes.filter((one) => one.mayLead && !mustRefuse(one));
   const harm = isRefused
-    ? 'loop_wait: Patroni does not use it, and so does not let the node lead'
+    ? 'loop_wait: Patroni does not use it, and so does not let the node become the leader'
     : 'loop_wait + retry_timeout: a slow DCS can reset a healthy leader';
   return {
     title: 'The watchdog has too short a timeout',

@@ -147,8 +147,8 @@ function describeFailure(files: Files, moments: readonly FailureCase[]): { predi
   }
   const leaders = new Set(moments.map(({ leader }) => leader.label));
   return leaders.size < files.nodes.filter(({ mayLead }) => mayLead).length
-    ? { predicate: 'does not work with every leader', harm: `writes fail while ${anyOf([...leaders])} leads` }
-    : { predicate: 'lets no write through', harm: 'writes fail whichever node leads' };
+    ? { predicate: 'does not work with every leader', harm: `writes fail while ${anyOf([...leaders])} is the leader` }
+    : { predicate: 'lets no write through', harm: 'writes fail under every leader' };
 }
 
 function symptomsIn(files: Files, { dead, isDcsLost }: FailureCase): Symptom[] {

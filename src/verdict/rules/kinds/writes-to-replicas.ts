@@ -17,8 +17,10 @@ const FOLLOW_LEADER: Fix = {
       'give PgBouncer one host: for a central one a proxy that checks /primary, and behind such a proxy its own node',
     ),
   ],
-  preconditions: ['You know whether PgBouncer stands before or behind the proxy, and pg_hba admits its new way.'],
-  cost: 'PgBouncer opens its connections anew, and all of them go to the leader.',
+  preconditions: [
+    'You know whether PgBouncer stands before or behind the proxy, and pg_hba admits its new connection path.',
+  ],
+  cost: 'PgBouncer reopens its connections, and all of them go to the leader.',
 };
 
 export const writesToReplicas = rule('writes-to-replicas', ({ live, configuration, files }) => {
@@ -80,7 +82,7 @@ function ofRoute({ name, onReplica, onPrimary, pgbouncerHosts }: RouteState): Fo
   }
   if (onReplica === 0 || onPrimary === 0) return [];
   const text =
-    `${route} led ${onReplica} of ${onReplica + onPrimary} sessions for writes to a replica: does the proxy's check ` +
+    `${route} sent ${onReplica} of ${onReplica + onPrimary} sessions for writes to a replica: does the proxy's check ` +
     'ask for /primary, and does PgBouncer have one host only?';
   return [
     {

@@ -175,16 +175,16 @@ class Walk {
     if (!setting) return undefined;
     if (end === 'closed') {
       const fact = `${describeHost(this.files, host)} takes the virtual IP, and runs no ${title}`;
-      return { rule: 'virtual-ip', fact, setting, remedy: `run ${title} on each host that can take the address` };
+      return { rule: 'virtual-ip', fact, setting, remedy: `run ${title} on each host that can take the virtual IP` };
     }
     const effect = { title: `${title} is a single point of failure`, harm: `writes are down while it is dead` };
     const found = { rule: 'single-proxy', setting, effect, mayWork: true } as const;
     if (all.length > 1)
       return {
         ...found,
-        fact: `nothing leads the writes around a dead ${title}`,
+        fact: `nothing routes the writes around a dead ${title}`,
         remedy: `have the service manager restart ${title} at once`,
-        assumption: `${title}: its service manager restarts it at once, since nothing leads the writes around a dead one`,
+        assumption: `${title}: its service manager restarts it at once, since nothing routes the writes around a dead one`,
       };
     return {
       ...found,
@@ -205,7 +205,7 @@ function isOfHost(stop: Stop): boolean {
 function circleAt({ program, setting }: Listener): Flaw {
   return {
     rule: 'pooler-address',
-    fact: `connections go in a circle through ${TITLES[program]}`,
+    fact: `connections go in a loop through ${TITLES[program]}`,
     setting,
     remedy: OWN_POSTGRES,
   };
