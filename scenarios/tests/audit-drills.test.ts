@@ -16,7 +16,12 @@ it.for([
   ['hba-lacks-node', 'trixie', TURNS, { kind: 'stuck', text: 'pg_hba of db2 does not let db1 replicate' }],
   ['hba-lacks-rewind', 'trixie', TURNS, { kind: 'stuck', text: 'pg_hba of db2 does not let db1 in for a rewind' }],
   ['rest-loopback', 'trixie', TURNS, { kind: 'no-lead' }],
-  ['haproxy-wrong-address', 'trixie', TURNS, { kind: 'no-route', text: 'clients were not served while db3 led' }],
+  [
+    'haproxy-wrong-address',
+    'trixie',
+    TURNS,
+    { kind: 'no-route', text: 'clients were not served while db3 was the leader' },
+  ],
   ['allowlist-blocks-failsafe', 'trixie', 'dcs-lost', { kind: 'outage', lastsUntilHeal: true }],
   // Since Patroni 4.0, allowlist_include_members alone no longer guards POST /failsafe.
   ['allowlist-of-members', 'bookworm', 'dcs-lost', { kind: 'outage', lastsUntilHeal: true }],

@@ -47,7 +47,13 @@ type Way = keyof typeof WAYS;
 type Mistake = [name: string, way: Way, planted: Replacement[], expected: string, says: string, options?: InputOptions];
 
 const MISTAKES: Mistake[] = [
-  ['tracks nothing', 'keepalived', [NO_TRACKS], 'virtual-ip k1.conf:9 fails', 'writes fail while db2 or db3 is the leader'],
+  [
+    'tracks nothing',
+    'keepalived',
+    [NO_TRACKS],
+    'virtual-ip k1.conf:9 fails',
+    'writes fail while db2 or db3 is the leader',
+  ],
   [
     'checks /health',
     'keepalived',
@@ -71,7 +77,13 @@ const MISTAKES: Mistake[] = [
     'virtual-ip k1.conf:5 fails',
     'fails on a host that should',
   ],
-  ['checks a closed port', 'keepalived', [['k2', '8008', '8009']], 'virtual-ip k2.conf:5 fails', 'while db2 is the leader'],
+  [
+    'checks a closed port',
+    'keepalived',
+    [['k2', '8008', '8009']],
+    'virtual-ip k2.conf:5 fails',
+    'while db2 is the leader',
+  ],
   ['checks with TLS', 'keepalived', [['k', 'http:', 'https:']], 'virtual-ip k1.conf:5 fails', 'under every leader'],
   [
     'checks one node from all',
@@ -87,7 +99,13 @@ const MISTAKES: Mistake[] = [
     'virtual-ip k3.conf:5 fails',
     'db3',
   ],
-  ['weighs too little for one node', 'keepalived', [weight(15)], 'virtual-ip k1.conf:7 fails', 'while db3 is the leader'],
+  [
+    'weighs too little for one node',
+    'keepalived',
+    [weight(15)],
+    'virtual-ip k1.conf:7 fails',
+    'while db3 is the leader',
+  ],
   ['weighs just the difference', 'keepalived', [weight(20)], 'virtual-ip k1.conf:7 fails', 'priority 110, against 110'],
   [
     'weighs without preemption',

@@ -427,7 +427,9 @@ describe('the drills', () => {
   it('go on after Ctrl-C with the one that was interrupted, and end with the first leader', async () => {
     const first = await day({ shows: (name) => (name === 'leader-stops' ? { brokenOff: 'interrupted' } : {}) });
     expect(first.failure).toBeInstanceOf(InterruptedError);
-    expect(readFileSync(join(first.store.path, 'report.md'), 'utf8')).toContain('Another member may be the leader now.');
+    expect(readFileSync(join(first.store.path, 'report.md'), 'utf8')).toContain(
+      'Another member may be the leader now.',
+    );
     const { ran, result } = await day({ store: first.store, leader: 'db3' });
     expect(ran).toEqual(['leader-stops', 'host-dies', 'lead to db2']);
     expect(result.state).toBe('complete');

@@ -172,6 +172,15 @@ describe('the drills', () => {
     expect(page).toMatch(/dcs-lost.*█┃█/);
   });
 
+  it('name the scenario with the same failure, and call no state `harm`', async () => {
+    const page = auditPage(await audited({ 'host-dies': { lost: 3 }, 'short-cut': {} }));
+    const markdown = toMarkdown(page);
+    expect(markdown).toMatch(/\| host-dies +\| `patroni-chaos run leader-kill` +\|\n\n/);
+    expect(toHtml(page)).toContain('patroni-chaos run leader-kill');
+    expect(markdown).toMatch(/host-dies.*\| \W*finding\W* \|/);
+    expect(markdown).not.toMatch(/\bharm\b/);
+  });
+
   it('that are left out take one line for each reason, and without any there is no section', async () => {
     expect(toMarkdown(auditPage(failed))).toContain('### Left out\n\n- switchover, short-cut: no\n');
     expect(toMarkdown(auditPage(await auditStatically({})))).not.toMatch(/# Left out|All drills|each failure/);
