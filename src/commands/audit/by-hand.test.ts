@@ -161,7 +161,7 @@ const OF_FILES: Row<UserFiles>[] = [
     'no-successor',
     plant(CASES['strict-nostream'].change, replace('nofailover: false', 'nofailover: true', 'db1.yml')),
     {
-      'add replicas until two nodes stream without a delay and may be promoted, and list them in each pg_hba and proxy':
+      'add replicas until two nodes stream without a delay and can become the leader, and list them in each pg_hba and proxy':
         addNode,
     },
   ],
@@ -177,7 +177,7 @@ const OF_FILES: Row<UserFiles>[] = [
     'delayed-candidate',
     vary(CASES['apply-delay']),
     {
-      'remove recovery_min_apply_delay from at least two nodes that may be promoted, tag the others nofailover and nosync, and reload Patroni':
+      'remove recovery_min_apply_delay from at least two nodes that can become the leader, tag the others nofailover and nosync, and reload Patroni':
         edit(drop('apply_delay', 'db1.yml', 'db2.yml'), turnOn('nofailover'), turnOn('nosync')),
     },
   ],

@@ -152,10 +152,10 @@ export const WAY_STEPS: Steps<UserFiles> = {
     copyHba('db3'),
   'copy the lines for applications from db1 and db3 to postgresql.pg_hba on db2, above any line that refuses them, and reload':
     copyHba('db2'),
-  'admit the applications from the loopback by a `host` line with a password, at the top of postgresql.pg_hba on each node that may be promoted, and reload':
+  'admit the applications from the loopback by a `host` line with a password, at the top of postgresql.pg_hba on each node that can become the leader, and reload':
     edit(admit('host shop app 127.0.0.1/32 md5')),
-  'admit the applications from the socket by a `local` line with a password, at the top of postgresql.pg_hba on each node that may be promoted, and reload':
+  'admit the applications from the socket by a `local` line with a password, at the top of postgresql.pg_hba on each node that can become the leader, and reload':
     edit(admit('local shop app md5')),
-  'admit the applications from each host of the proxy by a `host` line with a password, at the top of postgresql.pg_hba on each node that may be promoted, and reload':
+  'admit the applications from each host of the proxy by a `host` line with a password, at the top of postgresql.pg_hba on each node that can become the leader, and reload':
     edit(...[1, 2, 3].map((n) => admit(`host shop app 192.0.2.1${n}/32 md5`))),
 };

@@ -20,7 +20,7 @@ export const delayedCandidate = fileRule('delayed-candidate', (files, { configur
   const removeDelay: Fix = {
     edits: [
       byHand(
-        `remove recovery_min_apply_delay from at least two nodes that may be promoted, tag the others ${formatList(tags)}, and reload Patroni`,
+        `remove recovery_min_apply_delay from at least two nodes that can become the leader, tag the others ${formatList(tags)}, and reload Patroni`,
       ),
     ],
     preconditions: ['You do not need their delayed state to undo a recent mistake.'],
@@ -29,8 +29,8 @@ export const delayedCandidate = fileRule('delayed-candidate', (files, { configur
   const path = ['postgresql', 'recovery_conf', 'recovery_min_apply_delay'];
   const who =
     delayed.length === candidates.length
-      ? 'every node that may be promoted'
-      : `${formatNodes(delayed)} may be promoted, but`;
+      ? 'every node that can become the leader'
+      : `${formatNodes(delayed)} can become the leader, but`;
   return {
     title: 'A delayed replica may become the leader',
     severity: 'outage',

@@ -23,7 +23,7 @@ const RESUME: Fix = {
 
 const KEEP_OUT: Fix = {
   edits: [byHand('tag it nofailover and nosync, and reload its Patroni')],
-  preconditions: ['It is delayed on purpose, and another replica may be promoted.'],
+  preconditions: ['It is delayed on purpose, and another replica can become the leader.'],
   cost: 'Fewer nodes can take over, or be a synchronous standby.',
 };
 

@@ -65,7 +65,7 @@ function freeTwoNodes({ nodes, patroni }: Configuration, files: Files | undefine
     return {
       edits: [
         byHand(
-          'add replicas until two nodes stream without a delay and may be promoted, and list them in each pg_hba and proxy',
+          'add replicas until two nodes stream without a delay and can become the leader, and list them in each pg_hba and proxy',
         ),
         ...edits,
       ],

@@ -23,7 +23,9 @@ function removeTags(tagged: readonly [Tagged, ...Tagged[]]): Pick<Found, 'cause'
     cause: { of: 'node', node: tagged[0].node.name, path: ['tags', 'replicatefrom'] },
     fix: {
       edits: [byHand(`remove the tag \`replicatefrom\` from ${nodes}, and reload Patroni`)],
-      preconditions: [`Every node that may be promoted admits ${nodes} for replication, and has the bandwidth for it.`],
+      preconditions: [
+        `Every node that can become the leader admits ${nodes} for replication, and has the bandwidth for it.`,
+      ],
       cost: 'Each replica without the tag streams from the leader.',
     },
   };

@@ -22,7 +22,7 @@ export const slowCrashRecovery = rule('slow-crash-recovery', ({ configuration, p
     fix: {
       edits: [setDynamic('primary_start_timeout', 0)],
       preconditions: [
-        'A replica that may be promoted streams without lag.',
+        'A replica that can become the leader streams without lag.',
         'Before Patroni 3.0, you write master_start_timeout.',
       ],
       cost: `A crash of PostgreSQL becomes a failover. ${WITHOUT_SUCCESSOR}${loss}`,

@@ -62,7 +62,7 @@ function notAdmitting(files: Files, node: FileNode, { to, from, hasTls }: Call):
       fact: `pg_hba does not admit ${describeLogin(files, lacking)}, although it does on ${formatNodes(ofOthers(lacking))}`,
       setting: refusalOf(files, { ...lacking, to: node }),
       effect: {
-        title: 'pg_hba differs among nodes that may be promoted',
+        title: 'pg_hba differs among nodes that can become the leader',
         harm: 'such a client cannot log in after a failover',
       },
       mayWork: true,
@@ -75,7 +75,7 @@ function notAdmitting(files: Files, node: FileNode, { to, from, hasTls }: Call):
   const type = hop === 'socket' ? 'local' : hasTls ? 'hostssl' : 'host';
   return {
     rule: 'hba-application',
-    remedy: `admit the applications from ${nodeOn(files, hop) ? 'each host of the proxy' : describeSource(files, hop)} by a \`${type}\` line with a password, at the top of ${describeHba(node)} on each node that may be promoted, and reload`,
+    remedy: `admit the applications from ${nodeOn(files, hop) ? 'each host of the proxy' : describeSource(files, hop)} by a \`${type}\` line with a password, at the top of ${describeHba(node)} on each node that can become the leader, and reload`,
     fact: `pg_hba admits no application from ${describeSource(files, hop)}${how}, where the last proxy's connections come from`,
     setting: refusalOf(files, { ...first, to: node }),
     mayWork: isByPeer || node.postgres?.hbaFrom === 'bootstrap',
