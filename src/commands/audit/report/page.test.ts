@@ -184,7 +184,7 @@ describe('the terminal', () => {
       const shown = text.match(/(?<=^ {4})[a-z-]+-\d$/gm) ?? [];
       expect(shown.slice(0, 5)).toEqual([1, 2, 3, 4, 5].map((one) => `data-loss-${one}`));
       expect(text).toContain(`\n${28 - shown.length} more in the report`);
-      expect(text).toMatch(/RTO 45 s +missed +the settings rule it out \(rule: slow-failover\)\n\nFAIL /);
+      expect(text).toMatch(/RTO 45 s +missed +the settings rule it out \(slow-failover\)\n\nFAIL /);
     },
   );
 

@@ -231,8 +231,7 @@ export function objectiveCards(result: AuditResult, describe: (objective: Object
 }
 
 function describeRuledOut(names: readonly string[] = []): string {
-  const rules = [...new Set(names)];
-  return `the settings rule it out (${rules.length > 1 ? 'rules' : 'rule'}: ${rules.join(', ')})`;
+  return `the settings rule it out (${[...new Set(names)].join(', ')})`;
 }
 
 export function describeWorst({ worst, state, reason, ruledOutBy, except }: ObjectiveOutcome): string {
