@@ -99,7 +99,7 @@ async function compose(
 function refused(path: string, cause: unknown): Error {
   const words = lastOutputLines(cause);
   if (/ENOENT|is not a docker command|unknown (?:command|shorthand flag)/.test(words)) {
-    const hint = 'Run "npm run setup", or install Docker Compose v2: "docker compose version" must answer.';
+    const hint = 'Run "patroni-chaos setup", or install Docker Compose v2: "docker compose version" must answer.';
     return new EnvironmentError('Docker Compose v2 is missing', { code: 'COMPOSE_MISSING', hint, cause });
   }
   return new UsageError(`${path} is not a compose file that Docker Compose accepts: ${words}`, {

@@ -27,7 +27,7 @@ export function engineError(cause: unknown, endpoint: EngineEndpoint): Environme
   if (full) return full;
   const hint =
     endpoint.source === 'default'
-      ? 'Run "npm run setup": it starts the engine, and as root on Debian or Ubuntu installs it. Otherwise install ' +
+      ? 'Run "patroni-chaos setup": it starts the engine, and as root on Debian or Ubuntu installs it. Otherwise install ' +
         'Docker, or set DOCKER_HOST.'
       : `The address comes from ${endpoint.source}: start that engine, or name another one. Without it, the ` +
         `local engine is used.${endpoint.url.startsWith('ssh:') ? ` ${SSH_HINT}` : ''}`;

@@ -55,7 +55,7 @@ describe('engineError', () => {
   it('tells a missing permission from a missing engine', () => {
     expect(engineError(failure('EACCES'), endpoint).code).toBe('ENGINE_PERMISSION');
     expect(engineError(failure('ECONNREFUSED'), endpoint).code).toBe('ENGINE_UNREACHABLE');
-    expect(engineError(failure('ENOENT'), endpoint).hint).toContain('npm run setup');
+    expect(engineError(failure('ENOENT'), endpoint).hint).toContain('patroni-chaos setup');
   });
 
   it('does not call an engine missing that is only late', () => {

@@ -46,7 +46,7 @@ export function obstacle(host: Host, packages: readonly string[], what: string):
     });
   }
   if (!host.isRoot) {
-    const hint = `As root: \`apt-get install ${names}\` — or run "npm run setup" as root once.`;
+    const hint = `As root: \`apt-get install ${names}\` — or run "patroni-chaos setup" as root once.`;
     return new EnvironmentError(`${what} is missing and only root can install it`, {
       code: 'INSTALL_NEEDS_ROOT',
       hint,

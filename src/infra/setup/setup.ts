@@ -99,7 +99,7 @@ function needsRoot(): EnvironmentError {
   return new EnvironmentError('Docker is installed but not running, and only root can start it', {
     code: 'ENGINE_NEEDS_ROOT',
     hint:
-      'As root: systemctl start docker — or run "npm run setup" as root once. To use an engine elsewhere, ' +
+      'As root: systemctl start docker — or run "patroni-chaos setup" as root once. To use an engine elsewhere, ' +
       'set DOCKER_HOST.',
   });
 }
