@@ -129,7 +129,7 @@ describe('a running cluster', () => {
     const { record, drills, state } = JSON.parse(stopped.stdout) as AuditResult;
     expect(stopped.exitCode, stopped.stderr).toBe(3);
     expect(stopped.stderr).toMatch(
-      /dead\s+connections[^]*could fill a proxy: HAProxy on db3 has 66 of 100[^]*To go on/,
+      /dead\s+connections[^]*could fill a proxy: HAProxy on db3 has 66 of 100[^]*To resume/,
     );
     expect([state, ...drills.map((one) => one.state === 'not-run')]).toEqual(['incomplete', false, true]);
     expect((await roles()).leader).toBe(leader);

@@ -128,7 +128,7 @@ it('watch behind PgBouncer tells a switchover, a lost DCS and a death apart', as
 
   const first = await stack.withRole('leader');
   await post(restOf(first), '/switchover', JSON.stringify({ leader: first.name }), 30_000);
-  await reports(`${first.name} shut PostgreSQL down and gave the leader key back`);
+  await reports(`${first.name} shut PostgreSQL down and released the leader key`);
 
   const second = await stack.withRole('leader');
   await stack.dcsRule(second, '-A', 2379);
@@ -196,7 +196,7 @@ it('watch writes little to a leader whose Patroni hangs, and still finds the spl
   await stack.signalPatroni(leader, 'STOP');
   await says(/BACK after.*timeline 2/);
   await stack.signalPatroni(leader, 'CONT');
-  const { folder } = await reports(`${leader.name} fell silent; its PostgreSQL went on`, ['stale-writes']);
+  const { folder } = await reports(`${leader.name} stopped answering; its PostgreSQL kept running`, ['stale-writes']);
 
   const events = await readHistory(join(folder, 'history.ndjson'));
   const writes = events.filter((event) => event.kind === 'direct-write');

@@ -16,7 +16,7 @@ it('ends with the verdict of the runs', () => {
 it('says last how to go on after Ctrl-C, which is no error', () => {
   expect(end(new InterruptedError('SIGINT'))).toEqual({
     exitCode: 130,
-    stdout: '\ntwo runs\n\nTo go on: again\n',
+    stdout: '\ntwo runs\n\nTo resume: again\n',
     stderr: '',
   });
 });
@@ -24,7 +24,7 @@ it('says last how to go on after Ctrl-C, which is no error', () => {
 it('keeps stdout to the one document after an error', () => {
   const { exitCode, stdout, stderr } = end(new EnvironmentError('no engine', { hint: 'Start it.' }), true);
   expect([exitCode, JSON.parse(stdout)]).toEqual([3, { runs: 2 }]);
-  expect(stderr).toBe('error: no engine\n  Start it.\n\nTo go on: again\n');
+  expect(stderr).toBe('error: no engine\n  Start it.\n\nTo resume: again\n');
 });
 
 it('has no summary for bad usage', async () => {

@@ -35,7 +35,7 @@ export function errorOf(failure: ChaosError | null | undefined): string | undefi
 export function endWith({ exitCode, failure, resume, document, summary }: Ending, json: boolean): CommandResult {
   const error = errorOf(failure);
   if (error !== undefined) process.stderr.write(formatError({ message: error, hint: failure?.hint }));
-  const next = failure && resume !== undefined ? `\nTo go on: ${resume}\n` : '';
+  const next = failure && resume !== undefined ? `\nTo resume: ${resume}\n` : '';
   if (json) process.stderr.write(next);
   const screen = { width: terminalWidth(process.stdout), color: useColor(process.stdout) };
   const stdout = json ? formatJson(document) : `\n${summary(screen)}${next}`;

@@ -15,10 +15,10 @@ export function interruptible(notify: (text: string) => void): AbortSignal {
       if (first !== undefined && first !== name) return;
       first = name;
       if (controller.signal.aborted) {
-        notify('interrupted again: leaving at once; the next start sweeps what is left');
+        notify('interrupted again: exiting at once; the next run removes what is left');
         process.exit(ExitCode.interrupted);
       }
-      notify(`${name}: healing and cleaning up; once more to leave at once`);
+      notify(`${name}: healing and cleaning up; interrupt again to exit at once`);
       controller.abort(new InterruptedError(name));
     });
   }

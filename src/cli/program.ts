@@ -141,7 +141,7 @@ export function program(finish: (result: CommandResult) => void): Command {
     );
   cli
     .command('up')
-    .description('start a stack and leave it running, its proxy on its own ports if they are free')
+    .description('start a stack and leave it running; its proxy uses its usual ports if they are free')
     .addOption(STACK_OPTION)
     .option('--topology <name>', 'a file of compose/topologies (default: haproxy)')
     .option('--profile <name>', 'a file of compose/profiles (default: fast)')
@@ -176,7 +176,7 @@ export function program(finish: (result: CommandResult) => void): Command {
     .action(act(async (options: { all: boolean }) => (await import('./machine/stacks.js')).downCommand(options)));
   cli
     .command('heal')
-    .description('undo faults that ended runs left active')
+    .description('undo faults that earlier runs left active')
     .option('--all', 'also those of other scopes, and of runs in containers or on other hosts: end those first', false)
     .action(act(async (options: { all: boolean }) => (await import('./machine/stacks.js')).healCommand(options)));
   cli
@@ -198,7 +198,7 @@ export function program(finish: (result: CommandResult) => void): Command {
   cli
     .command('watch')
     .description('watch a running cluster, say what a failover would cost now, and report each one')
-    .option('--patroni <url>', 'REST API of a member, https://node1:PORT; several for times when one is down', collect)
+    .option('--patroni <url>', 'REST API of a member, https://node1:PORT; give several in case one is down', collect)
     .option('--dcs <url>', 'its DCS, etcd[+https]://host1:PORT,host2:PORT, for exact times (default: ask Patroni)')
     .option('--route <name=host:port>', 'how clients reach it, as in `hatest` (default: the list of members)', collect)
     .option('--user <name>', 'user with pg_monitor (default: PGUSER, or your user name)')
@@ -206,12 +206,12 @@ export function program(finish: (result: CommandResult) => void): Command {
     .option('-W, --password', 'ask for the password instead of using PGPASSWORD or the password file')
     .option('-w, --no-password', 'never ask for a password')
     .option('--sslmode <mode>', 'as in libpq (default: PGSSLMODE, or prefer)')
-    .option('--cacert <file>', 'authority that signed the certificate of the REST API')
-    .option('--cert <file>', 'certificate to show to the REST API')
+    .option('--cacert <file>', 'CA that signed the certificate of the REST API')
+    .option('--cert <file>', 'client certificate for the REST API')
     .option('--key <file>', 'its key (default: in the same file)')
     .option('--insecure', 'accept any certificate of the REST API and of etcd')
-    .option('--dcs-cacert <file>', 'authority that signed the certificate of etcd (default: --cacert)')
-    .option('--dcs-cert <file>', 'certificate to show to etcd')
+    .option('--dcs-cacert <file>', 'CA that signed the certificate of etcd (default: --cacert)')
+    .option('--dcs-cert <file>', 'client certificate for etcd')
     .option('--dcs-key <file>', 'its key (default: in the same file)')
     .option('--rate <n>', 'writes per second on each route', '10')
     .option('--read-only', 'write nothing, not even the table of `hatest`', false)

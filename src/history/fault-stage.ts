@@ -7,6 +7,8 @@ export interface FaultStage extends Base {
   /** Identifies the injection within the run, from 1. */
   injection: number;
   fault: string;
+  /** For the fault `operation`: `switchover`. Absent in older runs. */
+  operation?: string;
   /** The target as written in the scenario: `leader`. */
   target: string;
   /** The node that the target resolved to. */

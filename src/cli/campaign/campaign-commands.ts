@@ -41,10 +41,18 @@ export function addCampaignCommands(cli: Command, act: Act): void {
   const campaign = addChoices(
     cli
       .command('campaign')
-      .description('repeat a scenario across the HA loop and report its timings')
+      .description("repeat a scenario at different points of Patroni's HA loop, and report the timings")
       .argument('[name|file.yaml]', 'a scenario from `list`, or a file')
-      .option('--runs <n>', 'number of rounds, per combination of a matrix (default: 10)', wholeNumber)
-      .option('--matrix <setting=a,b...>', 'compare settings: the combinations take turns')
+      .option(
+        '--runs <n>',
+        'how many times to run the scenario, for each combination of --matrix; ' +
+          'the report calls each run a round (default: 10)',
+        wholeNumber,
+      )
+      .option(
+        '--matrix <setting=a,b...>',
+        'compare settings, such as ttl=20,30; to compare Debian releases, use the command `matrix`',
+      )
       .option('--baseline <file>', 'compare with a stored campaign; exit with 1 on a regression')
       .option('--max-regression <length|percent>', 'how much longer writes may be down (default: 10%, at least 500ms)')
       .option('--save-baseline [file]', 'store this campaign (default: reports/baseline.json)')

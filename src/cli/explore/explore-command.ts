@@ -31,7 +31,7 @@ const OF_SEARCH = [
 const EXIT_CODES = formatExitCodes({
   0: 'no failure',
   1: 'a failure',
-  2: 'more than a tenth of the runs could not tell',
+  2: 'more than a tenth of the runs were inconclusive',
 });
 
 const length = lengthOrZero('Expected a length with its unit: 30min, 2h.');
@@ -39,11 +39,15 @@ const length = lengthOrZero('Expected a length with its unit: 30min, 2h.');
 export function addExploreCommand(cli: Command, act: Act): void {
   const explore = cli
     .command('explore')
-    .description('search for failures with random faults, and cut each down to a short scenario')
+    .description('search for failures with random faults, and shrink each to a short scenario')
     .option('--for <length>', 'how long to search; 30min by default', length)
     .option('--faults <names>', 'only these faults: kill,partition; !wipe leaves one out', joinLists)
     .addOption(
-      new Option('--shrink <run>', 'no search: cut this failed run down').conflicts([...OF_SEARCH, 'for', 'bail']),
+      new Option('--shrink <run>', 'shrink this failed run instead of searching').conflicts([
+        ...OF_SEARCH,
+        'for',
+        'bail',
+      ]),
     )
     .option('--shrink-for <length>', 'how long to shrink each failure; 20min by default, 0 for not at all', length)
     .option('--seed <n>', 'the same seed draws the same scenarios (random by default)', seedNumber)

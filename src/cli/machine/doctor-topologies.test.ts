@@ -58,7 +58,7 @@ describe('doctor of topologies', () => {
       engineWith(() => true),
     );
     expect(here.canRun).toBe('unknown');
-    expect(here.advice[0]).toMatch(/^moving address \(NET_ADMIN, VRRP\) could not be tried: /);
+    expect(here.advice[0]).toMatch(/^virtual IP \(NET_ADMIN, VRRP\) could not be tried: /);
     const remote = await diagnoseTopology(
       topology,
       engineWith(() => true, false),

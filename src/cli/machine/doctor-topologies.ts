@@ -25,7 +25,7 @@ export interface TopologyDiagnosis {
 
 /** An address on a bridge of the stack, which keepalived or another program moves with VRRP or ARP. */
 const MOVING_ADDRESS: Trial = {
-  name: 'moving address (NET_ADMIN, VRRP)',
+  name: 'virtual IP (NET_ADMIN, VRRP)',
   how: { script: 'iptables -A OUTPUT -p 112 -d 224.0.0.18 -j ACCEPT' },
 };
 const STACK_NETWORK: Trial = { name: 'the network of a stack', how: { run: tryStackNetwork } };

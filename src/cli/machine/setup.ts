@@ -32,7 +32,7 @@ export interface SetupOptions {
  */
 export async function setupCommand(options: SetupOptions = {}): Promise<CommandResult> {
   const stateDir = stateDirectory();
-  const onWait = () => print('another set-up is at work; waiting for it');
+  const onWait = () => print('another set-up is running; waiting for it');
   if (options.stop) {
     print(await withLock('setup', onWait, () => stopDaemon(stateDir)));
     return { exitCode: ExitCode.pass, stdout: '' };

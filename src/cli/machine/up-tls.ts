@@ -57,7 +57,7 @@ export function describeTls(cluster: Cluster, { servers, authorityFile, loginFil
   const dcs = members[0] ? ` --dcs ${members[0].role}+https://${hosts.join(',')}` : '';
   return [
     `  TLS        ${servers.join(', ')}`,
-    `  authority  ${authorityFile}`,
+    `  CA         ${authorityFile}`,
     `  logins     ${loginFile}`,
     '',
     `  . ${shellQuoted(loginFile)}`,

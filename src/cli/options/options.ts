@@ -97,8 +97,8 @@ export function addSourceOptions(command: Command): Command {
     .option('--keepalived <file>', 'a keepalived.conf; once for each host', collect)
     .option('--vip-manager <file>', "vip-manager's file; once for each node", collect)
     .addOption(viaOption())
-    .option('--cacert <file>', 'authority that signed the certificate of the REST API')
-    .option('--cert <file>', 'certificate to show to the REST API')
+    .option('--cacert <file>', 'CA that signed the certificate of the REST API')
+    .option('--cert <file>', 'client certificate for the REST API')
     .option('--key <file>', 'its key (default: in the same file)')
     .option('--insecure', 'accept any certificate of the REST API');
 }
@@ -117,7 +117,7 @@ export function addProjectOptions(command: Command, conflicts: readonly string[]
     )
     .option(
       '--map <what=service>',
-      'name your services or hosts, instead of the search: patroni=db-a, write=lb:PORT',
+      'name your services or hosts, instead of detecting them: patroni=db-a, write=lb:PORT',
       collect,
     )
     .option('--dsn <url>', 'a superuser, if your containers or hosts do not name one')

@@ -76,7 +76,7 @@ export function parseRunning(text: string, before: Running = {}): Running {
     const [program, version] = RUNNING.exec(pair.trim().toLowerCase())?.slice(1).filter(Boolean) ?? [];
     if (program === undefined)
       throw new InvalidArgumentError(
-        'Expected whole versions of these programs: haproxy=3.0.11,patroni=4.0.7,postgresql=17,etcd=3.5.16,vip-manager=4.0.0,pgbouncer=1.24.1.',
+        'Expected full versions of these programs: haproxy=3.0.11,patroni=4.0.7,postgresql=17,etcd=3.5.16,vip-manager=4.0.0,pgbouncer=1.24.1.',
       );
     if (program in all) throw new InvalidArgumentError(`Expected one version of ${program}, got two.`);
     return { ...all, [program]: version };

@@ -5,7 +5,8 @@ import { parseVia } from '../../cluster/components/via.js';
 export function viaOption(): Option {
   return new Option(
     '--via <host:port>',
-    "your applications' way in, or its URL with their user; again for reads (for files: a port or a listener)",
+    'the endpoint that your applications connect to, or its URL with their user; ' +
+      "give a second one for reads (with configuration files: a port or a listener's name)",
   ).argParser((text: string, before: readonly string[] | undefined) => {
     if (!parseVia(text)) throw new InvalidArgumentError("Expected HOST:PORT, a port, or a listener's name.");
     if (before?.length === 2) throw new InvalidArgumentError('Expected it at most twice: for writes, then for reads.');

@@ -19,7 +19,7 @@ import { refuseBesideResume } from '../options/resume.js';
 /** Adds the commands that compare versions. */
 export function addVersionCommands(cli: Command, act: Act): void {
   const matrix = addSelection(cli.command('matrix'))
-    .description('run scenarios on several Debian releases, and show what differs between them')
+    .description('compare scenarios across Debian releases; to compare settings, use `campaign --matrix`')
     .option('--suites <names>', 'the releases, oldest first: bookworm,trixie,forky', joinLists)
     .addOption(outOption('where the page and the run directories are created', 'reports/matrix'))
     .option(
@@ -40,12 +40,17 @@ export function addVersionCommands(cli: Command, act: Act): void {
     );
   cli
     .command('bisect')
-    .description('find the commit of Patroni from which on a scenario fails, or passes')
+    .description('find the Patroni commit that made a scenario fail, or pass')
     .argument('<name|file.yaml>', 'a scenario from `list`, or a file')
     .requiredOption('--good <ref>', 'a commit, tag or branch with which it passes')
     .requiredOption('--bad <ref>', 'one with which it fails; it may be the older one, or on another branch')
-    .requiredOption('--patroni-source <dir>', 'a git checkout of Patroni; it stays as it is')
-    .option('--rounds <n>', 'runs of each end; more for a bug that shows only sometimes', wholeNumber, 5)
+    .requiredOption('--patroni-source <dir>', 'a git checkout of Patroni; it is not modified')
+    .option(
+      '--rounds <n>',
+      'how many times to run the scenario at --good and at --bad; raise it for an intermittent bug',
+      wholeNumber,
+      5,
+    )
     .addOption(outOption('where the log and the run directories are created'))
     .addOption(PROFILE_OPTION)
     .addOption(replicationOption("scenario's replication"))

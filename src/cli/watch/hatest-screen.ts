@@ -30,7 +30,7 @@ export function openHatestScreen(stream: NodeJS.WriteStream, { names, status }: 
     const width = terminalWidth(stream);
     const head = names.length > 1 ? [' '.repeat(TIME_WIDTH) + columnsOf(names, width).join('')] : [];
     const live = [...head, ...status()].map((line) => colors.bold(clip(line, width - 1)));
-    return [...live, colors.dim('Ctrl-C: stop and sum up')].join('\n');
+    return [...live, colors.dim('Ctrl-C: stop and print the summary')].join('\n');
   });
   if (!stream.isTTY) return { line: ({ text }) => print(text), row: null, close };
   const row = ({ time, cells }: Row) => {

@@ -89,7 +89,7 @@ async function watched(
   }
 }
 
-const HOW_TO_STOP = 'Ctrl-C stops and sums up.';
+const HOW_TO_STOP = 'Ctrl-C stops and prints the summary.';
 
 function opening({ route, hosts, user, database, rate, readOnly, table }: HatestSettings): string {
   const what = readOnly ? `${rate} reads/s, no writes` : `${rate} writes/s into ${table.schema}.${table.name}`;
@@ -107,7 +107,7 @@ function endings(stream: NodeJS.WriteStream, notify: (text: string) => void): En
     if (leave.signal.aborted) process.exit(ExitCode.interrupted);
     if (stop.signal.aborted) leave.abort();
     else {
-      notify('stopping: waiting for what is on its way');
+      notify('stopping: waiting for the queries in flight');
       stop.abort();
     }
   };

@@ -154,7 +154,7 @@ async function watchUntilStopped(known: Known, { intervalMs, ends, notes }: Sess
       progress.forget();
       await ends.wait(Math.min(intervalMs, dueInMs));
     }
-    print('note', 'stopping: waiting for what is on its way');
+    print('note', 'stopping: waiting for the queries in flight');
     await watch.stop();
   } finally {
     screen.close();

@@ -100,7 +100,7 @@ function ratesOf([bad, good]: readonly Tested[]): Rates {
 function refused(message: string): UsageError {
   return new UsageError(message, {
     code: 'BISECT_ENDS',
-    hint: 'For a bug that shows rarely give more --rounds; otherwise check the two refs and the scenario.',
+    hint: 'For an intermittent bug, raise --rounds; otherwise check the two refs and the scenario.',
   });
 }
 

@@ -4,7 +4,7 @@ import { formatTally } from './sequential.js';
 /** The result of a bisection as text: the commit, the rate on both sides, and each tested commit in order. */
 export function formatBisection({ found, isFix, tested, sides, log }: Bisection): string {
   const [only] = found;
-  const did = isFix ? 'fixed it' : 'brought it in';
+  const did = isFix ? 'fixed it' : 'introduced it';
   const head =
     found.length === 1 && only
       ? [`This commit ${did}:`, `  ${only.subject}`, `  ${only.commit}`]

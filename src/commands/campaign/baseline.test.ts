@@ -107,7 +107,7 @@ describe('what is comparable', () => {
     expect(() => assertComparable(baseline, older, 'b')).not.toThrow();
     expect(compareWithBaseline(baseline, older, 'b', DEFAULT_MAX_REGRESSION)).toMatchObject({
       outcome: 'none',
-      warnings: ['the baseline knows nothing of haproxy_retries'],
+      warnings: ['the baseline does not record haproxy_retries'],
     });
   });
 

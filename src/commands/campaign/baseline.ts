@@ -210,7 +210,7 @@ function warningsOf(campaign: Campaign, baseline: Campaign): string[] {
       : [`the baseline was measured on ${baseline.cores} cores, this on ${campaign.cores}`];
   const stored = baseline.cells[0]?.settings ?? {};
   const unknown = Object.keys(campaign.cells[0]?.settings ?? {}).filter((name) => !(name in stored));
-  const newer = unknown.length === 0 ? [] : [`the baseline knows nothing of ${unknown.map(settingLabel).join(', ')}`];
+  const newer = unknown.length === 0 ? [] : [`the baseline does not record ${unknown.map(settingLabel).join(', ')}`];
   const left = baseline.state === 'complete' ? [] : ['the baseline is a campaign that was not finished'];
   return [...versions, ...cores, ...newer, ...left];
 }

@@ -11,7 +11,7 @@ import type { ClientOutcome } from '../../verdict/judge/routes/clients.js';
 import type { RoundPlan } from './schedule.js';
 
 /** Why a round is left out whose outage has no end. Its other routes may have come back. */
-export const NO_END = 'the write outage did not end, or cannot be told';
+export const NO_END = 'the write outage did not end, or could not be measured';
 /** Why a round is left out that is sound apart from its times. */
 export const BUSY_MACHINE = 'the machine was busy';
 

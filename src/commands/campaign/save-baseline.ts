@@ -45,7 +45,7 @@ export async function saveBaseline(file: string, result: CampaignResult): Promis
     return `${file} was not written: the machine was busy, and fewer than ${LEAST_FOR_COMPARISON} rounds of a setting count`;
   if (counts.fail + counts.error > 0 || counts.counted === 0)
     return (
-      `${file} was not written: a baseline has to be sound, and ` +
+      `${file} was not written: a baseline needs passed and measured rounds, but ` +
       (counts.counted === 0 ? 'nothing was measured' : 'not every round passed')
     );
   // Derived results are left out: a later version may derive them differently.

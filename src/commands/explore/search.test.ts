@@ -128,7 +128,7 @@ describe('a search', () => {
       verdict: 'skipped',
       cause: 'No NET_ADMIN.',
     }));
-    await expect(broken).rejects.toThrow('10 runs in a row could not tell, the last: No NET_ADMIN.');
+    await expect(broken).rejects.toThrow('10 runs in a row were inconclusive, the last: No NET_ADMIN.');
   });
 
   it('is no pass where over a tenth of the runs could not tell, or where it was cut short', () => {

@@ -48,7 +48,7 @@ export async function search(
     await runner.runAll(batch);
     const last = searched(store).slice(known).slice(-HOPELESS);
     if (last.length < HOPELESS || last.some(isConclusive)) continue;
-    throw new EnvironmentError(`${HOPELESS} runs in a row could not tell, the last: ${last.at(-1)?.cause ?? ''}`, {
+    throw new EnvironmentError(`${HOPELESS} runs in a row were inconclusive, the last: ${last.at(-1)?.cause ?? ''}`, {
       code: 'EXPLORE_HOPELESS',
       hint: 'Try fewer --workers, or `patroni-chaos doctor`.',
     });

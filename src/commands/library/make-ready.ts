@@ -25,7 +25,7 @@ export async function makeReady({ install, log, signal }: ReadyOptions): Promise
     info: (line) => log(`${name}: ${line}`),
     debug: (line) => log(line),
   });
-  const onWait = () => log('another set-up is at work; waiting for it');
+  const onWait = () => log('another set-up is running; waiting for it');
   const results = await withLock('setup', onWait, () => new StepFlow(steps, { dry: false }).runAll(loggerOf));
   const failed = firstError(results);
   if (failed) throw failed;

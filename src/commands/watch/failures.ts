@@ -230,17 +230,17 @@ function modeOf(
   { sql, rest, wentOn, isOrderly }: Seen,
 ): Pick<Failure, 'mode' | 'proof'> {
   if (rest) {
-    if (wentOn) return { mode: 'frozen', proof: `Patroni of ${leader} fell silent; its PostgreSQL went on` };
+    if (wentOn) return { mode: 'frozen', proof: `Patroni of ${leader} stopped answering; its PostgreSQL kept running` };
     const heldMs = lostMs - (sql ?? rest).t;
     return heldMs < settings.ttlMs - settings.loopWaitMs - JITTER_MS
-      ? { mode: 'graceful', proof: `Patroni and PostgreSQL of ${leader} stopped, and gave the leader key back` }
+      ? { mode: 'graceful', proof: `Patroni and PostgreSQL of ${leader} stopped, and released the leader key` }
       : { mode: 'gone', proof: `${leader} stopped answering; its leader key expired` };
   }
-  if (wentOn) return { mode: 'isolated', proof: `${leader} was cut off; its PostgreSQL went on` };
+  if (wentOn) return { mode: 'isolated', proof: `${leader} was cut off; its PostgreSQL kept running` };
   if (!sql) return { mode: 'crash-failover', proof: `${leader} lost the leader key for an unknown reason` };
   return isOrderly
-    ? { mode: 'switchover', proof: `Patroni of ${leader} shut PostgreSQL down and gave the leader key back` }
-    : { mode: 'crash-failover', proof: `PostgreSQL of ${leader} failed; its Patroni gave the leader key back` };
+    ? { mode: 'switchover', proof: `Patroni of ${leader} shut PostgreSQL down and released the leader key` }
+    : { mode: 'crash-failover', proof: `PostgreSQL of ${leader} failed; its Patroni released the leader key` };
 }
 
 function backOf(events: readonly NewEvent[], leader: string, sinceMs: number): number | null {

@@ -57,7 +57,9 @@ describe('what would happen if the leader died now', () => {
   it('is what happens already where the leader does not answer', () => {
     const { members, ...state } = cluster();
     const silent = members.map((one) => ({ ...one, answers: one.role !== 'leader' }));
-    expect(forecast({ ...state, members: silent })).toMatch(/^patroni1 leads and does not answer: 19 – 44 s without/);
+    expect(forecast({ ...state, members: silent })).toMatch(
+      /^patroni1 is the leader and does not answer: 19 – 44 s without/,
+    );
   });
 
   it('does not claim that nothing takes writes where Patroni is paused, and none for a standby cluster', () => {
@@ -70,6 +72,6 @@ describe('what would happen if the leader died now', () => {
 
   it('says so where no node leads', () => {
     const state = cluster();
-    expect(forecast({ ...state, members: state.members.slice(1) })).toBe('no node leads: nothing takes writes');
+    expect(forecast({ ...state, members: state.members.slice(1) })).toBe('there is no leader: no node takes writes');
   });
 });

@@ -25,10 +25,10 @@ export function describeForecast(cluster: ClusterState, surroundings: Surroundin
   if (cluster.isStandbyCluster) return 'a standby cluster: it follows another one, and takes no writes';
   if (!leader && cluster.isPaused)
     return 'no node has the leader key, and Patroni is paused: PostgreSQL stays as it is';
-  if (!leader) return 'no node leads: nothing takes writes';
+  if (!leader) return 'there is no leader: no node takes writes';
   const candidates = candidatesOf(cluster);
   const eligible = candidates.filter(({ obstacle }) => obstacle === null);
-  const when = leader.answers ? `if ${leader.name} died now` : `${leader.name} leads and does not answer`;
+  const when = leader.answers ? `if ${leader.name} died now` : `${leader.name} is the leader and does not answer`;
   if (cluster.isPaused) return `${when}: no failover, Patroni is paused; ${describeCandidates(candidates)}`;
   if (eligible.length === 0) return `${when}: no failover, no replica is eligible; ${describeCandidates(candidates)}`;
   const winners = eligible.map(({ member }) => member);

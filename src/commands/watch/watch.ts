@@ -255,7 +255,7 @@ export class Watch {
     const events = seen.map((event) => forHistory(event, this.nameOf));
     // The settings may have changed since the last look.
     const state = await lookAt(this.members.nodes, this.members.probes).catch(() => this.state);
-    if (!state) throw new Error('no member tells its settings');
+    if (!state) throw new Error('no member reports its settings');
     const written = this.writtenIn(events);
     const reads = this.members.nodes.map((node) => readMember(node.name, settingsOf(node), written, clock));
     const [first] = routes;

@@ -54,7 +54,7 @@ describe('the wait for a steady load', () => {
     expect(error).toMatchObject({
       code: 'BASELINE_NOT_REACHED',
       exitCode: 2,
-      message: 'this machine carries 270 of 1000 writes/s (95 % for 2.50 s are needed): no fault was injected',
+      message: 'this machine sustains 270 of 1000 writes/s (95 % for 2.50 s are needed): no fault was injected',
     });
   });
   it('of a time that ends after that stops where too much is missing already, and goes on where not', async () => {

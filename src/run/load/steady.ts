@@ -58,7 +58,7 @@ export async function awaitSteadyLoad(options: SteadyOptions): Promise<void> {
     if (steady) return;
     mostPerSecond = Math.max(mostPerSecond, perSecond);
   } while (performance.now() + forMs <= beforeMs);
-  const carried = `this machine carries ${Math.round(mostPerSecond)} of ${writesPerSecond} writes/s`;
+  const carried = `this machine sustains ${Math.round(mostPerSecond)} of ${writesPerSecond} writes/s`;
   const needed = `${STEADY_SHARE * 100} % for ${formatDuration(forMs)} are needed`;
   throw new BaselineError(`${carried} (${needed}): no fault was injected`, { hint: HINT });
 }
@@ -115,7 +115,7 @@ export async function awaitBaseline({ events, leader, writesPerSecond, now, sign
     const perSecond = (events.filter(isCarried).length * 1000) / (now() - fromMs);
     if (perSecond >= BASELINE_SHARE * writesPerSecond) return;
     if (now() >= beforeMs) {
-      const carried = `this machine carries ${Math.round(perSecond)} of ${writesPerSecond} writes/s`;
+      const carried = `this machine sustains ${Math.round(perSecond)} of ${writesPerSecond} writes/s`;
       throw new BaselineError(`${carried}: no fault was injected`, { hint: HINT });
     }
     await sleep(LOOK_MS, signal);

@@ -27,7 +27,7 @@ it('a failover is over with the promotion, if the new leader waits for the old o
   expect(taken(2, false).done).toBe(false);
   expect(taken(2, true)).toEqual({
     done: true,
-    value: 'patroni2 leads, and takes no write before the old leader is back',
+    value: 'patroni2 is the leader, and takes no write before the old leader is back',
   });
 });
 

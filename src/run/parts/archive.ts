@@ -80,5 +80,5 @@ async function restore({ options, signal, directory }: RunState, { cluster, targ
 
 async function leaderOf(cluster: Cluster): Promise<StackNode> {
   for (const node of patroniNodes(cluster)) if (await patroniStatus(node).then(isLeader, () => false)) return node;
-  throw new Error('no node leads');
+  throw new Error('there is no leader');
 }

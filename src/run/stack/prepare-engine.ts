@@ -56,9 +56,9 @@ export async function sweep(engine: Engine, notify: (text: string) => void, proj
 
 /** Removes what killed runs left of our own stacks. */
 export async function sweepOwn(engine: Engine, notify: (text: string) => void): Promise<void> {
-  if ((await sweepServices(engine)) > 0) notify('swept the workers of a killed campaign from the Swarm');
+  if ((await sweepServices(engine)) > 0) notify('removed the workers of a killed campaign from the Swarm');
   for (const { containers, networks, volumes } of await sweepKilledRuns(engine)) {
     const counts = `${containers.length} containers, ${networks.length} networks, ${volumes.length} volumes`;
-    notify(`swept what a killed run had left: ${counts}`);
+    notify(`removed what a killed run had left: ${counts}`);
   }
 }

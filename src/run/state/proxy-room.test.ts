@@ -40,7 +40,7 @@ describe('a run beside an HAProxy', () => {
     const room = new ProxyRoom();
     room.require([UNKNOWN], { scenario });
     room.require(lb(0), { scenario });
-    expect(() => room.require([UNKNOWN], { scenario })).toThrow('no longer tells how full it is');
+    expect(() => room.require([UNKNOWN], { scenario })).toThrow('no longer reports its connection count');
   });
 });
 

@@ -26,7 +26,7 @@ export class ProxyRoom {
       const before = this.last.find(({ name }) => name === proxy.name);
       // A full HAProxy no longer serves its statistics page.
       if (proxy.whyUnknown !== undefined && before?.limits.length)
-        return `HAProxy on ${proxy.name} no longer tells how full it is (${proxy.whyUnknown})`;
+        return `HAProxy on ${proxy.name} no longer reports its connection count (${proxy.whyUnknown})`;
       const left = this.noteGrowth(proxy, before);
       const needOf = ({ of }: SlotLimit): number =>
         of === 'server'

@@ -64,10 +64,10 @@ export function failedOver(view: ClusterView, before: string | null, sinceMs: nu
   const { leader, lastWrite, lastPrimary, awaitsOldLeader } = view;
   const moved = leader !== null && leader !== before;
   const writes = lastWrite !== null && lastWrite.t > sinceMs && lastWrite.node === leader;
-  if (moved && writes) return { done: true, value: `${leader} leads and takes writes` };
+  if (moved && writes) return { done: true, value: `${leader} is the leader and takes writes` };
   const isPromoted = lastPrimary !== null && lastPrimary.t > sinceMs && lastPrimary.node === leader;
   if (moved && awaitsOldLeader && isPromoted) {
-    return { done: true, value: `${leader} leads, and takes no write before the old leader is back` };
+    return { done: true, value: `${leader} is the leader, and takes no write before the old leader is back` };
   }
   const saw = leader === null ? 'no node has the leader key' : `${leader} has the leader key`;
   return { done: false, saw: moved ? `${saw}, which has acknowledged no write yet` : saw };
@@ -154,7 +154,7 @@ export function recovery(
 
 /** Waits until the cluster is whole. @throws EnvironmentError `WAIT_TIMEOUT` */
 export async function awaitWhole(cluster: Cluster, signal: AbortSignal): Promise<void> {
-  await waitFor(recovery(cluster), { what: 'a whole cluster', timeoutMs: timeout('recovered'), signal });
+  await waitFor(recovery(cluster), { what: 'a healthy cluster', timeoutMs: timeout('recovered'), signal });
 }
 
 /**

@@ -38,7 +38,7 @@ export async function awaitLoopPhase(
 ): Promise<number | undefined> {
   if (share === undefined) return undefined;
   if (leader === null)
-    throw new EnvironmentError('no node leads at the end of the steady time', { code: 'STACK_UNFIT' });
+    throw new EnvironmentError('there is no leader at the end of the steady time', { code: 'STACK_UNFIT' });
   const { cluster, clock, signal } = context;
   const endedMs = await endOfHaCycle(nodeOf(cluster, leader), context).catch((error: unknown) => {
     // A user's Patroni may show its cycles in neither way. The phase is that of chance then.

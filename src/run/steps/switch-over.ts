@@ -84,7 +84,7 @@ async function look(node: StackNode, asked: number, { cluster, readDelayed }: Sw
   ]);
   const statusOf = new Map(statuses);
   const leader = members.find(({ role }) => LEADER_ROLES.includes(role))?.name;
-  if (leader === undefined) return { done: false, saw: 'no member leads' };
+  if (leader === undefined) return { done: false, saw: 'no member is the leader' };
   const candidates: Candidates = {
     ...{ members, delayed, version: statusOf.get(leader)?.patroni.version },
     ...{ synchronousMode: config.synchronous_mode, synchronousNodeCount: config.synchronous_node_count },

@@ -34,7 +34,7 @@ export async function tryLeader(run: Run, node: StackNode, timeoutMs: number): P
   const handOver = (): Promise<Switched> =>
     cluster.isUserProject ? switchOver(node, { ...run, timeoutMs, awaitWhole }) : forceOver(run, node, timeoutMs);
   const { via, failure }: Switched = view.leader === node.name || astray.length > 0 ? { via: [] } : await handOver();
-  const detour = via.length === 0 ? '' : ` (the lead went to ${via.join(', then to ')} first)`;
+  const detour = via.length === 0 ? '' : ` (the primary role went to ${via.join(', then to ')} first)`;
   if (failure) {
     const { kind, text } = failure;
     const outcome = `${kind === 'not-tried' ? 'left out: ' : ''}${text}${detour}`;
@@ -48,7 +48,7 @@ export async function tryLeader(run: Run, node: StackNode, timeoutMs: number): P
   const outcome = saw ?? `${view.leader ?? 'no node'} leads`;
   if (stuck === undefined && wasPutOff && view.leader !== node.name)
     return {
-      outcome: `left out: the cluster was not whole in time${detour}`,
+      outcome: `left out: the cluster was not healthy in time${detour}`,
       problem: { kind: 'not-tried', node: node.name },
     };
   if (stuck === undefined)

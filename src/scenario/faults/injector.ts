@@ -253,6 +253,7 @@ export class Injector {
           src: `fault:${step.fault}`,
           injection: number,
           fault: step.fault,
+          ...('operation' in step && { operation: step.operation }),
           target: step.target,
           node: node.name,
           stage: name,

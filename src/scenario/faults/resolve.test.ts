@@ -196,7 +196,7 @@ describe('a target that is not there yet', () => {
     etcdLeaders = ['etcd1', 'etcd2'];
     await expect(resolved('etcd-follower')).rejects.toMatchObject({
       code: 'TARGET_NOT_FOUND',
-      message: expect.stringContaining('2 members say that they lead') as string,
+      message: expect.stringContaining('2 members report that they are the leader') as string,
     });
     await expect(resolved('old-leader')).rejects.toMatchObject({ code: 'TARGET_NOT_FOUND' });
   });

@@ -194,7 +194,7 @@ async function dcsByRole(cluster: Cluster): Promise<{ leaders: StackNode[]; foll
   const nodes = dcsNodes(cluster);
   const isLeader = await Promise.all(nodes.map((node) => dcs.leads(node)));
   const leaders = nodes.filter((_node, index) => isLeader[index]);
-  if (leaders.length !== 1) throw new Error(`${leaders.length} members say that they lead`);
+  if (leaders.length !== 1) throw new Error(`${leaders.length} members report that they are the leader`);
   return { leaders, followers: nodes.filter((node) => !leaders.includes(node)) };
 }
 

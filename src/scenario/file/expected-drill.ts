@@ -5,7 +5,7 @@ import { lengthOr } from './limits.js';
 /** `expect.drill` of a scenario. */
 export const expectedDrillSchema = z
   .strictObject({
-    takeover: z.boolean().describe('Another node leads before the first heal.'),
+    takeover: z.boolean().describe('Another node is the leader before the first heal.'),
     writesReturn: z
       .union([z.literal(true), z.literal('any')], { error: 'expected true or any' })
       .describe('Writes and reads come back while the fault lasts. any: the run only tells whether writes did.'),
@@ -18,7 +18,7 @@ export const expectedDrillSchema = z
     ),
     foretoldOutage: z
       .union([z.literal('until-heal'), duration('The longest outage that the settings explain.')])
-      .describe('The outage that the settings foretell. A busy machine does not excuse one within it.'),
+      .describe('The outage that the settings predict. A busy machine does not excuse one within it.'),
     repeatsIfBusy: z
       .boolean()
       .describe('A busy machine excuses that outage too, since the drill then runs again alone.'),
@@ -27,5 +27,5 @@ export const expectedDrillSchema = z
   .partial()
   .describe(
     'What `audit` and `drill` ask beyond the other keys. With it, a cluster that does not form fails the run, and so ' +
-      'does harm in a run that is broken off. Write outages with only a moment between them count together.',
+      'does a failure seen in a run that is aborted. Write outages with only a moment between them count together.',
   );

@@ -60,8 +60,8 @@ const EXPECT = 'expected a map with at least leader and writeOutage: { leader: a
 
 const expectSchema = z.strictObject(
   {
-    leader: z.enum(['changes', 'stays', 'any']).describe('Whether another node leads at the end.'),
-    winner: z.string().optional().describe('The node that leads at the end: patroni3.'),
+    leader: z.enum(['changes', 'stays', 'any']).describe('Whether another node is the leader at the end.'),
+    winner: z.string().optional().describe('The node that is the leader at the end: patroni3.'),
     writeOutage: lengthOr(['predicted', 'promised', 'none', 'any']).describe(
       'How long writes may be down: a time such as "< 30s". predicted: within the bounds that follow from the ' +
         'settings, for a fault on the leader. none: no write fails at all. ' +
@@ -218,7 +218,7 @@ const plainSchema = z.strictObject({
         .min(1, 'expected at least one route')
         .optional()
         .describe('Routes of the topology. The load takes the first; each other one gets a small load beside it.'),
-      firstLeader: z.string().optional().describe('The node that leads when the load begins: patroni2.'),
+      firstLeader: z.string().optional().describe('The node that is the leader when the load begins: patroni2.'),
       clients: clientsSchema.optional(),
       fresh: z.boolean().default(false).describe('A stack that no other run has used, even where runs share stacks.'),
     })
@@ -259,7 +259,7 @@ const plainSchema = z.strictObject({
   steady: durationOr('2500ms', 'Undisturbed load before the first fault.'),
   after: durationOr('1s', 'Undisturbed load after the cluster has recovered.'),
   failoverTimeout: duration('How long `until-failover` waits; 3min by default.').optional(),
-  recoveryTimeout: duration('How long a run waits for a whole cluster; 3min by default.').optional(),
+  recoveryTimeout: duration('How long a run waits for a healthy cluster; 3min by default.').optional(),
   placement: placementSchema.optional(),
   steps: z.array(stepSchema).default([]),
   rounds: z

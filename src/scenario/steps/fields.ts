@@ -9,7 +9,7 @@ export const holdSchema = z
   .union([z.enum(['until-failover', 'until-recovered']), parsed(durationFrom, HOLD)], { error: HOLD })
   .describe(
     'A time; until-failover: until another node has the leader key and takes writes of the load; ' +
-      'until-recovered: until one node leads, all others stream from it and it takes writes of the load.',
+      'until-recovered: until one node is the leader, all others stream from it and it takes writes of the load.',
   );
 
 /** How long a fault is held or a step waits: a duration, or until something is observed. */

@@ -17,7 +17,7 @@ describe('the headline', () => {
     expect(headline(leaderKill())).not.toMatch(/read/i);
   });
   it('does not say that a leader stayed which had to be promoted again', () => {
-    expect(headline(steady())).toContain('patroni1 led all the time');
+    expect(headline(steady())).toContain('patroni1 was the leader all the time');
     const promoted = steady()
       .without(({ kind, t }) => kind === 'final-read' || (kind === 'probe' && t > 10_000))
       .primary('patroni1', { from: 10_100, to: 20_000 }, 2)

@@ -40,8 +40,8 @@ export function headlineOf(analysis: Analysis, verdict: Verdict, checks: readonl
   if (facts.aborted?.reason === 'interrupted') return describeInterruption(analysis, checks);
   if (facts.aborted?.reason === 'inconclusive')
     return facts.firstFaultMs === null
-      ? 'This machine does not carry the load of the scenario: no fault was injected.'
-      : 'This machine could not keep up: the run was broken off during its faults.';
+      ? 'This machine cannot sustain the load of the scenario: no fault was injected.'
+      : 'This machine could not keep up: the run was aborted during its faults.';
   if (neverBegan(facts))
     return facts.aborted?.noCluster ? 'This configuration formed no cluster.' : 'The run never began.';
   const machine = machineSentence(analysis, verdict, checks);
@@ -149,7 +149,7 @@ function describeLoss({ clients, facts, ledger, leadership, splitBrain }: Analys
   if (ledger.isWiped) return 'Every acknowledged write was lost.';
   if (!ledger.truth) {
     if (endedUnread(facts)) return 'The run ended before it could tell whether writes were lost.';
-    const why = leadership.after === null ? 'no node was seen to lead' : `${leadership.after} could not be read`;
+    const why = leadership.after === null ? 'no leader was seen' : `${leadership.after} could not be read`;
     return `Whether writes were lost is unknown: ${why} at the end.`;
   }
   const lost = clients.reduce((sum, client) => sum + (client.lost ?? 0), ledger.counts.lost);
@@ -168,19 +168,20 @@ function describeLeader(analysis: Analysis): string {
   const failovers = listTakeovers(analysis);
   const { before, after, change, taken, timelineBefore, timelineAfter } = leadership;
   if (after === null) {
-    if (!sawLeaderKey(analysis)) return 'Which node leads at the end is unknown.';
+    if (!sawLeaderKey(analysis)) return 'Which node is the leader at the end is unknown.';
     const last = lastLeader(failovers, before);
     return facts.aborted ? `The run ended before a node took over from ${last}.` : `No node took over from ${last}.`;
   }
   const back = facts.aborted && rejoin.ms === null ? '' : describeRejoin(rejoin);
-  if (before === null) return `${after} leads at the end${back === '' ? '.' : `; ${back}`}`;
+  if (before === null) return `${after} is the leader at the end${back === '' ? '.' : `; ${back}`}`;
   if (failovers.length > 1) return `${describeSuccession(failovers, after)}${back === '' ? '.' : `; ${back}`}`;
   if (after !== before) return `${after} took over${back === '' ? '.' : `; ${back}`}`;
-  if (change) return `${change.holder ?? 'Another node'} led for a while, and ${after} leads again.`;
+  if (change) return `${change.holder ?? 'Another node'} was the leader for a while, and ${after} is the leader again.`;
   if (taken) return `${after} lost the leader key and took it again.`;
-  if (!sawLeaderKey(analysis)) return `Whether ${after} led all the time is unknown${back === '' ? '.' : `; ${back}`}`;
+  if (!sawLeaderKey(analysis))
+    return `Whether ${after} was the leader all the time is unknown${back === '' ? '.' : `; ${back}`}`;
   const wasPromoted = timelineBefore !== null && (timelineAfter ?? 0) > timelineBefore;
-  const unchanged = injections.length === 0 ? 'led all the time' : 'stayed the leader';
+  const unchanged = injections.length === 0 ? 'was the leader all the time' : 'stayed the leader';
   const stayed = `${after} ${wasPromoted ? 'was promoted again' : unchanged}`;
   return back === '' ? `${stayed}.` : `${stayed}; ${back}`;
 }
@@ -189,7 +190,7 @@ function describeLeader(analysis: Analysis): string {
 const MOST_NAMED = 4;
 
 function describeSuccession(failovers: Analysis['failovers'], after: string): string {
-  if (failovers.length > MOST_NAMED) return `There were ${failovers.length} failovers, and ${after} leads`;
+  if (failovers.length > MOST_NAMED) return `There were ${failovers.length} failovers, and ${after} is the leader`;
   const leaders = failovers.map(({ leadership }) => leadership.after ?? 'no node');
   return `${leaders[0] ?? after} took over, then ${leaders.slice(1).join(', then ')}`;
 }

@@ -82,7 +82,7 @@ export function judge(written: Scenario, events: readonly HistoryEvent[], harnes
     ...(scenario.stack.replication === undefined ? {} : { replication: scenario.stack.replication }),
     ...packagesOfRun(scenario.stack),
     verdict,
-    headline: orElse(() => headlineOf(analysis, verdict, checks), 'The run could not be summed up.'),
+    headline: orElse(() => headlineOf(analysis, verdict, checks), 'The run could not be summarized.'),
     cause: cause && [cause, ...explanation].join(' '),
     interrupted: facts.aborted?.reason === 'interrupted',
     ...(facts.aborted?.noCluster && { noCluster: facts.aborted.noCluster }),

@@ -217,6 +217,8 @@ export interface Check {
 
 export interface FaultSummary {
   fault: string;
+  /** For the fault `operation`: `switchover`. Absent in older runs. */
+  operation?: string;
   target: string;
   node: string;
   /** The fault was done once, to the host of that node, on which this one runs too. */

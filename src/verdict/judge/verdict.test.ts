@@ -64,7 +64,7 @@ describe('the verdict', () => {
     expect(causes).toContain(`${name}.`);
   });
   it('names a refused switchover before the leader that stayed', () => {
-    const checks = [check('leader', 'fail', 'patroni1 still leads'), check('answers', 'fail', 'refused')];
+    const checks = [check('leader', 'fail', 'patroni1 is still the leader'), check('answers', 'fail', 'refused')];
     expect(causeOf('fail', checks, null)).toBe('refused.');
   });
   it('of a stack that did not come up has a cause without the log lines', () => {
@@ -205,7 +205,7 @@ describe('beside busy neighbours', () => {
 });
 
 describe('a load that the machine does not carry', () => {
-  const message = 'this machine carries 270 of 1000 writes/s (95 % for 2.50 s are needed): no fault was injected';
+  const message = 'this machine sustains 270 of 1000 writes/s (95 % for 2.50 s are needed): no fault was injected';
   const events = history()
     .start({ writesPerSecond: 1000 })
     .config()
@@ -230,7 +230,7 @@ describe('a load that the machine does not carry', () => {
 
   it('is inconclusive, and says what it carries', () => {
     expect(result.verdict).toBe('inconclusive');
-    expect(result.headline).toBe('This machine does not carry the load of the scenario: no fault was injected.');
+    expect(result.headline).toBe('This machine cannot sustain the load of the scenario: no fault was injected.');
     expect(result.cause).toBe(`T${message.slice(1)}.`);
   });
   it('does not blame the leader for rows that nobody asked it for', () => {
@@ -249,10 +249,10 @@ it('a run that was broken off during its faults does not say that none was injec
   const builder = leaderKill().add({ ...base, reason: 'inconclusive', message: 'this machine could not keep up' });
   const result = judge(scenario({}, { leader: 'stays' }), builder.events());
   expect(result.verdict).toBe('inconclusive');
-  expect(result.headline).toBe('This machine could not keep up: the run was broken off during its faults.');
+  expect(result.headline).toBe('This machine could not keep up: the run was aborted during its faults.');
   const leader = result.checks.find(({ name }) => name === 'leader');
   expect(leader?.verdict).toBe('inconclusive');
-  expect(leader?.reason).toMatch(/^the run was broken off during its faults; found: /);
+  expect(leader?.reason).toMatch(/^the run was aborted during its faults; found: /);
 });
 
 describe('in one sentence', () => {

@@ -8,6 +8,6 @@ it.each([renderHtml, renderMarkdown, renderSummary])('%o lists the conditions, i
   const { result, events } = exampleRun();
   const options = { width: 80, color: false, runDir: 'run', reproduce: 'again' };
   const conditions = [{ name: 'warm', text: 'Caches were warm.' }];
-  expect(render({ ...result, conditions }, events, options)).toMatch(/What flatters.*Caches were warm/s);
-  expect(render(result, events, options)).not.toContain('What flatters');
+  expect(render({ ...result, conditions }, events, options)).toMatch(/How this test differs.*Caches were warm/s);
+  expect(render(result, events, options)).not.toContain('How this test differs');
 });

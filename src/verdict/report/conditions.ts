@@ -2,7 +2,7 @@ import type { RunResult } from '../judge/run-result.js';
 import type { Section } from './document/model.js';
 import { paragraph, type Colors } from './terminal/text.js';
 
-const CONDITIONS_TITLE = 'What flatters these numbers';
+const CONDITIONS_TITLE = 'How this test differs from production';
 
 /** The conditions of the run on a terminal. */
 export function conditionLines({ conditions = [] }: RunResult, width: number, c: Colors): string[] {

@@ -8,6 +8,7 @@ import { describeDataEvent } from './data-events.js';
 import { describeStep } from '../../history/step-stage.js';
 import { describeClientEvent } from './clients.js';
 import { describePlacement } from './placement.js';
+import { describeFault } from '../judge/describe-fault.js';
 
 /** Describes an event without its time: for evidence, the merged log and plain progress lines. */
 export function describeEvent(event: HistoryEvent): string {
@@ -65,10 +66,10 @@ export function describeEvent(event: HistoryEvent): string {
       return event.message;
     case 'fault': {
       const stage = event.isStillDown ? 'over, but not healed' : event.stage;
-      if (event.beside !== undefined) return `${event.fault} ${event.node}, with ${event.beside}, ${stage}`;
+      if (event.beside !== undefined) return `${describeFault(event)} ${event.node}, with ${event.beside}, ${stage}`;
       const said = event.lapse === undefined ? event.proof : `it had ended already, ${event.lapse}`;
       return (
-        `${event.fault} ${event.target === event.node ? event.node : `${event.target} (${event.node})`} ` +
+        `${describeFault(event)} ${event.target === event.node ? event.node : `${event.target} (${event.node})`} ` +
         `${stage}${said === undefined ? '' : `: ${said}`}`
       );
     }

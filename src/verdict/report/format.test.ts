@@ -32,6 +32,6 @@ describe('how the member that was hit came back', () => {
   it('did not', () => expect(describeRejoin(gone)).toBe('patroni1 did not come back'));
   it('has nothing to come back to where it leads', () =>
     expect(describeRejoin({ ...gone, leader: { ...result.leader, after: 'patroni1' } })).toBe(
-      'patroni1 leads at the end: nothing to rejoin',
+      'patroni1 is the leader at the end: nothing to rejoin',
     ));
 });

@@ -150,7 +150,7 @@ export function omitUnproven(result: RunResult): RunResult {
 export function describeRejoin(result: RunResult): string {
   const { rejoin } = result;
   if (rejoin.node === null) return UNKNOWN;
-  if (leadsAgain(result)) return `${rejoin.node} leads at the end: nothing to rejoin`;
+  if (leadsAgain(result)) return `${rejoin.node} is the leader at the end: nothing to rejoin`;
   if (rejoin.means === 'none' && rejoin.ms !== null)
     return `${rejoin.node} kept its stream and had caught up ${duration(rejoin.ms)} after the heal`;
   if (rejoin.means === 'none') return `${rejoin.node} did not come back`;

@@ -38,7 +38,9 @@ describe('an interrupted run', () => {
     expect([outageCell(result).value, rejoinCell(result).value]).toEqual(['unknown', 'unknown']);
     for (const text of renderAll(result, events)) {
       expect(text).toContain('The run was interrupted.');
-      expect(text).not.toMatch(/never came back|stayed the leader|still leads|did not come back|checks passed|✗/);
+      expect(text).not.toMatch(
+        /never came back|stayed the leader|is still the leader|did not come back|checks passed|✗/,
+      );
     }
   });
 

@@ -38,11 +38,12 @@ export function routeRows({ routes = [], timings }: RunResult): string[][] {
 
 /** What the columns mean, below the table. */
 export const ROUTES_NOTE =
-  'All routes saw the same failover on the same clock; the difference is to the best of them. “After T6”: from the ' +
-  'end of the recovery of the new leader to the first write on it. “Still hung”: sessions without an answer a minute ' +
-  'after the fault, or at the end. “Routing”: T6 → T7, and its bound by the checks of the route. “Stale reads”: that ' +
-  'did not see what had been acknowledged for a second. “To open”: a session, before the fault. “Added”: to a write, ' +
-  'against a direct connection. “New sessions”: of the writers at the new leader in ten seconds, and in the worst one.';
+  'All routes saw the same failover on the same clock; each difference is to the best route. “After T6”: the time ' +
+  'from the end of recovery on the new leader to the first write on it. “Still hung”: sessions without an answer a ' +
+  'minute after the fault, or at the end. “Routing”: T6 → T7, and the bound that the route’s health checks give. ' +
+  '“Stale reads”: reads that missed a write acknowledged over a second earlier. “To open”: the time to open a ' +
+  'session before the fault. “Added”: extra write latency over a direct connection. “New sessions”: sessions that ' +
+  'the writers opened on the new leader in ten seconds, and in the busiest second.';
 
 /** The cells of what is absent in older runs. */
 function measuredCells(route: RouteOutcome): string[] {

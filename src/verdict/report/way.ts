@@ -4,7 +4,7 @@ import { moment } from './format.js';
 import { paragraph } from './terminal/text.js';
 import { describePlacement, describeUntried } from './placement.js';
 
-const TITLE = 'The way of the load';
+const TITLE = 'Route of the load';
 
 type Way = Pick<RunResult, 'route' | 'projectOptions' | 'virtualIps' | 'placement'>;
 
@@ -26,7 +26,7 @@ export function describeWay({ route, projectOptions, virtualIps = [], placement 
   return [
     isThroughProxy
       ? `Writes went to ${route.write}, and reads to ${route.read}.`
-      : 'It connected straight to the members.',
+      : 'The load connected directly to the members.',
     ...holders,
     ...placed,
   ];

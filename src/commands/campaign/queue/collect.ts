@@ -115,7 +115,7 @@ async function takeUntilComplete(byId: ReadonlyMap<string, Spread>, options: Col
     if (givenUp !== null) {
       throw new EnvironmentError(`a round failed on every attempt: ${givenUp}`, {
         code: 'GIVEN_UP',
-        hint: 'See what the workers print. A campaign goes on with --resume.',
+        hint: 'See what the workers print. Continue a campaign with --resume.',
       });
     }
     await checkWorkers();

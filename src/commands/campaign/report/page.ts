@@ -52,7 +52,7 @@ export function campaignPage(all: CampaignResult, scenario = all.scenario): Docu
   const { verdict, counts, versions, seed, cores, state, hosts } = result;
   const programs = versions ? formatVersions(versions) : 'versions unknown';
   const startedAt = result.startedAt.replace('T', ' ').replace(/(\.\d+)?Z$/, ' UTC');
-  const unfinished = `${state === 'running' ? 'Still running' : 'Interrupted'}: this page shows what there is.`;
+  const unfinished = `${state === 'running' ? 'Still running' : 'Interrupted'}: this page shows the rounds finished so far.`;
   const outage = stripPlot(result, 'writeOutage');
   return {
     title: `${VERDICT_LABELS[verdict]} ${result.scenario}, ${counts.done} rounds`,
@@ -82,7 +82,7 @@ export function campaignPage(all: CampaignResult, scenario = all.scenario): Docu
       { id: 'clients', title: 'Clients', blocks: clientTable(result) },
       { id: 'routes', title: 'Routes', blocks: campaignRoutes(result) },
       { id: 'data', title: 'Data and recovery work', blocks: describeCampaignData(result) },
-      { id: 'effects', title: 'Which setting buys what', blocks: effectsOf(result) },
+      { id: 'effects', title: 'Effect of each setting', blocks: effectsOf(result) },
       { id: 'hosts', title: 'Hosts', blocks: { list: hosts.map(({ sentence }) => sentence) } },
       { only: ['html'], blocks: { id: 'phases', title: 'Where the time went', blocks: phases(result) } },
       { id: 'distributions', title: 'In numbers', blocks: distributions(result) },

@@ -32,7 +32,7 @@ it.each([toHtml, toMarkdown])('lists once what flatters the rounds: %#', (render
   const conditions = [{ name: 'empty-database', text: 'The database is empty' }];
   const flattered = analyse(campaignByHand([cellByHand(rounds.map((round) => ({ ...round, conditions })))]));
   expect(render(campaignPage(flattered)).match(/The database is empty/g)).toHaveLength(1);
-  expect(render(campaignPage(plain))).not.toContain('What flatters');
+  expect(render(campaignPage(plain))).not.toContain('How this test differs');
 });
 
 describe('the page of a campaign', () => {
@@ -58,7 +58,7 @@ describe('the page of a campaign', () => {
     const page = toHtml(campaignPage(matrix));
     expect(page.split('data-measure="writeOutage"')[1]?.match(/<b>ttl=\d+ loop_wait=\d<\/b>/g)).toHaveLength(16);
     expect(dotsOf(page, 'writeOutage')).toBe(20);
-    expect(page).toContain('<h2>Which setting buys what</h2>');
+    expect(page).toContain('<h2>Effect of each setting</h2>');
     expect(page).toMatch(/ttl 30 instead of 20: writes were down \S+ s longer/);
   });
 
@@ -70,7 +70,7 @@ describe('the page of a campaign', () => {
   });
 
   it('says what is not there yet', () => {
-    expect(toHtml(campaignPage(cut))).toContain('Interrupted: this page shows what there is.');
+    expect(toHtml(campaignPage(cut))).toContain('Interrupted: this page shows the rounds finished so far.');
     expect(toHtml(campaignPage(empty))).toContain('No round measured one.');
   });
 });

@@ -25,7 +25,8 @@ export const CAMPAIGN_ROUTE_COLUMNS = [
 ];
 
 const CAMPAIGN_ROUTES_NOTE =
-  'Every round has all routes at once: a difference is the median of those within the rounds. Medians, but for ' +
+  'Each round measures all routes at once, so a difference is the median of the differences per round. ' +
+  'All values are medians, except ' +
   'misroutes, stale reads (by more than a second) and sessions that still hung: those are totals of all rounds.';
 
 /** The cells of each route of a cell of the matrix. */

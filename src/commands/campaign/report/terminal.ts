@@ -77,7 +77,7 @@ function head(result: CampaignResult): Block {
   const cost = formatCount(Math.ceil(machineTimeOf(result.cells) / 60_000), 'machine minute');
   return [
     strong(`${VERDICT_LABELS[verdict]} ${scenario} ${headline}`, verdict),
-    state === 'interrupted' && { text: 'Interrupted: this is what there is.', tone: 'inconclusive' },
+    state === 'interrupted' && { text: 'Interrupted: these are the rounds finished so far.', tone: 'inconclusive' },
     comparison?.warnings.map((text) => ({ text: `Note: ${text}.`, tone: 'inconclusive' })),
     listCaveats(result).map((text) => ({ text, tone: 'inconclusive' })),
     soft([`seed ${seed}`, formatProfile(result), programs, cost, ...formatStamp(result)].join(' · ')),

@@ -58,7 +58,7 @@ export async function renderBugReport({ result, directory, check, tally, text }:
 }
 
 const EXPECTED: Readonly<Partial<Record<string, string>>> = {
-  convergence: 'Once the faults are over, one node leads, and all others stream from it and have its rows.',
+  convergence: 'Once the faults are over, one node is the primary, and all others stream from it and have its rows.',
   'stale-writes': 'No node acknowledges a write once a newer timeline has taken one.',
 };
 

@@ -20,8 +20,10 @@ export function headlineOf({ failures, search, verdict, isComplete }: ExploreRes
   const runs = `${formatCount(search.scenarios, 'scenario')} in ${minutes(search.spentMs)}${isComplete ? '' : ' so far'}`;
   if (failures.length > 0) return `${formatCount(failures.length, 'failure')} among ${runs}`;
   const unclear = search.scenarios - search.conclusive;
-  const told = unclear === 0 ? runs : `${search.conclusive} of ${runs}; ${unclear} could not tell`;
-  return verdict === 'pass' ? `no promise was broken by ${told}` : `${search.conclusive} of ${runs} could tell`;
+  const told = unclear === 0 ? runs : `${search.conclusive} of ${runs}; ${unclear} inconclusive`;
+  return verdict === 'pass'
+    ? `no promise was broken by ${told}`
+    : `${search.conclusive} of ${runs} gave a conclusive result`;
 }
 
 export function describeSubject(result: ExploreResult): string {
@@ -45,8 +47,8 @@ function describeRuns({ runs }: Failure): string {
 
 const ENDS = {
   minimal: 'nothing smaller fails',
-  undecided: 'the runs of a smaller one could not tell',
-  'out-of-time': 'the time ran out: a longer --shrink-for may find less',
+  undecided: 'the runs of a smaller scenario were inconclusive',
+  'out-of-time': 'the time ran out: a longer --shrink-for may find a smaller scenario',
   'not-reproduced': 'it did not fail again, so it is not shrunk',
 };
 
@@ -72,7 +74,7 @@ export function explorePage(result: ExploreResult): Document {
       failureSections(result),
       { title: 'Known hazards', blocks: ofHazards },
       { title: 'Known bugs of these releases', blocks: ofBugs },
-      { title: 'Runs that could not tell', blocks: { columns: ['verdict', 'runs', 'why'], cells: ofUnclear } },
+      { title: 'Inconclusive runs', blocks: { columns: ['verdict', 'runs', 'why'], cells: ofUnclear } },
       search !== null && { title: 'Coverage', blocks: [`${describeCoverage(search)}.`, { rows: ofStates }] },
     ],
     style: 'section pre,details{margin:8px 0}',

@@ -18,7 +18,7 @@ const ADVICE: Readonly<Record<string, string>> = {
   ENOTFOUND: 'the name of the host is not known: --host, --route',
   EAI_AGAIN: 'the name service does not answer',
   ECONNREFUSED: 'nothing listens there',
-  CLOSED: 'closed without a word, as HAProxy does while it has no server for the port',
+  CLOSED: 'closed without an error message, as HAProxy does while it has no server for the port',
 };
 
 /** Returns advice that the error message itself lacks; null where there is none. */

@@ -51,7 +51,7 @@ export async function hatest(
   if (hopeless.signal.aborted) throw hopeless.signal.reason as ChaosError;
 
   if (sessions.some(({ tally }) => tally.hasWritten)) {
-    note('reading back what was acknowledged (Ctrl-C once more: leave that out)');
+    note('reading back what was acknowledged (Ctrl-C again skips that)');
   }
   await Promise.all(sessions.map((session) => session.finalRead(ends.leave)));
   const dropped = await dropAtEnd(sessions, note, ends.leave);
@@ -81,7 +81,7 @@ async function dropAtEnd(
     try {
       for (const name of (await session?.drop(leave, runs)) ?? []) dropped.add(name);
     } catch (error) {
-      note(`could not drop the table: ${leave.aborted ? 'left out on request' : messageOf(error)}`);
+      note(`could not drop the table: ${leave.aborted ? 'skipped on request' : messageOf(error)}`);
     }
   }
   return [...dropped];

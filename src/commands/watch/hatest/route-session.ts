@@ -78,7 +78,7 @@ export class RouteSession {
     try {
       if (this.tally.hasWritten) this.found = await readBack(this.settings, this.run, leave);
     } catch (error) {
-      this.readFailure = leave.aborted ? 'left out on request' : messageOf(error);
+      this.readFailure = leave.aborted ? 'skipped on request' : messageOf(error);
     }
   }
 

@@ -11,7 +11,7 @@ export function summaryText(summary: HatestSummary): string {
   const what = target.readOnly ? 'reads' : 'writes';
   const latency = latencyMs
     ? [
-        `answered within ${formatDuration(latencyMs.p50)} in the middle, 99 % within ` +
+        `half answered within ${formatDuration(latencyMs.p50)}, 99 % within ` +
           `${formatDuration(latencyMs.p99)}, all within ${formatDuration(latencyMs.max)}`,
       ]
     : [];
@@ -76,7 +76,7 @@ function writeLines({ writes, table, run }: HatestSummary): string[] {
     lines.push(`  Lost: seq ${ranges.join(', ')}${more} of run ${run}`);
   }
   if (indeterminate > 0) {
-    const fate = recovered === null ? 'their fate is unknown' : `${recovered} of them were applied`;
+    const fate = recovered === null ? 'their outcome is unknown' : `${recovered} of them were applied`;
     lines.push(`In doubt (sent, and not acknowledged for certain): ${indeterminate}; ${fate}.`);
   }
   if ((writes.unexpected ?? 0) + (writes.duplicated ?? 0) > 0) {

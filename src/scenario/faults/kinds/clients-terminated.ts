@@ -10,7 +10,7 @@ import { execute } from '../../../infra/remote/remote.js';
 
 export const clientsTerminated = defineFault({
   name: 'clients-terminated',
-  description: 'Every client session ended at once with pg_terminate_backend; new sessions are welcome.',
+  description: 'Every client session ended at once with pg_terminate_backend; new sessions are accepted.',
   parameters: z.strictObject({}),
   targets: ['patroni'],
   peers: [],

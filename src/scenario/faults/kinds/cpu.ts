@@ -13,7 +13,7 @@ const REACHED_WITHIN_MS = 3000;
 
 export const cpu = defineFault({
   name: 'cpu',
-  description: 'CPU starvation: the target may use so much of a core, and no more.',
+  description: 'CPU starvation: the target is limited to a share of one core.',
   parameters: z.strictObject({
     cores: z
       .number()

@@ -23,7 +23,8 @@ rm -f "$file" &>/dev/null &`;
 export const diskSlow = defineFault({
   ...ON_OWN_DISK,
   name: 'disk-slow',
-  description: "The target's disk does only so many operations a second, as a volume without burst credits.",
+  description:
+    "The target's disk is limited to a number of operations a second (IOPS), as a volume without burst credits.",
   parameters: z.strictObject({
     // cgroup v2 refuses a limit of 1.
     iops: z.int().min(2).max(100_000).default(DEFAULT_IOPS).describe('Writes a second, and as many reads.'),

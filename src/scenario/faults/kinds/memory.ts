@@ -11,7 +11,7 @@ const TRIED = 256 * MB;
 
 export const memory = defineFault({
   name: 'memory',
-  description: 'Memory pressure: the target may have so much memory, its page cache included.',
+  description: "Memory pressure: the target's memory is limited, its page cache included.",
   parameters: z.strictObject({
     size: sizeSchema(8 * MB, 1024 * GB)
       .optional()

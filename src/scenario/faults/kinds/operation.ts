@@ -42,15 +42,15 @@ const OBSTACLES: Partial<Record<OperationName, string>> = {
 
 export const operation = defineFault({
   name: 'operation',
-  description: 'What people do to a running cluster, by the REST API of Patroni.',
+  description: "An administrator's operation on a running cluster, through the REST API of Patroni.",
   parameters: z.strictObject({
     operation: z
       .enum(OPERATIONS)
       .describe(
-        'switchover and failover take the lead from the target. restart restarts its PostgreSQL, reinit gives it a ' +
+        'switchover and failover take the primary role from the target. restart restarts its PostgreSQL, reinit gives it a ' +
           'new base backup, and reload rereads its configuration. maintenance is `patronictl pause`, until the heal.',
       ),
-    candidate: targetSchema.optional().describe('The node that is to lead after a switchover or failover.'),
+    candidate: targetSchema.optional().describe('The node that is to be the leader after a switchover or failover.'),
     answer: z
       .enum(['accepted', 'refused', 'any'])
       .default('accepted')

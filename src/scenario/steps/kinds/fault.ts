@@ -7,7 +7,7 @@ import { holdAndId } from '../fields.js';
 const stepKeys = {
   ...holdAndId,
   seed: z.int().min(0).optional().describe("For the choice among the nodes of a role; by default the run's."),
-  optional: z.boolean().optional().describe('It is passed over where its node is missing or in no state to take it.'),
+  optional: z.boolean().optional().describe('It is skipped where its node is missing or in no state to take it.'),
 };
 
 type FaultSchemas<Faults extends readonly { step: z.ZodObject }[]> = {

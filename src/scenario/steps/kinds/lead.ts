@@ -6,7 +6,9 @@ import { timeoutSchema } from '../fields.js';
 export const lead = defineStep({
   key: 'lead',
   schema: z.strictObject({
-    lead: targetSchema.describe('It gets the lead unless it has it. Then all replicas and the route have to follow.'),
+    lead: targetSchema.describe(
+      'The cluster switches over to it, unless it is the leader already. Then all replicas and the route have to follow.',
+    ),
     timeout: timeoutSchema.prefault('90s'),
   }),
   traits: ({ lead: target }) => ({
@@ -18,7 +20,7 @@ export const lead = defineStep({
       const act = action.begin(node);
       const { outcome, problem } = await action.tryLeader(node, timeout.ms);
       const isMissed = problem !== undefined && problem.kind !== 'not-tried';
-      act.end(outcome, isMissed ? `a whole cluster under ${node.name}` : undefined, problem);
+      act.end(outcome, isMissed ? `a healthy cluster under ${node.name}` : undefined, problem);
       // What later steps found would be the consequence of this.
       if (problem?.kind === 'stuck') {
         runner.skipRest();

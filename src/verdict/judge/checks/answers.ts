@@ -2,6 +2,7 @@ import { traitsOf } from '../../../scenario/faults/registry.js';
 import type { FaultOutcome } from '../../../history/events.js';
 import type { Injection } from '../events/injections.js';
 import { fail, inconclusive, pass, type CheckDefinition } from './check.js';
+import { describeFault } from '../describe-fault.js';
 
 /** Whether Patroni answered an operation, or a duplicate node, as the fault expects. */
 export const answers: CheckDefinition = {
@@ -14,7 +15,7 @@ export const answers: CheckDefinition = {
     });
     if (asked.length === 0) return null;
     const expectation = asked.map(
-      ({ injection, answer }) => `${injection.fault} of ${injection.node}: ${answer.expected}`,
+      ({ injection, answer }) => `${describeFault(injection)} of ${injection.node}: ${answer.expected}`,
     );
     const expected = [...new Set(expectation)].join('; ');
     const measured = asked.map(({ injection, outcome }) => `${injection.node}: ${outcome ?? 'nothing'}`).join('; ');
@@ -22,14 +23,14 @@ export const answers: CheckDefinition = {
     for (const { injection, answer, outcome } of asked) {
       if (outcome === answer.expected || (outcome === 'open' && answer.open === 'right')) continue;
       const proof = injection.effective?.proof ?? 'it was not in force';
-      const reason = `${injection.fault} of ${injection.node}: ${proof}`;
+      const reason = `${describeFault(injection)} of ${injection.node}: ${proof}`;
       const isUnknown = outcome === null || (outcome === 'open' && answer.open === 'unknown');
       return isUnknown
         ? inconclusive(expected, measured, reason, ids)
         : fail(
             expected,
             measured,
-            `the ${injection.fault} of ${injection.node} had to be ${answer.expected}, but was ${outcome}: ${proof}`,
+            `the ${describeFault(injection)} of ${injection.node} had to be ${answer.expected}, but was ${outcome}: ${proof}`,
             ids,
           );
     }

@@ -35,9 +35,9 @@ export const baseline: CheckDefinition = {
     if (lengthMs < LEAST_MS)
       return inconclusive(expected, measured, 'the load before the first fault was too short to mean anything');
     if (share < LEAST_SHARE)
-      return inconclusive(expected, measured, 'the load before the first fault was too thin to mean anything');
+      return inconclusive(expected, measured, 'the load before the first fault was too light to mean anything');
     if (leadership.before === null)
-      return inconclusive(expected, measured, 'it is not known which node led before the first fault');
+      return inconclusive(expected, measured, 'it is not known which node was the leader before the first fault');
     return pass(expected, `${measured}, ${leadership.before} led`);
   },
 };

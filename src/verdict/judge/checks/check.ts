@@ -148,8 +148,8 @@ export function leaderUnread({ leadership, facts }: Analysis): string {
   if (endedUnread(facts)) return 'the run ended before its rows were read';
   const { after } = leadership;
   return after === null
-    ? 'no node was seen to lead at the end, so no rows could be compared'
-    : `${after}, which led at the end, could not be read`;
+    ? 'no leader was seen at the end, so no rows could be compared'
+    : `${after}, the leader at the end, could not be read`;
 }
 
 /** The ids of the first few events: enough to find the place in the history. */

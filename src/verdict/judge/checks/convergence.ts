@@ -78,8 +78,8 @@ export const convergence: CheckDefinition = {
     if (unwhole !== '' && unhealed.length === 0)
       return fail(
         expected,
-        'not whole',
-        `All members hold the same rows, but the cluster did not become whole${unwhole}.`,
+        'not healthy',
+        `All members hold the same rows, but the cluster did not become healthy${unwhole}.`,
         [truth.id],
       );
     const count = `${members.length - unhealed.length} of ${facts.patroniNodes.length} members`;

@@ -17,7 +17,7 @@ export function explainFailure(
   if (check.verdict === 'pass') return check;
   const found = check.reason ?? `measured ${check.measured}`;
   if (facts.aborted?.reason === 'inconclusive') {
-    const why = facts.firstFaultMs === null ? 'no fault was injected' : 'the run was broken off during its faults';
+    const why = facts.firstFaultMs === null ? 'no fault was injected' : 'the run was aborted during its faults';
     return inDoubt(check, `${why}; found: ${found}`);
   }
   const machine = { spells: analysis.machine.doubtfulSpells };

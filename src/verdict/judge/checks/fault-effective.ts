@@ -1,6 +1,7 @@
 import { faultSteps, type Injection } from '../events/injections.js';
 import { lapsedOf, mustLast } from '../events/lapses.js';
 import { formatList, inconclusive, pass, plural, type CheckDefinition } from './check.js';
+import { describeFault } from '../describe-fault.js';
 
 const EXPECTED = 'every fault proven in force until its heal, and proven gone after it';
 
@@ -34,17 +35,17 @@ export const faultEffective: CheckDefinition = {
         return inconclusive(
           EXPECTED,
           reason,
-          `${injection.fault} of ${injection.node}: ${reason}`,
+          `${describeFault(injection)} of ${injection.node}: ${reason}`,
           evidence(injection),
         );
       }
     }
     const proofs = made.map(
-      (one) => `${one.fault} of ${namesHit(one, injections)}: ${one.effective?.proof ?? 'proven'}`,
+      (one) => `${describeFault(one)} of ${namesHit(one, injections)}: ${one.effective?.proof ?? 'proven'}`,
     );
-    if (made.length === 0) return inconclusive(EXPECTED, 'not injected', 'every fault was passed over');
+    if (made.length === 0) return inconclusive(EXPECTED, 'not injected', 'every fault was skipped');
     const left = steps.filter((step) => !made.some((injection) => injection.step === step));
-    proofs.push(...left.map(({ fault, target }) => `${fault} of ${target} was passed over`));
+    proofs.push(...left.map(({ fault, target }) => `${fault} of ${target} was skipped`));
     return pass(EXPECTED, `${plural(made.length, 'fault')}: ${proofs.join('; ')}`, made.flatMap(evidence));
   },
 };

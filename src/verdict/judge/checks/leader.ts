@@ -19,13 +19,15 @@ export const leader: CheckDefinition = {
     const { before, change, taken } = leadership;
     const after = findUnpromoted(analysis.facts).length > 0 ? null : leadership.after;
     const { leader: expectation, winner } = scenario.expect;
-    const whether = { changes: 'another node leads', stays: 'the same node leads', any: 'any' }[expectation];
+    const whether = { changes: 'another node is the leader', stays: 'the same node is the leader', any: 'any' }[
+      expectation
+    ];
     const expected =
-      winner === undefined ? whether : expectation === 'any' ? `${winner} leads` : `${whether}: ${winner}`;
+      winner === undefined ? whether : expectation === 'any' ? `${winner} is the leader` : `${whether}: ${winner}`;
     const measured = `${before ?? 'unknown'} → ${after ?? 'none'}`;
     const evidence = [change ?? taken].flatMap((key) => key?.id ?? []);
     if (before === null)
-      return inconclusive(expected, measured, 'it is not known which node led before the first fault');
+      return inconclusive(expected, measured, 'it is not known which node was the leader before the first fault');
     // Every promotion begins a timeline, so one that stayed shows as much as the key.
     const isOpen =
       after === null || (after === before && !change && leadership.timelineBefore !== leadership.timelineAfter);
@@ -50,6 +52,6 @@ function describeLeader(analysis: Analysis): string {
   if (after === null) return `No node took over from ${lastLeader(failovers, before)}${why}.`;
   if (after !== before) return `${after} took over from ${before ?? 'the leader'}.`;
   return change
-    ? `${change.holder ?? 'Another node'} led for a while, and ${after} leads again.`
-    : `${after} still leads${why}.`;
+    ? `${change.holder ?? 'Another node'} was the leader for a while, and ${after} is the leader again.`
+    : `${after} is still the leader${why}.`;
 }

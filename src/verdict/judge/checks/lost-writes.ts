@@ -130,7 +130,7 @@ function judgeBounded(analysis: Analysis, expected: string): Finding {
     return inconclusive(
       expected,
       measured,
-      'without the WAL positions of the writes the bound cannot be told',
+      'without the WAL positions of the writes the bound cannot be computed',
       evidence,
     );
   }

@@ -66,7 +66,7 @@ function describeMisroutes({ misroutes: { writes, nodes }, facts }: Judged, isNa
       `${sent}. Look at its selector. A pod that cannot reach the API keeps its label, and after an outage of the API a Service follows late.`,
     ];
   const { text, leaderOnly, isAddress } = writePolicy(config);
-  if (isAddress) return [`${sent}, which had the address without leading.`];
+  if (isAddress) return [`${sent}, which had the virtual IP but was not the leader.`];
   return leaderOnly
     ? [`${sent}, although its check \`${text}\` accepts the leader only.`]
     : [`${sent}: its check \`${text}\` also accepts replicas.`];

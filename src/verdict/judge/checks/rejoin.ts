@@ -50,7 +50,7 @@ function judgeNever({ facts, rejoin: recovery, leadership }: Analysis): Finding 
     if (target !== undefined) return failed('it never left', `${target} streamed all the time`);
     return inconclusive(expected, '–', 'no fault was aimed at a node with PostgreSQL');
   }
-  if (leads) return failed(`${node} leads`, `${node} leads at the end`);
+  if (leads) return failed(`${node} leads`, `${node} is the leader at the end`);
   if (healedMs === null) return inconclusive(expected, '–', `${node} was never healed`);
   if (streaming) {
     const took = formatDuration(ms ?? 0);
@@ -107,7 +107,7 @@ function judgeLeads(anyMeans: boolean, expected: string, node: string): Finding 
   const measured = `${node} leads`;
   return anyMeans
     ? pass(expected, measured)
-    : fail(expected, measured, `${node} leads at the end: there was nothing to rejoin.`, []);
+    : fail(expected, measured, `${node} is the leader at the end: there was nothing to rejoin.`, []);
 }
 
 function notBack(

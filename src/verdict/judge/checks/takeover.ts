@@ -3,7 +3,7 @@ import { faultTimeOf, outageUntilHeal } from '../drill/until-heal.js';
 import { fail, inconclusive, pass, type CheckDefinition } from './check.js';
 import { listTakeovers } from '../failover/succession.js';
 
-const EXPECTED = 'another node leads while the fault lasts';
+const EXPECTED = 'another node takes over while the fault lasts';
 const NONE = 'No other node took over while the fault lasted';
 
 /** Whether a drill that takes the leader away has tested a failover. */

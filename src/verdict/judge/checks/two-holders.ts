@@ -19,7 +19,7 @@ export const twoHolders: CheckDefinition = {
     if (!facts.vipMoves.some(({ address }) => isOfRun(address, facts))) {
       const usesOne = facts.config.routes?.some(({ write }) => write.includes(':')) ?? false;
       const ofLoad = facts.config.route?.write.includes(':') ?? false;
-      return usesOne || ofLoad ? inconclusive(expected, '–', 'no node was seen to have the address') : null;
+      return usesOne || ofLoad ? inconclusive(expected, '–', 'no node was seen to have the virtual IP') : null;
     }
     const [longest] = overlapsOf(facts).sort((a, b) => durationOf(b) - durationOf(a));
     const lengthMs = longest ? durationOf(longest) : 0;
@@ -30,7 +30,7 @@ export const twoHolders: CheckDefinition = {
     const between = { minMs: Math.max(0, lengthMs - error), maxMs: lengthMs + error };
     const reason = longest
       ? `${formatList(longest.nodes)} had ${longest.address} at once for ${formatDuration(lengthMs)}`
-      : 'no two nodes had the address at once';
+      : 'no two nodes had the virtual IP at once';
     return judgeDuration(expectation, { lengthMs, between, text, evidence }, reason);
   },
 };

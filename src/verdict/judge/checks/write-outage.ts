@@ -89,7 +89,7 @@ function measureDowntime({ facts }: Analysis, downtime: Downtime): MeasuredDurat
 function judgeCutShort(analysis: Analysis, expected: string, downtime: Downtime | null): Finding {
   const [measured, limitMs] = [downtime && measureDowntime(analysis, downtime), upperBound(analysis)];
   if (!measured || limitMs === null || !isBeyondLateness(analysis, measured))
-    return inconclusive(expected, measured?.text ?? '–', 'the run was broken off', measured?.evidence);
+    return inconclusive(expected, measured?.text ?? '–', 'the run was aborted', measured?.evidence);
   const reason = `writes were down for ${measured.text}, but the scenario expects at most ${formatDuration(limitMs)}`;
   return fail(expected, measured.text, reason, measured.evidence);
 }
@@ -240,7 +240,7 @@ function judgePredicted(analysis: Analysis, { between, text, evidence }: Measure
     return inconclusive(
       expected,
       text,
-      `${why}, so there are no bounds to hold it against${held && `: ${held}`}`,
+      `${why}, so there are no bounds to compare it with${held && `: ${held}`}`,
       evidence,
     );
   }

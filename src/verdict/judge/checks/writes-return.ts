@@ -20,7 +20,7 @@ export const writesReturn: CheckDefinition = {
     const expected = expectation === 'any' ? expectation : EXPECTED;
     const outage = outageUntilHeal(analysis);
     if (!outage && (analysis.outage.neverEnded || findLongestDowntime(analysis)?.first === null))
-      return inconclusive(expected, '–', 'the run was broken off while writes were down');
+      return inconclusive(expected, '–', 'the run was aborted while writes were down');
     if (!outage) return pass(expected, analysis.outage.worst ? 'they did' : 'they went on');
     const [length, evidence] = [formatDuration(durationOf(outage)), [outage.last.id]];
     const measured = `down until the heal, ${length}`;

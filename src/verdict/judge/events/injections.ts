@@ -11,6 +11,8 @@ import type { FaultSummary } from '../run-result.js';
 export interface Injection {
   id: number;
   fault: string;
+  /** For the fault `operation`: `switchover`. */
+  operation?: string;
   target: string;
   node: string;
   /** The fault was done to the host of that node, on which this one runs too. */
@@ -43,6 +45,7 @@ export function injectionsOf(stages: readonly FaultStage[], scenario: Scenario):
       {
         id,
         fault: first.fault,
+        ...(step !== null && 'operation' in step && { operation: step.operation }),
         target: first.target,
         node: first.node,
         beside: first.beside,
@@ -119,6 +122,7 @@ export function killedAfterMs({ effective }: Pick<Injection, 'effective'>): numb
 export function summaryOf(injection: Injection): FaultSummary {
   return {
     fault: injection.fault,
+    ...(injection.operation !== undefined && { operation: injection.operation }),
     target: injection.target,
     node: injection.node,
     ...(injection.beside !== undefined && { beside: injection.beside }),

@@ -45,7 +45,7 @@ function describeCause(analysis: Explained, phase: PhaseName): string {
   const { facts, predictions, phases, milestones } = analysis;
   const isOfSite = roleChanges(facts.sites).some(({ t }) => t === milestones.T4?.atMs);
   if (isOfSite && (phase === 'detection' || phase === 'election'))
-    return 'went by until the standby cluster was promoted, which Patroni never does by itself.';
+    return 'elapsed until the standby cluster was promoted, which Patroni never does by itself.';
   const bound = phase === 'rejoin' ? undefined : predictions?.phases[phase];
   const measured = phases[phase];
   const isLonger = bound !== undefined && measured !== undefined && asLongAs(measured) > bound.maxMs;
@@ -63,14 +63,14 @@ function describeCause(analysis: Explained, phase: PhaseName): string {
     }
     case 'election': {
       const held = describeHoldups(holdupsOfElection(facts, analysis), facts);
-      return withRule(`went by until ${describeTaking(analysis)}`, held || rule);
+      return withRule(`elapsed until ${describeTaking(analysis)}`, held || rule);
     }
     case 'promotion':
-      return withRule('went by until PostgreSQL had left recovery', rule);
+      return withRule('elapsed until PostgreSQL had left recovery', rule);
     case 'routing':
-      return withRule(`went by until ${routerModelOf(facts.config).title} ${describeRouting(analysis)}`, rule);
+      return withRule(`elapsed until ${routerModelOf(facts.config).title} ${describeRouting(analysis)}`, rule);
     default:
-      return withRule("went by until a client's write was acknowledged", rule);
+      return withRule("elapsed until a client's write was acknowledged", rule);
   }
 }
 

@@ -44,7 +44,7 @@ it('an outage that lasts until the old leader is back is what strict mode with t
       'from the new one)',
   });
   expect(timings.dominant?.sentence).toMatch(
-    /went by until a client's write was acknowledged: synchronous_mode_strict/,
+    /elapsed until a client's write was acknowledged: synchronous_mode_strict/,
   );
 });
 

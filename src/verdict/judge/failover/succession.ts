@@ -20,5 +20,5 @@ export function describeUnpromoted(run: Run): string | null {
   const nodes = last.length === 0 && isBack ? [...new Set(others)].sort() : last;
   if (nodes.length === 0) return null;
   const verb = `${nodes.length === 1 ? 'was' : 'were'} not ${facts.aborted ? 'yet ' : ''}promoted`;
-  return `${formatList(nodes)} took the leader key but ${verb}${last.length === 0 ? `, and ${before} leads again` : ''}`;
+  return `${formatList(nodes)} took the leader key but ${verb}${last.length === 0 ? `, and ${before} is the leader again` : ''}`;
 }

@@ -26,7 +26,7 @@ const TTL = patroni(
   'ttl',
   'ttlMs',
   [20, 30, 45, 60],
-  (dcs) => `a shorter one takes the lead from a leader that is only slow to reach ${dcs}`,
+  (dcs) => `a shorter one demotes a leader that is only slow to reach ${dcs}`,
 );
 const LOOP_WAIT = patroni(
   'loop_wait',

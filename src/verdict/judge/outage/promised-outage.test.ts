@@ -247,7 +247,7 @@ describe('runs with several faults', () => {
     const optional = { fault: 'pause', target: 'any-replica', optional: true } as const;
     const both = scenario({ steps: [{ fault: 'kill', target: 'leader' }, optional] }, PROMISED);
     expect(checkOf('fault-effective', both, leaderKill()).measured).toMatch(
-      /^1 fault: .*; pause of any-replica was passed over$/,
+      /^1 fault: .*; pause of any-replica was skipped$/,
     );
     expect(checkOf('fault-effective', scenario({ steps: [optional] }, PROMISED), steady()).verdict).toBe(
       'inconclusive',

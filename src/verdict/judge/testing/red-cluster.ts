@@ -38,7 +38,7 @@ export const CLUSTER: Record<string, RedCase[]> = {
       what: 'it stayed, and a change was expected',
       history: () => steady(),
       verdict: 'fail',
-      reason: /patroni1 still leads/,
+      reason: /patroni1 is still the leader/,
     },
     {
       what: 'it changed, and was expected to stay',
@@ -52,7 +52,7 @@ export const CLUSTER: Record<string, RedCase[]> = {
       scenario: scenario({}, { leader: 'stays' }),
       history: () => kill().keyPut(40_000, 'patroni1').log(40_400, 'patroni1', 'accepting'),
       verdict: 'fail',
-      reason: /led for a while/,
+      reason: /was the leader for a while/,
     },
     {
       what: 'no replica took over',
@@ -242,22 +242,22 @@ export const CLUSTER: Record<string, RedCase[]> = {
       reason: /patroni3 is a primary as well/,
     },
     {
-      what: 'the same rows, but the cluster did not become whole',
+      what: 'the same rows, but the cluster did not become healthy',
       history: () => kill().add(NOT_WHOLE),
       verdict: 'fail',
-      reason: /did not become whole.*1 synchronous standby/,
+      reason: /did not become healthy.*1 synchronous standby/,
     },
     {
-      what: 'the cluster did not become whole on a machine that was busy for a moment',
+      what: 'the cluster did not become healthy on a machine that was busy for a moment',
       history: () => kill().machine({ from: 20_000, to: 34_000 }).add(NOT_WHOLE),
       verdict: 'fail',
-      reason: /did not become whole.*1 synchronous standby/,
+      reason: /did not become healthy.*1 synchronous standby/,
     },
     {
-      what: 'the cluster did not become whole on a busy machine',
+      what: 'the cluster did not become healthy on a busy machine',
       history: () => kill().machine({ from: 20_000, to: 40_000 }).add(NOT_WHOLE),
       verdict: 'inconclusive',
-      reason: /could not keep up.*did not become whole/,
+      reason: /could not keep up.*did not become healthy/,
     },
   ],
 };

@@ -75,7 +75,7 @@ export const DRILLS: Record<string, RedCase[]> = {
       verdict: 'inconclusive',
     },
     {
-      what: 'the same on a busy machine, where the settings foretell it',
+      what: 'the same on a busy machine, where the settings predict it',
       scenario: asking({ writesReturn: true, foretoldOutage: 'until-heal' }),
       history: () => healedAt(AT.up).machine({ from: AT.killed, to: AT.drain }),
       verdict: 'fail',

@@ -61,7 +61,7 @@ export const TWO_HOLDERS: RedCase[] = [
         [12_100, '+haproxy2'],
       ]),
     verdict: 'fail',
-    reason: /^No two nodes had the address at once/,
+    reason: /^No two nodes had the virtual IP at once/,
   },
   {
     what: 'a hand-over at the limit of what the logs can tell',

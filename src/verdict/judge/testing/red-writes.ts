@@ -84,7 +84,7 @@ export const WRITES: Record<string, RedCase[]> = {
       what: 'the leader could not be read',
       history: () => noRead('patroni2')(kill({ lost: 1 })),
       verdict: 'inconclusive',
-      reason: /patroni2, which led at the end, could not be read/,
+      reason: /patroni2, the leader at the end, could not be read/,
     },
     {
       what: 'no WAL positions',

@@ -70,7 +70,7 @@ describe('a commit whose wait for the standby was cancelled', () => {
   it.each([
     ['lost if the step began beyond the fork', 6000, { lost: 1, unknown: 0 }],
     ['kept if it ended before the fork', 9000, { lost: 0, unknown: 0 }],
-    ['of unknown fate if the fork lies within it', 7500, { lost: 0, unknown: 1 }],
+    ['with an unknown outcome if the fork lies within it', 7500, { lost: 0, unknown: 1 }],
   ])('of a step is %s', (_what, forkMs, fate) => {
     expect(cancelledIn(logged(7990), step(7000, 8000), forkMs)).toEqual({ count: 1, ...fate });
   });

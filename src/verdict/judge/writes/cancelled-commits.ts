@@ -118,7 +118,7 @@ export function describeCancelled(counts: CancelledCounts | undefined): string {
 /** "1 lost, 1 of unknown fate, 2 kept". */
 export function formatFates({ count, lost, unknown }: CancelledCounts): string {
   const kept = count - lost - unknown;
-  return [lost > 0 && `${lost} lost`, unknown > 0 && `${unknown} of unknown fate`, kept > 0 && `${kept} kept`]
+  return [lost > 0 && `${lost} lost`, unknown > 0 && `${unknown} with an unknown outcome`, kept > 0 && `${kept} kept`]
     .filter(Boolean)
     .join(', ');
 }

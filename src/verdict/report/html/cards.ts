@@ -122,7 +122,7 @@ function leader(result: RunResult): Card {
 function rejoin(result: RunResult): Card {
   const { rejoin: found } = result;
   if (found.node === null) return { name: 'rejoin', value: '–', note: 'no member to bring back' };
-  if (leadsAgain(result)) return { name: 'rejoin', value: '–', note: `${found.node} leads at the end` };
+  if (leadsAgain(result)) return { name: 'rejoin', value: '–', note: `${found.node} is the leader at the end` };
   if (found.means === 'unknown' && found.ms === null)
     return { name: 'rejoin', value: 'unknown', note: 'too little was seen', state: 'warn' };
   const none = found.ms === null ? 'did not come back' : 'kept its stream and caught up';

@@ -22,7 +22,7 @@ ${
   logs.length === 0
     ? NOTHING
     : markup`<li>${logs.map((name) => markup`<a href="${name}">${name}</a> `)}<span
-class="soft">everything that each node said</span></li>`
+class="soft">the log of each node</span></li>`
 }</ul>
 </section>
 `;

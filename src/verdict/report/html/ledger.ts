@@ -22,9 +22,9 @@ export function ledger(result: RunResult, shown: Shown): Markup {
   });
   const rows = [
     line('attempted', writes.attempted, 'through the read-write port'),
-    line('acknowledged', writes.acknowledged, 'the client was told: done'),
+    line('acknowledged', writes.acknowledged, 'the client saw the commit succeed'),
     line('rejected', writes.rejected, 'definitely not applied'),
-    line('indeterminate', writes.indeterminate, 'broken off: may or may not be applied', evidence?.indeterminate),
+    line('indeterminate', writes.indeterminate, 'interrupted: may or may not be applied', evidence?.indeterminate),
     harm('lost', writes.lost, 'acknowledged, and not there at the end', evidence?.lost),
     line('recovered', writes.recovered, 'indeterminate, and there at the end', evidence?.recovered),
     harm('unexpected', writes.unexpected, 'rejected or never sent, and there', evidence?.unexpected),

@@ -3,6 +3,7 @@ import { describeConnections } from '../connections.js';
 import type { RunResult } from '../../judge/run-result.js';
 import { count, describeMachine, duration, formatCount } from '../format.js';
 import { markup, NOTHING, type Markup } from './escape.js';
+import { describeFault } from '../../judge/describe-fault.js';
 
 /** The settings in force during the run, and the health of the harness itself. */
 export function settings(result: RunResult): Markup {
@@ -24,7 +25,7 @@ ${
     ? markup`<p>None was injected.</p>`
     : faults.map(
         (fault) =>
-          markup`<p>${fault.fault} ${fault.target} (${fault.node}): ${
+          markup`<p>${describeFault(fault)} ${fault.target} (${fault.node}): ${
             fault.effectiveAtMs === null ? 'never took effect' : `in force at ${duration(fault.effectiveAtMs)}`
           }, ${fault.healedAtMs === null ? 'not healed' : `${fault.isStillDown ? 'over, but not healed' : 'healed'} at ${duration(fault.healedAtMs)}`}${
             fault.proof === '' ? NOTHING : markup` <span class="soft">(${fault.proof})</span>`

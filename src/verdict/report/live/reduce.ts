@@ -5,6 +5,7 @@ import { CANNOT_CONNECT_NOW } from '../../../core/sqlstates.js';
 import type { OutageTotals } from '../../judge/run-result.js';
 import { describeEvent } from '../describe.js';
 import { lsnDistance, type LiveNode, type LiveState } from './state.js';
+import { describeFault } from '../../judge/describe-fault.js';
 
 /** Length of the throughput history, in seconds. */
 const SECONDS = 120;
@@ -89,13 +90,13 @@ function fold(state: LiveState, event: HistoryEvent): LiveState {
 }
 
 function foldFault(state: LiveState, event: FaultStage): LiveState {
-  const { injection, fault, target, node, t: sinceMs } = event;
+  const { injection, target, node, t: sinceMs } = event;
   const others = state.faults.filter((known) => known.injection !== injection);
   switch (event.stage) {
     case 'effective': {
       const onLeader = node === state.leader;
       const predicted = onLeader && state.config ? state.plan.predictOutage(state.config, event) : null;
-      const faults = [...others, { injection, fault, target, node, sinceMs }];
+      const faults = [...others, { injection, fault: describeFault(event), target, node, sinceMs }];
       return { ...state, faults, predictedOutage: predicted ?? state.predictedOutage };
     }
     case 'healed':

@@ -6,6 +6,7 @@ import { byTime } from './event-filter.js';
 import { bounded, closeSegments, extend, type Lane, type OpenLane, type Segment } from './segments.js';
 import { staleStretches } from './stale.js';
 import type { StepStage } from '../../../history/step-stage.js';
+import { describeFault } from '../../judge/describe-fault.js';
 
 /** Swimlanes of a run: the state of each component over time. */
 export interface Lanes {
@@ -48,7 +49,7 @@ export function lanesOf(events: readonly HistoryEvent[], window: Interval): Lane
         for (const node of event.nodes) if (node.role === 'patroni') laneOf(nodes, node.name, node.name);
         break;
       case 'fault':
-        foldFault(laneOf(faults, event.injection, `${event.fault} ${event.node}`), event);
+        foldFault(laneOf(faults, event.injection, `${describeFault(event)} ${event.node}`), event);
         break;
       case 'step':
         if (event.effect !== 'none') foldStep(laneOf(faults, event.name, event.name), event, underWay);
@@ -108,7 +109,7 @@ function foldFault(lane: OpenLane, event: Extract<HistoryEvent, { kind: 'fault' 
   const detail = event.proof ?? '';
   if (event.stage === 'injecting') extend(lane, event.t, { state: 'injecting', label: '', detail });
   else if (event.stage === 'effective')
-    extend(lane, event.t, { state: 'effective', label: `${event.fault} ${event.node}`, detail });
+    extend(lane, event.t, { state: 'effective', label: `${describeFault(event)} ${event.node}`, detail });
   else if (event.stage === 'healing') extend(lane, event.t, { state: 'healing', label: '', detail });
   else if (event.stage === 'healed' || event.stage === 'failed')
     extend(lane, event.t, { state: 'gone', label: '', detail });

@@ -4,6 +4,7 @@ import { totalsOf } from '../../judge/outage/outage-totals.js';
 import type { Interval, RunResult } from '../../judge/run-result.js';
 import { shownFailovers } from './failovers.js';
 import { milestonesSeen } from './milestones-and-phases.js';
+import { describeFault } from '../../judge/describe-fault.js';
 
 /** A named instant on a time axis. */
 export interface Mark {
@@ -35,7 +36,7 @@ export function marksOf(result: RunResult): Mark[] {
   const marks: Mark[] = [];
   for (const fault of result.faults.filter(({ beside }) => beside === undefined)) {
     if (fault.effectiveAtMs !== null)
-      marks.push({ atMs: fault.effectiveAtMs, label: `${fault.fault} ${fault.node}`, kind: 'fault' });
+      marks.push({ atMs: fault.effectiveAtMs, label: `${describeFault(fault)} ${fault.node}`, kind: 'fault' });
     if (fault.healedAtMs !== null) marks.push({ atMs: fault.healedAtMs, label: 'heal', kind: 'heal' });
   }
   const causesMs = shownFailovers(result).map(({ timings }) => timings.milestones.T0?.atMs);

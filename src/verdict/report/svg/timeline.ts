@@ -43,7 +43,7 @@ export function timeline(result: RunResult, events: readonly HistoryEvent[]): Ma
     milestones.length === 0 ? NOTHING : laneRow('', flags, milestones),
     group('Faults', rows(lanes.faults)),
     group('Leader key in the DCS', rows([lanes.leader])),
-    group('Nodes, as each said when asked directly', rows(lanes.nodes)),
+    group('Nodes, as each reported when asked directly', rows(lanes.nodes)),
     group("HAProxy's view of each server", rows(lanes.proxy)),
     group('Load through the route', [load('write', axis), load('read', axes.reads)]),
     laneRow('', tickLabels(axis, 'seconds since the run began')),

@@ -43,7 +43,7 @@ interface Scale {
 /** The outage with its phases below, each at its start, in seconds after the fault took effect. */
 export function waterfall(timings: FailoverTimings): Markup {
   const rows = [...wholeOutage(timings), ...phaseRows(timings)];
-  if (rows.length === 0) return markup`<p class="empty">There was no failover to take apart.</p>`;
+  if (rows.length === 0) return markup`<p class="empty">There was no failover to break down into phases.</p>`;
   const firstMs = Math.min(...rows.map((row) => row.fromMs));
   const originMs = timings.milestones.T0?.atMs ?? firstMs;
   const ends = rows.map(({ fromMs, timing }) => fromMs + Math.max(timing.measuredMs, timing.predictedMaxMs ?? 0));
