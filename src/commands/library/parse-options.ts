@@ -11,7 +11,9 @@ import { parseRequest, type Request } from '../request/request.js';
 import type { RunScenarioOptions, TestClusterOptions } from './options.js';
 
 const text = z.string();
-const list = z.union([text, z.array(text)], 'expected a text or a list of texts').transform((given) => [given].flat());
+const list = z
+  .union([text, z.array(text)], 'expected a string or a list of strings')
+  .transform((given) => [given].flat());
 const names = list.transform((items) => items.flatMap((item) => item.trim().split(/\s*,\s*/)));
 
 /** The compiler asks for every choice of the command line here. */

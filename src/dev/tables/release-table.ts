@@ -1,8 +1,5 @@
 import { join } from 'node:path';
 import { DEFAULT_SUITE, SUITES } from '../../infra/images/packages.js';
-import type { RunResult } from '../../verdict/judge/run-result.js';
-import { totalsOf } from '../../verdict/judge/outage/outage-totals.js';
-import { formatOutage } from '../../verdict/report/format.js';
 import { tellingRuns } from '../../run/output/find-runs.js';
 import { fileOfScenario, loadScenarios } from '../../scenario/file/find.js';
 import { markdownTable, tableRows } from './readme-sections.js';
@@ -12,9 +9,9 @@ import { scenarioLink } from './scenario-link.js';
 const PAGE = resultsPage('releases');
 
 /**
- * Writes a table of docs/results/releases.md: the longest write outage of each scenario on each Debian release but the
- * default, from the runs of `patroni-chaos matrix` in reports/matrix. What has no run there keeps its cell, so that one
- * scenario or one release can be measured by itself. Usage: `npm run releases`.
+ * Writes the table of docs/results/releases.md: the verdict of each scenario on each Debian release but the default, from
+ * the runs of `patroni-chaos matrix` in reports/matrix. What has no run there keeps its cell, so that one scenario or
+ * one release can be run by itself. Usage: `npm run releases`.
  */
 const OUT = process.argv[2] ?? join('reports', 'matrix');
 
@@ -30,8 +27,8 @@ const columns = SUITES.filter((suite) => suite !== DEFAULT_SUITE).map((suite) =>
 });
 for (const column of columns) {
   for (const { result } of await tellingRuns(join(OUT, column.suite), scenarios, OUT)) {
-    const { scenario, versions } = result;
-    column.cells.set(scenario, cellOf(result));
+    const { scenario, versions, verdict } = result;
+    column.cells.set(scenario, verdict === 'fail' ? '**fail**' : verdict);
     if (versions.patroni) column.head = `\`${column.suite}\`, Patroni ${versions.patroni}`;
   }
 }
@@ -44,10 +41,3 @@ const rows = [...new Set(measured.flatMap(({ cells }) => [...cells.keys()]))]
   .map((scenario) => [scenarioLink(scenario), ...measured.map(({ cells }) => cells.get(scenario) ?? '–')]);
 const table = markdownTable(['scenario', ...measured.map(({ head }) => head)], rows);
 await writeSections(PAGE, { releases: table });
-
-function cellOf({ verdict, timings, writes }: RunResult): string {
-  if (verdict === 'skipped' || verdict === 'error') return verdict;
-  const lost = writes.lost > 0 ? `, ${writes.lost} lost` : '';
-  const numbers = `${formatOutage(totalsOf(timings)?.longestMs ?? null)}${lost}`;
-  return verdict === 'pass' ? numbers : `**${verdict}**: ${numbers}`;
-}

@@ -18,7 +18,7 @@ const DEFAULT_WAIT_MS = 60_000;
 
 const wordSchema = z.enum(CLIENT_WORDS);
 const valueSchema = z.union([z.string(), z.number(), z.boolean()], {
-  error: 'expected a text, a number, true or false',
+  error: 'expected a string, a number, true or false',
 });
 
 const entrySchema = z

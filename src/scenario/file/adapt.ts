@@ -157,7 +157,7 @@ function byFailsafeMode(found: Case): void {
     const failover = { leader: 'changes', writeOutage: 'predicted', timeline: '+1', lostWrites: LOSS_BY_MODE } as const;
     changeCourse(scenario, `${mode}, so a replica has to take over`, failover);
   } else {
-    const why = `${mode}, so the leader has to demote itself without a majority of the DCS, and any node may lead afterwards`;
+    const why = `${mode}, so the leader has to demote itself without a majority of the DCS, and any node may be the leader afterwards`;
     const adapt = isAsWritten ? expectInstead : changeCourse;
     adapt(scenario, why, { ...ANY_COURSE, writeOutage: 'any', readOnly: 'everywhere' });
   }

@@ -93,7 +93,7 @@ function fileProblem(path: string): string | null {
   const head = Buffer.alloc(4);
   try {
     const stats = statSync(path);
-    if (!stats.isFile()) return stats.isDirectory() ? 'which is a folder' : 'which is no regular file';
+    if (!stats.isFile()) return stats.isDirectory() ? 'which is a folder' : 'which is not a regular file';
     if (stats.size === 0) return 'which is empty';
     const file = openSync(path, 'r');
     readSync(file, head);

@@ -3,7 +3,7 @@ import type { CommandResult } from '../../infra/docker/exec.js';
 import { patternSchema, textSchema } from './fields.js';
 
 const STATUSES = ['ok', 'error', 'timeout', 'any'] as const;
-const OUTPUT = 'expected a text or a whole number; put anything else in quotes, as it is printed: "t", "1.0"';
+const OUTPUT = 'expected a string or a whole number; put anything else in quotes, as it is printed: "t", "1.0"';
 
 const outputShape = {
   output: z

@@ -34,8 +34,8 @@ export const timeoutSchema = duration('How long the step may take.').refine(
 
 export const textSchema = z
   .string()
-  .regex(/\S/, 'expected a text that is not empty')
-  .refine((text) => !text.includes('\0'), 'expected a text without NUL');
+  .regex(/\S/, 'expected a string that is not empty')
+  .refine((text) => !text.includes('\0'), 'expected a string without NUL');
 
 export const patternSchema = textSchema
   .refine(isPattern, 'expected a regular expression')

@@ -100,7 +100,7 @@ async function findAmong(hosts: readonly Host[], named: NamedHosts): Promise<Fou
   const whyAsked = new Map<string, string>(
     DCS_NAMES.filter((name) => others.includes(name)).map((name) => [
       name,
-      `${name} may serve others too: ${dcs.whyUnlisted ?? 'one on these hosts is no member of this DCS'}`,
+      `${name} may serve others too: ${dcs.whyUnlisted ?? 'one on these hosts is not a member of this DCS'}`,
     ]),
   );
   const consent = [...named.consent, ...resolveCitusGroups(dcs.keys ?? [], keys, named.consent)];

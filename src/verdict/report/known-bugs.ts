@@ -16,7 +16,7 @@ export function tellingBugs({ knownBugs = [] }: Result): string[] {
     .map(({ isShown, mayExplain, text, remedy }) =>
       isShown
         ? `${text} ${remedy}`
-        : `${text} It fits the faults and the failure of ${formatList(mayExplain)}, which is no proof. ${remedy}`,
+        : `${text} It fits the faults and the failure of ${formatList(mayExplain)}, which is not proof. ${remedy}`,
     );
 }
 

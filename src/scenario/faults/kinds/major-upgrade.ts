@@ -14,7 +14,7 @@ export const majorUpgrade = defineFault({
   name: 'major-upgrade',
   description:
     "PostgreSQL of all nodes replaced by that of stack.postgresqlUpgrade: pg_upgrade of the leader's data, then the " +
-    'replicas are cloned anew.',
+    'replicas are cloned again.',
   ...CLUSTER_UPGRADE,
   traits: () => clusterUpgradeTraits(false),
   problems: clusterUpgradeProblems,

@@ -15,7 +15,10 @@ export function namedLeaderIssues({ stack, expect }: Scenario, { topology }: Sta
   const issues = [...unknownNode(first, membersAt(topology.services), ofFirst), ...unknownNode(winner, all, ofWinner)];
   if (first === undefined) return issues;
   if (readTags(stack.tags?.[first]).nofailover) {
-    issues.push({ path: ofFirst, message: `expected a node that may lead, got ${first}, whose tags forbid it` });
+    issues.push({
+      path: ofFirst,
+      message: `expected a node that can become the leader, got ${first}, whose tags forbid it`,
+    });
   }
   if (expect.bootstrap !== undefined) {
     issues.push({

@@ -17,7 +17,7 @@ const RUNS_CODE =
   /(command|librar(y|ies)|pre_promote|before_stop|bin_dir|create_replica_methods?)$|\.(callbacks|bin_name)\./i;
 
 const tagSchema = z.union([z.string(), z.number(), z.boolean(), z.null()], {
-  error: 'expected a text, a number, true, false or null',
+  error: 'expected a string, a number, true, false or null',
 });
 
 const schema = z

@@ -6,7 +6,7 @@ import { expectedOutcomeSchema } from '../expected-outcome.js';
 import { textSchema } from '../fields.js';
 
 // YAML would turn the 0755 of a chmod into 755, so numbers are refused.
-const wordSchema = z.string({ error: 'expected a text, so put it in quotes' });
+const wordSchema = z.string({ error: 'expected a string, so put it in quotes' });
 const commandSchema = z.union([textSchema, z.array(wordSchema).min(1)], {
   error: 'expected a script for sh, or a list of a program and its arguments',
 });

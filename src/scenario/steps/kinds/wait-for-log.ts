@@ -11,12 +11,12 @@ export const waitForLog = defineStep({
   schema: z.strictObject({
     waitForLog: z
       .union([lineSchema, z.strictObject({ matches: patternSchema })], {
-        error: 'expected a text, or { matches: <regular expression> }',
+        error: 'expected a string, or { matches: <regular expression> }',
       })
       .describe('A part of a line that is logged after the last fault, heal or other change began.'),
     target: targetSchema.optional().describe('Whose log; by default that of any node.'),
     timeout: timeoutSchema.prefault('60s'),
-    optional: z.boolean().optional().describe('It is no failure if the line does not come.'),
+    optional: z.boolean().optional().describe('The step does not fail if the line never appears.'),
     id: holdAndId.id.describe('A name for `target: { step: <id> }`: the node that has logged the line.'),
   }),
   traits: ({ waitForLog: wanted, target, id }) => ({

@@ -113,7 +113,7 @@ function withRaceBackoff(election: Bound, input: PredictionInput): Bound {
   if (raceBackoffMs <= 0 || mode === 'crash-in-place') return election;
   const walGoesOn = mode === 'frozen' || mode === 'orphaned' || (mode === 'cut-from-dcs' && outlivesKey(input));
   const waitMs = Math.max(loopWaitMs, walGoesOn ? raceBackoffMs : 0) + loopWaitMs;
-  const why = walGoesOn ? 'while WAL arrives, and a cycle' : 'up to two cycles once WAL stands still';
+  const why = walGoesOn ? 'while WAL arrives, and a cycle' : 'up to two cycles once no more WAL arrives';
   return {
     ...election,
     maxMs: election.maxMs + waitMs,

@@ -31,7 +31,7 @@ export function adaptToRun(written: Scenario, facts: Facts): Scenario {
   const failoverMs = failoverLimitMs(configuration);
   if (ends !== undefined) {
     // Patroni promotes the node again if it is back before its key has expired.
-    expectInstead(scenario, `${ends}, so PostgreSQL crashes with it, and any node may lead afterwards`, {
+    expectInstead(scenario, `${ends}, so PostgreSQL crashes with it, and any node may be the leader afterwards`, {
       ...{ leader: 'any', timeline: 'any', lostWrites: LOSS_BY_MODE },
       ...(limit instanceof Comparison && { writeOutage: below(failoverMs + restartRoutingMs(config)) }),
     });

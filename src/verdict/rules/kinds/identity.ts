@@ -45,7 +45,7 @@ export const duplicateName = fileRule('duplicate-name', ({ nodes }) => {
     rulesOut: 'one-primary',
     fix: {
       edits: [byHand('stop Patroni on one of the two, and start it with a name of its own')],
-      preconditions: ['That node is no primary: `SELECT pg_is_in_recovery()` returns true there.'],
+      preconditions: ['That node is not a primary: `SELECT pg_is_in_recovery()` returns true there.'],
       cost: 'Its PostgreSQL restarts, and it gets a new replication slot.',
     },
   };
