@@ -17,7 +17,7 @@ export const MEASUREMENT: Record<string, RedCase[]> = {
       what: 'too few writes before the fault',
       history: () => kill().without((event) => event.kind === 'write' && event.t < 5_000 && event.t % 30 !== 10),
       verdict: 'inconclusive',
-      reason: /too thin/,
+      reason: /too light/,
     },
     {
       what: 'too short a time before the fault',
