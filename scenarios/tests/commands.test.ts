@@ -11,14 +11,14 @@ import { Cleanup } from '../../src/core/cleanup.js';
 import { post } from '../../src/core/http.js';
 import { connectEngine } from '../../src/infra/docker/engine.js';
 import type { RunResult } from '../../src/verdict/judge/run-result.js';
-import { newestOfSeed, REPORTS, said, startCli, succeed, succeedWithJson } from './support/cli.js';
+import { down, newestOfSeed, REPORTS, said, startCli, succeed, succeedWithJson } from './support/cli.js';
 import { orphans } from './support/engine.js';
 import { withReducedLoad } from './support/reduced-load.js';
 
 // The plain use of each command that has no short test of its own.
 
 const OUT = join(REPORTS, 'commands');
-const readJson = <T>(...path: string[]) => JSON.parse(readFileSync(join(...path), 'utf8')) as T;
+const readJson = (...path: string[]): unknown => JSON.parse(readFileSync(join(...path), 'utf8'));
 
 interface Up {
   passwordFile: string;
@@ -37,7 +37,7 @@ it('`setup` and `doctor` find the machine ready, and `list`, `samples` and `vali
 it('`import` reads the stack of `up`, `hatest` and `watch` see its switchover, and `down` removes it', async ({
   onTestFinished,
 }) => {
-  onTestFinished(async () => void (await startCli(['down'])));
+  onTestFinished(down);
   const { nodes, passwordFile } = await succeedWithJson<Up>(['up']);
   const address = (name: string, port: number) => nodes.find((node) => node.name === name)?.ports[port] ?? '';
   const url = `http://${address('patroni1', 8008)}`;
@@ -57,7 +57,7 @@ it('`import` reads the stack of `up`, `hatest` and `watch` see its switchover, a
     '--patroni',
     `http://${address(name, 8008)}`,
   ]);
-  const watch = start('watch', ...members, '--route', `app=${host}:${port}`, '--table', 'watched', '--out', out);
+  const watch = start('watch', ...members, '--route', `app=${host}:${port}`, '--table', 'public.watched', '--out', out);
   let watched = '';
   for (const stream of [watch.stdout, watch.stderr]) stream.on('data', (text: Buffer) => (watched += text.toString()));
   await expect.poll(() => watched, { timeout: 60_000 }).toContain('died now');
@@ -70,13 +70,13 @@ it('`import` reads the stack of `up`, `hatest` and `watch` see its switchover, a
   for (const child of [hatest, watch]) child.kill('SIGINT');
 
   const [page = ''] = /\S+(?=report\.html)/.exec(watched) ?? [];
-  expect(readJson<RunResult>(page, 'run.json').leader).toMatchObject({ before: leader, timelineAfter: 2 });
+  expect(readJson(page, 'run.json')).toMatchObject({ leader: { before: leader, timelineAfter: 2 } });
   const { stdout, stderr, exitCode } = await hatest;
   const { outages, writes } = JSON.parse(stdout) as HatestSummary;
   expect([exitCode, writes?.lost], stderr).toEqual([0, 0]);
   expect(outages).toMatchObject([{ before: { node: leader, timeline: 1 }, after: { timeline: 2 } }]);
   await watch;
-  await succeed(['down']);
+  await down();
   expect(await orphans()).toEqual([]);
 });
 
@@ -88,12 +88,15 @@ it('`merge` joins a `campaign` of this process with one of a `worker`', async ({
   const campaign = ['campaign', withReducedLoad('leader-stop'), '--runs', '1', '--out', OUT];
   await succeed([...campaign, '--seed', '100']);
   const worker = startCli(['worker', '--queue', url], login);
-  cleanup.add('the worker', async () => void (worker.kill(), await worker));
+  cleanup.add('the worker', async () => {
+    worker.kill();
+    await worker;
+  });
   await succeed([...campaign, '--seed', '200', '--queue', url], login);
 
   const campaigns = join(OUT, 'leader-stop', 'campaigns');
   await succeed(['merge', newestOfSeed(campaigns, 100), newestOfSeed(campaigns, 200), '--out', OUT]);
-  expect(readJson<CampaignResult>(campaigns, 'latest', 'campaign.json').cells[0]?.rounds).toMatchObject([
+  expect((readJson(campaigns, 'latest', 'campaign.json') as CampaignResult).cells[0]?.rounds).toMatchObject([
     { seed: 100, verdict: 'pass' },
     { seed: 200, verdict: 'pass' },
   ]);
@@ -108,7 +111,7 @@ it('`matrix` runs on two releases, and `replay` and `report` judge a run in the 
     scenarios: [{ runs: [{ verdict: 'pass' }, { verdict: 'pass' }] }],
   });
   const run = join(out, 'trixie', 'switchover', 'latest');
-  const { checks, headline } = readJson<RunResult>(run, 'run.json');
+  const { checks, headline } = readJson(run, 'run.json') as RunResult;
   expect(await succeedWithJson(['replay', run])).toMatchObject({ checks, headline });
   rmSync(join(run, 'report.html'));
   await succeed(['report', run]);
@@ -116,7 +119,19 @@ it('`matrix` runs on two releases, and `replay` and `report` judge a run in the 
 });
 
 it('`explore` finds no failure in a short search of the built-in stack', async () => {
-  const search = ['explore', '--faults', 'clients-terminated', '--for', '10s', '--seed', '6', '--out', OUT];
+  const search = [
+    'explore',
+    '--faults',
+    'clients-terminated',
+    '--for',
+    '10s',
+    '--workers',
+    '1',
+    '--seed',
+    '6',
+    '--out',
+    OUT,
+  ];
   const { verdict, failures, search: done } = await succeedWithJson<ExploreResult>(search);
   expect([verdict, failures]).toEqual(['pass', []]);
   expect(done?.conclusive).toBeGreaterThan(0);

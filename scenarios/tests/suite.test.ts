@@ -21,6 +21,7 @@ it('starts every command in test:release', () => {
   const files = [
     ...FILES_BY_SUITE.release.map((name) => `${name}.test.ts`),
     'catalogue.test.ts',
+    'support/cli.ts',
     'support/lab.ts',
     'support/audit.ts',
   ];

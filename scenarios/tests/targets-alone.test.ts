@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { CampaignResult } from '../../src/commands/campaign/campaign.js';
-import { REPORTS, startCli, succeed, succeedWithJson } from './support/cli.js';
+import { down, REPORTS, succeed, succeedWithJson } from './support/cli.js';
 import { kubeLabUp, ORDERS, startOn } from './support/kube.js';
 import { labDown } from './support/lab.js';
 import { skipWithout } from './support/platform.js';
@@ -18,7 +18,7 @@ it('pods are drilled with --kube', { timeout: 1_500_000 }, async (context) => {
 
 it('a campaign runs on the node of `swarm`', async (context) => {
   await skipWithout(context, 'host-engine');
-  context.onTestFinished(async () => void (await startCli(['down'])));
+  context.onTestFinished(down);
   const manager = { DOCKER_HOST: await succeed(['swarm', '1']) };
   const campaign = ['campaign', withReducedLoad('leader-restart'), '--runs', '1', '--swarm', '--out', REPORTS];
   const { cells } = await succeedWithJson<CampaignResult>(campaign, manager);

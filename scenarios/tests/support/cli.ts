@@ -30,6 +30,11 @@ export async function succeedWithJson<T>(args: readonly string[], environment?: 
   return JSON.parse(await succeed([...args, '--json'], environment)) as T;
 }
 
+/** Removes the stacks and labs that the test file has left running. */
+export async function down(): Promise<void> {
+  await succeed(['down']);
+}
+
 /** Resolves when the process has written that on stderr, or has ended. */
 export function said(process: ReturnType<typeof startCli>, sign: RegExp): Promise<void> {
   return new Promise((resolve) => {
