@@ -1,5 +1,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { EnvironmentError, InterruptedError, UsageError, type ChaosError } from '../core/errors.js';
+import { packageVersion } from '../core/paths.js';
 import { endWith, failureOf } from './ending.js';
 
 function end(failure: ChaosError | null, json = false) {
@@ -23,7 +24,7 @@ it('says last how to go on after Ctrl-C, which is no error', () => {
 
 it('keeps stdout to the one document after an error', () => {
   const { exitCode, stdout, stderr } = end(new EnvironmentError('no engine', { hint: 'Start it.' }), true);
-  expect([exitCode, JSON.parse(stdout)]).toEqual([3, { runs: 2 }]);
+  expect([exitCode, JSON.parse(stdout)]).toEqual([3, { harnessVersion: packageVersion(), runs: 2 }]);
   expect(stderr).toBe('error: no engine\n  Start it.\n\nTo resume: again\n');
 });
 

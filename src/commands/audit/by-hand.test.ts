@@ -494,16 +494,22 @@ const OF_HOSTS: Row<Hosts>[] = [
   [
     'virtual-ip',
     { runs: { keepalived: [1, 2] }, files: { 'k.conf': fileIn(WAYS.keepalived, 'k1.conf') } },
-    { 'run keepalived with the same instance and checks on each node that may lead': run({ keepalived: [1, 2, 3] }) },
+    {
+      'run keepalived with the same instance and checks on each node that can become the leader': run({
+        keepalived: [1, 2, 3],
+      }),
+    },
   ],
   [
     'virtual-ip',
     { runs: { 'vip-manager': [1, 2], haproxy: [1, 3] }, files: VIP_MANAGER },
     {
       'run HAProxy on each host that can take the virtual IP': run({ haproxy: [1, 2, 3] }),
-      "run vip-manager on each node that may lead, with that node's own name and address in its file": run({
-        'vip-manager': [1, 2, 3],
-      }),
+      "run vip-manager on each node that can become the leader, with that node's own name and address in its file": run(
+        {
+          'vip-manager': [1, 2, 3],
+        },
+      ),
     },
   ],
   [
@@ -513,7 +519,7 @@ const OF_HOSTS: Row<Hosts>[] = [
       files: { 'p.ini': WAYS.pooled['p.ini'] },
       change: replace('5432', '6432', 'haproxy.cfg'),
     },
-    { 'run PgBouncer at that port on each node that may lead': run({ pgbouncer: [1, 2, 3] }) },
+    { 'run PgBouncer at that port on each node that can become the leader': run({ pgbouncer: [1, 2, 3] }) },
   ],
   [
     'watchdog-device',

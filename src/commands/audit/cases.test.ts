@@ -194,7 +194,7 @@ describe('the fixes', () => {
     const { change: delayed } = CASES['apply-delay'];
     const { leftOut, edits } = await fixed({ change: all(CASES['asynchronous-all-nosync'].change, delayed) });
     expect(edits).toEqual([]);
-    expect(leftOut.at(-1)?.why).toContain('it would cause `no-successor` (no node can take over');
+    expect(leftOut.at(-1)?.why).toContain('it would cause the warning `no-successor` (no node can take over');
   });
 });
 

@@ -38,7 +38,9 @@ export function analyse(campaign: Campaign, comparison: Comparison | null = null
   const verdict = verdictOf(counts, comparison);
   const repeats = describeRepeats(cells.flatMap(({ rounds }) => rounds));
   const effects = effectsOf({ ...campaign, cells });
-  const { recordedBy: _stale, ...stored } = campaign;
+  const stored = { ...campaign };
+  // The rounds decide this list again.
+  delete stored.recordedBy;
   return {
     ...stored,
     ...stampVersion(

@@ -62,7 +62,7 @@ describe('a warning', () => {
 
   it('names a route that leads writes to replicas', () => {
     expect(texts(cluster(), [route({ onReplica: 200, onPrimary: 400 })])).toEqual([
-      expect.stringContaining('route app led 200 of 600 sessions for writes to a replica: '),
+      expect.stringContaining('route app sent 200 of 600 sessions for writes to a replica: '),
     ]);
   });
 
