@@ -27,5 +27,5 @@ it('starts every command in test:release', () => {
   ];
   const text = files.map((file) => readFileSync(new URL(file, import.meta.url), 'utf8')).join('');
   const commands = program(() => undefined).commands.map((command) => command.name());
-  expect(commands.filter((name) => !new RegExp(`[[(]'${name}'`).test(text))).toEqual([]);
+  expect(commands.filter((name) => !new RegExp(`[[(]\\s*'${name}'`).test(text))).toEqual([]);
 });
