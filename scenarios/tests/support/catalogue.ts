@@ -39,8 +39,8 @@ export async function scenarioNamed(name: string): Promise<Scenario> {
 
 /** With its proxies, poolers and movers of addresses, it does not carry its load beside another stack. */
 const HEAVY_TOPOLOGY = 'routes';
-/** A base backup must not cause the least pause. */
-const HEAVY = ['reinit-killed', 'wal-removed'];
+/** They allow no pause in the writes, while a base backup or the removal of two containers takes a whole core. */
+const HEAVY = ['reinit-killed', 'wal-removed', 'all-replicas-lost'];
 
 /** Whether a second stack on two cores makes it inconclusive. */
 export function needsMachineAlone({ name, stack }: Scenario): boolean {
