@@ -12,11 +12,12 @@ import { markdownTable } from './readme-sections.js';
 import { storedRows, subjectOf, writeSubject } from './subject-pages.js';
 import { writeSections } from './write-page.js';
 import { derivedSections } from './derived-sections.js';
+import { describeExpected } from './expected-cells.js';
 import { scenarioLink } from './scenario-link.js';
 
 /**
- * Writes the tables of scenarios in docs/results/, and all derived sections. A scenario without a run keeps its row.
- * Also writes durations.json, by which the suite distributes scenarios. Usage: `npm run table -- DIR`.
+ * Writes the tables of scenarios in docs/results/, and all derived sections. A scenario without a run keeps its row,
+ * or gets one with what its file expects. Also writes durations.json, by which the suite distributes scenarios. Usage: `npm run table -- DIR`.
  */
 const out = process.argv[2] ?? 'reports/ci/catalogue';
 const DURATIONS = join(scenariosDirectory(), 'tests', 'support', 'durations.json');
@@ -45,10 +46,11 @@ const measured = found.map(({ scenario }) => {
 });
 const before = storedRows();
 const rows = measured.map(({ name, title, planted, act, runs: [result] }) => {
+  const file = fileOfScenario(name) ?? name;
   const cells = result
     ? [outagesOf(result), leaderOf(result), findingsOf(result, planted)]
-    : (before.get(name)?.slice(2, 5) ?? ['–', '–', 'not run']);
-  const subject = subjectOf(fileOfScenario(name) ?? name);
+    : (before.get(name)?.slice(2, 5) ?? describeExpected(readFileSync(file, 'utf8')));
+  const subject = subjectOf(file);
   return { subject, cells: [scenarioLink(name), title, ...cells, act] };
 });
 const durations = measured.flatMap(({ name, runs }) => {
