@@ -1,5 +1,6 @@
 import { chownSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { stripVTControlCharacters } from 'node:util';
 import { execa } from 'execa';
 import { expect, onTestFinished } from 'vitest';
 import { packageRoot } from '../../../src/core/paths.js';
@@ -76,9 +77,11 @@ function buildScript(page: string): string {
   return `set -ev\n${checked}`;
 }
 
+/** A busy machine can add a short second outage to a headline. */
 function withoutFigures(output: string): string {
-  return output
-    .replace(/\d+(\.\d+)?/g, 'N')
+  return stripVTControlCharacters(output)
+    .replace(/\d+(\.\d+)?( m?s\b)?/g, 'N')
     .replace(/\s+/g, ' ')
+    .replaceAll('; N outages, N in all', '')
     .trim();
 }

@@ -2,10 +2,7 @@ import { expect, it } from 'vitest';
 import { describeExpected } from './expected-cells.js';
 
 it.each([
-  [
-    "{ leader: stays, writeOutage: '< 5s', staleWrites: '>= 0', misroutes: '< 100' }",
-    ['expected: < 5s', 'stays', ''],
-  ],
+  ["{ leader: stays, writeOutage: '< 5s', staleWrites: '>= 0', misroutes: '< 100' }", ['expected: < 5s', 'stays', '']],
   [
     "{ leader: changes, writeOutage: predicted, lostWrites: '>= 1', misroutes: '> 0' }",
     ['expected: as the timers predict', 'changes', 'lost writes, write sessions on replicas'],
