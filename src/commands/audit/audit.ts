@@ -19,7 +19,7 @@ import { needsSecondRun } from './repeats.js';
 import { describeUntried } from '../../verdict/report/placement.js';
 import { headlineOf } from './report/headline.js';
 import { describeRehearsal } from './report/runbook.js';
-import { describeDrill } from './report/words.js';
+import { describeDrill, formatDrillState } from './report/words.js';
 import type { AuditRequest } from './request.js';
 import type { AuditResult } from './result.js';
 import { changedTrial, keyWith, prepareChanged, prepareRehearsal, type Change } from './runbook/change.js';
@@ -187,7 +187,11 @@ export class Audit {
         const mayRepeat = !this.known.plan.usersStack && runs.filter((one) => !one.result.interrupted).length === 1;
         const isInDoubt = mayRepeat && needsSecondRun(result, { before, now: outcome.measures, spreadMs });
         const untried = result.placement ? describeUntried(result.placement).join(' ') : '';
-        return { isOpen, isInDoubt, text: `${outcome.state}, ${describeDrill(outcome)}${untried && ` (${untried})`}` };
+        return {
+          isOpen,
+          isInDoubt,
+          text: `${formatDrillState(outcome.state)}, ${describeDrill(outcome)}${untried && ` (${untried})`}`,
+        };
       };
       return unlessRefused(prepare(trial), { key: trial.key, take }, (refusal) => {
         if (!endings.has(trial.key)) endings.set(trial.key, { refusal });

@@ -7,7 +7,7 @@ import type { HarmKind } from '../../../verdict/rules/rule.js';
 import { drillNamed } from '../drills/registry.js';
 import type { DrillOutcome, Measure } from '../result.js';
 import { measureOf, missesObjective, type DrillRow } from './drill-rows.js';
-import { describeBriefly, describeDrill } from './words.js';
+import { describeBriefly, describeDrill, formatDrillState } from './words.js';
 
 /** The chart of all drills. Each state has a shape or a pattern of its own, so it needs no colour. */
 
@@ -83,7 +83,7 @@ function drawRow({ drill, compared }: DrillRow, xOf: Scale, comparison: string):
     compared &&
     markup`<g class="compared" transform="translate(0 ${COMPARED})"><title>${name}, ${comparison}: ${describeCompared(compared)}</title>
 <text class="end" x="${X.bars - 8}" y="17">${comparison}</text>${drawMeasures(compared, xOf, true)}</g>`;
-  return markup`<line class="grid" x2="${X.width}"/><g><title>${name}: ${state}, ${describeDrill(drill)}</title>
+  return markup`<line class="grid" x2="${X.width}"/><g><title>${name}: ${formatDrillState(state)}, ${describeDrill(drill)}</title>
 <text class="${tone}" y="17">${sign}</text>
 <a href="${encodePath(`${run}/report.html`)}"><text x="${X.title}" y="17">${label}</text></a>
 ${drawMeasures(measures, xOf, false)}</g>${second ?? null}`;
