@@ -41,8 +41,9 @@ export function suggestScenarios(name: string, scenarios: readonly string[]): st
 
 /** The same for an unknown drill, which may be the name of a scenario. */
 export function suggestDrills(name: string, drills: readonly string[]): string {
-  const same = drills.find((drill) => SCENARIO_BY_DRILL.get(drill) === name);
-  if (same !== undefined) return `: did you mean ${same}? It has the same failure as that scenario.`;
+  const same = findDrill(name);
+  if (same !== undefined && drills.includes(same))
+    return `: did you mean ${same}? It has the same failure as that scenario.`;
   return scenarioFiles().has(name)
     ? `: that is a scenario, which \`patroni-chaos run ${name}\` runs`
     : didYouMean(name, drills);
