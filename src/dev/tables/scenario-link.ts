@@ -3,6 +3,6 @@ import { packageRoot } from '../../core/paths.js';
 import { fileOfScenario } from '../../scenario/file/find.js';
 
 /** A Markdown link from a page of docs/results/ to a scenario's file. */
-export function scenarioLink(name: string, text = `\`${name}\``): string {
-  return `[${text}](../../${relative(packageRoot(), fileOfScenario(name) ?? name)})`;
+export function scenarioLink(name: string): string {
+  return `[\`${name}\`](../../${relative(packageRoot(), fileOfScenario(name) ?? name)})`;
 }

@@ -17,7 +17,8 @@ import { scenarioLink } from './scenario-link.js';
 
 /**
  * Writes the tables of scenarios in docs/results/, and all derived sections. A scenario without a run keeps its row,
- * or gets one with what its file expects. Also writes durations.json, by which the suite distributes scenarios. Usage: `npm run table -- DIR`.
+ * or gets one with what its file expects. Also writes durations.json, by which the suite distributes scenarios.
+ * Usage: `npm run table -- DIR`.
  */
 const out = process.argv[2] ?? 'reports/ci/catalogue';
 const DURATIONS = join(scenariosDirectory(), 'tests', 'support', 'durations.json');
