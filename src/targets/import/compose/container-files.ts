@@ -1,9 +1,9 @@
-import { readdirSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { compileGlob } from '../../../cluster/deployment/includes.js';
 import type { FileSystem, SourceFile } from '../../../cluster/deployment/source.js';
 import { readUserTextOrLatin1 } from '../../../core/user-text.js';
 import { isFile } from '../folder/walk.js';
+import type { Boundary } from './boundary.js';
 
 /** A file or a folder that is mounted or copied into a container. */
 export interface Mount {
@@ -16,7 +16,13 @@ export interface Mount {
 
 /** The files that a container has from the repository. A later mount hides an earlier one. */
 export class ContainerFiles implements FileSystem {
-  constructor(readonly mounts: Mount[]) {}
+  /** The paths that were asked for, and whose files lie outside the boundary. */
+  readonly withheld: string[] = [];
+
+  constructor(
+    readonly mounts: Mount[],
+    private readonly boundary: Boundary,
+  ) {}
 
   /** @throws as readUserTextOrLatin1 */
   async read(deployedAt: string): Promise<SourceFile | undefined> {
@@ -25,6 +31,10 @@ export class ContainerFiles implements FileSystem {
       if (below.startsWith('..')) continue;
       if (typeof source !== 'string') return source && below === '' ? { ...source, deployedAt } : undefined;
       const path = join(source, below);
+      if (this.boundary.excludes(path)) {
+        this.withheld.push(deployedAt);
+        return undefined;
+      }
       if (isFile(path)) return { path, deployedAt, text: await readUserTextOrLatin1(path, 'a configuration') };
       if (!isCopy) return undefined;
     }
@@ -36,7 +46,7 @@ export class ContainerFiles implements FileSystem {
     const names = this.mounts.flatMap(({ target, source }) => {
       const below = posix.relative(target, folder);
       if (below === '..') return posix.basename(target);
-      return typeof source === 'string' && !below.startsWith('..') ? listFolder(join(source, below)) : [];
+      return typeof source === 'string' && !below.startsWith('..') ? this.boundary.list(join(source, below)) : [];
     });
     return [...new Set(names)].toSorted().map((name) => posix.join(folder, name));
   }
@@ -49,13 +59,4 @@ export class ContainerFiles implements FileSystem {
     const { dir, base } = posix.parse(posix.resolve(from.deployedAt ?? '/', '..', pattern));
     return this.readAll(this.list(dir).filter((path) => compileGlob(base).test(posix.basename(path))));
   };
-}
-
-/** Returns no names for a path that is not a readable folder. */
-export function listFolder(path: string): string[] {
-  try {
-    return readdirSync(path);
-  } catch {
-    return [];
-  }
 }

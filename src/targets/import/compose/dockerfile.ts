@@ -3,7 +3,8 @@ import type { EnvEntry } from '../../../cluster/deployment/env-file.js';
 import { compileGlob } from '../../../cluster/deployment/includes.js';
 import { readUserTextOrLatin1, type FileLine } from '../../../core/user-text.js';
 import { isFile } from '../folder/walk.js';
-import { listFolder, type Mount } from './container-files.js';
+import type { Boundary } from './boundary.js';
+import type { Mount } from './container-files.js';
 import type { Service } from './read-services.js';
 import { expandWord, splitCommands } from './shell-commands.js';
 
@@ -12,6 +13,8 @@ export interface Image {
   /** The image from elsewhere that it is, or that it is built on. */
   base: string;
   dockerfile?: string;
+  /** Its Dockerfile lies outside the boundary. */
+  isWithheld?: true;
   folder: string;
   env: EnvEntry[];
   copies: Mount[];
@@ -23,10 +26,12 @@ export interface Image {
 const createImage = (base: string): Image => ({ base, folder: '/', env: [], copies: [], runs: [] });
 
 /** Reads the Dockerfile of a service, if it has one. Nothing is built. */
-export async function readImage({ context, config: { build, image: name = '' } }: Service): Promise<Image> {
+export async function readImage({ context, boundary, config }: Service): Promise<Image> {
+  const { build, image: name = '' } = config;
   const path = join(context ?? '', build?.dockerfile ?? 'Dockerfile');
   let image = createImage(name);
   if (context === undefined || !isFile(path)) return image;
+  if (boundary.excludes(path)) return { ...image, isWithheld: true };
   const [stages, args] = [new Map<string, Image>(), new Map<string, string | undefined>()];
   const lookUp = (key: string): string | undefined =>
     image.env.findLast((one) => one.name === key)?.value ?? args.get(key);
@@ -53,7 +58,7 @@ export async function readImage({ context, config: { build, image: name = '' } }
     else if (keyword === 'ENTRYPOINT') image.entrypoint = argv;
     else if (keyword === 'CMD') image.command = argv;
     else if (/^(COPY|ADD)$/.test(keyword) && !rest.text.includes('--from='))
-      image.copies.push(...listCopies(words, context, image.folder));
+      image.copies.push(...listCopies(words, context, image.folder, boundary));
   }
   return stages.get(build?.target ?? '') ?? image;
 }
@@ -76,15 +81,15 @@ function parseList(text: string): string[] | undefined {
   }
 }
 
-function listCopies(words: readonly string[], context: string, folder: string): Mount[] {
+function listCopies(words: readonly string[], context: string, folder: string, boundary: Boundary): Mount[] {
   const destination = words.at(-1) ?? '';
   const target = posix.resolve(folder, destination);
   const sources = words.slice(0, -1).flatMap((word) => {
     const path = join(context, word);
     if (!/[*?]/.test(word)) return path;
-    return listFolder(dirname(path)).flatMap((name) =>
-      compileGlob(basename(path)).test(name) ? join(dirname(path), name) : [],
-    );
+    return boundary
+      .list(dirname(path))
+      .flatMap((name) => (compileGlob(basename(path)).test(name) ? join(dirname(path), name) : []));
   });
   // Without a final slash, only the base image knows whether the target is a folder.
   return sources.flatMap((source) => [

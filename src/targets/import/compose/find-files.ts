@@ -2,17 +2,25 @@ import { basename, dirname, join } from 'node:path';
 import { withoutComments } from '../../../cluster/deployment/file-forms.js';
 import type { DeploymentTool, Repository } from '../folder/deployment-tool.js';
 import { headOf, isFile } from '../folder/walk.js';
+import { Boundary } from './boundary.js';
 
 export type ComposeFile = Repository['files'][number] & { showsPatroni: boolean };
 
 /** Loads the reader of Compose files only for a repository in which one shows a sign of Patroni. */
 export const findComposeProjects: DeploymentTool = async (repository) => {
-  const files = repository.files
-    .filter(({ path, below, text }) => isComposeFile(path, text) && !/(^|\/)(templates|roles)\//.test(below))
-    .map((file) => ({ ...file, showsPatroni: showsPatroni(file.path, new Set()) }));
+  const { roots, envFile } = repository;
+  const all = repository.files.filter(
+    ({ path, below, text }) => isComposeFile(path, text) && !/(^|\/)(templates|roles)\//.test(below),
+  );
+  const homes = [
+    ...roots.filter((root) => !isFile(root)),
+    ...all.flatMap(({ path, isNamed }) => (isNamed ? dirname(path) : [])),
+  ];
+  const boundary = new Boundary([...roots, ...envFile], homes);
+  const files = all.map((file) => ({ ...file, showsPatroni: showsPatroni(file.path, new Set()) }));
   const namesPlaybook = repository.files.some(({ isNamed, text }) => isNamed && /^- [\w.]+:/m.test(text));
   if (repository.inventory !== undefined || namesPlaybook || !files.some((file) => file.showsPatroni)) return [];
-  return (await import('./read-projects.js')).readProjects(files, repository);
+  return (await import('./read-projects.js')).readProjects(files, repository, boundary);
 };
 
 function isComposeFile(path: string, text: string): boolean {

@@ -6,6 +6,7 @@ import { fillIn } from '../../../cluster/deployment/placeholders.js';
 import { UsageError } from '../../../core/errors.js';
 import { readUserTextOrLatin1 } from '../../../core/user-text.js';
 import { isFile } from '../folder/walk.js';
+import { OUTSIDE, type Boundary } from './boundary.js';
 import { getChild, INVALID, keepKeys, listItems, parseTree, printTree, type Tree } from './yaml-tree.js';
 
 const SERVICE_KEYS =
@@ -14,6 +15,8 @@ const SERVICE_KEYS =
 const VARIABLE = /\$\$|\$\{(\w+)(?::?\?[^}]*)?\}|\$([A-Za-z_]\w*)/g;
 /** An unset variable passes through Compose as this word. Compose itself would take it for empty. */
 export const UNSET = /unset--(\w+)--/g;
+
+const NOT_WITHIN = { ...INVALID, hint: 'A file outside the repository is read only if you name it too.' };
 
 /** What one file says of a service. */
 export interface Definition {
@@ -47,6 +50,7 @@ export class ProjectCopy {
   constructor(
     private readonly root: string,
     private readonly envFiles: readonly string[],
+    readonly boundary: Boundary,
   ) {}
 
   locate(path: string): string {
@@ -55,7 +59,7 @@ export class ProjectCopy {
 
   /** Copies an env file, appends its variables to `entries`, and returns the copy's path. */
   async addEnvFile(path: string, entries: EnvEntry[] = this.variables): Promise<string> {
-    const text = await readUserTextOrLatin1(path, 'an env file');
+    const text = await this.read(path, 'an env file');
     // Compose also takes `NAME: value`.
     entries.push(...parseEnvFile(text.replaceAll(/^(\w+): /gm, '$1='), path));
     return this.write(
@@ -67,7 +71,7 @@ export class ProjectCopy {
   /** Copies a Compose file with all that it refers to, and returns the copy's path. Its paths start at `folder`. */
   async addFile(path: string, folder: string = dirname(path)): Promise<string> {
     if (this.trees.has(path)) return this.locate(path);
-    const tree = parseTree(path, await readUserTextOrLatin1(path, 'a Compose file'));
+    const tree = parseTree(path, await this.read(path, 'a Compose file'));
     this.trees.set(path, tree);
     keepKeys(tree, /^(name|include|services|configs|secrets)$/);
     const items: Tree[] = [];
@@ -83,16 +87,17 @@ export class ProjectCopy {
   private async addInclude(entry: Tree, folder: string): Promise<Tree[]> {
     const files = listItems(getChild(entry, 'path') ?? entry).map((one) => this.resolvePath(one, folder));
     const place = { path: entry.path, line: entry.line };
-    if (!files.every(isFile)) {
-      this.unread.push({ ...place, name: 'include', why: 'it is not a file of the repository' });
-      return [];
-    }
     const directory = getChild(entry, 'project_directory');
     const home = directory ? this.resolvePath(directory, folder) : dirname(files[0] ?? '');
     const named = listItems(getChild(entry, 'env_file')).map((one) => this.resolvePath(one, folder));
+    const variableFiles = (named.length > 0 ? named : [join(home, '.env')]).filter(isFile);
+    const isOutside = [...files, ...variableFiles].some((file) => this.boundary.excludes(file));
+    if (isOutside || !files.every(isFile)) {
+      this.unread.push({ ...place, name: 'include', why: isOutside ? OUTSIDE : 'it is not a file of the repository' });
+      return [];
+    }
     const [paths, envFiles]: [Tree[], Tree[]] = [[], []];
-    for (const file of (named.length > 0 ? named : [join(home, '.env')]).filter(isFile))
-      envFiles.push({ ...place, text: await this.addEnvFile(file) });
+    for (const file of variableFiles) envFiles.push({ ...place, text: await this.addEnvFile(file) });
     for (const file of files) paths.push({ ...place, text: await this.addFile(file, home) });
     const keys = new Map<string, Tree>()
       .set('path', { ...place, items: paths })
@@ -117,10 +122,10 @@ export class ProjectCopy {
     }
     const [base, baseFile] = [getChild(tree, 'extends'), getChild(tree, 'extends', 'file')];
     const path = baseFile ? this.resolvePath(baseFile, folder) : tree.path;
-    if (baseFile && !isFile(path))
+    if (baseFile && !this.boundary.hasFile(path))
       throw new UsageError(
         `${tree.path}:${baseFile.line}:1: expected a file of the repository to extend, got none`,
-        INVALID,
+        NOT_WITHIN,
       );
     if (baseFile) base?.keys?.set('file', { path, line: 1, text: await this.addFile(path) });
     if (base) definition.base = { path, name: (getChild(base, 'service') ?? base).text };
@@ -136,9 +141,10 @@ export class ProjectCopy {
       const standIns = this.envFiles.filter(
         (one) => path === join(folder, '.env') || resolve(one).startsWith(resolve(path)),
       );
-      const files = isFile(path) ? [path] : standIns;
+      const files = this.boundary.hasFile(path) ? [path] : standIns;
       for (const file of files) copies.add(await this.addEnvFile(file, env));
-      if (files.length === 0 && getChild(entry, 'required')?.literal !== 'false')
+      if (files.length === 0 && this.boundary.excludes(path)) unread.push({ ...entry, name: 'env_file', why: OUTSIDE });
+      else if (files.length === 0 && getChild(entry, 'required')?.literal !== 'false')
         unread.push({ ...entry, name: 'env_file', why: 'the file is missing', option: '--env-file FILE' });
     }
     if (list) list.items = [...copies].map((text) => ({ path: list.path, line: list.line, text }));
@@ -156,6 +162,11 @@ export class ProjectCopy {
       const isSet = [...this.variables, ...more].some((entry) => entry.name === name);
       return name === undefined || isSet || /^(PWD|COMPOSE_PROJECT_NAME)$/.test(name) ? all : `unset--${name}--`;
     });
+  }
+
+  private async read(path: string, what: string): Promise<string> {
+    if (!this.boundary.excludes(path)) return readUserTextOrLatin1(path, what);
+    throw new UsageError(`${path}:1:1: expected ${what} of the repository, got one from outside it`, NOT_WITHIN);
   }
 
   private async write(path: string, text: string): Promise<string> {

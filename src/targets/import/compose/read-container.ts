@@ -6,6 +6,7 @@ import { detectProgram } from '../../../cluster/deployment/registry.js';
 import { splitLines, type Launch, type SourceFile } from '../../../cluster/deployment/source.js';
 import type { FileLine } from '../../../core/user-text.js';
 import { plainName } from '../folder/drafts.js';
+import { OUTSIDE } from './boundary.js';
 import { ContainerFiles } from './container-files.js';
 import type { Image } from './dockerfile.js';
 import { USUAL_PORTS } from '../../../cluster/components/usual-ports.js';
@@ -54,9 +55,9 @@ export async function readContainer(
     ...image.env,
     ...service.env,
   ];
-  const build = new Startup(new ContainerFiles([...image.copies]), new Map(), image.folder);
+  const build = new Startup(new ContainerFiles([...image.copies], service.boundary), new Map(), image.folder);
   for (const run of image.runs) await build.readScript(run);
-  const files = new ContainerFiles([...build.files.mounts, ...service.mounts]);
+  const files = new ContainerFiles([...build.files.mounts, ...service.mounts], service.boundary);
   const startup = new Startup(
     files,
     new Map(env.map((entry) => [entry.name, entry])),
@@ -168,7 +169,9 @@ async function configure(process: Process, container: Container, likely: SourceF
       one.program === program && describe(one) !== describe(process) ? (one.args[0] ?? service.place) : [],
     ),
   ];
+  const withheld = [...(image.isWithheld ? ['Dockerfile'] : []), ...startup.files.withheld];
   const unread: Unread[] = [
+    ...withheld.map((name) => ({ ...service.place, name, why: OUTSIDE })),
     ...writers.slice(0, 1).map((word) => ({
       ...word,
       name: basename(word.path),

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { chmodSync, readdirSync } from 'node:fs';
+import { chmodSync, readdirSync, symlinkSync } from 'node:fs';
 import { createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -279,6 +279,82 @@ configs:
     ],
   ])('gets no verdict where its cluster is not known (%#)', async (tree, message) => {
     await expect(read(tree)).rejects.toThrow(message);
+  });
+
+  describe('beside files of its machine', () => {
+    const outside = {
+      'far.yml': NODE.replace('shop', 'CANARY'),
+      'far.env': 'PATRONI_SCOPE=CANARY\n',
+      'bad.env': 'CANARY"[ x\n',
+      'far-compose.yml': 'services:\n  b: { image: own, environment: { PATRONI_SCOPE: CANARY } }\n',
+      'far/Dockerfile': 'FROM a\nENV PATRONI_SCOPE=CANARY\n',
+      'far/CANARY.yml': NODE,
+    };
+    const mount = (source: string): string => PLAIN.replace('./node.yml', source);
+    const FROM_FOLDER = 'image: own, command: patroni /conf, volumes: ["./conf:/conf"]';
+
+    async function readBeside(tree: Tree, links: Record<string, string> = {}, named: string[] = []): Promise<string> {
+      const own = Object.entries({ 'node.yml': NODE, 'conf/a.yml': NODE, 'compose.yaml': compose(), ...tree });
+      const root = writeTree({ ...outside, ...Object.fromEntries(own.map(([path, text]) => [`repo/${path}`, text])) });
+      for (const [path, target] of Object.entries(links)) symlinkSync(join(root, target), join(root, 'repo', path));
+      return findSources({ paths: ['repo', ...named].map((path) => join(root, path)) }).then(JSON.stringify, String);
+    }
+
+    it.each<[string, Tree, Record<string, string>?]>([
+      ['env_file', { 'compose.yaml': compose(`${PLAIN}, env_file: ../far.env`) }],
+      [
+        'an optional env_file',
+        { 'compose.yaml': compose(`${PLAIN}, env_file: [{ path: ../bad.env, required: false }]`) },
+      ],
+      ["Git's own files", { 'compose.yaml': compose(`${PLAIN}, env_file: .git/a`), '.git/a': outside['far.env'] }],
+      ['a link as .env', {}, { '.env': 'bad.env' }],
+      ['a link as the override', {}, { 'compose.override.yaml': 'far-compose.yml' }],
+      ['COMPOSE_FILE', { '.env': 'COMPOSE_FILE=compose.yaml:../far-compose.yml\n' }],
+      ['include', { 'compose.yaml': compose(PLAIN, 'include: [../far-compose.yml]') }],
+      [
+        "an include's variables",
+        { 'compose.yaml': compose(PLAIN, 'include: [{ path: a.yml, env_file: ../bad.env }]'), 'a.yml': '' },
+      ],
+      ['extends', { 'compose.yaml': compose(`${PLAIN}, extends: { file: ../far-compose.yml, service: b }`) }],
+      ['a mount', { 'compose.yaml': compose(mount('../far.yml')) }],
+      ['a mounted folder', { 'compose.yaml': compose(mount('../far')) }],
+      ['a mounted link', { 'compose.yaml': compose(mount('./link')) }, { link: 'far.yml' }],
+      ['a link in a mounted folder', { 'compose.yaml': compose(FROM_FOLDER) }, { 'conf/b.yml': 'far.yml' }],
+      [
+        'a config',
+        {
+          'compose.yaml': compose(
+            'image: own, command: patroni /a, configs: [a]',
+            'configs: { a: { file: ../far.yml } }',
+          ),
+        },
+      ],
+      [
+        'a secret',
+        {
+          'compose.yaml': compose(
+            'image: own, command: patroni /run/secrets/a, secrets: [a]',
+            'secrets: { a: { file: ../far.yml } }',
+          ),
+        },
+      ],
+      ['a build context', { 'compose.yaml': compose(`${PLAIN}, build: ../far`) }],
+      [
+        'COPY',
+        { 'compose.yaml': compose('build: .'), Dockerfile: 'FROM a\nCOPY ../far.yml /p.yml\nCMD patroni /p.yml\n' },
+      ],
+    ])('reads none of them through %s, and says so', async (_what, tree, links) => {
+      const all = await readBeside(tree, links);
+      expect(all).not.toContain('CANARY');
+      expect(all).toMatch(/outside (the repository|it)|of the repository to extend/);
+    });
+
+    it('reads one that is named, or that lies in the same repository', async () => {
+      const tree = { 'compose.yaml': compose(`${PLAIN}, env_file: ../far.env`) };
+      expect(await readBeside(tree, {}, ['far.env'])).toContain('CANARY');
+      expect(await readBeside(tree, {}, ['bad.env'])).not.toContain('CANARY');
+      expect(await readBeside({ ...tree, '../.git/HEAD': '' })).toContain('CANARY');
+    });
   });
 
   it('runs no command of the repository, and fetches nothing', async () => {

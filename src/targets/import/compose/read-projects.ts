@@ -5,7 +5,7 @@ import { UsageError } from '../../../core/errors.js';
 import { shellQuoted } from '../../../core/shell.js';
 import { withOverride } from '../../../infra/docker/compose-file.js';
 import type { Project, Repository } from '../folder/deployment-tool.js';
-import { isFile } from '../folder/walk.js';
+import type { Boundary } from './boundary.js';
 import type { ComposeFile } from './find-files.js';
 import { parseImageName, PROGRAMS } from './programs.js';
 import { describeDeployment, describeUnread, isNode, readClusters, type Cluster } from './read-clusters.js';
@@ -23,18 +23,19 @@ const isDefault = ({ path }: ComposeFile): boolean => /^(docker-)?compose\.ya?ml
 export async function readProjects(
   files: readonly ComposeFile[],
   { envFile, cluster }: Repository,
+  boundary: Boundary,
 ): Promise<Project[]> {
   const rank = (file: ComposeFile): number =>
     file.isNamed ? 0 : !isDefault(file) ? 3 : dirname(file.below) === '.' ? 1 : 2;
   const [found, read, errors] = [[] as Choice[], new Set<string>(), [] as UsageError[]];
   for (const file of files.toSorted((a, b) => rank(a) - rank(b))) {
-    const paths = read.has(file.path) ? [] : await listMergedFiles(file, files);
+    const paths = read.has(file.path) ? [] : await listMergedFiles(file, files, boundary);
     if (!files.some((one) => one.showsPatroni && paths.includes(one.path))) continue;
     if (!file.isNamed && found.some((one) => overrides(file, one))) continue;
     try {
-      const project = await readServices(paths, envFile);
+      const project = await readServices(paths, envFile, boundary);
       const others = files.filter(({ path }) => !project.used.includes(path));
-      const clusters = await readClusters(project, (image) => findBuilder(image, others, envFile));
+      const clusters = await readClusters(project, (image) => findBuilder(image, others, envFile, boundary));
       for (const path of project.used) read.add(path);
       for (const one of clusters.filter(({ scope }) => (cluster ?? scope) === scope))
         found.push({
@@ -65,6 +66,7 @@ async function findBuilder(
   image: string,
   files: readonly ComposeFile[],
   envFile: readonly string[],
+  boundary: Boundary,
 ): Promise<Service | undefined> {
   const name = image.replace(/:latest$/, '');
   const builders = files.flatMap((file) =>
@@ -74,19 +76,22 @@ async function findBuilder(
       .map(([service]) => ({ service, path: file.path })),
   );
   const [only, second] = builders;
-  const project = only && !second ? await readServices([only.path], envFile).catch(() => undefined) : undefined;
+  const project =
+    only && !second ? await readServices([only.path], envFile, boundary).catch(() => undefined) : undefined;
   return project?.services.find((one) => one.name === only?.service);
 }
 
 /** Returns the files that Compose merges with this one, in their order. */
-async function listMergedFiles(file: ComposeFile, all: readonly ComposeFile[]): Promise<string[]> {
+async function listMergedFiles(file: ComposeFile, all: readonly ComposeFile[], boundary: Boundary): Promise<string[]> {
   const folder = dirname(file.path);
   const beside = all.filter(({ path }) => dirname(path) === folder);
   const named = all.filter((one) => one.isNamed && (beside.includes(one) || !one.showsPatroni || !file.showsPatroni));
   if (file.isNamed && named.length > 1) return named.map(({ path }) => path);
   if (!isDefault(file))
     return [...(isOverride(file) ? beside.filter(isDefault).slice(0, 1) : []), file].map(({ path }) => path);
-  const variables = isFile(join(folder, '.env')) ? await readEnvFile(join(folder, '.env')).catch(() => []) : [];
+  const variables = boundary.hasFile(join(folder, '.env'))
+    ? await readEnvFile(join(folder, '.env')).catch(() => [])
+    : [];
   const names =
     variablesOf(variables)['COMPOSE_FILE']?.split(/[:;]/) ??
     withOverride(resolve(file.path)).map((path) => basename(path));

@@ -10,6 +10,7 @@ import { withTemporaryFolder } from '../../../core/temporary-folder.js';
 import { timeout } from '../../../core/timeouts.js';
 import type { FileLine } from '../../../core/user-text.js';
 import { isFile } from '../folder/walk.js';
+import type { Boundary } from './boundary.js';
 import type { Mount } from './container-files.js';
 import { ProjectCopy, UNSET, type Definition, type Unread } from './project-copy.js';
 import { getChild, INVALID, type Tree } from './yaml-tree.js';
@@ -52,6 +53,7 @@ export interface Service {
   entrypoint: FileLine[] | undefined;
   command: FileLine[] | undefined;
   mounts: Mount[];
+  boundary: Boundary;
   unread: Unread[];
 }
 
@@ -65,9 +67,13 @@ export interface ComposeProject {
 }
 
 /** Asks Compose for the services of these files. @throws UsageError `COMPOSE_FILE`, EnvironmentError `COMPOSE_MISSING` */
-export function readServices(paths: readonly string[], envFiles: readonly string[]): Promise<ComposeProject> {
+export function readServices(
+  paths: readonly string[],
+  envFiles: readonly string[],
+  boundary: Boundary,
+): Promise<ComposeProject> {
   return withTemporaryFolder(async (root) => {
-    const [copy, folder] = [new ProjectCopy(root, envFiles), dirname(paths[0] ?? '')];
+    const [copy, folder] = [new ProjectCopy(root, envFiles, boundary), dirname(paths[0] ?? '')];
     const variableFiles = envFiles.length > 0 ? envFiles : [join(folder, '.env')].filter(isFile);
     const args = ['--profile', '*'];
     for (const path of variableFiles) args.push('--env-file', await copy.addEnvFile(path));
@@ -162,6 +168,7 @@ function locateService(
     name,
     config,
     place: { path, line },
+    boundary: copy.boundary,
     context: findOriginal(config.build?.context),
     env: Object.entries(config.environment ?? {}).map(([key, value]) => ({
       ...(locateVariable(key, definitions, copy.variables) ?? { file: path, line }),
