@@ -5,6 +5,7 @@ import { valueAt } from '../../node-config.js';
 import { isTruthy, scalarText } from '../../values.js';
 import type { HbaRule, NodeLayout } from '../../../../topology/layout.js';
 import type { Place } from '../../../../deployment/section.js';
+import type { Network } from '../../../../deployment/network.js';
 import { decidedText, LOOPBACK, parseHost, parseSubnet } from '../../../../deployment/addresses.js';
 import { hasUnseenSettings, initdbOptions, parameterIn, sectionWith, type NodeContext } from './context.js';
 import { hostsCovered, mirrored, type Coverage } from './coverage.js';
@@ -145,22 +146,29 @@ function translate(line: HbaLine, source: HbaSource, context: NodeContext, assum
  * rules can tell a node that lacks a line from one that has a wider line.
  */
 function disputedWithin(address: string, { network }: NodeContext): string[] {
+  const disputed = disputedAddresses.get(network) ?? listDisputed(network);
+  disputedAddresses.set(network, disputed);
+  if (disputed.length === 0) return [];
+  const subnet = parseSubnet(address);
+  return disputed.filter((other) => subnet?.has(other.replace(/\/.*/, '')) ?? parseHost(address) !== LOOPBACK);
+}
+
+const disputedAddresses = new WeakMap<Network, string[]>();
+
+function listDisputed(network: Network): string[] {
   const lists = network.machines.flatMap(({ file, onHost, hba }) => {
     const written = valueAt(file?.values, ['postgresql', 'pg_hba']);
     const texts =
       Array.isArray(written) && !(onHost && hba) ? written.map(scalarText) : (hba ?? []).map(({ text }) => text);
     const lines = texts.map((text) => parseHbaLine(text)).filter((line) => typeof line !== 'string');
-    return lines.length > 0 ? [lines] : [];
+    return lines.length > 0 ? [new Map(lines.map((line) => [JSON.stringify(line), line.address]))] : [];
   });
-  const disputed = lists
-    .flat()
-    .filter((line) => !lists.every((list) => list.some((one) => isDeepStrictEqual(one, line))));
-  const subnet = parseSubnet(address);
+  const addresses = lists
+    .flatMap((list) => [...list])
+    .flatMap(([line, address]) => (lists.every((list) => list.has(line)) ? [] : (address ?? [])));
   const isForeign = (other: string): boolean =>
     network.machines.slice(0, 1).every((own) => Object.values(hostsCovered(other, own, network)).flat().length === 0);
-  return disputed
-    .flatMap((line) => line.address ?? [])
-    .filter((other) => isForeign(other) && (subnet?.has(other.replace(/\/.*/, '')) ?? parseHost(address) !== LOOPBACK));
+  return [...new Set(addresses)].filter(isForeign);
 }
 
 function typeOf({ type, method }: HbaLine, context: NodeContext, assume: Assume): HbaRule['type'] | undefined {
