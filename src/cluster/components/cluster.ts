@@ -27,6 +27,8 @@ export interface StackNode {
    * it). That of a node that is down stays here until another node gets it.
    */
   ip: string;
+  /** Of a member of the DCS on a user's host: all addresses there, any of which its peers may know it by. */
+  addresses?: readonly string[];
   /** Its published ports by the names that the topology gives them: postgres, rest, client … */
   ports: ReadonlyMap<string, PublishedPort>;
   /** Known on a host, and in a container of the user's that has systemd or several programs. */

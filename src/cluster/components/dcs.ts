@@ -29,8 +29,10 @@ export interface Dcs {
    * @throws when no answer comes in time.
    */
   read(node: StackNode, cluster: KeyPlace, timeoutMs: number): Promise<DcsKey[]>;
-  /** The names of all keys, of whichever user. @throws when it does not tell, or has too many. */
+  /** The names of all keys, of whichever user. @throws when it refuses any of them, or has too many. */
   allKeys(node: StackNode): Promise<string[]>;
+  /** Why it may have users that `allKeys` does not show. Absent for a DCS that refuses what it does not show. */
+  explainHiddenUsers?: (node: StackNode, cluster: KeyPlace) => Promise<string | undefined>;
   /** Sets a key of the cluster; null deletes it. Only the DCS of a site needs it. */
   write?: (node: StackNode, cluster: KeyPlace, key: string, value: string | null) => Promise<void>;
   /** The ID of a member's cluster, or an empty text if it does not tell. @throws while the member has no majority. */
@@ -63,6 +65,8 @@ export interface DcsModel {
   command: RegExp;
   /** Whether a wiped member can come back with another cluster token, from a file `cluster-token` on its volume. */
   hasClusterToken: boolean;
+  /** Patroni logs in with the `token` of its section. */
+  hasTokens?: true;
   /** Whether Debian has its package in every suite, so that `--versions` can choose one. */
   isInEverySuite: boolean;
   /**

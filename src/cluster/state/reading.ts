@@ -21,6 +21,8 @@ export interface DcsUsers {
   names: readonly string[];
   /** There may be more, for which the name of the DCS consents. */
   unlisted?: { dcs: string; reason: string };
+  /** It is no node of the run, but runs in the containers of members. */
+  isBesideMembers?: true;
 }
 
 export interface DcsState {

@@ -8,9 +8,16 @@ import { formatMapping, type Mapping } from '../shared/map-option.js';
 import type { ContainerPrograms } from './members.js';
 import { reachOf } from './reach.js';
 import type { UsualPort } from './usual-ports.js';
-import { otherUsers } from '../shared/dcs-users.js';
-import { messageOf } from '../../core/errors.js';
+import { listKeys, otherUsers } from '../shared/dcs-users.js';
 import type { DcsUsers } from '../../cluster/state/reading.js';
+
+interface DcsSearch {
+  map: readonly Mapping[];
+  cluster: KeyPlace;
+  usual: UsualPort;
+  /** Patroni's token for Consul's ACLs. */
+  token?: string | undefined;
+}
 
 /**
  * The members of the DCS that hold this cluster's keys: containers of the project that run one, or those that `--map`
@@ -20,7 +27,7 @@ import type { DcsUsers } from '../../cluster/state/reading.js';
 export async function findDcsMembers(
   engine: Engine,
   running: readonly ContainerPrograms[],
-  { map, cluster, usual }: { map: readonly Mapping[]; cluster: KeyPlace; usual: UsualPort },
+  { map, cluster, usual, token }: DcsSearch,
 ): Promise<StackNode[]> {
   const found = await Promise.all(
     DCS_NAMES.map(async (role) => {
@@ -28,8 +35,9 @@ export async function findDcsMembers(
       const nodes = running.flatMap(({ container, programs }) => {
         const own = mapped.find(({ service }) => service === container.service);
         if (mapped.length > 0 ? !own : !programs.has(role)) return [];
-        const client = reachOf(container, own?.port ?? usual(role, 'client'), engine);
-        if (!client) return [];
+        const reached = reachOf(container, own?.port ?? usual(role, 'client'), engine);
+        if (!reached) return [];
+        const client = { ...reached, ...(token && DCS[role].model.hasTokens && { authorization: `Bearer ${token}` }) };
         const ip = addressOf(container);
         const name = programs.has('patroni') ? `${container.service}-${role}` : container.service;
         return [
@@ -54,14 +62,17 @@ export async function findDcsMembers(
 }
 
 /** Who else has keys in that DCS, or why that is unknown. */
-export async function usersOfDcs([node]: readonly StackNode[], cluster: KeyPlace): Promise<DcsUsers | undefined> {
+export async function usersOfDcs(
+  [node]: readonly StackNode[],
+  cluster: KeyPlace,
+  running: readonly ContainerPrograms[],
+): Promise<DcsUsers | undefined> {
   const role = DCS_NAMES.find((name) => name === node?.role);
-  if (!node || !role) return undefined;
-  return DCS[role].allKeys(node).then(
-    (keys) => ({ names: otherUsers(keys, cluster) }),
-    (error: unknown) => ({
-      names: [],
-      unlisted: { dcs: role, reason: `its keys could not be listed (${messageOf(error).trim()})` },
-    }),
-  );
+  if (node && role) {
+    const { keys, whyUnlisted: reason } = await listKeys(DCS[role], node, cluster);
+    return { names: otherUsers(keys, cluster), ...(reason !== undefined && { unlisted: { dcs: role, reason } }) };
+  }
+  // A fault on a member's container also hits a DCS in it that has not let us in.
+  const dcs = DCS_NAMES.find((name) => running.some(({ programs }) => programs.has('patroni') && programs.has(name)));
+  return dcs && { names: [], unlisted: { dcs, reason: 'its keys could not be read' }, isBesideMembers: true };
 }

@@ -1,8 +1,8 @@
 import { posix } from 'node:path';
 import type Docker from 'dockerode';
-import { memberName, valueAt, withEnvironment } from '../../cluster/components/patroni/node-config.js';
+import { memberName, usedDcsSection, valueAt, withEnvironment } from '../../cluster/components/patroni/node-config.js';
 import { tryPyYaml } from '../../cluster/components/patroni/pyyaml.js';
-import { scalarText } from '../../cluster/components/patroni/values.js';
+import { scalarText, type Mapping } from '../../cluster/components/patroni/values.js';
 import { execute } from '../../infra/docker/exec.js';
 import { environmentOf, type ProjectContainer } from './containers.js';
 
@@ -21,6 +21,9 @@ export interface MemberSettings {
   rest: Login | undefined;
   /** Where its keys are in the DCS; Patroni's own default without one. */
   namespace: string | undefined;
+  dcsToken?: string | undefined;
+  /** Its configurations, with their secrets. */
+  values?: readonly Mapping[];
   restPort: number | undefined;
   /** Its patroni.yml; undefined where it cannot be read. */
   file: { path: string; text: string } | undefined;
@@ -62,6 +65,8 @@ export async function readMemberSettings(
   return {
     name: texts.map(memberName).find((name) => name !== undefined),
     namespace: get('namespace'),
+    dcsToken: get(usedDcsSection(...texts) ?? '', 'token'),
+    values: texts,
     restPort: restPort === undefined ? undefined : Number(restPort),
     file: path === undefined || text === undefined ? undefined : { path, text },
     rest:

@@ -94,7 +94,7 @@ async function lookOnce(
   if (!first || lacks !== null) return { done: false, saw: lacks ?? 'no container that runs Patroni' };
   const access = await findAccess(members, login);
   const keys = { scope: first.scope, namespace: first.settings.namespace };
-  const dcs = await findDcsMembers(engine, running, { map, cluster: keys, usual });
+  const dcs = await findDcsMembers(engine, running, { map, cluster: keys, usual, token: first.settings.dcsToken });
   const known = [...members.map(({ node }) => node), ...dcs];
   const {
     nodes: proxies,
@@ -112,7 +112,7 @@ async function lookOnce(
     nodes,
     containers,
     target: { ...IN_PROJECT, consent: options.consent ?? [] },
-    dcsUsers: await usersOfDcs(dcs, keys),
+    dcsUsers: await usersOfDcs(dcs, keys, running),
     settings: { ...ofRoutes.settings, ...settings },
     ignored: [
       ...failedServices(containers),

@@ -1,4 +1,21 @@
-import { folderOf, type KeyPlace } from '../../cluster/components/dcs.js';
+import type { StackNode } from '../../cluster/components/cluster.js';
+import { folderOf, type Dcs, type KeyPlace } from '../../cluster/components/dcs.js';
+import { messageOf } from '../../core/errors.js';
+
+/** The keys that a DCS shows. Without `whyUnlisted`, it is known to have no other users than theirs. */
+export async function listKeys(
+  dcs: Dcs,
+  node: StackNode,
+  cluster: KeyPlace,
+): Promise<{ keys: readonly string[]; whyUnlisted: string | undefined }> {
+  let keys: string[] = [];
+  try {
+    keys = await dcs.allKeys(node);
+    return { keys, whyUnlisted: await dcs.explainHiddenUsers?.(node, cluster) };
+  } catch (error) {
+    return { keys, whyUnlisted: `its keys could not be listed (${messageOf(error).trim()})` };
+  }
+}
 
 /** The keys of Kubernetes' API server. */
 const KUBERNETES = /^(registry\/|compact_rev_key$)/;

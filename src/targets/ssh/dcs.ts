@@ -4,7 +4,6 @@ import { DCS_MODELS, DCS_NAMES } from '../../cluster/components/dcs-models.js';
 import { DCS } from '../../cluster/components/dcs-registry.js';
 import type { KeyPlace } from '../../cluster/components/dcs.js';
 import { listOf, usedDcsSection, valueAt } from '../../cluster/components/patroni/node-config.js';
-import { messageOf } from '../../core/errors.js';
 import { timeout } from '../../core/timeouts.js';
 import type { Host } from '../inspect/connect.js';
 import type { HostProgram } from '../inspect/survey.js';
@@ -12,7 +11,7 @@ import { readDcsMembers } from '../import/hosts/read-dcs.js';
 import type { Patroni } from '../import/hosts/read-node.js';
 import { isLocal, parseEndpoints, type Endpoint } from '../../cluster/deployment/addresses.js';
 import { settingOf, tlsOf } from './members.js';
-import { otherUsers } from '../shared/dcs-users.js';
+import { listKeys, otherUsers } from '../shared/dcs-users.js';
 
 /** The DCS of a cluster on hosts. */
 export interface HostDcs {
@@ -23,9 +22,9 @@ export interface HostDcs {
   whyNoMembers?: string | undefined;
   /** Who else has keys in it, or is a Patroni on the named hosts that is configured for it. */
   others: string[];
-  /** The names of all its keys, where they could be listed. */
+  /** The names of the keys that it shows. */
   keys?: readonly string[] | undefined;
-  /** Why its keys are not known, so that it may have more users. */
+  /** Why it may have more users than `others`. */
   whyUnlisted?: string | undefined;
 }
 
@@ -67,6 +66,7 @@ export async function findDcs(
   const access: Partial<PublishedPort> = {
     ...(hasTls && { tls: await tlsOf(patroni, get('cert'), get('key')) }),
     ...(get('username') !== '' && { login: { user: get('username'), password: get('password') } }),
+    ...(get('token') !== '' && { authorization: `Bearer ${get('token')}` }),
   };
   const asMember = async (host: Host, program: HostProgram): Promise<HostDcs['members']> => {
     const isNamed = ({ port }: { port: number }): boolean => configured.some((one) => one.port === port);
@@ -74,7 +74,8 @@ export async function findDcs(
     const listeners = program.listens.some(isNamed) ? program.listens.filter(isNamed) : program.listens;
     for (const listener of listeners.toSorted((a, b) => Number(isLocal(a.address)) - Number(isLocal(b.address)))) {
       const ports = new Map([['client', { ...(await host.reach(listener)), ...access }]]);
-      const node = { name: `${host.name}-${role}`, role, ref: host.ref, ip: host.login.serverAddress, ports };
+      const place = { ref: host.ref, ip: host.login.serverAddress, addresses: host.addresses };
+      const node = { name: `${host.name}-${role}`, role, ports, ...place };
       const keys = await DCS[role].read(node, cluster, READ_MS).catch(() => []);
       if (keys.some(({ key }) => key === 'leader')) return [{ node, program }];
     }
@@ -84,11 +85,9 @@ export async function findDcs(
     .filter((host) => host.addresses.some((address) => ofMembers.includes(address)))
     .flatMap((host) => host.programs.filter(({ name }) => name === role).map((program) => asMember(host, program)));
   const found = (await Promise.all(candidates)).flat();
-  const keys = found[0]
-    ? await DCS[role]
-        .allKeys(found[0].node)
-        .catch((error: unknown) => `its keys could not be listed (${messageOf(error).trim()})`)
-    : NOT_READ;
+  const { keys, whyUnlisted } = found[0]
+    ? await listKeys(DCS[role], found[0].node, cluster)
+    : { keys: [], whyUnlisted: NOT_READ };
   const neighbours = await usersAmong(
     foreign.filter((one) => roleOf(one) === role),
     addresses,
@@ -102,13 +101,13 @@ export async function findDcs(
   const whyNoMembers =
     unnamed.length > 0
       ? `${title} runs on ${[...new Set(unnamed)].join(', ')}, which --ssh does not name. Add those hosts to break it`
-      : `not every member of ${title} showed the cluster's keys on its host, so none is broken`;
+      : `not every member of ${title} showed the cluster's keys to Patroni's login on its host, so none is broken`;
   return {
     ...(isWhole && found.length > 0 ? { members: found } : { members: [], whyNoMembers }),
     addresses,
-    others: [...new Set([...neighbours, ...(typeof keys === 'string' ? [] : otherUsers(keys, cluster))])],
-    keys: typeof keys === 'string' ? undefined : keys,
-    whyUnlisted: typeof keys === 'string' ? keys : undefined,
+    others: [...new Set([...neighbours, ...otherUsers(keys, cluster)])],
+    keys,
+    whyUnlisted,
   };
 }
 

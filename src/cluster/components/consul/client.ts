@@ -4,6 +4,7 @@ import { endpointOf, type StackNode } from '../cluster.js';
 import { folderOf, type KeyPlace } from '../dcs.js';
 import type { CreatedSnapshot } from '../change-recorder.js';
 import { timeout } from '../../../core/timeouts.js';
+import { formatServiceName } from './service.js';
 
 /** The name of its port in a topology. */
 export const CONSUL_HTTP_PORT = 'client';
@@ -56,11 +57,29 @@ export async function readConsul(
   };
 }
 
-/** The names of all keys. @throws when its ACLs hide some. */
+/** The names of the keys that the token may read. @throws when it does not tell. */
 export async function allConsulKeys(node: StackNode): Promise<string[]> {
-  const { headers, body } = await get(endpointOf(node, CONSUL_HTTP_PORT), '/v1/kv/?keys', timeout('answer'));
-  if (headers['x-consul-results-filtered-by-acls'] === 'true') throw new Error(`${node.name} hides some keys`);
-  return z.array(z.string()).parse(JSON.parse(body));
+  return z.array(z.string()).parse(await askConsul(node, '/v1/kv/?keys', timeout('answer')));
+}
+
+/**
+ * With ACLs, Consul leaves out the keys that a token may not read. The header that says so is missing before 1.11, and
+ * for anonymous requests. The clients of its catalog need no keys at all.
+ * @throws when it does not tell.
+ */
+export async function explainHiddenUsers(node: StackNode, { scope }: KeyPlace): Promise<string | undefined> {
+  const { status, body } = await get(endpointOf(node, CONSUL_HTTP_PORT), '/v1/acl/replication', timeout('answer'));
+  if (status !== 401 || !body.includes('ACL support disabled')) return 'its ACLs can hide their keys and services';
+  const catalog = await askConsul(node, '/v1/catalog/services', timeout('answer'));
+  const services = Object.keys(z.record(z.string(), z.unknown()).parse(catalog));
+  const others = services.filter((name) => name !== 'consul' && name !== formatServiceName(scope));
+  return others.length > 0 ? `its catalog also has ${others.join(', ')}` : undefined;
+}
+
+async function askConsul(node: StackNode, path: string, timeoutMs: number): Promise<unknown> {
+  const { status, body } = await get(endpointOf(node, CONSUL_HTTP_PORT), path, timeoutMs);
+  if (status !== 200) throw new Error(`${node.name} answers ${status}: ${body.slice(0, 200)}`);
+  return JSON.parse(body);
 }
 
 const selfSchema = z.object({
@@ -69,19 +88,24 @@ const selfSchema = z.object({
   Stats: z.object({ consul: z.object({ leader: z.string().optional() }) }),
 });
 
-async function askSelf(node: StackNode, timeoutMs: number): Promise<z.infer<typeof selfSchema>> {
-  const { body } = await get(endpointOf(node, CONSUL_HTTP_PORT), '/v1/agent/self', timeoutMs);
-  return selfSchema.parse(JSON.parse(body));
+/** Undefined where the token lacks `agent:read`, which Patroni does not need. */
+async function askSelf(node: StackNode, timeoutMs: number): Promise<z.infer<typeof selfSchema> | undefined> {
+  const { status, body } = await get(endpointOf(node, CONSUL_HTTP_PORT), '/v1/agent/self', timeoutMs);
+  return status === 403 ? undefined : selfSchema.parse(JSON.parse(body));
 }
 
 export async function consulVersion(node: StackNode): Promise<string> {
-  return (await askSelf(node, 2000)).Config.Version;
+  return (await askSelf(node, 2000))?.Config.Version ?? 'unknown';
 }
 
 /** Whether this server considers itself the leader; false when it does not answer. */
 export async function isConsulLeader(node: StackNode): Promise<boolean> {
-  return askSelf(node, 1000).then(
-    ({ Stats }) => Stats.consul.leader === 'true',
-    () => false,
-  );
+  try {
+    const self = await askSelf(node, 1000);
+    if (self) return self.Stats.consul.leader === 'true';
+    const leader = z.string().parse(await askConsul(node, '/v1/status/leader', 1000));
+    return (node.addresses ?? [node.ip]).includes(leader.replace(/^\[|]?:\d+$/g, ''));
+  } catch {
+    return false;
+  }
 }

@@ -1,5 +1,5 @@
 import type { Dcs } from '../dcs.js';
-import { allConsulKeys, consulVersion, isConsulLeader, keyPrefix, readConsul } from './client.js';
+import { allConsulKeys, consulVersion, explainHiddenUsers, isConsulLeader, keyPrefix, readConsul } from './client.js';
 import { consulModel } from './model.js';
 import { observeConsul } from './observer.js';
 
@@ -8,6 +8,7 @@ export const consul: Dcs = {
   observe: observeConsul,
   read: async (node, cluster, timeoutMs) => (await readConsul(node, keyPrefix(cluster), timeoutMs)).keys,
   allKeys: allConsulKeys,
+  explainHiddenUsers,
   leads: isConsulLeader,
   version: consulVersion,
 };

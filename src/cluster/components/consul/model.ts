@@ -33,6 +33,7 @@ export const consulModel: DcsModel = {
   pgrep: '-x consul',
   command: /^(\S*\/)?consul( |$)/,
   hasClusterToken: false,
+  hasTokens: true,
   isInEverySuite: false,
   sections: { consul: { topology: 'consul', namesAgent: true } },
   errors: /Failed to renew\/create session|Our session disappeared from Consul|waiting on consul/,

@@ -5,8 +5,8 @@ import type { DcsState } from '../reading.js';
 /** The other users of the DCS, and what Patroni keeps there. */
 export const dcs: StateKind = {
   name: 'dcs',
-  stakes: ({ dcsUsers }, { hitsDcs }) => {
-    if (!dcsUsers || !hitsDcs) return [];
+  stakes: ({ dcsUsers }, { hitsDcs, disconnects }) => {
+    if (!dcsUsers || !(dcsUsers.isBesideMembers ? disconnects.length > 0 : hitsDcs)) return [];
     const { names, unlisted } = dcsUsers;
     return [
       ...names.map((name) => ({

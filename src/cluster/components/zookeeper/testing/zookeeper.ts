@@ -16,6 +16,7 @@ interface ZooState {
 }
 
 const NO_NODE = -101;
+const NO_AUTH = -102;
 
 /** The data of a ZooKeeper cluster, and as much of its protocol as the client uses: servers show the same data. */
 export class FakeZooKeeper {
@@ -25,6 +26,8 @@ export class FakeZooKeeper {
   hasLeader = true;
   /** Servers that take requests and do not answer. */
   isSilent = false;
+  /** The path of a node whose ACL lets no anonymous client read it. */
+  guarded: string | undefined;
   /** The operations of all requests, in order. */
   readonly asked: number[] = [];
   private readonly nodes = new Map<string, Stored>();
@@ -113,11 +116,12 @@ export class FakeZooKeeper {
     if (operation === -11) return reply(0);
     const path = request.text();
     if (operation === 9) return reply(0).text(path);
+    if (path === this.guarded) return reply(NO_AUTH);
     if (operation === 4) {
       const node = nodes.get(path);
       return node ? reply(0).text(node.value).long(BigInt(node.created)).long(BigInt(node.changed)) : reply(NO_NODE);
     }
-    const names = namesBelow(nodes, path);
+    const names = namesBelow(nodes, path === '/' ? '' : path);
     if (names.length === 0) return reply(NO_NODE);
     return names.reduce((writer, name) => writer.text(name), reply(0).int(names.length));
   }
