@@ -4,7 +4,7 @@ import type { Text } from '../components/patroni/deployment/source.js';
 import type { RunningCluster } from '../components/patroni/discover.js';
 import type { WalReport } from '../state/lasting-troubles.js';
 import type { Difference } from '../topology/changes.js';
-import type { Legend, NodeLayout, PodLayout, Unit } from '../topology/layout.js';
+import type { Legend, PodLayout, Unit, WatchdogDevice } from '../topology/layout.js';
 import type { Endpoint } from './addresses.js';
 import type { EnvEntry } from './env-file.js';
 import type { SourceLine } from './origin.js';
@@ -60,7 +60,7 @@ export interface NodeFacts extends Launch {
   hba?: FileLine[] | undefined;
   /** The users, or `*`, for whom libpq finds a password in Patroni's environment or in ~/.pgpass. */
   libpqUsers?: string[] | undefined;
-  watchdog?: { path: string; owner: string; device: NonNullable<NodeLayout['watchdog']>['device'] } | undefined;
+  watchdog?: { path: string; owner: string; device: WatchdogDevice } | undefined;
 }
 
 export interface ProxyFacts extends Launch {

@@ -1,5 +1,6 @@
 import type { FileLine } from '../../core/user-text.js';
 import type { Difference } from '../topology/changes.js';
+import type { WatchdogDevice } from '../topology/layout.js';
 import type { ProgramName } from '../topology/programs/program.js';
 import type { Running } from '../components/known-bugs/bug.js';
 import type { RunningCluster } from '../components/patroni/discover.js';
@@ -52,6 +53,8 @@ export interface Launch {
   env: readonly EnvEntry[];
   /** As a process or an image's tag tells it. */
   release?: string | undefined;
+  /** Of Patroni, where its source or the user tells it. What a running host has told goes first. */
+  watchdogDevice?: WatchdogDevice;
   fileSystem: FileSystem;
 }
 

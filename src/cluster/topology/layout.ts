@@ -108,9 +108,11 @@ const node = z.strictObject({
       mode: z.enum(['off', 'automatic', 'required']),
       safetyMargin: z.int().min(-1),
       device: z
-        .enum(['usable', 'denied', 'missing', 'no-driver'])
+        .enum(['usable', 'denied', 'missing', 'no-driver', 'not-passed'])
         .optional()
-        .describe("denied: Patroni's user cannot open it. no-driver: it is missing, and so is softdog."),
+        .describe(
+          "denied: Patroni's user cannot open it. no-driver: it is missing, and so is softdog. not-passed: its container is given none.",
+        ),
     })
     .optional(),
   archive: z
@@ -161,6 +163,8 @@ export const layoutSchema = z
   .describe('Hosts, addresses and logins of your cluster, as stand-ins: `patroni-chaos import` writes it.');
 
 export type Layout = z.infer<typeof layoutSchema>;
+/** Whether a node has a watchdog device. Undefined: it may have one. */
+export type WatchdogDevice = NonNullable<NodeLayout['watchdog']>['device'];
 export type NodeLayout = z.infer<typeof node>;
 export type PodLayout = z.infer<typeof podSchema>;
 export type ArchiveUse = z.infer<typeof archiveUse>;

@@ -7,6 +7,7 @@ import { UsageError } from '../../../core/errors.js';
 import { readUserTextOrLatin1 } from '../../../core/user-text.js';
 import { isFile } from '../folder/walk.js';
 import { OUTSIDE, type Boundary } from './boundary.js';
+import { mayPassWatchdog } from './devices.js';
 import { getChild, INVALID, keepKeys, listItems, parseTree, printTree, type Tree } from './yaml-tree.js';
 
 const SERVICE_KEYS =
@@ -26,6 +27,7 @@ export interface Definition {
   /** The variables of its env files. */
   env: EnvEntry[];
   unread: Unread[];
+  mayHaveWatchdog: boolean;
 }
 
 /** Something that may decide a setting, and that cannot be read. */
@@ -107,7 +109,7 @@ export class ProjectCopy {
   }
 
   private async addService(name: string, tree: Tree, folder: string): Promise<void> {
-    const definition: Definition = { name, tree, env: [], unread: [] };
+    const definition: Definition = { name, tree, env: [], unread: [], mayHaveWatchdog: mayPassWatchdog(tree) };
     keepKeys(tree, SERVICE_KEYS);
     keepKeys(getChild(tree, 'deploy'), /^(replicas|mode)$/);
     keepKeys(getChild(tree, 'build'), /^(context|dockerfile|dockerfile_inline|args|target)$/);

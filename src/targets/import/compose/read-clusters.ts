@@ -200,10 +200,21 @@ export function describeDeployment({ launches, differences }: Cluster): Project[
   );
   return {
     launches: launches.flatMap(
-      ({ program, host, files, args, env, release: own, fileSystem, isConfigured, hasHiddenFile }): Launch[] =>
+      ({
+        program,
+        host,
+        files,
+        args,
+        env,
+        release: own,
+        fileSystem,
+        isConfigured,
+        hasHiddenFile,
+        watchdogDevice,
+      }): Launch[] =>
         !isModelled(program) || !isConfigured
           ? []
-          : [{ program, host, files, args, env, release: own, fileSystem, hasHiddenFile }],
+          : [{ program, host, files, args, env, release: own, fileSystem, hasHiddenFile, watchdogDevice }],
     ),
     isComplete: nodes.length > 1,
     dcsHosts: dcsHosts.length > 0 ? dcsHosts : undefined,

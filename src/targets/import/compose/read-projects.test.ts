@@ -357,6 +357,21 @@ configs:
     });
   });
 
+  it.each([
+    ['init: true', 'not-passed'],
+    ['privileged: false, devices: [/dev/fuse]', 'not-passed'],
+    ['privileged: true', undefined],
+    ['privileged: "${ROOTLY}"', undefined],
+    ['devices: ["/dev/watchdog0:/dev/wd"]', undefined],
+    ['devices: [{ source: /dev/watchdog, target: /dev/watchdog }]', undefined],
+    ['devices: ["${DEVICE}"]', undefined],
+    ['device_cgroup_rules: ["c 10:130 rwm"]', undefined],
+  ])('tells whether a node with %s has a watchdog device', async (keys, device) => {
+    const { sources } = await read({ 'compose.override.yaml': `services:\n  db2: { ${keys} }\n` });
+    const { layout } = (await importWithDefaults(sources)).stack;
+    expect(Object.values(layout?.nodes ?? {}).map(({ watchdog }) => watchdog?.device)).toEqual(['not-passed', device]);
+  });
+
   it('runs no command of the repository, and fetches nothing', async () => {
     const marks = writeTree({});
     const touch = `touch ${marks}/ran`;

@@ -54,6 +54,7 @@ export interface Service {
   command: FileLine[] | undefined;
   mounts: Mount[];
   boundary: Boundary;
+  mayHaveWatchdog: boolean;
   unread: Unread[];
 }
 
@@ -182,6 +183,7 @@ function locateService(
       ...mountAll('configs', '/'),
       ...mountAll('secrets', '/run/secrets'),
     ].toSorted((a, b) => a.target.length - b.target.length),
+    mayHaveWatchdog: definitions.some((one) => one.mayHaveWatchdog),
     unread: definitions.flatMap(({ unread }) => unread),
   };
 }

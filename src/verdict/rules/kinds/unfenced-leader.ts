@@ -7,7 +7,7 @@ import { formatBound } from '../../../core/units.js';
 import type { FailureMode } from '../../../history/failure-mode.js';
 import type { Found, Problem, Subject } from '../rule.js';
 import { fenceInPods } from './pods.js';
-import { describeDevices, withoutDriver } from './units.js';
+import { describeDevices, isWithoutPassedDevice, withoutDriver } from './units.js';
 
 /** A leader whose Patroni cannot demote it goes on as a primary beside its successor. */
 export const unfencedLeader: Problem = {
@@ -46,6 +46,10 @@ export const WHY_UNFENCED: Readonly<Partial<Record<FailureMode, string>>> = {
   'cut-from-dcs': 'without the DCS it has to demote itself before the leader key expires',
 };
 
+const IN_CONTAINERS =
+  'Do not require a watchdog: without a device no node may lead, and a device from `devices` resets the entire Docker host. ' +
+  'Synchronous mode keeps such a leader from acknowledging writes.';
+
 const MODE: Edit & { of: 'node' } = { of: 'node', path: ['watchdog', 'mode'], value: 'required' };
 
 function warn({ configuration, promises, files }: Subject): Found | undefined {
@@ -78,9 +82,12 @@ function warn({ configuration, promises, files }: Subject): Found | undefined {
       { harm: 'split-brain', when: ['patroni-hangs'] },
       { harm: 'loss', when: ['patroni-hangs'] },
     ],
-    ...(inPods?.remedy ?? {
-      fix: requireWatchdog(lacking, lacking.length === 0 || lacking.length === files?.nodes.length),
-    }),
+    ...(inPods?.remedy ??
+      (lacking.some(isWithoutPassedDevice)
+        ? { whyNoFix: IN_CONTAINERS }
+        : {
+            fix: requireWatchdog(lacking, lacking.length === 0 || lacking.length === files?.nodes.length),
+          })),
   };
 }
 

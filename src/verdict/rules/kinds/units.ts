@@ -1,6 +1,7 @@
 import { formatList, formatNodes } from '../../../cluster/deployment/describe.js';
-import { byHand, setUnit, type Edit } from '../../../cluster/deployment/edit.js';
+import { byHand, setByHand, setUnit, type Edit } from '../../../cluster/deployment/edit.js';
 import { inLayout, type FileNode, type Files } from '../../../cluster/deployment/files.js';
+import type { Fix } from '../../../cluster/deployment/fix.js';
 import type { Unit } from '../../../cluster/topology/layout.js';
 import { downtimeMs, sparesPostgres, usesWatchdog } from '../../../cluster/topology/twin/unit.js';
 import { formatBound } from '../../../core/units.js';
@@ -152,13 +153,28 @@ export function withoutDriver(nodes: readonly FileNode[]): Edit[] {
   return [byHand(`give ${where} a watchdog device (softdog cannot be loaded there), then audit again`)];
 }
 
+/** Whether a node runs in a container that is given no watchdog device. */
+export function isWithoutPassedDevice({ watchdog }: FileNode): boolean {
+  return watchdog?.device === 'not-passed';
+}
+
+function stopRequiring(nodes: readonly FileNode[]): Fix {
+  return {
+    edits: [setByHand({ 'watchdog.mode': 'automatic' }, `on ${formatNodes(nodes)}, and restart Patroni there`)],
+    preconditions: ['You do not start the containers with `devices` or `privileged` from a file that was not audited.'],
+    cost: 'Nothing fences a leader whose Patroni hangs. A device from `devices` would, but it resets the entire Docker host.',
+  };
+}
+
 /** "on db1 the device is missing" */
 export function describeDevices({ names }: Files, nodes: readonly FileNode[]): string {
   const denied = nodes.filter(({ watchdog }) => watchdog?.device === 'denied');
-  const missing = nodes.filter((node) => !denied.includes(node));
+  const enclosed = nodes.filter(isWithoutPassedDevice);
+  const missing = nodes.filter((node) => !denied.includes(node) && !enclosed.includes(node));
   const owner = names[`${denied[0]?.name}.watchdog`];
   return formatList([
     ...(missing.length > 0 ? [`there is no device on ${formatNodes(missing)}`] : []),
+    ...(enclosed.length > 0 ? [`Compose passes no device to ${formatNodes(enclosed)}`] : []),
     ...(denied.length > 0
       ? [`Patroni's user cannot open the device on ${formatNodes(denied)}${owner ? ` (${owner})` : ''}`]
       : []),
@@ -171,6 +187,7 @@ const noDevice = fileRule('watchdog-device', (files) => {
   const nodes = able.filter(({ watchdog }) => watchdog?.mode === 'required' && !usesWatchdog(watchdog));
   if (!nodes[0]) return undefined;
   const manual = withoutDriver(nodes);
+  const enclosed = nodes.filter(isWithoutPassedDevice);
   return {
     title: 'The required watchdog cannot be used',
     severity: 'no-failover',
@@ -179,11 +196,17 @@ const noDevice = fileRule('watchdog-device', (files) => {
     logged: /nodes\.\w+\.watchdog/,
     symptoms: [...inAnyDrill('no-lead', 'no-cluster'), { harm: 'outage', when: ['leader-gone'], lastsUntilHeal: true }],
     rulesOut: able.length - nodes.length < 2 ? 'rto' : undefined,
-    fix: {
-      edits: manual.length > 0 ? manual : nodes.map((node) => setUnit(node, 'device', 'usable')),
-      preconditions: ["No other program uses the device, such as systemd's RuntimeWatchdogSec.", NO_OTHER_MANAGER],
-      cost: 'Once the node is the leader, its host is reset if Patroni hangs.',
-    },
+    fix:
+      enclosed.length > 0
+        ? stopRequiring(enclosed)
+        : {
+            edits: manual.length > 0 ? manual : nodes.map((node) => setUnit(node, 'device', 'usable')),
+            preconditions: [
+              "No other program uses the device, such as systemd's RuntimeWatchdogSec.",
+              NO_OTHER_MANAGER,
+            ],
+            cost: 'Once the node is the leader, its host is reset if Patroni hangs.',
+          },
   };
 });
 

@@ -176,6 +176,7 @@ function editHostFacts<Facts extends Launch>(facts: Facts, edit: Edit, node: str
   const [part, key = ''] = edit.of === 'unit' ? UNIT_PATHS[edit.key].split('.') : edit.path;
   // The runbook gives a device to each node whose watchdog it changes.
   if (part === 'watchdog' && watchdog?.device) return { ...facts, watchdog: { ...watchdog, device: 'usable' } };
+  if (part === 'watchdog' && facts.watchdogDevice) return { ...facts, watchdogDevice: 'usable' };
   const value = typeof edit.value === 'number' ? edit.value * 1000 : edit.value;
   return part === 'unit' && unit
     ? { ...facts, unit: { ...unit, settings: { ...unit.settings, [key]: value } } }

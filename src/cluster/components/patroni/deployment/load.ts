@@ -30,6 +30,7 @@ import { isTruthy, sectionOf, type Mapping } from '../values.js';
 import { mergeSettings, type NodeSettings } from './in-force.js';
 import { readCustomConf, readHbaFile } from './postgres-files.js';
 import { readUnitFile } from './unit.js';
+import { findDevice } from './watchdog.js';
 
 const NO_LAUNCH: Launch = { program: 'patroni', files: [], env: [], fileSystem: { find: () => Promise.resolve([]) } };
 const THREE_NODES: Assumption = { subject: 'the number of nodes', assumed: 'three', option: '--patroni FILE' };
@@ -167,11 +168,10 @@ export function resolvePatroni(
     readsRoles: isSince(releases.patroni ?? '0', BY_ROLE_SINCE),
     nodeOf: nodeFinder(members, names),
   };
-  const knowsDevices = machines.every(({ onHost }) => onHost?.watchdog?.device);
   const { maxRate, dynamic, ...taken } = takeSettings(
     {
       files,
-      knowsDevices,
+      devices: new Map(machines.map((one) => [one.file, findDevice(one)])),
       bases: new Map(machines.map(({ file, customConf }) => [file, customConf])),
       ...inForce(cluster, shown, findings),
     },

@@ -10,6 +10,7 @@ import { takeMaxRate, takeOfPrimary, takePostgresql } from './postgresql.js';
 import { takeTags } from './tags.js';
 import { Section, type Findings, type Reason } from '../../../deployment/section.js';
 import { findArchive, type ImportedArchive } from './archive.js';
+import type { WatchdogDevice } from '../../../topology/layout.js';
 import { takeWatchdog, type ImportedWatchdog } from './watchdog.js';
 import { leaveUntested, omit, PREMISE, OWN, explainKey, explainParameter } from './reasons.js';
 
@@ -18,8 +19,8 @@ interface PatroniSources {
   files: ReadonlyMap<string, Section>;
   /** The parameters of each node's `custom_conf`. */
   bases?: ReadonlyMap<Section | undefined, Section | undefined>;
-  /** The host of each node has told whether it has a watchdog device. */
-  knowsDevices?: boolean;
+  /** What is known of each node's watchdog device. */
+  devices?: ReadonlyMap<Section | undefined, WatchdogDevice>;
   /** The dynamic configuration as it is now, of `GET /config` or `patronictl show-config`. */
   current: Section | undefined;
   /** The tags of a running cluster. */
@@ -28,7 +29,7 @@ interface PatroniSources {
 
 /** The twin's settings of Patroni and PostgreSQL. What all given files agree on holds for every node. */
 export function takeSettings(
-  { files, current, tags, knowsDevices, bases }: PatroniSources,
+  { files, current, tags, devices, bases }: PatroniSources,
   target: Omit<Twin, 'isSynchronous'>,
   findings: Findings,
 ): Required<PassThroughSettings> & {
@@ -57,7 +58,7 @@ export function takeSettings(
       patched({ parameters: readBase(file)?.values }, file.section('postgresql').values),
     ),
   );
-  const watchdog = takeWatchdog([...files.values()], findings, knowsDevices);
+  const watchdog = takeWatchdog([...files.values()], findings, devices);
   const sections = [dynamic, ...files.values()].map((one) => one.section('postgresql'));
   const copiesAnew = sections.some(({ keys, values }) =>
     keys.some((key) => key.startsWith('remove_data_directory_') && isTruthy(values[key])),

@@ -1,5 +1,6 @@
 import { scalarText } from '../values.js';
-import type { NodeLayout } from '../../../topology/layout.js';
+import type { NodeLayout, WatchdogDevice } from '../../../topology/layout.js';
+import type { Machine } from '../../../deployment/machines.js';
 import type { Findings, Section } from '../../../deployment/section.js';
 import { omit, PREMISE } from './reasons.js';
 
@@ -8,20 +9,26 @@ export interface ImportedWatchdog {
   safetyMargin: number;
 }
 
-/** The twin has devices only where the files require them. Each node's own mode is in the layout. */
+/** Returns what is known of a node's device. */
+export function findDevice({ onHost, launch }: Pick<Machine, 'onHost' | 'launch'>): WatchdogDevice {
+  return onHost?.watchdog?.device ?? launch?.watchdogDevice;
+}
+
+/** Where `devices` does not tell, the twin has one only if the file requires it. Each node's own mode is in the layout. */
 export function takeWatchdog(
   files: readonly Section[],
   findings: Findings,
-  knowsDevices = false,
+  devices: ReadonlyMap<Section | undefined, WatchdogDevice> = new Map(),
 ): ImportedWatchdog | undefined {
   const all = files.map((file) => ({ file, ...readWatchdog(file) }));
   const required = all.filter(({ mode }) => mode === 'required');
-  for (const { file, safetyMargin } of required)
+  for (const { file, safetyMargin } of required.filter((one) => (devices.get(one.file) ?? 'usable') === 'usable'))
     file.note('watchdog', {
       why: `changed: an emulated device with safety_margin ${safetyMargin}`,
       kind: 'stand-in',
       routine: false,
     });
+  const knowsDevices = devices.size > 0 && [...devices.values()].every(Boolean);
   if (!knowsDevices && (all.length === 0 || all.some(({ mode }) => mode === 'automatic')))
     findings.assume(
       'watchdog device',

@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { listOf, valueAt } from '../../node-config.js';
 import { isTruthy, scalarText } from '../../values.js';
 import type { NodeLayout } from '../../../../topology/layout.js';
-import { readWatchdog } from '../watchdog.js';
+import { findDevice, readWatchdog } from '../watchdog.js';
 import type { Section } from '../../../../deployment/section.js';
 import { hasAccount, pathOfAccount, ROLES } from './accounts.js';
 import { decidedText, isWildcard, LOOPBACK } from '../../../../deployment/addresses.js';
@@ -19,16 +19,18 @@ type Postgres = NonNullable<NodeLayout['postgres']>;
 
 /** A node's part of the layout, but for what only a comparison with the others tells. */
 export function takeNode(context: NodeContext): NodeLayout {
-  const { file, machine, locate } = context;
+  const { file, machine, owner, locate } = context;
   const postgres = { ...addressesOf(context, 'postgres'), ...takeHba(context), ...socketsOf(context) };
   const archive = takeArchive(context);
   if (!file) return { postgres, archive };
-  if ('watchdog' in file.values || machine.onHost) locate('watchdog', file.place('watchdog', 'mode'));
+  // A node without a file shares what a source says of all nodes, but not what one host has told.
+  const device = findDevice({ onHost: machine.onHost, launch: owner.launch });
+  if ('watchdog' in file.values || machine.onHost || device) locate('watchdog', file.place('watchdog', 'mode'));
   return {
     postgres: { ...postgres, accounts: accountsOf(file, context) },
     rest: { ...addressesOf(context, 'rest'), ...accessOf(file, context), ...takeVerifyClient(context) },
     archive,
-    watchdog: { ...readWatchdog(file), device: machine.onHost?.watchdog?.device },
+    watchdog: { ...readWatchdog(file), device },
     unit: takeUnit(context),
     pod: machine.onHost?.pod,
     isEnclosed: machine.onHost?.isEnclosed,

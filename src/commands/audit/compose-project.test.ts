@@ -1,0 +1,46 @@
+import { describe, expect, it } from 'vitest';
+import { composeVersionOfCommand } from '../../infra/setup/compose-plugin.js';
+import { writeTree } from '../../targets/import/testing/write-tree.js';
+import { warningsOf } from './configuration.js';
+import { readInput } from './input.js';
+import { planAudit } from './plan.js';
+import { composeProject } from './testing/compose-project.js';
+import { expectFixed } from './testing/make-fix.js';
+import { all, replace, type Change } from './testing/sample.js';
+import { writeStatically } from './testing/static-audit.js';
+
+const REQUIRED = replace('scope: shop', '$&\nwatchdog:\n  mode: required');
+
+async function audit(change: Change = all()) {
+  const options = { paths: [writeTree(composeProject(change))] };
+  return writeStatically(await planAudit(await readInput(options), { rtoMs: 60_000 }), options);
+}
+
+describe.skipIf((await composeVersionOfCommand()) === null)('a Compose project', { timeout: 60_000 }, () => {
+  it('is not told to require a watchdog that its containers lack', async () => {
+    const { result, patch } = await audit();
+    expect(patch).toContain('failsafe_mode');
+    expect(JSON.stringify([patch, result.runbook?.steps])).not.toContain('watchdog');
+    expect(result.warnings.find(({ rule }) => rule === 'no-watchdog')?.whyNoFix).toContain('Do not require');
+  });
+
+  it('fails with a required watchdog, unless it passes a device', async () => {
+    const [without, given] = [
+      await audit(REQUIRED),
+      await audit(all(REQUIRED, replace('user: postgres', 'privileged: true'))),
+    ];
+    const findRules = ({ result }: typeof given): unknown => result.objectives.flatMap((one) => one.ruledOutBy ?? []);
+    expect([findRules(without), findRules(given)]).toEqual([['watchdog-device'], []]);
+  });
+
+  it('can lead again once it does not require one', () =>
+    expectFixed<Change>({
+      rule: 'watchdog-device',
+      setup: all(REQUIRED, replace('ttl: 30', '$&\n    synchronous_mode: true')),
+      audit: async (change) => warningsOf(await readInput({ paths: [writeTree(composeProject(change))] }), {}),
+      steps: {
+        'set `watchdog.mode: automatic` on left and right, and restart Patroni there': (change) =>
+          all(change, replace('mode: required', 'mode: automatic')),
+      },
+    }));
+});
