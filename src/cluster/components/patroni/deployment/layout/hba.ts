@@ -5,11 +5,11 @@ import { valueAt } from '../../node-config.js';
 import { isTruthy, scalarText } from '../../values.js';
 import type { HbaRule, NodeLayout } from '../../../../topology/layout.js';
 import type { Place } from '../../../../deployment/section.js';
-import type { Network } from '../../../../deployment/network.js';
 import { decidedText, LOOPBACK, parseHost, parseSubnet } from '../../../../deployment/addresses.js';
 import { hasUnseenSettings, initdbOptions, parameterIn, sectionWith, type NodeContext } from './context.js';
 import { hostsCovered, mirrored, type Coverage } from './coverage.js';
 import { parseHbaLine, withoutQuotes, type HbaLine } from './hba-line.js';
+import { compareHbaLists } from './hba-lists.js';
 import { PREMISE } from '../reasons.js';
 
 type Hba = Pick<NonNullable<NodeLayout['postgres']>, 'hba' | 'hbaFrom'>;
@@ -41,8 +41,13 @@ export function takeHba(context: NodeContext): Hba {
   locate('postgres.hba', source.place);
   const assume: Assume = (what) => findings.assume('pg_hba', what, PREMISE);
   const hba: HbaRule[] = [];
+  const { disputed, isRepeat } = compareHbaLists(
+    context,
+    lines.flatMap(({ line }) => (typeof line === 'string' ? [] : line)),
+  );
   for (const { line, place } of lines.filter((one) => one.line !== 'empty')) {
-    const rule = typeof line === 'string' ? INVALID : translate(line, source, context, assume);
+    if (typeof line !== 'string' && isRepeat(line)) continue;
+    const rule = typeof line === 'string' ? INVALID : translate(line, { ...source, disputed }, context, assume);
     if (rule) locate(`postgres.hba.${hba.push(rule) - 1}`, place);
   }
   return { hba, hbaFrom: source.from };
@@ -107,7 +112,12 @@ function initdbLines(options: ReadonlyMap<string, string>): string[] {
 }
 
 /** What the files do not decide falls so that the nodes get in. Undefined: the line matches no node's connection. */
-function translate(line: HbaLine, source: HbaSource, context: NodeContext, assume: Assume): HbaRule | undefined {
+function translate(
+  line: HbaLine,
+  source: HbaSource & { disputed: readonly string[] },
+  context: NodeContext,
+  assume: Assume,
+): HbaRule | undefined {
   const { machine, owner, network } = context;
   const type = typeOf(line, context, assume);
   const method = methodOf(line, context, assume);
@@ -133,7 +143,7 @@ function translate(line: HbaLine, source: HbaSource, context: NodeContext, assum
   const from = isCopy
     ? decide([mirrored(covered, owner.node, machine.node)])
     : decide([covered], 'its names and networks admit the nodes, where the files do not show their addresses');
-  const within = from.includes('all') ? [] : disputedWithin(line.address, context);
+  const within = from.includes('all') ? [] : disputedWithin(line.address, source.disputed);
   for (const address of from.length === 0 ? [line.address, ...within] : within) {
     const standIn = network.standIns.nameOf('nobody', address.replace(/\/(32|128)$/, ''));
     if (!from.includes(standIn)) from.push(standIn);
@@ -145,30 +155,9 @@ function translate(line: HbaLine, source: HbaSource, context: NodeContext, assum
  * The networks without a node that only some nodes' lists name, and that a line's address has or may have inside. So the
  * rules can tell a node that lacks a line from one that has a wider line.
  */
-function disputedWithin(address: string, { network }: NodeContext): string[] {
-  const disputed = disputedAddresses.get(network) ?? listDisputed(network);
-  disputedAddresses.set(network, disputed);
-  if (disputed.length === 0) return [];
-  const subnet = parseSubnet(address);
+function disputedWithin(address: string, disputed: readonly string[]): string[] {
+  const subnet = disputed.length > 0 ? parseSubnet(address) : undefined;
   return disputed.filter((other) => subnet?.has(other.replace(/\/.*/, '')) ?? parseHost(address) !== LOOPBACK);
-}
-
-const disputedAddresses = new WeakMap<Network, string[]>();
-
-function listDisputed(network: Network): string[] {
-  const lists = network.machines.flatMap(({ file, onHost, hba }) => {
-    const written = valueAt(file?.values, ['postgresql', 'pg_hba']);
-    const texts =
-      Array.isArray(written) && !(onHost && hba) ? written.map(scalarText) : (hba ?? []).map(({ text }) => text);
-    const lines = texts.map((text) => parseHbaLine(text)).filter((line) => typeof line !== 'string');
-    return lines.length > 0 ? [new Map(lines.map((line) => [JSON.stringify(line), line.address]))] : [];
-  });
-  const addresses = lists
-    .flatMap((list) => [...list])
-    .flatMap(([line, address]) => (lists.every((list) => list.has(line)) ? [] : (address ?? [])));
-  const isForeign = (other: string): boolean =>
-    network.machines.slice(0, 1).every((own) => Object.values(hostsCovered(other, own, network)).flat().length === 0);
-  return [...new Set(addresses)].filter(isForeign);
 }
 
 function typeOf({ type, method }: HbaLine, context: NodeContext, assume: Assume): HbaRule['type'] | undefined {
