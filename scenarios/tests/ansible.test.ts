@@ -3,6 +3,7 @@ import { join, relative } from 'node:path';
 import { expect, it } from 'vitest';
 import { splitLines } from '../../src/cluster/deployment/source.js';
 import { folderUntilExit } from '../../src/core/temporary-folder.js';
+import { render, withSandbox } from '../../src/targets/import/ansible/sandbox.js';
 import { findSources } from '../../src/targets/import/folder/find-sources.js';
 import { TEMPLATE, WRITE_TEMPLATE, writeRepository } from './support/ansible.js';
 import { startCli } from './support/cli.js';
@@ -93,6 +94,16 @@ it('copies into a folder that a task has made, and names the role of an unknown 
 `,
   });
   expect([launches.length, unread]).toEqual([3, ['somebody.pgpool']]);
+});
+
+it("takes the caller's variables for those of the repository, for facts and for results", async () => {
+  const folder = await writeRepository({
+    [TASKS]: `- { command: date, register: first }\n${WRITE_TEMPLATE}  when: first.rc == 0\n`,
+    [NODE]: '{{ is_synchronous }} {{ ansible_distribution }} {{ ansible_facts.distribution }}',
+  });
+  const variables = { is_synchronous: true, first: { rc: 0 }, ansible_distribution: 'Debian' };
+  const { plans } = await withSandbox([folder], (one) => render(one, { playbooks: [], inventory: [], variables }));
+  expect(plans[0]?.result?.hosts[0]?.files).toMatchObject([{ text: 'True Debian Debian', gaps: [] }]);
 });
 
 it('gives a bare role to the hosts of --inventory', async () => {

@@ -29,12 +29,16 @@ def parse_address(text):
 
 
 class Facts:
-    def __init__(self, text):
+    def __init__(self, text, given):
         """`text` is all of the repository. It shows the system and the interfaces that the playbooks expect."""
         is_red_hat = re.search(r'\b(yum|dnf):', text) and not re.search(r'\bapt:', text)
         self.system = dict(zip(SYSTEM_KEYS.split(), (RED_HAT if is_red_hat else DEBIAN).split()))
         self.interfaces = sorted({'eth0', *INTERFACE.findall(text)})
         self.free = STAND_INS.hosts()
+        self.given = {
+            **{key.removeprefix('ansible_'): value for key, value in given.items() if key.startswith('ansible_')},
+            **given.get('ansible_facts', {}),
+        }
 
     def make(self, name, target):
         """Returns the facts of a host that Ansible reaches at `target`."""
@@ -50,5 +54,6 @@ class Facts:
             'interfaces': self.interfaces,
             'default_ipv4': {**ipv4, 'interface': 'eth0', 'alias': 'eth0'},
             'all_ipv4_addresses': [address, str(next(self.free))] if given and given.is_global else [address],
+            **{key: value for key, value in self.given.items() if key != 'facts'},
         }
         return {f'ansible_{key}': value for key, value in facts.items()}

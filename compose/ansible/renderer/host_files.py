@@ -4,6 +4,7 @@ import fnmatch
 import json
 import os
 import re
+import shlex
 
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.template import Templar
@@ -154,9 +155,9 @@ class HostFiles:
             scripts.append(read_text(step.find('files', str(step.read('_raw_params', 'cmd')).split(' ')[0]) or ''))
         text = re.sub(r'\\\n|(?m:^\s*#.*)', ' ', '\n'.join([text, *scripts]))
         if SETTINGS_CHANGE.search(f'{step.module} {text}') or 'patroni' in step.module:
-            loading.state.gaps.append(
-                make_gap('command', 'edit-config' if 'edit-config' in text else step.module, step.at)
-            )
+            gap = make_gap('command', 'edit-config' if 'edit-config' in text else step.module, step.at)
+            command = TOKEN.sub(r'{{ \1 }}', format_command(step, scripts))
+            loading.state.gaps.append({**gap, 'text': command, 'isConditional': bool(step.doubt)})
         elif re.search('docker|podman', f'{step.module} {text}') and re.search(r'\bPATRONI_[A-Z]', text):
             loading.state.gaps.append(make_gap('command', step.module, step.at))
         for name in re.findall(r'systemctl (?:--\w+ )*(?:enable|start|restart) (?:--\w+ )*([\w-]+)', text):
@@ -164,6 +165,17 @@ class HostFiles:
         for words in WRITE.findall(text) if step.module in COMMANDS else []:
             for word in ' '.join(words).split():
                 self.note_write(word.strip('"\';'), step)
+
+
+def format_command(step, scripts):
+    """Returns a task as a shell script, a request as `METHOD URL BODY`, and nothing for any other module."""
+    if step.module == 'uri':
+        body = step.read('body')
+        return f"{step.read('method')} {step.read('url')} {body if isinstance(body, str) else json.dumps(body, default=str)}"
+    if step.module not in COMMANDS:
+        return ''
+    command = step.read('_raw_params', 'cmd', 'argv', 'command') or ''
+    return '\n'.join([shlex.join(map(str, command)) if isinstance(command, list) else str(command), *filter(None, scripts)])
 
 
 def read_file(step, path):

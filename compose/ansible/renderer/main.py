@@ -20,6 +20,13 @@ os.environ.update(
 sys.path.insert(0, os.path.dirname(__file__))
 gc.set_threshold(100_000)
 
+from ansible.release import __version__
+
+# With another release, an adapted function might be passed over, and the files would be wrong without a sign.
+if not __version__.startswith('2.19.'):
+    json.dump({'otherRelease': __version__}, sys.stdout)
+    sys.exit()
+
 import loading
 import unknowns
 from plays import Walk
@@ -49,7 +56,7 @@ def main():
     usable = [plan for plan in plans if plan['inventory']]
     for plan in usable if len(usable) <= MOST_PLANS else []:
         loading.state.reset(repository, plan)
-        plan['result'] = Walk(repository, plan).run()
+        plan['result'] = Walk(repository, plan, request.get('variables') or {}).run()
     json.dump({'plans': plans, 'inventories': repository.inventories}, output)
 
 

@@ -56,8 +56,9 @@ class Step:
 
 
 class Walk:
-    def __init__(self, repository, plan):
-        self.plan, self.loader, self.facts = plan, Loader(), Facts(repository.text)
+    def __init__(self, repository, plan, given):
+        """`given` are the caller's variables. As with --extra-vars, they overrule all others, and also facts."""
+        self.plan, self.loader, self.facts, self.given = plan, Loader(), Facts(repository.text, given), given
         self.hosts, self.unmatched, self.including = {}, [], []
         # The results that tasks have on new hosts, and each host's last false condition, which later tasks may inherit.
         self.first_results, self.skipping = {}, {}
@@ -103,6 +104,7 @@ class Walk:
         version = {'full': '2.19.0', 'string': '2.19.0', 'major': 2, 'minor': 19, 'revision': 0}
         self.variables = VariableManager(self.loader, self.inventory, version)
         self.variables._options_vars.update(ansible_check_mode=False, ansible_run_tags=['all'], ansible_skip_tags=[])
+        self.variables._extra_vars = {key: value for key, value in self.given.items() if key != 'ansible_facts'}
         HostVars(self.inventory, self.variables, self.loader)
 
     def walk_playbook(self, path):

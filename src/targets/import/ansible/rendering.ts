@@ -10,6 +10,8 @@ export interface RenderRequest {
   inventory: string[];
   /** For `lookup('env')`, whose values are unknown without it. */
   environment?: Readonly<Record<string, string>> | undefined;
+  /** As with `ansible-playbook --extra-vars`. They also overrule facts and the results of tasks. */
+  variables?: Readonly<Record<string, unknown>> | undefined;
 }
 
 /** Why something that may change the cluster was not read. */
@@ -36,6 +38,10 @@ const gap = z.object({
   cause: z.enum(Object.keys(GAP_CAUSES) as (keyof typeof GAP_CAUSES)[]),
   name: z.string(),
   at: place.nullable(),
+  /** Of a `command`: its script, or `METHOD URL BODY`. An unknown value stands in it as `{{ name }}`. */
+  text: z.string().optional(),
+  /** Of a `command`: it is not known whether the task runs. */
+  isConditional: z.boolean().optional(),
 });
 
 const host = z.object({
@@ -69,7 +75,10 @@ const result = z.object({
 /** One way to install a cluster. It has no result without an inventory, or if there are too many plans. */
 const plan = z.object({ playbooks: paths, roles: paths, inventory: paths, result: result.optional() });
 
-export const renderingSchema = z.object({ plans: z.array(plan), inventories: paths });
+const renderingSchema = z.object({ plans: z.array(plan), inventories: paths });
+
+/** The renderer adapts internals of one release of ansible-core, and gives this answer under any other. */
+export const answerSchema = z.union([z.object({ otherRelease: z.string() }), renderingSchema]);
 
 export type Rendering = z.infer<typeof renderingSchema>;
 export type Plan = z.infer<typeof plan>;

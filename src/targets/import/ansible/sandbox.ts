@@ -15,7 +15,7 @@ import {
 import type Docker from 'dockerode';
 import { COPY_ROOT, RENDERER_ROOT, locateInCopy, locateOriginal, packCopy } from './copy.js';
 import { ensureAnsibleImage } from './image.js';
-import { INVALID, renderingSchema, type RenderRequest, type Rendering } from './rendering.js';
+import { answerSchema, INVALID, type RenderRequest, type Rendering } from './rendering.js';
 
 const MEMORY_BYTES = 1024 ** 3;
 const MOST_PROCESSES = 32;
@@ -90,7 +90,14 @@ export async function render({ docker, id, roots }: Sandbox, request: RenderRequ
       if (from === 'stdout' && output.length < MOST_CHARACTERS) output += text;
     },
   });
-  if (exitCode === 0 && output.length < MOST_CHARACTERS) return renderingSchema.parse(JSON.parse(output, restorePath));
+  if (exitCode === 0 && output.length < MOST_CHARACTERS) {
+    const answer = answerSchema.parse(JSON.parse(output, restorePath));
+    if ('plans' in answer) return answer;
+    throw new EnvironmentError(`expected ansible-core 2.19 in the renderer's image, got ${answer.otherRelease}`, {
+      ...INVALID,
+      hint: `Update patroni-chaos, or ${OTHER_WAYS}`,
+    });
+  }
   // Python's message may quote a secret, so only the error's class is told.
   const error = stderr.match(/^[\w.]+(Error|Exception)\b/gm)?.at(-1) ?? 'an error';
   const cause = exitCode === null ? `its limit of ${timeoutMs / 1000} s` : exitCode === 1 ? error : 'its memory limit';
