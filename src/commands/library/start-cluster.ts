@@ -67,7 +67,7 @@ function clusterOf(waiting: WaitingRun): TestCluster {
     step,
     inject: async (fault) => {
       const events = await completed(queue.add(fault));
-      return events.flatMap((event) => (event.kind === 'fault' && event.stage === 'effective' ? [event.node] : []));
+      return listNodesHit(events);
     },
     waitForFailover: async () => {
       await step({ wait: 'until-failover' });
@@ -81,6 +81,14 @@ function clusterOf(waiting: WaitingRun): TestCluster {
     stop,
     [Symbol.asyncDispose]: stop,
   };
+}
+
+/** The nodes of the injections that began in these events and were not passed over. An armed one takes effect later. */
+function listNodesHit(events: readonly HistoryEvent[]): string[] {
+  const stages = events.filter((event) => event.kind === 'fault');
+  const passedOver = new Set(stages.filter(({ isPassedOver }) => isPassedOver).map(({ injection }) => injection));
+  const begun = stages.filter(({ stage, injection }) => stage === 'injecting' && !passedOver.has(injection));
+  return begun.map(({ node }) => node);
 }
 
 async function finish({ run, context, queue, running }: WaitingRun): Promise<RunOutcome> {

@@ -58,6 +58,7 @@ export async function observeAndLoad(run: RunState, stack: ReadyStack) {
     target: run.options.project?.target ?? CONTAINERS,
     clock: run.clock,
     signal: run.signal,
+    hasApplication: run.options.liveSteps !== undefined,
   };
   const resolve = {
     random: seededRandom(seed),

@@ -18,7 +18,7 @@ it('a failover that is waited for in a step of its own counts from the last faul
     return Promise.resolve();
   };
   const context: StepContext = {
-    injector: { inject: failover },
+    injector: { inject: failover, awaitArmed: () => Promise.resolve() },
     actions: { heal: () => Promise.resolve() },
     view,
     clock,
@@ -48,7 +48,8 @@ it.each([
       return { t: nowMs >= (backMs ?? Infinity) ? nowMs : 0 };
     },
   };
-  const context = { view, clock: { now: () => nowMs }, signal: new AbortController().signal };
+  const injector = { awaitArmed: () => Promise.resolve() };
+  const context = { view, injector, clock: { now: () => nowMs }, signal: new AbortController().signal };
   await runRounds({ steps, rounds: 1 }, context as unknown as StepContext);
   expect(nowMs).toBe(expectedMs);
 });
@@ -57,7 +58,7 @@ it('holds a fault only for what is left of its time, once a slow proof has come'
   const { steps } = scenario({ steps: [{ fault: 'partition', target: 'leader', hold: '1min' }] });
   const clock = { now: () => 60_000 };
   const context = {
-    injector: { inject: () => Promise.resolve(10) },
+    injector: { inject: () => Promise.resolve(10), awaitArmed: () => Promise.resolve() },
     view: {},
     clock,
     signal: AbortSignal.timeout(2000),

@@ -28,6 +28,7 @@ export async function runRounds(
   for (let round = 1; round <= rounds; round += 1) {
     context.view.oldLeader = context.view.leader ?? context.view.lastLeader;
     await runSteps(steps, context);
+    await context.injector.awaitArmed();
     if (round === rounds) return;
     await context.actions.heal('all');
     await context.awaitRecovered();
@@ -56,6 +57,7 @@ async function runSteps(steps: Steps, context: StepContext): Promise<void> {
     skipRest: () => void (rest.isSkipped = true),
   };
   for await (const step of steps) {
+    await context.injector.awaitArmed();
     const kind = kindOf(step);
     const place = { name: kind.key, step: numbers.size };
     for (const single of singleSteps([step])) numbers.set(single.step, numbers.size);

@@ -15,6 +15,8 @@ export interface RunContext extends Remotes {
   cluster: Cluster;
   clock: Clock;
   signal: AbortSignal;
+  /** The run tests its caller's application, so a fault that hits a client has to hit that one. */
+  hasApplication?: boolean;
 }
 
 /** What a fault may use: the run, and the additions of the injector. */
@@ -54,6 +56,11 @@ export interface Injection<Undo extends StoredUndo = UndoRecord> {
   /** The other programs of the node's host, where the fault is one of the host. */
   alsoHits?: readonly StackNode[];
   undo: Undo;
+  /**
+   * For a fault that waits for a client: sets it up. Its step then ends, so that the caller can act, and `inject` goes
+   * on in the background. The next step waits for it.
+   */
+  arm?: () => Promise<void>;
   /** Injects the fault and proves that it took effect. @throws when it did not. */
   inject(): Promise<Proof>;
   /**

@@ -28,6 +28,12 @@ type InjectedStep = FaultParameters & {
 
 type EndCheck = Pick<FaultStage, 'checkedMs' | 'lapse' | 'unchecked'>;
 
+interface Beginning {
+  stepNumber: number | undefined;
+  dcsLeaders: readonly StackNode[];
+  onArmed: () => void;
+}
+
 interface Active {
   /** Id of the step in the scenario, for `heal: <id>`. */
   stepId: string | null;
@@ -63,6 +69,8 @@ export class Injector {
   private readonly done: Injection[] = [];
   /** The nodes that each step with an id hit last, for `target: { step: <id> }`. */
   private readonly nodesOfSteps = new Map<string, StackNode[]>();
+  /** The injections that were armed, and go on after their step. */
+  private readonly armed: Promise<unknown>[] = [];
   private injections = 0;
   private tags = 0;
   private actions = 0;
@@ -109,7 +117,9 @@ export class Injector {
     const hitsSeveral = ('wholeHost' in step && step.wholeHost === true) || targetsIn(step.target).length > 1;
     const hit = prepared.filter(({ alsoHits }) => hitsSeveral || alsoHits).flatMap(nodesOf);
     const leaders = await dcsLeadersAmong(hit, this.context.cluster);
-    const results = await Promise.allSettled(prepared.map((injection) => this.begin(step, injection, number, leaders)));
+    const begin = (injection: Injection) =>
+      this.untilArmed((onArmed) => this.begin(step, injection, { stepNumber: number, dcsLeaders: leaders, onArmed }));
+    const results = await Promise.allSettled(prepared.map(begin));
     const failure = results.find((result) => result.status === 'rejected');
     if (failure) throw failure.reason;
     const begun = results.flatMap((result) =>
@@ -164,6 +174,11 @@ export class Injector {
       code: 'HEAL_FAILED',
       hint: `Run \`patroni-chaos heal\` to try again from the journal${this.context.docker ? ', or `patroni-chaos down` to remove the stack' : ''}.`,
     });
+  }
+
+  /** Resolves once the armed faults have taken effect. @throws as `inject`, for one that has not. */
+  async awaitArmed(): Promise<void> {
+    await Promise.all(this.armed.splice(0));
   }
 
   /** Resolves once the first fault, or another step that changes the cluster, may begin. */
@@ -224,8 +239,18 @@ export class Injector {
   }
 
   private faultContext(): Omit<FaultContext, 'resolve'> {
-    const { remoteOf, docker, cluster, target, clock, signal } = this.context;
-    return { remoteOf, docker, cluster, target, clock, signal, dcs: () => dcsOf(cluster), newTag: () => this.newTag() };
+    const { remoteOf, docker, cluster, target, clock, signal, hasApplication = false } = this.context;
+    return {
+      remoteOf,
+      docker,
+      cluster,
+      target,
+      clock,
+      signal,
+      hasApplication,
+      dcs: () => dcsOf(cluster),
+      newTag: () => this.newTag(),
+    };
   }
 
   private newTag(): string {
@@ -233,11 +258,21 @@ export class Injector {
     return `patroni-chaos-${this.context.cluster.runId.slice(0, 8)}-${(this.tags += 1)}t`;
   }
 
+  /** Ends with the injection, or as soon as that is armed. */
+  private untilArmed(begin: (onArmed: () => void) => Promise<Proof | undefined>): Promise<Proof | undefined> {
+    return new Promise((resolve, reject) => {
+      const work = begin(() => {
+        this.armed.push(work);
+        resolve(undefined);
+      });
+      work.then(resolve, reject);
+    });
+  }
+
   private async begin(
     step: InjectedStep,
     injection: Injection,
-    stepNumber: number | undefined,
-    dcsLeaders: readonly StackNode[],
+    { stepNumber, dcsLeaders, onArmed }: Beginning,
   ): Promise<Proof | undefined> {
     const numbered = nodesOf(injection).map((node) => ({ node, number: (this.injections += 1) }));
     const { record } = this;
@@ -290,7 +325,8 @@ export class Injector {
     try {
       const asked = 'grace' in step ? step.grace.ms : 0;
       const grace = injection.slowMs ?? (faultOf(step).waitsForStop ? Math.max(timeout('gracefulStop'), asked) : 0);
-      const work = injection.inject();
+      const armed = injection.arm?.().then(onArmed);
+      const work = armed ? armed.then(() => injection.inject()) : injection.inject();
       active.work = work;
       const proof = await within(work, `${step.fault} on ${injection.node.name}`, timeout('faultEffective') + grace);
       stage('effective', proof);

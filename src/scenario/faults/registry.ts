@@ -5,6 +5,7 @@ import { blueGreenUpgrade } from './kinds/blue-green-upgrade.js';
 import { certificateExpiry } from './kinds/certificate-expiry.js';
 import { clientsTerminated } from './kinds/clients-terminated.js';
 import { clockJump } from './kinds/clock-jump.js';
+import { commitAnswerLost } from './kinds/commit-answer-lost.js';
 import { cpu } from './kinds/cpu.js';
 import { diskFull } from './kinds/disk-full.js';
 import { dnsOutage } from './kinds/dns-outage.js';
@@ -62,6 +63,7 @@ export const FAULTS = [
   clockJump,
   certificateExpiry,
   clientsTerminated,
+  commitAnswerLost,
   pgbouncerPause,
   patroniUpgrade,
   minorUpgrade,

@@ -96,6 +96,7 @@ const CASES: { readonly [Name in FaultName]: { step: StepOf<Name>; undo: string;
   'demote-site': { step: { fault: 'demote-site', target: 'first-site', rebuild: false }, undo: 'nothing' },
   'pgbouncer-pause': { step: { fault: 'pgbouncer-pause', target: 'patroni1' }, undo: 'execute' },
   'clients-terminated': { step: { fault: 'clients-terminated', target: 'patroni1' }, undo: 'nothing' },
+  'commit-answer-lost': { step: { fault: 'commit-answer-lost', target: 'patroni1', commits: 1 }, undo: 'execute' },
 };
 const steps = Object.values(CASES);
 /** The others need the DCS of a site: see the scenarios with the tag site. */
@@ -138,7 +139,8 @@ describe('each fault', () => {
     },
   );
 
-  it.each(steps)(
+  // An armed fault is over before the next step, which could restart its container.
+  it.each(steps.filter(({ step }) => step.fault !== 'commit-answer-lost'))(
     '$step.fault: dies with its container only where it can be injected again, or a restart is refused',
     ({ step, undo, again }) => {
       const diesWithContainer = ['restore-disk', 'delete-rules', 'stop-delay', 'continue-process', 'execute'].includes(
@@ -154,6 +156,8 @@ describe('each fault', () => {
   const waiting = ['operation', 'minor-upgrade', 'major-upgrade', 'blue-green-upgrade'];
   // These need a kernel or an etcd: see scenarios/tests/disks.test.ts, and the scenarios with the tag disk.
   waiting.push('disk-stall', 'disk-slow', 'power-loss', 'etcd-quota');
+  // It takes effect after its step: see commit-answer-lost.test.ts.
+  waiting.push('commit-answer-lost');
   const injectable = ofNodes.filter(({ step }) => !waiting.includes(step.fault));
   it.each(injectable)('$step.fault: takes effect with a proof, and is undone', async ({ step }) => {
     await run.injector.inject(step);

@@ -5,6 +5,8 @@ import { defineUndo, nothingLeft } from './define-undo.js';
 export interface Execute {
   undo: 'execute';
   command: string[];
+  /** Who runs it; by default root. */
+  user?: string;
   /** The proof, as text, if the command succeeds. */
   proof: string;
 }
@@ -17,10 +19,10 @@ export interface Execute {
 export const execute = defineUndo<Execute>({
   name: 'execute',
   order: 'in-running-node',
-  undo: async ({ remoteOf, docker }, { ref, command, proof }) => {
+  undo: async ({ remoteOf, docker }, { ref, command, user, proof }) => {
     // A host that is down comes back with the change.
     if (docker && (await remoteOf(ref).state()).is === 'down') return 'it is gone with its container';
-    await retry('the command that undoes it', () => run(remoteOf(ref), command));
+    await retry('the command that undoes it', () => run(remoteOf(ref), command, { user }));
     return proof;
   },
   leftover: nothingLeft,

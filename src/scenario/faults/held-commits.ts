@@ -1,0 +1,68 @@
+import { FIND_SOCKET } from './find-socket.js';
+
+/** Ends each line that we add to postgresql.conf. Patroni writes that file anew at each start, so none outlives one. */
+const MARK = '# patroni-chaos';
+/** Has the path of postgresql.conf and the stopped walsenders, for as long as commits are held. */
+const STATE = '/tmp/patroni-chaos-held-commits';
+
+/** Defines `ask`, which runs SQL as the superuser on the node's own socket. */
+export const ASK = `${FIND_SOCKET}
+export PGAPPNAME=patroni-chaos PGDATABASE=postgres
+ask() { psql -XAtq -v ON_ERROR_STOP=1 "$@"; }`;
+
+/** A condition in SQL: commits are still held. */
+export const ARE_HELD = `pg_stat_file('${STATE}', true) IS DISTINCT FROM NULL`;
+
+/**
+ * Without the first, the warning about the ended wait would flush CommandComplete, which some drivers take for success.
+ * The others make an asynchronous cluster wait for a standby that does not exist.
+ */
+const SETTINGS = `SELECT format('%s = %L ${MARK}', name, value) FROM (VALUES
+  ('client_min_messages', 'error', true),
+  ('synchronous_standby_names', 'patroni_chaos_none', current_setting('synchronous_standby_names') = ''),
+  ('synchronous_commit', 'on', current_setting('synchronous_commit') IN ('off', 'local'))
+) AS setting (name, value, needed) WHERE needed`;
+
+/** A walsender that was stopped anywhere but in its idle wait may hold a lock that commits need. */
+const COUNT_BUSY = `SELECT count(*) FROM pg_stat_activity
+  WHERE pid IN (\${senders// /,}) AND coalesce(wait_event_type, '') NOT IN ('Activity', 'Client')`;
+
+/** The harness's own load is always writing, so one of its commits soon shows the hold. */
+const AWAIT_HELD = `DO 'BEGIN
+  WHILE ${ARE_HELD.replaceAll("'", "''")} AND NOT EXISTS (SELECT FROM pg_stat_activity WHERE wait_event = ''SyncRep'') LOOP
+    PERFORM pg_sleep(0.01), pg_stat_clear_snapshot();
+  END LOOP;
+END'`;
+
+/**
+ * A bash script for the user postgres. From its end on, each commit on this primary is written and then waits for a
+ * synchronous standby, whose confirmation does not come. Patroni sees no change in its replication.
+ * It prints the times `before` and `after`, or `replica` if the node is one.
+ */
+export const HOLD_COMMITS = `${ASK}
+IFS='|' read -r in_recovery senders config <<< "$(ask -c "SELECT pg_is_in_recovery(),
+  (SELECT string_agg(pid::text, ' ') FROM pg_stat_replication WHERE sync_priority > 0), current_setting('config_file')")"
+if [ "$in_recovery" = t ]; then echo replica; exit 0; fi
+[ -w "$config" ]
+printf '%s\\n' "$config" "$senders" > ${STATE}
+echo "before $EPOCHREALTIME"
+ask -c "${SETTINGS}" >> "$config"
+ask -c 'SELECT pg_reload_conf()' > /dev/null
+while [ -n "$senders" ]; do
+  kill -STOP $senders
+  if [ "$(PGCONNECT_TIMEOUT=5 ask -c "${COUNT_BUSY}")" = 0 ]; then break; fi
+  kill -CONT $senders
+  sleep 0.01
+done
+ask -c "${AWAIT_HELD}"
+echo "after $EPOCHREALTIME"`;
+
+/** Undoes HOLD_COMMITS, or any part of it. It needs no running PostgreSQL, and may run twice. */
+export const RELEASE_COMMITS = `${FIND_SOCKET}
+if [ -e ${STATE} ]; then
+  { read -r config; read -r senders; } < ${STATE}
+  kill -CONT $senders 2> /dev/null || true
+  if [ -e "$config" ]; then sed -i '/${MARK}$/d' "$config"; fi
+  if [ -n "$data" ]; then kill -HUP "$(head -n 1 "$data/postmaster.pid")"; fi
+  rm ${STATE}
+fi`;
