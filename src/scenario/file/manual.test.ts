@@ -23,6 +23,11 @@ test.each<[object, string]>([
   [{ steps: [{ fault: 'kill', target: 'primary' }] }, 'did you mean leader?'],
   [{ steps: [{ fault: 'kill', target: 'leader', duration: '5s' }] }, 'did you mean hold?'],
   [{ steps: [{ fault: 'operation', operation: 'pause', target: 'leader' }] }, 'did you mean maintenance?'],
+  [{ steps: [{ fault: 'switchover', target: 'leader' }] }, '{ fault: operation, operation: switchover }'],
+  [
+    { steps: [{ parallel: [{ fault: 'reload' }, { fault: 'kill', target: 'leader' }] }] },
+    '{ fault: operation, operation: reload }',
+  ],
   [{ steps: [{ heal: 'all', hold: '5s' }] }, 'expected a step `wait` after this one'],
   [{ steps: [{ exec: 'true' }], expect: { leader: 'any', writeOutage: 'predicted' } }, 'expected promised, any or'],
 ])('the refusal of %j says what to write', async (more, hint) => {

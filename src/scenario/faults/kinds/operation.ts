@@ -10,7 +10,7 @@ import type { FaultContext, Injection } from '../fault.js';
 import { atSite } from '../../../cluster/components/sites.js';
 import { targetSchema } from '../target-schema.js';
 
-const OPERATIONS = ['switchover', 'failover', 'restart', 'reinit', 'reload', 'maintenance'] as const;
+export const OPERATIONS = ['switchover', 'failover', 'restart', 'reinit', 'reload', 'maintenance'] as const;
 type OperationName = (typeof OPERATIONS)[number];
 
 interface Requested {

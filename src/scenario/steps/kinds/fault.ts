@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { OPERATIONS } from '../../faults/kinds/operation.js';
 import { FAULTS } from '../../faults/registry.js';
 import { defineStep } from '../define-step.js';
 import { holdAndId } from '../fields.js';
@@ -17,7 +18,16 @@ type FaultSchemas<Faults extends readonly { step: z.ZodObject }[]> = {
 /** A schema for each fault of the registry, in registry order. */
 const faultSchemas = FAULTS.map(({ step }) => step.extend(stepKeys)) as unknown as FaultSchemas<typeof FAULTS>;
 
-export const faultStepSchema = z.discriminatedUnion('fault', faultSchemas);
+export const faultStepSchema = z.discriminatedUnion('fault', faultSchemas, {
+  error: ({ input }) => adviseOperation(input),
+});
+
+/** The message for an operation of Patroni that was written as a fault of its own. */
+function adviseOperation(step: unknown): string | undefined {
+  const written = (step as { fault?: unknown } | null | undefined)?.fault;
+  const operation = OPERATIONS.find((name) => name === String(written).toLowerCase());
+  return operation && `expected { fault: operation, operation: ${operation} }`;
+}
 
 export type FaultStep = z.infer<typeof faultStepSchema>;
 
