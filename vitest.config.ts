@@ -30,7 +30,7 @@ const EXCLUSIVE = tests(
 );
 const WITHOUT_ENGINE = tests('suite');
 /** A mock does not replace a module that an earlier file has loaded, and would stay for later ones. */
-const WITH_MOCKS = ['src/infra/setup/podman.test.ts'];
+const WITH_MOCKS = ['src/infra/setup/podman.test.ts', 'src/vitest.test.ts', 'src/cli/audit/drill.test.ts'];
 /** These files divide their scenarios among the shards, or look for what the others left. */
 const IN_EACH_SHARD = tests('catalogue', 'release-images', 'published-bugs', 'exclusive');
 /** The slowest files, which begin first. A clean checkout has no durations of earlier runs. */
@@ -103,13 +103,21 @@ export default defineConfig({
           exclude: WITH_MOCKS,
           testTimeout: 20_000,
           // Some CIs set FORCE_COLOR. No test may depend on that.
-          setupFiles: support('without-colour'),
+          setupFiles: support('without-colour', 'without-engine'),
           // A process for each file would take twice as long as the tests themselves.
           isolate: false,
           maxWorkers: availableParallelism(),
         },
       },
-      { test: { name: 'unit-isolated', include: WITH_MOCKS, testTimeout: 20_000, maxWorkers: availableParallelism() } },
+      {
+        test: {
+          name: 'unit-isolated',
+          include: WITH_MOCKS,
+          testTimeout: 20_000,
+          setupFiles: support('without-engine'),
+          maxWorkers: availableParallelism(),
+        },
+      },
       { test: { ...onStacks, name: 'catalogue', include: tests('catalogue'), sequence: { groupOrder: 1 } } },
       {
         test: {

@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it, vi } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { stateDirectory } from '../core/paths.js';
 import type { Engine } from '../infra/docker/engine.js';
 import { newRunOwner, runLabelOf } from '../infra/docker/labels.js';
@@ -132,4 +132,35 @@ it('heals by the journal of a version that named containers by containerId', asy
   });
   expect(created.mock.calls).toMatchObject([[{ Image: 'tools:old', HostConfig: { NetworkMode: 'container:a' } }]]);
   expect(openEntries()).toEqual([]);
+});
+
+describe('scripts that a killed run left', () => {
+  const script = (id: string, name: string, more: object = {}) => ({
+    ...{ undo: 'host-script', ref: { via: 'docker', id } as const, node: `${name} of ${id}` },
+    ...{ script: `undo ${name}`, late: `release ${name}`, left: 'left', ...more },
+  });
+
+  async function restore(records: ReturnType<typeof script>[], failing = '') {
+    const journal = new Journal(deadRun());
+    for (const record of records) journal.open(record);
+    const engine = new FakeEngine(['a', 'b']);
+    engine.print = (command) => {
+      if (command.endsWith(`release ${failing}`)) throw new Error('it does not start');
+      return '';
+    };
+    const result = await restoreProjects(on(engine));
+    return { ...result, ran: engine.log.map((line) => line.replace(/^exec in (.): sh -ec/, '$1')) };
+  }
+
+  it('are all undone before any program is awaited, since one may need another', async () => {
+    const { ran } = await restore([script('a', 'guard'), ...['a', 'b'].map((id) => script(id, 'etcd', { asked: [] }))]);
+    expect(ran.slice(0, 4)).toEqual(['b release etcd', 'a release etcd', 'b release etcd', 'b left']);
+    expect(ran.filter((line) => line.endsWith('guard'))).toEqual(['a release guard']);
+  });
+
+  it('do not call a host healed whose program stays down, though its guard is released', async () => {
+    const { lines, isDone } = await restore([script('b', 'guard'), script('a', 'guard'), script('a', 'etcd')], 'etcd');
+    expect(lines).toEqual(['could not heal etcd of a: it does not start', 'healed guard of b: nothing is left']);
+    expect([isDone, openEntries().length]).toEqual([false, 1]);
+  });
 });

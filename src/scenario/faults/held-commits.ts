@@ -5,10 +5,14 @@ const MARK = '# patroni-chaos';
 /** Has the path of postgresql.conf and the stopped walsenders, for as long as commits are held. */
 const STATE = '/tmp/patroni-chaos-held-commits';
 
-/** Defines `ask`, which runs SQL as the superuser on the node's own socket. */
+/**
+ * Defines `ask`, which sends SQL that returns one line, and leaves that in `$answer`. All of it goes through one session
+ * of the superuser: on a busy machine, each start of psql takes seconds.
+ */
 export const ASK = `${FIND_SOCKET}
-export PGAPPNAME=patroni-chaos PGDATABASE=postgres
-ask() { psql -XAtq -v ON_ERROR_STOP=1 "$@"; }`;
+coproc PGAPPNAME=patroni-chaos psql -XAtq -v ON_ERROR_STOP=1 postgres
+exec 3>&"\${COPROC[1]}" 4<&"\${COPROC[0]}"
+ask() { printf '%s;\\n' "$1" >&3; IFS= read -r answer <&4; }`;
 
 /** A condition in SQL: commits are still held. */
 export const ARE_HELD = `pg_stat_file('${STATE}', true) IS DISTINCT FROM NULL`;
@@ -17,7 +21,7 @@ export const ARE_HELD = `pg_stat_file('${STATE}', true) IS DISTINCT FROM NULL`;
  * Without the first, the warning about the ended wait would flush CommandComplete, which some drivers take for success.
  * The others make an asynchronous cluster wait for a standby that does not exist.
  */
-const SETTINGS = `SELECT format('%s = %L ${MARK}', name, value) FROM (VALUES
+const SETTINGS = `SELECT string_agg(format('%s = %L ${MARK}', name, value), '|') FROM (VALUES
   ('client_min_messages', 'error', true),
   ('synchronous_standby_names', 'patroni_chaos_none', current_setting('synchronous_standby_names') = ''),
   ('synchronous_commit', 'on', current_setting('synchronous_commit') IN ('off', 'local'))
@@ -28,11 +32,7 @@ const COUNT_BUSY = `SELECT count(*) FROM pg_stat_activity
   WHERE pid IN (\${senders// /,}) AND coalesce(wait_event_type, '') NOT IN ('Activity', 'Client')`;
 
 /** The harness's own load is always writing, so one of its commits soon shows the hold. */
-const AWAIT_HELD = `DO 'BEGIN
-  WHILE ${ARE_HELD.replaceAll("'", "''")} AND NOT EXISTS (SELECT FROM pg_stat_activity WHERE wait_event = ''SyncRep'') LOOP
-    PERFORM pg_sleep(0.01), pg_stat_clear_snapshot();
-  END LOOP;
-END'`;
+const COUNT_HELD = "SELECT count(*) FROM pg_sleep(0.02), pg_stat_activity WHERE wait_event = 'SyncRep'";
 
 /**
  * A bash script for the user postgres. From its end on, each commit on this primary is written and then waits for a
@@ -40,25 +40,32 @@ END'`;
  * It prints the times `before` and `after`, or `replica` if the node is one.
  */
 export const HOLD_COMMITS = `${ASK}
-IFS='|' read -r in_recovery senders config <<< "$(ask -c "SELECT pg_is_in_recovery(),
-  (SELECT string_agg(pid::text, ' ') FROM pg_stat_replication WHERE sync_priority > 0), current_setting('config_file')")"
+ask "SELECT pg_is_in_recovery(), (SELECT string_agg(pid::text, ' ') FROM pg_stat_replication WHERE sync_priority > 0),
+  current_setting('config_file')"
+IFS='|' read -r in_recovery senders config <<< "$answer"
 if [ "$in_recovery" = t ]; then echo replica; exit 0; fi
 [ -w "$config" ]
 printf '%s\\n' "$config" "$senders" > ${STATE}
 echo "before $EPOCHREALTIME"
-ask -c "${SETTINGS}" >> "$config"
-ask -c 'SELECT pg_reload_conf()' > /dev/null
+ask "${SETTINGS}"
+echo "\${answer//|/$'\\n'}" >> "$config"
+ask 'SELECT pg_conf_load_time() FROM pg_reload_conf()'
+loaded=$answer
+# The postmaster signals all sessions in one go, so the others have the settings when ours has.
+until [ "$answer" = t ]; do ask "SELECT pg_conf_load_time() > '$loaded' FROM pg_sleep(0.02)"; done
 while [ -n "$senders" ]; do
   kill -STOP $senders
-  if [ "$(PGCONNECT_TIMEOUT=5 ask -c "${COUNT_BUSY}")" = 0 ]; then break; fi
+  ask "${COUNT_BUSY}"
+  if [ "$answer" = 0 ]; then break; fi
   kill -CONT $senders
-  sleep 0.01
+  ask 'SELECT pg_sleep(0.02)'
 done
-ask -c "${AWAIT_HELD}"
+answer=0
+while [ "$answer" = 0 ]; do ask "${COUNT_HELD}"; done
 echo "after $EPOCHREALTIME"`;
 
-/** Undoes HOLD_COMMITS, or any part of it. It needs no running PostgreSQL, and may run twice. */
-export const RELEASE_COMMITS = `${FIND_SOCKET}
+/** Undoes HOLD_COMMITS, or any part of it. It follows FIND_SOCKET, needs no running PostgreSQL, and may run twice. */
+export const RELEASE_COMMITS = `
 if [ -e ${STATE} ]; then
   { read -r config; read -r senders; } < ${STATE}
   kill -CONT $senders 2> /dev/null || true

@@ -118,3 +118,12 @@ it('moves a cut to the new address of a peer that a heal has started, and only t
   expect(run.engine.storyOf(target).at(-1)).toContain('-I INPUT 1 -s 10.0.0.77');
   expect(await endsAtHeal()).toEqual(['held', 'held', 'held']);
 });
+
+it('checks a fault again once it was injected again in its restarted node', async () => {
+  await run.injector.inject(CUT);
+  await run.injector.inject(FREEZE);
+  await run.injector.inject({ fault: 'kill', target, id: 'dead' });
+  await run.injector.heal('dead');
+  undoInside();
+  expect(await endsAtHeal()).toEqual(['held', 'something else had continued patroni', 'its packet rules were removed']);
+});

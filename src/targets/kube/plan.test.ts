@@ -81,6 +81,15 @@ it.each<[string, Partial<DrillPods>, string]>([
   await expect(plan(name, own)).rejects.toThrow(reason);
 });
 
+it.each<[object[], string]>([
+  [[{ fault: 'pause', target: 'leader' }], 'can pause neither'],
+  [[{ fault: 'process', target: 'leader', process: 'walwriter', signal: 'kill' }], 'no signal goes to walwriter'],
+  [[{ fault: 'stop', target: 'kubernetes' }], 'not a pod of the cluster'],
+  [[{ fault: 'stop', target: 'leader', hold: '1min' }], 'a deleted pod returns at once'],
+])('refuses %j', async (steps, reason) => {
+  await expect(plan('leader-stop', {}, { steps })).rejects.toThrow(reason);
+});
+
 it.each(['patroni-kill', 'patroni-freeze'])(
   '%s spares PID 1, and so hits the daemon that it has forked',
   async (name) => {

@@ -6,6 +6,7 @@ import { execute } from '../../../infra/remote/remote.js';
 import { defineFault } from '../define-fault.js';
 import { notPredicted } from '../failure-mode.js';
 import type { FaultContext, Injection } from '../fault.js';
+import { FIND_SOCKET } from '../find-socket.js';
 import { ARE_HELD, ASK, HOLD_COMMITS, RELEASE_COMMITS } from '../held-commits.js';
 import { NOTHING_TO_HIT } from '../optional.js';
 import { momentBetweenStamps } from '../timing.js';
@@ -62,13 +63,13 @@ function loseAnswers(node: StackNode, commits: number, context: FaultContext): I
       undo: 'execute',
       ref: node.ref,
       node: node.name,
-      command: ['bash', '-ec', RELEASE_COMMITS],
+      command: ['bash', '-ec', FIND_SOCKET + RELEASE_COMMITS],
       user: 'postgres',
       proof: 'commits are answered again',
     },
-    slowMs: waitMs + timeout('answer'),
+    slowMs: 2 * waitMs + timeout('answer'),
     arm: async () => {
-      held = await run(HOLD_COMMITS, timeout('faultEffective'));
+      held = await run(HOLD_COMMITS, waitMs);
       if (/^replica$/m.test(held)) throw new Error(`${NOTHING_TO_HIT} commit on a replica`);
     },
     inject: async () => {
@@ -109,7 +110,7 @@ function formatScript(commits: number, sessions: string, waitMs: number): string
 release() { ${RELEASE_COMMITS}
 }
 trap release EXIT
-ask <<'SQL'
+cat >&3 <<'SQL'
 DO $$
 DECLARE
   deadline timestamptz := clock_timestamp() + interval '${Math.round(waitMs)} ms';
@@ -133,10 +134,11 @@ BEGIN
   END LOOP;
   PERFORM set_config('patroni_chaos.ended', ended::text, false);
 END $$;
-SELECT 'ended ' || current_setting('patroni_chaos.ended');
 SQL
+ask "SELECT current_setting('patroni_chaos.ended')"
+echo "ended $answer"
 release
-ask <<'SQL'
+cat >&3 <<'SQL'
 DO $$
 DECLARE
   deadline timestamptz := clock_timestamp() + interval '${Math.round(timeout('answer'))} ms';
@@ -147,5 +149,6 @@ BEGIN
     PERFORM pg_sleep(0.01), pg_stat_clear_snapshot();
   END LOOP;
 END $$;
-SQL`;
+SQL
+ask 'SELECT 1'`;
 }

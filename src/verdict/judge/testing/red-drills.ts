@@ -142,5 +142,19 @@ export const DRILLS: Record<string, RedCase[]> = {
       verdict: 'inconclusive',
       reason: /wrote only \d+ kB of WAL/,
     },
+    {
+      what: 'readers whose rows have no known age',
+      scenario: asking({ readersLeave: true }),
+      history: () => harmless().without(({ kind }) => kind === 'read'),
+      verdict: 'inconclusive',
+      reason: /unknown how old the rows were/,
+    },
+    {
+      what: 'old rows, but no fault to measure them by',
+      scenario: asking({ readersLeave: true }),
+      history: () => behind().without(({ kind }) => kind === 'fault'),
+      verdict: 'inconclusive',
+      reason: /unknown how old the rows were/,
+    },
   ],
 };

@@ -1,0 +1,40 @@
+import { mkdtempSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { EnvironmentError } from './core/errors.js';
+import { judge } from './verdict/judge/judge.js';
+import { leaderKill, scenario } from './verdict/judge/testing/cases.js';
+import { scenarioTest } from './vitest.js';
+
+// Each run ends with the verdict that is its name. `unwritten` passes, but its reports could not be written.
+vi.mock('./commands/library/prepare-and-run.js', () => ({
+  runRequest: (name: string) => {
+    const directory = mkdtempSync(join(tmpdir(), 'scenario-test-'));
+    writeFileSync(join(directory, 'report.html'), '');
+    const events = leaderKill().events();
+    const result = { ...judge(scenario(), events), verdict: name === 'unwritten' ? 'pass' : name };
+    const failure = name === 'unwritten' ? new EnvironmentError('the disk is full', { code: 'MADE_UP' }) : null;
+    return Promise.resolve({ result, events, directory, failure });
+  },
+}));
+vi.mock('./commands/library/cluster-slot.js', () => ({ reserveSlot: () => Promise.resolve() }));
+
+const BAD = ['fail', 'inconclusive', 'error', 'skipped', 'unwritten'];
+const inspected: string[] = [];
+const errors = new Map<string, string | undefined>();
+
+describe('scenarioTest fails on', () => {
+  // As `test.fails`: the test is red unless its body throws.
+  beforeEach(({ task }) => void Object.assign(task, { fails: true }));
+  afterEach(({ task }) => void errors.set(task.name, task.result?.errors?.[0]?.message));
+  for (const verdict of BAD) scenarioTest(verdict, {}, () => void inspected.push(verdict));
+});
+
+scenarioTest('pass', {}, () => void inspected.push('pass'));
+
+it('each failure names its verdict, and only a run that passed is inspected', () => {
+  for (const verdict of BAD)
+    expect(errors.get(verdict)).toContain(verdict === 'unwritten' ? 'the disk is full' : `leader-kill: ${verdict}: `);
+  expect(inspected).toEqual(['pass']);
+});
