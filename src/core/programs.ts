@@ -27,8 +27,9 @@ export function isExecutable(path: string): boolean {
 
 /** The last lines of what a failed program wrote to stderr, or of the error itself. */
 export function lastOutputLines(cause: unknown, lines = 5): string {
-  const { stderr } = cause as { stderr?: string };
-  return (stderr || messageOf(cause)).trim().split('\n').slice(-lines).join('\n');
+  // The whole message of execa has the program's standard output too.
+  const { stderr, shortMessage } = cause as { stderr?: string; shortMessage?: string };
+  return (stderr || shortMessage || messageOf(cause)).trim().split('\n').slice(-lines).join('\n');
 }
 
 /** Lets this process end while the child runs. The child's input ends then. */

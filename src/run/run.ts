@@ -150,7 +150,8 @@ class Run implements RunState {
     const stack = await obtainStack(this);
     const { cluster } = stack;
     const targets = targetsOf(cluster, scenario.stack.routes);
-    const ready = { ...stack, targets, remotes: remotesOf(engine, cluster, this.options.project?.target.remoteOf) };
+    const remotes = remotesOf(engine, { ...cluster, isOwnStack: !project }, project?.target.remoteOf);
+    const ready = { ...stack, targets, remotes };
     for (const part of parts) await part.stackReady?.(ready);
     const { injector, workload, loop } = await observeAndLoad(this, ready);
     const loaded = { ...ready, injector };

@@ -34,6 +34,7 @@ import { assumeConsent } from '../../targets/shared/consent.js';
 import type { Block } from '../../verdict/report/document/model.js';
 import { formatCount } from '../../verdict/report/format.js';
 import { buildConsentedCommand } from './consented-command.js';
+import { CommandError } from '../../core/command-failure.js';
 
 /** Breaks the user's own cluster; without consent it prints the plan. @throws UsageError for bad input. */
 export async function drillCommand(given: AuditCommandOptions): Promise<CommandResult> {
@@ -175,7 +176,7 @@ async function readFiles({ scope }: FoundProject, kept: AuditRequest): Promise<I
   const place = { ...partOf(PLACE, kept), via: undefined };
   if (namesOfPlace(place).length === 0) return undefined;
   return readInput({ ...place, cluster: scope }).catch((error: unknown) => {
-    if (!(error instanceof ChaosError)) throw error;
+    if (!(error instanceof ChaosError) || error instanceof CommandError) throw error;
     log(`The rules see only the settings in force, since the files were not understood: ${error.message}`);
     return undefined;
   });

@@ -1,4 +1,5 @@
 import { pythonCommand } from '../../infra/remote/kube/relay.js';
+import { OWN_LINE } from '../../core/command-failure.js';
 
 /**
  * Runs the program in its first argument as each Patroni of this machine runs: with its user, Python, directory and
@@ -25,7 +26,7 @@ for process in sorted(glob.glob("/proc/[0-9]*"), key=lambda path: -len(glob.glob
         finally: os._exit(2)
     status = os.wait()[1]
     if status in (0, 256): sys.exit(status >> 8)
-print("no running Patroni of this cluster could be asked through its Python", file=sys.stderr); sys.exit(2)
+print("${OWN_LINE}no running Patroni of this cluster could be asked through its Python", file=sys.stderr); sys.exit(2)
 `;
 
 /**
@@ -38,7 +39,7 @@ gc.disable()
 process, script, path, scope, member, form = sys.argv[1:]
 sys.path[0] = os.path.dirname(os.path.realpath(script))
 def fail(kind, error, trace):  # The message of an error can quote a password.
-    print(kind.__name__, "in reading", getattr(error, "filename", None) or path or "the configuration", file=sys.stderr, flush=True); os._exit(2)
+    print("${OWN_LINE}" + kind.__name__, "in reading", getattr(error, "filename", None) or path or "the configuration", file=sys.stderr, flush=True); os._exit(2)
 sys.excepthook = fail
 import glob, json, logging, re, subprocess, time, types, yaml
 logging.disable(logging.CRITICAL)

@@ -9,6 +9,7 @@ import { isTruthy, type Mapping } from '../components/patroni/values.js';
 import { buildDriftCommand } from './drift-script.js';
 import { differingKeys } from './kind.js';
 import type { Drift, StateReading } from './reading.js';
+import { describeFailure } from '../../core/command-failure.js';
 
 const [text, mapping] = [z.string().nullable(), z.record(z.string(), z.unknown())];
 const answerSchema = z.object({
@@ -32,8 +33,9 @@ export async function askForDrift(
 ): Promise<DriftAnswer | string> {
   const result = await remote
     .exec(buildDriftCommand(scope, member, 'json'), { timeoutMs: 2 * timeout('answer') })
-    .catch((error: unknown) => ({ exitCode: 2, stdout: '', stderr: messageOf(error) }));
-  if (result.exitCode !== 0) return firstLine(result.stderr.trim()) || 'no answer in time';
+    .catch((error: unknown) => firstLine(messageOf(error)));
+  if (typeof result === 'string') return result;
+  if (result.exitCode !== 0) return describeFailure(result);
   try {
     return answerSchema.parse(JSON.parse(result.stdout));
   } catch {

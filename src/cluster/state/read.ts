@@ -8,6 +8,7 @@ import { readConfiguration } from './configuration.js';
 import { SIMPLE_PARTS, type Query } from './queries.js';
 import type { DcsState, MemberReading, PartName, StateReading, UnloggedRelation, Unread } from './reading.js';
 import { readUnlogged } from './unlogged.js';
+import { parseAnswer } from '../../core/json.js';
 
 /** What the reading needs of a connected `pg.Client`. */
 export interface SqlSession {
@@ -65,7 +66,8 @@ export async function readState(
 }
 
 async function readDcs(rest: HttpEndpoint, timeoutMs: number): Promise<DcsState> {
-  const ask = async (path: string): Promise<unknown> => JSON.parse((await get(rest, path, timeoutMs)).body);
+  const ask = async (path: string): Promise<unknown> =>
+    parseAnswer((await get(rest, path, timeoutMs)).body, 'the REST API');
   const { members, pause, scheduled_switchover: switchover } = clusterSchema.parse(await ask('/cluster'));
   return {
     leader: members.find(({ role }) => LEADER_ROLES.includes(role))?.name ?? null,

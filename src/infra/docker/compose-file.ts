@@ -6,6 +6,8 @@ import { UsageError, EnvironmentError } from '../../core/errors.js';
 import { lastOutputLines } from '../../core/programs.js';
 import { readUserText } from '../../core/user-text.js';
 import type { Engine } from './engine.js';
+import { parseAnswer } from '../../core/json.js';
+import { extractReason } from '../../core/command-failure.js';
 
 /** The user's own compose file, as Compose itself reads it: with its variables, its .env file and its includes. */
 export interface ComposeFile {
@@ -16,6 +18,8 @@ export interface ComposeFile {
   /** The services that `up` would start. */
   services: Readonly<Record<string, { labels: Readonly<Record<string, string>> }>>;
 }
+
+const ERROR_OF_UP = /^(error|failed to|dependency failed|service |network |external volume ).*/gim;
 
 const labels = z.record(z.string(), z.coerce.string()).nullish();
 const configSchema = z.object({
@@ -34,7 +38,7 @@ export async function readComposeFile(file: string, engine: Pick<Engine, 'enviro
   const text = await compose(path, ['config', '--format', 'json'], engine).catch((cause: unknown) => {
     throw refused(path, cause);
   });
-  const { name, services } = configSchema.parse(JSON.parse(text));
+  const { name, services } = configSchema.parse(parseAnswer(text, 'Docker Compose'));
   const entries = Object.entries(services ?? {}).map(([service, own]) => [service, { labels: own.labels ?? {} }]);
   return { path, project: name, services: Object.fromEntries(entries) as ComposeFile['services'] };
 }
@@ -53,10 +57,12 @@ export async function startProject(
     await compose(path, ['--project-name', project, 'up', '--detach', '--no-recreate'], own, signal);
   } catch (cause) {
     signal.throwIfAborted();
-    throw new EnvironmentError(`docker compose up failed: ${lastOutputLines(cause)}`, {
+    // Builds and hooks print there too.
+    const words = lastOutputLines(cause, Infinity);
+    const reason = maskComposeError(words.match(ERROR_OF_UP)?.at(-1) ?? extractReason(words));
+    throw new EnvironmentError(`docker compose up failed${reason && `: ${reason}`}`, {
       code: 'COMPOSE_UP',
       hint: `Start it yourself, and try again: ${commandFor(path)} up -d`,
-      cause,
     });
   }
 }
@@ -96,15 +102,21 @@ async function compose(
   return (await execa('docker', ['compose', ...files, ...args], options)).stdout;
 }
 
-function refused(path: string, cause: unknown): Error {
-  const words = lastOutputLines(cause);
+/** Compose's error without the values that it refuses, which it quotes or prints on a further line. */
+export function maskComposeError(stderr: string): string {
+  const reason = stderr.split('\n').find((line) => !/^(time=|WARN|$)/.test(line)) ?? '';
+  return reason.replace(/"(?![\w.-]*").*/, '…');
+}
+
+/** The error has no cause, since that would have the output: the project with all its variables. */
+function refused(path: string, failure: unknown): Error {
+  const words = lastOutputLines(failure, Infinity);
   if (/ENOENT|is not a docker command|unknown (?:command|shorthand flag)/.test(words)) {
     const hint = 'Run "patroni-chaos setup", or install Docker Compose v2: "docker compose version" must answer.';
-    return new EnvironmentError('Docker Compose v2 is missing', { code: 'COMPOSE_MISSING', hint, cause });
+    return new EnvironmentError('Docker Compose v2 is missing', { code: 'COMPOSE_MISSING', hint });
   }
-  return new UsageError(`${path} is not a compose file that Docker Compose accepts: ${words}`, {
+  return new UsageError(`${path} is not a compose file that Docker Compose accepts: ${maskComposeError(words)}`, {
     code: 'COMPOSE_FILE',
-    cause,
     hint: `${commandFor(path)} config shows the same. Does it need variables, or a .env file beside it?`,
   });
 }

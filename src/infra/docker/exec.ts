@@ -4,6 +4,9 @@ import { finished } from 'node:stream/promises';
 import type Docker from 'dockerode';
 import { timeout } from '../../core/timeouts.js';
 import { sleep } from '../../core/wait.js';
+import { CommandError, type Command, type CommandResult, type Disclosure } from '../../core/command-failure.js';
+
+export type { CommandResult };
 
 /** A result keeps this many characters, the last, of each output. */
 const KEPT_CHARACTERS = 4 * 1024 * 1024;
@@ -27,13 +30,6 @@ export interface CommandOptions {
   onOutput?: (text: string, from: 'stdout' | 'stderr') => void;
   /** A unique word by which `killCommand` finds the command, also from another process. */
   mark?: string;
-}
-
-export interface CommandResult {
-  /** Null: it was killed at its deadline. */
-  exitCode: number | null;
-  stdout: string;
-  stderr: string;
 }
 
 /**
@@ -72,30 +68,32 @@ export function killMarkedCommand(mark: string): string[] {
 
 /**
  * As `runCommand`, for a command that has to succeed; returns both outputs as one.
- * @throws Error with the output when the command fails or misses its deadline.
+ * @throws CommandError when the command fails or misses its deadline.
  */
 export async function execute(
   docker: Docker,
   containerId: string,
-  command: readonly string[],
-  options: Omit<CommandOptions, 'onOutput'> = {},
+  argv: readonly string[],
+  { title, isPublic, ...options }: Omit<CommandOptions, 'onOutput'> & Disclosure = {},
 ): Promise<string> {
-  return outputOf(command, options.timeoutMs, (onOutput) =>
-    runCommand(docker, containerId, command, { ...options, onOutput }),
-  );
+  const command = { argv, place: nameContainer(containerId), title, isPublic, timeoutMs: options.timeoutMs };
+  return collectOutput(command, (onOutput) => runCommand(docker, containerId, argv, { ...options, onOutput }));
+}
+
+/** A container as errors name it. `docker ps` shows as much of an id. */
+export function nameContainer(idOrName: string): string {
+  return `the container ${idOrName.replace(/^([\da-f]{12})[\da-f]{52}$/, '$1')}`;
 }
 
 /** Both outputs of the command that `run` runs. @throws as `execute` */
-export async function outputOf(
-  command: readonly string[],
-  timeoutMs: number | undefined,
+export async function collectOutput(
+  command: Command,
   run: (onOutput: (text: string) => void) => Promise<CommandResult>,
 ): Promise<string> {
   let output = '';
-  const { exitCode } = await run((text) => void (output += text));
-  if (exitCode === 0) return output;
-  const how = exitCode === null ? `did not end within ${timeoutMs} ms` : `failed (exit code ${exitCode})`;
-  throw new Error(`${command.join(' ')} ${how}: ${output.trim()}`);
+  const result = await run((text) => void (output += text));
+  if (result.exitCode === 0) return output;
+  throw new CommandError(command, result);
 }
 
 /** Starts a command and follows it until its end, the deadline or the signal. */

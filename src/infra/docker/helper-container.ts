@@ -61,7 +61,7 @@ export function helperFailed(exitCode: number | null, output: string): Environme
 /**
  * Like `runHelper`, for scripts whose timing matters. The container is up before `work` begins; it runs a script within
  * a tenth of the time that a container takes to start.
- * @throws Error with the output of a script that fails.
+ * @throws CommandError with the output of a script that fails.
  */
 export async function withHelper<T>(
   docker: Docker,
@@ -69,7 +69,9 @@ export async function withHelper<T>(
   work: (run: (script: string) => Promise<string>) => Promise<T>,
 ): Promise<T> {
   const command = ['sleep', String(timeout('helperContainer') / 1000)];
-  return withContainer(docker, options, command, ({ id }) => work((script) => execute(docker, id, strict(script))));
+  return withContainer(docker, options, command, ({ id }) =>
+    work((script) => execute(docker, id, strict(script), { isPublic: true })),
+  );
 }
 
 /** The command for a bash script that ends at its first failure. */

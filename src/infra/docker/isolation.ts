@@ -65,7 +65,7 @@ export async function isolatedNamespace(
   const remove = (): Promise<void> => forceRemove(holder);
   try {
     await holder.start();
-    await execute(docker, holder.id, ['sh', '-c', isolationCommand(network)]);
+    await execute(docker, holder.id, ['sh', '-c', isolationCommand(network)], { isPublic: true });
   } catch (error) {
     await remove();
     throw error;

@@ -4,7 +4,7 @@ import { NotPossibleError } from '../../core/errors.js';
 import { addressIn } from '../docker/address.js';
 import { followLog, loggedAt } from '../docker/container-log.js';
 import { found } from '../docker/engine-errors.js';
-import { runCommand } from '../docker/exec.js';
+import { nameContainer, runCommand } from '../docker/exec.js';
 import { runInHelper } from '../docker/helper-container.js';
 import type { LogLine, NodeRef, NodeState, Remote } from './remote.js';
 
@@ -22,6 +22,7 @@ export interface DockerAccess {
 /** A container. A command that needs `tools` runs in a helper container that joins its namespace. */
 export function dockerRemote({ docker, clock, tools: helper, network }: DockerAccess, containerId: string): Remote {
   return {
+    name: nameContainer(containerId),
     exec: (argv, { tools, ...options } = {}) =>
       tools
         ? runInHelper(docker, { ...helper, containerId, [tools]: true }, argv, options)

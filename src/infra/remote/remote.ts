@@ -1,7 +1,8 @@
 import type { ClockOffset } from '../../core/clock.js';
 import { timeout } from '../../core/timeouts.js';
-import { killMarkedCommand, outputOf, type CommandOptions, type CommandResult } from '../docker/exec.js';
+import { collectOutput, killMarkedCommand, type CommandOptions, type CommandResult } from '../docker/exec.js';
 import type { KubeRef } from './kube/kubectl.js';
+import type { Disclosure } from '../../core/command-failure.js';
 
 export type { CommandOptions, CommandResult } from '../docker/exec.js';
 
@@ -41,6 +42,10 @@ export interface LogLine {
 
 /** The way to a node. Faults, undo, steps, logs and clocks use no other, except for what only Docker can do. */
 export interface Remote {
+  /** The host, pod or container, as errors name it. */
+  name?: string | undefined;
+  /** A container of a stack of ours. It has no secret of the user's, so errors may quote its commands' output. */
+  isPublic?: boolean | undefined;
   /**
    * Runs a command, as root by default, with its `mark` in the variable `MARK` of docker/exec.ts. At the deadline or
    * the signal it is killed there, with its children.
@@ -78,14 +83,15 @@ export function isOnEngine({ via }: NodeRef): boolean {
 
 /**
  * Runs a command that has to succeed; returns both outputs as one.
- * @throws Error with the output when the command fails or misses its deadline, and as `exec`.
+ * @throws CommandError when the command fails or misses its deadline, and as `exec`.
  */
 export function execute(
   remote: Remote,
   argv: readonly string[],
-  options: Omit<ExecOptions, 'onOutput'> = {},
+  { title, isPublic = remote.isPublic, ...options }: Omit<ExecOptions, 'onOutput'> & Disclosure = {},
 ): Promise<string> {
-  return outputOf(argv, options.timeoutMs, (onOutput) => remote.exec(argv, { ...options, onOutput }));
+  const command = { argv, place: remote.name ?? 'a node', title, isPublic, timeoutMs: options.timeoutMs };
+  return collectOutput(command, (onOutput) => remote.exec(argv, { ...options, onOutput }));
 }
 
 /** Kills the command with that mark, which another process may have started. `user` is the command's. */

@@ -7,6 +7,8 @@ import type { Engine } from '../docker/engine.js';
 import { helperFailed, strict } from '../docker/helper-container.js';
 import { dockerRemote, requireDocker } from './docker.js';
 import type { ExecOptions, NodeRef, Remote, RemoteOf } from './remote.js';
+import { nameContainer } from '../docker/exec.js';
+import { describeFailure } from '../../core/command-failure.js';
 
 /** The ways to the nodes of one run. */
 export interface Remotes {
@@ -23,12 +25,14 @@ interface RunOnEngine {
   runId: string;
   toolsImage?: string | undefined;
   network?: { name: string };
+  /** Its containers are a stack of ours, and no project of the user's. */
+  isOwnStack?: boolean;
 }
 
 /** The remotes of one run. Each clock is measured once, so that all times of a run go by the same offset. */
 export function remotesOf(
   engine: Engine | undefined,
-  { runId, toolsImage = '', network }: RunOnEngine,
+  { runId, toolsImage = '', network, isOwnStack }: RunOnEngine,
   ofTarget?: OpenRemote,
 ): Remotes {
   const access = engine && {
@@ -38,8 +42,7 @@ export function remotesOf(
     network: network?.name,
   };
   const open = (ref: NodeRef): Remote => {
-    if (ref.via === 'docker')
-      return dockerRemote(requireDocker(access, `the container ${ref.id.slice(0, 12)}`), ref.id);
+    if (ref.via === 'docker') return dockerRemote(requireDocker(access, nameContainer(ref.id)), ref.id);
     const remote = ofTarget?.(ref);
     if (!remote) throw new NotPossibleError(`there is no way to run a command on ${ref.id}`);
     return remote;
@@ -47,7 +50,7 @@ export function remotesOf(
   const known = new Map<string, Remote>();
   const remoteOf = (ref: NodeRef): Remote => {
     const key = JSON.stringify(ref);
-    const remote = known.get(key) ?? withOneClock(open(ref));
+    const remote = known.get(key) ?? { ...withOneClock(open(ref)), isPublic: isOwnStack };
     known.set(key, remote);
     return remote;
   };
@@ -56,6 +59,7 @@ export function remotesOf(
 
 function withOneClock(remote: Remote): Remote {
   return {
+    name: remote.name,
     exec: (argv, options) => remote.exec(argv, options),
     state: () => remote.state(),
     logs: remote.logs,
@@ -75,7 +79,7 @@ function once(measure: () => Promise<ClockOffset>): () => Promise<ClockOffset> {
 
 /**
  * Runs a bash script that needs tools for a node's network or processes; returns both outputs.
- * @throws EnvironmentError `HELPER_FAILED` with its output when it fails, and as `exec`.
+ * @throws EnvironmentError `HELPER_FAILED` when it fails, and as `exec`.
  */
 export async function runScript(
   { remoteOf }: Remotes,
@@ -83,13 +87,13 @@ export async function runScript(
   tools: NonNullable<ExecOptions['tools']>,
   script: string,
 ): Promise<string> {
-  const { exitCode, stdout, stderr } = await remoteOf(ref).exec(strict(script), {
-    tools,
-    timeoutMs: timeout('helperContainer'),
-  });
-  const output = stdout + stderr;
+  const result = await remoteOf(ref).exec(strict(script), { tools, timeoutMs: timeout('helperContainer') });
+  const { exitCode } = result;
+  const output = result.stdout + result.stderr;
   if (exitCode === 0) return output;
+  // A helper container has our image, and none of the node's files.
   if (ref.via === 'docker') throw helperFailed(exitCode, output);
-  const how = exitCode === null ? 'did not end in time' : `failed (exit code ${exitCode})`;
-  throw new EnvironmentError(`a script on ${ref.id} ${how}: ${output.trim()}`, { code: 'HELPER_FAILED' });
+  throw new EnvironmentError(`a script on ${ref.id} failed: ${describeFailure(result, [script])}`, {
+    code: 'HELPER_FAILED',
+  });
 }

@@ -7,6 +7,7 @@ import { shellQuoted } from '../../core/shell.js';
 import { timeout } from '../../core/timeouts.js';
 import { MARK } from '../docker/exec.js';
 import { killMarked, type CommandOptions, type CommandResult, type Remote } from './remote.js';
+import { describeFailure } from '../../core/command-failure.js';
 
 /** A program of this machine that leads to a shell on a node: ssh or kubectl. */
 export interface Shell {
@@ -15,7 +16,10 @@ export interface Shell {
   spawn(): Promise<ChildProcessWithoutNullStreams>;
   /** Takes out what the program adds to the command's standard error. */
   ownError?: RegExp;
-  /** The command's exit code, from that of the program. @throws if it did not start, or its end was not seen. */
+  /**
+   * The command's exit code, from that of the program. Once the command has started, `stderr` has its output too.
+   * @throws if it did not start, or its end was not seen.
+   */
   exitCodeOf(code: number | null, stderr: string, hasStarted: boolean): number;
 }
 
@@ -43,8 +47,9 @@ export function tellCommand(host: string, argv: readonly string[]): void {
 }
 
 /** The commands and the clock of a node that a shell leads to. */
-export function throughShell(shell: Shell): Pick<Remote, 'exec' | 'clock'> {
-  const remote: Pick<Remote, 'exec' | 'clock'> = {
+export function throughShell(shell: Shell): Pick<Remote, 'name' | 'exec' | 'clock'> {
+  const remote: Pick<Remote, 'name' | 'exec' | 'clock'> = {
+    name: shell.name,
     exec: async (argv, { mark = randomUUID(), ...options } = {}) => {
       tellCommand(shell.name, argv);
       let result: CommandResult | undefined;
@@ -119,7 +124,7 @@ async function run(shell: Shell, line: string, options: CommandOptions): Promise
 }
 
 /** The best of several round trips within one session, as NTP takes it. */
-async function measureClock(remote: Pick<Remote, 'exec'>): Promise<ClockOffset> {
+async function measureClock(remote: Pick<Remote, 'name' | 'exec'>): Promise<ClockOffset> {
   const now = (): number => performance.timeOrigin + performance.now();
   const stdin = new PassThrough();
   const rounds: ClockOffset[] = [];
@@ -133,8 +138,9 @@ async function measureClock(remote: Pick<Remote, 'exec'>): Promise<ClockOffset> 
     else stdin.end();
   };
   const script = 'date +%s.%N; while read -r line; do date +%s.%N; done';
-  const { stderr } = await remote.exec(['sh', '-c', script], { stdin, onOutput, timeoutMs: timeout('answer') });
+  const result = await remote.exec(['sh', '-c', script], { stdin, onOutput, timeoutMs: timeout('answer') });
   const [best] = rounds.filter(({ offset }) => Number.isFinite(offset)).sort((a, b) => a.unc - b.unc);
-  if (!best) throw new EnvironmentError(`cannot read the clock of a host: ${stderr}`, { code: 'HOST_CLOCK' });
-  return best;
+  if (best) return best;
+  const why = result.exitCode === 0 ? '`date` prints no time' : describeFailure(result, [script]);
+  throw new EnvironmentError(`cannot read the clock of ${remote.name}: ${why}`, { code: 'HOST_CLOCK' });
 }

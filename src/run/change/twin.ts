@@ -44,5 +44,5 @@ export function formatLogin(node: StackNode): string {
 
 /** Returns the output of a command on a node. @throws as execute */
 export function runOn({ docker, signal }: Twin, node: StackNode, ...command: string[]): Promise<string> {
-  return execute(docker, containerIdOf(node), command, { signal, timeoutMs: timeout('step') });
+  return execute(docker, containerIdOf(node), command, { signal, timeoutMs: timeout('step'), isPublic: true });
 }

@@ -23,6 +23,7 @@ export function disksOf(docker: Docker, cluster: Cluster): Promise<NodeDisk[]> {
   const asked = patroniNodes(cluster).map(async ({ name, ref }) => {
     const output = await execute(docker, containerIdOf({ ref }), ['sh', '-c', SCRIPT], {
       timeoutMs: timeout('engineAnswer'),
+      isPublic: true,
     });
     const [device, block = 0, total = 0, free = 0] = output.trim().split(/\s+/).map(Number);
     return { node: name, device: String(device), totalBytes: block * total, freeBytes: block * free };

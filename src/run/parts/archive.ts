@@ -52,6 +52,7 @@ async function takeBackup({ options, signal }: RunState, cluster: Cluster): Prom
     user: 'postgres',
     timeoutMs: timeout('archive'),
     signal,
+    isPublic: true,
   });
 }
 

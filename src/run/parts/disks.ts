@@ -10,7 +10,10 @@ export const flushDisks: RunPart = ({ options: { engine, topology }, signal }) =
   return {
     stackReady: async ({ cluster }) => {
       const limits = { timeoutMs: timeout('recovered'), signal };
-      await execute(requireDocker(engine).docker, keeperOf(cluster.runId), [DISK_PROGRAM, 'flush'], limits);
+      await execute(requireDocker(engine).docker, keeperOf(cluster.runId), [DISK_PROGRAM, 'flush'], {
+        ...limits,
+        isPublic: true,
+      });
     },
   };
 };

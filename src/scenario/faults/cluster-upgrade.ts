@@ -59,7 +59,7 @@ export async function upgradeStep(
 ): Promise<string> {
   const [script, ...step] = command;
   const { docker, containerId } = containerOf(context, node);
-  return (await execute(docker, containerId, [`/opt/upgrade/${script}`, ...step])).trim();
+  return (await execute(docker, containerId, [`/opt/upgrade/${script}`, ...step], { isPublic: true })).trim();
 }
 
 /** An injection that leaves nothing to undo: the new version stays. */

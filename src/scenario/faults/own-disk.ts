@@ -77,5 +77,5 @@ export function probeDisk(docker: Docker, { containerId, runId, node }: DiskPlac
   const findFile = `directory=$(awk -v disk="/$0$" '$1 ~ disk { print $2; exit }' /proc/mounts)
 file=\${directory:?its disk is not mounted}/patroni-chaos-probe-$$`;
   const command = ['bash', '-ec', `${findFile}\n${script}`, diskOf(runId, node)];
-  return execute(docker, containerId, command, { timeoutMs: timeout('faultEffective') });
+  return execute(docker, containerId, command, { timeoutMs: timeout('faultEffective'), isPublic: true });
 }

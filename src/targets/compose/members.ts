@@ -11,6 +11,7 @@ import { readMemberSettings, type Login, type MemberSettings } from './member-se
 import { programsIn, type Programs } from './programs.js';
 import { reachOf } from './reach.js';
 import type { UsualPort } from './usual-ports.js';
+import { parseAnswer } from '../../core/json.js';
 
 const ANSWER_MS = 2000;
 /** Marks what `docker compose run` has left. */
@@ -58,7 +59,7 @@ export async function findMembers(
     asked.map(async (one) => {
       const port = mapped.find(({ service }) => service === one.container.service)?.port;
       return identify(engine, one, { port, usual }).catch((error: unknown) => {
-        if (error instanceof EnvironmentError) throw error;
+        if (error instanceof EnvironmentError && error.code !== 'BAD_ANSWER') throw error;
         silent.push(`${one.container.service} (${messageOf(error)})`);
         return null;
       });
@@ -127,7 +128,7 @@ async function identify(
 async function askStatus(rest: PublishedPort) {
   const ask = async (endpoint: PublishedPort) => {
     const { body } = await getOnce(endpoint, '/patroni', ANSWER_MS);
-    return { answer: statusSchema.parse(JSON.parse(body)), endpoint };
+    return { answer: statusSchema.parse(parseAnswer(body, 'the REST API')), endpoint };
   };
   return ask(rest).catch(() => ask({ ...rest, tls: { rejectUnauthorized: false } }));
 }

@@ -53,7 +53,8 @@ export async function findProject(
       return await lookOnce(engine, options, { usual, mayAppear });
     } catch (error) {
       // Our own errors say that waiting does not help.
-      if (error instanceof ChaosError && error.code !== ROUTE_NOT_READY) return { done: true, value: error };
+      if (error instanceof ChaosError && ![ROUTE_NOT_READY, 'BAD_ANSWER'].includes(error.code))
+        return { done: true, value: error };
       throw error;
     }
   };

@@ -4,6 +4,7 @@ import { mayLeak, parseSlots, statsWaysOf, type ProxySlots } from '../../cluster
 import { firstLine, messageOf } from '../../core/errors.js';
 import type { Remote } from '../../infra/remote/remote.js';
 import type { RunningHaproxy } from './haproxy-file.js';
+import { describeFailure, failWith } from '../../core/command-failure.js';
 
 /** Reads how full one HAProxy is now. It never throws. */
 export type ReadSlots = () => Promise<ProxySlots>;
@@ -22,7 +23,7 @@ s.sendall(sys.stdin.buffer.read()); sys.stdout.buffer.write(s.makefile("rb").rea
 const EXCHANGE = `
 perl -MIO::Socket -e 1 2>/dev/null && exec perl -MIO::Socket -e '${BY_PERL}' -- "$@"
 for p in python3 /usr/libexec/platform-python; do command -v $p >/dev/null && exec $p -c '${BY_PYTHON}' "$@"; done
-command -v busybox >/dev/null || { echo 'neither Perl, Python nor BusyBox is there' >&2; exit 1; }
+command -v busybox >/dev/null || ${failWith('neither Perl, Python nor BusyBox is there')}
 [ $# = 2 ] || set -- "local:$1"
 exec busybox nc "$@"`;
 
@@ -43,9 +44,9 @@ export function slotReader(
   // A request can have a password, which a command line would show to other users.
   const send = async (address: readonly string[], request: string): Promise<string> => {
     const options = { stdin: Readable.from([Buffer.from(request)]), timeoutMs: ANSWER_MS };
-    const { exitCode, stdout, stderr } = await exec(['sh', '-c', EXCHANGE, 'sh', ...address], options);
-    if (exitCode === 0) return stdout;
-    throw new Error(exitCode === null ? 'no answer in time' : stderr.trim().split('\n').at(-1));
+    const result = await exec(['sh', '-c', EXCHANGE, 'sh', ...address], options);
+    if (result.exitCode === 0) return result.stdout;
+    throw new Error(describeFailure(result));
   };
   return async () => {
     const reasons: string[] = [];

@@ -3,6 +3,7 @@ import type { LogSource } from '../../cluster/components/log-source.js';
 import { shellQuoted } from '../../core/shell.js';
 import type { Remote } from '../../infra/remote/remote.js';
 import type { Container, HostEngine } from './engine.js';
+import { failWith } from '../../core/command-failure.js';
 
 /** Docker's default. */
 const STOP_TIMEOUT_S = 10;
@@ -56,7 +57,7 @@ export function outputOf(container: Container, engine: HostEngine): LogSource {
   const script = `trap 'kill $! 2>/dev/null; exit' TERM
 while :; do
   ${shellQuoted(engine.docker)} logs --follow --timestamps --since "$1" ${shellQuoted(container.Name)} 2>&1 &
-  wait $! || { echo "docker logs fails: see its logging driver" >&2; exit 1; }
+  wait $! || ${failWith('docker logs fails: see its logging driver')}
   until sleep 0.5; [ "$(${show('State.Running')})" = true ]; do :; done
 done`;
   return { kind: 'script', title: `the output of the container ${container.Name}`, script };

@@ -3,6 +3,8 @@ import { EnvironmentError } from '../../core/errors.js';
 import { timeout } from '../../core/timeouts.js';
 import type { Host } from '../inspect/connect.js';
 import { UNIT_OF } from '../inspect/survey.js';
+import { parseAnswer } from '../../core/json.js';
+import { describeFailure } from '../../core/command-failure.js';
 
 const orEmpty = <T>(values: z.ZodType<T>) =>
   z
@@ -78,15 +80,15 @@ done; true`;
  */
 export async function readEngine({ name, remote }: Host, pids: readonly number[]): Promise<HostEngine> {
   const command = ['sh', '-c', LOOK, 'sh', ...pids.map(String)];
-  const { exitCode, stdout, stderr } = await remote.exec(command, { timeoutMs: timeout('step') });
-  if (exitCode === 0) return parseEngine(stdout);
-  throw new EnvironmentError(`cannot list the containers of ${name}: ${stderr.trim() || 'no answer in time'}`, {
+  const result = await remote.exec(command, { timeoutMs: timeout('step') });
+  if (result.exitCode === 0) return parseEngine(result.stdout, name);
+  throw new EnvironmentError(`cannot list the containers of ${name}: ${describeFailure(result, command)}`, {
     code: 'HOST_ENGINE',
     hint: '`sudo docker ps` has to work there.',
   });
 }
 
-function parseEngine(output: string): HostEngine {
+function parseEngine(output: string, host: string): HostEngine {
   const lines = output.split('\n');
   const rows = (name: string): string[] =>
     lines.filter((line) => line.startsWith(`${name} `)).map((line) => line.slice(name.length + 1));
@@ -95,7 +97,7 @@ function parseEngine(output: string): HostEngine {
   return {
     docker: rows('docker').join(),
     startsAtBoot: rows('boot').includes('enabled'),
-    containers: rows('container').map((json) => containerSchema.parse(JSON.parse(json))),
+    containers: rows('container').map((json) => containerSchema.parse(parseAnswer(json, `Docker on ${host}`))),
     drivers: new Map(pairs('network')),
     clients: pairs('client').map(([command, unit]) => ({
       argv: Buffer.from(command, 'base64').toString().split('\0'),

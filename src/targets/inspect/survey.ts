@@ -81,7 +81,9 @@ true`;
 
 /** What runs on a host, found by its processes. Only reads. @throws when the host cannot be reached. */
 export async function surveyHost(remote: Remote): Promise<HostSurvey> {
-  return parseSurvey(await execute(remote, ['sh', '-c', SURVEY], { timeoutMs: timeout('step') }));
+  return parseSurvey(
+    await execute(remote, ['sh', '-c', SURVEY], { title: 'the listing of its processes', timeoutMs: timeout('step') }),
+  );
 }
 
 /** Reads the output of the survey's script. */

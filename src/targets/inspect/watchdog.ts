@@ -29,5 +29,6 @@ export async function findWatchdog(
   // The host does not know the user of an enclosed program, so a device that was passed to it counts.
   const asked = [enclosure ? 'root' : user, device && pathFromHost(program, device)];
   const command = ['sh', '-c', FIND_DEVICE, 'sh', String(pid), ...asked];
-  return (await execute(remote, command, { timeoutMs: timeout('step') })).trim() || undefined;
+  const printed = await execute(remote, command, { title: 'the search for a watchdog', timeoutMs: timeout('step') });
+  return printed.split('\n').find((line) => line !== '' && (line === asked[1] || /^\/dev\/watchdog\d*$/.test(line)));
 }

@@ -157,6 +157,9 @@ function dcsOf(patroni: PodPatroni, scope: string): { labels: Labels; kind: stri
 }
 
 async function findApi({ host }: PodPatroni): Promise<DrillPods['api']> {
-  const printed = await execute(host.remote, pythonCommand(FIND_API), { timeoutMs: timeout('answer') });
+  const printed = await execute(host.remote, pythonCommand(FIND_API), {
+    title: "the search for Kubernetes' API",
+    timeoutMs: timeout('answer'),
+  });
   return [...printed.matchAll(/^(\S+) (\d+)$/gm)].map(([, address = '', port]) => ({ address, port: Number(port) }));
 }

@@ -19,6 +19,7 @@ import { guardedIn, guardFolder, reachCommand, removalRequest, toolsContainer, t
 import { outlastLease, proofIn, runLapse } from '../scripts/inject.js';
 import type { UndoTarget } from '../../scenario/faults/undo/define-undo.js';
 import type { ReleasePod } from './release-pod.js';
+import { extractReason } from '../../core/command-failure.js';
 
 type PodNode = StackNode & { ref: KubeRef };
 type PodInjection = Injection<UndoTarget & (AwaitPod | ReleasePod)>;
@@ -129,10 +130,11 @@ async function kill(node: PodNode, pod: Pod, script: string, context: FaultConte
     remote.exec(['sh', '-ec', script], { onOutput, timeoutMs: timeout('gracefulStop') }).catch(() => undefined),
   );
   if (ran.value?.exitCode === 0) return proofIn(output, node, context);
-  if (!/^before /m.test(output)) throw new Error(output.trim() || 'its script did not start');
+  const reason = extractReason(output, [script]);
+  if (!/^before /m.test(output)) throw new Error(reason || 'its script did not start');
   const hasEnded = async (): Promise<true | string> => {
     const now = await remote.state();
-    return (now.is !== 'unknown' && now.bootId !== bootId) || output.trim().split('\n').at(-1) || 'it still runs';
+    return (now.is !== 'unknown' && now.bootId !== bootId) || reason || 'it still runs';
   };
   await until('the end of the process or its container', hasEnded, timeout('answer'), context.signal);
   const { atMs, uncertaintyMs } = /^after /m.test(output) ? await momentBetweenStamps(output, node, context) : ran;
@@ -234,5 +236,12 @@ async function startTools(ref: KubeRef, image: string, tag: string, signal: Abor
 }
 
 async function reachedAmong(ref: KubeRef, places: Places, { remoteOf }: FaultContext): Promise<string[]> {
-  return (await execute(remoteOf(ref), reachCommand(places), { timeoutMs: timeout('answer') })).match(/\S+/g) ?? [];
+  return (
+    (
+      await execute(remoteOf(ref), reachCommand(places), {
+        title: 'a trial of its connections',
+        timeoutMs: timeout('answer'),
+      })
+    ).match(/\S+/g) ?? []
+  );
 }

@@ -25,7 +25,10 @@ export async function probesOf({ spec, status }: Pod, remote: Remote): Promise<P
       return container.ports?.find(({ name }) => name === port)?.containerPort ?? [];
     }),
   );
-  const gateways = await execute(remote, pythonCommand(GATEWAYS), { timeoutMs: timeout('answer') });
+  const gateways = await execute(remote, pythonCommand(GATEWAYS), {
+    title: 'the reading of its routes',
+    timeoutMs: timeout('answer'),
+  });
   const node = [status.hostIP ?? '', ...(status.hostIPs ?? []).map(({ ip }) => ip)];
   const addresses = [...node, ...gateways.split('\n')].filter((address) => isIP(address) !== 0);
   return { addresses: [...new Set([...addresses, LINK_LOCAL])], ports: [...new Set(ports)] };

@@ -25,7 +25,8 @@ elif pid == eldest('0') or (name in ('tini', 'dumb-init', 'catatonit') and paren
 /** As the script prints it; empty where that is not known. */
 export async function supervisorOf({ host, program }: Patroni): Promise<string> {
   const command = pythonCommand(SUPERVISOR, String(program.pid));
-  return (await host.remote.exec(command, { timeoutMs: timeout('answer') })).stdout.trim();
+  const { exitCode, stdout } = await host.remote.exec(command, { timeoutMs: timeout('answer') });
+  return exitCode === 0 && /^(container|\/.*)$/.test(stdout.trim()) ? stdout.trim() : '';
 }
 
 /** An import assumes that PostgreSQL outlives its Patroni, which it does not where the container ends with that. */

@@ -69,7 +69,11 @@ export async function startKubeLab(engine: Engine, name: string, progress: LabPr
     for (const { id } of await containersOf(engine, project)) await requireOwnCgroup(docker, id);
     const secret = (): string => randomBytes(18).toString('hex');
     const environment = { ADMIN_TOKEN: secret(), DRILL_TOKEN: secret(), SUPERUSER_PASSWORD: secret() };
-    const ca = await execute(docker, control, ['/opt/lab/configure'], { environment, timeoutMs: timeout('step') });
+    const ca = await execute(docker, control, ['/opt/lab/configure'], {
+      environment,
+      timeoutMs: timeout('step'),
+      isPublic: true,
+    });
     const kubeconfig = join(files.folder, 'kubeconfig');
     const tokens = { drill: environment.DRILL_TOKEN, admin: environment.ADMIN_TOKEN };
     writeFileSync(kubeconfig, kubeconfigOf(project, `https://${engine.host}:${port}`, ca, tokens), { mode: 0o600 });

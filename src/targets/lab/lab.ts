@@ -175,6 +175,7 @@ async function configure(
     const output = await execute(docker, container, ['/opt/lab/configure'], {
       environment,
       timeoutMs: timeout('step'),
+      isPublic: true,
     });
     return { name, ...ssh, publicKey: output.trim().split('\n').at(-1) ?? '' };
   });
@@ -188,7 +189,7 @@ async function awaitHost(
   signal: AbortSignal,
 ): Promise<void> {
   const inHost = (...command: string[]): Promise<string> =>
-    execute(docker, host.container, command, { timeoutMs: timeout('answer') });
+    execute(docker, host.container, command, { timeoutMs: timeout('answer'), isPublic: true });
   const isReady = async (): Promise<Seen<null>> => {
     await inHost('/opt/lab/is-ready');
     const login = ['-F', sshConfig, '-o', 'BatchMode=yes', host.name, 'sudo -n true'];

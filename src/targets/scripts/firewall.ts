@@ -3,6 +3,7 @@ import { NOTHING_TO_HIT } from '../../scenario/faults/optional.js';
 import { RULES_REMOVED } from '../../scenario/faults/lapse.js';
 import type { FilterParameters } from '../../scenario/faults/packet-filter.js';
 import { stamp, type HostAction } from './action.js';
+import { failWith } from '../../core/command-failure.js';
 
 /** The traffic of a host to stop. */
 export interface Cut extends Pick<FilterParameters, 'direction' | 'action' | 'ports'> {
@@ -138,7 +139,7 @@ export function firewall(cut: Cut, tag: string): Record<'insert' | 'undo' | 'lef
       atLeast(`nft list table ${table} 2>/dev/null | grep -c counter`, counters.length),
       atLeast(`${saved} | grep -c -- '-A '`, listed.length),
     ),
-    insert: `command -v nft >/dev/null || command -v iptables-restore >/dev/null || { echo "it has neither nft nor iptables"; exit 1; }
+    insert: `command -v nft >/dev/null || command -v iptables-restore >/dev/null || ${failWith('it has neither nft nor iptables')}
 ${either(
   `nft -f /dev/stdin <<'RULES'\ntable ${table} {\n${nft.join('\n')}\n}\nRULES\n${sum(`nft list ${counted.nft} | sed -n 's/.*counter packets \\([0-9]*\\).*/\\1/p'`)}`,
   `${restore.join('\n')}\n${sum(`${saved} | sed -n 's/^.\\([0-9]*\\):${counted.iptables}.*-j \\(DROP\\|REJECT\\).*/\\1/p'`)}`,
@@ -155,7 +156,7 @@ export function cutOff(cut: Cut, tag: string, seconds = 10, then = ''): HostActi
 ${insert}
 ${stamp('after')}${then && `\n${then}`}
 for round in $(seq ${seconds * 10}); do [ "$(stopped)" = 0 ] || break; sleep 0.1; done
-[ "$(stopped)" != 0 ] || { echo "${NOTHING_TO_HIT} packet that the rules have stopped in ${seconds} s"; exit 1; }
+[ "$(stopped)" != 0 ] || ${failWith(`${NOTHING_TO_HIT} packet that the rules have stopped in ${seconds} s`)}
 echo "proof $(stopped) packets stopped by the rules"`;
   return { inject, ...restoring, isWholeHost: true };
 }

@@ -35,7 +35,7 @@ describe.runIf(process.platform === 'linux')('the guard of a host', () => {
     arm('0002');
     await expect.poll(isTaken, { timeout: 15_000 }).toBe(false);
     expect(undone()).toBe('0002\n0001\n');
-    expect(take('one')).toMatchObject({ status: 1, stdout: expect.stringContaining('its lease ran out') as string });
+    expect(take('one')).toMatchObject({ status: 1, stderr: expect.stringContaining('its lease ran out') as string });
     expect(take('two').status).toBe(0);
   });
 
@@ -49,7 +49,7 @@ describe.runIf(process.platform === 'linux')('the guard of a host', () => {
     const { take, arm, release, undone, isTaken } = host();
     take("it's one");
     arm('0001');
-    expect(take('two')).toMatchObject({ status: 1, stdout: "another run has it: it's one\n" });
+    expect(take('two')).toMatchObject({ status: 1, stderr: "patroni-chaos: another run has it: it's one\n" });
     release('two');
     expect([isTaken(), undone(), take("it's one").status]).toEqual([true, '', 0]);
     expect(release("it's one").status).toBe(0);

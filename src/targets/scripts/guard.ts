@@ -1,4 +1,5 @@
 import { shellQuoted } from '../../core/shell.js';
+import { failWith } from '../../core/command-failure.js';
 
 /**
  * The guard is a small shell loop on each host of a drill. Its folder is the lock against a second drill, and holds the
@@ -35,20 +36,20 @@ done`;
  */
 export function leaseScript(owner: string, { folder = GUARD_FOLDER, leaseS = LEASE_S }: GuardOptions = {}): string {
   return `d=${shellQuoted(folder)}; me=${shellQuoted(owner)}
-if [ "$(cat "$d.expired" 2>/dev/null)" = "$me" ]; then echo "its lease ran out, and it has undone its faults"; exit 1; fi
+if [ "$(cat "$d.expired" 2>/dev/null)" = "$me" ]; then ${failWith('its lease ran out, and it has undone its faults')}; fi
 if mkdir -m 700 "$d" 2>/dev/null; then
   echo "$me" > "$d/owner"; mkdir "$d/undo"; rm -f "$d.expired"
   printf '%s\\n' ${shellQuoted(RELEASE)} > "$d/release"
   printf '%s\\n' ${shellQuoted(GUARD)} > "$d/guard"
 fi
-if [ "$(cat "$d/owner")" != "$me" ]; then echo "another run has it: $(cat "$d/owner")"; exit 1; fi
+if [ "$(cat "$d/owner")" != "$me" ]; then ${failWith('another run has it: $(cat "$d/owner")')}; fi
 echo $(($(cut -d. -f1 /proc/uptime) + ${leaseS})) > "$d/next.$$"; mv "$d/next.$$" "$d/until"
 guarded() { grep -qsF "$d/guard" "/proc/$(cat "$d/pid" 2>/dev/null || echo none)/cmdline"; }
 if ! guarded; then
   (exec </dev/null >/dev/null 2>&1; systemd-run --quiet --description='patroni-chaos guard' /bin/sh "$d/guard" ||
     exec env -i PATH="$PATH" setsid sh "$d/guard") &
   for round in $(seq 100); do guarded && break; sleep 0.05; done
-  guarded || { echo "its guard does not start"; exit 1; }
+  guarded || ${failWith('its guard does not start')}
 fi`;
 }
 

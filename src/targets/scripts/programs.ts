@@ -3,6 +3,7 @@ import { shellQuoted } from '../../core/shell.js';
 import { NOTHING_TO_HIT } from '../../scenario/faults/optional.js';
 import { ENDED_WITH_IT } from '../../scenario/faults/proofs.js';
 import { notOnHosts, stamp, type HostAction } from './action.js';
+import { failWith } from '../../core/command-failure.js';
 
 /** pgrep compares only the beginning of a long command line. */
 const COMPARED_CHARACTERS = 1000;
@@ -48,7 +49,7 @@ function postmasterOf({ dataDirectory, controls }: RunningProgram): string {
 }
 
 function until(condition: string, otherwise: string, seconds = 10): string {
-  return `n=0; until ${condition}; do n=$((n + 1)); [ $n -lt ${seconds * 20} ] || { echo "${otherwise}"; exit 1; }; sleep 0.05; done`;
+  return `n=0; until ${condition}; do n=$((n + 1)); [ $n -lt ${seconds * 20} ] || ${failWith(otherwise)}; sleep 0.05; done`;
 }
 
 const STATES =
@@ -63,7 +64,7 @@ const KEEP_DOWN = 'systemctl stop --job-mode=ignore-dependencies';
 
 function signal(pids: string, name: string, sent: 'KILL' | 'TERM' | 'STOP', command = `kill -${sent} $hit`): string {
   return `${pids}; ${STATES}
-hit=$(echo $(pids)); [ -n "$hit" ] || { echo "${NOTHING_TO_HIT} process ${name}"; exit 1; }
+hit=$(echo $(pids)); [ -n "$hit" ] || ${failWith(`${NOTHING_TO_HIT} process ${name}`)}
 echo "hit $hit"; ${stamp('before')}; ${command}; ${stamp('after')}`;
 }
 
@@ -202,7 +203,7 @@ export function keepProgramDown(program: RunningProgram): HostAction {
   const unit = unitsOf([program]);
   const inject = `${lines(signal(pidsOf(program), program.name, 'KILL', program.controls?.kill), unit && `${KEEP_DOWN} ${unit}`)}
 ${GONE}
-[ -z "$(pids)" ] || { echo "it runs again"; exit 1; }
+[ -z "$(pids)" ] || ${failWith('it runs again')}
 echo "proof pid $hit gone; "${unit || shellQuoted(program.controls?.title ?? '')}" stays down"`;
   return {
     inject,
@@ -238,7 +239,7 @@ export function stopProgram(program: RunningProgram, command: 'stop' | 'restart'
   const { stop, title, wasKilled, limit, stopMs } = stopOf(program);
   // 124: only our wait has ended. The stop goes on, and is the fault all the same.
   const inject = `${pidsOf(program)}; ${STATES}
-hit=$(echo $(pids)); [ -n "$hit" ] || { echo "${NOTHING_TO_HIT} process ${program.name}"; exit 1; }
+hit=$(echo $(pids)); [ -n "$hit" ] || ${failWith(`${NOTHING_TO_HIT} process ${program.name}`)}
 echo "hit $hit"; began=$(date +%s%N); ${stamp('before')}; ${stamp('after')}
 code=0; timeout ${Math.ceil(stopMs / 1000) + 5} ${stop} || code=$?
 tenths=$((($(date +%s%N) - began) / 100000000)); took="after $((tenths / 10)).$((tenths % 10)) s"

@@ -8,7 +8,15 @@ import { timeout } from '../../core/timeouts.js';
 /** The code of an error that may pass: a proxy lets servers in only after some good checks. */
 export const ROUTE_NOT_READY = 'ROUTE_NOT_READY';
 /** What a cluster may be for a while after a drill. */
-const PASSING = ['CLUSTER_UNHEALTHY', 'MEMBER_NOT_NAMED', 'HOST_UNREACHABLE', ROUTE_NOT_READY];
+const PASSING = [
+  'CLUSTER_UNHEALTHY',
+  'MEMBER_NOT_NAMED',
+  'HOST_UNREACHABLE',
+  ROUTE_NOT_READY,
+  'COMMAND_TIMEOUT',
+  'COMMAND_FAILED',
+  'BAD_ANSWER',
+];
 
 /** A cluster that runs elsewhere, and that its name gives consent to break. */
 export interface RemoteCluster {

@@ -91,6 +91,7 @@ export function pollersOf(
   const members = patroniNodes({ nodes });
   const listen = (member: StackNode): Promise<string> =>
     execute(remoteOf(member), listenCommand(portOf(member, 'rest').container), {
+      title: 'the search for health checks',
       timeoutMs: 1000 * LISTEN_S + timeout('answer'),
     });
   const addresses = members.map(({ ip }) => ip);

@@ -31,6 +31,7 @@ import type { FoundProject, GivenAccess } from '../shared/target.js';
 import { identify } from '../shared/identity.js';
 import { onHosts } from './effects.js';
 import { resolveCitusGroups } from '../shared/dcs-users.js';
+import { parseRunLabel } from '../../infra/docker/labels.js';
 
 /** What the command line says of a cluster on hosts. */
 export interface NamedHosts extends SshOptions, GivenAccess {
@@ -151,9 +152,14 @@ export function unhealthy(scope: string, lacks: string): EnvironmentError {
 }
 
 async function refuseOtherDrill({ name, remote }: Host): Promise<void> {
-  const owner = (await execute(remote, ['sh', '-c', OWNER_SCRIPT], { timeoutMs: timeout('answer') })).trim();
+  const owner = (
+    await execute(remote, ['sh', '-c', OWNER_SCRIPT], {
+      title: 'the check for another run',
+      timeoutMs: timeout('answer'),
+    })
+  ).trim();
   if (owner === '') return;
-  throw new EnvironmentError(`another run has locked ${name}: ${owner}`, {
+  throw new EnvironmentError(`another run has locked ${name}${parseRunLabel(owner) ? `: ${owner}` : ''}`, {
     code: 'PROJECT_IN_USE',
     hint: `Wait until it has ended. If its harness is dead, the lock expires by itself; \`${RELEASE_BY_HAND}\` there does so at once.`,
   });
@@ -207,7 +213,10 @@ async function drillHostOf(host: Host, { members, patronis, dcs, named, nodes }:
   const units = inspected.flatMap(({ unit }) => unit ?? []);
   const script =
     'for unit; do case $(systemctl is-enabled -- "$unit") in enabled|generated) ;; *) echo "$unit";; esac; done';
-  const notEnabled = await execute(remote, ['sh', '-c', script, 'sh', ...units], { timeoutMs: timeout('answer') });
+  const notEnabled = await execute(remote, ['sh', '-c', script, 'sh', ...units], {
+    title: 'systemctl is-enabled',
+    timeoutMs: timeout('answer'),
+  });
   const inDcs = programs.flatMap(({ program }) => {
     const role = DCS_NAMES.find((one) => one === program.name);
     if (role === undefined) return [];

@@ -1,6 +1,7 @@
 import { notOnHosts, type HostAction } from '../scripts/action.js';
 import { restoring, unitOf } from '../scripts/programs.js';
 import type { DrillHost } from './hosts.js';
+import { failWith } from '../../core/command-failure.js';
 
 /** Stops the programs of a host that move virtual IPs. `begin` goes before the host's cut, and `finish` after it. */
 interface Withdrawal extends Pick<HostAction, 'undo' | 'left' | 'alsoStops' | 'withdraws'> {
@@ -30,7 +31,7 @@ export function withdrawVirtualIps(host: DrillHost): Withdrawal | undefined {
     // vip-manager may leave its address behind.
     finish: `systemctl stop ${units}
 ${held} | while read -r x device x address x; do ip address del "$address" dev "$device"; done
-held=$(${held}); [ -z "$held" ] || { echo "it keeps a virtual IP: $held"; exit 1; }`,
+held=$(${held}); [ -z "$held" ] || ${failWith('it keeps a virtual IP: $held')}`,
   };
 }
 

@@ -57,7 +57,9 @@ async function explain(docker: Docker, cluster: Twin, leader: string, error: str
   const [moving] = movingAddresses(cluster);
   const sign = 'no-way-in';
   const holding = moving?.nodes.map(async (node) => {
-    const addresses = await execute(docker, containerIdOf(node), ['ip', '-4', '-o', 'address', 'show']);
+    const addresses = await execute(docker, containerIdOf(node), ['ip', '-4', '-o', 'address', 'show'], {
+      isPublic: true,
+    });
     return addresses.includes(` ${moving.address}/`) ? [node.name] : [];
   });
   const names = (await Promise.all(holding ?? [])).flat();

@@ -23,6 +23,7 @@ export async function rewritePatroniFile(
     'cd /etc/patroni && (umask 077 && printenv EDITED > edited.json) && rm -f tags.json && /opt/patroni/configure';
   await execute(docker, containerIdOf(node), ['sh', '-c', script], {
     environment: { EDITED: encodeNodeVariables(cluster, node, stack) },
+    isPublic: true,
   });
   adoptRestLogin(cluster, stack.topology, node);
 }
@@ -46,7 +47,7 @@ export function previewFile(docker: Docker, cluster: Cluster, node: StackNode, s
           '/opt/haproxy/configure',
           { user: 'haproxy', environment: { ...listProxyVariables(cluster, node, stack), PREVIEW: 'yes' } },
         ];
-  return execute(docker, containerIdOf(node), [program], { ...options, timeoutMs: timeout('step') });
+  return execute(docker, containerIdOf(node), [program], { ...options, timeoutMs: timeout('step'), isPublic: true });
 }
 
 function encodeNodeVariables(cluster: Cluster, node: StackNode, { topology, settings }: ResolvedStack): string {
@@ -80,12 +81,15 @@ export async function rewriteUnit(
   { topology }: ResolvedStack,
 ): Promise<void> {
   const environment = { EDITED_UNIT: variableOf(cluster, topology, node.name, 'CHAOS_UNIT') };
-  await execute(docker, containerIdOf(node), ['sh', '-e', '/opt/patroni/add-ons/unit/start'], { environment });
+  await execute(docker, containerIdOf(node), ['sh', '-e', '/opt/patroni/add-ons/unit/start'], {
+    environment,
+    isPublic: true,
+  });
 }
 
 /** Gives a node a watchdog device, unless it has one. */
 export async function addWatchdogDevice(docker: Docker, node: StackNode): Promise<void> {
-  await execute(docker, containerIdOf(node), ['/opt/patroni/add-ons/watchdog/install']);
+  await execute(docker, containerIdOf(node), ['/opt/patroni/add-ons/watchdog/install'], { isPublic: true });
 }
 
 /** pg_hba for the dynamic configuration, with the twin's addresses; undefined where the nodes have their own. */

@@ -54,7 +54,7 @@ export async function withTls(
   const limits = { timeoutMs: timeout('firstLeader'), signal };
   const [first] = patroniNodes(cluster);
   if (!first) throw new Error('a stack without members');
-  const authority = await execute(docker, containerIdOf(first), read, limits);
+  const authority = await execute(docker, containerIdOf(first), read, { ...limits, isPublic: true });
   return { ...cluster, nodes, needsTls: parts.includes('postgresql'), tls: { authority, restPassword, dcsPassword } };
 }
 

@@ -4,6 +4,7 @@ import { endpointOf, type StackNode } from '../cluster.js';
 import type { DcsRevision, DcsSnapshot } from '../dcs-keys.js';
 import { ETCD_CLIENT_PORT } from './gateway.js';
 import { RenewedWatcher } from './renewed-watcher.js';
+import { parseAnswer } from '../../../core/json.js';
 
 /** API 2 has a store of its own, which Patroni's section `etcd` uses. Its index counts changes as a revision does. */
 
@@ -31,7 +32,7 @@ export async function readApi2(node: StackNode, prefix: string, timeoutMs: numbe
   // A folder that is not there yet has an index too. An API that is off has none.
   if (![200, 404].includes(status) || Number.isNaN(revision))
     throw new Error(`${node.name} answers ${status} in the v2 API: ${body.slice(0, 200)}`);
-  const keys = status === 200 ? keysIn(z.object({ node: folderSchema }).parse(JSON.parse(body)).node) : [];
+  const keys = status === 200 ? keysIn(z.object({ node: folderSchema }).parse(parseAnswer(body, 'etcd')).node) : [];
   const clusterId = String(headers['x-etcd-cluster-id']);
   return { clusterId, revision, keys: keys.map((one) => ({ ...one, key: one.key.slice(prefix.length) })) };
 }
@@ -57,7 +58,7 @@ export class Api2Watcher extends RenewedWatcher {
       asked = this.fromIndex;
       const path = `/v2/keys${prefix}?wait=true&recursive=true&waitIndex=${asked}`;
       for await (const line of askForLines(endpointOf(node, ETCD_CLIENT_PORT), path, undefined, stop.signal)) {
-        const { action, node: changed } = changeSchema.parse(JSON.parse(line));
+        const { action, node: changed } = changeSchema.parse(parseAnswer(line, 'etcd'));
         this.fromIndex = changed.modifiedIndex + 1;
         const pair = { ...changed, mod_revision: changed.modifiedIndex };
         if (!changed.dir) this.emit(/delete|expire/i.test(action) ? 'delete' : 'put', pair);

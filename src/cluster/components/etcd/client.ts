@@ -9,6 +9,7 @@ import { ETCD_CLIENT_PORT, pairSchema, postV3, prefixRange } from './gateway.js'
 import { GatewayWatcher } from './gateway-watcher.js';
 import type { WatchClient } from './watch.js';
 import { timeout } from '../../../core/timeouts.js';
+import { parseAnswer } from '../../../core/json.js';
 
 /** The prefix of a cluster's keys in etcd. */
 export function keyPrefix(cluster: KeyPlace): string {
@@ -66,7 +67,7 @@ export async function readEtcd(node: StackNode, prefix: string, timeoutMs: numbe
   const range = JSON.stringify({ ...prefixRange(prefix), serializable: false });
   const { status, body } = await postV3(node, '/kv/range', range, timeoutMs);
   if (status !== 200) throw new Error(`${node.name} answers ${status}: ${body.slice(0, 200)}`);
-  const { header, kvs } = rangeSchema.parse(JSON.parse(body));
+  const { header, kvs } = rangeSchema.parse(parseAnswer(body, 'etcd'));
   return {
     clusterId: header.cluster_id,
     revision: header.revision,
@@ -92,7 +93,7 @@ export async function allEtcdKeys(node: StackNode): Promise<string[]> {
   const range = JSON.stringify({ key: btoa('\0'), range_end: btoa('\0'), keys_only: true, limit: MOST_KEYS });
   const { status, body } = await postV3(node, '/kv/range', range, timeout('answer'));
   if (status !== 200) throw new Error(`${node.name} answers ${status}: ${body.slice(0, 200)}`);
-  const { kvs } = rangeSchema.parse(JSON.parse(body));
+  const { kvs } = rangeSchema.parse(parseAnswer(body, 'etcd'));
   if (kvs.length >= MOST_KEYS) throw new Error(`${node.name} has over ${MOST_KEYS} keys`);
   return [...kvs.map(({ key }) => key), ...(await keysOfApi2(node))];
 }
@@ -107,7 +108,7 @@ async function keysOfApi2(node: StackNode): Promise<string[]> {
   const { status, body } = await get(endpoint, '/v2/keys/?recursive=true', timeout('answer'));
   if (status === 404) return [];
   if (status !== 200) throw new Error(`${node.name} answers ${status} in the v2 API: ${body.slice(0, 200)}`);
-  return keysIn(z.object({ node: folderSchema }).parse(JSON.parse(body)).node).map(({ key }) => key);
+  return keysIn(z.object({ node: folderSchema }).parse(parseAnswer(body, 'etcd')).node).map(({ key }) => key);
 }
 
 /** Sets a key; null deletes it. */
@@ -120,7 +121,7 @@ export async function writeEtcd(node: StackNode, key: string, value: string | nu
 
 export async function etcdVersion(node: StackNode): Promise<string> {
   const { body } = await get(endpointOf(node, ETCD_CLIENT_PORT), '/version', 2000);
-  return z.object({ etcdserver: z.string() }).parse(JSON.parse(body)).etcdserver;
+  return z.object({ etcdserver: z.string() }).parse(parseAnswer(body, 'etcd')).etcdserver;
 }
 
 const IS_LEADER = /^etcd_server_is_leader 1$/m;
@@ -132,7 +133,7 @@ export async function isEtcdLeader(node: StackNode): Promise<boolean> {
     const { status: code, body } = await postV3(node, '/maintenance/status', '{}', 1000);
     // From 3.6.0 to 3.6.11 only root gets the status. The metrics need no login.
     if (code !== 200) return IS_LEADER.test((await get(endpointOf(node, ETCD_CLIENT_PORT), '/metrics', 2000)).body);
-    const status = statusSchema.parse(JSON.parse(body));
+    const status = statusSchema.parse(parseAnswer(body, 'etcd'));
     return status.leader === status.header.member_id;
   } catch {
     return false;
@@ -144,7 +145,7 @@ export async function moveEtcdLeader(leader: StackNode, successor: StackNode): P
   const ask = async (node: StackNode, path: string, request: object): Promise<unknown> => {
     const { status, body } = await postV3(node, path, JSON.stringify(request), timeout('answer'));
     if (status !== 200) throw new Error(`${node.name} answers ${status}: ${body.slice(0, 200)}`);
-    return JSON.parse(body);
+    return parseAnswer(body, 'etcd');
   };
   const { header } = statusSchema.parse(await ask(successor, '/maintenance/status', {}));
   await ask(leader, '/maintenance/transfer-leadership', { targetID: header.member_id });

@@ -3,6 +3,7 @@ import { askForLines } from '../../../core/http.js';
 import type { StackNode } from '../cluster.js';
 import { gatewayOf, pairSchema, postV3, prefixRange } from './gateway.js';
 import { RenewedWatcher } from './renewed-watcher.js';
+import { parseAnswer } from '../../../core/json.js';
 
 const LOGIN_TIMEOUT_MS = 2000;
 
@@ -35,7 +36,7 @@ export class GatewayWatcher extends RenewedWatcher {
     await postV3(this.node, '/kv/range', JSON.stringify({ ...range, count_only: true }), LOGIN_TIMEOUT_MS);
     const request = JSON.stringify({ create_request: { ...range, start_revision: this.fromRevision } });
     for await (const line of askForLines(...gatewayOf(this.node, '/watch'), request, this.stop.signal)) {
-      const { result } = messageSchema.parse(JSON.parse(line));
+      const { result } = messageSchema.parse(parseAnswer(line, 'etcd'));
       if (result.canceled) return;
       if (result.created) this.emit('connected', result);
       for (const { type, kv } of result.events) {

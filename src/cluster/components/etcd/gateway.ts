@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { post, type HttpEndpoint, type HttpResponse } from '../../../core/http.js';
 import { endpointOf, portOf, type StackNode } from '../cluster.js';
+import { parseAnswer } from '../../../core/json.js';
 
 /** The name of its port in a topology. */
 export const ETCD_CLIENT_PORT = 'client';
@@ -28,7 +29,7 @@ export async function postV3(node: StackNode, path: string, body: string, timeou
   const account = JSON.stringify({ name: login.user, password: login.password });
   const granted = await send(node, '/auth/authenticate', account, timeoutMs);
   if (granted.status !== 200) return granted;
-  tokens.set(node, z.object({ token: z.string() }).parse(JSON.parse(granted.body)).token);
+  tokens.set(node, z.object({ token: z.string() }).parse(parseAnswer(granted.body, 'etcd')).token);
   return send(node, path, body, timeoutMs);
 }
 

@@ -32,6 +32,7 @@ export async function configureProxy(
   const said = await execute(docker, containerIdOf(proxy), ['/opt/haproxy/configure'], {
     user: 'haproxy',
     environment,
+    isPublic: true,
   });
   return /^changed$/m.test(said);
 }

@@ -9,6 +9,7 @@ import type { Dcs, WatchedKeys } from '../dcs.js';
 import { GapKeeper, poll, type Observer } from '../observer.js';
 import { keysIn, KubernetesKeys } from './keys.js';
 import { kubernetesModel } from './model.js';
+import { parseAnswer } from '../../../core/json.js';
 
 type Objects = List<{ metadata: Metadata }>;
 
@@ -58,7 +59,7 @@ async function observe({ nodes, scope }: WatchedKeys, clock: Clock, record: Reco
   const watch = async (): Promise<void> => {
     const path = `${api.objects}&watch=true&resourceVersion=${last.version}`;
     for await (const line of await follow(accessTo(api), path, over.signal)) {
-      const { type, object } = JSON.parse(line) as { type: string; object: { metadata: Metadata } };
+      const { type, object } = parseAnswer(line, "Kubernetes' API") as { type: string; object: { metadata: Metadata } };
       if (type === 'ERROR') return;
       keys.see({ ...object.metadata, ...(type === 'DELETED' && { annotations: {} }) }, clock.now(), 0);
     }

@@ -3,6 +3,7 @@ import { readDynamicConfig, type DynamicConfig } from './dynamic-config.js';
 import { readTags } from './tags.js';
 import { endpointOf, type StackNode } from '../cluster.js';
 import { get, getOnce, patch, type HttpEndpoint, type HttpResponse } from '../../../core/http.js';
+import { parseAnswer } from '../../../core/json.js';
 
 export const statusSchema = z.object({
   state: z.string(),
@@ -49,7 +50,7 @@ export type PatroniConfig = DynamicConfig;
 /** The status of a member. A member that is not running answers too, with HTTP status 503. */
 export async function patroniStatus(node: StackNode, timeoutMs = 1000): Promise<PatroniStatus> {
   const answer = await getOnce(restOf(node), '/patroni', timeoutMs);
-  return statusSchema.parse(JSON.parse(answer.body));
+  return statusSchema.parse(parseAnswer(answer.body, `the REST API of ${node.name}`));
 }
 
 export async function patroniConfig(node: StackNode, timeoutMs = 2000): Promise<PatroniConfig> {
@@ -58,7 +59,7 @@ export async function patroniConfig(node: StackNode, timeoutMs = 2000): Promise<
 
 /** The dynamic configuration exactly as it is in the DCS. */
 export async function rawPatroniConfig(node: StackNode, timeoutMs = 2000): Promise<unknown> {
-  return JSON.parse((await get(restOf(node), '/config', timeoutMs)).body);
+  return parseAnswer((await get(restOf(node), '/config', timeoutMs)).body, `the REST API of ${node.name}`);
 }
 
 /** Changes the dynamic configuration of the whole cluster (PATCH /config). null removes a key; other keys stay. */
@@ -122,7 +123,9 @@ export function synchronousStandbys(members: readonly PatroniMember[]): { named:
 
 /** The cluster as one member reads it from the DCS (GET /cluster). */
 export async function patroniCluster(node: StackNode, timeoutMs = 2000): Promise<z.infer<typeof clusterSchema>> {
-  return clusterSchema.parse(JSON.parse((await getOnce(restOf(node), '/cluster', timeoutMs)).body));
+  return clusterSchema.parse(
+    parseAnswer((await getOnce(restOf(node), '/cluster', timeoutMs)).body, `the REST API of ${node.name}`),
+  );
 }
 
 /** The members of the cluster, as one of them reports them (GET /cluster). */

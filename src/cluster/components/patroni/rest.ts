@@ -113,7 +113,8 @@ export async function askPatroni(rest: HttpEndpoint, path: string, timeoutMs = 5
   } catch {
     // Reported below.
   }
-  throw notPatroni(url, `HTTP status ${status}, ${body === '' ? 'no text' : JSON.stringify(body.trim().slice(0, 60))}`);
+  // The body may be half of a configuration, so it is not quoted.
+  throw notPatroni(url, `HTTP status ${status}, ${body === '' ? 'no text' : 'no JSON object'}`);
 }
 
 /** The error for a server that answers, but not as Patroni does. */

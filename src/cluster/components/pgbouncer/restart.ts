@@ -22,9 +22,9 @@ export async function restartPgbouncers(
   await Promise.all(
     nodes.map(async ({ name, ref }) => {
       const containerId = containerIdOf({ ref });
-      const pid = () => execute(engine.docker, containerId, PID);
+      const pid = () => execute(engine.docker, containerId, PID, { isPublic: true });
       const before = await pid();
-      await execute(engine.docker, containerId, RESTART);
+      await execute(engine.docker, containerId, RESTART, { isPublic: true });
       const look = async () => {
         const now = await pid();
         const isNew = now !== before && Number(now) > 0;

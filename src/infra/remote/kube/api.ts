@@ -7,6 +7,7 @@ import { folderUntilExit } from '../../../core/temporary-folder.js';
 import { timeout } from '../../../core/timeouts.js';
 import { within } from '../../../core/wait.js';
 import { noKubectl, spawnKubectl, type KubeAccess } from './kubectl.js';
+import { parseAnswer } from '../../../core/json.js';
 
 /**
  * Kubernetes' API, through one `kubectl proxy` on a socket that only this user can reach. So the user's own login
@@ -30,6 +31,7 @@ export interface ApiRequest {
   body?: object;
 }
 
+const API = "Kubernetes' API";
 const sockets = new Map<string, Promise<string>>();
 const agent = new Agent({ keepAlive: true });
 
@@ -78,7 +80,7 @@ async function send(access: KubeAccess, asked: ApiRequest, signal: AbortSignal):
   const said = await text(response);
   // Without a Status, the answer is kubectl's own: it has not reached the API.
   if (!/"kind": ?"Status"/.test(said)) throw noKubectl(said || `no answer of the API (${status})`);
-  throw new ApiRefusal(status, (JSON.parse(said) as { message: string }).message);
+  throw new ApiRefusal(status, (parseAnswer(said, API) as { message: string }).message);
 }
 
 /** @throws ApiRefusal; another error where no answer comes in time. */
@@ -86,7 +88,7 @@ export async function ask<T>(access: KubeAccess, asked: ApiRequest, timeoutMs = 
   await socketOf(access);
   const deadline = AbortSignal.timeout(Math.ceil(timeoutMs));
   try {
-    return JSON.parse(await text(await send(access, asked, deadline))) as T;
+    return parseAnswer(await text(await send(access, asked, deadline)), API) as T;
   } catch (error) {
     throw deadline.aborted ? noKubectl(`no answer of the API within ${timeoutMs} ms`) : error;
   }

@@ -7,6 +7,7 @@ import { findProgram, lastOutputLines } from '../../../core/programs.js';
 import { tied } from '../../../core/tied-process.js';
 import { timeout } from '../../../core/timeouts.js';
 import type { NodeRef } from '../remote.js';
+import { parseAnswer } from '../../../core/json.js';
 
 /** A namespace, as the user's kubectl reaches it. Plain data: a later `heal` must not go by another current context. */
 export interface KubeAccess {
@@ -66,14 +67,15 @@ export async function accessOf(
   try {
     const view = [...optionsOf(given), 'config', 'view', '--minify', '--output', 'json'];
     const { stdout } = await execa('kubectl', view, { env: { KUBECONFIG: kubeconfig }, timeout: timeout('answer') });
-    const config = configSchema.parse(JSON.parse(stdout));
+    const config = configSchema.parse(parseAnswer(stdout, 'kubectl'));
     const [{ name, cluster: kubernetes }] = config.clusters;
     const access = { ...given, context: given.context ?? config['current-context'] };
     return { access, cluster, name, server: kubernetes.server };
   } catch (error) {
     const isInPod = process.env['KUBERNETES_SERVICE_HOST'] !== undefined && given.context === undefined;
     if (isInPod && kubeconfig === '') return { access: given, cluster, name: '', server: '' };
-    throw noKubectl(lastOutputLines(error), error);
+    // Not as the cause: that has the output, which is the user's kubeconfig.
+    throw noKubectl(lastOutputLines(error));
   }
 }
 

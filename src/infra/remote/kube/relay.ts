@@ -1,6 +1,7 @@
+import { failWith } from '../../../core/command-failure.js';
+
 /** Runs the Python program `$0` with the Python that Patroni's image has. */
-const WITH_PYTHON =
-  'for python in python3 /usr/bin/python3.* /usr/libexec/platform-python; do command -v $python >/dev/null && exec $python -I -c "$0" "$@"; done; echo "it has no Python" >&2; exit 1';
+const WITH_PYTHON = `for python in python3 /usr/bin/python3.* /usr/libexec/platform-python; do command -v $python >/dev/null && exec $python -I -c "$0" "$@"; done; ${failWith('it has no Python')}`;
 
 export function pythonCommand(program: string, ...words: readonly string[]): string[] {
   return ['sh', '-c', WITH_PYTHON, program, ...words];

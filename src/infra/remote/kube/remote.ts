@@ -5,6 +5,7 @@ import { READ_COMMAND, throughShell } from '../shell.js';
 import { follow } from './api.js';
 import { spawnIn, type KubeRef } from './kubectl.js';
 import { readPod, statusOf } from './pod.js';
+import { extractReason } from '../../../core/command-failure.js';
 
 /** kubectl ends with 0 or 1 also when it has lost its connection. So the command's own 0 and 1 travel as these. */
 const [ZERO, ONE] = [250, 251];
@@ -22,13 +23,13 @@ const WITHOUT_POD: Remote = {
 /** A container of a pod, by the user's own kubectl. The name is followed: a pod that replaces it is the same node. */
 export function kubeRemote(ref: KubeRef): Remote {
   if (ref.pod === undefined) return WITHOUT_POD;
-  const { exec, clock } = throughShell({
+  const { name, exec, clock } = throughShell({
     name: ref.pod,
     spawn: () => Promise.resolve(spawnIn(ref, ['sh', '-c', COMMAND])),
     ownError: /command terminated with exit code \d+\n/,
     exitCodeOf: (code, stderr, hasStarted) => {
       if (code !== null && code > 1 && hasStarted) return code === ZERO || code === ONE ? code - ZERO : code;
-      const said = stderr.trim() || 'the connection was lost';
+      const said = (hasStarted ? extractReason(stderr) : stderr.trim()) || 'the connection was lost';
       throw new EnvironmentError(`cannot run a command in ${ref.id}: ${said}`, { code: 'HOST_UNREACHABLE' });
     },
   });
@@ -36,6 +37,7 @@ export function kubeRemote(ref: KubeRef): Remote {
   let boot = { id: '', over: new AbortController() };
   const untilNextBoot = (signal: AbortSignal): AbortSignal => AbortSignal.any([signal, boot.over.signal]);
   return {
+    name,
     exec: (argv, { user = 'root', signal, ...options } = {}) =>
       exec(user === 'root' ? argv : ['sh', '-c', AS_USER, user, ...argv], {
         ...options,

@@ -9,11 +9,14 @@ import { tellCommand } from '../shell.js';
 import { spawnIn, type KubeRef } from './kubectl.js';
 import { frameOf, frameReader, pythonCommand, RELAY } from './relay.js';
 import { stateOf } from './remote.js';
+import { extractReason } from '../../../core/command-failure.js';
 
 const PING_EVERY_MS = 500;
 /** So many pings without an answer end the relay. */
 const MOST_PINGS = 6;
 const AGAIN_MS = 500;
+/** kubectl's own words among those of the relay. */
+const KUBECTL_ERROR = /^(error:|Error from server).*/m;
 
 const tunnels = new Map<string, PodTunnel>();
 
@@ -134,7 +137,9 @@ class PodTunnel {
         else this.open.get(number)?.end();
       };
       relay.stdout.on('data', frameReader(onFrame));
-      relay.once('error', reject).once('close', () => reject(new Error(said)));
+      relay
+        .once('error', reject)
+        .once('close', () => reject(new Error(extractReason(said) || KUBECTL_ERROR.exec(said)?.[0] || 'it has ended')));
     });
     await within(answered, 'the relay', timeout('answer')).catch((error: unknown) => {
       relay.kill();

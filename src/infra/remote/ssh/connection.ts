@@ -11,6 +11,8 @@ import { tied } from '../../../core/tied-process.js';
 import { timeout } from '../../../core/timeouts.js';
 import { within } from '../../../core/wait.js';
 import { formatEndpoint } from '../../../core/route-endpoint.js';
+import { describeFailure } from '../../../core/command-failure.js';
+import { LOST } from '../shell.js';
 
 /** A host as the user's `ssh` knows it: a destination, and perhaps a configuration file of its own. */
 export interface SshTarget {
@@ -179,6 +181,10 @@ function loginOf(ssh: ChildProcessWithoutNullStreams): Promise<Login> {
       const [, uid, bootId = '', clientAddress = '', serverAddress = '', port] = found;
       resolve({ isRoot: uid === '0', bootId, clientAddress, serverAddress, serverPort: Number(port) || 22 });
     });
-    ssh.once('error', reject).once('close', () => reject(new Error(stderr || 'ssh has exited')));
+    ssh.once('error', reject).once('close', (exitCode) => {
+      // With any other code it had logged in, and the words are those of the user's login scripts.
+      const said = exitCode === LOST ? stderr : `the login has ended: ${describeFailure({ exitCode, stdout, stderr })}`;
+      reject(new Error(exitCode === null || said === '' ? 'ssh has exited' : said));
+    });
   });
 }

@@ -1,6 +1,7 @@
 import type { Remote } from '../remote.js';
 import { LOST, READ_COMMAND, throughShell } from '../shell.js';
 import { connectionTo, type SshTarget } from './connection.js';
+import { describeFailure, extractReason } from '../../../core/command-failure.js';
 
 /** A host by the user's own `ssh`. Commands run as root, through `sudo -n` unless the login is root's. */
 export function sshRemote(target: SshTarget): Remote {
@@ -10,8 +11,11 @@ export function sshRemote(target: SshTarget): Remote {
       name: target.id,
       spawn: async () => connection.spawn((await connection.login()).isRoot ? READ_COMMAND : `sudo -n ${READ_COMMAND}`),
       exitCodeOf: (code, stderr, hasStarted) => {
-        if (code === null || code === LOST) throw connection.unreachable(stderr || 'the connection was lost');
-        if (!hasStarted) throw connection.withoutRoot(stderr);
+        if (code === null || code === LOST)
+          throw connection.unreachable(extractReason(stderr) || 'the connection was lost');
+        // The user's login scripts have run, and may have printed anything.
+        if (!hasStarted)
+          throw connection.withoutRoot(describeFailure({ exitCode: code, stdout: '', stderr }, ['sudo']));
         return code;
       },
     }),

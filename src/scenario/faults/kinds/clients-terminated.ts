@@ -7,6 +7,7 @@ import { FIND_SOCKET } from '../find-socket.js';
 import { NOTHING_TO_HIT } from '../optional.js';
 import { momentBetweenStamps, printedNumber } from '../timing.js';
 import { execute } from '../../../infra/remote/remote.js';
+import { failWith } from '../../../core/command-failure.js';
 
 export const clientsTerminated = defineFault({
   name: 'clients-terminated',
@@ -60,12 +61,12 @@ output=$(psql -XAtq -v ON_ERROR_STOP=1 postgres \\
       ) SELECT 'pids ' || string_agg(pid::text, ' ') FROM client WHERE pg_terminate_backend(pid)" \\
   -c '\\! bash -c "echo after \\$EPOCHREALTIME"')
 pids=$(echo "$output" | sed -n 's/^pids //p')
-[ -n "$pids" ] || { echo "${NOTHING_TO_HIT} client session" >&2; exit 1; }
+[ -n "$pids" ] || ${failWith(`${NOTHING_TO_HIT} client session`)}
 for round in $(seq 500); do
   left=$(for pid in $pids; do if [ -e /proc/$pid ]; then echo $pid; fi; done)
   if [ -z "$left" ]; then break; fi
   sleep 0.01
 done
-[ -z "$left" ] || { echo "not ended after 5 s:" $left >&2; exit 1; }
+[ -z "$left" ] || ${failWith('not ended after 5 s: $(echo $left)')}
 echo "$output"
 echo "ended $(echo $pids | wc -w)"`;

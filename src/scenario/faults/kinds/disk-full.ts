@@ -7,6 +7,7 @@ import { notPredicted } from '../failure-mode.js';
 import type { FaultContext, Injection } from '../fault.js';
 import { momentOfStamp } from '../timing.js';
 import { execute } from '../../../infra/remote/remote.js';
+import { failWith } from '../../../core/command-failure.js';
 
 /** A larger disk is that of the host and not the small one of `stack.settings.dataDisk`. It must not be filled. */
 const LARGEST_MB = 4096;
@@ -78,7 +79,7 @@ function fillScript(directory: string): string {
   return `
 cd ${directory}
 size=$(df -Pm . | awk 'NR == 2 { print $2 }')
-refuse() { echo "$1" >&2; exit 1; }
+refuse() ${failWith('$1')}
 [ "$size" -le ${LARGEST_MB} ] || refuse "its disk has $size MB: it is the host's, set stack.settings.dataDisk"
 dd if=/dev/zero of=${FILLER} bs=1M status=none 2>/dev/null || true
 dd if=/dev/zero of=${FILLER} bs=512 oflag=append conv=notrunc status=none 2>/dev/null || true

@@ -152,7 +152,7 @@ describe('what an undo does', () => {
     engine.print = () => {
       throw new Error('no such file');
     };
-    await expect(undo(engine.remotes, CASES.execute.record)).rejects.toThrow('put back failed (exit code 1): no such');
+    await expect(undo(engine.remotes, CASES.execute.record)).rejects.toThrow('put failed (exit code 1)');
   });
 
   it('remove-container removes the one of that name', async () => {

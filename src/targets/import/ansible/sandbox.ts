@@ -16,6 +16,7 @@ import type Docker from 'dockerode';
 import { COPY_ROOT, RENDERER_ROOT, locateInCopy, locateOriginal, packCopy } from './copy.js';
 import { ensureAnsibleImage } from './image.js';
 import { answerSchema, INVALID, type RenderRequest, type Rendering } from './rendering.js';
+import { parseAnswer } from '../../../core/json.js';
 
 const MEMORY_BYTES = 1024 ** 3;
 const MOST_PROCESSES = 32;
@@ -91,7 +92,7 @@ export async function render({ docker, id, roots }: Sandbox, request: RenderRequ
     },
   });
   if (exitCode === 0 && output.length < MOST_CHARACTERS) {
-    const answer = answerSchema.parse(JSON.parse(output, restorePath));
+    const answer = answerSchema.parse(parseAnswer(output, "Ansible's renderer", restorePath));
     if ('plans' in answer) return answer;
     throw new EnvironmentError(`expected ansible-core 2.19 in the renderer's image, got ${answer.otherRelease}`, {
       ...INVALID,

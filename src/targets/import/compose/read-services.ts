@@ -14,6 +14,8 @@ import type { Boundary } from './boundary.js';
 import type { Mount } from './container-files.js';
 import { ProjectCopy, UNSET, type Definition, type Unread } from './project-copy.js';
 import { getChild, INVALID, type Tree } from './yaml-tree.js';
+import { parseAnswer } from '../../../core/json.js';
+import { maskComposeError } from '../../../infra/docker/compose-file.js';
 
 /** A service as `docker compose config` prints it. */
 interface ServiceConfig {
@@ -116,7 +118,7 @@ async function runConfig(
   );
   const restore = (_key: string, value: unknown): unknown =>
     typeof value === 'string' ? value.replaceAll('$$', '$').replaceAll(UNSET, '{{ $1 }}') : value;
-  if (!failed) return JSON.parse(stdout, restore) as Config;
+  if (!failed) return parseAnswer(stdout, 'Docker Compose', restore) as Config;
   if (timedOut || code === 'ENOENT' || /not a docker command|unknown (command|flag)/.test(stderr))
     throw new EnvironmentError(
       `cannot read ${path}: Docker Compose v2 ${timedOut ? 'does not answer' : 'is missing'}`,
@@ -125,9 +127,7 @@ async function runConfig(
         hint: 'Install Compose, which needs no engine for this. Or name the files of the cluster in place of the folder.',
       },
     );
-  // Compose quotes the values that it refuses, or prints them on a further line. They may be secrets.
-  const reason = stderr.split('\n').find((line) => !/^(time=|WARN|$)/.test(line)) ?? '';
-  const shown = reason.replaceAll(root, '').replace(/"(?![\w.-]*").*/, '…');
+  const shown = maskComposeError(stderr.replaceAll(root, ''));
   throw new UsageError(`${path}:1:1: expected a file that Docker Compose accepts, got: ${shown}`, INVALID);
 }
 

@@ -4,6 +4,7 @@ import type { FileSystem } from '../../../cluster/deployment/source.js';
 import { timeout } from '../../../core/timeouts.js';
 import type { Host } from '../../inspect/connect.js';
 import type { HostProgram } from '../../inspect/survey.js';
+import { describeFailure, failWith } from '../../../core/command-failure.js';
 
 /** The host was reached, but could not tell this. It becomes the reason of an assumption. */
 export class Unread extends Error {}
@@ -23,7 +24,7 @@ path=$1; shift
 if [ -d "$path" ]; then
   for ending; do for file in "$path"/*"$ending"; do [ ! -f "$file" ] || show "$file"; done; done
 elif [ -f "$path" ] && [ -r "$path" ]; then show "$path"
-else echo "cannot read $path" >&2; exit 1; fi`;
+else ${failWith('cannot read $path')}; fi`;
 /** The shell expands the glob, and splits no name at its spaces. */
 const LIST_FILES = 'IFS=; for file in $1; do [ ! -f "$file" ] || echo "$file"; done';
 
@@ -38,10 +39,9 @@ export async function ask(
   argv: readonly string[],
   options: { user?: string; environment?: Record<string, string> } = {},
 ): Promise<string> {
-  const { exitCode, stdout, stderr } = await host.remote.exec(argv, { ...options, timeoutMs: timeout('step') });
-  if (exitCode === 0) return stdout;
-  const said = stderr.trim().split('\n').at(-1)?.slice(0, 200);
-  throw new Unread(`${host.name}: ${exitCode === null ? 'no answer in time' : said || `exit code ${exitCode}`}`);
+  const result = await host.remote.exec(argv, { ...options, timeoutMs: timeout('step') });
+  if (result.exitCode === 0) return result.stdout;
+  throw new Unread(`${host.name}: ${describeFailure(result, argv)}`);
 }
 
 /** Undefined where the host cannot tell; the reason is then kept for the assumption about `subject`. */
@@ -67,6 +67,7 @@ export async function readFiles(host: Host, { path, endings = [], isOptional }: 
   const files = rows.map((row): HostFile => {
     const [modified, name = '', content = ''] = row.split(' ');
     const [ownPath, bytes] = [Buffer.from(name, 'base64').toString(), Buffer.from(content, 'base64')];
+    if (!ownPath.startsWith(path)) throw new Unread(`${host.name}: its answer for ${path} was not understood`);
     const label = `${host.label ?? host.name}:${ownPath}`;
     if (bytes.length > MOST_BYTES) throw new Unread(`${label} is larger than 1 MiB`);
     const text = bytes

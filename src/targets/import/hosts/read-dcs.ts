@@ -13,6 +13,7 @@ import { environmentOf, type Notes } from '../../../cluster/deployment/host-fact
 import { ask, noteChanged, pathFor, readFiles, Unread } from './host-files.js';
 import { pythonOf, type Patroni } from './read-node.js';
 import { pathFromHost, programsNamed } from '../../inspect/running.js';
+import { OWN_LINE } from '../../../core/command-failure.js';
 
 /** Patroni's own Python asks with Patroni's certificates, so no key leaves the host. Prints the first answer. */
 const ASK_DCS = `
@@ -34,8 +35,9 @@ for url in sys.argv[3:]:
             except OSError: pass
         print(send(url + sys.argv[1], sys.argv[2] or None, headers))
         sys.exit()
-    except OSError as error: problem = getattr(error, 'reason', error)
-sys.exit('the DCS does not list its members: %s' % problem)`;
+    except OSError as error: problem, status = getattr(error, 'reason', error), getattr(error, 'code', 0)
+print(problem, file=sys.stderr)
+sys.exit('${OWN_LINE}the DCS does not list its members%s' % (' (HTTP status %d)' % status if status else ''))`;
 
 /** By Patroni's section. A body makes it a POST, which is how etcd's API 3 reads. */
 const QUESTIONS: Readonly<Record<string, [path: string, body: string, usualPort: number]>> = {

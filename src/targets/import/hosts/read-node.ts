@@ -124,6 +124,7 @@ async function readHba(patroni: Patroni, notes: Notes): Promise<NodeFacts['hba']
   const { executable, argv, user, startedAtMs } = postmaster;
   const command = [executable, '-C', 'hba_file', ...argv.slice(1), '-D', dataDirectoryOf(patroni)];
   const path = (await ask(host, command, { user })).trim().split('\n').at(-1) ?? '';
+  if (!posix.isAbsolute(path)) throw new Unread(`${host.name}: \`postgres -C hba_file\` prints no path`);
   const fileSystem = openHostFiles(host);
   const [file] = await fileSystem.find(path, { path, text: '' });
   if (!file) throw new Unread(`${host.name}: cannot read ${path}`);

@@ -1,6 +1,7 @@
 import type { LogSource } from '../../../cluster/components/log-source.js';
 import type { LogLine } from '../../../infra/remote/remote.js';
 import type { LogReader } from './reader.js';
+import { failWith } from '../../../core/command-failure.js';
 
 /**
  * Takes the kind, the path, and the inode and offset to go on from; without these it begins at the end, and first
@@ -15,7 +16,7 @@ look() {
   now=$(stat -Lc '%i %s' -- "$file" 2>/dev/null)
 }
 open() { exec 3< "$1"; dd bs=1 skip="$2" count=0 <&3 2>/dev/null; opened=1; }
-look; [ -n "$now" ] || { echo "no such file" >&2; exit 1; }
+look; [ -n "$now" ] || ${failWith('no such file')}
 if [ -z "$inode" ]; then
   inode=\${now% *} at=\${now#* }
   echo "$(stat -Lc %Y -- "$file") $(tail -n 200 -- "$file" | grep -aE '^.{0,40}[0-9]{4}-..-...[0-9:]{8}' | tail -n 1)"

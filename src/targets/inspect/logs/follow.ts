@@ -7,6 +7,7 @@ import { fileReader } from './file.js';
 import { journalReader } from './journal.js';
 import type { LogReader } from './reader.js';
 import { scriptReader } from './script.js';
+import { describeFailure } from '../../../core/command-failure.js';
 
 export interface Following {
   /** Earlier lines are left out. On the host's clock, as `hostNow`. */
@@ -60,8 +61,8 @@ async function followOnce(remote: Remote, reader: LogReader, { signal, onLine, o
     }
   };
   try {
-    const { exitCode, stderr } = await remote.exec(reader.begin(), { stdin, signal, onOutput });
-    return stderr.trim().split('\n').at(-1) || `exit code ${exitCode}`;
+    const command = reader.begin();
+    return describeFailure(await remote.exec(command, { stdin, signal, onOutput }), command);
   } finally {
     clearInterval(poll);
     clearTimeout(settled);

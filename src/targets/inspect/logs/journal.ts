@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import type { LogLine } from '../../../infra/remote/remote.js';
 import { UNTIL_INPUT_CLOSES, type LogReader } from './reader.js';
+import { parseAnswer } from '../../../core/json.js';
 
 const entrySchema = z.object({
   __CURSOR: z.string(),
@@ -15,7 +16,7 @@ export function journalReader(unit: string, sinceWallMs: number): LogReader {
   let rest = '';
   const linesOf = (json: string): LogLine[] => {
     if (!json.startsWith('{')) return [];
-    const { __CURSOR, __REALTIME_TIMESTAMP, MESSAGE } = entrySchema.parse(JSON.parse(json));
+    const { __CURSOR, __REALTIME_TIMESTAMP, MESSAGE } = entrySchema.parse(parseAnswer(json, 'journalctl'));
     cursor = __CURSOR;
     const wallMs = Number(__REALTIME_TIMESTAMP) / 1000;
     const message = typeof MESSAGE === 'string' ? MESSAGE : Buffer.from(MESSAGE).toString();

@@ -45,7 +45,10 @@ async function findLogSources(remote: Remote, nodes: readonly StackNode[]): Prom
 
 export function listOpenFiles(remote: Remote, programs: readonly HostProgram[]): Promise<string> {
   const pids = programs.map(({ pid }) => String(pid));
-  return execute(remote, ['sh', '-c', OPEN_FILES, 'sh', ...pids], { timeoutMs: timeout('step') });
+  return execute(remote, ['sh', '-c', OPEN_FILES, 'sh', ...pids], {
+    title: 'the search for log files',
+    timeoutMs: timeout('step'),
+  });
 }
 
 function partOf(pid: number, listed: string): string {
