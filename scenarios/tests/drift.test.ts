@@ -57,6 +57,7 @@ async function compareAfter(edit: string, scope = 'shop'): Promise<[number | und
 }
 
 /** Adds a line to Patroni's file, and leaves the two copies that a runbook leaves. */
+const AS_CITUS = `echo 'citus: { group: 1, database: shop }' >> ../patroni.yml; touch -d 2020-01-01 ../patroni.yml`;
 const editAsRunbook = (line: string): string =>
   `f=../patroni.yml; cp -p $f $f.before-1; echo "${line}" >> $f; touch -d 1hour $f; cp -p $f $f.after-1`;
 
@@ -65,6 +66,8 @@ it.each([
   editAsRunbook('bootstrap: { dcs: { ttl: 20 } }'),
   `printf 'Work_Mem 8MB # the same\njit=off\n' >> postgresql.conf; sed -i 's/ /  /; $a # a note' pg_hba.conf`,
   'echo log_lock_waits = on >> postgresql.base.conf',
+  `echo "work_mem = '9MB'" >> postgresql.auto.conf`,
+  `${AS_CITUS}; printf "shared_preload_libraries = 'citus'\\ncitus.local_hostname = 'localhost'\\n" >> postgresql.conf`,
 ])('finds no difference after: %s', async (edit) => {
   expect(await compareAfter(edit)).toEqual([0, '']);
 });
@@ -78,6 +81,12 @@ it.each([
   ['echo log_lock_waits = on >> postgresql.conf', "change log_lock_waits from 'on' to None"],
   [`echo "archive_command = 'push CANARY'" >> postgresql.conf`, "change archive_command from '[hidden]' to ''"],
   [`echo "include_dir 'conf.d'" >> postgresql.conf`, "remove 'include_dir conf.d'"],
+  [
+    `echo "restore_command = 'get CANARY'" >> postgresql.auto.conf`,
+    "postgresql.auto.conf: Patroni would change restore_command from '[hidden]' to None",
+  ],
+  [`echo "recovery_min_apply_delay = '1h'" >> postgresql.auto.conf`, "recovery_min_apply_delay from '1h' to None"],
+  [AS_CITUS, "change shared_preload_libraries from None to 'citus'"],
   ['echo "    temp_buffers: 9MB" >> ../patroni.yml', "change temp_buffers from None to '9MB'"],
   ['echo "tags: { nosync: true }" >> ../patroni.yml; touch -d 1hour ../patroni.yml', 'nothing shows that it is loaded'],
   [editAsRunbook('log: { level: DEBUG }'), 'nothing shows that it is loaded'],

@@ -10,7 +10,7 @@ import type { DataEvent } from './data.js';
 import type { ArchiveRestore } from './archive-restore.js';
 import type { StepStage } from './step-stage.js';
 import type { ClusterProblem, NoCluster } from './no-cluster.js';
-import type { StateCompared } from './cluster-state.js';
+import type { ArchiverRead, StateCompared } from './cluster-state.js';
 import type { LogError } from './log-error.js';
 import type { PlacementRead } from './placement.js';
 
@@ -329,6 +329,7 @@ export type HistoryEvent =
   | ArchiveRestore
   | Leftovers
   | StateCompared
+  | ArchiverRead
   | Bootstrap
   | DataEvent
   | Waited

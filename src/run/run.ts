@@ -40,6 +40,7 @@ import { requireCommandsAllowed } from '../scenario/file/commands.js';
 import { NoClusterError } from '../targets/stack/no-cluster.js';
 import { protectState } from './state/protect.js';
 import { listLastingParameters } from './change/change.js';
+import { followNewLeaders } from './state/new-leaders.js';
 
 export interface RunOutcome {
   result: RunResult;
@@ -138,7 +139,7 @@ class Run implements RunState {
     const { scenario, settings, engine, images, project } = this.options;
     requireVersions(this.options);
     await requireFit(scenario);
-    if (project) await protectState(this, project);
+    const readNewLeader = project && followNewLeaders(this, project, await protectState(this, project));
     await requireFit(scenario, project);
     requireCommandsAllowed(scenario, this.options.allowCommands);
     if (engine && !project) requireRoutesInReach(engine, this.options.topology, scenario.stack.routes);
@@ -155,7 +156,7 @@ class Run implements RunState {
     for (const part of parts) await part.stackReady?.(ready);
     const { injector, workload, loop } = await observeAndLoad(this, ready);
     const loaded = { ...ready, injector };
-    const actions = startActions(this, loaded);
+    const actions = startActions(this, loaded, readNewLeader);
     const { clock, record, signal } = this;
     const allowanceMs = () => allowanceForData(this.recorder.events);
     const context = {
@@ -186,7 +187,10 @@ class Run implements RunState {
     const awaitRecovered = () =>
       withoutApplyDelay(settings, targets, () => awaitCondition('recovered', 'recovered', whole(), context));
     const steps = this.options.liveSteps?.(this, targets) ?? scenario.steps;
-    await runRounds({ ...scenario, steps }, { ...context, injector, actions, view: this.view, awaitRecovered });
+    await runRounds(
+      { ...scenario, steps },
+      { ...context, injector, actions, view: this.view, awaitRecovered, readNewLeader },
+    );
 
     this.enter('recover');
     await actions.heal('all');
@@ -195,6 +199,7 @@ class Run implements RunState {
     if (isWhole && hasReplica && hasUsersProxy(scenario.stack)) await awaitReads(readBefore, this.view, context);
     await awaitRoutes(safeRoutes(scenario.stack, cluster.topology), this.view, 'routes', context);
     await sleep(scenario.after.ms, this.signal);
+    await readNewLeader?.();
     for (const part of parts) await part.beforeDrain?.(loaded);
 
     this.enter('drain');

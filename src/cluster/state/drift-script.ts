@@ -45,7 +45,7 @@ import glob, json, logging, re, subprocess, time, types, yaml
 logging.disable(logging.CRITICAL)
 safe_load, yaml.safe_load = yaml.safe_load, lambda text: yaml.load(text, getattr(yaml, "CSafeLoader", yaml.SafeLoader))
 from patroni.config import Config  # It loads a long table, hence the faster parser.
-from patroni.postgresql.config import ConfigHandler, read_recovery_param_value, transform_postgresql_parameter_value as validate
+from patroni.postgresql.config import PARAMETER_RE, ConfigHandler, read_recovery_param_value, transform_postgresql_parameter_value as validate
 from patroni.utils import parse_bool
 yaml.safe_load = safe_load
 config = Config(path)
@@ -64,9 +64,14 @@ def postgres(*words):
 
 # The parameters that Patroni would write.
 version = int(re.search(r"\d+", read(data + "/PG_VERSION")).group()) * 10000
-handler, plain = ConfigHandler.__new__(ConfigHandler), types.SimpleNamespace(adjust_postgres_gucs=id)
+handler, citus = ConfigHandler.__new__(ConfigHandler), types.SimpleNamespace(adjust_postgres_gucs=id)
+if config.get("citus"):
+    try: from patroni.postgresql.mpp.citus import CitusHandler
+    except ImportError: from patroni.postgresql.citus import CitusHandler  # before 3.3
+    citus = CitusHandler.__new__(CitusHandler)
+    citus._config, citus._postgresql = config["citus"], types.SimpleNamespace(connection_pool=types.SimpleNamespace(conn_kwargs={}))
 handler._config_dir, handler._server_parameters = folder, {}
-handler._postgresql = types.SimpleNamespace(scope=scope, major_version=version, role=None, global_config=None, mpp_handler=plain, citus_handler=plain)
+handler._postgresql = types.SimpleNamespace(scope=scope, major_version=version, role=None, global_config=None, mpp_handler=citus, citus_handler=citus)
 given = {name.lower(): value for name, value in handler.get_server_parameters(pg).items()}
 known = {line.split("\t")[0].lower() for line in postgres("--describe-config").splitlines()}
 would = {"hba_file": folder + "/pg_hba.conf", "ident_file": folder + "/pg_ident.conf"}
@@ -75,11 +80,13 @@ for name, value in given.items():
     if value is not None: would[name] = str(value)
 def is_automatic(name):  # Patroni sets it by the role, or on the command line, which no file overrides.
     if name == "synchronous_standby_names": return parse_bool(dynamic.get("synchronous_mode") or False) is not False
+    if name == "citus.local_hostname": return bool(config.get("citus"))  # It follows from how Patroni connects.
     if name == "hot_standby_feedback": return "plugin" in str([dynamic[key] for key in dynamic if re.match("(permanent_.*)?slots", key)])
     if name in handler._RECOVERY_PARAMETERS:
         return re.match("primary_|recovery_target", name) or any(name in (one or {}) for one in (given, pg.get("recovery_conf"), dynamic.get("standby_cluster")))
     return name in handler.CMDLINE_OPTIONS and not re.match("listen_|port|wal_keep", name)
 def is_secret(name): return name not in known or re.search("command|conninfo", name)
+def show(name, value): return "[hidden]" if value and is_secret(name) and parse_bool(value) is None else value
 def meaning(name, value):
     if is_secret(name): return value or "" if parse_bool(value) is None else parse_bool(value)
     return postgres("-C", name, "-D", data, "--config-file=" + base, *([] if value is None else ["-c", name + "=" + value])) or value
@@ -97,7 +104,14 @@ else: base = conf  # Patroni will keep this file as the base.
 for name in sorted(set(now) | set(would)):
     values = now.get(name), would.get(name)
     if values[0] != values[1] and not is_automatic(name) and meaning(name, values[0]) != meaning(name, values[1]):
-        differ(conf, name, *("[hidden]" if value and is_secret(name) and parse_bool(value) is None else value for value in values))
+        differ(conf, name, *(show(name, value) for value in values))
+
+# Each time that it writes that file, it deletes the recovery settings of ALTER SYSTEM (_sanitize_auto_conf).
+auto = data + "/postgresql.auto.conf"
+for line in read(auto).splitlines() if version >= 120000 and os.path.isfile(auto) else []:
+    match = PARAMETER_RE.match(line.strip())
+    if match and match.group(1) in handler._RECOVERY_PARAMETERS:
+        differ(auto, match.group(1), show(match.group(1), read_recovery_param_value(line.strip()[match.end():]) or ""), None)
 
 def rules(text):  # without comments and extra spaces
     split = [re.match(r"(\"[^\"]*\"|[^#])*", line).group().split() for line in re.sub(r"\\\r?\n", "", text).splitlines()]
@@ -131,10 +145,11 @@ edited = [{"file": file, "mayBeLoaded": all(os.path.getmtime(one) >= edited_at(f
     for file in own if edited_at(file) > started + 1]
 
 if form == "json":
-    others = [base, data + "/postgresql.auto.conf", would["hba_file"], would["ident_file"]]
+    others = [base, auto, would["hba_file"], would["ident_file"]]
     files = [{"file": file, "isWritten": file in written, "modifiedMs": os.path.getmtime(file) * 1000, "hex": open(file, "rb").read().hex()}
         for file in sorted(set(written + others)) if os.path.isfile(file) and (file in written or file.startswith(data + "/"))]
-    print(json.dumps({"changes": changes, "lines": lines, "edited": edited, "files": files, "tags": config.get("tags") or {}, "dynamic": dynamic}, default=str)); sys.exit()
+    on_divergence = {key: bool(pg.get(key)) for key in ("use_pg_rewind", "remove_data_directory_on_diverged_timelines")}
+    print(json.dumps({"onDivergence": on_divergence, "changes": changes, "lines": lines, "edited": edited, "files": files, "tags": config.get("tags") or {}, "dynamic": dynamic}, default=str)); sys.exit()
 for one in changes:
     text = "change {name} from {now!a} to {next!a}" if one["name"] else "remove {now!a}" if one["now"] else "add {next!a}" if one["next"] else "reorder the lines"
     print(("{file}: Patroni would " + text).format(**one))

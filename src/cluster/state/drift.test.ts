@@ -10,10 +10,25 @@ import { readingOf } from './testing/reading.js';
 
 const HBA = '/data/pg_hba.conf';
 const FILE = { file: HBA, isWritten: true, modifiedMs: 0, hex: Buffer.from('CANARY').toString('hex') };
-const UNTOUCHED: DriftAnswer = { changes: [], edited: [], files: [FILE], lines: { [HBA]: [] }, tags: {}, dynamic: {} };
+const REWINDS = { postgresql: { use_pg_rewind: true } };
+const UNTOUCHED: DriftAnswer = {
+  changes: [],
+  edited: [],
+  files: [FILE],
+  lines: { [HBA]: [] },
+  tags: {},
+  dynamic: REWINDS,
+  onDivergence: REWINDS.postgresql,
+};
 const BY_HAND = {
   changes: [{ file: HBA, name: null, now: 'local all app peer', next: null }],
   lines: { [HBA]: ['local all app peer'] },
+};
+
+const AUTO = '/data/postgresql.auto.conf';
+const OF_ALTER_SYSTEM = {
+  changes: [{ file: AUTO, name: 'restore_command', now: '[hidden]', next: null }],
+  files: [{ ...FILE, file: AUTO, isWritten: false }],
 };
 
 function read(ofLeader: Partial<DriftAnswer> | string, config = {}): Promise<StateReading> {
@@ -35,6 +50,7 @@ it.each<[Partial<DriftAnswer> | string, string[]]>([
   [{}, []],
   [BY_HAND, ['file:pg_hba.conf']],
   [{ changes: [{ file: 'postgresql.conf', name: 'jit', now: 'off', next: null }] }, ['setting:jit']],
+  [OF_ALTER_SYSTEM, ['alter-system:restore_command']],
   [{ edited: [{ file: '/etc/patroni.yml', mayBeLoaded: false }] }, ['file:patroni.yml']],
   [{ edited: [{ file: '/etc/patroni.yml', mayBeLoaded: true }], tags: { nosync: false } }, []],
   [{ edited: [{ file: '/etc/patroni.yml', mayBeLoaded: true }], tags: { nosync: true } }, ['file:patroni.yml']],
@@ -65,6 +81,11 @@ it('keeps a private copy, and names the lost line and the copy afterwards', asyn
     'pg_hba.conf on db1 now lacks the line "local all app peer".',
     `Copies of the earlier files are in ${copies}`,
   ]);
+});
+
+it('keeps a copy of the ALTER SYSTEM that Patroni deletes', async () => {
+  const copies = (await read(OF_ALTER_SYSTEM)).members[0]?.drift?.copies ?? '';
+  expect(readdirSync(join(copies, 'db1'))).toEqual(['postgresql.auto.conf.19700101T000000.000Z']);
 });
 
 it('does not quote an answer that it cannot parse', async () => {

@@ -19,6 +19,7 @@ const answerSchema = z.object({
   lines: z.record(z.string(), z.array(z.string())),
   tags: mapping,
   dynamic: mapping,
+  onDivergence: mapping,
 });
 
 /** What the script prints on a node. It holds secrets. */
@@ -56,7 +57,7 @@ export async function addDrift(
   for (const [member, answer] of answers) {
     try {
       if (typeof answer === 'string') throw new Error(answer);
-      const { changes, edited, files, tags, dynamic } = answer;
+      const { changes, edited, files, tags, dynamic, onDivergence } = answer;
       if (state.dcs && !isDeepStrictEqual(spellSettings(dynamic), spellSettings(state.dcs.config)))
         throw new Error('its patroni.dynamic.json differs from the DCS');
       const unshared = files.filter((one) => !one.isWritten && allFiles.some((other) => isVariant(one, other)));
@@ -70,6 +71,7 @@ export async function addDrift(
         tags: edited.length > 0 ? differingKeys(dropUnset(tags), dropUnset(listed)) : [],
         unshared: unshared.map(({ file }) => posix.basename(file)),
         copies,
+        onDivergence,
       });
     } catch (error) {
       unread.push({ part: 'drift', member, reason: messageOf(error) });

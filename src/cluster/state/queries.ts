@@ -11,6 +11,7 @@ const SERVER = `SELECT current_setting('server_version_num')::int AS version, pg
   coalesce((SELECT setting::int FROM pg_settings WHERE name = 'recovery_min_apply_delay'), 0) AS "applyDelayMs",
   CASE WHEN pg_is_in_recovery() THEN pg_is_wal_replay_paused() ELSE false END AS "isReplayPaused",
   EXISTS (SELECT FROM pg_settings WHERE name = 'restore_command' AND setting <> '') AS "hasRestoreCommand",
+  'on' IN (current_setting('wal_log_hints'), current_setting('data_checksums')) AS "allowsRewind",
   (CASE WHEN pg_is_in_recovery() THEN greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn())
     ELSE pg_current_wal_flush_lsn() END - '0/0')::float8 AS "walPosition",
   (SELECT extract(epoch FROM stats_reset)::float8 FROM pg_stat_archiver) AS "statisticsSince"`;

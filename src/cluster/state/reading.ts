@@ -86,6 +86,8 @@ export interface Drift {
   unshared: string[];
   /** The folder of this machine with the copies of all members' files. */
   copies: string;
+  /** use_pg_rewind and remove_data_directory_on_diverged_timelines, as its Patroni merges them from its file and the DCS. */
+  onDivergence?: Mapping;
 }
 
 /** A parameter, or without `name` a line. Null: it is absent. Where all are null, the order of the lines changes. */
@@ -113,6 +115,8 @@ export interface Server {
   isReplayPaused: boolean;
   /** It may take WAL from an archive instead of a stream. */
   hasRestoreCommand: boolean;
+  /** wal_log_hints or data checksums are on, one of which pg_rewind needs. */
+  allowsRewind?: boolean;
   /** The end of the WAL that it has flushed, received or replayed, in bytes. */
   walPosition?: number | null;
   /** When its cumulative statistics began, in seconds since the epoch. */

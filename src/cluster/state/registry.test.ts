@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { consentName, type Impact } from './kind.js';
 import type { StateReading, UnloggedRelation } from './reading.js';
 import { differencesOf, refuseState, stakesIn } from './registry.js';
-import { configurationOf, readingOf, serverOf, slotOf } from './testing/reading.js';
+import { buildArchiver, configurationOf, readingOf, serverOf, slotOf } from './testing/reading.js';
 
 const ALL = ['db1', 'db2', 'db3'];
 const NOTHING: Impact = {
@@ -29,6 +29,14 @@ const sender = { name: 'barman', address: null, state: 'streaming', slot: null, 
 const onDb2 = (given: Parameters<typeof configurationOf>[0]) =>
   readingOf({ db2: { configuration: configurationOf(given) } });
 
+const withPostgres = (postgresql: object) => ({ config: { postgresql } });
+const NO_HINTS = { server: serverOf({ allowsRewind: false }) };
+const withOwn = (onDivergence: Record<string, boolean>) => ({
+  drift: { changes: [], lines: {}, edited: [], tags: [], unshared: [], copies: '', onDivergence },
+});
+const withArchiver = (given: Parameters<typeof buildArchiver>[0]) =>
+  readingOf({ db1: { archiver: buildArchiver(given) } });
+
 describe('consent', () => {
   it.each<[string, StateReading, string, string]>([
     [
@@ -43,6 +51,37 @@ describe('consent', () => {
       'table:shop.public.cache',
       'crash switchover forced',
     ],
+    ['use_pg_rewind that is off', readingOf({}, withPostgres({ use_pg_rewind: false })), 'reinit', 'forced'],
+    ['a member without hints and checksums', readingOf({ db2: NO_HINTS }), 'reinit', 'forced'],
+    ["use_pg_rewind that one member's file turns off", readingOf({ db2: withOwn({}) }), 'reinit', 'forced'],
+    [
+      "use_pg_rewind in the members' files alone",
+      readingOf(
+        Object.fromEntries(ALL.map((name) => [name, withOwn({ use_pg_rewind: true })])),
+        withPostgres({ use_pg_rewind: false }),
+      ),
+      '',
+      '',
+    ],
+    [
+      'a diverged member that Patroni copies anew',
+      readingOf({ db2: NO_HINTS }, withPostgres({ remove_data_directory_on_diverged_timelines: true })),
+      '',
+      '',
+    ],
+    [
+      'an archive that fails',
+      withArchiver({ lastFailedAgoMs: 500, lastFailedWal: '01' }),
+      'archive:db1',
+      'switchover forced',
+    ],
+    [
+      'an archive that hangs',
+      withArchiver({ queue: { files: 9, oldestAgoMs: 90_000 } }),
+      'archive:db1',
+      'switchover forced',
+    ],
+    ['an archive that is busy', withArchiver({ queue: { files: 9, oldestAgoMs: 9000 } }), '', ''],
     ['an ignored slot', readingOf({ db1: { slots: [cdc] } }, ignoring), 'slot:cdc', 'switchover forced'],
     ['an ignored slot of a replica', readingOf({ db2: { slots: [cdc] } }, ignoring), 'slot:cdc', 'forced'],
     ['an unknown slot', readingOf({ db1: { slots: [cdc] } }), 'slot:cdc', 'replica crash switchover forced'],

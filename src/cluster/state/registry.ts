@@ -17,10 +17,12 @@ import { unread } from './kinds/unread.js';
 import type { StateReading } from './reading.js';
 import type { Difference } from '../../history/cluster-state.js';
 import { mode } from './kinds/mode.js';
+import { archive } from './kinds/archive.js';
+import { rebuild } from './kinds/rebuild.js';
 
 /** The only list of the kinds of state, in the order in which plans and reports name them. */
 const STATE_KINDS: readonly StateKind[] = [
-  ...[mode, leader, unlogged, slots, receivers, subscriptions, schedules, settings, drift, jobs],
+  ...[mode, leader, rebuild, archive, unlogged, slots, receivers, subscriptions, schedules, settings, drift, jobs],
   ...[preparedTransactions, statistics, replicas, dcs, proxy, unread],
 ];
 

@@ -95,7 +95,7 @@ function isOfAbsentMember(slot: Slot, dcs: DcsState): boolean {
 }
 
 /** pg_stat_archiver counts no failure if the command hangs, is not found or is killed. Then only the queue shows it. */
-function failingArchive({ name, server, archiver }: MemberReading): WalTrouble[] {
+export function failingArchive({ name, server, archiver }: MemberReading): Extract<WalTrouble, { kind: 'archive' }>[] {
   if (!server || !archiver || archiver.mode === 'off' || (server.inRecovery && archiver.mode !== 'always')) return [];
   const { lastFailedAgoMs, lastArchivedAgoMs, lastFailedWal, archivedCount, queue } = archiver;
   const fails = (lastFailedAgoMs ?? Infinity) < Math.min(lastArchivedAgoMs ?? Infinity, FAILED_LATELY_MS);

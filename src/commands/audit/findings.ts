@@ -18,6 +18,7 @@ import type { AuditResult, DrillOutcome, Finding, Observation, Remark, TriedFix 
 import { describeEnactment } from './runbook/preconditions.js';
 import type { Proof } from './runbook/proof.js';
 import { quoteLog, withUsersNames } from './users-names.js';
+import { REPAIR_ARCHIVE } from '../../verdict/judge/writes/archive.js';
 
 /** The fixes as the runbook makes them, and what the drills say of each, by its rule. */
 interface Fixes extends Pick<CombinedFixes, 'made' | 'leftOut'> {
@@ -179,7 +180,8 @@ function withoutCause(harms: readonly Observation[], endings: Endings): Finding[
 }
 
 /** The advice that follows from the harm's own run. Most harms without a rule have none. */
-function advise({ kind, sign, drill, run }: Observation, endings: Endings): string | undefined {
+function advise({ kind, sign, check, drill, run }: Observation, endings: Endings): string | undefined {
+  if (check === 'archiving') return REPAIR_ARCHIVE;
   if (sign === 'program-refuses') return CORRECT_LINE;
   const ending = endings.get(drill);
   const result = ending && 'runs' in ending ? ending.runs.find((one) => one.run === run)?.result : undefined;

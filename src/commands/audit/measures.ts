@@ -71,7 +71,7 @@ const TOPICS: readonly Topic[] = [
 const INVARIANTS: Topic = {
   kind: 'failed-check',
   checks: ['unexpected-writes', 'duplicated-writes', 'convergence'],
-  more: ['answers', 'two-holders', 'archive', 'subscriber', 'clients'],
+  more: ['answers', 'two-holders', 'archive', 'archiving', 'subscriber', 'clients'],
   read: read.noFailedCheck,
 };
 

@@ -141,6 +141,7 @@ const FAILED_CHECKS: Readonly<Record<string, string>> = {
   answers: 'Patroni did not carry out the operation',
   'two-holders': 'two hosts had the virtual IP',
   archive: 'the archive did not restore the same rows',
+  archiving: 'a new leader could not archive its WAL',
   subscriber: "the consumer's rows differed from the leader's",
   clients: 'a driver failed',
   'read-outage': 'reads never came back',

@@ -382,6 +382,17 @@ describe('the drills', () => {
     expect(result).toMatchObject({ state: 'incomplete', verdict: 'fail', record: { leader: { after: null } } });
   });
 
+  it('stop under a leader that cannot archive, which keeps the lead, and advise a new backup', async () => {
+    const checks = [
+      { name: 'archiving', verdict: 'fail', reason: 'The WAL archive of db3 does not advance.' },
+    ] as never;
+    const { ran, failure, result } = await day({ shows: () => ({ other: { checks } }) });
+    expect(ran).toEqual(['switchover']);
+    expect(failure).toMatchObject({ code: 'ARCHIVE_FAILS', message: expect.stringContaining('of db3') as string });
+    expect(result.verdict).toBe('fail');
+    expect(JSON.stringify(result.findings)).toContain('take a new base backup');
+  });
+
   it.for([{ lost: 3 }, { stale: 3 }])('stop after an unpredicted %j, and go on with --resume', async (shown) => {
     const drills = 'switchover,host-dies';
     const { ran, failure, store } = await day({ drills, shows: () => shown });

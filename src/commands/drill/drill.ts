@@ -20,6 +20,7 @@ import { leaderDifference } from '../../cluster/state/kinds/leader.js';
 import type { StateReading } from '../../cluster/state/reading.js';
 import { loss, splitBrain } from '../audit/readings.js';
 import { compareAcross, loadReadings, mergePlans, storeReading } from './resume.js';
+import { REPAIR_ARCHIVE } from '../../verdict/judge/writes/archive.js';
 
 /** A harm after which a member is out of the cluster, or its data is in doubt. */
 const BREAKING = ['stuck', 'failed-check'];
@@ -66,7 +67,8 @@ export class ClusterDrills extends Audit {
 
   /**
    * Runs the drills that have no result, and hands the lead back. The executor waits for a whole cluster before each.
-   * @throws EnvironmentError `CLUSTER_BROKEN` or `UNPREDICTED_HARM` with what to do; `write` then has what was measured.
+   * @throws EnvironmentError `CLUSTER_BROKEN`, `ARCHIVE_FAILS` or `UNPREDICTED_HARM` with what to do; `write` then has
+   * what was measured.
    */
   async runOn(executor: Executor, listener: StageListener): Promise<void> {
     const { known, store, plan } = this;
@@ -92,7 +94,12 @@ export class ClusterDrills extends Audit {
       if (!(error instanceof EnvironmentError) || error.code === 'PROJECT_IN_USE' || latest === undefined) throw error;
       throw this.broken(latest, error.message, error);
     }
+    const ofArchive = this.lastRunOf(latest)?.result.checks.find(({ name }) => name === 'archiving');
     const damage = this.damageBy(latest);
+    if (damage !== undefined && ofArchive?.verdict === 'fail') {
+      const message = `${latest} has left a leader that cannot archive, so nothing further has run: ${ofArchive.reason}`;
+      throw new EnvironmentError(message, { code: 'ARCHIVE_FAILS', hint: REPAIR_ARCHIVE });
+    }
     if (latest !== undefined && damage !== undefined) {
       if (this.lastRunOf(latest)?.result.harness.phasesMs['faults'] !== undefined) throw this.broken(latest, damage);
       const message = `${latest} ended before its fault, so no further drill has run: ${damage}`;

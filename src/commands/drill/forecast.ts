@@ -7,7 +7,10 @@ import type { Standard } from '../audit/drill-job.js';
 import type { Drill } from '../audit/drills/define-drill.js';
 import type { Stack } from '../audit/input.js';
 import type { Plan } from '../audit/plan.js';
-import type { Situation } from '../../verdict/rules/rule.js';
+import type { Situation, Warning } from '../../verdict/rules/rule.js';
+import type { Stake } from '../../cluster/state/kind.js';
+import { REINIT, STAYS_OUT } from '../../cluster/state/kinds/rebuild.js';
+import { noRewind } from '../../verdict/rules/kinds/no-rewind.js';
 
 /** What the settings say of a drill, before it runs. */
 export interface Forecast {
@@ -65,6 +68,14 @@ export function predictsSecondPrimary({ situations }: Drill, { warnings, standar
       .flatMap(({ symptoms = [] }) => symptoms)
       .some(({ harm, when }) => harm === 'split-brain' && when?.some(isIn))
   );
+}
+
+/** What the rules know to keep a diverged member out. Of pg_rewind's own settings, the cluster's state knows more. */
+export function predictStuckMembers(warnings: readonly Warning[]): Stake[] {
+  return warnings
+    .filter(({ about, isGuess, restsOn }) => about !== noRewind.name && !isGuess && !restsOn)
+    .filter(({ symptoms = [] }) => symptoms.some(({ harm }) => harm === 'stuck'))
+    .map(({ about, title }) => ({ consent: REINIT, text: `${title} (rule ${about}). ${STAYS_OUT}` }));
 }
 
 /** Those that can lose writes come last, and before them those whose outage only the heal ends. */

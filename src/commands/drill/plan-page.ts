@@ -10,6 +10,7 @@ import { predictsSecondPrimary, type Forecast } from './forecast.js';
 import type { DrillPlan } from './plan.js';
 import { isLacking } from '../../targets/shared/stakes.js';
 import { stakeBlocks } from '../audit/report/record.js';
+import { REINIT } from '../../cluster/state/kinds/rebuild.js';
 
 /** What `drill` prints without `--allow-faults`: the contract of its `--json` then. */
 export interface ShownPlan extends Pick<DrillRecord, 'cluster' | 'way' | 'leftOut'> {
@@ -109,15 +110,18 @@ function describeRisks({ drills }: ShownPlan): string[] {
   ];
 }
 
-function describeExtent({ cluster, drills, finished, usualMs, leader, whyNoReturn }: ShownPlan): string {
+function describeExtent({ cluster, drills, finished, usualMs, leader, whyNoReturn, state }: ShownPlan): string {
   if (drills.length + finished.length === 0) return `No drill can run on ${cluster} without more consent.`;
+  const mayStop = state.some(
+    ({ consent, drills: names }) => consent === REINIT && drills.some(({ name }) => names.includes(name)),
+  );
   return [
     ...(finished.length > 0 ? [`${formatCount(finished.length, 'drill')} ran earlier.`] : []),
     drills.length === 0
       ? `No further drill runs on ${cluster}.`
       : `${formatCount(drills.length, finished.length > 0 ? 'more drill' : 'drill')} on ${cluster}, about ${roughly(usualMs)} in all.`,
     whyNoReturn === undefined
-      ? `${leader} is the leader again at the end.`
+      ? `${leader} is the leader again at the end${mayStop ? ', unless a member that needs a reinit stops the drills' : ''}.`
       : 'The primary role is not switched back at the end.',
   ].join(' ');
 }

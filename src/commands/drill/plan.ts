@@ -20,13 +20,13 @@ import type { DrillRecord } from '../audit/result.js';
 import { assumeConsent, findNeighbours } from '../../targets/shared/consent.js';
 import { drillsOfDcs, realDrills, withFailsafeOver } from './drills.js';
 import { entranceOn, findSharedProxy, obstacleAtEntrance } from './entrance.js';
-import { forecastOf, mildestFirst, type Forecast } from './forecast.js';
+import { forecastOf, mildestFirst, predictStuckMembers, type Forecast } from './forecast.js';
 import { planRound, type Round } from './round.js';
 import { sentence } from '../audit/report/words.js';
 import type { Stake } from '../../cluster/state/kind.js';
 import type { StateReading } from '../../cluster/state/reading.js';
 import { refuseState } from '../../cluster/state/registry.js';
-import { isLacking, stakesOf } from '../../targets/shared/stakes.js';
+import { isLacking, predictImpact, stakesOf } from '../../targets/shared/stakes.js';
 
 interface PlannedDrill {
   drill: Drill;
@@ -116,7 +116,9 @@ export async function planDrills(
     );
   const possible: PlannedDrill[] = [];
   const stakes: DrillPlan['stakes'] = [];
-  const situation = { found, usersStack, standard, request, state, finished };
+  const input = read ?? { stack: usersStack };
+  const warnings = await warningsOf(input, objectives);
+  const situation = { found, usersStack, standard, request, state, finished, warnings };
   for (const each of ways.filter(([first]) => chosen.drills.includes(first))) {
     const tried = await firstPossible(each, situation);
     stakes.push(...tried.stakes.map((stake) => ({ ...stake, drill: each[0].name })));
@@ -137,12 +139,11 @@ export async function planDrills(
     );
   const planned = possible.toSorted(mildestFirst);
   const inOrder = planned.map(({ drill }) => drill);
-  const input = read ?? { stack: usersStack };
   return {
     ...{ input, standard, usersStack, found, leader, round, planned, whyLeftOut, stakes, state, finished, closing },
     unmeasured: found.unmeasured,
     pollers: found.pollers,
-    warnings: await warningsOf(input, objectives),
+    warnings,
     drills: withFailsafeOver(inOrder, standard),
     leftOut: firstWays.filter(({ name }) => !inOrder.some((one) => one.name === name)),
   };
@@ -182,7 +183,7 @@ async function configurationOfCluster(
   };
 }
 
-interface Situation extends Pick<DrillPlan, 'found' | 'usersStack' | 'state' | 'finished'> {
+interface Situation extends Pick<DrillPlan, 'found' | 'usersStack' | 'state' | 'finished' | 'warnings'> {
   standard: Standard;
   request: AuditRequest;
 }
@@ -190,7 +191,7 @@ interface Situation extends Pick<DrillPlan, 'found' | 'usersStack' | 'state' | '
 /** The first way to do a drill that passes the checks of a run, or else why the last does not, with the remedy. */
 async function firstPossible(
   ways: readonly Drill[],
-  { found, usersStack, standard, request, state, finished }: Situation,
+  { found, usersStack, standard, request, state, finished, warnings }: Situation,
 ): Promise<PlannedDrill | { reason: string; stakes: Stake[] }> {
   const { entrance } = standard.configuration;
   let unconsented: Stake[] | undefined;
@@ -205,7 +206,8 @@ async function firstPossible(
       const others = findNeighbours(scenario, found).filter(
         ({ consent }) => !own.some((one) => one.consent === consent),
       );
-      const all = [...own, ...others, ...findSharedProxy(drill, found, entrance)];
+      const ofRules = state && predictImpact(scenario, found, state).rewinds ? predictStuckMembers(warnings) : [];
+      const all = [...own, ...ofRules, ...others, ...findSharedProxy(drill, found, entrance)];
       // No consent is asked for a drill that could not run with it.
       await requireFit(
         scenario,

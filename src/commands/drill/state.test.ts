@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { StackNode } from '../../cluster/components/cluster.js';
 import type { StateReading } from '../../cluster/state/reading.js';
-import { configurationOf, readingOf } from '../../cluster/state/testing/reading.js';
+import { configurationOf, readingOf, serverOf } from '../../cluster/state/testing/reading.js';
 import { describeProject } from '../../targets/compose/project.js';
 import type { FoundProject } from '../../targets/shared/target.js';
 import { onHosts } from '../../targets/ssh/effects.js';
@@ -10,6 +10,8 @@ import { planBlocks, shownPlanOf, type ShownPlan } from './plan-page.js';
 import { planDrills } from './plan.js';
 import { lackingNames } from '../../targets/shared/stakes.js';
 import { toLines } from '../../verdict/report/document/terminal.js';
+import { predictStuckMembers } from './forecast.js';
+import { STAYS_OUT } from '../../verdict/rules/rule.js';
 
 /** The plan for three hosts, each with a member and etcd. */
 async function planFor(state: StateReading, consent: string[] = [], drills?: string): Promise<ShownPlan> {
@@ -88,4 +90,31 @@ it('derives from the steps which drills rewind, move the lead, restart a replica
   expect(sparing('billing')).toEqual([
     ...['every-node-leads', 'leader-stops', 'patroni-frozen', 'patroni-killed', 'postgresql-crashes', 'switchover'],
   ]);
+});
+
+it('says which drills can leave a member that needs a reinit, and leaves them out without consent', async () => {
+  const state = readingOf({ db1: { server: serverOf({ inRecovery: false, allowsRewind: false }) } });
+  const drills = 'switchover,silent-cut,diverged-leader-returns';
+  const show = (plan: ShownPlan): string =>
+    planBlocks(plan)
+      .flatMap((block) => toLines(block, { width: 500, color: false }))
+      .join('\n');
+  const without = await planFor(state, ['staging'], drills);
+  expect(without.drills.map(({ name }) => name)).toEqual(['switchover']);
+  expect(show(without)).toMatch(
+    /at the end\.[^]*pg_rewind cannot work on db1.*patronictl reinit.*Needs consent: reinit/,
+  );
+  const accepted = await planFor(state, ['staging', 'reinit'], drills);
+  expect(accepted.drills).toHaveLength(3);
+  expect(show(accepted)).toContain('at the end, unless a member that needs a reinit stops the drills.');
+  expect(show(await planFor(readingOf(), ['staging'], drills))).not.toContain('reinit');
+});
+
+it('asks for that consent too where a rule knows that a member stays out, but not for a guess', () => {
+  const warning = { about: 'hba-rewind', title: 'pg_hba refuses pg_rewind', severity: 'outage', text: '' } as const;
+  const known = { ...warning, symptoms: STAYS_OUT };
+  expect(predictStuckMembers([known])).toEqual([
+    { consent: 'reinit', text: expect.stringContaining('pg_hba refuses pg_rewind (rule hba-rewind)') as string },
+  ]);
+  expect(predictStuckMembers([warning, { ...known, isGuess: true }])).toEqual([]);
 });

@@ -21,10 +21,10 @@ const AGAIN_MS = 2000;
 
 /**
  * Reads the state of a user's cluster anew for each run, since it may have changed during the one before. Reads it
- * again after all else of the run has ended.
+ * again after all else of the run has ended. Returns the first reading.
  * @throws NotPossibleError for a run that can cost something without consent; and as `refuseState`.
  */
-export async function protectState(run: RunState, project: FoundProject): Promise<void> {
+export async function protectState(run: RunState, project: FoundProject): Promise<StateReading> {
   const { clock, signal } = run;
   const { scenario, stateListener } = run.options;
   // Only what an earlier run has unsettled is waited for.
@@ -49,6 +49,7 @@ export async function protectState(run: RunState, project: FoundProject): Promis
     run.record({ kind: 'state-compared', ...stamp(run, 'runner'), differences: differencesOf(before, after) });
     stateListener?.onReadings(before, after);
   });
+  return before;
 }
 
 /** Returns the first reading that is final, or else the last one before the deadline. */

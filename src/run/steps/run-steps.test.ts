@@ -65,3 +65,23 @@ it('holds a fault only for what is left of its time, once a slow proof has come'
   };
   await expect(runRounds({ steps, rounds: 1 }, context as unknown as StepContext)).resolves.toBeUndefined();
 });
+
+it.each([
+  [true, ['read', 'inject', 'inject', 'heal', 'read', 'inject']],
+  [false, ['read', 'inject', 'inject', 'heal', 'read']],
+])('reads a new leader before a fault while none lasts, and with the answer %s does %j', async (isSound, expected) => {
+  const cut = { fault: 'partition', target: 'leader', hold: '1ms' } as const;
+  const { steps } = scenario({ steps: [cut, { ...cut, target: 'replica' }, { heal: 'all' }, cut] });
+  const done: string[] = [];
+  const injector = {
+    hasLastingFault: false,
+    inject: () => void (done.push('inject'), (injector.hasLastingFault = true)),
+  };
+  const context = {
+    ...{ injector, view: {}, clock: { now: () => 0 } },
+    actions: { heal: () => void (done.push('heal'), (injector.hasLastingFault = false)) },
+    readNewLeader: () => Promise.resolve(done.push('read') === 1 || isSound),
+  };
+  await runRounds({ steps, rounds: 1 }, context as unknown as StepContext);
+  expect(done).toEqual(expected);
+});

@@ -15,6 +15,8 @@ export interface StepContext extends ConditionContext {
   view: ClusterView;
   /** Waits for a whole cluster (conditions.ts), and returns whether it came. */
   awaitRecovered: () => Promise<boolean>;
+  /** Of a user's cluster: reads its state if the leader is new, and returns whether further steps may run. */
+  readNewLeader?: (() => Promise<boolean>) | undefined;
 }
 
 /** The next step is asked for when the one before it is over. It may not be known earlier. */
@@ -59,6 +61,9 @@ async function runSteps(steps: Steps, context: StepContext): Promise<void> {
   for await (const step of steps) {
     await context.injector.awaitArmed();
     const kind = kindOf(step);
+    const acts = kind.traits(step).faults !== undefined || kind.traits(step).action !== undefined;
+    // While a fault lasts, the fault itself may keep the leader from archiving.
+    if (acts && context.readNewLeader && !context.injector.hasLastingFault && !(await context.readNewLeader())) return;
     const place = { name: kind.key, step: numbers.size };
     for (const single of singleSteps([step])) numbers.set(single.step, numbers.size);
     const action = (): Promise<Action> => {

@@ -14,7 +14,7 @@ import { workloadOf } from '../load/targets.js';
 import { tryLeader } from './try-leader.js';
 
 /** Gives the steps of a run their means. What they leave is ended and undone, however the run ends. */
-export function startActions(run: RunState, stack: LoadedStack): Actions {
+export function startActions(run: RunState, stack: LoadedStack, readNewLeader?: () => Promise<boolean>): Actions {
   const { clock, signal, view, recorder } = run;
   const { scenario, seed } = run.options;
   const readDelayed = (): Promise<string[]> => delayedMembers(stack.targets);
@@ -40,7 +40,11 @@ export function startActions(run: RunState, stack: LoadedStack): Actions {
     operations: () => operationsOf(run, stack.cluster),
     tryLeader: (node, timeoutMs) =>
       withoutApplyDelay(run.options.settings, stack.targets, () =>
-        tryLeader({ ...context, view, recorder, readDelayed }, node, timeoutMs + allowanceForData(recorder.events)),
+        tryLeader(
+          { ...context, view, recorder, readDelayed, readNewLeader },
+          node,
+          timeoutMs + allowanceForData(recorder.events),
+        ),
       ),
   };
   const actions = new Actions(context, stack.injector, stack.journal, run.record);

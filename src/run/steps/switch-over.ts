@@ -22,6 +22,8 @@ export interface SwitchContext {
   readDelayed: () => Promise<string[]>;
   /** Waits for a whole cluster after a switchover to another member; false if a member does not follow. */
   awaitWhole: () => Promise<boolean>;
+  /** Reads the state under a member that leads on the way; false if the lead must stay there. */
+  readNewLeader?: (() => Promise<boolean>) | undefined;
 }
 
 export interface Switched {
@@ -61,6 +63,8 @@ export async function switchOver(node: StackNode, context: SwitchContext): Promi
     if (candidate === node.name) return { via };
     via.push(candidate);
     if (!(await context.awaitWhole())) return { via };
+    if ((await context.readNewLeader?.()) === false)
+      return { via, failure: { kind: 'not-tried', text: `${candidate} cannot archive its WAL` } };
   }
 }
 

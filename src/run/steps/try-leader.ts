@@ -14,7 +14,7 @@ import { switchOver, type SwitchContext, type Switched } from './switch-over.js'
 
 type Run = Pick<RunState, 'clock' | 'view' | 'signal' | 'recorder'> &
   Pick<ActionContext, 'readLog' | 'cluster'> &
-  Pick<SwitchContext, 'readDelayed'>;
+  Pick<SwitchContext, 'readDelayed' | 'readNewLeader'>;
 
 /** Hands the lead to a node unless it has it, and waits for a whole cluster. Says what is missing if none comes. */
 export async function tryLeader(run: Run, node: StackNode, timeoutMs: number): Promise<LeadOutcome> {

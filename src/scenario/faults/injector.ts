@@ -43,6 +43,7 @@ interface Active {
   work: Promise<unknown>;
   /** The heal has begun. The fault must not be injected again. */
   isEnding: boolean;
+  isHealable: boolean;
   /** It has taken effect, and no other step on its node can have ended it since. */
   mustLast: boolean;
   /** It consists of rules of its own, which are inserted again after a start. No other step ends it. */
@@ -87,6 +88,11 @@ export class Injector {
   /** The nodes that have a fault in force. */
   get faultyNodes(): string[] {
     return this.active.flatMap(({ injection }) => nodesOf(injection).map(({ name }) => name));
+  }
+
+  /** Whether a fault is in force that only a heal ends, unlike a switchover or a restart. */
+  get hasLastingFault(): boolean {
+    return this.active.some(({ isHealable }) => isHealable);
   }
 
   /** Records of all injections that were healed. */
@@ -312,6 +318,7 @@ export class Injector {
       journalEntry,
       work: Promise.resolve(),
       isEnding: false,
+      isHealable: traitsOf(step).healable,
       mustLast: false,
       isPowerOff: traitsOf(step).container === 'ended' && this.startsNode(injection),
       hasOwnRules: faultOf(step).breaks === 'network' && injection.again !== undefined,

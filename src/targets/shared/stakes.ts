@@ -1,5 +1,5 @@
 import { readDynamicConfig } from '../../cluster/components/patroni/dynamic-config.js';
-import type { Stake } from '../../cluster/state/kind.js';
+import type { Impact, Stake } from '../../cluster/state/kind.js';
 import type { StateReading } from '../../cluster/state/reading.js';
 import { stakesIn } from '../../cluster/state/registry.js';
 import { NotPossibleError } from '../../core/errors.js';
@@ -13,15 +13,19 @@ const MOST_NAMES = 5;
 
 /** What a scenario can touch of a cluster's state. @throws NotPossibleError as `planOf` */
 export function stakesOf(scenario: Scenario, cluster: PlannedCluster, state: StateReading): Stake[] {
+  return stakesIn(state, predictImpact(scenario, cluster, state));
+}
+
+/** The most that a scenario can do to a cluster in this state. @throws NotPossibleError as `planOf` */
+export function predictImpact(scenario: Scenario, cluster: PlannedCluster, state: StateReading): Impact {
   const config = readDynamicConfig(state.dcs?.config);
-  const impact = impactOf(scenario, cluster, {
+  return impactOf(scenario, cluster, {
     leader: state.dcs?.leader ?? null,
     failsafeMode: config.failsafe_mode,
     // Settings that could not be read may be the worst.
     primaryStartTimeoutMs: state.dcs ? config.primary_start_timeout * 1000 : 0,
     keySafeMs: state.dcs ? (config.ttl - config.loop_wait - config.retry_timeout) * 1000 : 0,
   });
-  return stakesIn(state, impact);
 }
 
 /** Whether a stake needs a consent that was not given. `table:*` consents to all tables. */

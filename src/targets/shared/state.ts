@@ -1,8 +1,8 @@
 import { join } from 'node:path';
-import { patroniNodes, portOf, type PublishedPort } from '../../cluster/components/cluster.js';
+import { patroniNodes, portOf, type PublishedPort, type StackNode } from '../../cluster/components/cluster.js';
 import type { ProxySlots } from '../../cluster/components/haproxy/slots.js';
 import { readState, type MemberAccess } from '../../cluster/state/read.js';
-import type { StateReading } from '../../cluster/state/reading.js';
+import type { PartName, StateReading } from '../../cluster/state/reading.js';
 import { Client, requirePassword } from '../../core/libpq/client.js';
 import { timeout } from '../../core/timeouts.js';
 import { within } from '../../core/wait.js';
@@ -13,23 +13,8 @@ import { stateDirectory } from '../../core/paths.js';
 
 /** Reads the state of a user's cluster as its superuser, on whichever target. Changes nothing there, and never throws. */
 export async function stateOf(found: FoundProject): Promise<StateReading> {
-  const { description, credentials, needsTls, dcsUsers } = found;
-  const members = patroniNodes(found).map(async (node): Promise<MemberAccess> => {
-    const [rest, postgres] = await Promise.all([reopened(portOf(node, 'rest')), reopened(portOf(node, 'postgres'))]);
-    const connect = async (database = description.database): Promise<Client> => {
-      if (!postgres) throw new Error('its PostgreSQL port cannot be reached');
-      const client = new Client({
-        ...{ host: postgres.host, port: postgres.port, database, user: description.superuser ?? description.user },
-        password: () => requirePassword(credentials.superuser),
-        ssl: needsTls && { rejectUnauthorized: false },
-        connectionTimeoutMillis: timeout('answer'),
-        application_name: 'patroni-chaos',
-      });
-      await client.connect();
-      return client;
-    };
-    return { name: node.name, rest, connect };
-  });
+  const { dcsUsers } = found;
+  const members = patroniNodes(found).map((node) => reachMember(found, node));
   const drifts = [...(found.patroniRemotes ?? [])].map(
     async ([name, remote]) => [name, await askForDrift(remote, found.scope, name)] as const,
   );
@@ -37,6 +22,36 @@ export async function stateOf(found: FoundProject): Promise<StateReading> {
   // Not among the reports, which are passed on: the copies can hold passwords.
   const copies = join(stateDirectory(), 'copies', encodeURIComponent(found.scope));
   return addDrift({ ...state, dcsUsers, proxies }, new Map(await Promise.all(drifts)), copies);
+}
+
+/** As `stateOf`, for some parts of one member. */
+export async function readMemberState(
+  found: FoundProject,
+  name: string,
+  parts: readonly PartName[],
+): Promise<StateReading> {
+  const nodes = patroniNodes(found).filter((node) => node.name === name);
+  return readState(await Promise.all(nodes.map((node) => reachMember(found, node))), { parts });
+}
+
+async function reachMember(
+  { description, credentials, needsTls }: FoundProject,
+  node: StackNode,
+): Promise<MemberAccess> {
+  const [rest, postgres] = await Promise.all([reopened(portOf(node, 'rest')), reopened(portOf(node, 'postgres'))]);
+  const connect = async (database = description.database): Promise<Client> => {
+    if (!postgres) throw new Error('its PostgreSQL port cannot be reached');
+    const client = new Client({
+      ...{ host: postgres.host, port: postgres.port, database, user: description.superuser ?? description.user },
+      password: () => requirePassword(credentials.superuser),
+      ssl: needsTls && { rejectUnauthorized: false },
+      connectionTimeoutMillis: timeout('answer'),
+      application_name: 'patroni-chaos',
+    });
+    await client.connect();
+    return client;
+  };
+  return { name: node.name, rest, connect };
 }
 
 /** The part of the state that tells how full each HAProxy is. Never throws. */

@@ -2,12 +2,14 @@ import type { Analysis } from './analysis.js';
 import { formatList } from './checks/check.js';
 import { killedAfterMs } from './events/injections.js';
 import type { Check, Verdict } from './run-result.js';
+import { REPAIR_ARCHIVE } from './writes/archive.js';
 
 const FIRST_SENTENCE = /^.*?(\.(?=\s)|$)/s;
 
 /** The advice for on-call. A scenario's `act` is written for the course that it expects; null after any other. */
 export function adviceOf(analysis: Analysis, verdict: Verdict, checks: readonly Check[]): string | null {
   const { scenario, injections } = analysis;
+  if (checks.some((check) => check.name === 'archiving' && check.verdict === 'fail')) return REPAIR_ARCHIVE;
   const act = scenario.act?.trim() ?? null;
   // The advice of `watch` assumes no course.
   if (act === null || injections.some(({ seenMode }) => seenMode !== null)) return act;

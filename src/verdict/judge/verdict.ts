@@ -24,6 +24,7 @@ const TELLING = [
   'lost-writes',
   'subscriber',
   'archive',
+  'archiving',
   'two-holders',
   'misroutes',
   'unexpected-writes',

@@ -9,6 +9,7 @@ import { describeStep } from '../../history/step-stage.js';
 import { describeClientEvent } from './clients.js';
 import { describePlacement } from './placement.js';
 import { describeFault } from '../judge/describe-fault.js';
+import { describeArchiver } from '../judge/writes/archive.js';
 
 /** Describes an event without its time: for evidence, the merged log and plain progress lines. */
 export function describeEvent(event: HistoryEvent): string {
@@ -83,6 +84,8 @@ export function describeEvent(event: HistoryEvent): string {
       return event.ok
         ? `${event.node} holds ${event.rows ?? 0} rows at the end`
         : `${event.node} could not be read${because(event.message ?? '')}`;
+    case 'archiver-read':
+      return describeArchiver(event);
     case 'archive-restore':
       return event.outcome === 'restored'
         ? `archive restored up to timeline ${event.timeline} in ${duration(event.t - event.startMs)}`

@@ -4,6 +4,8 @@ import { readDynamicConfig } from '../../components/patroni/dynamic-config.js';
 import { consentName, shareStakes, type SharedStake, type StateKind } from '../kind.js';
 import type { Drift, FileChange } from '../reading.js';
 
+const AUTO_CONF = 'postgresql.auto.conf';
+
 /** Edits by hand that Patroni or a rewind overwrites, and edits of Patroni's file that a restart loads. */
 export const drift: StateKind = {
   name: 'drift',
@@ -81,8 +83,9 @@ function predictOverwrites({ changes, edited }: Drift): SharedStake[] {
     const { file, name, now } = change;
     // A restarted Patroni drops dotted settings by itself (docs/findings.md), and their return costs nothing.
     const isRepair = name?.includes('.') && now === null && edited.length === 0;
+    const kind = file === AUTO_CONF ? 'alter-system' : 'setting';
     return {
-      ...(!isRepair && { consent: name === null ? consentName('file', file) : consentName('setting', name) }),
+      ...(!isRepair && { consent: name === null ? consentName('file', file) : consentName(kind, name) }),
       text: (members) => `Patroni can overwrite ${file} on ${members}, which then ${describeOutcome(change)}.`,
       mayPass: true,
     };
@@ -114,9 +117,10 @@ function predictLoads({ edited, tags }: Drift): SharedStake[] {
 /** The kind `settings` names the entries of postgresql.auto.conf one by one. */
 function predictRewind({ unshared }: Drift): SharedStake[] {
   return unshared
-    .filter((file) => file !== 'postgresql.auto.conf')
+    .filter((file) => file !== AUTO_CONF)
     .map((file) => ({
       consent: consentName('file', file),
-      text: () => `${file} is not the same on all members. A rewind replaces a member's version with the new leader's.`,
+      text: () =>
+        `${file} is not the same on all members. A rewind or a reinit replaces a member's version with the new leader's.`,
     }));
 }

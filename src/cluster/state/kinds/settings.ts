@@ -105,7 +105,7 @@ function ofAlterSystem({ members }: StateReading, { replaces }: Impact): Stake[]
     const holders = read.filter(({ own }) => setting in own).map(({ name }) => name);
     return {
       consent: consentName('alter-system', setting),
-      text: `The ALTER SYSTEM of ${setting} on ${holders.join(', ')} is not the same on all members. A rewind replaces a member's version with the new leader's.`,
+      text: `The ALTER SYSTEM of ${setting} on ${holders.join(', ')} is not the same on all members. A rewind or a reinit replaces a member's version with the new leader's.`,
     };
   });
 }

@@ -1,4 +1,5 @@
 import type { DcsState, MemberReading, Slot, StateReading } from '../reading.js';
+import { sectionOf } from '../../components/patroni/values.js';
 
 /** A cluster of db1, which leads, db2 and db3, with nothing in it but what is given. */
 export function readingOf(
@@ -7,12 +8,13 @@ export function readingOf(
 ): StateReading {
   const names = ['db1', 'db2', 'db3'];
   const { leader = 'db1' } = dcs;
+  const config = { ...dcs.config, postgresql: { use_pg_rewind: true, ...sectionOf(dcs.config?.['postgresql']) } };
   const members = names.map((name) => ({
     ...{ name, role: name === leader ? 'leader' : 'replica', tags: {} },
     ...{ scheduledRestart: null, hasPendingRestart: false },
   }));
   return {
-    dcs: { leader, members, isPaused: false, scheduledSwitchover: null, config: {}, ...dcs },
+    dcs: { leader, members, isPaused: false, scheduledSwitchover: null, ...dcs, config },
     members: names.map((name) => ({
       name,
       server: serverOf({ inRecovery: name !== leader }),
@@ -35,6 +37,14 @@ export function serverOf(given: Partial<Part<'server'>>): Part<'server'> {
     hasRestoreCommand: false,
   };
   return { ...usual, ...given };
+}
+
+/** An archiver that works, with one file in its queue. */
+export function buildArchiver(given: Partial<Part<'archiver'>>): Part<'archiver'> {
+  return {
+    ...{ mode: 'on', archivedCount: 0, failedCount: 0, queue: { files: 1, oldestAgoMs: 0 } },
+    ...{ lastArchivedAgoMs: null, lastFailedAgoMs: null, lastFailedWal: null, ...given },
+  };
 }
 
 export function configurationOf(given: Partial<Part<'configuration'>>): Part<'configuration'> {

@@ -51,7 +51,7 @@ export function driftSteps({ operations, labels, machines, identity }: Site, as:
   });
   const text =
     'Check on each node what Patroni would overwrite or load: hand edits of `pg_hba.conf`, `pg_ident.conf` and ' +
-    '`postgresql.conf`, and changes of its own file that it has not loaded. This lists them, copies those files to ' +
+    '`postgresql.conf`, recovery settings of `ALTER SYSTEM`, and changes of its own file that it has not loaded. This lists them, copies those files to ' +
     "`saved`, and stops. Move what you need into Patroni's configuration and audit again, or run `accept drift` and " +
     'paste this step again. No step restores such edits.';
   const commands = [`{ ${comparisons.join(' &&\n  ')}; } > "$saved/drift"`, 'no_drift'];

@@ -39,6 +39,7 @@ import { unexpectedWrites } from './unexpected-writes.js';
 import { writeOutage } from './write-outage.js';
 import { archive } from './archive.js';
 import { watchdogResets } from './watchdog-resets.js';
+import { archiving } from './archiving.js';
 
 /**
  * All checks in the order of the report: what the scenario asks, what must always hold, whether the run was able to
@@ -73,6 +74,7 @@ export const CHECKS: readonly CheckDefinition[] = [
   unexpectedWrites,
   subscriber,
   archive,
+  archiving,
   readRouting,
   twoHolders,
   convergence,

@@ -39,6 +39,7 @@ import { Streaks, type Streak } from '../writes/streaks.js';
 import type { Interval } from '../run-result.js';
 import type { SiteState } from '../../../history/site.js';
 import type { BackgroundLoad, Database, RecoveryLog } from '../../../history/data.js';
+import type { ArchiverRead } from '../../../history/cluster-state.js';
 import type { ArchiveRestore } from '../../../history/archive-restore.js';
 import type { StepStage } from '../../../history/step-stage.js';
 import type { ClientConnect, ClientEnd, ClientStart, ClientWrite } from '../../../history/client.js';
@@ -101,6 +102,7 @@ export interface Facts {
   clients: { starts: ClientStart[]; writes: ClientWrite[]; connects: ClientConnect[]; ends: ClientEnd[] };
   untimed: UntimedConnect[];
   archiveRestore: ArchiveRestore | null;
+  archivers: readonly ArchiverRead[];
   consumerReads: ConsumerRead[];
   consumerStates: ConsumerState[];
   leftovers: Leftovers[];
@@ -241,6 +243,7 @@ export function indexFacts(events: readonly HistoryEvent[], fallbackLoad: Load):
     bootstraps: kinds.of('bootstrap'),
     finalReads: kinds.of('final-read'),
     archiveRestore: kinds.of('archive-restore')[0] ?? null,
+    archivers: kinds.of('archiver-read'),
     clients: {
       starts: kinds.of('client-start'),
       writes: kinds.of('client-write'),

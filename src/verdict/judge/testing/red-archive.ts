@@ -1,4 +1,5 @@
 import type { ArchiveRestore } from '../../../history/archive-restore.js';
+import type { ArchiverOutcome } from '../../../history/cluster-state.js';
 import { AT, leaderKill, scenario } from './cases.js';
 import type { HistoryBuilder } from './history.js';
 import type { RedCase } from './red-cases.js';
@@ -39,6 +40,32 @@ export const ARCHIVE: RedCase[] = [
     what: 'the restore misses its deadline',
     scenario: WITH_ARCHIVE,
     history: () => restored(() => ({ outcome: 'unknown', message: 'it took more than 5 min' })),
+    verdict: 'inconclusive',
+  },
+];
+
+/** leaderKill on a user's cluster, whose new leader's archiver was read. */
+function withArchiver(outcome: ArchiverOutcome): HistoryBuilder {
+  const at = { t: AT.finalRead - 1000, unc: 0, src: 'runner' };
+  return leaderKill().add({ kind: 'archiver-read', ...at, node: 'patroni2', ...outcome });
+}
+
+export const ARCHIVING: RedCase[] = [
+  {
+    what: 'archive_command fails on the new leader',
+    history: () => withArchiver({ outcome: 'fails', failedWal: '00000002.history', waitingFiles: 2 }),
+    verdict: 'fail',
+    reason: /WAL archive of patroni2 fails at 00000002.history, and 2 files wait/,
+  },
+  {
+    what: 'the new leader has archive_mode off',
+    history: () => withArchiver({ outcome: 'off' }),
+    verdict: 'fail',
+    reason: /is off on patroni2/,
+  },
+  {
+    what: 'the new leader cannot be asked',
+    history: () => withArchiver({ outcome: 'unread', reason: 'too many clients' }),
     verdict: 'inconclusive',
   },
 ];

@@ -14,7 +14,7 @@ import { WRITES } from './red-writes.js';
 import { CLUSTER } from './red-cluster.js';
 import { MEASUREMENT } from './red-measurement.js';
 import { MACHINE } from './red-machine.js';
-import { ARCHIVE } from './red-archive.js';
+import { ARCHIVE, ARCHIVING } from './red-archive.js';
 import { WATCHDOG_RESETS } from './red-watchdog.js';
 import { STEPS } from './red-steps.js';
 import { DRILLS } from './red-drills.js';
@@ -49,6 +49,7 @@ export const RED_CASES: Record<string, RedCase[]> = {
   clients: CLIENTS,
   'two-holders': TWO_HOLDERS,
   archive: ARCHIVE,
+  archiving: ARCHIVING,
   'watchdog-resets': WATCHDOG_RESETS,
   subscriber: SUBSCRIBER,
   timings: [

@@ -45,13 +45,21 @@ const unusedSlot = troubleRule('unused-slot', 'slot', ({ member, slot, isOfMembe
     : "Start its consumer. If that is gone permanently, take the slot out of Patroni's `slots` or call pg_drop_replication_slot(); the consumer can then never resume from its position.",
 }));
 
-const failingArchive = troubleRule('failing-archive', 'archive', ({ member, failedWal, waitingFiles }) => {
+/** "the WAL archive of db1 fails at 00000002.history, and 2 files wait" */
+export function describeFailingArchive(
+  member: string,
+  { failedWal, waitingFiles }: { failedWal: string | null; waitingFiles?: number | undefined },
+): string {
   const what = failedWal === null ? 'does not advance' : `fails at ${failedWal}`;
   const waiting = waitingFiles === undefined ? '' : `, and ${plural(waitingFiles, 'file waits', 'files wait')}`;
+  return `the WAL archive of ${member} ${what}${waiting}`;
+}
+
+const failingArchive = troubleRule('failing-archive', 'archive', (trouble) => {
   return {
     title: 'The WAL archive does not work',
     severity: 'outage',
-    text: `the WAL archive of ${member} ${what}${waiting}: no backup can be restored past that point, and the WAL grows until the disk is full`,
+    text: `${describeFailingArchive(trouble.member, trouble)}: no backup can be restored past that point, and the WAL grows until the disk is full`,
     whyNoFix: 'The log of its PostgreSQL has the error of archive_command, unless that hangs or is empty.',
   };
 });

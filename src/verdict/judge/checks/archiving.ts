@@ -1,0 +1,18 @@
+import { describeArchiver, hasGap } from '../writes/archive.js';
+import { fail, firstIds, inconclusive, pass, type CheckDefinition } from './check.js';
+
+const EXPECTED = 'each new leader archives its WAL';
+
+/** Whether archive_command has worked on each member that became the leader of a user's cluster. */
+export const archiving: CheckDefinition = {
+  name: 'archiving',
+  machineCanExplain: false,
+  judge: ({ facts: { archivers } }) => {
+    if (archivers.length === 0) return null;
+    const failed = archivers.find(hasGap);
+    if (failed) return fail(EXPECTED, `not ${failed.node}`, describeArchiver(failed), [failed.id]);
+    const unread = archivers.find(({ outcome }) => outcome === 'unread');
+    if (unread) return inconclusive(EXPECTED, '–', describeArchiver(unread), [unread.id]);
+    return pass(EXPECTED, [...new Set(archivers.map(({ node }) => node))].join(', '), firstIds(archivers));
+  },
+};
