@@ -72,6 +72,8 @@ export interface Phase extends Base {
   phase: RunPhase;
   /** For `faults` with a random phase of the leader's HA loop: delay after the end of an HA cycle. */
   loopOffsetMs?: number;
+  /** For `steady`: the rates from now on, since the machine did not sustain those of the scenario. */
+  loweredLoad?: { writesPerSecond: number; readsPerSecond: number };
 }
 
 interface Operation extends Base {

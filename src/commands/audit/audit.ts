@@ -8,6 +8,7 @@ import type { Executor, JobContext } from '../../run/jobs/job.js';
 import { unmatchedIn, withAcceptances } from './acceptance.js';
 import { scenarioSchema } from '../../scenario/file/schema.js';
 import type { RunResult } from '../../verdict/judge/run-result.js';
+import { isDoubt } from '../../verdict/judge/verdict.js';
 import { describeCluster } from './cluster/describe.js';
 import type { Drill } from './drills/define-drill.js';
 import { expectationsOn, prepareDrill, type Runnable } from './drill-job.js';
@@ -220,7 +221,7 @@ export class Audit {
 /** Whether the harness did not finish, could not keep up, or could not see. Another run may fare better. */
 function wasDisturbed({ noCluster, drill, checks }: RunResult): boolean {
   const ofHarness = checks.filter(({ name }) => ['harness-health', 'harness-load', 'observation'].includes(name));
-  return !noCluster && (drill?.brokenOff !== undefined || ofHarness.some(({ verdict }) => verdict === 'inconclusive'));
+  return !noCluster && (drill?.brokenOff !== undefined || ofHarness.some(isDoubt));
 }
 
 async function unlessRefused(

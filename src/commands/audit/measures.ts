@@ -150,7 +150,7 @@ function whyOpen(
 ): string | undefined {
   const absent = needed.find((name) => !checks.some((check) => check.name === name));
   if (absent !== undefined) return `The run has no check ${absent}.`;
-  const open = checks.find((check) => check.verdict !== 'pass' && isOpen(check));
+  const open = checks.find((check) => check.verdict !== 'pass' && !check.isNote && isOpen(check));
   return open && (open.reason ?? `The check ${open.name} has not passed.`);
 }
 

@@ -30,7 +30,8 @@ export async function clusterScenario(options: ClusterOptions): Promise<{ scenar
     { clients: request.stack.clients, hasRun: true },
   );
   const scenario = await loadToRun(input, { ...request.stack, checksVersions: true });
-  return { scenario: { ...scenario, expect: expecting.scenario.expect }, request };
+  const testExpects = Object.keys(expect ?? {});
+  return { scenario: { ...scenario, expect: expecting.scenario.expect, testExpects }, request };
 }
 
 /** `stack` and `clients` are keys of a scenario too. As options of a run, they are texts. */

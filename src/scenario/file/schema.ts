@@ -250,6 +250,10 @@ const plainSchema = z.strictObject({
         .describe('How a session of the pool comes back: pauses between attempts, with a jitter of half of each.'),
     })
     .prefault({}),
+  adaptiveLoad: z.boolean().optional().meta({
+    description: 'Lower the rates of `load` before the first fault if the machine cannot sustain them.',
+    ifAbsent: '`true`, unless a rate is set or a count in `expect` depends on it',
+  }),
   clients: clientsSchema.optional(),
   clientsOption: z
     .string()
@@ -269,6 +273,11 @@ const plainSchema = z.strictObject({
     .default(1)
     .describe('How often the steps are carried out; between two rounds everything is healed and the cluster recovers.'),
   expect: expectSchema,
+  testExpects: z
+    .array(z.string())
+    .optional()
+    .meta({ readOnly: true })
+    .describe("It is an application's test, which gave these keys of `expect`: written by the library."),
   isBuiltIn: z
     .literal(true)
     .optional()

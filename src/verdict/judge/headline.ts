@@ -6,7 +6,7 @@ import { sawLeaderKey } from './failover/leader.js';
 import { lastLeader } from './failover/failovers.js';
 import { describeUnpromoted, listTakeovers } from './failover/succession.js';
 import { formatList, plural } from './checks/check.js';
-import { longest } from './outage/outage.js';
+import { longest, SHORT_PAUSE_MS } from './outage/outage.js';
 import { formatOutages, outageTotals } from './outage/outage-totals.js';
 import { acknowledgedBy, describePeriods } from './writes/split-brain.js';
 import type { Check, Verdict } from './run-result.js';
@@ -38,6 +38,8 @@ const BADLY_STALE_MS = 5000;
 export function headlineOf(analysis: Analysis, verdict: Verdict, checks: readonly Check[]): string {
   const { facts } = analysis;
   if (facts.aborted?.reason === 'interrupted') return describeInterruption(analysis, checks);
+  if (facts.aborted?.reason === 'inconclusive' && verdict === 'fail')
+    return `This machine could not keep up, and the run was aborted. ${listFailedRegardless(checks)}`;
   if (facts.aborted?.reason === 'inconclusive')
     return facts.firstFaultMs === null
       ? 'This machine cannot sustain the load of the scenario: no fault was injected.'
@@ -78,6 +80,7 @@ export function headlineOf(analysis: Analysis, verdict: Verdict, checks: readonl
     describeSplitBrain(analysis, checks),
     // Beside the cause of an outage, a bug of the proxy would read as a second one.
     held && hung,
+    describeLoweredLoad(analysis),
   ];
   return machine + happened.filter(Boolean).join(' ');
 }
@@ -85,26 +88,36 @@ export function headlineOf(analysis: Analysis, verdict: Verdict, checks: readonl
 /** Says that the run was interrupted, and adds only the harm that was proven by then. */
 function describeInterruption(analysis: Analysis, checks: readonly Check[]): string {
   const { facts, ledger, splitBrain } = analysis;
-  const failed = checks.filter(({ verdict }) => verdict === 'fail').map(({ name }) => name);
   const sentences = [
     `The run was interrupted${neverBegan(facts) ? ' before its load began' : ''}.`,
     ledger.lost.length > 0 && describeLoss(analysis),
     splitBrain.all.witness && describeSplitBrain(analysis, checks),
-    failed.length > 0 && `${plural(failed.length, 'check')} failed regardless: ${formatList(failed)}.`,
+    listFailedRegardless(checks),
   ];
   return sentences.filter(Boolean).join(' ');
+}
+
+function listFailedRegardless(checks: readonly Check[]): string {
+  const failed = checks.filter(({ verdict }) => verdict === 'fail').map(({ name }) => name);
+  return failed.length === 0 ? '' : `${plural(failed.length, 'check')} failed regardless: ${formatList(failed)}.`;
+}
+
+function describeLoweredLoad({ facts: { start, loweredLoad } }: Analysis): string {
+  if (!start || !loweredLoad) return '';
+  const rates = `from ${start.load.writesPerSecond} to ${loweredLoad.writesPerSecond} writes/s`;
+  return `The load was lowered ${rates} to suit this machine.`;
 }
 
 /** Empty where the machine kept up, where the run passed, and where the failure is proof under any load. */
 function machineSentence({ machine }: Analysis, verdict: Verdict, checks: readonly Check[]): string {
   const explained = checks.some(({ explainedByMachine }) => explainedByMachine);
   const blamed = verdict === 'inconclusive' && explained;
-  const why = machine.spells.length > 0 ? 'The machine could not keep up' : "The engine's load is unknown";
+  const why =
+    machine.spells.length > 0 || machine.unknownMs === 0
+      ? 'The machine could not keep up'
+      : "The engine's load is unknown";
   return blamed ? `${why}, so this run says nothing certain of the cluster. ` : '';
 }
-
-/** Without a failed write, a shorter pause is hardly an outage. */
-const SHORT_PAUSE_MS = 1000;
 
 /** `isMachineNamed`: the sentence before it tells of the machine. */
 function describeOutage({ outage, machine }: Analysis, isMachineNamed: boolean): string {

@@ -31,6 +31,16 @@ export function discountInterruption(check: Check, analysis: Analysis): Check {
   return { ...check, measured: length, reason: `Writes were down for ${length} before the interruption.` };
 }
 
+/** The harm that a run had proven when the machine made it give up. */
+export function listProvenHarm(analysis: Analysis, checks: readonly Check[]): Check[] {
+  if (analysis.facts.aborted?.reason !== 'inconclusive') return [];
+  // The clean-up of such a run may have been too slow.
+  const proofs = checks.filter(({ name }) => PROVING.includes(name) && name !== 'nothing-left-behind');
+  return proofs.filter(
+    (check) => check.verdict === 'fail' && check.evidence.length > 0 && !expectsHarm(check, analysis),
+  );
+}
+
 /** The least that the longest write outage had lasted by `untilMs`; null if that was still within its limit. */
 function measureProvenOutage(analysis: Analysis, untilMs: number): number | null {
   const { facts, outage, harness, scenario } = analysis;

@@ -16,7 +16,8 @@ import { conditionsOf } from './cluster/conditions.js';
 import { neverBegan, phaseStart, type Facts } from './events/facts.js';
 import { harnessLoadOf } from './harness/harness-load.js';
 import { headlineOf } from './headline.js';
-import { discountInterruption } from './interruption.js';
+import { discountInterruption, listProvenHarm } from './interruption.js';
+import { limitDoubt } from './notes.js';
 import { countEvidenceOf } from './events/evidence.js';
 import { summaryOf } from './events/injections.js';
 import { totalOf } from './outage/outage.js';
@@ -54,11 +55,11 @@ export function judge(written: Scenario, events: readonly HistoryEvent[], harnes
   for (const definition of CHECKS) {
     const check = runCheck(definition, analysis, found);
     const isShown = !neverBegan(facts) || (BEFORE_LOAD.includes(definition) && check?.verdict === 'fail');
-    if (check && isShown) found.push(check);
+    if (check && isShown) found.push(orElse(() => limitDoubt(check, analysis), check));
   }
   const placed = events.find((event) => event.kind === 'placement');
   const compared = events.findLast((event) => event.kind === 'state-compared');
-  const standing = standingFailures(analysis, found);
+  const standing = [...standingFailures(analysis, found), ...listProvenHarm(analysis, found)];
   const checks = found.map((check) => (standing.includes(check) ? check : discountInterruption(check, analysis)));
   const [deciding, aborted] = standing.length > 0 ? [standing, null] : [checks, facts.aborted];
   const verdict = mergeVerdicts(deciding, aborted);

@@ -209,6 +209,8 @@ export interface Check {
   harms?: HarmKind[];
   /** The machine could not keep up, which may explain the failure; the verdict is therefore inconclusive. */
   explainedByMachine?: true;
+  /** It is inconclusive, but its doubt can turn no result, so the verdict of the run does not depend on it. */
+  isNote?: true;
   /** It would be a fail, but for the machine. */
   failedOnBusyMachine?: true;
   /** It would be a fail, but this known hazard explains it, and the scenario has `knownHazards: pass`. */

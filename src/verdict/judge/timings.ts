@@ -48,6 +48,8 @@ function writeTimings({ outage, facts, machine }: Analysis): Partial<Timings> {
     writeOutages: facts.acks.length === 0 ? null : outageTotals(outage.all),
     longestWriteMs: longestWriteMs(facts),
     ...(machine.measured && { isMachineBusy: wasTimedWhileBusy(machine, outage.all) }),
+    // Times under another load cannot be compared with those of other runs.
+    ...(facts.loweredLoad && { isMachineBusy: true }),
   };
 }
 

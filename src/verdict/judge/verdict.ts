@@ -10,7 +10,12 @@ import type { Check, Verdict } from './run-result.js';
 export function mergeVerdicts(checks: readonly Check[], aborted: Aborted | null): Verdict {
   if (aborted) return aborted.reason === 'interrupted' ? 'inconclusive' : aborted.reason;
   if (checks.some((check) => check.verdict === 'fail')) return 'fail';
-  return checks.length === 0 || checks.some((check) => check.verdict === 'inconclusive') ? 'inconclusive' : 'pass';
+  return checks.length === 0 || checks.some(isDoubt) ? 'inconclusive' : 'pass';
+}
+
+/** Whether the check leaves the run undecided. A note does not (notes.ts). */
+export function isDoubt({ verdict, isNote }: Check): boolean {
+  return verdict === 'inconclusive' && !isNote;
 }
 
 /**
@@ -69,7 +74,7 @@ const DOUBTFUL = ['machine', ...MEASUREMENT_CHECKS];
 export function tellingCheck(verdict: 'fail' | 'inconclusive', checks: readonly Check[]): Check | undefined {
   const order = verdict === 'fail' ? TELLING : DOUBTFUL;
   const rank = (check: Check): number => (order.includes(check.name) ? order.indexOf(check.name) : order.length);
-  return checks.filter((check) => check.verdict === verdict).sort((a, b) => rank(a) - rank(b))[0];
+  return checks.filter((check) => check.verdict === verdict && !check.isNote).sort((a, b) => rank(a) - rank(b))[0];
 }
 
 /** Why the verdict is no pass, in short; null for a pass. Log lines that an error brings along are left out. */

@@ -42,7 +42,11 @@ export interface CheckDefinition {
     acknowledgedWrites?: true;
     /** Observers of which none may have been blind for a second or more. */
     sight?: readonly ObserverKind[];
+    /** Narrows `sight` to the blindness that can have turned this result. */
+    matters?: (blind: Blindness, analysis: Analysis) => boolean;
   };
+  /** Whether this failure is proof under any load, though others of the check are not. */
+  isBeyondLoad?: (analysis: Analysis) => boolean;
   /** The known hazard that explains its failure, for `expect.knownHazards`. */
   hazard?: (analysis: Analysis) => string | undefined;
   /** Whether its failure quotes that error of a node. */
@@ -106,7 +110,9 @@ function judgeOne(definition: CheckDefinition, analysis: Analysis, others: reado
     if (needs.acknowledgedWrites && analysis.facts.acks.length === 0) {
       return { name, ...inconclusive(finding.expected, '–', 'no write was acknowledged in the whole run', []) };
     }
-    const blind = analysis.blindness.find((candidate) => needs.sight?.includes(candidate.kind));
+    const blind = analysis.blindness.find(
+      (one) => needs.sight?.includes(one.kind) && (needs.matters?.(one, analysis) ?? true),
+    );
     if (blind && finding.verdict === 'pass') {
       return { name, ...inconclusive(finding.expected, finding.measured, blindReason(blind), blind.events) };
     }

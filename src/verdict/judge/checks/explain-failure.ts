@@ -1,4 +1,5 @@
 import type { Analysis } from '../analysis.js';
+import { isErrorBeyondLoad } from '../harness/beyond-load.js';
 import { couldNotKeepUp, isBusyFor, wasBusyAround } from '../harness/machine.js';
 import type { Check } from '../run-result.js';
 import { vainWaits } from '../events/waits.js';
@@ -8,11 +9,8 @@ import type { CheckDefinition } from './check.js';
  * Makes a failure inconclusive where something other than the cluster may have caused it. What was measured stays as it
  * was, and a pass stays a pass.
  */
-export function explainFailure(
-  check: Check,
-  analysis: Analysis,
-  { waitsFor = [], during, endless }: Pick<CheckDefinition, 'waitsFor' | 'during' | 'endless'>,
-): Check {
+export function explainFailure(check: Check, analysis: Analysis, definition: CheckDefinition): Check {
+  const { waitsFor = [], during, endless } = definition;
   const { facts } = analysis;
   if (check.verdict === 'pass') return check;
   const found = check.reason ?? `measured ${check.measured}`;
@@ -22,6 +20,7 @@ export function explainFailure(
   }
   const machine = { spells: analysis.machine.doubtfulSpells };
   if (machine.spells.length === 0) return check;
+  if (check.verdict === 'fail' && isBeyondLoad(definition, analysis)) return check;
   // The pressure before the first fault says nothing of it (machine.ts).
   const waits = vainWaits(facts, waitsFor).filter(({ t }) => t > (facts.firstFaultMs ?? 0));
   if (waits.some(({ fromMs, t }) => !isBusyFor(machine, { fromMs, toMs: t }))) return check;
@@ -35,6 +34,11 @@ export function explainFailure(
     explainedByMachine: true,
     ...failed,
   };
+}
+
+function isBeyondLoad({ quotes, isBeyondLoad: isProof }: CheckDefinition, analysis: Analysis): boolean {
+  const errors = analysis.nodeErrors.filter((error) => quotes?.(error, analysis));
+  return errors.some((error) => isErrorBeyondLoad(error, analysis)) || (isProof?.(analysis) ?? false);
 }
 
 /** A check that is inconclusive already keeps its own reason. */

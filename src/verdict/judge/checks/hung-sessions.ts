@@ -1,7 +1,7 @@
 import { formatDuration } from '../../../core/units.js';
 import type { Analysis } from '../analysis.js';
 import { describeHang, HANG_MS, longestHangOf } from '../drill/hang.js';
-import { findLongestDowntime } from '../drill/downtime.js';
+import { findLongestDowntime } from '../outage/downtime.js';
 import { durationOf } from '../outage/outage.js';
 import { fail, pass, type CheckDefinition } from './check.js';
 

@@ -3,6 +3,7 @@ import { lastLeader } from '../failover/failovers.js';
 import { describeHoldups } from '../failover/holdups.js';
 import { sawLeaderKey } from '../failover/leader.js';
 import { waitedInVain } from '../events/waits.js';
+import { hasKeptLeading } from '../harness/beyond-load.js';
 import { fail, inconclusive, pass, type CheckDefinition } from './check.js';
 import { findUnpromoted } from '../failover/promotion.js';
 import { describeUnpromoted } from '../failover/succession.js';
@@ -12,7 +13,8 @@ export const leader: CheckDefinition = {
   name: 'leader',
   machineCanExplain: true,
   waitsFor: ['failover'],
-  needs: { sight: ['dcs'] },
+  isBeyondLoad: hasKeptLeading,
+  needs: { sight: ['dcs'], matters: (_blind, analysis) => !isConfirmedByRead(analysis) },
   quotes: ({ failedTo }) => failedTo === 'lead',
   judge: (analysis) => {
     const { scenario, leadership } = analysis;
@@ -42,6 +44,11 @@ export const leader: CheckDefinition = {
     return fail(expected, measured, describeLeader(analysis), evidence);
   },
 };
+
+/** The final read shows which node leads at the end. Only the key shows that no other one led meanwhile. */
+function isConfirmedByRead({ scenario, ledger: { truth } }: Analysis): boolean {
+  return scenario.expect.leader !== 'stays' && truth?.inRecovery === false;
+}
 
 function describeLeader(analysis: Analysis): string {
   const { leadership, failovers, facts, holdups } = analysis;

@@ -12,7 +12,11 @@ import { isPrimary } from '../failover/leader.js';
 export const misroutes: CheckDefinition = {
   name: 'misroutes',
   machineCanExplain: false,
-  needs: { sight: ['probe', 'answers'] },
+  needs: {
+    sight: ['probe', 'answers'],
+    // A node that refused no write can hide no misroute.
+    matters: ({ node }, { facts }) => node === null || facts.allWrites.unacknowledged.some((one) => one.node === node),
+  },
   judge: (analysis) => {
     const { facts, scenario } = analysis;
     const routes = judgedRoutes(analysis);

@@ -1,4 +1,5 @@
 import { formatDuration } from '../../../core/units.js';
+import { isErrorBeyondLoad } from '../harness/beyond-load.js';
 import { describeObstacle } from '../rejoin/stuck-node.js';
 import { fail, inconclusive, pass, type CheckDefinition } from './check.js';
 import { isStuckUnderAnyLoad } from './rejoin.js';
@@ -9,6 +10,8 @@ const EXPECTED = 'the old leader follows the new one';
 export const oldLeader: CheckDefinition = {
   name: 'old-leader',
   machineCanExplain: (analysis) => !isStuckUnderAnyLoad(analysis),
+  isBeyondLoad: (analysis) =>
+    analysis.nodeErrors.some((error) => error.node === analysis.rejoin.node && isErrorBeyondLoad(error, analysis)),
   endless: ({ rejoin: { healedMs }, facts }) => ({ fromMs: healedMs ?? 0, toMs: facts.load.toMs }),
   judge: ({ scenario, rejoin, leadership }) => {
     if (!scenario.expect.drill?.oldLeaderReturns) return null;

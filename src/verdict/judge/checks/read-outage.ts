@@ -1,6 +1,6 @@
 import { formatDuration } from '../../../core/units.js';
 import type { Analysis } from '../analysis.js';
-import { isCutShort } from '../drill/downtime.js';
+import { isCutShort } from '../outage/downtime.js';
 import { findLastingReadOutage, READS_FOLLOW_MS } from '../drill/until-heal.js';
 import { hits } from '../events/injections.js';
 import { explainStall } from '../harness/machine.js';
@@ -52,13 +52,13 @@ export const readOutage: CheckDefinition = {
     const between = { minMs, maxMs: lengthMs + error };
     if (expectation !== 'none') return judgeDuration(expectation, { lengthMs, between, text, evidence }, reason);
     if (!main) return pass(expected, text, evidence);
-    if (outage.mayBeOurs) return inconclusive(expected, text, OWN_LATENESS, evidence);
-    if (lengthMs <= error) return inconclusive(expected, text, WITHIN_ERROR, evidence);
-    const why = outage.hasFailures ? null : explainStall(facts, main);
+    const why = outage.hasFailures ? null : explainStall(facts, main, outage.mayBeOurs || lengthMs <= error);
     if (why !== null) {
       const stalled = `no read failed, but none was answered for ${text} while ${why}`;
-      return inconclusive(expected, text, stalled, evidence);
+      return { ...inconclusive(expected, text, stalled, evidence), explainedByMachine: true };
     }
+    if (outage.mayBeOurs) return inconclusive(expected, text, OWN_LATENESS, evidence);
+    if (lengthMs <= error) return inconclusive(expected, text, WITHIN_ERROR, evidence);
     return fail(expected, text, reason, evidence);
   },
 };

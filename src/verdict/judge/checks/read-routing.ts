@@ -13,7 +13,12 @@ const capitalize = (text: string) => text.charAt(0).toUpperCase() + text.slice(1
 export const readRouting: CheckDefinition = {
   name: 'read-routing',
   machineCanExplain: true,
-  needs: { sight: ['answers'] },
+  needs: {
+    sight: ['probe', 'answers'],
+    // The probes tell for how long a node that answered reads had been a primary.
+    matters: ({ node }, { facts }) =>
+      node === null || facts.reads.some((read) => read.node === node && read.inRecovery === false),
+  },
   judge: ({ facts, misroutes, scenario }) => {
     if (hadNoReaders(facts)) return null;
     const { config } = facts;

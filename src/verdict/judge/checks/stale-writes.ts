@@ -6,6 +6,7 @@ import { isOpenEnded } from '../events/injections.js';
 import { unprobedNodes } from '../events/observation.js';
 import { failureModeOf } from '../failover/predictions.js';
 import { acknowledgedBy, describePeriods } from '../writes/split-brain.js';
+import { findUnseenPrimaries } from '../writes/unseen-primaries.js';
 import {
   blindReason,
   firstIds,
@@ -27,7 +28,7 @@ export const staleWrites: CheckDefinition = {
   name: 'stale-writes',
   machineCanExplain: false,
   hazard: (analysis) => (analysis.scenario.expect.staleWrites.holds(0) ? hazardOfStaleWrites(analysis) : undefined),
-  needs: { acknowledgedWrites: true, sight: ['probe', 'answers'] },
+  needs: { acknowledgedWrites: true, sight: ['answers'] },
   judge: (analysis) => {
     const { facts, splitBrain, scenario } = analysis;
     const expected = scenario.expect.staleWrites.toString();
@@ -39,7 +40,7 @@ export const staleWrites: CheckDefinition = {
     if (stale.length === 0 && unprobed.length > 0) {
       return inconclusive(expected, '0', `${formatList(unprobed)} could not be asked directly`);
     }
-    const blind = analysis.blindness.find(({ kind }) => kind === 'probe' || kind === 'answers');
+    const blind = analysis.blindness.find(({ kind }) => kind === 'answers') ?? findUnseenPrimaries(analysis);
     if (stale.length === 0 && blind) return inconclusive(expected, '0', blindReason(blind), blind.events);
     const [reset] = resetsOf(facts);
     // A scenario that shows the hazard may run on a stack that has the remedy.

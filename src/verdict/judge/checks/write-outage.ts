@@ -3,12 +3,13 @@ import { formatDuration, formatServiceOutage, type DurationRange } from '../../.
 import type { Write } from '../../../history/events.js';
 import type { Analysis } from '../analysis.js';
 import { AWAITS_OLD_LEADER } from '../bounds/strict-mode.js';
-import { boundDowntime, findLongestDowntime, isCutShort, type Downtime } from '../drill/downtime.js';
+import { boundDowntime, findLongestDowntime, isCutShort, type Downtime } from '../outage/downtime.js';
 import { isOutageForetold } from '../drill/until-heal.js';
 import type { Injection } from '../events/injections.js';
 import { isOutage, durationOf, longestUnseenMs, TIMEOUT, wasAbandoned } from '../outage/outage.js';
 import { formatOutages, outageTotals } from '../outage/outage-totals.js';
 import type { Interval } from '../run-result.js';
+import { findShutOut, isErrorBeyondLoad } from '../harness/beyond-load.js';
 import { explainStall } from '../harness/machine.js';
 import { describeHoldups } from '../failover/holdups.js';
 import { boundedOutage } from '../failover/predictions.js';
@@ -41,7 +42,14 @@ export const writeOutage: CheckDefinition = {
     const breach = breachOf(analysis);
     return breach?.isOfFailover ? breach : null;
   },
-  needs: { acknowledgedWrites: true },
+  isBeyondLoad: isDownUnderAnyLoad,
+  needs: {
+    acknowledgedWrites: true,
+    sight: ['dcs'],
+    // These two limits follow from what happened to the leader key.
+    matters: (_blind, { scenario: { expect } }) =>
+      expect.writeOutage === 'predicted' || expect.writeOutage === 'promised',
+  },
   hazard: (analysis) => (analysis.outage.neverEnded ? undefined : breachOf(analysis)?.hazard),
   judge: (analysis) => {
     const { outage, harness, scenario } = analysis;
@@ -66,17 +74,33 @@ export const writeOutage: CheckDefinition = {
     const one = scenario.rounds > 1 || downtime ? worst : main;
     const finding = judgeLength(analysis, expected, one, worst);
     if (harness.late.length === 0 || (finding.verdict === 'fail' && isBeyondLateness(analysis, worst))) return finding;
+    if (finding.verdict === 'pass' && holdsDespiteLateness(analysis, one)) return finding;
+    if (finding.explainedByMachine) return finding;
     const reason = `the harness itself was late (${harness.maxLoopDelayMs.toFixed(0)} ms)`;
     return inconclusive(expected, one.text, reason, one.evidence);
   },
 };
 
-/** The downtime of a drill, where it takes the place of a single outage. */
+/** Whether no node could lead for an error of its own, or the fault alone kept writes away for too long. */
+function isDownUnderAnyLoad(analysis: Analysis): boolean {
+  const { outage, nodeErrors } = analysis;
+  if (outage.neverEnded)
+    return nodeErrors.some((error) => error.failedTo === 'lead' && isErrorBeyondLoad(error, analysis));
+  const shutOut = findShutOut(analysis);
+  const limitMs = analysis.scenario.expect.writeOutage === 'none' ? 0 : upperBound(analysis);
+  return shutOut !== null && limitMs !== null && durationOf(shutOut) > limitMs;
+}
+
+/** The downtime, where it takes the place of a single outage. */
 function findJudgedDowntime(analysis: Analysis): Downtime | null {
+  const { drill, writeOutage: expectation } = analysis.scenario.expect;
   const downtime = findLongestDowntime(analysis);
-  return downtime && (isCutShort(analysis) || (downtime.parts.length > 1 && !analysis.outage.neverEnded))
-    ? downtime
-    : null;
+  if (isCutShort(analysis)) return drill ? downtime : null;
+  if (!downtime || downtime.parts.length === 1 || analysis.outage.neverEnded) return null;
+  if (drill || typeof expectation !== 'string') return downtime;
+  // A prediction is of the failover alone, so it has no margin for the errors of further outages.
+  const isBeyondPrediction = boundDowntime(analysis.facts, downtime).minMs > (upperBound(analysis) ?? Infinity);
+  return isBeyondPrediction ? downtime : null;
 }
 
 function measureDowntime({ facts }: Analysis, downtime: Downtime): MeasuredDuration {
@@ -143,6 +167,15 @@ function isBeyondLateness(analysis: Analysis, worst: MeasuredDuration): boolean 
   return limitMs !== null && worst.between.minMs - harness.maxLoopDelayMs > limitMs;
 }
 
+/**
+ * Whether a pass stands although the harness was late. The upper end of the measured range allows for that already.
+ * Against a lower bound, writes may have worked while the harness was not looking.
+ */
+function holdsDespiteLateness(analysis: Analysis, { between }: MeasuredDuration): boolean {
+  const unseenMs = analysis.harness.late.reduce((sum, { maxMs }) => sum + maxMs, 0);
+  return Math.max(0, between.minMs - unseenMs) >= findLowerBoundMs(analysis);
+}
+
 /** Whether a server or the proxy refused the write. A time-out may be the harness's own. */
 function wasRefused(write: Write): boolean {
   return write.outcome === 'rejected' && write.code !== TIMEOUT && !wasAbandoned(write);
@@ -183,6 +216,14 @@ export function upperBound({ scenario, predictions }: Analysis): number | null {
   return expectation.operator.startsWith('<') ? expectation.value : null;
 }
 
+/** The least that the outage has to last; 0 if it cannot be too short. */
+export function findLowerBoundMs({ scenario, predictions }: Analysis): number {
+  const { writeOutage: expectation } = scenario.expect;
+  // On our own stack a shorter outage shows a wrong model. A user's cluster may have ways that the model does not know.
+  if (expectation === 'predicted') return scenario.isBuiltIn ? 0 : (predictions?.outage.minMs ?? 0);
+  return typeof expectation !== 'string' && expectation.operator.startsWith('>') ? expectation.value : 0;
+}
+
 function describeExpected({ scenario, predictions }: Analysis): string {
   const { writeOutage: expectation } = scenario.expect;
   if (expectation === 'none') return 'no failed write';
@@ -205,17 +246,17 @@ function judgeNone(analysis: Analysis, { lengthMs, between, text, evidence }: Me
   const ids = [...evidence, ...first];
   if (!worst) return fail(expected, failures, `${plural(count, 'write')} failed, without an outage`, ids);
   const measured = `${text}, ${failures}`;
-  if (count === 0 && !isOutage(between.minMs, false, analysis.facts.writePacingMs))
-    return inconclusive(expected, measured, WITHIN_ERROR, ids);
+  const isWithinError = !isOutage(between.minMs, false, analysis.facts.writePacingMs);
+  const why = count === 0 ? explainStall(analysis.facts, worst, isWithinError) : null;
+  if (why !== null) {
+    const reason = `no write failed, but none was acknowledged for ${formatDuration(lengthMs)} while ${why}`;
+    return { ...inconclusive(expected, measured, reason, ids), explainedByMachine: true };
+  }
+  if (count === 0 && isWithinError) return inconclusive(expected, measured, WITHIN_ERROR, ids);
   if (count === 0 && lengthMs <= HELPER_STALL_MS && analysis.injections.some((one) => helperRan(one, worst))) {
     const reason =
       `no write failed, but none was acknowledged for ${formatDuration(lengthMs)} while the fault was injected or ` +
       'healed: the helper container may have cost that';
-    return inconclusive(expected, measured, reason, ids);
-  }
-  const why = count === 0 ? explainStall(analysis.facts, worst) : null;
-  if (why !== null) {
-    const reason = `no write failed, but none was acknowledged for ${formatDuration(lengthMs)} while ${why}`;
     return inconclusive(expected, measured, reason, ids);
   }
   return fail(expected, measured, `writes were down for ${text} (${failures})`, ids);
@@ -245,8 +286,7 @@ function judgePredicted(analysis: Analysis, { between, text, evidence }: Measure
     );
   }
   const { maxMs } = predictions.outage;
-  // On our own stack a shorter outage shows a wrong model. A user's cluster may have ways that the model does not know.
-  const minMs = analysis.scenario.isBuiltIn ? 0 : predictions.outage.minMs;
+  const minMs = findLowerBoundMs(analysis);
   if (between.maxMs < minMs) {
     return fail(
       expected,

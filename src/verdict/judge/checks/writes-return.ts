@@ -1,5 +1,5 @@
 import { formatDuration } from '../../../core/units.js';
-import { findLongestDowntime } from '../drill/downtime.js';
+import { findLongestDowntime } from '../outage/downtime.js';
 import { outageUntilHeal } from '../drill/until-heal.js';
 import { durationOf } from '../outage/outage.js';
 import { fail, inconclusive, pass, type CheckDefinition } from './check.js';

@@ -1,7 +1,7 @@
 import type { Analysis } from '../analysis.js';
 import { isStuckUnderAnyLoad } from '../checks/rejoin.js';
 import type { Check } from '../run-result.js';
-import { findCutOffMs, isCutShort } from './downtime.js';
+import { findCutOffMs, isCutShort } from '../outage/downtime.js';
 
 type Excuse = (analysis: Analysis, check: Check) => boolean;
 

@@ -2,7 +2,7 @@ import type { Analysis } from '../analysis.js';
 import { longestWriteMs } from '../outage/longest-write.js';
 import { durationOf } from '../outage/outage.js';
 import { strandedAtMs } from '../routes/stranded.js';
-import { isCutShort } from './downtime.js';
+import { isCutShort } from '../outage/downtime.js';
 import { faultTimeOf } from './until-heal.js';
 
 /** Sessions that still hang this long after the cluster's outage are not about to end with it. */

@@ -3,7 +3,7 @@ import { durationOf } from '../outage/outage.js';
 import type { Check } from '../run-result.js';
 import { causeOf } from '../verdict.js';
 import { standingFailures } from './broken-off.js';
-import { findLongestDowntime, isCutShort } from './downtime.js';
+import { findLongestDowntime, isCutShort } from '../outage/downtime.js';
 import { longestHangOf, neverAnsweredOf, type Hang } from './hang.js';
 import { findLastingReadOutage, outageUntilHeal } from './until-heal.js';
 

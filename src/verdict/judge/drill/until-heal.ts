@@ -2,7 +2,7 @@ import type { Write } from '../../../history/events.js';
 import type { Analysis } from '../analysis.js';
 import { durationOf, overlapMs, wasAbandoned, type Outage } from '../outage/outage.js';
 import type { Interval } from '../run-result.js';
-import { findCutOffMs, findLongestDowntime, isCutShort } from './downtime.js';
+import { findCutOffMs, findLongestDowntime, isCutShort } from '../outage/downtime.js';
 
 /** What begins later than this before a heal may be the heal's own. */
 export const BEFORE_HEAL_MS = 2000;

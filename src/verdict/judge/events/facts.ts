@@ -119,6 +119,8 @@ export interface Facts {
   load: Interval;
   /** When the first fault began, or another step that acts on the cluster; null: there is none. */
   firstFaultMs: number | null;
+  /** The rates of the load, if the machine did not sustain those of the scenario. */
+  loweredLoad?: Phase['loweredLoad'];
   /** The mean time between two paced writes. */
   writePacingMs: number;
   /** The mean time between two paced reads. */
@@ -191,7 +193,9 @@ export function indexFacts(events: readonly HistoryEvent[], fallbackLoad: Load):
   };
   const all = kinds.of('write');
   const probes = before(kinds.of('probe'));
-  const { writesPerSecond, readsPerSecond, writers = 0, readers = 0 } = { ...fallbackLoad, ...start?.load };
+  const loweredLoad = kinds.of('phase').findLast((phase) => phase.loweredLoad)?.loweredLoad;
+  const rates = { ...fallbackLoad, ...start?.load, ...loweredLoad };
+  const { writesPerSecond, readsPerSecond, writers = 0, readers = 0 } = rates;
   const configs = kinds.of('config');
   const injectedMs = kinds.of('fault')[0]?.t;
   const actedMs = kinds.of('step').find(({ effect }) => effect !== 'none')?.t;
@@ -260,6 +264,7 @@ export function indexFacts(events: readonly HistoryEvent[], fallbackLoad: Load):
     endMs: kinds.endMs,
     load: loadWindow(kinds, writes.lastWriteStartMs),
     firstFaultMs,
+    loweredLoad,
     writePacingMs: 1000 / writesPerSecond,
     readPacingMs: 1000 / readsPerSecond,
   };

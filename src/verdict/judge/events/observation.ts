@@ -23,6 +23,7 @@ export interface Blindness {
   node: string | null;
   /** How long it was blind within the time that matters. */
   totalMs: number;
+  times: Interval[];
   reason: string;
   events: number[];
 }
@@ -35,7 +36,7 @@ interface Blind extends Interval {
 }
 
 /** A shorter blindness changes no verdict: observers poll and reconnect. */
-const TOLERATED_MS = 1000;
+export const TOLERATED_MS = 1000;
 
 /** The kind by the observer's name in the history: `etcd-watch`, `haproxy-stats`, `probe`, `logs`, `patroni-rest` … */
 function observerKind(name: string): ObserverKind {
@@ -77,9 +78,8 @@ export function blindnessOf(
     const totalMs = blinds.reduce((sum, blind) => sum + overlapMs(blind, window), 0);
     if (!first || totalMs < TOLERATED_MS) return [];
     const { observer, node, reason } = first;
-    return [
-      { observer, kind: observerKind(observer), node, totalMs, reason, events: blinds.slice(0, 5).map(({ id }) => id) },
-    ];
+    const events = blinds.slice(0, 5).map(({ id }) => id);
+    return [{ observer, kind: observerKind(observer), node, totalMs, times: blinds, reason, events }];
   });
   return [...blind, ...anonymousAnswers(facts)];
 }
@@ -120,7 +120,9 @@ function anonymousAnswers({ config, writes, ackStreaks, unacknowledged, reads }:
   const totalMs = slots.size * ANONYMOUS_SLOT_MS;
   if (totalMs < TOLERATED_MS) return [];
   const reason = `${anonymous.length} answers ${describeRoute(config)} did not say which node gave them`;
-  return [{ observer: 'answers', kind: 'answers', node: null, totalMs, reason, events: anonymous.slice(0, 5) }];
+  return [
+    { observer: 'answers', kind: 'answers', node: null, totalMs, times: [], reason, events: anonymous.slice(0, 5) },
+  ];
 }
 
 /** How long an observer may stay blind after the heal of what it watches: a DCS has to elect, a client to reconnect. */

@@ -77,7 +77,7 @@ function unexplained(
 }
 
 /** PostgreSQL cannot start, become writable, stop and start again within this time. */
-const STARTS_WITHIN_MS = 5000;
+export const STARTS_WITHIN_MS = 5000;
 
 /**
  * Whether the server served neither before the silence nor after it: a starting server is silent until it can refuse.

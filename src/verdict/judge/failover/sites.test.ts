@@ -45,7 +45,9 @@ it.each([
   const dead = { fault: 'kill', target: 'leader', node: 'etcd1', injection: 2 };
   const gap = { kind: 'gap', unc: 0, src: 'etcd-watch', observer: 'etcd-watch', reason: 'silent' } as const;
   const builder = leaderKill().fault(dead, { injecting: AT.killed, effective: AT.killed, healed: AT.healed });
-  expect(verdictOf(judgeSites(builder.add({ ...gap, site, fromMs: AT.killed, t: AT.healed })), 'leader')).toBe(verdict);
+  expect(verdictOf(judgeSites(builder.add({ ...gap, site, fromMs: AT.killed, t: AT.healed })), 'observation')).toBe(
+    verdict,
+  );
 });
 
 it.each([

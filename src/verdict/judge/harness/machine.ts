@@ -130,9 +130,10 @@ const SHORT_STALL_MS = 1000;
  * How the machine can have caused a short stall; null if it cannot. It was saturated or unknown in one of the periods
  * around it, or tasks waited for a core in half of one and, in all, for as long as the stall. In a suite on two cores
  * a commit took 0.28 s in a second in which tasks waited for 0.81 s and the cores were idle for 0.12 s.
+ * @param isInDoubt The stall proves nothing anyway, so its length does not matter.
  */
-export function explainStall(facts: Facts, stall: Interval): string | null {
-  if (durationOf(stall) > SHORT_STALL_MS) return null;
+export function explainStall(facts: Facts, stall: Interval, isInDoubt: boolean): string | null {
+  if (durationOf(stall) > SHORT_STALL_MS && !isInDoubt) return null;
   const around = facts.machine
     .filter(({ t, periodMs }) => t >= stall.fromMs && t - periodMs <= stall.toMs)
     .map(decidingPressure);
@@ -159,11 +160,14 @@ export function wasBusyAround({ spells }: Pick<MachineHealth, 'spells'>, { fromM
 
 /** "the machine could not keep up: no core was to spare for 12.0 s of 61.0 s". */
 export function couldNotKeepUp(health: MachineHealth): string {
-  const { spells, measuredMs, hasBusyDisk } = health;
-  if (spells.length === 0) return `the machine may not have kept up: ${describeUnknown(health)}`;
+  const { spells, measuredMs, hasBusyDisk, unknownMs } = health;
+  if (spells.length === 0)
+    return unknownMs > 0
+      ? `the machine may not have kept up: ${describeUnknown(health)}`
+      : 'the machine was busy for a moment';
   const total = `${formatDuration(totalOf(spells))} of ${formatDuration(measuredMs)}`;
   const what = hasBusyDisk ? 'tasks waited for a core or a disk' : 'no core was to spare';
-  const unknown = health.unknownMs === 0 ? '' : `, and ${describeUnknown(health)}`;
+  const unknown = unknownMs === 0 ? '' : `, and ${describeUnknown(health)}`;
   return `the machine could not keep up: ${what} for ${total}${unknown}`;
 }
 

@@ -27,6 +27,9 @@ const SILENCE_MS = 250;
  */
 const FAILING_INTERVALS = 3;
 
+/** Without a failed write, a shorter pause is hardly an outage. */
+export const SHORT_PAUSE_MS = 1000;
+
 /** The harness's own code for an attempt that it gave up waiting for (workload/classify.ts). */
 export const TIMEOUT = 'TIMEOUT';
 /** The harness's own code for an attempt on a connection that it no longer needed (workload/classify.ts). */

@@ -52,13 +52,28 @@ describe('a node that does not come back', () => {
   });
   it.each([
     [{ reachable: false }, 'its Patroni does not answer'],
-    [{ state: 'start failed' }, 'Patroni reports it as "start failed"'],
+    [{ state: 'start failed' }, 'its PostgreSQL does not start'],
+    [{ state: 'stopping' }, 'Patroni reports it as "stopping"'],
     [{ replicationState: 'in archive recovery' }, 'it reads the archive and does not stream'],
     [{ timeline: 1 }, 'it stayed on timeline 1, and the leader is on 2'],
   ])('is explained without a log by %j', (state, reason) => {
     const builder = leaderKill()
       .without((event) => seenOf('patroni1', event) && event.t > AT.killed)
       .add({ kind: 'member', t: 35_000, unc: 0, src: 'patroni-rest', node: 'patroni1', reachable: true, ...state });
+    expect(judge(scenario(), builder.events()).rejoin.reason).toBe(reason);
+  });
+  it.each([
+    ['only the last poll timed out', 44_000, false, 'its PostgreSQL does not start'],
+    ['it went on logging', 32_900, true, 'its PostgreSQL does not start'],
+    ['nothing was heard of it for long', 32_900, false, 'its Patroni does not answer'],
+  ])('has a Patroni without an answer, where %s', (_what, silentMs, logs, reason) => {
+    const member = { kind: 'member', unc: 0, src: 'patroni-rest', node: 'patroni1' } as const;
+    const builder = leaderKill()
+      .without((event) => seenOf('patroni1', event) && event.t > AT.killed)
+      .add({ ...member, t: 32_600, reachable: true, state: 'start failed' })
+      .add({ ...member, t: 32_700, reachable: true, state: 'starting' })
+      .add({ ...member, t: silentMs, reachable: false });
+    if (logs) builder.log(43_000, 'patroni1', 'holdup', 'INFO: failed to start postgres');
     expect(judge(scenario(), builder.events()).rejoin.reason).toBe(reason);
   });
   it('is not explained by an error that has stopped', () => {

@@ -1,4 +1,4 @@
-import type { LogLine, LogTag } from '../../../history/events.js';
+import type { LogLine, LogTag, Member } from '../../../history/events.js';
 import type { Facts } from '../events/facts.js';
 import { interruptedRewindIn } from './interrupted-rewind.js';
 import { wouldLogRepair } from './rejoin-means.js';
@@ -25,6 +25,8 @@ const REASONS: Partial<Record<LogTag, string>> = {
 /** PostgreSQL 18 refuses such a slot, also one that was merely idle for too long. */
 const SLOT_LOST = 'the leader has invalidated its replication slot, and keeps no WAL for it';
 const REPAIRS: readonly LogTag[] = ['rewind-start', 'basebackup-start'];
+/** Lines that Patroni itself writes in its cycles. */
+const AT_WORK: readonly LogTag[] = [...REPAIRS, 'holdup', 'following'];
 export const REPAIRED: readonly LogTag[] = ['rewind-done', 'basebackup-done'];
 
 /** Two attempts of a standby, 5 s apart (wal_retrieve_retry_interval). */
@@ -50,7 +52,7 @@ export function obstacleOf(facts: Facts, node: string, fromMs: number): Obstacle
   const logs = own.slice(own.findLastIndex(({ tag }) => REPAIRED.includes(tag)) + 1);
   const last = logs.findLast(({ tag }) => tag in REASONS);
   // An obstacle is logged with every attempt. One that no longer is has gone.
-  if (!last || last.t < facts.load.toMs - twoAttemptsMs(facts)) return unloggedObstacle(facts, node, logs);
+  if (!last || last.t < facts.load.toMs - twoAttemptsMs(facts)) return unloggedObstacle(facts, node, logs, fromMs);
   const isLogged = wouldLogRepair(facts, node, { fromMs, toMs: facts.load.toMs });
   const isOff = facts.nodesWithoutRewind?.includes(node) === true;
   const repairMs = logs.findLast(({ tag }) => REPAIRS.includes(tag))?.t ?? 0;
@@ -78,19 +80,32 @@ function describeRewind(logs: readonly LogLine[], isLogged: boolean, isOff: bool
 }
 
 /** For `watch`, which reads no logs, and for a PostgreSQL that logs to files. */
-function unloggedObstacle({ members, acks }: Facts, node: string, logs: readonly LogLine[]): Obstacle | null {
+function unloggedObstacle(facts: Facts, node: string, logs: readonly LogLine[], fromMs: number): Obstacle | null {
   const found = (reason: string, id: number): Obstacle => ({ reason, evidence: [id], isLasting: false });
   const failed = logs.findLast(({ tag }) => tag === 'rewind-failed');
   if (failed) return found('pg_rewind failed', failed.id);
-  const last = members.findLast((member) => member.node === node);
+  const states = facts.members.filter((member) => member.node === node);
+  const [latest, answers] = [states.at(-1), states.filter(({ reachable }) => reachable)];
+  const last = answers.at(-1);
+  if (latest?.reachable === false && (!last || isSilent(facts, latest, fromMs)))
+    return found('its Patroni does not answer', latest.id);
   if (!last) return null;
-  const { id, reachable, state = 'running', timeline = Infinity } = last;
-  if (!reachable) return found('its Patroni does not answer', id);
+  const { id, state = 'running', timeline = Infinity } = last;
+  // Between two failed starts, Patroni reports "starting" or "stopped".
+  const start = answers.findLast((one) => one.state === 'running' || one.state?.includes('start failed'));
+  if (start && start.state !== 'running') return found('its PostgreSQL does not start', start.id);
   if (state !== 'running') return found(`Patroni reports it as "${state}"`, id);
   if (last.followsArchive) return null;
   if (last.replicationState === 'in archive recovery') return found('it reads the archive and does not stream', id);
-  const current = acks.at(-1)?.timeline ?? 0;
+  const current = facts.acks.at(-1)?.timeline ?? 0;
   return timeline < current ? found(`it stayed on timeline ${timeline}, and the leader is on ${current}`, id) : null;
+}
+
+/** Whether a Patroni has stopped answering. On a busy machine, a few polls may time out while it goes on working. */
+function isSilent(facts: Facts, { node, t }: Member, fromMs: number): boolean {
+  const sinceMs = Math.max(t, facts.load.toMs - twoAttemptsMs(facts));
+  const isAtWork = facts.logs.some((log) => log.node === node && log.t > sinceMs && AT_WORK.includes(log.tag));
+  return !isAtWork && (t <= fromMs || facts.load.toMs - t >= twoAttemptsMs(facts));
 }
 
 /** Whether the node was watched for long enough to say that it does not come back by itself. */

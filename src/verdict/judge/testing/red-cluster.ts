@@ -67,8 +67,14 @@ export const CLUSTER: Record<string, RedCase[]> = {
       verdict: 'inconclusive',
     },
     {
-      what: 'the watch was blind',
+      what: 'the watch was blind, and the final read confirms the new leader',
       history: () => kill().gap('etcd-watch', 28_000, 29_500),
+      verdict: 'pass',
+    },
+    {
+      what: 'the watch was blind',
+      scenario: scenario({ steps: [] }, { leader: 'stays' }),
+      history: () => steady().gap('etcd-watch', 12_000, 13_500),
       verdict: 'inconclusive',
       reason: /etcd-watch was blind/,
     },

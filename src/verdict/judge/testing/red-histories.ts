@@ -36,8 +36,8 @@ export function downTwice(): HistoryBuilder {
   return leaderKill({
     during: (builder) => builder.acks({ from: AT.killed, to: 27_000 }).fails({ from: 27_000, to: AT.firstAck }),
   })
-    .without(({ kind, t }) => kind === 'write' && t > 33_000 && t < 41_000)
-    .fails({ from: 33_005, to: 41_000 });
+    .without(({ kind, t }) => kind === 'write' && t > 36_200 && t < 44_200)
+    .fails({ from: 36_205, to: 44_200 });
 }
 
 /** A second round of the step, on patroni3, which is otherwise left alone. */

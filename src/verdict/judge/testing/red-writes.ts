@@ -117,10 +117,15 @@ export const WRITES: Record<string, RedCase[]> = {
       reason: /a route may hide/,
     },
     {
-      what: 'a probe was blind',
-      history: () => kill().gap('probe', 12_000, 13_500, 'patroni1'),
+      what: 'the probe of the old leader was blind beside the new one',
+      history: () => kill().gap('probe', 32_000, 33_500, 'patroni1'),
       verdict: 'inconclusive',
       reason: /blind for 1\.5 s/,
+    },
+    {
+      what: 'its probe was blind while no other node was a primary',
+      history: () => kill().gap('probe', 12_000, 13_500, 'patroni1'),
+      verdict: 'pass',
     },
     {
       what: 'a node was never probed',
@@ -193,8 +198,8 @@ export const WRITES: Record<string, RedCase[]> = {
       verdict: 'pass',
     },
     {
-      what: 'a probe was blind',
-      history: () => kill().gap('probe', 12_000, 13_500, 'patroni1'),
+      what: 'the probe of a node that refused writes was blind',
+      history: () => promotedLate(AT.keyTaken).gap('probe', 12_000, 13_500, 'patroni2'),
       verdict: 'inconclusive',
     },
     {

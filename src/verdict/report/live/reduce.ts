@@ -38,6 +38,7 @@ function fold(state: LiveState, event: HistoryEvent): LiveState {
     case 'phase':
       return {
         ...state,
+        ...(event.loweredLoad && { writePacingMs: 1000 / event.loweredLoad.writesPerSecond }),
         phase: event.phase,
         phaseSinceMs: event.t,
         phaseElapsedMs: Math.max(0, state.elapsedMs - event.t),

@@ -2,10 +2,11 @@ import type { DurationRange } from '../../../core/units.js';
 import type { Write } from '../../../history/events.js';
 import type { Analysis } from '../analysis.js';
 import { phaseStart, type Facts } from '../events/facts.js';
-import { durationOf, type Outage } from '../outage/outage.js';
-import { outageBounds } from '../outage/write-outage.js';
+import { lateAround } from '../harness/harness.js';
+import { durationOf, SHORT_PAUSE_MS, type Outage } from './outage.js';
+import { firstFailure, outageBounds } from './write-outage.js';
 
-/** Write outages of one fault with only a moment between them. A drill holds their sum against the RTO. */
+/** Write outages of one fault with only a moment between them. Their sum is held against `writeOutage`, or a drill's RTO. */
 export interface Downtime extends Outage<Write> {
   parts: Outage<Write>[];
   /** The sum of the parts, without the moments between them. */
@@ -26,9 +27,8 @@ export function isCutShort({ facts }: Pick<Analysis, 'facts'>): boolean {
   return findCutOffMs(facts) < Infinity;
 }
 
-/** Null where writes were never down, and for a run that is no drill. */
-export function findLongestDowntime({ scenario, facts, outage, injections }: Analysis): Downtime | null {
-  if (!scenario.expect.drill) return null;
+/** Null where writes were never down. */
+export function findLongestDowntime({ facts, outage, injections }: Analysis): Downtime | null {
   const actionsMs = [
     ...injections.map(({ beganMs }) => beganMs),
     ...facts.steps.filter(({ stage }) => stage === 'began').map(({ t }) => t),
@@ -37,17 +37,25 @@ export function findLongestDowntime({ scenario, facts, outage, injections }: Ana
     next.fromMs - before.toMs < Math.min(RECOVERED_MS, Math.max(before.downMs, durationOf(next))) &&
     !actionsMs.some((ms) => ms > before.toMs - STEP_AHEAD_MS && ms < Math.min(next.toMs, next.fromMs + STEP_AHEAD_MS));
   const all: Downtime[] = [];
+  let before: Downtime | undefined;
   for (const part of outage.all.flatMap((one) => clipAtCutOff(one, facts))) {
-    const before = all.at(-1);
-    if (before && continues(before, part)) {
+    const alone = { ...part, parts: [part], downMs: durationOf(part) };
+    if (isSlowCommit(part, facts)) all.push(alone);
+    else if (before && continues(before, part)) {
       before.parts.push(part);
       Object.assign(before, { toMs: part.toMs, first: part.first, downMs: before.downMs + durationOf(part) });
-    } else all.push({ ...part, parts: [part], downMs: durationOf(part) });
+    } else all.push((before = alone));
   }
   return all.toSorted((a, b) => b.downMs - a.downMs)[0] ?? null;
 }
 
-/** The clean-up after a break is no part of the drill. A lost engine takes the twin with it, at an unknown time. */
+/** A short pause in which no write failed is added to nothing. A busy machine has many of them after a failover. */
+function isSlowCommit(pause: Outage<Write>, facts: Facts): boolean {
+  const isShort = durationOf(pause) - lateAround(facts, pause.toMs) < SHORT_PAUSE_MS;
+  return isShort && pause.first !== null && firstFailure(facts, pause) === undefined;
+}
+
+/** The clean-up after a break is no part of the run. A lost engine takes the twin with it, at an unknown time. */
 function clipAtCutOff(outage: Outage<Write>, facts: Facts): Outage<Write>[] {
   const cutOffMs = findCutOffMs(facts);
   if (cutOffMs === Infinity || (outage.first && outage.toMs <= cutOffMs)) return [outage];
