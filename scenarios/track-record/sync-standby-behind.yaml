@@ -10,6 +10,7 @@ reference: patroni#2524 (3.0.0)
 tags: [track-record]
 bug: sync-standby-behind
 stack: { settings: { synchronousMode: true } }
+load: { writesPerSecond: 100 }
 steps:
   - { fault: bandwidth, target: async-standby, rate: 8kB/s, id: slow, hold: 20s }
   - { fault: kill, target: sync-standby, id: other, hold: 8s }

@@ -6,6 +6,8 @@ const TABLE = {
   // An engine that is not there refuses at once; one that starts or removes many containers answers late.
   engineAnswer: 30_000,
   answer: 10_000,
+  // One look of a wait that looks again.
+  attempt: 1000,
   // With the removal of its trials, `doctor` ends within half a minute.
   doctor: 24_000,
   engineStart: 60_000,
@@ -48,11 +50,39 @@ const TABLE = {
 export type TimeoutName = keyof typeof TABLE;
 
 /** What the engine needs on a busy machine, however short a test wants the waits for the cluster. */
-const OF_ENGINE: readonly TimeoutName[] = ['engineAnswer', 'composeUp'];
+const OF_ENGINE: readonly TimeoutName[] = ['engineAnswer', 'composeUp', 'attempt'];
+
+/** The waits that a busy machine lengthens, and whose end would break a run off or spoil its last read. */
+const STRETCHED: readonly TimeoutName[] = [
+  'answer',
+  'attempt',
+  'composeUp',
+  'firstLeader',
+  'replicasStreaming',
+  'firstWrite',
+  'clientStart',
+  'targetFound',
+  'faultEffective',
+  'faultHealed',
+  'drain',
+  'caughtUp',
+  'helperContainer',
+  'tearDown',
+];
+/** The bring-up of one stack alone makes about this many tasks wait for each of two cores. */
+const USUAL_TASKS_PER_CORE = 3;
+const MOST_SLOWDOWN = 4;
+
+let slowdown = 1;
+
+/** Stretches the timeouts that begin from now on, by the number of tasks that want each core. */
+export function adaptTimeouts(tasksPerCore: number): void {
+  slowdown = Math.min(MOST_SLOWDOWN, Math.max(1, Math.round(tasksPerCore / USUAL_TASKS_PER_CORE)));
+}
 
 /** The timeout of that name, in ms. */
 export function timeout(name: TimeoutName): number {
-  const given = Number(process.env['PATRONI_CHAOS_TIMEOUT_FACTOR'] ?? '1');
-  const factor = Number.isFinite(given) && given > 0 ? given : 1;
-  return TABLE[name] * (OF_ENGINE.includes(name) ? Math.max(1, factor) : factor);
+  const given = Number(process.env['PATRONI_CHAOS_TIMEOUT_FACTOR']);
+  if (!(Number.isFinite(given) && given > 0)) return TABLE[name] * (STRETCHED.includes(name) ? slowdown : 1);
+  return TABLE[name] * (OF_ENGINE.includes(name) ? Math.max(1, given) : given);
 }

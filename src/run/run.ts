@@ -24,7 +24,7 @@ import { awaitLoopPhase } from './steps/ha-cycle.js';
 import { requireFit } from '../targets/shared/use-project.js';
 import { hasUsersProxy } from '../scenario/file/users-proxy.js';
 import { awaitReads, awaitRoutes, safeRoutes } from './load/route-proof.js';
-import { awaitFirstWrite, awaitSteadyLoad } from './load/steady.js';
+import { awaitFirstWrite, runSteadyPhase } from './load/steady.js';
 import { runRounds } from './steps/run-steps.js';
 import { followStuckNode } from './steps/stuck-node.js';
 import { targetsOf } from './load/targets.js';
@@ -171,13 +171,7 @@ class Run implements RunState {
     await awaitFirstWrite(this.view, this.signal);
     await awaitRoutes(scenario.stack.routes, this.view, 'firstWrite', context);
     for (const part of parts) await part.loadStarted?.(loaded);
-    await awaitSteadyLoad({
-      forMs: scenario.steady.ms,
-      writesPerSecond: scenario.load.writesPerSecond,
-      answered: () => this.view.answered,
-      begin: () => this.enter('steady'),
-      signal: this.signal,
-    });
+    await runSteadyPhase(this, workload);
     for (const part of parts) await part.beforeFaults?.(loaded);
     const loopOffsetMs = await awaitLoopPhase(this.view.leader, this.options.loopShare, loop);
 

@@ -7,7 +7,7 @@ import type { PassThroughSettings } from '../../cluster/components/settings.js';
 import { Session, type SessionTarget } from '../../scenario/workload/session.js';
 import { SELECT_COUNTS, SELECT_DUPLICATES, SELECT_RUNS, SELECT_STATUS } from '../../scenario/workload/tables.js';
 import { parametersInForce } from '../config/pass-through-settings.js';
-import type { Targets } from './targets.js';
+import { withPatience, type Targets } from './targets.js';
 
 interface RunRow {
   writer: number;
@@ -63,7 +63,7 @@ async function readMember(
   const base = () => ({ kind: 'final-read' as const, t: clock.now(), unc: 0, src: 'final-read', node });
   let session: Session | null = null;
   try {
-    const open = () => Session.open({ ...target, statementTimeoutMs: timeout('finalRead') });
+    const open = () => Session.open({ ...withPatience(target), statementTimeoutMs: timeout('finalRead') });
     session = await retry(`a session on ${node} for its last read`, open);
     const ask = <R extends object>(name: string, text: string) =>
       (session as Session).query<R>({ name, text, values: [] });

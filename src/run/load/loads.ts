@@ -31,6 +31,7 @@ export async function startLoads(config: WorkloadConfig, run: RunState, cluster:
       await Promise.all([workload.drain(), ...clients.map((client) => client.stop())]);
     },
     reportAccepted: (report) => workload.reportAccepted(report),
+    setRates: (rates) => workload.setRates(rates),
     kill: () => workload.kill(),
   };
 }

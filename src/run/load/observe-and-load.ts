@@ -70,14 +70,15 @@ export async function observeAndLoad(run: RunState, stack: ReadyStack) {
 }
 
 function awaitLoadBaseline(run: RunState): Promise<void> {
-  // The caller times its fault against its own code. The judge still tells if the baseline was too thin.
-  if (run.options.liveSteps) return Promise.resolve();
+  // The caller times its fault against its own code. The judge notes a thin baseline.
+  if (run.options.scenario.testExpects) return Promise.resolve();
   const { recorder, view, clock, signal } = run;
-  const { writesPerSecond } = run.options.scenario.load;
+  const { load, expect } = run.options.scenario;
   return awaitBaseline({
     events: recorder.events,
     leader: view.leader,
-    writesPerSecond,
+    writesPerSecond: load.writesPerSecond,
+    isDrill: expect.drill !== undefined,
     now: () => clock.now(),
     signal,
   });

@@ -54,8 +54,32 @@ describe('the wait for a steady load', () => {
     expect(error).toMatchObject({
       code: 'BASELINE_NOT_REACHED',
       exitCode: 2,
-      message: 'this machine sustains 270 of 1000 writes/s (95 % for 2.50 s are needed): no fault was injected',
+      message:
+        'this machine sustains 270 of 1000 writes/s (95 % for 2.50 s are needed): no fault was injected. ' +
+        'Lower load.writesPerSecond in the scenario to 135',
     });
+  });
+  it.each([
+    [100, [], null],
+    [60, [30], null],
+    [17, [10], null],
+    [4, [10], 'BASELINE_NOT_REACHED'],
+  ])('of an adaptive load of 100 writes/s, of which %i are sustained, goes on at %j', async (most, rates, code) => {
+    const lowered: number[] = [];
+    let [sum, lastMs] = [0, performance.now()];
+    const answered = () => {
+      sum += (Math.min(most, lowered.at(-1) ?? 100) * (performance.now() - lastMs)) / 1000;
+      lastMs = performance.now();
+      return sum;
+    };
+    const { signal } = new AbortController();
+    const load = { forMs: 2500, writesPerSecond: 100, lower: (rate: number) => void lowered.push(rate) };
+    const ended = awaitSteadyLoad({ ...load, answered, begin: () => undefined, signal }).then(
+      () => null,
+      (error: { code: string }) => error.code,
+    );
+    await vi.advanceTimersByTimeAsync(60_000);
+    expect([lowered, await ended]).toEqual([rates, code]);
   });
   it('of a time that ends after that stops where too much is missing already, and goes on where not', async () => {
     expect(await wait(() => 0.27, 30_000)).toMatchObject({ begun: [500], endedMs: 15_000, error: { exitCode: 2 } });

@@ -2,21 +2,33 @@ import { BaselineError } from '../../core/errors.js';
 import { timeout } from '../../core/timeouts.js';
 import { formatDuration } from '../../core/units.js';
 import { sleep, waitFor } from '../../core/wait.js';
-import type { HistoryEvent } from '../../history/events.js';
+import type { HistoryEvent, Phase } from '../../history/events.js';
 import { isOfLoad } from '../../history/route.js';
 import { isRefusedByReplica } from '../../verdict/judge/routes/misroutes.js';
+import type { Rates } from '../../scenario/workload/protocol.js';
+import type { Workload } from '../../scenario/workload/workload.js';
 import type { ClusterView } from '../observe/view.js';
+import { stamp, type RunState } from '../run-state.js';
 
 /** Share of the paced load that has to be answered. The judge requires a little less (checks/baseline.ts). */
 const STEADY_SHARE = 0.95;
 
-const HINT =
-  'Try a smaller load (writesPerSecond, readsPerSecond), a machine with more cores, or nothing else running on it.';
+/** An adaptive load is not lowered beyond this. A lighter one would hardly show a short outage or a lost write. */
+const LEAST_PER_SECOND = 10;
+
+/** One miss may be due to a single slow moment. */
+const TRIES_BEFORE_LOWERING = 2;
+
+const HINT = 'Try a machine with more cores, or nothing else running on it.';
 
 export interface SteadyOptions {
   /** How long the load has to be steady. */
   forMs: number;
   writesPerSecond: number;
+  /** Sets a lower rate of writes. Absent if the load has to stay as it is. */
+  lower?: ((writesPerSecond: number) => void) | undefined;
+  /** The user cannot set the load of a drill. */
+  isDrill?: boolean;
   /** Returns the number of writes answered so far. */
   answered: () => number;
   /** Called at the start of each attempt to measure a steady load. */
@@ -25,6 +37,33 @@ export interface SteadyOptions {
   warmUpMs?: number;
   /** Time limit for a steady load, from the call on; `timeout('steady')` by default. */
   withinMs?: number;
+}
+
+/** The steady phase of a run. An application's test does not depend on our writer's pace, so it only waits. */
+export async function runSteadyPhase(run: RunState, workload: Pick<Workload, 'setRates'>): Promise<void> {
+  const { steady, load, adaptiveLoad, expect, testExpects } = run.options.scenario;
+  const { view, signal } = run;
+  let loweredLoad: Rates | undefined;
+  const begin = (): void =>
+    void run.record({ kind: 'phase', ...stamp(run, 'runner'), phase: 'steady', ...(loweredLoad && { loweredLoad }) });
+  if (testExpects) {
+    begin();
+    return sleep(steady.ms, signal);
+  }
+  const lower = (writesPerSecond: number): void => {
+    const readsPerSecond = Math.ceil((load.readsPerSecond * writesPerSecond) / load.writesPerSecond);
+    loweredLoad = { writesPerSecond, readsPerSecond };
+    workload.setRates(loweredLoad);
+  };
+  return awaitSteadyLoad({
+    forMs: steady.ms,
+    writesPerSecond: load.writesPerSecond,
+    lower: adaptiveLoad ? lower : undefined,
+    isDrill: expect.drill !== undefined,
+    answered: () => view.answered,
+    begin,
+    signal,
+  });
 }
 
 /** @throws EnvironmentError when the load has no acknowledged write in time. */
@@ -45,22 +84,38 @@ const WARM_UP_MS = 500;
 /**
  * Waits until the load has been steady for `forMs`: it is the baseline for what follows. Call it after the first
  * acknowledged write. If the machine is busy for a moment, the measurement starts again, as long as it can end in time.
+ * An adaptive load goes on at half of what was sustained instead, and is measured again.
  * @throws BaselineError with the load that was carried. A fault would be judged against a load that never existed.
  */
 export async function awaitSteadyLoad(options: SteadyOptions): Promise<void> {
-  const { forMs, writesPerSecond, begin, signal, warmUpMs = WARM_UP_MS, withinMs = timeout('steady') } = options;
+  const { forMs, writesPerSecond, lower, begin, signal, warmUpMs = WARM_UP_MS, withinMs = timeout('steady') } = options;
   const beforeMs = performance.now() + withinMs;
   await sleep(warmUpMs, signal);
-  let mostPerSecond = 0;
+  const canLower = lower !== undefined && writesPerSecond > LEAST_PER_SECOND;
+  const sustained: number[] = [];
   do {
     begin();
     const { steady, perSecond } = await stretch(options, beforeMs);
     if (steady) return;
-    mostPerSecond = Math.max(mostPerSecond, perSecond);
-  } while (performance.now() + forMs <= beforeMs);
-  const carried = `this machine sustains ${Math.round(mostPerSecond)} of ${writesPerSecond} writes/s`;
-  const needed = `${STEADY_SHARE * 100} % for ${formatDuration(forMs)} are needed`;
-  throw new BaselineError(`${carried} (${needed}): no fault was injected`, { hint: HINT });
+    sustained.push(perSecond);
+  } while (performance.now() + forMs <= beforeMs && !(canLower && sustained.length >= TRIES_BEFORE_LOWERING));
+  const mostPerSecond = Math.max(...sustained);
+  if (!canLower)
+    throw refuseLoad(mostPerSecond, options, ` (${STEADY_SHARE * 100} % for ${formatDuration(forMs)} are needed)`);
+  const lowered = Math.max(LEAST_PER_SECOND, Math.round(mostPerSecond / 2));
+  lower(lowered);
+  return awaitSteadyLoad({ ...options, writesPerSecond: lowered });
+}
+
+function refuseLoad(
+  sustained: number,
+  { writesPerSecond: asked, isDrill }: Pick<SteadyOptions, 'writesPerSecond' | 'isDrill'>,
+  needed = '',
+): BaselineError {
+  const carried = `this machine sustains ${Math.round(sustained)} of ${asked} writes/s${needed}`;
+  const rate = Math.max(LEAST_PER_SECOND, Math.round(sustained / 2));
+  const advice = asked > rate && !isDrill ? `. Lower load.writesPerSecond in the scenario to ${rate}` : '';
+  return new BaselineError(`${carried}: no fault was injected${advice}`, { hint: HINT });
 }
 
 /** Measures the load for `forMs`. If that would end after the deadline, stops there if too many writes are missing. */
@@ -91,7 +146,7 @@ async function stretch(options: SteadyOptions, beforeMs: number): Promise<{ stea
 const BASELINE_SHARE = 0.92;
 const LOOK_MS = 20;
 
-interface BaselineOptions extends Pick<SteadyOptions, 'writesPerSecond' | 'signal'> {
+interface BaselineOptions extends Pick<SteadyOptions, 'writesPerSecond' | 'isDrill' | 'signal'> {
   /** The history so far, which grows. */
   events: readonly HistoryEvent[];
   leader: string | null;
@@ -103,8 +158,10 @@ interface BaselineOptions extends Pick<SteadyOptions, 'writesPerSecond' | 'signa
  * have stalled since `awaitSteadyLoad`, while the run waited for the HA loop or prepared the fault.
  * @throws BaselineError if it does not catch up in time.
  */
-export async function awaitBaseline({ events, leader, writesPerSecond, now, signal }: BaselineOptions): Promise<void> {
-  const fromMs = events.findLast((event) => event.kind === 'phase' && event.phase === 'steady')?.t ?? 0;
+export async function awaitBaseline(options: BaselineOptions): Promise<void> {
+  const { events, leader, now, signal } = options;
+  const steady = events.findLast((event): event is Phase => event.kind === 'phase' && event.phase === 'steady');
+  const [fromMs, writesPerSecond] = [steady?.t ?? 0, steady?.loweredLoad?.writesPerSecond ?? options.writesPerSecond];
   const isCarried = (event: HistoryEvent) =>
     event.kind === 'write' &&
     event.startMs >= fromMs &&
@@ -114,10 +171,7 @@ export async function awaitBaseline({ events, leader, writesPerSecond, now, sign
   for (;;) {
     const perSecond = (events.filter(isCarried).length * 1000) / (now() - fromMs);
     if (perSecond >= BASELINE_SHARE * writesPerSecond) return;
-    if (now() >= beforeMs) {
-      const carried = `this machine sustains ${Math.round(perSecond)} of ${writesPerSecond} writes/s`;
-      throw new BaselineError(`${carried}: no fault was injected`, { hint: HINT });
-    }
+    if (now() >= beforeMs) throw refuseLoad(perSecond, { ...options, writesPerSecond });
     await sleep(LOOK_MS, signal);
   }
 }

@@ -2,7 +2,7 @@ import { retry } from '../../core/wait.js';
 import { dial, type RouteTarget } from '../../scenario/workload/dial.js';
 import type { Session } from '../../scenario/workload/session.js';
 import { CREATE_TABLES, DROP_TABLES, grantsTo } from '../../scenario/workload/tables.js';
-import type { Targets } from './targets.js';
+import { withPatience, type Targets } from './targets.js';
 
 /**
  * Creates the tables of the workload through the read-write port, as the application's user. An ordinary role of the
@@ -46,7 +46,7 @@ async function execute(script: string, { readWrite }: Pick<Targets, 'readWrite'>
  * them are added to `opened`: a pooler would give the replica of one that has ended to the next client.
  */
 async function openOnPrimary(target: RouteTarget, opened: Session[]): Promise<Session> {
-  const session = await dial(target);
+  const session = await dial(withPatience(target));
   opened.push(session);
   const [row] = await session.query<{ replica: boolean }>({
     text: 'SELECT pg_is_in_recovery() AS replica',

@@ -1,4 +1,5 @@
 import { consumersOf } from '../../cluster/components/consumers.js';
+import { timeout } from '../../core/timeouts.js';
 import type { Seen } from '../../core/wait.js';
 import { endpointsOf, loadEndpoints, workloadRoutes } from '../../cluster/components/routers.js';
 import { endpointOf, patroniNodes, type Cluster } from '../../cluster/components/cluster.js';
@@ -79,6 +80,12 @@ export function targetsOf(cluster: Cluster, names?: readonly string[]): Targets 
       empty: () => consumer.empty(node, cluster),
     })),
   };
+}
+
+/** The target for work that measures nothing, and must not fail only because the machine is slow. */
+export function withPatience<T extends Pick<SessionTarget, 'connectTimeoutMs' | 'statementTimeoutMs'>>(target: T): T {
+  // Half, so that a second attempt fits into a wait of that name.
+  return { ...target, connectTimeoutMs: timeout('answer') / 2, statementTimeoutMs: timeout('answer') };
 }
 
 /** How the client of a load connects, for the record of its route. */

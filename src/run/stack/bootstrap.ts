@@ -5,6 +5,7 @@ import type { RecordEvent } from '../../history/events.js';
 import { dcsNodes, dcsOf } from '../../cluster/components/dcs-registry.js';
 import type { Cluster } from '../../cluster/components/cluster.js';
 import { Session, type SessionTarget } from '../../scenario/workload/session.js';
+import { withPatience } from '../load/targets.js';
 
 const IDENTITY = 'SELECT system_identifier::text AS system, pg_is_in_recovery() AS replica FROM pg_control_system()';
 const SLOTS = 'SELECT slot_name AS name, active FROM pg_replication_slots ORDER BY 1';
@@ -37,7 +38,7 @@ async function look(
   name: string,
   target: SessionTarget,
 ): Promise<{ name: string; system: string; slots: { name: string; active: boolean }[] }> {
-  const session = await retry(`a session on ${name}`, () => Session.open(target));
+  const session = await retry(`a session on ${name}`, () => Session.open(withPatience(target)));
   try {
     const [own] = await session.query<{ system: string; replica: boolean }>({
       name: 'identity',

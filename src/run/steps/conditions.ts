@@ -13,7 +13,7 @@ import {
 } from '../../cluster/components/patroni/client.js';
 import { patroniNodes, type Cluster } from '../../cluster/components/cluster.js';
 import { Session, type SessionTarget } from '../../scenario/workload/session.js';
-import type { Targets } from '../load/targets.js';
+import { withPatience, type Targets } from '../load/targets.js';
 import type { ClusterView } from '../observe/view.js';
 import { WriteProof, type RunningLoad, type WholeCluster } from '../load/write-proof.js';
 import { eachSite } from '../../cluster/components/sites.js';
@@ -101,7 +101,7 @@ export function recovery(
   const look = async (): Promise<Seen<WholeCluster> & Astray> => {
     const members = patroniNodes(cluster).filter(({ name }) => name !== stuckNode?.());
     const seen = await Promise.all(
-      members.map(async (node) => ({ node, status: await patroniStatus(node).catch(() => null) })),
+      members.map(async (node) => ({ node, status: await patroniStatus(node, timeout('attempt')).catch(() => null) })),
     );
     const leaders = seen.filter(({ status }) => status && isLeader(status));
     const [leader] = leaders;
@@ -204,7 +204,7 @@ async function caughtUp(direct: Record<string, SessionTarget>): Promise<Seen<str
 }
 
 async function position(name: string, target: SessionTarget): Promise<{ name: string; lsn: number }> {
-  const session = await Session.open(target);
+  const session = await Session.open(withPatience(target));
   try {
     const text = `SELECT pg_wal_lsn_diff(
       CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END, '0/0')::float8 AS lsn`;

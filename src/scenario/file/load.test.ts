@@ -37,6 +37,7 @@ describe('a scenario file', () => {
     expect(parse(stringify(scenario))).toEqual({
       name: 'x',
       title: 'X',
+      adaptiveLoad: true,
       tags: [],
       stack: { topology: 'haproxy', suite: 'trixie', profile: 'fast', settings: {}, fresh: false },
       load: {

@@ -1,6 +1,7 @@
 import { basename, dirname } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { stringify } from 'yaml';
+import { Comparison } from '../../core/comparison.js';
 import { didYouMean, oneOf } from '../../core/nearest.js';
 import { readUserText } from '../../core/user-text.js';
 import { readYaml } from '../../core/yaml/read.js';
@@ -69,6 +70,7 @@ export async function parseScenario(text: string, file: string, options: LoadOpt
   refuseOtherFile(text, file, 'a scenario', INVALID);
   const { value: scenario, source } = readYaml(text, scenarioSchema, { file, code: INVALID, variantOf: stepVariant });
   scenario.title ||= scenario.name;
+  if (!hasRun && mayLowerLoad(scenario, source)) scenario.adaptiveLoad ??= true;
   scenario.stack = withDataPaths(scenario.stack, dirname(file));
   if (scenario.clients && scenario.stack.clients) {
     const message = 'expected clients either here or at the top of the scenario, got both';
@@ -108,6 +110,18 @@ export async function parseScenario(text: string, file: string, options: LoadOpt
  */
 export function scenarioFrom(input: ScenarioInput, options: LoadOptions = {}): Promise<LoadedScenario> {
   return parseScenario(stringify(input), `scenario ${input.name}`, options);
+}
+
+/** Whether the rates of the load are the defaults, and no expectation counts on them, as "< 50" lost writes does. */
+function mayLowerLoad({ expect }: Scenario, source: YamlSource): boolean {
+  const isSet = ['writesPerSecond', 'readsPerSecond'].some((key) => source.get(['load', key]) !== undefined);
+  const { lostWrites, failedWrites, staleWrites, routedStaleWrites, misroutes, readsOnPrimary, staleReads } = expect;
+  const limits = [
+    ...(lostWrites instanceof Comparison ? [lostWrites] : [lostWrites.sync, lostWrites.async]),
+    ...[failedWrites, staleWrites, routedStaleWrites, misroutes, readsOnPrimary, staleReads],
+    ...[expect.subscriber, expect.archive].flatMap((copy) => Object.values(copy ?? {})),
+  ];
+  return !isSet && !limits.some((limit) => limit instanceof Comparison && limit.value > 1);
 }
 
 /** The built-in scenario with that name, if it has the same steps and expectations: the user has not written those. */

@@ -33,3 +33,14 @@ test.each<[object, string]>([
 ])('the refusal of %j says what to write', async (more, hint) => {
   await expect(load(more)).rejects.toThrow(hint);
 });
+
+test.each<[object, boolean | undefined]>([
+  [{}, true],
+  [{ load: { writers: 3 } }, true],
+  [{ load: { writesPerSecond: 100 } }, undefined],
+  [{ load: { writesPerSecond: 500 }, adaptiveLoad: true }, true],
+  [{ adaptiveLoad: false }, false],
+  [{ expect: { leader: 'any', writeOutage: 'any', lostWrites: '< 50' } }, undefined],
+])('the load of %j may be lowered: %s', async (more, isAdaptive) => {
+  expect((await load(more)).scenario.adaptiveLoad).toBe(isAdaptive);
+});

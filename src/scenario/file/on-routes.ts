@@ -19,7 +19,7 @@ export async function onRoutes(scenario: Scenario, written: string): Promise<Sce
   const routes = written === ALL_ROUTES ? Object.keys(larger.routes) : written.split(',').map((name) => name.trim());
   const { writesPerSecond, sessions: writers, readsPerSecond, readers } = ROUTE_LOAD;
   const load = { ...scenario.load, writesPerSecond, writers, readsPerSecond, readers };
-  const changed = { ...scenario, load, stack: { ...scenario.stack, routes } };
+  const changed = { ...scenario, load, adaptiveLoad: false, stack: { ...scenario.stack, routes } };
   const issues = routeIssues(changed, { topology: larger, profile: await loadProfile(scenario.stack.profile) });
   if (issues.length === 0) return changed;
   throw new UsageError(issues.map(({ message }) => `--routes: ${message}`).join('\n'), { code: 'ROUTES' });

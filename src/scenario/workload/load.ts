@@ -119,7 +119,7 @@ export interface ReadLoadConfig extends Pick<
 }
 
 /** Inserts through the read-write port. Every attempt has a new id and is never repeated. */
-export function writeLoad(config: WriteLoadConfig, context: LoadContext): Load {
+export function writeLoad(config: WriteLoadConfig, context: LoadContext): PacedLoad {
   const { clock, record } = context;
   const { firstWriter = 0, probes = END_PROBES.writes, outageIntervalMs } = config;
   const [target, random] = [named(config.readWrite, 'writer'), seededRandom(config.seed ?? 0)];

@@ -50,7 +50,7 @@ export class PacedLoad {
   private readonly operations: Operations;
   private readonly pool: Pool;
   private readonly probe: EndProbe;
-  private readonly intervalMs: number;
+  private intervalMs: number;
   private readonly outageIntervalMs: () => number;
   private dueAt = 0;
   private skippedFrom = 0;
@@ -91,6 +91,10 @@ export class PacedLoad {
   start(): void {
     this.dueAt = this.ticker.nextMultiple(this.intervalMs, this.options.clock.now());
     this.endBeat = this.ticker.add(this.beat);
+  }
+
+  setRate(perSecond: number): void {
+    this.intervalMs = 1000 / perSecond;
   }
 
   /** Starts nothing more and waits until every attempt has its outcome. Gives up after some seconds (operations.ts). */

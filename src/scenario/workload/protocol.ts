@@ -32,7 +32,10 @@ export interface WorkloadConfig {
   nodeClocks?: Record<string, ClockOffset>;
 }
 
+export type Rates = Pick<WorkloadConfig, 'writesPerSecond' | 'readsPerSecond'>;
+
 export type ToWorkload =
+  | { do: 'set-rates'; rates: Rates }
   | { do: 'drain' }
   | { do: 'route'; report: AcceptedConnections }
   /** Something happens: poll fast for this long. */

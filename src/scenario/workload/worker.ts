@@ -1,5 +1,6 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { clockFrom } from '../../core/clock.js';
+import { raiseOwnPriority } from '../../core/priority.js';
 import { PollRate } from '../../history/poll-rate.js';
 import { LoopLateness, reportDelay } from '../../history/loop-delay.js';
 import type { NewEvent } from '../../history/events.js';
@@ -9,7 +10,7 @@ import { nameNodes } from './node-identity.js';
 import { OwnWal } from './own-wal.js';
 import type { ProbeContext } from './patient.js';
 import { NodeProbe } from './probe.js';
-import type { FromWorkload, ToWorkload, WorkloadConfig } from './protocol.js';
+import type { FromWorkload, Rates, ToWorkload, WorkloadConfig } from './protocol.js';
 import { routeLoads } from './route-loads.js';
 import { ProxyReachability } from './proxy-reachability.js';
 import { Ticker } from './ticker.js';
@@ -21,6 +22,8 @@ const CONNECTIONS_EVERY_MS = 1000;
 /** The workload thread: writers, readers and direct probes. Work of the main thread does not delay it. */
 function main(port: NonNullable<typeof parentPort>): void {
   const config = workerData as WorkloadConfig;
+  // On Linux a priority is that of one thread, so the process of a library's caller keeps its own.
+  if (process.platform === 'linux') raiseOwnPriority();
   nameNodes(config.nodeNames);
   const clock = clockFrom(config.clock);
   let batch: NewEvent[] = [];
@@ -51,8 +54,14 @@ function main(port: NonNullable<typeof parentPort>): void {
     pollRate,
     ownWal,
   };
-  const loads: Load[] = [writeLoad(config, context), ...routeLoads(config, context)];
-  if (config.readers > 0) loads.push(readLoad(config, context));
+  const writes = writeLoad(config, context);
+  const loads: Load[] = [writes, ...routeLoads(config, context)];
+  const reads = config.readers > 0 ? readLoad(config, context) : undefined;
+  if (reads) loads.push(reads);
+  const setRates = ({ writesPerSecond, readsPerSecond }: Rates) => {
+    writes.setRate(writesPerSecond);
+    reads?.setRate(readsPerSecond);
+  };
   const countConnections = () => {
     const counts = context.limit.takeCounts();
     record({ kind: 'connections', t: clock.now(), unc: 0, src: 'load', periodMs: CONNECTIONS_EVERY_MS, ...counts });
@@ -82,6 +91,7 @@ function main(port: NonNullable<typeof parentPort>): void {
 
   port.on('message', (message: ToWorkload) => {
     if (message.do === 'drain') void drain();
+    else if (message.do === 'set-rates') setRates(message.rates);
     else if (message.do === 'speed-up') pollRate?.speedUp(message.forMs);
     else reachability.report(message.report.accepted, message.report.askedMs, message.report.atMs);
   });

@@ -5,13 +5,15 @@ import { within } from '../../core/wait.js';
 import { startWorker } from '../../core/worker.js';
 import type { PollRate } from '../../history/poll-rate.js';
 import type { RecordEvent } from '../../history/events.js';
-import type { FromWorkload, ToWorkload, WorkloadConfig } from './protocol.js';
+import type { FromWorkload, Rates, ToWorkload, WorkloadConfig } from './protocol.js';
 
 export interface Workload {
   /** Starts nothing more and waits until every attempt has its outcome and has been recorded. */
   drain(): Promise<void>;
   /** Passes on how many connections the proxy has accepted. */
   reportAccepted(report: AcceptedConnections): void;
+  /** Changes the rates of the load. Those of extra routes stay. */
+  setRates(rates: Rates): void;
   /** Ends the thread at once. */
   kill(): Promise<void>;
 }
@@ -51,6 +53,7 @@ export function startWorkload(
       await within(drained, 'the drain of the workload', timeout('drain'));
     },
     reportAccepted: (report) => send({ do: 'route', report }),
+    setRates: (rates) => send({ do: 'set-rates', rates }),
     kill: async () => {
       await worker.terminate();
     },

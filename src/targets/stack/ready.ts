@@ -1,6 +1,6 @@
 import { messageOf } from '../../core/errors.js';
 import { timeout } from '../../core/timeouts.js';
-import { sleep, waitFor, type Seen, type WaitOptions } from '../../core/wait.js';
+import { retry, sleep, waitFor, type Seen, type WaitOptions } from '../../core/wait.js';
 import { consumerOf, consumersOf } from '../../cluster/components/consumers.js';
 import { isDcs } from '../../cluster/components/dcs-models.js';
 import { dcsNodes, dcsOf } from '../../cluster/components/dcs-registry.js';
@@ -103,7 +103,7 @@ export async function awaitReady(
     await settleRouters(cluster, signal);
     const refused = [...(await dcs.awaitAll({ signal, onTimeout })), ...(await refusals.lastLook(signal))];
     if (refused.length > 0) throw noClusterOf([], refused, refusals);
-    const versions = await versionsOf(cluster, leader);
+    const versions = await retry('the versions', () => versionsOf(cluster, leader), signal);
     const ignored = refusals.ignored.length > 0 && { ignoredLines: refusals.ignored };
     return { versions, ...ignored, times: { composeMs: options.composeMs, leaderMs, firstWriteMs, streamingMs } };
   } finally {
@@ -143,7 +143,7 @@ function watchMembers(nodes: StackNode[]): { seen: () => Member[]; end: () => vo
   let over = false;
   const follow = async (member: Member) => {
     while (!over) {
-      member.status = await patroniStatus(member.node).catch(() => null);
+      member.status = await patroniStatus(member.node, timeout('attempt')).catch(() => null);
       await sleep(ASK_EVERY_MS);
     }
   };
@@ -178,10 +178,14 @@ function leaderIn(seen: Member[]): StackNode | undefined {
 
 /** Runs a statement on the first host that takes it. A replica refuses the write. */
 async function once(cluster: Unversioned, { hosts }: RouteEndpoint, statement: string): Promise<Seen<null>> {
+  const limitMs = timeout('attempt');
   let failure: unknown;
   for (const host of hosts) {
     try {
-      await runAsApplication(cluster, host, statement, { connectionTimeoutMillis: 1000, query_timeout: 2000 });
+      await runAsApplication(cluster, host, statement, {
+        connectionTimeoutMillis: limitMs,
+        query_timeout: 2 * limitMs,
+      });
       return { done: true, value: null };
     } catch (error) {
       failure = error;
