@@ -26,6 +26,7 @@ const EXCLUSIVE = tests(
   'swarm',
   'targets-alone',
   'rootless',
+  'laptop',
   'exclusive',
 );
 const WITHOUT_ENGINE = tests('suite');

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { release } from 'node:os';
 import { execa } from 'execa';
 import type { TestContext } from 'vitest';
-import { bridgeObstacle } from '../../../src/cluster/components/vip/bridge-access.js';
+import { findBridgeObstacle } from '../../../src/cluster/components/vip/bridge-access.js';
 import { readMounts } from '../../../src/core/mounts.js';
 import { connectEngine, olderThan } from '../../../src/infra/docker/engine.js';
 import { readHost } from '../../../src/infra/setup/host.js';
@@ -34,7 +34,10 @@ const OBSTACLES = {
   /** An engine of root on this very kernel: its bridges and its socket are within reach. */
   'host-engine': async () => {
     const engine = await connectEngine();
-    return bridgeObstacle(engine) ?? (engine.url.startsWith('unix:') ? null : `needs a socket, not ${engine.url}`);
+    return (
+      (await findBridgeObstacle(engine)) ??
+      (engine.url.startsWith('unix:') ? null : `needs a socket, not ${engine.url}`)
+    );
   },
 };
 
@@ -58,5 +61,5 @@ export async function skipIfImpossible(
 ): Promise<void> {
   if (verdict !== 'skipped' || cause === null) return;
   if (cause.includes('is not possible here')) skip(cause);
-  if (cause.includes('needs the bridge') && bridgeObstacle(await connectEngine()) !== null) skip(cause);
+  if (cause.includes('needs the bridge') && (await findBridgeObstacle(await connectEngine())) !== null) skip(cause);
 }

@@ -15,7 +15,17 @@ export const SUITE = variables.PATRONI_CHAOS_SUITE;
 export const FILES_BY_SUITE = {
   quick: ['drill-short', 'audit-short'],
   catalogue: [],
-  release: ['drill-short', 'audit-short', 'commands', 'bisect', 'heal', 'targets', 'targets-alone', 'exclusive'],
+  release: [
+    'drill-short',
+    'audit-short',
+    'commands',
+    'bisect',
+    'heal',
+    'targets',
+    'targets-alone',
+    'laptop',
+    'exclusive',
+  ],
 };
 
 /** How many stacks run at a time. A stack under load takes half a core, and a bring-up takes two. */

@@ -11,6 +11,7 @@ import { isSpread } from '../../commands/campaign/queue/spread-options.js';
 import { resumeCommand } from '../../commands/campaign/resume.js';
 import { wallNow } from '../../core/clock.js';
 import { shownPath } from '../../core/shown-path.js';
+import { readCapacity } from '../../infra/docker/capacity.js';
 import { withDataChoices } from '../../scenario/file/data-files.js';
 import { withDumpNeeds } from '../../scenario/file/dumps/dump-needs.js';
 import { hasData } from '../../scenario/file/data.js';
@@ -44,7 +45,8 @@ export async function auditCommand(url: string | undefined, options: AuditComman
   const audit = new Audit(plan, { ...kept, startedAt }, store);
   const report = shownPath(join(store.path, 'report.html'));
   const needsMachine = withData || stack.clients !== undefined;
-  const atOnce = isSpread(execution) || needsMachine ? 1 : Math.min(twinsAtOnce(plan.input.stack), plan.drills.length);
+  const isParallel = usesEngine && !isSpread(execution) && !needsMachine;
+  const atOnce = isParallel ? Math.min(twinsAtOnce(plan.input.stack, await readCapacity()), plan.drills.length) : 1;
   const how = { ...execution, ...(atOnce > 1 && { workers: atOnce }), reuseStacks: true, keepAll: true };
   const openContext = () => ({ signal: interruptible(log), log });
   const failure = await failureOf(

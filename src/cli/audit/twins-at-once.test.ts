@@ -11,5 +11,5 @@ it.each([
     program: 'haproxy' as const,
     host: `proxy${at + 1}`,
   }));
-  expect(twinsAtOnce({ tls, programs }, cores)).toBe(twins);
+  expect(twinsAtOnce({ tls, programs }, { cores, memoryBytes: 2 ** 34 })).toBe(twins);
 });

@@ -1,5 +1,4 @@
 import { realpathSync } from 'node:fs';
-import { availableParallelism } from 'node:os';
 import { isSpread } from '../../commands/campaign/queue/spread-options.js';
 import { resumeCommand } from '../../commands/campaign/resume.js';
 import { wallNow } from '../../core/clock.js';
@@ -11,6 +10,7 @@ import { renderTerminal } from '../../commands/explore/report/terminal.js';
 import { minutes } from '../../commands/explore/report/page.js';
 import { searched, spentOn } from '../../commands/explore/search.js';
 import { ExploreStore, type ExploreRequest, type RunRecord } from '../../commands/explore/store.js';
+import { countStacks, readCapacity } from '../../infra/docker/capacity.js';
 import { oneLine } from '../../verdict/report/terminal/text.js';
 import { endWith, errorOf, failureOf, type SummaryScreen } from '../ending.js';
 import { exitCodeOfVerdict } from '../exit-code.js';
@@ -38,7 +38,7 @@ const USUAL = { forMs: 1_800_000, shrinkForMs: 1_200_000 };
 /** @throws UsageError for bad input; all later errors end with the summary as far as it is known. */
 export async function exploreCommand(options: ExploreCommandOptions): Promise<CommandResult> {
   const { store, subject } = await begin(options);
-  const width = options.workers ?? usualWidth(subject);
+  const width = options.workers ?? (await usualWidth(subject));
   const workers = isSpread(options) || width === 1 ? options.workers : width;
   const exploration = new Exploration(subject, store);
   const { forMs, seed } = store.request;
@@ -75,10 +75,10 @@ async function begin(options: ExploreCommandOptions): Promise<{ store: ExploreSt
 }
 
 /** A stack under the light load of a search needs little of a core. Data or clients need the machine. */
-function usualWidth(subject: Subject): number {
+async function usualWidth(subject: Subject): Promise<number> {
   const { stack, clients } = 'series' in subject ? subject.sample : subject.failure.scenario;
   if (clients ?? stack?.clients ?? stack?.data ?? stack?.background) return 1;
-  return Math.min(6, availableParallelism() + ('series' in subject ? 1 : 0));
+  return countStacks(await readCapacity(), (cores) => cores + ('series' in subject ? 1 : 0));
 }
 
 function lineOf(record: RunRecord, store: ExploreStore): string {

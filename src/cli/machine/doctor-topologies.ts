@@ -1,4 +1,5 @@
-import { bridgeObstacle } from '../../cluster/components/vip/bridge-access.js';
+import { once } from 'node:events';
+import { findBridgeObstacle } from '../../cluster/components/vip/bridge-access.js';
 import type { Engine } from '../../infra/docker/engine.js';
 import { tryStackNetwork } from '../../infra/docker/trial-network.js';
 import { tryOne, type TriedEngine } from '../../scenario/faults/capabilities.js';
@@ -87,12 +88,21 @@ function movesAddress({ routes }: Topology): boolean {
 async function needsOfMovingAddress({ engine, tried }: Asked): Promise<Need[]> {
   const { name } = MOVING_ADDRESS;
   if (!engine) return [name, LOCAL_BRIDGE].map((each) => ({ name: each, answer: 'unknown' }));
-  const elsewhere = bridgeObstacle(engine);
-  const bridge: Need =
-    elsewhere === null
-      ? { name: LOCAL_BRIDGE, answer: 'yes' }
-      : { name: LOCAL_BRIDGE, answer: 'no', obstacle: `its virtual IP is out of reach: ${elsewhere}` };
-  return [{ name, ...(tried ? await tryOne(tried, MOVING_ADDRESS) : { answer: 'unknown' }) }, bridge];
+  const [moving, bridge] = await Promise.all([
+    tried && tryOne(tried, MOVING_ADDRESS),
+    tryBridge(engine, tried?.signal),
+  ]);
+  return [{ name, ...(moving ?? { answer: 'unknown' }) }, bridge];
+}
+
+async function tryBridge(engine: Engine, deadline = new AbortController().signal): Promise<Need> {
+  const name = LOCAL_BRIDGE;
+  const isTooLate = once(deadline, 'abort').then(() => undefined);
+  const why = await Promise.race([findBridgeObstacle(engine), isTooLate]).catch(() => undefined);
+  if (why === undefined) return { name, answer: 'unknown' };
+  return why === null
+    ? { name, answer: 'yes' }
+    : { name, answer: 'no', obstacle: `its virtual IP is out of reach: ${why}` };
 }
 
 function adviceFor(

@@ -1,5 +1,5 @@
 import { SETTINGS, type Setting, type SettingName } from '../../cluster/components/settings-table.js';
-import { bridgeObstacle } from '../../cluster/components/vip/bridge-access.js';
+import { findBridgeObstacle } from '../../cluster/components/vip/bridge-access.js';
 import { deriveReleasedKeys, type Change } from '../../cluster/topology/changes.js';
 import { wayOf } from '../../cluster/topology/programs/way.js';
 import { EnvironmentError } from '../../core/errors.js';
@@ -14,7 +14,7 @@ const VIRTUAL_IP = /\bvip\d+\.twin\b/g;
 export async function fittedToEngine(input: Input): Promise<Input> {
   if (wayOf(input.stack).movers.length === 0) return input;
   try {
-    return { ...input, whyNoAddress: bridgeObstacle(await connectEngine()) ?? undefined };
+    return { ...input, whyNoAddress: (await findBridgeObstacle(await connectEngine())) ?? undefined };
   } catch (error) {
     // The first drill reports it, on a page that has the warnings.
     if (error instanceof EnvironmentError) return input;

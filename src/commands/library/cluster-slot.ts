@@ -1,13 +1,12 @@
-import { availableParallelism } from 'node:os';
 import { EnvironmentError, UsageError } from '../../core/errors.js';
 import { acquireLock } from '../../core/machine-lock.js';
 import { timeout } from '../../core/timeouts.js';
 import { formatDuration } from '../../core/units.js';
+import { countStacks, readCapacity } from '../../infra/docker/capacity.js';
 import type { JobContext } from '../../run/jobs/job.js';
 
 /** A cluster takes two cores while it starts. */
 const CORES_PER_CLUSTER = 2;
-const MOST_SLOTS = 6;
 
 /** This worker's slot. All its clusters share it, so a test with two clusters never waits for itself. */
 let slot: { users: number; taken: Promise<() => void>; giveUp: AbortController } | undefined;
@@ -46,7 +45,7 @@ export async function reserveSlot({ signal, log }: Partial<JobContext> = {}): Pr
 }
 
 async function takeSlot(giveUp: AbortController, log: JobContext['log'] | undefined): Promise<() => void> {
-  const holders = countSlots();
+  const holders = await countSlots();
   const limitMs = timeout('clusterSlot');
   const message = `waited ${formatDuration(limitMs)} for the clusters of other test files to end`;
   const hint = 'Run vitest with --no-file-parallelism, or allow more files at a time with PATRONI_CHAOS_STACKS.';
@@ -55,9 +54,9 @@ async function takeSlot(giveUp: AbortController, log: JobContext['log'] | undefi
   return acquireLock('test-cluster', { holders, onWait, signal: giveUp.signal }).finally(() => clearTimeout(timer));
 }
 
-function countSlots(): number {
+async function countSlots(): Promise<number> {
   const given = process.env['PATRONI_CHAOS_STACKS'];
-  if (!given) return Math.min(MOST_SLOTS, Math.floor(availableParallelism() / CORES_PER_CLUSTER) || 1);
+  if (!given) return countStacks(await readCapacity(), (cores) => cores / CORES_PER_CLUSTER);
   if (/^[1-9]\d{0,2}$/.test(given)) return Number(given);
   throw new UsageError(`PATRONI_CHAOS_STACKS: expected a number from 1 to 999, got ${given}`);
 }

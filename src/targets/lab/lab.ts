@@ -1,10 +1,9 @@
 import { generateKeyPairSync, randomBytes } from 'node:crypto';
 import { rmSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { execa } from 'execa';
 import type { StackNetwork } from '../../cluster/components/cluster.js';
 import { USUAL_PORTS } from '../../cluster/components/usual-ports.js';
-import { bridgeObstacle } from '../../cluster/components/vip/bridge-access.js';
+import { findBridgeObstacle } from '../../cluster/components/vip/bridge-access.js';
 import { UsageError } from '../../core/errors.js';
 import type { Endpoint } from '../../core/http.js';
 import { addressFromEnd } from '../../core/ipv4.js';
@@ -131,22 +130,13 @@ async function planHosts(
   network: StackNetwork,
   names: readonly string[],
 ): Promise<LabHost[]> {
-  const toPublish =
-    bridgeObstacle(engine) === null && (await isOwnAddress(network.gateway)) ? [] : names.map(() => null);
+  const toPublish = (await findBridgeObstacle(engine, network.gateway)) === null ? [] : names.map(() => null);
   const ports = await choosePorts(toPublish, engine.isLocal, seededRandom(freshSeed()));
   return names.map((name, index) => {
     const address = network.gateway.replace(/\d+$/, (last) => String(Number(last) + 10 + index));
     const port = ports[index];
     const ssh = port === undefined ? { host: address, port: 22 } : { host: engine.host, port };
     return { name, address, container: `${project}-${name}-1`, ssh };
-  });
-}
-
-/** Whether this machine has that address. Node does not list it while its bridge has no container. */
-function isOwnAddress(address: string): Promise<boolean> {
-  return new Promise((resolve) => {
-    const server = createServer().once('error', () => resolve(false));
-    server.listen(0, address, () => server.close(() => resolve(true)));
   });
 }
 

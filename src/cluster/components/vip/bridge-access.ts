@@ -1,6 +1,10 @@
-import { networkInterfaces, release } from 'node:os';
-import { NotPossibleError } from '../../../core/errors.js';
+import { createServer } from 'node:net';
+import { hostname, networkInterfaces, release } from 'node:os';
+import { EnvironmentError, messageOf, NotPossibleError } from '../../../core/errors.js';
+import { timeout } from '../../../core/timeouts.js';
+import { within } from '../../../core/wait.js';
 import type { Engine } from '../../../infra/docker/engine.js';
+import { newRunOwner, PROJECT, PROJECT_LABEL, RUN_LABEL, runLabelOf } from '../../../infra/docker/labels.js';
 import type { StackNetwork } from '../cluster.js';
 import type { Topology } from '../topology-schema.js';
 
@@ -12,11 +16,45 @@ export function ownAddresses(networkId?: string, interfaces = networkInterfaces(
   );
 }
 
-/** Why this machine will not be on the bridges of that engine, as far as is known without a stack; null: it will. */
-export function bridgeObstacle({ url, isLocal, isRootless, kernel }: Engine): string | null {
+/**
+ * Why this machine is not on the bridges of that engine; null: it is. It is tried with the gateway of one of the
+ * engine's networks, by default of a new one. An equal kernel proves nothing: WSL 2 shares its own with Docker Desktop.
+ */
+export async function findBridgeObstacle(engine: Engine, gateway?: string): Promise<string | null> {
+  const { url, isLocal, isRootless, kernel } = engine;
+  // These rule it out even where this machine has the same address from another engine.
   if (!isLocal) return `the engine at ${url} is on another machine`;
   if (isRootless) return `the engine at ${url} is rootless`;
-  return kernel === release() ? null : `the engine at ${url} is in a virtual machine`;
+  if (kernel !== release()) return `the engine at ${url} is in a virtual machine`;
+  const isInReach = gateway === undefined ? await tryNewBridge(engine) : await canListenAt(gateway);
+  return isInReach ? null : `the networks of the engine at ${url} are not on this machine`;
+}
+
+async function tryNewBridge({ docker, product, name }: Engine): Promise<boolean> {
+  // Podman makes a bridge only for a container, and there may be no image yet.
+  if (product === 'Podman') return name === hostname();
+  const owner = newRunOwner(false);
+  const Labels = { [PROJECT_LABEL]: PROJECT, [RUN_LABEL]: runLabelOf(owner) };
+  const tryIt = async (): Promise<boolean> => {
+    const network = await docker.createNetwork({ Name: `${PROJECT}-trial-${owner.id}`, Driver: 'bridge', Labels });
+    try {
+      const gateway = (await network.inspect()).IPAM?.Config?.[0]?.Gateway;
+      return gateway !== undefined && (await canListenAt(gateway));
+    } finally {
+      await network.remove();
+    }
+  };
+  return within(tryIt(), 'the trial of a network', timeout('engineAnswer')).catch((cause: unknown) => {
+    throw new EnvironmentError(`the engine made no network: ${messageOf(cause)}`, { code: 'NETWORK_MISSING', cause });
+  });
+}
+
+/** Whether this machine has that address. Node does not list it while its bridge has no container. */
+function canListenAt(address: string): Promise<boolean> {
+  return new Promise((resolve) => {
+    const server = createServer().once('error', () => resolve(false));
+    server.listen(0, address, () => server.close(() => resolve(true)));
+  });
 }
 
 /** Whether this process is on the bridge itself: its gateway is an address of this machine. */
