@@ -5,6 +5,7 @@ import { folderOf, type KeyPlace } from '../dcs.js';
 import type { CreatedSnapshot } from '../change-recorder.js';
 import { timeout } from '../../../core/timeouts.js';
 import { formatServiceName } from './service.js';
+import { parseAnswer } from '../../../core/json.js';
 
 /** The name of its port in a topology. */
 export const CONSUL_HTTP_PORT = 'client';
@@ -44,7 +45,7 @@ export async function readConsul(
   const { status, headers, body } = await get(endpointOf(node, CONSUL_HTTP_PORT), path, timeoutMs);
   // 404: there is no such key.
   if (status !== 200 && status !== 404) throw new Error(`${node.name} answers ${status}: ${body.slice(0, 200)}`);
-  const keys = status === 404 ? [] : keysSchema.parse(JSON.parse(body));
+  const keys = status === 404 ? [] : keysSchema.parse(parseAnswer(body, 'Consul'));
   return {
     clusterId: '',
     revision: Number(headers['x-consul-index'] ?? 0),
@@ -79,7 +80,7 @@ export async function explainHiddenUsers(node: StackNode, { scope }: KeyPlace): 
 async function askConsul(node: StackNode, path: string, timeoutMs: number): Promise<unknown> {
   const { status, body } = await get(endpointOf(node, CONSUL_HTTP_PORT), path, timeoutMs);
   if (status !== 200) throw new Error(`${node.name} answers ${status}: ${body.slice(0, 200)}`);
-  return JSON.parse(body);
+  return parseAnswer(body, 'Consul');
 }
 
 const selfSchema = z.object({
@@ -91,7 +92,7 @@ const selfSchema = z.object({
 /** Undefined where the token lacks `agent:read`, which Patroni does not need. */
 async function askSelf(node: StackNode, timeoutMs: number): Promise<z.infer<typeof selfSchema> | undefined> {
   const { status, body } = await get(endpointOf(node, CONSUL_HTTP_PORT), '/v1/agent/self', timeoutMs);
-  return status === 403 ? undefined : selfSchema.parse(JSON.parse(body));
+  return status === 403 ? undefined : selfSchema.parse(parseAnswer(body, 'Consul'));
 }
 
 export async function consulVersion(node: StackNode): Promise<string> {
