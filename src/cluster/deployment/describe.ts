@@ -1,7 +1,7 @@
 import { describePort, describeProxyEdit } from '../components/haproxy/edit-file.js';
 import { changing, type Edit, type Setting } from './edit.js';
 import type { Files } from './files.js';
-import type { Fix } from './fix.js';
+import { listTexts, type Fix } from './fix.js';
 
 /** "a, b and c", each once. */
 export function formatList(items: readonly string[]): string {
@@ -66,5 +66,5 @@ export function formatWarning({
   const edits = changing(fix.edits)
     .map((edit) => formatEdit(edit))
     .join(', ');
-  return `${text}. Fix: ${edits}. Check first: ${fix.preconditions.join(' ')} Cost: ${fix.cost}`;
+  return `${text}. Fix: ${edits}. Check first: ${listTexts(fix.preconditions).join(' ')} Cost: ${fix.cost}`;
 }

@@ -4,7 +4,7 @@ import { isSameHost, type ClientPath } from '../topology/programs/way.js';
 import { nameOf } from './describe.js';
 import { byHand, type Edit, type Setting } from './edit.js';
 import type { FileNode, Files } from './files.js';
-import type { Fix, Severity } from './fix.js';
+import { caveat, requirement, type Fix, type Severity } from './fix.js';
 import type { Assumption } from './origin.js';
 
 /** What the walk of a write (follow.ts) and the model of each program know of each other. */
@@ -97,14 +97,16 @@ export interface VipElection {
   elect: (moment: FailureCase, works: (host: string) => boolean) => { holders: string[]; flaws: Flaw[] };
 }
 
-export const NOT_OVERRULED = 'Your applications use this route, and no flag, variable or script overrules the file.';
+export const NOT_OVERRULED = caveat(
+  'Your applications use this route, and no flag, variable or script overrules the file.',
+);
 
 /** Gives a remedy the precondition and the cost that all changes of the way share. */
 export function toFix(remedy: Flaw['remedy'], ...preconditions: string[]): Fix {
   if (typeof remedy !== 'string' && 'edits' in remedy) return remedy;
   return {
     edits: [typeof remedy === 'string' ? byHand(remedy) : remedy],
-    preconditions: [NOT_OVERRULED, ...preconditions],
+    preconditions: [NOT_OVERRULED, ...preconditions.map((text) => requirement(text))],
     cost: 'Sessions on this route may be disconnected once. Change one host at a time.',
   };
 }

@@ -80,7 +80,7 @@ export class Audit {
   async write(error?: string): Promise<AuditResult> {
     const { known, request, state } = this;
     const { plan, drills } = known;
-    const { patch, ...concluded } = await known.conclude(this.store.patchPath);
+    const { patch, runbookPatch, ...concluded } = await known.conclude(this.store.patchPath);
     const untestedParts = plan.usersStack ? undefined : listUntestedParts(plan.input);
     const unmatchedAcceptances = unmatchedIn({ ...concluded, untestedParts }, request.accepted);
     const judged = {
@@ -109,7 +109,7 @@ export class Audit {
       limits: limitsOf(plan, known.endings),
     };
     const whole = this.completed(result);
-    await this.store.write(whole, patch);
+    await this.store.write(whole, patch, runbookPatch);
     return whole;
   }
 

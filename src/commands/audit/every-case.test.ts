@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { assert, expect, it } from 'vitest';
 import type { Warning } from '../../verdict/rules/rule.js';
+import { listTexts } from '../../cluster/deployment/fix.js';
 import { warningsOf } from './configuration.js';
 import type { Input } from './input.js';
 import { combineFixes } from './patch/combine-fixes.js';
@@ -19,7 +20,12 @@ function expectWarnings(one: Case, input: Input, warnings: Warning[]): void {
   if (!warnings[0]) return;
   const { text, fix, cause, rulesOut } = warnings[0];
   assert(fix?.edits[0]);
-  const said = [text, ...fix.edits.map((edit) => describeEdit(input, edit)), ...fix.preconditions, fix.cost].join(' ');
+  const said = [
+    text,
+    ...fix.edits.map((edit) => describeEdit(input, edit)),
+    ...listTexts(fix.preconditions),
+    fix.cost,
+  ].join(' ');
   expect(said).toContain(one.says ?? '');
   expect(said).not.toMatch(new RegExp(`${SECRET}|(patroni|nobody|dcs)\\d|undefined`));
   expect(rulesOut).toBe(one.rulesOut);
@@ -70,7 +76,8 @@ it.for(Object.entries<Case>(CASES))('%s has its warning, its page, and a runbook
   expect(second.filter(({ about, fix }) => about !== 'not-strict' || fix)).toEqual([]);
 
   const combined = await combineFixes(plan.input, objectives, warnings);
-  expect([combined.leftOut, result.remedies.byHand]).toEqual([[], []]);
+  const withheld = result.runbook.fixes.filter(({ notInPatch }) => notInPatch).flatMap(({ changes }) => changes);
+  expect([combined.leftOut, result.remedies.byHand.length]).toEqual([[], new Set(withheld).size]);
   expect(essenceOf(patched.stack)).toEqual(essenceOf(combined.stack));
   expect(JSON.stringify([patch, warnings, combined])).not.toContain(SECRET);
 });

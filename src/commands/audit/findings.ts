@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { modelOf } from '../../cluster/components/router-models.js';
 import { changing, type Edit } from '../../cluster/deployment/edit.js';
-import type { Fix } from '../../cluster/deployment/fix.js';
+import { listTexts, type Fix } from '../../cluster/deployment/fix.js';
 import { formatList } from '../../verdict/judge/checks/check.js';
 import { grouped } from '../../verdict/judge/events/grouped.js';
 import { bySeverity, type Warning } from '../../verdict/rules/rule.js';
@@ -132,7 +132,13 @@ export function remarkOf(
   const blamed = cause ?? fix?.edits[0];
   const untried = ({ edits, preconditions, cost }: Fix): TriedFix => {
     const changes = describeChanges(input, changing(edits));
-    return { changes, how: describeEnactment(plan, edits), preconditions, cost, status: 'not-tried' };
+    return {
+      changes,
+      how: describeEnactment(plan, edits),
+      preconditions: listTexts(preconditions),
+      cost,
+      status: 'not-tried',
+    };
   };
   return {
     rule: about,

@@ -184,7 +184,7 @@ export interface DrillOutcome {
   withoutStandby?: number;
 }
 
-/** The changes of the runbook, without their order; none where it has failed. */
+/** The changes of the runbook that are safe without its order and its checks; none where it has failed. */
 export interface Remedies {
   /** The command that applies audit.patch; null without a patch. */
   patchCommand: string | null;
@@ -210,6 +210,8 @@ export interface RunbookFix extends Pick<TriedFix, 'changes' | 'preconditions' |
   isCalledFor: boolean;
   /** Why the steps do not make it. */
   leftOut?: string | undefined;
+  /** Why audit.patch lacks it, although the steps make it. */
+  notInPatch?: string | undefined;
 }
 
 /** All fixes as one ordered change to a running cluster. */

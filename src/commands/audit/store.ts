@@ -21,6 +21,7 @@ import type { AuditRequest, AuditCommand } from './request.js';
 import type { AuditResult, Measure } from './result.js';
 import { readRun } from './stored-runs.js';
 import { DRIFT_FILE, DRIFT_SCRIPT } from '../../run/change/script/drift-step.js';
+import { RUNBOOK_PATCH } from '../../run/change/script/site.js';
 
 /** A run in the directory of an audit. */
 export interface KeptRun {
@@ -124,7 +125,7 @@ export class AuditStore {
     );
   }
 
-  async write(result: AuditResult, patch: string | null): Promise<void> {
+  async write(result: AuditResult, patch: string | null, runbookPatch: string | null = null): Promise<void> {
     const page = auditPage(result);
     const files = {
       [`${this.command}.json`]: `${JSON.stringify(result, null, 2)}\n`,
@@ -134,6 +135,7 @@ export class AuditStore {
       'runbook.md': renderRunbook(result),
       [DRIFT_FILE]: result.runbook?.steps.some(({ commands }) => commands.length > 0) ? DRIFT_SCRIPT : null,
       [`${this.command}.patch`]: patch === null ? null : encodeLossless(patch),
+      [RUNBOOK_PATCH]: runbookPatch === null ? null : encodeLossless(runbookPatch),
     };
     for (const [name, text] of Object.entries(files)) {
       if (text === null) rmSync(join(this.path, name), { force: true });

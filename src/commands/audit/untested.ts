@@ -1,4 +1,5 @@
 import type { Assumption } from '../../cluster/deployment/origin.js';
+import { requirement } from '../../cluster/deployment/fix.js';
 import { grouped } from '../../verdict/judge/events/grouped.js';
 import { placeOf } from './places.js';
 import { isHarmless, migrateChange, type ClusterPart, type Difference } from '../../cluster/topology/changes.js';
@@ -134,7 +135,7 @@ export function markAssumed(input: Input, warning: Warning): Warning {
   return {
     ...warning,
     restsOn,
-    fix: fix && { ...fix, preconditions: [...fix.preconditions, describeAssumption(restsOn)] },
+    fix: fix && { ...fix, preconditions: [...fix.preconditions, requirement(describeAssumption(restsOn))] },
   };
 }
 

@@ -10,7 +10,7 @@ import { describeMachine } from './script/machines.js';
 import { changesOnHosts, copyToHost } from './script/replacements.js';
 import { parseRestAccess } from './script/rest-access.js';
 import { HERE, localWord } from './script/shell.js';
-import type { Site } from './script/site.js';
+import { RUNBOOK_PATCH, type Site } from './script/site.js';
 import { HBA_KEY, type Overwrite } from './script/values.js';
 import { NODE, PROXY_NODE, type Twin } from './twin.js';
 
@@ -65,6 +65,7 @@ export function prepareTwinSite(change: Twin['change'], reading: TwinReading, wo
     proxies: (isShared ? [undefined] : proxyHosts).map((host) => ({ host, paths: [PROXY_NODE.file] })),
     proxyHosts,
     edits: members.flatMap((node) => listUnitEdits(change, node)),
+    unverified: [],
     overwrites: operations
       .flatMap((one) => listWanted(one, reading))
       .map((one) => ({ ...one, audited: readAudited(one.key) })),
@@ -119,7 +120,7 @@ function writePatch(files: readonly TwinFile[], directory: string, isShared: boo
     path: join(directory, name),
     before: file.text,
   }));
-  const patchPath = join(directory, 'audit.patch');
+  const patchPath = join(directory, RUNBOOK_PATCH);
   for (const { path, before } of changed) writeFileSync(path, before);
   const parts = changed.map(({ name, before, after }) =>
     createTwoFilesPatch(`a/${name}`, `b/${name}`, before, after, '', '', { context: 0 }),

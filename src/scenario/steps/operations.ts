@@ -19,7 +19,7 @@ export const operationSchema = z.discriminatedUnion('do', [
     inDcs: z.boolean().optional().describe('By edit-config, which needs no access to the REST API.'),
   }),
   z.strictObject({ do: z.enum(['restart-replicas', 'restart-leader']) }),
-  z.strictObject({ do: z.enum(['reload-haproxy', 'verify-members', 'verify-watchdog', 'verify-routes']) }),
+  z.strictObject({ do: z.enum(['reload-haproxy', 'verify-members', 'confirm', 'verify-watchdog', 'verify-routes']) }),
 ]);
 
 export const variantSchema = z

@@ -66,6 +66,12 @@ export function refusalOf(
   return inLayout(to, matches[0] ? `postgres.hba.${hba.indexOf(matches[0])}` : 'postgres.hba');
 }
 
+/** Whether a `reject` line matches a connection. One that ends the list only spells out the default. */
+export function isRejectedByLine(files: Files, { to, from, user, database }: Connection): boolean {
+  const rule = matchHba(files.layout, { to: to.name, from, user, database }, hasTls(files, to));
+  return rule?.method === 'reject' && rule !== to.postgres?.hba?.at(-1);
+}
+
 function hasTls(files: Files, node: FileNode): boolean {
   const like = [node, ...files.nodes].find(({ written }) => written);
   return like

@@ -129,6 +129,8 @@ export interface Warning {
   assumption?: string;
   /** It goes beyond another rule's fix, which is worth making even where this one's cannot be made. */
   isRefinement?: boolean;
+  /** It only weakens the setting that brings it about, so it is no reason to go without that setting. */
+  isMilderThanWithout?: boolean | undefined;
   /** The setting to blame; by default the first that the fix changes. */
   cause?: Setting | undefined;
   symptoms?: readonly Symptom[];

@@ -74,6 +74,8 @@ export interface KnownBug {
   releases: Releases;
   /** Absent: any settings expose it. `holds` returns undefined where it cannot be told. */
   exposedBy?: { text: string; holds: (setup: Setup) => boolean | undefined };
+  /** At worst, it does what happens anyway without the setting that exposes it. */
+  isMilderThanWithout?: true;
   /** Numbers of issues and pull requests, or commits, in the program's repository. */
   upstream: readonly (number | string)[];
   /** What helps without an upgrade, in sentences. */

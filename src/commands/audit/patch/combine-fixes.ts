@@ -22,21 +22,22 @@ type State = Pick<CombinedFixes, 'edits' | 'made' | 'warnings'>;
 
 interface Judge {
   warningsWith: (edits: readonly Edit[]) => Promise<Warning[]>;
-  /** Why the fix of a rule may not be made, by that rule. */
-  refused: ReadonlyMap<string, string>;
+  /** Returns why a warning's fix may not be made, if there is a reason. */
+  refuse: (warning: Warning) => string | undefined;
 }
 
 /**
  * Makes the fixes one after the other, the most urgent first. The rules run again after each, so that a fix builds on
- * those before it. A fix is left out if it causes a warning that cannot be fixed too.
+ * those before it. A fix is left out if it causes a warning that cannot be fixed too, unless that is
+ * milder than going without the fix.
  */
 export async function combineFixes(
   input: Input,
   objectives: Objectives,
   warnings: readonly Warning[],
-  refused: Judge['refused'] = new Map(),
+  refuse: Judge['refuse'] = () => undefined,
 ): Promise<CombinedFixes> {
-  const judge: Judge = { warningsWith: (edits) => warningsOf(input, objectives, edits), refused };
+  const judge: Judge = { warningsWith: (edits) => warningsOf(input, objectives, edits), refuse };
   const first = await judge.warningsWith([]);
   let state: State = { edits: [], made: [], warnings: first };
   const leftOut: CombinedFixes['leftOut'] = [];
@@ -70,7 +71,7 @@ async function withFix(before: State, warning: Warning, judge: Judge): Promise<S
     const own = warning.fix?.edits.every(isMade) ? warning.fix : undefined;
     return { ...before, made: withMade(before.made, warning, own) };
   }
-  const refusal = judge.refused.get(warning.about);
+  const refusal = judge.refuse(current);
   if (refusal !== undefined) return refusal;
   const { fix } = current;
   if (!fix) return 'it conflicts with a more urgent fix';
@@ -102,7 +103,11 @@ async function withFix(before: State, warning: Warning, judge: Judge): Promise<S
   for (const caused of state.warnings.filter((one) => !one.isGuess && !one.isRefinement && !isKnown(one))) {
     if (before.made.some(isLike(caused))) return describeCaused(caused);
     const next = await withFix(state, caused, judge);
-    if (typeof next === 'string') return describeCaused(caused);
+    if (typeof next === 'string') {
+      if (!caused.isMilderThanWithout) return describeCaused(caused);
+      state = { ...state, made: state.made.map((one) => (isLike(warning)(one) ? withNote(one, caused) : one)) };
+      continue;
+    }
     const stays = next.warnings.find((one) => isLike(caused)(one) && !one.isGuess);
     if (stays) return describeCaused(stays);
     state = {
@@ -111,6 +116,11 @@ async function withFix(before: State, warning: Warning, judge: Judge): Promise<S
     };
   }
   return state;
+}
+
+function withNote<W extends Warning>(warning: W, { text }: Warning): W {
+  const { fix } = warning;
+  return { ...warning, fix: fix && { ...fix, cost: `${fix.cost} It does not help in every case: ${text}.` } };
 }
 
 function describeCaused({ about, text }: Warning): string {
@@ -143,10 +153,7 @@ function withMade(made: State['made'], warning: Warning, fix: Fix | undefined): 
   if (!earlier?.fix || !fix) return [...made, { ...warning, fix }];
   const both: Fix = {
     edits: [...earlier.fix.edits, ...fix.edits],
-    preconditions: [
-      ...earlier.fix.preconditions,
-      ...fix.preconditions.filter((one) => !earlier.fix?.preconditions.includes(one)),
-    ],
+    preconditions: [...earlier.fix.preconditions, ...fix.preconditions],
     cost: [...new Set([earlier.fix.cost, fix.cost])].join(' '),
   };
   return made.with(made.indexOf(earlier), { ...earlier, fix: both });

@@ -23,10 +23,10 @@ async function auditTwice(variation: Variation) {
   const files = writeCluster(directory, variation);
   const { objectives = OBJECTIVES } = variation;
   const first = await new Knowledge(await planAudit(await readInput(files), objectives)).conclude('audit.patch');
-  assert(first.patch !== null && first.runbook);
-  execFileSync('patch', ['--binary', '-p1', '-d', directory], { input: first.patch });
+  assert(first.runbookPatch !== null && first.runbook);
+  execFileSync('patch', ['--binary', '-p1', '-d', directory], { input: first.runbookPatch });
   const second = (await warningsOf(await readInput(files), objectives)).filter(({ isGuess }) => !isGuess);
-  return { ...first, runbook: first.runbook, second };
+  return { ...first, patch: first.runbookPatch, runbook: first.runbook, second };
 }
 
 it.for<[string, Variation]>([

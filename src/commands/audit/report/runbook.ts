@@ -93,6 +93,7 @@ function fixItems({ fixes, run }: Runbook, { findings, warnings }: AuditResult):
     const isAbove = shown.includes(fix.rule);
     const notes = [
       fix.leftOut === undefined ? [] : `NOT in the steps, and not tried: ${fix.leftOut}`,
+      fix.notInPatch === undefined ? [] : `only in the steps, not in audit.patch: ${fix.notInPatch}`,
       fix.isConfirmed || fix.isCalledFor || run === null ? [] : 'no drill has shown a need for it',
       isAbove ? 'needs and cost above' : [],
     ].flat();

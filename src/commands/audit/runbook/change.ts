@@ -9,6 +9,8 @@ import { twinDrills } from '../drills/registry.js';
 import { combineFixes, type CombinedFixes } from '../patch/combine-fixes.js';
 import { editInput } from '../edit-input.js';
 import { standardOf, type Plan, type Trial } from '../plan.js';
+import { selectSafePart, type SafePart } from '../patch/safe-alone.js';
+import { listUnverified } from './unverified.js';
 import { operationsFor } from './order.js';
 import { editFiles } from '../patch/file-edits.js';
 import { chooseVariant } from './users-site.js';
@@ -18,13 +20,14 @@ export interface Change extends CombinedFixes {
   /** Part of the names of its runs, so that a resumed audit takes none of another change. */
   id: string;
   operations: Operation[];
+  safePart: SafePart;
   /** What the drills on the changed twin are judged by. */
   standard: Standard;
   /** What an audit of the changed configuration says. */
   warningsAfter: Warning[];
 }
 
-/** `warnings`: the most urgent first. `refused`: as for combineFixes. */
+/** `warnings`: the most urgent first. `refused`: why a fix may not be made, by its rule. */
 export async function planChange(
   plan: Plan,
   warnings: readonly Warning[],
@@ -34,8 +37,10 @@ export async function planChange(
     input,
     standard: { objectives, untested = [] },
   } = plan;
-  const combined = await combineFixes(input, objectives, warnings, refused);
-  const operations = operationsFor(plan, combined.edits, 'after');
+  const combined = await combineFixes(input, objectives, warnings, ({ about }) => refused?.get(about));
+  const safePart = await selectSafePart(input, objectives, warnings, combined);
+  const confirm: Operation[] = listUnverified(combined).length > 0 ? [{ do: 'confirm' }] : [];
+  const operations = operationsFor(plan, combined.edits, 'after').toSpliced(1, 0, ...confirm);
   const id = createHash('sha256')
     .update(JSON.stringify([combined.stack, operations]))
     .digest('hex')
@@ -46,7 +51,15 @@ export async function planChange(
     warnings: combined.warnings,
   };
   const warningsAfter = combined.warnings.filter(({ isGuess }) => !isGuess);
-  return { ...combined, made: withShortfalls(combined.made, warningsAfter), id, operations, standard, warningsAfter };
+  return {
+    ...combined,
+    made: withShortfalls(combined.made, warningsAfter),
+    id,
+    operations,
+    safePart,
+    standard,
+    warningsAfter,
+  };
 }
 
 /** A fix whose own warning outlasts the change says what remains. */

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, assert, beforeEach, describe, expect, it } from 'vitest';
 import { DRIFT_FILE } from '../../../run/change/script/drift-step.js';
 import { writeScript } from '../../../run/change/script/script.js';
-import type { Site } from '../../../run/change/script/site.js';
+import { RUNBOOK_PATCH, type Site } from '../../../run/change/script/site.js';
 import { prepareTwinSite } from '../../../run/change/twin-site.js';
 import { readInput } from '../input.js';
 import { editFiles } from '../patch/file-edits.js';
@@ -28,7 +28,7 @@ const change = await planChange(
   plan.warnings.filter(({ isGuess }) => !isGuess),
 );
 const rollback = operationsFor(plan, change.edits, 'before');
-const place = { patchPath: join(root, 'audit.patch'), version: plan.standard.configuration.version };
+const place = { patchPath: join(root, RUNBOOK_PATCH), version: plan.standard.configuration.version };
 const { remedies } = remediesFor(plan.input, change.edits, place);
 const site = describeUsersSite(plan, change, editFiles(plan.input, change.edits), {
   ...place,

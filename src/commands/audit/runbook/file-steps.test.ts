@@ -184,7 +184,7 @@ describe('an edit that no patch makes', () => {
     const listen = replace(/$/g, 'PATRONI_POSTGRESQL_LISTEN=0.0.0.0:5432\n', 'db1', 'db2');
     const { patch, said } = await carryOut(shared(replace(/listen: .*:5432/g, 'listen: 127.0.0.1:5432'), listen));
     expect(patch).toContain('+  listen: 0.0.0.0:5432');
-    expect(said).not.toContain('by hand');
+    expect(said).not.toContain('edit by hand');
     const delayed = shared(
       replace(/^( *)data_dir/gm, '$1recovery_conf: { recovery_min_apply_delay: "${DELAY}" }\n$&'),
       (text, node) => `${text}DELAY=${node === 'db3' ? '4h' : '0'}\n`,
@@ -196,7 +196,7 @@ describe('an edit that no patch makes', () => {
 
   it('lists each file, and says why', async () => {
     const { byHand } = await carryOut(sample({ change: replace('mode: required', `mode: off # ${SECRET}`) }));
-    expect(byHand).toEqual([expect.stringMatching(/db1.yml:\d+, \S+db2.yml:\d+ and \S+db3.yml:\d+ \(.*secret/)]);
+    expect(byHand[0]).toMatch(/db1.yml:\d+, \S+db2.yml:\d+ and \S+db3.yml:\d+ \(.*secret/);
   });
 
   it('is all there is for the output of show-config', async () => {

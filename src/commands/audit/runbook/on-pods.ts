@@ -1,9 +1,10 @@
 import { formatList } from '../../../cluster/deployment/describe.js';
-import type { Edit } from '../../../cluster/deployment/edit.js';
 import type { Input } from '../input.js';
+import type { CombinedFixes } from '../patch/combine-fixes.js';
 import { overwritesOf } from '../patch/live-values.js';
 import { describeEdit, versionOf } from '../places.js';
 import type { Remedies, Runbook } from '../result.js';
+import { listUnverified } from './unverified.js';
 
 /**
  * An operator writes Patroni's files and its dynamic configuration anew, and a pod has no systemd. So a runbook for pods
@@ -39,7 +40,7 @@ export function byHandOf({ stack }: Input): typeof ON_PODS | undefined {
 
 export function runbookOnPods(
   input: Input,
-  edits: readonly Edit[],
+  { edits, made }: Pick<CombinedFixes, 'edits' | 'made'>,
 ): Pick<Runbook, 'preconditions' | 'steps' | 'back'> & { remedies: Remedies } {
   const byHand = edits.map((edit) => describeEdit(input, edit));
   const remedies = { patchCommand: null, editConfig: null, byHand };
@@ -59,6 +60,7 @@ export function runbookOnPods(
     ],
     steps: say(
       check,
+      ...listUnverified({ made }).map((text) => `Stop unless this holds. ${text}`),
       ...(audited.length === 0
         ? []
         : [`Stop, and audit again, unless \`patronictl show-config\` has ${formatList(audited)}.`]),

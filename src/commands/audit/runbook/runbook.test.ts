@@ -59,7 +59,7 @@ describe('a runbook', () => {
 
   it('does not pause a paused cluster', async () => {
     const { steps } = await runbookOf({ change: all(NO_WATCHDOG, CASES.paused.change) });
-    expect(order(steps)).toBe('add-watchdog copy-patroni restart-patroni verify-device resume verify-watchdog');
+    expect(order(steps)).toBe('confirm add-watchdog copy-patroni restart-patroni verify-device resume verify-watchdog');
   });
 
   it("restarts the replicas before the leader, under the user's scope", async () => {
@@ -88,7 +88,7 @@ describe('a runbook', () => {
   });
 
   it('checks the device before it resumes a paused cluster that has a watchdog already', async () => {
-    expect(order((await runbookOf(CASES.paused)).steps)).toBe('verify-device resume');
+    expect(order((await runbookOf(CASES.paused)).steps)).toBe('confirm verify-device resume');
   });
 
   it('restarts the leader first in the rollback, where a limit falls again', async () => {

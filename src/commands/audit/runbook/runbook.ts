@@ -1,5 +1,8 @@
+import { dirname, join } from 'node:path';
+import type { Edit } from '../../../cluster/deployment/edit.js';
 import type { RunResult } from '../../../verdict/judge/run-result.js';
 import { writeScript } from '../../../run/change/script/script.js';
+import { RUNBOOK_PATCH } from '../../../run/change/script/site.js';
 import { remarkOf } from '../findings.js';
 import { editFiles } from '../patch/file-edits.js';
 import { remediesFor } from '../patch/remedies.js';
@@ -20,16 +23,19 @@ export interface Evidence {
   remaining: Observation[];
 }
 
-const NO_REMEDIES = { remedies: { patchCommand: null, editConfig: null, byHand: [] }, patch: null };
+const NO_REMEDIES = { remedies: { patchCommand: null, editConfig: null, byHand: [] }, patch: null, runbookPatch: null };
+const NOT_ALONE = 'Do not apply this patch alone. runbook.md applies it, after the checks that its fixes need.\n';
 
-/** The runbook of a change, with its patch. One that has failed gets no patch. */
+/** The runbook of a change, with its own patch and that of the fixes which are safe alone. One that has failed gets none. */
 export function writeRunbook(
   plan: Plan,
   change: Change,
   { outcome, rehearsal, findings, remaining }: Evidence,
   patchPath: string,
-): { runbook?: Runbook; remedies: Remedies; patch: string | null } {
-  const { edits, operations } = change;
+): { runbook?: Runbook; remedies: Remedies; patch: string | null; runbookPatch: string | null } {
+  const { edits, operations, safePart } = change;
+  const makeRemedies = (own: readonly Edit[], path = patchPath): ReturnType<typeof remediesFor> =>
+    remediesFor(plan.input, own, { patchPath: path, version: plan.standard.configuration.version });
   const fixOf = (warning: Change['made'][number], leftOut?: string): RunbookFix[] => {
     const { rule, fix } = remarkOf(warning, plan);
     const isConfirmed = findings.some(({ cause }) => cause?.rule === rule);
@@ -46,6 +52,7 @@ export function writeRunbook(
             isConfirmed,
             isCalledFor,
             leftOut,
+            notInPatch: safePart.withheld.get(rule),
           },
         ]
       : [];
@@ -55,17 +62,17 @@ export function writeRunbook(
     ...change.leftOut.flatMap(({ warning, why }) => fixOf(warning, why)),
   ];
   if (fixes.length === 0) return NO_REMEDIES;
-  const { remedies: ofPods, ...onPods } = byHandOf(plan.input) ? runbookOnPods(plan.input, edits) : { remedies: null };
-  const { remedies, patch } = ofPods
+  const { remedies: ofPods, ...onPods } = byHandOf(plan.input) ? runbookOnPods(plan.input, change) : { remedies: null };
+  const whole = ofPods
     ? { remedies: ofPods, patch: null }
-    : remediesFor(plan.input, edits, { patchPath, version: plan.standard.configuration.version });
+    : makeRemedies(edits, join(dirname(patchPath), RUNBOOK_PATCH));
   const files = editFiles(plan.input, edits);
-  const site = describeUsersSite(plan, change, files, { patchPath, patchCommand: remedies.patchCommand });
+  const site = describeUsersSite(plan, change, files, { patchPath, patchCommand: whole.remedies.patchCommand });
   const { steps, back } = writeScript(site, operationsFor(plan, edits, 'before'));
   const runbook = {
     ...outcome,
     run: rehearsal?.run ?? null,
-    fixes,
+    fixes: whole.patch === null ? fixes.map((one) => ({ ...one, notInPatch: undefined })) : fixes,
     preconditions: edits.length === 0 ? [] : preconditionsOf(plan.input, site, files.left),
     steps: steps.map((step) => ({
       ...step,
@@ -83,11 +90,20 @@ export function writeRunbook(
   };
   if (outcome.status === 'failed') return { runbook, ...NO_REMEDIES };
   const manual = change.leftOut.filter(({ warning }) => warning.fix?.edits.some(({ of }) => of === 'hand'));
+  const withheld = ofPods ? [] : fixes.filter(({ notInPatch }) => notInPatch !== undefined);
   const byHand = [
-    ...remedies.byHand,
+    ...whole.remedies.byHand,
+    ...withheld.flatMap(({ changes, notInPatch }) => changes.map((one) => `${one} (by the runbook: ${notInPatch})`)),
     ...manual.flatMap(({ warning }) => fixOf(warning)).flatMap(({ changes }) => changes),
   ];
-  return { runbook, remedies: { ...remedies, byHand: [...new Set(byHand)] }, patch };
+  const { remedies, patch } = ofPods ? whole : makeRemedies(safePart.patched);
+  const { editConfig } = ofPods ?? makeRemedies(safePart.edits).remedies;
+  return {
+    runbook,
+    remedies: { ...remedies, editConfig, byHand: [...new Set(byHand)] },
+    patch,
+    runbookPatch: whole.patch && NOT_ALONE + whole.patch,
+  };
 }
 
 /** Only the text of the plan is about the user's files. Any other is about those with the fixes before this one. */

@@ -17,11 +17,12 @@ import type { Plan } from '../plan.js';
 import type { Change } from './change.js';
 import { configPathOf, copiesOf, hostOf, listProxies } from './copies.js';
 import { describeHandEdits, findPart } from './hand-edits.js';
+import { listUnverified } from './unverified.js';
 
 /** The user's cluster, as the printed runbook names and reaches it. */
 export function describeUsersSite(
   { input, standard: { configuration } }: Plan,
-  { id, edits, operations, stack }: Change,
+  { id, edits, operations, stack, made }: Change,
   { files, left }: FileEdits,
   { patchPath, patchCommand }: { patchPath: string; patchCommand: string | null },
 ): Site {
@@ -46,6 +47,7 @@ export function describeUsersSite(
     })),
     proxyHosts: [PROXY],
     edits,
+    unverified: listUnverified({ made }),
     overwrites: overwritesOf(input, version, edits),
     readAudited: (key) => auditedValue(input, key.split('.')),
     changed: files.changed(),

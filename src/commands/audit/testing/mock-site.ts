@@ -4,6 +4,7 @@ import { readlinkSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { assert, expect, onTestFinished } from 'vitest';
+import { RUNBOOK_PATCH } from '../../../run/change/script/site.js';
 import { readInput, type InputOptions } from '../input.js';
 import { planAudit, type Plan } from '../plan.js';
 import type { AuditResult } from '../result.js';
@@ -78,7 +79,9 @@ export interface AuditedSite {
   site: Site;
   plan: Plan;
   result: AuditResult;
+  /** That of the runbook, and audit.patch. */
   patch: string | null;
+  safePatch: string | null;
   /** The folders of the audited files, and of the hosts. */
   own: string;
   far: string;
@@ -104,9 +107,9 @@ export async function auditSite(site: Site, prepare?: (base: string) => void): P
   for (const [path, name] of Object.entries(hosts)) write(join(far, path), files[name] ?? '', 0o600);
   prepare?.(base);
   const plan = await planAudit(await readSite(site, own), objectives);
-  const { result, patch } = await writeStatically(plan, options, patchPath);
+  const { result, patch: safePatch, runbookPatch: patch } = await writeStatically(plan, options, patchPath);
   const { runbook } = result;
-  write(patchPath, patch ?? '');
+  write(join(base, RUNBOOK_PATCH), patch ?? '');
   const paste = (way: 'forth' | 'back'): string => {
     assert(runbook);
     const env = { PATH: `${base}/bin:${process.env['PATH']}`, HOSTS: far };
@@ -114,22 +117,22 @@ export async function auditSite(site: Site, prepare?: (base: string) => void): P
     return spawnSync('sh', { input, env, encoding: 'utf8', timeout: 20_000 }).stderr;
   };
   const said = [runbook?.preconditions, runbook?.steps.map(({ text, commands }) => [text, ...commands])].flat(2);
-  return { site, plan, result, own, far, patch, paste, said: said.join('\n') };
+  return { site, plan, result, own, far, patch, safePatch, paste, said: said.join('\n') };
 }
 
 /**
  * Carries out the runbook and its rollback. Returns the files on the hosts that were changed in between, and a folder
  * with the patched files.
  */
-export function expectPasted({ site, own, far, paste, patch, result, said }: AuditedSite): {
+export function expectPasted({ site, own, far, paste, patch, said }: AuditedSite): {
   changed: Files;
   patchedFolder: string;
 } {
-  const { patchCommand } = result.remedies;
   const before = [snapshot(own), snapshot(far)] as const;
   const wanted = `${own}-patched`;
   cpSync(own, wanted, { recursive: true });
-  if (patchCommand) expect(spawnSync('sh', ['-c', patchCommand.replace(own, wanted)]).status).toBe(0);
+  const command = /^patch -N -s --dry-run (.*) &&$/m.exec(said)?.[1];
+  if (command) expect(spawnSync('sh', ['-c', `patch ${command.replace(own, wanted)}`]).status).toBe(0);
   const patched = Object.entries(site.hosts).flatMap(([path, name]) => {
     const text = readFileSync(join(wanted, name), 'utf8');
     return text === site.files[name] ? [] : [[path, `600 ${text}`] as const];

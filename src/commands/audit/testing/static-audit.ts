@@ -27,15 +27,16 @@ export async function writeStatically(
   plan: Plan,
   files: InputOptions,
   patchPath = 'audit.patch',
-): Promise<{ result: AuditResult; patch: string | null }> {
+): Promise<{ result: AuditResult; patch: string | null; runbookPatch: string | null }> {
   const request = { ...files, ...plan.standard.objectives, seed: 1, startedAt: '2026-01-01T00:00:00Z' };
   let patch: string | null = null;
-  const write: AuditStore['write'] = (_result, text) => {
-    patch = text;
+  let runbookPatch: string | null = null;
+  const write: AuditStore['write'] = (_result, alone, whole = null) => {
+    [patch, runbookPatch] = [alone, whole];
     return Promise.resolve();
   };
   const result = await new Audit(plan, request, { patchPath, durationMs: 0, write } as unknown as AuditStore).write();
-  return { result, patch };
+  return { result, patch, runbookPatch };
 }
 
 export function terminalOf(result: AuditResult, { width = 80, verbose = false } = {}): string {

@@ -27,6 +27,10 @@ export function instructionsFor(operation: Operation, site: Site, as: Side): Ins
   switch (operation.do) {
     case 'verify-members':
       return [identityStep(site)];
+    case 'confirm': {
+      const text = `Check what the audit could not. If any of this is false, its fix does harm: stop, and audit again with \`--accept RULE=REASON\`.`;
+      return [{ text: [text, ...site.unverified].join(' '), commands: [], isByHand: true }];
+    }
     case 'add-watchdog':
       return [
         ...own.flatMap((one) => deviceStep(one, site, as)),

@@ -24,7 +24,7 @@ function stepsOf(operation: Operation, site: Site, as: Side): Instruction[] {
 function forwardSteps(site: Site): Instruction[] {
   const steps = site.operations.map((operation) => stepsOf(operation, site, 'after'));
   // The device comes before the patch, which may be applied to the very file that Patroni reads.
-  const patchAt = site.operations.findIndex((one) => one.do !== 'verify-members' && one.do !== 'add-watchdog');
+  const patchAt = site.operations.findIndex((one) => !['verify-members', 'confirm', 'add-watchdog'].includes(one.do));
   const patching = patchSteps(site, 'after');
   const [first, ...others] = [...steps.toSpliced(patchAt, 0, patching).flat(), ...initialSteps(site, 'after')];
   // A scenario may leave the checks out.

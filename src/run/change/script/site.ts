@@ -15,6 +15,9 @@ export interface ChangedFile {
   after: string;
 }
 
+/** The patch with all fixes, which lies beside the runbook. audit.patch lacks those that need its checks. */
+export const RUNBOOK_PATCH = 'runbook.patch';
+
 /** The scope of a cluster whose sources name none. The operator replaces it. */
 export const UNKNOWN_SCOPE = 'CLUSTER';
 
@@ -49,6 +52,8 @@ export interface Site {
   proxyHosts: string[];
   /** The script reads only the edits of units. */
   edits: readonly Edit[];
+  /** The preconditions that the operator has to confirm. */
+  unverified: readonly string[];
   overwrites: readonly Overwrite[];
   /** Returns the value that a key of the dynamic configuration has before the change. */
   readAudited: (key: string) => unknown;

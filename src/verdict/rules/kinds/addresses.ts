@@ -1,7 +1,7 @@
 import { formatHost, formatList, nameOf, withPlace } from '../../../cluster/deployment/describe.js';
 import { byHand, type Edit } from '../../../cluster/deployment/edit.js';
 import { covers, inLayout, listenPortOf, type FileNode, type Files } from '../../../cluster/deployment/files.js';
-import type { Fix } from '../../../cluster/deployment/fix.js';
+import { requirement, type Fix } from '../../../cluster/deployment/fix.js';
 import {
   cannotStream,
   failing,
@@ -82,6 +82,11 @@ export function wrongAddress(service: Service): Problem {
     const wrong = files.nodes.filter((node) => describeAnnounced(files, node, service));
     if (!wrong[0]) return undefined;
     const path = `${service}.announces`;
+    // An unknown address or port may be forwarded to the node, and work today.
+    const isCutOff = (node: FileNode): boolean => {
+      const { host = node.name } = node[service]?.announces ?? {};
+      return host !== node.name && !host.startsWith('nobody');
+    };
     const parts = [...new Set(wrong.map((node) => describeAnnounced(files, node, service)))].map((what) => {
       const nodes = wrong.filter((node) => describeAnnounced(files, node, service) === what);
       return `on ${formatList(nodes.map((node) => withPlace(files, node.label, inLayout(node, path))))}, ${section}.connect_address is ${what}`;
@@ -96,7 +101,12 @@ export function wrongAddress(service: Service): Problem {
       ...(service === 'postgres' && judgeUnreachable(files, subject, wrong)),
       fix: {
         edits: wrong.map((node) => announceOwn(files, node, service)),
-        preconditions: ['The other nodes reach the new address. With TLS, the certificate has it.'],
+        preconditions: [
+          requirement(
+            'The other nodes reach the new address. With TLS, the certificate has it.',
+            wrong.every(isCutOff),
+          ),
+        ],
         cost: 'The other nodes and patronictl connect to the new address from then on.',
       },
     };
@@ -117,7 +127,9 @@ export function listenOnAll(files: Files, nodes: readonly FileNode[], service: S
     const twin = { path: [service, 'listens'], value: ['all'] };
     return { of: 'node', node: node.name, path: [section, 'listen'], value: `0.0.0.0:${port}`, inLayout: twin };
   });
-  return { edits, preconditions: [guard], cost };
+  const isFree =
+    'No other program on the host, such as a proxy, listens on that port at another address: see `ss -ltn`.';
+  return { edits, preconditions: [requirement(guard), requirement(isFree)], cost };
 }
 
 export function notListening(service: Service): Problem {

@@ -1,6 +1,7 @@
 import { formatNodes } from '../../../cluster/deployment/describe.js';
 import { byHand } from '../../../cluster/deployment/edit.js';
 import { inLayout } from '../../../cluster/deployment/files.js';
+import { requirement } from '../../../cluster/deployment/fix.js';
 import { beforeTakeover, walkRule, type Member } from '../walk.js';
 
 interface LostArchive {
@@ -44,7 +45,7 @@ export const archiveOnMember = walkRule<LostArchive>('archive-on-member', {
       fix: {
         edits: [byHand(`move the archive to a host or an object store outside the cluster${guard}`)],
         preconditions: [
-          'Every node reaches the new place, and it has your base backups with all WAL since the oldest.',
+          requirement('Every node reaches the new place, and it has your base backups with all WAL since the oldest.'),
         ],
         cost: 'The archive needs storage of its own. A restore from before the move needs the copied files.',
       },

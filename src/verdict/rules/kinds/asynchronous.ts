@@ -1,5 +1,7 @@
+import { parseBoolean } from '../../../cluster/components/patroni/values.js';
 import { setDynamic } from '../../../cluster/deployment/edit.js';
-import { parameterOf } from '../../../cluster/deployment/files.js';
+import { parameterOf, type Files } from '../../../cluster/deployment/files.js';
+import { caveat, requirement, type Precondition } from '../../../cluster/deployment/fix.js';
 import { plural } from '../../../core/units.js';
 import { type Problem, type Subject, fileRule } from '../rule.js';
 import { countStandbys, STANDBY_NAMES } from './standby-names.js';
@@ -16,6 +18,8 @@ export const asynchronous: Problem = {
       const { needed, eligible } = countStandbys(files, node) ?? {};
       return needed === files.nodes.length - 1 && eligible === needed;
     });
+    // Strict mode has no effect until synchronous mode is on.
+    const isStrict = files && parseBoolean(files.dynamic['synchronous_mode_strict']) === true;
     const edits = [
       ...(patroni.synchronousMode ? [] : [setDynamic('synchronous_mode', true)]),
       ...(commitsWait === false ? [setDynamic('postgresql.parameters.synchronous_commit', 'on')] : []),
@@ -33,7 +37,10 @@ export const asynchronous: Problem = {
       rulesOut: objectives.rpoMs === undefined ? undefined : 'rpo',
       fix: {
         edits,
-        preconditions: ['A replica streams without lag, and is near enough for every commit to wait for it.'],
+        preconditions: [
+          caveat('A replica streams without lag, and is near enough for every commit to wait for it.'),
+          ...(isStrict ? [requireTwoReplicas(files)] : []),
+        ],
         cost:
           'Each commit waits for a standby. When that one fails, commits hang until Patroni has named another. ' +
           'This covers one failure: without strict mode, a leader that has no standby commits alone.',
@@ -50,6 +57,11 @@ export const asynchronous: Problem = {
   ],
 };
 
+/** Where the nodes are known, `strict-two-nodes` keeps strict mode from a cluster with fewer. */
+function requireTwoReplicas({ deployment }: Files): Precondition {
+  return requirement('Two replicas stream.', !deployment.patroni.assumedCount);
+}
+
 function describeLoss({ configuration: { patroni }, objectives: { rpoMs } }: Subject): string {
   const why = patroni.synchronousMode
     ? 'synchronous_commit does not wait for a standby'
@@ -58,7 +70,7 @@ function describeLoss({ configuration: { patroni }, objectives: { rpoMs } }: Sub
   return `${why}: a failover loses the writes that no replica has yet${bound}`;
 }
 
-export const notStrict = fileRule('not-strict', (_files, { configuration, promises, objectives }) => {
+export const notStrict = fileRule('not-strict', (files, { configuration, promises, objectives }) => {
   const { patroni, nodes } = configuration;
   const confirming = nodes.filter(({ tags }) => !tags.nosync && !tags.nostream && !tags.replicatefrom);
   if (objectives.rpoMs !== 0 || !promises.keepsWrites || patroni.synchronousModeStrict) return undefined;
@@ -77,7 +89,10 @@ export const notStrict = fileRule('not-strict', (_files, { configuration, promis
     ...found,
     fix: {
       edits: [setDynamic('synchronous_mode_strict', true)],
-      preconditions: ['Two replicas stream, and a second copy of each write matters more to you than taking writes.'],
+      preconditions: [
+        requireTwoReplicas(files),
+        caveat('A second copy of each write matters more to you than taking writes.'),
+      ],
       cost: 'While no standby streams, no commit returns. After a failover, writes wait until a replica follows the new leader.',
     },
   };
@@ -93,7 +108,7 @@ export const syncCount = fileRule('sync-count', ({ deployment }, { configuration
     text: `synchronous_node_count is ${wanted}, with at most ${plural(most, 'standby')}: Patroni uses only those, so commits have fewer copies than it says, and wait for each standby`,
     fix: {
       edits: [setDynamic('synchronous_node_count', most)],
-      preconditions: ['The cluster has no further nodes.'],
+      preconditions: [requirement('The cluster has no further nodes.', !deployment.patroni.assumedCount)],
       cost: 'Nothing changes now. A node that you add later does not raise the number of copies.',
     },
   };

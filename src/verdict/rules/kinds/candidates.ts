@@ -2,7 +2,7 @@ import { valueAt } from '../../../cluster/components/patroni/node-config.js';
 import { formatList, formatNodes } from '../../../cluster/deployment/describe.js';
 import { byHand, setDynamic, switchTag } from '../../../cluster/deployment/edit.js';
 import { findSettings, applyDelayOf } from '../../../cluster/deployment/files.js';
-import type { Fix } from '../../../cluster/deployment/fix.js';
+import { caveat, requirement, type Fix } from '../../../cluster/deployment/fix.js';
 import { formatBytes } from '../../../core/units.js';
 import { inAnyDrill, fileRule } from '../rule.js';
 
@@ -14,7 +14,7 @@ export const delayedCandidate = fileRule('delayed-candidate', (files, { configur
   const tags = patroni.synchronousMode ? (['nofailover', 'nosync'] as const) : (['nofailover'] as const);
   const keepOut: Fix = {
     edits: delayed.flatMap(({ name }) => tags.map((tag) => switchTag(findSettings(files, name).tags, name, tag, true))),
-    preconditions: ['The delay is wanted, and a node without it is the leader now.'],
+    preconditions: [requirement('The delay is wanted, and a node without it is the leader now.')],
     cost: 'Fewer nodes can take over.',
   };
   const removeDelay: Fix = {
@@ -23,7 +23,7 @@ export const delayedCandidate = fileRule('delayed-candidate', (files, { configur
         `remove recovery_min_apply_delay from at least two nodes that can become the leader, tag the others ${formatList(tags)}, and reload Patroni`,
       ),
     ],
-    preconditions: ['You do not need their delayed state to undo a recent mistake.'],
+    preconditions: [requirement('You do not need their delayed state to undo a recent mistake.')],
     cost: 'They replay all their WAL at once, and are delayed copies no longer.',
   };
   const path = ['postgresql', 'recovery_conf', 'recovery_min_apply_delay'];
@@ -59,7 +59,7 @@ export const failoverLag = fileRule('failover-lag', (_files, { configuration: { 
     symptoms: isTiny ? [{ harm: 'outage', when: ['leader-gone'], lastsUntilHeal: true }, ...inAnyDrill('no-lead')] : [],
     fix: {
       edits: [setDynamic('maximum_lag_on_failover', DEFAULT_LAG_BYTES)],
-      preconditions: ['A replica usually lags by less than 1 MB: see `patronictl list` at your busiest time.'],
+      preconditions: [caveat('A replica usually lags by less than 1 MB: see `patronictl list` at your busiest time.')],
       cost: isTiny
         ? 'Without synchronous mode, a failover can lose 1 MB of WAL more.'
         : 'While all replicas lag by more, there is no failover until a person acts.',

@@ -2,7 +2,7 @@ import { programsOnHostOf } from '../../../cluster/topology/layout.js';
 import { formatList, formatNodes, nameOf } from '../../../cluster/deployment/describe.js';
 import { byHand } from '../../../cluster/deployment/edit.js';
 import { inLayout, type FileNode } from '../../../cluster/deployment/files.js';
-import type { Fix } from '../../../cluster/deployment/fix.js';
+import { requirement, type Fix } from '../../../cluster/deployment/fix.js';
 import { plural } from '../../../core/units.js';
 import { LASTING_OUTAGE, rule, type Symptom, fileRule } from '../rule.js';
 import { DCS_WAY_RULES, LIST_ALL } from './dcs-way.js';
@@ -19,8 +19,8 @@ function changeMembers(remedy: string): Fix {
   return {
     edits: [byHand(`${remedy}, one member at a time, and list them all in each node's file`)],
     preconditions: [
-      'All members of the DCS are healthy, and you have a snapshot of it.',
-      'Patroni is paused meanwhile, so that the leader stays if the DCS loses its majority.',
+      requirement('All members of the DCS are healthy, and you have a snapshot of it.'),
+      requirement('Patroni is paused meanwhile, so that the leader stays if the DCS loses its majority.'),
     ],
     cost: 'Each member needs a host of its own. There is no failover until you resume Patroni.',
   };

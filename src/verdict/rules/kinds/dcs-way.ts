@@ -2,7 +2,7 @@ import { releasesOf } from '../../../cluster/components/known-bugs/find.js';
 import { formatList, formatNodes, withPlace } from '../../../cluster/deployment/describe.js';
 import { byHand, setByHand, type Setting } from '../../../cluster/deployment/edit.js';
 import type { FileNode, Files } from '../../../cluster/deployment/files.js';
-import { type Fix, bothFixes } from '../../../cluster/deployment/fix.js';
+import { bothFixes, requirement, type Fix } from '../../../cluster/deployment/fix.js';
 import { flagOf, intendedFlag } from '../../../cluster/topology/programs/etcd/file.js';
 import { DcsWalk, type Break } from '../../../cluster/topology/programs/etcd/walk.js';
 import { TWIN_RELEASE } from '../../../cluster/topology/programs/etcd/flags.js';
@@ -15,7 +15,7 @@ const SNAPSHOT = 'You have a snapshot of etcd, and Patroni is paused meanwhile.'
 const PAUSED = 'There is no failover until you resume Patroni.';
 
 function byHandOnly(remedy: string, precondition = SNAPSHOT, cost = PAUSED): Fix {
-  return { edits: [byHand(remedy)], preconditions: [precondition], cost };
+  return { edits: [byHand(remedy)], preconditions: [requirement(precondition)], cost };
 }
 
 export const LIST_ALL = byHandOnly(
@@ -134,7 +134,7 @@ const memberOut = dcsRule('dcs-member-out', (walk, files) => {
 
 const OPEN_GATEWAY: Fix = {
   edits: [setByHand({ 'enable-grpc-gateway': true }, 'for etcd, and restart one member at a time')],
-  preconditions: [SNAPSHOT],
+  preconditions: [requirement(SNAPSHOT)],
   cost: PAUSED,
 };
 

@@ -2,7 +2,7 @@ import { parseBoolean } from '../../../cluster/components/patroni/values.js';
 import { formatNodes } from '../../../cluster/deployment/describe.js';
 import { setDynamic } from '../../../cluster/deployment/edit.js';
 import { parameterOf } from '../../../cluster/deployment/files.js';
-import type { Fix } from '../../../cluster/deployment/fix.js';
+import { caveat, type Fix } from '../../../cluster/deployment/fix.js';
 import { STAYS_OUT, type Found, type Problem, fileRule } from '../rule.js';
 
 function switchedOff(parameter: string, warning: Omit<Found, 'fix'>, advice: Omit<Fix, 'edits'>): Problem {
@@ -25,7 +25,7 @@ export const noFsync = switchedOff(
     text: 'a loss of power can lose acknowledged writes, and corrupt the database',
   },
   {
-    preconditions: ['The disks can flush as often as you commit: check with `pg_test_fsync`.'],
+    preconditions: [caveat('The disks can flush as often as you commit: check with `pg_test_fsync`.')],
     cost: 'Commits wait for the disk. Earlier writes are safe only after you run `sync` on each host.',
   },
 );
@@ -40,7 +40,7 @@ export const noFullPageWrites = switchedOff(
     symptoms: STAYS_OUT,
   },
   {
-    preconditions: ['The disks, the replicas and the archive can take several times as much WAL.'],
+    preconditions: [caveat('The disks, the replicas and the archive can take several times as much WAL.')],
     cost: 'PostgreSQL logs a full image of each page, once after each checkpoint. That protects from the next checkpoint on.',
   },
 );

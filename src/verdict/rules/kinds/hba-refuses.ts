@@ -1,7 +1,16 @@
 import { formatList, formatNodes, nameOf } from '../../../cluster/deployment/describe.js';
 import { byHand } from '../../../cluster/deployment/edit.js';
 import { inLayout, type FileNode, type Files } from '../../../cluster/deployment/files.js';
-import { admit, describeHba, refusalOf, assumeUnedited, findLogins, judgeFailedLogins } from '../hba.js';
+import { caveat, requirement } from '../../../cluster/deployment/fix.js';
+import {
+  admit,
+  describeHba,
+  refusalOf,
+  assumeUnedited,
+  findLogins,
+  isRejectedByLine,
+  judgeFailedLogins,
+} from '../hba.js';
 import {
   cannotStream,
   inAnyDrill,
@@ -31,7 +40,9 @@ function hbaRule(
     const callers = formatList(refused.map(({ from }) => nameOf(files, from).replace(/^(loopback|socket)$/, 'the $1')));
     const purpose = first.database === 'replication' ? 'for replication' : 'to the database postgres';
     const since = first.to.postgres?.hbaFrom === 'bootstrap' ? 'as bootstrap wrote it, ' : '';
-    const ipv6 = first.from === 'loopback' ? ['Where localhost is ::1 too, you add the same line for ::1/128.'] : [];
+    const ipv6 =
+      first.from === 'loopback' ? [caveat('Where localhost is ::1 too, you add the same line for ::1/128.')] : [];
+    const isRejected = refused.some((one) => isRejectedByLine(files, one));
     return {
       title: shows.title,
       severity: shows.severity,
@@ -43,7 +54,11 @@ function hbaRule(
       symptoms: shows.symptoms(subject),
       fix: {
         edits: admit(files, refused),
-        preconditions: ['The account has the password that Patroni is given, and is not shut out on purpose.', ...ipv6],
+        preconditions: [
+          caveat('The account has the password that Patroni is given.'),
+          requirement('No line of pg_hba shuts the account out on purpose.', !isRejected),
+          ...ipv6,
+        ],
         cost: 'Any program on that host that has the password gets all rights of the account, and so can read all data.',
       },
     };
@@ -69,7 +84,7 @@ const invalidLine = fileRule('hba-invalid', (files, subject) => {
           `in ${describeHba(wrong[0])}, correct each line that has an error in \`pg_hba_file_rules\`, and reload before any restart`,
         ),
       ],
-      preconditions: ['The other lines in `pg_hba_file_rules` are as you want them.'],
+      preconditions: [requirement('The other lines in `pg_hba_file_rules` are as you want them.')],
       cost: 'All changes since the last good reload come into force.',
     },
   };

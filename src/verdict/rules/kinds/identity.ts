@@ -1,6 +1,7 @@
 import { formatList, formatNodes, withPlace } from '../../../cluster/deployment/describe.js';
 import { byHand } from '../../../cluster/deployment/edit.js';
 import { inLayout } from '../../../cluster/deployment/files.js';
+import { requirement } from '../../../cluster/deployment/fix.js';
 import { failing, inAnyDrill, STAYS_OUT, fileRule } from '../rule.js';
 
 export const twoClusters = fileRule('two-clusters', (files) => {
@@ -24,8 +25,8 @@ export const twoClusters = fileRule('two-clusters', (files) => {
         ),
       ],
       preconditions: [
-        `The cluster of ${largest?.label} has the data that you want to keep.`,
-        'You have a backup of each primary: each may have writes that the other lacks.',
+        requirement(`The cluster of ${largest?.label} has the data that you want to keep.`),
+        requirement('You have a backup of each primary: each may have writes that the other lacks.'),
       ],
       cost: 'The node copies all data again. You have to merge its own writes by hand.',
     },
@@ -45,7 +46,7 @@ export const duplicateName = fileRule('duplicate-name', ({ nodes }) => {
     rulesOut: 'one-primary',
     fix: {
       edits: [byHand('stop Patroni on one of the two, and start it with a name of its own')],
-      preconditions: ['That node is not a primary: `SELECT pg_is_in_recovery()` returns true there.'],
+      preconditions: [requirement('That node is not a primary: `SELECT pg_is_in_recovery()` returns true there.')],
       cost: 'Its PostgreSQL restarts, and it gets a new replication slot.',
     },
   };

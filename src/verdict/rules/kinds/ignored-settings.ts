@@ -11,7 +11,7 @@ import { bootstrapConfig, valueAt } from '../../../cluster/components/patroni/no
 import { isTruthy } from '../../../cluster/components/patroni/values.js';
 import { withPlace } from '../../../cluster/deployment/describe.js';
 import { byHand, type Setting } from '../../../cluster/deployment/edit.js';
-import type { Severity } from '../../../cluster/deployment/fix.js';
+import { requirement, type Severity } from '../../../cluster/deployment/fix.js';
 import { bySeverity, fileRule } from '../rule.js';
 import { severityOfIgnored } from './misread-values.js';
 
@@ -53,7 +53,7 @@ export const ignoredSettings = fileRule('ignored-settings', (files, subject) => 
     rulesOut: found.some(({ harm }) => harm === 'stops') ? 'rto' : undefined,
     fix: {
       edits: [byHand('remove each of these, or write it where and as Patroni reads it')],
-      preconditions: ['You want the value, and have audited a copy of the files with it.'],
+      preconditions: [requirement('You want the value, and have audited a copy of the files with it.')],
       cost: 'A value that never had an effect comes into force. A parameter of PostgreSQL may need a restart.',
     },
   };
@@ -75,7 +75,7 @@ export const bootstrapDiffers = fileRule('bootstrap-differs', ({ nodes }) => {
       cause: { of: 'node', node: name, path: ['bootstrap', 'dcs', ...path] },
       fix: {
         edits: [byHand('copy the output of `patronictl show-config` to bootstrap.dcs of every file')],
-        preconditions: ['You have audited that output with --show-config.'],
+        preconditions: [requirement('You have audited that output with --show-config.')],
         cost: 'The running cluster does not change. A new cluster gets these values.',
       },
     };

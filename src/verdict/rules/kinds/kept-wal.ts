@@ -10,6 +10,7 @@ import {
   type FileNode,
   type Files,
 } from '../../../cluster/deployment/files.js';
+import { caveat, requirement } from '../../../cluster/deployment/fix.js';
 import { inAnyDrill, type Problem, fileRule } from '../rule.js';
 
 /** With this much, the user has chosen wal_keep_size in place of slots. */
@@ -39,7 +40,9 @@ const unboundedSlots = fileRule('unbounded-slots', (files) => {
     cause: parameter('max_slot_wal_keep_size'),
     fix: {
       edits: [byHand('set `max_slot_wal_keep_size` to what the disk of pg_wal can spare')],
-      preconditions: ['PostgreSQL is 13 or later, and no slot in `pg_replication_slots` is that far behind.'],
+      preconditions: [
+        requirement('PostgreSQL is 13 or later, and no slot in `pg_replication_slots` is that far behind.'),
+      ],
       cost: 'A replica or a logical consumer that falls further behind loses its slot, and needs the archive or a new copy.',
     },
   };
@@ -61,8 +64,8 @@ const noKeptWal: Problem = {
       fix: {
         edits: [edit],
         preconditions: [
-          'Each slot of your own is listed under `slots` or `ignore_slots`: Patroni drops the others.',
-          'The disk of pg_wal has room for max_slot_wal_keep_size.',
+          requirement('Each slot of your own is listed under `slots` or `ignore_slots`: Patroni drops the others.'),
+          caveat('The disk of pg_wal has room for max_slot_wal_keep_size.'),
         ],
         cost: 'The leader keeps WAL for a replica that is down. Before PostgreSQL 13, the replicas restart.',
       },
@@ -91,7 +94,7 @@ const noArchiveCommand = fileRule('no-archive-command', (files) => {
     cause: parameter('archive_mode'),
     fix: {
       edits: [byHand('set the `archive_command` of your backup tool')],
-      preconditions: ['`SHOW archive_command` is empty, and the new command works on every node.'],
+      preconditions: [requirement('`SHOW archive_command` is empty, and the new command works on every node.')],
       cost: 'All WAL that has piled up goes to the archive at once.',
     },
   };
@@ -112,7 +115,7 @@ const fewSenders = fileRule('few-senders', (files) => {
     symptoms: inAnyDrill('no-cluster', 'stuck'),
     fix: {
       edits: [setDynamic(`postgresql.parameters.${name}`, 2 * nodes.length + 2)],
-      preconditions: ['You can restart every PostgreSQL, the replicas first.'],
+      preconditions: [caveat('You can restart every PostgreSQL, the replicas first.')],
       cost: 'Writes pause while the leader restarts.',
     },
   };

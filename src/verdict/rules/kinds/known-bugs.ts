@@ -7,7 +7,7 @@ import {
 } from '../../../cluster/components/known-bugs/bug.js';
 import { describeBug, describeRemedy, findBug, findBugs } from '../../../cluster/components/known-bugs/find.js';
 import { byHand } from '../../../cluster/deployment/edit.js';
-import type { Fix } from '../../../cluster/deployment/fix.js';
+import { requirement, type Fix } from '../../../cluster/deployment/fix.js';
 import type { Configuration } from '../promises.js';
 import { rule, type Found, type Problem, type Subject } from '../rule.js';
 
@@ -25,11 +25,12 @@ export function knownBug(bug: KnownBug, refine?: (fixedIn: string, subject: Subj
       title: `${program} ${found.release} has a known bug`,
       severity: bug.fails.includes('lost-writes') ? 'data-loss' : 'outage',
       text: describeBug(found),
+      isMilderThanWithout: bug.isMilderThanWithout,
       fix: {
         edits: [
           byHand(`upgrade ${program} to ${releaseWithAllFixes({ ...software, patroni }, bug, fixedIn)} or later`),
         ],
-        preconditions: ['Your package has no backport of the fix.'],
+        preconditions: [requirement('Your package has no backport of the fix.')],
         cost: [`Each ${program} has to restart.`, bug.workaround].filter(Boolean).join(' '),
       },
       ...refine?.(fixedIn, subject),

@@ -3,6 +3,7 @@ import { isSince } from '../../../cluster/components/patroni/versions.js';
 import { formatList, formatNodes, withPlace } from '../../../cluster/deployment/describe.js';
 import { byHand, type Edit } from '../../../cluster/deployment/edit.js';
 import { covers, inLayout, type FileNode, type Files } from '../../../cluster/deployment/files.js';
+import { caveat, requirement } from '../../../cluster/deployment/fix.js';
 import type { Login } from '../../../cluster/topology/layout.js';
 import { STAYS_OUT, type Subject, cannotStream, type Symptom, fileRule } from '../rule.js';
 import { findLogins, judgeFailedLogins } from '../hba.js';
@@ -58,7 +59,9 @@ export const noPassword = fileRule('no-password', (files, subject) => {
         byHand(`write the role's password into \`postgresql.authentication.${role}\` on ${nodes}, and reload Patroni`),
       ],
       preconditions: [
-        'The role has that password. If it has none, set one with `\\password` in psql on the primary: Patroni does not.',
+        requirement(
+          'The role has that password. If it has none, set one with `\\password` in psql on the primary: Patroni does not.',
+        ),
       ],
       cost: 'With the password, the role can log in from every host that pg_hba admits.',
     },
@@ -94,7 +97,7 @@ export const loginsDiffer = fileRule('logins-differ', (files, subject) => {
     ),
     fix: {
       edits: [byHand('write the same accounts into every file, and reload Patroni')],
-      preconditions: ['You have tried with psql which user and password the leader takes.'],
+      preconditions: [requirement('You have tried with psql which user and password the leader takes.')],
       cost: 'Patroni does not change the role. With the wrong password in all files, all replicas lose the leader.',
     },
   };
@@ -113,7 +116,7 @@ export const restLoginsDiffer = fileRule('rest-logins-differ', (files, { promise
     symptoms: promises.writesWithoutDcs ? WITHOUT_FAILSAFE : [],
     fix: {
       edits: [byHand('write the same restapi.authentication into every file, and send each Patroni a SIGHUP')],
-      preconditions: ['Your scripts that call the API have that login.'],
+      preconditions: [requirement('Your scripts that call the API have that login.')],
       cost: 'The other login stops working.',
     },
   };
@@ -149,7 +152,7 @@ export const failsafeRefused = fileRule('failsafe-refused', (files, { configurat
           files.nodes.filter((one) => [...refusedBy(node), ...own].includes(one)),
         );
       }),
-      preconditions: ['The nodes call each other from these addresses, and not through NAT.'],
+      preconditions: [caveat('The nodes call each other from these addresses, and not through NAT.')],
       cost: 'These hosts may make every call of the API, also a restart or a failover.',
     },
   };

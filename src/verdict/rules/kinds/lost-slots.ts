@@ -4,6 +4,7 @@ import { isSince } from '../../../cluster/components/patroni/versions.js';
 import { formatList, formatNodes } from '../../../cluster/deployment/describe.js';
 import { byHand, setByHand, setDynamic, type Edit } from '../../../cluster/deployment/edit.js';
 import { parameterOf, usesSlots, type Files } from '../../../cluster/deployment/files.js';
+import { caveat, requirement } from '../../../cluster/deployment/fix.js';
 import { hasLogicalWal, logicalSlotsOf, type LogicalSlot } from '../logical-slots.js';
 import type { Subject } from '../rule.js';
 import { beforeTakeover, chainOf, upstreamOf, walkRule, type Member, type Situation } from '../walk.js';
@@ -122,7 +123,7 @@ export const lostSlots = walkRule<Obstacle & { slot: LogicalSlot }>('lost-logica
       return obstacles.map((obstacle) => ({ ...obstacle, slot }));
     });
   },
-  warn: (breaks) => {
+  warn: (breaks, files) => {
     const names = new Set(breaks.map(({ slot }) => slot.name));
     const which = names.has('')
       ? 'logical slots'
@@ -136,8 +137,11 @@ export const lostSlots = walkRule<Obstacle & { slot: LogicalSlot }>('lost-logica
       fix: {
         edits: [...new Map(breaks.map(({ edit }) => [JSON.stringify(edit), edit])).values()],
         preconditions: [
-          'Each slot in `pg_replication_slots` on the leader is below `slots` or `ignore_slots`, with its own database and plugin: Patroni drops the others.',
-          'The disk of pg_wal on every node has room for what a stalled consumer holds back.',
+          requirement(
+            'Each slot in `pg_replication_slots` on the leader is below `slots` or `ignore_slots`, with its own database and plugin: Patroni drops the others.',
+            usesSlots(files),
+          ),
+          caveat('The disk of pg_wal on every node has room for what a stalled consumer holds back.'),
         ],
         cost: 'Patroni restarts each replica once to copy a permanent slot. Replicas hold back vacuum on the leader. After a failover, a consumer can get some changes twice.',
       },
@@ -167,7 +171,7 @@ export const stalledSlots = walkRule('stalled-logical-slot', {
             "set `synchronized_standby_slots` in each node's own file to the other nodes' slots, and reload Patroni",
           ),
         ],
-        preconditions: ['No callback of yours sets it after a promotion.'],
+        preconditions: [requirement('No callback of yours sets it after a promotion.')],
         cost: 'A consumer still waits whenever one of those nodes is down, as the old leader is after a failover.',
       },
     };

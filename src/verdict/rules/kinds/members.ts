@@ -1,5 +1,5 @@
 import { byHand } from '../../../cluster/deployment/edit.js';
-import type { Fix } from '../../../cluster/deployment/fix.js';
+import { requirement, type Fix } from '../../../cluster/deployment/fix.js';
 import type { ClockOffset } from '../../../core/clock.js';
 import { formatBytes, formatDuration } from '../../../core/units.js';
 import { isBehindInReplay, isCutFromDcs, tagsOf, type ClusterState, type MemberState } from '../cluster-state.js';
@@ -17,13 +17,13 @@ function memberRule(name: string, check: (member: MemberState, cluster: ClusterS
 
 const RESUME: Fix = {
   edits: [byHand('call pg_wal_replay_resume() on it')],
-  preconditions: ['Replay was not paused for a dump, or to rescue data.'],
+  preconditions: [requirement('Replay was not paused for a dump, or to rescue data.')],
   cost: 'The replica leaves its present state permanently.',
 };
 
 const KEEP_OUT: Fix = {
   edits: [byHand('tag it nofailover and nosync, and reload its Patroni')],
-  preconditions: ['It is delayed on purpose, and another replica can become the leader.'],
+  preconditions: [requirement('It is delayed on purpose, and another replica can become the leader.')],
   cost: 'Fewer nodes can take over, or be a synchronous standby.',
 };
 

@@ -1,11 +1,11 @@
 import { misreadValues as misreadIn } from '../../../cluster/components/patroni/dynamic-config.js';
 import { byHand } from '../../../cluster/deployment/edit.js';
-import type { Fix, Severity } from '../../../cluster/deployment/fix.js';
+import { requirement, type Fix, type Severity } from '../../../cluster/deployment/fix.js';
 import { rule, type Subject } from '../rule.js';
 
 const fix: Fix = {
   edits: [byHand('write the value that you mean in a form that Patroni reads, or remove it')],
-  preconditions: ['You want that value in force.'],
+  preconditions: [requirement('You want that value in force.')],
   cost: 'The cluster then runs with a value that it has never had.',
 };
 

@@ -1,10 +1,12 @@
 import { isSince } from '../../../cluster/components/patroni/versions.js';
 import { setDynamic } from '../../../cluster/deployment/edit.js';
-import type { Fix } from '../../../cluster/deployment/fix.js';
+import { caveat, type Fix } from '../../../cluster/deployment/fix.js';
 import { rule } from '../rule.js';
 
-export const FAILSAFE_PRECONDITION =
-  "Every node runs Patroni 3.0 or later, and may call the others' REST API: the same login, and its address in any restapi.allowlist.";
+/** Where the calls fail, the leader demotes itself as it does without failsafe mode. */
+export const FAILSAFE_PRECONDITION = caveat(
+  "Every node runs Patroni 3.0 or later, and may call the others' REST API: the same login, and its address in any restapi.allowlist.",
+);
 
 export const noFailsafe = rule('no-failsafe', ({ configuration: { version, patroni } }) => {
   if (patroni.failsafeMode) return undefined;

@@ -1,8 +1,9 @@
 import { LAG_PATH } from '../promises.js';
 import { setCheck, setProxy } from '../../../cluster/deployment/edit.js';
+import { requirement } from '../../../cluster/deployment/fix.js';
 import { NO_HTTP_CHECK, passedBy } from '../../../cluster/components/haproxy/health-check.js';
 import { rule } from '../rule.js';
-import { checkAtRest } from './proxy-servers.js';
+import { checkAtRest, requireRestAccess } from './proxy-servers.js';
 import { shutdownSessionsCaveats } from './frozen-connections.js';
 
 /** One segment of WAL. */
@@ -38,7 +39,10 @@ export const noLagLimit = rule('no-lag-limit', ({ configuration, promises, files
         ...(keepsSessions ? [setProxy('read', 'on-marked-down', 'shutdown-sessions')] : []),
       ],
       preconditions: [
-        `The replicas lag by less than ${LAG_LIMIT_MB} MB at your busiest time. If not, choose a higher limit.`,
+        requirement(
+          `The replicas lag by less than ${LAG_LIMIT_MB} MB at your busiest time. If not, choose a higher limit.`,
+        ),
+        ...(port && method === 'TCP' ? [requireRestAccess(port)] : []),
         ...(keepsSessions ? shutdownSessionsCaveats(configuration) : []),
       ],
       cost: `A burst of more than ${LAG_LIMIT_MB} MB of WAL can take all replicas out at once, and end their sessions.`,

@@ -1,5 +1,5 @@
 import { setDynamic } from '../../../cluster/deployment/edit.js';
-import type { Fix } from '../../../cluster/deployment/fix.js';
+import { caveat, type Fix } from '../../../cluster/deployment/fix.js';
 import { needsStandby } from '../promises.js';
 import { inAnyDrill, type Problem, type Subject } from '../rule.js';
 
@@ -16,15 +16,17 @@ export const noRewind: Problem = {
       configuration.rewind === 'no-hints'
         ? {
             edits: [hints],
-            preconditions: ['`SHOW data_checksums` says off, and you can restart every PostgreSQL.'],
+            preconditions: [caveat('`SHOW data_checksums` says off, and you can restart every PostgreSQL.')],
             cost: 'PostgreSQL writes more WAL, and needs a restart.',
           }
         : {
             edits: [setDynamic('postgresql.use_pg_rewind', true)],
             preconditions: [
-              'pg_hba lets the rewind user, or else the superuser, log in from each node to the database postgres of the others.',
-              'A rewind user of your own exists, and may execute the functions that pg_rewind calls.',
-              'wal_log_hints or data checksums are on, and so is full_page_writes.',
+              caveat(
+                'pg_hba lets the rewind user, or else the superuser, log in from each node to the database postgres of the others.',
+              ),
+              caveat('A rewind user of your own exists, and may execute the functions that pg_rewind calls.'),
+              caveat('wal_log_hints or data checksums are on, and so is full_page_writes.'),
             ],
             cost: 'pg_rewind discards the writes that only the old leader has, so you cannot rescue them by hand.',
           };

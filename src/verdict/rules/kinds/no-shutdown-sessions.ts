@@ -1,6 +1,7 @@
 import { roughly } from '../../../core/units.js';
 import { formatList, nameOf } from '../../../cluster/deployment/describe.js';
 import { setProxy } from '../../../cluster/deployment/edit.js';
+import { caveat } from '../../../cluster/deployment/fix.js';
 import { rule } from '../rule.js';
 import { shutdownSessionsCaveats } from './frozen-connections.js';
 
@@ -29,7 +30,10 @@ export const noShutdownSessions = rule('no-shutdown-sessions', ({ configuration,
     ],
     fix: {
       edits: [setProxy('write', 'on-marked-down', 'shutdown-sessions')],
-      preconditions: ['Your clients connect again when a session ends.', ...shutdownSessionsCaveats(configuration)],
+      preconditions: [
+        caveat('Your clients connect again when a session ends.'),
+        ...shutdownSessionsCaveats(configuration),
+      ],
       cost: 'Whenever the health check fails, also while Patroni restarts, HAProxy ends all sessions of that node.',
     },
   };

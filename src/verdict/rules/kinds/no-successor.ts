@@ -1,7 +1,7 @@
 import { formatNodes } from '../../../cluster/deployment/describe.js';
 import { byHand, switchTag } from '../../../cluster/deployment/edit.js';
 import { findSettings, applyDelayOf, type Files } from '../../../cluster/deployment/files.js';
-import type { Fix } from '../../../cluster/deployment/fix.js';
+import { requirement, type Fix } from '../../../cluster/deployment/fix.js';
 import { leaderOf, type ClusterState } from '../cluster-state.js';
 import { candidatesOf } from '../eligibility.js';
 import type { Configuration, ConfiguredNode } from '../promises.js';
@@ -69,13 +69,15 @@ function freeTwoNodes({ nodes, patroni }: Configuration, files: Files | undefine
         ),
         ...edits,
       ],
-      preconditions: ['Each has a host of its own that can carry the load of the leader.'],
+      preconditions: [requirement('Each has a host of its own that can carry the load of the leader.')],
       cost: 'The leader sends each a copy of all data.',
     };
   const freed = formatNodes(pair.filter((node) => rank(node) > 0));
   return {
     edits,
-    preconditions: [`The reason for the tag is gone: clients reach ${freed}, which can carry the load of the leader.`],
+    preconditions: [
+      requirement(`The reason for the tag is gone: clients reach ${freed}, which can carry the load of the leader.`),
+    ],
     cost: `${freed} may become the leader${patroni.synchronousMode ? ', or the standby for which commits wait' : ''}.`,
   };
 }

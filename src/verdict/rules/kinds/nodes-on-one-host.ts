@@ -1,6 +1,7 @@
 import { formatNodes } from '../../../cluster/deployment/describe.js';
 import { byHand } from '../../../cluster/deployment/edit.js';
 import { inLayout } from '../../../cluster/deployment/files.js';
+import { requirement } from '../../../cluster/deployment/fix.js';
 import { LASTING_OUTAGE, fileRule } from '../rule.js';
 
 export const nodesOnOneHost = fileRule('nodes-on-one-host', ({ layout, nodes }, { configuration: { patroni } }) => {
@@ -22,7 +23,9 @@ export const nodesOnOneHost = fileRule('nodes-on-one-host', ({ layout, nodes }, 
           'replace all but one of them by replicas on hosts of their own, also in each pg_hba and proxy; remove an old node once its successor streams',
         ),
       ],
-      preconditions: ['The addresses in the files are right, and the node that you remove is not the leader.'],
+      preconditions: [
+        requirement('The addresses in the files are right, and the node that you remove is not the leader.'),
+      ],
       cost: 'It takes another host, and a copy of all data.',
     },
   };

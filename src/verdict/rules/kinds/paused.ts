@@ -1,4 +1,5 @@
 import { setDynamic } from '../../../cluster/deployment/edit.js';
+import { requirement } from '../../../cluster/deployment/fix.js';
 import { failing, inAnyDrill, LASTING_OUTAGE, STAYS_OUT, type Problem } from '../rule.js';
 
 export const paused: Problem = {
@@ -20,7 +21,9 @@ export const paused: Problem = {
       rulesOut: 'rto',
       fix: {
         edits: [setDynamic('pause', false)],
-        preconditions: ['The maintenance is over, and the only primary is the leader in `patronictl list`.'],
+        preconditions: [
+          requirement('The maintenance is over, and the only primary is the leader in `patronictl list`.'),
+        ],
         cost: 'Patroni starts every PostgreSQL that is stopped, and demotes a primary that lacks the leader key.',
       },
     };

@@ -1,7 +1,7 @@
 import { formatNodes } from '../../../cluster/deployment/describe.js';
 import { byHand } from '../../../cluster/deployment/edit.js';
 import type { FileNode, Files } from '../../../cluster/deployment/files.js';
-import type { Fix } from '../../../cluster/deployment/fix.js';
+import { requirement, type Fix } from '../../../cluster/deployment/fix.js';
 import type { PodLayout } from '../../../cluster/topology/layout.js';
 import { formatBound } from '../../../core/units.js';
 import { type Remedy, fileRule } from '../rule.js';
@@ -19,7 +19,11 @@ function inPods({ nodes }: Files, isWanted: (pod: PodLayout) => boolean = () => 
 }
 
 function fixOf(remedy: string, cost: string, ...preconditions: string[]): Fix {
-  return { edits: [byHand(remedy)], preconditions: [IN_OPERATOR, ...preconditions], cost };
+  return {
+    edits: [byHand(remedy)],
+    preconditions: [requirement(IN_OPERATOR), ...preconditions.map((text) => requirement(text))],
+    cost,
+  };
 }
 
 /** A change of the template would replace the pods faster than each copies the data. */
@@ -78,7 +82,7 @@ const emptyDir = fileRule('data-on-emptydir', (files) => {
         byHand('make a new cluster with a PersistentVolumeClaim, as a standby or from a backup, and move the clients'),
       ],
       preconditions: [
-        "You have a fresh backup, and leave these pods' template alone: a change of it replaces them all.",
+        requirement("You have a fresh backup, and leave these pods' template alone: a change of it replaces them all."),
       ],
       cost: 'It takes a copy of all data, and a short outage when the clients move.',
     },

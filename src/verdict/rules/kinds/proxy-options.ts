@@ -2,6 +2,7 @@ import { DEAD_END, type ProxyPort } from '../../../cluster/components/haproxy/de
 import { formatList, nameOf } from '../../../cluster/deployment/describe.js';
 import { byHand, setProxy } from '../../../cluster/deployment/edit.js';
 import { listenPortOf } from '../../../cluster/deployment/files.js';
+import { caveat, requirement } from '../../../cluster/deployment/fix.js';
 import { formatBound } from '../../../core/units.js';
 import { inAnyDrill, LASTING_OUTAGE, fileRule } from '../rule.js';
 
@@ -17,7 +18,7 @@ export const proxyMode = fileRule('proxy-mode', ({ ports }) => {
     rulesOut: wrong[0].use === 'write' ? 'rto' : undefined,
     fix: {
       edits: wrong.map(({ use }) => setProxy(use, 'mode', 'tcp')),
-      preconditions: ['The section serves only PostgreSQL.'],
+      preconditions: [caveat('The section serves only PostgreSQL.')],
       cost: 'Its rules for HTTP stop working. The health check stays one over HTTP.',
     },
   };
@@ -53,7 +54,9 @@ export const proxyProtocol = fileRule('proxy-protocol', (files) => {
     fix: {
       edits: found.map(({ remedy }) => byHand(`${remedy}, and reload HAProxy`)),
       preconditions: [
-        'The port is meant to be open, and its servers are PostgreSQL or PgBouncer, with no other proxy between.',
+        requirement(
+          'The port is meant to be open, and its servers are PostgreSQL or PgBouncer, with no other proxy between.',
+        ),
       ],
       cost: "PostgreSQL sees HAProxy's address as the client's. Only the client's `sslmode` encrypts a session.",
     },
@@ -80,7 +83,13 @@ function shortTimeMs({ valuesOf }: ProxyPort, option: (typeof TIMEOUTS)[number][
 export const shortProxyTimeouts = fileRule('short-proxy-timeouts', ({ ports }) => {
   const short = ports
     .flatMap((port) =>
-      TIMEOUTS.map((one) => ({ ...one, use: port.use, label: port.label, ms: shortTimeMs(port, one.option) })),
+      TIMEOUTS.map((one) => ({
+        ...one,
+        use: port.use,
+        label: port.label,
+        ms: shortTimeMs(port, one.option),
+        endsSessions: port.servers.every(({ options }) => options.includes('shutdown-sessions')),
+      })),
     )
     .filter(({ ms, leastMs }) => ms < leastMs);
   if (short.length === 0) return undefined;
@@ -90,7 +99,13 @@ export const shortProxyTimeouts = fileRule('short-proxy-timeouts', ({ ports }) =
     text: `HAProxy has ${formatList(short.map(({ option, ms }) => `${option} ${formatBound(ms)}`))} on its ${formatList(short.map(({ label }) => label))}: ${formatList(short.map(({ harm }) => harm))}`,
     fix: {
       edits: short.map(({ use, option, value }) => setProxy(use, option, value)),
-      preconditions: ['The servers have `on-marked-down shutdown-sessions`, and no client counts on these timeouts.'],
+      preconditions: [
+        requirement(
+          'The servers have `on-marked-down shutdown-sessions`.',
+          short.every(({ endsSessions }) => endsSessions),
+        ),
+        caveat('No client counts on these timeouts.'),
+      ],
       cost: 'HAProxy waits that much longer for a client or a node that has vanished.',
     },
   };
@@ -114,7 +129,13 @@ export const proxyMaxconn = fileRule('proxy-maxconn', ({ ports, deployment, node
     text: `HAProxy lets ${formatList(wrong.map((port) => `${limitOf(port)} sessions through its ${port.label}`))}: a node has max_connections ${most}, so when all clients connect again after a failover, PostgreSQL can refuse some`,
     fix: {
       edits: wrong.map(({ use }) => setProxy(use, 'maxconn', String(most - SPARE_CONNECTIONS))),
-      preconditions: [`Your pools together need no more than ${most - SPARE_CONNECTIONS} sessions on one node.`],
+      preconditions: [
+        requirement(
+          `\`SHOW max_connections\` says ${most}: a running cluster may have left its \`bootstrap.dcs\` behind.`,
+          !deployment.patroni.bootstrapConfigs,
+        ),
+        caveat(`Your pools together need no more than ${most - SPARE_CONNECTIONS} sessions on one node.`),
+      ],
       cost: "Further sessions wait in HAProxy's queue until `timeout queue`.",
     },
   };

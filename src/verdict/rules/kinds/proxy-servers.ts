@@ -8,6 +8,7 @@ import { isPlainServer } from '../../../cluster/components/haproxy/plain-lines.j
 import { formatHost, nameOf, withPlace } from '../../../cluster/deployment/describe.js';
 import { byHand, type Edit } from '../../../cluster/deployment/edit.js';
 import { listenPortOf, type FileNode, type Files } from '../../../cluster/deployment/files.js';
+import { caveat, requirement, type Precondition } from '../../../cluster/deployment/fix.js';
 import { CLOSED_PORT } from '../../../cluster/topology/layout.js';
 import { inAnyDrill, LASTING_OUTAGE, type Problem, fileRule } from '../rule.js';
 
@@ -57,6 +58,7 @@ export function wrongServers(use: ProxyPort['use']): Problem {
       ...wrong.map((server) => withPlace(files, describeDefect(files, port, server) ?? '', server.setting)),
       ...missing.map(({ label }) => `${label} has no server`),
     ];
+    const mayBeIntended = wrong.some(({ host, isDisabled }) => isDisabled || host.startsWith('nobody'));
     const isFatal = needsAll && unserved.length > 0;
     const ofWrites = isFatal ? [...inAnyDrill('misroutes'), LASTING_OUTAGE] : [];
     return {
@@ -74,13 +76,23 @@ export function wrongServers(use: ProxyPort['use']): Problem {
           ),
         ],
         preconditions: [
-          "HAProxy reaches each node's PostgreSQL and REST API, and pg_hba admits it.",
-          'No node is left out on purpose, and no line that is replaced is for a node whose file you did not give.',
+          caveat("HAProxy reaches each node's PostgreSQL, and pg_hba admits it."),
+          requireRestAccess(port),
+          requirement(
+            'No node is left out on purpose, and no line that is replaced is for a node whose file you did not give.',
+            !mayBeIntended,
+          ),
         ],
         cost: `Each of these nodes gets ${use}s whenever it passes the check.`,
       },
     };
   });
+}
+
+/** A firewall can keep HAProxy from a REST API that it does not ask today, and then every server is down. */
+export function requireRestAccess(port: ProxyPort | undefined): Precondition {
+  const text = "HAProxy's host reaches the REST API of every node, with `check-ssl` if that has TLS.";
+  return requirement(text, !port || asksRest(port).includes(true));
 }
 
 /** The edits that send the checks of all servers to Patroni; none if they go there. */

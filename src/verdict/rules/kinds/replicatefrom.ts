@@ -4,7 +4,7 @@ import { isSince } from '../../../cluster/components/patroni/versions.js';
 import { formatList, formatNodes } from '../../../cluster/deployment/describe.js';
 import { byHand } from '../../../cluster/deployment/edit.js';
 import { hasRestoreCommand, usesSlots } from '../../../cluster/deployment/files.js';
-import type { Fix } from '../../../cluster/deployment/fix.js';
+import { requirement, type Fix } from '../../../cluster/deployment/fix.js';
 import { inAnyDrill, LASTING_OUTAGE, STAYS_OUT, type Found } from '../rule.js';
 import { before, chainOf, standbysOf, upstreamOf, walkRule, type Member, type Situation } from '../walk.js';
 
@@ -24,7 +24,9 @@ function removeTags(tagged: readonly [Tagged, ...Tagged[]]): Pick<Found, 'cause'
     fix: {
       edits: [byHand(`remove the tag \`replicatefrom\` from ${nodes}, and reload Patroni`)],
       preconditions: [
-        `Every node that can become the leader admits ${nodes} for replication, and has the bandwidth for it.`,
+        requirement(
+          `Every node that can become the leader admits ${nodes} for replication, and has the bandwidth for it.`,
+        ),
       ],
       cost: 'Each replica without the tag streams from the leader.',
     },
@@ -164,7 +166,9 @@ export const nostreamWithoutArchive = walkRule<Tagged & { source: Member }>('nos
       symptoms: isAlone ? CANNOT_FOLLOW : [...inAnyDrill('no-cluster', 'no-lead'), ...STAYS_OUT],
       fix: {
         edits: [byHand(`give ${sources} a \`restore_command\` or remove the tag, and reload Patroni`)],
-        preconditions: ['No postgresql.conf has that command, and no program of yours copies WAL into pg_wal.'],
+        preconditions: [
+          requirement('No postgresql.conf has that command, and no program of yours copies WAL into pg_wal.'),
+        ],
         cost: 'A node that has missed WAL which is gone needs a new copy of all data.',
       },
     };

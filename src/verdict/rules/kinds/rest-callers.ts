@@ -9,7 +9,7 @@ import { isSince } from '../../../cluster/components/patroni/versions.js';
 import { formatList, formatNodes } from '../../../cluster/deployment/describe.js';
 import { byHand } from '../../../cluster/deployment/edit.js';
 import { inLayout, hasRestTls } from '../../../cluster/deployment/files.js';
-import type { Fix } from '../../../cluster/deployment/fix.js';
+import { requirement, type Fix } from '../../../cluster/deployment/fix.js';
 import { onEveryPort } from '../every-port.js';
 import { inAnyDrill, type Found, type Problem } from '../rule.js';
 import { walkRule, type Member } from '../walk.js';
@@ -67,7 +67,9 @@ const checkWithoutTls = checkRule(
           `give each server of ${formatNodes(nodes)} \`check-ssl\` and \`ca-file\`${nodes.some(({ rest }) => rest?.verifyClient === 'required') ? ', with a client certificate as `crt`' : ''}, and reload HAProxy`,
         ),
       ],
-      preconditions: ["HAProxy has the API's CA, and a certificate of its own where `verify_client` is required."],
+      preconditions: [
+        requirement("HAProxy has the API's CA, and a certificate of its own where `verify_client` is required."),
+      ],
       cost: 'Each check takes a TLS handshake.',
     },
   }),
@@ -83,7 +85,9 @@ const checkWithTls = checkRule(
       edits: [
         byHand(`take \`check-ssl\` and \`ssl\` off the checks of ${formatNodes(nodes)} only, and reload HAProxy`),
       ],
-      preconditions: ['No variable sets the certificate already: --env-file FILE tells the audit of variables.'],
+      preconditions: [
+        requirement('No variable sets the certificate already: --env-file FILE tells the audit of variables.'),
+      ],
       cost: 'The checks are not encrypted, like all other calls of that API.',
     },
   }),
@@ -103,7 +107,7 @@ const checkWithoutCertificate = checkRule(
         value: 'optional',
         inLayout: { path: ['rest', 'verifyClient'], value: 'optional' },
       })),
-      preconditions: ["Any client may read the API. If not, give HAProxy's servers a `crt` instead."],
+      preconditions: [requirement("Any client may read the API. If not, give HAProxy's servers a `crt` instead.")],
       cost: 'Any client that reaches the API can read the state and the dynamic configuration. A change still needs a certificate.',
     },
   }),
@@ -133,7 +137,7 @@ const memberWithoutCertificate = walkRule<{ caller: Member; callee: Member }>('m
       fix: {
         edits: [byHand(`set \`ctl.certfile\` and \`ctl.keyfile\` on ${callers}, and send Patroni a SIGHUP`)],
         preconditions: [
-          "The CA in the others' `restapi.cafile` has signed that certificate for client authentication.",
+          requirement("The CA in the others' `restapi.cafile` has signed that certificate for client authentication."),
         ],
         cost: 'When that certificate expires, the calls fail again.',
       },

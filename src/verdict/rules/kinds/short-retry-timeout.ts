@@ -1,4 +1,5 @@
 import { ENOUGH_RETRY_TIMEOUT_S as ENOUGH_S } from '../promises.js';
+import { caveat } from '../../../cluster/deployment/fix.js';
 import { rule } from '../rule.js';
 import { setTimers, timersOf, withMargin } from '../timers.js';
 
@@ -17,7 +18,7 @@ export const shortRetryTimeout = rule('short-retry-timeout', (subject) => {
     symptoms: [{ harm: 'failover', when: ['dcs-stalls', 'network-blip', 'dcs-member-gone'] }],
     fix: {
       edits: setTimers(subject, now),
-      preconditions: ['Every node reaches the DCS, and you set the timers in one command.'],
+      preconditions: [caveat('Every node reaches the DCS, and you set the timers in one command.')],
       cost: `A leader that is cut off takes writes for longer before it gives up.${longer}`,
     },
   };

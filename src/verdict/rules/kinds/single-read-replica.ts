@@ -1,5 +1,6 @@
 import { passedBy } from '../../../cluster/components/haproxy/health-check.js';
 import { setCheck } from '../../../cluster/deployment/edit.js';
+import { requirement } from '../../../cluster/deployment/fix.js';
 import { fileRule } from '../rule.js';
 
 /** A port with one server, or for the synchronous standby, is meant for that node alone. */
@@ -17,7 +18,9 @@ export const singleReadReplica = fileRule('single-read-replica', ({ ports }, { c
     symptoms: [{ harm: 'read-outage' }, { harm: 'failed-check', check: 'read-outage' }],
     fix: {
       edits: [setCheck('read', port.check, `/read-only${query}`, port.isSent)],
-      preconditions: ['The leader can carry the reads, and no application relies on this port to refuse writes.'],
+      preconditions: [
+        requirement('The leader can carry the reads, and no application relies on this port to refuse writes.'),
+      ],
       cost:
         'The leader gets a share of the reads at all times. To use it only as a backup, keep the check, and ' +
         "send the port to the leader's backend with `use_backend` while `nbsrv` is 0.",

@@ -1,5 +1,6 @@
 import { formatBound } from '../../../core/units.js';
 import { setDynamic } from '../../../cluster/deployment/edit.js';
+import { caveat, requirement } from '../../../cluster/deployment/fix.js';
 import { rule } from '../rule.js';
 
 /** patroni/patroni#3121: with a timeout of 0, `recover` in ha.py skips the plain start of a crashed primary. */
@@ -22,8 +23,11 @@ export const slowCrashRecovery = rule('slow-crash-recovery', ({ configuration, p
     fix: {
       edits: [setDynamic('primary_start_timeout', 0)],
       preconditions: [
-        'A replica that can become the leader streams without lag.',
-        'Before Patroni 3.0, you write master_start_timeout.',
+        caveat('A replica that can become the leader streams without lag.'),
+        caveat('Before Patroni 3.0, you write master_start_timeout.'),
+        ...(promises.keepsWrites
+          ? []
+          : [requirement('You would rather lose the last writes than wait for a crash recovery.')]),
       ],
       cost: `A crash of PostgreSQL becomes a failover. ${WITHOUT_SUCCESSOR}${loss}`,
     },

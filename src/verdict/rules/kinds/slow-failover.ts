@@ -5,7 +5,7 @@ import { fallingMs, unansweredCheckMs } from '../../../cluster/components/haprox
 import { isSince } from '../../../cluster/components/patroni/versions.js';
 import { HAPROXY_TIME, haproxyTimeMs } from '../../../cluster/components/settings-table.js';
 import { byHand, setDynamic, setProxy, type Edit } from '../../../cluster/deployment/edit.js';
-import type { Fix } from '../../../cluster/deployment/fix.js';
+import { caveat, requirement, type Fix } from '../../../cluster/deployment/fix.js';
 import type { EtcdMember } from '../../../cluster/topology/programs/etcd/member.js';
 import { formatBound } from '../../../core/units.js';
 import { ENOUGH_RETRY_TIMEOUT_S, type Configuration } from '../promises.js';
@@ -54,7 +54,7 @@ const MOVE_SOONER: Fix = {
       'give keepalived on all hosts `advert_int 1`, checks with `interval 1`, `rise 2` and `fall 2`, and no `preempt_delay`; reload them together, then audit again',
     ),
   ],
-  preconditions: ['Its checks answer within a second, and you can reload all hosts within a few seconds.'],
+  preconditions: [requirement('Its checks answer within a second, and you can reload all hosts within a few seconds.')],
   cost: 'A short stall of a host moves the virtual IP. While `advert_int` differs among the hosts, two of them have it.',
 };
 
@@ -195,7 +195,7 @@ function ofOtherPorts({ configuration, objectives: { rtoMs = Infinity }, files }
       text: `the checks of HAProxy's ${label} take ${takes}: the death of the leader can cost ${Math.ceil(outageMs / 1000)} s of writes there`,
       fix: {
         edits: edits.map((edit) => ({ ...edit, side })),
-        preconditions: ["Patroni's REST API answers within a second."],
+        preconditions: [caveat("Patroni's REST API answers within a second.")],
         cost: QUICKER_CHECKS,
       },
     };
@@ -224,7 +224,9 @@ function checksOf({ servers, valuesOf }: ProxyPort): Checks {
 function electSooner(remedy: string): Fix {
   return {
     edits: [byHand(remedy)],
-    preconditions: ['The members of the DCS answer each other, and flush to their disks, within a few milliseconds.'],
+    preconditions: [
+      requirement('The members of the DCS answer each other, and flush to their disks, within a few milliseconds.'),
+    ],
     cost: 'A slow disk or network makes the DCS elect more often. Until then, a shorter ttl leaves no time for an election.',
   };
 }
@@ -289,7 +291,10 @@ function quicker(subject: Subject, rtoMs: number): Fix | undefined {
     : {
         edits,
         preconditions: [
-          `Patroni's logs show no request to the DCS that took ${newRetry} s, and its REST API answers within a second.`,
+          requirement(
+            `Patroni's logs show no request to the DCS that took ${newRetry} s, and its REST API answers within a second.`,
+            newRetry === old.retry_timeout || patroni.failsafeMode || needsFailsafe,
+          ),
           ...(needsFailsafe ? [FAILSAFE_PRECONDITION] : []),
         ],
         cost: costs.filter(Boolean).join(' '),

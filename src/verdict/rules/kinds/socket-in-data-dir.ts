@@ -1,6 +1,7 @@
 import { formatNodes } from '../../../cluster/deployment/describe.js';
 import { byHand, type Edit } from '../../../cluster/deployment/edit.js';
 import { inLayout, writtenFor } from '../../../cluster/deployment/files.js';
+import { requirement } from '../../../cluster/deployment/fix.js';
 import { STAYS_OUT, fileRule } from '../rule.js';
 
 const DIRECTORY = '/run/postgresql';
@@ -31,7 +32,9 @@ export const socketInDataDir = fileRule('socket-in-data-dir', (files, { configur
     fix: {
       edits: needsSocket ? [byHand(remedy)] : edits,
       preconditions: [
-        `PostgreSQL may write to ${DIRECTORY} on each host, also after a boot. Otherwise it does not start.`,
+        requirement(
+          `PostgreSQL may write to ${DIRECTORY} on each host, also after a boot. Otherwise it does not start.`,
+        ),
       ],
       cost: 'PostgreSQL restarts. Local clients have to use the new socket.',
     },

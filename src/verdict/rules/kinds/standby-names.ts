@@ -2,6 +2,7 @@ import { scalarText } from '../../../cluster/components/patroni/values.js';
 import { formatNodes } from '../../../cluster/deployment/describe.js';
 import { setDynamic } from '../../../cluster/deployment/edit.js';
 import { parameterOf, type FileNode, type Files } from '../../../cluster/deployment/files.js';
+import { requirement } from '../../../cluster/deployment/fix.js';
 import { type Problem, fileRule } from '../rule.js';
 
 export const STANDBY_NAMES = 'synchronous_standby_names';
@@ -38,7 +39,7 @@ export const noSpareStandby: Problem = fileRule('no-spare-standby', (files, { co
     restsOn: files.deployment.patroni.assumedCount,
     fix: {
       edits: [setDynamic('synchronous_mode', true)],
-      preconditions: ['Taking writes matters more to you than a second copy of each.'],
+      preconditions: [requirement('Taking writes matters more to you than a second copy of each.')],
       cost:
         'Patroni replaces your list by `synchronous_node_count` members, so no commit waits for a receiver outside the cluster. ' +
         'A leader without a standby commits alone.',

@@ -1,5 +1,5 @@
 import { changing } from '../../../cluster/deployment/edit.js';
-import type { Fix } from '../../../cluster/deployment/fix.js';
+import { caveat, type Fix } from '../../../cluster/deployment/fix.js';
 import type { ClusterState } from '../cluster-state.js';
 import { ENOUGH_RETRY_TIMEOUT_S } from '../promises.js';
 import { rule, type Found } from '../rule.js';
@@ -53,7 +53,7 @@ export const storedTimers = rule('timing', (subject) => {
   const now = mostLoop >= LEAST_LOOP_S ? { ...fit, loop_wait: Math.min(fit.loop_wait, mostLoop) } : fit;
   const fix: Fix = {
     edits: setTimers(subject, now),
-    preconditions: ['Every node reaches the DCS, and you set the timers in one command.'],
+    preconditions: [caveat('Every node reaches the DCS, and you set the timers in one command.')],
     cost: describeCost(run, now),
   };
   const cause = changing(fix.edits).find((edit) => edit.of === 'dynamic');

@@ -1,5 +1,6 @@
 import { fewestConfirmers } from '../promises.js';
 import { setDynamic } from '../../../cluster/deployment/edit.js';
+import { requirement } from '../../../cluster/deployment/fix.js';
 import { rule } from '../rule.js';
 
 export const strictTwoNodes = rule('strict-two-nodes', ({ configuration, promises }) => {
@@ -16,7 +17,7 @@ export const strictTwoNodes = rule('strict-two-nodes', ({ configuration, promise
     rulesOut: 'rto',
     fix: {
       edits: [setDynamic('synchronous_mode_strict', false)],
-      preconditions: ['Taking writes matters more to you than a second copy of each.'],
+      preconditions: [requirement('Taking writes matters more to you than a second copy of each.')],
       cost:
         'While one node is down, new commits are on one disk only, and there is no failover. ' +
         'A third node would let you keep strict mode.',

@@ -99,8 +99,14 @@ function requireWatchdog(lacking: readonly FileNode[], isForAll: boolean): Fix {
   return {
     edits: manual.length > 0 ? manual : [...modes, ...spared.map((node) => setUnit(node, 'KillMode', 'process'))],
     preconditions: [
-      'Each host has a watchdog device that Patroni may write to, also after a boot (modprobe softdog, and chown).',
-      'You restart each Patroni while the cluster is paused. A reload instead can leave it without a leader.',
+      {
+        text: 'Each host has a watchdog device that Patroni may write to, also after a boot (modprobe softdog, and chown).',
+        state: 'checked-by-steps',
+      },
+      {
+        text: 'You restart each Patroni while the cluster is paused. A reload instead can leave it without a leader.',
+        state: 'checked-by-steps',
+      },
     ],
     cost: 'A host whose Patroni hangs is reset. A node without a working device can no longer become the leader.',
   };

@@ -1,7 +1,7 @@
 import { formatList, formatNodes } from '../../../cluster/deployment/describe.js';
 import { byHand, setByHand, setUnit, type Edit } from '../../../cluster/deployment/edit.js';
 import { inLayout, type FileNode, type Files } from '../../../cluster/deployment/files.js';
-import type { Fix } from '../../../cluster/deployment/fix.js';
+import { caveat, requirement, type Fix } from '../../../cluster/deployment/fix.js';
 import type { Unit } from '../../../cluster/topology/layout.js';
 import { downtimeMs, sparesPostgres, usesWatchdog } from '../../../cluster/topology/twin/unit.js';
 import { formatBound } from '../../../core/units.js';
@@ -15,7 +15,9 @@ const START_MS = 5000;
 export const USUAL_STOP_MS = 30_000;
 
 const NO_DEVICE = { subject: 'the watchdog device', assumed: 'the hosts have none', option: '--ssh HOSTS' };
-const NO_OTHER_MANAGER = 'No configuration management would remove the drop-in. Otherwise make the change there.';
+const NO_OTHER_MANAGER = caveat(
+  'No configuration management would remove the drop-in. Otherwise make the change there.',
+);
 
 function withUnit({ nodes }: Files, isWanted: (node: Supervised) => boolean): Supervised[] {
   return nodes.filter((node): node is Supervised => node.unit !== undefined).filter(isWanted);
@@ -61,7 +63,7 @@ const noRestart = fileRule('unit-no-restart', (files, { configuration: { patroni
         ...(staysDown(node) ? [setUnit(node, 'Restart', 'on-failure')] : []),
         ...(isLate(node.unit.restartDelayMs) ? [setUnit(node, 'RestartSec', 1)] : []),
       ]),
-      preconditions: ['Nothing relies on a crashed Patroni staying down, such as an alert.', NO_OTHER_MANAGER],
+      preconditions: [caveat('Nothing relies on a crashed Patroni staying down, such as an alert.'), NO_OTHER_MANAGER],
       cost: 'A crash of Patroni shows only in the journal. Against one that hangs, or cannot start again, only a watchdog helps.',
     },
   };
@@ -80,7 +82,7 @@ const otherNotEnabled = fileRule('program-not-enabled', ({ deployment }) => {
     text: `${units.map(({ unit, hosts }) => `${unit} on ${hosts} is not enabled`).join('; ')}: after a reboot, such a program stays down until a person starts it`,
     fix: {
       edits: units.map(({ unit, hosts }) => byHand(`run \`systemctl enable ${unit}\` on ${hosts}`)),
-      preconditions: ['You do not keep it off on purpose, and no cluster manager or script starts it.'],
+      preconditions: [requirement('You do not keep it off on purpose, and no cluster manager or script starts it.')],
       cost: 'Nothing restarts now. The program starts with its host.',
     },
   };
@@ -100,7 +102,7 @@ const notEnabled = fileRule('unit-not-enabled', (files) => {
     cause: inLayout(nodes[0], 'unit.startsAtBoot'),
     fix: {
       edits: nodes.map((node) => setUnit(node, 'enabled', true)),
-      preconditions: ['You do not keep it off on purpose, to look at a host before it rejoins.'],
+      preconditions: [caveat('You do not keep it off on purpose, to look at a host before it rejoins.')],
       cost: 'A former leader rejoins by itself, and a rewind then discards the writes that only it has.',
     },
   };
@@ -139,7 +141,7 @@ const shortStop = fileRule('unit-stop-timeout', (files) => {
     cause: inLayout(nodes[0], 'unit.stopTimeoutMs'),
     fix: {
       edits: nodes.map((node) => setUnit(node, 'TimeoutStopSec', 90)),
-      preconditions: ['A checkpoint of your leader takes less than 90 s.', NO_OTHER_MANAGER],
+      preconditions: [caveat('A checkpoint of your leader takes less than 90 s.'), NO_OTHER_MANAGER],
       cost: 'A stop or a reboot can take up to 90 s.',
     },
   };
@@ -161,7 +163,9 @@ export function isWithoutPassedDevice({ watchdog }: FileNode): boolean {
 function stopRequiring(nodes: readonly FileNode[]): Fix {
   return {
     edits: [setByHand({ 'watchdog.mode': 'automatic' }, `on ${formatNodes(nodes)}, and restart Patroni there`)],
-    preconditions: ['You do not start the containers with `devices` or `privileged` from a file that was not audited.'],
+    preconditions: [
+      requirement('You do not start the containers with `devices` or `privileged` from a file that was not audited.'),
+    ],
     cost: 'Nothing fences a leader whose Patroni hangs. A device from `devices` would, but it resets the entire Docker host.',
   };
 }
@@ -202,7 +206,7 @@ const noDevice = fileRule('watchdog-device', (files) => {
         : {
             edits: manual.length > 0 ? manual : nodes.map((node) => setUnit(node, 'device', 'usable')),
             preconditions: [
-              "No other program uses the device, such as systemd's RuntimeWatchdogSec.",
+              caveat("No other program uses the device, such as systemd's RuntimeWatchdogSec."),
               NO_OTHER_MANAGER,
             ],
             cost: 'Once the node is the leader, its host is reset if Patroni hangs.',

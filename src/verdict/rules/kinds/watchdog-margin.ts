@@ -1,6 +1,6 @@
 import { setByHand, setDynamic } from '../../../cluster/deployment/edit.js';
 import type { FileNode } from '../../../cluster/deployment/files.js';
-import type { Fix } from '../../../cluster/deployment/fix.js';
+import { caveat, requirement, type Fix } from '../../../cluster/deployment/fix.js';
 import { usesWatchdog } from '../../../cluster/topology/twin/unit.js';
 import { inAnyDrill, rule, fileRule } from '../rule.js';
 import { LEAST_LOOP_S, timersOf } from '../timers.js';
@@ -15,7 +15,7 @@ function resetMargin(loopS: number, remedy: string): Fix {
       ...(isSlow ? [setDynamic('loop_wait', DEFAULT_MARGIN_S - 1)] : []),
       setByHand({ 'watchdog.safety_margin': DEFAULT_MARGIN_S }, `on each node, and ${remedy}`),
     ],
-    preconditions: [`The watchdog resets a host within ${DEFAULT_MARGIN_S} s of its timeout.`],
+    preconditions: [requirement(`The watchdog resets a host within ${DEFAULT_MARGIN_S} s of its timeout.`)],
     cost: `A leader whose Patroni hangs is reset ${DEFAULT_MARGIN_S} s before its key expires.${isSlow ? ' Each Patroni asks the DCS more often.' : ''}`,
   };
 }
@@ -36,7 +36,7 @@ export const lateWatchdog = rule('late-watchdog', ({ configuration: { patroni, w
       ? resetMargin(timersOf(patroni).loop_wait, 'reload Patroni')
       : {
           edits: [setDynamic('loop_wait', margin - 1)],
-          preconditions: ['The DCS can take more requests.'],
+          preconditions: [caveat('The DCS can take more requests.')],
           cost: `Each Patroni asks the DCS and its PostgreSQL every ${margin - 1} s.`,
         },
   };

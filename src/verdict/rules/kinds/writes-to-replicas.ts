@@ -1,9 +1,9 @@
 import { DEAD_END } from '../../../cluster/components/haproxy/deployment/proxy-ports.js';
 import { NO_HTTP_CHECK, passedBy } from '../../../cluster/components/haproxy/health-check.js';
 import { byHand, setCheck } from '../../../cluster/deployment/edit.js';
-import type { Fix } from '../../../cluster/deployment/fix.js';
+import { caveat, requirement, type Fix } from '../../../cluster/deployment/fix.js';
 import { inAnyDrill, rule, type Found, type RouteState, fileRule } from '../rule.js';
-import { checkAtRest } from './proxy-servers.js';
+import { checkAtRest, requireRestAccess } from './proxy-servers.js';
 
 const PASSING = {
   all: 'which replicas pass too: they get writes and refuse them',
@@ -18,7 +18,9 @@ const FOLLOW_LEADER: Fix = {
     ),
   ],
   preconditions: [
-    'You know whether PgBouncer stands before or behind the proxy, and pg_hba admits its new connection path.',
+    requirement(
+      'You know whether PgBouncer stands before or behind the proxy, and pg_hba admits its new connection path.',
+    ),
   ],
   cost: 'PgBouncer reopens its connections, and all of them go to the leader.',
 };
@@ -46,8 +48,8 @@ export const writesToReplicas = rule('writes-to-replicas', ({ live, configuratio
         ...(port && !asksPatroni ? checkAtRest(files, port) : []),
       ],
       preconditions: [
-        'This port is meant for writes, and the leader can carry the reads that come through it.',
-        'HAProxy reaches the REST API of every node, with `check-ssl` if that has TLS.',
+        caveat('This port is meant for writes, and the leader can carry the reads that come through it.'),
+        requireRestAccess(port),
       ],
       cost: 'Reads that came through this port all go to the leader.',
     },
@@ -66,7 +68,7 @@ export const deadReadPort = fileRule('read-check', ({ ports }) => {
     symptoms: inAnyDrill('no-route', 'no-cluster'),
     fix: {
       edits: [setCheck('read', port.check, passedBy(`GET ${uri}`) ? uri : '/replica', port.isSent)],
-      preconditions: ['This port is meant for reads from replicas.'],
+      preconditions: [caveat('This port is meant for reads from replicas.')],
       cost: 'Its readers may not see the latest writes.',
     },
   };

@@ -1,7 +1,7 @@
 import { formatList } from '../../../deployment/describe.js';
 import { byHand, setByHand, type Edit } from '../../../deployment/edit.js';
 import { type Files, hasRestTls } from '../../../deployment/files.js';
-import type { Fix } from '../../../deployment/fix.js';
+import { requirement, type Fix } from '../../../deployment/fix.js';
 import { NOT_OVERRULED } from '../../../deployment/hop.js';
 import { isSince } from '../../patroni/versions.js';
 import { settingOf, STRICT_RELEASE, type VipManagerConfig } from '../config-file.js';
@@ -50,7 +50,10 @@ export function followPatroni(files: Files, manager: VipManagerConfig): Fix {
       ),
       byHand('then restart vip-manager, on the leader last'),
     ],
-    preconditions: [NOT_OVERRULED, 'On the leader, curl gets the status 200 from /leader at that endpoint.'],
+    preconditions: [
+      NOT_OVERRULED,
+      requirement('On the leader, curl gets the status 200 from /leader at that endpoint.'),
+    ],
     cost: `Sessions may be disconnected once. Since ${STRICT_RELEASE}, the leader loses the address whenever its Patroni does not answer within a second, also during a restart of Patroni.`,
   };
 }
