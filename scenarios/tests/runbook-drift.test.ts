@@ -98,7 +98,7 @@ it('changes nothing, forth or back, where pg_hba is not that of the files', asyn
 it('keeps what was added before, between and after its steps, and waits for no restart of another', async () => {
   writeFileSync(join(root, 'shown.yml'), await patronictl(lab, 'show-config'));
   await audit(...FILES, '--show-config', join(root, 'shown.yml'));
-  expect((await pasteAsRoot('forth')).output).toMatch(/A member waits for a restart/);
+  expect((await pasteAsRoot('forth')).output).toMatch(/db1 waits for a restart.*accept pending/s);
   await patronictl(lab, `restart ${lab.cluster} --force`);
   await expect
     .poll(() => patronictl(lab, 'list -f tsv'), { timeout: 60_000, interval: 1000 })

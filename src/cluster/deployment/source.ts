@@ -39,6 +39,13 @@ export interface SourceHost {
   userIds?: ReadonlyMap<string, number> | undefined;
 }
 
+/** A service of a Compose project. */
+export interface ComposeService {
+  name: string;
+  /** The options of `docker compose` that select its project. */
+  options: readonly string[];
+}
+
 /** One program with all that it is started with. */
 export interface Launch {
   program: ProgramName | 'patroni';
@@ -55,6 +62,7 @@ export interface Launch {
   release?: string | undefined;
   /** Of Patroni, where its source or the user tells it. What a running host has told goes first. */
   watchdogDevice?: WatchdogDevice;
+  compose?: ComposeService | undefined;
   fileSystem: FileSystem;
 }
 

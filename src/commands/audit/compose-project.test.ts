@@ -4,7 +4,7 @@ import { writeTree } from '../../targets/import/testing/write-tree.js';
 import { warningsOf } from './configuration.js';
 import { readInput } from './input.js';
 import { planAudit } from './plan.js';
-import { composeProject } from './testing/compose-project.js';
+import { composeProject, OWN_REWIND } from './testing/compose-project.js';
 import { expectFixed } from './testing/make-fix.js';
 import { all, replace, type Change } from './testing/sample.js';
 import { writeStatically } from './testing/static-audit.js';
@@ -31,6 +31,31 @@ describe.skipIf((await composeVersionOfCommand()) === null)('a Compose project',
     ];
     const findRules = ({ result }: typeof given): unknown => result.objectives.flatMap((one) => one.ruledOutBy ?? []);
     expect([findRules(without), findRules(given)]).toEqual([['watchdog-device'], []]);
+  });
+
+  it('gets commands of Compose, with its services and their paths', async () => {
+    const { result } = await audit(OWN_REWIND);
+    const { steps = [], back = [] } = result.runbook ?? {};
+    const [forth, undo] = [steps, back].map((way) => way.flatMap(({ commands }) => commands).join('\n'));
+    expect(forth).toMatch(/docker compose -f \S+compose.yaml "\$@"/);
+    expect(forth).toContain('on pg-left patronictl -c /etc/node.yml');
+    expect(forth).toMatch(/keep_inode \S+left.yml.*right\) hang_up pg-right/s);
+    expect(undo).toMatch(/restore localhost \S+left.yml.*hang_up pg-right/s);
+    expect(`${forth}${undo}`).not.toMatch(/\bssh\b|systemctl|recreate/);
+  });
+
+  it('has a container replaced for a variable, without a pause', async () => {
+    const variable = 'environment: { PATRONI_RESTAPI_CONNECT_ADDRESS: "127.0.0.1:8008" }';
+    const { result } = await audit(replace('pg-right:\n', `$&    ${variable}\n`, 'compose.yaml'));
+    const forth = result.runbook?.steps.flatMap(({ commands }) => commands).join('\n');
+    expect(forth).toMatch(/hand_over right &&\nrecreate pg-right/);
+    expect(forth).not.toContain('pause --wait');
+  });
+
+  it('gets no commands where a service has several containers', async () => {
+    const { result } = await audit(replace('pg-right:\n', '$&    scale: 2\n', 'compose.yaml'));
+    expect(result.runbook?.steps.flatMap(({ commands }) => commands)).toEqual([]);
+    expect(result.runbook?.steps.length).toBeGreaterThan(0);
   });
 
   it('can lead again once it does not require one', () =>

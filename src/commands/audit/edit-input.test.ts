@@ -62,7 +62,7 @@ it.for(['Ansible', 'Compose'] as const)(
     const { source } = input.imported;
     const launches = source.launches.map((one) => ({
       ...one,
-      files: one.files.map((file) => ({ ...file, renderedBy })),
+      files: one.files.map((file) => ({ ...file, renderedBy, deployedAt: `/srv/${one.program}/main.yml` })),
     }));
     const plan = await planAudit({ ...input, imported: await importSource({ ...source, launches }) }, OBJECTIVES);
     const { result, patch } = await writeStatically(plan, files);
@@ -74,6 +74,8 @@ it.for(['Ansible', 'Compose'] as const)(
     expect(patch).toBeNull();
     expect(steps).toContain(`db1.yml:${line}`);
     expect(steps).toMatch(/haproxy\.cfg:\d+/);
+    expect(steps).toMatch(/in `\/srv\/patroni\/main.yml`.*Pause the cluster/s);
+    expect(result.runbook?.steps[0]?.commands.join()).toContain('patronictl -c /srv/patroni/main.yml');
     expect(result.runbook?.warningsAfter).toEqual([]);
   },
 );

@@ -86,6 +86,9 @@ const memberSchema = z.object({
   replay_lag: z.number().optional().catch(undefined),
   timeline: z.number().optional().catch(undefined),
   tags: z.record(z.string(), z.unknown()).optional(),
+  pending_restart: z.boolean().optional().catch(undefined),
+  // Since 3.3, by the name of each parameter.
+  pending_restart_reason: z.record(z.string(), z.unknown()).optional().catch(undefined),
   // Where others reach its REST API and its PostgreSQL.
   api_url: z.string().optional().catch(undefined),
   host: z.string().optional(),

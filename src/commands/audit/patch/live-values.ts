@@ -3,6 +3,8 @@ import type { Edit } from '../../../cluster/deployment/edit.js';
 import { pathsInStack } from '../edit-stack.js';
 import type { Input } from '../input.js';
 import { findOldPath, spellPath } from '../../../cluster/components/patroni/deployment/edit.js';
+import { withGroup } from '../../../run/change/script/machines.js';
+import { UNKNOWN_SCOPE, type Identity } from '../../../run/change/script/site.js';
 import { printLines, words } from '../../../run/change/script/shell.js';
 import { HBA_KEY, PRINT_VALUES, setArgument, valueLine, type Overwrite } from '../../../run/change/script/values.js';
 
@@ -36,8 +38,9 @@ export function overwritesOf(input: Input, version: string, edits: readonly Edit
 }
 
 /** One command for a node. It changes nothing unless the live values are the audited ones, and keeps them in a file. */
-export function checkedEditConfig(overwrites: readonly Overwrite[], scope?: string): string {
-  const ctl = (command: string): string => words('patronictl', command, ...(scope === undefined ? [] : [scope]));
+export function checkedEditConfig(overwrites: readonly Overwrite[], identity: Identity): string {
+  const scope = identity.scope === UNKNOWN_SCOPE ? [] : [identity.scope];
+  const ctl = (command: string): string => words('patronictl', ...withGroup([command, ...scope], identity));
   const live = `${ctl('show-config')} | ${words('python3', '-c', PRINT_VALUES, ...overwrites.map(({ key }) => key))}`;
   const audited = printLines(overwrites.map(({ key, audited: value }) => valueLine(key, value)));
   return [

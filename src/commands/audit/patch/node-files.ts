@@ -26,5 +26,8 @@ export function variableFor(input: Input, node: string, path: readonly string[])
   const place = findLine(input.imported?.deployment.nodes.files.get(node), path);
   const names = listVariables(input, node).flatMap(({ file, name }) => (file === place?.path ? name : []));
   const own = names.find((name) => pathOfVariable(name)?.join('.') === path.join('.'));
-  return own ?? (names.length === 0 ? undefined : 'PATRONI_CONFIGURATION');
+  // A Compose file can hold both variables and a whole configuration file.
+  const { launch } = input.imported?.deployment.nodes.network.machines.find((one) => one.node === node) ?? {};
+  const isOfFile = names.length === 0 || launch?.files.some((file) => file.path === place?.path);
+  return own ?? (isOfFile ? undefined : 'PATRONI_CONFIGURATION');
 }

@@ -1,4 +1,3 @@
-import { UNKNOWN_SCOPE } from '../../../run/change/script/site.js';
 import { identifyCluster } from '../identity.js';
 import { shellQuoted } from '../../../core/shell.js';
 import { shownPath } from '../../../core/shown-path.js';
@@ -21,12 +20,11 @@ export function remediesFor(
     version,
     edits.filter(({ of }) => of === 'dynamic'),
   );
-  const { scope } = identifyCluster(input);
   const remedies = {
     patchCommand:
       patch &&
       `patch --binary -p1 -d ${shellQuoted(shownPath(patch.directory))} < ${shellQuoted(shownPath(patchPath))}`,
-    editConfig: settings.length === 0 ? null : checkedEditConfig(settings, scope === UNKNOWN_SCOPE ? undefined : scope),
+    editConfig: settings.length === 0 ? null : checkedEditConfig(settings, identifyCluster(input)),
     byHand: describeLeftovers(input, left),
   };
   return { remedies, patch: patch?.text ?? null };

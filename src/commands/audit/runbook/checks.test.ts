@@ -89,7 +89,11 @@ describe('the first check', () => {
 
   it.for([
     ['passes the audited cluster', {}, /^$/],
-    ['passes over other Citus groups', { LIST: listMembers({}, { Group: 0 }, { Group: 1 }) }, /^$/],
+    [
+      'stops at a Citus group that the audit has not seen',
+      { LIST: listMembers({}, { Group: 0 }) },
+      /Citus group.*\nSTOPPED/,
+    ],
     ['stops at another scope', { LIST: listMembers({}, { Cluster: 'shop2' }) }, /not the cluster shop.\nSTOPPED/],
     ['stops at another member', { LIST: listMembers({ Member: 'db33' }) }, /db3 is missing.\nSTOPPED/],
     ['stops at a further member', { LIST: listMembers({}, {}, {}) }, /only 3 members.\nSTOPPED/],
@@ -104,7 +108,7 @@ describe('the first check', () => {
     const expecting = (systemId: string): string =>
       paste(/audited cluster/, { STATUS }, { ...alone, identity: { ...site.identity, systemId } });
     expect(expecting('71')).toBe('');
-    expect(expecting('7')).toMatch(/another system identifier.\nSTOPPED/);
+    expect(expecting('7')).toMatch(/another system identifier.\n.*db2 does not say.*\nSTOPPED/);
   });
 
   it('needs consent for a replica that does not stream', () => {
@@ -115,6 +119,33 @@ describe('the first check', () => {
 });
 
 const PENDING = { 'Pending restart': '*', 'Pending restart reason': 'a: 1->2\nb: 1->2' };
+
+describe('a restart that was pending before', () => {
+  const restarting: Partial<Site> = {
+    operations: [{ do: 'verify-members' }, { do: 'restart-leader' }],
+    copies: [],
+    patchCommand: null,
+  };
+  const check = (LIST: string, first = ''): string => paste(/audited cluster/, { LIST }, { ...restarting, first });
+
+  it('is named, and a consent covers only what was shown', () => {
+    expect(check(listMembers(PENDING))).toMatch(
+      /^db3 waits for a restart for a: 1->2, b: 1->2\n.*accept pending\nSTOPPED/,
+    );
+    expect(check(listMembers(PENDING), 'accept pending')).not.toContain('STOPPED');
+    expect(check(listMembers({}, PENDING))).toContain('STOPPED');
+  });
+
+  it('is named also where an earlier check fails, which `allow` would pass over', () => {
+    expect(check(listMembers(PENDING, {}, {}))).toMatch(/only 3 members.*db3 waits for a restart/s);
+  });
+});
+
+it('verifies a rollback also where `allow` has passed over the first check', () => {
+  const LIST = listMembers({ State: 'stopped' });
+  expect(paste(/were healthy before/, { LIST })).toBe('');
+  expect(paste(/were healthy before/, { LIST }, { first: 'note patch' })).toMatch(/db3 \nSTOPPED/);
+});
 
 it('takes a member with two reasons for a restart as up, and stops if it still waits afterwards', () => {
   expect(paste(/PostgreSQL on the replicas/, { LIST: listMembers(PENDING) })).toMatch(
@@ -140,7 +171,7 @@ it.for([
 
 it('ends a rollback only with the saved values, and with the members that streamed before', () => {
   const key = 'postgresql.parameters.wal_log_hints';
-  const first = `note checked; note dynamic.${key}; echo ${key}=null > "$saved/dynamic.${key}"; echo db2 > "$saved/healthy"`;
+  const first = `note dynamic.${key}; echo ${key}=null > "$saved/dynamic.${key}"; echo db2 > "$saved/healthy"`;
   expect(paste(/old values/, { LIVE: `${key}=null` }, { first })).toBe('');
   expect(paste(/old values/, { LIVE: `${key}="on"` })).toContain('STOPPED');
   expect(paste(/were healthy before/, { LIST: listMembers({ State: 'stopped' }) })).toBe('');
@@ -174,7 +205,7 @@ it('gives a twin with the same files the printed text, but for names', async () 
   assert(stored);
   const nodes = site.changed.map(({ path, before: text, after }, index) => {
     const host = { name: `patroni${index + 1}`, ssh: [], isRoot: true };
-    const file = { host, path, label: '', ownPath: site.control.configPath, modifiedS: 0, text, after };
+    const file = { host, path, label: '', ownPath: site.control.configPath ?? '', modifiedS: 0, text, after };
     const launch = { program: 'patroni' as const, files: [], env: [], fileSystem: { find: () => Promise.resolve([]) } };
     return { ...launch, host: { ...host, addresses: [] }, file, user: '', python: '', patronictl: [] };
   });

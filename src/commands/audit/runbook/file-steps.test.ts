@@ -205,14 +205,14 @@ describe('an edit that no patch makes', () => {
     expect(said).not.toMatch(/\b(replace|patch|on db\d) /);
   });
 
-  it('is a setting of the tool that writes the file, which runs in the pause', async () => {
+  it('is a setting of the tool that writes the file, and is made on the hosts before the pause', async () => {
     const header = replace(/^/g, '# Ansible managed\n# https://pigsty.io\n');
     const change = all(NO_WATCHDOG, drop('failsafe'), replace('/primary', '/health'), header);
     const { patch, said, preconditions } = await carryOut(sample({ change }));
     expect(patch).toBeNull();
     expect(preconditions[2]).toMatch(/Pigsty writes .*db3.yml.* belongs in its variables/);
     expect(said).toMatch(
-      /pause --wait.*`patroni_watchdog_mode: required`.*restart patroni.*`check: \/primary`.*reload haproxy.*with Pigsty: for `failsafe_mode: true`/s,
+      /`patroni_watchdog_mode: required`.* in `\/etc\/patroni\/patroni.yml`.*pause --wait.*restart patroni.*`check: \/primary`.*reload haproxy.*of Pigsty, without running it: for `failsafe_mode: true`/s,
     );
   });
 });

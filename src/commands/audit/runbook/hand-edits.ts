@@ -1,12 +1,13 @@
 import type { FilePart } from '../../../run/change/script/site.js';
-import type { Operation, Side } from '../../../scenario/steps/operations.js';
+import type { Side } from '../../../scenario/steps/operations.js';
 import { grouped } from '../../../verdict/judge/events/grouped.js';
 import { formatList } from '../../../cluster/deployment/describe.js';
-import type { Edit } from '../../../cluster/deployment/edit.js';
 import type { Input } from '../input.js';
 import { describeLeftovers, type Leftover } from '../patch/file-edits.js';
 import { describeSetting } from '../patch/generators.js';
 import { describeEdit } from '../places.js';
+import { isInCompose } from './compose-site.js';
+import { listNodePaths, listProxies } from './copies.js';
 
 /** The edits of files that no command makes: a person does, or the tool that writes the files. */
 
@@ -17,25 +18,29 @@ export function generatorNotes(left: readonly Leftover[]): string[] {
     const { name, note = '' } = generator;
     const files = left.flatMap((one) => (one.generator?.name === name && one.at ? one.at.replace(/:\d+$/, '') : []));
     const subject = generator.isRenderer ? `${name} renders` : `It appears that ${name} writes`;
-    const text = `${subject} ${formatList(files)}. Its next run would overwrite an edit, so the change belongs in its variables, and no such file is patched or copied. Have the edits ready, but let it run only where a step says so. ${note}`;
+    const text = `${subject} ${formatList(files)}. Its next run would overwrite an edit, so the change belongs in its variables too. Keep it from running until the last step is done, since it may reload or restart a program at the wrong time. ${note}`;
     return text.trim();
   });
   return [...new Set(notes)];
 }
 
 /** The part of the runbook in which an edit is due. */
-export function findPart({ edit, isInitial, generator }: Leftover, operations: readonly Operation[]): FilePart {
+export function findPart({ edit, isInitial }: Leftover): FilePart {
   if (edit.of === 'proxy') return 'copy-haproxy';
-  return !isInitial || (generator && isSetEarly(edit, operations)) ? 'copy-patroni' : 'bootstrap';
+  return isInitial ? 'bootstrap' : 'copy-patroni';
 }
 
-/** Whether a dynamic setting is in force before the files change. A tool that runs then must not set it back. */
-function isSetEarly(edit: Edit, operations: readonly Operation[]): boolean {
-  const copyAt = operations.findIndex((one) => one.do === 'copy-patroni');
-  return operations.slice(0, Math.max(copyAt, 0)).some((one) => {
-    if (one.do !== 'edit-config') return false;
-    return edit.of === 'dynamic' ? one.set.some((pair) => pair.startsWith(`${edit.path.join('.')}=`)) : one.hba;
+/** Returns the edits of generated files as a person makes them on the hosts, each with its path there. */
+function describeOnHosts(input: Input, left: readonly Leftover[]): string {
+  const nodes = [...(input.imported?.deployment.nodes.files.keys() ?? [])];
+  const ofPatroni = nodes.flatMap((node) => listNodePaths(input, node));
+  const ofProxies = listProxies(input).flatMap(({ files }) => files);
+  const texts = left.map(({ edit, at }) => {
+    const paths = (edit.of === 'proxy' ? ofProxies : ofPatroni).map(({ path }) => `\`${path}\``);
+    // A file that was read on its host has its place there.
+    return `${describeEdit(input, edit)}, in ${input.imported?.source.hosts ? at : formatList(paths)}`;
   });
+  return [...new Set(texts)].join('; ');
 }
 
 /** The text of one step for each tool, and of one for all other edits. */
@@ -51,15 +56,26 @@ export function describeHandEdits(input: Input, left: readonly Leftover[], as: S
       return (how.includes(what) ? how : `for ${what}, ${how}`) + (lines && ` (${lines})`);
     });
     const list = settings.join('; ');
-    const run = 'Let it write only these files, never redeploy, and check the values on each host.';
-    texts.push(isForward ? `Make the change with ${name}: ${list}. ${run}` : `Undo with ${name}: ${list}. ${run}`);
+    const onHosts = isInCompose(input)
+      ? ''
+      : describeOnHosts(
+          input,
+          own.filter(({ isInitial }) => !isInitial),
+        );
+    const then = isForward ? 'Then keep a copy, and edit by hand on the hosts' : 'Then undo by hand on the hosts';
+    const text = `${isForward ? 'Make' : 'Undo'} the change in the sources of ${name}, without running it: ${list}.`;
+    texts.push(onHosts === '' ? text : `${text} ${then}: ${onHosts}.`);
   }
   const byHand = describeLeftovers(
     input,
     left.filter(({ generator }) => !generator),
   ).join('; ');
   if (byHand !== '')
-    texts.push(isForward ? `Keep a copy, and edit by hand on each host: ${byHand}.` : `Undo by hand: ${byHand}.`);
+    texts.push(
+      isForward
+        ? `Keep a copy, and edit by hand${isInCompose(input) ? '' : ' on each host'}: ${byHand}.`
+        : `Undo by hand: ${byHand}.`,
+    );
   return texts;
 }
 

@@ -4,6 +4,7 @@ import type { CombinedFixes } from '../patch/combine-fixes.js';
 import { overwritesOf } from '../patch/live-values.js';
 import { describeEdit, versionOf } from '../places.js';
 import type { Remedies, Runbook } from '../result.js';
+import { findProject, isInCompose } from './compose-site.js';
 import { listUnverified } from './unverified.js';
 
 /**
@@ -32,10 +33,12 @@ const ENCLOSED: typeof ON_PODS = {
 };
 
 /** The words of a runbook without commands; undefined where it has commands. */
-export function byHandOf({ stack }: Input): typeof ON_PODS | undefined {
-  const nodes = Object.values(stack.layout?.nodes ?? {});
+export function byHandOf(input: Input): typeof ON_PODS | undefined {
+  const nodes = Object.values(input.stack.layout?.nodes ?? {});
   if (nodes.some(({ pod }) => pod)) return ON_PODS;
-  return nodes.some(({ isEnclosed }) => isEnclosed) ? ENCLOSED : undefined;
+  return nodes.some(({ isEnclosed }) => isEnclosed) || (isInCompose(input) && !findProject(input))
+    ? ENCLOSED
+    : undefined;
 }
 
 export function runbookOnPods(

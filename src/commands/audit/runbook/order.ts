@@ -2,7 +2,6 @@ import type { Edit } from '../../../cluster/deployment/edit.js';
 import type { Operation, Side } from '../../../scenario/steps/operations.js';
 import { enactmentOf, type Enactment } from '../patch/enactment.js';
 import { overwritesOf } from '../patch/live-values.js';
-import { editFiles } from '../patch/file-edits.js';
 import type { Plan } from '../plan.js';
 import { HBA_KEY, setArgument, TIMERS } from '../../../run/change/script/values.js';
 import { findRestAccess } from './users-site.js';
@@ -50,7 +49,6 @@ export function operationsFor(
   ];
   const pause: Operation = { do: 'pause', ...way };
   const opensWatchdog = edits.some((edit) => edit.of === 'node' && edit.path[0] === 'watchdog');
-  const isByTool = editFiles(input, edits).left.some(({ edit, generator }) => generator && edit.of !== 'proxy');
   // Under a ttl below twice loop_wait Patroni opens no watchdog, and then no node may lead (watchdog/base.py).
   const timers = pairs.filter((pair) => opensWatchdog && TIMERS.some((key) => pair.startsWith(`${key}=`)));
   const parts = [
@@ -60,7 +58,7 @@ export function operationsFor(
       { do: 'edit-config', set: [], hba: as },
     ),
     editConfig(timers),
-    nodeFiles(all, as, paused || needs('resume') ? undefined : { pause, resume }, isByTool),
+    nodeFiles(all, as, paused || needs('resume') ? undefined : { pause, resume }),
     when(needs('reload-haproxy'), { do: 'copy-haproxy', as }, { do: 'reload-haproxy' }),
     when(needs('resume'), ...(isForward ? resume : [pause])),
     when(isForward && opensWatchdog && (!paused || needs('resume')), { do: 'verify-watchdog' }),
@@ -93,25 +91,20 @@ function nodesOf(enacted: readonly Enacted[]): string[] {
   return [...new Set(enacted.flatMap(({ nodes }) => nodes))].toSorted();
 }
 
-/**
- * A Patroni that needs a restart gets no reload before it. A tool that writes the files may reload it all the same, so
- * the pause then begins first. `pausing` is undefined where the cluster is paused anyway.
- */
+/** A Patroni that needs a restart gets no reload before it. `pausing` is undefined where the cluster is paused anyway. */
 function nodeFiles(
   all: readonly Enacted[],
   as: Side,
   pausing: { pause: Operation; resume: Operation[] } | undefined,
-  isByTool: boolean,
 ): Operation[] {
   const nodes = nodesOf(all);
   const restarted = nodesOf(all.filter(({ by, isOfVariable }) => by === 'restart-patroni' || isOfVariable));
   const reloaded = nodes.filter((node) => !restarted.includes(node));
   const [pause, resume] = pausing && restarted.length > 0 ? [[pausing.pause], pausing.resume] : [[], []];
   return [
-    ...when(isByTool, ...pause),
     ...when(nodes.length > 0, { do: 'copy-patroni', nodes, as }),
     ...when(reloaded.length > 0, { do: 'reload-patroni', nodes: reloaded }),
-    ...when(!isByTool, ...pause),
+    ...pause,
     ...when(restarted.length > 0, { do: 'restart-patroni', nodes: restarted }),
     ...resume,
   ];

@@ -1,15 +1,26 @@
 import { HERE } from '../../../run/change/script/shell.js';
 import type { Site } from '../../../run/change/script/site.js';
+import { formatList } from '../../../cluster/deployment/describe.js';
 import type { Edit } from '../../../cluster/deployment/edit.js';
 import type { Input } from '../input.js';
 import { enactmentOf, type Enactment } from '../patch/enactment.js';
 import type { Leftover } from '../patch/file-edits.js';
 import type { Plan } from '../plan.js';
+import { isInCompose } from './compose-site.js';
 import { generatorNotes } from './hand-edits.js';
 import { byHandOf } from './on-pods.js';
 
+const IN_COMPOSE =
+  'Paste the commands into a shell in the directory where this audit ran, with the variables with which you start the ' +
+  'project. They use `docker compose`: if you pass it `-p`, add that to the function `compose` in step 1. ' +
+  'They assume that each node has `patronictl`, and a `python3` with PyYAML.';
+
 /** What the steps take for granted, beside the preconditions of each fix. */
-export function preconditionsOf(input: Input, { operations, control }: Site, left: readonly Leftover[]): string[] {
+export function preconditionsOf(
+  input: Input,
+  { operations, control, compose }: Site,
+  left: readonly Leftover[],
+): string[] {
   const { hosts, launches = [] } = input.imported?.source ?? {};
   const shell = control.host === HERE ? 'on a node' : 'in the directory where this audit ran';
   const guesses = hosts
@@ -22,13 +33,14 @@ export function preconditionsOf(input: Input, { operations, control }: Site, lef
     ? " patronictl needs the `PATRONI_*` variables of Patroni's process."
     : '';
   const general = [
-    `${where}${variables}`,
+    compose ? IN_COMPOSE : `${where}${variables}`,
     'A step runs only when the one before it has succeeded. If one stops, remove the cause and paste it again, or follow ' +
       'the rollback. `allow N` makes step N the next.',
-    ...generatorNotes(left),
+    ...(compose ? [] : generatorNotes(left)),
   ];
   const restarts = operations.some((one) => one.do === 'restart-leader');
   const admitted = [
+    restarts && describePending(input),
     restarts &&
       'You have a host for `patronictl restart` that the `restapi.allowlist` of every node admits, if there is one.',
     restarts &&
@@ -37,13 +49,25 @@ export function preconditionsOf(input: Input, { operations, control }: Site, lef
         '`env PATRONI_CTL_CACERT=FILE` before `patronictl` for a restart.',
   ].filter((one) => one !== false);
   const knowsUnits = hosts?.nodes.every(({ unit }) => unit) ?? false;
-  if (knowsUnits || !operations.some((one) => one.do === 'restart-patroni')) return [...general, ...admitted];
+  if (knowsUnits || compose || !operations.some((one) => one.do === 'restart-patroni'))
+    return [...general, ...admitted];
   return [
     ...general,
     ...admitted,
     'Patroni is not PID 1 of a container. If it is, do not pause: restart the replicas one by one, switch over, and ' +
       'restart the old leader. That procedure is not rehearsed.',
   ];
+}
+
+/** Names the restarts that a running cluster was waiting for during the audit; false if there are none. */
+function describePending({ imported }: Input): string | false {
+  const members = imported?.source.cluster?.members.filter((one) => one.pending_restart) ?? [];
+  const names = members.flatMap((one) => Object.keys(one.pending_restart_reason ?? {}).map((name) => `\`${name}\``));
+  const reason = names.length > 0 ? `, for ${formatList(names)}` : '';
+  return (
+    members.length > 0 &&
+    `A restart is already pending on ${formatList(members.map(({ name }) => name))}${reason}. The steps would put that in force too, and no twin has tried it. Step 2 stops for it, until you run \`accept pending\`.`
+  );
 }
 
 const IN_FORCE: Readonly<Record<Enactment['by'], string[]>> = {
@@ -62,7 +86,7 @@ export function describeEnactment({ input, standard }: Plan, edits: readonly Edi
     .map((edit) => enactmentOf(input, standard.configuration, edit))
     .flatMap(({ where, by }) => [
       ...(where === 'dynamic' && by !== 'resume' ? ['`patronictl edit-config`'] : []),
-      ...IN_FORCE[by],
+      ...(by === 'restart-patroni' && isInCompose(input) ? ['new containers, the leader last'] : IN_FORCE[by]),
     ]);
   const byHand = byHandOf(input);
   if (means.length > 0 && byHand) return byHand.remedy;

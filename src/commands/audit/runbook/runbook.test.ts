@@ -69,6 +69,17 @@ describe('a runbook', () => {
     expect(commands).toMatch(/wal_log_hints="on".*restart 'a;b' --role replica.*restart 'a;b' --role leader/s);
   });
 
+  it('gives each patronictl the group of a Citus cluster', async () => {
+    const citus = above('scope', 'citus: { group: 1, database: shop }');
+    const { commands, back } = await runbookOf({
+      change: all(citus, NO_WATCHDOG, CASES['rewind-without-hints'].change),
+    });
+    const calls = [commands, ...back.flatMap((step) => step.commands)].join('\n').match(/patronictl -c .*/g) ?? [];
+    expect(calls.filter((call) => call.includes(' restart shop '))).toHaveLength(4);
+    expect(calls.filter((call) => !call.includes('--group 1'))).toEqual([]);
+    expect(commands).toContain(`belongs db2 '"scope": "shop"' '"name": "db2"'`);
+  });
+
   it("never copies one node's file to another", async () => {
     const { commands, steps } = await runbookOf({ change: NO_WATCHDOG, nodes: 1 });
     expect(commands.match(/replace \w.*/g)).toEqual([expect.stringMatching(/^replace db1 .*db1.yml/)]);

@@ -9,6 +9,7 @@ import { remediesFor } from '../patch/remedies.js';
 import type { Plan } from '../plan.js';
 import type { Finding, Observation, Remedies, Runbook, RunbookFix, RunbookStep } from '../result.js';
 import type { Change } from './change.js';
+import { isInCompose } from './compose-site.js';
 import { operationsFor } from './order.js';
 import type { RehearsalOutcome } from './rehearsal.js';
 import { byHandOf, runbookOnPods } from './on-pods.js';
@@ -62,7 +63,11 @@ export function writeRunbook(
     ...change.leftOut.flatMap(({ warning, why }) => fixOf(warning, why)),
   ];
   if (fixes.length === 0) return NO_REMEDIES;
-  const { remedies: ofPods, ...onPods } = byHandOf(plan.input) ? runbookOnPods(plan.input, change) : { remedies: null };
+  const { remedies: byHandOnly, ...onPods } = byHandOf(plan.input)
+    ? runbookOnPods(plan.input, change)
+    : { remedies: null };
+  // The files of a Compose project can be patched, also where no command can put them in force.
+  const ofPods = isInCompose(plan.input) ? null : byHandOnly;
   const whole = ofPods
     ? { remedies: ofPods, patch: null }
     : makeRemedies(edits, join(dirname(patchPath), RUNBOOK_PATCH));
@@ -102,7 +107,7 @@ export function writeRunbook(
     runbook,
     remedies: { ...remedies, editConfig, byHand: [...new Set(byHand)] },
     patch,
-    runbookPatch: whole.patch && NOT_ALONE + whole.patch,
+    runbookPatch: byHandOnly ? null : whole.patch && NOT_ALONE + whole.patch,
   };
 }
 

@@ -2,6 +2,7 @@ import { dirname, join } from 'node:path';
 import type { HostAccess } from '../../../cluster/deployment/host-facts.js';
 import { shellQuoted } from '../../../core/shell.js';
 import { shownPath } from '../../../core/shown-path.js';
+import { COMPOSE_LOGINS } from '../../../run/change/script/compose-steps.js';
 import { describeMachine, type Machine } from '../../../run/change/script/machines.js';
 import { changesOnHosts, type Replacement } from '../../../run/change/script/replacements.js';
 import { parseRestAccess, type RestAccess } from '../../../run/change/script/rest-access.js';
@@ -15,6 +16,7 @@ import { auditedValue, overwritesOf } from '../patch/live-values.js';
 import type { PatchedFiles } from '../patch/patched-files.js';
 import type { Plan } from '../plan.js';
 import type { Change } from './change.js';
+import { findProject } from './compose-site.js';
 import { configPathOf, copiesOf, hostOf, listProxies } from './copies.js';
 import { describeHandEdits, findPart } from './hand-edits.js';
 import { listUnverified } from './unverified.js';
@@ -29,6 +31,7 @@ export function describeUsersSite(
   const { version, patroni, nodes } = configuration;
   const machines = nodes.flatMap(({ name }) => findMachine(input, name) ?? []);
   const backup = `before-${id}`;
+  const compose = findProject(input, left);
   return {
     operations,
     stacks: { before: input.stack, after: stack },
@@ -38,7 +41,8 @@ export function describeUsersSite(
     labels: new Map(nodes.map(({ name }) => [name, labelOf(input, name)])),
     machines,
     control: findControl(input),
-    logins: loginArms(input, machines),
+    logins: compose ? [`${HERE}) sh -c "$line" ;;`, ...COMPOSE_LOGINS] : loginArms(input, machines),
+    compose,
     hosts: input.imported?.source.hosts,
     proxies: listProxies(input).map(({ host, files: own }) => ({
       host,
@@ -56,7 +60,7 @@ export function describeUsersSite(
     describeHandEdits: (part, as) =>
       describeHandEdits(
         input,
-        left.filter((one) => findPart(one, operations) === part),
+        left.filter((one) => findPart(one) === part),
         as,
       ),
     backup,
@@ -93,8 +97,15 @@ function findMachine(input: Input, node: string): Machine | undefined {
   const facts = onHosts?.get(node);
   if (hosts && !facts) return undefined;
   const own = files?.get(node)?.values;
+  const machine = input.imported?.deployment.nodes.network.machines.find((one) => one.node === node);
   const host = facts?.host.name ?? hostOf(input, node);
-  const names = { node, member: facts ? labelOf(input, node) : host, host, facts };
+  const names = {
+    node,
+    member: facts || machine?.launch?.compose ? labelOf(input, node) : host,
+    host,
+    facts,
+    unit: machine?.unit?.name.match(/^[\w@.-]+\.service$/)?.[0],
+  };
   return describeMachine(names, findRestAccess(input, own && node), own, [...(files?.values() ?? [])][0]?.values);
 }
 

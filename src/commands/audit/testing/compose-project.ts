@@ -1,4 +1,4 @@
-import { all, SECRET, type Change } from './sample.js';
+import { all, replace, SECRET, type Change } from './sample.js';
 
 const COMPOSE = `x-node: &node
   image: \${NODE_IMAGE:-own-database}
@@ -46,6 +46,9 @@ postgresql:
     superuser: { username: postgres, password: ${SECRET}-1 }
     replication: { username: copier, password: ${SECRET}-2 }
 `;
+
+/** A mistake whose fix changes a file that a running Patroni has to read again. */
+export const OWN_REWIND = replace('  bin_dir:', '  use_pg_rewind: false\n$&');
 
 /** The files of a Compose project with two nodes, whose members are named otherwise than their services. */
 export function composeProject(change: Change = all()): Record<string, string> {

@@ -43,7 +43,7 @@ export function verifySettingsStep(site: Site, as: Side): Instruction {
   return {
     text: `Check ${values.length > 0 ? `for the ${as === 'after' ? 'new' : 'old'} values, and ` : ''}that no restart has become pending.`,
     commands: [...values, ...(mayBePending ? [awaitCycle(site)] : []), 'soon no_new_pending'],
-    changes: as === 'after' ? 'verified' : 'checked',
+    changes: as === 'after' ? 'verified' : 'change',
   };
 }
 

@@ -8,7 +8,7 @@ import type { FilePart, Site } from './site.js';
 /** The steps that change the user's files: by a patch, by the tool that writes them, or by hand. */
 
 /** Patches the audited files where they are, or takes the patch back. */
-export function patchSteps({ changed, patchCommand, backup }: Site, as: Side): Instruction[] {
+export function patchSteps({ changed, patchCommand, backup, compose }: Site, as: Side): Instruction[] {
   if (patchCommand === null) return [];
   const changes = 'patch';
   if (as === 'before') {
@@ -17,11 +17,17 @@ export function patchSteps({ changed, patchCommand, backup }: Site, as: Side): I
   }
   // The patch counts lines. A checksum would tell more than a size, also to someone who guesses the files' passwords.
   const size = changed.reduce((sum, { before }) => sum + encodeLossless(before).length, 0);
-  const checks = [`test $(cat ${changed.map(({ path }) => localWord(path)).join(' ')} | wc -c) -eq ${size}`];
+  const writable = compose ? changed.map(({ path }) => `test -w ${localWord(path)}`) : [];
+  const checks = [
+    ...writable,
+    `test $(cat ${changed.map(({ path }) => localWord(path)).join(' ')} | wc -c) -eq ${size}`,
+  ];
   const commands = [
     patchCommand.replace('patch ', 'patch -N -s --dry-run '),
     patchCommand.replace('patch ', `patch -N -r - -b -z .${backup} `),
     ...changed.map(({ path }) => `cp -p ${localWord(path)} ${localWord(`${path}.${writtenCopy(backup)}`)}`),
+    // `patch` writes a new file, while a container that mounts the old one keeps it.
+    ...(compose ? changed.map(({ path }) => `keep_inode ${localWord(path)}`) : []),
   ];
   const text = `Patch the files that were audited. The old ones stay beside them as \`*.${backup}\`, with their passwords. If this patches nothing, the files have changed: audit them again.`;
   return [{ text, early: checks, checks, commands, changes }];
@@ -40,8 +46,7 @@ export function fileSteps({ do: kind, as }: Operation & { as: Side }, site: Site
 }
 
 /**
- * The steps for `bootstrap.dcs`, which no operation needs. They come last, since a tool may also write those values to
- * the running cluster.
+ * The steps for `bootstrap.dcs`, which no operation needs.
  */
 export function initialSteps(site: Site, as: Side): Instruction[] {
   const isCopied = site.operations.some((one) => one.do === 'copy-patroni');
@@ -67,7 +72,9 @@ function stepsOf(copies: readonly Replacement[], part: FilePart, site: Site, as:
     const template = isGuessed
       ? ' Where a file differs by design, such as one without its passwords, leave out its lines here and in step 2, and make the edits of the patch on that host.'
       : '';
-    const text = `${what}, which keeps a backup. This stops at a file that is not the audited one, and leaves that as it is.${template}`;
+    const text = site.compose
+      ? 'Copy each patched file into the containers that do not mount it. Build their images anew before you next replace them. This stops at a file that is not the audited one.'
+      : `${what}, which keeps a backup. This stops at a file that is not the audited one, and leaves that as it is.${template}`;
     steps.push({ text, early: all('check'), commands: all('write'), changes: part });
   }
   steps.push(...site.describeHandEdits(part, as).map(say));

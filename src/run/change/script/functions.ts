@@ -1,4 +1,5 @@
 import { shellQuoted } from '../../../core/shell.js';
+import { defineComposeFunctions } from './compose-steps.js';
 import { DRIFT_FUNCTIONS } from './drift-step.js';
 import { controlOf, patronictl } from './machines.js';
 import { defineMemberChecks } from './member-checks.js';
@@ -32,6 +33,7 @@ function definitionsOf(site: Site): Record<string, string | string[]> {
     apply: String.raw`sed 's/^/--set=/' | tr '\n' '\0' | ${words('send', host, 'xargs', '-0', ...controlOf(site, ['edit-config', '--force']).patronictl)}`,
     ...defineMemberChecks(site),
     ...DRIFT_FUNCTIONS,
+    ...(site.compose && defineComposeFunctions(site, site.compose)),
     status_of: [
       'case $1 in',
       ...machines.map((one) => `${words(one.host)}) ${words('on', one.host, ...one.status)} ;;`),
@@ -49,7 +51,7 @@ function definitionsOf(site: Site): Record<string, string | string[]> {
     by_hand: 'echo "$1" > "$saved/next"; fail "Do this step by hand, then run: allow $1"',
     accept: 'touch "$saved/$1" && cp "$saved/$1" "$saved/$1.accepted"',
     accepted: 'cmp -s "$saved/$1" "$saved/$1.accepted"',
-    note: 'touch "$saved/$1.begun"',
+    note: 'touch "$saved/$1.begun" "$saved/change.begun"',
     noted: 'test -e "$saved/$1.begun"',
     forget: 'rm -f "$saved/$1.begun"',
     soon: 'end=$(($(date +%s) + 90)); while [ $(date +%s) -lt $end ]; do "$@" > /dev/null 2>&1 && exit; sleep 2; done; "$@" || fail "Gave up: $*"',
@@ -74,6 +76,7 @@ function definitionsOf(site: Site): Record<string, string | string[]> {
     ],
     remove_drop_in: 'is_ours "$@" && on "$1" rm -f "$2" && on "$1" systemctl daemon-reload',
     replace: `host=$1; shift; send "$host" sh -c ${shellQuoted(replace)} sh "$@"`,
+    keep_inode: `f=$1; mv ${before} "$f" && cp -p "$f" ${before} && cat ${after} > "$f"`,
     replaced: `on "$1" cmp -s "$2" "$2.${writtenCopy(backup)}"`,
     restore: `on "$1" sh -c ${shellQuoted(restore)} sh "$2"`,
   };
@@ -100,9 +103,10 @@ export function functionsStep(site: Site, others: readonly ScriptStep[]): Script
   const proxies = site.proxies.flatMap(({ host, name }) =>
     host?.startsWith(PROXY) ? ` \`${host}\` stands for the host of ${name}.` : [],
   );
-  const guesses = site.hosts
-    ? ''
-    : ` A member's name stands for its host: put your own logins into \`send\`${[...used].some(({ name }) => name === 'proxies') ? `, and all hosts of HAProxy in the place of \`${PROXY}\`` : ''}.`;
+  const guesses =
+    site.hosts || site.compose
+      ? ''
+      : ` A member's name stands for its host: put your own logins into \`send\`${[...used].some(({ name }) => name === 'proxies') ? `, and all hosts of HAProxy in the place of \`${PROXY}\`` : ''}.`;
   return {
     text: `Define the functions that the steps call. This changes nothing in the cluster.${guesses}${site.hosts ? '' : proxies.join('')}`,
     commands: [

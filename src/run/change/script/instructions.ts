@@ -1,7 +1,7 @@
 import { patronictlArguments, type Operation, type Side } from '../../../scenario/steps/operations.js';
 import { asAudited, awaitCycle, editConfigStep, verifySettingsStep } from './dynamic-steps.js';
 import { fileSteps } from './file-steps.js';
-import { leaderLast, patronictl, type Machine } from './machines.js';
+import { leaderLast, patronictl, withGroup, type Machine } from './machines.js';
 import { identityStep } from './member-checks.js';
 import { isUnchanged } from './replacements.js';
 import { forProxies, words, type Instruction } from './shell.js';
@@ -103,7 +103,7 @@ export function instructionsFor(operation: Operation, site: Site, as: Side): Ins
             {
               text: 'Check that the members that were healthy before the change are healthy now.',
               commands: ['soon healthy_again'],
-              changes: 'checked',
+              changes: 'change',
             },
           ];
   }
@@ -121,7 +121,7 @@ function restartPostgresStep(isOfLeader: boolean, args: readonly string[], site:
     : 'Restart PostgreSQL on the replicas that wait for it. They have to come up again.';
   const checks = [awaitCycle(site), ...(isForward ? ['soon all_up'] : [])];
   // A restart would also put in force what was pending before.
-  const step = { early: ['all_up', 'none_pending'], changes: 'restart-postgresql' };
+  const step = { early: ['all_up', 'no_old_pending'], changes: 'restart-postgresql' };
   const caller = machines.find(({ host }) => host === control.host)?.node;
   const isRefused = Object.values(stacks[as].layout?.nodes ?? {}).some(
     ({ rest }) =>
@@ -130,7 +130,7 @@ function restartPostgresStep(isOfLeader: boolean, args: readonly string[], site:
   if (isRefused) {
     return {
       ...step,
-      text: `${text} A \`restapi.allowlist\` refuses ${control.host}. Paste this step, then run \`${words('patronictl', ...args)}\` on a host that it admits.`,
+      text: `${text} A \`restapi.allowlist\` refuses ${control.host}. Paste this step, then run \`${words('patronictl', ...withGroup(args, site.identity))}\` on a host that it admits.`,
       checks: [...checks, ...(isOfLeader ? replicasDone : [])],
       commands: noted,
       isByHand: true,

@@ -4,7 +4,7 @@ import { shellQuoted } from '../../../core/shell.js';
 import type { NodeFacts } from '../../../cluster/deployment/host-facts.js';
 import { ctlPrefix, statusWords, type RestAccess } from './rest-access.js';
 import { words } from './shell.js';
-import type { Site } from './site.js';
+import type { Identity, Site } from './site.js';
 
 /** The hosts that a runbook's commands reach. With `--ssh` they were read; otherwise they are guesses. */
 
@@ -24,7 +24,7 @@ export interface Machine {
 
 /** `own` is the node's configuration. Without it, that of the `other` node tells the port and the device. */
 export function describeMachine(
-  names: Pick<Machine, 'node' | 'member' | 'host' | 'facts'>,
+  names: Pick<Machine, 'node' | 'member' | 'host' | 'facts'> & { unit?: string | undefined },
   access: RestAccess,
   own: unknown,
   other?: unknown,
@@ -35,7 +35,7 @@ export function describeMachine(
   const address = listen.replace(own ? /^(0\.0\.0\.0|\*|\[?::\]?)?:(?=\w+$)/ : /^.*:/, 'localhost:');
   return {
     ...names,
-    unit: facts?.unit?.name ?? 'patroni.service',
+    unit: facts?.unit?.name ?? names.unit ?? 'patroni.service',
     user: facts?.user ?? 'postgres',
     device: facts?.watchdog?.path ?? (written('watchdog', 'device') || '/dev/watchdog'),
     status: [...asUser(facts), ...statusWords(access, address, facts ? facts.python : 'python3')],
@@ -46,13 +46,20 @@ function asUser(facts: NodeFacts | undefined): string[] {
   return facts ? ['runuser', '-u', facts.user, '--'] : [];
 }
 
+/** Without `--group`, patronictl lists and restarts the members of all groups of Citus (ctl.py, get_all_members). */
+export function withGroup(args: readonly string[], { group }: Pick<Identity, 'group'>): string[] {
+  return group === undefined ? [...args] : [...args, '--group', String(group)];
+}
+
 /** The host and the words of patronictl, and of the Python beside it. */
 export function controlOf(
-  { control: { host, facts, access, configPath } }: Site,
-  args: readonly string[],
+  { control: { host, facts, access, configPath }, identity }: Site,
+  command: readonly string[],
 ): { host: string; patronictl: string[]; python: string[] } {
+  const args = withGroup(command, identity);
   const prefix = ctlPrefix(access, args);
-  if (!facts) return { host, patronictl: [...prefix, 'patronictl', '-c', configPath, ...args], python: ['python3'] };
+  const config = configPath === undefined ? [] : ['-c', configPath];
+  if (!facts) return { host, patronictl: [...prefix, 'patronictl', ...config, ...args], python: ['python3'] };
   // Of Patroni's variables it gets only the paths of certificates, since others may be secrets.
   const paths = facts.env.flatMap(({ name, value }) =>
     /_(CACERT|CERT|KEY|(CA|CERT|KEY)FILE)$/.test(name) && value.startsWith('/') ? `${name}=${value}` : [],

@@ -7,14 +7,11 @@ import { UNKNOWN_SCOPE, type Site } from './site.js';
 
 /** The checks of which cluster this is, and of the state of its members. */
 
-/**
- * Prints one row for each member. In patronictl's own TSV, the columns vary and a value can have several lines. With
- * Citus it lists all groups, of which only that of the members in the arguments counts.
- */
+/** Prints one row for each member. In patronictl's own TSV, the columns vary and a value can have several lines. */
 const PRINT_MEMBERS =
-  'import json, sys; l = json.loads(sys.stdin.read() or "[]"); g = [m.get("Group") for m in l if m["Member"] in sys.argv]; ' +
-  '[print(*[m.get(k, "") for k in ("Cluster", "Member", "Role", "State", "TL", "Pending restart")], sep="\\t") ' +
-  'for m in l if not g or m.get("Group") in g]';
+  'import json, sys; [print(*[", ".join(str(m.get(k, "")).splitlines()) for k in ' +
+  '("Cluster", "Member", "Role", "State", "TL", "Pending restart", "Pending restart reason", "Group")], sep="\\t") ' +
+  'for m in json.loads(sys.stdin.read() or "[]")]';
 const IS_UP = '$4 ~ /^(running|streaming|in archive recovery)$/';
 /** Before 3.0.4, Patroni lists a replica that streams as `running`. */
 const OLD_VERSION = String.raw` ([12]\.|3\.0\.[0-3]$)`;
@@ -34,10 +31,11 @@ export function defineMemberChecks(site: Site): Record<string, string | string[]
   const follows = `$4 == "streaming" || old && $5 == tl${exempt.join('')}`;
   const healthy = `NR == FNR { if ($3 ~ /Leader/) { led = 1; tl = $5 }; next } led && ${IS_UP} && ($3 ~ /Leader/ || ${follows}) { print $2 }`;
   return {
-    members: `test "\${read_once-}" || ${patronictl(site, ['list', '-f', 'json'])} | ${words('send', host, ...python, '-c', PRINT_MEMBERS, ...site.identity.members)} > "$saved/now" && grep . "$saved/now"`,
+    members: `test "\${read_once-}" || ${patronictl(site, ['list', '-f', 'json'])} | ${words('send', host, ...python, '-c', PRINT_MEMBERS)} > "$saved/now" && grep . "$saved/now"`,
     is_cluster: [
       'scope=$1 size=$2; shift 2; members || fail "patronictl lists no member." || exit',
       'test "$(cut -f1 "$saved/now" | sort -u)" = "$scope" || fail "This is not the cluster $scope." || exit',
+      `test "$(cut -f8 "$saved/now" | sort -u)" = '${site.identity.group ?? ''}' || fail "The audit has not seen the Citus group of this cluster: audit the files of one group's nodes." || exit`,
       'for name; do cut -f2 "$saved/now" | grep -qxF -e "$name" || fail "The member $name is missing." || exit; done',
       'test "$size" = any || test "$(grep -c . "$saved/now")" -le "$size" || fail "The audit knew only $size members."',
     ],
@@ -53,9 +51,14 @@ export function defineMemberChecks(site: Site): Record<string, string | string[]
     ],
     are_healthy: String.raw`names=$(sort -u | grep -vxF -e "$(healthy < /dev/null)" | tr '\n' ' '); test -z "$names" || fail "Neither the leader nor streaming from it: $names"`,
     all_healthy: 'members && cut -f2 "$saved/now" "$saved/members" | are_healthy',
-    healthy_again: 'members && are_healthy < "$saved/healthy"',
+    healthy_again: 'if test -e "$saved/healthy"; then members && are_healthy < "$saved/healthy"; else all_healthy; fi',
     has_replica: `members && test "$(healthy | grep -c .)" -gt 1 || fail 'No replica streams.'`,
     none_pending: `members | ${awk('$6 && $3 !~ except { print; pending++ } END { exit pending || !NR }', '-v except="${1:-none}" ')} || fail 'A member waits for a restart.'`,
+    no_old_pending: [
+      `members | ${awk('$6 { print $2 " waits for a restart" ($7 ? " for " $7 : "") }')} > "$saved/pending"`,
+      'test -s "$saved/pending" || exit 0; cat "$saved/pending" >&2; accepted pending ||',
+      "fail 'The steps would put that in force too, and the rollback does not undo it. To go on all the same, run: accept pending'",
+    ],
     no_new_pending: `members | ${awk('!now { was[$2] = $6; next } { rows++ } $6 && !was[$2] { print; pending++ } END { exit pending || !rows }')} "$saved/members" now=1 - || fail 'A member waits for a restart.'`,
     leader: `members | ${awk('$3 ~ /Leader/ { print $2 }')}`,
   };
@@ -64,7 +67,7 @@ export function defineMemberChecks(site: Site): Record<string, string | string[]
 /** The step that stops at another cluster. Each host that a step changes is asked too, since its name may be a guess. */
 export function identityStep(site: Site): Instruction {
   const { identity, machines, operations, hosts } = site;
-  const { scope, size, members, systemId } = identity;
+  const { scope, size, members, systemId, group } = identity;
   const changed = operations.flatMap((one) => ('nodes' in one ? one.nodes : []));
   const pairs = [
     // The answer spells a number or an unusual character differently. Step 3 compares each host's scope too.
@@ -84,10 +87,18 @@ export function identityStep(site: Site): Instruction {
     commands: [
       words('is_cluster', scope, String(size ?? 'any'), ...members),
       ...(systemId && !hosts ? [`{ ${header} || fail 'This cluster has another system identifier.'; }`] : []),
-      ...asked.map(({ host }) => words('belongs', host, ...pairs)),
+      // The groups of Citus share their scope.
+      ...asked.map(({ host, member }) =>
+        words(
+          'belongs',
+          host,
+          ...pairs,
+          ...(group !== undefined && members.includes(member) ? [`"name": "${member}"`] : []),
+        ),
+      ),
       'cp "$saved/now" "$saved/members"',
-      '{ accepted unhealthy || cut -f2 "$saved/now" | are_healthy || soon all_healthy; }',
-      'healthy > "$saved/healthy"',
+      '{ accepted unhealthy || cut -f2 "$saved/now" | are_healthy || { $passed && soon all_healthy; }; }',
+      'test -s "$saved/now" && healthy > "$saved/healthy"',
     ],
   };
 }

@@ -1,4 +1,5 @@
 import type { Operation, Side } from '../../../scenario/steps/operations.js';
+import { findComposeSteps } from './compose-steps.js';
 import { initialSteps, patchSteps } from './file-steps.js';
 import { functionsStep } from './functions.js';
 import { instructionsFor } from './instructions.js';
@@ -16,7 +17,8 @@ export function writeScript(site: Site, rollback: readonly Operation[]): Record<
 }
 
 function stepsOf(operation: Operation, site: Site, as: Side): Instruction[] {
-  const steps = instructionsFor(operation, site, as);
+  const steps =
+    (site.compose && findComposeSteps(operation, site, site.compose)) ?? instructionsFor(operation, site, as);
   return steps.map((step, index) => (index === steps.length - 1 ? { ...step, operation } : step));
 }
 
@@ -31,10 +33,18 @@ function forwardSteps(site: Site): Instruction[] {
   if (first?.operation?.do !== 'verify-members') return first ? [first, ...others] : [];
   const checks = new Set(others.flatMap(({ early = [] }) => early));
   // patronictl is slow to start, so these checks go by the members and the configuration that the step has just read.
-  const early = `( ${['read_once=yes', ...checks].join(' &&\n')} )`;
   const keep = `${patronictl(site, ['show-config'])} > "$saved/show-config"`;
+  // All of them run, so that `allow 3` passes over nothing that the operator has not seen.
+  const lines = (all: Iterable<string>): string[] => [...all].map((check) => `${check} || passed=false`);
   return [
-    { ...first, commands: [...first.commands, keep, early, 'note checked'] },
+    {
+      ...first,
+      commands: [
+        ['( passed=true', ...lines([...first.commands, keep]), 'read_once=yes', ...lines(checks), '$passed )'].join(
+          '\n',
+        ),
+      ],
+    },
     ...driftSteps(site, 'after'),
     ...others,
   ];
@@ -45,6 +55,7 @@ function backSteps(site: Site, operations: readonly Operation[]): Instruction[] 
   const devices = site.operations.flatMap((one) =>
     one.do === 'add-watchdog' ? instructionsFor(one, site, 'before') : [],
   );
+  const [restore, unpatch] = [[...steps, ...initialSteps(site, 'before')], patchSteps(site, 'before')];
   const nonePending: Instruction = {
     text: 'Check that no restart has become pending since: the restarts below would put it in force.',
     commands: ['none_pending'],
@@ -53,9 +64,8 @@ function backSteps(site: Site, operations: readonly Operation[]): Instruction[] 
   return [
     ...(operations.some((one) => one.do === 'restart-leader') ? [nonePending] : []),
     ...driftSteps(site, 'before'),
-    ...steps,
-    ...initialSteps(site, 'before'),
-    ...patchSteps(site, 'before'),
+    // A container that mounts an audited file has to find the old text at its reload.
+    ...(site.compose ? [...unpatch, ...restore] : [...restore, ...unpatch]),
     ...devices,
     {
       text: 'Forget the changes, so that the steps can be followed again after `allow 2`.',

@@ -28,6 +28,20 @@ export interface Identity {
   /** The number of members, with those whose name is not known. */
   size: number | undefined;
   systemId: string | undefined;
+  /** Its group, if it is part of a Citus cluster. */
+  group?: number | undefined;
+}
+
+/** A cluster in a Compose project. The name of a host is that of a service. */
+export interface ComposeSite {
+  /** The options of `docker compose` that select it. */
+  options: readonly string[];
+  /** By the twin's name for each node. */
+  services: ReadonlyMap<string, string>;
+  /** The services that run several programs. */
+  shared: readonly string[];
+  /** Which containers get a change only by being replaced, as that of a variable. */
+  recreates: Record<'nodes' | 'proxies', boolean>;
 }
 
 /** A change, with the names, files and values of the cluster that gets it: the user's, or a twin. */
@@ -41,10 +55,11 @@ export interface Site {
   /** The name of each member, by the twin's name for its node. */
   labels: ReadonlyMap<string, string>;
   machines: readonly Machine[];
-  /** Where patronictl runs. */
-  control: { host: string; facts: NodeFacts | undefined; access: RestAccess; configPath: string };
+  /** Where patronictl runs. `configPath` is undefined where variables are the whole configuration. */
+  control: { host: string; facts: NodeFacts | undefined; access: RestAccess; configPath: string | undefined };
   /** The transport: the arms of a `case` over the names of hosts, which run `$line` there. */
   logins: string[];
+  compose?: ComposeSite | undefined;
   /** Undefined unless the hosts were read. */
   hosts: Pick<HostFacts, 'nodes' | 'proxies'> | undefined;
   /** HAProxy's hosts and files, where the hosts were not read. A proxy without a host stands for all of `proxyHosts`. */

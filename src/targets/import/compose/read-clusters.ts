@@ -211,10 +211,11 @@ export function describeDeployment({ launches, differences }: Cluster): Project[
         isConfigured,
         hasHiddenFile,
         watchdogDevice,
+        compose,
       }): Launch[] =>
         !isModelled(program) || !isConfigured
           ? []
-          : [{ program, host, files, args, env, release: own, fileSystem, hasHiddenFile, watchdogDevice }],
+          : [{ program, host, files, args, env, release: own, fileSystem, hasHiddenFile, watchdogDevice, compose }],
     ),
     isComplete: nodes.length > 1,
     dcsHosts: dcsHosts.length > 0 ? dcsHosts : undefined,

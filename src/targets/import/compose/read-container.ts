@@ -200,6 +200,7 @@ async function configure(process: Process, container: Container, likely: SourceF
     used,
     fileSystem: startup.files,
     release: findRelease(program, image),
+    compose: { name: service.name, options: service.options },
     watchdogDevice: service.mayHaveWatchdog ? undefined : 'not-passed',
   };
 }

@@ -6,6 +6,7 @@ import type { SourceLine } from '../../../cluster/deployment/origin.js';
 import type { SourceFile } from '../../../cluster/deployment/source.js';
 import { EnvironmentError, UsageError } from '../../../core/errors.js';
 import { findProgram } from '../../../core/programs.js';
+import { shownPath } from '../../../core/shown-path.js';
 import { withTemporaryFolder } from '../../../core/temporary-folder.js';
 import { timeout } from '../../../core/timeouts.js';
 import type { FileLine } from '../../../core/user-text.js';
@@ -57,6 +58,8 @@ export interface Service {
   mounts: Mount[];
   boundary: Boundary;
   mayHaveWatchdog: boolean;
+  /** As in `ComposeService`. */
+  options: string[];
   unread: Unread[];
 }
 
@@ -86,9 +89,16 @@ export function readServices(
     const config = await runConfig(args, { root, folder: copy.locate(folder), path: paths[0] ?? '' });
     const findOriginal = (path = ''): string | undefined =>
       path.startsWith(root) ? join(folder, relative(copy.locate(folder), path)) : undefined;
+    const options = [
+      ...paths.flatMap((path) => ['-f', shownPath(path)]),
+      ...envFiles.flatMap((path) => ['--env-file', shownPath(path)]),
+    ];
     return {
       name: config.name,
-      services: Object.keys(config.services ?? {}).map((name) => locateService(name, config, copy, findOriginal)),
+      services: Object.keys(config.services ?? {}).map((name) => ({
+        ...locateService(name, config, copy, findOriginal),
+        options,
+      })),
       profiles: variablesOf(copy.variables)['COMPOSE_PROFILES']?.split(/ *, */) ?? [],
       used: [...copy.trees.keys(), ...variableFiles],
       unread: copy.unread,
@@ -136,7 +146,7 @@ function locateService(
   all: Config,
   copy: ProjectCopy,
   findOriginal: (path?: string) => string | undefined,
-): Service {
+): Omit<Service, 'options'> {
   const config = all.services?.[name] ?? {};
   const withBases = (own: Definition): Definition[] => {
     const base = copy.definitions.find((one) => one.name === own.base?.name && one.tree.path === own.base.path);

@@ -47,7 +47,7 @@ export const WHY_UNFENCED: Readonly<Partial<Record<FailureMode, string>>> = {
 };
 
 const IN_CONTAINERS =
-  'Do not require a watchdog: without a device no node may lead, and a device from `devices` resets the entire Docker host. ' +
+  'Do not require a watchdog in a container: without a device no node may lead, and a device from `devices` resets the entire Docker host. ' +
   'Synchronous mode keeps such a leader from acknowledging writes.';
 
 const MODE: Edit & { of: 'node' } = { of: 'node', path: ['watchdog', 'mode'], value: 'required' };
@@ -71,6 +71,8 @@ function warn({ configuration, promises, files }: Subject): Found | undefined {
     inPods?.afterMs === undefined
       ? ''
       : `, until the liveness probe has ended it, within ${formatBound(inPods.afterMs)}`;
+  const isInContainers =
+    lacking.some(isWithoutPassedDevice) || files?.deployment.patroni.instances.some(({ launch }) => launch.compose);
   const state = files && lacking.length > 0 ? describeModes(files, lacking) : unread;
   return {
     title: 'A hung leader can stay a primary beside its successor',
@@ -83,7 +85,7 @@ function warn({ configuration, promises, files }: Subject): Found | undefined {
       { harm: 'loss', when: ['patroni-hangs'] },
     ],
     ...(inPods?.remedy ??
-      (lacking.some(isWithoutPassedDevice)
+      (isInContainers
         ? { whyNoFix: IN_CONTAINERS }
         : {
             fix: requireWatchdog(lacking, lacking.length === 0 || lacking.length === files?.nodes.length),
