@@ -61,6 +61,13 @@ describe('outages in a stream of attempts', () => {
     expect(outages).toMatchObject([{ fromMs: 0, toMs: 1002, before: null, after: A, ended: true }]);
   });
 
+  it('is not the wait for a slow first connection', () => {
+    expect(session(beat(1200, 3000), 3000)).toEqual({ outages: [], blips: 0 });
+    expect(session([failed(0, 'TIMEOUT', 1000), ...beat(1200, 3000)], 3000)).toEqual({ outages: [], blips: 1 });
+    const hung = [0, 1000, 2000, 3000].map((at) => failed(at, 'TIMEOUT', 1000));
+    expect(session([...hung, ...beat(4100, 5000)], 5000).outages).toMatchObject([{ fromMs: 0, toMs: 4102 }]);
+  });
+
   it('is told as not over when the session ends in it', () => {
     const { outages } = session([...beat(0, 1000), ...refusals(1000, 3000)], 3000);
     expect(outages).toMatchObject([{ fromMs: 902, toMs: 3000, ended: false, after: null, uncertaintyMs: 99 }]);

@@ -1,4 +1,4 @@
-import { failedAtMs, isOutage } from '../../../verdict/judge/outage/outage.js';
+import { failedAtMs, isOutage, longestUnseenMs, TIMEOUT } from '../../../verdict/judge/outage/outage.js';
 import { ABANDONED } from '../../../scenario/workload/classify.js';
 import type { NodeAnswer, StatementAttempt } from './attempt.js';
 
@@ -123,7 +123,8 @@ export class Gaps {
     for (let [first] = this.recent; first?.toMs != null && first.toMs < beforeMs; [first] = this.recent) {
       this.recent.shift();
       const { fromMs, toMs, failing } = first;
-      if (isOutage(toMs - fromMs, failing, this.pacingMs)) this.found.push(outageOf({ ...first, toMs }, true));
+      const isDown = isOutage(toMs - fromMs, failing, this.pacingMs) && !isSlowStart(first, this.pacingMs);
+      if (isDown) this.found.push(outageOf({ ...first, toMs }, true));
       else this.blips += countOf(first);
     }
   }
@@ -132,6 +133,12 @@ export class Gaps {
 function gap(fromMs: number, before: NodeAnswer | null): Gap {
   const never = { firstDownMs: Number.POSITIVE_INFINITY, lastDownMs: Number.NEGATIVE_INFINITY };
   return { fromMs, toMs: null, before, after: null, failing: false, ...never, errors: new Map() };
+}
+
+/** Whether a gap is only the wait for the first connection: nothing was refused, and at most the first attempts hung. */
+function isSlowStart({ before, errors, firstDownMs, lastDownMs }: Gap, pacingMs: number): boolean {
+  const hasOnlyHung = [...errors.values()].every(({ code }) => code === TIMEOUT);
+  return before === null && hasOnlyHung && lastDownMs - firstDownMs < longestUnseenMs(pacingMs);
 }
 
 function markDown(gap: Gap, firstMs: number, lastMs: number): void {

@@ -50,9 +50,10 @@ function oneOutage(outage: OutageSummary, index: number): string[] {
   const shown = errors.slice(0, SHOWN_ERRORS).map(describeError);
   if (errors.length > SHOWN_ERRORS) shown.push(`and ${errors.length - SHOWN_ERRORS} other kinds of error`);
   if (errors.length === 0) shown.push('none: the attempts hung');
+  const provenMs = durationMs - uncertaintyMs;
+  const proven = provenMs >= 1 ? ` (at least ${formatDuration(provenMs)})` : '';
   return [
-    `  ${index + 1}. ${formatDuration(durationMs)} (at most ${formatDuration(uncertaintyMs)} less), ${at(from)} ` +
-      `→ ${end}`,
+    `  ${index + 1}. ${formatDuration(durationMs)}${proven}, ${at(from)} → ${end}`,
     `     before  ${before ? describeAnswer(before) : 'no node had answered yet'}`,
     `     after   ${after ? describeAnswer(after) : 'none'}`,
     ...shown.map((error, position) => `     ${position === 0 ? 'errors' : '      '}  ${error}`),

@@ -63,7 +63,7 @@ describe('the summary of a session', () => {
   it('passes with an outage when nothing is missing', () => {
     const text = summaryText(summary(failover));
     expect(text).toContain('One outage:');
-    expect(text).toMatch(/1\. 2\.10 s \(at most 201 ms less\)/);
+    expect(text).toMatch(/1\. 2\.10 s \(at least 1\.90 s\)/);
     expect(text).toContain('before  PRIMARY - 10.0.0.1 (patroni1, timeline 1)');
     expect(text).toContain('after   PRIMARY - 10.0.0.2 (patroni2, timeline 2)');
     expect(text).toContain('20 × ECONNREFUSED');
