@@ -69,7 +69,9 @@ export function reasonToLeave(run: string, { all }: { all: boolean }): string | 
     return owner.scope === '' ? 'kept without a scope' : `kept in the scope ${owner.scope} (PATRONI_CHAOS_SCOPE)`;
   }
   if (state === 'dead') return null;
-  return 'its run may still be going on, in a container or on another host; if it is not, add --all';
+  const doubt = 'its run may still be going on, in a container or on another host';
+  // A scope says that the engine is shared, and --all would hit the stacks of all its users.
+  return ownScope() === '' ? `${doubt}; if it is not, add --all` : doubt;
 }
 
 /** Whether another scope keeps this stack. */
