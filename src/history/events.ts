@@ -13,6 +13,7 @@ import type { ClusterProblem, NoCluster } from './no-cluster.js';
 import type { ArchiverRead, StateCompared } from './cluster-state.js';
 import type { LogError } from './log-error.js';
 import type { PlacementRead } from './placement.js';
+import type { TestFailed } from './test-failed.js';
 
 export type { Connections, LoopDelay, MachinePressure, Skipped };
 export type { ConsumerRead, ConsumerState } from './consumer.js';
@@ -336,6 +337,7 @@ export type HistoryEvent =
   | DataEvent
   | Waited
   | Aborted
+  | TestFailed
   | SessionLost;
 
 type WithoutId<E> = E extends HistoryEvent ? Omit<E, 'id'> : never;

@@ -6,6 +6,7 @@ import type { Scenario } from '../../scenario/file/schema.js';
 import { adviceOf } from './advice.js';
 import { analyse, type Analysis } from './analysis.js';
 import { brokenPartOf } from './cluster/broken-part.js';
+import { assertions } from './checks/assertions.js';
 import { runCheck } from './checks/check.js';
 import { CHECKS } from './checks/index.js';
 import { clusterForms } from './checks/cluster-forms.js';
@@ -41,7 +42,7 @@ import { failoverResult, intervalOf, timingsOf } from './timings.js';
 import { explainCause } from './explain-cause.js';
 
 /** Only these can be held against a run that never began. */
-const BEFORE_LOAD = [nothingLeftBehind, clusterForms];
+const BEFORE_LOAD = [assertions, nothingLeftBehind, clusterForms];
 const UNKNOWN_LEADER = { before: null, after: null, timelineBefore: null, timelineAfter: null };
 
 /**
@@ -86,6 +87,7 @@ export function judge(written: Scenario, events: readonly HistoryEvent[], harnes
     headline: orElse(() => headlineOf(analysis, verdict, checks), 'The run could not be summarized.'),
     cause: cause && [cause, ...explanation].join(' '),
     interrupted: facts.aborted?.reason === 'interrupted',
+    ...(facts.testFailed && { testErrors: facts.testFailed.errors }),
     ...(facts.aborted?.noCluster && { noCluster: facts.aborted.noCluster }),
     ...(ignoredLines && { ignoredLines }),
     startedAt: facts.start?.startedAt ?? '',

@@ -18,6 +18,7 @@ import type { HarmKind } from '../rules/rule.js';
 import type { DrillSummary } from './drill/summary.js';
 import type { Unanswered } from './outage/unanswered.js';
 import type { Difference } from '../../history/cluster-state.js';
+import type { TestError } from '../../history/test-failed.js';
 import type { Placement } from '../../history/placement.js';
 
 /** The result of a run: the contract of run.json. Times in ms since the run began, lengths in ms. */
@@ -300,6 +301,8 @@ export interface RunResult extends PackagesOfRun, VersionStamp {
   /** Why it is not a pass, in one sentence; null for a pass. */
   cause: string | null;
   interrupted: boolean;
+  /** Present where the user's test on this run failed. */
+  testErrors?: TestError[];
   /** Present where the configuration of a twin formed no cluster. */
   noCluster?: NoCluster;
   ignoredLines?: RunStart['ignoredLines'];

@@ -23,6 +23,7 @@ export function isDoubt({ verdict, isNote }: Check): boolean {
  * from. Each check is here or in DOUBTFUL.
  */
 const TELLING = [
+  'assertions',
   'cluster-forms',
   'stale-writes',
   'routed-split-brain',

@@ -131,6 +131,8 @@ export function describeEvent(event: HistoryEvent): string {
         `${event.reached ? 'reached' : 'gave up waiting for'} ${event.what} after ` +
         `${duration(event.t - event.fromMs)}${event.reached ? '' : `, last saw: ${event.saw}`}`
       );
+    case 'test-failed':
+      return `the test failed: ${firstLine(event.errors[0]?.message ?? '')}`;
     case 'aborted':
       return `${firstLine(event.message)} (${event.code})`;
   }

@@ -43,13 +43,15 @@ export function renderHtml(judged: RunResult, events: readonly HistoryEvent[], o
   const shown = evidenceOf(result, events);
   const course = panel('story', 'What happened', story(result, events, { beside, shown }));
   const evidence = shown.size > 0 ? panel('evidence', 'Evidence', evidenceTable(shown)) : NOTHING;
+  const lanes = panel('timeline', 'Timeline', timeline(result, events));
   const sections = [
+    result.testErrors ? lanes : NOTHING,
     differencesSection(result),
     clientsSection(result),
     panel('anatomy', 'Where the time went', failoverPhases(result)),
     dataSection(result),
     routesSection(result),
-    panel('timeline', 'Timeline', timeline(result, events)),
+    result.testErrors ? NOTHING : lanes,
     stepsSection(result),
     panel('operations', 'Every operation', operations(result, events)),
     conditionsSection(result),

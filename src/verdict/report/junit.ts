@@ -2,6 +2,7 @@ import type { VersionStamp } from '../../core/harness-version.js';
 import type { Check, RunResult } from '../judge/run-result.js';
 import { formatWriteOutages } from './format.js';
 import { dataProperties } from './data.js';
+import { formatTestError } from './test-errors.js';
 
 /**
  * JUnit as GitHub and GitLab read it: a suite per scenario, a case per check. Inconclusive is `skipped` with its
@@ -28,7 +29,7 @@ export interface Case {
 }
 
 function casesOf(result: RunResult): Case[] {
-  const cases = result.checks.map(caseOf);
+  const cases = result.checks.map((check) => caseOf(check, result));
   const why = result.cause ?? result.headline;
   if (result.interrupted && result.verdict === 'inconclusive') {
     // What a run found before it was interrupted proves nothing.
@@ -43,7 +44,11 @@ function casesOf(result: RunResult): Case[] {
   return cases;
 }
 
-function caseOf(check: Check): Case {
+function caseOf(check: Check, { title, testErrors = [] }: RunResult): Case {
+  if (check.name === 'assertions') {
+    const body = testErrors.map((error) => formatTestError(error).join('\n')).join('\n\n');
+    return { name: title, outcome: 'failure', message: check.reason ?? '', body };
+  }
   const values = `expected ${check.expected}, measured ${check.measured}`;
   if (check.verdict === 'pass') return { name: check.name, outcome: 'passed', message: '', body: '' };
   if (check.verdict === 'inconclusive') {

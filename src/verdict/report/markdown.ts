@@ -39,6 +39,7 @@ import { clientsSection } from './clients-section.js';
 import { stepsSection } from './steps.js';
 import { otherBugsSection, tellingBugs } from './known-bugs.js';
 import { differencesSection } from './differences.js';
+import { formatTestError } from './test-errors.js';
 
 /** Renders the run as a pull request comment: verdict and checks visible, the rest folded. */
 export function renderMarkdown(result: RunResult, events: readonly HistoryEvent[]): string {
@@ -67,8 +68,7 @@ export function renderMarkdown(result: RunResult, events: readonly HistoryEvent[
     otherBugsSection(result),
   ];
   const blocks = [
-    result.headline,
-    labelled('Cause:', result.cause),
+    result.testErrors ? failedTest(result) : [result.headline, labelled('Cause:', result.cause)],
     result.interrupted ? [checks(omitUnproven(result).checks), differencesSection(result)] : measured,
     folded('Effective settings', { columns: ['setting', 'in force'], cells: Object.entries(result.settings) }),
     folded(countChanges(result.changes, result.projectOptions !== undefined), changes(result)),
@@ -84,6 +84,11 @@ export function renderMarkdown(result: RunResult, events: readonly HistoryEvent[
     ),
   ];
   return `${blocksToMarkdown({ title: [verdictMark(result.verdict), `: ${result.scenario}`], blocks }, 3)}\n`;
+}
+
+function failedTest({ title, testErrors = [], headline }: RunResult): Block {
+  const errors = testErrors.map((error) => ({ code: formatTestError(error) }));
+  return [labelled('The test failed:', title), errors, labelled('The cluster meanwhile:', headline)];
 }
 
 function labelled(label: string, text: Text | null | undefined): Block {

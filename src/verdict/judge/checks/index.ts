@@ -1,4 +1,5 @@
 import { answers } from './answers.js';
+import { assertions } from './assertions.js';
 import { baseline } from './baseline.js';
 import { bootstrap } from './bootstrap.js';
 import type { CheckDefinition } from './check.js';
@@ -46,6 +47,7 @@ import { archiving } from './archiving.js';
  * tell. `machine` is last: it judges the results of the others.
  */
 export const CHECKS: readonly CheckDefinition[] = [
+  assertions,
   writeOutage,
   writesReturn,
   hungSessions,

@@ -1,4 +1,5 @@
 import type { Analysis } from '../analysis.js';
+import { assertions } from '../checks/assertions.js';
 import { isStuckUnderAnyLoad } from '../checks/rejoin.js';
 import type { Check } from '../run-result.js';
 import { findCutOffMs, isCutShort } from '../outage/downtime.js';
@@ -29,8 +30,9 @@ const EXCUSES: Readonly<Record<string, Excuse>> = {
   'nothing-left-behind': () => true,
 };
 
-/** The failed checks that stand although the drill was broken off. */
+/** The failed checks that stand although the run was broken off: those of a drill, and the user's own test. */
 export function standingFailures(analysis: Analysis, checks: readonly Check[]): Check[] {
-  if (!analysis.scenario.expect.drill || !analysis.facts.aborted) return [];
+  if (!analysis.facts.aborted) return [];
+  if (!analysis.scenario.expect.drill) return checks.filter(({ name }) => name === assertions.name);
   return checks.filter((check) => check.verdict === 'fail' && !EXCUSES[check.name]?.(analysis, check));
 }

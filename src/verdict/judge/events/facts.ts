@@ -1,4 +1,5 @@
 import { isConsumer } from '../../../cluster/components/consumer-models.js';
+import type { TestFailed } from '../../../history/test-failed.js';
 import type {
   Aborted,
   Bootstrap,
@@ -107,6 +108,7 @@ export interface Facts {
   consumerStates: ConsumerState[];
   leftovers: Leftovers[];
   aborted: Aborted | null;
+  testFailed: TestFailed | undefined;
   /** The nodes that run PostgreSQL under Patroni. */
   patroniNodes: string[];
   /** Those of them on which the stack turns use_pg_rewind off. */
@@ -258,6 +260,7 @@ export function indexFacts(events: readonly HistoryEvent[], fallbackLoad: Load):
     consumerReads: kinds.of('consumer-read'),
     consumerStates: before(kinds.of('consumer')),
     leftovers: kinds.of('leftovers'),
+    testFailed: kinds.of('test-failed')[0],
     aborted: kinds.of('aborted')[0] ?? brokenOff(events, kinds.of('phase')),
     patroniNodes: (start?.nodes ?? []).filter((node) => node.role === 'patroni').map((node) => node.name),
     consumerNodes: (start?.nodes ?? []).filter((node) => isConsumer(node.role)).map((node) => node.name),

@@ -41,6 +41,15 @@ export const RED_CASES: Record<string, RedCase[]> = {
   ...MEASUREMENT,
   ...MACHINE,
   ...DRILLS,
+  assertions: [
+    {
+      what: 'a test that failed on a sound cluster',
+      history: () =>
+        leaderKill().add({ kind: 'test-failed', t: 9000, unc: 0, src: 'test', errors: [{ message: 'charged twice' }] }),
+      verdict: 'fail',
+      reason: /The test failed: charged twice/,
+    },
+  ],
   answers: ANSWERS,
   steps: STEPS,
   'nothing-left-behind': LEFTOVERS,

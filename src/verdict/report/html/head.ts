@@ -4,6 +4,7 @@ import { duration, VERDICT_LABELS, formatProfile, formatVersions } from '../form
 import { anchorOf } from './checks.js';
 import { markup, NOTHING, type Markup } from './escape.js';
 import { withCode } from './parts.js';
+import { describeFailedTest, formatTestError } from '../test-errors.js';
 import { tellingBugs } from '../known-bugs.js';
 
 /** The verdict, the run that it belongs to, and the command that reproduces it. */
@@ -13,14 +14,7 @@ export function head(result: RunResult, reproduce: string): Markup {
       <span class="verdict ${result.verdict}">${VERDICT_LABELS[result.verdict]}</span><b>${result.scenario}</b>
       <span class="soft">${result.title}${result.reference === null ? '' : ` (${result.reference})`}</span>
     </p>
-    <h1>${unbroken(result.headline)}</h1>
-    ${
-      result.cause === null
-        ? NOTHING
-        : markup`<p class="cause ${result.verdict}">
-            <span><b>Cause.</b> ${result.cause} ${causeLinks(result)}</span>
-          </p>`
-    }
+    ${result.testErrors ? failedTest(result) : headlineAndCause(result)}
     ${tellingBugs(result).map((text) => markup`<p>${withCode(text)}</p>`)}${result.act ? markup`<p><b>On call.</b> ${withCode(result.act)}</p>` : NOTHING}
     <p class="soft">
       ${formatVersions(result.versions)} · ${formatProfile(result)} · seed ${result.seed} ·
@@ -30,8 +24,27 @@ export function head(result: RunResult, reproduce: string): Markup {
         .map((text) => ` · ${text}`)
         .join('')}
     </p>
-    <pre>${reproduce}</pre>
+    ${result.testErrors ? NOTHING : markup`<pre>${reproduce}</pre>`}
   </header> `;
+}
+
+function headlineAndCause(result: RunResult): Markup {
+  const headline = markup`<h1>${unbroken(result.headline)}</h1>`;
+  if (result.cause === null) return headline;
+  return markup`${headline}
+    <p class="cause ${result.verdict}"><span><b>Cause.</b> ${result.cause} ${causeLinks(result)}</span></p>`;
+}
+
+/** The user's assertion, and then what the cluster did. */
+function failedTest(result: RunResult): Markup {
+  const errors = (result.testErrors ?? []).map(
+    (error) => markup`<pre>${formatTestError(error).map((line) => markup`${line}\n`)}</pre>`,
+  );
+  const others = result.checks.filter(({ name, verdict }) => name !== 'assertions' && verdict !== 'pass');
+  const links = others.length === 0 ? NOTHING : markup`Also not passed: ${causeLinks({ checks: others })}`;
+  return markup`<h1>${describeFailedTest(result) ?? ''}</h1>
+    ${errors}
+    <p class="cause"><b>The cluster meanwhile.</b> ${unbroken(result.headline)} ${links}</p>`;
 }
 
 /** The text with each number and its unit on one line. */
@@ -40,7 +53,7 @@ function unbroken(text: string): string {
 }
 
 /** Links from the verdict to the checks that decided it. */
-function causeLinks({ checks }: RunResult): Markup {
+function causeLinks({ checks }: Pick<RunResult, 'checks'>): Markup {
   const open = checks.filter(({ verdict }) => verdict !== 'pass');
   return markup`${open.map((check) => markup`<a href="#${anchorOf(check)}">${check.name}</a> `)}`;
 }

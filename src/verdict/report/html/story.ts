@@ -116,6 +116,7 @@ function isShown(event: HistoryEvent): boolean {
     case 'step':
     case 'waited':
     case 'phase':
+    case 'test-failed':
     case 'aborted':
       return true;
     case 'fault':

@@ -1,0 +1,16 @@
+import type { Base } from './events.js';
+
+/** An error of a user's test, as its runner reported it. */
+export interface TestError {
+  message: string;
+  /** The line of the test file that threw it: `test/charge.test.ts:23`. */
+  at?: string;
+  /** What the assertion expected and received. */
+  diff?: string;
+}
+
+/** The user's test on this run has failed. It is appended once the run is over; `t` is when the test's code ended. */
+export interface TestFailed extends Base {
+  kind: 'test-failed';
+  errors: TestError[];
+}

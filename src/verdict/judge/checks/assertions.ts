@@ -1,0 +1,14 @@
+import { firstLine } from '../../../core/errors.js';
+import { fail, plural, type CheckDefinition } from './check.js';
+
+/** Whether the user's own test held. Only its failure is in the history, and no doubt about the run reaches it. */
+export const assertions: CheckDefinition = {
+  name: 'assertions',
+  machineCanExplain: false,
+  judge: ({ facts: { testFailed } }) => {
+    const [first] = testFailed?.errors ?? [];
+    if (!testFailed || !first) return null;
+    const reason = `The test failed${first.at === undefined ? '' : ` at ${first.at}`}: ${firstLine(first.message)}`;
+    return fail('the test passes', plural(testFailed.errors.length, 'error'), reason, [testFailed.id]);
+  },
+};
