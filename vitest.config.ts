@@ -11,6 +11,7 @@ const EXCLUSIVE = tests(
   'published-bugs',
   'library',
   'own-application',
+  'running-stack',
   'sample-project',
   'audit',
   'audit-short',

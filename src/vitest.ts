@@ -1,17 +1,19 @@
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { beforeAll, test, type TestContext } from 'vitest';
+import { wallNow } from './core/clock.js';
 import { InterruptedError } from './core/errors.js';
-import { withLinksInto } from './commands/library/attachment.js';
 import type { ClusterOptions, TestCluster } from './commands/library/cluster.js';
 import { explain } from './commands/library/explain.js';
 import { reserveSlot } from './commands/library/cluster-slot.js';
 import type { RunScenarioOptions } from './commands/library/options.js';
-import { parseOptions } from './commands/library/parse-options.js';
+import { isAttached, parseOptions } from './commands/library/parse-options.js';
 import { runRequest } from './commands/library/prepare-and-run.js';
-import { startCluster } from './commands/library/start-cluster.js';
+import { recordFailure } from './commands/library/record-failure.js';
 import type { RunOutcome } from './commands/library/outcome.js';
+import { attachReport } from './commands/library/vitest/attach-report.js';
+import { nameTest } from './commands/library/vitest/name-test.js';
+import { readError } from './commands/library/vitest/read-error.js';
+import { NO_TIMEOUT, SharedCluster } from './commands/library/vitest/shared-cluster.js';
+import { TestRun } from './commands/library/vitest/test-run.js';
 import type { ScenarioInput } from './scenario/file/schema.js';
 
 /** What a test may have besides the options of a run; its signal is the test's own. */
@@ -39,51 +41,52 @@ export function scenarioTest(
   inspect?: (outcome: RunOutcome) => Promise<void> | void,
 ): void {
   const { title = nameOf(scenario), timeoutMs = TIMEOUT_MS, ...run } = options;
-  waitForSlot();
+  waitForSlot(run);
   test(title, { timeout: timeoutMs }, async (context) => {
-    const outcome = await runInTest(scenario, run, context);
-    await attach(outcome, context);
-    await requirePass(outcome);
-    await inspect?.(outcome);
+    let outcome = await runInTest(scenario, run, context);
+    try {
+      await requirePass(outcome);
+      await inspect?.(outcome);
+    } catch (error) {
+      const errors = [readError(error, context.task.file.filepath)];
+      if (isPass(outcome)) outcome = await recordFailure(outcome, errors, wallNow());
+      throw error;
+    } finally {
+      await attachReport(outcome, context);
+    }
   });
 }
 
 /**
- * A fixture for `test.extend` that gives each test a cluster of its own, and removes it however the test ends. The
- * bring-up counts toward the test's timeout. A test that calls `finish` gets the report attached, and decides what the
- * verdict means. Any other test fails on every verdict but `pass`.
+ * A fixture for `test.extend` that gives each test a healthy cluster, a verdict and a folder of reports. With vitest's
+ * scope `file` or `worker`, the tests take turns on one cluster. The bring-up counts toward the timeout of the test that
+ * causes it. A test that calls `finish` gets the report attached, and decides what the verdict means. Any other test
+ * fails on every verdict but `pass`.
  */
 export function clusterFixture(
   options: Omit<ClusterOptions, 'signal'> = {},
-): (context: TestContext, use: (cluster: TestCluster) => Promise<void>) => Promise<void> {
-  waitForSlot();
-  // Vitest reads the dependencies of a fixture from this destructuring.
-  return async ({ task, signal, annotate, onTestFinished }, use) => {
-    const starting = startCluster({ title: task.name, ...options, signal });
+): (context: object, use: (cluster: TestCluster) => Promise<void>) => Promise<void> {
+  waitForSlot(options);
+  const shared = new SharedCluster(options);
+  // Vitest reads the dependencies of a fixture from this destructuring. Only the scope `test` has a task.
+  return async ({ task }: Partial<TestContext>, use) => {
+    if (!task) return shared.serve(use);
+    const run = new TestRun(options, nameTest(task), task.context);
     // Vitest does not tear down a fixture whose test timed out during its set-up.
-    onTestFinished(() => starting.then(({ stop }) => stop(), nothing), CLEAN_UP_MS);
-    const cluster = await starting;
-    const ended = { byTest: false };
-    const stop = () => {
-      ended.byTest = true;
-      return cluster.stop();
-    };
-    const finish = async () => {
-      ended.byTest = true;
-      const outcome = await cluster.finish();
-      // Vitest takes no attachment from a hook, or after a timeout.
-      if (task.result?.state === 'run') await attach(outcome, { annotate });
-      return outcome;
-    };
-    await annotate(`report: ${join(cluster.directory, 'report.html')}`, 'patroni-chaos');
-    await use({ ...cluster, finish, stop, [Symbol.asyncDispose]: stop });
-    if (!ended.byTest && task.result?.state === 'pass') await requirePass(await cluster.finish());
+    task.context.onTestFinished(() => run.end(task), NO_TIMEOUT);
+    const cluster = await run.cluster;
+    run.announce(cluster);
+    await use(cluster);
+    await run.end(task);
   };
 }
 
-/** Waits in a hook, so that the other files' clusters do not use up a test's timeout. The wait has its own deadline. */
-function waitForSlot(): void {
-  beforeAll(() => reserveSlot(), Number.POSITIVE_INFINITY);
+/**
+ * Waits in a hook, so that the other files' clusters do not use up a test's timeout. The wait has its own deadline. The
+ * stack of `up` serves one file at a time.
+ */
+function waitForSlot(options: Pick<RunScenarioOptions, 'attach'>): void {
+  beforeAll(() => reserveSlot({}, isAttached(options) ? 1 : undefined), NO_TIMEOUT);
 }
 
 function nameOf(scenario: string | ScenarioInput): string {
@@ -104,23 +107,13 @@ async function runInTest(
   return running;
 }
 
-async function attach({ result, directory }: RunOutcome, { annotate }: Pick<TestContext, 'annotate'>): Promise<void> {
-  await annotate(`${result.verdict}: ${result.headline}`, 'patroni-chaos');
-  const own = await mkdtemp(join(tmpdir(), 'patroni-chaos-'));
-  try {
-    const path = join(own, 'report.html');
-    const page = await readFile(join(directory, 'report.html'), 'utf8');
-    await writeFile(path, withLinksInto(directory, page));
-    // Short: vitest makes the attachment's file name of it. It takes a copy.
-    await annotate(`${result.scenario} report`, 'patroni-chaos', { path, contentType: 'text/html' });
-  } finally {
-    await rm(own, { recursive: true, force: true });
-  }
+function isPass({ result, failure }: RunOutcome): boolean {
+  return result.verdict === 'pass' && !failure;
 }
 
 /** The summary says it all: a stack trace into this package would only bury it. */
 async function requirePass(outcome: RunOutcome): Promise<void> {
-  if (outcome.result.verdict === 'pass' && !outcome.failure) return;
+  if (isPass(outcome)) return;
   const error = new Error(await explain(outcome), { cause: outcome.failure ?? undefined });
   error.stack = `${error.name}: ${error.message}`;
   throw error;

@@ -90,7 +90,7 @@ describe('hatest on a real stack', () => {
     const earlier = await dial(readWrite);
     const ask = () => earlier.query({ text: 'SELECT 1 AS one', values: [] });
     expect(await ask()).toEqual([{ one: 1 }]);
-    await resetTables({ readWrite });
+    await resetTables({ readWrite }, false);
     await expect(ask()).rejects.toThrow();
     earlier.drop();
   });

@@ -76,7 +76,7 @@ it.for([
   ['throws', 'Error: a bug of the application'],
   ['hangs', 'Test timed out in 1000ms'],
   ['early', 'Test timed out in 5000ms'],
-  ['violated', 'violated: fail'],
+  ['violated', 'assertions passed, but the cluster failed a check'],
   ['disposed', 'got leather'],
 ] as const)('a failing test shows its own error and leaves nothing behind: %s', async ([name, message]) => {
   const { exitCode, all } = await npx('vitest', 'run', 'endings.test.ts', '-t', name, '--testTimeout=300000');

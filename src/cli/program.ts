@@ -77,8 +77,9 @@ export function program(finish: (result: CommandResult) => void): Command {
       .addOption(outOption('where run directories are created'))
       .option('--seed <n>', 'seed for choosing targets (random by default; the report shows it)', seedNumber),
   );
-  addDrillOptions(addProjectOptions(addSpreadOptions(run, ['keep', 'bail']), ['keep']))
+  addDrillOptions(addProjectOptions(addSpreadOptions(run, ['keep', 'bail', 'attach']), ['keep']))
     .option('--keep', 'leave the stack running afterwards', false)
+    .addOption(new Option('--attach', 'break the stack that `up` left running, and leave it running').conflicts('keep'))
     .option('--reuse-stacks', 'scenarios with the same settings share a stack, one after another', false)
     .addOption(new Option('--bring-up-ahead', 'has no effect').default(false).hideHelp())
     .option('--junit <file>', 'also write all runs to one JUnit file (each run always has its own)')

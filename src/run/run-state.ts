@@ -30,6 +30,8 @@ export interface RunOptions extends ResolvedStack, UserProject {
   allowCommands?: boolean | undefined;
   /** The pool whose stack the run shares with others. Without a pool the run has a stack of its own. */
   stacks?: StackPool | undefined;
+  /** The pool's stack is the one that `up` left running. */
+  attach?: boolean | undefined;
   /** Wait from an HA cycle of the leader to the faults, as a share (0 to 1) of loop_wait. Random in campaigns. */
   loopShare?: number | undefined;
   /** The command that repeats the run; `run` with its options by default. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { clientCommands, describeTaken } from './stacks.js';
+import { clientCommands, describeTaken } from './up-text.js';
 
 it('up names each port that is taken, and which one to use', () => {
   const at = (container: number, port: number) => ({ host: '127.0.0.1', port, container });
@@ -29,25 +29,22 @@ describe('up says how to connect', () => {
   it('through a proxy, with psql and hatest', () => {
     const hosts = [{ host: '127.0.0.1', port: 5000 }];
     const readWrite = { ...target, hosts, targetSessionAttrs: 'any' as const };
-    expect(clientCommands([{ name: 'haproxy', readWrite }], 'F')).toEqual([
-      '  PGPASSFILE=F psql -h 127.0.0.1 -p 5000 -U app app',
-      '  PGPASSFILE=F patroni-chaos hatest 5000 --host 127.0.0.1 --user app --dbname app',
+    expect(clientCommands([{ name: 'haproxy', readWrite }])).toEqual([
+      'psql -h 127.0.0.1 -p 5000 -U app app',
+      'patroni-chaos hatest 5000 --host 127.0.0.1 --user app --dbname app',
     ]);
   });
 
   it('through a list of hosts, and through several routes', () => {
     const hosts = [15_001, 15_002].map((port) => ({ host: '127.0.0.1', port }));
     const libpq = { name: 'libpq', readWrite: { ...target, hosts, targetSessionAttrs: 'read-write' as const } };
-    const psql = '  PGPASSFILE=F PGTARGETSESSIONATTRS=read-write psql -h 127.0.0.1,127.0.0.1 -p 15001,15002 -U app app';
+    const psql = 'PGTARGETSESSIONATTRS=read-write psql -h 127.0.0.1,127.0.0.1 -p 15001,15002 -U app app';
     const list = 'libpq=127.0.0.1:15001,127.0.0.1:15002';
-    expect(clientCommands([libpq], 'F')).toEqual([
-      psql,
-      `  PGPASSFILE=F patroni-chaos hatest --route ${list} --user app --dbname app`,
-    ]);
+    expect(clientCommands([libpq])).toEqual([psql, `patroni-chaos hatest --route ${list} --user app --dbname app`]);
     const proxy = { name: 'haproxy', readWrite: { ...libpq.readWrite, hosts: [{ host: '::1', port: 5000 }] } };
-    expect(clientCommands([libpq, proxy], 'F')).toEqual([
+    expect(clientCommands([libpq, proxy])).toEqual([
       psql,
-      `  PGPASSFILE=F patroni-chaos hatest --route ${list} --route haproxy=[::1]:5000 --user app --dbname app`,
+      `patroni-chaos hatest --route ${list} --route haproxy=[::1]:5000 --user app --dbname app`,
     ]);
   });
 });

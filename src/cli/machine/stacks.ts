@@ -1,11 +1,8 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
-import { isIPv6 } from 'node:net';
 import { dirname, join } from 'node:path';
 import { formatJson } from '../json-output.js';
 import { EnvironmentError, NotPossibleError, ExitCode, messageOf, UsageError } from '../../core/errors.js';
-import { stateDirectory } from '../../core/paths.js';
 import { freshSeed } from '../../core/random.js';
-import { formatDuration } from '../../core/units.js';
 import { forgetJournal, Journal, openEntries } from '../../scenario/faults/journal.js';
 import { isOfProject, restoreProjects, runsToHeal } from '../../targets/restore-projects.js';
 import { removeLateResources, runsKilledInBringUp } from '../../run/stack/killed-runs.js';
@@ -18,16 +15,20 @@ import { socketFolder } from '../../infra/setup/trial-swarm.js';
 import { pinPatroniSource } from '../../infra/images/patroni-source.js';
 import { forgetLab } from '../../targets/lab/files.js';
 import { newRunOwner, reasonToLeave, runLabelOf } from '../../infra/docker/labels.js';
-import { bringUp, composeProjectOf, removeStack } from '../../targets/stack/stack.js';
+import { bringUp, removeStack } from '../../targets/stack/stack.js';
 import { NETWORK_IN_USE } from '../../infra/docker/remove-network.js';
 import { hasOnlyNetworks, listResources, removeStacks } from '../../infra/docker/sweep.js';
 import { imageNeeds, resolveStack } from '../../cluster/topology/resolve-stack.js';
-import { targetsOf, type Targets } from '../../run/load/targets.js';
+import { targetsOf } from '../../run/load/targets.js';
 import type { WrittenPackages } from '../../cluster/topology/packages.js';
-import { unsharedPorts } from '../../cluster/topology/ports.js';
 import { refuseUnknownSettings, versionProblems } from '../../cluster/topology/versions.js';
 import type { ReplicationMode } from '../../cluster/topology/replication-modes.js';
-import type { Cluster, StackNode } from '../../cluster/components/cluster.js';
+import { patroniNodes, type Cluster } from '../../cluster/components/cluster.js';
+import { isLeader, patroniStatus } from '../../cluster/components/patroni/client.js';
+import { containerIdOf } from '../../infra/remote/docker.js';
+import { forgetKeptStack, locateKeptStack, storeKeptStack } from '../../run/stack/kept-stack.js';
+import { listStackUsers } from '../../run/stack/stack-lease.js';
+import { describeRunningStack, formatStackOptions } from './up-text.js';
 import { formatChanges } from '../../verdict/report/changes.js';
 import { loadStackFile } from '../../scenario/file/stack-file.js';
 import { interruptible } from '../interrupt.js';
@@ -39,7 +40,7 @@ import { withDataChoices } from '../../scenario/file/data-files.js';
 import { dumpNeedsOf, withDumpNeeds } from '../../scenario/file/dumps/dump-needs.js';
 import { makeLeader } from '../../run/parts/first-leader.js';
 import { remotesOf, type Remotes } from '../../infra/remote/remotes.js';
-import { describeTls, tlsFolderOf, writeTlsFiles, type TlsFiles } from './up-tls.js';
+import { writeTlsFiles, type TlsFiles } from './up-tls.js';
 import type { StoredUndo } from '../../scenario/faults/undo/define-undo.js';
 
 const notify = (text: string) => void process.stderr.write(`${text}\n`);
@@ -120,50 +121,46 @@ export async function upCommand(options: UpCommandOptions): Promise<CommandResul
     if ('firstLeader' in own && own.firstLeader !== undefined) await makeLeader(cluster, own.firstLeader, signal);
     passwordFile = writePasswordFile(cluster);
     tls = writeTlsFiles(cluster, passwordFile);
+    storeKeptStack(cluster, settings, formatStackOptions(options));
   } catch (error) {
     // It is kept: no sweep would remove it.
     await removeStack(engine, cluster.runId);
+    forgetKeptStack(cluster.runId);
     throw error;
   }
+  const [containers, leader] = await Promise.all([nameContainers(engine, cluster), findLeader(cluster)]);
   const nodes = cluster.nodes.map(({ name, role, ports }) => ({
     name,
     role,
+    container: containers[name],
     ports: Object.fromEntries([...ports.values()].map(({ container, host, port }) => [container, `${host}:${port}`])),
   }));
-  const found = { project: cluster.composeProject, passwordFile, tls, versions: cluster.versions, times, nodes };
-  if (options.json) return { exitCode: ExitCode.pass, stdout: formatJson(found) };
-  const rows = nodes.map(({ name, ports }) => {
-    const list = Object.entries(ports).map(([port, at]) => `${port} → ${at}`);
-    return `  ${name.padEnd(10)} ${list.join('   ')}`;
-  });
-  return {
-    exitCode: ExitCode.pass,
-    stdout: [
-      `${cluster.composeProject} is up: first write after ${formatDuration(times.firstWriteMs)}, all replicas ` +
-        `streaming after ${formatDuration(times.streamingMs)}`,
-      ...rows,
-      ...describeTaken(cluster.nodes, unsharedPorts(topology)),
-      ...(tls ? describeTls(cluster, tls) : ['']),
-      ...clientCommands(routesFor(cluster), passwordFile),
-      '  patroni-chaos down',
-      '',
-    ].join('\n'),
+  const found = {
+    project: cluster.composeProject,
+    leader,
+    passwordFile,
+    tls,
+    versions: cluster.versions,
+    times,
+    nodes,
   };
+  if (options.json) return { exitCode: ExitCode.pass, stdout: formatJson(found) };
+  const running = { cluster, containers, leader, upMs: times.streamingMs, passwordFile, tls, options };
+  return { exitCode: ExitCode.pass, stdout: describeRunningStack(running) };
 }
 
-/** A route for writes, by its name in the topology. */
-interface NamedRoute {
-  name: string;
-  readWrite: Targets['readWrite'];
+/** The name of each node's container, by the node's name. */
+async function nameContainers({ docker }: Engine, { nodes }: Cluster): Promise<Record<string, string>> {
+  const names = nodes.map(async (node) => {
+    const { Name } = await docker.getContainer(containerIdOf(node)).inspect();
+    return [node.name, Name.replace(/^\//, '')] as const;
+  });
+  return Object.fromEntries(await Promise.all(names));
 }
 
-/** The routes of a stack that this machine has a way to, that of the load first; none without a way to that one. */
-function routesFor(cluster: Cluster): NamedRoute[] {
-  const [first = '', ...others] = Object.keys(cluster.topology.routes);
-  const load = reachable(cluster, [first]);
-  if (!load) return [];
-  const beside = others.flatMap((name) => reachable(cluster, [first, name])?.routes ?? []);
-  return [{ name: first, readWrite: load.readWrite }, ...beside];
+async function findLeader(cluster: Cluster): Promise<string | null> {
+  for (const node of patroniNodes(cluster)) if (await patroniStatus(node).then(isLeader, () => false)) return node.name;
+  return null;
 }
 
 /** A run is skipped without the bridge. `up` has nothing to skip, and exits with 3. */
@@ -172,49 +169,9 @@ function failWithoutBridge(error: unknown): never {
   throw new EnvironmentError(error.message, { code: error.code, hint: error.hint ?? '', cause: error });
 }
 
-function reachable(cluster: Cluster, routes: string[]): Targets | null {
-  try {
-    return targetsOf(cluster, routes);
-  } catch (error) {
-    if (error instanceof NotPossibleError && error.code === 'NO_WAY_TO_BRIDGE') return null;
-    throw error;
-  }
-}
-
-/** How psql reaches the cluster on its first route, and hatest on all of them side by side. */
-export function clientCommands(routes: readonly NamedRoute[], passwordFile: string): string[] {
-  const [first] = routes;
-  if (!first) return [];
-  const { hosts, targetSessionAttrs, user, database } = first.readWrite;
-  const list = (of: 'host' | 'port') => hosts.map((one) => one[of]).join(',');
-  const wanted = hosts.length === 1 ? '' : `PGTARGETSESSIONATTRS=${targetSessionAttrs} `;
-  const psql = `${wanted}psql -h ${list('host')} -p ${list('port')} -U ${user} ${database}`;
-  const hatest = `patroni-chaos hatest ${hatestTargets(routes)} --user ${user} --dbname ${database}`;
-  return [psql, hatest].map((command) => `  PGPASSFILE=${passwordFile} ${command}`);
-}
-
-function hatestTargets(routes: readonly NamedRoute[]): string {
-  const [only, ...others] = routes.flatMap(({ readWrite }) => readWrite.hosts);
-  if (only && others.length === 0) return `${only.port} --host ${only.host}`;
-  return routes
-    .map(({ name, readWrite }) => {
-      const hosts = readWrite.hosts.map(({ host, port }) => `${isIPv6(host) ? `[${host}]` : host}:${port}`);
-      return `--route ${name}=${hosts.join(',')}`;
-    })
-    .join(' ');
-}
-
-/** "4711 is taken on this machine: use 24991", for each port that could not be published under its own number. */
-export function describeTaken(nodes: readonly Pick<StackNode, 'ports'>[], own: readonly number[]): string[] {
-  return nodes
-    .flatMap(({ ports }) => [...ports.values()])
-    .filter(({ container, port }) => own.includes(container) && port !== container)
-    .map(({ container, port }) => `  ${container} is taken on this machine: use ${port}`);
-}
-
 /** Writes the stack's passwords to a file for libpq, readable by its owner only. They are never printed. */
 function writePasswordFile(cluster: Cluster): string {
-  const file = passwordFileOf(cluster.composeProject);
+  const file = join(locateKeptStack(cluster.runId), 'pgpass');
   mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
   const { app, superuser } = cluster.topology.accounts;
   const lines = [
@@ -223,10 +180,6 @@ function writePasswordFile(cluster: Cluster): string {
   ];
   writeFileSync(file, `${lines.join('\n')}\n`, { mode: 0o600 });
   return file;
-}
-
-function passwordFileOf(composeProject: string): string {
-  return join(stateDirectory(), 'stacks', `${composeProject}.pgpass`);
 }
 
 /**
@@ -240,13 +193,15 @@ export async function downCommand(options: { all: boolean }): Promise<CommandRes
   const killed = runsKilledInBringUp(engine.place).filter((run) => reasonToLeave(run, options) === null);
   // First: workers take their stacks down.
   const services = await sweepServices(engine, options);
-  const removed = await removeStacks(engine.docker, options, runsToHeal(engine, options));
+  const inUse = (await listResources(engine.docker))
+    .map(({ run }) => run)
+    .filter((run) => listStackUsers(run).length > 0);
+  const removed = await removeStacks(engine.docker, options, [...runsToHeal(engine, options), ...inUse]);
   removed.push(...(await removeLateResources(engine.docker, killed)));
   for (const { run } of removed) {
     forgetJournal(run);
     forgetLab(run);
-    rmSync(passwordFileOf(composeProjectOf(run)), { force: true });
-    rmSync(tlsFolderOf(composeProjectOf(run)), { recursive: true, force: true });
+    forgetKeptStack(run);
     rmSync(socketFolder(run), { recursive: true, force: true });
   }
   const described = removed.map(({ run, containers, networks, volumes }) => {
@@ -256,7 +211,12 @@ export async function downCommand(options: { all: boolean }): Promise<CommandRes
   const workers = services === 0 ? [] : ['removed the workers of a campaign from the Swarm'];
   const lines = [...restored, ...workers, ...described];
   for (const left of await listResources(engine.docker)) {
-    const reason = reasonToLeave(left.run, options) ?? (hasOnlyNetworks(left) ? NETWORK_IN_USE : null);
+    const obstacle = inUse.includes(left.run)
+      ? 'a run is attached to it'
+      : hasOnlyNetworks(left)
+        ? NETWORK_IN_USE
+        : null;
+    const reason = reasonToLeave(left.run, options) ?? obstacle;
     if (reason !== null) lines.push(`left alone ${left.run.slice(0, 8)}: ${reason}`);
   }
   return {

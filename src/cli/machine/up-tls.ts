@@ -1,11 +1,12 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
+import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { endpointOf, patroniNodes, type Cluster } from '../../cluster/components/cluster.js';
 import { findDcs } from '../../cluster/components/dcs-models.js';
 import { formatRest } from '../../cluster/components/patroni/rest.js';
 import { TLS_USER, type TlsPart } from '../../cluster/components/tls.js';
-import { stateDirectory } from '../../core/paths.js';
 import { shellQuoted } from '../../core/shell.js';
+import { locateKeptStack } from '../../run/stack/kept-stack.js';
 
 /** What `up` tells of a stack with TLS. */
 export interface TlsFiles {
@@ -15,11 +16,6 @@ export interface TlsFiles {
   loginFile: string;
 }
 
-/** The folder of a kept stack's TLS files. `down` removes it. */
-export function tlsFolderOf(composeProject: string): string {
-  return join(stateDirectory(), 'stacks', `${composeProject}.tls`);
-}
-
 /** Writes the authority and the logins, readable by their owner only. Undefined for a stack without TLS. */
 export function writeTlsFiles(cluster: Cluster, passwordFile: string): TlsFiles | undefined {
   const {
@@ -27,7 +23,7 @@ export function writeTlsFiles(cluster: Cluster, passwordFile: string): TlsFiles 
     topology: { tls: servers },
   } = cluster;
   if (!tls || !servers) return undefined;
-  const folder = tlsFolderOf(cluster.composeProject);
+  const folder = locateKeptStack(cluster.runId);
   const files = { servers, authorityFile: join(folder, 'ca.crt'), loginFile: join(folder, 'logins.sh') };
   const { name, tls: dcs } = findDcs(cluster.nodes)?.model ?? {};
   const variables: Record<string, string> = {
@@ -47,21 +43,22 @@ export function writeTlsFiles(cluster: Cluster, passwordFile: string): TlsFiles 
   return files;
 }
 
-/** Where the files are, and the commands that need them. */
-export function describeTls(cluster: Cluster, { servers, authorityFile, loginFile }: TlsFiles): string[] {
+/** The commands that need the files. */
+export function describeTls(cluster: Cluster, { authorityFile }: TlsFiles): string[] {
   const [first] = patroniNodes(cluster);
   if (!first) return [];
-  const rest = `${formatRest(endpointOf(first, 'rest'))} --cacert ${shellQuoted(authorityFile)}`;
+  const rest = `${formatRest(endpointOf(first, 'rest'))} --cacert ${formatPath(authorityFile)}`;
   const members = cluster.nodes.filter(({ site, ports }) => site === first.site && ports.get('client')?.tls);
   const hosts = members.map((member) => new URL(formatRest(endpointOf(member, 'client'))).host);
   const dcs = members[0] ? ` --dcs ${members[0].role}+https://${hosts.join(',')}` : '';
   return [
-    `  TLS        ${servers.join(', ')}`,
-    `  CA         ${authorityFile}`,
-    `  logins     ${loginFile}`,
-    '',
-    `  . ${shellQuoted(loginFile)}`,
-    `  patroni-chaos import ${rest}`,
-    `  patroni-chaos watch --patroni ${rest}${dcs} --user ${cluster.topology.accounts.superuser.user}`,
+    `patroni-chaos import ${rest}`,
+    `patroni-chaos watch --patroni ${rest}${dcs} --user ${cluster.topology.accounts.superuser.user}`,
   ];
+}
+
+/** A path for a shell, shortened with a tilde. */
+export function formatPath(path: string): string {
+  const home = `${homedir()}/`;
+  return path.startsWith(home) ? `~/${shellQuoted(path.slice(home.length))}` : shellQuoted(path);
 }

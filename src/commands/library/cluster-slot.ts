@@ -15,12 +15,13 @@ let slot: { users: number; taken: Promise<() => void>; giveUp: AbortController }
  * Waits until this worker of vitest may run clusters, and returns the release. Vitest starts nearly a worker for each
  * core, which is more than the machine carries. Other processes never wait: a global set-up may keep its cluster for
  * as long as the tests last.
+ * @param slots How many workers may at a time, in the place of the machine's limit.
  * @throws the signal's reason, or EnvironmentError `NO_SLOT` at the deadline
  */
-export async function reserveSlot({ signal, log }: Partial<JobContext> = {}): Promise<() => void> {
+export async function reserveSlot({ signal, log }: Partial<JobContext> = {}, slots?: number): Promise<() => void> {
   if (process.env['VITEST_WORKER_ID'] === undefined) return () => undefined;
   const giveUp = new AbortController();
-  const shared = (slot ??= { users: 0, giveUp, taken: takeSlot(giveUp, log) });
+  const shared = (slot ??= { users: 0, giveUp, taken: takeSlot(giveUp, log, slots) });
   shared.users += 1;
   const release = (): void => {
     shared.users -= 1;
@@ -44,8 +45,12 @@ export async function reserveSlot({ signal, log }: Partial<JobContext> = {}): Pr
   }
 }
 
-async function takeSlot(giveUp: AbortController, log: JobContext['log'] | undefined): Promise<() => void> {
-  const holders = await countSlots();
+async function takeSlot(
+  giveUp: AbortController,
+  log: JobContext['log'] | undefined,
+  slots?: number,
+): Promise<() => void> {
+  const holders = slots ?? (await countSlots());
   const limitMs = timeout('clusterSlot');
   const message = `waited ${formatDuration(limitMs)} for the clusters of other test files to end`;
   const hint = 'Run vitest with --no-file-parallelism, or allow more files at a time with PATRONI_CHAOS_STACKS.';

@@ -56,6 +56,7 @@ const RUN_OPTIONS: Record<Exclude<keyof TestClusterOptions, keyof StackOptions>,
   out: true,
   seed: true,
   keep: true,
+  attach: true,
   signal: true,
   onEvent: true,
   log: true,
@@ -65,7 +66,7 @@ const RUN_OPTIONS: Record<Exclude<keyof TestClusterOptions, keyof StackOptions>,
 export const TEST_CLUSTER_OPTIONS: readonly string[] = Object.keys({ ...STACK_SHAPE, ...RUN_OPTIONS });
 export const ALL_OPTIONS: readonly string[] = [...TEST_CLUSTER_OPTIONS, ...Object.keys(TARGET_SHAPE)];
 
-const schema = z.object({ ...STACK_SHAPE, ...TARGET_SHAPE }).partial();
+const schema = z.object({ ...STACK_SHAPE, ...TARGET_SHAPE, attach: z.boolean() }).partial();
 
 /**
  * Turns a program's options into the request that `run` makes of its flags. They are checked here, since vitest runs
@@ -92,7 +93,15 @@ export function parseOptions(options: RunScenarioOptions, ownOptions: readonly s
     Array.isArray(allowFaults) && place !== undefined
       ? { allowFaultsOn: allowFaults }
       : { allowFaults: Boolean(allowFaults) };
-  return parseRequest({ ...choices, ...consent, keep: options.keep });
+  const attach = place === undefined && isAttached(options) ? { attach: true } : {};
+  return parseRequest({ ...choices, ...consent, ...attach, keep: options.keep });
+}
+
+/** Whether a run on a test cluster uses the stack of `up`. @throws UsageError `OPTIONS_INVALID` */
+export function isAttached({ attach }: Pick<TestClusterOptions, 'attach'>): boolean {
+  const given = process.env['PATRONI_CHAOS_ATTACH'] ?? '';
+  if (!['', '0', '1'].includes(given)) refuse([`PATRONI_CHAOS_ATTACH: expected 1 or 0, got ${given}`]);
+  return attach ?? given === '1';
 }
 
 function describeUnknown(given: readonly string[], known: readonly string[]): string[] {

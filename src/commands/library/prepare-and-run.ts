@@ -3,7 +3,7 @@ import { resolveStack } from '../../cluster/topology/resolve-stack.js';
 import { asChaosError, ChaosError, InterruptedError } from '../../core/errors.js';
 import { freshSeed } from '../../core/random.js';
 import type { Job, JobContext } from '../../run/jobs/job.js';
-import { LocalExecutor } from '../../run/jobs/local.js';
+import { createPool, LocalExecutor } from '../../run/jobs/local.js';
 import { prepareJob } from '../../run/jobs/prepare.js';
 import { runImageNeeds } from '../../run/stack/image-needs.js';
 import { prepareEngine } from '../../run/stack/prepare-engine.js';
@@ -13,10 +13,13 @@ import type { Request } from '../request/request.js';
 import { reserveSlot } from './cluster-slot.js';
 import { makeReady } from './make-ready.js';
 import type { RunScenarioOptions } from './options.js';
+import { askToGiveWay, type SharedPool } from './shared-pool.js';
 import type { RunOutcome } from './outcome.js';
 
 /** The options that are no part of a request. */
-type CallOptions = Pick<RunScenarioOptions, 'out' | 'seed' | 'signal' | 'onEvent' | 'log' | 'install'>;
+type CallOptions = Pick<RunScenarioOptions, 'out' | 'seed' | 'signal' | 'onEvent' | 'log' | 'install'> & {
+  shared?: SharedPool | undefined;
+};
 
 /** Makes a job. On a user's cluster it is called again with that cluster's stack. */
 type JobFactory = (place: Pick<Job, 'out' | 'seed'>, userStack?: Scenario['stack']) => Promise<Job>;
@@ -65,17 +68,20 @@ async function runJob(
   options: CallOptions,
   context: JobContext,
 ): Promise<RunOutcome> {
-  const { out = 'reports', seed = freshSeed(), install = false, onEvent = ignore } = options;
+  const { out = 'reports', seed = freshSeed(), install = false, onEvent = ignore, shared } = options;
   const place = { out: resolve(out), seed };
   const checked = await makeJob(place);
   context.signal.throwIfAborted();
+  if (execution.attach) await askToGiveWay(shared);
   const release = await reserveSlot(context);
   let executor: LocalExecutor | undefined;
   try {
-    if (!target || install) await makeReady({ install, ...context });
+    const isRunning = execution.attach === true || shared?.pool?.hasStack === true;
+    if ((!target && !isRunning) || install) await makeReady({ install, ...context });
     // Not withLocalExecutor, which would raise the priority of the caller's process.
     const ready = await prepareEngine(target, runImageNeeds([checked]), context);
-    executor = new LocalExecutor({ ...context, ...ready }, execution);
+    const pool = shared && (shared.pool ??= createPool({ ...context, ...ready }, execution));
+    executor = new LocalExecutor({ ...context, ...ready }, { ...execution, reuseStacks: shared !== undefined }, pool);
     const { userStack } = executor;
     if (userStack?.project && target) userStack.project.options = target.options;
     const job = userStack ? await makeJob(place, userStack) : checked;
@@ -83,6 +89,6 @@ async function runJob(
     const { result, events, directory, failure } = await executor.run(job, () => view);
     return { result, events, directory, failure };
   } finally {
-    await Promise.resolve(executor?.close()).finally(release);
+    await Promise.resolve(shared ? undefined : executor?.close()).finally(release);
   }
 }

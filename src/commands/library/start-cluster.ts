@@ -12,6 +12,7 @@ import type { ClusterOptions, TestCluster } from './cluster.js';
 import { connectionStringsOf } from './connection-strings.js';
 import type { RunOutcome } from './outcome.js';
 import { prepareAndRun } from './prepare-and-run.js';
+import type { SharedPool } from './shared-pool.js';
 import { StepQueue } from './step-queue.js';
 
 /** A run that waits for its steps. */
@@ -29,19 +30,35 @@ interface WaitingRun {
  * @throws ChaosError as `runScenario` does, and when the cluster does not come up. Nothing is left running then.
  */
 export async function startCluster(options: ClusterOptions = {}): Promise<TestCluster> {
+  return (await openCluster(options)).cluster;
+}
+
+/** A cluster, with what a fixture has to know of its run. */
+export interface OpenCluster {
+  cluster: TestCluster;
+  /** Resolves when the run is over, however it ended. */
+  running: Promise<RunOutcome>;
+  hasOpenStep: () => boolean;
+}
+
+/** As `startCluster`. With `shared`, the stack is that of the pool, and stays there. */
+export async function openCluster(options: ClusterOptions, shared?: SharedPool): Promise<OpenCluster> {
+  if (shared && options.keep)
+    throw new UsageError('a shared cluster cannot be kept: start one with `patroni-chaos up`, and attach to it');
   const { scenario, request } = await clusterScenario(options);
   const profile = await loadProfile(scenario.stack.profile);
   const context = { topology: await topologyOf(scenario.stack), profile };
   return new Promise((resolve, reject) => {
     const liveSteps = (run: RunState, targets: Targets): StepQueue => {
       const queue = new StepQueue(run, context);
-      resolve(clusterOf({ run, targets, context, queue, running }));
+      const cluster = clusterOf({ run, targets, context, queue, running });
+      resolve({ cluster, running, hasOpenStep: () => queue.hasOpenStep });
       return queue;
     };
     const running = prepareAndRun(
       async (place) => ({ scenario, ...(await resolveStack(scenario.stack)), ...place, liveSteps }),
       request,
-      options,
+      { ...options, shared },
     );
     running.then(throwEnded).catch(reject);
   });

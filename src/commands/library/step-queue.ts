@@ -23,12 +23,18 @@ const waitOf = (seconds: number): Step => ({ wait: new Duration(seconds * 1000, 
 export class StepQueue implements AsyncIterable<Step> {
   private readonly emitter = new EventEmitter();
   private readonly requests: AsyncIterable<[Request | null]>;
+  private open = 0;
 
   constructor(
     private readonly run: RunState,
     private readonly context: StackContext,
   ) {
     this.requests = on(this.emitter, 'request', { signal: run.signal }) as AsyncIterable<[Request | null]>;
+  }
+
+  /** Whether a step is running or waits for its turn. */
+  get hasOpenStep(): boolean {
+    return this.open > 0;
   }
 
   /** Resolves with what was recorded during the step. Stays pending if the run ends before the step does. */
@@ -85,8 +91,9 @@ export class StepQueue implements AsyncIterable<Step> {
   }
 
   private request(prepare: Request['prepare']): Promise<HistoryEvent[]> {
-    return new Promise((resolve, reject) => {
+    this.open += 1;
+    return new Promise<HistoryEvent[]>((resolve, reject) => {
       this.emitter.emit('request', { prepare, resolve, reject } satisfies Request);
-    });
+    }).finally(() => (this.open -= 1));
   }
 }

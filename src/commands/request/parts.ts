@@ -80,12 +80,12 @@ export const STACK: Part<StackOptions> = {
 
 export const SPREAD: Part<SpreadOptions> = all('again', 'workers', 'swarm', 'queue', 'keepAll', 'allowCommands');
 
-export const EXECUTION: Part<Execution> = { ...SPREAD, ...all('again', 'keep', 'reuseStacks', 'bail') };
+export const EXECUTION: Part<Execution> = { ...SPREAD, ...all('again', 'keep', 'attach', 'reuseStacks', 'bail') };
 
 /** The user's own cluster is as it is, and takes one run at a time. */
 export const NOT_ON_PROJECTS = [
   ...['stack', 'profile', 'replication', 'suite', 'versions', 'patroniSource'],
-  ...['workers', 'swarm', 'queue', 'keepAll'],
+  ...['workers', 'swarm', 'queue', 'keepAll', 'attach'],
 ];
 
 /** A destination must not look like an option of ssh, or mean anything to a shell. */

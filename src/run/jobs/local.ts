@@ -2,7 +2,10 @@ import { raiseOwnPriority } from '../../core/priority.js';
 import type { ImageNeeds } from '../../infra/setup/stack-images.js';
 import { prepareEngine, type ReadyEngine } from '../stack/prepare-engine.js';
 import { runScenario, type RunOutcome } from '../run.js';
-import { isFit, StackPool } from '../stack/stack-pool.js';
+import { attachStack } from '../stack/attach-stack.js';
+import { isFit, StackPool, type StackRequest } from '../stack/stack-pool.js';
+import type { StartOptions } from '../stack/start-stack.js';
+import type { Cleanup } from '../../core/cleanup.js';
 import type { Executor, Job, JobContext, JobListener, JobOutcome } from './job.js';
 import { inSharingOrder } from './order.js';
 import { isExcusedByMachine } from './repeats.js';
@@ -15,6 +18,8 @@ import { StateLog } from '../state/log.js';
 export interface LocalOptions {
   /** Jobs share a stack while it is fit. Otherwise each run has its own. */
   reuseStacks?: boolean | undefined;
+  /** Jobs run on the stack that `up` left running. */
+  attach?: boolean | undefined;
   /** Leave the stack of each run running. */
   keep?: boolean | undefined;
   /** Stop after the first job that does not pass. */
@@ -39,10 +44,7 @@ export class LocalExecutor implements Executor {
   constructor(
     private readonly context: ReadyEngine & JobContext,
     private readonly options: LocalOptions,
-    private readonly stacks = new StackPool(
-      { engine: context.engine, images: context.images, signal: context.signal },
-      context.log,
-    ),
+    private readonly stacks = createPool(context, options),
     private readonly carryOut = runScenario,
   ) {
     this.userStack = context.project?.stack;
@@ -85,7 +87,7 @@ export class LocalExecutor implements Executor {
   }
 
   private get sharesStacks(): boolean {
-    return this.options.reuseStacks === true && !this.context.project;
+    return (this.options.reuseStacks === true || this.options.attach === true) && !this.context.project;
   }
 
   private async runOnce<J extends Job>(
@@ -102,8 +104,8 @@ export class LocalExecutor implements Executor {
     const keepsData = hasData(job.scenario.stack);
     if (job.stackGroup !== this.stackGroup && !keepsData) await stacks?.replace();
     this.stackGroup = job.stackGroup;
-    const { keep = false, allowCommands } = this.options;
-    const where = { engine, images, project, stacks, keep, allowCommands, stateListener: this.state };
+    const { keep = false, allowCommands, attach } = this.options;
+    const where = { engine, images, project, stacks, keep, attach, allowCommands, stateListener: this.state };
     const directory = job.createDirectory?.(isRepeat);
     const view = await openView?.(job);
     try {
@@ -111,16 +113,34 @@ export class LocalExecutor implements Executor {
       const outcome = await this.carryOut({ ...job, ...where, ...onEvent, directory, signal });
       // In full, with the last log lines of a node that did not come up; the summary has only one sentence.
       if (outcome.failure && !outcome.result.interrupted) view?.line(`error: ${outcome.failure.message}`);
-      // A cluster that failed this run may fail the next one for the same reason.
-      // A new twin would be just as slow, and would need its bring-up and the runbook again.
-      const isCostly = keepsData || job.scenario.expect.drill !== undefined;
-      const hasFailed = outcome.result.verdict === 'fail' && !(isCostly && wasOnlySlow(outcome));
-      if (hasFailed || !isFit(outcome)) await stacks?.replace();
+      // The stack of `up` is only given back by this, so that other processes get their turn.
+      if (attach || !servesNextRun(job, outcome)) await stacks?.replace();
       return { ...outcome, stack: this.stacks.number };
     } finally {
       view?.close();
     }
   }
+}
+
+/** The pool of an executor with these options. */
+export function createPool(
+  { engine, images, signal, log }: ReadyEngine & JobContext,
+  { attach }: LocalOptions,
+): StackPool {
+  const start = attach
+    ? (request: StartOptions & StackRequest, cleanup: Cleanup) => attachStack(request, cleanup, log)
+    : undefined;
+  return new StackPool({ engine, images, signal }, log, start);
+}
+
+function servesNextRun({ scenario, liveSteps }: Job, outcome: RunOutcome): boolean {
+  // Tests that share a cluster count on its addresses and their tables, so it stays for as long as it is healthy.
+  if (liveSteps) return isFit({ ...outcome, events: outcome.events.filter(({ kind }) => kind !== 'step') });
+  // A cluster that failed this run may fail the next one for the same reason.
+  // A new twin would be just as slow, and would need its bring-up and the runbook again.
+  const isCostly = hasData(scenario.stack) || scenario.expect.drill !== undefined;
+  const hasFailed = outcome.result.verdict === 'fail' && !(isCostly && wasOnlySlow(outcome));
+  return !hasFailed && isFit(outcome);
 }
 
 /** Whether all that failed is about time, and says nothing against the state of the cluster. */

@@ -1,7 +1,7 @@
 import { retry } from '../../core/wait.js';
 import { dial, type RouteTarget } from '../../scenario/workload/dial.js';
 import type { Session } from '../../scenario/workload/session.js';
-import { CREATE_TABLES, DROP_TABLES, grantsTo } from '../../scenario/workload/tables.js';
+import { CREATE_TABLES, DROP_OWN, END_SESSIONS, grantsTo, OF_LEDGER } from '../../scenario/workload/tables.js';
 import { withPatience, type Targets } from './targets.js';
 
 /**
@@ -22,8 +22,9 @@ export function createTables({
 /**
  * As `createTables`, for a used stack: drops the tables first, since earlier rows do not belong to this run's ledger.
  */
-export function resetTables(targets: Pick<Targets, 'readWrite'>): Promise<void> {
-  return execute(DROP_TABLES + CREATE_TABLES, targets);
+export function resetTables(targets: Pick<Targets, 'readWrite'>, hasOtherClients: boolean): Promise<void> {
+  const endSessions = hasOtherClients ? `${END_SESSIONS} AND ${OF_LEDGER}` : END_SESSIONS;
+  return execute(`${endSessions};${DROP_OWN}${CREATE_TABLES}`, targets);
 }
 
 /** Removes the rows of an earlier run that the consumers hold. Call it once they have caught up with `resetTables`. */

@@ -76,8 +76,9 @@ export function replaceRunDirectory(path: string): RunDirectory {
   return makeRunDirectory(path);
 }
 
-/** Points `parent/latest` to one of its folders. The replacement is atomic. */
-function linkLatest(parent: string, name: string): void {
+/** Points `parent/latest` to a path relative to `parent`. The replacement is atomic. */
+export function linkLatest(parent: string, name: string): void {
+  mkdirSync(parent, { recursive: true });
   const link = join(parent, 'latest');
   const fresh = join(parent, `.latest-${process.pid}`);
   rmSync(fresh, { force: true });

@@ -12,14 +12,17 @@ import { stamp, type RunState } from '../run-state.js';
 
 /** Returns a shared stack, renewed if it was used, or a stack of its own, which is released last. */
 export async function obtainStack(run: RunState): Promise<RunningStack & { used: boolean }> {
-  const { engine, stacks, scenario, settings } = run.options;
-  const request = await requestOf(run.options);
+  const { engine, stacks, scenario, settings, attach, liveSteps } = run.options;
+  const request = { ...(await requestOf(run.options)), signal: run.signal };
+  // A stack that lacks a node serves no further run, and this one cannot be replaced.
+  if (attach && scenario.expect.rejoin === 'never') request.fresh = true;
+  const hasOtherClients = attach === true || liveSteps !== undefined;
   const stack = stacks ? await stacks.get(request) : { ...(await startDedicatedStack(run, request)), used: false };
   run.record({ ...runStartOf(run.options, stack, run.startedAt), ...stamp(run, 'runner') });
   if (!stack.used) await changeBeforeLoad(run, stack.cluster);
   const targets = targetsOf(stack.cluster, scenario.stack.routes);
   await withoutApplyDelay(settings, targets, async (hasDelay) => {
-    if (stack.used) await renewStack(requireDocker(engine), stack.cluster, { settings, targets }, run);
+    if (stack.used) await renewStack(requireDocker(engine), stack.cluster, { settings, targets, hasOtherClients }, run);
     else await createTables(targets);
     if (hasDelay && !stack.used) await awaitCaughtUp({ ...targets, consumers: [] }, run);
   });

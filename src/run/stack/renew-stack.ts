@@ -10,24 +10,25 @@ import type { Targets } from '../load/targets.js';
 import { eachSite } from '../../cluster/components/sites.js';
 
 /**
- * Makes a used stack like a new one: proxies reset, all replicas streaming, an empty ledger on every member.
+ * Makes a used stack like a new one: proxies reset, all replicas streaming, an empty ledger on every member. With
+ * `hasOtherClients`, their sessions are left alone, so the proxies must have their settings already.
  * @throws EnvironmentError `STACK_UNFIT`
  */
 export async function renewStack(
   engine: Engine,
   cluster: Cluster,
-  { settings, targets }: { settings: StackSettings; targets: Targets },
+  { settings, targets, hasOtherClients }: { settings: StackSettings; targets: Targets; hasOtherClients: boolean },
   context: ConditionContext,
 ): Promise<void> {
   const { signal } = context;
-  await resetRouters(engine, cluster, settings, signal);
+  if (!hasOtherClients) await resetRouters(engine, cluster, settings, signal);
   await awaitWhole(cluster, signal);
   await Promise.all(eachSite(cluster).map((site) => reconfigure(site, settings, signal)));
   // If synchronous mode was just switched on, Patroni has yet to name a standby.
   await awaitWhole(cluster, signal);
   // The previous run may have restarted a proxy, or moved the leader.
   await settleRouters(cluster, signal);
-  await resetTables(targets);
+  await resetTables(targets, hasOtherClients);
   if (await awaitCaughtUp(targets, context)) return emptyConsumers(targets);
   throw new EnvironmentError('the replicas did not replay the new tables in time', { code: 'STACK_UNFIT' });
 }

@@ -15,6 +15,8 @@ export interface StackRequest {
   fresh?: boolean;
   /** Identifies the change that its first run makes to it. */
   change?: string;
+  /** Ends the bring-up, in the place of the pool's own signal. */
+  signal?: AbortSignal;
 }
 
 export interface SharedStack extends RunningStack {
@@ -32,12 +34,20 @@ export class StackPool {
     private readonly options: Pick<StartOptions, 'engine' | 'images' | 'signal'>,
     /** Called with each resource of a stack that could not be released. */
     private readonly notify: (text: string) => void,
-    private readonly start = startStack,
+    private readonly start: (
+      options: StartOptions & StackRequest,
+      cleanup: Cleanup,
+      removed: (left: string[]) => void,
+    ) => Promise<RunningStack> = startStack,
   ) {}
 
   /** Number of the current stack, from 1. */
   get number(): number {
     return this.started;
+  }
+
+  get hasStack(): boolean {
+    return this.running !== null;
   }
 
   /**
@@ -58,7 +68,7 @@ export class StackPool {
     this.started += 1;
     const options = { ...this.options, ...request, keep: false };
     const stack = await this.start(options, this.cleanup, (left) => this.reportNotReleased(left));
-    this.running = { ...stack, key, used: false };
+    this.running = { used: false, ...stack, key };
     return this.running;
   }
 

@@ -28,6 +28,8 @@ export type StartOptions = Omit<StackOptions, 'runId' | 'engine' | 'images'> &
 export interface RunningStack {
   cluster: Cluster;
   journal: Journal;
+  /** It was not brought up for this run. */
+  used?: boolean;
 }
 
 /**

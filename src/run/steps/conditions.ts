@@ -171,15 +171,15 @@ async function notRoutedTo(leader: string, cluster: Cluster, needsReads: boolean
 }
 
 /**
- * Waits until every replica has replayed all that the leader has written, and every consumer has it too. There must be
- * no load. Returns whether that was reached.
+ * Waits until every replica has replayed all that the leader has written, and every consumer has it too. The load must
+ * have ended; other clients may go on writing. Returns whether that was reached.
  */
 export async function awaitCaughtUp(
   { direct: all, consumers }: Pick<Targets, 'direct' | 'consumers'>,
   context: ConditionContext,
 ): Promise<boolean> {
   const direct = Object.fromEntries(Object.entries(all).filter(([name]) => name !== context.stuckNode?.()));
-  const members = await awaitCondition('caught-up', 'caughtUp', () => caughtUp(direct), context);
+  const members = await awaitCondition('caught-up', 'caughtUp', caughtUp(direct), context);
   if (consumers.length === 0) return members;
   const wal = await writtenBy(direct);
   const have = async (): Promise<Seen<string>> => {
@@ -196,11 +196,15 @@ async function writtenBy(direct: Record<string, SessionTarget>): Promise<number>
   return Math.max(0, ...(await Promise.all(asked)).map(({ lsn }) => lsn));
 }
 
-async function caughtUp(direct: Record<string, SessionTarget>): Promise<Seen<string>> {
-  const seen = await Promise.all(Object.entries(direct).map(([name, target]) => position(name, target)));
-  const highest = Math.max(...seen.map(({ lsn }) => lsn));
-  const text = seen.map(({ name, lsn }) => `${name} at ${lsn.toString(16)}`).join(', ');
-  return seen.every(({ lsn }) => lsn === highest) ? { done: true, value: text } : { done: false, saw: text };
+/** Returns the check that every member has reached the highest position of its first look. */
+function caughtUp(direct: Record<string, SessionTarget>): () => Promise<Seen<string>> {
+  let goal: number | undefined;
+  return async () => {
+    const seen = await Promise.all(Object.entries(direct).map(([name, target]) => position(name, target)));
+    const highest = (goal ??= Math.max(...seen.map(({ lsn }) => lsn)));
+    const text = seen.map(({ name, lsn }) => `${name} at ${lsn.toString(16)}`).join(', ');
+    return seen.every(({ lsn }) => lsn >= highest) ? { done: true, value: text } : { done: false, saw: text };
+  };
 }
 
 async function position(name: string, target: SessionTarget): Promise<{ name: string; lsn: number }> {

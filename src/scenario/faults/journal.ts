@@ -77,10 +77,10 @@ export class Journal {
   }
 
   /**
-   * Ends the journal of a run on the user's own project. Deletes it if every fault is undone. Otherwise it stays for
-   * `heal`, with the entry `last` still open: that one marks it as the journal of such a project.
+   * Ends the journal of a run on a cluster that outlives it. Deletes it if every fault is undone. Otherwise it stays
+   * for `heal`, with the entry `last` still open: that one marks it as the journal of a user's own project.
    */
-  end(last: number): void {
+  end(last?: number): void {
     if ([...this.unclosed].every((number) => number === last)) this.discard();
     else closeSync(this.fd);
   }

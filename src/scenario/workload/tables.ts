@@ -22,12 +22,14 @@ DROP TABLE IF EXISTS patroni_chaos.direct;
 `;
 
 /**
- * Removes what an earlier run left in a cluster that is used again. The kernel goes on sending the last write of a
+ * Ends the sessions of an earlier run in a cluster that is used again. The kernel goes on sending the last write of a
  * closed connection for minutes. Once the network is back, a session still open would execute it in the new ledger.
  */
-export const DROP_TABLES = `
-SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = current_user AND pid <> pg_backend_pid();
-${DROP_OWN}`;
+export const END_SESSIONS = `
+SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = current_user AND pid <> pg_backend_pid()`;
+
+/** The condition on pg_stat_activity for sessions that write the ledger: those of the load, and of real drivers. */
+export const OF_LEDGER = `(application_name = 'patroni-chaos writer' OR query LIKE '%INTO patroni_chaos.ledger%')`;
 
 /**
  * The identity that the answering node gives: its name; where it has not our setting, its address and when its server

@@ -18,8 +18,9 @@ jobs:
       - name: Build the images
         run: node_modules/.bin/patroni-chaos setup
       - run: npm test
-      - if: always() && hashFiles('reports/*/*/report.md') != ''
-        run: cat reports/*/latest/report.md >> "$GITHUB_STEP_SUMMARY"
+      - name: Show the report of every test
+        if: always() && hashFiles('reports/*/*/report.md') != ''
+        run: cat reports/*/[0-9]*/report.md >> "$GITHUB_STEP_SUMMARY"
       - uses: actions/upload-artifact@v4
         if: always()
         with:

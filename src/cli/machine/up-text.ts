@@ -1,0 +1,148 @@
+import { isIPv6 } from 'node:net';
+import type { Cluster, StackNode } from '../../cluster/components/cluster.js';
+import { unsharedPorts } from '../../cluster/topology/ports.js';
+import { NotPossibleError } from '../../core/errors.js';
+import { formatFlags } from '../../core/shell.js';
+import { formatDuration } from '../../core/units.js';
+import { targetsOf, type Targets } from '../../run/load/targets.js';
+import { DEFAULT_TOPOLOGY } from '../../scenario/file/schema.js';
+import { wrap } from '../../verdict/report/terminal/text.js';
+import type { UpCommandOptions } from './stacks.js';
+import { describeTls, formatPath, type TlsFiles } from './up-tls.js';
+
+const WIDTH = 80;
+
+/** What `up` tells of its stack. */
+interface RunningStack {
+  cluster: Cluster;
+  /** By the name of their node. */
+  containers: Record<string, string>;
+  leader: string | null;
+  upMs: number;
+  passwordFile: string;
+  tls: TlsFiles | undefined;
+  options: UpCommandOptions;
+}
+
+/** The leader, the containers with their ports, and the commands to go on with. */
+export function describeRunningStack(stack: RunningStack): string {
+  const { cluster, containers, leader, upMs, passwordFile, tls } = stack;
+  const container = leader === null ? undefined : containers[leader];
+  const login = tls ? `. ${formatPath(tls.loginFile)}` : `export PGPASSFILE=${formatPath(passwordFile)}`;
+  const commands: Record<string, string[]> = {
+    'Connect, or watch writes as an application sees them': [login, ...clientCommands(routesFor(cluster))],
+    [`It has TLS for ${tls?.servers.join(', ')}. Read it with`]: tls ? describeTls(cluster, tls) : [],
+    'Break it from another terminal, with a scenario or with your tests': [
+      formatRun(stack.options),
+      'PATRONI_CHAOS_ATTACH=1 npx vitest run',
+    ],
+    'Or kill the leader by hand, start it again, and list the members': container
+      ? [`docker kill ${container}`, `docker start ${container}`, `docker exec ${container} patronictl list`]
+      : [],
+    'Remove it, with its data': ['patroni-chaos down'],
+  };
+  const sections = Object.entries(commands).filter(([, { length }]) => length > 0);
+  return [
+    `${cluster.composeProject} is up after ${formatDuration(upMs)}. ${leader ?? 'No node'} is the leader.`,
+    '',
+    ...listContainers(stack),
+    ...describeTaken(cluster.nodes, unsharedPorts(cluster.topology)),
+    ...sections.flatMap(([title, lines]) => ['', `${title}:`, ...lines.map(fitCommand)]),
+    '',
+  ].join('\n');
+}
+
+function listContainers({ cluster: { nodes }, containers }: RunningStack): string[] {
+  const hosts = new Set(nodes.flatMap(({ ports }) => [...ports.values()].map(({ host }) => host)));
+  const width = Math.max(...Object.values(containers).map(({ length }) => length));
+  const rows = nodes.flatMap(({ name, ports }) => {
+    const pairs = [...ports.values()].map(({ container, port }) => `${container} → ${port}`);
+    const lines = wrap(pairs.join(', '), WIDTH - width - 4, pairs);
+    return lines.map((line, index) => [index === 0 ? (containers[name] ?? name) : '', line]);
+  });
+  return [['container', `its port → port on ${[...hosts].join(', ')}`], ...rows].map(([left = '', right]) =>
+    `  ${left.padEnd(width)}  ${right}`.trimEnd(),
+  );
+}
+
+/** `run` has all options of `up` but two. For those, the scenario itself has to name the stack. */
+function formatRun(options: UpCommandOptions): string {
+  const isUsual = (options.topology ?? DEFAULT_TOPOLOGY) === DEFAULT_TOPOLOGY && !options.tls;
+  const shared = formatStackOptions({ ...options, topology: undefined, tls: undefined });
+  return `patroni-chaos run ${isUsual ? 'leader-kill' : 'SCENARIO_FOR_THIS_STACK'} --attach ${shared}`.trimEnd();
+}
+
+/** The options of `up` that choose the stack, as a command line has them. */
+export function formatStackOptions(options: UpCommandOptions): string {
+  const { stack, topology, profile, replication, tls, suite, patroniSource, data, extension, locale } = options;
+  const versions = Object.entries(options.versions ?? {}).map(([program, from]) => `${program}=${from}`);
+  const packages = { suite, versions, patroniSource, extension, locale };
+  return formatFlags({ stack, topology, profile, replication, tls, data, ...packages });
+}
+
+/** Breaks a long command before an option, so that it can still be pasted. */
+function fitCommand(command: string): string {
+  if (command.length <= WIDTH - 2) return `  ${command}`;
+  const lines: string[] = [];
+  for (const part of command.split(/ (?=-)/)) {
+    const last = lines.at(-1);
+    if (last !== undefined && `${last} ${part} \\`.length <= WIDTH) lines.splice(-1, 1, `${last} ${part}`);
+    else lines.push(`${last === undefined ? '  ' : '    '}${part}`);
+  }
+  return lines.join(' \\\n');
+}
+
+/** A route for writes, by its name in the topology. */
+interface NamedRoute {
+  name: string;
+  readWrite: Targets['readWrite'];
+}
+
+/** The routes of a stack that this machine has a way to, that of the load first; none without a way to that one. */
+function routesFor(cluster: Cluster): NamedRoute[] {
+  const [first = '', ...others] = Object.keys(cluster.topology.routes);
+  const load = reachable(cluster, [first]);
+  if (!load) return [];
+  const beside = others.flatMap((name) => reachable(cluster, [first, name])?.routes ?? []);
+  return [{ name: first, readWrite: load.readWrite }, ...beside];
+}
+
+function reachable(cluster: Cluster, routes: string[]): Targets | null {
+  try {
+    return targetsOf(cluster, routes);
+  } catch (error) {
+    if (error instanceof NotPossibleError && error.code === 'NO_WAY_TO_BRIDGE') return null;
+    throw error;
+  }
+}
+
+/** How psql reaches the cluster on its first route, and hatest on all of them side by side. */
+export function clientCommands(routes: readonly NamedRoute[]): string[] {
+  const [first] = routes;
+  if (!first) return [];
+  const { hosts, targetSessionAttrs, user, database } = first.readWrite;
+  const list = (of: 'host' | 'port') => hosts.map((one) => one[of]).join(',');
+  const wanted = hosts.length === 1 ? '' : `PGTARGETSESSIONATTRS=${targetSessionAttrs} `;
+  const psql = `${wanted}psql -h ${list('host')} -p ${list('port')} -U ${user} ${database}`;
+  const hatest = `patroni-chaos hatest ${hatestTargets(routes)} --user ${user} --dbname ${database}`;
+  return [psql, hatest];
+}
+
+function hatestTargets(routes: readonly NamedRoute[]): string {
+  const [only, ...others] = routes.flatMap(({ readWrite }) => readWrite.hosts);
+  if (only && others.length === 0) return `${only.port} --host ${only.host}`;
+  return routes
+    .map(({ name, readWrite }) => {
+      const hosts = readWrite.hosts.map(({ host, port }) => `${isIPv6(host) ? `[${host}]` : host}:${port}`);
+      return `--route ${name}=${hosts.join(',')}`;
+    })
+    .join(' ');
+}
+
+/** "4711 is taken on this machine: use 24991", for each port that could not be published under its own number. */
+export function describeTaken(nodes: readonly Pick<StackNode, 'ports'>[], own: readonly number[]): string[] {
+  return nodes
+    .flatMap(({ ports }) => [...ports.values()])
+    .filter(({ container, port }) => own.includes(container) && port !== container)
+    .map(({ container, port }) => `  ${container} is taken on this machine: use ${port}`);
+}

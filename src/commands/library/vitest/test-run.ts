@@ -1,0 +1,138 @@
+import { readdirSync, rmdirSync, rmSync } from 'node:fs';
+import { dirname, join, relative } from 'node:path';
+import type { TestContext } from 'vitest';
+import { InterruptedError } from '../../../core/errors.js';
+import { wallNow } from '../../../core/clock.js';
+import { linkLatest } from '../../../run/output/directory.js';
+import type { ClusterOptions, TestCluster } from '../cluster.js';
+import { createPlainError, explainBriefly } from '../explain.js';
+import type { RunOutcome } from '../outcome.js';
+import type { SharedPool } from '../shared-pool.js';
+import { isAttached } from '../parse-options.js';
+import { recordFailure } from '../record-failure.js';
+import { openCluster, type OpenCluster } from '../start-cluster.js';
+import { attachReport } from './attach-report.js';
+import { nameScenario, type TestName } from './name-test.js';
+import { readError } from './read-error.js';
+
+export type FixtureOptions = Omit<ClusterOptions, 'signal'>;
+
+/** The run of one test of a fixture, from its start to the test's verdict. */
+export class TestRun {
+  /** Resolves when the test's code may begin. */
+  readonly cluster: Promise<TestCluster>;
+  private readonly opening: Promise<OpenCluster>;
+  private readonly interruption = new AbortController();
+  /** Vitest keeps the errors of a test's earlier tries. */
+  private readonly earlierErrors: number;
+  private isEndedByTest = false;
+  private isAnnounced = false;
+  private hasTimedOut = false;
+  private ending: Promise<void> | undefined;
+
+  /** `context` is absent where vitest gives none. With `shared`, the stack outlives the test. */
+  constructor(
+    private readonly options: FixtureOptions,
+    test: TestName,
+    private readonly context?: TestContext,
+    shared?: SharedPool,
+  ) {
+    const { signal } = this.interruption;
+    const name = nameScenario(test, options.name);
+    this.earlierErrors = context?.task.result?.errors?.length ?? 0;
+    this.opening = openCluster({ title: test.title, ...options, name, signal }, shared);
+    let isOpen = false;
+    this.cluster = this.opening.then(({ cluster }) => {
+      isOpen = true;
+      return this.handOver(cluster);
+    }, throwNotStarted);
+    context?.signal.addEventListener('abort', () => {
+      this.hasTimedOut = (context.signal.reason as Error | undefined)?.name !== 'TestRunAbortError';
+      // A test that timed out is judged like any failed one, and other tests still need a shared stack to come up.
+      if (!this.hasTimedOut || !(isOpen || (shared && !isAttached(options))))
+        this.interruption.abort(new InterruptedError('vitest'));
+    });
+  }
+
+  /** Tells the test where its report will be, once. Vitest waits for the annotation by itself. */
+  announce({ directory }: TestCluster): void {
+    if (this.isAnnounced) return;
+    this.isAnnounced = true;
+    this.runningTest?.annotate(`report: ${join(directory, 'report.html')}`, 'patroni-chaos').catch(() => undefined);
+  }
+
+  /** Ends the run, and writes the test's errors into its reports. @throws if the run fails a test that has passed. */
+  end(task: TestContext['task']): Promise<void> {
+    if (this.ending) return this.ending.catch(() => undefined);
+    const isSkipped = task.result?.state === 'skip';
+    return (this.ending = isSkipped ? this.removeRun() : this.judge(task));
+  }
+
+  /** Ends a run that belongs to no test. */
+  discard(): Promise<void> {
+    return (this.ending ??= this.removeRun());
+  }
+
+  private handOver(cluster: TestCluster): TestCluster {
+    const stop = (): Promise<void> => {
+      this.isEndedByTest = true;
+      return cluster.stop();
+    };
+    const finish = async (): Promise<RunOutcome> => {
+      this.isEndedByTest = true;
+      const outcome = await cluster.finish();
+      if (this.runningTest) await attachReport(outcome, this.runningTest);
+      return outcome;
+    };
+    return { ...cluster, finish, stop, [Symbol.asyncDispose]: stop };
+  }
+
+  /** Vitest takes no annotation once the test has ended or timed out. */
+  private get runningTest(): TestContext | undefined {
+    return this.context?.task.result?.state === 'run' ? this.context : undefined;
+  }
+
+  private async judge({ result, file }: TestContext['task']): Promise<void> {
+    const endedAt = wallNow();
+    const errors = (result?.errors ?? []).slice(this.earlierErrors).map((error) => readError(error, file.filepath));
+    const open = await this.opening.catch(() => undefined);
+    if (!open) return;
+    // The step that the test timed out in may last for much longer.
+    const ending = this.hasTimedOut && open.hasOpenStep() ? open.cluster.stop() : open.cluster.finish();
+    const [ended] = await Promise.allSettled([ending]);
+    const outcome = await open.running;
+    this.linkName(outcome.directory);
+    if (result?.state === 'fail') {
+      const { testErrors } = (await recordFailure(outcome, errors, endedAt)).result;
+      if (testErrors) return;
+      throw createPlainError(`No assertion has failed. The test was cut short, and ${explainBriefly(outcome)}`);
+    }
+    if (this.isEndedByTest) return;
+    if (ended.status === 'rejected')
+      throw createPlainError(`${PASSED} its \`expect\` does not fit its steps.`, ended.reason);
+    if (outcome.result.verdict !== 'pass' || outcome.failure)
+      throw createPlainError(`${PASSED} ${explainBriefly(outcome)}`);
+  }
+
+  /** A fixture with a name has `<name>/latest`, which leads to the run of its last test. */
+  private linkName(directory: string): void {
+    if (this.options.name === undefined) return;
+    const folder = join(dirname(dirname(directory)), this.options.name);
+    linkLatest(folder, relative(folder, directory));
+  }
+
+  private async removeRun(): Promise<void> {
+    const open = await this.opening.catch(() => undefined);
+    if (!open) return;
+    await open.cluster.finish().catch(() => undefined);
+    const { directory } = open.cluster;
+    for (const path of [directory, join(dirname(directory), 'latest')]) rmSync(path, { recursive: true, force: true });
+    if (readdirSync(dirname(directory)).length === 0) rmdirSync(dirname(directory));
+  }
+}
+
+const PASSED = "The test's own assertions passed, but";
+
+function throwNotStarted(error: unknown): never {
+  throw createPlainError("The test's own code has not run, since it got no cluster.", error);
+}

@@ -1,0 +1,82 @@
+import { createHash } from 'node:crypto';
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import type { Cluster, PublishedPort, StackNode } from '../../cluster/components/cluster.js';
+import type { StackSettings } from '../../cluster/components/settings.js';
+import type { Topology } from '../../cluster/topology/topology.js';
+import { EnvironmentError } from '../../core/errors.js';
+import { composeDirectory, stateDirectory } from '../../core/paths.js';
+import type { Engine } from '../../infra/docker/engine.js';
+import { isKeptElsewhere, parseRunLabel } from '../../infra/docker/labels.js';
+import { hasOnlyNetworks, listResources } from '../../infra/docker/sweep.js';
+import { composeProjectOf } from '../../targets/stack/stack.js';
+
+/** What `up` stores of its stack, so that runs of other processes can use it. */
+export interface KeptStack {
+  cluster: Omit<Cluster, 'topology' | 'nodes'>;
+  nodes: (Omit<StackNode, 'ports'> & { ports: Record<string, PublishedPort> })[];
+  topology: { name: string; hash: string };
+  settings: StackSettings;
+  /** The options of `up` that chose the stack, as they were typed. */
+  options: string;
+}
+
+/** The folder of a kept stack's state. It holds passwords. */
+export function locateKeptStack(runId: string): string {
+  return join(stateDirectory(), 'stacks', runId.slice(0, 8));
+}
+
+export function storeKeptStack(
+  { topology, nodes, ...cluster }: Cluster,
+  settings: StackSettings,
+  options: string,
+): void {
+  const kept: KeptStack = {
+    cluster,
+    nodes: nodes.map((node) => ({ ...node, ports: Object.fromEntries(node.ports) })),
+    topology: { name: topology.name, hash: hashTopology(topology) },
+    settings,
+    options,
+  };
+  const file = locateRecord(cluster.runId);
+  mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
+  writeFileSync(file, JSON.stringify(kept), { mode: 0o600 });
+}
+
+export function forgetKeptStack(runId: string): void {
+  // Up to 0.9.0, its files had the name of its project.
+  const older = ['pgpass', 'tls'].map((kind) => join(stateDirectory(), 'stacks', `${composeProjectOf(runId)}.${kind}`));
+  for (const path of [locateKeptStack(runId), ...older]) rmSync(path, { recursive: true, force: true });
+}
+
+/** The stack that `up` left on this engine, in this scope. @throws EnvironmentError unless there is exactly one */
+export async function findKeptStack({ docker }: Pick<Engine, 'docker'>): Promise<KeptStack> {
+  const runIds = (await listResources(docker))
+    .filter((resources) => !hasOnlyNetworks(resources))
+    .map(({ run }) => run)
+    .filter((run) => !isKeptElsewhere(parseRunLabel(run)) && existsSync(locateRecord(run)));
+  const [runId] = runIds;
+  if (runId === undefined) {
+    throw new EnvironmentError('there is no running stack to attach to', {
+      code: 'NO_RUNNING_STACK',
+      hint: 'Start one with `patroni-chaos up`, as the same user and with the same PATRONI_CHAOS_SCOPE.',
+    });
+  }
+  if (runIds.length > 1) {
+    throw new EnvironmentError(`expected one running stack, got ${runIds.map(composeProjectOf).join(' and ')}`, {
+      code: 'SEVERAL_RUNNING_STACKS',
+      hint: 'Give each its own PATRONI_CHAOS_SCOPE when you start it. `patroni-chaos down` removes them all.',
+    });
+  }
+  return JSON.parse(readFileSync(locateRecord(runId), 'utf8')) as KeptStack;
+}
+
+/** Identifies the containers of a topology. It is the same in a global installation and in a project's own. */
+export function hashTopology({ composeFile }: Pick<Topology, 'composeFile'>): string {
+  const text = readFileSync(composeFile, 'utf8').replaceAll(composeDirectory(), '');
+  return createHash('sha256').update(text).digest('hex');
+}
+
+function locateRecord(runId: string): string {
+  return join(locateKeptStack(runId), 'stack.json');
+}
