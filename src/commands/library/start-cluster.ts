@@ -11,9 +11,13 @@ import { clusterScenario } from './cluster-scenario.js';
 import type { ClusterOptions, TestCluster } from './cluster.js';
 import { connectionStringsOf } from './connection-strings.js';
 import type { RunOutcome } from './outcome.js';
+import { isAttached } from './parse-options.js';
 import { prepareAndRun } from './prepare-and-run.js';
 import type { SharedPool } from './shared-pool.js';
 import { StepQueue } from './step-queue.js';
+
+/** A stack that is already running has warm caches, and its user is waiting. */
+const ON_WARM_STACK = { steady: '500ms', after: '500ms' };
 
 /** A run that waits for its steps. */
 interface WaitingRun {
@@ -45,7 +49,8 @@ export interface OpenCluster {
 export async function openCluster(options: ClusterOptions, shared?: SharedPool): Promise<OpenCluster> {
   if (shared && options.keep)
     throw new UsageError('a shared cluster cannot be kept: start one with `patroni-chaos up`, and attach to it');
-  const { scenario, request } = await clusterScenario(options);
+  const isWarm = isAttached(options) || shared?.pool?.hasStack === true;
+  const { scenario, request } = await clusterScenario(isWarm ? { ...ON_WARM_STACK, ...options } : options);
   const profile = await loadProfile(scenario.stack.profile);
   const context = { topology: await topologyOf(scenario.stack), profile };
   return new Promise((resolve, reject) => {

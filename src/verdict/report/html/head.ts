@@ -40,7 +40,9 @@ function failedTest(result: RunResult): Markup {
   const errors = (result.testErrors ?? []).map(
     (error) => markup`<pre>${formatTestError(error).map((line) => markup`${line}\n`)}</pre>`,
   );
-  const others = result.checks.filter(({ name, verdict }) => name !== 'assertions' && verdict !== 'pass');
+  const others = result.checks.filter(
+    ({ name, verdict, isNote }) => name !== 'assertions' && verdict !== 'pass' && !isNote,
+  );
   const links = others.length === 0 ? NOTHING : markup`Also not passed: ${causeLinks({ checks: others })}`;
   return markup`<h1>${describeFailedTest(result) ?? ''}</h1>
     ${errors}
