@@ -53,8 +53,8 @@ const lostSchema = z.array(z.object({ xid: z.number(), status: z.string().nullab
  */
 function loseAnswers(node: StackNode, commits: number, context: FaultContext): Injection {
   const { signal, hasApplication = false } = context;
-  const run = (script: string, timeoutMs: number) =>
-    execute(context.remoteOf(node.ref), ['bash', '-ec', script], { user: 'postgres', timeoutMs, signal });
+  const run = (title: string, script: string, timeoutMs: number) =>
+    execute(context.remoteOf(node.ref), ['bash', '-ec', script], { user: 'postgres', title, timeoutMs, signal });
   const waitMs = timeout('step');
   let held = '';
   return {
@@ -69,12 +69,12 @@ function loseAnswers(node: StackNode, commits: number, context: FaultContext): I
     },
     slowMs: 2 * waitMs + timeout('answer'),
     arm: async () => {
-      held = await run(HOLD_COMMITS, waitMs);
+      held = await run('the holding of commits', HOLD_COMMITS, waitMs);
       if (/^replica$/m.test(held)) throw new Error(`${NOTHING_TO_HIT} commit on a replica`);
     },
     inject: async () => {
       const script = formatScript(commits, hasApplication ? OF_APPLICATION : OF_ANY_CLIENT, waitMs);
-      const output = await run(script, waitMs + timeout('answer') + timeout('faultEffective'));
+      const output = await run('the wait for a commit', script, waitMs + timeout('answer') + timeout('faultEffective'));
       const ended = lostSchema.parse(JSON.parse(/^ended (.*)$/m.exec(output)?.[1] ?? '[]'));
       const lost = ended.filter(({ status }) => status === 'committed');
       if (lost.length < commits) throw new Error(describeShortfall(lost.length, commits, hasApplication, waitMs));
