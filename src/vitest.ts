@@ -9,6 +9,7 @@ import { isAttached, parseOptions } from './commands/library/parse-options.js';
 import { runRequest } from './commands/library/prepare-and-run.js';
 import { recordFailure } from './commands/library/record-failure.js';
 import type { RunOutcome } from './commands/library/outcome.js';
+import type { SpelledProfile, SpelledScenario, SpelledStack } from './commands/library/spelling.js';
 import { attachReport } from './commands/library/vitest/attach-report.js';
 import { nameTest } from './commands/library/vitest/name-test.js';
 import { readError } from './commands/library/vitest/read-error.js';
@@ -35,9 +36,9 @@ const CLEAN_UP_MS = 120_000;
  * @param scenario A name, the path of a YAML file, or the scenario itself (see `defineScenario`).
  * @param inspect Further assertions on a run that passed.
  */
-export function scenarioTest(
-  scenario: string | ScenarioInput,
-  options: ScenarioTestOptions = {},
+export function scenarioTest<Hold extends string = string, Profile extends string = string>(
+  scenario: string | (ScenarioInput & SpelledScenario<Hold, Profile>),
+  options: ScenarioTestOptions & SpelledProfile<Profile> = {},
   inspect?: (outcome: RunOutcome) => Promise<void> | void,
 ): void {
   const { title = nameOf(scenario), timeoutMs = TIMEOUT_MS, ...run } = options;
@@ -63,8 +64,8 @@ export function scenarioTest(
  * causes it. A test that calls `finish` gets the report attached, and decides what the verdict means. Any other test
  * fails on every verdict but `pass`.
  */
-export function clusterFixture(
-  options: Omit<ClusterOptions, 'signal'> = {},
+export function clusterFixture<Profile extends string = string>(
+  options: Omit<ClusterOptions, 'signal'> & SpelledProfile<Profile> & SpelledStack<Profile> = {},
 ): (context: object, use: (cluster: TestCluster) => Promise<void>) => Promise<void> {
   waitForSlot(options);
   const shared = new SharedCluster(options);

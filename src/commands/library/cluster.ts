@@ -2,6 +2,7 @@
 import type { ScenarioInput } from '../../scenario/file/schema.js';
 import type { RunOutcome } from './outcome.js';
 import type { TestClusterOptions } from './options.js';
+import type { SpelledFault, SpelledStep } from './spelling.js';
 
 /** A step, as written in a scenario. */
 export type StepInput = NonNullable<ScenarioInput['steps']>[number];
@@ -41,8 +42,8 @@ export interface TestCluster extends ConnectionStrings, AsyncDisposable {
   readonly directory: string;
   /** The node that has the leader key now; null: none. */
   readonly leader: () => string | null;
-  /** Resolves with the nodes that the fault hit, when it has taken effect and its `hold` is over. */
-  readonly inject: (fault: FaultInput) => Promise<string[]>;
+  /** Resolves with the nodes that the fault hit, when it has taken effect, or is armed, and its `hold` is over. */
+  readonly inject: <Hold extends string = string>(fault: FaultInput & SpelledFault<Hold>) => Promise<string[]>;
   /**
    * Resolves with the new leader, when another node than at the last fault leads and takes writes.
    * @throws EnvironmentError `WAIT_TIMEOUT`
@@ -53,7 +54,7 @@ export interface TestCluster extends ConnectionStrings, AsyncDisposable {
   /** Resolves when one node takes writes and all others stream from it. @throws EnvironmentError `WAIT_TIMEOUT` */
   readonly waitForRecovery: () => Promise<void>;
   /** Runs any step of a scenario. @throws ChaosError `STEP_MISSED` if its outcome is not the expected one. */
-  readonly step: (step: StepInput) => Promise<void>;
+  readonly step: <Hold extends string = string>(step: StepInput & SpelledStep<Hold>) => Promise<void>;
   /**
    * Heals, waits for the recovery, removes the cluster and judges the run. A violated expectation is a verdict.
    * @throws UsageError `SCENARIO_INVALID` in place of a pass, if `expect` does not fit the steps that were taken.

@@ -1,13 +1,18 @@
 import { z } from 'zod';
 import { UsageError } from '../../core/errors.js';
 import { scenarioSchema, type ScenarioInput } from '../../scenario/file/schema.js';
+import type { SpelledScenario } from './spelling.js';
 
 /**
  * A scenario in TypeScript. The compiler checks it, and this call checks its form again. `runScenario` checks targets
  * and settings against the stack before it starts anything.
  * @throws UsageError `SCENARIO_INVALID` with all that is wrong with its form.
  */
-export function defineScenario<const S extends ScenarioInput>(scenario: S): S {
+export function defineScenario<
+  const S extends ScenarioInput,
+  Hold extends string = string,
+  Profile extends string = string,
+>(scenario: S & SpelledScenario<Hold, Profile>): S {
   const { error } = scenarioSchema.safeParse(scenario);
   if (!error) return scenario;
   const isPath = typeof scenario.stack === 'string';

@@ -14,6 +14,7 @@ import type { RunOutcome } from './outcome.js';
 import { isAttached } from './parse-options.js';
 import { prepareAndRun } from './prepare-and-run.js';
 import type { SharedPool } from './shared-pool.js';
+import type { SpelledProfile, SpelledStack } from './spelling.js';
 import { StepQueue } from './step-queue.js';
 
 /** A stack that is already running has warm caches, and its user is waiting. */
@@ -33,7 +34,9 @@ interface WaitingRun {
  * declare it with `await using`.
  * @throws ChaosError as `runScenario` does, and when the cluster does not come up. Nothing is left running then.
  */
-export async function startCluster(options: ClusterOptions = {}): Promise<TestCluster> {
+export async function startCluster<Profile extends string = string>(
+  options: ClusterOptions & SpelledProfile<Profile> & SpelledStack<Profile> = {},
+): Promise<TestCluster> {
   return (await openCluster(options)).cluster;
 }
 
