@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { packageRoot } from '../../core/paths.js';
 import { withTemporaryFolder } from '../../core/temporary-folder.js';
 import { parseScenario } from '../../scenario/file/load.js';
-import { readmeExamples, readmeScenarios, type Example } from './testing/readme.js';
+import { readmeExamples, readmeScenarios, readSampleApplication, type Example } from './testing/readme.js';
 
 const root = packageRoot();
 
@@ -34,13 +34,13 @@ describe('the examples of the manual', () => {
   it('compile, and would not with a mistake in them', async () => {
     const examples = readmeExamples();
     expect(examples.map(({ name }) => name)).toEqual([
-      'failover.test.ts',
-      'failover.ts',
       'application.test.ts',
       'twin.ts',
+      'failover.test.ts',
+      'failover.ts',
     ]);
-    const text = (examples[3]?.text ?? '').replace("target: 'leader'", 'targets: 1');
-    const mistakes = await mistakesIn([...examples, { name: 'wrong.ts', text }]);
+    const text = (examples[1]?.text ?? '').replace("target: 'leader'", 'targets: 1');
+    const mistakes = await mistakesIn([...examples, readSampleApplication(), { name: 'wrong.ts', text }]);
     expect(mistakes.filter((line) => !line.startsWith('wrong.ts('))).toEqual([]);
     expect(mistakes).not.toEqual([]);
   }, 60_000);

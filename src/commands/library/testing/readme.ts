@@ -19,6 +19,12 @@ export function readmeExamples(): Example[] {
   });
 }
 
+/** The application that the first example imports. */
+export function readSampleApplication(): Example {
+  const name = 'orders.ts';
+  return { name, text: readFileSync(join(packageRoot(), 'compose/examples/failover-tests', name), 'utf8') };
+}
+
 /** Their YAML examples that are whole scenarios. */
 export function readmeScenarios(): string[] {
   return blocks('yaml', ['docs/scenarios.md']).filter((text) => /^name:/m.test(text));
