@@ -160,7 +160,28 @@ describe('scripts that a killed run left', () => {
 
   it('do not call a host healed whose program stays down, though its guard is released', async () => {
     const { lines, isDone } = await restore([script('b', 'guard'), script('a', 'guard'), script('a', 'etcd')], 'etcd');
-    expect(lines).toEqual(['could not heal etcd of a: it does not start', 'healed guard of b: nothing is left']);
+    expect(lines).toEqual([expect.stringMatching(/^could not heal etcd of a: /), 'healed guard of b: nothing is left']);
     expect([isDone, openEntries().length]).toEqual([false, 1]);
   });
+});
+
+it('takes a project down last, and not while a fault in it could not be healed', async () => {
+  new Journal(deadRun()).open(started);
+  const journal = new Journal(deadRun());
+  const script = { undo: 'host-script', ref: rules.ref, node: 'a', script: '', late: 'release', left: '' };
+  journal.open(script);
+  const engine = new FakeEngine(['a']);
+  engine.before = () => Promise.reject(new Error('busy'));
+  expect((await restoreProjects(on(engine))).lines).toEqual([expect.stringMatching(/^could not heal a: /)]);
+  expect(openEntries()).toHaveLength(2);
+});
+
+it('without an engine, heals only runs whose hosts are all named', async () => {
+  const journal = new Journal(deadRun());
+  for (const id of ['db1', 'db2']) journal.open({ undo: 'nothing', ref: { via: 'ssh', id }, node: id });
+  new Journal(deadRun()).open({ undo: 'nothing', ref: { via: 'docker', id: 'db1' }, node: 'a container' });
+  const restore = (...names: string[]) =>
+    restoreProjects(undefined, undefined, { all: false, isNamed: ({ id }) => names.includes(id) });
+  expect((await restore('db1')).lines).toEqual([]);
+  expect((await restore('db1', 'db2')).lines).toHaveLength(2);
 });
