@@ -40,6 +40,7 @@ describe.skipIf((await composeVersionOfCommand()) === null)('a Compose project',
     expect(forth).toMatch(/docker compose -f \S+compose.yaml "\$@"/);
     expect(forth).toContain('on pg-left patronictl -c /etc/node.yml');
     expect(forth).toMatch(/keep_inode \S+left.yml.*right\) hang_up pg-right/s);
+    expect(forth).toMatch(/^replaced\(\).* cmp -s - \S+right.yml.after-/m);
     expect(undo).toMatch(/restore localhost \S+left.yml.*hang_up pg-right/s);
     expect(`${forth}${undo}`).not.toMatch(/\bssh\b|systemctl|recreate/);
   });

@@ -26,6 +26,10 @@ function definitionsOf(site: Site): Record<string, string | string[]> {
   // Writing into the old file keeps its owner, mode and links.
   const replace = `f=$1; shift; cp -p "$f" ${after} && "$@" > ${after} && cp -p "$f" ${before} && cat ${after} > "$f"`;
   const restore = `f=$1; test ! -e ${before} || { { cmp -s "$f" ${before} || cmp "$f" ${after}; } && cp -p ${before} "$f" && rm -f ${before} ${after}; }`;
+  // The copies of a file that a container mounts lie outside it.
+  const mounted = (site.compose ? site.changed : []).map(
+    ({ path }) => `on "$1" cat "$2" | cmp -s - ${localWord(`${path}.${writtenCopy(backup)}`)}`,
+  );
   return {
     send: ['host=$1; shift; line=$(quoted "$@"); case $host in', ...site.logins, 'esac'],
     proxies: words('echo', ...site.proxyHosts),
@@ -33,7 +37,6 @@ function definitionsOf(site: Site): Record<string, string | string[]> {
     apply: String.raw`sed 's/^/--set=/' | tr '\n' '\0' | ${words('send', host, 'xargs', '-0', ...controlOf(site, ['edit-config', '--force']).patronictl)}`,
     ...defineMemberChecks(site),
     ...DRIFT_FUNCTIONS,
-    ...(site.compose && defineComposeFunctions(site, site.compose)),
     status_of: [
       'case $1 in',
       ...machines.map((one) => `${words(one.host)}) ${words('on', one.host, ...one.status)} ;;`),
@@ -77,7 +80,8 @@ function definitionsOf(site: Site): Record<string, string | string[]> {
     remove_drop_in: 'is_ours "$@" && on "$1" rm -f "$2" && on "$1" systemctl daemon-reload',
     replace: `host=$1; shift; send "$host" sh -c ${shellQuoted(replace)} sh "$@"`,
     keep_inode: `f=$1; mv ${before} "$f" && cp -p "$f" ${before} && cat ${after} > "$f"`,
-    replaced: `on "$1" cmp -s "$2" "$2.${writtenCopy(backup)}"`,
+    replaced: [`on "$1" cmp -s "$2" "$2.${writtenCopy(backup)}"`, ...mounted].join(' || '),
+    ...(site.compose && defineComposeFunctions(site, site.compose)),
     restore: `on "$1" sh -c ${shellQuoted(restore)} sh "$2"`,
   };
 }

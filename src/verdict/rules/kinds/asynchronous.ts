@@ -13,7 +13,8 @@ export const asynchronous: Problem = {
     const { configuration, promises, objectives, files } = subject;
     const { patroni, commitsWait, isStandbyCluster } = configuration;
     if (promises.keepsWrites || isStandbyCluster) return undefined;
-    const isManual = commitsWait !== false && files?.nodes.some((node) => parameterOf(files, node, STANDBY_NAMES));
+    const hasNames = files?.nodes.some((node) => parameterOf(files, node, STANDBY_NAMES));
+    const isManual = commitsWait !== false && hasNames;
     const waitsForAll = files?.nodes.every((node) => {
       const { needed, eligible } = countStandbys(files, node) ?? {};
       return needed === files.nodes.length - 1 && eligible === needed;
@@ -40,6 +41,8 @@ export const asynchronous: Problem = {
         preconditions: [
           caveat('A replica streams without lag, and is near enough for every commit to wait for it.'),
           ...(isStrict ? [requireTwoReplicas(files)] : []),
+          // A node's own synchronous_commit is in force at its restart, and synchronous_mode only after edit-config.
+          ...(hasNames && commitsWait === false ? [requirement(`The standbys in ${STANDBY_NAMES} stream.`)] : []),
         ],
         cost:
           'Each commit waits for a standby. When that one fails, commits hang until Patroni has named another. ' +
