@@ -17,7 +17,7 @@ const RECENT_READINGS = 10;
 export function observeMachine(
   clock: Clock,
   record: RecordEvent,
-  { engine, images }: Pick<RunOptions, 'engine' | 'images'> = {},
+  { engine, images, project }: Pick<RunOptions, 'engine' | 'images' | 'project'> = {},
 ): Observer {
   const meter = new PressureMeter(() => clock.now());
   const remote = engine && images && !sharesProc(engine) && new EngineLoadMeter(engine.docker, images.names.tools);
@@ -26,7 +26,8 @@ export function observeMachine(
     const pressure = { ...meter.next(), ...(remote && { engine: remote.next() }) };
     queues.push(Math.max(pressure.runnablePerCore ?? 0, pressure.engine?.runnablePerCore ?? 0));
     if (queues.length > RECENT_READINGS) queues.shift();
-    adaptTimeouts(queues.reduce((sum, tasks) => sum + tasks) / queues.length);
+    // On a user's cluster, a longer wait could keep a fault in force for longer than the plan says.
+    if (!project) adaptTimeouts(queues.reduce((sum, tasks) => sum + tasks) / queues.length);
     // On a kernel without these figures nothing is recorded, and the judge reports that it was not measured.
     if (Object.keys(pressure).length > 1)
       record({ kind: 'machine', t: clock.now(), unc: pressure.periodMs, src: 'machine', ...pressure });
