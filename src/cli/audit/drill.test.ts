@@ -7,6 +7,7 @@ import { drillCommand } from './drill.js';
 // Only an executor changes a cluster.
 const { target, withExecutor } = vi.hoisted(() => ({ target: { find: vi.fn(), options: '' }, withExecutor: vi.fn() }));
 vi.mock('../../commands/campaign/executor.js', () => ({ withExecutor }));
+vi.mock('../interrupt.js', () => ({ interruptible: () => new AbortController().signal }));
 vi.mock('./request.js', () => ({
   requestOf: () => ({ request: { target }, kept: { seed: 1, startedAt: '', drills: 'switchover' } }),
 }));

@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { Cleanup } from '../../core/cleanup.js';
 import { ownState } from '../../scenario/faults/testing/own-state.js';
 import { buildScenario, buildStaging, serveStaging } from '../../targets/ssh/testing/staging.js';
@@ -45,4 +45,21 @@ it('needs no consent for what the run cannot touch', async () => {
 
 it('refuses a paused cluster, whatever the consent', async () => {
   await expect(protect({ pause: true }, ['unread:*'])).rejects.toMatchObject({ code: 'CLUSTER_PAUSED' });
+});
+
+describe('after an earlier run', () => {
+  /** How often the state is read before the run is refused. The deadline allows a second reading. */
+  async function countReadings(cluster: object) {
+    const project = buildStaging({ consent: ['staging'], ports: await serveStaging(cluster) });
+    const readSlots = vi.fn(() => Promise.resolve({ name: 'proxy', limits: [] }));
+    const clock = { now: () => (readSlots.mock.calls.length < 2 ? 0 : Infinity) };
+    const options = { scenario: buildScenario([SWITCHOVER]), stateListener: { hasRun: true, onStakes: vi.fn() } };
+    const protecting = protectState({ options, clock } as never, { ...project, slotReaders: [readSlots] } as never);
+    await expect(protecting).rejects.toMatchObject({ code: 'NOT_ALLOWED' });
+    return readSlots.mock.calls.length;
+  }
+
+  it('waits for what that run may have unsettled, but not if another loss lacks consent anyway', async () => {
+    expect([await countReadings({}), await countReadings(SCHEDULED)]).toEqual([2, 1]);
+  });
 });

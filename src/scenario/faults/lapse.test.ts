@@ -127,3 +127,10 @@ it('checks a fault again once it was injected again in its restarted node', asyn
   undoInside();
   expect(await endsAtHeal()).toEqual(['held', 'something else had continued patroni', 'its packet rules were removed']);
 });
+
+it('does not let one fault excuse another on its node, unless it ends the node', async () => {
+  await run.injector.inject(FREEZE);
+  await run.injector.inject(CUT);
+  undoInside();
+  expect(await endsAtHeal()).toContain('something else had continued patroni');
+});

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -15,8 +15,9 @@ function prepare(more: (fault: string) => Partial<HostAction> = () => ({})) {
   onTestFinished(() => rmSync(root, { recursive: true, force: true }));
   const [guard, fault] = [join(root, 'guard'), join(root, 'fault')];
   const remote = {
+    is: 'up',
     bootId: 'first',
-    state: () => Promise.resolve({ is: 'up', bootId: remote.bootId }),
+    state: () => Promise.resolve({ is: remote.is, bootId: remote.bootId }),
     clock: () => Promise.resolve({ offset: 0, unc: 0 }),
     exec: ([, , script = '']: string[]) => {
       const local = script.replaceAll('/run/patroni-chaos', guard).replaceAll('systemd-run', 'false');
@@ -35,9 +36,10 @@ function prepare(more: (fault: string) => Partial<HostAction> = () => ({})) {
   const context = { remoteOf: () => remote, cluster: { runId: 'run', nodes: [node] }, clock: { fromWall: () => 0 } };
   const injection = injectionOf(node as never, action, context as never, '0001_run');
   const heal = () => hostScript.undo(context as never, injection.undo as never);
+  const healLate = () => hostScript.undoOfEndedRun?.(context as never, { ...injection.undo, left: 'true' } as never);
   /** What the guard does when its lease has run out. */
   const release = () => spawnSync('sh', [join(guard, 'release')]);
-  return { injection, heal, release, remote, fault, listArmed: () => readdirSync(join(guard, 'undo')) };
+  return { injection, heal, healLate, release, remote, fault, listArmed: () => readdirSync(join(guard, 'undo')) };
 }
 
 describe.runIf(process.platform === 'linux')('a fault on a host', () => {
@@ -72,6 +74,30 @@ describe.runIf(process.platform === 'linux')('a fault on a host', () => {
     expect(await injection.lapse?.()).toBe('removed');
     remote.bootId = 'second';
     expect(await injection.lapse?.()).toBe('db1 had booted');
+  });
+
+  it.each([
+    [{ is: 'down' }, []],
+    [{ is: 'frozen' }, []],
+    [{ is: 'unknown' }, ['db1']],
+    [{ bootId: 'second' }, ['db1']],
+  ])('has not lapsed on a host that is now %j, with a watchdog on %j', async (state, resets) => {
+    const { injection, remote, fault } = prepare(() => ({ resets }));
+    await injection.inject();
+    rmSync(fault);
+    Object.assign(remote, state);
+    expect(await injection.lapse?.()).toBeNull();
+  });
+
+  it('is undone after the end of its run only while it is still armed', async () => {
+    const { injection, healLate, fault } = prepare();
+    await injection.inject();
+    await healLate();
+    expect(existsSync(fault)).toBe(false);
+    // Days later, someone has done the same on purpose.
+    writeFileSync(fault, '');
+    await healLate();
+    expect(existsSync(fault)).toBe(true);
   });
 
   it('is injected again only after a boot', async () => {

@@ -55,6 +55,29 @@ it('takes any member for the leader if that is not known', () => {
   expect(impactOf(crash, buildStaging(), { ...SITUATION, leader: null }).crashesLeader).toBe(true);
 });
 
+it('takes a list of targets for each of its roles', () => {
+  const stop = buildScenario([{ fault: 'stop', target: ['leader', 'any-replica'] }]);
+  expect(impactOf(stop, buildStaging(), SITUATION)).toEqual({ ...NOTHING, ...HANDOVER });
+});
+
+it('takes a frozen Patroni with a watchdog for a crash', () => {
+  const programs = [
+    { name: 'patroni' as const, argv: ['patroni'], unit: 'patroni.service', watchdog: '/dev/watchdog' },
+  ];
+  const frozen = buildScenario([signal('db2', 'patroni', 'stop')]);
+  expect(impactOf(frozen, buildStaging({ host: { programs } }), SITUATION).restarts).toEqual(['db2']);
+});
+
+it('takes a named replica for the leader once an earlier step can have moved the lead', () => {
+  const steps = [operation('switchover', 'leader'), { fault: 'kill', target: 'db2' }];
+  expect(impactOf(buildScenario(steps), buildStaging(), SITUATION)).toMatchObject({ rewinds: true });
+});
+
+it('knows that a fault for replicas spares the leader', () => {
+  const kill = buildScenario([{ fault: 'kill', target: 'any-replica' }]);
+  expect(impactOf(kill, buildStaging(), { ...SITUATION, leader: null }).movesLead).toBe(false);
+});
+
 it('counts the handover to the first leader', () => {
   const scenario = buildScenario([], { stack: { firstLeader: 'db3' } });
   expect(impactOf(scenario, buildStaging(), SITUATION)).toEqual({ ...NOTHING, ...HANDOVER });

@@ -75,6 +75,11 @@ describe('proxies', () => {
     expect(look).not.toHaveBeenCalled();
   });
 
+  it('are looked at until they do', async () => {
+    const look = seeing(ready).mockResolvedValueOnce({ done: true, value: late });
+    expect(await awaitProxies(late, look, signal)).toBe(ready);
+  });
+
   it('are waited for, and listed if they stay out', async () => {
     expect(await awaitProxies(late, seeing(ready), signal)).toBe(ready);
     vi.stubEnv('PATRONI_CHAOS_TIMEOUT_FACTOR', '0.001');

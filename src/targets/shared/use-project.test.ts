@@ -49,7 +49,12 @@ describe('a cluster in which a run has a fault', () => {
   function use(owner: RunOwner, id: string) {
     new Journal(runLabelOf(owner)).open({ undo: 'nothing', ref: { via: 'none', id }, node: id });
     const found = buildStaging();
-    const project = { ...found, target: { ...found.target, take: () => Promise.reject(new Error('taken')) } };
+    const containers = [{ id: 'worker' }];
+    const project = {
+      ...found,
+      containers,
+      target: { ...found.target, take: () => Promise.reject(new Error('taken')) },
+    };
     return useProject({ engine: undefined, project, toolsImage: undefined }, new Cleanup(), () => undefined);
   }
 
@@ -61,6 +66,10 @@ describe('a cluster in which a run has a fault', () => {
   it('is refused if an earlier run of this process could not heal it', async () => {
     const hint = expect.stringContaining('patroni-chaos heal') as string;
     await expect(use(newRunOwner(false), 'db2')).rejects.toMatchObject({ code: 'PROJECT_IN_USE', hint });
+  });
+
+  it('is refused if that fault is in a container that is no node', async () => {
+    await expect(use(newRunOwner(false), 'worker')).rejects.toMatchObject({ code: 'PROJECT_IN_USE' });
   });
 
   it('is not confused with another cluster, or with a run that is dead', async () => {

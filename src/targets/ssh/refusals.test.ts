@@ -94,8 +94,8 @@ describe('the members on them', () => {
 
   it('must not be paused, a standby cluster, or of Citus', async () => {
     await expect(require(3, { pause: true })).rejects.toMatchObject({ code: 'CLUSTER_PAUSED' });
-    const members = [{ name: 'db1', role: 'standby_leader', state: 'running' }];
-    await expect(require(1, { members })).rejects.toMatchObject({ code: 'STANDBY_CLUSTER' });
+    const members = ['standby_leader', 'replica'].map((role, n) => ({ name: `db${n + 1}`, role, state: 'running' }));
+    await expect(require(2, { members })).rejects.toMatchObject({ code: 'STANDBY_CLUSTER' });
     await expect(require(3, {}, { citus: {} })).rejects.toThrow('Citus');
   });
 });
