@@ -18,7 +18,7 @@ beforeEach(() => {
   vi.spyOn(process.stderr, 'write').mockReturnValue(true);
 });
 
-const drill = (options: object) => drillCommand({ out: tmpdir(), ...options });
+const drill = (options: object) => drillCommand({ out: tmpdir(), json: false, ...options });
 
 it('only shows the plan without consent', async () => {
   target.find.mockResolvedValue(buildStaging({ ports: await serveStaging() }));

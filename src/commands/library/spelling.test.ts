@@ -26,6 +26,8 @@ export function acceptValid(api: Library, cluster: library.TestCluster, text: st
     cluster.step({ heal: 'all' }),
     api.defineScenario({ ...BASE, steps: [{ ...KILL, hold: '500ms' }, { wait: 'until-recovered' }, { heal: 'all' }] }),
     api.runScenario({ ...BASE, steps: [step], stack: { replication: 'sync' } }, { profile: text, seed: 1 }),
+    api.runScenario({ ...BASE, steps: [{ fault: 'kill', target: 'leader', hold: '1s' }, { heal: 'all' }] }),
+    api.defineScenario({ ...BASE, stack: { nodes: 2 }, steps: [{ parallel: [{ fault: 'kill', target: 'leader' }] }] }),
     api.runScenario('steady', { seed: 1 }),
     api.startCluster({ profile: process.env['PROFILE'], stack: 'stack.yaml' }),
     api.clusterFixture({ stack: { profile: 'production' } }),
@@ -43,6 +45,8 @@ export function refuseMisspelled(api: Library, cluster: library.TestCluster) {
     cluster.inject({ ...KILL, hold: 'until-failovr' }),
     // @ts-expect-error: no such key
     cluster.inject({ ...KILL, held: '5s' }),
+    // @ts-expect-error: no such key
+    api.runScenario({ ...BASE, steps: [{ fault: 'kill', target: 'leader', held: '5s' }] }),
     // @ts-expect-error: no unit
     cluster.step({ wait: '30' }),
     // @ts-expect-error: no such unit

@@ -13,13 +13,16 @@ type Spelled<Given extends string, Known extends string> = Given extends Known
     ? Given
     : Known;
 
+/** The schema's own types check these. */
+type OtherKeys = Record<string, unknown>;
+
 export interface SpelledFault<Hold extends string> {
   hold?: Spelled<Hold, HoldText> | undefined;
 }
 
 export interface SpelledStep<Hold extends string> extends SpelledFault<Hold> {
   wait?: Spelled<Hold, HoldText> | undefined;
-  parallel?: readonly (object & SpelledFault<Hold>)[] | undefined;
+  parallel?: readonly (OtherKeys & SpelledFault<Hold>)[] | undefined;
 }
 
 export interface SpelledProfile<Profile extends string> {
@@ -31,5 +34,5 @@ export interface SpelledStack<Profile extends string> {
 }
 
 export interface SpelledScenario<Hold extends string, Profile extends string> extends SpelledStack<Profile> {
-  steps?: readonly (object & SpelledStep<Hold>)[] | undefined;
+  steps?: readonly (OtherKeys & SpelledStep<Hold>)[] | undefined;
 }

@@ -66,7 +66,7 @@ it('finds the cluster anew for each run after the first', async () => {
 });
 
 describe('proxies', () => {
-  const [ready, late] = [{ unready: [] }, { unready: ['proxy1'] }] as [FoundProject, FoundProject];
+  const [ready, late] = [{ unready: [] }, { unready: ['proxy1'] }] as unknown as [FoundProject, FoundProject];
   const seeing = (value: FoundProject) => vi.fn(() => Promise.resolve({ done: true as const, value }));
 
   it('that all lead to the cluster are not looked at again', async () => {
