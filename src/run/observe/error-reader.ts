@@ -72,7 +72,7 @@ export class ErrorReader {
     const { program, level, message, pid, detail } = entry;
     const open = this.open.get(program);
     if (open && open.pid === pid) {
-      if (level === 'DETAIL') open.parts.push(message);
+      if (level === 'DETAIL' || level === 'HINT') open.parts.push(message);
       // Only a client's session has a statement.
       if (level === 'STATEMENT') this.open.delete(program);
       if (['DETAIL', 'HINT', 'CONTEXT'].includes(level)) return;

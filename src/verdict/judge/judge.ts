@@ -39,10 +39,11 @@ import { knownBugsOf } from './cluster/known-bugs.js';
 import { idleUnitOf } from './cluster/supervisor.js';
 import { orElse } from './or-else.js';
 import { failoverResult, intervalOf, timingsOf } from './timings.js';
-import { explainCause } from './explain-cause.js';
+import { explainCause, type Explanation } from './explain-cause.js';
 
 /** Only these can be held against a run that never began. */
 const BEFORE_LOAD = [assertions, nothingLeftBehind, clusterForms];
+const UNEXPLAINED: Explanation = { sentences: [] };
 const UNKNOWN_LEADER = { before: null, after: null, timelineBefore: null, timelineAfter: null };
 
 /**
@@ -68,7 +69,9 @@ export function judge(written: Scenario, events: readonly HistoryEvent[], harnes
   const measured = orElse(() => dataIn(analysis), {});
   const knownBugs = orElse(() => knownBugsOf(analysis, checks), []);
   const cause = causeOf(verdict, deciding, aborted);
-  const explanation = aborted ? [] : orElse(() => explainCause(analysis, deciding, knownBugs), []);
+  const { sentences, ...diagnosed } = aborted
+    ? UNEXPLAINED
+    : orElse(() => explainCause(analysis, deciding, knownBugs), UNEXPLAINED);
   return {
     schemaVersion: 1,
     ...(harnessVersion !== undefined && stampVersion(harnessVersion, events.slice(0, 1))),
@@ -85,7 +88,8 @@ export function judge(written: Scenario, events: readonly HistoryEvent[], harnes
     ...packagesOfRun(scenario.stack),
     verdict,
     headline: orElse(() => headlineOf(analysis, verdict, checks), 'The run could not be summarized.'),
-    cause: cause && [cause, ...explanation].join(' '),
+    cause: cause && [cause, ...sentences].join(' '),
+    ...diagnosed,
     interrupted: facts.aborted?.reason === 'interrupted',
     ...(facts.testFailed && { testErrors: facts.testFailed.errors }),
     ...(facts.aborted?.noCluster && { noCluster: facts.aborted.noCluster }),

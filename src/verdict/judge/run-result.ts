@@ -13,6 +13,7 @@ import type { BugOfRun } from './cluster/known-bugs.js';
 import type { Adaptation } from '../../scenario/file/schema.js';
 import type { Holding } from './routes/two-holders.js';
 import type { NodeError } from './rejoin/node-errors.js';
+import type { BrokenLink } from './cause/broken-links.js';
 import type { Holdup } from './failover/holdups.js';
 import type { HarmKind } from '../rules/rule.js';
 import type { DrillSummary } from './drill/summary.js';
@@ -321,6 +322,10 @@ export interface RunResult extends PackagesOfRun, VersionStamp {
   clientsOption?: string;
   /** Absent where no connection without a timeout was tried. */
   unanswered?: Unanswered;
+  /** Of a run that failed for an outage: the link that broke first, and then the one that cost most time. */
+  brokenLinks?: BrokenLink[];
+  /** What to do about the cause of a failed run. Absent where no rule or hazard has an answer. */
+  remedy?: string;
   /** What kept each node from leading in the worst outage. Absent after a failover that took its usual course. */
   holdups?: Holdup[];
   /** What the nodes logged that do not stream at the end, or did not become the primary. */

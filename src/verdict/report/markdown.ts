@@ -69,6 +69,7 @@ export function renderMarkdown(result: RunResult, events: readonly HistoryEvent[
   ];
   const blocks = [
     result.testErrors ? failedTest(result) : [result.headline, labelled('Cause:', result.cause)],
+    labelled('Remedy:', result.remedy === undefined ? null : coded(result.remedy)),
     result.interrupted ? [checks(omitUnproven(result).checks), differencesSection(result)] : measured,
     folded('Effective settings', { columns: ['setting', 'in force'], cells: Object.entries(result.settings) }),
     folded(countChanges(result.changes, result.projectOptions !== undefined), changes(result)),

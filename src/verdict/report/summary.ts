@@ -86,7 +86,8 @@ export function renderBriefSummary(
   };
   const notPassed = result.checks.filter(({ verdict }) => verdict !== 'pass');
   const passed = `  ${result.checks.length - notPassed.length} of ${result.checks.length} checks passed; --verbose shows all`;
-  const headline = take(headlineLines(result, width, c), Math.floor(room / 2));
+  // A cause and its remedy matter more than any figure.
+  const headline = take(headlineLines(result, width, c), Math.floor(room * (result.remedy === undefined ? 0.5 : 0.75)));
   // Never cut: the user has to act on each.
   const differences = take(differenceLines(result, options), Infinity);
   const clients = take(clientLines(result, width, c), room - SHORTEST_SECTION - 2);
@@ -131,6 +132,7 @@ function headlineLines(result: RunResult, width: number, c: Colors): string[] {
     ...(result.cause === null || result.headline.includes(result.cause)
       ? []
       : paragraph(`Cause: ${result.cause}`, width, 0).map(paint)),
+    ...(result.remedy === undefined ? [] : paragraph(`Remedy: ${result.remedy}`, width, 0)),
     ...briefBugs(result).flatMap((text) => paragraph(text, width, 0).map((line) => c.yellow(line))),
     ...(result.hazard ? paragraph(`Known hazard: ${result.hazard}`, width, 0).map((line) => c.yellow(line)) : []),
     ...onCallLine(result, width),

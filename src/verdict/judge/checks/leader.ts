@@ -3,7 +3,7 @@ import { lastLeader } from '../failover/failovers.js';
 import { describeHoldups } from '../failover/holdups.js';
 import { sawLeaderKey } from '../failover/leader.js';
 import { waitedInVain } from '../events/waits.js';
-import { hasKeptLeading } from '../harness/beyond-load.js';
+import { hasKeptLeading, isElectionRuledOut } from '../harness/beyond-load.js';
 import { fail, inconclusive, pass, type CheckDefinition } from './check.js';
 import { findUnpromoted } from '../failover/promotion.js';
 import { describeUnpromoted } from '../failover/succession.js';
@@ -13,7 +13,7 @@ export const leader: CheckDefinition = {
   name: 'leader',
   machineCanExplain: true,
   waitsFor: ['failover'],
-  isBeyondLoad: hasKeptLeading,
+  isBeyondLoad: (analysis) => hasKeptLeading(analysis) || isElectionRuledOut(analysis),
   needs: { sight: ['dcs'], matters: (_blind, analysis) => !isConfirmedByRead(analysis) },
   quotes: ({ failedTo }) => failedTo === 'lead',
   judge: (analysis) => {

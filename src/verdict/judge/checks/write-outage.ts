@@ -9,7 +9,7 @@ import type { Injection } from '../events/injections.js';
 import { isOutage, durationOf, longestUnseenMs, TIMEOUT, wasAbandoned } from '../outage/outage.js';
 import { formatOutages, outageTotals } from '../outage/outage-totals.js';
 import type { Interval } from '../run-result.js';
-import { findShutOut, isErrorBeyondLoad } from '../harness/beyond-load.js';
+import { findShutOut, isErrorBeyondLoad, measureRuledOutMs } from '../harness/beyond-load.js';
 import { explainStall } from '../harness/machine.js';
 import { describeHoldups } from '../failover/holdups.js';
 import { boundedOutage } from '../failover/predictions.js';
@@ -83,12 +83,18 @@ export const writeOutage: CheckDefinition = {
 
 /** Whether no node could lead for an error of its own, or the fault alone kept writes away for too long. */
 function isDownUnderAnyLoad(analysis: Analysis): boolean {
-  const { outage, nodeErrors } = analysis;
+  const { outage, nodeErrors, predictions } = analysis;
   if (outage.neverEnded)
     return nodeErrors.some((error) => error.failedTo === 'lead' && isErrorBeyondLoad(error, analysis));
   const shutOut = findShutOut(analysis);
   const limitMs = analysis.scenario.expect.writeOutage === 'none' ? 0 : upperBound(analysis);
-  return shutOut !== null && limitMs !== null && durationOf(shutOut) > limitMs;
+  // No machine makes a key expire sooner than the settings allow.
+  const leastMs = Math.max(
+    shutOut ? durationOf(shutOut) : 0,
+    measureRuledOutMs(analysis),
+    predictions?.outage.minMs ?? 0,
+  );
+  return limitMs !== null && leastMs > limitMs;
 }
 
 /** The downtime, where it takes the place of a single outage. */

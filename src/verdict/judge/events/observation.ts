@@ -158,7 +158,7 @@ function isExplained(gap: Gap, { start, config }: Facts, injections: readonly In
 }
 
 /** Whether a DCS or a proxy on the node of the fault may have answered nothing. */
-function mayStopService(injection: Injection): boolean {
+export function mayStopService(injection: Injection): boolean {
   return explainsSilence(injection) || (injection.step !== null && traitsOf(injection.step).stopsService === true);
 }
 

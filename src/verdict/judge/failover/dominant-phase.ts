@@ -147,7 +147,7 @@ function describeWritesAfterFault({ facts, milestones: { T0, T1 } }: Explained):
 }
 
 /** Patroni raises a smaller ttl to this (docs/dynamic_configuration.rst). */
-const LEAST_TTL_MS = 20_000;
+export const LEAST_TTL_MS = 20_000;
 const DEFAULT_TTL_MS = 30_000;
 /** By which a renewal of the key may be late. */
 const LATE_RENEWAL_MS = 1000;

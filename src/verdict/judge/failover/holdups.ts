@@ -47,7 +47,7 @@ const PREDICATES: Readonly<Record<Exclude<Kind, 'silent'>, string>> = {
   'no-quorum': 'found too few standbys for the quorum',
   'start-failed': 'failed to start PostgreSQL',
   'single-user': 'ran crash recovery in single-user mode',
-  restarted: 'restarted PostgreSQL after a crash',
+  restarted: 'started PostgreSQL again',
   starting: 'waited for PostgreSQL to start',
   'not-synchronous': 'had no place among the synchronous standbys',
   'not-healthiest': 'did not count as the healthiest node',

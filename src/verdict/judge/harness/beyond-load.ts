@@ -1,6 +1,8 @@
 import { readHoldupLine } from '../../../history/holdup-lines.js';
 import { traitsOf } from '../../../scenario/faults/registry.js';
 import type { Analysis } from '../analysis.js';
+import { findBrokenLinks } from '../cause/broken-links.js';
+import type { Holdup } from '../failover/holdups.js';
 import type { Facts } from '../events/facts.js';
 import { vainWaits } from '../events/waits.js';
 import { heldTheKey, sawLeaderKey } from '../failover/leader.js';
@@ -71,6 +73,33 @@ export function findShutOut(analysis: Analysis): Interval | null {
   );
   const wasInService = views.at(-1)?.up !== false;
   return commits && wasInService && hasKeptLeading(analysis) ? { fromMs: worst.fromMs, toMs: healMs } : null;
+}
+
+/**
+ * For how long of the worst outage our own fault ruled writes out: it had stopped the route's proxy, or taken the
+ * quorum of the DCS. In failsafe mode a leader may go on without that.
+ */
+export function measureRuledOutMs(analysis: Analysis): number {
+  const { worst } = analysis.outage;
+  const needsDcs = analysis.facts.config?.patroni.failsafeMode === false;
+  const links = worst ? findBrokenLinks(analysis, worst) : [];
+  const certain = links.filter(({ kind }) => kind === 'proxy-down' || (kind === 'no-quorum' && needsDcs));
+  return Math.max(0, ...certain.map(({ ms }) => ms));
+}
+
+/** These follow from settings alone. */
+const BY_SETTING: readonly Holdup['kind'][] = ['nofailover', 'paused', 'watchdog'];
+
+/** Whether no machine could have held an election: the DCS had lost its quorum, or no other node may lead. */
+export function isElectionRuledOut(analysis: Analysis): boolean {
+  const { facts, leadership, holdups } = analysis;
+  const wait = vainWaits(facts, ['failover']).at(-1);
+  if (!wait || leadership.change !== null) return false;
+  const others = facts.patroniNodes.filter((node) => node !== leadership.before);
+  const isBarred = (name: string): boolean =>
+    holdups.some(({ node, kind }) => node === name && BY_SETTING.includes(kind));
+  const [first] = findBrokenLinks(analysis, { fromMs: wait.fromMs, toMs: wait.t });
+  return others.every(isBarred) || (first?.kind === 'no-quorum' && 2 * first.ms > wait.t - wait.fromMs);
 }
 
 function findFirstHealMs({ injections }: Analysis): number | undefined {

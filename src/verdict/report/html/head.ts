@@ -15,7 +15,7 @@ export function head(result: RunResult, reproduce: string): Markup {
       <span class="soft">${result.title}${result.reference === null ? '' : ` (${result.reference})`}</span>
     </p>
     ${result.testErrors ? failedTest(result) : headlineAndCause(result)}
-    ${tellingBugs(result).map((text) => markup`<p>${withCode(text)}</p>`)}${result.act ? markup`<p><b>On call.</b> ${withCode(result.act)}</p>` : NOTHING}
+    ${result.remedy === undefined ? NOTHING : markup`<p><b>Remedy.</b> ${withCode(result.remedy)}</p>`}${tellingBugs(result).map((text) => markup`<p>${withCode(text)}</p>`)}${result.act ? markup`<p><b>On call.</b> ${withCode(result.act)}</p>` : NOTHING}
     <p class="soft">
       ${formatVersions(result.versions)} · ${formatProfile(result)} · seed ${result.seed} ·
       ${result.startedAt.replace('T', ' ').replace(/(\.\d+)?Z$/, ' UTC')} · took ${duration(result.durationMs)}${formatStamp(

@@ -80,6 +80,7 @@ function beyondCard(name: string, value: number, beyond: number, note: string): 
 function openRuns({ open, unreadable }: RunIndex): Section {
   const cause = ({ isPlanted, result }: Row): Block => [
     isPlanted ? 'This bug was planted and not found.' : (result.cause ?? result.headline),
+    result.remedy !== undefined && soft([strong('Remedy.'), ' ', coded(result.remedy)]),
     result.act ? soft([strong('On call.'), ' ', coded(result.act)]) : false,
   ];
   const cells = [

@@ -1,0 +1,148 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import { describe, expect, it } from 'vitest';
+import { packageRoot } from '../../core/paths.js';
+import type { HistoryEvent } from '../../history/events.js';
+import { scenarioNames } from '../../scenario/file/find.js';
+import { scenarioSchema, type ScenarioInput } from '../../scenario/file/schema.js';
+import { DIAGNOSES } from '../../verdict/judge/cause/diagnose.js';
+import { REMEDIES } from '../../verdict/judge/cause/remedies.js';
+import type { Remedy } from '../../verdict/judge/cause/remedy.js';
+import { CHECKS } from '../../verdict/judge/checks/index.js';
+import { judge } from '../../verdict/judge/judge.js';
+import { renderMarkdown } from '../../verdict/report/markdown.js';
+import { renderBriefSummary } from '../../verdict/report/summary.js';
+import { PROBLEMS } from '../../verdict/rules/registry.js';
+
+interface Change {
+  expect?: Partial<ScenarioInput['expect']>;
+  edit?: (events: HistoryEvent[]) => HistoryEvent[];
+}
+
+const asIdle = (events: HistoryEvent[]) => events.filter(({ kind }) => kind !== 'machine' && kind !== 'loop-delay');
+
+/** Real runs. Those in causes/ were recorded on a busy machine, and are stored without their reads. */
+function replay(file: string, { expect: asked, edit = asIdle }: Change = {}) {
+  const text = gunzipSync(readFileSync(new URL(`${file}.json.gz`, import.meta.url))).toString();
+  const { scenario, events } = JSON.parse(text) as { scenario: ScenarioInput; events: HistoryEvent[] };
+  const kept = edit(events);
+  return { ...judge(scenarioSchema.parse({ ...scenario, expect: { ...scenario.expect, ...asked } }), kept), kept };
+}
+
+const SHORT = { expect: { writeOutage: '< 1s' } };
+
+describe('a failed run', () => {
+  it.for([
+    ['causes/two-of-three-hosts-off', {}, 'no-quorum', /2 of the 3 members of etcd were down/, /Bring members/],
+    ['hosts-etcd-quorum-loss', SHORT, 'no-quorum', /had no quorum/, /With `failsafe_mode`/],
+    ['leader-kill', SHORT, 'leader-silent', /before the key expires \(ttl 20 s\)/, /no `ttl` below 20 s/],
+    ['leader-network-loss', { expect: { leader: 'stays' } }, 'leader-cut-off', /demoted itself/, /`retry_timeout`/],
+    ['causes/no-candidate', {}, 'key-free', /had the tag nofailover/, /may become the leader/],
+    [
+      'causes/postgres-stopped-by-hand',
+      {},
+      'not-running',
+      /started PostgreSQL again/,
+      /`primary_start_timeout`.*stop Patroni/,
+    ],
+    ['switchover', SHORT, 'not-running', /PostgreSQL was stopped/, /shuts the old leader down/],
+    ['causes/frozen-postgres', {}, 'not-answering', /PostgreSQL did not answer/, /is not replaced/],
+    ['causes/strict-loses-standby', {}, 'commits-hang', /completed no commit/, /`synchronous_mode_strict`/],
+    ['causes/check-port-blocked', {}, 'marked-down', /marked down \(DOWN L4TOUT\)/, /REST API it cannot reach/],
+    [
+      'causes/postgres-port-rejected',
+      {},
+      'connection-fails',
+      /kept renewing the leader key.*passed the check of HAProxy.*patroni1 logged 7 times.*Connection refused/,
+      /Check the firewall/,
+    ],
+  ] as const)('names the first broken link of %s', ([file, change, kind, cause, remedy]) => {
+    const result = replay(file, change);
+    expect([result.verdict, result.brokenLinks?.[0]?.kind]).toEqual(['fail', kind]);
+    expect(result.cause).toMatch(cause);
+    expect(result.remedy).toMatch(remedy);
+  });
+
+  it.for([
+    [
+      'rewind-lacks-wal',
+      /could not open file/,
+      /`patronictl reinit`.*`remove_data_directory_on_rewind_failure`.*`wal_keep_size`/,
+    ],
+    ['tablespace-in-data-directory', /File exists/, /empty directory for each tablespace/],
+    ['huge-pages-missing', /could not map anonymous shared memory.*or huge pages/, /take it back/],
+  ] as const)('gives the remedy for the node that stays out in %s', ([name, cause, remedy]) => {
+    const result = replay(`causes/${name}`);
+    expect(result.cause).toMatch(cause);
+    expect(result.remedy).toMatch(remedy);
+  });
+
+  it.for([
+    'postgres-port-rejected',
+    'postgres-stopped-by-hand',
+    'huge-pages-missing',
+    'tablespace-in-data-directory',
+    'two-of-three-hosts-off',
+    'no-candidate',
+  ])('fails %s on its busy machine too, with a remedy', (name) => {
+    const { verdict, remedy } = replay(`causes/${name}`, { edit: (events) => events });
+    expect([verdict, typeof remedy]).toEqual(['fail', 'string']);
+  });
+
+  it.for([
+    ['< 10s', 'fail'],
+    ['< 25s', 'inconclusive'],
+  ])('takes a dead leader on a busy machine, against %s, for %s', ([writeOutage = '', verdict]) => {
+    const saturate = (event: HistoryEvent): HistoryEvent =>
+      event.kind === 'machine' ? { ...event, idleShare: 0, cpuStalledShare: 0.95 } : event;
+    const edit = (events: HistoryEvent[]) => events.map(saturate);
+    expect(replay('leader-kill', { expect: { writeOutage }, edit }).verdict).toBe(verdict);
+  });
+
+  it('does not advise what is in force', () => {
+    const withFailsafe = (event: HistoryEvent): HistoryEvent =>
+      event.kind === 'config' ? { ...event, patroni: { ...event.patroni, failsafeMode: true } } : event;
+    const { remedy } = replay('hosts-etcd-quorum-loss', { ...SHORT, edit: (events) => events.map(withFailsafe) });
+    expect(remedy).toContain('`failsafe_mode` is on');
+    expect(remedy).not.toContain('With `failsafe_mode`');
+  });
+
+  it('advises nothing against an outage that was too short, or a loss without a failover', () => {
+    expect(replay('leader-kill', { expect: { writeOutage: '> 60s' } })).not.toHaveProperty('remedy');
+    expect(replay('all-data-directories-empty')).not.toHaveProperty('remedy');
+  });
+
+  it('blames no link that was not observed', () => {
+    const edit = (events: HistoryEvent[]) => asIdle(events).filter(({ kind }) => kind !== 'direct-write');
+    expect(replay('causes/check-port-blocked', { edit })).not.toHaveProperty('brokenLinks');
+  });
+
+  it('shows its whole remedy in the short summary and in Markdown', () => {
+    const { kept, ...result } = replay('causes/postgres-port-rejected');
+    const summary = renderBriefSummary(result, kept, { width: 80, color: false, runDir: 'run', reproduce: 'again' });
+    expect(summary.replaceAll(/\s+/g, ' ')).toContain(`Remedy: ${result.remedy}`);
+    expect(renderMarkdown(result, kept)).toContain('Check the firewall');
+  });
+});
+
+it('a run that passes has neither a link nor a remedy', () => {
+  const { verdict, brokenLinks, remedy } = replay('leader-kill');
+  expect([verdict, brokenLinks, remedy]).toEqual(['pass', undefined, undefined]);
+});
+
+it('each remedy and diagnosis names what exists', async () => {
+  const findings = readFileSync(join(packageRoot(), 'docs', 'findings.md'), 'utf8');
+  const anchors = [...findings.matchAll(/^### (.*)/gm)].map(([, title = '']) =>
+    title.toLowerCase().replaceAll(' ', '-'),
+  );
+  const scenarios = await scenarioNames();
+  const wrong = Object.values<Remedy>(REMEDIES).filter(
+    ({ rule, hazard, scenario }) =>
+      (rule !== undefined && !PROBLEMS.some(({ name }) => name === rule)) ||
+      (hazard !== undefined && !anchors.includes(hazard)) ||
+      (scenario !== undefined && !scenarios.includes(scenario)),
+  );
+  expect(wrong).toEqual([]);
+  expect(CHECKS.map(({ name }) => name)).toEqual(expect.arrayContaining(Object.keys(DIAGNOSES)));
+});

@@ -1,0 +1,44 @@
+import type { Analysis } from '../analysis.js';
+import { grouped } from '../events/grouped.js';
+import { durationOf } from '../outage/outage.js';
+import type { Interval } from '../run-result.js';
+import { Chain, LINKS, type Break, type Link } from './links.js';
+
+/** A link that kept writes down. */
+export interface BrokenLink extends Break {
+  link: Link;
+  /** For about how long it was the first broken link. */
+  ms: number;
+}
+
+/** At how many moments of an outage the chain is followed. */
+const MOMENTS = 200;
+/** Observers see the start of an outage at slightly different times, so a link counts only from this share of it on. */
+const LEAST_SHARE = 0.1;
+
+/** The link that broke first in an outage, and after it the one that cost most time, if that is another. */
+export function findBrokenLinks(analysis: Analysis, outage: Interval): BrokenLink[] {
+  const chain = new Chain(analysis, outage);
+  const stepMs = durationOf(outage) / MOMENTS;
+  const moments = Array.from({ length: MOMENTS }, (_, index) => outage.fromMs + (index + 0.5) * stepMs);
+  const breaks = moments.flatMap((ms) => chain.findBreak(ms) ?? []);
+  // What was seen for a small part of the outage says nothing about the rest.
+  if (breaks.length < MOMENTS / 2) return [];
+  const links = [...grouped(breaks, findLink)]
+    .filter(([, same]) => same.length >= LEAST_SHARE * MOMENTS)
+    .map(([link, same]): BrokenLink => ({ link, ...findTypical(same), ms: Math.round(same.length * stepMs) }));
+  const [first] = links;
+  const [longest] = links.toSorted((a, b) => b.ms - a.ms);
+  return first && longest ? [...new Set([first, longest])] : [];
+}
+
+function findLink({ kind }: Break): Link {
+  const [link] = Object.entries(LINKS).find(([, kinds]) => kinds.some((one) => one === kind)) ?? [];
+  return link as Link;
+}
+
+/** The middle one of the most frequent kind. */
+function findTypical(breaks: readonly Break[]): Break {
+  const [most = []] = [...grouped(breaks, ({ kind }) => kind).values()].sort((a, b) => b.length - a.length);
+  return most[most.length >> 1] as Break;
+}

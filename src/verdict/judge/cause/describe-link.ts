@@ -1,0 +1,123 @@
+import { recordedDcs } from '../../../cluster/components/dcs-models.js';
+import { routerModelOf } from '../../../cluster/components/router-models.js';
+import { formatBound, formatDuration } from '../../../core/units.js';
+import type { Write } from '../../../history/events.js';
+import { fingerprintError, type LogError } from '../../../history/log-error.js';
+import type { Analysis } from '../analysis.js';
+import { formatList } from '../checks/check.js';
+import type { Facts } from '../events/facts.js';
+import { grouped } from '../events/grouped.js';
+import { describeHoldups } from '../failover/holdups.js';
+import { heldTheKey } from '../failover/leader.js';
+import { durationOf, TIMEOUT, wasAbandoned } from '../outage/outage.js';
+import type { Interval } from '../run-result.js';
+import type { BrokenLink } from './broken-links.js';
+import type { BreakKind, Link } from './links.js';
+
+/** A broken link, with the outage and the run that it belongs to. */
+export interface LinkInRun extends BrokenLink {
+  analysis: Analysis;
+  outage: Interval;
+  /** The check has already said what kept each node from leading. */
+  hasHoldups: boolean;
+}
+
+const TITLES: Readonly<Record<Link, string>> = {
+  dcs: 'the DCS',
+  'leader-key': 'the leader key',
+  postgresql: 'PostgreSQL',
+  proxy: 'the proxy',
+  connection: "the client's connection",
+};
+
+const CLAUSES: Readonly<Record<BreakKind, (link: LinkInRun) => string>> = {
+  'no-quorum': ({ others = [], analysis: { facts } }) => {
+    const { model, members } = recordedDcs(facts.start?.nodes);
+    if (members === 1) return `the only member of ${model.title} was down`;
+    if (others.length === members) return `all ${members} members of ${model.title} were down`;
+    return `${others.length} of the ${members} members of ${model.title} were down (${formatList(others)}), so it had no quorum`;
+  },
+  'dcs-errors': ({ leader, analysis: { facts } }) =>
+    `every Patroni got errors from ${recordedDcs(facts.start?.nodes).model.title}, so ${leader} demoted itself and no node could take the key`,
+  'leader-cut-off': ({ leader, analysis: { facts } }) =>
+    `${leader} could not renew it in ${recordedDcs(facts.start?.nodes).model.title} and demoted itself, and ${describeExpiry(facts)}`,
+  'leader-silent': ({ leader, analysis: { facts } }) =>
+    `Patroni on ${leader} had stopped answering, and ${describeExpiry(facts)}`,
+  'key-free': ({ hasHoldups, analysis: { facts, holdups } }) =>
+    ['no node held it', !hasHoldups && describeHoldups(holdups, facts)].filter(Boolean).join(', since '),
+  'shutting-down': (link) => `${describeHolder(link)} was shutting down`,
+  'not-running': (link) => `${describeHolder(link)} was stopped or starting`,
+  'not-answering': (link) => `${describeHolder(link)} did not answer`,
+  'in-recovery': (link) => `${describeHolder(link)} was still in recovery`,
+  'commits-hang': (link) => `${describeHolder(link)} answered queries and completed no commit`,
+  refuses: (link) => `${describeHolder(link)} answered “${link.said ?? ''}”`,
+  'proxy-down': ({ leader, others = [] }) =>
+    `${leader} took direct writes, but ${formatList(others)} ${others.length > 1 ? 'were' : 'was'} down`,
+  'marked-down': ({ leader, said = '', analysis: { facts } }) =>
+    `${leader} took direct writes, but the check of ${routerModelOf(facts.config).title} had it marked down (${said})`,
+  'other-marked-up': ({ leader, others = [], analysis: { facts } }) =>
+    `${leader} took direct writes, but ${routerModelOf(facts.config).title} also sent writes to ${formatList(others)}`,
+  'connection-fails': ({ leader, said, outage, analysis: { facts } }) => {
+    const check = said === undefined ? '' : `, and passed the check of ${routerModelOf(facts.config).title}`;
+    return `${leader} ${describeHold(facts, leader, outage)} and took direct writes${check}, but ${describeAttempts(facts, outage)}`;
+  },
+};
+
+/** One sentence for each link, and the error of a log that goes with it. */
+export function describeLinks(links: readonly LinkInRun[]): string[] {
+  return links.flatMap((link, index) => {
+    const subject = index === 0 ? 'The first broken link was' : 'Then it was';
+    const length = durationOf(link.outage);
+    const share =
+      link.ms > 0.9 * length ? '' : `, for about ${formatDuration(link.ms)} of the ${formatDuration(length)}`;
+    return [`${subject} ${TITLES[link.link]}${share}: ${CLAUSES[link.kind](link)}.`, ...quoteLog(link)];
+  });
+}
+
+function describeExpiry({ config }: Facts): string {
+  const ttl = config ? ` (ttl ${formatBound(config.patroni.ttlMs)})` : '';
+  return `no other node may take over before the key expires${ttl}`;
+}
+
+function describeHolder({ leader, outage, analysis: { facts } }: LinkInRun): string {
+  return `${leader} ${describeHold(facts, leader, outage)} while its PostgreSQL`;
+}
+
+/** Renewals are not recorded, but a key that outlives its ttl in a working DCS has been renewed. */
+function describeHold({ leaderKeys, config, logs }: Facts, leader: string, outage: Interval): string {
+  const hasOutlived =
+    heldTheKey(leaderKeys, leader, outage) && durationOf(outage) > (config?.patroni.ttlMs ?? Infinity);
+  const hadErrors = logs.some((log) => log.tag === 'dcs-error' && isWithin(log, outage));
+  return hasOutlived && !hadErrors ? 'kept renewing the leader key' : 'had the leader key';
+}
+
+/** What most attempts of the load met. */
+function describeAttempts(facts: Facts, outage: Interval): string {
+  const failed = facts.unacknowledged.filter((write) => isWithin(write, outage) && !wasAbandoned(write));
+  const [typical] = findMostFrequent(failed, ({ code, stage }: Write) => `${code} ${stage}`);
+  if (!typical) return 'the sessions of the load hung without an answer';
+  const what = typical.stage === 'connect' ? 'new connections' : 'statements';
+  if (typical.code === TIMEOUT) return `the load's ${what} got no answer`;
+  return `the load's ${what} failed with “${typical.message ?? typical.code ?? ''}”`;
+}
+
+/** Patroni's error from the DCS, or the error of a replica that could not reach the leader either. */
+function quoteLog({ link, kind, leader, outage, analysis: { facts, nodeErrors } }: LinkInRun): string[] {
+  const isTelling = (error: LogError): boolean =>
+    link === 'connection' ? error.node !== leader && error.program === 'postgresql' : error.tag === 'dcs-error';
+  if (link !== 'connection' && kind !== 'dcs-errors') return [];
+  const errors = facts.logErrors.filter((error) => isWithin(error, outage) && isTelling(error));
+  const same = findMostFrequent(errors, ({ node, message }) => `${node} ${fingerprintError(message)}`);
+  const last = same.at(-1);
+  if (!last || same.length < 2 || nodeErrors.some(({ node }) => node === last.node)) return [];
+  const count = same.reduce((sum, error) => sum + error.count, 0);
+  return [`${last.node} logged ${count} times: “${last.message}” (logs/${last.node}.log:${last.lineNumber}).`];
+}
+
+function findMostFrequent<T>(items: readonly T[], key: (item: T) => string): T[] {
+  return [...grouped(items, key).values()].sort((a, b) => b.length - a.length)[0] ?? [];
+}
+
+function isWithin({ t }: { t: number }, { fromMs, toMs }: Interval): boolean {
+  return t >= fromMs && t <= toMs;
+}
