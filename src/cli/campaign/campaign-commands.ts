@@ -29,6 +29,9 @@ Examples:
   patroni-chaos campaign leader-kill --runs 6 --matrix ttl=20,30
   patroni-chaos campaign switchover --runs 6 --matrix synchronous_mode=off,on
 
+  # Which configuration should we run?
+  patroni-chaos campaign leader-kill switchover --matrix stack=now.yaml,new.yaml
+
   # Store a baseline, and fail later if failovers have become slower
   patroni-chaos campaign leader-kill --save-baseline baseline.json
   patroni-chaos campaign leader-kill --baseline baseline.json
@@ -42,7 +45,7 @@ export function addCampaignCommands(cli: Command, act: Act): void {
     cli
       .command('campaign')
       .description("repeat a scenario at different points of Patroni's HA loop, and report the timings")
-      .argument('[name|file.yaml]', 'a scenario from `list`, or a file')
+      .argument('[name|file.yaml...]', 'scenarios from `list`, or files; several get one page')
       .option(
         '--runs <n>',
         'how many times to run the scenario, for each combination of --matrix; ' +
@@ -51,7 +54,7 @@ export function addCampaignCommands(cli: Command, act: Act): void {
       )
       .option(
         '--matrix <setting=a,b...>',
-        'compare settings, such as ttl=20,30; to compare Debian releases, use the command `matrix`',
+        'compare settings (ttl=20,30), or whole configurations: stack=a.yaml,b.yaml, profile, replication or topology',
       )
       .option('--baseline <file>', 'compare with a stored campaign; exit with 1 on a regression')
       .option('--max-regression <length|percent>', 'how much longer writes may be down (default: 10%, at least 500ms)')
@@ -65,8 +68,8 @@ export function addCampaignCommands(cli: Command, act: Act): void {
     .addOption(JSON_OPTION)
     .addHelpText('after', EXAMPLES)
     .action(
-      act(async (name: string | undefined, options: CampaignCommandOptions) =>
-        (await import('./campaign.js')).campaignCommand(name, options),
+      act(async (names: string[], options: CampaignCommandOptions) =>
+        (await import('./campaign.js')).campaignCommand(names, options),
       ),
     );
   cli

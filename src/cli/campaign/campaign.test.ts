@@ -11,6 +11,7 @@ import { ChaosError } from '../../core/errors.js';
 import { scenariosDirectory } from '../../core/paths.js';
 import { scenarioSchema } from '../../scenario/file/schema.js';
 import { PROJECT } from '../../targets/compose/testing/description.js';
+import type { CampaignResult } from '../../commands/campaign/campaign.js';
 import { saveBaseline } from '../../commands/campaign/save-baseline.js';
 import { checkCampaign } from '../../commands/campaign/check-campaign.js';
 import { campaignCommand } from './campaign.js';
@@ -145,12 +146,11 @@ describe('campaign', () => {
   it('stores a sound campaign as baseline, and no other', async () => {
     const file = join(out, 'saved.json');
     const failed = campaignByHand([cellByHand([roundByHand(1, 22_000, { verdict: 'fail' })])]);
-    expect(await saveBaseline(file, analyse(failed))).toMatch(/was not written: .* not every round passed/);
-    expect(await saveBaseline(file, analyse({ ...campaignAround(1), state: 'interrupted' }))).toMatch(/not complete/);
+    const save = async (result: CampaignResult) => (await saveBaseline(file, result)).message;
+    expect(await save(analyse(failed))).toMatch(/was not written: .* not every round passed/);
+    expect(await save(analyse({ ...campaignAround(1), state: 'interrupted' }))).toMatch(/not complete/);
     expect(existsSync(file)).toBe(false);
-    expect(await saveBaseline(file, analyse(campaignAround(22_700)))).toMatch(
-      /is now the baseline: 12 of 12 rounds count/,
-    );
+    expect(await save(analyse(campaignAround(22_700)))).toMatch(/is now the baseline: 12 of 12 rounds count/);
     expect(JSON.parse(readFileSync(file, 'utf8'))).toEqual({
       ...campaignAround(22_700),
       harnessVersion: packageVersion(),

@@ -3,14 +3,13 @@ import { packageVersion } from '../../core/paths.js';
 import { describeRepeats } from '../../run/jobs/repeats.js';
 import { effectsOf } from './effects.js';
 import { compareHosts, withoutOddHosts } from './hosts.js';
-import { measured, type Measured } from './measures.js';
+import { listMeasures, measured, type Measured } from './measures.js';
 import { quantile, quantileInterval } from './stats/quantile.js';
 import { neverCameBack } from './round.js';
 import { routeDistributionsOf } from './route-analysis.js';
 import { headlineOf } from './format-measures.js';
 import { commonVersions, withoutOtherVersions } from './versions.js';
 import {
-  MEASURES,
   type Campaign,
   type CampaignResult,
   type Comparison,
@@ -28,16 +27,17 @@ export function analyse(campaign: Campaign, comparison: Comparison | null = null
   const analysis = cells.map((cell) => ({
     cell: cell.name,
     counts: countsOf(cell.rounds, campaign.runs),
-    distributions: MEASURES.flatMap((measure) => distributionOf(cell.rounds, measure) ?? []),
+    distributions: listMeasures(cells).flatMap((measure) => distributionOf(cell.rounds, measure) ?? []),
     ...(campaign.routes ? { routes: routeDistributionsOf(cell) } : {}),
   }));
   const counts = countsOf(
     cells.flatMap(({ rounds }) => rounds),
     campaign.runs * campaign.cells.length,
   );
-  const verdict = verdictOf(counts, comparison);
   const repeats = describeRepeats(cells.flatMap(({ rounds }) => rounds));
   const effects = effectsOf({ ...campaign, cells });
+  const lacksAnswer =
+    analysis.some((cell) => cell.counts.counted === 0) || effects.some(({ isDifferent }) => isDifferent === null);
   const stored = { ...campaign };
   // The rounds decide this list again.
   delete stored.recordedBy;
@@ -48,7 +48,7 @@ export function analyse(campaign: Campaign, comparison: Comparison | null = null
       campaign.cells.flatMap(({ rounds }) => rounds),
     ),
     versions: commonVersions(campaign),
-    verdict,
+    verdict: verdictOf(counts, comparison, lacksAnswer),
     headline: [headlineOf(analysis, counts, comparison, effects), ...repeats].join(' '),
     counts,
     analysis,
@@ -58,12 +58,15 @@ export function analyse(campaign: Campaign, comparison: Comparison | null = null
   };
 }
 
-/** An error of the harness decides first, as with several runs. Missing rounds make the verdict inconclusive. */
-function verdictOf(counts: Counts, comparison: Comparison | null): CampaignResult['verdict'] {
+/**
+ * An error of the harness decides first, as with several runs. Missing rounds make the verdict inconclusive, and so
+ * does a cell without a timing, or a comparison without an interval.
+ */
+function verdictOf(counts: Counts, comparison: Comparison | null, lacksAnswer: boolean): CampaignResult['verdict'] {
   if (counts.error > 0) return 'error';
   if (counts.fail > 0 || comparison?.outcome === 'regression') return 'fail';
   const open = counts.inconclusive > 0 || counts.done < counts.asked || comparison?.outcome === 'inconclusive';
-  return open || counts.done === 0 ? 'inconclusive' : 'pass';
+  return open || lacksAnswer ? 'inconclusive' : 'pass';
 }
 
 function countsOf(rounds: readonly Round[], asked: number): Counts {

@@ -8,7 +8,8 @@ import { changesOf } from './effects.js';
 import { compareHosts, withoutOddHosts } from './hosts.js';
 import { settingLabel } from './matrix.js';
 import { allowedMs, type MaxRegression } from './regression.js';
-import { valuesOf } from './measures.js';
+import { compareLosses, describeLosses } from './lost-writes.js';
+import { chooseTotal, valuesOf } from './measures.js';
 import { hasNoTimings, neverCameBack } from './round.js';
 import { excludesZero, quantile } from './stats/quantile.js';
 import type { Shift } from './stats/shift.js';
@@ -88,13 +89,14 @@ function differences(cell: Pick<Cell, 'settings'>, other: Pick<Cell, 'settings'>
 
 /** The baseline's cell with the same settings; the names of the cells may differ. */
 function counterpart(cell: Pick<Cell, 'settings'>, baseline: Campaign): Cell | undefined {
-  return baseline.cells.find((other) => differences(cell, other).length === 0);
+  const { topology } = baseline;
+  return baseline.cells.find(({ settings }) => differences(cell, { settings: { topology, ...settings } }).length === 0);
 }
 
 /**
- * Compares a campaign with a stored one of the same subject. Only the confidence interval of the shift in write outage
- * decides: entirely above the allowed increase is a regression, entirely within it is none, anything else is
- * inconclusive.
+ * Compares a campaign with a stored one of the same subject. The confidence interval of the shift in downtime decides:
+ * entirely above the allowed increase is a regression, entirely within it is none, anything else is inconclusive.
+ * More lost writes are a regression too.
  */
 export function compareWithBaseline(
   campaign: Campaign,
@@ -105,14 +107,13 @@ export function compareWithBaseline(
   const old = { ...baseline, cells: ofComparableHosts(baseline) };
   const cells = ofComparableHosts(campaign).flatMap((cell) => {
     const before = counterpart(cell, old);
-    return before ? [compareCell(cell, before, max)] : [];
+    return before ? [compareCell(cell, before, max, (campaign.among ?? 1) * campaign.cells.length)] : [];
   });
-  const has = (outcome: ComparisonOutcome) => cells.some((cell) => cell.outcome === outcome);
   return {
     baseline: file,
     baselineStartedAt: baseline.startedAt,
     maxRegression: max.text,
-    outcome: has('regression') ? 'regression' : cells.length === 0 || has('inconclusive') ? 'inconclusive' : 'none',
+    outcome: cells.length === 0 ? 'inconclusive' : findWorst(cells.map(({ outcome }) => outcome)),
     warnings: warningsOf(campaign, baseline),
     cells,
   };
@@ -130,32 +131,51 @@ function ofComparableHosts(campaign: Campaign): Cell[] {
   return withoutOddHosts(cells, compareHosts(cells));
 }
 
-function compareCell(after: Cell, before: Cell, max: MaxRegression): CellComparison {
-  const changes = changesOf([{ before, after }]);
-  const [old, now] = [valuesOf(before, 'writeOutage'), valuesOf(after, 'writeOutage')];
+function compareCell(after: Cell, before: Cell, max: MaxRegression, comparisons: number): CellComparison {
+  const measure = chooseTotal([before, after]);
+  const [old, now] = [valuesOf(before, measure), valuesOf(after, measure)];
   const baselineP50Ms = quantile(old, 0.5);
   const allowed = allowedMs(max, baselineP50Ms ?? 0);
-  const found = outcomeOf(changes.writeOutage, allowed);
+  // A pass needs every cell to pass, so only the claim of a regression has to share the risk.
+  const alone = changesOf([{ before, after }], 1);
+  const isWithin = outcomeOf(alone[measure], allowed) === 'none';
+  const changes = isWithin ? alone : changesOf([{ before, after }], comparisons);
+  const found = outcomeOf(changes[measure], allowed);
+  const lossOutcome = compareLosses(before, after, comparisons);
   const neverBack = after.rounds.filter(neverCameBack).length;
   const unknown = after.rounds.filter(hasNoTimings).length;
   // The lengths of the other rounds cannot show that all is well.
-  const outcome = found === 'none' && neverBack + unknown > 0 ? 'inconclusive' : found;
-  const { summary, numbers } = describeComparison(changes.writeOutage, found, allowed, now.length, old.length);
+  const outcome = findWorst([found, lossOutcome, neverBack + unknown > 0 ? 'inconclusive' : 'none']);
+  const { summary, numbers } = describeComparison(changes[measure], found, allowed, {
+    rounds: now.length,
+    before: old.length,
+    hasOthers: lossOutcome !== 'none',
+  });
   const apart = neverBack === 0 ? '' : `Not compared: ${formatCount(neverBack, 'round')} without writes to the end. `;
   const untimed = unknown === 0 ? '' : `Not compared: ${formatCount(unknown, 'round')} without timings. `;
-  const where = `${after.name === '' ? '' : `${after.name}: `}${apart}${untimed}`;
+  const lost = `lost writes are ${describeLosses(after)}, against ${describeLosses(before)} in the baseline. `;
+  const losses = { none: '', regression: `Regression: ${lost}`, inconclusive: `More rounds are needed: ${lost}` }[
+    lossOutcome
+  ];
+  const where = `${after.name === '' ? '' : `${after.name}: `}${apart}${untimed}${losses}`;
   return {
     cell: after.name,
     baselineRounds: old.length,
     rounds: now.length,
     baselineP50Ms,
     p50Ms: quantile(now, 0.5),
+    measure,
+    lossOutcome,
     allowedMs: allowed,
     changes,
     outcome,
     sentence: `${where}${summary} (${numbers}).`,
     summary: `${where}${summary}.`,
   };
+}
+
+function findWorst(outcomes: readonly ComparisonOutcome[]): ComparisonOutcome {
+  return (['regression', 'inconclusive'] as const).find((one) => outcomes.includes(one)) ?? 'none';
 }
 
 function outcomeOf(shift: Shift | undefined, allowed: number): ComparisonOutcome {
@@ -170,8 +190,7 @@ function describeComparison(
   shift: Shift | undefined,
   outcome: ComparisonOutcome,
   allowed: number,
-  rounds: number,
-  before: number,
+  { rounds, before, hasOthers }: { rounds: number; before: number; hasOthers: boolean },
 ): { summary: string; numbers: string } {
   const sizes = formatSampleSizes(rounds, before);
   if (shift?.interval.low == null) return { summary: 'Not compared with the baseline', numbers: sizes };
@@ -185,7 +204,7 @@ function describeComparison(
       return { summary: `Regression: ${change}, more than ${limit}`, numbers };
     case 'none':
       return {
-        summary: `No regression: ${change ? `${change},` : 'any change of the write outage is'} within ${limit}`,
+        summary: `${hasOthers ? 'Apart from that,' : 'No regression:'} ${change ? `${change},` : 'any change of the write outage is'} within ${limit}`,
         numbers,
       };
     case 'inconclusive':

@@ -105,6 +105,8 @@ export const roundSchema = z.object({
     .optional(),
   writeOutagePredicted: z.object({ minMs: z.number(), maxMs: z.number() }).nullable(),
   phases: z.partialRecord(z.enum(PHASES), phaseSchema),
+  /** Patroni's, as found in force. Absent in older campaigns. */
+  timers: z.object({ ttlMs: z.number(), loopWaitMs: z.number(), retryTimeoutMs: z.number() }).optional(),
   lostWrites: z.int(),
   staleWrites: z.int(),
   /** What flatters its numbers, as in run.json. Absent in older campaigns. */
@@ -132,6 +134,8 @@ const cellSchema = z.object({
   chosen: storedSettingsSchema,
   /** All settings of the cell's stack. */
   settings: storedSettingsSchema,
+  /** Where the matrix chooses whole configurations: the scenario on this one, as YAML. */
+  source: z.string().optional(),
   rounds: z.array(roundSchema),
 });
 
@@ -166,6 +170,8 @@ export const campaignSchema = z.object({
   seed: z.int(),
   /** Cells alternate, and rounds spread evenly over the HA loop. Absent in older campaigns, whose phases are random. */
   schedule: z.literal('balanced').optional(),
+  /** Of a campaign in a series: the number of its scenarios, whose comparisons share the risk of a false claim. */
+  among: z.int().optional(),
   /** Requested rounds per cell. */
   runs: z.int(),
   /** The values of each setting of the matrix, as text. The first value is the reference for the others. */
@@ -193,9 +199,11 @@ export type RoundRoute = z.infer<typeof routeSchema>;
 export type Cell = z.infer<typeof cellSchema>;
 export type Campaign = z.infer<typeof campaignSchema>;
 
-/** The measures of every round: the whole write outage and its phases. */
-export const MEASURES = ['writeOutage', ...PHASES] as const;
-export type Measure = 'writeOutage' | PhaseName;
+/** The measures of a round: the main write outage, all its outages together, and the phases of the main one. */
+export const MEASURES = ['writeOutage', 'downtime', ...PHASES] as const;
+export type Measure = Total | PhaseName;
+/** What a comparison is decided by: `downtime` as soon as a round had several outages. */
+export type Total = 'writeOutage' | 'downtime';
 
 export interface Distribution {
   measure: Measure;
@@ -233,7 +241,8 @@ export interface Effect {
   setting: string;
   from: string;
   to: string;
-  /** Whether the interval of the write outage's change excludes zero; null: too few rounds for an interval. */
+  measure: Total;
+  /** Whether the interval of that measure's change excludes zero; null: too few rounds for an interval. */
   isDifferent: boolean | null;
   changes: Partial<Record<Measure, Shift>>;
   sentence: string;
@@ -247,7 +256,10 @@ export interface CellComparison {
   rounds: number;
   baselineP50Ms: number | null;
   p50Ms: number | null;
-  /** The allowed increase of the write outage. */
+  measure: Total;
+  /** Of lost writes alone. `outcome` is the worse of this and that of the measure. */
+  lossOutcome: ComparisonOutcome;
+  /** The allowed increase of the measure. */
   allowedMs: number;
   changes: Partial<Record<Measure, Shift>>;
   outcome: ComparisonOutcome;

@@ -31,7 +31,7 @@ export async function carryOutCampaign(
   options: CampaignCommandOptions,
   request: Request,
   { interruption, log, reporterFor }: CampaignUser,
-): Promise<CampaignOutcome & { directory: string }> {
+): Promise<CampaignOutcome & { directory: string; lacksBaseline: boolean }> {
   const checked = await checkCampaign(name, options, request);
   const { target, execution } = request;
   const signal = interruption();
@@ -42,16 +42,12 @@ export async function carryOutCampaign(
     const argument = await store.scenarioArgument(campaign);
     const compare = () => baseline && compareWithBaseline(campaign, baseline.campaign, baseline.file, baseline.max);
     const outcome = await run({ ...known, store, argument, compare, signal, reporter: reporterFor(known) });
-    if (saveTo !== null) log(await saveBaseline(saveTo, outcome.result));
-    return { ...outcome, directory: store.path };
+    const saved = saveTo === null ? null : await saveBaseline(saveTo, outcome.result);
+    if (saved) log(saved.message);
+    return { ...outcome, directory: store.path, lacksBaseline: saved?.isSaved === false };
   };
   if (checked.isComplete) return carryOut(checked, (all) => recordCampaign(all, () => Promise.resolve()));
-  const { cells, topology } = checked;
-  const context = {
-    needs: runImageNeeds(cells.map(({ scenario, settings }) => ({ scenario, topology, settings }))),
-    signal,
-    log,
-  };
+  const context = { needs: runImageNeeds(checked.cells), signal, log };
   if (isSpread(execution))
     return withWorkers(execution, context, (collect) => carryOut(checked, (all) => spreadCampaign(all, collect)));
   return withLocalExecutor({ target, execution: { ...execution, reuseStacks: true } }, context, async (executor) => {

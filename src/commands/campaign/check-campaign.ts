@@ -2,9 +2,16 @@ import { join } from 'node:path';
 import { UsageError } from '../../core/errors.js';
 import { freshSeed } from '../../core/random.js';
 import { assertComparable, differencesFrom } from './baseline.js';
-import { matrixFromText, parseMatrix, type PlannedCell } from './matrix.js';
+import {
+  isWhole,
+  matrixFromText,
+  parseMatrix,
+  type Configuration,
+  type Dimension,
+  type PlannedCell,
+} from './matrix.js';
 import { newCampaign, takeUp } from './new-campaign.js';
-import { planCampaign } from './plan.js';
+import { planCampaign, planStored } from './plan.js';
 import { DEFAULT_MAX_REGRESSION, parseMaxRegression, type MaxRegression } from './regression.js';
 import { resumeCommand } from './resume.js';
 import { missingRounds } from './schedule.js';
@@ -15,9 +22,8 @@ import { writeScenario } from '../../run/output/write-file.js';
 import { findScenario } from '../../scenario/file/find.js';
 import { loadScenarioFile } from '../../scenario/file/load.js';
 import { loadToRun, type Choices } from '../../scenario/file/to-run.js';
-import type { Topology } from '../../cluster/topology/topology.js';
 import { requireSameCluster, withoutConsent } from '../../targets/shared/identity.js';
-import { writableBaseline } from './save-baseline.js';
+import { locateBaseline, writableBaseline } from './save-baseline.js';
 import { refuseFilesElsewhere, refuseSourceElsewhere } from './queue/spread-options.js';
 
 export interface CampaignCommandOptions extends RequestOptions, Pick<Choices, 'userStack'> {
@@ -32,6 +38,8 @@ export interface CampaignCommandOptions extends RequestOptions, Pick<Choices, 'u
   maxRegression?: string | undefined;
   /** Directory of an interrupted campaign. */
   resume?: string | undefined;
+  /** The number of scenarios, if there are several. */
+  among?: number | undefined;
   json: boolean;
 }
 
@@ -39,7 +47,6 @@ export interface CampaignCommandOptions extends RequestOptions, Pick<Choices, 'u
 export interface CheckedCampaign {
   campaign: Campaign;
   cells: PlannedCell[];
-  topology: Topology;
   /** The campaign to compare with. */
   baseline: { file: string; campaign: Campaign; max: MaxRegression } | null;
   /** The file for the new baseline. */
@@ -78,6 +85,9 @@ export async function checkCampaign(
     : resume(options.resume, options.runs, userStack));
   const { campaign } = found;
   const baseline = isKnown ? await readBaseline(campaign, options.baseline, maxRegression) : null;
+  // With the seeds of the baseline, each round has its fault at the same point of the HA loop as one there.
+  const seeds = baseline?.campaign.cells.flatMap(({ rounds }) => rounds.map(({ seed }) => seed)) ?? [];
+  if (seeds.length > 0 && (options.seed ?? options.resume) === undefined) campaign.seed = Math.min(...seeds);
   const saveTo = isKnown ? await writableBaseline(options.saveBaseline, campaign) : null;
   const isComplete = campaign.cells.every(({ rounds }) => missingRounds(rounds, campaign.runs).length === 0);
   if (!isComplete) {
@@ -101,14 +111,15 @@ function requireProject(campaign: Campaign, directory: string | undefined, targe
   });
 }
 
-async function readBaseline(campaign: Campaign, file: string | undefined, max: MaxRegression) {
-  if (file === undefined) return null;
+async function readBaseline(campaign: Campaign, path: string | undefined, max: MaxRegression) {
+  if (path === undefined) return null;
+  const file = locateBaseline(path, campaign);
   const stored = await readCampaign(file);
   assertComparable(campaign, stored, file);
   return { file, campaign: stored, max };
 }
 
-type PreparedParts = Pick<CheckedCampaign, 'campaign' | 'cells' | 'topology' | 'openStore'>;
+type PreparedParts = Pick<CheckedCampaign, 'campaign' | 'cells' | 'openStore'>;
 
 async function begin(
   name: string | undefined,
@@ -121,17 +132,30 @@ async function begin(
       hint: 'Run `patroni-chaos list` to see all scenarios. Put the name before --matrix.',
     });
   }
-  const scenario = await loadToRun(await findScenario(name), choices);
+  const file = await findScenario(name);
   const dimensions = parseMatrix(options.matrix ?? []);
-  const { cells, topology } = await planCampaign(scenario, dimensions);
-  const seed = options.seed ?? freshSeed();
-  const campaign = newCampaign(scenario, cells, { runs: options.runs ?? DEFAULT_RUNS, seed, dimensions });
+  refuseChosenTwice(dimensions, choices);
+  const load = (configuration: Configuration) => loadToRun(file, { ...choices, ...(configuration as Choices) });
+  const cells = await planCampaign(load, dimensions);
+  // The first configuration stands for the campaign.
+  const scenario = await load(Object.fromEntries(dimensions.filter(isWhole).map((one) => [one.name, one.values[0]])));
+  const [runs, seed] = [options.runs ?? DEFAULT_RUNS, options.seed ?? freshSeed()];
+  const campaign = newCampaign(scenario, cells, { runs, seed, dimensions });
+  if (options.among !== undefined) campaign.among = options.among;
   const openStore = async () => {
-    const store = CampaignStore.create(options.out, scenario.name, seed, new Date(campaign.startedAt));
+    const store = CampaignStore.create(options.out, scenario.name, campaign.seed, new Date(campaign.startedAt));
     await writeScenario(store, scenario);
     return store;
   };
-  return { campaign, cells, topology, openStore };
+  return { campaign, cells, openStore };
+}
+
+/** @throws UsageError `MATRIX_INVALID` */
+function refuseChosenTwice(dimensions: readonly Dimension[], choices: Choices): void {
+  const twice = dimensions.filter(isWhole).find(({ name }) => Reflect.get(choices, name) !== undefined);
+  if (!twice) return;
+  const message = `expected either --${twice.name} or --matrix ${twice.name}=…, got both`;
+  throw new UsageError(message, { code: 'MATRIX_INVALID' });
 }
 
 /** Reads the campaign from its directory. Only --runs may be changed. */
@@ -141,15 +165,16 @@ async function resume(
   userStack: Choices['userStack'],
 ): Promise<PreparedParts> {
   const campaign = takeUp(await readCampaignDirectory(directory), runs, directory);
-  const { scenario } = await loadScenarioFile(join(directory, 'scenario.yaml'));
+  const file = join(directory, 'scenario.yaml');
+  const { scenario } = await loadScenarioFile(file);
   const [begun, now] = [scenario.stack.project, userStack?.project];
   if (begun && now) await requireSameCluster({ directory, project: begun }, now);
   if (campaign.projectOptions !== undefined) campaign.projectOptions = withoutConsent(campaign.projectOptions);
   if (userStack) Object.assign(scenario.stack, { settings: userStack.settings, project: userStack.project });
   const dimensions = matrixFromText(campaign.matrix);
-  const { cells, topology } = await planCampaign(scenario, dimensions);
+  const cells = await planStored(campaign, scenario, file);
   if (userStack) requireUnchanged(campaign, newCampaign(scenario, cells, { ...campaign, dimensions }));
-  return { campaign, cells, topology, openStore: () => Promise.resolve(new CampaignStore(directory)) };
+  return { campaign, cells, openStore: () => Promise.resolve(new CampaignStore(directory)) };
 }
 
 /** @throws UsageError `RESUME` for a compose project that differs from the one that the campaign began on. */

@@ -1,26 +1,35 @@
-import { valuesOf } from './measures.js';
+import { chooseTotal, listMeasures, listSamples, valuesOf } from './measures.js';
+import { compareRounds } from './stats/compare.js';
 import { excludesZero } from './stats/quantile.js';
-import { shiftOf, type Shift, type Stratum } from './stats/shift.js';
+import type { Shift } from './stats/shift.js';
 import { formatChange, formatInterval, formatSampleSizes, MEASURE_LABELS } from './format-measures.js';
-import { MEASURES, type Campaign, type Cell, type Effect, type Measure } from './campaign.js';
+import type { Campaign, Cell, Effect, Measure, Total } from './campaign.js';
+import { PHASES } from '../../verdict/judge/run-result.js';
 
 /**
  * The effect of each setting of the matrix. For every value but the first: how much each measure changes against the
  * first value. Values are compared within each combination of the other settings, which averages these out.
  */
-export function effectsOf(campaign: Pick<Campaign, 'matrix' | 'cells'>): Effect[] {
+export function effectsOf(campaign: Pick<Campaign, 'matrix' | 'cells' | 'among'>): Effect[] {
   const several = Object.entries(campaign.matrix).filter(([, values]) => values.length > 1);
+  const comparisons = countEffects(campaign);
   return several.flatMap(([setting, [from = '', ...others]]) =>
     others.map((to, index) => {
       const pairs = pairsOf(campaign, setting, index + 1);
-      const changes = changesOf(pairs);
+      const changes = changesOf(pairs, comparisons);
+      const measure = chooseTotal(pairs.flatMap(({ before, after }) => [before, after]));
       const averaged = several.map(([name]) => name).filter((name) => name !== setting);
-      const interval = changes.writeOutage?.interval;
+      const interval = changes[measure]?.interval;
       const isDifferent = interval?.low == null ? null : excludesZero(interval);
-      const sentence = `${setting} ${to} instead of ${from}: ${describeEffect(pairs, changes, averaged)}.`;
-      return { setting, from, to, isDifferent, changes, sentence };
+      const sentence = `${setting} ${to} instead of ${from}: ${describeEffect(pairs, changes, measure, averaged)}.`;
+      return { setting, from, to, measure, isDifferent, changes, sentence };
     }),
   );
+}
+
+/** How many effects share the risk of a false claim: those of this campaign, and of the others in its series. */
+export function countEffects({ matrix, among = 1 }: Pick<Campaign, 'matrix' | 'among'>): number {
+  return among * Object.values(matrix).reduce((sum, values) => sum + values.length - 1, 0);
 }
 
 interface Pair {
@@ -29,13 +38,14 @@ interface Pair {
 }
 
 /** Returns the change of every measure that both cells of a pair have. */
-export function changesOf(pairs: readonly Pair[]): Partial<Record<Measure, Shift>> {
-  const changes = MEASURES.flatMap((measure): [Measure, Shift][] => {
-    const strata = pairs.map(({ before, after }): Stratum => ({
-      before: valuesOf(before, measure),
-      after: valuesOf(after, measure),
+export function changesOf(pairs: readonly Pair[], comparisons: number): Partial<Record<Measure, Shift>> {
+  const measures = listMeasures(pairs.flatMap(({ before, after }) => [before, after]));
+  const changes = measures.flatMap((measure): [Measure, Shift][] => {
+    const strata = pairs.map(({ before, after }) => ({
+      before: listSamples(before, measure),
+      after: listSamples(after, measure),
     }));
-    const shift = shiftOf(strata);
+    const shift = compareRounds(strata, comparisons);
     return shift ? [[measure, shift]] : [];
   });
   return Object.fromEntries(changes);
@@ -55,8 +65,13 @@ function pairsOf({ matrix, cells }: Pick<Campaign, 'matrix' | 'cells'>, setting:
   });
 }
 
-function describeEffect(pairs: readonly Pair[], changes: Effect['changes'], averaged: readonly string[]): string {
-  const { writeOutage: whole } = changes;
+function describeEffect(
+  pairs: readonly Pair[],
+  changes: Effect['changes'],
+  total: Total,
+  averaged: readonly string[],
+): string {
+  const whole = changes[total];
   const count = (side: keyof Pair): number => pairs.flatMap((pair) => valuesOf(pair[side], 'writeOutage')).length;
   if (whole?.interval.low == null) return `not compared (${formatSampleSizes(count('after'), count('before'))})`;
   const over = averaged.length > 0 ? `, ${averaged.join(' and ')} averaged` : '';
@@ -67,7 +82,7 @@ function describeEffect(pairs: readonly Pair[], changes: Effect['changes'], aver
 
 /** The phase that changed most, if it explains at least half of the whole change; else empty. */
 function mostlyIn(changes: Effect['changes'], whole: Shift): string {
-  const parts = MEASURES.filter((measure) => measure !== 'writeOutage' && measure !== 'rejoin').flatMap((measure) => {
+  const parts = PHASES.filter((measure) => measure !== 'rejoin').flatMap((measure) => {
     const part = changes[measure];
     return part && excludesZero(part.interval) ? [{ measure, estimate: part.estimate }] : [];
   });

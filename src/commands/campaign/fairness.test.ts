@@ -77,8 +77,9 @@ describe('a round on a busy machine', () => {
     onTestFinished(() => rmSync(folder, { recursive: true }));
     const file = join(folder, 'baseline.json');
     writeFileSync(file, 'earlier');
-    const save = (busy: number): Promise<string> =>
-      saveBaseline(file, analyse(makeMatrix(roundsAround(2500, 6), markBusy(roundsAround(2500, 6), busy))));
+    const save = async (busy: number): Promise<string> =>
+      (await saveBaseline(file, analyse(makeMatrix(roundsAround(2500, 6), markBusy(roundsAround(2500, 6), busy)))))
+        .message;
     expect(await save(3)).toContain('was not written: the machine was busy');
     expect(readFileSync(file, 'utf8')).toBe('earlier');
     expect(await save(2)).toContain('is now the baseline: 10 of 12 rounds count');
@@ -99,7 +100,7 @@ describe('a round on a busy machine', () => {
 
 describe('a difference', () => {
   it('is not claimed if its interval includes zero', () => {
-    for (const text of Object.values(render(makeMatrix(roundsAround(2500, 8), roundsAround(2560, 8))))) {
+    for (const text of Object.values(render(makeMatrix(roundsAround(2500, 8), roundsAround(2560, 8, { seed: 2 }))))) {
       expect(text).toContain('No difference between the settings was found.');
       expect(text).not.toMatch(/longer|shorter|\+60 ms|with loop_wait/);
     }

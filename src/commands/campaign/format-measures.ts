@@ -1,4 +1,5 @@
 import { formatDuration } from '../../core/units.js';
+import { formatList } from '../../verdict/judge/checks/check.js';
 import { formatOutages } from '../../verdict/judge/outage/outage-totals.js';
 import { duration, formatCount } from '../../verdict/report/format.js';
 import { excludesZero, type ConfidenceInterval } from './stats/quantile.js';
@@ -11,6 +12,7 @@ export const NO_FIGURE = '–';
 
 export const MEASURE_LABELS: Readonly<Record<Measure, string>> = {
   writeOutage: 'write outage',
+  downtime: 'all outages',
   detection: 'detection',
   election: 'election',
   promotion: 'promotion',
@@ -99,10 +101,28 @@ export function headlineOf(
   return [
     ...(counts.neverBack > 0 ? [`Writes never came back in ${formatCount(counts.neverBack, 'round')}.`] : []),
     ...describeRoutesDown(analysis),
+    ...describeUncompared(analysis, effects),
     describeOutage(analysis, effects),
+    ...describeFurtherOutages(analysis),
     `${formatCounts(counts)}.`,
     ...compared.slice(0, 1).map(({ summary }) => summary),
   ].join(' ');
+}
+
+function describeUncompared(analysis: CampaignResult['analysis'], effects: readonly Effect[]): string[] {
+  if (effects.every(({ isDifferent }) => isDifferent !== null)) return [];
+  const empty = analysis.filter(({ counts }) => counts.counted === 0).map(({ cell }) => cell);
+  const isSome = empty.length > 0 && empty.length < analysis.length;
+  const why = isSome ? `no round of ${formatList(empty)} counts` : 'it needs more rounds';
+  return [`The comparison has no answer: ${why}.`];
+}
+
+function describeFurtherOutages(analysis: CampaignResult['analysis']): string[] {
+  const medians = analysis.flatMap(({ distributions }) =>
+    distributions.filter(({ measure }) => measure === 'downtime').map(({ p50Ms }) => p50Ms),
+  );
+  const ends = new Set([Math.min(...medians), Math.max(...medians)].map((ms) => duration(ms)));
+  return medians.length === 0 ? [] : [`Rounds had further outages: ${[...ends].join(' to ')} in all.`];
 }
 
 /** The median of the only cell, or the range of the medians. Cells are ranked only if a setting made a difference. */

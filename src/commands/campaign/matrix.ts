@@ -4,6 +4,8 @@ import { didYouMean } from '../../core/nearest.js';
 import { checkScenario, type StackContext } from '../../scenario/file/check.js';
 import type { Scenario } from '../../scenario/file/schema.js';
 import { otherSettings } from '../../cluster/topology/packages.js';
+import { REPLICATION_MODES } from '../../cluster/topology/replication-modes.js';
+import type { Topology } from '../../cluster/topology/topology.js';
 import { chosenSettings } from '../../cluster/topology/replication.js';
 import {
   mergeSettings,
@@ -16,9 +18,20 @@ import {
 import { SETTINGS } from '../../cluster/components/settings-table.js';
 import { parseMatrixValue, type MatrixValue } from './matrix-value.js';
 
+/** What `--matrix` takes beside settings. Each chooses many of them at once, as the option of its name does. */
+export const WHOLE_NAMES = ['stack', 'profile', 'replication', 'topology'] as const;
+type WholeName = (typeof WHOLE_NAMES)[number];
+
+/** A value for each of those that a matrix has. */
+export type Configuration = Partial<Record<WholeName, MatrixValue>>;
+
+export function isWhole({ name }: { name: string }): boolean {
+  return WHOLE_NAMES.some((one) => one === name);
+}
+
 /** A setting of `--matrix` with its values in the given order. */
 export interface Dimension {
-  name: SettingName;
+  name: SettingName | WholeName;
   values: MatrixValue[];
   /** The values as the campaign names them: `on` stays `on`. */
   labels: string[];
@@ -31,6 +44,9 @@ export interface PlannedCell {
   settings: StackSettings;
   /** The scenario with these settings, so that a round's scenario.yaml shows what ran. */
   scenario: Scenario;
+  topology: Topology;
+  /** As in a stored cell. */
+  source?: string;
 }
 
 /** The setting's name as Patroni writes it: `loop_wait` for `loopWait`. */
@@ -60,13 +76,15 @@ function parseDimension(item: string, addProblem: (problem: string) => void): Di
     addProblem(`expected a setting with its values, name=value,value, got ${item}`);
     return [];
   }
+  const texts = list.split(',').map((text) => text.trim());
+  const whole = WHOLE_NAMES.find((known) => known === written);
+  if (whole) return [parseWhole(whole, texts, addProblem)];
   const name = SETTING_NAMES.find((known) => known === written || settingLabel(known) === written);
   if (!name) {
-    const labels = SETTING_NAMES.map(settingLabel);
+    const labels = [...SETTING_NAMES.map(settingLabel), ...WHOLE_NAMES];
     addProblem(`expected a setting (${labels.join(', ')}), got ${written}${didYouMean(written, labels)}`);
     return [];
   }
-  const texts = list.split(',').map((text) => text.trim());
   const given = texts.map((text) => {
     const { value, label } = parseMatrixValue(text, SETTINGS[name].unit);
     const read = settingsSchema.shape[name].safeParse(value);
@@ -79,21 +97,39 @@ function parseDimension(item: string, addProblem: (problem: string) => void): Di
   return [{ name, values, labels: given.map(({ label }) => label) }];
 }
 
+/** Files and names are checked when the scenario is loaded with them. */
+function parseWhole(name: WholeName, texts: string[], addProblem: (problem: string) => void): Dimension {
+  const modes: readonly string[] = REPLICATION_MODES;
+  for (const text of texts) {
+    if (text === '') addProblem(`${name}=: expected a value, got nothing`);
+    else if (name === 'replication' && !modes.includes(text))
+      addProblem(`replication=${text}: expected ${modes.join(', ')}, got ${text}${didYouMean(text, modes)}`);
+  }
+  if (new Set(texts).size < texts.length)
+    addProblem(`${name}=${texts.join(',')}: expected different values, got one twice`);
+  return { name, values: texts, labels: texts };
+}
+
 /**
  * Returns a scenario for every combination of the values; without a matrix, the scenario itself.
  * @throws UsageError `MATRIX_REFUSED` with the reason, where a combination could not run with its settings.
  */
 export function planCells(scenario: Scenario, dimensions: readonly Dimension[], context: StackContext): PlannedCell[] {
   const problems: string[] = [];
-  const cells = combinations(dimensions).map((values) => {
-    const chosen = Object.fromEntries(values.map(([setting, value]) => [setting, value]));
-    const settings = { ...scenario.stack.settings, ...(chosen as SettingOverrides) };
-    const name = values.map(([setting, , label]) => `${settingLabel(setting)}=${label}`).join(' ');
+  const cells = listCombinations(dimensions).map(({ name, chosen }) => {
+    const single = Object.entries(chosen).filter(([setting]) => !isWhole({ name: setting }));
+    const settings = { ...scenario.stack.settings, ...(Object.fromEntries(single) as SettingOverrides) };
     const own = { ...scenario, stack: { ...scenario.stack, settings } };
     const issues = checkScenario(own, context).map(({ message }) => (name === '' ? message : `${name}: ${message}`));
     problems.push(...issues);
     const merged = mergeSettings(context.profile, chosenSettings(own.stack));
-    return { name, chosen, settings: { ...merged, ...otherSettings(own.stack) }, scenario: own };
+    return {
+      name,
+      chosen,
+      settings: { ...merged, ...otherSettings(own.stack) },
+      scenario: own,
+      topology: context.topology,
+    };
   });
   if (problems.length === 0) return cells;
   const hint = 'To use a setting for all combinations, give it one value: retry_timeout=3';
@@ -112,13 +148,17 @@ export function alignCells(
   });
 }
 
-type Choice = [setting: SettingName, value: MatrixValue, label: string][];
-
-function combinations(dimensions: readonly Dimension[]): Choice[] {
-  return dimensions.reduce<Choice[]>(
+/** Every combination of the values, with the last dimension changing fastest. */
+export function listCombinations(dimensions: readonly Dimension[]): Pick<PlannedCell, 'name' | 'chosen'>[] {
+  return dimensions.reduce<Pick<PlannedCell, 'name' | 'chosen'>[]>(
     (all, { name, values, labels }) =>
-      all.flatMap((choice) => values.map((value, index): Choice => [...choice, [name, value, labels[index] ?? '']])),
-    [[]],
+      all.flatMap((one) =>
+        values.map((value, index) => ({
+          name: `${one.name} ${settingLabel(name)}=${labels[index] ?? ''}`.trim(),
+          chosen: { ...one.chosen, [name]: value },
+        })),
+      ),
+    [{ name: '', chosen: {} }],
   );
 }
 

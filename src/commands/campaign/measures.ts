@@ -1,10 +1,28 @@
-import type { Cell, Measure, Round } from './campaign.js';
+import { MEASURES, type Cell, type Measure, type Round, type Total } from './campaign.js';
+import type { Sample } from './stats/compare.js';
 
 /** The values of a measure (ms) in the rounds that count, in the order of the rounds. */
-export function valuesOf({ rounds }: Pick<Cell, 'rounds'>, measure: Measure): number[] {
-  return rounds
-    .filter(({ leftOut }) => leftOut === null)
-    .flatMap((round) => measured(round, measure)?.measuredMs ?? []);
+export function valuesOf(cell: Pick<Cell, 'rounds'>, measure: Measure): number[] {
+  return listSamples(cell, measure).map(({ value }) => value);
+}
+
+/** The same values. Rounds with one key had their fault at the same point of the HA loop. */
+export function listSamples({ rounds }: Pick<Cell, 'rounds'>, measure: Measure): Sample[] {
+  return rounds.flatMap((round) => {
+    const value = round.leftOut === null ? measured(round, measure)?.measuredMs : undefined;
+    return value === undefined ? [] : [{ key: `${round.seed} ${round.loopShare}`, value }];
+  });
+}
+
+/** The main outage is all of the downtime, unless a round had several. */
+export function chooseTotal(cells: readonly Pick<Cell, 'rounds'>[]): Total {
+  const counted = cells.flatMap(({ rounds }) => rounds).filter(({ leftOut }) => leftOut === null);
+  return counted.some(({ writeOutages }) => (writeOutages?.count ?? 0) > 1) ? 'downtime' : 'writeOutage';
+}
+
+/** The measures that say something of their own about these cells. */
+export function listMeasures(cells: readonly Pick<Cell, 'rounds'>[]): Measure[] {
+  return MEASURES.filter((measure) => measure !== 'downtime' || chooseTotal(cells) === 'downtime');
 }
 
 export interface Measured {
@@ -15,6 +33,11 @@ export interface Measured {
 
 /** One measure of a round; null where it was not measured. */
 export function measured(round: Round, measure: Measure): Measured | null {
+  if (measure === 'downtime') {
+    // An older campaign has only the main outage.
+    const measuredMs = round.writeOutageMs === null ? null : (round.writeOutages?.totalMs ?? round.writeOutageMs);
+    return measuredMs === null ? null : { measuredMs, predictedMinMs: null, predictedMaxMs: null };
+  }
   if (measure !== 'writeOutage') return round.phases[measure] ?? null;
   const { writeOutageMs: measuredMs, writeOutagePredicted: predicted } = round;
   if (measuredMs === null) return null;

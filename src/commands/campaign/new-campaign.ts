@@ -12,17 +12,17 @@ import { refuseIfOwned, thisOwner } from './resume.js';
 /** A campaign before its first round. */
 export function newCampaign(
   scenario: Scenario,
-  cells: readonly PlannedCell[],
+  cells: readonly Omit<PlannedCell, 'topology'>[],
   { runs, seed, dimensions }: { runs: number; seed: number; dimensions: readonly Dimension[] },
 ): Campaign {
-  const { file, project } = scenario.stack;
+  const { file, project, replication } = scenario.stack;
   return {
     kind: 'campaign',
     schemaVersion: 1,
     scenario: scenario.name,
     title: scenario.title,
-    profile: scenario.stack.profile,
-    ...(scenario.stack.replication === undefined ? {} : { replication: scenario.stack.replication }),
+    profile: [...new Set(cells.map((cell) => cell.scenario.stack.profile))].join(', '),
+    ...(replication && cells.every((cell) => cell.scenario.stack.replication === replication) && { replication }),
     ...packagesOfRun(scenario.stack),
     ...dataOptionsOf(scenario.stack),
     ...(file === undefined ? {} : { stackFile: file }),
@@ -42,10 +42,12 @@ export function newCampaign(
     versions: null,
     host: hostname(),
     cores: availableParallelism(),
-    cells: cells.map(({ name, chosen, settings }) => ({
+    cells: cells.map(({ name, chosen, settings, source, scenario: { stack } }) => ({
       name,
       chosen,
-      settings: storedSettings(settings),
+      // Two whole configurations may differ in what is no setting, and a baseline has to tell them apart.
+      settings: { ...storedSettings(settings), ...(source !== undefined && { topology: stack.topology, ...chosen }) },
+      ...(source !== undefined && { source }),
       rounds: [],
     })),
   };

@@ -2,8 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { shellQuoted } from '../../core/shell.js';
 import type { Job } from '../../run/jobs/job.js';
 import type { LocalOutcome } from '../../run/jobs/local.js';
-import { formatChoices } from '../../run/output/reproduce.js';
-import type { Topology } from '../../cluster/topology/topology.js';
+import { formatSharedChoices } from './report/command.js';
 import { settingLabel, type PlannedCell } from './matrix.js';
 import { loopOffsetOf, roundOf, sinceLastCycle } from './round.js';
 import { alternateRounds, planRound, type RoundPlan } from './schedule.js';
@@ -15,7 +14,6 @@ export interface RoundContext {
   campaign: Campaign;
   /** The cells of `campaign`, in the same order. */
   cells: readonly PlannedCell[];
-  topology: Topology;
   store: CampaignStore;
   /** The scenario as it is given on the command line. */
   argument: string;
@@ -28,10 +26,10 @@ export interface RoundJob extends Job {
 
 /** The job of a round (from 1) in the cell with that index. */
 export function roundJob(context: RoundContext, index: number, round: number): RoundJob {
-  const { campaign, cells, topology, store, argument } = context;
+  const { campaign, cells, store, argument } = context;
   const cell = cells[index];
   if (!cell) throw new Error(`the campaign has no cell ${index}`);
-  const { name, chosen, scenario, settings } = cell;
+  const { name, chosen, scenario, settings, topology } = cell;
   const plan = planRound(campaign, round);
   const values = Object.entries(chosen).map(([setting, value]) => shellQuoted(`${settingLabel(setting)}=${value}`));
   const matrix = name === '' ? '' : ` --matrix ${values.join(' ')}`;
@@ -46,7 +44,7 @@ export function roundJob(context: RoundContext, index: number, round: number): R
     ...(alternates && { stackGroup: `${name} round ${round}` }),
     seed: plan.seed,
     loopShare: plan.loopShare,
-    reproduce: `patroni-chaos campaign ${argument}${formatChoices(campaign)} --runs 1 --seed ${plan.seed}${matrix}`,
+    reproduce: `patroni-chaos campaign ${argument}${formatSharedChoices(campaign)} --runs 1 --seed ${plan.seed}${matrix}`,
     out: store.path,
     createDirectory: (isRepeat) => store.roundDirectory(index + 1, name, round, isRepeat ? 'inconclusive' : undefined),
   };
@@ -68,6 +66,8 @@ export async function roundFrom({ plan }: RoundJob, outcome: LocalOutcome, store
     loopOffsetMs: loopOffsetOf(events),
     sinceLoopMs: await sinceLoop(outcome),
   });
+  const { ttlMs, loopWaitMs, retryTimeoutMs } = events.find((event) => event.kind === 'config')?.patroni ?? {};
+  if (ttlMs && loopWaitMs && retryTimeoutMs) round.timers = { ttlMs, loopWaitMs, retryTimeoutMs };
   return repeatedAfter === undefined ? round : { ...round, repeatedAfter };
 }
 

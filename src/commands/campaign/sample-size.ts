@@ -28,7 +28,7 @@ export function predictShortfall({ runs, matrix, cells }: Campaign, baselineRoun
 /** Says which figures the rounds that count cannot support; empty if none. */
 export function describeShortfall({ analysis, effects, comparison }: CampaignResult): string {
   const compared = [...effects, ...(comparison?.cells ?? [])];
-  const lacksComparison = compared.some(({ changes }) => changes.writeOutage?.interval.low == null);
+  const lacksComparison = compared.some(({ changes, measure }) => changes[measure]?.interval.low == null);
   const rounds = Math.min(...analysis.map(({ counts }) => counts.counted));
   return formatShortfall(rounds, lacksComparison, analysis.length > 1);
 }

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync } from 'node:fs';
+import { existsSync, mkdirSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { EnvironmentError, messageOf, UsageError } from '../../core/errors.js';
 import { LEAST_FOR_COMPARISON } from './sample-size.js';
@@ -6,17 +6,22 @@ import { readCampaign, writeWhole } from './store.js';
 import { campaignSchema, type Campaign, type CampaignResult } from './campaign.js';
 
 const DEFAULT_FILE = join('reports', 'baseline.json');
+const DEFAULT_FOLDER = join('reports', 'baselines');
+
+/** For a campaign in a series, the options name a folder with one file for each scenario. */
+export function locateBaseline(path: string, { scenario, among }: Campaign): string {
+  return among === undefined ? path : join(path, `${scenario}.json`);
+}
 
 /**
  * Resolves and checks the file of --save-baseline before the first round; null without the option.
  * @throws UsageError `BASELINE_TAKEN` if the file holds another scenario or no campaign.
  */
-export async function writableBaseline(
-  asked: string | true | undefined,
-  { scenario }: Campaign,
-): Promise<string | null> {
+export async function writableBaseline(asked: string | true | undefined, campaign: Campaign): Promise<string | null> {
   if (asked === undefined) return null;
-  const file = asked === true ? DEFAULT_FILE : asked;
+  const { scenario, among } = campaign;
+  const byDefault = among === undefined ? DEFAULT_FILE : DEFAULT_FOLDER;
+  const file = locateBaseline(asked === true ? byDefault : asked, campaign);
   if (existsSync(file)) {
     const there = await readCampaign(file);
     if (there.scenario !== scenario) {
@@ -37,18 +42,32 @@ export async function writableBaseline(
   return file;
 }
 
-/** Stores the measurements if the campaign is complete. Returns a message for the user. */
-export async function saveBaseline(file: string, result: CampaignResult): Promise<string> {
-  const { counts } = result;
-  if (result.state !== 'complete') return `${file} was not written: the campaign is not complete`;
-  if (result.analysis.some((cell) => cell.counts.busy > 0 && cell.counts.counted < LEAST_FOR_COMPARISON))
-    return `${file} was not written: the machine was busy, and fewer than ${LEAST_FOR_COMPARISON} rounds of a setting count`;
-  if (counts.fail + counts.error > 0 || counts.counted === 0)
-    return (
-      `${file} was not written: a baseline needs passed and measured rounds, but ` +
-      (counts.counted === 0 ? 'nothing was measured' : 'not every round passed')
-    );
+/** Stores the measurements if they are fit for a baseline. */
+export async function saveBaseline(
+  file: string,
+  result: CampaignResult,
+): Promise<{ isSaved: boolean; message: string }> {
+  const obstacle = findObstacle(file, result);
+  if (obstacle !== null) return { isSaved: false, message: `${file} was not written: ${obstacle}` };
   // Derived results are left out: a later version may derive them differently.
   await writeWhole(file, `${JSON.stringify(campaignSchema.parse(result), null, 2)}\n`);
-  return `${file} is now the baseline: ${counts.counted} of ${counts.done} rounds count`;
+  const { counted, done } = result.counts;
+  return { isSaved: true, message: `${file} is now the baseline: ${counted} of ${done} rounds count` };
+}
+
+function findObstacle(file: string, { state, counts, analysis, comparison }: CampaignResult): string | null {
+  if (state !== 'complete') return 'the campaign is not complete';
+  if (analysis.some((cell) => cell.counts.busy > 0 && cell.counts.counted < LEAST_FOR_COMPARISON))
+    return `the machine was busy, and fewer than ${LEAST_FOR_COMPARISON} rounds of a setting count`;
+  if (counts.fail + counts.error > 0 || counts.counted === 0)
+    return `a baseline needs passed and measured rounds, but ${counts.counted === 0 ? 'nothing was measured' : 'not every round passed'}`;
+  // A change that is still in doubt would otherwise become the standard, step by step.
+  if (comparison && comparison.outcome !== 'none' && isSameFile(file, comparison.baseline))
+    return 'the campaign did not pass its comparison with that file. To accept the change, save it without --baseline';
+  return null;
+}
+
+function isSameFile(file: string, other: string): boolean {
+  const [a, b] = [file, other].map((path) => statSync(path, { throwIfNoEntry: false }));
+  return a !== undefined && a.dev === b?.dev && a.ino === b.ino;
 }

@@ -32,7 +32,7 @@ describe('the directory of a campaign', () => {
       harnessVersion: packageVersion(),
       recordedBy: [null],
     });
-    expect(readdirSync(store.path).sort()).toEqual(['campaign.json', 'report.html', 'report.md']);
+    expect(readdirSync(store.path).sort()).toEqual(['campaign.json', 'report.html', 'report.md', 'rounds.csv']);
   });
 
   it('names the folder of a round by its cell, whatever characters that has', () => {

@@ -8,6 +8,8 @@ import { orRefuse } from '../../run/output/write-file.js';
 import { scenarioArgument } from '../../scenario/file/argument.js';
 import { toHtml } from '../../verdict/report/document/html.js';
 import { toMarkdown } from '../../verdict/report/document/markdown.js';
+import { asCounted } from './hosts.js';
+import { formatRoundsCsv } from './report/csv.js';
 import { campaignPage } from './report/page.js';
 import { campaignSchema, type Campaign, type CampaignResult } from './campaign.js';
 
@@ -58,13 +60,14 @@ export class CampaignStore {
   }
 
   /**
-   * Writes campaign.json and both reports. A round counts once it is in campaign.json, which is replaced atomically.
+   * Writes campaign.json, both reports and the CSV. A round counts once it is in campaign.json, which is replaced atomically.
    */
   async write(result: CampaignResult): Promise<void> {
     const scenario = await this.scenarioArgument(result);
     await writeWhole(this.file(RECORD), `${JSON.stringify(result, null, 2)}\n`);
     await writeWhole(this.file('report.html'), toHtml(campaignPage(result, scenario)));
     await writeWhole(this.file('report.md'), toMarkdown(campaignPage(result, scenario)));
+    await writeWhole(this.file('rounds.csv'), formatRoundsCsv([asCounted(result)]));
   }
 }
 

@@ -53,7 +53,7 @@ const signal = new AbortController().signal;
 try {
   const address = await startQueueServer(engine, cleanup, signal);
   const scenario = await loadToRun(await findScenario('leader-kill'), {});
-  const { cells } = await planCampaign(scenario, []);
+  const cells = await planCampaign(() => Promise.resolve(scenario), []);
   const rows: string[][] = [];
   const simulated: string[][] = [];
   for (const [what, size] of Object.entries(SIZES)) {

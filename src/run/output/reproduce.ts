@@ -44,7 +44,7 @@ function commandOf(which: string, run: Repeatable): string {
 }
 
 /** The options for what the command line may choose in the place of the scenario. */
-export function formatChoices(run: Choices & { profile: string }): string {
+export function formatChoices(run: Choices & { profile: string | undefined }): string {
   const { profile, replication, chosenRoutes, stackFile, projectOptions } = run;
   const stack = stackFile === undefined ? '' : ` --stack ${shellQuoted(stackFile)}`;
   const mode = replication === undefined ? '' : ` --replication ${replication}`;
@@ -52,5 +52,6 @@ export function formatChoices(run: Choices & { profile: string }): string {
   const data = run.dataOptions === undefined ? '' : ` ${run.dataOptions}`;
   const clients = run.clientsOption === undefined ? '' : ` --clients ${shellQuoted(run.clientsOption)}`;
   if (projectOptions !== undefined) return ` ${projectOptions}${data}${routes}${clients}`;
-  return `${stack} --profile ${profile}${mode}${formatPackages(run)}${data}${routes}${clients}`;
+  const timers = profile === undefined ? '' : ` --profile ${profile}`;
+  return `${stack}${timers}${mode}${formatPackages(run)}${data}${routes}${clients}`;
 }

@@ -34,6 +34,8 @@ export interface LoadedScenario {
 }
 
 interface LoadOptions extends Chosen {
+  /** Only a campaign's matrix chooses it. */
+  topology?: string | undefined;
   /** Refuse what the versions of the stack cannot do. Without it, such a scenario can still be judged again. */
   checksVersions?: boolean;
   /** It belongs to a run that is over, and was checked before that. `watch` has one that would not pass. */

@@ -21,7 +21,7 @@ export interface Choices extends Chosen {
  */
 export async function loadToRun(
   source: string | ScenarioInput,
-  { profile, routes, stack, ...chosen }: Choices,
+  { profile, routes, stack, ...chosen }: Choices & { topology?: string | undefined },
 ): Promise<Scenario> {
   const userStack = stack === undefined ? chosen.userStack : await loadStackFile(stack);
   // A run with versions that the command chose is skipped instead, so that its other runs go on.

@@ -2,8 +2,7 @@ import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import type { HostFacts } from '../campaign.js';
-import { alignCells, matrixFromText } from '../matrix.js';
-import { planCampaign } from '../plan.js';
+import { planStored } from '../plan.js';
 import { roundFrom, roundJob, type RoundContext } from '../round-job.js';
 import { CampaignStore } from '../store.js';
 import { asChaosError, messageOf } from '../../../core/errors.js';
@@ -134,10 +133,9 @@ async function joinCampaign(task: Task, { queue, engine, out, signal, log }: Wor
   await mkdir(store.path, { recursive: true });
   await writeFile(store.file('scenario.yaml'), stored.scenario);
   const { scenario } = await loadScenarioFile(store.file('scenario.yaml'));
-  const { cells, topology } = await planCampaign(scenario, matrixFromText(campaign.matrix));
-  const needs = runImageNeeds(cells.map(({ settings }) => ({ scenario, topology, settings })));
-  const images = await provideImages(engine, needs, { log, signal });
-  return { ...stored, id: task.campaign, cells: alignCells(cells, campaign.cells), topology, store, images };
+  const cells = await planStored(campaign, scenario, store.file('scenario.yaml'));
+  const images = await provideImages(engine, runImageNeeds(cells), { log, signal });
+  return { ...stored, id: task.campaign, cells, store, images };
 }
 
 /**

@@ -1,7 +1,7 @@
 import { shellQuoted } from '../../../core/shell.js';
 import { formatChoices } from '../../../run/output/reproduce.js';
 import { DEFAULT_MAX_REGRESSION } from '../regression.js';
-import type { CampaignResult } from '../campaign.js';
+import type { Campaign, CampaignResult } from '../campaign.js';
 
 /**
  * The command that repeats a campaign, with its comparison. `scenario` is the scenario's argument on the command line.
@@ -15,6 +15,18 @@ export function commandOf(result: CampaignResult, scenario = result.scenario): s
   const isChosen = maxRegression !== undefined && maxRegression !== DEFAULT_MAX_REGRESSION.text;
   const most = isChosen ? ` --max-regression ${shellQuoted(maxRegression)}` : '';
   const against = baseline === undefined ? '' : ` --baseline ${shellQuoted(baseline)}${most}`;
-  const base = `patroni-chaos campaign ${scenario}${formatChoices(result)} --runs ${runs} --seed ${seed}`;
+  const base = `patroni-chaos campaign ${scenario}${formatSharedChoices(result)} --runs ${runs} --seed ${seed}`;
   return `${base}${on}${more}${against}`;
+}
+
+/** The options that all cells share. The matrix says the rest, and a stack file brings its own profile. */
+export function formatSharedChoices(campaign: Campaign): string {
+  const { matrix, profile, replication, stackFile } = campaign;
+  const hasOneProfile = !('profile' in matrix) && !profile.includes(', ');
+  return formatChoices({
+    ...campaign,
+    profile: hasOneProfile ? profile : undefined,
+    replication: 'replication' in matrix ? undefined : replication,
+    stackFile: 'stack' in matrix ? undefined : stackFile,
+  });
 }

@@ -1,9 +1,17 @@
 import type { CampaignResult } from '../campaign.js';
 
-/** Why a reader who subtracts two medians gets another figure. */
-export const SHIFT_NOTE =
-  'A difference is the median over all pairs of rounds, one from each side (Hodges–Lehmann), so it need not equal ' +
-  'the difference of the two medians.';
+/** How the differences were found, and why a reader who subtracts two medians gets another figure. */
+export function describeMethod(campaigns: readonly CampaignResult[]): string {
+  const compared = campaigns.flatMap(({ effects, comparison }) => [...effects, ...(comparison?.cells ?? [])]);
+  const shifts = compared.flatMap(({ changes, measure }) => changes[measure] ?? []);
+  const sentences = [
+    shifts.some(({ pairs }) => pairs !== undefined) &&
+      'Rounds whose faults came at the same point of the HA loop are compared in pairs.',
+    'A difference is the typical one between a round of each side, so it need not equal the difference of the two medians.',
+    shifts.length > 1 && 'The risk that any of these claims a false difference is at most 5 %.',
+  ];
+  return sentences.filter(Boolean).join(' ');
+}
 
 /** What a reader has to know about the conditions of the experiment. */
 export function listCaveats({ counts, schedule, effects }: CampaignResult): string[] {

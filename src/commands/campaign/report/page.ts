@@ -1,4 +1,5 @@
 import { formatStamp } from '../../../core/harness-version.js';
+import { PHASES } from '../../../verdict/judge/run-result.js';
 import { conditionsSection } from '../../../verdict/report/conditions.js';
 import {
   numbers,
@@ -18,7 +19,7 @@ import {
   range,
   VERDICT_LABELS,
 } from '../../../verdict/report/format.js';
-import { MEASURES, type CampaignResult, type Effect, type Measure } from '../campaign.js';
+import { MEASURES, type CampaignResult, type CellComparison, type Measure } from '../campaign.js';
 import {
   describeCause,
   formatBounds,
@@ -37,7 +38,8 @@ import type { Shift } from '../stats/shift.js';
 import { clientTable } from './clients.js';
 import { commandOf } from './command.js';
 import { describeCampaignData } from './data.js';
-import { listCaveats, SHIFT_NOTE } from './notes.js';
+import { tabulateConfigurations, warnOfShortTimers } from './configurations.js';
+import { describeMethod, listCaveats } from './notes.js';
 import { campaignRoutes } from './routes.js';
 import { drawLegend, STRIP_STYLE, stripPlot } from './strip.js';
 import { differencesSection } from '../../../verdict/report/differences.js';
@@ -61,17 +63,11 @@ export function campaignPage(all: CampaignResult, scenario = all.scenario): Docu
     headline: result.headline,
     notes: [
       state !== 'complete' && { text: unfinished, tone: 'inconclusive' },
-      listCaveats(result).map((text) => ({ text, tone: 'inconclusive' })),
-      soft(describeShortfall(result)),
-      soft(
-        [programs, formatProfile(result), `seed ${seed}`, `${cores} cores`, startedAt, ...formatStamp(result)].join(
-          ' · ',
-        ),
-      ),
-      { code: [commandOf(result, scenario)] },
+      [warnOfShortTimers(result), ...listCaveats(result)].map((text) => ({ text, tone: 'inconclusive' })),
     ],
     blocks: [
-      { cards: cards(result) },
+      result.cells.length === 1 && { cards: cards(result) },
+      tabulateConfigurations(result),
       differencesSection(result),
       { id: 'comparison', title: 'Against the baseline', blocks: comparisonOf(result) },
       {
@@ -79,15 +75,27 @@ export function campaignPage(all: CampaignResult, scenario = all.scenario): Docu
         title: 'Write outage',
         blocks: outage ? [outage, drawLegend(result)] : counts.busy === 0 && soft('No round measured one.'),
       },
+      { id: 'effects', title: 'Effect of each setting', blocks: effectsOf(result) },
       { id: 'clients', title: 'Clients', blocks: clientTable(result) },
       { id: 'routes', title: 'Routes', blocks: campaignRoutes(result) },
       { id: 'data', title: 'Data and recovery work', blocks: describeCampaignData(result) },
-      { id: 'effects', title: 'Effect of each setting', blocks: effectsOf(result) },
       { id: 'hosts', title: 'Hosts', blocks: { list: hosts.map(({ sentence }) => sentence) } },
       { only: ['html'], blocks: { id: 'phases', title: 'Where the time went', blocks: phases(result) } },
-      { id: 'distributions', title: 'In numbers', blocks: distributions(result) },
+      { id: 'distributions', title: 'In numbers', blocks: [distributions(result), soft(describeShortfall(result))] },
       conditionsSection({ conditions: conditionsOfRounds(result) }),
       { id: 'rounds', title: 'Rounds', foldedIn: ['markdown'], blocks: rounds(result) },
+      {
+        id: 'repeat',
+        title: 'To repeat it',
+        blocks: [
+          { code: [commandOf(result, scenario)] },
+          soft(
+            [programs, formatProfile(result), `seed ${seed}`, `${cores} cores`, startedAt, ...formatStamp(result)].join(
+              ' · ',
+            ),
+          ),
+        ],
+      },
     ],
     style: STYLE,
   };
@@ -97,7 +105,7 @@ function cards({ counts, analysis }: CampaignResult): Card[] {
   const tone = counts.fail + counts.error > 0 ? 'fail' : undefined;
   const passed: Card = { name: 'rounds', value: `${counts.pass} of ${counts.asked}`, note: formatCounts(counts), tone };
   const outage = analysis[0]?.distributions.find(({ measure }) => measure === 'writeOutage');
-  if (!outage || analysis.length > 1) return [passed];
+  if (!outage) return [passed];
   const { n, p50Ms, p50Interval, p95Ms, p95Interval, maxMs, predicted } = outage;
   const note = p50Interval.low === null ? `of ${formatCount(n, 'round')}` : `95 % CI ${formatBounds(p50Interval)}`;
   return [
@@ -111,7 +119,7 @@ function cards({ counts, analysis }: CampaignResult): Card[] {
 }
 
 function phases(result: CampaignResult): Block {
-  const plots = MEASURES.filter((measure) => measure !== 'writeOutage').map((measure) => {
+  const plots = PHASES.map((measure) => {
     const plot = stripPlot(result, measure);
     return plot && result.cells.length > 1 ? { title: MEASURE_LABELS[measure], blocks: plot } : plot;
   });
@@ -122,18 +130,22 @@ function phases(result: CampaignResult): Block {
  * The changes that have an interval. The phases of the write outage are listed only to explain a change of it: among so
  * many intervals, one often excludes zero by chance.
  */
-function listChanges(changes: Effect['changes']): (Shift & { measure: Measure })[] {
-  const hasChanged = changes.writeOutage !== undefined && excludesZero(changes.writeOutage.interval);
-  const measures: readonly Measure[] = hasChanged ? MEASURES : ['writeOutage', 'rejoin'];
+function listChanges({
+  changes,
+  measure: total,
+}: Pick<CellComparison, 'changes' | 'measure'>): (Shift & { measure: Measure })[] {
+  const hasChanged = changes[total] !== undefined && excludesZero(changes[total].interval);
+  const measures: readonly Measure[] = hasChanged ? MEASURES : ['writeOutage', 'downtime', 'rejoin'];
   return measures.flatMap((measure) => {
     const change = changes[measure];
     return change?.interval.low == null ? [] : [{ ...change, measure }];
   });
 }
 
-function effectsOf({ effects }: CampaignResult): Block {
-  const cells = effects.flatMap(({ setting, from, to, changes }) =>
-    listChanges(changes).map(({ measure, estimate, interval }) => [
+function effectsOf(result: CampaignResult): Block {
+  const { effects } = result;
+  const cells = effects.flatMap(({ setting, from, to, ...effect }) =>
+    listChanges(effect).map(({ measure, estimate, interval }) => [
       measure === 'writeOutage' ? `${setting} ${from} → ${to}` : '',
       MEASURE_LABELS[measure],
       formatDifference(estimate, interval),
@@ -143,15 +155,16 @@ function effectsOf({ effects }: CampaignResult): Block {
   const columns = ['setting', 'of', ...numbers('difference', '95 % CI')];
   return [
     { list: effects.map(({ sentence }) => sentence) },
-    cells.length > 0 && [{ columns, cells }, small(SHIFT_NOTE)],
+    cells.length > 0 && [{ columns, cells }, small(describeMethod([result]))],
   ];
 }
 
-function comparisonOf({ comparison, analysis }: CampaignResult): Block {
+function comparisonOf(result: CampaignResult): Block {
+  const { comparison, analysis } = result;
   if (!comparison) return false;
   const { cells, warnings, baseline, baselineStartedAt, maxRegression, outcome } = comparison;
-  const rows = cells.flatMap(({ cell, changes }) =>
-    listChanges(changes).map(({ measure, estimate, interval, p }) => {
+  const rows = cells.flatMap(({ cell, ...compared }) =>
+    listChanges(compared).map(({ measure, estimate, interval, p }) => {
       const now = analysis.find((one) => one.cell === cell)?.distributions.find((one) => one.measure === measure);
       const shift = [formatDifference(estimate, interval), formatInterval(interval), formatP(p).replace('= ', '')];
       return [cells.length > 1 && cell, MEASURE_LABELS[measure], duration(now?.p50Ms), ...shift];
@@ -159,8 +172,8 @@ function comparisonOf({ comparison, analysis }: CampaignResult): Block {
   );
   const tone = ({ regression: 'fail', none: 'pass', inconclusive: 'inconclusive' } as const)[outcome];
   const note =
-    `Baseline ${baseline} of ${baselineStartedAt}; allowed: ${maxRegression}. The write outage alone decides; the ` +
-    `phases show where a change comes from. ${SHIFT_NOTE} p is two-sided (Mann–Whitney).`;
+    `Baseline ${baseline} of ${baselineStartedAt}; allowed: ${maxRegression}. All outages of a round and its ` +
+    `lost writes decide; the phases show where a change comes from. ${describeMethod([result])} p is two-sided.`;
   return [
     cells.map(({ sentence }) => strong(sentence, tone)),
     warnings.map((text) => ({ text: `Note: ${text}.`, tone: 'inconclusive' })),

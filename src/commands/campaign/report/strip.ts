@@ -5,6 +5,7 @@ import { duration, formatCount, range, VERDICT_LABELS } from '../../../verdict/r
 import { measured } from '../measures.js';
 import type { CampaignResult, Distribution, Measure, Round } from '../campaign.js';
 import { formatBounds, MEASURE_LABELS } from '../format-measures.js';
+import { BUSY_MACHINE } from '../round.js';
 import { supportsP95 } from '../sample-size.js';
 import { hasRouteTimes, type RouteDistribution } from '../route-analysis.js';
 
@@ -23,6 +24,8 @@ interface Row extends Partial<Pick<Distribution, 'predicted'>> {
   label: string;
 }
 
+type Plotted = Pick<CampaignResult, 'cells' | 'analysis'>;
+
 interface Axis {
   fromMs: number;
   toMs: number;
@@ -36,6 +39,7 @@ export const STRIP_STYLE = `
 .strips{margin:0 0 6px}.strips + h3{margin-top:16px}
 .strips .row{display:grid;align-items:center;column-gap:14px;grid-template-columns:190px 1fr 190px;margin:2px 0}
 .dot{fill:var(--accent);fill-opacity:.75;stroke:var(--panel)}.dot.fail{fill:var(--bad)}
+circle.dot.busy{fill:none;stroke:var(--soft);stroke-width:1.5}.key.dot.busy{background:none;border:1.5px solid var(--soft)}
 a:focus .dot,.dot:hover{fill-opacity:1;stroke:var(--ink);stroke-width:1.5}
 rect.ci{fill:var(--good);fill-opacity:.22}line.median{stroke:var(--good);stroke-width:2}
 line.p95{stroke:var(--ink);stroke-width:1.5;stroke-dasharray:4 3}
@@ -47,17 +51,21 @@ line.p95{stroke:var(--ink);stroke-width:1.5;stroke-dasharray:4 3}
 `;
 
 /** One row per cell, over the predicted range. Undefined where no round has the measure. */
-export function stripPlot({ cells, analysis }: CampaignResult, measure: Measure): Markup | undefined {
+export function stripPlot({ cells, analysis }: Plotted, measure: Measure): Markup | undefined {
   const rows = cells.flatMap(({ name, rounds }, index): Row[] => {
     const distribution = analysis[index]?.distributions.find((candidate) => candidate.measure === measure);
-    if (!distribution) return [];
+    const isDrawn = ({ leftOut }: Round): boolean => leftOut === null || leftOut === BUSY_MACHINE;
+    const dots = dotsOf(rounds.filter(isDrawn), (round) => measured(round, measure)?.measuredMs);
+    if (!distribution) {
+      const empty = { p50Ms: null, p50Interval: { low: null, high: null }, remarks: [], note: 'no round counts' };
+      return [{ ...empty, name: name || MEASURE_LABELS[measure], dots, label: `${name}: no round counts` }];
+    }
     const { n, p50Ms, p50Interval, maxMs, predicted, outside } = distribution;
     const p95Ms = supportsP95(distribution) ? distribution.p95Ms : null;
     const expected = `predicted ${range(predicted?.minMs, predicted?.maxMs)}`;
     const label =
       `${MEASURE_LABELS[measure]} ${name}: ${formatCount(n, 'round')}, median ${duration(p50Ms)}, ` +
       `${p95Ms === null ? '' : `95th percentile ${duration(p95Ms)}, `}longest ${duration(maxMs)}; ${expected}`;
-    const dots = dotsOf(rounds, (round) => (round.leftOut === null ? measured(round, measure)?.measuredMs : null));
     const note = `${formatCount(n, 'round')}, at most ${duration(maxMs)}`;
     const bounds = p50Interval.low === null ? [] : [formatBounds(p50Interval)];
     const remarks = [...bounds, outside > 0 ? `${expected}, ${outside} outside` : expected];
@@ -94,13 +102,16 @@ ${rows.map((row) => rowMarkup(row, axis, ticks))}
 }
 
 /** The legend of the strip plots. It names only what they draw. */
-export function drawLegend({ analysis }: CampaignResult): Markup {
+export function drawLegend({ cells, analysis }: Plotted): Markup {
   const all = analysis.flatMap(({ distributions }) => distributions);
   const item = (key: string, text: string): Markup =>
     markup`<span class="item"><span class="key ${key}"></span> ${text}</span> `;
   const hasInterval = all.some(({ p50Interval }) => p50Interval.low !== null);
   const items = [
     item('dot', 'a round, linked to its report'),
+    cells.some(({ rounds }) => rounds.some(({ isMachineBusy }) => isMachineBusy))
+      ? item('dot busy', 'on a busy machine, not counted')
+      : NOTHING,
     item('predicted', 'predicted from the effective settings'),
     item('median', hasInterval ? 'median and its 95 % confidence interval' : 'median'),
     all.some(supportsP95) ? item('p95', '95th percentile') : NOTHING,
@@ -165,7 +176,7 @@ function predictedBand(predicted: Row['predicted'], axis: Axis): Markup {
 
 function dot(round: Round, ms: number, axis: Axis): Markup {
   const y = 9 + ((round.round * 2) % LANES) * ((HEIGHT - 18) / (LANES - 1));
-  const title = `round ${round.round} (seed ${round.seed}): ${duration(ms)}, ${VERDICT_LABELS[round.verdict]}`;
-  return markup`<a href="${round.directory}/report.html" aria-label="${title}"><circle class="dot ${round.verdict}"
+  const title = `round ${round.round} (seed ${round.seed}): ${duration(ms)}, ${VERDICT_LABELS[round.verdict]}${round.isMachineBusy ? ', busy machine' : ''}`;
+  return markup`<a href="${round.directory}/report.html" aria-label="${title}"><circle class="dot ${round.verdict}${round.isMachineBusy ? ' busy' : ''}"
 cx="${percent(ms, axis)}%" cy="${y}" r="4"><title>${title}</title></circle></a>`;
 }

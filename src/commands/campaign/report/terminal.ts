@@ -28,7 +28,8 @@ import { formatBounds, MEASURE_LABELS } from '../format-measures.js';
 import type { RouteDistribution } from '../route-analysis.js';
 import { CAMPAIGN_ROUTE_COLUMNS, campaignRouteRows } from './routes.js';
 import { clientTable } from './clients.js';
-import { listCaveats, SHIFT_NOTE } from './notes.js';
+import { tabulateConfigurations, warnOfShortTimers } from './configurations.js';
+import { describeMethod, listCaveats } from './notes.js';
 import { BUSY_MACHINE } from '../round.js';
 import { describeShortfall, supportsP95 } from '../sample-size.js';
 import { describeCampaignData } from './data.js';
@@ -48,14 +49,15 @@ export function renderCampaignSummary(all: CampaignResult, options: SummaryOptio
   const lines = (block: Block): string[] => toLines(block, { width, color: options.color });
   const compared = [...(result.comparison?.cells ?? []), ...result.effects];
   const hasDifference = compared.some(
-    ({ changes: { writeOutage } }) => writeOutage && excludesZero(writeOutage.interval),
+    ({ changes, measure }) => changes[measure] && excludesZero(changes[measure].interval),
   );
   const shortfall = describeShortfall(result);
   return joinGroups([
     lines(head(result)),
+    lines(tabulateConfigurations(result)),
     lines([
       { list: [...compared, ...result.hosts].map(({ sentence }) => sentence) },
-      hasDifference && soft(SHIFT_NOTE),
+      hasDifference && soft(describeMethod([result])),
       shortfall !== options.announced && soft(shortfall),
     ]),
     ...result.cells.map((one, index) => [
@@ -79,7 +81,7 @@ function head(result: CampaignResult): Block {
     strong(`${VERDICT_LABELS[verdict]} ${scenario} ${headline}`, verdict),
     state === 'interrupted' && { text: 'Interrupted: these are the rounds finished so far.', tone: 'inconclusive' },
     comparison?.warnings.map((text) => ({ text: `Note: ${text}.`, tone: 'inconclusive' })),
-    listCaveats(result).map((text) => ({ text, tone: 'inconclusive' })),
+    [warnOfShortTimers(result), ...listCaveats(result)].map((text) => ({ text, tone: 'inconclusive' })),
     soft([`seed ${seed}`, formatProfile(result), programs, cost, ...formatStamp(result)].join(' · ')),
   ];
 }

@@ -93,3 +93,19 @@ export function normalTail(z: number): number {
   const poly = t * (0.31938153 + t * (-0.356563782 + t * (1.781477937 + t * (-1.821255978 + t * 1.330274429))));
   return (Math.exp((-z * z) / 2) / Math.sqrt(2 * Math.PI)) * poly;
 }
+
+/** The x ≥ 0 at which a falling tail probability reaches `tail`, by bisection. */
+export function invertTail(tailAt: (x: number) => number, tail: number): number {
+  let [low, high] = [0, 1e6];
+  while (high - low > 1e-7) {
+    const middle = (low + high) / 2;
+    if (tailAt(middle) > tail) low = middle;
+    else high = middle;
+  }
+  return high;
+}
+
+/** The z with P(Z > z) = tail. */
+export function normalQuantile(tail: number): number {
+  return invertTail(normalTail, tail);
+}

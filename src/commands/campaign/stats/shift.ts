@@ -1,5 +1,5 @@
 import { CONFIDENCE, quantile, sorted, type ConfidenceInterval } from './quantile.js';
-import { distributionOfU, LARGEST_EXACT, rankSumTest } from './rank-sum.js';
+import { distributionOfU, LARGEST_EXACT, normalQuantile, rankSumTest } from './rank-sum.js';
 
 /** Two samples that differ only in what is being compared. */
 export interface Stratum {
@@ -8,12 +8,16 @@ export interface Stratum {
 }
 
 export interface Shift {
-  /** How much larger `after` is: the median of all differences within the strata (Hodges and Lehmann). */
+  /** How much larger `after` is. By rank sums: the median of all differences within the strata (Hodges and Lehmann). */
   estimate: number;
-  /** From the exact distribution of the rank-sum statistic; both ends are null for too few values. */
+  /** Both ends are null for too few values. */
   interval: ConfidenceInterval;
-  /** Two-sided p-value of the rank-sum test; null for several strata. */
+  /** Two-sided, and of this comparison alone. Null for the rank sums of several strata. */
   p: number | null;
+  /** Absent for the rank-sum test. */
+  method?: 'signed-rank' | 'student';
+  /** How many matched rounds were compared in pairs. Absent where none were. */
+  pairs?: number;
 }
 
 /**
@@ -75,13 +79,9 @@ function convolved(a: Float64Array, b: Float64Array): Float64Array {
   return sum;
 }
 
-/** The 97.5 % quantile of the standard normal: beyond LARGEST_EXACT only CONFIDENCE is supported. */
-const Z = 1.959964;
-
 function normalCutOff(strata: readonly Stratum[], tail: number): number {
-  if (Math.abs(tail - (1 - CONFIDENCE) / 2) > 1e-9) throw new Error('only the usual confidence is known here');
   const sizes = strata.map(({ before, after }) => [before.length, after.length] as const);
   const mean = sizes.reduce((sum, [m, n]) => sum + (m * n) / 2, 0);
   const variance = sizes.reduce((sum, [m, n]) => sum + (m * n * (m + n + 1)) / 12, 0);
-  return Math.max(0, Math.floor(mean - Z * Math.sqrt(variance)));
+  return Math.max(0, Math.floor(mean - normalQuantile(tail) * Math.sqrt(variance)));
 }

@@ -1,0 +1,63 @@
+import { carryOutCampaign } from '../../commands/campaign/carry-out.js';
+import type { CampaignCommandOptions } from '../../commands/campaign/check-campaign.js';
+import { drawSeriesPage } from '../../commands/campaign/report/series-page.js';
+import { resumeCommand } from '../../commands/campaign/resume.js';
+import { beginSeries, resumeSeries, writeSeries } from '../../commands/campaign/series.js';
+import type { Request } from '../../commands/request/request.js';
+import { asChaosError, type ChaosError } from '../../core/errors.js';
+import { shownPath } from '../../core/shown-path.js';
+import { strong } from '../../verdict/report/document/model.js';
+import { joinGroups, toLines } from '../../verdict/report/document/terminal.js';
+import { VERDICT_LABELS } from '../../verdict/report/format.js';
+import { endWith } from '../ending.js';
+import { exitCodeOfCampaigns } from '../exit-code.js';
+import { interruptible } from '../interrupt.js';
+import { log } from '../run/run-progress.js';
+import type { CommandResult } from '../scenarios/list.js';
+import { announceLength, listOptionsToRepeat, makeReporter } from './progress.js';
+
+/** Runs a campaign for each of several scenarios, or those of a directory, and reports them on one page. */
+export async function seriesCommand(
+  names: readonly string[],
+  options: CampaignCommandOptions,
+  request: Request,
+): Promise<CommandResult> {
+  const series = await (options.resume === undefined
+    ? beginSeries(names, options, request)
+    : resumeSeries(options.resume, options, request));
+  announceLength(
+    series.members.map(({ checked }) => checked),
+    options,
+  );
+  const signal = interruptible(log);
+  const user = { interruption: () => signal, log, reporterFor: makeReporter.bind(null, options) };
+  let failure: ChaosError | null = null;
+  let lacksBaseline = false;
+  for (const member of series.members) {
+    try {
+      const outcome = await carryOutCampaign(undefined, { ...options, resume: member.directory }, request, user);
+      member.result = outcome.result;
+      lacksBaseline ||= outcome.lacksBaseline;
+      failure = outcome.failure;
+    } catch (error) {
+      failure = asChaosError(error);
+    }
+    if (failure) break;
+    await writeSeries(series);
+  }
+  const result = await writeSeries(series);
+  const directory = shownPath(series.path);
+  const { notes, blocks } = drawSeriesPage(result);
+  const head = strong(`${VERDICT_LABELS[result.verdict]} ${result.headline}`, result.verdict);
+  return endWith(
+    {
+      exitCode: exitCodeOfCampaigns(result, lacksBaseline),
+      failure,
+      resume: resumeCommand('campaign', directory, listOptionsToRepeat(undefined, options)),
+      document: result,
+      summary: (screen) =>
+        joinGroups([toLines([head, notes], screen), toLines(blocks, screen), [`  report  ${directory}/report.html`]]),
+    },
+    options.json,
+  );
+}

@@ -1,0 +1,34 @@
+import { formatCount } from '../../verdict/report/format.js';
+import type { Cell, ComparisonOutcome } from './campaign.js';
+import { CONFIDENCE } from './stats/quantile.js';
+import { rankSumTest } from './stats/rank-sum.js';
+
+/** The lost writes of each round that was judged. A busy machine does not make a loss less real. */
+export function listLosses({ rounds }: Pick<Cell, 'rounds'>): number[] {
+  return rounds.filter(({ verdict }) => verdict === 'pass' || verdict === 'fail').map(({ lostWrites }) => lostWrites);
+}
+
+/** "none", or "12 in 3 of 10 rounds". */
+export function describeLosses(cell: Pick<Cell, 'rounds'>): string {
+  const losses = listLosses(cell);
+  const lossy = losses.filter((lost) => lost > 0);
+  if (losses.length === 0) return 'unknown';
+  const total = lossy.reduce((sum, lost) => sum + lost, 0);
+  return total === 0 ? 'none' : `${total} in ${lossy.length} of ${formatCount(losses.length, 'round')}`;
+}
+
+/** By chance, an asynchronous failover loses the last write of each writer, and the default load has ten. */
+const LOST_BY_CHANCE = 10;
+
+/**
+ * Whether more writes are lost than in the baseline. One round that loses far more than any before proves nothing, and
+ * does not let the campaign pass either.
+ */
+export function compareLosses(before: Cell, after: Cell, comparisons: number): ComparisonOutcome {
+  const [old, now] = [listLosses(before), listLosses(after)];
+  const test = rankSumTest(now, old);
+  if (!test) return 'none';
+  const isMore = test.u > (now.length * old.length) / 2;
+  if (isMore && test.p / 2 <= (1 - CONFIDENCE) / 2 / comparisons) return 'regression';
+  return Math.max(...now) > Math.max(LOST_BY_CHANCE, 2 * Math.max(...old)) ? 'inconclusive' : 'none';
+}

@@ -1,0 +1,65 @@
+import { formatBound } from '../../../core/units.js';
+import { numbers, type Table } from '../../../verdict/report/document/model.js';
+import { duration } from '../../../verdict/report/format.js';
+import type { Campaign, CampaignResult, Cell, Round } from '../campaign.js';
+import { describeLosses } from '../lost-writes.js';
+
+type Timers = NonNullable<Round['timers']>;
+
+/** Those that a round found in force. An older campaign has only what was asked for. */
+function findTimers({ rounds, settings }: Cell): Timers {
+  const ms = (name: string): number => 1000 * Number(settings[name]);
+  const asked = { ttlMs: ms('ttl'), loopWaitMs: ms('loopWait'), retryTimeoutMs: ms('retryTimeout') };
+  return rounds.find(({ timers }) => timers)?.timers ?? asked;
+}
+
+export const TIMERS_TITLE = 'ttl / loop_wait / retry_timeout';
+
+/** "30 / 10 / 10 s". */
+export function formatTimers(cell: Cell): string {
+  const { ttlMs, loopWaitMs, retryTimeoutMs } = findTimers(cell);
+  return `${ttlMs / 1000} / ${loopWaitMs / 1000} / ${formatBound(retryTimeoutMs)}`;
+}
+
+/** The HA loop of compose/profiles/fast.yaml. */
+const FOR_TESTS = { loopWaitMs: 1000, retryTimeoutMs: 3000 };
+
+/** A warning if a configuration has the timers that keep our tests short; otherwise empty. */
+export function warnOfShortTimers({ cells, projectOptions }: Pick<Campaign, 'cells' | 'projectOptions'>): string {
+  const short = cells.filter((cell) => {
+    const { loopWaitMs, retryTimeoutMs } = findTimers(cell);
+    return loopWaitMs === FOR_TESTS.loopWaitMs && retryTimeoutMs === FOR_TESTS.retryTimeoutMs;
+  });
+  if (short.length === 0 || projectOptions !== undefined) return '';
+  const which =
+    short.length === cells.length
+      ? 'These figures are'
+      : `The figures of ${short.map(({ name }) => name).join(', ')} are`;
+  return `${which} for short test timers (loop_wait 1 s, retry_timeout 3 s), which are too tight for production. For Patroni's defaults, use the profile production.`;
+}
+
+/** One row for each configuration, whether or not any of its rounds counts. */
+export function tabulateConfigurations({ cells, analysis }: CampaignResult): Table {
+  const rows = cells.map((cell, index) => {
+    const { counts, distributions = [] } = analysis[index] ?? {};
+    const find = (name: string) => distributions.find(({ measure }) => measure === name);
+    const [outage, downtime] = [find('writeOutage'), find('downtime')];
+    const busy = counts?.busy ? `, ${counts.busy} busy` : '';
+    return [
+      cells.length > 1 && cell.name,
+      duration(outage?.p50Ms),
+      downtime !== undefined && duration(downtime.p50Ms),
+      describeLosses(cell),
+      formatTimers(cell),
+      `${counts?.counted ?? 0}${busy}`,
+    ];
+  });
+  const columns = [
+    'configuration',
+    ...numbers('median outage', 'with all outages'),
+    'lost writes',
+    TIMERS_TITLE,
+    'rounds',
+  ];
+  return { columns, cells: rows };
+}

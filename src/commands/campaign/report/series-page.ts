@@ -1,0 +1,147 @@
+import { formatList } from '../../../verdict/judge/checks/check.js';
+import { grouped } from '../../../verdict/judge/events/grouped.js';
+import { conditionsSection } from '../../../verdict/report/conditions.js';
+import {
+  small,
+  soft,
+  strong,
+  verdictMark,
+  type Block,
+  type Document,
+  type Table,
+} from '../../../verdict/report/document/model.js';
+import { duration, formatVersions, VERDICT_LABELS } from '../../../verdict/report/format.js';
+import type { CampaignResult, Effect } from '../campaign.js';
+import { formatChange } from '../format-measures.js';
+import { asCounted } from '../hosts.js';
+import { describeLosses } from '../lost-writes.js';
+import { conditionsOfRounds } from '../round.js';
+import type { SeriesResult } from '../series.js';
+import { formatTimers, TIMERS_TITLE, warnOfShortTimers } from './configurations.js';
+import { describeMethod, listCaveats } from './notes.js';
+import { drawLegend, STRIP_STYLE, stripPlot } from './strip.js';
+
+type Member = SeriesResult['campaigns'][number];
+
+/** The answer: what each other configuration changes in which failure, or else the range of the outages. */
+export function describeSeries(campaigns: readonly CampaignResult[]): string {
+  const effects = campaigns.flatMap(({ scenario, effects: all }) => all.map((effect) => ({ ...effect, scenario })));
+  const answers = [...grouped(effects, ({ setting, to }) => `${setting} ${to}`).values()].map(describeEffects);
+  const regressed = campaigns.filter(({ comparison }) => comparison?.outcome === 'regression');
+  const open = campaigns.filter((one) => one.verdict !== 'pass' && !regressed.includes(one));
+  const name = (some: readonly CampaignResult[]): string => formatList(some.map(({ scenario }) => scenario));
+  return [
+    ...(regressed.length > 0 ? [`Regression in ${name(regressed)}.`] : []),
+    ...(answers.length > 0 ? answers : [describeRange(campaigns)]),
+    ...(open.length > 0 ? [`Not passed: ${name(open)}.`] : []),
+  ].join(' ');
+}
+
+function describeEffects(effects: readonly (Effect & { scenario: string })[]): string {
+  const name = (isDifferent: boolean | null): string =>
+    formatList(effects.filter((one) => one.isDifferent === isDifferent).map(({ scenario }) => scenario));
+  const changes = effects
+    .filter(({ isDifferent }) => isDifferent)
+    .map(({ scenario, measure, changes: all }) => `${formatChange(all[measure]?.estimate ?? 0)} in ${scenario}`);
+  const clauses = [
+    changes.length > 0 && `writes were down ${formatList(changes)}`,
+    name(false) !== '' && `no difference was found in ${name(false)}`,
+    name(null) !== '' && `too few rounds count in ${name(null)}`,
+  ];
+  const [{ setting, from, to }] = effects as [Effect & { scenario: string }];
+  return `With ${setting} ${to} instead of ${from}, ${clauses.filter(Boolean).join('; ')}.`;
+}
+
+function describeRange(campaigns: readonly CampaignResult[]): string {
+  const medians = campaigns
+    .flatMap(({ scenario, analysis }) =>
+      analysis.flatMap(({ distributions }) =>
+        distributions.filter(({ measure }) => measure === 'writeOutage').map(({ p50Ms }) => ({ scenario, p50Ms })),
+      ),
+    )
+    .sort((a, b) => a.p50Ms - b.p50Ms);
+  const ends = new Set(
+    [medians[0], medians.at(-1)].flatMap((one) => (one ? `${duration(one.p50Ms)} in ${one.scenario}` : [])),
+  );
+  if (ends.size === 0) return 'No usable timings.';
+  return `Median write outage: ${ends.size > 1 ? 'from ' : ''}${[...ends].join(' to ')}.`;
+}
+
+/** One page, with failures as rows and configurations as columns. */
+export function drawSeriesPage({ verdict, headline, campaigns: all }: SeriesResult): Document {
+  const campaigns = all.map((one): Member => ({ ...one, ...asCounted(one) }));
+  const warnings = new Set(campaigns.flatMap((one) => [warnOfShortTimers(one), ...listCaveats(one)]));
+  const versions = new Set(campaigns.flatMap(({ versions: one }) => (one ? formatVersions(one) : [])));
+  const joined = joinCells(campaigns);
+  const chart = stripPlot(joined, 'writeOutage');
+  const sentences = campaigns.flatMap(({ scenario, effects, comparison }) =>
+    [...effects, ...(comparison?.cells ?? [])].map(({ sentence }) => [strong(scenario), ' ', sentence]),
+  );
+  return {
+    verdict: { label: VERDICT_LABELS[verdict], tone: verdict },
+    subject: soft(`Timing report of ${campaigns.length} failures`),
+    headline,
+    notes: [...warnings].map((text): Block => ({ text, tone: 'inconclusive' })),
+    blocks: [
+      tabulateSeries(campaigns),
+      { only: ['html'], blocks: { id: 'outage', title: 'Write outage', blocks: chart && [chart, drawLegend(joined)] } },
+      {
+        id: 'comparisons',
+        title: 'Comparisons',
+        blocks: sentences.length > 0 && [{ list: sentences }, small(describeMethod(campaigns))],
+      },
+      {
+        id: 'campaigns',
+        title: 'Each campaign',
+        foldedIn: ['terminal'],
+        blocks: { list: campaigns.map((one) => [verdictMark(one.verdict), ' ', link(one), ' ', one.headline]) },
+      },
+      { only: ['html', 'markdown'], blocks: conditionsSection({ conditions: conditionsOfRounds(joined) }) },
+      soft([...versions].join('; ')),
+    ],
+    style: `${STRIP_STYLE}li{margin:0 0 6px}`,
+  };
+}
+
+function link({ scenario, directory }: Member): Block & { text: string } {
+  return { text: scenario, href: `${directory}/report.html`, markdownHref: null };
+}
+
+/** The median outage and the lost writes of each failure, and last the timers. */
+function tabulateSeries(campaigns: readonly Member[]): Table {
+  const names = campaigns[0]?.cells.map(({ name }) => name) ?? [];
+  const rows = campaigns.map((campaign) => [
+    link(campaign),
+    ...names.map((_name, index) => describeCell(campaign, index)),
+  ]);
+  const timers = names.map((_name, index) =>
+    [...new Set(campaigns.flatMap(({ cells }) => (cells[index] ? formatTimers(cells[index]) : [])))].join(', '),
+  );
+  const columns = ['median write outage', ...names.map((name) => name || 'measured')];
+  return { columns, cells: [...rows, [soft(TIMERS_TITLE), ...timers.map(soft)]] };
+}
+
+function describeCell({ cells, analysis }: CampaignResult, index: number): Block {
+  const { counts, distributions = [] } = analysis[index] ?? {};
+  const find = (name: string) => distributions.find(({ measure }) => measure === name);
+  const [outage, downtime] = [find('writeOutage'), find('downtime')];
+  const remarks = [
+    downtime && `${duration(downtime.p50Ms)} with all outages`,
+    counts?.neverBack ? `writes never came back in ${counts.neverBack}` : '',
+    `lost writes: ${describeLosses(cells[index] ?? { rounds: [] })}`,
+    counts?.busy ? `${counts.busy} busy` : '',
+  ];
+  return { text: [strong(duration(outage?.p50Ms)), ' ', soft(remarks.filter(Boolean).join('; '))] };
+}
+
+/** The cells of all campaigns as those of one, with paths from the directory of the series. */
+function joinCells(campaigns: readonly Member[]): Pick<CampaignResult, 'cells' | 'analysis'> {
+  const cells = campaigns.flatMap(({ scenario, directory, cells: own }) =>
+    own.map((cell) => ({
+      ...cell,
+      name: `${scenario} ${cell.name}`.trim(),
+      rounds: cell.rounds.map((round) => ({ ...round, directory: `${directory}/${round.directory}` })),
+    })),
+  );
+  return { cells, analysis: campaigns.flatMap(({ analysis }) => analysis) };
+}
