@@ -1,7 +1,8 @@
 import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type Reporter, type TestSpecification } from 'vitest/node';
-import { FILES_BY_SUITE, ofShard, STACKS, SUITE } from './scenarios/tests/support/suite.js';
+import { scenarioTable } from './scenarios/tests/support/scenario-table.js';
+import { FILES_BY_SUITE, ofShard, SLOW_AUDIT_TESTS, STACKS, SUITE } from './scenarios/tests/support/suite.js';
 
 const tests = (...names: string[]) => names.map((name) => `scenarios/tests/${name}.test.ts`);
 const support = (...names: string[]) => names.map((name) => `scenarios/tests/support/${name}.ts`);
@@ -95,14 +96,14 @@ export default defineConfig({
   test: {
     retry: 0,
     globalSetup: support('temporary-files', 'shard'),
-    reporters: ['default', skipReasons],
+    reporters: [SUITE === 'quick' ? 'minimal' : 'default', skipReasons, scenarioTable],
     sequence: { sequencer: LongestFirst },
     projects: [
       {
         test: {
           name: 'unit',
-          include: ['src/**/*.test.ts', ...WITHOUT_ENGINE],
-          exclude: WITH_MOCKS,
+          include: SUITE === 'audit' ? SLOW_AUDIT_TESTS : ['src/**/*.test.ts', ...WITHOUT_ENGINE],
+          exclude: [...WITH_MOCKS, ...(SUITE === 'quick' ? SLOW_AUDIT_TESTS : [])],
           testTimeout: 20_000,
           // Some CIs set FORCE_COLOR. No test may depend on that.
           setupFiles: support('without-colour', 'without-engine'),
@@ -114,13 +115,20 @@ export default defineConfig({
       {
         test: {
           name: 'unit-isolated',
-          include: WITH_MOCKS,
+          include: SUITE === 'audit' ? [] : WITH_MOCKS,
           testTimeout: 20_000,
           setupFiles: support('without-engine'),
           maxWorkers: availableParallelism(),
         },
       },
-      { test: { ...onStacks, name: 'catalogue', include: tests('catalogue'), sequence: { groupOrder: 1 } } },
+      {
+        test: {
+          ...onStacks,
+          name: 'catalogue',
+          include: SUITE === 'audit' ? [] : tests('catalogue'),
+          sequence: { groupOrder: 1 },
+        },
+      },
       {
         test: {
           ...onStacks,

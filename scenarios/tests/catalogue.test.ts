@@ -2,6 +2,7 @@ import { basename } from 'node:path';
 import { createInterface } from 'node:readline';
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { RunResult } from '../../src/verdict/judge/run-result.js';
+import { summarizeWrites } from '../../src/verdict/report/format.js';
 import { needsMachineAlone, scenarioNamed, scenariosOf } from './support/catalogue.js';
 import { CATALOGUE_REPORTS, latestDirectory, startCli } from './support/cli.js';
 import { orphans } from './support/engine.js';
@@ -29,7 +30,9 @@ describe.runIf(names.length > 0)('the catalogue on real stacks', () => {
     const run = startCli(['run', ...some, ...options]);
     // Vitest's main process has died.
     process.once('disconnect', () => run.kill());
-    createInterface(run.stderr).on('line', (line) => EVENT_LINE.test(line) || process.stdout.write(`${line}\n`));
+    // `npm test` ends with a table instead.
+    const isShown = (line: string) => SUITE !== 'quick' && !EVENT_LINE.test(line);
+    createInterface(run.stderr).on('line', (line) => isShown(line) && process.stdout.write(`${line}\n`));
     const ended = await run;
     exitCodes.push(ended.exitCode);
     results.push(...[JSON.parse(ended.stdout) as RunResult | RunResult[]].flat());
@@ -51,6 +54,7 @@ describe.runIf(names.length > 0)('the catalogue on real stacks', () => {
     if (!result) throw new Error(`\`run\` ended before ${name} had a result`);
     await skipIfImpossible(context, result);
     const planted = PLANTED.find((one) => one.name === name);
+    context.task.meta.scenario = { verdict: result.verdict, writes: summarizeWrites(result), isPlanted: !!planted };
     const expected = planted ? 'fail' : 'pass';
     const story = result.verdict === expected ? '' : (await startCli(['replay', latestDirectory(name)])).stdout;
     expect(result.verdict, story).toBe(expected);

@@ -25,6 +25,7 @@ const USUAL_S = 40;
 export async function scenariosOf(suite: typeof SUITE, only?: string, tag?: string): Promise<string[]> {
   if ((only ?? tag) !== undefined) return longestFirst(await selectScenarios({ names: [], all: true, only, tag }));
   if (suite === 'quick') return longestFirst(QUICK);
+  if (suite === 'audit') return [];
   const names = await selectScenarios({ names: [], all: true });
   const all = longestFirst([...names, ...PLANTED.map(({ name }) => name)]);
   if (suite === 'all') return all;

@@ -3,17 +3,18 @@ import { z } from 'zod';
 
 const variables = z
   .object({
-    PATRONI_CHAOS_SUITE: z.enum(['quick', 'catalogue', 'release', 'all']).default('all'),
+    PATRONI_CHAOS_SUITE: z.enum(['quick', 'audit', 'catalogue', 'release', 'all']).default('all'),
     PATRONI_CHAOS_STACKS: z.coerce.number().int().positive().optional(),
   })
   .parse(process.env);
 
-/** Which command runs: `npm test`, `test:catalogue`, `test:release` or `test:all`. */
+/** Which command runs: `npm test`, `test:audit`, `test:catalogue`, `test:release` or `test:all`. */
 export const SUITE = variables.PATRONI_CHAOS_SUITE;
 
 /** The test files that run on real stacks beside the scenarios. `test:all` runs every file. */
 export const FILES_BY_SUITE = {
-  quick: ['drill-short', 'audit-short'],
+  quick: [],
+  audit: ['drill-short', 'audit-short'],
   catalogue: [],
   release: [
     'drill-short',
@@ -28,8 +29,18 @@ export const FILES_BY_SUITE = {
   ],
 };
 
+/**
+ * The audit's unit tests that take seconds, since they audit many files or run a runbook. `test:audit` runs them, and
+ * `npm test` all others. No test of a verdict, a consent or a heal belongs here.
+ */
+export const SLOW_AUDIT_TESTS = [
+  ...['every-case', 'cases', 'way', 'by-hand', 'deployment-properties', 'ports', 'proxy-hosts', '*-files'],
+  ...['failover-rules', 'patch/second-audit', 'runbook/*', 'report/page'],
+].map((name) => `src/commands/audit/${name}.test.ts`);
+
 /** How many stacks run at a time. A stack under load takes half a core, and a bring-up takes two. */
-export const STACKS = variables.PATRONI_CHAOS_STACKS ?? Math.min(SUITE === 'quick' ? 2 : 6, availableParallelism());
+export const STACKS =
+  variables.PATRONI_CHAOS_STACKS ?? Math.min(SUITE === 'quick' || SUITE === 'audit' ? 2 : 6, availableParallelism());
 
 /** The items of a shard such as `2/3`: every third, from the second on. */
 export function ofShard<T>(items: readonly T[], shard = process.env['PATRONI_CHAOS_SHARD'] ?? '1/1'): T[] {

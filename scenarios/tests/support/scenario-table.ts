@@ -1,0 +1,41 @@
+import type { Reporter } from 'vitest/node';
+
+export interface ScenarioRow {
+  verdict: string;
+  /** The outage and the lost writes, in a few words. */
+  writes: string;
+  isPlanted: boolean;
+}
+
+declare module 'vitest' {
+  interface TaskMeta {
+    scenario?: ScenarioRow;
+  }
+}
+
+/** One line for each scenario. `isOk` is the outcome of its test, which for a planted bug is not that of its run. */
+export function formatScenarioTable(rows: readonly (ScenarioRow & { name: string; isOk: boolean })[]): string {
+  const width = Math.max(...rows.map(({ name }) => name.length));
+  const lines = rows
+    .toSorted((a, b) => Number(a.isPlanted) - Number(b.isPlanted))
+    .map(({ name, isOk, verdict, writes }) =>
+      [isOk ? '✓' : '✗', name.padEnd(width), verdict.toUpperCase().padEnd(4), writes].join('  '),
+    );
+  const planted = rows.some(({ isPlanted }) => isPlanted)
+    ? ['', 'A planted scenario has to fail: its cluster is broken on purpose.']
+    : [];
+  return [...lines, ...planted, ''].join('\n');
+}
+
+/** Ends the output with the scenarios that ran. */
+export const scenarioTable: Reporter = {
+  onTestRunEnd(modules) {
+    const rows = modules
+      .flatMap(({ children }) => [...children.allTests()])
+      .flatMap((test) => {
+        const { scenario } = test.meta();
+        return scenario ? [{ ...scenario, name: test.name, isOk: test.result().state === 'passed' }] : [];
+      });
+    if (rows.length > 0) process.stdout.write(formatScenarioTable(rows));
+  },
+};
