@@ -40,7 +40,7 @@ describe('audit --static', () => {
     for (const page of [stdout, ...['report.html', 'report.md', 'runbook.md', 'junit.xml'].map(read)]) {
       for (const term of [...terms, 'edit-config', 'Not tried']) expect(letters(page)).toContain(letters(term));
     }
-    expect(read('report.html')).toContain('step 2 &amp;&amp;\nis_cluster shop');
+    expect(read('report.html')).toContain('step 2 &amp;&amp;\n( passed=true\nis_cluster shop');
     expect(runbook?.status).toBe('not-tried');
     expect(read('audit.patch')).toContain('+    synchronous_mode: true');
   });
@@ -79,7 +79,7 @@ describe('audit --static', () => {
     const texts = () => [...options.patroni, options.haproxy].map((file) => readFileSync(file, 'utf8'));
     const before = texts();
     const { stdout } = await auditCommand(undefined, { ...options, rpo: 0 });
-    expect(readdirSync(latest)).toHaveLength(9);
+    expect(readdirSync(latest)).toHaveLength(10);
     expect([stdout, ...readdirSync(latest).map(read)].join('')).not.toContain(SECRET);
     expect(texts()).toEqual(before);
   });
