@@ -30,8 +30,13 @@ export async function clusterScenario(options: ClusterOptions): Promise<{ scenar
     { clients: request.stack.clients, hasRun: true },
   );
   const scenario = await loadToRun(input, { ...request.stack, checksVersions: true });
-  const testExpects = Object.keys(expect ?? {});
+  const testExpects = Object.entries(expect ?? {}).flatMap(([key, value]) => (acceptsAll(value) ? [] : key));
   return { scenario: { ...scenario, expect: expecting.scenario.expect, testExpects }, request };
+}
+
+/** Such an expectation only lifts a default, so no doubt can turn it. */
+function acceptsAll(expectation: unknown): boolean {
+  return typeof expectation === 'string' && /^(any|>= *0)$/.test(expectation);
 }
 
 /** `stack` and `clients` are keys of a scenario too. As options of a run, they are texts. */

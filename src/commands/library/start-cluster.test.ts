@@ -1,6 +1,7 @@
 import { Client } from 'pg';
 import { expect, it } from 'vitest';
 import type { Targets } from '../../run/load/targets.js';
+import { clusterScenario } from './cluster-scenario.js';
 import type { ClusterOptions } from './cluster.js';
 import { connectionStringsOf } from './connection-strings.js';
 import { startCluster } from './start-cluster.js';
@@ -18,6 +19,11 @@ it.for([
   [{ seed: 1, expect: { leader: 'changes' } }, /interrupted by its caller/],
 ] as const)('checks %j before it starts anything', async ([options, message]) => {
   await expect(startCluster({ ...(options as ClusterOptions), signal: AbortSignal.abort() })).rejects.toThrow(message);
+});
+
+it('takes an expectation that accepts everything for none', async () => {
+  const given = { leader: 'changes', writeOutage: 'any', misroutes: '>= 0', readsOnPrimary: '>= 1' } as const;
+  expect((await clusterScenario({ expect: given })).scenario.testExpects).toEqual(['leader', 'readsOnPrimary']);
 });
 
 it('writes URLs for proxies, lists of hosts and nodes', () => {
