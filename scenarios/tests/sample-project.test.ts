@@ -23,14 +23,17 @@ afterAll(() => rmSync(empty, { recursive: true, force: true }));
 it('the sample project passes on its stack file, with a worker for each file', async () => {
   const { exitCode, all } = await runIn(project, 'npm', 'test', '--', '--maxWorkers=2');
   expect(exitCode, all).toBe(0);
-  for (const name of ['switchover', 'leader-dies', 'orders']) {
+  for (const name of ['switchover', 'leader-dies', 'retry']) {
     expect(readResult(name)).toMatchObject({ verdict: 'pass', stackFile: 'stack.yaml' });
     const events = await readHistory(latest(name, 'history.ndjson'));
     expect(events.find(({ kind }) => kind === 'config')).toMatchObject({ patroni: { synchronousMode: true } });
   }
-  expect(readResult('orders').faults.map(({ fault }) => fault)).toEqual(['partition', 'kill']);
-  expect(JSON.parse((await cli('replay', latest('orders'), '--json')).stdout)).toEqual(readResult('orders'));
-  const validated = await cli('validate', latest('orders', 'scenario.yaml'));
+  for (const name of ['dead-leader', 'demoted-leader']) expect(readResult(name).verdict).toBe('pass');
+  expect(readResult('retry').faults).toMatchObject([
+    { fault: 'commit-answer-lost', proof: expect.stringContaining('(INSERT INTO orders') as string },
+  ]);
+  expect(JSON.parse((await cli('replay', latest('retry'), '--json')).stdout)).toEqual(readResult('retry'));
+  const validated = await cli('validate', latest('retry', 'scenario.yaml'));
   expect(validated.exitCode, validated.all).toBe(0);
   // The project and its reports lie inside the folder that the README audits.
   const audited = await cli('audit', 'samples', '--static', '--rto', '45s', '--rpo', '0');
@@ -46,4 +49,14 @@ it('it fails once the bound is too tight', async () => {
   expect(readResult('leader-dies').checks.filter(({ verdict }) => verdict === 'fail')).toMatchObject([
     { name: 'write-outage' },
   ]);
+});
+
+it.each([
+  ['blind-retry', 'does not double', "expected [ 'book', 'book' ] to deeply equal [ 'book' ]"],
+  ['no-timeout', 'does not hang', "expected 'still waiting' to be 'placed'"],
+  ['kept-session', 'does not stay', "expected 'still waiting' to be 'placed'"],
+])('the bug %s fails its test at its own assertion', async (bug, title, assertion) => {
+  const { exitCode, all } = await runIn(project, 'env', `BUGS=${bug}`, 'npm', 'test', '--', 'orders', '-t', title);
+  expect(exitCode, all).toBe(1);
+  expect(all).toContain(assertion);
 });

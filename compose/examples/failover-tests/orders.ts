@@ -1,13 +1,24 @@
+import { randomUUID } from 'node:crypto';
 import { setTimeout } from 'node:timers/promises';
 import { Pool } from 'pg';
 
-export const SCHEMA = 'CREATE TABLE orders (item text NOT NULL, request_id text UNIQUE)';
+/** Each bug takes one fix away, so that you can see its test fail: `BUGS=blind-retry npm test -- orders`. */
+const hasBug = (name: string) => (process.env['BUGS'] ?? '').split(',').includes(name);
+
+export const SCHEMA = 'DROP TABLE IF EXISTS orders; CREATE TABLE orders (item text NOT NULL, request_id text UNIQUE)';
 const INSERT = 'INSERT INTO orders VALUES ($1, $2) ON CONFLICT (request_id) DO NOTHING';
 
 export function openPool(connectionString: string): Pool {
-  const pool = new Pool({ connectionString, connectionTimeoutMillis: 2000, idleTimeoutMillis: 0 });
-  // Idle sessions die with their server. Without a listener, that would end the process.
+  const pool = new Pool({
+    connectionString,
+    connectionTimeoutMillis: 5000,
+    idleTimeoutMillis: 60_000,
+    // A dead server sends no error, and cannot enforce statement_timeout. Only the client can end the wait.
+    query_timeout: hasBug('no-timeout') ? 0 : 10_000,
+  });
+  // Sessions die with their server. Without these listeners, that would end the process.
   pool.on('error', () => undefined);
+  pool.on('connect', (client) => client.on('error', () => undefined));
   return pool;
 }
 
@@ -16,15 +27,27 @@ export async function listOrders(pool: Pool): Promise<string[]> {
   return rows.map(({ item }) => item);
 }
 
-/** With a request id the retry is idempotent. Without one it is blind. */
-export async function placeOrder(pool: Pool, item: string, requestId?: string): Promise<void> {
+export async function placeOrder(pool: Pool, item: string): Promise<void> {
+  // An attempt that failed may have committed all the same. With one id for all attempts, only the first counts.
+  const requestId = hasBug('blind-retry') ? null : randomUUID();
   for (let attempt = 1; ; attempt += 1) {
     try {
-      await pool.query(INSERT, [item, requestId]);
-      return;
+      return await insertOrder(pool, item, requestId);
     } catch (error) {
-      if (attempt === 90) throw error;
-      await setTimeout(1000);
+      if (attempt === 300 || pool.ending) throw error;
+      await setTimeout(500);
     }
+  }
+}
+
+async function insertOrder(pool: Pool, item: string, requestId: string | null): Promise<void> {
+  const client = await pool.connect();
+  try {
+    await client.query(INSERT, [item, requestId]);
+    client.release();
+  } catch (error) {
+    // A session on a demoted node looks healthy, and refuses every write. `release(true)` closes it.
+    client.release(!hasBug('kept-session'));
+    throw error;
   }
 }
