@@ -4,6 +4,7 @@ import { execa } from 'execa';
 
 /**
  * Pastes all code of one direction of an audit's runbook.md into a new interactive shell, and looks at no error.
+ * It confirms the preconditions, whose step has no other command.
  * `stoppedAt` is the text of the step that has stopped it.
  */
 export async function pasteRunbook(
@@ -13,7 +14,9 @@ export async function pasteRunbook(
 ): Promise<{ output: string; stoppedAt: string | undefined }> {
   const [forth = '', back = ''] = readFileSync(join(directory, 'runbook.md'), 'utf8').split(/^#+ Rollback/m);
   const codeOf = (text: string): string[] =>
-    [...text.matchAll(/^ *```\n([^]*?)^ *```$/gm)].map(([, code = '']) => code);
+    [...text.matchAll(/^ *```\n([^]*?)^ *```$/gm)].map(([, code = '']) =>
+      code.replace(/(?<=^ *step \d+ &&\n) *by_hand \d+ &&\n/, ''),
+    );
   const input = (way === 'forth' ? codeOf(forth) : [codeOf(forth)[0], ...codeOf(back)]).join('');
   const options = {
     input,
