@@ -9,7 +9,10 @@ const { target, withExecutor } = vi.hoisted(() => ({ target: { find: vi.fn(), op
 vi.mock('../../commands/campaign/executor.js', () => ({ withExecutor }));
 vi.mock('../interrupt.js', () => ({ interruptible: () => new AbortController().signal }));
 vi.mock('./request.js', () => ({
-  requestOf: () => ({ request: { target }, kept: { seed: 1, startedAt: '', drills: 'switchover' } }),
+  requestOf: () => ({
+    request: { target },
+    kept: { seed: 1, startedAt: '', drills: 'switchover', cluster: 'staging' },
+  }),
 }));
 
 ownState();
@@ -41,4 +44,9 @@ it("runs no drill that needs more than the cluster's name", async () => {
     code: 'NOT_ALLOWED',
     hint: expect.stringContaining('unread:db1') as string,
   });
+});
+
+it('does not go on with the game day of another cluster', async () => {
+  target.find.mockResolvedValue({ ...buildStaging({ ports: await serveStaging() }), scope: 'production' });
+  await expect(drill({})).rejects.toMatchObject({ code: 'RESUME' });
 });

@@ -1,6 +1,8 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Cleanup } from '../../core/cleanup.js';
+import { OWN_LINE } from '../../core/command-failure.js';
 import { IN_PROJECT } from '../compose/effects.js';
+import { RENEW_EVERY_MS } from '../scripts/guard.js';
 import { planOf } from '../shared/plan.js';
 import { findOnHosts } from './find.js';
 import type { DrillHost } from './hosts.js';
@@ -72,6 +74,22 @@ describe('hosts', () => {
     await expect(leaseHosts(hosts as never, context as never)).rejects.toMatchObject({ code: 'PROJECT_IN_USE' });
     await cleanup.close();
     expect(calls).toEqual(['take db1', 'take db2', 'free db2', 'free db1']);
+  });
+
+  it.each([
+    ['its lease ran out, and it has undone its faults', 1],
+    ['another run has it: other', 1],
+    ['its guard does not start', 0],
+  ])('that answer a renewal with "%s" end the run %i times', async (said, times) => {
+    vi.useFakeTimers();
+    onTestFinished(() => void vi.useRealTimers());
+    const exec = vi.fn().mockResolvedValue({ exitCode: 1, stdout: '', stderr: OWN_LINE + said });
+    exec.mockResolvedValueOnce({ exitCode: 0, stdout: '', stderr: '' });
+    const remotes = { remoteOf: () => ({ exec, state: () => Promise.resolve({ is: 'up' }) }) };
+    const context = { remotes, runId: 'run', cleanup: new Cleanup(), journal: { open: () => 1 }, crash: vi.fn() };
+    await leaseHosts([{ name: 'db1', ref: {}, addresses: [] }] as never, context as never);
+    await vi.advanceTimersByTimeAsync(RENEW_EVERY_MS);
+    expect([exec.mock.calls.length, context.crash.mock.calls.length]).toEqual([2, times]);
   });
 
   it('with two clusters need the name of one', () => {
