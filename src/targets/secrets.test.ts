@@ -84,10 +84,10 @@ function fakeDocker(end: End): Docker {
   return { getContainer: () => ({ exec, modem: { demuxStream } }) } as unknown as Docker;
 }
 
-const REMOTES: Record<string, (end: End) => Remote> = {
-  ssh: (end) => openSsh(`${START}; ${end === 'times out' ? 'exec sleep 5' : `exit ${ENDS[end]}`}`),
-  kubectl: (end) => openPod(`${START}; ${end === 'times out' ? 'exec sleep 5' : `exit ${ENDS[end] || 250}`}`),
-  docker: (end) => {
+const REMOTES = {
+  ssh: (end: End) => openSsh(`${START}; ${end === 'times out' ? 'exec sleep 5' : `exit ${ENDS[end]}`}`),
+  kubectl: (end: End) => openPod(`${START}; ${end === 'times out' ? 'exec sleep 5' : `exit ${ENDS[end] || 250}`}`),
+  docker: (end: End) => {
     const clock = () => Promise.resolve({ offset: 0, unc: 0 });
     return dockerRemote({ docker: fakeDocker(end), clock, tools: { image: '', runId: '' } }, 'db1');
   },
@@ -103,7 +103,10 @@ function readAll(remote: Remote): Promise<unknown> {
   const follow = async (): Promise<unknown[]> => {
     const [reasons, over] = [[] as unknown[], new AbortController()];
     const signal = AbortSignal.any([over.signal, AbortSignal.timeout(600)]);
-    const onBreak = (reason: unknown): void => (reasons.push(reason), over.abort());
+    const onBreak = (reason: unknown): void => {
+      reasons.push(reason);
+      over.abort();
+    };
     const following = { sinceWallMs: 0, hostNow: () => 0, signal, onLine: () => undefined, onBreak };
     await followLog(
       { ...remote, state: () => Promise.resolve({ is: 'up' }) },
@@ -149,10 +152,10 @@ it('finds a secret in base64 wherever it begins', () => {
 });
 
 describe.each(Object.keys(ENDS) as End[])('a command that %s', (end) => {
-  it.each(Object.keys(REMOTES))('gives no secret away through %s', async (way) => {
+  it.each(Object.entries(REMOTES))('gives no secret away through %s', async (_way, connect) => {
     if (end === 'times out') vi.stubEnv('PATRONI_CHAOS_TIMEOUT_FACTOR', '0.05');
     onTestFinished(() => void vi.unstubAllEnvs());
-    const shown = dump(await readAll(REMOTES[way]!(end)));
+    const shown = dump(await readAll(connect(end)));
     expect(findSecret(shown, SECRET)).toBeUndefined();
     expect(shown).toMatch({ 'times out': /db1 did not answer/, fails: /exit code 3/, 'returns garbage': /JSON/ }[end]);
   });
@@ -202,7 +205,7 @@ it.each([
 
 describe('the error of a command', () => {
   it('names a slow host, the deadline, the command and the remedy', async () => {
-    REMOTES['ssh']!('times out');
+    REMOTES.ssh('times out');
     vi.stubEnv('PATRONI_CHAOS_TIMEOUT_FACTOR', '0.05');
     await expect(openHosts({ ssh: ['slow'] })).rejects.toMatchObject({
       code: 'COMMAND_TIMEOUT',
@@ -223,7 +226,7 @@ describe('the error of a command', () => {
   });
 
   it('quotes the output only on request', async () => {
-    const remote = REMOTES['docker']!('fails');
+    const remote = REMOTES.docker('fails');
     await expect(execute(remote, ['true'], { isPublic: true })).rejects.toThrow(SECRET);
     await expect(execute({ ...remote, isPublic: true }, ['true'])).rejects.toThrow(SECRET);
     vi.stubEnv('PATRONI_CHAOS_SHOW_STDERR', '1');

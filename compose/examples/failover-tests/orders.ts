@@ -32,7 +32,8 @@ export async function placeOrder(pool: Pool, item: string): Promise<void> {
   const requestId = hasBug('blind-retry') ? null : randomUUID();
   for (let attempt = 1; ; attempt += 1) {
     try {
-      return await insertOrder(pool, item, requestId);
+      await insertOrder(pool, item, requestId);
+      return;
     } catch (error) {
       if (attempt === 300 || pool.ending) throw error;
       await setTimeout(500);

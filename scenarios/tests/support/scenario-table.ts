@@ -1,6 +1,6 @@
 import type { Reporter } from 'vitest/node';
 
-export interface ScenarioRow {
+interface ScenarioRow {
   verdict: string;
   /** The outage and the lost writes, in a few words. */
   writes: string;
@@ -14,7 +14,7 @@ declare module 'vitest' {
 }
 
 /** One line for each scenario. `isOk` is the outcome of its test, which for a planted bug is not that of its run. */
-export function formatScenarioTable(rows: readonly (ScenarioRow & { name: string; isOk: boolean })[]): string {
+function formatScenarioTable(rows: readonly (ScenarioRow & { name: string; isOk: boolean })[]): string {
   const width = Math.max(...rows.map(({ name }) => name.length));
   const lines = rows
     .toSorted((a, b) => Number(a.isPlanted) - Number(b.isPlanted))

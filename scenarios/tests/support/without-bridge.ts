@@ -11,7 +11,7 @@ import { packageRoot } from '../../../src/core/paths.js';
  */
 
 const MAIN = join(packageRoot(), 'dist', 'cli', 'main.js');
-const FORWARDER = join(import.meta.dirname, 'forward-ports.mjs');
+const FORWARDER = join(import.meta.dirname, 'forward-ports.ts');
 
 /** Runs the command line there, and waits for its end. */
 export async function runWithoutBridge(args: readonly string[], engineSocket: string) {
@@ -19,7 +19,7 @@ export async function runWithoutBridge(args: readonly string[], engineSocket: st
   const relay = join(folder, 'relay.sock');
   const server = relayToLoopback().listen(relay);
   const setUp = 'ip link set lo up && hostname laptop && exec "$@"';
-  const command = [process.execPath, FORWARDER, relay, engineSocket, process.execPath, MAIN, ...args];
+  const command = [process.execPath, '--import=tsx', FORWARDER, relay, engineSocket, process.execPath, MAIN, ...args];
   try {
     return await execa('unshare', ['--net', '--uts', 'sh', '-c', setUp, 'sh', ...command], {
       reject: false,

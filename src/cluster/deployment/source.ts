@@ -40,7 +40,7 @@ export interface SourceHost {
 }
 
 /** A service of a Compose project. */
-export interface ComposeService {
+interface ComposeService {
   name: string;
   /** The options of `docker compose` that select its project. */
   options: readonly string[];

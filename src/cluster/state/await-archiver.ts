@@ -24,7 +24,8 @@ export async function awaitArchiver(
 ): Promise<ArchiverOutcome | undefined> {
   const beganMs = now();
   let firstCount: number | undefined;
-  for (; ; await sleep(POLL_MS)) {
+  for (let isFirst = true; ; isFirst = false) {
+    if (!isFirst) await sleep(POLL_MS);
     const askedMs = now() - beganMs;
     const {
       members: [member = { name: '' }],

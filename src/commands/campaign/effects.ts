@@ -28,7 +28,7 @@ export function effectsOf(campaign: Pick<Campaign, 'matrix' | 'cells' | 'among'>
 }
 
 /** How many effects share the risk of a false claim: those of this campaign, and of the others in its series. */
-export function countEffects({ matrix, among = 1 }: Pick<Campaign, 'matrix' | 'among'>): number {
+function countEffects({ matrix, among = 1 }: Pick<Campaign, 'matrix' | 'among'>): number {
   return among * Object.values(matrix).reduce((sum, values) => sum + values.length - 1, 0);
 }
 

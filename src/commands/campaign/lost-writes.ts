@@ -4,7 +4,7 @@ import { CONFIDENCE } from './stats/quantile.js';
 import { rankSumTest } from './stats/rank-sum.js';
 
 /** The lost writes of each round that was judged. A busy machine does not make a loss less real. */
-export function listLosses({ rounds }: Pick<Cell, 'rounds'>): number[] {
+function listLosses({ rounds }: Pick<Cell, 'rounds'>): number[] {
   return rounds.filter(({ verdict }) => verdict === 'pass' || verdict === 'fail').map(({ lostWrites }) => lostWrites);
 }
 

@@ -19,7 +19,7 @@ import { SETTINGS } from '../../cluster/components/settings-table.js';
 import { parseMatrixValue, type MatrixValue } from './matrix-value.js';
 
 /** What `--matrix` takes beside settings. Each chooses many of them at once, as the option of its name does. */
-export const WHOLE_NAMES = ['stack', 'profile', 'replication', 'topology'] as const;
+const WHOLE_NAMES = ['stack', 'profile', 'replication', 'topology'] as const;
 type WholeName = (typeof WHOLE_NAMES)[number];
 
 /** A value for each of those that a matrix has. */

@@ -47,7 +47,7 @@ export function refuseMisspelled(api: Library, cluster: library.TestCluster) {
     cluster.inject({ ...KILL, held: '5s' }),
     // @ts-expect-error: no such key
     api.runScenario({ ...BASE, steps: [{ fault: 'kill', target: 'leader', held: '5s' }] }),
-    // @ts-expect-error: no unit
+    // @ts-expect-error: a number without a unit
     cluster.step({ wait: '30' }),
     // @ts-expect-error: no such unit
     cluster.step({ parallel: [KILL, { ...KILL, hold: '30sec' }] }),

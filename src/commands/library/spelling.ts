@@ -9,7 +9,8 @@ type HoldText = 'until-failover' | 'until-recovered' | `${number}${'ms' | 's' | 
  */
 type Spelled<Given extends string, Known extends string> = Given extends Known
   ? Given
-  : Record<never, never> extends Record<Given, true>
+  : // oxlint-disable-next-line typescript/no-generated-empty-object-type -- the empty object is the test
+    Record<never, never> extends Record<Given, true>
     ? Given
     : Known;
 

@@ -76,7 +76,7 @@ describe('the wait for a steady load', () => {
     const load = { forMs: 2500, writesPerSecond: 100, lower: (rate: number) => void lowered.push(rate) };
     const ended = awaitSteadyLoad({ ...load, answered, begin: () => undefined, signal }).then(
       () => null,
-      (error: { code: string }) => error.code,
+      (error: unknown) => (error as { code: string }).code,
     );
     await vi.advanceTimersByTimeAsync(60_000);
     expect([lowered, await ended]).toEqual([rates, code]);

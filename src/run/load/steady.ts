@@ -45,7 +45,7 @@ export async function runSteadyPhase(run: RunState, workload: Pick<Workload, 'se
   const { view, signal } = run;
   let loweredLoad: Rates | undefined;
   const begin = (): void =>
-    void run.record({ kind: 'phase', ...stamp(run, 'runner'), phase: 'steady', ...(loweredLoad && { loweredLoad }) });
+    run.record({ kind: 'phase', ...stamp(run, 'runner'), phase: 'steady', ...(loweredLoad && { loweredLoad }) });
   if (testExpects) {
     begin();
     return sleep(steady.ms, signal);

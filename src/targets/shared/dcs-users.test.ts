@@ -68,7 +68,10 @@ it("asks consent for a DCS in a member's container that has not let us in, and n
 
 it("reads Consul with Patroni's token, which may not read the agent, and still finds its leader", async () => {
   const node = await startConsul({ acls: { secret: OWN } });
-  expect(await findOnHost(node)).toMatchObject({ members: [], whyNoMembers: expect.stringContaining('login') });
+  expect(await findOnHost(node)).toMatchObject({
+    members: [],
+    whyNoMembers: expect.stringContaining('login') as string,
+  });
   const findMember = async (addresses?: string[]) =>
     (await findOnHost(node, { token: 'secret' }, addresses)).members[0]?.node as StackNode;
   expect(await DCS.consul.leads(await findMember())).toBe(true);

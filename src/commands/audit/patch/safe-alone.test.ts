@@ -69,7 +69,7 @@ describe('the runbook', () => {
   it('turns pg_rewind on in a release that fails to rewind in one case, and names that', async () => {
     const { runbook } = await auditStatically({ change: drop('use_pg_rewind') }, { running: { patroni: '4.0.7' } });
     const fix = runbook?.fixes.find(({ rule }) => rule === 'no-rewind');
-    expect(fix).toMatchObject({ leftOut: undefined, cost: expect.stringContaining('never rewound') });
+    expect(fix).toMatchObject({ leftOut: undefined, cost: expect.stringContaining('never rewound') as string });
     expect(runbook?.steps.flatMap(({ commands }) => commands).join()).toContain('use_pg_rewind=true');
   });
 

@@ -34,7 +34,7 @@ describe('the last read of a replica', () => {
     history.without(isChanged);
     for (const event of changed) {
       const change = event.kind === 'fault' ? { seenMode: 'gone' } : read;
-      if (change) history.add({ ...event, ...change } as NewEvent);
+      if (change) history.add({ ...event, ...change });
     }
     return checkOf('convergence', scenario(), history).verdict;
   }
