@@ -1,4 +1,4 @@
-import { mkdtempSync, writeFileSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
@@ -11,13 +11,13 @@ import { scenarioTest } from './vitest.js';
 vi.mock('./commands/library/prepare-and-run.js', () => ({
   runRequest: (name: string) => {
     const directory = mkdtempSync(join(tmpdir(), 'scenario-test-'));
-    writeFileSync(join(directory, 'report.html'), '');
     const events = leaderKill().events();
     const result = { ...judge(scenario(), events), verdict: name === 'unwritten' ? 'pass' : name };
     const failure = name === 'unwritten' ? new EnvironmentError('the disk is full', { code: 'MADE_UP' }) : null;
     return Promise.resolve({ result, events, directory, failure });
   },
 }));
+vi.mock('./commands/library/vitest/attach-report.js', () => ({ attachReport: () => Promise.resolve() }));
 vi.mock('./commands/library/cluster-slot.js', () => ({ reserveSlot: () => Promise.resolve() }));
 
 const BAD = ['fail', 'inconclusive', 'error', 'skipped', 'unwritten'];
