@@ -87,7 +87,7 @@ export function clusterFixture<Profile extends string = string>(
  * stack of `up` serves one file at a time.
  */
 function waitForSlot(options: Pick<RunScenarioOptions, 'attach'>): void {
-  beforeAll(() => reserveSlot({}, isAttached(options) ? 1 : undefined), NO_TIMEOUT);
+  beforeAll(() => reserveSlot({}, isAttached(options)), NO_TIMEOUT);
 }
 
 function nameOf(scenario: string | ScenarioInput): string {

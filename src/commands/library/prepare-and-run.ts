@@ -73,7 +73,7 @@ async function runJob(
   const checked = await makeJob(place);
   context.signal.throwIfAborted();
   if (execution.attach) await askToGiveWay(shared);
-  const release = await reserveSlot(context);
+  const release = await reserveSlot(context, execution.attach);
   let executor: LocalExecutor | undefined;
   try {
     const isRunning = execution.attach === true || shared?.pool?.hasStack === true;
