@@ -2,7 +2,15 @@ import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
 /** The released commits. Each has a folder here with files that it wrote itself; they are never edited. */
-export const RELEASES: readonly string[] = ['0626619', '25b2268', 'c176e661', '3b7a5029', 'a6696469', 'b14b2d8e'];
+export const RELEASES: readonly string[] = [
+  '0626619',
+  '25b2268',
+  'c176e661',
+  '3b7a5029',
+  'a6696469',
+  'b14b2d8e',
+  '9d1bcd09',
+];
 
 export function storedPath(release: string, file: string): string {
   return fileURLToPath(new URL(`${release}/${file}`, import.meta.url));

@@ -82,6 +82,15 @@ describe.each(RELEASES)('what %s stored', (release) => {
   });
 });
 
+it('the documents of 9d1bcd09 keep the version that recorded them', async () => {
+  const { run } = unpackRun('9d1bcd09');
+  await rejudgeCommand(run);
+  const judged = JSON.parse(readFileSync(join(run, 'run.json'), 'utf8')) as RunResult;
+  const campaign = analyse(await readCampaign(storedPath('9d1bcd09', 'campaign.json')));
+  for (const { harnessVersion, recordedBy } of [judged, campaign])
+    expect([recordedBy ?? harnessVersion].flat()).toEqual(['0.9.0']);
+});
+
 it.for(RELEASES.slice(1))('a stack file of %s means the same stack', async (release) => {
   const stack = await resolveStack(await loadStackFile(storedPath(release, 'stack.yaml')));
   expect(stack).toMatchObject(storedJson(release, 'stack.resolved.json') as object);
