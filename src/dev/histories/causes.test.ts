@@ -103,7 +103,10 @@ describe('a failed run', () => {
   it('does not advise what is in force', () => {
     const withFailsafe = (event: HistoryEvent): HistoryEvent =>
       event.kind === 'config' ? { ...event, patroni: { ...event.patroni, failsafeMode: true } } : event;
-    const { remedy } = replay('hosts-etcd-quorum-loss', { ...SHORT, edit: (events) => events.map(withFailsafe) });
+    const { remedy } = replay('hosts-etcd-quorum-loss', {
+      ...SHORT,
+      edit: (events) => asIdle(events).map(withFailsafe),
+    });
     expect(remedy).toContain('`failsafe_mode` is on');
     expect(remedy).not.toContain('With `failsafe_mode`');
   });
@@ -127,7 +130,7 @@ describe('a failed run', () => {
 });
 
 it('a run that passes has neither a link nor a remedy', () => {
-  const { verdict, brokenLinks, remedy } = replay('leader-kill');
+  const { verdict, brokenLinks, remedy } = replay('leader-kill', { edit: (events) => events });
   expect([verdict, brokenLinks, remedy]).toEqual(['pass', undefined, undefined]);
 });
 

@@ -130,7 +130,8 @@ export class Chain {
 
   private checkRoute(leader: string, ms: number): Break {
     const route = routeOf(this.facts.config);
-    const proxies = (this.facts.start?.nodes ?? []).map(({ name }) => name).filter((name) => isProxyOf(name, route));
+    const others = (this.facts.start?.nodes ?? []).filter(({ role }) => role !== 'patroni' && !isDcs(role));
+    const proxies = others.map(({ name }) => name).filter((name) => isProxyOf(name, route));
     const down = proxies.filter((name) => this.isDown(name, ms));
     if (down.length > 0) return { kind: 'proxy-down', leader, others: down };
     const states = this.servers.flatMap((changes) => changes.findLast(({ t }) => t <= ms) ?? []);

@@ -83,17 +83,14 @@ export const writeOutage: CheckDefinition = {
 
 /** Whether no node could lead for an error of its own, or the fault alone kept writes away for too long. */
 function isDownUnderAnyLoad(analysis: Analysis): boolean {
-  const { outage, nodeErrors, predictions } = analysis;
+  const { outage, nodeErrors, predictions, leadership } = analysis;
   if (outage.neverEnded)
     return nodeErrors.some((error) => error.failedTo === 'lead' && isErrorBeyondLoad(error, analysis));
   const shutOut = findShutOut(analysis);
   const limitMs = analysis.scenario.expect.writeOutage === 'none' ? 0 : upperBound(analysis);
   // No machine makes a key expire sooner than the settings allow.
-  const leastMs = Math.max(
-    shutOut ? durationOf(shutOut) : 0,
-    measureRuledOutMs(analysis),
-    predictions?.outage.minMs ?? 0,
-  );
+  const failoverMs = leadership.change ? (predictions?.outage.minMs ?? 0) : 0;
+  const leastMs = Math.max(shutOut ? durationOf(shutOut) : 0, measureRuledOutMs(analysis), failoverMs);
   return limitMs !== null && leastMs > limitMs;
 }
 

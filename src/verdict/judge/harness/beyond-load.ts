@@ -1,4 +1,5 @@
 import { readHoldupLine } from '../../../history/holdup-lines.js';
+import { routeOf } from '../../../history/route.js';
 import { traitsOf } from '../../../scenario/faults/registry.js';
 import type { Analysis } from '../analysis.js';
 import { findBrokenLinks } from '../cause/broken-links.js';
@@ -76,14 +77,17 @@ export function findShutOut(analysis: Analysis): Interval | null {
 }
 
 /**
- * For how long of the worst outage our own fault ruled writes out: it had stopped the route's proxy, or taken the
+ * For how long of the worst outage our own fault ruled writes out: it had stopped the route's only proxy, or taken the
  * quorum of the DCS. In failsafe mode a leader may go on without that.
  */
 export function measureRuledOutMs(analysis: Analysis): number {
   const { worst } = analysis.outage;
   const needsDcs = analysis.facts.config?.patroni.failsafeMode === false;
+  const hasOneProxy = !routeOf(analysis.facts.config).standbys?.length;
   const links = worst ? findBrokenLinks(analysis, worst) : [];
-  const certain = links.filter(({ kind }) => kind === 'proxy-down' || (kind === 'no-quorum' && needsDcs));
+  const certain = links.filter(
+    ({ kind }) => (kind === 'proxy-down' && hasOneProxy) || (kind === 'no-quorum' && needsDcs),
+  );
   return Math.max(0, ...certain.map(({ ms }) => ms));
 }
 
