@@ -3,7 +3,7 @@ import type { Base } from './events.js';
 /** An error of a user's test, as its runner reported it. */
 export interface TestError {
   message: string;
-  /** The line of the test file that threw it: `test/charge.test.ts:23`. */
+  /** The line of the test file that threw it, as `FILE:LINE`. */
   at?: string;
   /** What the assertion expected and received. */
   diff?: string;

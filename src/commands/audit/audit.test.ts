@@ -244,7 +244,8 @@ describe('every run is kept, and counts:', () => {
   const sound = { downMs: 1000 };
 
   it('stale writes on a busy machine stand, although the repeat has none', async () => {
-    const first = (name: string): Seen => (name === 'patroni-frozen' ? { ...sound, stale: 121, isBusy: true } : sound);
+    const slow = { downMs: 50_000, stale: 121, isBusy: true };
+    const first = (name: string): Seen => (name === 'patroni-frozen' ? slow : sound);
     const page = await audit('*', strict, first, { sample, again: sound });
     expect(page.batches.slice(1)).toEqual([['patroni-frozen']]);
     expect(page.objectives.map(({ state }) => state)).toEqual(['met', 'met', 'missed', 'met']);

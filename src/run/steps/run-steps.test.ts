@@ -75,6 +75,7 @@ it.each([
   const done: string[] = [];
   const injector = {
     hasLastingFault: false,
+    awaitArmed: () => Promise.resolve(),
     inject: () => void (done.push('inject'), (injector.hasLastingFault = true)),
   };
   const context = {
