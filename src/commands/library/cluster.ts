@@ -45,7 +45,8 @@ export interface TestCluster extends ConnectionStrings, AsyncDisposable {
   /** Resolves with the nodes that the fault hit, when it has taken effect, or is armed, and its `hold` is over. */
   readonly inject: <Hold extends string = string>(fault: FaultInput & SpelledFault<Hold>) => Promise<string[]>;
   /**
-   * Resolves with the new leader, when another node than at the last fault leads and takes writes.
+   * Resolves with the new leader, when another node than at the last fault leads and takes writes, and the
+   * proxies have dropped the old one.
    * @throws EnvironmentError `WAIT_TIMEOUT`
    */
   readonly waitForFailover: () => Promise<string>;

@@ -7,6 +7,7 @@ import { checkScenario, type StackContext } from '../../scenario/file/check.js';
 import { loadProfile } from '../../cluster/topology/profile.js';
 import { resolveStack } from '../../cluster/topology/resolve-stack.js';
 import { topologyOf } from '../../cluster/topology/topology.js';
+import { awaitRouted } from './await-routed.js';
 import { clusterScenario } from './cluster-scenario.js';
 import type { ClusterOptions, TestCluster } from './cluster.js';
 import { connectionStringsOf } from './connection-strings.js';
@@ -96,6 +97,7 @@ function clusterOf(waiting: WaitingRun): TestCluster {
     },
     waitForFailover: async () => {
       await step({ wait: 'until-failover' });
+      await Promise.race([awaitRouted(run), running.then(throwEnded)]);
       return run.view.lastLeader ?? '';
     },
     heal: async (id = 'all') => {

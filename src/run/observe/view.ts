@@ -1,4 +1,4 @@
-import type { HistoryEvent } from '../../history/events.js';
+import type { HistoryEvent, ProxyServer } from '../../history/events.js';
 import { awaitsOldLeader } from '../../verdict/judge/bounds/strict-mode.js';
 import { isRefusedByReplica } from '../../verdict/judge/routes/misroutes.js';
 import { isOfLoad } from '../../history/route.js';
@@ -26,11 +26,20 @@ export class ClusterView {
   private members = 0;
   /** By route beside that of the load: the last write acknowledged there. */
   readonly lastOnRoute = new Map<string, { t: number; node: string }>();
+  /** The last state of each server behind each proxy's port for writes. */
+  private readonly writeServers = new Map<string, ProxyServer>();
+
+  get isRoutedToOldLeader(): boolean {
+    const hasMoved = this.oldLeader !== this.lastLeader;
+    return hasMoved && [...this.writeServers.values()].some(({ server, up }) => up && server === this.oldLeader);
+  }
 
   readonly follow = (event: HistoryEvent): void => {
     if (event.kind === 'run-start') this.members = membersAt(event.nodes).length;
     if (event.kind === 'config') this.awaitsOldLeader = awaitsOldLeader(event.patroni, this.members);
     if (event.kind === 'probe' && event.inRecovery === false) this.lastPrimary = { t: event.t, node: event.target };
+    if (event.kind === 'proxy-server' && event.backend === 'postgres_rw')
+      this.writeServers.set(`${event.proxy} ${event.port} ${event.server}`, event);
     if (event.kind === 'leader-key') {
       this.leader = event.op === 'put' ? (event.holder ?? null) : null;
       if (this.leader !== null && this.leader !== this.lastLeader) {
