@@ -10,6 +10,8 @@ import { parseOptions, TEST_CLUSTER_OPTIONS } from './parse-options.js';
 const DEFAULT_EXPECT = { leader: 'any', writeOutage: 'any', lostWrites: { sync: 0, async: 'bounded' } } as const;
 /** Light, to leave the machine to the application. */
 const DEFAULT_LOAD = { writesPerSecond: 20, readsPerSecond: 10 };
+/** On a slow machine, many sessions that give up and log in again keep the cluster from answering its health checks. */
+const FEW_SESSIONS = { writers: 2, readers: 1 };
 
 /** The scenario of a cluster, still without steps. @throws UsageError with all that is wrong with the options. */
 export async function clusterScenario(options: ClusterOptions): Promise<{ scenario: Scenario; request: Request }> {
@@ -23,7 +25,7 @@ export async function clusterScenario(options: ClusterOptions): Promise<{ scenar
     throw new UsageError(`unknown option ${unknown}${didYouMean(unknown, known)}`, { code: 'SCENARIO_INVALID' });
   const request = parseOptions(Object.fromEntries(entries.filter(isRunOption)));
   const written = Object.fromEntries(entries.filter((entry) => !isRunOption(entry)));
-  const input = { ...written, name, title, load: { ...DEFAULT_LOAD, ...load }, expect: DEFAULT_EXPECT };
+  const input = { ...written, name, title, load: { ...DEFAULT_LOAD, ...(load ?? FEW_SESSIONS) }, expect: DEFAULT_EXPECT };
   // Until the steps are known, only the form of the expectations can be checked.
   const expecting = await scenarioFrom(
     { ...input, expect: { ...DEFAULT_EXPECT, ...expect } },

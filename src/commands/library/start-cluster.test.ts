@@ -26,6 +26,12 @@ it('takes an expectation that accepts everything for none', async () => {
   expect((await clusterScenario({ expect: given })).scenario.testExpects).toEqual(['leader', 'readsOnPrimary']);
 });
 
+it('keeps its own load to a few sessions, unless the test sets one', async () => {
+  expect((await clusterScenario({})).scenario.load).toMatchObject({ writesPerSecond: 20, writers: 2, readers: 1 });
+  const { scenario } = await clusterScenario({ load: { writesPerSecond: 500 } });
+  expect(scenario.load).toMatchObject({ writesPerSecond: 500, writers: 10, readers: 5 });
+});
+
 it('writes URLs for proxies, lists of hosts and nodes', () => {
   const node = { host: '127.0.0.1', port: 5000, user: 'app', password: 'p@/:%', database: 'shop' };
   const proxy = { ...node, hosts: [node], targetSessionAttrs: 'any' };
