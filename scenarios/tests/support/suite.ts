@@ -35,6 +35,7 @@ export const FILES_BY_SUITE = {
  */
 export const SLOW_AUDIT_TESTS = [
   ...['every-case', 'cases', 'way', 'by-hand', 'deployment-properties', 'ports', 'proxy-hosts', '*-files'],
+  ...['hosts', 'pods', 'releases', 'virtual-ip', 'ignored-settings'],
   ...['failover-rules', 'patch/second-audit', 'runbook/*', 'report/page'],
 ].map((name) => `src/commands/audit/${name}.test.ts`);
 
