@@ -25,7 +25,13 @@ export async function clusterScenario(options: ClusterOptions): Promise<{ scenar
     throw new UsageError(`unknown option ${unknown}${didYouMean(unknown, known)}`, { code: 'SCENARIO_INVALID' });
   const request = parseOptions(Object.fromEntries(entries.filter(isRunOption)));
   const written = Object.fromEntries(entries.filter((entry) => !isRunOption(entry)));
-  const input = { ...written, name, title, load: { ...DEFAULT_LOAD, ...(load ?? FEW_SESSIONS) }, expect: DEFAULT_EXPECT };
+  const input = {
+    ...written,
+    name,
+    title,
+    load: { ...DEFAULT_LOAD, ...(load ?? FEW_SESSIONS) },
+    expect: DEFAULT_EXPECT,
+  };
   // Until the steps are known, only the form of the expectations can be checked.
   const expecting = await scenarioFrom(
     { ...input, expect: { ...DEFAULT_EXPECT, ...expect } },
