@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { parse, stringify } from 'yaml';
+import { stringify } from 'yaml';
 import { requireCommandsAllowed } from './commands.js';
 import { parseScenario, scenarioFrom } from './load.js';
 import type { Scenario } from './schema.js';
@@ -57,7 +57,7 @@ it.each([
   '{ configure: { synchronous_mode: on } }, { fault: kill, target: sync-standby }',
 ])('takes %s, and the copy that a run writes of it', async (steps) => {
   const copy = stringify(await read(steps));
-  expect(parse(stringify((await parseScenario(copy, 'copy.yaml')).scenario))).toEqual(parse(copy));
+  expect(stringify((await parseScenario(copy, 'copy.yaml')).scenario)).toBe(copy);
 });
 
 it('keeps the text of any command', async () => {

@@ -250,10 +250,6 @@ const plainSchema = z.strictObject({
         .describe('How a session of the pool comes back: pauses between attempts, with a jitter of half of each.'),
     })
     .prefault({}),
-  adaptiveLoad: z.boolean().optional().meta({
-    description: 'Lower the rates of `load` before the first fault if the machine cannot sustain them.',
-    ifAbsent: '`true`, unless a rate is set or a count in `expect` depends on it',
-  }),
   clients: clientsSchema.optional(),
   clientsOption: z
     .string()
@@ -273,6 +269,10 @@ const plainSchema = z.strictObject({
     .default(1)
     .describe('How often the steps are carried out; between two rounds everything is healed and the cluster recovers.'),
   expect: expectSchema,
+  adaptiveLoad: z.boolean().optional().meta({
+    description: 'Lower the rates of `load` before the first fault if the machine cannot sustain them.',
+    ifAbsent: '`true`, unless a rate is set or a count in `expect` depends on it',
+  }),
   testExpects: z
     .array(z.string())
     .optional()
