@@ -1,5 +1,5 @@
 import type { Analysis } from '../analysis.js';
-import { grouped } from '../events/grouped.js';
+import { findMostFrequent, grouped } from '../events/grouped.js';
 import { durationOf } from '../outage/outage.js';
 import type { Interval } from '../run-result.js';
 import { Chain, LINKS, type Break, type Link } from './links.js';
@@ -39,6 +39,6 @@ function findLink({ kind }: Break): Link {
 
 /** The middle one of the most frequent kind. */
 function findTypical(breaks: readonly Break[]): Break {
-  const [most = []] = [...grouped(breaks, ({ kind }) => kind).values()].sort((a, b) => b.length - a.length);
+  const most = findMostFrequent(breaks, ({ kind }) => kind);
   return most[most.length >> 1] as Break;
 }

@@ -6,7 +6,7 @@ import { fingerprintError, type LogError } from '../../../history/log-error.js';
 import type { Analysis } from '../analysis.js';
 import { formatList } from '../checks/check.js';
 import type { Facts } from '../events/facts.js';
-import { grouped } from '../events/grouped.js';
+import { findMostFrequent } from '../events/grouped.js';
 import { describeHoldups } from '../failover/holdups.js';
 import { heldTheKey } from '../failover/leader.js';
 import { durationOf, TIMEOUT, wasAbandoned } from '../outage/outage.js';
@@ -112,10 +112,6 @@ function quoteLog({ link, kind, leader, outage, analysis: { facts, nodeErrors } 
   if (!last || same.length < 2 || nodeErrors.some(({ node }) => node === last.node)) return [];
   const count = same.reduce((sum, error) => sum + error.count, 0);
   return [`${last.node} logged ${count} times: “${last.message}” (logs/${last.node}.log:${last.lineNumber}).`];
-}
-
-function findMostFrequent<T>(items: readonly T[], key: (item: T) => string): T[] {
-  return [...grouped(items, key).values()].sort((a, b) => b.length - a.length)[0] ?? [];
 }
 
 function isWithin({ t }: { t: number }, { fromMs, toMs }: Interval): boolean {

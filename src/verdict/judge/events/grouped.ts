@@ -11,3 +11,8 @@ function append<K, T>(lists: Map<K, T[]>, key: K, item: T): void {
   if (list) list.push(item);
   else lists.set(key, [item]);
 }
+
+/** The largest group of items with the same key; the first of several. */
+export function findMostFrequent<T>(items: readonly T[], key: (item: T) => string): T[] {
+  return [...grouped(items, key).values()].sort((a, b) => b.length - a.length)[0] ?? [];
+}
