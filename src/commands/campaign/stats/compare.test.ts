@@ -73,16 +73,24 @@ describe('the method', () => {
 describe("with Patroni's default timers and ten rounds", () => {
   const CAMPAIGNS = 1000;
 
+  /** In 20 real rounds of `leader-kill` on the profile production: the outage, less what was left of ttl, in s. */
+  const REAL_NOISE_S = [
+    6.556, 6.204, 6, 5.806, 8.159, 5.937, 6.938, 5.993, 6.755, 6.732, 7.484, 6.388, 7.221, 5.793, 6.865, 5.402, 5.78,
+    6.074, 5.697, 5.909,
+  ];
+
   /** The share of campaigns that claim a difference, if each other configuration is that much slower. */
   function simulate(shiftsS: number[]) {
     const random = seededRandom(7);
+    // A little more, so that no two rounds are equal.
+    const drawNoise = () => (REAL_NOISE_S[Math.floor(random() * REAL_NOISE_S.length)] ?? 0) + 0.1 * random();
     let claims = 0;
     for (let campaign = 0; campaign < CAMPAIGNS; campaign++) {
       const shares = Array.from({ length: 10 }, (_, index) =>
         planRound({ seed: 10 * campaign, schedule: 'balanced' }, index + 1),
       );
       const draw = (shiftS: number) =>
-        keyed(shares.map(({ loopShare }) => 40 - 10 * loopShare + 3 * random() + shiftS));
+        keyed(shares.map(({ loopShare }) => 30 - 10 * loopShare + drawNoise() + shiftS));
       const before = draw(0);
       const shifts = shiftsS.map((shiftS) => compareRounds([{ before, after: draw(shiftS) }], shiftsS.length));
       if (shifts.some((shift) => shift && excludesZero(shift.interval))) claims++;
