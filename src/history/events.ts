@@ -289,6 +289,12 @@ export interface Waited extends Base {
   without?: string;
 }
 
+/** The end of an HA cycle in which the leader has renewed its key. Only a fault that is repeated records it. */
+export interface HaCycle extends Base {
+  kind: 'ha-cycle';
+  node: string;
+}
+
 /** The end of the history of a run that was broken off. */
 export interface Aborted extends Base {
   kind: 'aborted';
@@ -336,6 +342,7 @@ export type HistoryEvent =
   | Bootstrap
   | DataEvent
   | Waited
+  | HaCycle
   | Aborted
   | TestFailed
   | SessionLost;

@@ -20,7 +20,7 @@ import { observeMachine } from './observe/machine.js';
 import { explainByMachine } from './stack/busy-machine.js';
 import { createRunDirectory, type RunDirectory } from './output/directory.js';
 import { readAllLedgers } from './load/final-read.js';
-import { awaitLoopPhase } from './steps/ha-cycle.js';
+import { awaitLoopPhase, followHaLoop } from './steps/ha-cycle.js';
 import { requireFit } from '../targets/shared/use-project.js';
 import { hasUsersProxy } from '../scenario/file/users-proxy.js';
 import { awaitReads, awaitRoutes, safeRoutes } from './load/route-proof.js';
@@ -183,7 +183,7 @@ class Run implements RunState {
     const steps = this.options.liveSteps?.(this, targets) ?? scenario.steps;
     await runRounds(
       { ...scenario, steps },
-      { ...context, injector, actions, view: this.view, awaitRecovered, readNewLeader },
+      { ...context, injector, actions, view: this.view, loop: followHaLoop(loop), awaitRecovered, readNewLeader },
     );
 
     this.enter('recover');

@@ -54,7 +54,7 @@ function heldMs({ steps, rounds }: Scenario): number | null {
 /** Duration of one step, in ms; NaN if it waits for a condition. */
 function stepDurationMs(step: SingleStep): number {
   const { hold, action } = stepTraits(step);
-  if (action && action.effect !== 'load') return Number.NaN;
+  if ((action && action.effect !== 'load') || 'repeat' in step) return Number.NaN;
   if (!hold) return 0;
   return typeof hold.until === 'string' ? Number.NaN : hold.until.ms;
 }

@@ -66,7 +66,8 @@ export async function observeAndLoad(run: RunState, stack: ReadyStack) {
     lastLeader: () => run.view.lastLeader,
   };
   const injector = new Injector({ ...context, ...resolve }, journal, record, () => awaitLoadBaseline(run));
-  return { injector, workload: running, loop: { ...context, loopWaitMs: config.patroni.loopWaitMs } };
+  const { loopWaitMs, retryTimeoutMs, ttlMs } = config.patroni;
+  return { injector, workload: running, loop: { ...context, loopWaitMs, retryTimeoutMs, ttlMs } };
 }
 
 function awaitLoadBaseline(run: RunState): Promise<void> {

@@ -23,6 +23,10 @@ export class ClusterView {
   lastPrimary: { t: number; node: string } | null = null;
   /** Whether a new leader takes no write before the old one is back. */
   awaitsOldLeader = false;
+  /** When each node has last logged that it demotes itself. */
+  readonly demotedAt = new Map<string, number>();
+  /** When the last fault took effect. */
+  lastFaultAt = 0;
   private members = 0;
   /** By route beside that of the load: the last write acknowledged there. */
   readonly lastOnRoute = new Map<string, { t: number; node: string }>();
@@ -37,6 +41,8 @@ export class ClusterView {
   readonly follow = (event: HistoryEvent): void => {
     if (event.kind === 'run-start') this.members = membersAt(event.nodes).length;
     if (event.kind === 'config') this.awaitsOldLeader = awaitsOldLeader(event.patroni, this.members);
+    if (event.kind === 'log' && event.tag === 'demoting') this.demotedAt.set(event.node, event.t);
+    if (event.kind === 'fault' && event.stage === 'effective') this.lastFaultAt = event.t;
     if (event.kind === 'probe' && event.inRecovery === false) this.lastPrimary = { t: event.t, node: event.target };
     if (event.kind === 'proxy-server' && event.backend === 'postgres_rw')
       this.writeServers.set(`${event.proxy} ${event.port} ${event.server}`, event);

@@ -8,6 +8,7 @@ import { followLog } from '../../targets/inspect/logs/follow.js';
 import type { LogLine, RemoteOf, Remote } from '../../infra/remote/remote.js';
 import { outputLogOf } from '../../targets/inspect/logs/sources.js';
 import { patroniStatus } from '../../cluster/components/patroni/client.js';
+import type { HaLoop } from './lengthen-fault.js';
 
 /**
  * Patroni's log line at the end of each HA cycle of a leader (process_healthy_cluster). Patroni 2.0 does not give
@@ -21,9 +22,19 @@ export interface HaCycleContext {
   remoteOf: RemoteOf;
   cluster: Cluster;
   clock: Clock;
-  /** The loop_wait in force. The wait may take twice as long, plus the time of an answer. */
+  /** The timers in force. */
   loopWaitMs: number;
+  retryTimeoutMs: number;
+  ttlMs: number;
   signal: AbortSignal;
+}
+
+/** The leader's HA loop, for steps. A fault may hold up a cycle until the leader key expires. */
+export function followHaLoop(context: HaCycleContext): HaLoop {
+  const { cluster, loopWaitMs, retryTimeoutMs, ttlMs } = context;
+  const awaitCycle: HaLoop['awaitCycle'] = (leader, signal) =>
+    endOfHaCycle(nodeOf(cluster, leader), { ...context, signal }, ttlMs);
+  return { loopWaitMs, retryTimeoutMs, ttlMs, awaitCycle };
 }
 
 /**
@@ -55,7 +66,7 @@ export async function awaitLoopPhase(
  * time stamp.
  * @throws EnvironmentError `TIMEOUT` when none ends, Error when the log ends before.
  */
-async function endOfHaCycle(leader: StackNode, context: HaCycleContext): Promise<number> {
+async function endOfHaCycle(leader: StackNode, context: HaCycleContext, heldUpMs = 0): Promise<number> {
   const { remoteOf, clock, loopWaitMs, signal } = context;
   const remote = remoteOf(leader.ref);
   const { offset } = await remote.clock();
@@ -90,7 +101,7 @@ async function endOfHaCycle(leader: StackNode, context: HaCycleContext): Promise
     const output = outputLogOf(leader, remote);
     const seen = [...(leader.logs ?? []).map(inSource), ...(output ? [cycle(output)] : [])];
     if (context.cluster.isUserProject) seen.push(byStatus());
-    return await within(firstSuccess(seen), `an HA cycle of ${leader.name}`, 2 * loopWaitMs + timeout('answer'));
+    return await within(firstSuccess(seen), `an HA cycle of ${leader.name}`, 2 * loopWaitMs + heldUpMs + timeout('answer'));
   } finally {
     over.abort();
   }

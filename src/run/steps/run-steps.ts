@@ -7,12 +7,14 @@ import type { StepRunner } from '../../scenario/steps/define-step.js';
 import type { Hold } from '../../scenario/steps/fields.js';
 import { kindOf } from '../../scenario/steps/registry.js';
 import { awaitCondition, failedOver, type ConditionContext } from './conditions.js';
+import { lengthenFault, type HaLoop } from './lengthen-fault.js';
 import type { ClusterView } from '../observe/view.js';
 
 export interface StepContext extends ConditionContext {
   injector: Injector;
   actions: Actions;
   view: ClusterView;
+  loop: HaLoop;
   /** Waits for a whole cluster (conditions.ts), and returns whether it came. */
   awaitRecovered: () => Promise<boolean>;
   /** Of a user's cluster: reads its state if the leader is new, and returns whether further steps may run. */
@@ -47,6 +49,7 @@ async function runSteps(steps: Steps, context: StepContext): Promise<void> {
     inject: async (step) => {
       const before = now(context);
       [last, changedMs] = [before, before.atMs];
+      if (step.repeat) return lengthenFault(step, numbers.get(step), context);
       const heldFromMs = await context.injector.inject(step, numbers.get(step));
       await hold(step.hold, { ...before, heldFromMs }, context);
     },

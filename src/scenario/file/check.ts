@@ -4,6 +4,7 @@ import { namedLeaderIssues } from './checks/named-leaders.js';
 import { expectationIssues } from './checks/expectations.js';
 import { freeSettingComplaints } from './checks/pass-through-settings.js';
 import { replicationIssues } from './checks/replication.js';
+import { findRepeatIssues } from './checks/repeats.js';
 import { routeIssues } from './checks/routes.js';
 import { sequenceIssues } from './checks/sequence.js';
 import { settingIssues } from './checks/setting-issues.js';
@@ -33,6 +34,7 @@ export function checkScenario(scenario: Scenario, context: StackContext): Issue[
     ...archiveIssues(scenario),
     ...targetIssues(resolved, context),
     ...sequenceIssues(scenario, context),
+    ...findRepeatIssues(scenario),
     ...siteIssues(resolved, context),
     ...configureIssues(scenario, context),
     ...namedLeaderIssues(scenario, context),

@@ -42,7 +42,8 @@ import { heldShutdownsOf, type HeldShutdown } from './failover/held-shutdown.js'
 import { holdupsOf, type Holdup } from './failover/holdups.js';
 import { adaptToRun } from './cluster/adapt-to-run.js';
 import { orElse } from './or-else.js';
-import type { CancelledCounts } from './run-result.js';
+import { measureHarmlessCut } from './failover/harmless-cut.js';
+import type { CancelledCounts, HarmlessCut } from './run-result.js';
 import { findNodeErrors, type NodeError } from './rejoin/node-errors.js';
 import { findNodesWithoutRewind } from './cluster/configuration.js';
 
@@ -65,6 +66,7 @@ export interface Analysis {
   readonly failovers: readonly FailoverFacts[];
   readonly heldShutdowns: readonly HeldShutdown[];
   readonly holdups: readonly Holdup[];
+  readonly harmlessCut: HarmlessCut | null;
   readonly nodeErrors: readonly NodeError[];
   readonly ledger: Ledger;
   readonly cancelled: CancelledCounts | undefined;
@@ -111,6 +113,7 @@ export function analyse(written: Scenario, events: readonly HistoryEvent[]): Ana
     ledger: ({ leadership }) => ledgerOf(facts, leadership.after),
     heldShutdowns: heldShutdownsOf,
     holdups: holdupsOf,
+    harmlessCut: ({ injections }) => measureHarmlessCut(facts, injections),
     nodeErrors: (all) => orElse(() => findNodeErrors(all), []),
     cancelled: cancelledCommitsOf,
     consumers: consumersOf,

@@ -25,6 +25,7 @@ import { describeClients } from './routes/clients.js';
 import { describeDamage } from './writes/power-loss.js';
 import { describeOwnProxy } from './routes/own-proxy.js';
 import { describeHeldShutdown } from './failover/held-shutdown.js';
+import { describeHarmlessCut } from './failover/harmless-cut.js';
 import { describeHoldups } from './failover/holdups.js';
 import { describeCancelled } from './writes/cancelled-commits.js';
 
@@ -56,6 +57,7 @@ export function headlineOf(analysis: Analysis, verdict: Verdict, checks: readonl
   const held = longest(analysis.heldShutdowns);
   const hung = analysis.unanswered?.text;
   const happened = [
+    describeHarmlessCut(analysis.harmlessCut),
     describeOutage(analysis, machine !== ''),
     analysis.holdups.length > 0 && `Meanwhile ${describeHoldups(analysis.holdups, facts)}.`,
     held && describeHeldShutdown(held),

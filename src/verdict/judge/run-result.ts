@@ -90,6 +90,19 @@ export interface Timings {
   dominant: { phase: PhaseName; sentence: string } | null;
   /** What the model predicts for other values of the settings that govern the dominant phase. Absent in older runs. */
   whatIf?: WhatIf[];
+  /** Only for a fault with `repeat: until-demotion`. */
+  harmlessCut?: HarmlessCut;
+}
+
+/** How long a fault on the leader may last, if it comes just before an HA cycle. Both lengths err on the safe side. */
+export interface HarmlessCut {
+  /** From that cycle to the start of the heal, for the longest one without a demotion. Null: the first demoted it. */
+  longestMs: number | null;
+  /** The whole length of the one that demoted the leader; null if none did. */
+  demotedByMs: number | null;
+  /** retry_timeout: by Patroni's manual, shorter trouble causes no demotion. */
+  predictedMs: number;
+  cuts: number;
 }
 
 /** The count and lengths of several outages. */

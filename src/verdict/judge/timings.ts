@@ -58,8 +58,8 @@ function readTimings({ readOutage: { succeeded, neverEnded, main } }: Analysis):
   return { readOutageMs: succeeded === 0 || neverEnded ? null : lengthMs, readOutage: intervalOf(main) };
 }
 
-function phaseTimings({ milestones, phases, predictions }: Analysis): Partial<Timings> {
-  return { milestones, phases, writeOutagePredicted: boundedOutage(predictions) };
+function phaseTimings({ milestones, phases, predictions, harmlessCut }: Analysis): Partial<Timings> {
+  return { milestones, phases, writeOutagePredicted: boundedOutage(predictions), ...(harmlessCut && { harmlessCut }) };
 }
 
 function explanationOf(analysis: Analysis): Partial<Timings> {

@@ -126,6 +126,8 @@ export function describeEvent(event: HistoryEvent): string {
     case 'background':
     case 'recovery-log':
       return describeDataEvent(event);
+    case 'ha-cycle':
+      return `${event.node} has renewed the leader key`;
     case 'waited':
       return (
         `${event.reached ? 'reached' : 'gave up waiting for'} ${event.what} after ` +

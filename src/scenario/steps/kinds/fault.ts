@@ -9,6 +9,7 @@ const stepKeys = {
   ...holdAndId,
   seed: z.int().min(0).optional().describe("For the choice among the nodes of a role; by default the run's."),
   optional: z.boolean().optional().describe('It is skipped where its node is missing or in no state to take it.'),
+  repeat: z.literal('until-demotion').optional().describe('It is injected and healed again, each time for longer.'),
 };
 
 type FaultSchemas<Faults extends readonly { step: z.ZodObject }[]> = {

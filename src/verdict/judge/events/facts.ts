@@ -13,6 +13,7 @@ import type {
   FaultStage,
   FinalRead,
   Gap,
+  HaCycle,
   HistoryEvent,
   LeaderKey,
   Leftovers,
@@ -98,6 +99,7 @@ export interface Facts {
   /** The size of the writers' and the readers' pool together. */
   sessions: number;
   waits: Waited[];
+  haCycles: HaCycle[];
   bootstraps: Bootstrap[];
   finalReads: FinalRead[];
   clients: { starts: ClientStart[]; writes: ClientWrite[]; connects: ClientConnect[]; ends: ClientEnd[] };
@@ -246,6 +248,7 @@ export function indexFacts(events: readonly HistoryEvent[], fallbackLoad: Load):
     sessions: writers + readers,
     steps: kinds.of('step'),
     waits: kinds.of('waited'),
+    haCycles: kinds.of('ha-cycle'),
     bootstraps: kinds.of('bootstrap'),
     finalReads: kinds.of('final-read'),
     archiveRestore: kinds.of('archive-restore')[0] ?? null,
