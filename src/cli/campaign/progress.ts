@@ -1,7 +1,7 @@
 import type { CampaignCommandOptions, CheckedCampaign } from '../../commands/campaign/check-campaign.js';
 import { estimateCampaignMs } from '../../commands/campaign/estimate.js';
 import { formatRoundOutages } from '../../commands/campaign/format-measures.js';
-import { valuesOf } from '../../commands/campaign/measures.js';
+import { chooseMain, valuesOf } from '../../commands/campaign/measures.js';
 import type { CampaignReporter } from '../../commands/campaign/run-campaign.js';
 import { missingRounds } from '../../commands/campaign/schedule.js';
 import { quantile } from '../../commands/campaign/stats/quantile.js';
@@ -47,9 +47,10 @@ export function makeReporter(options: CampaignCommandOptions, { campaign, cells 
       openScreen(noPlan([scenario, cell.name, `round ${plan.round}/${runs}`].filter(Boolean).join(' ')), false),
     roundEnds: (cell, round) => {
       const own = campaign.cells.find(({ name }) => name === cell);
-      const p50 = duration(own ? quantile(valuesOf(own, 'writeOutage'), 0.5) : null);
+      const p50 = duration(own ? quantile(valuesOf(own, chooseMain([own])), 0.5) : null);
       const why = round.isMachineBusy ? 'busy machine, not counted' : 'not counted';
-      const outcome = `${round.verdict}, writes down ${formatRoundOutages(round)}, ${round.leftOut === null ? `p50 ${p50}` : why}`;
+      const cut = round.harmlessCut && `longest harmless cut ${duration(round.harmlessCut.longestMs)}`;
+      const outcome = `${round.verdict}, ${cut ?? `writes down ${formatRoundOutages(round)}`}, ${round.leftOut === null ? `p50 ${p50}` : why}`;
       const cause = round.verdict === 'pass' ? null : round.cause;
       log(progress.add({ name: `${cell} round ${round.round}`.trim(), outcome, cause }, round));
     },

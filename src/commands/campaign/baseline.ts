@@ -13,9 +13,9 @@ import { chooseTotal, valuesOf } from './measures.js';
 import { hasNoTimings, neverCameBack } from './round.js';
 import { excludesZero, quantile } from './stats/quantile.js';
 import type { Shift } from './stats/shift.js';
-import { formatChange, formatInterval, formatP, formatSampleSizes } from './format-measures.js';
+import { describeChange, nameTotal, formatInterval, formatP, formatSampleSizes } from './format-measures.js';
 import { commonVersions, withoutOtherVersions } from './versions.js';
-import type { Campaign, Cell, CellComparison, Comparison, ComparisonOutcome } from './campaign.js';
+import type { Campaign, Cell, CellComparison, Comparison, ComparisonOutcome, Total } from './campaign.js';
 
 /** What two campaigns must have in common to be compared. */
 export type Subject = Pick<Campaign, 'scenario' | 'topology' | 'load' | 'steps' | 'dataOptions' | 'routes'> & {
@@ -138,15 +138,16 @@ function compareCell(after: Cell, before: Cell, max: MaxRegression, comparisons:
   const allowed = allowedMs(max, baselineP50Ms ?? 0);
   // A pass needs every cell to pass, so only the claim of a regression has to share the risk.
   const alone = changesOf([{ before, after }], 1);
-  const isWithin = outcomeOf(alone[measure], allowed) === 'none';
+  const isWithin = outcomeOf(alone[measure], measure, allowed) === 'none';
   const changes = isWithin ? alone : changesOf([{ before, after }], comparisons);
-  const found = outcomeOf(changes[measure], allowed);
+  const found = outcomeOf(changes[measure], measure, allowed);
   const lossOutcome = compareLosses(before, after, comparisons);
   const neverBack = after.rounds.filter(neverCameBack).length;
   const unknown = after.rounds.filter(hasNoTimings).length;
   // The lengths of the other rounds cannot show that all is well.
   const outcome = findWorst([found, lossOutcome, neverBack + unknown > 0 ? 'inconclusive' : 'none']);
   const { summary, numbers } = describeComparison(changes[measure], found, allowed, {
+    measure,
     rounds: now.length,
     before: old.length,
     hasOthers: lossOutcome !== 'none',
@@ -178,9 +179,11 @@ function findWorst(outcomes: readonly ComparisonOutcome[]): ComparisonOutcome {
   return (['regression', 'inconclusive'] as const).find((one) => outcomes.includes(one)) ?? 'none';
 }
 
-function outcomeOf(shift: Shift | undefined, allowed: number): ComparisonOutcome {
-  const { low = null, high = null } = shift?.interval ?? {};
-  if (low === null || high === null) return 'inconclusive';
+function outcomeOf(shift: Shift | undefined, measure: Total, allowed: number): ComparisonOutcome {
+  const { low: from = null, high: to = null } = shift?.interval ?? {};
+  if (from === null || to === null) return 'inconclusive';
+  // For a harmless cut, shorter is worse.
+  const [low, high] = measure === 'harmlessCut' ? [-to, -from] : [from, to];
   // `<=`: a shift of zero is no regression even if nothing is allowed.
   if (high <= allowed) return 'none';
   return low > allowed ? 'regression' : 'inconclusive';
@@ -190,12 +193,12 @@ function describeComparison(
   shift: Shift | undefined,
   outcome: ComparisonOutcome,
   allowed: number,
-  { rounds, before, hasOthers }: { rounds: number; before: number; hasOthers: boolean },
+  { measure, rounds, before, hasOthers }: { measure: Total; rounds: number; before: number; hasOthers: boolean },
 ): { summary: string; numbers: string } {
   const sizes = formatSampleSizes(rounds, before);
   if (shift?.interval.low == null) return { summary: 'Not compared with the baseline', numbers: sizes };
   const change = excludesZero(shift.interval)
-    ? `writes were down ${formatChange(shift.estimate)} than in the baseline`
+    ? `${describeChange(measure, shift.estimate)} than in the baseline`
     : null;
   const numbers = `95 % CI ${formatInterval(shift.interval)}, ${sizes}, p ${formatP(shift.p)}`;
   const limit = `the ${formatDuration(allowed)} that are allowed`;
@@ -204,7 +207,7 @@ function describeComparison(
       return { summary: `Regression: ${change}, more than ${limit}`, numbers };
     case 'none':
       return {
-        summary: `${hasOthers ? 'Apart from that,' : 'No regression:'} ${change ? `${change},` : 'any change of the write outage is'} within ${limit}`,
+        summary: `${hasOthers ? 'Apart from that,' : 'No regression:'} ${change ? `${change},` : `any change of ${nameTotal(measure)} is`} within ${limit}`,
         numbers,
       };
     case 'inconclusive':

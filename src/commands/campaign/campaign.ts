@@ -104,6 +104,10 @@ export const roundSchema = z.object({
     .nullable()
     .optional(),
   writeOutagePredicted: z.object({ minMs: z.number(), maxMs: z.number() }).nullable(),
+  /** As in run.json. */
+  harmlessCut: z
+    .object({ longestMs: z.number().nullable(), demotedByMs: z.number().nullable(), predictedMs: z.number() })
+    .optional(),
   phases: z.partialRecord(z.enum(PHASES), phaseSchema),
   /** Patroni's, as found in force. Absent in older campaigns. */
   timers: z.object({ ttlMs: z.number(), loopWaitMs: z.number(), retryTimeoutMs: z.number() }).optional(),
@@ -199,11 +203,11 @@ export type RoundRoute = z.infer<typeof routeSchema>;
 export type Cell = z.infer<typeof cellSchema>;
 export type Campaign = z.infer<typeof campaignSchema>;
 
-/** The measures of a round: the main write outage, all its outages together, and the phases of the main one. */
-export const MEASURES = ['writeOutage', 'downtime', ...PHASES] as const;
+/** The measures of a round. `downtime` is all its outages together, and the phases are those of the main one. */
+export const MEASURES = ['harmlessCut', 'writeOutage', 'downtime', ...PHASES] as const;
 export type Measure = Total | PhaseName;
-/** What a comparison is decided by: `downtime` as soon as a round had several outages. */
-export type Total = 'writeOutage' | 'downtime';
+/** What a comparison is decided by: `harmlessCut` where it was measured, `downtime` if a round had several outages. */
+export type Total = 'writeOutage' | 'downtime' | 'harmlessCut';
 
 export interface Distribution {
   measure: Measure;

@@ -2,7 +2,7 @@ import { chooseTotal, listMeasures, listSamples, valuesOf } from './measures.js'
 import { compareRounds } from './stats/compare.js';
 import { excludesZero } from './stats/quantile.js';
 import type { Shift } from './stats/shift.js';
-import { formatChange, formatInterval, formatSampleSizes, MEASURE_LABELS } from './format-measures.js';
+import { describeChange, formatChange, formatInterval, formatSampleSizes, MEASURE_LABELS, nameTotal } from './format-measures.js';
 import type { Campaign, Cell, Effect, Measure, Total } from './campaign.js';
 import { PHASES } from '../../verdict/judge/run-result.js';
 
@@ -76,8 +76,8 @@ function describeEffect(
   if (whole?.interval.low == null) return `not compared (${formatSampleSizes(count('after'), count('before'))})`;
   const over = averaged.length > 0 ? `, ${averaged.join(' and ')} averaged` : '';
   const certain = `95 % CI ${formatInterval(whole.interval)}${over}`;
-  if (!excludesZero(whole.interval)) return `no change of the write outage was found (${certain})`;
-  return `writes were down ${formatChange(whole.estimate)} (${certain})${mostlyIn(changes, whole)}`;
+  if (!excludesZero(whole.interval)) return `no change of ${nameTotal(total)} was found (${certain})`;
+  return `${describeChange(total, whole.estimate)} (${certain})${mostlyIn(changes, whole)}`;
 }
 
 /** The phase that changed most, if it explains at least half of the whole change; else empty. */

@@ -24,6 +24,8 @@ export function estimateCampaignMs(campaign: Campaign, planned: readonly Planned
 function estimateRoundMs({ scenario, settings }: PlannedCell, needsNewStack: boolean): number {
   const loopMs = 1000 * settings.loopWait;
   const estimateStepMs = (step: SingleStep): number => {
+    // About six cuts, each after two HA cycles, and then the demotion.
+    if ('repeat' in step) return 6 * (1000 * settings.retryTimeout + 1.5 * loopMs) + HANDOVER_MS;
     const { until } = stepTraits(step).hold ?? {};
     if (until === undefined) return 0;
     if (typeof until !== 'string') return until.ms;

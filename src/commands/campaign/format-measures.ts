@@ -4,13 +4,14 @@ import { formatOutages } from '../../verdict/judge/outage/outage-totals.js';
 import { duration, formatCount } from '../../verdict/report/format.js';
 import { excludesZero, type ConfidenceInterval } from './stats/quantile.js';
 import { describeRoutesDown } from './route-analysis.js';
-import type { CampaignResult, Comparison, Counts, Effect, Measure, Round } from './campaign.js';
+import type { CampaignResult, Comparison, Counts, Effect, Measure, Round, Total } from './campaign.js';
 
 /** The vocabulary of the campaign's reports. */
 
 export const NO_FIGURE = '–';
 
 export const MEASURE_LABELS: Readonly<Record<Measure, string>> = {
+  harmlessCut: 'longest harmless cut',
   writeOutage: 'write outage',
   downtime: 'all outages',
   detection: 'detection',
@@ -25,6 +26,16 @@ export const MEASURE_LABELS: Readonly<Record<Measure, string>> = {
 export function formatChange(ms: number): string {
   if (ms === 0) return 'as long';
   return `${formatDuration(Math.abs(ms))} ${ms > 0 ? 'longer' : 'shorter'}`;
+}
+
+/** "writes were down 9.80 s longer". */
+export function describeChange(measure: Total, ms: number): string {
+  return `${measure === 'harmlessCut' ? 'the longest harmless cut was' : 'writes were down'} ${formatChange(ms)}`;
+}
+
+/** "the write outage", for all outages too. */
+export function nameTotal(measure: Total): string {
+  return `the ${MEASURE_LABELS[measure === 'downtime' ? 'writeOutage' : measure]}`;
 }
 
 /** "+9.80 s", "−120 ms". */
@@ -128,22 +139,24 @@ function describeFurtherOutages(analysis: CampaignResult['analysis']): string[] 
 /** The median of the only cell, or the range of the medians. Cells are ranked only if a setting made a difference. */
 function describeOutage(analysis: CampaignResult['analysis'], effects: readonly Effect[]): string {
   const outages = analysis.flatMap(({ cell, distributions }) => {
-    const outage = distributions.find(({ measure }) => measure === 'writeOutage');
+    const outage = distributions.find(({ measure }) => measure === 'writeOutage' || measure === 'harmlessCut');
     return outage ? [{ cell, outage }] : [];
   });
   const ordered = outages.toSorted((a, b) => a.outage.p50Ms - b.outage.p50Ms);
   const [best, worst] = [ordered[0], ordered.at(-1)];
   if (!best || !worst)
     return analysis.some(({ counts }) => counts.busy > 0) ? 'No usable timings.' : 'No round measured a write outage.';
+  const isCut = best.outage.measure === 'harmlessCut';
   if (ordered.length === analysis.length && ordered.every(({ outage }) => outage.maxMs === 0))
-    return 'No write outage.';
-  if (analysis.length === 1)
-    return `Median write outage: ${duration(best.outage.p50Ms)} (at most ${duration(best.outage.maxMs)}).`;
+    return isCut ? 'No cut was harmless.' : 'No write outage.';
+  const what = isCut ? 'Longest harmless cut, in the median' : 'Median write outage';
+  const limit = isCut ? `at least ${duration(best.outage.minMs)}` : `at most ${duration(best.outage.maxMs)}`;
+  if (analysis.length === 1) return `${what}: ${duration(best.outage.p50Ms)} (${limit}).`;
   const describe = ({ cell, outage }: typeof best) => `${duration(outage.p50Ms)} with ${cell}`;
-  if (best === worst) return `Median write outage: ${describe(best)}.`;
+  if (best === worst) return `${what}: ${describe(best)}.`;
   if (effects.some(({ isDifferent }) => isDifferent))
-    return `Median write outage: from ${describe(best)} to ${describe(worst)}.`;
+    return `${what}: from ${describe(best)} to ${describe(worst)}.`;
   const medians = [...new Set([best, worst].map(({ outage }) => duration(outage.p50Ms)))].join(' to ');
   const isCompared = effects.length > 0 && effects.every(({ isDifferent }) => isDifferent === false);
-  return `Median write outage: ${medians}.${isCompared ? ' No difference between the settings was found.' : ''}`;
+  return `${what}: ${medians}.${isCompared ? ' No difference between the settings was found.' : ''}`;
 }

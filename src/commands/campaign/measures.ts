@@ -17,12 +17,16 @@ export function listSamples({ rounds }: Pick<Cell, 'rounds'>, measure: Measure):
 /** The main outage is all of the downtime, unless a round had several. */
 export function chooseTotal(cells: readonly Pick<Cell, 'rounds'>[]): Total {
   const counted = cells.flatMap(({ rounds }) => rounds).filter(({ leftOut }) => leftOut === null);
+  if (counted.some(({ harmlessCut }) => harmlessCut)) return 'harmlessCut';
   return counted.some(({ writeOutages }) => (writeOutages?.count ?? 0) > 1) ? 'downtime' : 'writeOutage';
 }
 
 /** The measures that say something of their own about these cells. */
 export function listMeasures(cells: readonly Pick<Cell, 'rounds'>[]): Measure[] {
-  return MEASURES.filter((measure) => measure !== 'downtime' || chooseTotal(cells) === 'downtime');
+  const total = chooseTotal(cells);
+  // The outages of such a round are as long as its cuts.
+  if (total === 'harmlessCut') return [total];
+  return MEASURES.filter((measure) => measure !== 'downtime' || total === 'downtime');
 }
 
 export interface Measured {
@@ -33,6 +37,10 @@ export interface Measured {
 
 /** One measure of a round; null where it was not measured. */
 export function measured(round: Round, measure: Measure): Measured | null {
+  if (measure === 'harmlessCut') {
+    const cut = round.harmlessCut;
+    return cut ? { measuredMs: cut.longestMs ?? 0, predictedMinMs: cut.predictedMs, predictedMaxMs: null } : null;
+  }
   if (measure === 'downtime') {
     // An older campaign has only the main outage.
     const measuredMs = round.writeOutageMs === null ? null : (round.writeOutages?.totalMs ?? round.writeOutageMs);
@@ -42,4 +50,9 @@ export function measured(round: Round, measure: Measure): Measured | null {
   const { writeOutageMs: measuredMs, writeOutagePredicted: predicted } = round;
   if (measuredMs === null) return null;
   return { measuredMs, predictedMinMs: predicted?.minMs ?? null, predictedMaxMs: predicted?.maxMs ?? null };
+}
+
+/** The figure that stands for a cell in tables and charts. */
+export function chooseMain(cells: readonly Pick<Cell, 'rounds'>[]): 'writeOutage' | 'harmlessCut' {
+  return chooseTotal(cells) === 'harmlessCut' ? 'harmlessCut' : 'writeOutage';
 }

@@ -68,6 +68,7 @@ export function roundOf(
     writeOutageMs: timings.writeOutageMs,
     writeOutages: totalsOf(timings),
     writeOutagePredicted: timings.writeOutagePredicted,
+    ...(timings.harmlessCut && { harmlessCut: timings.harmlessCut }),
     phases: Object.fromEntries(phases) as Round['phases'],
     lostWrites: result.writes.lost,
     staleWrites: result.splitBrain.staleWrites,

@@ -2,7 +2,9 @@ import { formatBound } from '../../../core/units.js';
 import { numbers, type Table } from '../../../verdict/report/document/model.js';
 import { duration } from '../../../verdict/report/format.js';
 import type { Campaign, CampaignResult, Cell, Round } from '../campaign.js';
+import { MEASURE_LABELS } from '../format-measures.js';
 import { describeLosses } from '../lost-writes.js';
+import { chooseMain } from '../measures.js';
 
 type Timers = NonNullable<Round['timers']>;
 
@@ -40,10 +42,11 @@ export function warnOfShortTimers({ cells, projectOptions }: Pick<Campaign, 'cel
 
 /** One row for each configuration, whether or not any of its rounds counts. */
 export function tabulateConfigurations({ cells, analysis }: CampaignResult): Table {
+  const main = chooseMain(cells);
   const rows = cells.map((cell, index) => {
     const { counts, distributions = [] } = analysis[index] ?? {};
     const find = (name: string) => distributions.find(({ measure }) => measure === name);
-    const [outage, downtime] = [find('writeOutage'), find('downtime')];
+    const [outage, downtime] = [find(main), find('downtime')];
     const busy = counts?.busy ? `, ${counts.busy} busy` : '';
     return [
       cells.length > 1 && cell.name,
@@ -56,9 +59,10 @@ export function tabulateConfigurations({ cells, analysis }: CampaignResult): Tab
   });
   const columns = [
     'configuration',
-    ...numbers('median outage', 'with all outages'),
+    ...numbers(main === 'writeOutage' ? 'median outage' : MEASURE_LABELS[main], 'with all outages'),
     'lost writes',
-    TIMERS_TITLE,
+    // The table has to fit 80 columns.
+    'ttl / loop / retry',
     'rounds',
   ];
   return { columns, cells: rows };

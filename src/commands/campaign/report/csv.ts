@@ -17,6 +17,7 @@ const COLUMNS: readonly Column[] = [
   ['write_outage_ms', ({ writeOutageMs }) => writeOutageMs],
   ['downtime_ms', (round) => measured(round, 'downtime')?.measuredMs],
   ...PHASES.map((phase): Column => [`${phase}_ms`, ({ phases }) => phases[phase]?.measuredMs]),
+  ['harmless_cut_ms', (round) => measured(round, 'harmlessCut')?.measuredMs],
   ['lost_writes', ({ lostWrites }) => lostWrites],
   ['stale_writes', ({ staleWrites }) => staleWrites],
   ['since_ha_cycle_ms', ({ sinceLoopMs }) => sinceLoopMs],

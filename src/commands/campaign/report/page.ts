@@ -31,6 +31,7 @@ import {
   MEASURE_LABELS,
 } from '../format-measures.js';
 import { asCounted } from '../hosts.js';
+import { chooseMain } from '../measures.js';
 import { conditionsOfRounds } from '../round.js';
 import { describeShortfall, supportsP95 } from '../sample-size.js';
 import { excludesZero } from '../stats/quantile.js';
@@ -55,7 +56,8 @@ export function campaignPage(all: CampaignResult, scenario = all.scenario): Docu
   const programs = versions ? formatVersions(versions) : 'versions unknown';
   const startedAt = result.startedAt.replace('T', ' ').replace(/(\.\d+)?Z$/, ' UTC');
   const unfinished = `${state === 'running' ? 'Still running' : 'Interrupted'}: this page shows the rounds finished so far.`;
-  const outage = stripPlot(result, 'writeOutage');
+  const main = chooseMain(result.cells);
+  const outage = stripPlot(result, main);
   return {
     title: `${VERDICT_LABELS[verdict]} ${result.scenario}, ${counts.done} rounds`,
     verdict: { label: VERDICT_LABELS[verdict], tone: verdict },
@@ -72,7 +74,7 @@ export function campaignPage(all: CampaignResult, scenario = all.scenario): Docu
       { id: 'comparison', title: 'Against the baseline', blocks: comparisonOf(result) },
       {
         id: 'outage',
-        title: 'Write outage',
+        title: main === 'harmlessCut' ? 'Longest harmless cut' : 'Write outage',
         blocks: outage ? [outage, drawLegend(result)] : counts.busy === 0 && soft('No round measured one.'),
       },
       { id: 'effects', title: 'Effect of each setting', blocks: effectsOf(result) },
@@ -119,6 +121,7 @@ function cards({ counts, analysis }: CampaignResult): Card[] {
 }
 
 function phases(result: CampaignResult): Block {
+  if (chooseMain(result.cells) !== 'writeOutage') return false;
   const plots = PHASES.map((measure) => {
     const plot = stripPlot(result, measure);
     return plot && result.cells.length > 1 ? { title: MEASURE_LABELS[measure], blocks: plot } : plot;
@@ -135,7 +138,7 @@ function listChanges({
   measure: total,
 }: Pick<CellComparison, 'changes' | 'measure'>): (Shift & { measure: Measure })[] {
   const hasChanged = changes[total] !== undefined && excludesZero(changes[total].interval);
-  const measures: readonly Measure[] = hasChanged ? MEASURES : ['writeOutage', 'downtime', 'rejoin'];
+  const measures: readonly Measure[] = hasChanged ? MEASURES : ['harmlessCut', 'writeOutage', 'downtime', 'rejoin'];
   return measures.flatMap((measure) => {
     const change = changes[measure];
     return change?.interval.low == null ? [] : [{ ...change, measure }];
@@ -146,7 +149,7 @@ function effectsOf(result: CampaignResult): Block {
   const { effects } = result;
   const cells = effects.flatMap(({ setting, from, to, ...effect }) =>
     listChanges(effect).map(({ measure, estimate, interval }) => [
-      measure === 'writeOutage' ? `${setting} ${from} → ${to}` : '',
+      measure === chooseMain(result.cells) ? `${setting} ${from} → ${to}` : '',
       MEASURE_LABELS[measure],
       formatDifference(estimate, interval),
       formatInterval(interval),
@@ -208,6 +211,7 @@ function rounds(result: CampaignResult): Block {
       // A relative link leads nowhere in a pull request.
       { text: String(round.round), href: `${round.directory}/report.html`, markdownHref: null },
       verdictMark(round.verdict),
+      round.harmlessCut !== undefined && duration(round.harmlessCut.longestMs),
       formatRoundOutages(round),
       round.isMachineBusy === true && strong('busy', 'inconclusive'),
       `${round.leader.before ?? '–'} → ${round.leader.after ?? '–'}`,
@@ -218,6 +222,6 @@ function rounds(result: CampaignResult): Block {
     ]),
   );
   const injection = numbers('share of loop_wait', 'after the last HA cycle', 'seed');
-  const columns = ['settings', 'round', 'verdict', ...numbers('write outage'), 'machine', 'leader', ...injection, ''];
+  const columns = ['settings', 'round', 'verdict', ...numbers('harmless cut', 'write outage'), 'machine', 'leader', ...injection, ''];
   return cells.length === 0 ? soft('None was made.') : { columns, cells };
 }

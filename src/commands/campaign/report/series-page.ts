@@ -12,9 +12,10 @@ import {
 } from '../../../verdict/report/document/model.js';
 import { duration, formatVersions, VERDICT_LABELS } from '../../../verdict/report/format.js';
 import type { CampaignResult, Effect } from '../campaign.js';
-import { formatChange } from '../format-measures.js';
+import { describeChange, formatChange, MEASURE_LABELS } from '../format-measures.js';
 import { asCounted } from '../hosts.js';
 import { describeLosses } from '../lost-writes.js';
+import { chooseMain } from '../measures.js';
 import { conditionsOfRounds } from '../round.js';
 import type { SeriesResult } from '../series.js';
 import { formatTimers, TIMERS_TITLE, warnOfShortTimers } from './configurations.js';
@@ -40,11 +41,13 @@ export function describeSeries(campaigns: readonly CampaignResult[]): string {
 function describeEffects(effects: readonly (Effect & { scenario: string })[]): string {
   const name = (isDifferent: boolean | null): string =>
     formatList(effects.filter((one) => one.isDifferent === isDifferent).map(({ scenario }) => scenario));
-  const changes = effects
-    .filter(({ isDifferent }) => isDifferent)
+  const found = effects.filter(({ isDifferent }) => isDifferent);
+  const changes = found
+    .filter(({ measure }) => measure !== 'harmlessCut')
     .map(({ scenario, measure, changes: all }) => `${formatChange(all[measure]?.estimate ?? 0)} in ${scenario}`);
   const clauses = [
     changes.length > 0 && `writes were down ${formatList(changes)}`,
+    ...found.map(({ changes: { harmlessCut } }) => harmlessCut && describeChange('harmlessCut', harmlessCut.estimate)),
     name(false) !== '' && `no difference was found in ${name(false)}`,
     name(null) !== '' && `too few rounds count in ${name(null)}`,
   ];
@@ -73,7 +76,8 @@ export function drawSeriesPage({ verdict, headline, campaigns: all }: SeriesResu
   const warnings = new Set(campaigns.flatMap((one) => [warnOfShortTimers(one), ...listCaveats(one)]));
   const versions = new Set(campaigns.flatMap(({ versions: one }) => (one ? formatVersions(one) : [])));
   const joined = joinCells(campaigns);
-  const chart = stripPlot(joined, 'writeOutage');
+  const outages = joinCells(campaigns.filter(({ cells }) => chooseMain(cells) === 'writeOutage'));
+  const chart = stripPlot(outages, 'writeOutage');
   const sentences = campaigns.flatMap(({ scenario, effects, comparison }) =>
     [...effects, ...(comparison?.cells ?? [])].map(({ sentence }) => [strong(scenario), ' ', sentence]),
   );
@@ -84,7 +88,7 @@ export function drawSeriesPage({ verdict, headline, campaigns: all }: SeriesResu
     notes: [...warnings].map((text): Block => ({ text, tone: 'inconclusive' })),
     blocks: [
       tabulateSeries(campaigns),
-      { only: ['html'], blocks: { id: 'outage', title: 'Write outage', blocks: chart && [chart, drawLegend(joined)] } },
+      { only: ['html'], blocks: { id: 'outage', title: 'Write outage', blocks: chart && [chart, drawLegend(outages)] } },
       {
         id: 'comparisons',
         title: 'Comparisons',
@@ -111,7 +115,7 @@ function link({ scenario, directory }: Member): Block & { text: string } {
 function tabulateSeries(campaigns: readonly Member[]): Table {
   const names = campaigns[0]?.cells.map(({ name }) => name) ?? [];
   const rows = campaigns.map((campaign) => [
-    link(campaign),
+    { text: [link(campaign), ' ', soft(chooseMain(campaign.cells) === 'harmlessCut' ? MEASURE_LABELS.harmlessCut : '')] },
     ...names.map((_name, index) => describeCell(campaign, index)),
   ]);
   const timers = names.map((_name, index) =>
@@ -124,7 +128,7 @@ function tabulateSeries(campaigns: readonly Member[]): Table {
 function describeCell({ cells, analysis }: CampaignResult, index: number): Block {
   const { counts, distributions = [] } = analysis[index] ?? {};
   const find = (name: string) => distributions.find(({ measure }) => measure === name);
-  const [outage, downtime] = [find('writeOutage'), find('downtime')];
+  const [outage, downtime] = [find(chooseMain(cells)), find('downtime')];
   const remarks = [
     downtime && `${duration(downtime.p50Ms)} with all outages`,
     counts?.neverBack ? `writes never came back in ${counts.neverBack}` : '',

@@ -21,7 +21,7 @@ import {
   paragraph,
 } from '../../../verdict/report/terminal/text.js';
 import type { Colors } from '../../../verdict/report/terminal/text.js';
-import { valuesOf } from '../measures.js';
+import { chooseMain, valuesOf } from '../measures.js';
 import type { CampaignResult, Cell, Distribution } from '../campaign.js';
 import { asCounted, machineTimeOf } from '../hosts.js';
 import { formatBounds, MEASURE_LABELS } from '../format-measures.js';
@@ -62,7 +62,7 @@ export function renderCampaignSummary(all: CampaignResult, options: SummaryOptio
     ]),
     ...result.cells.map((one, index) => [
       ...lines(distributionTable(one, result.analysis[index]?.distributions ?? [])),
-      ...chartLines(valuesOf(one, 'writeOutage'), width, c),
+      ...chartLines(chooseMain([one]) === 'writeOutage' ? valuesOf(one, 'writeOutage') : [], width, c),
     ]),
     ...result.analysis.map(({ cell: name, routes = [] }) => routeLines(name, routes, width, c)),
     lines(clientTable(result)),
