@@ -18,6 +18,19 @@ const OTHER_KINDS = ['left-out', 'changed', 'added', 'assumed', 'unread'] as con
 /** What a difference can affect. `way`: the clients' path to the primary. `settings`: what a commit guarantees. */
 const CLUSTER_PARTS = ['way', 'reads', 'dcs', 'settings', 'promotion', 'rejoin', 'cluster'] as const;
 
+/** The configurations that an unread part can change. `patroni`: the nodes' own files. `dynamic`: that in the DCS. */
+const CONFIGURATIONS = [
+  'patroni',
+  'dynamic',
+  'etcd',
+  'consul',
+  'zookeeper',
+  'haproxy',
+  'pgbouncer',
+  'keepalived',
+  'vip-manager',
+] as const;
+
 /** What `patroni-chaos import` changed or left out: reports list it, so that a reader knows how the stack differs. */
 export const changesSchema = z
   .array(
@@ -30,6 +43,11 @@ export const changesSchema = z
         .optional()
         .describe('Unless its kind is harmless, a difference leaves objectives undecided.'),
       affects: z.enum(CLUSTER_PARTS).optional().describe('The part that it can affect; by default the whole cluster.'),
+      overrules: z
+        .array(z.enum(CONFIGURATIONS))
+        .optional()
+        .describe('Of an unread part: the only configurations that it can change; by default all that it affects.'),
+      changesSettings: z.boolean().optional().describe('It visibly changes a setting, so --accept is not advised.'),
       name: z.string().optional().describe('Its name for --accept, without secrets: pre_promote.'),
       option: z.string().optional().describe('The option that would resolve it: --running etcd=VERSION.'),
       routine: z.boolean().optional().describe('It cannot change a result: reports only count it.'),
@@ -46,6 +64,8 @@ export const changesSchema = z
 export type Change = z.infer<typeof changesSchema>[number];
 
 export type ClusterPart = (typeof CLUSTER_PARTS)[number];
+
+export type ConfigurationName = (typeof CONFIGURATIONS)[number];
 
 /** A change with its kind. Only the stack files of earlier releases have changes without one. */
 export type Difference = Change & { kind: NonNullable<Change['kind']> };
