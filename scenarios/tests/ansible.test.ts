@@ -4,6 +4,7 @@ import { expect, it } from 'vitest';
 import { splitLines } from '../../src/cluster/deployment/source.js';
 import { folderUntilExit } from '../../src/core/temporary-folder.js';
 import { render, withSandbox } from '../../src/targets/import/ansible/sandbox.js';
+import { followSteps, type Truth } from '../../src/cli/audit/testing/follow-steps.js';
 import { findSources } from '../../src/targets/import/folder/find-sources.js';
 import { TEMPLATE, WRITE_TEMPLATE, writeRepository } from './support/ansible.js';
 import { startCli } from './support/cli.js';
@@ -14,12 +15,13 @@ const [TASKS, NODE] = ['roles/node/tasks/main.yml', 'roles/node/templates/patron
 async function read(files: Record<string, string | null>, inventory?: string) {
   const folder = await writeRepository(files);
   const { sources } = await findSources({ paths: [folder], inventory: inventory && join(folder, inventory) });
-  const { launches = [], differences = [] } = sources.deployed ?? {};
+  const { launches = [], differences = [], configCommands = [] } = sources.deployed ?? {};
+  const names = differences.flatMap(({ kind, name }) => (kind === 'unread' ? `${name}` : []));
   const lines = launches[0]?.files.flatMap(splitLines) ?? [];
   return {
     launches: launches.map(({ program, host }) => `${program}@${host?.name}`),
     lines: lines.map(({ text, path, line }) => `${text.trim()} < ${relative(folder, path)}:${line}`),
-    unread: [...new Set(differences.flatMap(({ kind, name }) => (kind === 'unread' ? `${name}` : [])))].toSorted(),
+    unread: [...new Set([...names, ...configCommands.map(() => 'edit-config')])].toSorted(),
   };
 }
 
@@ -119,6 +121,22 @@ it.each([
   [{ [NODE]: `${TEMPLATE}{% if %}\n` }, /patroni.yml.j2:24: template/],
 ])('gives no verdict, case %#', async (files, message) => {
   await expect(read(files)).rejects.toThrow(message);
+});
+
+const play = (hosts: string, vars = '{}'): string => `- { hosts: ${hosts}, vars: ${vars}, roles: [node] }\n`;
+const SLOW = '- command: patronictl edit-config --force -s ttl=120\n';
+
+it.each<[string, Record<string, string | null>, Truth, string[]]>([
+  ['a literal edit-config', { [TASKS]: WRITE_TEMPLATE + SLOW }, {}, ['1']],
+  ['a playbook for each host', { 'site.yml': null, 'a.yml': play('db1'), 'b.yml': play('db2'), 'c.yml': play('db3') }, {}, ['0']],
+  [
+    "a task's result",
+    { [TASKS]: `- { command: date, register: seen }\n${WRITE_TEMPLATE}`, [NODE]: `${TEMPLATE}{% if seen.rc == 0 %}\ntags: { nofailover: true }\n{% endif %}\n` },
+    { answers: { '--extra-vars seen': '{ rc: 0 }' } },
+    ['2 > 1'],
+  ],
+])('follows each printed step with %s', async (_name, files, truth, ways) => {
+  expect(await followSteps(await writeRepository(files), truth)).toEqual(ways);
 });
 
 it('says that it needs an engine', async () => {

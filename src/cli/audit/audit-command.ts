@@ -70,7 +70,7 @@ function addSharedOptions(command: Command): Command {
     .option('--rpo <length>', 'how much of the acknowledged writes may be lost: 0, 5s', objective)
     .option('--drills <patterns>', 'only these drills: host-dies,dcs-*; !switchover leaves one out', joinLists)
     .option('--accept <name=reason>', 'accept an untested part, or a warning without its fix; repeatable', collect)
-    .option('--accept-file <file>', 'a YAML file with a line `name: reason` for each acceptance', collect)
+    .option('--accept-file <file>', 'your acceptances and facts (default of audit: audit-answers.yaml)', collect)
     .option('--seed <n>', 'seed for choosing targets (random by default)', seedNumber)
     .option('--junit <file>', 'also write its JUnit file there')
     .option('--sarif <file>', 'also write the warnings as SARIF there')

@@ -19,25 +19,31 @@ import { failureOf } from '../ending.js';
 import { interruptible } from '../interrupt.js';
 import type { CommandResult } from '../scenarios/list.js';
 import { log } from '../run/run-progress.js';
+import { addAnswers } from './answers.js';
 import { type AuditCommandOptions, requestOf } from './request.js';
 import { twinsAtOnce } from './twins-at-once.js';
 import { printFileList } from './file-list.js';
 import { checkOutputs, listenerOf, endAudit } from './output.js';
 
 /** @throws UsageError for bad input; all later errors end with the page as far as it is known. */
-export async function auditCommand(url: string | undefined, options: AuditCommandOptions): Promise<CommandResult> {
+export async function auditCommand(url: string | undefined, given: AuditCommandOptions): Promise<CommandResult> {
+  // A resumed audit has stored its answers.
+  const options: typeof given & { answersFile?: string } =
+    given.resume === undefined ? await addAnswers(given, log) : given;
   const { request, kept } = await requestOf('audit', { ...options, url });
   // The name that `drill --compose` had before.
   if (request.target) return (await import('./drill.js')).runDrills(request.target, kept, options, 'audit');
   const { source, stack, execution } = request;
   const { rtoMs, rpoMs } = kept;
-  const input = await readInput({ dsn: options.dsn, ...source, ...stack }, (files) =>
+  const input = await readInput({ dsn: options.dsn, answersFile: options.answersFile, ...source, ...stack }, (files) =>
     printFileList(files, options.verbose),
   );
   const usesEngine = options.static !== true && execution.queue === undefined;
   const fitted = usesEngine ? await fittedToEngine(input) : input;
   const names = listUntestedParts(fitted).map(({ name }) => name);
-  if (options.resume === undefined) kept.accepted = await readAcceptances(options, names);
+  // A fact, or a release that reads more of a project, can settle a part that the user had accepted.
+  const mayBeSettled = input.isOfProject === true || source.nodes !== undefined;
+  if (options.resume === undefined) kept.accepted = await readAcceptances(options, names, mayBeSettled);
   const plan = await planAudit({ ...fitted, accepted: kept.accepted }, { rtoMs, rpoMs }, kept.drills);
   const withData = hasData(await withDumpNeeds(withDataChoices(plan.input.stack, stack)));
   await checkOutputs(options);

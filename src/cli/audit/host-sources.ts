@@ -2,11 +2,13 @@ import type { Command } from 'commander';
 import { SOURCE_FILES } from '../options/options.js';
 import { addSshOptions } from '../options/ssh-options.js';
 import { addKubeOptions } from '../options/kube-options.js';
+import { addFactOptions } from './fact-options.js';
 
 const OTHER_SOURCES = [...SOURCE_FILES, 'stack', 'compose'];
 
 /** Adds `--ssh` and `--kube` as the source of a configuration, in place of files and a URL. */
 export function addHostSources(command: Command): Command {
+  addFactOptions(command, ['ssh', 'kube', 'stack', 'compose']);
   addSshOptions(command, 'read what is in force on these hosts, and change nothing there: db1,db2,db3').option(
     '--cluster <name>',
     'its scope, where a folder or the hosts of --ssh have several',

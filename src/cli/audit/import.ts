@@ -22,6 +22,7 @@ import { readTarget } from '../../targets/place.js';
 import { formatChanges } from '../../verdict/report/changes.js';
 import { SOURCE_FILES } from '../options/options.js';
 import type { CommandResult } from '../scenarios/list.js';
+import { addAnswers } from './answers.js';
 import { printFileList } from './file-list.js';
 
 export interface ImportCommandOptions extends SourceOptions, PlaceOptions {
@@ -32,7 +33,8 @@ export interface ImportCommandOptions extends SourceOptions, PlaceOptions {
 const notify = (text: string) => void process.stderr.write(`${text}\n`);
 
 /** Makes a stack file from the configuration of a cluster. Sends GETs only. */
-export async function importCommand(url: string | undefined, options: ImportCommandOptions): Promise<CommandResult> {
+export async function importCommand(url: string | undefined, given: ImportCommandOptions): Promise<CommandResult> {
+  const options = await addAnswers(given, notify);
   const rest = url === undefined ? undefined : restEndpoint(url, options);
   const hosts = options.paths ? undefined : await readTarget(options);
   const { sources, files } = await findSources({ ...options, url });
@@ -41,7 +43,8 @@ export async function importCommand(url: string | undefined, options: ImportComm
     throw new UsageError(`expected the files of a cluster, got the stack file ${sources.stack}`, {
       hint: 'It needs no import: give it to `run` or `audit` as --stack FILE.',
     });
-  const imported = await importStack({ ...sources, rest, hosts, via: options.via });
+  const { via, running, watchdog, nodes } = options;
+  const imported = await importStack({ ...sources, rest, hosts, via, running, watchdog, nodes });
   const { changes = [] } = imported.stack;
   const text = renderStack(imported, commandOf(rest, options));
   await parseImported(imported, options);
@@ -87,9 +90,9 @@ async function askHaproxy(
 }
 
 function commandOf(rest: HttpEndpoint | undefined, options: ImportCommandOptions): string {
-  const { ssh, kube, cluster, via } = options;
+  const { ssh, kube, cluster, via, watchdog, nodes } = options;
   const files = Object.fromEntries(SOURCE_FILES.map((name) => [name, options[name]]));
-  const flags = formatFlags({ ssh: ssh?.join(), kube, cluster, ...files, via });
+  const flags = formatFlags({ ssh: ssh?.join(), kube, cluster, ...files, via, watchdog, nodes: nodes?.toString() });
   return ['patroni-chaos import', rest && 'URL', ...(options.paths ?? []).map(shellQuoted), flags]
     .filter(Boolean)
     .join(' ');

@@ -24,6 +24,8 @@ const PAIRS = [
   ['one/a', 'two/b'],
   ['patroni=forky', 'etcd=trixie'],
   ['patroni=4.0.7', 'haproxy=3.0.11'],
+  ['2', '3'],
+  ['present', 'absent'],
 ];
 
 /** Two values that the option takes. */
@@ -52,7 +54,8 @@ function lineFor(command: Command, option?: Option): string[] {
 const ADD_UP = new Set(
   (
     'allow-faults-on background-script data drills env-file extension faults haproxy locale map matrix only patroni ' +
-    'route running ssh suites versions via etcd keepalived vip-manager accept accept-file inventory pgbouncer'
+    'route running ssh suites versions via etcd keepalived vip-manager accept accept-file inventory pgbouncer ' +
+    'extra-vars'
   ).split(' '),
 );
 

@@ -4,8 +4,16 @@ export interface SourceLine {
   line: number;
 }
 
+/** What settles a doubt: an option to add, or a whole command where the source takes no such option. */
+export interface NextStep {
+  option?: string | undefined;
+  command?: string | undefined;
+  /** The command is a drill on the user's own cluster. */
+  breaksCluster?: true | undefined;
+}
+
 /** Something that no source tells, and that the audit takes for granted. */
-export interface Assumption {
+export interface Assumption extends NextStep {
   /** A noun phrase: "the release of etcd". */
   subject: string;
   /** What is assumed: "3.5". */

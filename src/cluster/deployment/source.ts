@@ -66,14 +66,29 @@ export interface Launch {
   fileSystem: FileSystem;
 }
 
+/** A simple command that changes Patroni's dynamic configuration. Unknown values stand in it as `{{ name }}`. */
+export interface ConfigCommand extends SourceLine {
+  words: readonly string[];
+  /** It may not run. */
+  isConditional: boolean;
+  /** Its standard input, where a source shows that. */
+  input?: SourceFile | undefined;
+  /** Returns a file that it names. */
+  readFile: (path: string) => Promise<SourceFile | undefined>;
+}
+
 export interface Source {
   launches: readonly Launch[];
   /** The source lists every host and program, so none is assumed beside `launches`. */
   isComplete: boolean;
+  /** As the user has stated it. The nodes without a launch are like those with one. */
+  nodeCount?: number | undefined;
   /** The voting members of Consul or ZooKeeper, of which no file is read. */
   dcsHosts?: readonly SourceHost[] | undefined;
   /** The output of `patronictl show-config`. */
   dynamic?: SourceFile | undefined;
+  /** In the order in which they run. */
+  configCommands?: readonly ConfigCommand[] | undefined;
   /** What Patroni's REST API has answered. */
   cluster?: RunningCluster | undefined;
   /** What only running hosts or pods can tell. */

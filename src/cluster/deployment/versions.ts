@@ -25,7 +25,9 @@ export function nearestPackages(told: Running, stated?: Running) {
   const nearest = patroni === undefined ? undefined : suiteWithPatroni(patroni);
   const suite = ofPostgresql ?? nearest ?? DEFAULT_SUITE;
   // The Patroni of bullseye cannot rewind with the psycopg2 of later releases (psycopg2#1313).
-  const ofPatroni = nearest === 'bullseye' && suite !== 'bullseye' ? 'bookworm' : nearest;
+  const ofStated = nearest === 'bullseye' && suite !== 'bullseye' ? 'bookworm' : nearest;
+  // An old PostgreSQL is no sign of an old Patroni.
+  const ofPatroni = ofStated ?? (SUITES.indexOf(suite) < SUITES.indexOf(DEFAULT_SUITE) ? DEFAULT_SUITE : undefined);
   const ofHaproxy = haproxy === undefined ? suite : suiteWithHaproxy(haproxy);
   const changes: Difference[] = [];
   const compare = (program: keyof Running, title: string, got: string) => {

@@ -2,6 +2,7 @@ import type { Assumption } from '../../cluster/deployment/origin.js';
 import type { Change } from '../../cluster/topology/changes.js';
 import { groupedChanges } from '../../verdict/report/changes.js';
 import { formatList } from '../../cluster/deployment/describe.js';
+import { describeStep } from './next-steps.js';
 
 const NO_PLACE = 'not known';
 
@@ -23,6 +24,6 @@ export function describeSubjects(lines: readonly Change[]): string {
   return formatList(lines.map(({ was }) => was)) + place;
 }
 
-export function describeAssumption({ subject, assumed, option }: Assumption): string {
-  return `The audit has assumed ${subject}: ${assumed}. Settle it with \`${option}\`.`;
+export function describeAssumption(assumption: Assumption): string {
+  return `The audit has assumed ${assumption.subject}: ${assumption.assumed}. ${describeStep(assumption)}.`;
 }

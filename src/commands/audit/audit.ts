@@ -14,6 +14,8 @@ import type { Drill } from './drills/define-drill.js';
 import { expectationsOn, prepareDrill, type Runnable } from './drill-job.js';
 import { Knowledge, NO_CLUSTER } from './knowledge.js';
 import { limitsOf } from './limits.js';
+import { chooseStep, listQuestions } from './next-steps.js';
+import { listNextSteps } from './objectives.js';
 import { outcomeOf } from './outcomes.js';
 import { drillTrials, type Plan, type Trial } from './plan.js';
 import { needsSecondRun } from './repeats.js';
@@ -22,7 +24,7 @@ import { headlineOf } from './report/headline.js';
 import { describeRehearsal } from './report/runbook.js';
 import { describeDrill, formatDrillState } from './report/words.js';
 import type { AuditRequest } from './request.js';
-import type { AuditResult } from './result.js';
+import type { AuditResult, UntestedPart } from './result.js';
 import { changedTrial, keyWith, prepareChanged, prepareRehearsal, type Change } from './runbook/change.js';
 import { jobOf, runStage, type StageContext, type StageListener, type Task } from './stage.js';
 import type { AuditStore } from './store.js';
@@ -81,7 +83,10 @@ export class Audit {
     const { known, request, state } = this;
     const { plan, drills } = known;
     const { patch, runbookPatch, ...concluded } = await known.conclude(this.store.patchPath);
-    const untestedParts = plan.usersStack ? undefined : listUntestedParts(plan.input);
+    const { input } = plan;
+    const limits = plan.standard.objectives;
+    const untestedParts = plan.usersStack ? undefined : listUntestedParts(input).map((part) => addStep(part, plan));
+    const steps = plan.usersStack ? [] : listNextSteps(plan, concluded.objectives, drills);
     const unmatchedAcceptances = unmatchedIn({ ...concluded, untestedParts }, request.accepted);
     const judged = {
       state,
@@ -90,6 +95,7 @@ export class Audit {
       assumedWay: plan.usersStack ? undefined : assumedWayOf(plan.input),
       ...concluded,
       untestedParts,
+      questions: listQuestions(steps, input, limits),
       unmatchedAcceptances,
       drills,
       error,
@@ -216,6 +222,11 @@ export class Audit {
       rehearsals.set(change.id, { refusal }),
     );
   }
+}
+
+/** A part keeps its option only if the source takes that. */
+function addStep({ option, ...part }: UntestedPart, { input, standard }: Plan): UntestedPart {
+  return { ...part, ...chooseStep(option, input, standard.objectives) };
 }
 
 /** Whether the harness did not finish, could not keep up, or could not see. Another run may fare better. */

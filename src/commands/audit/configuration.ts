@@ -50,7 +50,7 @@ export async function warningsOf(
       stored: edited.imported && asStored(edited.imported.deployment.patroni.dynamic?.values ?? {}),
     });
   });
-  return warnings.map((warning) => markAssumed(input, withRoleSettings(input, warning)));
+  return warnings.map((warning) => markAssumed(input, withRoleSettings(input, warning), objectives));
 }
 
 /** Returns what the rules read of `edited`. Places are always those of the input. */
@@ -72,9 +72,9 @@ function filesOf(input: Input, edited: Input, configuration: Configuration, port
     ports: ports.filter(({ side }) => side === undefined),
     otherPorts: ports.filter(({ side }) => side !== undefined),
     way: deployment.clientPath,
-    // What an option can settle is no script, so it cannot make up for a mistake.
+    // Only a script, or a program's unread configuration, can make up for a mistake.
     isPathUntested: listOpenParts({ ...input, whyNoAddress: undefined }).some(
-      ({ affects, option }) => affects === 'way' && option === undefined,
+      ({ affects, option, overrules }) => affects === 'way' && (option === undefined || overrules !== undefined),
     ),
     isFromHosts: source?.hosts !== undefined,
     dynamic: dynamic?.values ?? {},

@@ -26,7 +26,9 @@ import { checkedStack } from './edit-stack.js';
 export type Stack = Scenario['stack'];
 
 /** Where the configuration comes from: the sources of `import`, a stack file, or nowhere. */
-export type InputOptions = Request['source'] & Request['stack'] & { dsn?: string | undefined };
+export type InputOptions = Request['source'] &
+  Request['stack'] &
+  Pick<Input, 'answersFile'> & { dsn?: string | undefined };
 
 /** The cluster under audit, with the texts in which its settings stand. */
 export interface Input {
@@ -43,16 +45,32 @@ export interface Input {
   accepted?: Readonly<Record<string, string>> | undefined;
   stackFile?: { path: string; text: string };
   files?: FileList | undefined;
+  /** It was read from a project of Compose or Ansible. */
+  isOfProject?: boolean;
+  /** The options by which `drill` finds the real cluster, as far as they are known. */
+  place?: Partial<Record<'compose' | 'ssh' | 'sshConfig' | 'kube' | 'context' | 'kubeconfig', string | undefined>> & {
+    map?: readonly string[];
+  };
+  /** The file that takes the user's answers, whether or not it exists. */
+  answersFile?: string | undefined;
 }
 
 /** `onFiles` is told what became of the files at `paths`. @throws as findSources, importStack and loadStackFile */
 export async function readInput(options: InputOptions, onFiles?: (files: FileList) => void): Promise<Input> {
   // So that an audit without drills does not pass over a bad file.
   if (options.clients !== undefined) await readClients(options.clients);
-  const { sources, files } = await findSources(options);
+  const { sources, files, place: ofProject } = await findSources(options);
   if (options.paths) onFiles?.(files);
   const read = await readSources(options, sources);
-  const input = { ...read, ...(files.taken.length > 0 && { files: withDcs(files, read) }) };
+  const { ssh, sshConfig, kube, context, kubeconfig, answersFile } = options;
+  const place = { ...ofProject, ssh: ssh?.join(), sshConfig, kube, context, kubeconfig };
+  const input = {
+    ...read,
+    isOfProject: sources.deployed !== undefined,
+    place,
+    answersFile,
+    ...(files.taken.length > 0 && { files: withDcs(files, read) }),
+  };
   const { suite, versions, patroniSource } = options;
   const chosen = Object.entries({ suite, versions, patroniSource }).filter(([, value]) => value !== undefined);
   // The versions that were found for one release say nothing of another.

@@ -1,22 +1,25 @@
+import type { NextStep } from '../../cluster/deployment/origin.js';
 import { assumedBeyondRto } from '../../verdict/rules/promises.js';
 import { formatBound, plural } from '../../core/units.js';
 import { describeAssumption } from './assumptions.js';
 import { byGravity } from './diagnose.js';
 import type { Drill, ObjectiveName, Untested } from './drills/define-drill.js';
 import { isDeciding } from './drills/registry.js';
+import { chooseStep, describeStep } from './next-steps.js';
 import { cancelledIn, observationsOf } from './outcomes.js';
 import type { Plan } from './plan.js';
 import type { DrillOutcome, Measure, ObjectiveOutcome } from './result.js';
 import { HARMS_OF, isUnsettled, OBJECTIVES } from './stakes.js';
-import { findUntested } from './untested.js';
+import { AFFECTED, findUntested, isOpenWithoutDrills } from './untested.js';
 
 /** Without a limit, the RTO is listed only where an outage without an end misses it, or may have. */
-function isListed({ name, limit, state, worst, doubtedBy }: ObjectiveOutcome): boolean {
+function isListed({ name, limit, state, worst, doubtedBy, alternatives }: ObjectiveOutcome): boolean {
   return (
     name !== 'rto' ||
     limit !== null ||
     state === 'missed' ||
     !!doubtedBy ||
+    alternatives !== undefined ||
     (worst?.unended !== undefined && isUnsettled(worst))
   );
 }
@@ -53,11 +56,16 @@ function decide(plan: Plan, drills: readonly DrillOutcome[]): ObjectiveOutcome[]
     const limit = limitMs === undefined ? null : limitMs === 0 ? '0' : formatBound(limitMs);
     if (ruledOutBy.length > 0) return { name, limit, state: 'missed', worst, ruledOutBy };
     if (worst?.misses !== undefined) return { name, limit, state: 'missed', worst };
-    const untested = explainDoubt(ruling, findUntested(name, plan.standard.untested));
+    const [untested] = listDoubts(name, plan, drills);
     if (untested) {
-      const { reason, part, kind, option } = untested;
+      const { part, kind, option, command, breaksCluster } = untested;
       const doubts = ruling.length > 0 && { doubtedBy: ruling.map(({ about }) => about) };
-      return { name, limit, worst, state: 'unknown', reason, untested: part, untestedKind: kind, option, ...doubts };
+      const alternatives = plan.standard.alternatives?.find(
+        (one) => one.objective === name && one.option === option,
+      )?.text;
+      const reason = alternatives ? `${alternatives} ${describeStep(untested)}.` : untested.reason;
+      const step = { option, command, breaksCluster, alternatives };
+      return { name, limit, worst, state: 'unknown', reason, untested: part, untestedKind: kind, ...step, ...doubts };
     }
     const reason =
       seen.find(({ assumption }) => assumption !== undefined)?.assumption ??
@@ -70,11 +78,41 @@ function decide(plan: Plan, drills: readonly DrillOutcome[]): ObjectiveOutcome[]
   });
 }
 
-/** Chooses the reason of an undecided objective: unread configuration, a warning's assumption, or an untested part. */
-function explainDoubt([warning]: Plan['warnings'], untested: Untested | undefined): Untested | undefined {
-  if (!warning?.restsOn || untested?.kind === 'unread') return untested;
-  const reason = `The warning \`${warning.about}\` may rule it out. ${describeAssumption(warning.restsOn)}`;
-  return { part: 'cluster', kind: 'assumed', option: warning.restsOn.option, reason };
+/** Returns what keeps an objective undecided: unread configuration, warnings' assumptions, then other parts. */
+function listDoubts(name: ObjectiveName, { warnings, standard }: Plan, drills: readonly DrillOutcome[]): Untested[] {
+  const hasRun = drills.some(({ run }) => run !== null);
+  const parts = (standard.untested ?? []).filter(
+    ({ part, agreed = [] }) => AFFECTED[part].includes(name) && (hasRun || !agreed.includes(name)),
+  );
+  const ofWarnings = warnings.flatMap(({ about, rulesOut, restsOn, accepted }): Untested[] => {
+    if (rulesOut !== name || !restsOn) return [];
+    // Some warnings ask only whether applications use what they are about.
+    if (accepted !== undefined && restsOn.option === `--accept ${about}=REASON`) return [];
+    const { option, command, breaksCluster } = restsOn;
+    const reason = `The warning \`${about}\` may rule it out. ${describeAssumption(restsOn)}`;
+    return [{ part: 'cluster', kind: 'assumed', option, command, breaksCluster, reason }];
+  });
+  const isUnread = ({ kind }: Untested): boolean => kind === 'unread';
+  return [...parts.filter(isUnread), ...ofWarnings, ...parts.filter((one) => !isUnread(one))];
+}
+
+/** Returns the steps for every doubt that keeps one of these objectives undecided, so that one round answers all. */
+export function listNextSteps(
+  plan: Plan,
+  objectives: readonly ObjectiveOutcome[],
+  drills: readonly DrillOutcome[],
+): NextStep[] {
+  const hasRun = drills.some(({ run }) => run !== null);
+  const open = objectives.filter(({ state }) => state === 'unknown');
+  const ofFiles = open
+    .flatMap(({ name }) => listDoubts(name, plan, drills))
+    .filter(({ part, kind }) => hasRun || isOpenWithoutDrills({ untested: part, untestedKind: kind }));
+  const ofDrills = observationsOf(drills).flatMap(({ kind, option }) =>
+    option !== undefined && open.some(({ name }) => HARMS_OF[name].includes(kind))
+      ? chooseStep(option, plan.input, plan.standard.objectives)
+      : [],
+  );
+  return [...ofFiles, ...ofDrills];
 }
 
 /** The commits that an RPO which is met does not cover. */

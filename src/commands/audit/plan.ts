@@ -6,6 +6,7 @@ import { matching } from '../../scenario/file/select.js';
 import { configurationOf, warningsOf } from './configuration.js';
 import type { Drill, Standard } from './drills/define-drill.js';
 import { DRILLS, twinDrills } from './drills/registry.js';
+import { markAgreed, weighUnknowns } from './few-values.js';
 import type { Input, Stack } from './input.js';
 import { explainUntested } from './untested.js';
 
@@ -38,8 +39,9 @@ export interface Trial {
 export async function planAudit(input: Input, objectives: Objectives, only?: string): Promise<Plan> {
   const standard = await standardOf(input, objectives);
   const chosen = chooseDrills(twinDrills(standard), only);
-  const warnings = await warningsOf(input, objectives);
-  return { input, standard: { ...standard, warnings }, warnings, ...chosen };
+  const { warnings, alternatives } = await weighUnknowns(input, objectives, await warningsOf(input, objectives));
+  const untested = markAgreed(standard.untested ?? [], alternatives);
+  return { input, standard: { ...standard, untested, alternatives, warnings }, warnings, ...chosen };
 }
 
 /** @throws UsageError if the patterns of `only` leave none. */

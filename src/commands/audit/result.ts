@@ -1,6 +1,7 @@
 import type { VersionStamp } from '../../core/harness-version.js';
-import type { Assumption } from '../../cluster/deployment/origin.js';
+import type { Assumption, NextStep } from '../../cluster/deployment/origin.js';
 import type { Severity } from '../../cluster/deployment/fix.js';
+import type { Change } from '../../cluster/topology/changes.js';
 import type { Difference } from '../../history/cluster-state.js';
 import type { RunStart } from '../../history/events.js';
 import type { Sign } from '../../history/no-cluster.js';
@@ -41,6 +42,8 @@ export interface Measure {
   doubt?: string | undefined;
   /** The harm rests on this, which the files do not decide. So its objective is neither met nor missed. */
   assumption?: string | undefined;
+  /** The option that would settle that assumption. */
+  option?: string | undefined;
   /** The twin's name of the node that it is about. */
   node?: string | undefined;
   logLine?: string | undefined;
@@ -125,7 +128,7 @@ export interface Finding {
   standsApart?: true;
 }
 
-export interface ObjectiveOutcome {
+export interface ObjectiveOutcome extends NextStep {
   name: ObjectiveName;
   /** "45 s"; null: the user set none, and what the configuration promises holds. */
   limit: string | null;
@@ -135,8 +138,8 @@ export interface ObjectiveOutcome {
   /** It is undecided since it rests on this part, which the audit does not have as the user has it. */
   untested?: Untested['part'];
   untestedKind?: Untested['kind'];
-  /** The option that would settle it. */
-  option?: string | undefined;
+  /** Its result with each value of the unknown that decides it, as a sentence. */
+  alternatives?: string | undefined;
   /** The names of the warnings that would miss it, if their assumptions held. */
   doubtedBy?: string[];
   /** The names of the warnings by which the files alone miss it. */
@@ -152,7 +155,7 @@ export interface ObjectiveOutcome {
 }
 
 /** A difference between the cluster and its twin that leaves objectives undecided, unless the user accepts it. */
-export interface UntestedPart extends Pick<Untested, 'kind' | 'option'> {
+export interface UntestedPart extends NextStep, Pick<Untested, 'kind'>, Pick<Change, 'overrules' | 'changesSettings'> {
   /** Its name for `--accept`. Several lines can share one. */
   name: string;
   at: string;
@@ -161,6 +164,15 @@ export interface UntestedPart extends Pick<Untested, 'kind' | 'option'> {
   affects: Untested['part'];
   /** The reason with which the user has accepted it. */
   accepted?: string | undefined;
+}
+
+/** All that would decide the open objectives. */
+export interface Questions {
+  /** The file of answers; absent for a source that takes none. */
+  file?: string | undefined;
+  /** Lines for that file. Capitals, and words with a bar between them, stand for the true values. */
+  lines: string[];
+  commands: { command: string; breaksCluster: boolean }[];
 }
 
 export interface DrillOutcome {
@@ -296,6 +308,7 @@ export interface AuditResult extends VersionStamp {
   warnings: Remark[];
   /** Absent where the drills broke the user's own cluster. */
   untestedParts?: UntestedPart[] | undefined;
+  questions?: Questions | undefined;
   /** The names that the user has accepted, and that match no warning, finding or untested part. */
   unmatchedAcceptances?: string[];
   drills: DrillOutcome[];

@@ -1,4 +1,5 @@
 import { FROZEN_CONNECTIONS } from '../../cluster/components/known-bugs/table.js';
+import type { Assumption } from '../../cluster/deployment/origin.js';
 import type { RunResult } from '../../verdict/judge/run-result.js';
 import { PROBLEMS } from '../../verdict/rules/registry.js';
 import type { HarmKind } from '../../verdict/rules/rule.js';
@@ -40,11 +41,17 @@ export function withStakes(measures: readonly Measure[], run: DrillRun): Measure
     if (!measure.isHarm) return measure;
     const misses = measure.kind === 'failed-check' ? measure.misses : objectiveOf(measure, run);
     const staked = { ...measure, misses };
-    const restsOn = misses && findCause({ ...staked, drill }, harms, run.warnings ?? [])?.restsOn;
-    const assumption =
-      run.untested?.find((part) => mayCause(part, staked, run))?.reason ??
-      (restsOn ? describeAssumption(restsOn) : assumptionOf(measure, run));
-    return assumption === undefined ? staked : { ...measure, misses: undefined, assumption };
+    const cause = misses && findCause({ ...staked, drill }, harms, run.warnings ?? []);
+    const restsOn = cause?.restsOn;
+    // No unread part can overrule a mistake that has stayed certain.
+    const isCertain = cause !== undefined && cause.rulesOut === misses && !restsOn;
+    const untested = run.untested?.find(
+      (part) => !(isCertain && part.kind === 'unread') && mayCause(part, staked, run),
+    );
+    const doubt = untested?.reason ?? restsOn ?? assumptionOf(measure, run);
+    if (doubt === undefined) return staked;
+    if (typeof doubt === 'string') return { ...measure, misses: undefined, assumption: doubt };
+    return { ...measure, misses: undefined, assumption: describeAssumption(doubt), option: doubt.option };
   });
 }
 
@@ -97,7 +104,7 @@ function missesWithAnyWay({ result: { checks, timings }, drill, objectives }: Dr
 function assumptionOf(
   { kind, bug, unended, lastsUntilHeal }: Measure,
   { result, drill, configuration, objectives }: DrillRun,
-): string | undefined {
+): Assumption | string | undefined {
   if (kind === 'unanswered' && bug === undefined && objectives.rtoMs !== undefined)
     return 'Sessions still hung when the drill ended, so their outage has no known length.';
   if (unended === 'cut-short' && !lastsUntilHeal && objectives.rtoMs === undefined && drill.isSurvived)

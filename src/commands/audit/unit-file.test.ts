@@ -5,7 +5,7 @@ import { readWay, WAYS } from './testing/ways.js';
 const UNIT = '[Service]\nExecStart=/usr/bin/patroni /etc/patroni.yml\nKillMode=process\nRestart=no\n';
 
 it.each([
-  ['automatic', '--ssh HOSTS'],
+  ['automatic', '--watchdog present|absent'],
   ['off', undefined],
 ])('with the watchdog %s, two primaries after a crash of Patroni need the option %s', async (mode, option) => {
   const input = await readWay(WAYS.nodes, [

@@ -1,4 +1,4 @@
-import type { Assumption } from '../../cluster/deployment/origin.js';
+import type { Assumption, NextStep } from '../../cluster/deployment/origin.js';
 import { requirement } from '../../cluster/deployment/fix.js';
 import { grouped } from '../../verdict/judge/events/grouped.js';
 import { placeOf } from './places.js';
@@ -9,6 +9,8 @@ import { describeAssumption, describeSubjects } from './assumptions.js';
 import type { ObjectiveName, Untested } from './drills/define-drill.js';
 import type { Input } from './input.js';
 import type { AuditResult, ObjectiveOutcome, UntestedPart } from './result.js';
+import { chooseStep, describeStep, findVariableOption } from './next-steps.js';
+import { sharesConfiguration } from './scope.js';
 import { addressLeftOut } from './without-address.js';
 
 /** What an audit does not run as the user has it. An objective is met only on what was run. */
@@ -53,7 +55,9 @@ export function listUntestedParts(input: Input): UntestedPart[] {
   const ofEngine = whyNoAddress === undefined ? [] : [migrateChange(addressLeftOut(whyNoAddress))];
   return [...listDifferences(input), ...ofEngine]
     .filter((one) => !isHarmless(one))
-    .map(({ at, was, why, kind, option, affects = 'cluster', name: words = was }) => {
+    .map((difference) => {
+      const { at, was, why, kind, overrules, changesSettings, affects = 'cluster', name: words = was } = difference;
+      const option = findVariableOption(difference, input.imported?.source) ?? difference.option;
       // A name must be one word of a shell, and a key of YAML.
       const name =
         words
@@ -68,6 +72,8 @@ export function listUntestedParts(input: Input): UntestedPart[] {
         kind,
         affects,
         option,
+        overrules,
+        changesSettings,
         accepted: Object.hasOwn(accepted, name) ? accepted[name] : undefined,
       };
     });
@@ -78,24 +84,33 @@ export function listOpenParts(input: Input): UntestedPart[] {
 }
 
 /** Returns the reasons for which objectives stay undecided, unread configuration first. */
-export function explainUntested(input: Input, { rpoMs }: Objectives): Untested[] {
+export function explainUntested(input: Input, objectives: Objectives): Untested[] {
   const groups = grouped(listOpenParts(input), ({ affects, kind, option }) => [affects, LABELS[kind], option].join());
-  const all = [...groups.values()].flatMap((same) => (same[0] ? explainParts(same[0], same) : []));
+  const all = [...groups.values()].flatMap((same) =>
+    same[0] ? explainParts(same[0], same, chooseStep(same[0].option, input, objectives)) : [],
+  );
   const rank = ({ part, kind }: Untested): number =>
     kind === 'unread' ? 0 : isOpenWithoutDrills({ untested: part, untestedKind: kind }) ? 1 : 2;
-  return [...(lacksDynamicConfig(input) && rpoMs !== undefined ? [NO_SETTINGS] : []), ...all].toSorted(
+  return [...(lacksDynamicConfig(input) && objectives.rpoMs !== undefined ? [NO_SETTINGS] : []), ...all].toSorted(
     (a, b) => rank(a) - rank(b),
   );
 }
 
 const LABELS: Readonly<Partial<Record<Difference['kind'], string>>> = { assumed: 'Assumed', unread: 'Not read' };
 
-function explainParts({ affects, kind, option, name }: UntestedPart, same: readonly UntestedPart[]): Untested {
+function explainParts(first: UntestedPart, same: readonly UntestedPart[], step: NextStep): Untested {
+  const { affects, kind } = first;
   const subjects = [...grouped(same, (one) => one.was).values()].map(describeSubjects);
   const more = subjects.length > MOST_NAMED ? ` and ${subjects.length - MOST_NAMED} more` : '';
-  const next = option === undefined ? 'Test it with `patroni-chaos drill`' : `Settle it with \`${option}\``;
-  const reason = `${LABELS[kind] ?? 'Not tested'}: ${subjects.slice(0, MOST_NAMED).join(', ')}${more}. ${next}, or give \`--accept ${name}=REASON\`.`;
-  return { part: affects, kind, option, reason };
+  const what = `${LABELS[kind] ?? 'Not tested'}: ${subjects.slice(0, MOST_NAMED).join(', ')}${more}.`;
+  return { part: affects, kind, ...step, reason: `${what} ${describeNext(first, step)}` };
+}
+
+/** Says what settles a part, and what accepting it would mean. */
+export function describeNext({ name, kind, changesSettings }: UntestedPart, step: NextStep): string {
+  const meaning = kind === 'assumed' ? 'the assumption to be true' : 'it to do nothing';
+  const accepting = ` \`--accept ${name}=REASON\` takes ${meaning}.`;
+  return `${describeStep(step)}.${changesSettings ? '' : accepting}`;
 }
 
 /** Without any file, Patroni's defaults are what is audited, so nothing is lacking. */
@@ -118,20 +133,18 @@ export function isOpenWithoutDrills({
 }
 
 /** Marks a warning that missing or unread configuration may overrule. Its assumption becomes a precondition of its fix. */
-export function markAssumed(input: Input, warning: Warning): Warning {
+export function markAssumed(input: Input, warning: Warning, objectives: Objectives): Warning {
   const { cause, fix } = warning;
   const blamed = cause ?? fix?.edits[0];
   if (lacksDynamicConfig(input) && blamed?.of === 'dynamic' && placeOf(input, blamed) === null)
     return { ...warning, isGuess: true, rulesOut: undefined, restsOn: DEFAULTS };
-  const unread = listOpenParts(input).find(({ kind, affects }) => kind === 'unread' && mayOverrule(affects, warning));
-  const restsOn =
+  const unread = listOpenParts(input).find((part) => mayOverrule(part, warning, input));
+  const assumption =
     warning.restsOn ??
-    (unread && {
-      subject: `the effect of ${describeSubjects([unread])}`,
-      assumed: 'none',
-      option: unread.option ?? `--accept ${unread.name}=REASON`,
-    });
-  if (!restsOn) return warning;
+    (unread && { subject: `the effect of ${describeSubjects([unread])}`, assumed: 'none', option: unread.option });
+  if (!assumption) return warning;
+  const step = chooseStep(assumption.option, input, objectives);
+  const restsOn = { ...assumption, ...step, option: step.option ?? 'patroni-chaos drill' };
   return {
     ...warning,
     restsOn,
@@ -139,13 +152,11 @@ export function markAssumed(input: Input, warning: Warning): Warning {
   };
 }
 
-function mayOverrule(part: ClusterPart, { rulesOut, cause, fix }: Warning): boolean {
-  if (part === 'cluster') return true;
-  // No file of a proxy or of the DCS overrules a setting of Patroni.
-  const isOfPatroni = [cause, fix?.edits[0]].some((one) => one && ['dynamic', 'node', 'hba', 'unit'].includes(one.of));
-  return (
-    rulesOut !== undefined && AFFECTED[part].includes(rulesOut) && !(isOfPatroni && (part === 'way' || part === 'dcs'))
-  );
+function mayOverrule(part: UntestedPart, warning: Warning, { imported }: Input): boolean {
+  const { kind, affects } = part;
+  const { rulesOut } = warning;
+  const isAffected = affects === 'cluster' || (rulesOut !== undefined && AFFECTED[affects].includes(rulesOut));
+  return kind === 'unread' && isAffected && sharesConfiguration(part, warning, imported?.source);
 }
 
 /** The way of the load, where the user has given neither a proxy nor an address. */

@@ -13,6 +13,7 @@ export type Judged = Pick<
   | 'warnings'
   | 'unmatchedAcceptances'
   | 'untestedParts'
+  | 'questions'
   | 'error'
   | 'record'
   | 'subject'

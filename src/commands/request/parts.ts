@@ -1,5 +1,6 @@
 import type { RestOptions } from '../../cluster/components/patroni/rest.js';
 import type { Running } from '../../cluster/components/known-bugs/bug.js';
+import type { Facts } from '../../cluster/deployment/facts.js';
 import type { LocalOptions } from '../../run/jobs/local.js';
 import type { Choices } from '../../scenario/file/to-run.js';
 import type { TargetOptions } from '../../targets/shared/target.js';
@@ -7,7 +8,7 @@ import type { TargetOptions } from '../../targets/shared/target.js';
 /** The options that commands share, by the part of a request that they belong to. It loads nothing, so `--help` is quick. */
 
 /** Where a configuration is read, beside hosts and pods. */
-export interface SourceOptions extends RestOptions {
+export interface SourceOptions extends RestOptions, Facts {
   /** Folders and files, which are known by their content. */
   paths?: readonly string[] | undefined;
   /** Its scope, where the hosts or the folders have several clusters. */
@@ -24,6 +25,7 @@ export interface SourceOptions extends RestOptions {
   keepalived?: readonly string[] | undefined;
   vipManager?: readonly string[] | undefined;
   running?: Running | undefined;
+  extraVars?: Readonly<Record<string, unknown>> | undefined;
 }
 
 /** The options of a target that say where it is. A command that only reads takes them as its source. */
@@ -62,6 +64,7 @@ function all<Name extends string, Kind extends string>(kind: Kind, ...names: Nam
 export const SOURCE: Part<SourceOptions> = {
   ...all('stored', 'url', 'patroni', 'showConfig', 'envFile', 'haproxy', 'pgbouncer', 'cluster', 'running'),
   ...all('stored', 'paths', 'inventory', 'etcd', 'keepalived', 'vipManager', 'cacert', 'cert', 'key', 'insecure'),
+  ...all('stored', 'watchdog', 'nodes', 'extraVars'),
 };
 
 export const PLACE: Part<PlaceOptions> = all('stored', 'ssh', 'sshConfig', 'kube', 'context', 'kubeconfig', 'via');

@@ -1,6 +1,7 @@
 import type { Running } from '../../cluster/components/known-bugs/bug.js';
 import { discoverCluster } from '../../cluster/components/patroni/discover.js';
 import { readEnvFile } from '../../cluster/deployment/env-file.js';
+import { applyFacts, type Facts } from '../../cluster/deployment/facts.js';
 import { openLocalFiles } from '../../cluster/deployment/file-system.js';
 import { type HostFacts } from '../../cluster/deployment/host-facts.js';
 import type { LooseFiles } from '../../cluster/deployment/program-kind.js';
@@ -13,7 +14,7 @@ import { readUserText } from '../../core/user-text.js';
 import { OPTION_KEYS } from './folder/file-list.js';
 
 /** Where the configuration comes from; at least one of them. */
-export interface Sources {
+export interface Sources extends Facts {
   /** The REST API of one of its members. */
   rest?: HttpEndpoint | undefined;
   /** Paths. */
@@ -35,7 +36,7 @@ export interface Sources {
   found?: Partial<Record<Launch['program'], LooseFiles['paths']>> | undefined;
   /** What a Compose project or an Ansible playbook deploys. */
   deployed?:
-    | (Pick<Source, 'launches' | 'isComplete' | 'dynamic' | 'dcsHosts' | 'differences'> &
+    | (Pick<Source, 'launches' | 'isComplete' | 'dynamic' | 'configCommands' | 'dcsHosts' | 'differences'> &
         Partial<Pick<Source, 'releases'>>)
     | undefined;
   /** The files of a folder that were left, and that may overrule those found. */
@@ -58,12 +59,13 @@ export async function readSource(sources: Sources, refusesBroken: boolean): Prom
     if (!deployed || paths.length > 0) launches.push(...(await collect({ paths, envFiles, fileSystem, findings })));
   }
   const told = launches.flatMap(({ program, release }) => (release === undefined ? [] : [[program, release]]));
-  return {
+  const source: Source = {
     launches,
     hosts,
     via,
     refusesBroken,
     dcsHosts: deployed?.dcsHosts,
+    configCommands: deployed?.configCommands,
     isComplete: deployed?.isComplete ?? false,
     dynamic:
       showConfig === undefined
@@ -79,4 +81,5 @@ export async function readSource(sources: Sources, refusesBroken: boolean): Prom
     differences: [...(deployed?.differences ?? sources.differences ?? []), ...findings.changes],
     given: { envFiles: sources.envFile ?? [], releases: sources.running },
   };
+  return applyFacts(source, sources);
 }

@@ -46,19 +46,23 @@ import { earlyWatchdog, lateWatchdog } from './kinds/watchdog-margin.js';
 import { onTheWay, wayRule } from './kinds/way.js';
 import { deadReadPort, writesToReplicas } from './kinds/writes-to-replicas.js';
 import { promisesOf, type Promises } from './promises.js';
-import type { HarmKind, Hazard, Problem, Subject, Warning } from './rule.js';
+import { reading, type HarmKind, type Hazard, type Problem, type Subject, type Warning } from './rule.js';
 import { weighDoubts } from './doubts.js';
+
+const NODE_FILES = ['patroni'] as const;
+const CLIENT_PATH = ['patroni', 'haproxy', 'pgbouncer', 'keepalived', 'vip-manager'] as const;
+const DCS_PATH = ['patroni', 'etcd', 'consul', 'zookeeper'] as const;
 
 /** In the order in which their fixes are made, and in which warnings of one severity are shown. */
 export const PROBLEMS: readonly Problem[] = [
-  twoClusters,
-  duplicateName,
+  reading(NODE_FILES, twoClusters),
+  reading(NODE_FILES, duplicateName),
   paused,
-  wrongAddress('postgres'),
-  wrongAddress('rest'),
+  reading(NODE_FILES, wrongAddress('postgres')),
+  reading(NODE_FILES, wrongAddress('rest')),
   onTheWay(notListening('postgres')),
-  notListening('rest'),
-  loginsDiffer,
+  reading(NODE_FILES, notListening('rest')),
+  reading(NODE_FILES, loginsDiffer),
   noPassword,
   ...HBA_RULES,
   wayRule('hba-application'),
@@ -79,24 +83,24 @@ export const PROBLEMS: readonly Problem[] = [
   asynchronous,
   noFullPageWrites,
   noFsync,
-  onEveryPort(proxyMode),
-  onEveryPort(proxyProtocol),
+  reading(['haproxy'], onEveryPort(proxyMode)),
+  reading(['haproxy'], onEveryPort(proxyProtocol)),
   ...REST_CALLER_RULES,
-  onTheWay(onEveryPort(writesToReplicas, 'write')),
-  onTheWay(onEveryPort(wrongServers('write'))),
-  wayRule('pooler-fixed-node'),
-  wayRule('pooler-address'),
-  wayRule('virtual-ip'),
-  wayRule('single-proxy'),
+  reading(['haproxy', 'pgbouncer'], onTheWay(onEveryPort(writesToReplicas, 'write'))),
+  reading(CLIENT_PATH, onTheWay(onEveryPort(wrongServers('write')))),
+  reading(CLIENT_PATH, wayRule('pooler-fixed-node')),
+  reading(CLIENT_PATH, wayRule('pooler-address')),
+  reading(CLIENT_PATH, wayRule('virtual-ip')),
+  reading(CLIENT_PATH, wayRule('single-proxy')),
   ...UNIT_RULES,
   unfencedLeader,
   earlyWatchdog,
   lateWatchdog,
-  ...DCS_RULES,
+  ...DCS_RULES.map((problem) => reading(DCS_PATH, problem)),
   noFailsafe,
   failsafeRefused,
   restLoginsDiffer,
-  onEveryPort(noShutdownSessions, 'write'),
+  reading(['haproxy'], onEveryPort(noShutdownSessions, 'write')),
   slowFailover,
   slowCrashRecovery,
   shortRetryTimeout,
@@ -106,11 +110,11 @@ export const PROBLEMS: readonly Problem[] = [
   brokenWatchdog,
   noRewind,
   socketInDataDir,
-  onEveryPort(deadReadPort),
-  onEveryPort(wrongServers('read')),
+  reading(['haproxy'], onEveryPort(deadReadPort)),
+  reading(CLIENT_PATH, onEveryPort(wrongServers('read'))),
   onEveryPort(singleReadReplica, 'read'),
-  onEveryPort(noLagLimit, 'read'),
-  onEveryPort(shortProxyTimeouts),
+  reading(['haproxy'], onEveryPort(noLagLimit, 'read')),
+  reading(['haproxy'], onEveryPort(shortProxyTimeouts)),
   onEveryPort(proxyMaxconn),
   notStrict,
   syncCount,

@@ -3,6 +3,7 @@ import type { Files } from '../../cluster/deployment/files.js';
 import { type Fix, SEVERITIES, type Severity } from '../../cluster/deployment/fix.js';
 import type { Assumption } from '../../cluster/deployment/origin.js';
 import type { WalTrouble } from '../../cluster/state/wal-troubles.js';
+import type { ConfigurationName } from '../../cluster/topology/changes.js';
 import type { LogTag } from '../../history/events.js';
 import type { Sign } from '../../history/no-cluster.js';
 import type { ClusterState } from './cluster-state.js';
@@ -125,6 +126,8 @@ export interface Warning {
   isGuess?: boolean;
   /** It holds only if this assumption does, so it leaves objectives undecided instead of ruling them out. */
   restsOn?: Assumption | undefined;
+  /** The only configurations that can make it wrong. A doubt about any other leaves it certain. */
+  reads?: readonly ConfigurationName[] | undefined;
   /** Of a guess: what the audit lists as assumed in its place. */
   assumption?: string;
   /** It goes beyond another rule's fix, which is worth making even where this one's cannot be made. */
@@ -175,12 +178,19 @@ export interface Problem {
   /** Its evidence, for the judge. */
   hazards?: readonly Hazard[];
   /** What a twin has assumed, if a drill's harm may come from that and not from the user's cluster. */
-  assumes?: (configuration: Configuration, situations: readonly Situation[], harm: HarmKind) => string | undefined;
+  assumes?: (configuration: Configuration, situations: readonly Situation[], harm: HarmKind) => Assumption | undefined;
 }
 
 /** A problem that has only a rule. */
 export function rule(name: string, warn: NonNullable<Problem['warn']>): Problem {
   return { name, warn };
+}
+
+/** Says which configurations a problem's warnings rest on, unless a warning names its own. */
+export function reading(reads: readonly ConfigurationName[], problem: Problem): Problem {
+  const warn = (subject: Subject): Found[] =>
+    [problem.warn?.(subject) ?? []].flat().map((found) => ({ ...found, reads: found.reads ?? reads }));
+  return { ...problem, warn };
 }
 
 /** The symptoms of a mistake that is there whatever a drill does. */

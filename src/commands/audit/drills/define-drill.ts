@@ -1,3 +1,4 @@
+import type { NextStep } from '../../../cluster/deployment/origin.js';
 import type { ClusterPart, Difference } from '../../../cluster/topology/changes.js';
 import type { ScenarioInput } from '../../../scenario/file/schema.js';
 import type { Configuration, ConsumerSlot, Promises } from '../../../verdict/rules/promises.js';
@@ -8,11 +9,20 @@ export type Steps = NonNullable<ScenarioInput['steps']>;
 export type ObjectiveName = 'rto' | 'rpo' | 'one-primary' | 'integrity';
 
 /** A part of the user's cluster that the twin lacks, or has one of ours for. */
-export interface Untested {
+/** What the files say of an objective with each value of an unknown. */
+export interface Alternatives {
+  /** The option that tells the value. */
+  option: string;
+  objective: ObjectiveName;
+  /** Undefined where no value misses the objective. */
+  text: string | undefined;
+}
+
+export interface Untested extends NextStep {
   part: ClusterPart;
   kind: Difference['kind'];
-  /** The option that would settle it. */
-  option?: string | undefined;
+  /** The objectives that the files miss with no possible value of its unknown. Only drills need that value. */
+  agreed?: readonly ObjectiveName[];
   /** In sentences, with what would test it. */
   reason: string;
 }
@@ -24,6 +34,8 @@ export interface Standard {
   objectives: Objectives;
   /** Only of a twin. */
   untested?: readonly Untested[];
+  /** Only of a twin: the objectives whose result depends on an unknown with few values. */
+  alternatives?: readonly Alternatives[];
   /** Only of a twin: a harm decides nothing if the warning that explains it rests on an assumption. */
   warnings?: readonly Warning[];
   /** Why the twin runs without the user's virtual IP. */

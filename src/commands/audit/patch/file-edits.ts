@@ -5,6 +5,7 @@ import { findInstances } from '../../../cluster/components/haproxy/deployment/lo
 import type { HaproxySource } from '../../../cluster/components/haproxy/deployment/source.js';
 import { isInForce, listenerOf, withSetting } from '../../../cluster/components/haproxy/edit-file.js';
 import { checkOf } from '../../../cluster/components/haproxy/health-check.js';
+import { findConfigEdit } from '../../../cluster/components/patroni/deployment/config-edits.js';
 import { findLine, listAssignments, type Assignment } from '../../../cluster/components/patroni/deployment/edit.js';
 import { parse } from '../../../cluster/components/patroni/deployment/source.js';
 import { formatList } from '../../../cluster/deployment/describe.js';
@@ -44,6 +45,7 @@ interface Target extends Assignment {
 }
 
 const NOT_PLAIN = 'the line may hold a secret, or is not written plainly';
+const SET_AGAIN = 'a command sets it from that line whenever it runs';
 
 export function editFiles(input: Input, edits: readonly Edit[]): FileEdits {
   const { imported } = input;
@@ -60,10 +62,13 @@ export function editFiles(input: Input, edits: readonly Edit[]): FileEdits {
     if (!imported || edit.of === 'hand') return [{ edit, at: placeOf(input, edit) }];
     if (edit.of === 'proxy') return editProxies(files, { ...input, imported }, edit);
     const own = targets.filter((target) => target.edit === edit);
-    return own.flatMap((target) => {
+    const inNodes = own.flatMap((target) => {
       const leftover = editNode(target, { files, input, targets, done });
       return leftover ? { edit, isInitial: target.path[0] === 'bootstrap', ...leftover } : [];
     });
+    const isSetAgain =
+      edit.of === 'dynamic' && findConfigEdit(imported.deployment.parsed.patroni.configEdits, edit.path);
+    return isSetAgain ? [...inNodes, { edit, at: placeOf(input, edit), why: SET_AGAIN }] : inNodes;
   });
   return { files, left };
 }

@@ -1,6 +1,6 @@
 import { formatCount } from '../../../verdict/report/format.js';
 import { cancelledIn, observationsOf } from '../outcomes.js';
-import { allDrills } from '../result.js';
+import { allDrills, type UntestedPart } from '../result.js';
 import type { Judged } from '../verdict.js';
 import { describeFiles } from './files.js';
 
@@ -13,11 +13,20 @@ export function describeCaveats(judged: Judged): string {
     ...(state === 'static' ? describeCoverage(judged) : []),
     describeWay(judged),
     count > 0 && `${formatCount(count, 'commit')} returned without a standby after a cancel, ${fate}`,
-    ...new Set(untestedParts.map(({ name, accepted }) => accepted && `Accepted without a test: ${name} (${accepted})`)),
+    ...new Set(untestedParts.map(describeAccepted)),
     unmatched.length > 0 && `Accepted, but not found: ${unmatched.join(', ')}`,
     state === 'incomplete' && `The ${record ? 'drills have' : 'audit has'} not ended`,
   ];
   return sentences.flatMap((text) => (text ? `${text}.` : [])).join(' ');
+}
+
+function describeAccepted({ name, kind, accepted, changesSettings }: UntestedPart): string | undefined {
+  if (accepted === undefined) return undefined;
+  const meaning =
+    kind === 'assumed'
+      ? 'as it was assumed'
+      : `and taken to do nothing${changesSettings ? ', although it changes settings' : ''}`;
+  return `Accepted without a test, ${meaning}: ${name} (${accepted})`;
 }
 
 /** An audit that found nothing says what it has looked at. */

@@ -96,7 +96,9 @@ function itemsOf(result: AuditResult): Item[] {
     tags: [
       warning.at ?? [],
       warning.rule,
-      warning.restsOn ? `not certain without ${warning.restsOn.option}` : [],
+      warning.restsOn
+        ? `not certain without ${warning.restsOn.breaksCluster ? 'a drill on your cluster' : warning.restsOn.option}`
+        : [],
     ].flat(),
   });
   const line = (group: string, title: string): Item => ({ group, title, tags: [] });

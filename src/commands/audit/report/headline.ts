@@ -30,8 +30,7 @@ function summarizeFiles(judged: Judged): Headline {
   const ruledOut = summarizeRuledOut(judged);
   if (ruledOut) return ruledOut;
   const open = shownObjectives(judged).filter(({ state }) => state === 'unknown');
-  if (open.length > 0)
-    return [describeUndecided(open, judged), first && !first.restsOn ? pointToCause(first) : pointToTest(open)];
+  if (open.length > 0) return [describeUndecided(open, judged), first && !first.restsOn ? pointToCause(first) : pointToTest(open)];
   if (first) return [first.title ?? 'the files have a mistake', pointToCause(first)];
   if (warnings.length === 0) return ['nothing found in the files', 'no drill has run'];
   return [
@@ -91,7 +90,8 @@ function describeUndecided(open: readonly ObjectiveOutcome[], { objectives, erro
 }
 
 function pointToTest([first]: readonly ObjectiveOutcome[]): string {
-  return first?.option === undefined ? 'run patroni-chaos drill on your cluster' : `settle it with ${first.option}`;
+  if (first?.option === undefined || first.breaksCluster) return 'run patroni-chaos drill, which breaks your cluster';
+  return first.command === undefined ? `settle it with ${first.option}` : `settle it with ${first.command}`;
 }
 
 function describeLongestOutage(judged: Judged): string {

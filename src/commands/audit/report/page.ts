@@ -17,11 +17,13 @@ import { describeSubjects } from '../assumptions.js';
 import { formatCluster } from '../cluster/describe.js';
 import { drawCluster } from '../cluster/draw.js';
 import type { AuditResult, Finding, Observation, Remark } from '../result.js';
+import { describeNext } from '../untested.js';
 import { describeCaveats } from './caveats.js';
 import { CHART_STYLE } from './drill-chart.js';
 import { leftOutSection, overviewSection, tableSection } from './drill-table.js';
 import { filesSection } from './files.js';
 import { placementSection } from './placements.js';
+import { questionBlocks } from './questions.js';
 import { recordSections } from './record.js';
 import { describeRehearsal, runbookSection } from './runbook.js';
 import {
@@ -61,7 +63,12 @@ export function auditPage(result: AuditResult): Document {
     subject: [strong(commandOf(result)), ' ', soft(describeAudit(result))],
     headline,
     notes: [describeCaveats(result), alarms.map((text) => ({ text, style: 'alarm' })), pointers(result)],
-    blocks: [{ cards: objectiveCards(result, describeWorst) }, overviewSection(result), detailSections(result)],
+    blocks: [
+      { cards: objectiveCards(result, describeWorst) },
+      { id: 'questions', title: 'Open questions', blocks: questionBlocks(result) },
+      overviewSection(result),
+      detailSections(result),
+    ],
     style: STYLE,
   };
 }
@@ -176,10 +183,12 @@ function acceptedSection({ warnings }: AuditResult): Section {
 }
 
 function listUntested({ untestedParts = [] }: AuditResult): Section {
-  const list = [...grouped(untestedParts, ({ name }) => name)].map(([name, same]): Block => {
-    const { accepted, option = 'patroni-chaos drill' } = same[0] ?? {};
+  const list = [...grouped(untestedParts, ({ name }) => name).values()].map((same): Block => {
+    const [first] = same;
+    if (!first) return false;
+    const { accepted } = first;
     const found = [...grouped(same, ({ why }) => why)].map(([why, lines]) => `${describeSubjects(lines)}: ${why}.`);
-    const next = `Settle it with \`${option}\`. If it cannot affect a failover, give \`--accept ${name}=REASON\`.`;
+    const next = describeNext(first, first);
     return [
       coded(found.join(' ')),
       { rows: codedRows([accepted === undefined ? ['Next', next] : ['Accepted', accepted]]) },

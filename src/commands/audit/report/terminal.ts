@@ -5,6 +5,7 @@ import type { AuditResult } from '../result.js';
 import { describeCaveats } from './caveats.js';
 import { compactLists, describeRest, heightOf, objectiveSummary } from './compact.js';
 import { detailSections } from './page.js';
+import { questionBlocks } from './questions.js';
 import { describeRehearsal } from './runbook.js';
 import { describeAudit, describeWorst, objectiveCards, verdictLabel } from './words.js';
 import { describeRecord } from './record.js';
@@ -26,11 +27,18 @@ export function renderTerminal(result: AuditResult, { report, verbose, ...size }
   const render = (blocks: readonly Block[]): string[][] => blocks.map((block) => toLines(block, screen));
   const ending = verdictBlock(result, report);
   if (verbose)
-    return joinGroups(render([...detailSections(result), { cards: objectiveCards(result, describeWorst) }, ending]));
+    return joinGroups(
+      render([
+        ...detailSections(result),
+        { cards: objectiveCards(result, describeWorst) },
+        ...questionBlocks(result),
+        ending,
+      ]),
+    );
   const { runbook, record } = result;
   const alarm = runbook?.status === 'failed' && strong(describeRehearsal(runbook, null), 'fail');
   const fixed = [
-    ...render([small(describeRest(result)), objectiveSummary(result)]),
+    ...render([small(describeRest(result)), objectiveSummary(result), ...questionBlocks(result)]),
     differenceLines(record ?? {}, screen),
     ...render([alarm, ending]),
   ];

@@ -3,12 +3,14 @@ import { withoutComments } from '../../../cluster/deployment/file-forms.js';
 import { splitLines, type SourceHost } from '../../../cluster/deployment/source.js';
 import type { Difference } from '../../../cluster/topology/changes.js';
 import { OTHER_PROXY, type Project } from '../folder/deployment-tool.js';
+import { describeGap, describeProgramGaps, sortGaps } from './doubts.js';
 import { findInstallations, type Installation } from './launches.js';
-import { GAP_CAUSES, type Gap, type PlanResult, type RenderedHost } from './rendering.js';
+import type { Gap, PlanResult, RenderedHost } from './rendering.js';
 
 export interface Cluster extends Pick<Project, 'deployed' | 'used'> {
   /** For --cluster: its scope, or its first host where clusters share a scope. */
   name: string;
+  scope: string;
 }
 
 const STAND_IN = /^198\.1[89]\./;
@@ -32,20 +34,22 @@ export function findClusters(result: PlanResult): { clusters: Cluster[]; gaps: G
     patroni.filter(({ launches }) => launches.length > 0),
     all,
   );
+  const { commands: configCommands, rest } = sortGaps(result, groups.length === 1);
   const clusters = groups.map((nodes) => {
     const own = findServing(nodes, all, groups.length === 1);
     const scope = readScope(nodes[0]);
     const isShared = groups.some((other) => other !== nodes && readScope(other[0]) === scope);
     const differences = [
-      ...[...result.gaps, ...findUnplacedAddress(own)].map((gap) => describeGap(gap, 'cluster')),
-      ...own.flatMap(({ program, gaps }) => gaps.map((gap) => describeGap(gap, AFFECTS[program]))),
+      ...[...rest, ...findUnplacedAddress(own)].map((gap) => describeGap(gap, 'cluster')),
+      ...own.flatMap((one) => describeProgramGaps(one, AFFECTS[one.program], result)),
       ...findOtherProxies(result).map((gap) => describeGap(gap, 'way')),
       ...describeStandIns(result),
     ];
     const files = own.flatMap((one) => one.files).flatMap((file) => [file, ...(file.origins ?? [])]);
     return {
+      scope,
       name: isShared ? (nodes[0]?.host.name ?? '') : scope,
-      deployed: { launches: own.flatMap(({ launches }) => launches), isComplete: true, differences },
+      deployed: { launches: own.flatMap(({ launches }) => launches), isComplete: true, configCommands, differences },
       used: [...new Set([...files.map(({ path }) => path), ...result.used])],
     };
   });
@@ -154,10 +158,6 @@ function findUnplacedAddress(installations: readonly Installation[]): Gap[] {
   );
   if (!stray || !endpoints.some(({ address }) => STAND_IN.test(address))) return [];
   return [{ cause: 'address', name: stray.address, at: [stray.path, stray.line] }];
-}
-
-function describeGap({ cause, name, at }: Gap, affects: Difference['affects']): Difference {
-  return { at: at?.join(':') ?? 'not known', was: name, why: GAP_CAUSES[cause], kind: 'unread', affects, name };
 }
 
 function describeStandIns({ vaults }: PlanResult): Difference[] {

@@ -1,11 +1,12 @@
 import { existsSync, statSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { readEnvFile, variablesOf } from '../../../cluster/deployment/env-file.js';
 import { UsageError } from '../../../core/errors.js';
 import { shellQuoted } from '../../../core/shell.js';
 import type { Project, Repository } from '../folder/deployment-tool.js';
 import { headOf } from '../folder/walk.js';
 import { findClusters } from './clusters.js';
+import { joinPlans } from './join-plans.js';
 import { GAP_CAUSES, INVALID, type Plan, type Rendering } from './rendering.js';
 
 const PLAYBOOK = /^ {0,4}(- +\{? *| +)(hosts: *\S|(ansible\.builtin\.)?import_playbook:)|^[- ] hosts:/m;
@@ -36,11 +37,32 @@ export async function findAnsibleProjects(repository: Repository): Promise<Proje
   const roots = [...repository.roots, ...inventory, ...variables];
   const request = {
     playbooks,
+    variables: repository.extraVars,
     inventory,
     environment: environment.length > 0 ? variablesOf(environment) : undefined,
   };
-  const rendering = await withSandbox(roots, (sandbox) => render(sandbox, request));
-  return chooseProjects(rendering, folders, repository.cluster);
+  const rendering = await withSandbox(roots, async (sandbox) => {
+    const first = await render(sandbox, request);
+    const renderPlan = async (one: Plan): Promise<Plan[]> =>
+      (await render(sandbox, { ...request, playbooks: one.playbooks, inventory: one.inventory })).plans;
+    return { ...first, plans: await joinPlans(keepNamedRoles(first.plans, folders), renderPlan) };
+  });
+  const projects = chooseProjects(rendering, folders, repository.cluster);
+  return playbooks.length > 0 ? projects.map(allowMoreNodes) : projects;
+}
+
+/** A role that the command line names is the one to read, also if it has others below it. */
+function keepNamedRoles(plans: readonly Plan[], folders: readonly string[]): readonly Plan[] {
+  const named = plans.filter(({ roles }) =>
+    roles.some((role) => folders.some((one) => resolve(one) === resolve(role))),
+  );
+  return named.length > 0 ? named : plans;
+}
+
+/** A playbook that was named, and that sets up one node, may be one of a playbook for each host. */
+function allowMoreNodes(project: Project): Project {
+  const nodes = project.deployed.launches.filter(({ program }) => program === 'patroni');
+  return nodes.length > 1 ? project : { ...project, deployed: { ...project.deployed, isComplete: false } };
 }
 
 /** Whether a task seems to write a file of Patroni. */

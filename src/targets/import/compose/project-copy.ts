@@ -1,6 +1,7 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { parseEnvFile, variablesOf, type EnvEntry } from '../../../cluster/deployment/env-file.js';
+import type { Difference } from '../../../cluster/topology/changes.js';
 import type { SourceLine } from '../../../cluster/deployment/origin.js';
 import { fillIn } from '../../../cluster/deployment/placeholders.js';
 import { UsageError } from '../../../core/errors.js';
@@ -31,7 +32,7 @@ export interface Definition {
 }
 
 /** Something that may decide a setting, and that cannot be read. */
-export interface Unread extends SourceLine {
+export interface Unread extends SourceLine, Pick<Difference, 'overrules' | 'changesSettings'> {
   name: string;
   why: string;
   option?: string;

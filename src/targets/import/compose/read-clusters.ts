@@ -2,11 +2,14 @@ import { isIPv4 } from 'node:net';
 import { isHaproxy } from '../../../cluster/topology/programs/program.js';
 import { servesDatabase } from '../../../cluster/components/haproxy/deployment/collect.js';
 import { variablesOf } from '../../../cluster/deployment/env-file.js';
+import { NODES_OPTION } from '../../../cluster/deployment/facts.js';
 import { withoutComments } from '../../../cluster/deployment/file-forms.js';
-import type { Launch, SourceHost } from '../../../cluster/deployment/source.js';
+import type { ConfigCommand, Launch, SourceHost } from '../../../cluster/deployment/source.js';
 import type { Difference } from '../../../cluster/topology/changes.js';
 import { UsageError } from '../../../core/errors.js';
+import { formatFlags, shellQuoted } from '../../../core/shell.js';
 import { OTHER_PROXY, type Project } from '../folder/deployment-tool.js';
+import { askForFile } from '../folder/file-list.js';
 import { readImage } from './dockerfile.js';
 import { isModelled, parseImageName, PROGRAMS } from './programs.js';
 import type { Unread } from './project-copy.js';
@@ -17,12 +20,19 @@ import type { ComposeProject, Service } from './read-services.js';
 export interface Cluster {
   scope: string;
   launches: ContainerLaunch[];
+  configCommands: ConfigCommand[];
   differences: Difference[];
   used: string[];
+  place: NonNullable<Project['place']>;
 }
 
 /** More than a twin can have, so that the import still refuses a larger number. */
 const MOST_REPLICAS = 20;
+
+const ONE_NODE: Omit<Unread, 'path' | 'line' | 'name'> = {
+  why: 'the project has one node, and other hosts may run more',
+  option: NODES_OPTION,
+};
 
 export const isNode = ({ program }: ContainerLaunch): boolean => program === 'patroni';
 
@@ -59,16 +69,6 @@ export async function readClusters(
   const idle = containers.filter((one) => !active.includes(one)).flatMap(({ launches }) => launches);
   const differences = [
     ...project.unread.map((one) => describeUnread(one)),
-    ...active
-      .flatMap(({ edits }) => edits.slice(0, 1))
-      .map((word) =>
-        describeUnread({
-          ...word,
-          name: 'edit-config',
-          why: 'a container changes the dynamic configuration',
-          option: '--show-config FILE',
-        }),
-      ),
     ...project.services
       .filter(({ config }) => OTHER_PROXY.test(config.image ?? '') && isActive(config.profiles ?? [], project.profiles))
       .map(({ place, name }) =>
@@ -82,10 +82,21 @@ export async function readClusters(
       kind: chosen.length > 0 ? 'unread' : 'unused',
     })),
   ];
-  return splitByScope(active.flatMap(({ launches }) => launches)).map((cluster) => ({
+  return splitByScope(active.flatMap(({ launches }) => launches)).map((cluster, _index, { length }) => ({
     ...cluster,
+    configCommands: active.flatMap(({ edits, launches }) => {
+      const node = launches.find(isNode);
+      if (node) return cluster.launches.includes(node) ? edits : [];
+      // Another container may mean any cluster of the project.
+      return edits.map((edit) => ({ ...edit, isConditional: edit.isConditional || length > 1 }));
+    }),
     differences,
     used: project.used,
+    place: {
+      compose: project.used[0] ?? '',
+      map:
+        length > 1 ? [...new Set(cluster.launches.filter(isNode).map(({ service }) => `patroni=${service.name}`))] : [],
+    },
   }));
 }
 
@@ -161,7 +172,7 @@ function splitByScope(all: readonly ContainerLaunch[]): Pick<Cluster, 'scope' | 
 }
 
 export function describeUnread(
-  { path, line, name, why, option }: Unread,
+  { path, line, name, why, option, overrules, changesSettings }: Unread,
   affects: Difference['affects'] = 'cluster',
 ): Difference {
   return {
@@ -172,61 +183,79 @@ export function describeUnread(
     affects,
     name: name.replaceAll(' ', '-'),
     ...(option && { option }),
+    ...(overrules && { overrules }),
+    ...(changesSettings && { changesSettings }),
   };
 }
 
-/** @throws UsageError `NOTHING_TO_IMPORT` if the repository does not have the configuration of a node. */
-export function describeDeployment({ launches, differences }: Cluster): Project['deployed'] {
+export function describeDeployment({ launches, configCommands, differences, place }: Cluster): Project['deployed'] {
   const nodes = launches.filter(isNode);
-  for (const {
-    service,
-    unread: [cause],
-  } of nodes.filter(({ isConfigured }) => !isConfigured))
-    throw new UsageError(
-      `${cause?.path}:${cause?.line}:1: expected the patroni.yml of ${service.name} in the repository, got none (${cause?.name}: ${cause?.why})`,
-      {
-        code: 'NOTHING_TO_IMPORT',
-        hint: `Copy it from each running container, and give those files: \`docker compose cp ${service.name}:FILE ${service.name}.yml\`. Or give the URL of a running Patroni, or read hosts with --ssh HOSTS.`,
-      },
-    );
   const dcsHosts = launches.flatMap((one) =>
     PROGRAMS[one.program].voter?.test(printLaunch(one)) ? (one.host ?? []) : [],
   );
   const { name, release } = parseImageName(nodes[0]?.image.base ?? '');
   const unread = launches.flatMap((one) =>
-    [...(one.isConfigured ? one.unread : one.unread.slice(0, 1)), ...findDetours(one, launches)].map((cause) =>
+    [...listUnread(one), ...findDetours(one, launches)].map((cause) =>
       describeUnread(cause, PROGRAMS[one.program].affects),
     ),
   );
+  const lacking = nodes.filter(({ isConfigured }) => !isConfigured);
+  const taken = launches.flatMap((launch): Launch[] => {
+    const { program, host, files, args, env, fileSystem, hasHiddenFile, watchdogDevice, compose } = launch;
+    if (!isModelled(program) || (!launch.isConfigured && program !== 'patroni')) return [];
+    const own = { program, host, files, args, env, release: launch.release, fileSystem };
+    return [{ ...own, hasHiddenFile, watchdogDevice, compose }];
+  });
   return {
-    launches: launches.flatMap(
-      ({
-        program,
-        host,
-        files,
-        args,
-        env,
-        release: own,
-        fileSystem,
-        isConfigured,
-        hasHiddenFile,
-        watchdogDevice,
-        compose,
-      }): Launch[] =>
-        !isModelled(program) || !isConfigured
-          ? []
-          : [{ program, host, files, args, env, release: own, fileSystem, hasHiddenFile, watchdogDevice, compose }],
-    ),
+    launches: taken,
+    configCommands,
+    unconfigured: lacking[0] && {
+      nodes: taken.filter(({ env }) => lacking.some((node) => node.env === env)),
+      error: explainMissingFiles(lacking, place),
+    },
     isComplete: nodes.length > 1,
     dcsHosts: dcsHosts.length > 0 ? dcsHosts : undefined,
     releases: name === 'postgres' && release ? { postgresql: release.split('.')[0] } : undefined,
     differences: [
       ...differences,
+      ...(nodes[0] && !nodes[1]
+        ? [describeUnread({ ...nodes[0].service.place, name: nodes[0].service.name, ...ONE_NODE })]
+        : []),
       ...unread.filter(
         (one, index) => unread.findIndex((other) => other.name === one.name && other.affects === one.affects) === index,
       ),
     ],
   };
+}
+
+/** A node without a configuration gets one from the user, or is refused. */
+function listUnread(launch: ContainerLaunch): Unread[] {
+  if (launch.isConfigured) return launch.unread;
+  return isNode(launch)
+    ? launch.unread.filter(({ option }) => option !== askForFile('patroni'))
+    : launch.unread.slice(0, 1);
+}
+
+function explainMissingFiles(nodes: readonly ContainerLaunch[], place: Cluster['place']): UsageError {
+  const { service, unread: [cause] = [] } = nodes[0] ?? {};
+  const copies = nodes.map(({ service: { name }, args = [] }) => {
+    const path = args.findLast(({ text }) => text.startsWith('/'))?.text ?? 'FILE';
+    return { from: `${name}:${path}`, to: `${name}.running.yml` };
+  });
+  const file = shellQuoted(place.compose);
+  const hint = [
+    'Copy it from each running container:',
+    ...copies.map(({ from, to }) => `  docker compose -f ${file} cp ${shellQuoted(from)} ${shellQuoted(to)}`),
+    'Then add these options:',
+    `  ${formatFlags({ patroni: copies.map(({ to }) => to) })}`,
+    'Or test the running project. This prints a plan, and with --allow-faults it',
+    'breaks that cluster:',
+    `  patroni-chaos drill ${formatFlags(place)}`,
+  ];
+  return new UsageError(
+    `${cause?.path}:${cause?.line}:1: expected the patroni.yml of ${service?.name} in the repository, got none (${cause?.name}: ${cause?.why})`,
+    { code: 'NOTHING_TO_IMPORT', hint: hint.join('\n') },
+  );
 }
 
 /** Returns the signs that a container is reached otherwise than by its own name on the project's network. */
@@ -237,7 +266,6 @@ function findDetours(launch: ContainerLaunch, all: readonly ContainerLaunch[]): 
   const isPublished = (port?: string): boolean =>
     config.ports?.some(({ published, target }) => published === port && port !== `${target}`) ?? false;
   const reasons = {
-    'the project has one node, and other hosts may run more': isNode(launch) && all.filter(isNode).length === 1,
     'an address leads through a port that Docker publishes': addresses.some(
       ([, host = '', port]) => isPublished(port) && ![...names, '0.0.0.0'].includes(host),
     ),

@@ -3,14 +3,15 @@ import { pathOfVariable } from '../../../cluster/components/patroni/node-config.
 import type { EnvEntry } from '../../../cluster/deployment/env-file.js';
 import { keysOf } from '../../../cluster/deployment/file-forms.js';
 import { detectProgram } from '../../../cluster/deployment/registry.js';
-import { splitLines, type Launch, type SourceFile } from '../../../cluster/deployment/source.js';
+import { splitLines, type ConfigCommand, type Launch, type SourceFile } from '../../../cluster/deployment/source.js';
 import type { FileLine } from '../../../core/user-text.js';
 import { plainName } from '../folder/drafts.js';
 import { OUTSIDE } from './boundary.js';
+import { askForFile } from '../folder/file-list.js';
 import { ContainerFiles } from './container-files.js';
 import type { Image } from './dockerfile.js';
 import { USUAL_PORTS } from '../../../cluster/components/usual-ports.js';
-import { parseImageName, PROGRAMS, type ContainerProgram } from './programs.js';
+import { isModelled, parseImageName, PROGRAMS, type ContainerProgram } from './programs.js';
 import type { Unread } from './project-copy.js';
 import type { Service } from './read-services.js';
 import { OWN_ADDRESS } from './shell-commands.js';
@@ -43,7 +44,7 @@ export async function readContainer(
   service: Service,
   image: Image,
   { hostname, address }: Record<'hostname' | 'address', string>,
-): Promise<{ launches: ContainerLaunch[]; edits: FileLine[] }> {
+): Promise<{ launches: ContainerLaunch[]; edits: ConfigCommand[] }> {
   const { place, config } = service;
   const base = parseImageName(image.base);
   const defaults = {
@@ -131,13 +132,24 @@ async function inferLaunch(container: Container, given: FileLine[] | undefined):
   const own = [...found.values()].filter((file) => file.program === program);
   const launch = await configure({ program, args, env }, container, own.length === 1 ? own : []);
   const hasHiddenFile = launch.files.length === 0 && !startup.env.has('PATRONI_CONFIGURATION');
-  return [{ ...launch, hasHiddenFile, unread: [describeImage(launch), ...launch.unread] }];
+  return [
+    {
+      ...launch,
+      hasHiddenFile,
+      unread: [{ ...describeImage(launch), changesSettings: hasHiddenFile }, ...launch.unread],
+    },
+  ];
 }
 
 function describeImage({ service, image, program }: ContainerLaunch): Unread {
   const name = (!image.dockerfile && basename(parseImageName(image.base).name)) || service.name;
   const why = `it starts ${program} in its own way, and may write or overrule the configuration`;
-  return { ...service.place, name: `image ${name}`, why };
+  return { ...service.place, name: `image ${name}`, why, ...doubtFile(program) };
+}
+
+/** Returns the scope of a doubt about a program's own file, which a copy from the running container answers. */
+function doubtFile(program: ContainerProgram): Pick<Unread, 'overrules' | 'option'> {
+  return { overrules: [program], ...(isModelled(program) && { option: askForFile(program) }) };
 }
 
 /** Finds the files that a process reads, and all that may overrule them. `likely` count if its arguments name none. */
@@ -176,6 +188,8 @@ async function configure(process: Process, container: Container, likely: SourceF
       ...word,
       name: basename(word.path),
       why: `a command may write or overrule the configuration of ${program}`,
+      ...doubtFile(program),
+      changesSettings: startup.touched.some((one) => one === word),
     })),
     ...(isConfigured
       ? []
@@ -184,10 +198,11 @@ async function configure(process: Process, container: Container, likely: SourceF
             ...service.place,
             name: service.name,
             why: `no mount and no COPY gives it ${missing ?? `a configuration of ${program}`}`,
+            ...doubtFile(program),
           },
         ]),
     ...service.unread,
-    ...findUnknownValues(process, files),
+    ...findUnknownValues(process, files).map((one) => ({ ...doubtFile(program), ...one })),
   ];
   const used = [image.dockerfile ?? [], startup.scripts, env.map(({ file }) => file)].flat();
   return {

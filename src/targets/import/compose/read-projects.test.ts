@@ -29,13 +29,16 @@ async function read(tree: Tree, options: (root: string) => FileOptions = () => (
   const root = writeTree({ 'node.yml': NODE, 'compose.yaml': compose(), ...tree });
   const short = (text = ''): string => text.replaceAll(`${root}/`, '');
   const { sources, files } = await findSources({ paths: [root], ...options(root) });
-  const { launches = [], differences = [] } = sources.deployed ?? {};
+  const { launches = [], differences = [], configCommands = [] } = sources.deployed ?? {};
   return {
     sources,
     launches,
     short,
     runs: launches.map((one) => short([one.host?.name, one.program, ...one.files.map(({ path }) => path)].join(' '))),
-    unread: differences.filter(({ kind }) => kind === 'unread').map(({ at, name }) => short(`${at} ${name}`)),
+    unread: [
+      ...differences.filter(({ kind }) => kind === 'unread').map(({ at, name }) => short(`${at} ${name}`)),
+      ...configCommands.map(({ path, line }) => short(`${path}:${line} edit-config`)),
+    ],
     left: files.left.map(({ path }) => short(path)),
   };
 }

@@ -53,11 +53,9 @@ export async function readProjects(
   return joinHosts(found.filter((one) => !isPart(one))).map((one) => ({
     tool: 'compose',
     choice: one.choice,
+    place: one.place,
     used: [...one.used, ...one.launches.flatMap((launch) => [...launch.used, ...launch.files.map(({ path }) => path)])],
-    // Only the project that is chosen must be readable.
-    get deployed() {
-      return describeDeployment({ ...one, differences: [...one.differences, ...findAdditions(one, files)] });
-    },
+    deployed: describeDeployment({ ...one, differences: [...one.differences, ...findAdditions(one, files)] }),
   }));
 }
 
@@ -134,6 +132,7 @@ function joinHosts(all: readonly Choice[]): readonly Choice[] {
     {
       ...first,
       launches: all.flatMap(({ launches }) => launches.map((launch) => ({ ...launch, host: undefined }))),
+      configCommands: all.flatMap(({ configCommands }) => configCommands),
       differences: [assumption, ...all.flatMap(({ differences }) => differences)],
       used: all.flatMap(({ used }) => used),
     },

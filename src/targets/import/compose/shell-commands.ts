@@ -43,6 +43,10 @@ export function splitCommands({ path, line, text }: FileLine): ShellCommand[] {
   return commands;
 }
 
+export function isRedirection(word?: FileLine): boolean {
+  return /^[\d&]?[<>]+-?$/.test(word?.text ?? '');
+}
+
 /** Removes a word's quotes and fills in its variables. What only a command could tell stands as `{{ name }}`. */
 export function expandWord(word: string, lookUp: (name: string) => string | undefined): string {
   const expand = (all: string, escaped?: string): string => {

@@ -1,11 +1,12 @@
 import { posix } from 'node:path';
 import type { EnvEntry } from '../../../cluster/deployment/env-file.js';
-import type { SourceFile } from '../../../cluster/deployment/source.js';
+import type { ConfigCommand, SourceFile } from '../../../cluster/deployment/source.js';
 import type { FileLine } from '../../../core/user-text.js';
+import { findConfigCommands } from '../config-commands.js';
 import type { ContainerFiles } from './container-files.js';
 import { parseCopies, type Copy } from './copy-command.js';
 import { isProgram, type ContainerProgram } from './programs.js';
-import { expandWord, splitCommands } from './shell-commands.js';
+import { expandWord, isRedirection, splitCommands } from './shell-commands.js';
 
 export interface Process {
   program: ContainerProgram;
@@ -33,7 +34,7 @@ export class Startup {
   /** Commands that may change any setting. */
   readonly opaque: FileLine[] = [];
   /** Commands that change Patroni's dynamic configuration. */
-  readonly edits: FileLine[] = [];
+  readonly edits: ConfigCommand[] = [];
   /** The shell's variables that are not exported. */
   readonly locals = new Map<string, EnvEntry>();
 
@@ -49,7 +50,6 @@ export class Startup {
 
   /** Returns whether the command is one of our programs, or a script of the repository. */
   async follow(argv: readonly FileLine[], isConditional = false): Promise<boolean> {
-    if (editsDynamicConfig(argv.map(({ text }) => text).join(' '))) this.edits.push(...argv.slice(0, 1));
     for (const [index, word] of argv.entries()) {
       const [name, args] = [posix.basename(word.text).replace(/\.py$/, ''), argv.slice(index + 1)];
       const isUser = /^(gosu|su-exec|su|-[uUg]?|--(re[ug]id|user|group))$/.test(
@@ -72,7 +72,21 @@ export class Startup {
       if (script) this.opaque.push(word);
       if (!argv.slice(0, index + 1).some(({ text }) => WRAPPER.test(posix.basename(text)))) break;
     }
+    this.noteConfigCommands(argv, isConditional);
     return false;
+  }
+
+  private noteConfigCommands(argv: readonly FileLine[], isConditional: boolean): void {
+    const [first] = argv;
+    if (!first) return;
+    const { folder } = this;
+    const readFile: ConfigCommand['readFile'] = async (name) => {
+      const path = posix.resolve(folder, name);
+      const isTouched = this.touched.some(({ text }) => this.resolve(text) === path);
+      return isTouched ? undefined : this.files.read(path);
+    };
+    const words = argv.map(({ text }) => text);
+    this.edits.push(...findConfigCommands({ path: first.path, line: first.line, words, isConditional, readFile }));
   }
 
   async readScript(script: FileLine, args: readonly FileLine[] = [], isInBranch = false): Promise<boolean> {
@@ -106,7 +120,6 @@ export class Startup {
   }
 
   private async readCommand(words: readonly FileLine[], isConditional: boolean): Promise<void> {
-    const isRedirection = (word?: FileLine): boolean => /^[\d&]?[<>]+-?$/.test(word?.text ?? '');
     const findTarget = (sign: RegExp): FileLine | undefined =>
       words.find((_word, index) => sign.test(words[index - 1]?.text ?? ''));
     const argv = words.filter((word, index) => !isRedirection(word) && !isRedirection(words[index - 1]));
@@ -174,9 +187,4 @@ function parsePrintedScript(argv: readonly FileLine[]): SourceFile | undefined {
   if (!word || more || !/^(echo|printf)$/.test(name?.text ?? '')) return undefined;
   const text = word.text.replaceAll('\\n', '\n');
   return /^#![^]*\n *exec .*$/.test(text.trimEnd()) ? { path: word.path, text, origins: [word] } : undefined;
-}
-
-function editsDynamicConfig(command: string): boolean {
-  if (/^(echo|printf) /.test(command)) return false;
-  return /\bedit-config\b/.test(command) || (/(PATCH|PUT)\b/.test(command) && /\/config\b/.test(command));
 }

@@ -1,4 +1,4 @@
-import { dirname } from 'node:path';
+import { dirname, relative } from 'node:path';
 import { isNode } from '../../../cluster/components/patroni/deployment/detect.js';
 import { identityOf, nodesIn } from '../../../cluster/components/patroni/deployment/directory.js';
 import { keysOf } from '../../../cluster/deployment/file-forms.js';
@@ -9,6 +9,12 @@ import { AMBIGUOUS, raiseDoubt, type Found, type Leave } from './file-list.js';
 
 /** The files of one Patroni, in the order in which it merges them. */
 export type Node = Found[];
+
+/** The operands of the command, and the paths of all files below them that may belong to a cluster. */
+interface Given {
+  roots: readonly string[];
+  paths: readonly string[];
+}
 
 const MOST_LISTED = 8;
 
@@ -54,7 +60,7 @@ function isVariant(file: Found, other: Found): boolean {
  * another, belongs to the cluster if its file lies like theirs. That is a mistake, which the rules name.
  * @throws UsageError for the files of several clusters.
  */
-export function oneCluster(all: readonly Node[], scope: string | undefined): Node[] {
+export function oneCluster(all: readonly Node[], scope: string | undefined, given: Given): Node[] {
   const nodes = scope === undefined ? [...all] : all.filter((node) => scopeOf(node) === scope);
   if (scope !== undefined && nodes.length === 0) {
     const scopes = [...new Set(all.map(scopeOf))].filter(Boolean).join(', ');
@@ -71,7 +77,11 @@ export function oneCluster(all: readonly Node[], scope: string | undefined): Nod
   const odd = Math.max(strangers, repeatsIn([...byFolder.values()]));
   const lieAlike = byFolder.size === 1 || byFolder.size === nodes.length;
   if (odd === 0 || (odd === 1 && nodes.length > 2 && lieAlike)) return nodes;
-  throw severalClusters(strangers > 0 ? byScope : byFolder, strangers > 0);
+  const choices =
+    strangers > 0
+      ? [...byScope.keys()].map((name) => [...given.roots, '--cluster', name])
+      : [...byFolder.keys()].map((folder) => chooseFolder(folder, [...byFolder.keys()], given));
+  throw severalClusters(choices);
 }
 
 /** How often a folder has a node that an earlier one has too. Files without a name are one node's if they differ. */
@@ -82,21 +92,23 @@ function repeatsIn(folders: readonly Node[][]): number {
   return names.length - new Set(names).size + Math.max(0, texts.size - 1);
 }
 
-function severalClusters(groups: ReadonlyMap<string, Node[]>, isByScope: boolean): UsageError {
-  const rows = [...groups].map(([key, nodes]) => {
-    const folders = [...new Set(nodes.map(folderOf))];
-    const isAlone = [...groups.values()].flat().every((one) => nodes.includes(one) || !folders.includes(folderOf(one)));
-    const places = isAlone ? folders : nodes.map((node) => node.at(-1)?.path);
-    return `  ${isByScope ? `${key}: ` : ''}${places.join(', ')}`;
-  });
+/** A folder that has another cluster below it is chosen by its own files. */
+function chooseFolder(folder: string, all: readonly string[], { paths }: Given): string[] {
+  const isBelow = (path: string, top: string): boolean => !relative(top, path).startsWith('..');
+  const inner = all.filter((other) => other !== folder && isBelow(other, folder));
+  if (inner.length === 0) return [folder];
+  return paths.filter((path) => isBelow(path, folder) && !inner.some((other) => isBelow(path, other)));
+}
+
+function severalClusters(choices: readonly (readonly string[])[]): UsageError {
+  const rows = choices.map((words) => `  ${words.map(shellQuoted).join(' ')}`);
   const more = rows.length > MOST_LISTED ? [`  and ${rows.length - MOST_LISTED} more`] : [];
-  const [first = ''] = [...groups].toSorted(([, a], [, b]) => b.length - a.length).map(([key]) => key);
   const hint = [
-    `Name the folder or the files of one${isByScope ? `, or add --cluster ${shellQuoted(first)}` : ''}.`,
+    'Give one of these lines in place of the folder.',
     'If they are meant to be one cluster, give each node with --patroni.',
   ].join('\n  ');
   const lines = [
-    `expected the files of one cluster, got those of ${groups.size}:`,
+    `expected the files of one cluster, got those of ${rows.length}:`,
     ...rows.slice(0, MOST_LISTED),
     ...more,
   ];

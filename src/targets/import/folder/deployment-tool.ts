@@ -1,3 +1,5 @@
+import type { Launch } from '../../../cluster/deployment/source.js';
+import type { UsageError } from '../../../core/errors.js';
 import type { Sources } from '../import-stack.js';
 import type { Entry } from './walk.js';
 
@@ -14,6 +16,8 @@ export interface Repository {
   cluster?: string | undefined;
   envFile: readonly string[];
   inventory?: string | readonly string[] | undefined;
+  /** Variables and facts of Ansible that overrule all others. */
+  extraVars?: Readonly<Record<string, unknown>> | undefined;
 }
 
 /** One Patroni cluster that a tool sets up. */
@@ -21,7 +25,12 @@ export interface Project {
   tool: 'compose' | 'ansible';
   /** The arguments that choose this project among several: its Compose file, or `. --inventory prod`. */
   choice: string;
-  deployed: NonNullable<Sources['deployed']>;
+  deployed: NonNullable<Sources['deployed']> & {
+    /** The launches of nodes whose configuration is not in the repository, and the error unless files are named. */
+    unconfigured?: { nodes: readonly Launch[]; error: UsageError } | undefined;
+  };
+  /** The options by which `drill` finds the running project. */
+  place?: { compose: string; map: readonly string[] };
   /** The files that were read beside those of the launches, such as playbooks, variables and scripts. */
   used: readonly string[];
 }

@@ -6,7 +6,7 @@ import { withNewNames } from '../../../cluster/components/patroni/versions.js';
 import { hasAll, keysOf } from '../../../cluster/deployment/file-forms.js';
 import { maskPlaceholders } from '../../../cluster/deployment/placeholders.js';
 import { UsageError } from '../../../core/errors.js';
-import { AMBIGUOUS, type Found, type Leave } from './file-list.js';
+import { AMBIGUOUS, raiseDoubt, type Found, type Leave } from './file-list.js';
 
 const parse = ({ text }: Pick<Found, 'text'>): Mapping => sectionOf(tryPyYaml(maskPlaceholders(text))?.value);
 
@@ -38,7 +38,7 @@ export function chooseDynamicConfig(
     leave(
       file,
       'not the complete dynamic configuration; if it is, give it with --show-config',
-      mayBeInForce ? { affects: 'cluster', option: '--show-config FILE' } : undefined,
+      mayBeInForce ? raiseDoubt('showConfig') : undefined,
     );
   }
   const [first] = whole;

@@ -56,14 +56,20 @@ export interface Found {
 }
 
 /** What a file that is left may overrule, and the option that settles it. */
-export type Doubt = Pick<Difference, 'affects' | 'option'>;
+export type Doubt = Pick<Difference, 'affects' | 'overrules' | 'option'>;
 
 export type Leave = (file: { path: string }, why: string, doubt?: Doubt) => void;
 
 /** Returns the doubt that an unread file of this kind raises. */
 export function raiseDoubt(kind: string): Doubt {
   const affects = /^(haproxy|pgbouncer|keepalived|vipManager)$/.test(kind) ? 'way' : isDcs(kind) ? 'dcs' : 'cluster';
-  return { affects, option: kind === 'showConfig' ? '--show-config FILE' : '--ssh HOSTS' };
+  if (kind === 'showConfig') return { affects, overrules: ['dynamic'], option: '--show-config FILE' };
+  return { affects, option: '--ssh HOSTS' };
+}
+
+/** Returns the option that answers a doubt about a program's configuration file. */
+export function askForFile(program: Launch['program']): string {
+  return `--${program} FILE`;
 }
 
 export const AMBIGUOUS = { code: 'IMPORT_FOLDER' };

@@ -217,10 +217,10 @@ describe('several clusters', () => {
   };
 
   it.each<[Tree, string]>([
-    [two, 'got those of 2: shop: prod lab: test Name the folder or the files of one, or add --cluster shop.'],
-    [{ ...nodes('prod/'), ...nodes('test/') }, 'got those of 2: prod test Name the folder or the files of one.'],
-    [{ ...nodes('prod/'), 'dev/db.yml': node(1, 'dev') }, 'dev: dev shop: prod'],
-    [{ 'a.yml': node(1, 'a'), 'b.yml': node(2, 'b') }, 'a: a.yml b: b.yml'],
+    [two, 'got those of 2: . --cluster shop . --cluster lab Give one of these lines'],
+    [{ ...nodes('prod/'), ...nodes('test/') }, 'got those of 2: prod test Give one of these lines'],
+    [{ ...nodes('prod/'), 'dev/db.yml': node(1, 'dev') }, '--cluster dev . --cluster shop'],
+    [{ 'a.yml': node(1, 'a'), 'b.yml': node(2, 'b') }, '--cluster a . --cluster b'],
   ])('are refused, with what to do (%#)', async (tree, message) => {
     await expect(found(tree)).rejects.toThrow(message);
   });

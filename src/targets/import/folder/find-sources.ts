@@ -1,8 +1,10 @@
 import { basename, resolve } from 'node:path';
+import { PROGRAM_KINDS } from '../../../cluster/deployment/registry.js';
+import type { Launch } from '../../../cluster/deployment/source.js';
 import type { Difference } from '../../../cluster/topology/changes.js';
-import { UsageError } from '../../../core/errors.js';
+import { EnvironmentError, UsageError } from '../../../core/errors.js';
 import type { Sources } from '../import-stack.js';
-import type { Project } from './deployment-tool.js';
+import type { Project, Repository } from './deployment-tool.js';
 import {
   FILE_KINDS,
   OPTION_KEYS,
@@ -12,6 +14,7 @@ import {
   type FileList,
   type Leave,
 } from './file-list.js';
+import { dropPrograms, fillNodes, lacksFile } from './fill-gaps.js';
 import { LooseChoice } from './loose-files.js';
 import { findProject, listProjectFiles } from './projects.js';
 import { survey, type Survey } from './survey.js';
@@ -22,6 +25,7 @@ export type FileOptions = Partial<Record<FileKind, string | readonly string[] | 
   /** The scope of the cluster to read, where they have several. */
   cluster?: string | undefined;
   inventory?: string | readonly string[] | undefined;
+  extraVars?: Repository['extraVars'];
   url?: string | undefined;
 };
 
@@ -29,6 +33,7 @@ export interface FoundSources {
   /** Those of the options, and those that were found. `stack`: a stack file, where there is nothing else. */
   sources: Pick<Sources, FileKind | 'found' | 'differences' | 'deployed'> & { stack?: string };
   files: FileList;
+  place?: Project['place'] | undefined;
 }
 
 type Left = FileList['left'][number] & { doubt?: Doubt | undefined };
@@ -42,8 +47,8 @@ export async function findSources(options: FileOptions): Promise<FoundSources> {
   const leave: Leave = ({ path }, why, doubt) => void notes.push({ path, why, doubt });
   const { paths: roots = [], url } = options;
   const found = survey(roots, leave);
-  const project = await askTools(found, options);
-  const choice = new LooseChoice(options, leave);
+  const { project, rest } = (await askTools(found, options)) ?? { rest: options };
+  const choice = new LooseChoice(rest, leave);
   await choice.makeAmong(project ? [] : found.candidates);
   const taken = [...choice.taken];
   const isTaken = (file: { path: string }): boolean => taken.some(({ path }) => resolve(path) === resolve(file.path));
@@ -96,26 +101,62 @@ export async function findSources(options: FileOptions): Promise<FoundSources> {
       others: unlisted.length - named.length,
       kindsNotGiven,
     },
+    place: project?.place,
   };
 }
 
-/** A program's option replaces what a tool deploys of that program. No tool is asked where the nodes' files are named. */
-async function askTools({ files, candidates }: Survey, options: FileOptions): Promise<Project | undefined> {
-  const { paths: roots = [], envFile = [], inventory, cluster } = options;
-  const isGiven = (kind: FileKind): boolean => !!options[kind]?.length;
+/**
+ * Returns the project that a tool deploys, and the options that are left for loose files. Undefined without a project,
+ * or if the named files of nodes are not those of its nodes.
+ */
+async function askTools(
+  found: Survey,
+  options: FileOptions,
+): Promise<{ project: Project; rest: FileOptions } | undefined> {
+  const { paths: roots = [], envFile = [], inventory, cluster, extraVars, url } = options;
+  const { files, candidates } = found;
   const namesNodes =
-    candidates.some(({ kind, isNamed }) => kind === 'patroni' && isNamed) && !files.every(({ isNamed }) => isNamed);
-  if (isGiven('patroni') || namesNodes) return undefined;
-  try {
-    const project = await findProject({ roots, files, envFile: [envFile].flat(), inventory, cluster });
-    const launches = project?.deployed.launches.filter(({ program }) => !isGiven(OPTION_KEYS[program])) ?? [];
-    return project && { ...project, deployed: { ...project.deployed, launches } };
-  } catch (error) {
-    // A running Patroni tells of its nodes itself.
-    if (options.url !== undefined && error instanceof UsageError && error.code === 'NOTHING_TO_IMPORT')
-      return undefined;
+    !!options.patroni?.length ||
+    (candidates.some(({ kind, isNamed }) => kind === 'patroni' && isNamed) && !files.every(({ isNamed }) => isNamed));
+  const repository = { roots, files, envFile: [envFile].flat(), inventory, cluster, extraVars };
+  const project = await findProject(repository).catch((error: unknown) => {
+    // The files of the nodes can be judged without a project that cannot be read.
+    if (namesNodes && (error instanceof UsageError || error instanceof EnvironmentError)) return undefined;
     throw error;
-  }
+  });
+  if (!project) return undefined;
+  const nodeFiles = listGiven('patroni', project, found, options);
+  const deployed = nodeFiles.length > 0 ? await fillNodes(project.deployed, nodeFiles) : project.deployed;
+  if (!deployed || (namesNodes && nodeFiles.length === 0)) return undefined;
+  // A running Patroni tells of its nodes itself.
+  if (deployed.unconfigured && url !== undefined) return undefined;
+  if (deployed.unconfigured) throw deployed.unconfigured.error;
+  const others = PROGRAM_KINDS.flatMap(({ name }) => {
+    const paths = name === 'patroni' ? [] : listGiven(name, project, found, options);
+    return paths.length > 0 ? { name, paths } : [];
+  });
+  const given = Object.fromEntries(others.map(({ name, paths }) => [OPTION_KEYS[name], paths]));
+  const replaced = others.map(({ name }) => name);
+  return {
+    project: { ...project, deployed: dropPrograms(deployed, replaced) },
+    rest: { ...options, ...given, patroni: undefined, cluster: undefined },
+  };
+}
+
+/** A program's option replaces what the project deploys. A file that is only named fills a gap, if there is one. */
+function listGiven(
+  program: Launch['program'],
+  project: Project,
+  { candidates }: Survey,
+  options: FileOptions,
+): string[] {
+  const kind = OPTION_KEYS[program];
+  const ofOption = [options[kind] ?? []].flat();
+  if (ofOption.length > 0 || !lacksFile(project.deployed, program)) return ofOption;
+  const used = new Set(project.used.map((path) => resolve(path)));
+  return candidates.flatMap((one) =>
+    one.kind === kind && one.isNamed && !used.has(resolve(one.path)) ? one.path : [],
+  );
 }
 
 function describeDoubt({ path, why, doubt }: Left): Difference[] {

@@ -91,7 +91,9 @@ export class LooseChoice {
       refuseStatements(text, path, 'IMPORT_PATRONI', renderingHint(text, PATRONI_FILE));
     const parts = all.filter(({ kind, draft }) => kind === 'part' && draft === undefined);
     const found = nodesOf(whole, parts, this.leave);
-    const nodes = oneCluster(found, this.options.paths?.length ? cluster : undefined);
+    const { paths: roots = [] } = this.options;
+    const paths = all.flatMap(({ path, draft }) => (draft === undefined || takesDrafts ? path : []));
+    const nodes = oneCluster(found, roots.length > 0 ? cluster : undefined, { roots, paths });
     const isOurs = ({ path }: Found): boolean =>
       nodes.length === found.length || nearestTo(path, found, (node) => node).some((node) => nodes.includes(node));
     const others = all.filter(({ kind }) => kind !== 'patroni' && kind !== 'part');

@@ -39,6 +39,8 @@ const smallDcs = rule('small-dcs', ({ configuration: { dcsMembers = 0 }, promise
     cause: { of: 'dcs-members' },
     symptoms: sharesHost ? [MEMBER_LOST, HOST_LOST] : [MEMBER_LOST],
     rulesOut: diesWithLeader && files?.deployment.etcd.isCounted ? 'rto' : undefined,
+    // Otherwise only the nodes' lists of addresses tell the members.
+    reads: files?.deployment.etcd.isCounted ? ['etcd', 'consul', 'zookeeper'] : undefined,
     fix: changeMembers('grow the DCS to 3 members'),
   };
 });

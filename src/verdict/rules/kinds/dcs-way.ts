@@ -6,7 +6,7 @@ import { bothFixes, requirement, type Fix } from '../../../cluster/deployment/fi
 import { flagOf, intendedFlag } from '../../../cluster/topology/programs/etcd/file.js';
 import { DcsWalk, type Break } from '../../../cluster/topology/programs/etcd/walk.js';
 import { TWIN_RELEASE } from '../../../cluster/topology/programs/etcd/flags.js';
-import { inAnyDrill, type Found, type Problem, type Subject, fileRule } from '../rule.js';
+import { inAnyDrill, type Found, type Problem, type Subject, fileRule, reading } from '../rule.js';
 
 /** The rules that follow each Patroni to one DCS with a majority. */
 
@@ -249,4 +249,10 @@ const neverCompacts = dcsRule('etcd-never-compacts', ({ members }, files) => {
   };
 });
 
-export const DCS_WAY_RULES = [splitDcs, dcsApi, dcsAddress, memberOut, forcedCluster, ignoredSetting, neverCompacts];
+export const DCS_WAY_RULES = [
+  splitDcs,
+  dcsApi,
+  dcsAddress,
+  memberOut,
+  ...[forcedCluster, ignoredSetting, neverCompacts].map((problem) => reading(['etcd'], problem)),
+];

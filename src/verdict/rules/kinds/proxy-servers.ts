@@ -32,6 +32,13 @@ function describeDefect(files: Files, port: ProxyPort, server: ProxyServer): str
   return check.port === port.restPort ? undefined : `the check of ${name} asks a port that is not Patroni's`;
 }
 
+/** A node's own file decides its ports, and whether it needs a server at all. It cannot make up for these mistakes. */
+function isWrongForAnyNode(files: Files, port: ProxyPort, { host, check, isDisabled }: ProxyServer): boolean {
+  const knowsHosts = files.deployment.patroni.instances.every(({ launch }) => launch.host);
+  if (isDisabled || !knowsHosts) return false;
+  return host.startsWith('nobody') || (port.check !== NO_HTTP_CHECK && check?.host !== host);
+}
+
 export function wrongServers(use: ProxyPort['use']): Problem {
   return fileRule(`${use}-servers`, (files) => {
     const port = files.ports.find((one) => one.use === use);
@@ -69,6 +76,7 @@ export function wrongServers(use: ProxyPort['use']): Problem {
       sign: DEAD_END[use],
       symptoms: [...inAnyDrill('no-route', 'no-cluster'), ...ofWrites],
       rulesOut: isFatal ? 'rto' : undefined,
+      reads: wrong.some((server) => isWrongForAnyNode(files, port, server)) ? ['haproxy'] : undefined,
       fix: {
         edits: (mended.length > 0 || mayAdd ? repair(files, port, { sound, wrong, unserved: mended }) : undefined) ?? [
           byHand(

@@ -118,7 +118,7 @@ function certainMs(configuration: Configuration): number {
 function ofDrills(subject: Subject): Found | undefined {
   const { configuration, promises } = subject;
   const { rtoMs } = subject.objectives;
-  const { failoverMs, dcsLeaderMs = 0, standbyLostMs = 0, patroni, assumed } = configuration;
+  const { failoverMs, dcsLeaderMs = 0, leaderDropMs = 0, standbyLostMs = 0, patroni, assumed } = configuration;
   if (rtoMs === undefined || failoverMs === undefined) return undefined;
   const worstMs = Math.max(failoverMs, standbyLostMs);
   const isUnreachable = rtoMs < LEAST_FAILOVER_MS;
@@ -162,6 +162,7 @@ function ofDrills(subject: Subject): Found | undefined {
       },
     ],
     rulesOut: certainMs(configuration) > rtoMs ? 'rto' : undefined,
+    reads: configuration.proxy && Math.max(risingMs(configuration), leaderDropMs) > rtoMs ? ['haproxy'] : undefined,
     outageMs: worstMs,
     isUnreachable,
     ...(fix

@@ -7,7 +7,7 @@ import { formatBound } from '../../../core/units.js';
 import type { FailureMode } from '../../../history/failure-mode.js';
 import type { Found, Problem, Subject } from '../rule.js';
 import { fenceInPods } from './pods.js';
-import { describeDevices, isWithoutPassedDevice, withoutDriver } from './units.js';
+import { describeDevices, isWithoutPassedDevice, NO_DEVICE, withoutDriver } from './units.js';
 
 /** A leader whose Patroni cannot demote it goes on as a primary beside its successor. */
 export const unfencedLeader: Problem = {
@@ -34,7 +34,7 @@ export const unfencedLeader: Problem = {
     hasWatchdog === undefined &&
     situations.some((one) => one === 'patroni-hangs' || one === 'patroni-dies') &&
     (harm === 'split-brain' || harm === 'loss')
-      ? 'The files do not tell whether your hosts have a watchdog device. The twin has none.'
+      ? { ...NO_DEVICE, assumed: 'none, as on the twin; no drill has run with one' }
       : undefined,
 };
 

@@ -1,5 +1,6 @@
 import { formatList, formatNodes } from '../../../cluster/deployment/describe.js';
 import { byHand, setByHand, setUnit, type Edit } from '../../../cluster/deployment/edit.js';
+import { WATCHDOG_OPTION } from '../../../cluster/deployment/facts.js';
 import { inLayout, type FileNode, type Files } from '../../../cluster/deployment/files.js';
 import { caveat, requirement, type Fix } from '../../../cluster/deployment/fix.js';
 import type { Unit } from '../../../cluster/topology/layout.js';
@@ -14,7 +15,7 @@ const START_MS = 5000;
 /** That of Patroni's own unit (extras/startup-scripts/patroni.service), and Kubernetes' default. */
 export const USUAL_STOP_MS = 30_000;
 
-const NO_DEVICE = { subject: 'the watchdog device', assumed: 'the hosts have none', option: '--ssh HOSTS' };
+export const NO_DEVICE = { subject: 'the watchdog device', assumed: 'the hosts have none', option: WATCHDOG_OPTION };
 const NO_OTHER_MANAGER = caveat(
   'No configuration management would remove the drop-in. Otherwise make the change there.',
 );

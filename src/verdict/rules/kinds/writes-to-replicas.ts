@@ -41,6 +41,7 @@ export const writesToReplicas = rule('writes-to-replicas', ({ live, configuratio
     sign: DEAD_END.write,
     symptoms: inAnyDrill('misroutes', 'no-route', 'no-cluster'),
     rulesOut: 'rto',
+    reads: ['haproxy'],
     fix: {
       edits: [
         // In a standby cluster, every node answers 503 to /primary.

@@ -1,3 +1,4 @@
+import { UsageError } from '../../../../core/errors.js';
 import { isIP } from 'node:net';
 import { LOOPBACK } from '../../../deployment/addresses.js';
 import type { Instance } from '../../../deployment/deployment.js';
@@ -64,10 +65,14 @@ export function resolveServers({
     findings.changes.push(...changes);
     return { ...planned, launch, binds: own.hasUnreadCheck ? [] : listBinds(own, planned.plan) };
   });
-  const knowsNodes = source.isComplete || source.cluster !== undefined || proxies.length > 0 || nodes.files.size > 1;
-  const nodeCount = knowsNodes
-    ? nodes.members.count
-    : nodes.topology.services.filter(({ role }) => role === 'patroni').length;
+  const isCounted = source.isComplete || source.cluster !== undefined || proxies.length > 0 || nodes.files.size > 1;
+  const knowsNodes = isCounted || source.nodeCount !== undefined;
+  const usualCount = nodes.topology.services.filter(({ role }) => role === 'patroni').length;
+  const nodeCount = source.nodeCount ?? (isCounted ? nodes.members.count : usualCount);
+  if (nodeCount < nodes.members.count)
+    throw new UsageError(`expected --nodes of at least ${nodes.members.count}, as the files name, got ${nodeCount}`, {
+      code: 'NODE_COUNT',
+    });
   const binds = proxies
     .flatMap((one) => one.binds)
     .toSorted((a, b) => Number(b.use === 'write') - Number(a.use === 'write'));

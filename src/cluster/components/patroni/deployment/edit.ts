@@ -52,7 +52,8 @@ export function editPatroni(source: Source, edits: readonly Edit[], loaded: Load
     });
     return { ...edited, cluster: { ...cluster, members, config: assign(cluster.config, assignments) } };
   }
-  const isOfBootstrap = !loaded.parsed.patroni.shown && dynamic?.keys.length !== 0;
+  const { shown, configEdits } = loaded.parsed.patroni;
+  const isOfBootstrap = !shown && configEdits.length === 0 && dynamic?.keys.length !== 0;
   if (!dynamic || isOfBootstrap || assignments.length === 0) return edited;
   return {
     ...edited,

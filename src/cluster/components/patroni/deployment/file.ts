@@ -6,6 +6,7 @@ import { withNewNames } from '../versions.js';
 import { UsageError } from '../../../../core/errors.js';
 import { envFilesOfHosts, variablesOf, type EnvEntry } from '../../../deployment/env-file.js';
 import { findLaunches, type Launch, type Source, type SourceFile } from '../../../deployment/source.js';
+import { readConfigEdits, type ConfigEdit } from './config-edits.js';
 import { fileSection, INVALID, mergedSection, parse } from './source.js';
 import { fillIn, placeholderIn } from '../../../deployment/placeholders.js';
 import { Section, type Findings, type Place } from '../../../deployment/section.js';
@@ -19,6 +20,8 @@ export interface PatroniFiles {
   launches: ReadonlyMap<Section, Launch>;
   /** The output of `patronictl show-config`. */
   shown: Section | undefined;
+  /** What commands change in `bootstrap.dcs` later. None count where the configuration in force is known. */
+  configEdits: ConfigEdit[];
   texts: SourceFile[];
   envOfNodes: EnvEntry[][];
 }
@@ -70,12 +73,15 @@ export async function parsePatroniFiles(source: Source, findings: Findings): Pro
           at: `${basename(file)}:${line}`,
           was: name,
           why: `left out: ${why}`,
-          ...(name.startsWith('PATRONI_') ? { kind: 'ignored' } : { kind: 'unread', name }),
+          ...(name.startsWith('PATRONI_') ? { kind: 'ignored' } : { kind: 'unread', name, overrules: ['patroni'] }),
         });
     }
   }
+  const nodes = [...launches.keys()];
+  const commands = shown || source.cluster ? [] : (source.configCommands ?? []);
   return {
-    nodes: [...launches.keys()],
+    nodes,
+    configEdits: await readConfigEdits(commands, scalarText(nodes[0]?.values['scope']), findings),
     launches,
     shown: shown && fileSection(shown, envOfNodes.flat(), findings),
     texts,
@@ -97,6 +103,7 @@ async function addNamedFiles(given: Launch, findings: Findings): Promise<Launch 
       was: named.text,
       why: 'left out: Patroni reads this file, and no source has it',
       kind: 'unread',
+      overrules: ['patroni'],
       name: basename(named.text),
     });
   return { ...launch, files: [...found.flat(), ...launch.files] };

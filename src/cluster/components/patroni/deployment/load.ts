@@ -1,4 +1,5 @@
 import { POSTGRESQL_IN } from '../../../../infra/images/packages.js';
+import { NODES_OPTION } from '../../../deployment/facts.js';
 import type { StackSource } from '../../../deployment/from-stack.js';
 import type { HostFacts, NodeFacts } from '../../../deployment/host-facts.js';
 import type { Instance } from '../../../deployment/deployment.js';
@@ -33,7 +34,7 @@ import { readUnitFile } from './unit.js';
 import { findDevice } from './watchdog.js';
 
 const NO_LAUNCH: Launch = { program: 'patroni', files: [], env: [], fileSystem: { find: () => Promise.resolve([]) } };
-const THREE_NODES: Assumption = { subject: 'the number of nodes', assumed: 'three', option: '--patroni FILE' };
+const THREE_NODES: Assumption = { subject: 'the number of nodes', assumed: 'three', option: NODES_OPTION };
 
 export type ParsedPatroni = PatroniFiles;
 
@@ -172,6 +173,7 @@ export function resolvePatroni(
     {
       files,
       devices: new Map(machines.map((one) => [one.file, findDevice(one)])),
+      configEdits: parsed.patroni.configEdits,
       bases: new Map(machines.map(({ file, customConf }) => [file, customConf])),
       ...inForce(cluster, shown, findings),
     },
@@ -197,7 +199,11 @@ export function resolvePatroni(
   findings.refuseProblems();
   const assumedCount = noteUnknown(
     { rest: cluster, haproxy: parsed.haproxy.haproxy, running: stated },
-    { files: files.size, members: members.count, isComplete: source.isComplete },
+    {
+      files: files.size,
+      members: servers.knowsNodes ? servers.nodeCount : members.count,
+      isComplete: source.isComplete || !!source.nodeCount,
+    },
     findings,
   );
   const settings = {
@@ -205,7 +211,13 @@ export function resolvePatroni(
     ...etcd.timers,
     ...(maxRate === '' ? {} : { basebackupMaxRate: `${maxRate}B/s` }),
   };
-  const portable = { ...(servers.knowsNodes && { nodes: members.count }), settings, ...filled(taken), ...tls, layout };
+  const portable = {
+    ...(servers.knowsNodes && { nodes: servers.nodeCount }),
+    settings,
+    ...filled(taken),
+    ...tls,
+    layout,
+  };
   return {
     instances: listInstances(network, portable, dynamic),
     shared: mergeSettings(portable, '', { dynamic }),
@@ -260,7 +272,7 @@ function noteUnknown(
       'the same, but for addresses, tags and recovery_conf; give --patroni once for each node',
       PREMISE,
     );
-  if (rest === undefined && files > 1 && files < members)
+  if (rest === undefined && haproxy !== undefined && files > 1 && files < members)
     findings.assume(
       'number of nodes',
       `${members}: each server of HAProxy is a node, also one without a file`,

@@ -4,6 +4,7 @@ import { bootstrapConfig, DCS_SECTIONS, patched, valueAt, withValue } from '../n
 import { acceptedParameters, DEFAULT_PARAMETERS } from '../parameters.js';
 import { isTruthy, parseBoolean, type Mapping } from '../values.js';
 import type { LocalSection, PassThroughSettings } from '../../settings.js';
+import { applyConfigEdits, type ConfigEdit } from './config-edits.js';
 import { takeDynamic } from './dynamic.js';
 import { takeParameters, type Twin } from './parameters.js';
 import { takeMaxRate, takeOfPrimary, takePostgresql } from './postgresql.js';
@@ -23,13 +24,14 @@ interface PatroniSources {
   devices?: ReadonlyMap<Section | undefined, WatchdogDevice>;
   /** The dynamic configuration as it is now, of `GET /config` or `patronictl show-config`. */
   current: Section | undefined;
+  configEdits?: readonly ConfigEdit[];
   /** The tags of a running cluster. */
   tags: ReadonlyMap<string, Section>;
 }
 
 /** The twin's settings of Patroni and PostgreSQL. What all given files agree on holds for every node. */
 export function takeSettings(
-  { files, current, tags, devices, bases }: PatroniSources,
+  { files, current, configEdits = [], tags, devices, bases }: PatroniSources,
   target: Omit<Twin, 'isSynchronous'>,
   findings: Findings,
 ): Required<PassThroughSettings> & {
@@ -38,7 +40,7 @@ export function takeSettings(
   archive?: ImportedArchive;
   watchdog?: ImportedWatchdog;
 } {
-  const dynamic = chooseDynamic([...files.values()], current, findings);
+  const dynamic = applyConfigEdits(chooseDynamic([...files.values()], current, findings), configEdits, findings);
   const patroni = takeDynamic(dynamic, target);
   const section = dynamic.section('postgresql');
   const readBase = (file: Section): Section | undefined => {

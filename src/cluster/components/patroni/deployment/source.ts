@@ -61,6 +61,7 @@ export function fileSection(file: SourceFile, env: readonly EnvEntry[], findings
         was: text.trim(),
         why: 'left out: it is a placeholder for settings that are not known',
         kind: 'unread',
+        overrules: ['patroni'],
       });
   for (const [path, was] of placeholdersOf(values))
     findings.changes.push({

@@ -1,0 +1,109 @@
+import { existsSync, statSync } from 'node:fs';
+import { dirname, isAbsolute, join } from 'node:path';
+import { InvalidArgumentError } from 'commander';
+import { isFactKey, readAnswersFile, type AcceptOptions } from '../../commands/audit/acceptance.js';
+import type { PlaceOptions, SourceOptions } from '../../commands/request/parts.js';
+import { didYouMean } from '../../core/nearest.js';
+import { refusal } from '../../core/yaml/source.js';
+import { namesPlace } from '../../targets/place.js';
+import { parseRunning } from '../options/package-options.js';
+import { parseExtraVars, parseNodes, parseWatchdog } from './fact-options.js';
+
+/** The facts in the file of answers. Each is an option, written as `--nodes: 3` or `--running etcd: 3.5.16`. */
+
+const ANSWERS_FILE = 'audit-answers.yaml';
+
+type Facts = Omit<SourceOptions, 'paths' | 'url'>;
+type Options = SourceOptions &
+  PlaceOptions &
+  AcceptOptions & { stack?: string | undefined; compose?: string | undefined };
+/** Adds one value to the facts so far. `locate` makes a path relative to the file. */
+type AddFact = (text: string, before: Facts, locate: (path: string) => string) => Facts;
+
+const addFile =
+  (
+    key: 'inventory' | 'envFile' | 'patroni' | 'haproxy' | 'pgbouncer' | 'etcd' | 'keepalived' | 'vipManager',
+  ): AddFact =>
+  (text, before, locate) => ({ [key]: [before[key] ?? [], locate(text)].flat() });
+
+const FACTS: Readonly<Record<string, AddFact>> = {
+  '--watchdog': (text) => ({ watchdog: parseWatchdog(text) }),
+  '--nodes': (text) => ({ nodes: parseNodes(text) }),
+  '--running': (text, { running }) => ({ running: parseRunning(text, running) }),
+  '--extra-vars': (text, { extraVars }) => ({ extraVars: parseExtraVars(text, extraVars) }),
+  '--cluster': (cluster) => ({ cluster }),
+  '--show-config': (text, _before, locate) => ({ showConfig: locate(text) }),
+  '--inventory': addFile('inventory'),
+  '--env-file': addFile('envFile'),
+  '--patroni': addFile('patroni'),
+  '--haproxy': addFile('haproxy'),
+  '--pgbouncer': addFile('pgbouncer'),
+  '--etcd': addFile('etcd'),
+  '--keepalived': addFile('keepalived'),
+  '--vip-manager': addFile('vipManager'),
+};
+
+/**
+ * Returns the options with the facts of the user's answers, which the command line overrules. `answersFile` is where
+ * further ones belong. A running cluster and a stack file take none. @throws UsageError
+ */
+export async function addAnswers<Given extends Options>(
+  options: Given,
+  notify: (text: string) => void,
+): Promise<Given & { answersFile?: string }> {
+  if (namesPlace(options) || options.stack !== undefined) return options;
+  const folder = options.paths?.find((path) => statSync(path, { throwIfNoEntry: false })?.isDirectory());
+  const usual = join(folder ?? '.', ANSWERS_FILE);
+  const files = options.acceptFile ?? (existsSync(usual) ? [usual] : []);
+  if (files[0] === usual && !options.acceptFile) notify(`Your answers: ${usual}`);
+  let facts: Facts = {};
+  for (const file of files) facts = mergeFacts(facts, await readFacts(file));
+  return { ...mergeFacts(facts, options), acceptFile: files, answersFile: files.at(-1) ?? usual };
+}
+
+function mergeFacts<Later extends Facts>(earlier: Facts, later: Later): Later {
+  const given = Object.fromEntries(Object.entries(later).filter(([, value]) => value !== undefined)) as Later;
+  return {
+    ...earlier,
+    ...given,
+    ...(earlier.running && { running: { ...earlier.running, ...later.running } }),
+    ...(earlier.extraVars && { extraVars: { ...earlier.extraVars, ...later.extraVars } }),
+  };
+}
+
+async function readFacts(file: string): Promise<Facts> {
+  const { entries, source } = await readAnswersFile(file);
+  const locate = (path: string): string => {
+    const found = isAbsolute(path) ? path : join(dirname(file), path);
+    if (path !== '' && existsSync(found)) return found;
+    throw new InvalidArgumentError(`Expected a file, and ${found} is not there.`);
+  };
+  const facts: Facts = {};
+  const problems = entries.flatMap(([key, value]) => {
+    if (!isFactKey(key)) return [];
+    const [flag = '', name] = key.split(/\s+(.*)/s);
+    const add = FACTS[flag];
+    const flags = Object.keys(FACTS);
+    const others = didYouMean(flag, flags) || `. There are: ${flags.join(', ')}`;
+    if (!add) return { ...source.atKey([key]), message: `expected the option of a fact, got ${flag}${others}` };
+    try {
+      for (const text of listArguments(flag, name, value)) Object.assign(facts, add(text, facts, locate));
+      return [];
+    } catch (error) {
+      if (!(error instanceof InvalidArgumentError)) throw error;
+      return { ...source.at([key]), message: `${key}: ${error.message.replace(/^E/, 'e')}` };
+    }
+  });
+  if (problems.length > 0) throw refusal(file, problems, 'ACCEPT');
+  return facts;
+}
+
+/** Returns what would follow the option on a command line, once for each use. */
+function listArguments(flag: string, name: string | undefined, value: unknown): string[] {
+  const print = (one: unknown): string => (typeof one === 'string' ? one : JSON.stringify(one ?? ''));
+  if (value === null) throw new InvalidArgumentError('Expected a value, got none.');
+  // A variable keeps its type: "3" stays a text.
+  if (name !== undefined)
+    return [`${name}=${flag === '--extra-vars' && value !== 'VALUE' ? JSON.stringify(value) : print(value)}`];
+  return [value].flat().map(print);
+}

@@ -1,0 +1,36 @@
+import type { Launch, Source } from './source.js';
+
+/** What the user states, since no file tells it. */
+export interface Facts {
+  /** Whether Patroni's user can open a watchdog device on the nodes. */
+  watchdog?: 'present' | 'absent' | undefined;
+  nodes?: number | undefined;
+}
+
+export const WATCHDOG_OPTION = '--watchdog present|absent';
+export const NODES_OPTION = '--nodes N';
+
+/** Returns the source with these facts, and without the doubts that they answer. */
+export function applyFacts(source: Source, { watchdog, nodes }: Facts): Source {
+  const stateDevice = (launch: Launch): Launch => {
+    if (watchdog === undefined || launch.program !== 'patroni') return launch;
+    // A source may know why there is none, which decides the fix.
+    const lack = launch.watchdogDevice === 'usable' ? 'missing' : (launch.watchdogDevice ?? 'missing');
+    return { ...launch, watchdogDevice: watchdog === 'present' ? 'usable' : lack };
+  };
+  return {
+    ...source,
+    launches: source.launches.map(stateDevice),
+    nodeCount: nodes ?? source.nodeCount,
+    differences: source.differences.filter(({ option }) => nodes === undefined || option !== NODES_OPTION),
+  };
+}
+
+/** The names that the renderer gives to values which belong to no variable. */
+const NO_VARIABLE = /^(value|condition|lookup_\w+|random|shuffle)$/;
+
+/** Returns the option that gives an unknown value of Ansible. A name in capitals is one of the environment. */
+export function askForVariable(name: string): string | undefined {
+  if (NO_VARIABLE.test(name) || !/^[A-Za-z_][\w.]*$/.test(name)) return undefined;
+  return /^[A-Z_\d]+$/.test(name) ? '--env-file FILE' : `--extra-vars ${name}=VALUE`;
+}
