@@ -27,6 +27,8 @@ interface Fixes extends Pick<CombinedFixes, 'made' | 'leftOut'> {
 
 const TIMEOUTS =
   'Give your applications `connect_timeout`, `tcp_user_timeout` and keepalives, or what their driver has instead.';
+const PROXY_START =
+  'HAProxy counts every server as up until its first check. Set `init-state down` (HAProxy 3.1), or let applications retry on SQLSTATE 25006. See "HAProxy start" in docs/findings.md.';
 const OF_DRIVER =
   'Give the driver timeouts and keepalives. The run compares its defaults with the recommended settings.';
 
@@ -51,6 +53,7 @@ export function conclude(
     })),
     ...withoutCause(unexplained(harms, diagnoses), endings),
     ...ignoredLines(plan, endings),
+    ...findProxyStarts(drills),
     ...unavoidable(drills),
   ];
   const unshown = warnings.filter((one) => !one.isGuess && !diagnoses.some(({ warning }) => warning === one));
@@ -162,6 +165,12 @@ function describeChanges(input: Input, edits: readonly Edit[]): string[] {
     const nodes = same.flatMap((edit) => nodeOf(edit) ?? []);
     return same[0] ? describeEdit(input, same[0], nodes.length > 0 ? nodes : undefined) : [];
   });
+}
+
+/** A moment of misrouting misses no objective, but applications see errors. */
+function findProxyStarts(drills: readonly DrillOutcome[]): Finding[] {
+  const [harm, ...others] = observationsOf(drills).filter(({ isAtProxyStart }) => isAtProxyStart);
+  return harm ? [{ harm, others, advice: PROXY_START, isUnreachable: false }] : [];
 }
 
 /** What a drill forces that no configuration survives. */

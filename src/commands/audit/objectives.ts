@@ -46,7 +46,7 @@ export function compareObjectives(
 function decide(plan: Plan, drills: readonly DrillOutcome[]): ObjectiveOutcome[] {
   const { rtoMs, rpoMs } = plan.standard.objectives;
   const limits: Partial<Record<ObjectiveName, number | undefined>> = { rto: rtoMs, rpo: rpoMs };
-  const counting = observationsOf(drills).filter(({ isForced }) => !isForced);
+  const counting = observationsOf(drills).filter(({ isForced, isAtProxyStart }) => !isForced && !isAtProxyStart);
   return OBJECTIVES.map((name): ObjectiveOutcome => {
     const limitMs = limits[name];
     const seen = counting.filter(({ kind, value, isHarm }) => HARMS_OF[name].includes(kind) && (value > 0 || isHarm));

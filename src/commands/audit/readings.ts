@@ -46,8 +46,17 @@ export function loss({ writes, clients = [], splitBrain: { routedStaleWrites } }
   return lost > 0 && routedStaleWrites > 0 ? { ...reading, follows: 'split-brain' } : reading;
 }
 
-export function misroutes({ misroutes: { writeSessionsOnReplica: count } }: RunResult): Reading {
+export function misroutes(
+  { misroutes: { writeSessionsOnReplica: count }, drill }: RunResult,
+  isHarm: boolean,
+): Reading {
   const reading = counted('misroutes', count, 'sessions', (sessions) => `${sessions} for writes went to a replica`);
+  if (!isHarm && drill?.proxyStartMs !== undefined)
+    return {
+      ...reading,
+      text: `${reading.text}, within ${formatDuration(drill.proxyStartMs)} as a proxy started`,
+      isAtProxyStart: true,
+    };
   return count > 0 ? { ...reading, lastsUntilHeal: true } : reading;
 }
 

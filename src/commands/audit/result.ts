@@ -33,6 +33,8 @@ export interface Measure {
   isForced?: boolean;
   /** Only the heal ended it, so in production it lasts until a person acts. */
   lastsUntilHeal?: boolean;
+  /** Of `misroutes` that came only before a proxy's first checks, and for no longer than an outage may last. */
+  isAtProxyStart?: true;
   /** Of an `outage` whose end the run did not see. */
   unended?: DrillSummary['unended'];
   /** It is the consequence of this harm in the same drill, and so has its causes. */

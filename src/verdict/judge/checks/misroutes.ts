@@ -4,8 +4,9 @@ import type { Write } from '../../../history/events.js';
 import type { Analysis } from '../analysis.js';
 import type { Facts } from '../events/facts.js';
 import type { Misroutes } from '../routes/misroutes.js';
+import { findEarlyMisroutes } from '../routes/proxy-start.js';
 import { unprobedNodes } from '../events/observation.js';
-import { firstIds, inconclusive, judgeCount, formatList, plural, type CheckDefinition } from './check.js';
+import { firstIds, inconclusive, judgeCount, formatList, pass, plural, type CheckDefinition } from './check.js';
 import { isPrimary } from '../failover/leader.js';
 
 /** Write sessions that a route gave to a read-only node. */
@@ -19,7 +20,11 @@ export const misroutes: CheckDefinition = {
   },
   judge: (analysis) => {
     const { facts, scenario } = analysis;
-    const routes = judgedRoutes(analysis);
+    const early = new Set(findEarlyMisroutes(analysis)?.writes.map(({ id }) => id));
+    const routes = judgedRoutes(analysis).map((route) => ({
+      ...route,
+      misroutes: { ...route.misroutes, writes: route.misroutes.writes.filter(({ id }) => !early.has(id)) },
+    }));
     const writes = routes.flatMap((route): Write[] => route.misroutes.writes);
     const expected = scenario.expect.misroutes.toString();
     if (facts.writes.length === 0) return inconclusive(expected, '–', 'no write was attempted');
@@ -32,6 +37,8 @@ export const misroutes: CheckDefinition = {
     if (writes.length > 0 && facts.leaderKeys.length === 0 && writes.every(leadsLater)) {
       return inconclusive(expected, '–', 'the leader key was not seen: a read-only node may have held it already');
     }
+    if (writes.length === 0 && early.size > 0)
+      return pass(expected, `0, beside ${early.size} at a proxy's start`, [...early].slice(0, 5));
     const describe = () => routes.flatMap((route) => describeMisroutes(route, routes.length > 1)).join(' ');
     return judgeCount(
       scenario.expect.misroutes,

@@ -1,5 +1,6 @@
 import type { Analysis } from '../analysis.js';
 import { durationOf } from '../outage/outage.js';
+import { findEarlyMisroutes } from '../routes/proxy-start.js';
 import type { Check } from '../run-result.js';
 import { causeOf } from '../verdict.js';
 import { standingFailures } from './broken-off.js';
@@ -23,6 +24,8 @@ export interface DrillSummary {
   lastingReadOutageMs?: number;
   /** Only a heal ended a write outage, or nothing did. */
   lastsUntilHeal: boolean;
+  /** For how long a proxy sent sessions for writes to replicas at its start. */
+  proxyStartMs?: number | undefined;
   hang?: Hang | undefined;
   neverAnswered: ReturnType<typeof neverAnsweredOf>;
 }
@@ -43,6 +46,7 @@ export function drillSummaryIn(analysis: Analysis, checks: readonly Check[]): { 
       ...(isUnended && { unended: isCutShort(analysis) ? 'cut-short' : 'for-good' }),
       ...(reads && { lastingReadOutageMs: durationOf(reads) }),
       lastsUntilHeal: outageUntilHeal(analysis) !== null,
+      proxyStartMs: findEarlyMisroutes(analysis)?.ms,
       hang: longestHangOf(analysis),
       neverAnswered: neverAnsweredOf(analysis),
     },

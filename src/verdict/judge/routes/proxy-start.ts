@@ -1,0 +1,47 @@
+import { PROXY_MODELS, routerModelOf } from '../../../cluster/components/router-models.js';
+import type { Write } from '../../../history/events.js';
+import { faultOf } from '../../../scenario/faults/registry.js';
+import type { Analysis } from '../analysis.js';
+import type { Injection } from '../events/injections.js';
+
+/** A container or a host counts as healed before its proxy listens. */
+const START_MS = 5000;
+
+/** The write sessions that a proxy sent to replicas before its first checks (docs/findings.md#haproxy-start). */
+interface EarlyMisroutes {
+  writes: Write[];
+  /** The longest time from the first of them to the last, at one start. */
+  ms: number;
+}
+
+/**
+ * Finds the misroutes of a drill that came while a proxy started again, if they lasted no longer than an outage may.
+ * A check that replicas pass is a lasting mistake, whenever it shows.
+ */
+export function findEarlyMisroutes({ facts, injections, misroutes, scenario }: Analysis): EarlyMisroutes | undefined {
+  const { config, start } = facts;
+  if (!scenario.expect.drill || !config) return undefined;
+  const router = routerModelOf(config);
+  if (!router.writePolicy(config).leaderOnly) return undefined;
+  const proxies = (start?.nodes ?? []).filter(({ role }) => role in PROXY_MODELS).map(({ name }) => name);
+  const limit = scenario.expect.writeOutage;
+  const bursts = injections.flatMap((injection) => {
+    const fromMs = proxies.includes(injection.node) ? findRestartMs(injection) : undefined;
+    if (fromMs === undefined) return [];
+    const toMs = (injection.healed?.t ?? fromMs) + START_MS + router.noticeMs(config);
+    const writes = misroutes.writes.filter(({ t }) => t >= fromMs && t <= toMs);
+    const ms = Math.max(...writes.map(({ t }) => t)) - Math.min(...writes.map(({ startMs }) => startMs));
+    const isShort = typeof limit === 'string' ? limit !== 'none' : limit.holds(ms);
+    return writes.length > 0 && isShort ? [{ writes, ms }] : [];
+  });
+  if (bursts.length === 0) return undefined;
+  return { writes: [...new Set(bursts.flatMap(({ writes }) => writes))], ms: Math.max(...bursts.map(({ ms }) => ms)) };
+}
+
+/** From when on the program that a fault has ended can run again. Undefined for a fault that ends none. */
+function findRestartMs({ step, beganMs, healing }: Injection): number | undefined {
+  const effect = step ? faultOf(step).effect?.(step) : undefined;
+  const kind = effect?.kind === 'signal' ? `signal ${effect.signal}` : (effect?.kind ?? '');
+  if (['power-off', 'stop', 'signal keep-down'].includes(kind)) return healing?.t;
+  return ['restart', 'signal kill', 'signal terminate'].includes(kind) ? beganMs : undefined;
+}
