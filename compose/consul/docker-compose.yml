@@ -15,6 +15,9 @@ x-consul: &consul
     patroni-chaos.role: consul
   environment:
     CHAOS_CONSUL_SERVERS: &servers consul1 consul2 consul3
+    CHAOS_CONSUL_SETTINGS: |
+      performance { raft_multiplier = ${PATRONI_CHAOS_CONSUL_RAFT_MULTIPLIER:-1} }
+      autopilot { cleanup_dead_servers = ${PATRONI_CHAOS_CONSUL_CLEANUP_DEAD_SERVERS:-true} }
   networks: [cluster]
   restart: 'no'
   stop_grace_period: 10s

@@ -57,6 +57,12 @@ export interface DcsInForce {
   lacksLeases?: true;
   /** A health check that ends a session besides ttl. */
   sessionCheck?: string;
+  /** A Patroni's agent is a server of Consul, so it has no DCS without that one. */
+  agentIsServer?: true;
+  /** Autopilot also removes such a server when it fails, with its sessions. */
+  removesServers?: true;
+  /** Consul's factor of its election timeouts, where it is above 1. */
+  raftMultiplier?: number;
   /** The DCS is a user's, and nothing has told its timers. Bounds then go by the program, not by our stack. */
   isUnread?: true;
 }

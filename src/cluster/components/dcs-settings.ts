@@ -24,4 +24,14 @@ export const DCS_SETTINGS = {
       ),
     { unit: 'text', defaultValue: '' },
   ),
+  consulRaftMultiplier: consul(
+    'raft_multiplier',
+    z.int().min(1).max(10).describe("Factor of the timeouts of Consul's elections. Consul's own default is 5."),
+    { unit: 'count', defaultValue: 1 },
+  ),
+  consulCleanupDeadServers: consul(
+    'cleanup_dead_servers',
+    z.boolean().describe("Consul's autopilot removes a failed server, and with it the sessions of its node."),
+    { unit: 'toggle', defaultValue: true },
+  ),
 } as const satisfies Record<string, Setting>;

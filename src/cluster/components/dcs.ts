@@ -4,6 +4,8 @@ import type { DcsInForce } from '../../history/effective-config.js';
 import type { RecordEvent } from '../../history/events.js';
 import type { Cluster, StackNode } from './cluster.js';
 import type { Observer } from './observer.js';
+import type { SettingOverrides, StackSettings } from './settings.js';
+import type { Topology } from './topology-schema.js';
 
 /** What is needed to watch a cluster's keys: the members of its DCS, and its scope. */
 export type WatchedKeys = Pick<Cluster, 'nodes'> & KeyPlace;
@@ -77,6 +79,12 @@ export interface DcsModel {
   /** Lines of Patroni's log, besides those of every DCS, that say that it is not reached. */
   errors: RegExp;
   timing: DcsTiming;
+  /** What of a stack's settings decides its times, as `dcsInForce`. Absent: etcd's election timeout, or nothing. */
+  readInForce?: (settings: StackSettings, topology: Topology, users: SettingOverrides | undefined) => DcsInForce;
+  /** The name of a cluster's primary in its DNS. Absent: it has none. */
+  formatDnsName?: (scope: string) => string;
+  /** The files and directories on the command line of an agent, in the order of reading. Absent: none is read. */
+  listConfigPaths?: (args: readonly string[]) => string[];
   /** Absent: our clients and stacks have neither TLS nor a login for it. */
   tls?: DcsTls;
   /** Absent: it has no limit of its size. */

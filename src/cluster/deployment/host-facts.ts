@@ -8,7 +8,7 @@ import type { Legend, PodLayout, Unit, WatchdogDevice } from '../topology/layout
 import type { Endpoint } from './addresses.js';
 import type { EnvEntry } from './env-file.js';
 import type { SourceLine } from './origin.js';
-import type { Launch, SourceHost } from './source.js';
+import type { DcsAgent, Launch, SourceHost } from './source.js';
 
 /** What the hosts of a cluster have told. Its texts hold secrets, so nothing of it may be written. */
 
@@ -96,6 +96,9 @@ export interface HostFacts extends Notes {
   vipManager: Launch[];
   /** The voting members, as the DCS itself lists them. */
   dcsMembers: Endpoint[] | undefined;
+  dcsAgents?: DcsAgent[];
+  /** The settings of Consul's autopilot, if it has told them. */
+  autopilot?: unknown;
   running: Running;
 }
 

@@ -1,3 +1,4 @@
+import { parseConsulAgents } from '../components/consul/deployment/load.js';
 import { type ParsedEtcd, parseEtcdLaunches, resolveEtcd } from '../components/etcd/deployment/load.js';
 import { type ResolvedServers, resolveHaproxy, resolveServers } from '../components/haproxy/deployment/load.js';
 import { type ParsedHaproxy, parseHaproxyLaunches } from '../components/haproxy/deployment/parse.js';
@@ -14,6 +15,7 @@ import {
   resolvePgbouncer,
 } from '../components/pgbouncer/deployment/load.js';
 import { type ParsedVirtualIp, parseVirtualIpLaunches, resolveVirtualIp } from '../components/vip/deployment/load.js';
+import type { SettingOverrides } from '../components/settings.js';
 import { assembleDeployment } from './assemble.js';
 import type { Deployment, Programs } from './deployment.js';
 import type { Edit } from './edit.js';
@@ -38,6 +40,7 @@ export interface LoadedDeployment extends Deployment, Pick<Loading, 'parsed' | '
 /** Each program's files, parsed once. */
 export interface ParsedFiles {
   etcd: ParsedEtcd;
+  consul: SettingOverrides;
   virtualIp: ParsedVirtualIp;
   patroni: ParsedPatroni;
   pgbouncer: ParsedPgbouncer;
@@ -67,7 +70,8 @@ async function parseFiles(source: Source, findings: Findings): Promise<ParsedFil
     patroni: await parsePatroniLaunches(source, findings),
     pgbouncer: await parsePgbouncerLaunches(source, findings),
   };
-  return { ...others, haproxy: parseHaproxyLaunches(source, findings, others) };
+  const withConsul = { ...others, consul: parseConsulAgents(source, others.patroni.nodes, findings) };
+  return { ...withConsul, haproxy: parseHaproxyLaunches(source, findings, withConsul) };
 }
 
 /** Returns the source with these fixes made in its texts. @throws UsageError */

@@ -77,14 +77,22 @@ export interface ConfigCommand extends SourceLine {
   readFile: (path: string) => Promise<SourceFile | undefined>;
 }
 
+/** An agent's arguments, and the texts of its files in the order of reading. */
+export interface DcsAgent {
+  args: readonly string[];
+  texts: readonly string[];
+}
+
 export interface Source {
   launches: readonly Launch[];
   /** The source lists every host and program, so none is assumed beside `launches`. */
   isComplete: boolean;
   /** As the user has stated it. The nodes without a launch are like those with one. */
   nodeCount?: number | undefined;
-  /** The voting members of Consul or ZooKeeper, of which no file is read. */
+  /** The voting members of Consul or ZooKeeper, which have no launches. */
   dcsHosts?: readonly SourceHost[] | undefined;
+  /** The agents of Consul whose whole configuration was read. */
+  dcsAgents?: readonly DcsAgent[] | undefined;
   /** The output of `patronictl show-config`. */
   dynamic?: SourceFile | undefined;
   /** In the order in which they run. */

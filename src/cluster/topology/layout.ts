@@ -69,6 +69,10 @@ const node = z.strictObject({
   cluster: z.int().min(1).optional().describe('Nodes with the same scope and namespace have the same number; 1.'),
   name: program.optional().describe('The earlier node whose name it has too.'),
   dcs: z.array(address).optional().describe('The members of the DCS that it lists.'),
+  agentIsServer: z
+    .boolean()
+    .optional()
+    .describe('Patroni asks the server of Consul that shares its host, and no client agent.'),
   dcsClient: z
     .strictObject({
       api: z.literal([2, 3]).describe("etcd's API: 2 with Patroni's section etcd, 3 with etcd3."),

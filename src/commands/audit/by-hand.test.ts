@@ -348,7 +348,7 @@ const OF_FILES: Row<UserFiles>[] = [
     },
     true,
   ],
-  // The audit reads no file of Consul's, so it sees only the second half.
+  // Loose files have none of Consul's, so the audit sees only the second half.
   [
     'slow-failover',
     vary({

@@ -105,6 +105,7 @@ export async function configurationOf(input: Input): Promise<Configuration> {
     },
     nodes: nodes.map((name) => ({ name, label: labelOf(input, name), tags: readTags(stack.tags?.[name], version) })),
     dcsMembers: dcs?.members,
+    dcsInForce: config.dcs,
     proxy:
       haproxy && hasOwnProxy(stack)
         ? {

@@ -194,14 +194,16 @@ export function undecidedBy(plan: Plan): { name: ObjectiveName; reason: string }
 /** Why no drill of this cluster can show that an objective is met. */
 function beyondDrills(
   name: ObjectiveName,
-  { standard: { configuration, promises, objectives }, unmeasured = [], pollers = [] }: Plan,
+  { standard: { configuration, promises, objectives }, unmeasured = [], pollers = [], dnsName }: Plan,
 ): string | undefined {
   if (name === 'rto' && pollers.length > 0)
     return `The load bypasses the proxy at ${pollers.join(', ')}, which applications may use. Name their endpoint with --via.`;
   if (name === 'rto' && unmeasured.length > 0)
     return `The load has no login at ${unmeasured.join(', ')}, where applications may connect. Name their endpoint with --via.`;
+  if (name === 'rto' && dnsName !== undefined)
+    return `The load does not ask Consul's DNS for ${dnsName}, as applications may. Name their endpoint with --via.`;
   if (name === 'rto' && !configuration.dcsMembers)
-    return 'No drill can stop the DCS, since not all its members are in the project or on the named hosts.';
+    return 'No drill can stop the DCS, since not all its members are in the project or on the named hosts, or let us in.';
   if (name === 'rto') return assumedBeyondRto(configuration, objectives.rtoMs);
   if (name === 'rpo' && objectives.rpoMs !== undefined && !promises.keepsWrites)
     return 'Asynchronous replication limits a loss in bytes of WAL. How many seconds that is depends on your load.';

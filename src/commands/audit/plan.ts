@@ -24,6 +24,8 @@ export interface Plan {
   unmeasured?: readonly string[] | undefined;
   /** The addresses of proxies that poll its members, and that the load goes past. */
   pollers?: readonly string[] | undefined;
+  /** A name of the primary that applications may use, and the load does not. */
+  dnsName?: string | undefined;
 }
 
 /** A drill on the twin as it is, or after the runbook. */

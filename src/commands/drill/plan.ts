@@ -87,7 +87,7 @@ export async function planDrills(
   request: AuditRequest,
 ): Promise<DrillPlan> {
   if (state) refuseState(state, found.scope);
-  const usersStack = stackOfProject({ ...found, settings: { ...slowDcsOf(read), ...found.settings } });
+  const usersStack = stackOfProject({ ...found, settings: { ...pickDcsSettings(read), ...found.settings } });
   const objectives = { rtoMs: request.rtoMs, rpoMs: request.rpoMs };
   const ofCluster = await configurationOfCluster(usersStack, members, read);
   const configuration = { ...ofCluster, entrance: entranceOn(found, read && entranceOf(read)) };
@@ -143,18 +143,21 @@ export async function planDrills(
     ...{ input, standard, usersStack, found, leader, round, planned, whyLeftOut, stakes, state, finished, closing },
     unmeasured: found.unmeasured,
     pollers: found.pollers,
+    dnsName: found.dnsName,
     warnings,
     drills: withFailsafeOver(inOrder, standard),
     leftOut: firstWays.filter(({ name }) => !inOrder.some((one) => one.name === name)),
   };
 }
 
-/** etcd's timers, which only its files tell. Its defaults are what the import assumes without them. */
-function slowDcsOf(read: Input | undefined): Stack['settings'] {
-  const { etcdElectionMs = 0, etcdHeartbeatMs } = read?.stack.settings ?? {};
+/** The settings of the DCS, which only its files tell. etcd's defaults are what the import assumes without them. */
+function pickDcsSettings(read: Input | undefined): Stack['settings'] {
+  const settings = read?.stack.settings ?? {};
+  const { etcdElectionMs = 0, etcdHeartbeatMs } = settings;
+  const ofConsul = Object.entries(settings).filter(([name]) => name.startsWith('consul'));
   const { timing } = recordedDcs().model;
   const isSlower = (timing.election?.({ electionMs: etcdElectionMs }) ?? 0) > (timing.election?.(undefined) ?? 0);
-  return isSlower ? { etcdElectionMs, etcdHeartbeatMs } : {};
+  return isSlower ? { etcdElectionMs, etcdHeartbeatMs } : Object.fromEntries(ofConsul);
 }
 
 /** The running cluster tells its settings, members and route. Only its files tell the rest. */

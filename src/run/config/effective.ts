@@ -1,6 +1,7 @@
 import { retry } from '../../core/wait.js';
 import type { ProgramsInForce } from '../../history/effective-config.js';
 import type { EffectiveConfig } from '../../history/events.js';
+import { findDcs } from '../../cluster/components/dcs-models.js';
 import { patroniConfig } from '../../cluster/components/patroni/client.js';
 import { loadRoute, recordsOf } from '../../cluster/components/routers.js';
 import type { Scenario } from '../../scenario/file/schema.js';
@@ -52,8 +53,9 @@ export function dcsInForce(
   const electionMs = usesSetting(topology, 'etcdElectionMs') ? (users ?? settings).etcdElectionMs : undefined;
   if (electionMs !== undefined)
     return { dcs: { electionMs, ...(topology.twin?.dcsApi === 2 && { lacksLeases: true }) } };
-  const sessionCheck = usesSetting(topology, 'consulChecks') ? settings.consulChecks : '';
-  const dcs = { ...(sessionCheck !== '' && { sessionCheck }), ...(users && { isUnread: true as const }) };
+  const dcs = findDcs(topology.services)?.model.readInForce?.(settings, topology, users) ?? {
+    ...(users && { isUnread: true }),
+  };
   return Object.keys(dcs).length === 0 ? {} : { dcs };
 }
 

@@ -22,6 +22,7 @@ import { isSameRef } from '../../infra/remote/remote.js';
 import { ROUTE_NOT_READY, awaitProxies } from '../shared/open.js';
 import type { GivenAccess, FoundProject } from '../shared/target.js';
 import { identify } from '../shared/identity.js';
+import { findBypassedName } from '../shared/via.js';
 import { pollersOf } from '../shared/pollers.js';
 import { remotesOf } from '../../infra/remote/remotes.js';
 import { IN_PROJECT } from './effects.js';
@@ -113,6 +114,10 @@ async function lookOnce(
     nodes,
     containers,
     target: { ...IN_PROJECT, consent: options.consent ?? [] },
+    dnsName: findBypassedName(
+      members.flatMap((one) => one.settings.values ?? []),
+      map,
+    ),
     dcsUsers: await usersOfDcs(dcs, keys, running),
     settings: { ...ofRoutes.settings, ...settings },
     ignored: [

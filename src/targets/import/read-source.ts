@@ -36,7 +36,7 @@ export interface Sources extends Facts {
   found?: Partial<Record<Launch['program'], LooseFiles['paths']>> | undefined;
   /** What a Compose project or an Ansible playbook deploys. */
   deployed?:
-    | (Pick<Source, 'launches' | 'isComplete' | 'dynamic' | 'configCommands' | 'dcsHosts' | 'differences'> &
+    | (Pick<Source, 'launches' | 'isComplete' | 'dynamic' | 'configCommands' | 'dcsHosts' | 'dcsAgents' | 'differences'> &
         Partial<Pick<Source, 'releases'>>)
     | undefined;
   /** The files of a folder that were left, and that may overrule those found. */
@@ -66,6 +66,7 @@ export async function readSource(sources: Sources, refusesBroken: boolean): Prom
     refusesBroken,
     dcsHosts: deployed?.dcsHosts,
     configCommands: deployed?.configCommands,
+    dcsAgents: hosts?.dcsAgents ?? deployed?.dcsAgents,
     isComplete: deployed?.isComplete ?? false,
     dynamic:
       showConfig === undefined

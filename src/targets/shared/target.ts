@@ -116,6 +116,8 @@ export interface FoundProject extends Pick<
   unready: string[];
   routeNotes?: string[];
   unmeasured?: string[];
+  /** The primary's name in Consul's DNS, unless the user has named the applications' endpoint. */
+  dnsName?: string | undefined;
   isProxyShared?: boolean;
   /** Why no member of its DCS is among the nodes, with the remedy. */
   whyNoDcs?: string | undefined;

@@ -1,3 +1,5 @@
+import { findDnsName } from '../../cluster/components/patroni/dns-name.js';
+import type { Mapping as Values } from '../../cluster/components/patroni/values.js';
 import { parseVia } from '../../cluster/components/via.js';
 import { UsageError } from '../../core/errors.js';
 import type { Environment, LibpqParameters } from '../../core/libpq/keywords.js';
@@ -44,6 +46,11 @@ export function readVia(
     );
   }
   return { map: [...map, ...named], app };
+}
+
+/** The primary's name in the DNS of the DCS, if a member registers it and no option names the applications' way. */
+export function findBypassedName(configs: readonly Values[], map: readonly Mapping[]): string | undefined {
+  return map.some(namesRoute) ? undefined : configs.map(findDnsName).find(Boolean);
 }
 
 function badVia(message: string, hint?: string): UsageError {

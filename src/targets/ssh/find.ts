@@ -17,6 +17,7 @@ import { sshRemote } from '../../infra/remote/ssh/remote.js';
 import { unreadyProxy } from '../compose/ignored.js';
 import { refuseUnknownServices } from '../shared/map-option.js';
 import { pollersOf } from '../shared/pollers.js';
+import { findBypassedName } from '../shared/via.js';
 import { credentialsOf, describeProject, lackOf } from '../compose/project.js';
 import { routesAmong } from '../compose/routes.js';
 import { settingsInForce } from '../compose/settings-in-force.js';
@@ -133,6 +134,10 @@ async function findAmong(hosts: readonly Host[], named: NamedHosts): Promise<Fou
       ...whyAsked.values(),
     ],
     dcsUsers: { names: dcs.others },
+    dnsName: findBypassedName(
+      members.map(({ values }) => values),
+      named.map,
+    ),
     whyNoDcs: dcs.whyNoMembers,
     target: { ...onHosts({ hosts: drillHosts, dcsAddresses: dcs.addresses, gateway }, consent), whyAsked },
   };

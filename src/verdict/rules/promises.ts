@@ -2,6 +2,7 @@ import { acceptsLeaderOnly, passedBy } from '../../cluster/components/haproxy/he
 import type { MemberTags } from '../../cluster/components/patroni/tags.js';
 import { isSince } from '../../cluster/components/patroni/versions.js';
 import type { ProxyName } from '../../cluster/components/router-models.js';
+import type { DcsInForce } from '../../history/effective-config.js';
 import type { EffectiveConfig } from '../../history/events.js';
 import type { AddressTimes } from '../../cluster/components/keepalived/deployment/timing.js';
 import type { Software } from '../../cluster/components/known-bugs/bug.js';
@@ -64,6 +65,8 @@ export interface Configuration {
   quickerElection?: string | undefined;
   /** How long the leader key surely lives after its last renewal. The DCS may grant more or less than ttl. */
   leaseMs?: number | undefined;
+  /** It tells what ends a session sooner than that. */
+  dcsInForce?: DcsInForce | undefined;
   proxy?: ConfiguredProxy | undefined;
   /** Of a virtual IP that keepalived moves. */
   address?: AddressTimes | undefined;
@@ -107,6 +110,8 @@ export interface Promises {
   dcsSurvivesMember: boolean | undefined;
   /** The leader stays through an election in the DCS. */
   outlastsDcsElection: boolean;
+  /** The key of a leader that is cut off lasts for ttl, in which it demotes itself. */
+  keyLastsTtl: boolean;
   /** A leader whose Patroni hangs acknowledges no write beside its successor. */
   fences: boolean | undefined;
   /** Nor does one whose Patroni is killed: closing the device is a last keepalive, up to loop_wait after the key's. */
@@ -127,7 +132,7 @@ export const ENOUGH_RETRY_TIMEOUT_S = 9;
 
 /** Sources: Patroni's docs/replication_modes.rst, dcs_failsafe_mode.rst, watchdog.rst and rest_api.rst. */
 export function promisesOf(configuration: Configuration): Promises {
-  const { patroni, nodes, rewind, commitsWait = true, hasWatchdog, dcsMembers, proxy } = configuration;
+  const { patroni, nodes, rewind, commitsWait = true, hasWatchdog, dcsMembers, proxy, dcsInForce } = configuration;
   const keepsWrites = patroni.synchronousMode && commitsWait;
   const leaders = nodes.filter(({ tags }) => !tags.nofailover);
   const leaderWithoutSuccessor = leaders.find((leader) => successorsOf(leader, configuration).length === 0);
@@ -139,6 +144,7 @@ export function promisesOf(configuration: Configuration): Promises {
     writesWithoutDcs: patroni.failsafeMode && !configuration.addressNeedsDcs,
     dcsSurvivesMember: dcsMembers === undefined ? undefined : dcsMembers > 2,
     outlastsDcsElection: patroni.retryTimeoutMs >= ENOUGH_RETRY_TIMEOUT_S * 1000,
+    keyLastsTtl: dcsInForce?.sessionCheck === undefined && !dcsInForce?.removesServers,
     // The old leader's commits wait for a standby that has left it.
     fences: keepsWrites || hasWatchdog,
     fencesKilledPatroni: keepsWrites || (hasWatchdog && (configuration.watchdogMarginMs ?? 0) > patroni.loopWaitMs),

@@ -4,6 +4,7 @@ import { notListening, wrongAddress } from './kinds/addresses.js';
 import { archiveOnMember } from './kinds/archive-on-member.js';
 import { asynchronous, notStrict, syncCount } from './kinds/asynchronous.js';
 import { delayedCandidate, failoverLag } from './kinds/candidates.js';
+import { CONSUL_RULES } from './kinds/consul.js';
 import { DCS_RULES } from './kinds/dcs-members.js';
 import { noFsync, noFullPageWrites } from './kinds/durability.js';
 import { frozenConnections } from './kinds/frozen-connections.js';
@@ -97,6 +98,7 @@ export const PROBLEMS: readonly Problem[] = [
   earlyWatchdog,
   lateWatchdog,
   ...DCS_RULES.map((problem) => reading(DCS_PATH, problem)),
+  ...CONSUL_RULES,
   noFailsafe,
   failsafeRefused,
   restLoginsDiffer,

@@ -2,14 +2,17 @@ import { formatBound } from '../../../core/units.js';
 import type { DcsInForce } from '../../../history/effective-config.js';
 import type { DcsModel } from '../dcs.js';
 import type { ProcessModel } from '../process-model.js';
+import { listValues } from './deployment/command-line.js';
+import { readInForce } from './in-force.js';
+import { formatServiceName } from './service.js';
 
 /** Assumed for the Raft entry that ends an expired session, and for the server's timer on a busy machine. */
 const SESSION_END_MS = 500;
 
 /** Raft's heartbeat and election time-out, which Consul multiplies by raft_multiplier. */
 const RAFT_TIMEOUT_MS = 1000;
-/** Consul's DefaultRaftMultiplier (agent/consul/config.go). Our stack has 1 (compose/consul/image/start). */
-const DEFAULT_RAFT_MULTIPLIER = 5;
+/** Consul's DefaultRaftMultiplier (agent/consul/config.go). */
+export const DEFAULT_RAFT_MULTIPLIER = 5;
 
 /** Patroni sleeps through the last second of a cycle, without a query that waits for the leader key (watch). */
 const UNWATCHED_MS = 1000;
@@ -19,7 +22,7 @@ const UNWATCHED_MS = 1000;
  * heard of the old leader within its own wait; then the first one waits as long again (hashicorp/raft).
  */
 function electionMs(dcs?: DcsInForce): number {
-  return 4 * RAFT_TIMEOUT_MS * (dcs?.isUnread ? DEFAULT_RAFT_MULTIPLIER : 1);
+  return 4 * RAFT_TIMEOUT_MS * (dcs?.isUnread ? DEFAULT_RAFT_MULTIPLIER : (dcs?.raftMultiplier ?? 1));
 }
 
 /**
@@ -37,6 +40,9 @@ export const consulModel: DcsModel = {
   isInEverySuite: false,
   sections: { consul: { topology: 'consul', namesAgent: true } },
   errors: /Failed to renew\/create session|Our session disappeared from Consul|waiting on consul/,
+  readInForce,
+  formatDnsName: (scope) => `primary.${formatServiceName(scope)}.service.consul`,
+  listConfigPaths: (args) => listValues(args, '-config-file', '-config-dir'),
   timing: {
     /**
      * Consul promises to end a session between its TTL and twice its TTL after the last renewal. Its leader's timer

@@ -22,12 +22,13 @@ const PASSWORD = 'md5';
 
 /** What a layout changes in a node's patroni.yml. Null removes a key of the template, and undefined leaves it. */
 export function nodeConfigOf(twin: Twin, node: string): Mapping {
-  const { cluster = 1, name, dcs, watchdog } = twin.layout.nodes[node] ?? {};
+  const { cluster = 1, name, dcs, agentIsServer, watchdog } = twin.layout.nodes[node] ?? {};
   const reader = twin.nodes.find((one) => twin.layout.nodes[one]?.postgres?.hbaFrom === 'dynamic');
   return {
     name,
     scope: cluster === 1 ? undefined : `${reference(twin.plan.topology.run.scope)}-${cluster}`,
     ...(dcs && dcsSectionOf(twin, node, dcs)),
+    ...(agentIsServer && askServerBeside(twin, node)),
     restapi: restSectionOf(twin, node),
     postgresql: postgresSectionOf(twin, node),
     bootstrap: { initdb: initdbOf(twin, node), dcs: { postgresql: { pg_hba: reader && hbaOf(twin, reader) } } },
@@ -129,10 +130,27 @@ function admitsApplications(rules: readonly HbaRule[] | undefined, types: readon
   return rules === undefined || (decisive !== undefined && admits(decisive));
 }
 
-export function dcsSectionOf({ plan, hosts }: Twin, node: string, listed: readonly Address[]): Mapping {
+/** The section of a node's patroni.yml for the DCS, and its key for addresses. */
+function findDcsKeys({ plan }: Twin, node: string): [section: string, key: string] {
   const written = valueAt(plan.compose, [node, 'environment', 'CHAOS_DCS']);
   const [, section = 'etcd3', key = 'hosts'] =
     /^\{"(\w+)": \{"(\w+)"/.exec(typeof written === 'string' ? written : '') ?? [];
+  return [section, key];
+}
+
+/** A session belongs to the agent that created it, so it then ends with that server. */
+function askServerBeside(twin: Twin, node: string): Mapping {
+  const [section, key] = findDcsKeys(twin, node);
+  const address = { host: node, port: 'dcs' } as const;
+  const server = twin.hosts.listener(address, node);
+  return server === undefined || key !== 'host'
+    ? {}
+    : { [section]: { host: `${server}:${twin.hosts.portOf(address)}` } };
+}
+
+export function dcsSectionOf(twin: Twin, node: string, listed: readonly Address[]): Mapping {
+  const { hosts } = twin;
+  const [section, key] = findDcsKeys(twin, node);
   const members = listed.map((address) => {
     const member = hosts.listener(address, node);
     return member === undefined ? hosts.endpointOf(address, node) : `${member}:${hosts.portOf(address)}`;

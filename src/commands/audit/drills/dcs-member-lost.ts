@@ -14,7 +14,12 @@ export const dcsMemberLost: DrillKind = {
     const { configuration, promises } = standard;
     if ((configuration.dcsMembers ?? 0) < 2) return undefined;
     const isSurvived = promises.writesWithoutDcs || promises.dcsSurvivesMember === true;
+    // A leader whose agent is that member demotes itself.
+    const canDemote = configuration.dcsInForce?.agentIsServer && !promises.writesWithoutDcs;
     return {
+      ...(canDemote && {
+        forecast: { outageMs: configuration.failoverMs ?? Infinity, canLoseWrites: !promises.keepsWrites },
+      }),
       steps: killedWhileDown('dcs-leader', standard),
       isSurvived,
       // The leader's next cycle falls into the election.

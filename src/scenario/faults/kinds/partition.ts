@@ -64,6 +64,7 @@ export const partition = defineFault({
     stackable: false,
     exclusiveKey: JSON.stringify([from, ports, direction]),
     answer: null,
+    hazard: from === EVERYONE ? 'consul-server-network-loss' : undefined,
     failureMode: ({ failsafeMode }) => {
       if (ports.length > 0 || direction !== 'both') return null;
       if (from === EVERYONE) return 'isolated';

@@ -1,7 +1,7 @@
 import type { Launch } from '../../../cluster/deployment/source.js';
 import type { Difference } from '../../../cluster/topology/changes.js';
 
-/** Of Consul and ZooKeeper, only the members are counted. */
+/** Consul and ZooKeeper get no launch in a source, but their members are counted. */
 export type ContainerProgram = Launch['program'] | 'consul' | 'zookeeper';
 
 interface Conventions {

@@ -4,7 +4,7 @@ import { servesDatabase } from '../../../cluster/components/haproxy/deployment/c
 import { variablesOf } from '../../../cluster/deployment/env-file.js';
 import { NODES_OPTION } from '../../../cluster/deployment/facts.js';
 import { withoutComments } from '../../../cluster/deployment/file-forms.js';
-import type { ConfigCommand, Launch, SourceHost } from '../../../cluster/deployment/source.js';
+import type { ConfigCommand, DcsAgent, Launch, SourceHost } from '../../../cluster/deployment/source.js';
 import type { Difference } from '../../../cluster/topology/changes.js';
 import { UsageError } from '../../../core/errors.js';
 import { formatFlags, shellQuoted } from '../../../core/shell.js';
@@ -215,6 +215,7 @@ export function describeDeployment({ launches, configCommands, differences, plac
     },
     isComplete: nodes.length > 1,
     dcsHosts: dcsHosts.length > 0 ? dcsHosts : undefined,
+    dcsAgents: launches.filter((one) => PROGRAMS[one.program].hasAgents && one.unread.length === 0).map(describeAgent),
     releases: name === 'postgres' && release ? { postgresql: release.split('.')[0] } : undefined,
     differences: [
       ...differences,
@@ -256,6 +257,12 @@ function explainMissingFiles(nodes: readonly ContainerLaunch[], place: Cluster['
     `${cause?.path}:${cause?.line}:1: expected the patroni.yml of ${service?.name} in the repository, got none (${cause?.name}: ${cause?.why})`,
     { code: 'NOTHING_TO_IMPORT', hint: hint.join('\n') },
   );
+}
+
+/** The entrypoint of Consul's image writes CONSUL_LOCAL_CONFIG into a file. */
+function describeAgent({ args = [], files, env }: ContainerLaunch): DcsAgent {
+  const local = env.findLast(({ name }) => name === 'CONSUL_LOCAL_CONFIG')?.value ?? '';
+  return { args: args.map(({ text }) => text), texts: [local, ...files.map(({ text }) => text)] };
 }
 
 /** Returns the signs that a container is reached otherwise than by its own name on the project's network. */

@@ -28,7 +28,7 @@ def send(url, body, headers={}):
     return opener.open(http.Request(url, body and body.encode(), headers), timeout=1.5).read().decode()
 for url in sys.argv[3:]:
     try:
-        headers = {}
+        headers = {'X-Consul-Token': str(dcs['token'])} if dcs.get('token') else {}
         if dcs.get('username') and sys.argv[2]:
             login = json.dumps({'name': str(dcs['username']), 'password': str(dcs.get('password'))})
             try: headers['Authorization'] = json.loads(send(url + '/v3/auth/authenticate', login))['token']
@@ -37,7 +37,7 @@ for url in sys.argv[3:]:
         sys.exit()
     except OSError as error: problem, status = getattr(error, 'reason', error), getattr(error, 'code', 0)
 print(problem, file=sys.stderr)
-sys.exit('${OWN_LINE}the DCS does not list its members%s' % (' (HTTP status %d)' % status if status else ''))`;
+sys.exit('${OWN_LINE}the DCS does not tell%s' % (' (HTTP status %d)' % status if status else ''))`;
 
 /** By Patroni's section. A body makes it a POST, which is how etcd's API 3 reads. */
 const QUESTIONS: Readonly<Record<string, [path: string, body: string, usualPort: number]>> = {
@@ -57,12 +57,11 @@ function dcsOf({ values }: Patroni): [name: string, section: Mapping] {
   return [name, sectionOf(values[name])];
 }
 
-/** The members that vote, in the order of their addresses. @throws Unread */
-export async function readDcsMembers(patroni: Patroni): Promise<Endpoint[]> {
+/** The answer of the DCS to a request from a Patroni's host, with its login. @throws Unread */
+export async function askDcs(patroni: Patroni, path: string, body = ''): Promise<unknown> {
   const { host, program } = patroni;
   const [name, section] = dcsOf(patroni);
-  const [path, body = '', usualPort] = QUESTIONS[name] ?? [];
-  if (path === undefined) throw new Unread(`${name} is not asked for its members`);
+  const usualPort = QUESTIONS[name]?.[2];
   if (!pythonOf(program)) throw new Unread(`${host.name}: Patroni has no Python to ask with`);
   const scheme = scalarText(section['protocol'] ?? section['scheme']) || 'http';
   const bases = listOf(section['url'] ?? section['proxy'] ?? section['hosts'] ?? section['host']).map((one) => {
@@ -72,7 +71,16 @@ export async function readDcsMembers(patroni: Patroni): Promise<Endpoint[]> {
   if (bases.length === 0) throw new Unread(`${host.name}: Patroni's configuration has no address of ${name}`);
   const command = [program.executable, '-I', '-c', ASK_DCS, path, body, ...bases.slice(0, 3)];
   const output = await ask(host, command, { user: program.user, environment: { DCS: JSON.stringify(section) } });
-  const { data } = answerSchema.safeParse(valueAt(tryPyYaml(`answer: ${output.trim()}`)?.value, ['answer']));
+  return valueAt(tryPyYaml(`answer: ${output.trim()}`)?.value, ['answer']);
+}
+
+/** The members that vote, in the order of their addresses. @throws Unread */
+export async function readDcsMembers(patroni: Patroni): Promise<Endpoint[]> {
+  const { host } = patroni;
+  const [name] = dcsOf(patroni);
+  const [path, body] = QUESTIONS[name] ?? [];
+  if (path === undefined) throw new Unread(`${name} is not asked for its members`);
+  const { data } = answerSchema.safeParse(await askDcs(patroni, path, body));
   const members = Array.isArray(data)
     ? data.map((peer) => [peer.replace(/:\d+$/, '')])
     : (data?.members ?? [])

@@ -10,6 +10,7 @@ import type { KubeOptions } from '../../../infra/remote/kube/kubectl.js';
 import { seenBy, type Host, type SshOptions } from '../../inspect/connect.js';
 import type { HostProgram } from '../../inspect/survey.js';
 import { addReason, orAssume, readFiles, Unread } from './host-files.js';
+import { readConsul } from './read-consul.js';
 import { readDcsMembers, readEtcd } from './read-dcs.js';
 import { dataDirectoryOf, HBA, portIn, readNode, readPatroni, UNIT, type Patroni } from './read-node.js';
 import { readPgbouncer } from './read-pgbouncer.js';
@@ -58,11 +59,12 @@ export async function readHosts(hosts: readonly Host[], options: ReadOptions): P
   const all = await each('patroni', OTHER_NODES, readPatroni);
   const [first, ...others] = chooseCluster(all, options.cluster, notes);
   const patronis = [first, ...others];
-  const [cluster, nodes, dcsMembers, etcd = []] = await Promise.all([
+  const [cluster, nodes, dcsMembers, etcd = [], consul] = await Promise.all([
     orAssume('REST API', notes, askCluster(patronis, options)),
     Promise.all(patronis.map((one) => readNode(one, notes))),
     orAssume(MEMBERS, notes, readDcsMembers(first)),
     orAssume("etcd's heartbeat and election", notes, readEtcd(hosts, patronis, notes)),
+    readConsul(hosts, first, notes),
   ]);
   const signs = signsOf(patronis, all, cluster);
   const [proxies, poolers, saved, wal] = await Promise.all([
@@ -95,6 +97,7 @@ export async function readHosts(hosts: readonly Host[], options: ReadOptions): P
     leader: cluster?.members.find(({ role }) => LEADER_ROLES.includes(role))?.name,
     poolers,
     etcd,
+    ...consul,
     running: { ...(await readReleases(hosts)), ...(proxies[0]?.release && { haproxy: proxies[0].release }) },
     changes: [
       ...notes.changes.toSorted((a, b) => (a.at + a.was).localeCompare(b.at + b.was)),

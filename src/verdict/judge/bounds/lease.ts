@@ -1,4 +1,5 @@
 import type { DcsModel } from '../../../cluster/components/dcs.js';
+import type { DcsInForce } from '../../../history/effective-config.js';
 import { formatBound, type PredictionInput } from './bound.js';
 
 type Lease = ReturnType<DcsModel['timing']['expiry']>;
@@ -9,7 +10,7 @@ type Lease = ReturnType<DcsModel['timing']['expiry']>;
  */
 export function leaseOf({ config, dcs, dcsLeaderLostMs }: Omit<PredictionInput, 'mode'>): Lease {
   const { timing, title } = dcs.model;
-  const lease = endsWithAgent(timing.expiry(config.patroni, config.dcs), config.dcs?.sessionCheck);
+  const lease = endsWithAgent(timing.expiry(config.patroni, config.dcs), config.dcs);
   if (dcsLeaderLostMs === undefined || !timing.leaseRenewalMs) return lease;
   const renewedMs = dcsLeaderLostMs + timing.leaseRenewalMs(config.dcs);
   if (renewedMs <= 0) return lease;
@@ -18,7 +19,13 @@ export function leaseOf({ config, dcs, dcsLeaderLostMs }: Omit<PredictionInput, 
   return { ...lease, maxMs: lease.maxMs + renewedMs, latest: renewed + lease.latest };
 }
 
-/** With a health check the session also ends when the DCS takes its agent for dead, whatever the ttl. */
-function endsWithAgent(lease: Lease, check: string | undefined): Lease {
-  return check === undefined ? lease : { ...lease, minMs: 0, soonest: `, or sooner by ${check},` };
+/** A health check or autopilot also ends the session when the DCS takes its agent for dead, whatever the ttl. */
+function endsWithAgent(lease: Lease, dcs: DcsInForce | undefined): Lease {
+  const cause = nameEarlyEnd(dcs);
+  return cause === undefined ? lease : { ...lease, minMs: 0, soonest: `, or sooner by ${cause},` };
+}
+
+/** What can end the leader's session before ttl; undefined if nothing can. */
+export function nameEarlyEnd(dcs: DcsInForce | undefined): string | undefined {
+  return dcs?.sessionCheck ?? (dcs?.removesServers && 'autopilot');
 }

@@ -1,6 +1,7 @@
 import { formatDuration } from '../../../core/units.js';
 import { WHY_UNFENCED } from '../../rules/kinds/unfenced-leader.js';
 import { demotedWithinMs, hazardOfStaleWrites } from '../cluster/known-hazards.js';
+import { nameEarlyEnd } from '../bounds/lease.js';
 import type { Analysis } from '../analysis.js';
 import { isOpenEnded } from '../events/injections.js';
 import { unprobedNodes } from '../events/observation.js';
@@ -109,5 +110,8 @@ function whyNotFenced({ splitBrain, leadership, facts, injections }: Analysis): 
   // The fault explains only the writes of its own node, and those that began while it was in force.
   if (splitBrain.all.nodes.some((stale) => stale !== node) || first.t > (healed?.t ?? Infinity)) return '';
   const mode = step && failureModeOf(step, config.patroni);
+  const earlyEnd = mode === 'isolated' && nameEarlyEnd(config.dcs);
+  if (earlyEnd)
+    return ` (Consul's ${earlyEnd} can delete the leader key before ttl, and so before it has demoted itself)`;
   return mode && WHY_UNFENCED[mode] ? ` (${WHY_UNFENCED[mode]})` : '';
 }

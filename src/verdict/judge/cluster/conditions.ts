@@ -116,7 +116,7 @@ function ofLoad({ stack, start, data }: Run): Texts {
   };
 }
 
-function ofPrograms({ stack, start }: Run): Texts {
+function ofPrograms({ stack, start, config }: Run): Texts {
   const roles = new Set(start.nodes.map(({ role }) => role));
   return {
     'quick-restart': 'A Patroni that dies is restarted after 100 ms; yours may be restarted later, or never.',
@@ -132,7 +132,9 @@ function ofPrograms({ stack, start }: Run): Texts {
       'The archive is a local volume with a fresh backup: a remote one slows promotions, shutdowns and restores.',
     'no-dns': 'Patroni members know each other by address, so no DNS lookup between them delays a failover.',
     'consul-elections':
-      roles.has('consul') && 'Consul has raft_multiplier 1: it elects a leader five times as fast as by default.',
+      roles.has('consul') &&
+      config?.dcs?.raftMultiplier === undefined &&
+      'Consul has raft_multiplier 1: it elects a leader five times as fast as by default.',
     'small-zookeeper':
       roles.has('zookeeper') && 'ZooKeeper has a small heap and only the quick compiler, so it restarts sooner.',
   };

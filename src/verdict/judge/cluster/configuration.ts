@@ -24,6 +24,7 @@ export function configurationOfRun({
     version,
     nodes: patroniNodes.map((name) => ({ name, label: name, tags: readTags(stack.tags?.[name], version) })),
     dcsMembers: start.nodes.filter(({ role }) => isDcs(role)).length,
+    dcsInForce: config.dcs,
     failoverMs: predict({ ...prediction, mode: 'gone' }).outage.maxMs,
     ...writtenIn(stack, patroniNodes, config.patroni.ttlMs),
   };

@@ -8,7 +8,7 @@ export const FAILSAFE_PRECONDITION = caveat(
   "Every node runs Patroni 3.0 or later, and may call the others' REST API: the same login, and its address in any restapi.allowlist.",
 );
 
-export const noFailsafe = rule('no-failsafe', ({ configuration: { version, patroni } }) => {
+export const noFailsafe = rule('no-failsafe', ({ configuration: { version, patroni, dcsInForce } }) => {
   if (patroni.failsafeMode) return undefined;
   const isKnown = isSince(version, '3.0');
   const fix: Fix = {
@@ -22,6 +22,7 @@ export const noFailsafe = rule('no-failsafe', ({ configuration: { version, patro
     text: `${isKnown ? 'failsafe_mode is off' : `Patroni ${version} has no failsafe_mode`}: without its DCS, a healthy leader stops taking writes`,
     symptoms: [
       { harm: 'outage', when: ['dcs-gone', 'dcs-member-gone'], unless: ['leader-gone'], lastsUntilHeal: true },
+      ...(dcsInForce?.agentIsServer ? [{ harm: 'failover', when: ['dcs-member-gone'] } as const] : []),
     ],
     ...(isKnown ? { fix } : { whyNoFix: 'It takes Patroni 3.0 or later. Upgrade, and audit again.' }),
   };

@@ -1,5 +1,6 @@
 import type { DcsModel } from '../../dcs.js';
 import { DCS_MODELS } from '../../dcs-models.js';
+import { findDnsName } from '../dns-name.js';
 import { DCS_SECTIONS, listOf } from '../node-config.js';
 import type { SettingOverrides } from '../../settings.js';
 import type { ParsedFiles } from '../../../deployment/load.js';
@@ -35,7 +36,7 @@ const AGENT_CHECK = 'serfHealth';
 /** The DCS that the files of the nodes name, or etcd. */
 export function takeDcs(
   nodes: readonly Section[],
-  given: ParsedFiles['etcd'],
+  { etcd: given, consul }: ParsedFiles,
   findings: Findings,
   refusesBroken: boolean,
 ): TwinDcs {
@@ -53,11 +54,11 @@ export function takeDcs(
   const etcd = found[0]?.name.startsWith('etcd') === false ? [] : given;
   const { title = '', timing } =
     Object.values(DCS_MODELS).find(({ sections }) => (found[0]?.name ?? '') in sections) ?? {};
-  if (topology !== WITH_ETCD && timing?.assumed !== undefined)
+  if (topology !== WITH_ETCD && timing?.assumed !== undefined && consul.consulRaftMultiplier === undefined)
     findings.assume(`${title}'s timers`, timing.assumed, PREMISE);
   const checks = found.some(({ checksAgent }) => checksAgent) ? ({ consulChecks: AGENT_CHECK } as const) : {};
   const runsEtcd = topology === WITH_ETCD;
-  return { topology, etcd, name: found[0]?.name, runsEtcd, settings: runsEtcd ? {} : checks };
+  return { topology, etcd, name: found[0]?.name, runsEtcd, settings: runsEtcd ? {} : { ...checks, ...consul } };
 }
 
 /** The twin's DCS asks for no login, so a wrong or missing one would not show. */
@@ -92,9 +93,12 @@ function dcsOf(node: Section) {
   );
   for (const other of unused) node.note(other, omit('ignored', `Patroni uses only one DCS, ${name}`));
   const section = node.section(name);
+  const dnsName = findDnsName(node.values);
   const checks = listOf(section.take('checks'));
   for (const key of section.keys.filter((one) => !isReplaced && !ADDRESS.test(one))) {
     if (ACCOUNT.test(key)) section.note(key, omit('stand-in', 'accounts and certificates'));
+    else if (key === 'register_service' && dnsName !== undefined)
+      section.note(key, leaveUntested('way', `the twin's clients do not ask Consul's DNS for ${dnsName}`));
     else if (/^(register_service|service_\w+)$/.test(key))
       section.note(key, omit('unused', "the twin's clients do not ask Consul's DNS"));
     else if (key === 'consistency' && section.values[key] === 'stale')

@@ -111,7 +111,7 @@ export async function placeNodes({
     nodes.map(({ values }) => bootstrapConfig(values)).find(isTruthy);
   for (const machine of machines) Object.assign(machine, await readOtherFiles(machine, dynamic, findings));
   const network = new Network(machines, parsed.haproxy.haproxy?.write.servers, parsed.virtualIp.addresses);
-  const dcs = takeDcs(nodes, parsed.etcd, findings, refusesBroken);
+  const dcs = takeDcs(nodes, parsed, findings, refusesBroken);
   const topology = await loadTopology(dcs.topology);
   const { changes: other, ...packages } = nearestPackages(cluster?.versions ?? {}, stated);
   findings.changes.push(...other);

@@ -1,9 +1,11 @@
+import { DCS_MODELS } from '../../../dcs-models.js';
 import { listOf, usedDcsSection } from '../../node-config.js';
 import { isTruthy, scalarText, type Mapping } from '../../values.js';
 import type { NodeLayout } from '../../../../topology/layout.js';
 import { placeholderIn } from '../../../../deployment/placeholders.js';
-import { isLocal, parseEndpoints } from '../../../../deployment/addresses.js';
+import { isLocal, LOOPBACK, parseEndpoints } from '../../../../deployment/addresses.js';
 import type { NodeContext } from './context.js';
+import type { DcsMembers } from './dcs-members.js';
 import { PREMISE } from '../reasons.js';
 
 const API_OF: Readonly<Record<string, 2 | 3>> = { etcd: 2, etcd3: 3 };
@@ -45,4 +47,31 @@ export function takeDcsClient(
     viaLoopback: (viaLoopback && !network.isTrial) || undefined,
     usesProxies: isTruthy(proxy ?? usesProxies) || undefined,
   };
+}
+
+/** Whether a node's Patroni asks the member of the DCS on its host as its agent. The twin has no agent on another host. */
+export function takeAgent(
+  { file, machine, owner, network, locate }: NodeContext,
+  { beside, size = 0 }: Pick<DcsMembers, 'beside' | 'size'>,
+): Pick<NodeLayout, 'agentIsServer'> {
+  const name = usedDcsSection(file?.values) ?? '';
+  if (!file || !Object.values(DCS_MODELS).some(({ sections }) => sections[name]?.namesAgent)) return {};
+  const section = file.section(name);
+  const key = 'url' in section.values ? 'url' : 'host';
+  // Without an address, Patroni asks the loopback.
+  const [{ host } = { host: LOOPBACK }] = parseEndpoints(section.values[key]);
+  if (isLocal(host) || network.named(host).includes(owner)) {
+    if (!beside.some(([node]) => node === machine.node)) return {};
+    locate('agentIsServer', section.place(key));
+    return { agentIsServer: true };
+  }
+  const isMember = Object.entries(network.standIns.names).some(([one, own]) => one.startsWith('dcs') && own === host);
+  if (isMember && size > 1 && machine === owner)
+    section.note(key, {
+      why: "changed: it names one server, and the twin's Patroni has a client agent, which outlasts the loss of any",
+      kind: 'changed',
+      affects: 'dcs',
+      name: 'dcs-agent',
+    });
+  return {};
 }

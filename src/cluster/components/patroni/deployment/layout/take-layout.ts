@@ -10,7 +10,7 @@ import { usedDcsSection } from '../../node-config.js';
 import { isTruthy, parseInteger } from '../../values.js';
 import { Accounts } from './accounts.js';
 import { initdbOptions, type NodeContext } from './context.js';
-import { takeDcsClient } from './dcs-client.js';
+import { takeAgent, takeDcsClient } from './dcs-client.js';
 import { takeLogicalSlots } from './dependencies.js';
 import { takeNode } from './node.js';
 import { settleLogins } from './logins.js';
@@ -43,9 +43,10 @@ export function takeLayout(
     const { node, addresses } = context.machine;
     if (addresses[0] !== undefined) standIns.names[node] = addresses[0];
     const dcsClient = takeDcsClient(context, etcd.hasOwnFiles);
+    const agent = etcd.members && takeAgent(context, etcd.members);
     return [
       node,
-      { ...identityOf(context, files), dcs: etcd.members?.listed.get(node), dcsClient, ...takeNode(context) },
+      { ...identityOf(context, files), dcs: etcd.members?.listed.get(node), ...agent, dcsClient, ...takeNode(context) },
     ];
   });
   if (network.isTrial) findings.assume('addresses of the loopback', 'a trial with all nodes on one host', PREMISE);
