@@ -4,6 +4,7 @@ import type { WatchdogDevice } from '../topology/layout.js';
 import type { ProgramName } from '../topology/programs/program.js';
 import type { Running } from '../components/known-bugs/bug.js';
 import type { RunningCluster } from '../components/patroni/discover.js';
+import type { Container } from './container.js';
 import type { EnvEntry } from './env-file.js';
 import type { HostFacts } from './host-facts.js';
 import type { SourceLine } from './origin.js';
@@ -55,6 +56,9 @@ export interface Launch {
   files: readonly SourceFile[];
   /** Its image has or writes a configuration that `files` lacks, so an absent setting may not have its default. */
   hasHiddenFile?: boolean | undefined;
+  /** Where its unit or its Compose service says that nothing starts it again after a crash. */
+  staysDown?: (SourceLine & { manager: 'systemd' | 'compose' }) | undefined;
+  container?: Container | undefined;
   /** The words after the executable, each with its line. */
   args?: readonly FileLine[] | undefined;
   env: readonly EnvEntry[];

@@ -1,7 +1,7 @@
 import type { FileLine } from '../../core/user-text.js';
 import { parseVariables, variablesOf, type EnvEntry } from './env-file.js';
 import { fillIn, type Variables } from './placeholders.js';
-import { splitLines, type FileSystem, type SourceFile } from './source.js';
+import { splitLines, type FileSystem, type Launch, type SourceFile } from './source.js';
 
 /** A line `Key=text` of a unit. */
 export interface Directive extends FileLine {
@@ -47,6 +47,14 @@ export function parseUnit(files: readonly SourceFile[]): Directive[] {
   });
   const resets = new Map(all.flatMap(({ key, text }, index) => (text === '' ? [[key, index]] : [])));
   return all.filter(({ key }, index) => index > (resets.get(key) ?? -1));
+}
+
+/** Returns the line by which a killed program stays down. A drop-in alone does not tell. */
+export function findMissingRestart(unit: readonly Directive[]): Launch['staysDown'] {
+  const [start, restart] = ['ExecStart', 'Restart'].map((name) => unit.findLast(({ key }) => key === name));
+  if (!start || !/^(no|on-success|on-watchdog)$/.test(restart?.text ?? 'no')) return undefined;
+  const { path, line } = restart ?? start;
+  return { path, line, manager: 'systemd' };
 }
 
 /** Returns the variables of each EnvironmentFile that is found. */

@@ -379,6 +379,14 @@ const MISTAKES: Mistake[] = [
     release('5.0.0'),
   ],
   [
+    'stays on an isolated leader in release 4, which reads the old names',
+    'managers',
+    OLD_NAMES,
+    'virtual-ip vip1.yml:4 outage',
+    'cut off from etcd',
+    release('4.2.0'),
+  ],
+  [
     'has one wrong key in 5.0',
     'managers',
     [['vip2', 'service', 'pg']],
@@ -622,7 +630,6 @@ const SOUND: [name: string, way: Way, changed: Replacement[], options?: InputOpt
       ['vip', /http.*/, 'http://127.0.0.1:2379'],
     ],
   ],
-  ['with old names in an old release', 'managers', OLD_NAMES, release('4.2.0')],
   ['with PostgreSQL on both addresses', 'managers', [['db', /0\.0\.0\.0(:5432\n.*?(192[\d.]+))/, '$2,192.0.2.100$1']]],
   ['that a node announces for its PostgreSQL', 'managers', [['db2', '192.0.2.12:5432', '192.0.2.100:5432']]],
   ['in release 5', 'askers', [], release('5.0.0')],

@@ -68,7 +68,7 @@ export async function startProject(
 }
 
 /** The names that Compose looks for, in its order (compose-go, cli/options.go). */
-const FILES = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];
+export const DEFAULT_FILES = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];
 const OVERRIDES = [
   'compose.override.yml',
   'compose.override.yaml',
@@ -82,7 +82,7 @@ const OVERRIDES = [
  */
 export function withOverride(path: string): string[] {
   const beside = (names: readonly string[]) => names.map((name) => join(dirname(path), name)).find(existsSync);
-  const override = beside(FILES) === path ? beside(OVERRIDES) : undefined;
+  const override = beside(DEFAULT_FILES) === path ? beside(OVERRIDES) : undefined;
   return override === undefined ? [path] : [path, override];
 }
 

@@ -12,6 +12,7 @@ import { type Difference } from '../../cluster/topology/changes.js';
 import type { HttpEndpoint } from '../../core/http.js';
 import { readUserText } from '../../core/user-text.js';
 import { OPTION_KEYS } from './folder/file-list.js';
+import { applyProxyUnits } from './proxy-units.js';
 
 /** Where the configuration comes from; at least one of them. */
 export interface Sources extends Facts {
@@ -34,6 +35,8 @@ export interface Sources extends Facts {
   hosts?: HostFacts | undefined;
   /** What was found in folders, as `LooseFiles.paths`. */
   found?: Partial<Record<Launch['program'], LooseFiles['paths']>> | undefined;
+  /** The paths of the proxies' systemd units that were found there. */
+  proxyUnits?: readonly string[] | undefined;
   /** What a Compose project or an Ansible playbook deploys. */
   deployed?:
     | (Pick<Source, 'launches' | 'isComplete' | 'dynamic' | 'configCommands' | 'dcsHosts' | 'dcsAgents' | 'differences'> &
@@ -60,7 +63,7 @@ export async function readSource(sources: Sources, refusesBroken: boolean): Prom
   }
   const told = launches.flatMap(({ program, release }) => (release === undefined ? [] : [[program, release]]));
   const source: Source = {
-    launches,
+    launches: await applyProxyUnits(launches, sources.proxyUnits ?? []),
     hosts,
     via,
     refusesBroken,

@@ -43,6 +43,8 @@ import { UNAVOIDABLE } from './kinds/unavoidable.js';
 import { unfencedLeader } from './kinds/unfenced-leader.js';
 import { UNIT_RULES } from './kinds/units.js';
 import { WAL_TROUBLE_RULES } from './kinds/wal-troubles.js';
+import { CONTAINER_HOST_RULES } from './kinds/container-host.js';
+import { containerNetwork } from './kinds/container-network.js';
 import { earlyWatchdog, lateWatchdog } from './kinds/watchdog-margin.js';
 import { onTheWay, wayRule } from './kinds/way.js';
 import { deadReadPort, writesToReplicas } from './kinds/writes-to-replicas.js';
@@ -58,6 +60,8 @@ const DCS_PATH = ['patroni', 'etcd', 'consul', 'zookeeper'] as const;
 export const PROBLEMS: readonly Problem[] = [
   reading(NODE_FILES, twoClusters),
   reading(NODE_FILES, duplicateName),
+  containerNetwork,
+  ...CONTAINER_HOST_RULES,
   paused,
   reading(NODE_FILES, wrongAddress('postgres')),
   reading(NODE_FILES, wrongAddress('rest')),

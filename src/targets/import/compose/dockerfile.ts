@@ -26,16 +26,17 @@ export interface Image {
 const createImage = (base: string): Image => ({ base, folder: '/', env: [], copies: [], runs: [] });
 
 /** Reads the Dockerfile of a service, if it has one. Nothing is built. */
-export async function readImage({ context, boundary, config }: Service): Promise<Image> {
+export async function readImage({ context, boundary, config, inlineDockerfile }: Service): Promise<Image> {
   const { build, image: name = '' } = config;
-  const path = join(context ?? '', build?.dockerfile ?? 'Dockerfile');
+  const path = inlineDockerfile?.path ?? join(context ?? '', build?.dockerfile ?? 'Dockerfile');
   let image = createImage(name);
   if (context === undefined || !isFile(path)) return image;
   if (boundary.excludes(path)) return { ...image, isWithheld: true };
   const [stages, args] = [new Map<string, Image>(), new Map<string, string | undefined>()];
   const lookUp = (key: string): string | undefined =>
     image.env.findLast((one) => one.name === key)?.value ?? args.get(key);
-  for (const { keyword, ...rest } of splitInstructions(path, await readUserTextOrLatin1(path, 'a Dockerfile'))) {
+  const file = inlineDockerfile ?? { path, line: 1, text: await readUserTextOrLatin1(path, 'a Dockerfile') };
+  for (const { keyword, ...rest } of splitInstructions(file)) {
     const list = parseList(rest.text);
     const raw = list ?? splitCommands(rest)[0]?.words.map(({ text }) => text) ?? [];
     const words = raw.filter((word) => !word.startsWith('--')).map((word) => expandWord(word, lookUp));
@@ -63,12 +64,12 @@ export async function readImage({ context, boundary, config }: Service): Promise
   return stages.get(build?.target ?? '') ?? image;
 }
 
-function splitInstructions(path: string, file: string): (FileLine & { keyword: string })[] {
+function splitInstructions({ path, line, text: file }: FileLine): (FileLine & { keyword: string })[] {
   const instruction = /^[ \t]*([a-z]+)[ \t]+(.*<<-?["']?(\w+)[^]*?\n\3$|(?:.*\\[ \t]*\n(?:[ \t]*(?:#.*)?\n)*)*.*)/gim;
   return [...file.matchAll(instruction)].map(({ 1: keyword = '', 2: text = '', index }) => ({
     keyword: keyword.toUpperCase(),
     path,
-    line: file.slice(0, index).split('\n').length,
+    line: line + file.slice(0, index).split('\n').length - 1,
     text: text.replaceAll(/\\[ \t]*\n([ \t]*(#.*)?\n)*/g, '').replace(/^<<.*/, ''),
   }));
 }

@@ -1,20 +1,23 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
-import { parseEnvFile, variablesOf, type EnvEntry } from '../../../cluster/deployment/env-file.js';
+import { variablesOf, type EnvEntry } from '../../../cluster/deployment/env-file.js';
 import type { Difference } from '../../../cluster/topology/changes.js';
 import type { SourceLine } from '../../../cluster/deployment/origin.js';
 import { fillIn } from '../../../cluster/deployment/placeholders.js';
 import { UsageError } from '../../../core/errors.js';
+import { shellQuoted } from '../../../core/shell.js';
 import { readUserTextOrLatin1 } from '../../../core/user-text.js';
 import { isFile } from '../folder/walk.js';
 import { OUTSIDE, type Boundary } from './boundary.js';
 import { mayPassWatchdog } from './devices.js';
+import { parseComposeEnv, quoteRawValues } from './env-files.js';
+import { isRead, isUnderstood } from './service-keys.js';
 import { getChild, INVALID, keepKeys, listItems, parseTree, printTree, type Tree } from './yaml-tree.js';
 
-const SERVICE_KEYS =
-  /^(image|build|command|entrypoint|environment|env_file|extends|volumes|configs|secrets|networks|network_mode|ports|links|hostname|container_name|working_dir|profiles|deploy|scale)$/;
 /** Matches `$$`, and a variable that has no default. */
 const VARIABLE = /\$\$|\$\{(\w+)(?::?\?[^}]*)?\}|\$([A-Za-z_]\w*)/g;
+/** Matches the name of a variable that has a default. */
+const DEFAULTED = /(?<=(?<!\$)\$\{)\w+(?=:?[-+])/g;
 /** An unset variable passes through Compose as this word. Compose itself would take it for empty. */
 export const UNSET = /unset--(\w+)--/g;
 
@@ -29,6 +32,11 @@ export interface Definition {
   env: EnvEntry[];
   unread: Unread[];
   mayHaveWatchdog: boolean;
+  /** The unset variables whose defaults it takes. */
+  defaults: string[];
+  hasUnknownPorts?: boolean;
+  /** Swarm may put its containers on several hosts. */
+  isPlaced?: boolean;
 }
 
 /** Something that may decide a setting, and that cannot be read. */
@@ -61,10 +69,10 @@ export class ProjectCopy {
   }
 
   /** Copies an env file, appends its variables to `entries`, and returns the copy's path. */
-  async addEnvFile(path: string, entries: EnvEntry[] = this.variables): Promise<string> {
-    const text = await this.read(path, 'an env file');
-    // Compose also takes `NAME: value`.
-    entries.push(...parseEnvFile(text.replaceAll(/^(\w+): /gm, '$1='), path));
+  async addEnvFile(path: string, entries: EnvEntry[] = this.variables, isRaw = false): Promise<string> {
+    const written = await this.read(path, 'an env file');
+    const text = isRaw ? quoteRawValues(written) : written;
+    entries.push(...parseComposeEnv(text, path));
     return this.write(
       path,
       text.replaceAll(/(?<![$\\])\$\{\w+\}/g, (variable) => this.markUnset(variable, entries)),
@@ -76,7 +84,13 @@ export class ProjectCopy {
     if (this.trees.has(path)) return this.locate(path);
     const tree = parseTree(path, await this.read(path, 'a Compose file'));
     this.trees.set(path, tree);
-    keepKeys(tree, /^(name|include|services|configs|secrets)$/);
+    keepKeys(tree, /^(name|include|services|configs|secrets|networks|volumes)$/);
+    for (const key of ['networks', 'volumes'])
+      for (const one of getChild(tree, key)?.keys?.values() ?? []) {
+        keepKeys(one, /^(name|external)$/);
+        if (getChild(one, 'external')?.text?.includes('$'))
+          one.keys?.set('external', { path, line: 1, literal: 'true' });
+      }
     const items: Tree[] = [];
     for (const entry of listItems(getChild(tree, 'include'))) items.push(...(await this.addInclude(entry, folder)));
     if (tree.keys?.delete('include') && items.length > 0) tree.keys.set('include', { path, line: 1, items });
@@ -110,19 +124,38 @@ export class ProjectCopy {
   }
 
   private async addService(name: string, tree: Tree, folder: string): Promise<void> {
-    const definition: Definition = { name, tree, env: [], unread: [], mayHaveWatchdog: mayPassWatchdog(tree) };
-    keepKeys(tree, SERVICE_KEYS);
+    const definition: Definition = {
+      name,
+      tree,
+      env: [],
+      unread: [],
+      defaults: [],
+      mayHaveWatchdog: mayPassWatchdog(tree),
+    };
+    for (const [key, value] of tree.keys ?? []) {
+      if (!isUnderstood(key))
+        definition.unread.push({ ...value, name: key, why: 'the audit does not know what this key does' });
+      if (!isRead(key)) tree.keys?.delete(key);
+    }
+    definition.isPlaced = getChild(tree, 'deploy', 'placement') !== undefined;
     keepKeys(getChild(tree, 'deploy'), /^(replicas|mode)$/);
+    const isSet = (variable: string): boolean => this.variables.some((entry) => entry.name === variable);
+    definition.defaults = (printTree(tree, String).match(DEFAULTED) ?? []).filter((variable) => !isSet(variable));
     keepKeys(getChild(tree, 'build'), /^(context|dockerfile|dockerfile_inline|args|target)$/);
     const isUnset = (one: Tree): boolean => printTree(one, (text) => this.markUnset(text)).search(UNSET) >= 0;
+    const extraHosts = getChild(tree, 'extra_hosts');
+    // Compose refuses a host without an address. An unknown list may have any name, as a DNS server does.
+    if (extraHosts && isUnset(extraHosts) && tree.keys?.delete('extra_hosts'))
+      tree.keys.set('dns', { path: tree.path, line: tree.line, text: '192.0.2.1' });
     // Compose wants numbers here.
     for (const [key, value] of tree.keys ?? []) {
       if (!/^(ports|deploy|scale)$/.test(key) || !(isUnset(value) || getChild(value, 'mode')?.text === 'global'))
         continue;
       tree.keys?.delete(key);
-      if (key !== 'ports')
-        definition.unread.push({ ...value, name: key, why: 'the number of containers is not known' });
+      if (key === 'ports') definition.hasUnknownPorts = true;
+      else definition.unread.push({ ...value, name: key, why: 'the number of containers is not known' });
     }
+    moveHooks(tree);
     const [base, baseFile] = [getChild(tree, 'extends'), getChild(tree, 'extends', 'file')];
     const path = baseFile ? this.resolvePath(baseFile, folder) : tree.path;
     if (baseFile && !this.boundary.hasFile(path))
@@ -145,7 +178,7 @@ export class ProjectCopy {
         (one) => path === join(folder, '.env') || resolve(one).startsWith(resolve(path)),
       );
       const files = this.boundary.hasFile(path) ? [path] : standIns;
-      for (const file of files) copies.add(await this.addEnvFile(file, env));
+      for (const file of files) copies.add(await this.addEnvFile(file, env, getChild(entry, 'format')?.text === 'raw'));
       if (files.length === 0 && this.boundary.excludes(path)) unread.push({ ...entry, name: 'env_file', why: OUTSIDE });
       else if (files.length === 0 && getChild(entry, 'required')?.literal !== 'false')
         unread.push({ ...entry, name: 'env_file', why: 'the file is missing', option: '--env-file FILE' });
@@ -177,4 +210,20 @@ export class ProjectCopy {
     await writeFile(this.locate(path), text);
     return this.locate(path);
   }
+}
+
+/**
+ * Compose before 2.30 refuses hooks. As labels, their commands pass through each release, which fills in their variables
+ * and merges the files. read-services.ts takes them out again.
+ */
+function moveHooks(service: Tree): void {
+  const hooks = listItems(getChild(service, 'post_start'));
+  const commands = hooks.flatMap((hook) => getChild(hook, 'command') ?? []);
+  const entries = commands.map(({ path, line, text, items }): [string, Tree] => [
+    `${line}:${path}`,
+    { path, line, text: text ?? items?.map((word) => shellQuoted(word.text ?? word.literal ?? '')).join(' ') ?? '' },
+  ]);
+  service.keys?.delete('post_start');
+  if (entries.length > 0)
+    service.keys?.set('labels', { path: service.path, line: service.line, keys: new Map(entries) });
 }

@@ -10,7 +10,10 @@ import { UsageError } from '../../../core/errors.js';
 import { formatFlags, shellQuoted } from '../../../core/shell.js';
 import { OTHER_PROXY, type Project } from '../folder/deployment-tool.js';
 import { askForFile } from '../folder/file-list.js';
-import { readImage } from './dockerfile.js';
+import { findOtherProxy } from '../folder/other-proxies.js';
+import { describeContainer, findNetworkOwner } from './container-facts.js';
+import { ContainerFiles } from './container-files.js';
+import { readImage, type Image } from './dockerfile.js';
 import { isModelled, parseImageName, PROGRAMS } from './programs.js';
 import type { Unread } from './project-copy.js';
 import { readContainer, type ContainerLaunch } from './read-container.js';
@@ -42,10 +45,13 @@ export async function readClusters(
   findBuilder: (image: string) => Promise<Service | undefined>,
 ): Promise<Cluster[]> {
   const containers = [];
+  const proxies: Service[] = [];
   for (const service of project.services) {
     const { image: name, build, hostname, ...config } = service.config;
     const builder = build ? service : project.services.find((one) => one.config.build && one.config.image === name);
     const image = await readImage(builder ?? (await findBuilder(name ?? '')) ?? service);
+    const container = describeContainer(service, project);
+    if (await runsOtherProxy(service, image)) proxies.push(service);
     for (let index = 1; index <= Math.min(config.scale ?? config.deploy?.replicas ?? 1, MOST_REPLICAS); index += 1) {
       const host = describeHost(service, index, project);
       // Docker chooses the address unless it is fixed. The rules know that one of 198.18.0.0/15 is made up.
@@ -57,7 +63,11 @@ export async function readClusters(
       });
       if (host && launches.some((one) => printLaunch(one).includes(address)))
         host.addresses = [...new Set([...host.addresses, address])];
-      containers.push({ profiles: config.profiles ?? [], edits, launches: launches.map((one) => ({ ...one, host })) });
+      containers.push({
+        profiles: config.profiles ?? [],
+        edits,
+        launches: launches.map((one) => ({ ...one, host, container })),
+      });
     }
   }
   const isActive = (own: string[], active: string[]): boolean =>
@@ -69,8 +79,8 @@ export async function readClusters(
   const idle = containers.filter((one) => !active.includes(one)).flatMap(({ launches }) => launches);
   const differences = [
     ...project.unread.map((one) => describeUnread(one)),
-    ...project.services
-      .filter(({ config }) => OTHER_PROXY.test(config.image ?? '') && isActive(config.profiles ?? [], project.profiles))
+    ...proxies
+      .filter(({ config }) => isActive(config.profiles ?? [], project.profiles))
       .map(({ place, name }) =>
         describeUnread({ ...place, name, why: 'the audit does not know this kind of proxy' }, 'way'),
       ),
@@ -100,11 +110,24 @@ export async function readClusters(
   }));
 }
 
+async function runsOtherProxy({ config, mounts, boundary }: Service, image: Image): Promise<boolean> {
+  const [command] = [
+    ...(config.entrypoint ?? []),
+    ...(config.command ?? []),
+    ...[...(image.entrypoint ?? []), ...(image.command ?? [])].map(({ text }) => text),
+  ];
+  if ([image.base, config.image, command].some((one) => OTHER_PROXY.test(one ?? ''))) return true;
+  const files = new ContainerFiles(mounts, boundary);
+  const paths = mounts
+    .flatMap(({ target }) => [target, ...files.list(target)])
+    .filter((path) => /\.(conf|toml|ya?ml|cnf)$/.test(path));
+  const found = await files.readAll(paths).catch(() => []);
+  return found.some(({ deployedAt = '', text }) => findOtherProxy(deployedAt, text));
+}
+
 /** Undefined on the network of the Docker host, whose addresses only the programs' own files tell. */
 function describeHost(service: Service, index: number, project: ComposeProject): SourceHost | undefined {
-  const shared = /^(?:service|container):(.*)/.exec(service.config.network_mode ?? '')?.[1] ?? '';
-  const { name, config } =
-    project.services.find((one) => [one.name, one.config.container_name].includes(shared)) ?? service;
+  const { name, config } = findNetworkOwner(service, project);
   if (config.network_mode === 'host') return undefined;
   const container = config.container_name ?? `${project.name}-${name}-${index}`;
   if ((config.scale ?? config.deploy?.replicas ?? 1) > 1) return { name: container, addresses: [] };
@@ -204,7 +227,7 @@ export function describeDeployment({ launches, configCommands, differences, plac
     const { program, host, files, args, env, fileSystem, hasHiddenFile, watchdogDevice, compose } = launch;
     if (!isModelled(program) || (!launch.isConfigured && program !== 'patroni')) return [];
     const own = { program, host, files, args, env, release: launch.release, fileSystem };
-    return [{ ...own, hasHiddenFile, watchdogDevice, compose }];
+    return [{ ...own, hasHiddenFile, watchdogDevice, compose, staysDown: launch.staysDown, container: launch.container }];
   });
   return {
     launches: taken,

@@ -1,4 +1,4 @@
-import { basename } from 'node:path';
+import { basename, posix } from 'node:path';
 import { pathOfVariable } from '../../../cluster/components/patroni/node-config.js';
 import type { EnvEntry } from '../../../cluster/deployment/env-file.js';
 import { keysOf } from '../../../cluster/deployment/file-forms.js';
@@ -77,6 +77,7 @@ export async function readContainer(
   const isProxy = base.program !== undefined && PROGRAMS[base.program].affects === 'way';
   const isMounted = (path: string): boolean => service.mounts.some(({ target }) => `${path}/`.startsWith(`${target}/`));
   startup.touched.push(...build.touched.filter(({ text }) => text.includes('.') && !isMounted(startup.resolve(text))));
+  for (const hook of service.hooks) await readHook(hook, startup, service);
   const container = { service, image, startup };
   const processes = [...new Map(startup.processes.map((one) => [one.program, one])).values()];
   const launches = await Promise.all(processes.map((one) => configure(one, container)));
@@ -92,7 +93,21 @@ export async function readContainer(
     launches[0] = { ...first, isConfigured: false, unread: [describeImage(first)] };
   if (launches.length === 0 && (isForImage || passesOn || isProxy))
     launches.push(...(await inferLaunch(container, isForImage ? argv : undefined)));
+  // Swarm restarts a container by default. One with several programs may have its own supervisor.
+  const staysDown = launches.length === 1 && !passesOn && !service.isPlaced && (config.restart ?? 'no') === 'no';
+  if (staysDown && launches[0]) launches[0].staysDown = { ...place, manager: 'compose' };
   return { launches, edits: startup.edits };
+}
+
+/** A hook runs beside the programs, so it is not known whether they read a file before or after it is written. */
+async function readHook(hook: FileLine, startup: Startup, { boundary }: Service): Promise<void> {
+  const { mounts } = startup.files;
+  const own = new Startup(new ContainerFiles([...mounts], boundary), new Map(startup.env), startup.resolve('.'));
+  await own.readScript(hook);
+  const written = own.files.mounts.slice(mounts.length).map(({ target }) => ({ ...hook, text: target }));
+  startup.touched.push(...own.touched, ...written);
+  startup.opaque.push(...own.opaque);
+  startup.edits.push(...own.edits);
 }
 
 /** Returns what Spilo's variables say of a node's identity and DCS. All else that Spilo writes stays unread. */
@@ -202,6 +217,7 @@ async function configure(process: Process, container: Container, likely: SourceF
           },
         ]),
     ...service.unread,
+    ...findVolatileData(process, service, files),
     ...findUnknownValues(process, files).map((one) => ({ ...doubtFile(program), ...one })),
   ];
   const used = [image.dockerfile ?? [], startup.scripts, env.map(({ file }) => file)].flat();
@@ -218,6 +234,23 @@ async function configure(process: Process, container: Container, likely: SourceF
     compose: { name: service.name, options: service.options },
     watchdogDevice: service.mayHaveWatchdog ? undefined : 'not-passed',
   };
+}
+
+/** A twin keeps a node's data when the node restarts, while a tmpfs does not. */
+function findVolatileData(
+  { program, env }: Process,
+  { config, place }: Service,
+  files: readonly SourceFile[],
+): Unread[] {
+  const variable = env.findLast(({ name }) => name === 'PATRONI_POSTGRESQL_DATA_DIR')?.value;
+  const data = variable ?? /^ +data_dir: *["']?([^\s"']+)/m.exec(files.map(({ text }) => text).join('\n'))?.[1];
+  const mounts = (config.volumes ?? []).flatMap(({ type, target }) => (type === 'tmpfs' ? target : []));
+  const isVolatile = [...mounts, ...(config.tmpfs ?? [])].some((one) =>
+    `${data}/`.startsWith(posix.join(one.replace(/:.*/, ''), '/')),
+  );
+  return program === 'patroni' && isVolatile
+    ? [{ ...place, name: 'tmpfs', why: 'the node loses its data whenever it stops' }]
+    : [];
 }
 
 function listConfigPaths({ program, args, env }: Process): string[] {

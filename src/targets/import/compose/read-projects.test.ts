@@ -176,7 +176,64 @@ configs:
       withScript('sed -i /ttl/d /p.yml\ncp /p.yml /q.yml\nsu a -c "patroni /q.yml"'),
       ['start.sh:2 start.sh'],
     ],
-    ['a script that appends', withScript('cat >>/p.yml <<E\npatroni x\nE\npatroni /p.yml'), ['start.sh:2 start.sh']],
+    [
+      'a script that may append',
+      withScript('[ -f /a ] && cat >>/p.yml <<E\npatroni x\nE\npatroni /p.yml'),
+      ['start.sh:2 start.sh'],
+    ],
+    [
+      'a key that is not known',
+      { 'compose.yaml': compose(`${PLAIN}, volumes_from: [a]`) },
+      ['compose.yaml:1 volumes_from'],
+    ],
+    [
+      'harmless keys',
+      { 'compose.yaml': compose(`${PLAIN}, shm_size: 1g, x-a: 1`, '  a: { image: a, pid: host }') },
+      [],
+    ],
+    ['its data on a tmpfs', { 'compose.yaml': compose(`${PLAIN}, tmpfs: [/data]`) }, ['compose.yaml:3 tmpfs']],
+    [
+      'a hook that edits',
+      { 'compose.yaml': compose(`${PLAIN}, post_start: [{ command: [sed, -i, /ttl/d, /p.yml] }]`) },
+      ['compose.yaml:1 compose.yaml'],
+    ],
+    [
+      'a hook that only prepares',
+      { 'compose.yaml': compose(`${PLAIN}, post_start: [{ command: chown a /data }]`) },
+      [],
+    ],
+    [
+      "an application's own env files",
+      {
+        'compose.yaml': compose(PLAIN, '  app: { image: a, env_file: [a.env, { path: b.env, format: raw }] }'),
+        'a.env': 'a.b[0]=c\n',
+        'b.env': 'A="b$c\\\n',
+      },
+      [],
+    ],
+    ['a further file with images', { 'compose.prod.yaml': compose() }, ['compose.prod.yaml:1 compose.prod.yaml']],
+    ['a default file that Compose ignores', { 'docker-compose.yml': compose(PLAIN.replace('node', 'none')) }, []],
+    [
+      'a proxy of any protocol',
+      {
+        'compose.yaml': compose(PLAIN, '  lb: { image: nginx, volumes: ["./a.conf:/a.conf"] }'),
+        'a.conf': 'server db1:5432;',
+      },
+      ['compose.yaml:5 lb'],
+    ],
+    ...[
+      ['b', ['compose.yaml:3 .env']],
+      ['c', []],
+    ].map(([mode, unread]): [string, Tree, string[]] => [
+      `a default that the example of .env sets to ${String(mode)}`,
+      {
+        'compose.yaml': compose(PLAIN.replace('node', '${MODE:-node}')),
+        '.env.example': `MODE=${String(mode)}\n`,
+        'b.yml': `${NODE}bootstrap: { dcs: { ttl: 90 } }\n`,
+        'c.yml': NODE.replace('/data', '/other'),
+      },
+      unread as string[],
+    ]),
     ['a condition', withScript('[ -f /a ] && export PATRONI_SCOPE=b\npatroni /p.yml'), ['start.sh:2 PATRONI_SCOPE']],
     ["a script of the image's", withScript('. /more\npatroni /p.yml'), ['start.sh:2 start.sh']],
     [
@@ -217,6 +274,27 @@ configs:
       expect([unread, sources.deployed?.releases]).toEqual([[], { postgresql: '16' }]);
     },
   );
+
+  it('reads here-documents with the variables of each container', async () => {
+    const script = `cat > /q.yml <<E\n${NODE}name: $PATRONI_NAME\nE\ncat <<-'E' >> /q.yml\n\t# $A\nE\npatroni /q.yml`;
+    const { launches, unread } = await read(withScript(script));
+    const [file] = launches[1]?.files ?? [];
+    expect([file?.text, unread]).toEqual([`${NODE}name: db2\n# $A\n`, []]);
+    expect([1, 10].map((line) => file && locateLine(file, line).line)).toEqual([3, 14]);
+  });
+
+  it('takes COMPOSE_FILE from --env-file, and states the defaults that it takes', async () => {
+    const { runs, sources } = await read(
+      {
+        'a.env': 'COMPOSE_FILE=compose.yaml:more/b.yaml\n',
+        'more/b.yaml': 'services:\n  db1: { image: own, volumes: ["./${MODE:-b}.yml:/p.yml"] }\n',
+        'b.yml': NODE,
+      },
+      (root) => ({ envFile: [join(root, 'a.env')] }),
+    );
+    expect(runs).toEqual(['db1 patroni b.yml', 'db2 patroni node.yml']);
+    expect(sources.deployed?.differences).toMatchObject([{ was: 'MODE', kind: 'premise' }]);
+  });
 
   it('counts replicas, and only the servers of Consul', async () => {
     const agents = '  dcs: { image: consul, command: agent -server }\n  client: { image: consul, command: agent }\n';
@@ -269,7 +347,7 @@ configs:
   });
 
   it.each<[Tree, RegExp]>([
-    [withScript('cat > /q.yml <<E\nscope: a\nE\npatroni /q.yml'), /start.sh:2:1: expected the patroni.yml of db1/],
+    [withScript('render > /q.yml\npatroni /q.yml'), /start.sh:2:1: expected the patroni.yml of db1/],
     [
       { 'compose.yaml': compose(PLAIN.replace('./', '/etc/')) },
       /compose.yaml:3:1: .*no mount and no COPY gives it \/p.yml/,

@@ -1,11 +1,14 @@
 import { basename, dirname, join, resolve } from 'node:path';
-import { readEnvFile, variablesOf } from '../../../cluster/deployment/env-file.js';
+import { variablesOf } from '../../../cluster/deployment/env-file.js';
 import type { Difference } from '../../../cluster/topology/changes.js';
 import { UsageError } from '../../../core/errors.js';
 import { shellQuoted } from '../../../core/shell.js';
-import { withOverride } from '../../../infra/docker/compose-file.js';
+import { readUserTextOrLatin1 } from '../../../core/user-text.js';
+import { DEFAULT_FILES, withOverride } from '../../../infra/docker/compose-file.js';
 import type { Project, Repository } from '../folder/deployment-tool.js';
 import type { Boundary } from './boundary.js';
+import { describeDefaults, findExample } from './defaults.js';
+import { parseComposeEnv } from './env-files.js';
 import type { ComposeFile } from './find-files.js';
 import { parseImageName, PROGRAMS } from './programs.js';
 import { describeDeployment, describeUnread, isNode, readClusters, type Cluster } from './read-clusters.js';
@@ -14,32 +17,50 @@ import { getChild, parseTree, type Tree } from './yaml-tree.js';
 
 type Choice = Cluster & Pick<Project, 'choice'>;
 
-const isDefault = ({ path }: ComposeFile): boolean => /^(docker-)?compose\.ya?ml$/.test(basename(path));
+const isDefault = ({ path }: ComposeFile): boolean => DEFAULT_FILES.includes(basename(path));
+
+/** Whether Compose takes another default file of the same folder. */
+function isOutranked(file: ComposeFile, all: readonly ComposeFile[]): boolean {
+  const better =
+    isDefault(file) && !file.isNamed ? DEFAULT_FILES.slice(0, DEFAULT_FILES.indexOf(basename(file.path))) : [];
+  return all.some(
+    ({ path, showsPatroni }) => showsPatroni && better.some((name) => path === join(dirname(file.path), name)),
+  );
+}
 
 /**
  * Returns the clusters of these Compose files. Files that the command line names count first, then what
  * `docker compose up` starts in the given folder, then all others. @throws as readServices and describeDeployment
  */
 export async function readProjects(
-  files: readonly ComposeFile[],
+  all: readonly ComposeFile[],
   { envFile, cluster }: Repository,
   boundary: Boundary,
 ): Promise<Project[]> {
+  const files = all.filter((file) => !isOutranked(file, all));
   const rank = (file: ComposeFile): number =>
     file.isNamed ? 0 : !isDefault(file) ? 3 : dirname(file.below) === '.' ? 1 : 2;
   const [found, read, errors] = [[] as Choice[], new Set<string>(), [] as UsageError[]];
   for (const file of files.toSorted((a, b) => rank(a) - rank(b))) {
-    const paths = read.has(file.path) ? [] : await listMergedFiles(file, files, boundary);
+    const paths = read.has(file.path) ? [] : await listMergedFiles(file, files, envFile, boundary);
     if (!files.some((one) => one.showsPatroni && paths.includes(one.path))) continue;
     if (!file.isNamed && found.some((one) => overrides(file, one))) continue;
     try {
       const project = await readServices(paths, envFile, boundary);
       const others = files.filter(({ path }) => !project.used.includes(path));
       const clusters = await readClusters(project, (image) => findBuilder(image, others, envFile, boundary));
+      const readWith = async (example: string): Promise<Cluster[]> =>
+        readClusters(await readServices(paths, [example], boundary), (image) =>
+          findBuilder(image, others, [example], boundary),
+        );
       for (const path of project.used) read.add(path);
       for (const one of clusters.filter(({ scope }) => (cluster ?? scope) === scope))
         found.push({
           ...one,
+          differences: [
+            ...one.differences,
+            ...(await describeDefaults(one, envFile.length > 0 ? undefined : findExample(paths, boundary), readWith)),
+          ],
           choice: [...paths, ...(clusters.length > 1 ? ['--cluster', one.scope] : [])].map(shellQuoted).join(' '),
         });
     } catch (error) {
@@ -80,20 +101,26 @@ async function findBuilder(
 }
 
 /** Returns the files that Compose merges with this one, in their order. */
-async function listMergedFiles(file: ComposeFile, all: readonly ComposeFile[], boundary: Boundary): Promise<string[]> {
+async function listMergedFiles(
+  file: ComposeFile,
+  all: readonly ComposeFile[],
+  envFile: readonly string[],
+  boundary: Boundary,
+): Promise<string[]> {
   const folder = dirname(file.path);
   const beside = all.filter(({ path }) => dirname(path) === folder);
   const named = all.filter((one) => one.isNamed && (beside.includes(one) || !one.showsPatroni || !file.showsPatroni));
   if (file.isNamed && named.length > 1) return named.map(({ path }) => path);
-  if (!isDefault(file))
-    return [...(isOverride(file) ? beside.filter(isDefault).slice(0, 1) : []), file].map(({ path }) => path);
-  const variables = boundary.hasFile(join(folder, '.env'))
-    ? await readEnvFile(join(folder, '.env')).catch(() => [])
-    : [];
-  const names =
-    variablesOf(variables)['COMPOSE_FILE']?.split(/[:;]/) ??
-    withOverride(resolve(file.path)).map((path) => basename(path));
-  return names.map((name) => join(folder, name));
+  const variableFiles = envFile.length > 0 ? envFile : [join(folder, '.env')].filter((path) => boundary.hasFile(path));
+  const variables = await Promise.all(
+    variableFiles.map(async (path) => parseComposeEnv(await readUserTextOrLatin1(path, 'an env file'), path)),
+  );
+  const listed = variablesOf(variables.flat())
+    ['COMPOSE_FILE']?.split(/[:;]/)
+    .map((name) => join(folder, name));
+  if (listed && (isDefault(file) || listed[0] === file.path)) return listed;
+  if (isDefault(file)) return withOverride(resolve(file.path)).map((path) => join(folder, basename(path)));
+  return [...(isOverride(file) ? beside.filter(isDefault).slice(0, 1) : []), file].map(({ path }) => path);
 }
 
 /** Whether a file has a service that cannot run without another file; with `names`, one of those. */
@@ -107,6 +134,12 @@ function isOverride(file: ComposeFile, names?: readonly string[]): boolean {
 function overrides(file: ComposeFile, { launches, used }: Cluster): boolean {
   const services = launches.map(({ service }) => service.name);
   return dirname(file.path) === dirname(used[0] ?? '') && isOverride(file, services);
+}
+
+/** Whether a file beside a project has its services once more. Another cluster's file may share the names of its DCS and proxy. */
+function redefines(file: ComposeFile, { launches, used }: Cluster): boolean {
+  const names = launches.flatMap((one) => (isNode(one) || !file.showsPatroni ? one.service.name : []));
+  return dirname(file.path) === dirname(used[0] ?? '') && listServices(file).some(([name]) => names.includes(name));
 }
 
 function listServices({ path, text }: ComposeFile): [name: string, definition: Tree][] {
@@ -131,7 +164,9 @@ function joinHosts(all: readonly Choice[]): readonly Choice[] {
   return [
     {
       ...first,
-      launches: all.flatMap(({ launches }) => launches.map((launch) => ({ ...launch, host: undefined }))),
+      launches: all.flatMap(({ launches }) =>
+        launches.map((launch) => ({ ...launch, host: undefined, container: undefined })),
+      ),
       configCommands: all.flatMap(({ configCommands }) => configCommands),
       differences: [assumption, ...all.flatMap(({ differences }) => differences)],
       used: all.flatMap(({ used }) => used),
@@ -142,6 +177,8 @@ function joinHosts(all: readonly Choice[]): readonly Choice[] {
 /** Returns the other Compose files that change a cluster's services, or that have a program which it lacks. */
 function findAdditions(cluster: Cluster, files: readonly ComposeFile[]): Difference[] {
   const { launches, used } = cluster;
+  if (files.some(({ path, isNamed }) => isNamed && path === used[0]) && files.some(({ isNamed }) => !isNamed))
+    return [];
   return files
     .filter(({ path }) => !used.includes(path))
     .flatMap((file) => {
@@ -158,7 +195,7 @@ function findAdditions(cluster: Cluster, files: readonly ComposeFile[]): Differe
         name: basename(path),
         why: 'it may add to the project; name the Compose files that you use',
       };
-      if (overrides(file, cluster)) return describeUnread(unread);
+      if (overrides(file, cluster) || redefines(file, cluster)) return describeUnread(unread);
       return lacking ? describeUnread(unread, PROGRAMS[lacking].affects) : [];
     });
 }

@@ -1,6 +1,7 @@
 import { homedir } from 'node:os';
 import { basename, dirname, join, posix, relative, resolve } from 'node:path';
 import { execa } from 'execa';
+import type { Container } from '../../../cluster/deployment/container.js';
 import { variablesOf, type EnvEntry } from '../../../cluster/deployment/env-file.js';
 import type { SourceLine } from '../../../cluster/deployment/origin.js';
 import type { SourceFile } from '../../../cluster/deployment/source.js';
@@ -21,18 +22,32 @@ import { maskComposeError } from '../../../infra/docker/compose-file.js';
 /** A service as `docker compose config` prints it. */
 interface ServiceConfig {
   image?: string;
-  build?: { context?: string; dockerfile?: string; target?: string; args?: Record<string, string | null> };
+  build?: {
+    context?: string;
+    dockerfile?: string;
+    dockerfile_inline?: string;
+    target?: string;
+    args?: Record<string, string | null>;
+  };
   command?: string[] | null;
   entrypoint?: string[] | null;
   environment?: Record<string, string | null>;
-  volumes?: { type: string; source?: string; target: string }[];
+  volumes?: { type: string; source?: string; target: string; volume?: { subpath?: string } }[];
+  tmpfs?: string[];
   configs?: { source: string; target?: string }[];
   secrets?: ServiceConfig['configs'];
   networks?: Record<string, { aliases?: string[]; ipv4_address?: string; ipv6_address?: string } | null>;
   network_mode?: string;
-  ports?: { target: number; published?: string }[];
+  ports?: { target: number; published?: string; host_ip?: string }[];
   links?: string[];
+  external_links?: string[];
+  extra_hosts?: string[] | Record<string, unknown>;
+  dns?: string[];
   hostname?: string;
+  domainname?: string;
+  restart?: string;
+  /** The commands of its hooks, by `LINE:PATH`. */
+  labels?: Record<string, string>;
   container_name?: string;
   working_dir?: string;
   profiles?: string[];
@@ -43,6 +58,8 @@ interface ServiceConfig {
 interface Config extends Partial<Record<'configs' | 'secrets', Record<string, { file?: string; content?: string }>>> {
   name: string;
   services?: Record<string, ServiceConfig>;
+  networks?: ComposeProject['networks'];
+  volumes?: ComposeProject['volumes'];
 }
 
 /** A service whose values know their lines. */
@@ -55,7 +72,16 @@ export interface Service {
   env: EnvEntry[];
   entrypoint: FileLine[] | undefined;
   command: FileLine[] | undefined;
+  /** The scripts of `post_start`. */
+  hooks: FileLine[];
+  /** A Dockerfile that stands within the Compose file. */
+  inlineDockerfile: FileLine | undefined;
   mounts: Mount[];
+  ports: Container['ports'];
+  /** Swarm may put its containers on several hosts. */
+  isPlaced: boolean;
+  /** The unset variables whose defaults it takes. */
+  defaults: string[];
   boundary: Boundary;
   mayHaveWatchdog: boolean;
   /** As in `ComposeService`. */
@@ -66,6 +92,8 @@ export interface Service {
 export interface ComposeProject {
   name: string;
   services: Service[];
+  networks: Record<string, { name?: string; external?: unknown } | null>;
+  volumes: Record<string, { name?: string } | null>;
   /** Those of COMPOSE_PROFILES. */
   profiles: string[];
   used: string[];
@@ -99,6 +127,8 @@ export function readServices(
         ...locateService(name, config, copy, findOriginal),
         options,
       })),
+      networks: config.networks ?? {},
+      volumes: config.volumes ?? {},
       profiles: variablesOf(copy.variables)['COMPOSE_PROFILES']?.split(/ *, */) ?? [],
       used: [...copy.trees.keys(), ...variableFiles],
       unread: copy.unread,
@@ -154,8 +184,10 @@ function locateService(
   };
   const definitions = copy.definitions.filter((one) => one.name === name).flatMap(withBases);
   const { path = '', line = 1 } = definitions.find((one) => one.name === name)?.tree ?? {};
+  const findLast = (...keys: string[]): Tree | undefined =>
+    definitions.flatMap((one) => getChild(one.tree, ...keys) ?? []).at(-1);
   const locateWords = (key: 'command' | 'entrypoint'): FileLine[] | undefined => {
-    const tree: Tree = definitions.flatMap((one) => getChild(one.tree, key) ?? []).at(-1) ?? { path, line };
+    const tree: Tree = findLast(key) ?? { path, line };
     let offset = 0;
     return config[key]?.map((text) => {
       const start = text.split(/[=\s]/)[0] ?? '';
@@ -175,6 +207,15 @@ function locateService(
     });
   // A named volume starts with what the image has at its place.
   const binds = (config.volumes ?? []).filter(({ type, source }) => type === 'bind' || source?.includes('{{'));
+  const [portsTree = { path, line }, inline] = [findLast('ports'), findLast('build', 'dockerfile_inline')];
+  const isPlaced = definitions.some((one) => one.isPlaced);
+  const ports = (config.ports ?? []).map(({ published, target, host_ip: address = '' }) => ({
+    path: portsTree.path,
+    line: portsTree.line,
+    published: Number(published) || undefined,
+    target,
+    address: address.replace(/^0\.0\.0\.0$/, ''),
+  }));
   return {
     name,
     config,
@@ -188,6 +229,19 @@ function locateService(
     })),
     entrypoint: locateWords('entrypoint'),
     command: locateWords('command'),
+    hooks: Object.entries(config.labels ?? {}).map(([at, text]) => ({
+      path: at.replace(/^\d+:/, ''),
+      line: Number.parseInt(at),
+      text,
+    })),
+    inlineDockerfile: inline && {
+      path: inline.path,
+      line: findFirstLine(inline),
+      text: config.build?.dockerfile_inline ?? '',
+    },
+    ports: isPlaced || definitions.some((one) => one.hasUnknownPorts) ? undefined : ports,
+    isPlaced,
+    defaults: definitions.flatMap((one) => one.defaults),
     mounts: [
       ...binds.map(({ source, target }) => ({ target, source: findOriginal(source) })),
       ...mountAll('configs', '/'),

@@ -5,6 +5,8 @@ export interface ShellCommand {
   words: FileLine[];
   /** It stands in a branch, a loop or a function, so it may not run. */
   isConditional: boolean;
+  /** The here-document on its line. The shell fills in its variables unless it `isLiteral`. */
+  document?: (FileLine & { isLiteral: boolean }) | undefined;
 }
 
 /** The name under which `expandWord` looks up the container's IP address. */
@@ -18,19 +20,31 @@ const TOKEN = new RegExp(
 );
 const EXPANSION = new RegExp(`\\\\(["$\\\\])|${SUBSTITUTION}|\\$\\w+`, 'g');
 
-/** Splits a script into its simple commands. It skips here-documents, and decides no condition. */
+/** Splits a script into its simple commands. It decides no condition. */
 export function splitCommands({ path, line, text }: FileLine): ShellCommand[] {
   const commands: ShellCommand[] = [];
+  const documents = new Map<number, ShellCommand['document']>();
   const script = text.replaceAll(
     /(<<-? *["'\\]?(\w+)["']?.*)(\n(?:[^]*?\n)??\s*\2$)/gm,
-    (_all, start: string, _end, body: string) => start + body.replaceAll(/.+/g, ''),
+    (_all, start: string, _end, body: string, offset: number) => {
+      const first = line + text.slice(0, offset).split('\n').length;
+      const content = body.slice(1).replace(/.*$/, '');
+      documents.set(first - 1, {
+        path,
+        line: first,
+        text: start.startsWith('<<-') ? content.replaceAll(/^\t+/gm, '') : content,
+        isLiteral: /^<<-? *["'\\]/.test(start),
+      });
+      return start + body.replaceAll(/.+/g, '');
+    },
   );
   const state = { line, depth: 0, isGuarded: false, words: [] as FileLine[] };
   for (const [token] of `${script}\n`.matchAll(TOKEN)) {
     const { words, depth, isGuarded } = state;
     const isFirst = words.length === 0;
     if (/^([;&|()\n]|&&|\|\|)$/.test(token)) {
-      if (!isFirst) commands.push({ words, isConditional: depth > 0 || isGuarded });
+      const document = documents.get(words.find((word) => /^<<-?$/.test(word.text))?.line ?? 0);
+      if (!isFirst) commands.push({ words, isConditional: depth > 0 || isGuarded, ...(document && { document }) });
       const isTest = /^(\[\[?|test|grep)$/.test(words[0]?.text ?? '');
       if (!isFirst) state.isGuarded = token === '||' || (token === '&&' && (isGuarded || isTest));
       state.words = [];
@@ -47,22 +61,29 @@ export function isRedirection(word?: FileLine): boolean {
   return /^[\d&]?[<>]+-?$/.test(word?.text ?? '');
 }
 
+type LookUp = (name: string) => string | undefined;
+
 /** Removes a word's quotes and fills in its variables. What only a command could tell stands as `{{ name }}`. */
-export function expandWord(word: string, lookUp: (name: string) => string | undefined): string {
-  const expand = (all: string, escaped?: string): string => {
-    if (escaped !== undefined) return escaped;
-    if (/^(\$\(|`)hostname( -[-\w]+)?( *\| *awk '\{ ?print \$1 ?\}')?.$/.test(all))
-      return lookUp(/ --?i/i.test(all) ? OWN_ADDRESS : 'HOSTNAME') ?? all;
-    const [, name = 'output', operator = '', rest = ''] = /^\$\{?(\w+)(?:(:?[-=?])([^]*)(?=\}))?\}?$/.exec(all) ?? [];
-    const value = lookUp(name);
-    const isUnset = value === undefined || (value === '' && operator.startsWith(':'));
-    return isUnset && /[-=]/.test(operator) ? expandWord(rest, lookUp) : (value ?? `{{ ${name} }}`);
-  };
+export function expandWord(word: string, lookUp: LookUp): string {
   return word.replaceAll(
     new RegExp(`${QUOTED}|\\\\(.)|${SUBSTITUTION}|\\$\\w+`, 'g'),
     (all: string, escaped?: string) => {
       if (all.startsWith("'")) return all.slice(1, -1);
-      return all.startsWith('"') ? all.slice(1, -1).replaceAll(EXPANSION, expand) : expand(all, escaped);
+      return all.startsWith('"') ? expandText(all.slice(1, -1), lookUp) : (escaped ?? expand(all, lookUp));
     },
   );
+}
+
+/** Fills in the variables of a text between double quotes, or of a here-document. */
+export function expandText(text: string, lookUp: LookUp): string {
+  return text.replaceAll(EXPANSION, (all: string, escaped?: string) => escaped ?? expand(all, lookUp));
+}
+
+function expand(all: string, lookUp: LookUp): string {
+  if (/^(\$\(|`)hostname( -[-\w]+)?( *\| *awk '\{ ?print \$1 ?\}')?.$/.test(all))
+    return lookUp(/ --?i/i.test(all) ? OWN_ADDRESS : 'HOSTNAME') ?? all;
+  const [, name = 'output', operator = '', rest = ''] = /^\$\{?(\w+)(?:(:?[-=?])([^]*)(?=\}))?\}?$/.exec(all) ?? [];
+  const value = lookUp(name);
+  const isUnset = value === undefined || (value === '' && operator.startsWith(':'));
+  return isUnset && /[-=]/.test(operator) ? expandWord(rest, lookUp) : (value ?? `{{ ${name} }}`);
 }

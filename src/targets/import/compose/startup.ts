@@ -1,12 +1,12 @@
 import { posix } from 'node:path';
 import type { EnvEntry } from '../../../cluster/deployment/env-file.js';
-import type { ConfigCommand, SourceFile } from '../../../cluster/deployment/source.js';
+import { splitLines, type ConfigCommand, type SourceFile } from '../../../cluster/deployment/source.js';
 import type { FileLine } from '../../../core/user-text.js';
 import { findConfigCommands } from '../config-commands.js';
 import type { ContainerFiles } from './container-files.js';
 import { parseCopies, type Copy } from './copy-command.js';
 import { isProgram, type ContainerProgram } from './programs.js';
-import { expandWord, isRedirection, splitCommands } from './shell-commands.js';
+import { expandText, expandWord, isRedirection, splitCommands } from './shell-commands.js';
 
 export interface Process {
   program: ContainerProgram;
@@ -114,12 +114,17 @@ export class Startup {
         if (all)
           this.assign({ ...word, text: `${name}=${expandWord(all, lookUp)}` }, { isExported: false, isConditional });
       }
-      await this.readCommand(words, isConditional);
+      const { document } = command;
+      const input = document && {
+        ...document,
+        text: document.isLiteral ? document.text : expandText(document.text, lookUp),
+      };
+      await this.readCommand(words, isConditional, input);
     }
     return true;
   }
 
-  private async readCommand(words: readonly FileLine[], isConditional: boolean): Promise<void> {
+  private async readCommand(words: readonly FileLine[], isConditional: boolean, document?: FileLine): Promise<void> {
     const findTarget = (sign: RegExp): FileLine | undefined =>
       words.find((_word, index) => sign.test(words[index - 1]?.text ?? ''));
     const argv = words.filter((word, index) => !isRedirection(word) && !isRedirection(words[index - 1]));
@@ -142,6 +147,10 @@ export class Startup {
     };
     const script = isConditional ? undefined : parsePrintedScript(argv);
     if (script && command.output) this.files.mounts.push({ target: this.resolve(command.output), source: script });
+    const target = name === 'tee' && argv.length === 2 ? first : text === 'cat' ? findTarget(/^>>?$/)?.text : undefined;
+    const isWritten =
+      document && target && (await this.writeDocument(document, target, name === 'cat' && !command.output));
+    if (isWritten && !isConditional) return;
     const copies = parseCopies(command, (variable) => this.env.get(variable)?.value);
     const done = await Promise.all(copies.map((copy) => this.copy(copy)));
     if (done.length > 0 && !done.includes(false) && !isConditional) return;
@@ -153,6 +162,20 @@ export class Startup {
       ...(isFollowed || READS_ONLY.test(name) || name === 'cd' ? [] : argv),
       ...[findTarget(/^>+$/) ?? []].flat(),
     );
+  }
+
+  /** Returns false for an addition to a file that the repository does not have. */
+  private async writeDocument(document: FileLine, to: string, appends: boolean): Promise<boolean> {
+    const before = appends ? await this.files.read(this.resolve(to)).catch(() => undefined) : undefined;
+    if (appends && !before) return false;
+    const earlier = before ? splitLines(before) : [];
+    const added = document.text
+      .split('\n')
+      .map((_text, index) => ({ path: document.path, line: document.line + index }));
+    const origins = [...earlier.slice(0, -1), ...added].map(({ path, line }) => ({ path, line }));
+    const source = { path: before?.path ?? document.path, text: (before?.text ?? '') + document.text, origins };
+    this.files.mounts.push({ target: this.resolve(to), source: { ...source, renderedBy: 'Compose' } });
+    return true;
   }
 
   private async copy({ from, to, fill }: Copy): Promise<boolean> {

@@ -31,7 +31,7 @@ export type FileOptions = Partial<Record<FileKind, string | readonly string[] | 
 
 export interface FoundSources {
   /** Those of the options, and those that were found. `stack`: a stack file, where there is nothing else. */
-  sources: Pick<Sources, FileKind | 'found' | 'differences' | 'deployed'> & { stack?: string };
+  sources: Pick<Sources, FileKind | 'found' | 'proxyUnits' | 'differences' | 'deployed'> & { stack?: string };
   files: FileList;
   place?: Project['place'] | undefined;
 }

@@ -7,6 +7,7 @@ import { refuseStatements } from '../../../cluster/deployment/placeholders.js';
 import type { Launch } from '../../../cluster/deployment/source.js';
 import { nearestTo } from '../../../core/nearest-path.js';
 import { readUserTextOrLatin1 } from '../../../core/user-text.js';
+import { findUnitProxy } from '../proxy-units.js';
 import { nodesOf, oneCluster, type Node } from './clusters.js';
 import { withoutDrafts } from './drafts.js';
 import { chooseDynamicConfig } from './dynamic-config.js';
@@ -67,6 +68,7 @@ export class LooseChoice {
     this.sources.showConfig = this.take('showConfig', shown)[0];
     this.takeProxies(await of('haproxy'));
     await this.takeMainFiles('pgbouncer', await of('pgbouncer'));
+    this.takeProxyUnits(files.filter(({ kind }) => kind === 'proxyUnit'));
     this.takeProgram('etcd', await of('etcd'));
     const includers = files.filter(({ kind, draft }) => kind === 'includer' && draft === undefined);
     await this.takeMainFiles('keepalived', await of('keepalived'), includers);
@@ -164,6 +166,18 @@ export class LooseChoice {
     for (const file of files)
       if (!proxies.flat().includes(file)) this.leave(file, 'an HAProxy without a port for PostgreSQL');
     this.takeProgram('haproxy', this.withoutVariants(proxies, 'haproxy.cfg'));
+  }
+
+  private takeProxyUnits(files: readonly Candidate[]): void {
+    for (const file of files) {
+      const kind = this.taken.find((one) => one.kind === findUnitProxy(file.text))?.kind;
+      if (!kind || file.draft) {
+        this.leave(file, file.draft ?? 'a unit without the configuration of its program');
+        continue;
+      }
+      this.taken.push({ path: file.path, kind });
+      this.sources.proxyUnits = [...(this.sources.proxyUnits ?? []), file.path];
+    }
   }
 
   /** A file beside that of the usual name may be another host's, or one that nothing runs. */

@@ -17,6 +17,8 @@ import { foreignKindOf } from '../../../cluster/deployment/foreign-files.js';
 import { maskPlaceholders } from '../../../cluster/deployment/placeholders.js';
 import type { Sample } from '../../../cluster/deployment/program-kind.js';
 import { detectProgram } from '../../../cluster/deployment/registry.js';
+import { findUnitProxy } from '../proxy-units.js';
+import { findOtherProxy } from './other-proxies.js';
 import { type Doubt, type FileKind, OPTION_KEYS, raiseDoubt } from './file-list.js';
 
 /**
@@ -47,11 +49,11 @@ const STARTS_PATRONI =
   /\b(PATRONI|SPILO)_[A-Z]|(image|repository|build|context|dockerfile):.*(patroni|spilo)(?!.exporter)|^\s*(patroni|restapi):|patroni[\w-]*\.ya?ml/m;
 const OPERATOR = /zalan\.do|crunchydata\.com|pg(v2)?\.percona\.com|stackgres\.io/;
 const PROGRAM = /patroni|spilo|haproxy|pgbouncer|etcd|keepalived|vip.manager/i;
-const NOT_READ = /^(postgresql|pgpool)\.conf$|^zoo\.cfg$|^consul.*\.(hcl|json)$/;
+const NOT_READ = /^postgresql\.conf$|^zoo\.cfg$|^consul.*\.(hcl|json)$/;
 
 export type Recognition =
   /** `part`: YAML that may be one of the files in Patroni's configuration directory. `unit`: Patroni's. */
-  | { kind: FileKind | 'stack' | 'part' | 'hba' | 'unit' }
+  | { kind: FileKind | 'stack' | 'part' | 'hba' | 'unit' | 'proxyUnit' }
   /** It may belong to a cluster. `hint` says how to get the files that it stands for. */
   | { why: string; hint?: string | undefined; doubt?: Doubt | undefined }
   | undefined;
@@ -60,6 +62,9 @@ export type Recognition =
 export function recognise(name: string, text: string): Recognition {
   if (name === 'pg_hba.conf') return { kind: 'hba' };
   if (UNIT.name.test(name) && /^ExecStart=(\S+ )?\S*\bpatroni(\s|$)/m.test(text)) return { kind: 'unit' };
+  if (UNIT.name.test(name) && findUnitProxy(text)) return { kind: 'proxyUnit' };
+  const proxy = findOtherProxy(name, text);
+  if (proxy) return { why: `a file of ${proxy}, a proxy that the audit does not run`, doubt: { affects: 'way' } };
   const isYaml = YAML.name.test(name);
   if (isYaml || ANY_SIGN.test(text)) {
     const keys = keysOf(text);

@@ -8,7 +8,7 @@ import { headOf, walk } from './walk.js';
 
 export interface Candidate extends Found {
   /** As in `Recognition`. `includer`: it may consist of includes. */
-  kind: FileKind | 'stack' | 'part' | 'hba' | 'unit' | 'includer';
+  kind: FileKind | 'stack' | 'part' | 'hba' | 'unit' | 'proxyUnit' | 'includer';
   realPath: string;
   /** As `draftOf` gives it. */
   draft: string | undefined;
@@ -50,7 +50,8 @@ export function survey(paths: readonly string[], leave: Leave): Survey {
       (name.endsWith('.conf') && /^\s*include\w*\s[^;\n]*$/m.test(text) ? { kind: 'includer' as const } : {});
     if ('kind' in what) found.candidates.push({ ...entry, text, kind: what.kind, draft: draftOf({ ...entry, text }) });
     else if ('why' in what) {
-      leave(entry, what.why, what.doubt);
+      const isExample = what.doubt?.affects === 'way' && draftOf({ ...entry, text }) === 'an example';
+      leave(entry, what.why, isExample ? undefined : what.doubt);
       if (what.hint !== undefined) found.hints.set(path, what.hint);
     } else if (hasUsualName(name)) unknown.push(path);
   }

@@ -1,6 +1,7 @@
 import { CLOSED_PORT } from '../../../cluster/topology/layout.js';
 import { isSameHost } from '../../../cluster/topology/programs/way.js';
 import type { Files } from '../../../cluster/deployment/files.js';
+import type { Launch } from '../../../cluster/deployment/source.js';
 import { haproxyListeners } from '../../../cluster/components/haproxy/deployment/follow.js';
 import {
   describeHost,
@@ -179,6 +180,10 @@ class Walk {
     }
     const effect = { title: `${title} is a single point of failure`, harm: `writes are down while it is dead` };
     const found = { rule: 'single-proxy', setting, effect, mayWork: true } as const;
+    const { haproxy, pgbouncer } = this.files.deployment;
+    const { staysDown } =
+      { haproxy, pgbouncer }[program].instances.find((one) => one.host.value === host)?.launch ?? {};
+    if (all.length > 1 && staysDown) return { ...found, ...describeMissingRestart(title, staysDown) };
     if (all.length > 1)
       return {
         ...found,
@@ -195,6 +200,24 @@ class Walk {
         : `${title}: a single point of failure, unless a second one runs that the files do not show`,
     };
   }
+}
+
+function describeMissingRestart(
+  title: string,
+  { manager, path, line }: NonNullable<Launch['staysDown']>,
+): Pick<Flaw, 'fact' | 'setting' | 'remedy' | 'effect'> {
+  const isUnit = manager === 'systemd';
+  return {
+    fact: `nothing routes the writes around a dead ${title}, and its ${isUnit ? 'unit' : 'service'} does not restart it`,
+    setting: { of: 'line', path, line },
+    remedy: isUnit
+      ? `set \`Restart=on-failure\` under [Service] in the unit of ${title}, and run \`systemctl daemon-reload\``
+      : `give each service of ${title} \`restart: unless-stopped\`, and create it anew`,
+    effect: {
+      title: `A crashed ${title} stays down`,
+      harm: `once the ${title} that takes the writes dies, they stay down until a person starts it`,
+    },
+  };
 }
 
 /** Whether another holder of the address could do better. */

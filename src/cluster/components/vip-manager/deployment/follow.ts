@@ -62,7 +62,7 @@ export function modelVipManager(files: Files): VipElection {
     const flaws = (holders.length === 0 ? own : wrong).flatMap(({ flaw }) => (flaw ? { mayWork, ...flaw } : []));
     return { holders, flaws };
   };
-  return { remarks: managers.flatMap(blameOldNames), elect };
+  return { remarks: managers.flatMap((one) => [...blameOldNames(one), ...blameKeptAddress(files, one)]), elect };
 }
 
 /** Whether the leader loses the address while the DCS is away. For an unknown release, the import lists an assumption. */
@@ -276,6 +276,19 @@ function blameRelease(files: Files, manager: Manager): Flaw {
       severity: 'outage',
     },
   };
+}
+
+/** Its watch of etcd reconnects without an error, so it never learns of the failover (vip-manager issues 205 and 354). */
+function blameKeptAddress(files: Files, manager: Manager): Flaw[] {
+  const { version, dcsType } = manager;
+  if (version === undefined || !hasEtcdClient(manager) || needsDcs(manager)) return [];
+  const effect = {
+    title: 'vip-manager keeps the virtual IP without the DCS',
+    harm: 'after the failover two hosts have the address, and clients that reach the old one cannot write',
+    severity: 'outage',
+  } as const;
+  const fact = `${version} keeps the virtual IP on a leader that is cut off from etcd`;
+  return [{ ...flawAt(manager, dcsType, fact, followPatroni(files, manager)), effect }];
 }
 
 function blameOldNames(manager: Manager): Flaw[] {
