@@ -74,7 +74,7 @@ it('names all that may overrule the files', async () => {
     [TASKS]: `- { command: date, register: first }
 - { command: date, register: second }
 ${WRITE_TEMPLATE}  when: first.rc == 0
-- lineinfile: path=/etc/patroni/patroni.yml line=a
+- lineinfile: path=/etc/patroni/patroni.yml line={{ first.stdout }}
 - shell: sed -i 's/a/b/' /etc/patroni/patroni.yml
 - replace: path=/etc/pgbouncer/pgbouncer.ini regexp=a
 - service: name=keepalived state=started
@@ -84,6 +84,122 @@ ${WRITE_TEMPLATE}  when: first.rc == 0
   expect(unread.join(' ')).toBe(
     'all.yml edit-config first keepalived lineinfile local.yml replace second shell somebody.haproxy',
   );
+});
+
+const TURN_OFF = "regexp: 'synchronous_mode: true', replace: 'synchronous_mode: false'";
+const EDIT = `replace: { path: /etc/patroni/patroni.yml, ${TURN_OFF} }`;
+const SYNCHRONOUS = { 'group_vars/db.yml': 'admin_password: CANARY\n' };
+const OFF = 'is_synchronous: false\n';
+const after = (tasks: string) => ({ [TASKS]: `${WRITE_TEMPLATE}${tasks}\n` });
+const before = (tasks: string) => ({ [TASKS]: `${tasks}\n${WRITE_TEMPLATE}` });
+const BY_SYSTEM = before("- include_vars: '{{ ansible_distribution }}.yml'");
+
+it.each<[string, Record<string, string>, string]>([
+  [
+    'lineinfile',
+    after(
+      "- lineinfile: { path: /etc/patroni/patroni.yml, regexp: synchronous_mode, line: '    synchronous_mode: false' }",
+    ),
+    'false',
+  ],
+  ['an edit that may run', after(`- { command: date, register: first }\n- { ${EDIT}, when: first.rc }`), 'true first'],
+  [
+    'an edit that may run, and changes nothing',
+    after(
+      '- { command: date, register: first }\n- { replace: path=/etc/patroni/patroni.yml regexp=absent, when: first.rc }',
+    ),
+    'true',
+  ],
+  [
+    'an edit of an unknown path',
+    after(
+      `- { find: paths=/etc, register: found }\n- { replace: { path: '{{ item.path }}', ${TURN_OFF} }, loop: '{{ found.files }}' }`,
+    ),
+    'true found',
+  ],
+  [
+    'module_defaults',
+    after(
+      `- module_defaults: { replace: { path: /etc/patroni/patroni.yml }, some.other.module: {} }\n  block: [replace: { ${TURN_OFF} }]`,
+    ),
+    'false',
+  ],
+  ['a keyword that is not applied', after(`- { ${EDIT}, check_mode: true }`), 'true replace'],
+  [
+    "a handler with its role's name",
+    { ...after("  notify: 'node : tune'"), 'roles/node/handlers/main.yml': `- { name: tune, ${EDIT} }\n` },
+    'false',
+  ],
+  [
+    'a role that is also a dependency',
+    {
+      'site.yml': '- hosts: db\n  roles: [node, tune, last]\n',
+      'roles/tune/tasks/main.yml': `- ${EDIT}\n`,
+      'roles/last/meta/main.yml': 'dependencies: [node]\n',
+    },
+    'false',
+  ],
+  [
+    'a rescue',
+    before('- { block: [command: date], rescue: [set_fact: is_synchronous=false] }'),
+    '{{ is_synchronous }}',
+  ],
+  [
+    'a rescue that fails',
+    before('- { block: [command: date], rescue: [set_fact: is_synchronous=false, fail: msg=a] }'),
+    'true',
+  ],
+  [
+    'a file that the repository has',
+    {
+      ...before(
+        "- { stat: 'path={{ playbook_dir }}/own.yml', register: own }\n- { include_vars: own.yml, when: own.stat.exists }",
+      ),
+      'own.yml': OFF,
+    },
+    'false',
+  ],
+  [
+    'an option that is not applied',
+    { ...before('- include_vars: { file: own.yml, hash_behaviour: merge }'), 'own.yml': OFF },
+    '{{ is_synchronous }}',
+  ],
+  [
+    'a system that decides',
+    { ...BY_SYSTEM, 'vars/Ubuntu.yml': 'a: 1\n', 'vars/Debian.yml': OFF },
+    'true ansible_distribution',
+  ],
+  ['the only system that it supports', { ...BY_SYSTEM, 'vars/Debian.yml': OFF }, 'false'],
+  ['a system that decides only a path', { [NODE]: TEMPLATE.replace('/data', '/{{ ansible_os_family }}') }, 'true'],
+  [
+    'a size that decides',
+    { 'group_vars/db.yml': "is_synchronous: '{{ ansible_memtotal_mb > 4000 }}'\n" },
+    'true ansible_memtotal_mb',
+  ],
+  [
+    'a made-up host name',
+    { hosts: '[db]\n10.1.0.[1:3]\n', ...after(`- { ${EDIT}, when: ansible_hostname == 'one' }`) },
+    'true ansible_hostname',
+  ],
+  ['a missing role', { 'site.yml': '- hosts: db\n  roles: [node, somebody.tuning]\n' }, 'true somebody.tuning'],
+  [
+    'a missing role elsewhere',
+    { 'site.yml': '- { hosts: db, roles: [node] }\n- { hosts: localhost, roles: [somebody.tuning] }\n' },
+    'true',
+  ],
+  ['a vars plugin', { 'vars_plugins/own.py': '' }, 'true own.py'],
+  ['a large file of variables', { 'host_vars/db1.yml': `${OFF}${'# A comment\n'.repeat(100_000)}` }, 'false'],
+  [
+    "a package's file that stays",
+    after(
+      '- copy: { content: "listen a\\n  bind :5000\\n  server a 10.1.0.1:5432", dest: /etc/haproxy/haproxy.cfg, force: false }',
+    ),
+    'true force',
+  ],
+])('has the right setting or a doubt with %s', async (_what, files, expected) => {
+  const { lines, unread } = await read({ ...SYNCHRONOUS, ...files });
+  const [, value] = /synchronous_mode: (.*) </.exec(lines.join('\n')) ?? [];
+  expect([value, ...unread].join(' ')).toBe(expected);
 });
 
 it('copies into a folder that a task has made, and names the role of an unknown proxy', async () => {

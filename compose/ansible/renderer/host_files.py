@@ -10,29 +10,33 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.template import Templar
 
 import loading
-from loading import locate, make_gap
+from edits import apply_edit
+from keywords import DELIMITERS, Unread, describe_doubt
+from loading import MISSING_ROLE, locate, make_gap
 from repository import PROGRAM, ROOT, list_files, read_text
 from templates import render
-from unknowns import TOKEN, evaluate
+from unknowns import TOKEN, evaluate, find_unknown
 
 COMMANDS = ('shell', 'command', 'raw', 'script', 'expect')
 READERS = ('stat', 'slurp', 'fetch', 'find', 'wait_for', 'acl', 'mount', 'include_vars', 'set_fact', 'archive')
 NO_CONFIGURATION = re.compile(r'\.(sql|html|js|css|svg|md|repo|list|crt|pem|key)$|/(logrotate\.d|grafana|dashboards)/')
 SETTINGS_CHANGE = re.compile(
     r'edit-config|patronictl\b.*\spause\b|(PATCH|PUT)\b[\s\S]*/config\b|/config\b[\s\S]*(PATCH|PUT)\b|pg_createconfig_patroni'
-    r'|(?i:(alter system set|postgresql_set)\b.*(synchronous_|fsync|wal_|full_page|standby))'
+    r'|(?i:(alter\s+(system|(database|role|user)\s+\S+)\s+(re)?set|postgresql_(set|alter_system))\b.*(synchronous_|fsync|wal_|full_page|standby))'
 )
 # Each group has the words of a command among which the written path is.
 WRITE = re.compile(
     r'>\s*([^\s;|&]+)|\btee\s([^|;&<\n]*)|\b(?:(?:sed|perl|yq)\b(?=.*\s-(?:\w*i|-in))|crudini|patch\s)(.*)'
     r'|\b(?:cp|mv|ln|install|rsync)\s[^|;&\n]*\s([^\s|;&]+)|\s-[oO]\s+(\S+)'
 )
-DELIMITERS = [f'{kind}_{end}_string' for kind in ('block', 'variable', 'comment') for end in ('start', 'end')]
+PACKAGED = re.compile(r'/etc/(haproxy|pgbouncer|etcd|keepalived|default)/')
 
 
 def find_effect(module, args):
     """Returns the method that stands for a task, if the task can matter. Most cannot, and need no variables."""
     text = f'{module} {args}'
+    if module == MISSING_ROLE:
+        return HostFiles.note_role
     if module in ('template', 'copy'):
         return HostFiles.deploy
     if module == 'file' and args.get('state') == 'directory':
@@ -45,7 +49,7 @@ def find_effect(module, args):
         module in COMMANDS
         or module == 'uri'
         or SETTINGS_CHANGE.search(text)
-        or re.search('docker|podman|patroni|_set$', module)
+        or re.search('docker|podman|patroni|_set$|_alter_system$|^postgresql_query$', module)
     ):
         return HostFiles.run_command
     return (
@@ -59,6 +63,7 @@ class HostFiles:
     def __init__(self, name, addresses):
         self.name, self.addresses = name, addresses
         self.files, self.services, self.host_lines, self.folders = {}, {}, [], set()
+        self.removed, self.gaps = set(), []
 
     def describe(self):
         return {
@@ -66,8 +71,18 @@ class HostFiles:
             'addresses': self.addresses,
             'files': [{**file, 'deployedAt': TOKEN.sub(r'{{ \1 }}', path)} for path, file in self.files.items()],
             'services': self.services,
+            'gaps': self.gaps,
             'hostsFile': '\n'.join([self.files.get('/etc/hosts', {}).get('text', ''), *self.host_lines]),
         }
+
+    def has_file(self, path):
+        file = self.files.get(path, {})
+        return 'text' in file and not file['gaps']
+
+    def note_role(self, step):
+        name = step.task._role._role_name
+        if name in loading.state.missing_roles:
+            self.gaps.append(make_gap('role', name, loading.state.missing_roles[name]))
 
     def note(self, path, gap):
         before = self.files.get(os.path.normpath(path), {'gaps': []})
@@ -75,14 +90,17 @@ class HostFiles:
 
     def put(self, path, file, step):
         path = os.path.normpath(path)
-        before = self.files.get(path, {})
-        if 'text' in before and (
-            step.read('force') in (False, 'no') or (step.doubt and before['text'] == file.get('text'))
-        ):
+        before, force = self.files.get(path, {}), step.read('force')
+        is_kept = force is not None and not find_unknown(force) and not boolean(force, strict=False)
+        # What is there already shows that the host is not new to this task.
+        doubt = step.doubt or ('text' in before and (step.guard or find_unknown(force)))
+        if 'text' in before and (is_kept or (doubt and before['text'] == file.get('text'))):
             return
         self.files[path] = {**file, 'playbook': step.playbook}
-        if step.doubt:
-            self.note(path, make_gap('branch', step.doubt, step.at))
+        if doubt:
+            self.note(path, describe_doubt(step, doubt))
+        elif is_kept and PACKAGED.match(path) and path not in self.removed:
+            self.note(path, make_gap('kept', 'force', step.at))
         elif before.get('playbook', step.playbook) != step.playbook and before.get('text') != file.get('text'):
             self.note(path, make_gap('edit', os.path.basename(step.playbook), step.at))
 
@@ -115,6 +133,7 @@ class HostFiles:
             if step.read('src') in self.files:
                 self.put(path, self.files[step.read('src')], step)
             return
+        self.removed.add(path)
         for one in [one for one in self.files if one == path or one.startswith(f'{path}/')]:
             if step.doubt or self.files[one].get('playbook', step.playbook) != step.playbook:
                 self.note(one, make_gap('edit', step.module, step.at))
@@ -139,13 +158,23 @@ class HostFiles:
             # No package installs a file for Patroni, so the block is all of it.
             self.put(path, render_content(step, 'block'), step)
         else:
-            self.note_write(path, step)
+            # An unknown path may be that of any file which the edit would change.
+            step.doubt = step.doubt or find_unknown(path)
+            for one in self.find_paths(path):
+                before = self.files.get(one, {})
+                after = None if isinstance(step.doubt, Unread) else apply_edit(step, before)
+                if after is None:
+                    self.note(one, make_gap('edit', step.module, step.at))
+                elif step.doubt and after is not before:
+                    self.note(one, describe_doubt(step))
+                elif after is not before:
+                    self.put(one, after, step)
 
-    def note_write(self, path, step):
-        pattern = TOKEN.sub('*', path if path.startswith('/') else f'*/{path}')
-        known = fnmatch.filter(self.files, pattern) if re.search(r'\w', pattern) else []
-        for one in known or ([path] if path.startswith('/') else []):
-            self.note(one, make_gap('edit', step.module, step.at))
+    def find_paths(self, path):
+        """Returns the files that a path may mean, if it is relative or partly unknown."""
+        pattern = os.path.normpath(TOKEN.sub('*', path if path.startswith('/') else f'*/{path}'))
+        known = fnmatch.filter(self.files, pattern) if re.search(r'\w', pattern) or TOKEN.fullmatch(path) else []
+        return known or ([os.path.normpath(path)] if path.startswith('/') else [])
 
     def run_command(self, step):
         values = [step.read(key) for key in step.task.args]
@@ -163,8 +192,10 @@ class HostFiles:
         for name in re.findall(r'systemctl (?:--\w+ )*(?:enable|start|restart) (?:--\w+ )*([\w-]+)', text):
             self.services[name] = {'runs': True, 'at': step.at}
         for words in WRITE.findall(text) if step.module in COMMANDS else []:
-            for word in ' '.join(words).split():
-                self.note_write(word.strip('"\';'), step)
+            *others, last = [word.strip('"\';') for word in ' '.join(words).split()] or ['']
+            for word in [*(one for one in others if not TOKEN.fullmatch(one)), last]:
+                for path in self.find_paths(word):
+                    self.note(path, make_gap('edit', step.module, step.at))
 
 
 def format_command(step, scripts):

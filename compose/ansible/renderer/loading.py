@@ -16,27 +16,32 @@ from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.mod_args import ModuleArgsParser
 from ansible.playbook import block, helpers
+from ansible.playbook.base import FieldAttributeBase
 from ansible.playbook.play import Play
 from ansible.playbook.role import Role
 from ansible.playbook.role.definition import RoleDefinition
 from ansible.plugins import loader as plugins
 from ansible.utils.collection_loader._collection_finder import _AnsibleCollectionFinder
+from ansible.vars.hostvars import HostVars
 
 from repository import PROGRAM, ROOT, read_text
 
 REMOVED_KEYWORDS = ('sudo', 'sudo_user', 'su', 'su_user', 'always_run', 'static')
 EMPTY_ROLE = '/tmp/missing-role'
+# The only task of that role. It notes on which hosts a missing role runs.
+MISSING_ROLE = 'missing_role'
 
 
 class State:
     def reset(self, repository, plan):
         self.repository, self.gaps, self.used, self.vaults = repository, [], set(), set()
-        self.has_hidden_variables = False
+        self.has_hidden_variables, self.missing_roles, self.host_variables = False, {}, {}
         settings = repository.read_settings((plan['playbooks'] or plan['roles'])[0])
         constants.DEFAULT_ROLES_PATH = settings['roles']
-        if settings['merges']:
-            self.gaps.append(make_gap('setting', 'hash_behaviour', [settings['path'], 1]))
+        self.gaps += [make_gap('setting', name, [settings['path'], 1]) for name in settings['unread']]
         for path in repository.files:
+            if re.search(r'/vars_plugins/(?!_)[^/]+\.py$', path):
+                self.gaps.append(make_gap('plugin', os.path.basename(path), [path, 1]))
             if re.search(r'/(group|host)_vars\b', path) and not os.path.exists(path):
                 self.gaps.append(make_gap('missing', os.path.basename(path), [path, 1]))
 
@@ -80,13 +85,16 @@ _AnsibleCollectionFinder.set_playbook_paths = lambda *args: None
 plugins.init_plugin_loader()
 # A user may name hosts.yml.example.
 type(plugins.inventory_loader.get('yaml')).verify_file = lambda self, path: True
-os.makedirs(EMPTY_ROLE, exist_ok=True)
+os.makedirs(f'{EMPTY_ROLE}/tasks', exist_ok=True)
+with open(f'{EMPTY_ROLE}/tasks/main.yml', 'w') as tasks:
+    tasks.write(f'- {MISSING_ROLE}:')
 
 
 class Loader(DataLoader):
     def load_from_file(self, file_name, cache='all', unsafe=False, **options):
         path = self.path_dwim(file_name)
-        state.used.add(path)
+        if path.startswith(ROOT):
+            state.used.add(path)
         if read_text(path).startswith('$ANSIBLE_VAULT'):
             note_unread_variables(path, [path, 1])
             return {}
@@ -137,7 +145,22 @@ def find_role(load, self, name):
     # A submodule that is not checked out is an empty folder, which the copy lacks.
     if not found[1] and (PROGRAM.search(name) or '{{' in name):
         state.gaps.append(make_gap('missing', name, locate(name)))
+    elif not found[1]:
+        state.missing_roles[found[0]] = locate(name)
     return found[0], found[1] or EMPTY_ROLE
+
+
+@wrap(FieldAttributeBase, '_load_module_defaults')
+def accept_any_defaults(load, self, name, value):
+    return value if isinstance(value, list) or value is None else [value]
+
+
+@wrap(HostVars, 'raw_get')
+def remember_host(compute, self, name):
+    """ansible-core merges a host's variables anew at each use of `hostvars`. plays.py clears them at each change."""
+    if name not in state.host_variables:
+        state.host_variables[name] = compute(self, name)
+    return state.host_variables[name]
 
 
 @wrap(Role, 'get_default_vars')

@@ -27,10 +27,10 @@ if not __version__.startswith('2.19.'):
     json.dump({'otherRelease': __version__}, sys.stdout)
     sys.exit()
 
-import loading
+import loading  # It adapts ansible-core, so it comes first.
 import unknowns
-from plays import Walk
 from repository import ROOT, Repository
+from variants import render_plan
 
 STARTS = ('subprocess.Popen', 'os.system', 'os.exec', 'os.fork', 'os.forkpty', 'os.posix_spawn', 'socket.connect')
 MOST_PLANS = 8
@@ -55,8 +55,7 @@ def main():
     plans = repository.make_plans(request['playbooks'], request['inventory'])
     usable = [plan for plan in plans if plan['inventory']]
     for plan in usable if len(usable) <= MOST_PLANS else []:
-        loading.state.reset(repository, plan)
-        plan['result'] = Walk(repository, plan, request.get('variables') or {}).run()
+        plan['result'] = render_plan(repository, {**plan, 'is_named': bool(request['playbooks'])}, request.get('variables') or {})
     json.dump({'plans': plans, 'inventories': repository.inventories}, output)
 
 

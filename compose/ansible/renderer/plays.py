@@ -1,6 +1,5 @@
 """Follows plays as the linear strategy would, and carries out only what sets variables or chooses tasks."""
 
-import glob
 import os
 import re
 
@@ -12,20 +11,23 @@ from ansible.inventory.manager import InventoryManager
 from ansible.playbook import Playbook
 from ansible.playbook.block import Block
 from ansible.playbook.helpers import load_list_of_blocks
+from ansible.playbook.handler import Handler
 from ansible.template import trust_as_template
 from ansible.vars.hostvars import HostVars
 from ansible.vars.manager import VariableManager
 
 import loading
 from facts import Facts
+from failures import check_step, may_fail
 from host_files import HostFiles, find_effect
+from keywords import Unread, describe_doubt, find_unread
 from loading import Loader, locate, make_gap, note_unread_variables
-from repository import PROGRAM, is_dynamic_inventory, list_files
+from repository import PROGRAM, ROOT, is_dynamic_inventory, list_files
 from unknowns import TOKEN, decide, evaluate, find_unknown, make_token
+from variables import read_facts, read_variable_files
 
 INCLUDES = ('include_tasks', 'include_role')
 SETTERS = ('set_fact', 'include_vars', 'add_host', 'group_by', 'hostname', 'meta')
-BOOLEANS = {'true': True, 'yes': True, 'false': False, 'no': False}
 CHANGED = {'changed': True, 'failed': False}
 FIRST_RESULTS = {
     'stat': {'stat': {'exists': False}},
@@ -34,11 +36,14 @@ FIRST_RESULTS = {
 
 
 class Step:
-    """A task on one host, with one item of its loop. `doubt` names an unknown value that decides whether it runs."""
+    """A task on one host, with one item of its loop.
+
+    `doubt` names an unknown value that decides whether it runs. `guard` names one with which it runs on a new host.
+    """
 
     def __init__(self, task, host, variables, item, loader):
         self.task, self.host, self.item, self.loader, self.doubt = task, host, item, loader, None
-        self.variables = {**variables, **item}
+        self.variables, self.guard = {**variables, **item}, None
         self.templar = TemplateEngine(loader, self.variables)
         self.module, self.at = task.action.split('.')[-1], locate(task._ds)
 
@@ -55,10 +60,29 @@ class Step:
             return None
 
 
+def list_tasks(blocks):
+    return [task for one in blocks for task in (list_tasks(one.block + one.always) if isinstance(one, Block) else [one])]
+
+
+def identify_role(task):
+    """Returns what tells a task's role from others, if a play applies that role only once."""
+    role = task._role
+    if not role or role.from_include or role._metadata.allow_duplicates or isinstance(task, Handler):
+        return None
+    return str(role._get_hash_dict())
+
+
+def find_module_defaults(task, module):
+    entries = [entry for entry in task.module_defaults or [] if isinstance(entry, dict)]
+    own = [values for entry in entries for name, values in entry.items() if name.split('.')[-1] == module]
+    return {key: value for one in own for key, value in (one if isinstance(one, dict) else {'_variable_params': one}).items()}
+
+
 class Walk:
-    def __init__(self, repository, plan, given):
+    def __init__(self, repository, plan, given, facts, can_fail):
         """`given` are the caller's variables. As with --extra-vars, they overrule all others, and also facts."""
-        self.plan, self.loader, self.facts, self.given = plan, Loader(), Facts(repository.text, given), given
+        self.plan, self.loader, self.facts, self.given = plan, Loader(), Facts(repository.text, facts), given
+        self.can_fail, self.step_count = can_fail, 0
         self.hosts, self.unmatched, self.including = {}, [], []
         # The results that tasks have on new hosts, and each host's last false condition, which later tasks may inherit.
         self.first_results, self.skipping = {}, {}
@@ -108,7 +132,8 @@ class Walk:
         HostVars(self.inventory, self.variables, self.loader)
 
     def walk_playbook(self, path):
-        self.playbook = path
+        # Only the order of playbooks that the user has named is known.
+        self.playbook = '' if self.plan['is_named'] else path
         try:
             for play in Playbook.load(path, self.variables, self.loader).get_plays():
                 self.loader.set_basedir(play._included_path or os.path.dirname(path))
@@ -151,6 +176,7 @@ class Walk:
                 self.variables.set_host_variable(name, 'ansible_host', facts['ansible_default_ipv4']['address'])
             names = [*facts['ansible_all_ipv4_addresses'], facts['ansible_hostname'], name if is_forwarded else target]
             self.hosts[name] = HostFiles(name, names)
+        loading.state.host_variables.clear()
 
     def walk_play(self, play):
         self.gather_facts()
@@ -165,11 +191,18 @@ class Walk:
         self.play, self.names, self.ended, self.notified = play, [host.name for host in hosts], set(), {}
         for host in hosts if play.vars_files else []:
             self.check_vars_files(TemplateEngine(self.loader, self.variables.get_vars(play, host)))
+        # Each has pairs of a role and a host.
+        self.begun_roles, self.done_roles = set(), set()
         self.walk(play.compile(), dict.fromkeys(hosts))
-        handlers = [task for block in play.compile_roles_handlers() + play.handlers for task in block.block]
-        for handler in handlers:
-            names = {handler.name, *getattr(handler, 'listen', [])}
-            self.walk([handler], {host: doubt for (name, host), doubt in self.notified.items() if name in names})
+
+    def flush_handlers(self):
+        templar = TemplateEngine(self.loader, self.variables.get_vars(self.play)) if self.notified else None
+        for handler in list_tasks(self.play.compile_roles_handlers() + self.play.handlers) if self.notified else []:
+            own = str(evaluate(templar, handler.name))
+            names = {own, *getattr(handler, 'listen', [])}
+            is_called = lambda name: name in names or name.endswith(f' : {own}') or find_unknown(own) and name.startswith(own.split('__')[0])
+            self.walk([handler], {host: doubt for (name, host), doubt in self.notified.items() if is_called(name)})
+        self.notified = {}
 
     def check_vars_files(self, templar):
         """ansible-core passes over a missing file, which may exist where the playbook runs."""
@@ -182,21 +215,44 @@ class Walk:
         """`doubts` has the hosts, each with the unknown value that decides whether it gets here, or None."""
         for task in tasks if doubts else []:
             if isinstance(task, Block):
-                self.walk(task.block + task.always, doubts)
+                self.walk_block(task, doubts)
+            elif task.implicit and task.args.get('_raw_params') == 'role_complete':
+                self.done_roles |= {pair for pair in self.begun_roles if pair[0] == identify_role(task)}
+            elif task.action.split('.')[-1] == 'meta' and task.args.get('_raw_params') == 'flush_handlers':
+                self.flush_handlers()
             elif not task.implicit and 'never' not in task.tags:
-                self.walk_task(task, {host: doubt for host, doubt in doubts.items() if host.name not in self.ended})
+                role = identify_role(task)
+                is_left = lambda host: host.name not in self.ended and (role, host) not in self.done_roles
+                self.walk_task(task, {host: doubt for host, doubt in doubts.items() if is_left(host)})
+
+    def walk_block(self, block, doubts):
+        # A rescue that fails in its turn ends the playbook, so no cluster is left of it.
+        is_rescued = block.rescue and not any(one.action.split('.')[-1] == 'fail' and one.when == block.when for one in list_tasks(block.rescue))
+        before, self.can_fail = self.can_fail, self.can_fail and not is_rescued
+        self.walk(block.block, doubts)
+        if is_rescued:
+            self.walk(block.rescue, {host: doubt or Unread('rescue') for host, doubt in doubts.items()})
+        self.can_fail = before
+        self.walk(block.always, doubts)
 
     def walk_task(self, task, doubts):
         module, included = task.action.split('.')[-1], {}
-        effect = find_effect(module, task.args)
+        task.args = {**find_module_defaults(task, module), **task.args}
+        effect, unread = find_effect(module, task.args), find_unread(task, self.play)
+        for host in list(doubts)[:1] if self.can_fail and may_fail(task, module, self.facts.shared) else []:
+            for step in self.list_steps(task, host, doubts[host]):
+                check_step(step)
         handlers = [task.notify] if isinstance(task.notify, str) else task.notify or []
         is_once = task.run_once is True or module == 'add_host'
-        for host in (
-            list(doubts)[: 1 if is_once else None] if effect or handlers or module in INCLUDES + SETTERS else []
-        ):
-            for step in self.list_steps(task, host, doubts[host]):
-                self.notified.update({(str(name), host): step.doubt for name in handlers})
-                delegate = str(evaluate(step.templar, task.delegate_to) or host.name)
+        # A loop that lists all hosts in /etc/hosts tells their names after two of them.
+        count = 1 if is_once else 2 if task.loop is not None and '/etc/hosts' in task.args.values() else None
+        for host in list(doubts)[:count] if effect or handlers or module in INCLUDES + SETTERS else []:
+            for step in self.list_steps(task, host, doubts[host] or unread):
+                self.notify(step, handlers)
+                if not step.doubt and identify_role(task):
+                    self.begun_roles.add((identify_role(task), host))
+                is_local = task._ds.get('connection') == 'local'
+                delegate = 'localhost' if is_local else str(evaluate(step.templar, task.delegate_to) or host.name)
                 step.targets = (
                     [delegate] if task.delegate_facts else [one.name for one in doubts] if is_once else [host.name]
                 )
@@ -209,13 +265,36 @@ class Walk:
                     included.setdefault(key, []).append(step)
                 elif module in SETTERS:
                     getattr(self, module)(step)
+                    loading.state.host_variables.clear()
                 elif effect:
                     self.apply_effect(effect, step, delegate)
         for (name, *_), steps in included.items():
             self.include(name, steps)
         for host in doubts if task.register else []:
-            self.variables.set_nonpersistent_facts(host.name, {task.register: make_token(task.register)})
-            self.first_results[task.register] = FIRST_RESULTS.get(module, make_token(task.register))
+            result = self.find_result(task, module, host)
+            self.variables.set_nonpersistent_facts(host.name, {task.register: result or make_token(task.register)})
+            self.first_results[task.register] = result or FIRST_RESULTS.get(module, make_token(task.register))
+        loading.state.host_variables.clear()
+
+    def notify(self, step, handlers):
+        changes = decide(step.templar, step.task.changed_when or []) if handlers else False
+        for name in handlers if changes else []:
+            key, doubt = (str(evaluate(step.templar, name)), step.host), step.doubt if changes is True else changes
+            self.notified[key] = self.notified.get(key, doubt) and doubt
+
+    def find_result(self, task, module, host):
+        """Returns a task's result as far as the repository tells it, or None."""
+        rest = lambda *keys: dict.fromkeys(keys, make_token(task.register))
+        if task.loop is not None or module not in ('stat', 'tempfile'):
+            return None
+        if module == 'tempfile':
+            return {'path': f'/tmp/ansible.{task.register}', **CHANGED}
+        for step in self.list_steps(task, host, None):
+            path = os.path.normpath(str(step.read('path', 'dest', 'name')))
+            is_deployed = host.name in self.hosts and self.hosts[host.name].has_file(path) and not task.delegate_to
+            if not step.doubt and (is_deployed or (path.startswith(ROOT) and os.path.exists(path))):
+                return {'stat': {'exists': True, 'path': path, **rest('isdir', 'isreg', 'islnk', 'size', 'checksum', 'mode')}}
+        return None
 
     def apply_effect(self, effect, step, delegate):
         step.playbook, step.doubt = self.playbook, step.doubt or find_unknown(delegate)
@@ -229,7 +308,10 @@ class Walk:
         if any(condition is self.skipping.get(host, ...) for condition in conditions):
             return
         self.skipping.pop(host, None)
+        self.step_count += 1
         variables = self.variables.get_vars(self.play, host, task, _hosts=self.names, _hosts_all=self.names)
+        if self.play.serial:
+            variables.update({name: make_token(name) for name in ('ansible_play_batch', 'play_hosts')})
         variables.setdefault('ansible_host', variables.get('ansible_ssh_host', host.name))
         variables.setdefault('ansible_ssh_host', variables['ansible_host'])
         variables['ansible_search_path'] = [*task.get_search_path(), self.loader.get_basedir()]
@@ -248,6 +330,7 @@ class Walk:
                 step.templar, conditions, lambda false: item or task.vars or self.skipping.update({host: false})
             )
             if isinstance(outcome, str):
+                step.guard = outcome
                 # A guard against installing twice has let the task run once, and has not ended the play then.
                 at_first = decide(TemplateEngine(self.loader, {**step.variables, **self.first_results}), conditions)
                 outcome = at_first if at_first is (step.module != 'meta') else outcome
@@ -292,38 +375,15 @@ class Walk:
         self.walk(blocks, {one.host: one.doubt for one in steps})
         self.including.pop()
 
-    def blur(self, step, values):
-        """Makes unknown each value that a step which may not run would change."""
-        is_same = lambda key: key in step.variables and evaluate(step.templar, step.variables[key]) == values[key]
-        return {key: make_token(key) if step.doubt and not is_same(key) else value for key, value in values.items()}
-
     def set_fact(self, step):
-        convert = lambda value: BOOLEANS.get(value.lower(), value) if isinstance(value, str) else value
-        values = self.blur(step, {evaluate(step.templar, key): convert(step.read(key)) for key in step.task.args})
+        values = read_facts(step)
         for name in step.targets:
             self.variables.set_nonpersistent_facts(name, dict(values))
 
     def include_vars(self, step):
-        name, values = str(step.read('_raw_params', 'file', 'dir')), {}
-        found = step.find('vars', name)
-        paths = list_files(found) or [found] if found else []
-        if find_unknown(name):
-            step.doubt = find_unknown(name)
-            folders = [os.path.join(one, 'vars') for one in step.variables['ansible_search_path']]
-            paths = [
-                path
-                for one in folders
-                for path in glob.glob(os.path.join(one, TOKEN.sub('*', name)))
-                if os.path.isfile(path)
-            ]
-        if not paths:
-            note_unread_variables(TOKEN.sub('*', name), step.at)
-        for path in paths:
-            data = self.loader.load_from_file(path, unsafe=True, trusted_as_template=True)
-            values.update(data if isinstance(data, dict) else {})
-        for key, value in self.blur(step, {step.read('name'): values} if step.read('name') else values).items():
-            for host in step.targets:
-                self.variables._vars_cache[host][key] = value
+        values = read_variable_files(step)
+        for name in step.targets:
+            self.variables._vars_cache[name].update(values)
 
     def add_host(self, step):
         names, groups = ('name', 'host', 'hostname'), ('groups', 'group', 'groupname')
@@ -334,9 +394,9 @@ class Walk:
         self.join_groups(step, step.host.name, str(step.read('key')).replace(' ', '-'), {})
 
     def join_groups(self, step, name, groups, values):
-        doubt = step.doubt or find_unknown(f'{name} {groups}')
-        if doubt:
-            return loading.state.gaps.append(make_gap('branch', doubt, step.at))
+        step.doubt = step.doubt or find_unknown(f'{name} {groups}')
+        if step.doubt:
+            return loading.state.gaps.append(describe_doubt(step))
         groups = [one.strip() for one in (groups if isinstance(groups, list) else groups.split(','))]
         self.inventory.add_dynamic_host({'host_name': name, 'groups': groups, 'host_vars': values}, {})
         self.gather_facts()
@@ -351,6 +411,6 @@ class Walk:
     def meta(self, step):
         action = step.read('_raw_params')
         if action in ('end_host', 'end_play') and step.doubt:
-            loading.state.gaps.append(make_gap('branch', step.doubt, step.at))
+            loading.state.gaps.append(describe_doubt(step))
         elif action in ('end_host', 'end_play'):
             self.ended.update(self.names if action == 'end_play' else [step.host.name])

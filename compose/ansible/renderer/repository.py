@@ -19,6 +19,14 @@ MAINTENANCE_NAME = re.compile(
 )
 TEST_FOLDER = re.compile(r'/(molecule|tests?)/')
 DRAFT_NAME = re.compile(r'example|sample|\.(dist|bak|old|orig|j2|t[fm]?t?pl|template)$')
+# The settings of ansible.cfg that change variables, each with the values that do not.
+USUAL_SETTINGS = {
+    'hash_behaviour': '|replace',
+    'private_role_vars': '|false|no|0',
+    'playbook_vars_root': '|top',
+    'precedence': '',
+    'vars_plugins_enabled': r'|(ansible\.builtin\.)?host_group_vars',
+}
 WRITERS = ('template', 'copy', 'blockinfile', 'lineinfile', 'replace', 'ini_file')
 
 
@@ -117,8 +125,8 @@ class Repository:
             pass
         read = lambda key: parser.get('defaults', key, fallback='') or ''
         split = lambda key: [normpath(join(dirname(path), p.strip())) for p in re.split('[:,]', read(key)) if p]
-        merges = read('hash_behaviour') == 'merge'
-        return {'path': path, 'inventory': split('inventory'), 'roles': split('roles_path'), 'merges': merges}
+        unread = [key for key, usual in USUAL_SETTINGS.items() if not re.fullmatch(usual, read(key).strip(), re.I)]
+        return {'path': path, 'inventory': split('inventory'), 'roles': split('roles_path'), 'unread': unread}
 
     @functools.cache
     def list_references(self, path):

@@ -75,7 +75,7 @@ bits.AnsibleEnvironment.hooks = {
     'is_unknown': lambda _, compute: isinstance(compute(), Marker),
     'unknown': lambda name: Unknown(name=name),
     'logic': unknowns.combine_conditions,
-    'compare': lambda _, compute: unknowns.compare(compute),
+    'compare': unknowns.compare,
 }
 
 
@@ -102,7 +102,9 @@ class Expressions(NodeTransformer):
     visit_Or = visit_And
 
     def visit_Compare(self, node):
-        return call_hook('compare', None, self.generic_visit(node))
+        operands = [node.expr, *(one.expr for one in node.ops)]
+        has_text = any(isinstance(one, nodes.Const) and isinstance(one.value, str) and one.value for one in operands)
+        return call_hook('compare', has_text, self.generic_visit(node))
 
     def visit_Name(self, node):
         return call_hook('name', node.name, node) if node.ctx == 'load' else node

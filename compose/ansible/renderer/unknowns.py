@@ -26,8 +26,9 @@ PURE_LOOKUPS = (
 # These filters move values without looking at them, so one unknown value leaves the others known.
 MOVING_FILTERS = 'to_yaml to_nice_yaml to_json to_nice_json combine dictsort dict2items items2dict join'.split()
 
-# `reads` has the value and the origin of each variable that the current expression has read.
-state = types.SimpleNamespace(environment=None, reads=[], keeps_tokens=False)
+# `reads` has the value and the origin of each variable that the current expression has read, and `names` has the
+# names of all that the plan has read. `stand_ins` are the made-up names and addresses of hosts.
+state = types.SimpleNamespace(environment=None, reads=[], keeps_tokens=False, names=set(), stand_ins=set())
 
 
 class Unknown(Marker):
@@ -59,6 +60,8 @@ def attempt(compute):
 
 
 def read_variable(mapping, key, compute):
+    if isinstance(key, str):
+        state.names.add(key)
     outer, state.reads = state.reads, []
     try:
         value = compute()
@@ -159,11 +162,16 @@ def combine_conditions(deciding, left, right):
     return second if second is deciding else first
 
 
-def compare(compute):
-    """A comparison with a text that is partly unknown is unknown."""
+def compare(has_text, compute):
+    """A comparison with a text that is partly unknown is unknown. So is one of a stand-in with a text of the playbook."""
     start = len(state.reads)
     result = compute()
     name = next(filter(None, (find_unknown(value) for value, _ in state.reads[start:])), None)
+    texts = {value for value, _ in state.reads[start:] if isinstance(value, str) and value}
+    stand_ins = texts & state.stand_ins
+    is_address = lambda text: re.fullmatch(r'\d+(\.\d+){3}', text)
+    if len(stand_ins) == 1 and (has_text or is_address(min(stand_ins)) and any(map(is_address, texts - stand_ins))):
+        name = name or ('ansible_default_ipv4' if is_address(min(stand_ins)) else 'ansible_hostname')
     return Unknown(name=name) if name else result
 
 

@@ -14,13 +14,14 @@ function summarise(given: Hosts): string[] {
   const hosts = Object.entries(given).map(([name, texts]) => {
     const gaps: Gap[] = name === 'maybe' ? [{ cause: 'branch', name: 'role', at: ['tasks.yml', 1] }] : [];
     const files = Object.entries(texts).map(([path, text]) => ({ path, text, deployedAt: path, gaps }));
-    return { name, addresses: [], hostsFile: '', services: {}, files };
+    return { name, addresses: [], hostsFile: '', services: {}, files, gaps: [] };
   });
-  return findClusters({ hosts, gaps: [], unmatched: [], used: [], vaults: [] }).clusters.map(({ deployed }) =>
-    [
-      ...deployed.launches.map(({ host, files }) => `${host?.name}:${files[0]?.path}`),
-      ...deployed.differences.flatMap(({ name }) => name ?? []),
-    ].join(' '),
+  return findClusters({ hosts, gaps: [], unmatched: [], used: [], vaults: [], variants: [] }).clusters.map(
+    ({ deployed }) =>
+      [
+        ...deployed.launches.map(({ host, files }) => `${host?.name}:${files[0]?.path}`),
+        ...deployed.differences.flatMap(({ name }) => name ?? []),
+      ].join(' '),
   );
 }
 

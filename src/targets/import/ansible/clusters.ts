@@ -4,7 +4,7 @@ import { splitLines, type SourceHost } from '../../../cluster/deployment/source.
 import type { Difference } from '../../../cluster/topology/changes.js';
 import { OTHER_PROXY, type Project } from '../folder/deployment-tool.js';
 import { describeGap, describeProgramGaps, sortGaps } from './doubts.js';
-import { findInstallations, type Installation } from './launches.js';
+import { findInstallations, isHarmlessRole, type Installation } from './launches.js';
 import type { Gap, PlanResult, RenderedHost } from './rendering.js';
 
 export interface Cluster extends Pick<Project, 'deployed' | 'used'> {
@@ -160,7 +160,7 @@ function findUnplacedAddress(installations: readonly Installation[]): Gap[] {
   return [{ cause: 'address', name: stray.address, at: [stray.path, stray.line] }];
 }
 
-function describeStandIns({ vaults }: PlanResult): Difference[] {
+function describeStandIns({ vaults, hosts }: PlanResult): Difference[] {
   const listed = { kind: 'stand-in', routine: false } as const;
   return [
     {
@@ -169,6 +169,14 @@ function describeStandIns({ vaults }: PlanResult): Difference[] {
       was: "Ansible's facts",
       why: 'the hosts are taken to be new; their addresses, system and size are stand-ins',
     },
+    ...hosts
+      .flatMap(({ gaps }) => gaps.filter(isHarmlessRole))
+      .map(({ name, at }) => ({
+        ...listed,
+        at: at?.join(':') ?? 'not known',
+        was: `the role ${name}`,
+        why: 'not in the folder; by its name, it is taken to change no program of the cluster',
+      })),
     ...vaults.map((at) => ({
       ...listed,
       at,

@@ -12,6 +12,8 @@ export const COPY_ROOT = '/repository';
 export const RENDERER_ROOT = '/renderer';
 
 const MOST_FILE_BYTES = 1024 * 1024;
+/** Ansible loads these without a task, so nothing would tell that one was left out for its size. */
+const OF_VARIABLES = /\/(group_vars|host_vars|defaults|vars)\//;
 const MOST_BYTES = 200 * 1024 * 1024;
 const SKIPPED = /^(\.git|\.terraform|node_modules|site-packages)$/;
 
@@ -34,7 +36,8 @@ export async function packCopy(roots: readonly string[]): Promise<Buffer[]> {
     const stats = lstatSync(path);
     if (stats.isDirectory()) return listFolder(path).flatMap((name) => list(join(path, name)));
     if (stats.isSymbolicLink()) return [path];
-    const head = stats.isFile() && stats.size <= MOST_FILE_BYTES ? headOf(path) : { error: '' };
+    const head =
+      stats.isFile() && (stats.size <= MOST_FILE_BYTES || OF_VARIABLES.test(path)) ? headOf(path) : { error: '' };
     if ('error' in head ? head.error === '' : head.isBinary) return [];
     if ('error' in head && !/\.ya?ml$|_vars\//.test(path)) return [];
     if ('error' in head) throw new UsageError(`cannot read ${path}: ${head.error}`, { code: 'FILE_UNREADABLE' });

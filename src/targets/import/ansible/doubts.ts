@@ -14,7 +14,7 @@ const NODE_CHANGE = /pg_createconfig_patroni|alter system set|postgresql_set/i;
 const PAUSE = /patronictl\b.*\spause\b/;
 
 export function describeGap({ cause, name, at, text = '' }: Gap, affects: Difference['affects']): Difference {
-  const option = cause === 'branch' ? askForVariable(name) : undefined;
+  const option = cause === 'branch' || cause === 'fact' ? askForVariable(name) : undefined;
   const isOfNode = cause === 'command' && NODE_CHANGE.test(`${name} ${text}`);
   const isOfDcs = cause === 'command' && !isOfNode && (name === 'edit-config' || PAUSE.test(text));
   return {

@@ -7,7 +7,7 @@ import { keysOf, withoutComments } from '../../../cluster/deployment/file-forms.
 import { openDeployedFiles } from '../../../cluster/deployment/file-system.js';
 import { PROGRAM_KINDS, detectProgram } from '../../../cluster/deployment/registry.js';
 import type { Launch, SourceFile, SourceHost } from '../../../cluster/deployment/source.js';
-import { parseUnit, readUnitCommand } from '../../../cluster/deployment/systemd-unit.js';
+import { findMissingRestart, parseUnit, readUnitCommand } from '../../../cluster/deployment/systemd-unit.js';
 import type { Gap, RenderedHost } from './rendering.js';
 
 type Program = Launch['program'];
@@ -36,6 +36,9 @@ const USUAL_PATHS: Record<Program, RegExp> = {
 };
 /** These programs take every file of a launch for their configuration. */
 const WITHOUT_UNIT = new Set<Program>(['haproxy']);
+/** Roles whose names say that they set up the machine, or watch it. */
+const HARMLESS_ROLE =
+  /(^|[-_])(ntp|chrony|time(zone|sync)|locales?|hostname|users?|sudo|sshd?|motd|swap|pip|python|epel|repo|apt|docker|firewall|ufw|fail2ban|logrotate|rsyslog|exporter|prometheus|alertmanager|grafana|zabbix|telegraf|datadog|filebeat|promtail)($|[-_])/;
 const UNIT_PATH = /([^/]+)\.service(\.d\/[^/]+\.conf)?$/;
 const DRAFT_PATH = /\.(c?tmpl|tpl|in|j2|bak|backup|orig|old|example|sample)$/;
 
@@ -68,8 +71,17 @@ export function findInstallations(rendered: RenderedHost, host: SourceHost): Ins
       gaps.push({ cause: 'rival', name: posix.basename(file.deployedAt), at: [file.path, 1] });
     const main = rendered.files.find(({ deployedAt }) => deployedAt === launches[0]?.files[0]?.deployedAt);
     const isConditional = main?.gaps.some(({ cause, at }) => cause === 'branch' && at?.[0] !== main.path) ?? false;
+    if (launches.length > 0) gaps.push(...rendered.gaps.filter((gap) => mayChange(gap, program)));
     return { program, host, launches, files: needed, gaps, isConditional };
   }).filter(({ launches, gaps }) => launches.length + gaps.length > 0);
+}
+
+export function isHarmlessRole({ cause, name }: Gap): boolean {
+  return cause === 'role' && HARMLESS_ROLE.test(name.replace(/.*[./]/, ''));
+}
+
+function mayChange(gap: Gap, program: Program): boolean {
+  return (gap.program ?? program) === program && !isHarmlessRole(gap);
 }
 
 /** Returns a launch for each unit that starts the program. Without one, the package's unit is taken to start it. */
@@ -104,7 +116,8 @@ function findLaunches(program: Program, all: DeployedFile[], detected: DeployedF
     const hasFlags = args?.some(({ text }) => /^--?(initial-cluster|listen-client-urls|ip)\b/.test(text));
     const isConfigured = configuration.length > 0 || hasVariables || hasFlags === true;
     const own = WITHOUT_UNIT.has(program) ? configuration : [...configuration, ...files];
-    return [{ isConfigured, launch: { program, files: own, env, fileSystem, args: isPlain ? args : undefined } }];
+    const launch = { program, files: own, env, fileSystem, staysDown: findMissingRestart(unit) };
+    return [{ isConfigured, launch: { ...launch, args: isPlain ? args : undefined } }];
   });
   if (units.length > 0) return units.flatMap(({ isConfigured, launch }) => (isConfigured ? launch : []));
   return likely.length > 0

@@ -17,6 +17,11 @@ export interface RenderRequest {
 /** Why something that may change the cluster was not read. */
 export const GAP_CAUSES = {
   branch: 'only a run of the playbook knows this value, and it decides what is deployed',
+  fact: 'this fact of the hosts is not known, and it decides what is deployed',
+  keyword: 'the audit does not apply this keyword or option, and it may decide what is deployed',
+  kept: "a package may have installed this file, and the task then leaves the package's",
+  role: 'this role is not in the folder, and it may change the files or settings on its hosts',
+  plugin: 'a plugin may set variables, and it is not run',
   edit: 'this task may change a file of the cluster, and tasks are not run',
   command: "this task may change the cluster's settings, and tasks are not run",
   missing: 'it needs a role or a file that is encrypted or not in the folder',
@@ -42,12 +47,16 @@ const gap = z.object({
   text: z.string().optional(),
   /** Of a `command`: it is not known whether the task runs. */
   isConditional: z.boolean().optional(),
+  /** Of a host's gap: the only program that it can change. */
+  program: z.string().optional(),
 });
 
 const host = z.object({
   name: z.string(),
   addresses: z.array(z.string()),
   hostsFile: z.string(),
+  /** What may change the programs of this host. */
+  gaps: z.array(gap),
   services: z.record(z.string(), z.object({ runs: z.boolean(), at: place.nullable() })),
   /** A file without a text is one that a task only edits. */
   files: z.array(
@@ -64,6 +73,8 @@ const host = z.object({
 const result = z.object({
   hosts: z.array(host),
   gaps: z.array(gap),
+  /** The hosts and gaps with another value of a made-up fact, where they differ. */
+  variants: z.array(z.object({ fact: z.string(), hosts: z.array(host), gaps: z.array(gap) })),
   /** The patterns of plays that no host matches. */
   unmatched: z.array(z.coerce.string()),
   used: paths,

@@ -17,6 +17,7 @@ import { COPY_ROOT, RENDERER_ROOT, locateInCopy, locateOriginal, packCopy } from
 import { ensureAnsibleImage } from './image.js';
 import { answerSchema, INVALID, type RenderRequest, type Rendering } from './rendering.js';
 import { parseAnswer } from '../../../core/json.js';
+import { compareVariants } from './variants.js';
 
 const MEMORY_BYTES = 1024 ** 3;
 const MOST_PROCESSES = 32;
@@ -93,7 +94,7 @@ export async function render({ docker, id, roots }: Sandbox, request: RenderRequ
   });
   if (exitCode === 0 && output.length < MOST_CHARACTERS) {
     const answer = answerSchema.parse(parseAnswer(output, "Ansible's renderer", restorePath));
-    if ('plans' in answer) return answer;
+    if ('plans' in answer) return compareVariants(answer);
     throw new EnvironmentError(`expected ansible-core 2.19 in the renderer's image, got ${answer.otherRelease}`, {
       ...INVALID,
       hint: `Update patroni-chaos, or ${OTHER_WAYS}`,
