@@ -3,9 +3,9 @@ import { join, relative } from 'node:path';
 import { expect, it } from 'vitest';
 import { splitLines } from '../../src/cluster/deployment/source.js';
 import { folderUntilExit } from '../../src/core/temporary-folder.js';
-import { render, withSandbox } from '../../src/targets/import/ansible/sandbox.js';
+import { render, withSandbox } from '../../src/audit/sources/ansible/sandbox.js';
 import { followSteps, type Truth } from '../../src/cli/audit/testing/follow-steps.js';
-import { findSources } from '../../src/targets/import/folder/find-sources.js';
+import { findSources } from '../../src/audit/sources/folder/find-sources.js';
 import { TEMPLATE, WRITE_TEMPLATE, writeRepository } from './support/ansible.js';
 import { startCli } from './support/cli.js';
 
@@ -244,10 +244,18 @@ const SLOW = '- command: patronictl edit-config --force -s ttl=120\n';
 
 it.each<[string, Record<string, string | null>, Truth, string[]]>([
   ['a literal edit-config', { [TASKS]: WRITE_TEMPLATE + SLOW }, {}, ['1']],
-  ['a playbook for each host', { 'site.yml': null, 'a.yml': play('db1'), 'b.yml': play('db2'), 'c.yml': play('db3') }, {}, ['0']],
+  [
+    'a playbook for each host',
+    { 'site.yml': null, 'a.yml': play('db1'), 'b.yml': play('db2'), 'c.yml': play('db3') },
+    {},
+    ['0'],
+  ],
   [
     "a task's result",
-    { [TASKS]: `- { command: date, register: seen }\n${WRITE_TEMPLATE}`, [NODE]: `${TEMPLATE}{% if seen.rc == 0 %}\ntags: { nofailover: true }\n{% endif %}\n` },
+    {
+      [TASKS]: `- { command: date, register: seen }\n${WRITE_TEMPLATE}`,
+      [NODE]: `${TEMPLATE}{% if seen.rc == 0 %}\ntags: { nofailover: true }\n{% endif %}\n`,
+    },
     { answers: { '--extra-vars seen': '{ rc: 0 }' } },
     ['2 > 1'],
   ],

@@ -2,11 +2,11 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { Audit } from '../../src/commands/audit/audit.js';
-import { readInput } from '../../src/commands/audit/input.js';
-import { planAudit } from '../../src/commands/audit/plan.js';
-import { AuditStore } from '../../src/commands/audit/store.js';
-import { writeCase } from '../../src/commands/audit/testing/cases.js';
+import { Audit } from '../../src/audit/audit.js';
+import { readInput } from '../../src/audit/input.js';
+import { planAudit } from '../../src/audit/plan.js';
+import { AuditStore } from '../../src/audit/store.js';
+import { writeCase } from '../../src/audit/testing/cases.js';
 import { REPORTS } from './support/cli.js';
 
 const TURNS = 'every-node-leads';

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { assert, expect, it } from 'vitest';
-import type { AuditResult } from '../../src/commands/audit/result.js';
-import { PLANTS } from '../../src/commands/audit/testing/plants.js';
+import type { AuditResult } from '../../src/audit/result.js';
+import { PLANTS } from '../../src/audit/testing/plants.js';
 import { startAudit } from './support/audit.js';
 
 // One drill takes an audit through all its stages: a failover that does harm, the runbook on a running twin, and the

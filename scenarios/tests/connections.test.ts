@@ -7,7 +7,7 @@ import { RoundQueue } from '../../src/commands/campaign/queue/round-queue.js';
 import { settingsOf } from '../../src/cli/watch/hatest-options.js';
 import { withPasswords } from '../../src/cli/watch/password.js';
 import { Cleanup } from '../../src/core/cleanup.js';
-import { checkAccess } from '../../src/commands/watch/check-access.js';
+import { checkAccess } from '../../src/audit/watch/check-access.js';
 import { startCli } from './support/cli.js';
 import { pooledNode, type PooledNode } from './support/pooled-node.js';
 

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import type { AuditResult } from '../../src/commands/audit/result.js';
-import type { ShownPlan } from '../../src/commands/drill/plan-page.js';
+import type { AuditResult } from '../../src/audit/result.js';
+import type { ShownPlan } from '../../src/audit/game-day/plan-page.js';
 import type { Lab } from '../../src/targets/lab/lab.js';
 import { REPORTS, said, startCli } from './support/cli.js';
 import { patronictl, sshOptions, startDrill, troubleOf, withLab } from './support/lab.js';

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, it } from 'vitest';
-import type { AuditResult } from '../../src/commands/audit/result.js';
+import type { AuditResult } from '../../src/audit/result.js';
 import { shellQuoted } from '../../src/core/shell.js';
 import { REPORTS, startCli } from './support/cli.js';
 import { onHost, sshOptions, withLab } from './support/lab.js';

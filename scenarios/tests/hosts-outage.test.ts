@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
-import type { AuditResult } from '../../src/commands/audit/result.js';
+import type { AuditResult } from '../../src/audit/result.js';
 import { readHistory } from '../../src/history/read.js';
 import { connectEngine } from '../../src/infra/docker/engine.js';
 import { execute } from '../../src/infra/docker/exec.js';

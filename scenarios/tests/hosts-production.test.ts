@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
-import type { AuditResult } from '../../src/commands/audit/result.js';
+import type { AuditResult } from '../../src/audit/result.js';
 import type { Lab } from '../../src/targets/lab/lab.js';
 import type { RunResult } from '../../src/verdict/judge/run-result.js';
 import { REPORTS } from './support/cli.js';

@@ -1,6 +1,6 @@
 import { afterAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import type { Diagnosis } from '../../src/cli/machine/doctor.js';
-import type { AuditResult } from '../../src/commands/audit/result.js';
+import type { AuditResult } from '../../src/audit/result.js';
 import { connectEngine } from '../../src/infra/docker/engine.js';
 import { imageName } from '../../src/infra/images/build-context.js';
 import { ensureImages } from '../../src/infra/images/images.js';

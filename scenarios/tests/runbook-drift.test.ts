@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { parse, parseDocument } from 'yaml';
-import type { AuditResult } from '../../src/commands/audit/result.js';
+import type { AuditResult } from '../../src/audit/result.js';
 import { shellQuoted } from '../../src/core/shell.js';
 import type { Lab } from '../../src/targets/lab/lab.js';
 import { startCli } from './support/cli.js';

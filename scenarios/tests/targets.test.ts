@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import type { AuditResult } from '../../src/commands/audit/result.js';
+import type { AuditResult } from '../../src/audit/result.js';
 import { REPORTS, startCli, succeedWithJson } from './support/cli.js';
 import { sshOptions, startDrill, troubleOf, withLab } from './support/lab.js';
 import { expectFailoverAndBack, LEADER_STOPS } from './support/short-game-day.js';

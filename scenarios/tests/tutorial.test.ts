@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import type { AuditResult } from '../../src/commands/audit/result.js';
+import type { AuditResult } from '../../src/audit/result.js';
 import { followPage, FOLLOWING, readPage } from './support/follow-page.js';
 
 it('the tutorial works word for word, from the packed package, for a user who is not root', FOLLOWING, async () => {

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, vi } from 'vitest';
-import type { AuditResult, DrillOutcome } from '../../src/commands/audit/result.js';
+import type { AuditResult, DrillOutcome } from '../../src/audit/result.js';
 import { isMisplaced } from '../../src/history/placement.js';
 import type { Lab } from '../../src/targets/lab/lab.js';
 import { arrangeLab } from './support/arrange-lab.js';

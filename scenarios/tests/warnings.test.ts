@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import type { AuditResult } from '../../src/commands/audit/result.js';
+import type { AuditResult } from '../../src/audit/result.js';
 import { shellQuoted } from '../../src/core/shell.js';
 import type { Lab } from '../../src/targets/lab/lab.js';
 import { REPORTS, startCli } from './support/cli.js';

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { DRILLS } from '../commands/audit/drills/registry.js';
-import { chooseDrills } from '../commands/audit/plan.js';
+import { DRILLS } from '../audit/drills/registry.js';
+import { chooseDrills } from '../audit/plan.js';
 import { fileOfScenario, findScenario } from '../scenario/file/find.js';
 import { parseScenario } from '../scenario/file/load.js';
 import { parseStack } from '../scenario/file/stack-file.js';

@@ -39,7 +39,7 @@ import { startActions } from './steps/start-actions.js';
 import { requireCommandsAllowed } from '../scenario/file/commands.js';
 import { NoClusterError } from '../targets/stack/no-cluster.js';
 import { protectState } from './state/protect.js';
-import { listLastingParameters } from './change/change.js';
+import { listLastingParameters } from './steps/change.js';
 import { followNewLeaders } from './state/new-leaders.js';
 
 export interface RunOutcome {

@@ -5,6 +5,7 @@ import { findMembers } from './compose/members.js';
 import { container, ENGINE } from './compose/testing/project.js';
 import { usualPorts } from './compose/usual-ports.js';
 import { nameTarget } from './name-target.js';
+import { TARGETS } from './registry.js';
 
 const usual = await usualPorts();
 
@@ -20,7 +21,7 @@ it('does not go on without a mapped member of the DCS', async () => {
 });
 
 it('refuses a second Service for writes', () => {
-  expect(() => nameTarget({ kube: 'a/b', map: ['write=one', 'write=two'] })).toThrow(
+  expect(() => nameTarget({ kube: 'a/b', map: ['write=one', 'write=two'] }, 'break', TARGETS)).toThrow(
     'expected one Service to write through, got --map write=one and --map write=two',
   );
 });

@@ -1,21 +1,24 @@
-import type { NamedTarget, TargetOptions, ClusterFinder } from './shared/target.js';
+import type { NamedTarget, Target, TargetOptions, ClusterFinder } from './shared/target.js';
 import { readDsn } from './shared/dsn.js';
 import { readVia } from './shared/via.js';
 import { withPresentNames } from './shared/dcs-users.js';
 import { parseMap } from './shared/map-option.js';
-import { NO_CONSENT, refuseIdleOptions } from './place.js';
-import { chooseRow, rowsFor } from './registry.js';
+import { namesPlace, NO_CONSENT, refuseIdleOptions } from './place.js';
 import { formatFlags } from '../core/shell.js';
 
 /**
  * The user's cluster that the options name; undefined where runs get stacks of our own. Asks nothing of it yet.
- * A command that `read`s gets no target that can be read instead.
+ * A command that `read`s gets no target that can be read instead. The `rows` of these options check them at once;
+ * without rows that happens at the first use, which also loads the targets.
  * @throws UsageError for options that mean nothing without such a cluster, and for bad ones.
  */
-export function nameTarget(options: TargetOptions, use: 'read' | 'break' = 'break'): NamedTarget | undefined {
+export function nameTarget(
+  options: TargetOptions,
+  use: 'read' | 'break' = 'break',
+  rows: readonly Target[] = [],
+): NamedTarget | undefined {
   refuseIdleOptions(options, use);
-  const rows = rowsFor(options).filter(({ read }) => use === 'break' || !read);
-  if (rows.length === 0) return undefined;
+  if (!namesPlace(options) || (use === 'read' && rows.every(({ isReadable }) => isReadable))) return undefined;
   const { login, shown } = options.dsn === undefined ? {} : readDsn(options.dsn);
   const { allowFaultsOn = [], map = [] } = options;
   const consent = withPresentNames(allowFaultsOn);
@@ -23,7 +26,10 @@ export function nameTarget(options: TargetOptions, use: 'read' | 'break' = 'brea
   const printed = { ...options, dsn: shown };
   const given = { options: wordsOf({ ...printed, ...NO_CONSENT }), consent, login, ...way };
   for (const row of rows) row.name(options, given);
-  const chosen = async (): Promise<ClusterFinder> => (await chooseRow(options)).name(options, given);
+  const chosen = async (): Promise<ClusterFinder> => {
+    const { chooseRow } = await import('./registry.js');
+    return (await chooseRow(options)).name(options, given);
+  };
   return {
     options: wordsOf(printed),
     find: async (signal) => (await chosen()).find(signal),

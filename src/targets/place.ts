@@ -1,7 +1,5 @@
 import { basename } from 'node:path';
 import { UsageError } from '../core/errors.js';
-import type { ReadOptions } from './import/hosts/read-hosts.js';
-import type { HostFacts } from '../cluster/deployment/host-facts.js';
 import type { TargetOptions } from './shared/target.js';
 
 /** The options that name a running cluster. The targets and their drivers load only once one is named. */
@@ -11,19 +9,6 @@ export const NO_CONSENT = { allowFaults: undefined, allowFaultsOn: undefined, al
 
 export function namesPlace({ ssh, kube, compose }: TargetOptions): boolean {
   return (ssh ?? kube ?? compose) !== undefined;
-}
-
-export const readWal: NonNullable<ReadOptions['readWal']> = async (...args) =>
-  (await import('./ssh/read-wal.js')).readWal(...args);
-
-/** What is in force on the hosts or pods that the options name; undefined if they name none. Only reads. */
-export async function readTarget(options: ReadOptions): Promise<HostFacts | undefined> {
-  if (namesPlace(options)) {
-    const { chooseRow } = await import('./registry.js');
-    return (await chooseRow(options)).read?.(options);
-  }
-  if ((options.cluster ?? options.sshConfig) === undefined) return undefined;
-  throw new UsageError('expected --ssh with --cluster and --ssh-config, got no hosts');
 }
 
 /** The hosts, pods or compose file that the options name, as a report shows them. */

@@ -1,7 +1,7 @@
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { writeCluster, type Variation } from '../../../src/commands/audit/testing/sample.js';
+import { writeCluster, type Variation } from '../../../src/audit/testing/sample.js';
 import { REPORTS, startCli } from './cli.js';
 
 /** Audits a variation of the sample from the command line. */

@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import type { AuditResult } from '../../../src/commands/audit/result.js';
+import type { AuditResult } from '../../../src/audit/result.js';
 import type { startCli } from './cli.js';
 
 /** The shortest game day that reads a cluster's files, stops a program there, and starts it again. */

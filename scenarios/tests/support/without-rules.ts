@@ -2,7 +2,7 @@ import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import type { AuditResult } from '../../../src/commands/audit/result.js';
+import type { AuditResult } from '../../../src/audit/result.js';
 import { packageRoot } from '../../../src/core/paths.js';
 import { REPORTS, startCli } from './cli.js';
 

@@ -1,7 +1,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { dirname, isAbsolute, join } from 'node:path';
 import { InvalidArgumentError } from 'commander';
-import { isFactKey, readAnswersFile, type AcceptOptions } from '../../commands/audit/acceptance.js';
+import { isFactKey, readAnswersFile, type AcceptOptions } from '../../audit/acceptance.js';
 import type { PlaceOptions, SourceOptions } from '../../commands/request/parts.js';
 import { didYouMean } from '../../core/nearest.js';
 import { refusal } from '../../core/yaml/source.js';

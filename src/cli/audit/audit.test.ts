@@ -3,8 +3,8 @@ import { mkdtempSync, readdirSync, readFileSync, realpathSync, writeFileSync } f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import type { AuditResult } from '../../commands/audit/result.js';
-import { PLANTS, SECRET, writeCluster } from '../../commands/audit/testing/plants.js';
+import type { AuditResult } from '../../audit/result.js';
+import { PLANTS, SECRET, writeCluster } from '../../audit/testing/plants.js';
 import { auditCommand } from './audit.js';
 
 const ASYNCHRONOUS = PLANTS.find(({ rule }) => rule === 'asynchronous');

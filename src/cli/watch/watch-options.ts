@@ -1,10 +1,10 @@
 import { UsageError } from '../../core/errors.js';
-import type { GivenSettings, HostList } from '../../commands/watch/hatest/hatest-settings.js';
+import type { GivenSettings, HostList } from '../../audit/watch/hatest/hatest-settings.js';
 import { endpointOf, type StackNode } from '../../cluster/components/cluster.js';
 import { loginParameters, settingsFor, settingsOf, type HatestCommandOptions } from './hatest-options.js';
 import type { LibpqParameters } from '../../core/libpq/keywords.js';
 import { requiresTls } from '../../core/libpq/security.js';
-import type { DcsOptions } from '../../commands/watch/dcs-nodes.js';
+import type { DcsOptions } from '../../audit/watch/dcs-nodes.js';
 import type { Running } from '../../cluster/components/known-bugs/bug.js';
 
 /** Options as commander passes them. Those for sessions are those of `hatest`. */

@@ -3,6 +3,7 @@ import { readTags } from '../components/patroni/tags.js';
 import { isSince } from '../components/patroni/versions.js';
 import type { DcsState, ListedMember, MemberReading, PartName, Slot, StateReading } from './reading.js';
 import { isSpared, ownerOfSlot } from './slots.js';
+import { plural } from '../../core/units.js';
 
 /** The parts of a reading that `walTroublesIn` needs. pg_monitor may read them. */
 export const WAL_PARTS: readonly PartName[] = ['server', 'slots', 'receiver', 'archiver'];
@@ -102,4 +103,14 @@ export function failingArchive({ name, server, archiver }: MemberReading): Extra
   if (queue?.files === 0 || (!fails && (queue?.oldestAgoMs ?? 0) < LONGEST_WAIT_MS)) return [];
   const failedWal = fails ? lastFailedWal : null;
   return [{ kind: 'archive', member: name, failedWal, waitingFiles: queue?.files, progress: archivedCount }];
+}
+
+/** "the WAL archive of db1 fails at 00000002.history, and 2 files wait" */
+export function describeFailingArchive(
+  member: string,
+  { failedWal, waitingFiles }: { failedWal: string | null; waitingFiles?: number | undefined },
+): string {
+  const what = failedWal === null ? 'does not advance' : `fails at ${failedWal}`;
+  const waiting = waitingFiles === undefined ? '' : `, and ${plural(waitingFiles, 'file waits', 'files wait')}`;
+  return `the WAL archive of ${member} ${what}${waiting}`;
 }

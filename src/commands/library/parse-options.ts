@@ -5,9 +5,18 @@ import { REPLICATION_MODES } from '../../cluster/topology/replication-modes.js';
 import { UsageError } from '../../core/errors.js';
 import { nearest } from '../../core/nearest.js';
 import { SUITES } from '../../infra/images/packages.js';
-import { TARGETS } from '../../targets/registry.js';
-import { NAMESPACE_AND_CLUSTER, NOT_ON_PROJECTS, SSH_DESTINATION, type StackOptions } from '../request/parts.js';
-import { parseRequest, type Request } from '../request/request.js';
+import { nameTarget } from '../../targets/name-target.js';
+import { namesPlace } from '../../targets/place.js';
+import {
+  NAMESPACE_AND_CLUSTER,
+  NOT_ON_PROJECTS,
+  partOf,
+  SSH_DESTINATION,
+  TARGET,
+  type StackOptions,
+} from '../request/parts.js';
+import type { Request } from '../request/request.js';
+import { sortOptions } from '../request/sort-options.js';
 import type { RunScenarioOptions, TestClusterOptions } from './options.js';
 
 const text = z.string();
@@ -71,7 +80,7 @@ const schema = z.object({ ...STACK_SHAPE, ...TARGET_SHAPE, attach: z.boolean() }
 /**
  * Turns a program's options into the request that `run` makes of its flags. They are checked here, since vitest runs
  * no compiler. `ownOptions` are those that the caller has taken for itself.
- * @throws UsageError `OPTIONS_INVALID`, and as parseRequest
+ * @throws UsageError `OPTIONS_INVALID`, and as nameTarget
  */
 export function parseOptions(options: RunScenarioOptions, ownOptions: readonly string[] = []): Request {
   const { data, error } = schema.safeParse(options);
@@ -80,7 +89,7 @@ export function parseOptions(options: RunScenarioOptions, ownOptions: readonly s
     value === undefined || value === false ? [] : name,
   );
   const unknown = describeUnknown(Object.keys(options), [...ALL_OPTIONS, ...ownOptions]);
-  const [place, ...otherPlaces] = given.filter((name) => TARGETS.some(({ option }) => option === name));
+  const [place, ...otherPlaces] = given.filter((name) => namesPlace({ [name]: '' }));
   if (place !== undefined) {
     const excluded = given.filter((name) => [...otherPlaces, ...NOT_ON_PROJECTS, 'keep'].includes(name));
     // A warning is too little here: with an ignored `dryRun` or `contxt`, the faults would hit a real cluster.
@@ -94,7 +103,8 @@ export function parseOptions(options: RunScenarioOptions, ownOptions: readonly s
       ? { allowFaultsOn: allowFaults }
       : { allowFaults: Boolean(allowFaults) };
   const attach = place === undefined && isAttached(options) ? { attach: true } : {};
-  return parseRequest({ ...choices, ...consent, ...attach, keep: options.keep });
+  const all = { ...choices, ...consent, ...attach, keep: options.keep };
+  return sortOptions(all, nameTarget(partOf(TARGET, all)));
 }
 
 /** Whether a run on a test cluster uses the stack of `up`. @throws UsageError `OPTIONS_INVALID` */

@@ -3,6 +3,7 @@ import type { NamedTarget, TargetOptions } from '../../targets/shared/target.js'
 import type { Execution, PlaceOptions, SourceOptions, StackOptions } from './parts.js';
 import { partOf, TARGET } from './parts.js';
 import { sortOptions } from './sort-options.js';
+import { rowsFor } from '../../targets/registry.js';
 
 /** The options of a command line, or those that a directory has stored. */
 export type RequestOptions = SourceOptions & TargetOptions & StackOptions & Execution;
@@ -24,6 +25,6 @@ export interface Request {
  * @throws UsageError as nameTarget
  */
 export function parseRequest(options: RequestOptions, use: 'read' | 'break' = 'break'): Request {
-  const target = nameTarget(partOf(TARGET, options), use);
+  const target = nameTarget(partOf(TARGET, options), use, rowsFor(options));
   return sortOptions(options, target);
 }

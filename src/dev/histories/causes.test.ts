@@ -13,7 +13,7 @@ import { CHECKS } from '../../verdict/judge/checks/index.js';
 import { judge } from '../../verdict/judge/judge.js';
 import { renderMarkdown } from '../../verdict/report/markdown.js';
 import { renderBriefSummary } from '../../verdict/report/summary.js';
-import { PROBLEMS } from '../../verdict/rules/registry.js';
+import { PROBLEMS } from '../../audit/rules/registry.js';
 
 interface Change {
   expect?: Partial<ScenarioInput['expect']>;

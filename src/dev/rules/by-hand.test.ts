@@ -59,8 +59,7 @@ function findUnmade(files: readonly SourceFile[]): string[] {
   return files
     .filter(
       (file) =>
-        !isExempt(file) &&
-        (/[bB]yHand\(|quickerElection:/.test(file.text) || file.path.startsWith('verdict/rules/way/')),
+        !isExempt(file) && (/[bB]yHand\(|quickerElection:/.test(file.text) || file.path.startsWith('audit/rules/way/')),
     )
     .flatMap((file) =>
       findRemedies(file)

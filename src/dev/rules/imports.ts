@@ -7,6 +7,8 @@ export interface Import {
   of: string;
   isLocal: boolean;
   isType: boolean;
+  /** By `import()`. */
+  isOnDemand: boolean;
 }
 
 const parsed = new WeakMap<SourceFile, Import[]>();
@@ -20,17 +22,17 @@ export function importsOf(file: SourceFile): Import[] {
 
 function parseImports(file: SourceFile): Import[] {
   const found: Import[] = [];
-  const add = (specifier: Node | null, isType: boolean) => {
+  const add = (specifier: Node | null, isType: boolean, isOnDemand = false) => {
     if (specifier?.type !== 'Literal' || typeof specifier.value !== 'string') return;
     const isLocal = specifier.value.startsWith('.');
     const local = posix.join(posix.dirname(file.path), specifier.value).replace(/\.js$/, '');
-    found.push({ of: isLocal ? local : specifier.value, isLocal, isType });
+    found.push({ of: isLocal ? local : specifier.value, isLocal, isType, isOnDemand });
   };
   walk(file, (node) => {
     if (node.type === 'ImportDeclaration') add(node.source, node.importKind === 'type');
     if (node.type === 'ExportNamedDeclaration' || node.type === 'ExportAllDeclaration')
       add(node.source, node.exportKind === 'type');
-    if (node.type === 'ImportExpression') add(node.source, false);
+    if (node.type === 'ImportExpression') add(node.source, false, true);
   });
   return found;
 }

@@ -9,11 +9,11 @@ import { walk, type Node } from './syntax.js';
 /** What the code may know of DCS, routers and ports: as tidy.test.ts, which has the other rules. */
 
 /** The homes of a stack's `programs`, which have a model of each program: how a twin runs it, and how a rule follows it. */
-const isOfPrograms = (path: string) => /^(cluster\/topology\/programs|verdict\/rules\/way)\//.test(path);
+const isOfPrograms = (path: string) => /^(cluster\/topology\/programs|audit\/rules\/way)\//.test(path);
 
 /** Where the name of a router or a DCS may be asked for: its own folder. */
 const inFolderOf = (path: string, names: readonly string[]) =>
-  names.some((name) => path.startsWith(`cluster/components/${name}/`));
+  names.some((name) => path.startsWith(`cluster/components/${name}/`) || path.startsWith(`audit/programs/${name}/`));
 
 /** "run/run.ts: role === 'haproxy'" for each place that asks which router there is instead of asking the route. */
 function asksForRouters(files: readonly SourceFile[], names: readonly string[]): string[] {
@@ -33,10 +33,10 @@ const LISTS = [
   'cluster/components/dcs-registry.ts',
   'cluster/components/process-models.ts',
   'cluster/components/settings-table.ts',
-  'cluster/deployment/deployment.ts',
-  'cluster/deployment/from-stack.ts',
-  'cluster/deployment/load.ts',
-  'cluster/deployment/registry.ts',
+  'audit/deployment/deployment.ts',
+  'audit/deployment/from-stack.ts',
+  'audit/deployment/load.ts',
+  'audit/deployment/registry.ts',
 ];
 
 /**

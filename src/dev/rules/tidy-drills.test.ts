@@ -1,11 +1,11 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { DRILLS } from '../../commands/audit/drills/registry.js';
+import { DRILLS } from '../../audit/drills/registry.js';
 import { packageRoot } from '../../core/paths.js';
 import { isExempt, sourceFiles, type SourceFile } from './sources.js';
 
-const HOME = 'commands/audit/drills/';
+const HOME = 'audit/drills/';
 const NAMES = [...DRILLS.map(({ name }) => name), 'lead-returns'];
 /** An operation of Patroni, a way to fail and a built-in scenario have this name too. */
 const AMBIGUOUS = 'switchover';
@@ -21,7 +21,11 @@ function asksForDrills(files: readonly SourceFile[]): string[] {
   ];
   const pattern = new RegExp(asking.join('|'), 'g');
   return files
-    .filter((file) => !isExempt(file) && /^(commands\/(audit|drill)|cli\/audit|verdict)\//.test(file.path))
+    .filter(
+      (file) =>
+        !isExempt(file) &&
+        /^(audit(?!\/(?:explore|watch|sources|programs|deployment|rehearsal)\/)|cli\/audit|verdict)\//.test(file.path),
+    )
     .flatMap(({ path, text }) =>
       [...text.matchAll(pattern)].flatMap(([found]) =>
         path === `${HOME}${found.slice(1, -1)}.ts` ? [] : `${path}: ${found}`,
@@ -48,7 +52,7 @@ it('this rule sees each way of asking', () => {
     "const hitsDcs = drill?.name.includes('dcs');",
     "drill.startsWith('patroni-')",
   ];
-  expect(asksForDrills(asking.map((text) => ({ path: 'verdict/rules/a.ts', text })))).toHaveLength(asking.length);
+  expect(asksForDrills(asking.map((text) => ({ path: 'audit/rules/a.ts', text })))).toHaveLength(asking.length);
   expect(asksForDrills([{ path: `${HOME}host-dies.ts`, text: "name: 'host-dies', other: 'dcs-lost'" }])).toEqual([
     `${HOME}host-dies.ts: 'dcs-lost'`,
   ]);

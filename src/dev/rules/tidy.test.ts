@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, posix } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { packageRoot } from '../../core/paths.js';
 import { FAULTS } from '../../scenario/faults/registry.js';
@@ -15,20 +15,25 @@ const ORDER = Object.entries({
   cluster: ['components', 'topology', 'state', 'deployment'],
   scenario: ['workload', 'clients', 'faults', 'steps', 'file'],
   targets: [
-    ...['stack', 'inspect', 'import', 'scripts', 'shared', 'compose', 'lab', 'ssh', 'containers', 'kube'],
+    ...['stack', 'inspect', 'scripts', 'shared', 'compose', 'lab', 'ssh', 'containers', 'kube'],
     ...['registry.ts', 'place.ts', 'name-target.ts', 'restore-projects.ts', 'left.ts'],
   ],
-  verdict: ['rules', 'judge', 'report'],
+  verdict: ['hazards', 'judge', 'report'],
   run: [],
-  commands: ['request', 'campaign', 'bisect', 'watch', 'audit', 'drill', 'explore', 'library'],
+  commands: ['request', 'campaign', 'bisect', 'library'],
   'index.ts': [],
   'vitest.ts': [],
+  // The harness ends here. The empty name stands for all that lies in no other part.
+  audit: ['deployment', 'sources', 'rules', 'rehearsal', 'watch', '', 'game-day', 'explore'],
   cli: [],
   dev: [],
-}).flatMap(([folder, parts]) => (parts.length === 0 ? folder : parts.map((part) => `${folder}/${part}`)));
+}).flatMap(([folder, parts]) => (parts.length === 0 ? folder : parts.map((part) => posix.join(folder, part))));
+
+/** A stored runbook is a scenario, so `run` loads its code for such a scenario alone. */
+const ON_DEMAND = 'run/steps/change.ts imports audit/rehearsal/rehearse';
 
 /** Folders that only compute: they must be able to run where there is neither a database nor an engine. */
-const PURE = ['verdict/judge', 'verdict/report', 'verdict/rules'];
+const PURE = ['verdict/hazards', 'verdict/judge', 'verdict/report', 'audit/rules'];
 const DRIVERS = ['pg', 'dockerode', 'testcontainers', 'etcd3'];
 
 const MAY_PRINT = ['cli', 'verdict/report', 'dev'];
@@ -43,10 +48,13 @@ const REGISTRIES = [
 ];
 
 /** A program's part of the deployment lies in its own folder. */
-const folderOf = (path: string) =>
-  /^cluster\/components\/[\w-]+\/deployment\//.test(path)
-    ? 'cluster/deployment'
-    : (ORDER.find((folder) => `${path}/`.startsWith(`${folder}/`)) ?? '');
+function folderOf(path: string): string {
+  if (/^cluster\/components\/[\w-]+\/deployment\//.test(path)) return 'cluster/deployment';
+  if (path.startsWith('audit/programs/')) return 'audit/deployment';
+  const around = ORDER.filter((folder) => `${path}/`.startsWith(`${folder}/`));
+  return around.toSorted((a, b) => b.length - a.length)[0] ?? '';
+}
+
 /** "judge/judge.ts imports run/steps" for each arrow that runs the wrong way. */
 function wrongArrows(files: readonly SourceFile[]): string[] {
   return files
@@ -79,6 +87,18 @@ function driversReached(files: readonly SourceFile[]): string[] {
     );
 }
 
+/** The files that are loaded at once with these, themselves included. */
+function listLoaded(files: readonly SourceFile[], entries: readonly string[]): string[] {
+  const byName = new Map(files.map((file) => [file.path.replace(/\.ts$/, ''), file]));
+  const loaded = new Set(entries);
+  for (const name of loaded) {
+    const file = byName.get(name);
+    const imports = file ? importsOf(file) : [];
+    for (const { of, isLocal, isType, isOnDemand } of imports) if (isLocal && !isType && !isOnDemand) loaded.add(of);
+  }
+  return [...loaded];
+}
+
 /** Where a fault's name may be asked for: its own file. */
 const FAULT_KINDS = 'scenario/faults/kinds/';
 
@@ -105,7 +125,7 @@ function asksForFaults(files: readonly SourceFile[], names: readonly string[]): 
 }
 
 /** The targets, the ways to their nodes, and the reader of what runs have stored of them. */
-const KNOWS_TARGETS = ['targets/', 'infra/remote/', 'cluster/topology/project.ts', 'dev/'];
+const KNOWS_TARGETS = ['targets/', 'audit/sources/', 'infra/remote/', 'cluster/topology/project.ts', 'dev/'];
 
 /** "run/run.ts: ref.via ===" for each place that asks which target it has, or imports one of a user's targets. */
 function asksForTargets(files: readonly SourceFile[]): string[] {
@@ -114,7 +134,7 @@ function asksForTargets(files: readonly SourceFile[]): string[] {
     /(?:switch \(|includes\()[\w.]*\bref\.via\)/,
     /\b(?:options|request|source|kept)\.(?:ssh|kube|compose)\b/,
     /\bproject\??\.(?:hosts|namespace)\b/,
-    /\btargets\/(?!(?:stack|inspect|import|shared|lab)\/)[\w-]+\//,
+    /\btargets\/(?!(?:stack|inspect|shared|lab)\/)[\w-]+\//,
   ];
   const pattern = new RegExp(asking.map(({ source }) => source).join('|'), 'g');
   return files
@@ -131,7 +151,12 @@ const root = packageRoot();
 const sources = sourceFiles();
 
 describe('src/', () => {
-  it('imports only from earlier folders', () => expect(wrongArrows(sources)).toEqual([]));
+  it('imports only from earlier folders', () => expect(wrongArrows(sources)).toEqual([ON_DEMAND]));
+  it('loads no file of the audit with the harness', () => {
+    const harness = ['index', 'vitest', 'run/run', 'commands/campaign/run-campaign'];
+    expect(harness.filter((path) => !sources.some((file) => file.path === `${path}.ts`))).toEqual([]);
+    expect(listLoaded(sources, harness).filter((path) => path.startsWith('audit/'))).toEqual([]);
+  });
   it('judges and reports without a database or an engine', () => expect(driversReached(sources)).toEqual([]));
   it('prints only where a person reads', () => expect(printing(sources)).toEqual([]));
   it('asks a target what it can do, and not which one it is', () => expect(asksForTargets(sources)).toEqual([]));
@@ -185,6 +210,14 @@ describe('these rules', () => {
       'cluster/topology/c.ts imports targets/stack/engine',
       'attic/h.ts is in a folder that has no place in the order',
     ]);
+  });
+
+  it('see what is loaded behind another file, and not behind a type or on demand', () => {
+    const files = [
+      file('run/a.ts', "import './b.js';", "import type { C } from '../audit/c.js';", "await import('../audit/d.js');"),
+      file('run/b.ts', "export * from '../audit/e.js';"),
+    ];
+    expect(listLoaded(files, ['run/a'])).toEqual(['run/a', 'run/b', 'audit/e']);
   });
 
   it('see a driver behind another file, and not behind a type', () => {

@@ -6,8 +6,8 @@ import { listProcesses } from '../../core/process-identity.js';
 import { ownerState, parseRunLabel } from '../../infra/docker/labels.js';
 import type { Engine } from '../../infra/docker/engine.js';
 import { composeProjectOf } from '../../targets/stack/stack.js';
-import { runsToHeal } from '../../targets/restore-projects.js';
 import { listResources, removeRuns, sweepDeadRuns, type RunResources } from '../../infra/docker/sweep.js';
+import type * as Restorer from '../../targets/restore-projects.js';
 
 /**
  * Once nothing has appeared for this long, a run that was killed during bring-up counts as settled. On a saturated
@@ -29,10 +29,13 @@ export async function sweepKilledRuns(
   quietMs = QUIET_MS,
 ): Promise<RunResources[]> {
   const killed = runsKilledInBringUp(place).filter((runId) => parseRunLabel(runId)?.kept === false);
-  return [
-    ...(await sweepDeadRuns(docker, runsToHeal({ place }, { all: false }))),
-    ...(await removeLateResources(docker, killed, quietMs)),
-  ];
+  const toHeal = (await loadRestorer(place))?.runsToHeal({ place }, { all: false }) ?? [];
+  return [...(await sweepDeadRuns(docker, toHeal)), ...(await removeLateResources(docker, killed, quietMs))];
+}
+
+/** What heals a user's cluster after a killed run; undefined without a journal. It loads all targets. */
+export async function loadRestorer(place: string | undefined): Promise<typeof Restorer | undefined> {
+  return openEntries(place).length === 0 ? undefined : import('../../targets/restore-projects.js');
 }
 
 /** Finds in the journals the runs on that engine whose process, of this machine, died during bring-up. */

@@ -1,5 +1,5 @@
 import { withoutApplyDelay } from '../config/apply-delay.js';
-import { changeBeforeLoad, requestOf } from '../change/change.js';
+import { changeBeforeLoad, requestOf } from '../steps/change.js';
 import { requireDocker } from '../../infra/remote/docker.js';
 import type { StackRequest } from './stack-pool.js';
 import { awaitCaughtUp, awaitWhole } from '../steps/conditions.js';

@@ -2,8 +2,7 @@ import type { Engine } from '../../infra/docker/engine.js';
 import { connectEngine } from '../../infra/docker/engine.js';
 import { sweepServices } from '../../infra/docker/services.js';
 import type { StackImages } from '../../infra/images/images.js';
-import { restoreProjects } from '../../targets/restore-projects.js';
-import { sweepKilledRuns } from './killed-runs.js';
+import { loadRestorer, sweepKilledRuns } from './killed-runs.js';
 import { provideImages, type ImageNeeds } from '../../infra/setup/stack-images.js';
 import type { OpenProject, NamedTarget, OpenContext } from '../../targets/shared/target.js';
 
@@ -37,6 +36,7 @@ export async function prepareEngine(
     return { engine, images: await provide(engine), project: null };
   }
   const restore: OpenContext['restore'] = async (isNamed) => {
+    const { restoreProjects } = await import('../../targets/restore-projects.js');
     const { lines } = await restoreProjects(undefined, () => true, { all: false, isNamed });
     lines.forEach(log);
     return lines.length > 0;
@@ -50,7 +50,8 @@ export async function prepareEngine(
  * owner of another one may use it by now.
  */
 export async function sweep(engine: Engine, notify: (text: string) => void, project?: string): Promise<void> {
-  for (const line of (await restoreProjects(engine, (started) => started === project)).lines) notify(line);
+  const restored = await (await loadRestorer(engine.place))?.restoreProjects(engine, (started) => started === project);
+  for (const line of restored?.lines ?? []) notify(line);
   await sweepOwn(engine, notify);
 }
 

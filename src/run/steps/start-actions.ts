@@ -5,7 +5,7 @@ import { Actions, type ActionContext } from '../../scenario/steps/actions.js';
 import { startSurge } from '../../scenario/workload/surge.js';
 import { delayedMembers, withoutApplyDelay } from '../config/apply-delay.js';
 import { awaitConfig } from '../config/await-config.js';
-import { operationsOf } from '../change/change.js';
+import { operationsOf } from './change.js';
 import { allowanceForData } from '../data/database.js';
 import { logReader } from '../observe/read-log.js';
 import type { LoadedStack } from '../parts/part.js';

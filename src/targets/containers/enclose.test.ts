@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Remote } from '../../infra/remote/remote.js';
-import { postmasterOf, portIn, type Patroni } from '../import/hosts/read-node.js';
+import { postmasterOf, portIn, type Patroni } from '../inspect/patroni.js';
 import type { Host } from '../inspect/connect.js';
 import { runningOf } from '../inspect/running.js';
 import type { HostProgram } from '../inspect/survey.js';

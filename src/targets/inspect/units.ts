@@ -1,7 +1,7 @@
 import type { RunningProgram } from '../../cluster/components/host.js';
 import { timeout } from '../../core/timeouts.js';
 import { execute, type Remote } from '../../infra/remote/remote.js';
-import { parseTimespan } from '../../cluster/deployment/systemd-unit.js';
+import { parseTimespan } from '../../core/systemd-timespan.js';
 
 /** The units that systemd stops with one. A start does not bring them back (systemd.unit(5)). */
 const STOPPED_WITH = ['RequiredBy', 'RequisiteOf', 'BoundBy', 'ConsistsOf', 'PropagatesStopTo'];

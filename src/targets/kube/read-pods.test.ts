@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { membersNamed, type PodPatroni } from './read-pods.js';
+import { membersNamed, type PodPatroni } from './members.js';
 
 /** The scopes that `orders` selects among Patronis with these scopes and labels. */
 function select(labelsOf: Record<string, object>) {

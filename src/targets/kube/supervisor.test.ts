@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { UNIT } from '../import/hosts/read-node.js';
+import { UNIT } from '../inspect/patroni.js';
 import { withSupervisors } from './supervisor.js';
 
 it.for([

@@ -1,7 +1,7 @@
 import type { Difference } from '../../cluster/topology/changes.js';
 import { timeout } from '../../core/timeouts.js';
 import { pythonCommand } from '../../infra/remote/kube/relay.js';
-import { UNIT, type Patroni } from '../import/hosts/read-node.js';
+import { UNIT, type Patroni } from '../inspect/patroni.js';
 
 /**
  * Prints what follows the end of that pid: `container` if the container ends with it, or the folder of its service

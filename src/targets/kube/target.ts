@@ -1,6 +1,5 @@
 import { UsageError } from '../../core/errors.js';
 import type { Target, FoundProject, GivenAccess } from '../shared/target.js';
-import { readPods } from './read-pods.js';
 import { findOnPods } from './find.js';
 import type { NodeRef } from '../../infra/remote/remote.js';
 import { openRemote } from '../shared/open.js';
@@ -11,7 +10,7 @@ import { accessOf } from '../../infra/remote/kube/kubectl.js';
 /** Pods that the user's own `kubectl` reaches. */
 export const kubeTarget: Target = {
   option: 'kube',
-  read: readPods,
+  isReadable: true,
   name: ({ kube, context, kubeconfig, toolsImage }, given) => {
     requireOneServiceEach(given.map);
     const named = { ...given, kube, context, kubeconfig, toolsImage };

@@ -6,10 +6,8 @@ import { type Scenario, scenarioSchema } from '../../scenario/file/schema.js';
 import type { Change } from '../../cluster/topology/changes.js';
 import type { GivenWay } from './via.js';
 import type { Action, EffectTarget, PlannedCommands } from '../../scenario/faults/effect.js';
-import type { ReadOptions } from '../import/hosts/read-hosts.js';
-import type { HostFacts } from '../../cluster/deployment/host-facts.js';
 import type { OpenRemote, Remotes } from '../../infra/remote/remotes.js';
-import type { SshOptions } from '../inspect/connect.js';
+import type { Host, SshOptions } from '../inspect/connect.js';
 import type { KubeOptions } from '../../infra/remote/kube/kubectl.js';
 import type { LibpqParameters } from '../../core/libpq/keywords.js';
 import type { NodeRef, Remote } from '../../infra/remote/remote.js';
@@ -26,8 +24,10 @@ export interface Target {
   option: 'compose' | 'ssh' | 'kube';
   /** Whether the cluster is one of its own, where a later row has the same option. Only reads. */
   recognises?(options: TargetOptions): Promise<boolean>;
-  /** What is in force there, for a twin. Only reads. */
-  read?: (options: ReadOptions) => Promise<HostFacts>;
+  /** An audit can read what is in force there, and need not break it. */
+  isReadable?: true;
+  /** Connects to its hosts, and lists their programs. Only reads. */
+  openHosts?: (options: SshOptions) => Promise<Host[]>;
   /** Asks nothing of the cluster yet. @throws UsageError for options that it cannot take. */
   name(options: TargetOptions, given: GivenAccess): ClusterFinder;
   /** The options that lead to the same cluster later, where these leave that open. */

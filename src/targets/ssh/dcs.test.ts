@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { expect, it, onTestFinished } from 'vitest';
 import { DCS } from '../../cluster/components/dcs-registry.js';
-import type { Patroni } from '../import/hosts/read-node.js';
+import type { Patroni } from '../inspect/patroni.js';
 import type { Host } from '../inspect/connect.js';
 import { findDcs } from './dcs.js';
 

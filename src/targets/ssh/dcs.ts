@@ -7,8 +7,8 @@ import { listOf, usedDcsSection, valueAt } from '../../cluster/components/patron
 import { timeout } from '../../core/timeouts.js';
 import type { Host } from '../inspect/connect.js';
 import type { HostProgram } from '../inspect/survey.js';
-import { readDcsMembers } from '../import/hosts/read-dcs.js';
-import type { Patroni } from '../import/hosts/read-node.js';
+import { readDcsMembers } from '../inspect/dcs.js';
+import type { Patroni } from '../inspect/patroni.js';
 import { isLocal, parseEndpoints, type Endpoint } from '../../cluster/deployment/addresses.js';
 import { settingOf, tlsOf } from './members.js';
 import { listKeys, otherUsers } from '../shared/dcs-users.js';

@@ -3,7 +3,7 @@ import { isLeader, patroniStatus } from '../../cluster/components/patroni/client
 import { ownAddresses } from '../../cluster/components/vip/bridge-access.js';
 import { runningHaproxy, type RunningHaproxy } from '../compose/haproxy-file.js';
 import type { Place, RouteSearch } from '../compose/proxy.js';
-import { pathFor, readLines } from '../import/hosts/host-files.js';
+import { pathFor, readLines } from '../inspect/host-files.js';
 import { accepts, seenBy, type Host } from '../inspect/connect.js';
 import { configPathsIn, programsNamed } from '../inspect/running.js';
 import { findVirtualIps } from '../inspect/virtual-ips.js';

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type { StackNode } from '../../cluster/components/cluster.js';
 import type { RunningProgram } from '../../cluster/components/host.js';
 import type { Host } from '../inspect/connect.js';
-import type { Patroni } from '../import/hosts/read-node.js';
+import type { Patroni } from '../inspect/patroni.js';
 import { findScenario } from '../../scenario/file/find.js';
 import { loadScenarioFile } from '../../scenario/file/load.js';
 import { describeProject } from '../compose/project.js';

@@ -1,7 +1,6 @@
 import { UsageError } from '../../core/errors.js';
 import { findOnHosts, type NamedHosts } from './find.js';
 import type { Target, FoundProject, TargetOptions, GivenAccess } from '../shared/target.js';
-import { readHosts } from '../import/hosts/read-hosts.js';
 import { openHosts, type Host, type SshOptions } from '../inspect/connect.js';
 import type { NodeRef } from '../../infra/remote/remote.js';
 import { openRemote } from '../shared/open.js';
@@ -15,7 +14,8 @@ export const sshTarget = targetOnHosts(openHosts);
 export function targetOnHosts(open: (options: SshOptions) => Promise<Host[]>): Target {
   return {
     option: 'ssh',
-    read: async (options) => readHosts(await open(options), options),
+    isReadable: true,
+    openHosts: open,
     name: (options, given) => {
       const named = nameHosts(options, given);
       const find = (): Promise<FoundProject> => findOnHosts(named, open);

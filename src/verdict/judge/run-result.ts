@@ -15,7 +15,7 @@ import type { Holding } from './routes/two-holders.js';
 import type { NodeError } from './rejoin/node-errors.js';
 import type { BrokenLink } from './cause/broken-links.js';
 import type { Holdup } from './failover/holdups.js';
-import type { HarmKind } from '../rules/rule.js';
+import type { HarmKind } from '../hazards/harms.js';
 import type { DrillSummary } from './drill/summary.js';
 import type { Unanswered } from './outage/unanswered.js';
 import type { Difference } from '../../history/cluster-state.js';

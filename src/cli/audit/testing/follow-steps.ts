@@ -1,9 +1,9 @@
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, vi } from 'vitest';
-import type { AuditResult } from '../../../commands/audit/result.js';
+import type { AuditResult } from '../../../audit/result.js';
 import { UsageError } from '../../../core/errors.js';
-import { writeTree } from '../../../targets/import/testing/write-tree.js';
+import { writeTree } from '../../../audit/sources/testing/write-tree.js';
 import { program } from '../../program.js';
 import type { CommandResult } from '../../scenarios/list.js';
 

@@ -1,7 +1,7 @@
 import { passedBy } from '../../../cluster/components/haproxy/health-check.js';
 import { isTruthy, sectionOf } from '../../../cluster/components/patroni/values.js';
 import { HOLDUP_LINES } from '../../../history/holdup-lines.js';
-import { promisesOf, type Configuration } from '../../rules/promises.js';
+import { promisesOf, type Configuration } from '../../hazards/promises.js';
 import type { Analysis } from '../analysis.js';
 import { configurationOfRun } from '../cluster/configuration.js';
 import { hazardOfLoss, hazardOfStaleWrites } from '../cluster/known-hazards.js';

@@ -2,7 +2,7 @@ import { recordedDcs } from '../../../cluster/components/dcs-models.js';
 import { HOLDUP_LINES } from '../../../history/holdup-lines.js';
 import type { Analysis } from '../analysis.js';
 import type { Holdup } from '../failover/holdups.js';
-import { ENOUGH_RETRY_TIMEOUT_S } from '../../rules/promises.js';
+import { ENOUGH_RETRY_TIMEOUT_S } from '../../hazards/promises.js';
 import { LEAST_TTL_MS } from '../failover/dominant-phase.js';
 import type { LinkInRun } from './describe-link.js';
 import type { BreakKind } from './links.js';

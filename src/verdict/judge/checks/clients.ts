@@ -1,6 +1,6 @@
 import { Comparison, exactly } from '../../../core/comparison.js';
 import { formatDuration } from '../../../core/units.js';
-import type { HarmKind } from '../../rules/rule.js';
+import type { HarmKind } from '../../hazards/harms.js';
 import type { Analysis } from '../analysis.js';
 import { describeClient, type ClientOutcome } from '../routes/clients.js';
 import { fail, inconclusive, leaderUnread, pass, type CheckDefinition } from './check.js';

@@ -1,5 +1,5 @@
 import { formatDuration } from '../../../core/units.js';
-import { WHY_UNFENCED } from '../../rules/kinds/unfenced-leader.js';
+import { WHY_UNFENCED } from '../../hazards/hazards.js';
 import { demotedWithinMs, hazardOfStaleWrites } from '../cluster/known-hazards.js';
 import { nameEarlyEnd } from '../bounds/lease.js';
 import type { Analysis } from '../analysis.js';

@@ -1,6 +1,6 @@
 import { describeStep } from '../../../history/step-stage.js';
 import { actionSteps, singleSteps } from '../../../scenario/file/steps.js';
-import { HARMS } from '../../rules/rule.js';
+import { HARMS } from '../../hazards/harms.js';
 import { fail, firstIds, inconclusive, pass, plural, type CheckDefinition } from './check.js';
 
 const EXPECTED = 'every step ends as the scenario says';

@@ -6,7 +6,7 @@ import type { Scenario } from '../../../scenario/file/schema.js';
 import { usesWatchdog } from '../../../cluster/topology/twin/unit.js';
 import type { Analysis } from '../analysis.js';
 import { predict } from '../failover/predictions.js';
-import type { Configuration } from '../../rules/promises.js';
+import type { Configuration } from '../../hazards/promises.js';
 
 type Stack = Scenario['stack'];
 

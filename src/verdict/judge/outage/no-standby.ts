@@ -1,6 +1,6 @@
 import type { Analysis } from '../analysis.js';
 import { configurationOfRun } from '../cluster/configuration.js';
-import { needsStandby } from '../../rules/promises.js';
+import { needsStandby } from '../../hazards/promises.js';
 import { lastingObstacleOf } from '../rejoin/stuck-node.js';
 
 export const NO_STANDBY = 'no standby can follow the leader, and with synchronous_mode_strict commits wait for one';

@@ -1,12 +1,12 @@
 import { isDcs } from '../../../cluster/components/dcs-models.js';
-import { hazardFor } from '../../rules/registry.js';
+import { hazardFor } from '../../hazards/hazards.js';
 import { faultOf, traitsOf } from '../../../scenario/faults/registry.js';
 import type { Write } from '../../../history/events.js';
 import type { Analysis } from '../analysis.js';
 import { configurationOfRun } from '../cluster/configuration.js';
 import { isOpenEnded, type Injection } from '../events/injections.js';
 import { durationOf, type Outage } from './outage.js';
-import { promisesOf, type Configuration } from '../../rules/promises.js';
+import { promisesOf, type Configuration } from '../../hazards/promises.js';
 import type { Interval } from '../run-result.js';
 import { isProxyOf, routeOf } from '../../../history/route.js';
 

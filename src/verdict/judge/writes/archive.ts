@@ -2,7 +2,7 @@ import type { Analysis } from '../analysis.js';
 import { plural } from '../checks/check.js';
 import { RowDifference } from './row-difference.js';
 import type { ArchiverOutcome, ArchiverRead } from '../../../history/cluster-state.js';
-import { describeFailingArchive } from '../../rules/kinds/wal-troubles.js';
+import { describeFailingArchive } from '../../../cluster/state/wal-troubles.js';
 
 export interface ArchiveDifference {
   /** Rows that the final leader has and the restored server has not. */

@@ -13,7 +13,6 @@ import { isSameNode, splitAddress } from '../servers.js';
 import { USUAL_PORTS } from '../../usual-ports.js';
 import { parseVia } from '../../via.js';
 import { UsageError } from '../../../../core/errors.js';
-import type { PoolerPorts } from './servers.js';
 
 /** What tells the ports of the applications from those for administrators and reports. */
 export interface PortSigns {
@@ -88,4 +87,10 @@ function named(text: string | undefined, listeners: readonly Listener[], { poole
     code: 'IMPORT_HAPROXY',
     hint: `There are: ${[...known].join(', ')}.`,
   });
+}
+
+/** Where a PgBouncer listens, and the ports that it connects to. */
+export interface PoolerPorts {
+  port: number;
+  upstreamPorts: readonly number[];
 }

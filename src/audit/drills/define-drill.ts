@@ -1,0 +1,126 @@
+import type { NextStep } from '../../cluster/deployment/origin.js';
+import type { ClusterPart, Difference } from '../../cluster/topology/changes.js';
+import type { ScenarioInput } from '../../scenario/file/schema.js';
+import type { Configuration, ConsumerSlot, Promises } from '../../verdict/hazards/promises.js';
+import type { Objectives, Situation, Warning } from '../rules/rule.js';
+import type { HarmKind } from '../../verdict/hazards/harms.js';
+import type { Stack } from '../input.js';
+
+export type Steps = NonNullable<ScenarioInput['steps']>;
+export type ObjectiveName = 'rto' | 'rpo' | 'one-primary' | 'integrity';
+
+/** A part of the user's cluster that the twin lacks, or has one of ours for. */
+/** What the files say of an objective with each value of an unknown. */
+export interface Alternatives {
+  /** The option that tells the value. */
+  option: string;
+  objective: ObjectiveName;
+  /** Undefined where no value misses the objective. */
+  text: string | undefined;
+}
+
+export interface Untested extends NextStep {
+  part: ClusterPart;
+  kind: Difference['kind'];
+  /** The objectives that the files miss with no possible value of its unknown. Only drills need that value. */
+  agreed?: readonly ObjectiveName[];
+  /** In sentences, with what would test it. */
+  reason: string;
+}
+
+/** What a drill is fitted to, and judged by. */
+export interface Standard {
+  configuration: Configuration;
+  promises: Promises;
+  objectives: Objectives;
+  /** Only of a twin. */
+  untested?: readonly Untested[];
+  /** Only of a twin: the objectives whose result depends on an unknown with few values. */
+  alternatives?: readonly Alternatives[];
+  /** Only of a twin: a harm decides nothing if the warning that explains it rests on an assumption. */
+  warnings?: readonly Warning[];
+  /** Why the twin runs without the user's virtual IP. */
+  whyNoAddress?: string | undefined;
+}
+
+/** What a user's cluster is, beside its settings. */
+export interface RealCluster extends Standard {
+  /** The member that is to lead at the end of the game day. */
+  leader: string;
+  /** The members that switchovers reach without risk, in the order in which they are to lead. */
+  turns: readonly string[];
+  /** The ports of the members' PostgreSQL. */
+  ports: number[];
+  /** Whether it runs in containers of this machine. */
+  isLocal: boolean;
+}
+
+/** One way to do a drill. */
+export interface Course extends Pick<ScenarioInput, 'load' | 'recoveryTimeout' | 'placement'> {
+  steps: Steps;
+  /** In place of the drill's title. */
+  title?: string;
+  /** In place of the drill's demands. */
+  demands?: readonly Demand[];
+  /** Whether the configuration promises that writes come back while the fault lasts. */
+  isSurvived: boolean;
+  /** Where in the leader's HA loop the fault does most harm; absent where that makes no difference. */
+  loopShare?: number;
+  /** The harms that the steps force on purpose. The run expects them, and the page shows them. */
+  forces?: readonly HarmKind[];
+  /** What the settings foretell beyond what follows from the steps. */
+  forecast?: { outageMs?: number; canLoseWrites?: boolean };
+  /** The twin gets a logical subscriber with such a slot. */
+  consumer?: ConsumerSlot;
+}
+
+/** What a drill's run is held to, beside the objectives. `leader-stays` holds only where the drill is survived. */
+export type Demand =
+  | 'takeover'
+  | 'leader-stays'
+  | 'writes-return'
+  | 'old-leader-returns'
+  | 'readers-leave'
+  | 'loses-nothing';
+
+/** One thing that goes wrong in production. No code outside its file asks for its name. */
+export interface DrillKind {
+  /** Users choose it by this name, and stored results have it. */
+  name: string;
+  title: string;
+  /** What it does, as the subject of a headline: "a hung Patroni". */
+  failure: string;
+  /** For the plan of a game day: "the leader's host". */
+  hits: string;
+  /** A game day begins with the lowest, and a fix is tried in the lowest that has shown its harm. */
+  harshness: number;
+  /** What it puts the cluster in. Rules name these as the places in which a mistake shows. */
+  situations: readonly Situation[];
+  /** The objectives that are not met without it, whatever `--drills` says. */
+  neededBy: readonly ObjectiveName[];
+  demands: readonly Demand[];
+  /** Every cluster has to survive it. It misses the RTO even without a limit, and is needed where no other drill fits. */
+  isBasic?: true;
+  /** Why no setting helps, where none does. */
+  noRemedy?: string;
+  /** Its course on a twin; undefined where it does not apply to the cluster. */
+  course: (standard: Standard) => Course | undefined;
+  /** Why it has no course, where a reader would miss it. */
+  whyNot?: (standard: Standard) => string | undefined;
+  /** A twin does not run it. */
+  isOnlyReal?: true;
+  /**
+   * Its courses on a user's cluster, the best first, since not every target can take the same faults. By default that of
+   * the twin. `twin-only`: the plan lists it as left out. None: another drill covers it there.
+   */
+  onCluster?: (twin: Course, cluster: RealCluster) => Course[] | 'twin-only';
+  /** How much harm it does with this node as a twin's first leader. The worst one leads, where they differ. */
+  weakness?: (node: string, stack: Stack, standard: Standard) => number;
+}
+
+/** A drill, made to fit a cluster. */
+export type Drill = Omit<DrillKind, 'course' | 'onCluster'> & Course;
+
+export function fitted(kind: DrillKind, course: Course): Drill {
+  return { ...kind, ...course };
+}

@@ -1,0 +1,562 @@
+import { once } from 'node:events';
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import type { StackNode } from '../../cluster/components/cluster.js';
+import type { SettingOverrides } from '../../cluster/components/settings.js';
+import { EnvironmentError, InterruptedError } from '../../core/errors.js';
+import type { Executor } from '../../run/jobs/job.js';
+import { describeProject } from '../../targets/compose/project.js';
+import { onPods } from '../../targets/kube/effects.js';
+import type { FoundProject } from '../../targets/shared/target.js';
+import { onHosts } from '../../targets/ssh/effects.js';
+import type { DrillHost } from '../../targets/ssh/hosts.js';
+import { readInput, type Input } from '../input.js';
+import { compactLists } from '../report/compact.js';
+import type { AuditRequest } from '../request.js';
+import { AuditStore } from '../store.js';
+import { carryOut, type Shown } from '../testing/runs.js';
+import { replayCommand } from '../../cli/run/replay.js';
+import { ClusterDrills } from './drill.js';
+import { toLines } from '../../verdict/report/document/terminal.js';
+import { planBlocks, shownPlanOf } from './plan-page.js';
+import { planDrills } from './plan.js';
+import { findLast } from './record.js';
+
+const NAMES = ['db1', 'db2', 'db3'];
+const REQUEST = { seed: 1, startedAt: '2026-03-01T09:30:00.000Z', rtoMs: 45_000 };
+
+interface Shape {
+  settings?: SettingOverrides;
+  host?: Partial<DrillHost>;
+  isPods?: boolean;
+  restPort?: number;
+}
+
+/** Three members, on hosts with etcd beside each, or in pods. */
+function cluster({ settings = {}, host, isPods, restPort = 1 }: Shape): FoundProject {
+  const port = (container: number) => ({ host: '127.0.0.1', port: restPort, container });
+  const ports = new Map([
+    ['rest', port(8008)],
+    ['postgres', port(5433)],
+  ]);
+  const programs = (['patroni', 'etcd'] as const).map((name) => ({
+    ...{ name, argv: [name], unit: `${name}.service`, dataDirectory: '/data' },
+  }));
+  const hosts = NAMES.map((name, index): DrillHost => ({
+    ...{ name, ref: { via: 'ssh', id: name }, addresses: [`192.0.2.${index}`], sshPort: 22, programs },
+    ...{ ports: [], notEnabled: [], others: { onHost: [], inDcs: [] }, ...host },
+  }));
+  const nodes = hosts.flatMap(({ name, ref, addresses: [ip = ''] }) => [
+    { name, role: 'patroni', ref, ip, ports, program: programs[0] },
+    ...(isPods ? [] : [{ name: `${name}-etcd`, role: 'etcd', ref, ip, ports: new Map(), program: programs[1] }]),
+  ]) as StackNode[];
+  if (isPods)
+    nodes.push({ name: 'kubernetes', role: 'kubernetes', ref: { via: 'none', id: '' }, ip: '', ports: new Map() });
+  const login = { user: 'postgres', password: '', database: 'postgres', needsTls: false };
+  const description = describeProject({ name: 'staging', file: '', options: '' }, { nodes, routes: {} }, login);
+  const pods = { client: { ref: { access: {} } }, api: [], members: {}, obstacles: {} } as never;
+  const target = isPods ? onPods(pods, []) : onHosts({ hosts, dcsAddresses: ['192.0.2.9'] }, []);
+  return { scope: 'staging', nodes, description, settings, ignored: [], target } as unknown as FoundProject;
+}
+
+function membersWith(leader: string, tags: Record<string, object> = {}) {
+  return NAMES.map((name) => ({
+    name,
+    role: name === leader ? 'leader' : 'replica',
+    state: '',
+    tags: { ...tags[name] },
+  }));
+}
+
+function plan(shape: Shape = {}, request: Partial<AuditRequest> = {}, tags = {}, read?: Input) {
+  const members = { members: membersWith('db2', tags), leader: 'db2' };
+  return planDrills(cluster(shape), members, read, { ...REQUEST, ...request });
+}
+
+const stepsOf = async (name: string, ...given: Parameters<typeof plan>) =>
+  (await plan(...given)).drills.find((one) => one.name === name)?.steps;
+
+describe('the plan', () => {
+  it('can decide every objective on hosts, and puts the drills last that can lose writes', async () => {
+    const { drills, objectives, leftOut } = shownPlanOf(await plan());
+    expect(objectives.map(({ state }) => state)).toEqual(['open', 'open', 'open', 'open']);
+    expect(leftOut.map(({ name }) => name)).toEqual(['disk-stalls']);
+    const first = drills.findIndex(({ canLoseWrites }) => canLoseWrites);
+    expect(drills.slice(first).map(({ name, canLoseWrites }) => canLoseWrites && name)).toEqual([
+      ...['patroni-killed', 'host-dies', 'diverged-leader-returns', 'silent-cut', 'patroni-frozen'],
+    ]);
+    expect(drills[first - 1]).toMatchObject({ name: 'dcs-lost', outageMs: null });
+  });
+
+  it('leaves the RTO undecided while the load cannot log in where applications may connect', async () => {
+    const found = { ...cluster({}), unmeasured: ['192.0.2.100:5000'] };
+    const members = { members: membersWith('db2'), leader: 'db2' };
+    const { objectives } = shownPlanOf(await planDrills(found, members, undefined, REQUEST));
+    expect(objectives.map(({ state }) => state)).toEqual(['undecided', 'open', 'open', 'open']);
+    expect(objectives[0]?.reason).toMatch(/192\.0\.2\.100:5000.*--via/);
+  });
+
+  it('leaves the RTO undecided while the load goes past a proxy that polls the members', async () => {
+    const found = { ...cluster({}), pollers: ['192.0.2.9'] };
+    const members = { members: membersWith('db2'), leader: 'db2' };
+    const [rto] = shownPlanOf(await planDrills(found, members, undefined, REQUEST)).objectives;
+    expect([rto?.state, rto?.reason]).toEqual(['undecided', expect.stringMatching(/192\.0\.2\.9.*--via/)]);
+  });
+
+  it("goes by the cluster's own settings", async () => {
+    const { drills } = shownPlanOf(await plan({ settings: { failsafeMode: true, synchronousMode: true } }));
+    expect(drills.filter(({ canLoseWrites, outageMs }) => canLoseWrites || outageMs === null)).toEqual([]);
+    const outageOf = (name: string) => drills.find((one) => one.name === name)?.outageMs;
+    expect(outageOf('dcs-lost')).toBe(0);
+    expect(outageOf('standby-lost')).toBeGreaterThan(30_000);
+  });
+
+  it('expects an outage of a short cut, until TCP has tried again', async () => {
+    const { drills } = shownPlanOf(await plan({}, { drills: 'short-cut,short-dcs-stall' }));
+    expect(drills.map(({ name, outageMs }) => [name, outageMs])).toEqual([
+      ['short-dcs-stall', 0],
+      ['short-cut', 8000],
+    ]);
+  });
+
+  it('does not call the loss of a standby harmless where that may have the virtual IP', async () => {
+    const keepalived = {
+      name: 'keepalived',
+      argv: ['keepalived'],
+      unit: 'keepalived.service',
+      virtualIps: ['192.0.2.100'],
+    };
+    const patroni = { name: 'patroni', argv: ['patroni'], unit: 'patroni.service', dataDirectory: '/data' };
+    const outage = async (programs: object[]) =>
+      planBlocks(shownPlanOf(await plan({ host: { programs } as never }, { drills: 'standby-lost' })))[1];
+    expect(JSON.stringify(await outage([patroni, keepalived]))).toContain('if the IP moves');
+    expect(JSON.stringify(await outage([patroni]))).toContain('"none"');
+  });
+
+  it('hands the lead round in order, past a node that must not lead, and back to the leader', async () => {
+    const steps = await stepsOf('every-node-leads', {}, {}, { db3: { nofailover: true } });
+    expect(steps).toMatchObject([{ lead: 'db1' }, { lead: 'db2' }]);
+  });
+
+  it.each([
+    [{}, { nostream: true }, /nostream/],
+    [{ synchronousMode: true }, { nosync: true }, /nosync/],
+  ])('with %j, names a member with %j and leaves out its turn', async (settings, db3, reason) => {
+    const planned = await plan({ settings }, { drills: 'every-node-leads' }, { db3 });
+    expect(planned.drills).toMatchObject([
+      { title: 'The primary role goes to db1, then to db2', steps: [{ lead: 'db1' }, { lead: 'db2' }] },
+    ]);
+    expect(shownPlanOf(planned).leftOut.find(({ name }) => name === 'the switchover to db3')?.reason).toMatch(reason);
+  });
+
+  it('announces the detours of synchronous mode, and a lead that cannot return', async () => {
+    const planned = await plan({ settings: { synchronousMode: true } }, {}, { db2: { nosync: true } });
+    expect(planned.round).toMatchObject({ turns: ['db1', 'db3'], whyNoReturn: expect.any(String) as string });
+    const text = JSON.stringify(planBlocks(shownPlanOf(planned)));
+    expect(text).toMatch(/db2 cannot become the leader again.*nosync.*up to 3 switchovers/);
+    expect(text).not.toContain('is the leader again');
+    expect(JSON.stringify(planBlocks(shownPlanOf(await plan())))).not.toContain('switchovers');
+  });
+
+  it('says which drills can lose writes, however narrow the terminal', async () => {
+    const lines = planBlocks(shownPlanOf(await plan())).flatMap((block) => toLines(block, { width: 50, color: false }));
+    expect(lines.filter((line) => line.includes('…'))).toEqual([]);
+    expect(lines).toContainEqual(expect.stringMatching(/host-dies .* can lose$/));
+  });
+
+  it('lists the drills of a DCS whose hosts are not named as left out', async () => {
+    const all = cluster({});
+    const services = all.description.services.filter(({ role }) => role === 'patroni');
+    const nodes = all.nodes.filter(({ role }) => role === 'patroni');
+    const found = { ...all, nodes, description: { ...all.description, services }, whyNoDcs: 'Name etcd1' };
+    const { whyLeftOut } = await planDrills(found, { members: membersWith('db2'), leader: 'db2' }, undefined, REQUEST);
+    const names = whyLeftOut.filter(({ reason }) => reason === 'Name etcd1.').map(({ name }) => name);
+    expect(names.toSorted()).toEqual(['dcs-lost', 'dcs-member-lost', 'short-dcs-stall']);
+  });
+
+  it("cuts only PostgreSQL's own port between hosts that carry the DCS", async () => {
+    expect((await stepsOf('diverged-leader-returns'))?.[0]).toMatchObject({ fault: 'partition', ports: [5433] });
+  });
+
+  it('holds a fault beyond the objective only while writes are down', async () => {
+    expect(await stepsOf('dcs-lost')).toMatchObject([
+      { hold: '40s' },
+      { wait: '37s', whileDown: true },
+      { heal: 'all' },
+    ]);
+  });
+
+  it('keeps the DCS away until a leader in failsafe mode would have been seen to give up', async () => {
+    expect((await stepsOf('dcs-lost', { settings: { failsafeMode: true } }))?.[0]).toMatchObject({ hold: '48s' });
+  });
+
+  it('lets failsafe mode end before a drill that needs an election', async () => {
+    const shape = { settings: { failsafeMode: true } };
+    const last = async (drills: string) => (await stepsOf('dcs-lost', shape, { drills }))?.at(-1);
+    expect(await last('dcs-lost,switchover')).toEqual({ wait: '30s' });
+    expect(await last('dcs-lost,standby-lost')).toEqual({ heal: 'all' });
+  });
+
+  it('names what another cluster in the DCS leaves out, with the remedy, and what is undecided then', async () => {
+    const { leftOut, objectives, state } = shownPlanOf(
+      await plan({ host: { others: { onHost: [], inDcs: ['orders'] } } }),
+    );
+    expect(leftOut.find(({ name }) => name === 'dcs-lost')?.reason).toBe('More consent is needed.');
+    expect(state).toMatchObject([
+      { consent: 'orders', lacksConsent: true, text: expect.stringContaining('shares its DCS') as string },
+    ]);
+    expect(objectives.map(({ state }) => state)).toEqual(['undecided', 'undecided', 'undecided', 'undecided']);
+  });
+
+  it('cuts a pod off that it cannot kill, and leaves only the RTO undecided there', async () => {
+    const onKube = await plan({ isPods: true });
+    const { leftOut, objectives } = shownPlanOf(onKube);
+    expect(leftOut.map(({ name }) => name).sort()).toEqual([
+      ...['dcs-lost', 'disk-stalls', 'host-dies', 'short-dcs-stall', 'standby-lost'],
+    ]);
+    expect(leftOut.find(({ name }) => name === 'host-dies')?.reason).toContain('`audit --kube` does it to a twin');
+    expect(onKube.drills.find(({ name }) => name === 'diverged-leader-returns')?.steps).toMatchObject([
+      { fault: 'partition', target: 'all-replicas', from: 'leader', hold: '2s' },
+      { fault: 'partition', target: 'leader', hold: 'until-failover' },
+      { heal: 'all' },
+    ]);
+    expect(objectives.map(({ state }) => state)).toEqual(['undecided', 'open', 'open', 'open']);
+  });
+
+  it('refuses where no chosen drill is possible', async () => {
+    await expect(plan({ isPods: true }, { drills: 'host-dies' })).rejects.toThrow(/host-dies: .*only in the lab/);
+  });
+});
+
+describe('the drills', () => {
+  interface Day {
+    out?: string;
+    store?: AuditStore;
+    startedAt?: string;
+    drills?: string;
+    leader?: string;
+    read?: Input;
+    settings?: Record<string, string>;
+    /** What a run shows, beside no harm. */
+    shows?: (name: string) => Shown;
+    findsAfter?: (name: string | undefined) => void;
+  }
+
+  /** Made-up runs on a cluster whose REST API tells the leader. Each failover moves the lead to db3. */
+  async function day({ out = mkdtempSync(join(tmpdir(), 'drill-')), shows, findsAfter, ...given }: Day = {}) {
+    let leader = given.leader ?? 'db2';
+    const server = createServer((_request, response) => response.end(JSON.stringify({ members: membersWith(leader) })));
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    onTestFinished(() => void server.close());
+    const { drills = 'switchover,leader-stops,host-dies' } = given;
+    const request = { ...REQUEST, drills, leader: 'db2', startedAt: given.startedAt ?? REQUEST.startedAt };
+    const planned = await plan({ restPort: (server.address() as AddressInfo).port }, request, {}, given.read);
+    const store = given.store ?? (await AuditStore.create(out, request, 'drill'));
+    const ran: string[] = [];
+    const findProject = () => (findsAfter?.(ran.at(-1)), Promise.resolve(planned.found));
+    const executor: Executor = {
+      findProject,
+      runAll: async (jobs, { onEnd }) => {
+        for (const job of jobs) {
+          await findProject();
+          const { name, steps } = job.scenario;
+          const [first] = steps;
+          leader = first && 'lead' in first ? first.lead : 'db3';
+          ran.push(name === 'lead-returns' ? `lead to ${leader}` : name);
+          await onEnd(job, await carryOut(job, shows?.(name) ?? {}));
+        }
+      },
+    };
+    const { settings = { ttl: '30' } } = given;
+    const record = { cluster: 'staging', place: 'db1', settings, way: [], leftOut: planned.whyLeftOut };
+    const last = findLast(store.path, 'drill', { ...record, startedAt: request.startedAt });
+    const one = new ClusterDrills(planned, request, store, { ...record, leader: { before: 'db2', after: null } }, last);
+    const finished = given.store && (await one.listFinished());
+    const quiet = () => undefined;
+    const leftMs: (number | undefined)[] = [];
+    const failure = await one
+      .runOn(executor, { onStage: quiet, onRun: (_key, _text, _run, ms) => leftMs.push(ms) })
+      .catch((error: unknown) => error);
+    return { out, store, ran, failure, planned, leftMs, finished, result: await one.write() };
+  }
+
+  it('run mildest first, hand the lead back, and leave undecided what needs a drill that is left out', async () => {
+    const { ran, result, store } = await day();
+    expect(ran).toEqual(['switchover', 'leader-stops', 'host-dies', 'lead to db2']);
+    expect(result).toMatchObject({ state: 'complete', verdict: 'inconclusive', record: { leader: { after: 'db2' } } });
+    const page = readFileSync(join(store.path, 'report.md'), 'utf8');
+    expect(page).toMatch(/2026-03-01 09:30 UTC[^]*host-dies[^]*silent-cut[a-z, -]*: Not among[^]*ttl: 30/);
+    expect(page).not.toMatch(/proven fix|patroni\d (leads|is the leader)/);
+  });
+
+  it('claim nothing of a twin, which they do not have', async () => {
+    const file = join(mkdtempSync(join(tmpdir(), 'drill-')), 'patroni.yml');
+    const postgresql = 'postgresql: { listen: "*:5432", connect_address: "192.0.2.1:5432", data_dir: /data }';
+    writeFileSync(file, `scope: staging\nname: db1\nkubernetes: {}\n${postgresql}\n`);
+    const { store } = await day({ read: await readInput({ patroni: [file] }) });
+    const page = readFileSync(join(store.path, 'report.md'), 'utf8');
+    expect(page).toContain('db1 on 192.0.2.1');
+    expect(page).toContain('`audit` tries fixes on a twin');
+    expect(page).not.toMatch(/Assumed|kubernetes member|the twin|the audit /);
+  });
+
+  it.for([
+    ['kube-service', expect.stringContaining('tcp_user_timeout'), 'tcp_user_timeout'],
+    ['haproxy', undefined, 'no rule knows its cause'],
+  ] as const)('advise on sessions that hang at %s', async ([router, advice, short]) => {
+    const route = { name: 'way', router, write: '', read: '' };
+    const drill = { excused: [], lastsUntilHeal: false, neverAnswered: { count: 3 } };
+    const { result, store } = await day({
+      shows: (name) => (name === 'host-dies' ? { other: { route, drill }, checks: { 'never-answered': 'fail' } } : {}),
+    });
+    expect(readFileSync(join(store.path, 'report.md'), 'utf8')).toMatch(/\| 10\.0 s; 3 sessions without a timeout/);
+    expect(result.findings.find(({ harm }) => harm.kind === 'unanswered')?.advice).toEqual(advice);
+    expect(compactLists(result, { width: 200, color: false }, 99).flat().join(' ')).toContain(short);
+  });
+
+  it('count a Service that follows late after an outage of the API as part of that outage', async () => {
+    const route = { name: 'way', router: 'kube-service', write: '', read: '' };
+    const shows = (name: string) =>
+      name === 'dcs-lost' ? { downMs: 111_000, healMs: 80_000, misrouted: 277, other: { route } } : {};
+    const { result } = await day({ drills: 'dcs-lost', shows });
+    expect(result.objectives[0]).toMatchObject({ state: 'missed', worst: { kind: 'outage' } });
+    expect(result.findings).toMatchObject([{ cause: { rule: 'no-failsafe' }, others: [{ kind: 'misroutes' }] }]);
+
+    const without = await day({ drills: 'dcs-lost', shows: (name) => ({ ...shows(name), downMs: 0 }) });
+    expect(without.result.objectives[0]).toMatchObject({ state: 'missed', worst: { kind: 'misroutes' } });
+  });
+
+  it.for([
+    [0, 'unknown'],
+    [48, 'missed'],
+  ] as const)('allow no loss at a second primary: with %i such writes, the RPO is %s', async ([count, state]) => {
+    const seen = { lost: 42, stale: 121, routedStale: count };
+    const { result } = await day({
+      drills: 'patroni-frozen',
+      shows: (name) => (name === 'patroni-frozen' ? seen : {}),
+    });
+    expect(result.objectives.find(({ name }) => name === 'rpo')?.state).toBe(state);
+  });
+
+  it.for([
+    ['every-node-leads', { lost: 37, downMs: 80_000 }, ['rto', 'rpo']],
+    ['lead-returns', { lost: 37, stale: 50 }, ['rpo', 'one-primary']],
+    ['lead-returns', { problem: { kind: 'no-lead', node: 'db2' } }, ['integrity']],
+    ['dcs-lost', { downMs: 80_000, untilHeal: true }, ['rto']],
+  ] as const)('miss objectives in %s with %j, and that run fails', async ([drill, shown, missed]) => {
+    const drills = 'every-node-leads,dcs-lost,host-dies';
+    const { result, store } = await day({ drills, shows: (name) => (name === drill ? shown : {}) });
+    expect(result.objectives.filter(({ state }) => state === 'missed').map(({ name }) => name)).toEqual(missed);
+    expect(await replayCommand(join(store.path, 'runs', drill))).toMatchObject({ exitCode: 1 });
+  });
+
+  it('count the harm of a drill that a resume leaves out, and of the run that Ctrl-C ended', async () => {
+    const first = await day({
+      shows: (name) => (name === 'leader-stops' ? { stale: 5, brokenOff: 'interrupted' } : {}),
+    });
+    expect(first.result.verdict).toBe('fail');
+    const { ran, result } = await day({ store: first.store, drills: 'host-dies' });
+    expect(ran).toEqual(['host-dies', 'lead to db2']);
+    expect(result.objectives[2]).toMatchObject({
+      name: 'one-primary',
+      state: 'missed',
+      worst: { drill: 'leader-stops' },
+    });
+  });
+
+  it('stop at the first that leaves a member out, and say what to do', async () => {
+    const checks = [{ name: 'old-leader', verdict: 'fail', reason: 'db2 is out: its timeline has diverged.' }] as never;
+    const { ran, failure, result } = await day({
+      shows: (name) => (name === 'leader-stops' ? { staysOut: true, other: { checks } } : {}),
+    });
+    expect(ran).toEqual(['switchover', 'leader-stops']);
+    expect(failure).toMatchObject({
+      code: 'CLUSTER_BROKEN',
+      message: expect.stringMatching(/after leader-stops.*its timeline has diverged/) as string,
+      hint: expect.stringContaining('patronictl reinit staging') as string,
+    });
+    expect(result).toMatchObject({ state: 'incomplete', verdict: 'fail', record: { leader: { after: null } } });
+  });
+
+  it('stop under a leader that cannot archive, which keeps the lead, and advise a new backup', async () => {
+    const checks = [
+      { name: 'archiving', verdict: 'fail', reason: 'The WAL archive of db3 does not advance.' },
+    ] as never;
+    const { ran, failure, result } = await day({ shows: () => ({ other: { checks } }) });
+    expect(ran).toEqual(['switchover']);
+    expect(failure).toMatchObject({ code: 'ARCHIVE_FAILS', message: expect.stringContaining('of db3') as string });
+    expect(result.verdict).toBe('fail');
+    expect(JSON.stringify(result.findings)).toContain('take a new base backup');
+  });
+
+  it.for([{ lost: 3 }, { stale: 3 }])('stop after an unpredicted %j, and go on with --resume', async (shown) => {
+    const drills = 'switchover,host-dies';
+    const { ran, failure, store } = await day({ drills, shows: () => shown });
+    expect([ran, failure]).toMatchObject([['switchover'], { code: 'UNPREDICTED_HARM' }]);
+    const { finished = [], planned, ...second } = await day({ drills, store });
+    expect(second.ran).toEqual(['host-dies', 'lead to db2']);
+    expect(JSON.stringify(planBlocks(shownPlanOf({ ...planned, finished })))).toContain(
+      '1 drill ran earlier. 1 more drill on',
+    );
+  });
+
+  it('go on after lost writes and a second primary that the plan has predicted', async () => {
+    const shows = (name: string): Shown => (name === 'patroni-frozen' ? { lost: 3, stale: 3 } : {});
+    const { ran, planned } = await day({ drills: 'patroni-frozen', shows });
+    expect(ran).toEqual(['patroni-frozen', 'lead to db2']);
+    expect(JSON.stringify(planBlocks(shownPlanOf(planned)))).toContain('In patroni-frozen, a second primary');
+  });
+
+  it('stop where the cluster does not become whole, also after the last one', async () => {
+    const findsAfter = (name: string | undefined) => {
+      if (name === 'host-dies') throw new EnvironmentError('db2 replica/starting', { code: 'WAIT_TIMEOUT' });
+    };
+    const { failure, result } = await day({ findsAfter });
+    expect(failure).toMatchObject({ message: expect.stringMatching(/after host-dies.*replica\/starting/) as string });
+    expect(result.state).toBe('incomplete');
+  });
+
+  it('do not call a cluster broken that was never hit', async () => {
+    const refused = { brokenOff: 'error', isEarly: true } as const;
+    const { ran, failure } = await day({ shows: (name) => (name === 'leader-stops' ? refused : {}) });
+    expect(ran).toEqual(['switchover', 'leader-stops']);
+    expect(failure).toMatchObject({
+      message: 'leader-stops ended before its fault, so no further drill has run: No login.',
+    });
+
+    const inUse = new EnvironmentError('another run has it', { code: 'PROJECT_IN_USE' });
+    const findsAfter = (name: string | undefined) => {
+      if (name === 'switchover') throw inUse;
+    };
+    expect((await day({ findsAfter })).failure).toBe(inUse);
+  });
+
+  it('go on after Ctrl-C with the one that was interrupted, and end with the first leader', async () => {
+    const first = await day({ shows: (name) => (name === 'leader-stops' ? { brokenOff: 'interrupted' } : {}) });
+    expect(first.failure).toBeInstanceOf(InterruptedError);
+    expect(readFileSync(join(first.store.path, 'report.md'), 'utf8')).toContain(
+      'Another member may be the leader now.',
+    );
+    const { ran, result } = await day({ store: first.store, leader: 'db3' });
+    expect(ran).toEqual(['leader-stops', 'host-dies', 'lead to db2']);
+    expect(result.state).toBe('complete');
+  });
+
+  it('stop before one that could fill a proxy, hand the lead back, and go on later', async () => {
+    const refusals = [new EnvironmentError('leader-stops has not begun', { code: 'PROXY_FULL' })];
+    const findsAfter = (name: string | undefined): void => {
+      const refusal = name === 'switchover' && refusals.pop();
+      if (refusal) throw refusal;
+    };
+    const first = await day({ findsAfter });
+    expect(first.ran).toEqual(['switchover', 'lead to db2']);
+    expect(first.failure).toMatchObject({ code: 'PROXY_FULL' });
+    expect(first.result).toMatchObject({ state: 'incomplete', record: { leader: { after: 'db2' } } });
+    expect((await day({ store: first.store })).ran).toEqual(['leader-stops', 'host-dies', 'lead to db2']);
+  });
+
+  it('do not count the pause before a resume', async () => {
+    const first = await day({ shows: (name) => (name === 'leader-stops' ? { brokenOff: 'interrupted' } : {}) });
+    writeFileSync(join(first.store.path, 'drill.json'), JSON.stringify({ ...first.result, durationMs: 600_000 }));
+    const { result } = await day({ store: AuditStore.open(first.store.path, 'drill') });
+    expect(Math.floor(result.durationMs / 600_000)).toBe(1);
+  });
+
+  it('tell the time that is left by the forecasts of the remaining ones', async () => {
+    const { planned, leftMs } = await day();
+    const [, second = 0, third = 0] = planned.planned.map(({ forecast }) => forecast.usualMs);
+    expect(leftMs.slice(0, 3)).toEqual([second + third, third, 0]);
+  });
+
+  it('are compared with the last ones of that cluster', async () => {
+    const { out, result: first } = await day();
+    expect(first.record?.last).toBeUndefined();
+    const slower = (name: string) => ({ downMs: name === 'host-dies' ? 40_000 : 12_000 });
+    const { result, store } = await day({
+      out,
+      startedAt: '2026-04-01T09:30:00.000Z',
+      settings: { ttl: '40' },
+      shows: slower,
+    });
+    expect(result.record?.last).toMatchObject({
+      startedAt: REQUEST.startedAt,
+      changes: ['host-dies: writes were down for 40.0 s, was 10.0 s', 'ttl: 40, was 30'],
+      outages: { switchover: '10.0 s' },
+    });
+    expect(readFileSync(join(store.path, 'report.md'), 'utf8')).toMatch(
+      /last game day[^]*\| 40\.0 s \|.*\| 10\.0 s \|\n/,
+    );
+  });
+});
+
+describe('the drills of the way in', () => {
+  const [VIP, OF_WAY] = ['192.0.2.100', ['proxy-dies', 'holder-dies']];
+  const haproxy = { name: 'haproxy' as const, argv: ['haproxy'], unit: 'haproxy.service' };
+  const keepalived = {
+    name: 'keepalived' as const,
+    argv: ['keepalived'],
+    unit: 'keepalived.service',
+    virtualIps: [VIP],
+  };
+
+  interface Way extends Pick<FoundProject, 'isProxyShared'> {
+    proxies?: number;
+    sshAddress?: string;
+    hasAddress?: boolean;
+  }
+
+  /** With HAProxy and keepalived beside the members. Returns why each of the two drills is left out. */
+  async function reasonsWith({ proxies = 3, sshAddress, hasAddress = true, ...more }: Way): Promise<string[]> {
+    const own = cluster({})
+      .nodes.slice(0, 2)
+      .flatMap(({ program }) => program ?? []);
+    const found = cluster({ host: { programs: [...own, haproxy, keepalived], ...(sshAddress && { sshAddress }) } });
+    const members = found.nodes.filter(({ role }) => role === 'patroni').slice(0, proxies);
+    const added = members.map((node): StackNode => ({
+      ...node,
+      name: `${node.name}-haproxy`,
+      role: 'haproxy',
+      program: haproxy,
+    }));
+    const [service = '', ...standbys] = added.map(({ name }) => name);
+    const end = { port: 'rest', targetSessionAttrs: 'any', loadBalanceHosts: 'disable' } as const;
+    const write = { ...end, ...(hasAddress && { address: `${VIP}:5000` }) };
+    const nodes = [...found.nodes, ...added];
+    const routes = { way: { router: 'address' as const, service, standbys, write, read: write } };
+    const description = describeProject(
+      found.description,
+      { nodes, routes },
+      { user: 'postgres', password: '', database: 'postgres', needsTls: false },
+    );
+    const way = { addresses: new Map(), virtualIps: hasAddress ? [{ address: VIP, hosts: members }] : [] };
+    const now = { members: membersWith('db2'), leader: 'db2' };
+    const { drills, whyLeftOut, stakes } = await planDrills(
+      { ...found, ...more, nodes, description, way },
+      now,
+      undefined,
+      REQUEST,
+    );
+    return OF_WAY.map((name) =>
+      drills.some((one) => one.name === name)
+        ? 'planned'
+        : (stakes.find(({ drill }) => drill === name)?.consent ??
+          whyLeftOut.find((one) => one.name === name)?.reason ??
+          'absent'),
+    );
+  }
+
+  it.for<[Way, string]>([
+    [{}, 'planned'],
+    [{ hasAddress: false }, 'absent'],
+    [{ hasAddress: false, proxies: 1 }, 'single point of failure'],
+    [{ proxies: 1 }, 'Name all of them'],
+    [{ isProxyShared: true }, 'haproxy'],
+    [{ sshAddress: VIP }, 'which would move to another host'],
+  ])('with %j: %s', async ([way, text]) => {
+    expect(await reasonsWith(way)).toEqual([expect.stringContaining(text), expect.stringContaining(text)]);
+  });
+});

@@ -1,0 +1,244 @@
+import { join } from 'node:path';
+import { ChaosError, EnvironmentError } from '../../core/errors.js';
+import { shownPath } from '../../core/shown-path.js';
+import type { Executor } from '../../run/jobs/job.js';
+import { isProxyFull } from '../../run/state/proxy-room.js';
+import { Audit } from '../audit.js';
+import type { ClusterHost, ClusterPicture } from '../cluster/describe.js';
+import { resultsOf } from '../outcomes.js';
+import type { AuditRequest } from '../request.js';
+import type { AuditResult, DrillRecord } from '../result.js';
+import { runStage, type StageContext, type StageListener, type Task } from '../stage.js';
+import type { AuditStore, KeptRun } from '../store.js';
+import { headlineOf } from '../report/headline.js';
+import { forecastOf, predictsSecondPrimary } from './forecast.js';
+import { membersOf, type DrillPlan } from './plan.js';
+import { compareWithLast, type LastDrill } from './record.js';
+import type { FoundProject } from '../../targets/shared/target.js';
+import type { Difference } from '../../history/cluster-state.js';
+import { leaderDifference } from '../../cluster/state/kinds/leader.js';
+import type { StateReading } from '../../cluster/state/reading.js';
+import { loss, splitBrain } from '../readings.js';
+import { compareAcross, loadReadings, mergePlans, storeReading } from './resume.js';
+import { REPAIR_ARCHIVE } from '../../verdict/judge/writes/archive.js';
+
+/** A harm after which a member is out of the cluster, or its data is in doubt. */
+const BREAKING = ['stuck', 'failed-check'];
+/** Failed checks that leave the cluster whole. */
+const OF_READS = ['read-outage', 'read-routing'];
+
+/** The audit's drills on the user's own cluster, one after another. No setting is changed, so no fix is tried. */
+export class ClusterDrills extends Audit {
+  private readonly record: DrillRecord;
+  private stateLog: Executor['state'];
+  private readonly earlierReadings: readonly StateReading[];
+
+  constructor(
+    private readonly plan: DrillPlan,
+    request: AuditRequest,
+    store: AuditStore,
+    record: DrillRecord,
+    private readonly last?: LastDrill,
+  ) {
+    super(plan, request, store);
+    this.earlierReadings = loadReadings(store.path);
+    const earlier = store.storedRecord;
+    this.record = { ...record, state: mergePlans(earlier?.state, record.state), differences: earlier?.differences };
+  }
+
+  /** The planned drills that their stored runs have answered. */
+  async listFinished(): Promise<string[]> {
+    const finished: string[] = [];
+    for (const { key, scenario, take } of await this.listTasks()) {
+      const runs = await this.store.keptRuns(key, scenario.expect);
+      const last = runs.at(-1);
+      if (last && !take(runs, last).isOpen) finished.push(key);
+    }
+    return finished;
+  }
+
+  /** A drill that was refused, as for lack of consent, is tried again after `--resume`. */
+  private async listTasks(): Promise<Task[]> {
+    return (await this.drillTasks()).map((task) => ({
+      ...task,
+      take: (runs, last) => ({ ...task.take(runs, last), ...(last.result.verdict === 'skipped' && { isOpen: true }) }),
+    }));
+  }
+
+  /**
+   * Runs the drills that have no result, and hands the lead back. The executor waits for a whole cluster before each.
+   * @throws EnvironmentError `CLUSTER_BROKEN`, `ARCHIVE_FAILS` or `UNPREDICTED_HARM` with what to do; `write` then has
+   * what was measured.
+   */
+  async runOn(executor: Executor, listener: StageListener): Promise<void> {
+    const { known, store, plan } = this;
+    this.stateLog = executor.state;
+    executor.state?.markAnnounced(plan.stakes);
+    this.state = 'incomplete';
+    if (plan.state) await storeReading(store.path, plan.state);
+    await this.recall([plan.closing]);
+    await this.write();
+    let latest: string | undefined;
+    const context: StageContext = {
+      ...{ executor, store, seed: this.request.seed, mode: 'real' },
+      listener: { ...listener, onRun: (key, ...rest) => listener.onRun((latest = key), ...rest) },
+      usualMs: plan.planned.reduce((sum, { forecast }) => sum + forecast.usualMs, 0) / plan.planned.length,
+      afterRun: () => this.write(),
+      isFutile: () => (this.damageBy(latest) ?? this.findUnpredicted(latest)) !== undefined,
+    };
+    try {
+      await this.runDrills(context);
+      if (!context.isFutile()) await this.returnLead(context);
+    } catch (error) {
+      if (isProxyFull(error)) throw error;
+      if (!(error instanceof EnvironmentError) || error.code === 'PROJECT_IN_USE' || latest === undefined) throw error;
+      throw this.broken(latest, error.message, error);
+    }
+    const ofArchive = this.lastRunOf(latest)?.result.checks.find(({ name }) => name === 'archiving');
+    const damage = this.damageBy(latest);
+    if (damage !== undefined && ofArchive?.verdict === 'fail') {
+      const message = `${latest} has left a leader that cannot archive, so nothing further has run: ${ofArchive.reason}`;
+      throw new EnvironmentError(message, { code: 'ARCHIVE_FAILS', hint: REPAIR_ARCHIVE });
+    }
+    if (latest !== undefined && damage !== undefined) {
+      if (this.lastRunOf(latest)?.result.harness.phasesMs['faults'] !== undefined) throw this.broken(latest, damage);
+      const message = `${latest} ended before its fault, so no further drill has run: ${damage}`;
+      throw new EnvironmentError(message, { code: 'STACK_UNFIT' });
+    }
+    const harm = this.findUnpredicted(latest);
+    if (harm !== undefined) {
+      const report = shownPath(join(store.path, this.lastRunOf(latest)?.run ?? '', 'report.html'));
+      throw new EnvironmentError(`${latest} did what the plan had not predicted, so nothing further has run: ${harm}`, {
+        code: 'UNPREDICTED_HARM',
+        hint: `Your applications may have lost writes too. Find the cause in ${report} before you resume.`,
+      });
+    }
+    if (known.drills.every(({ state }) => state !== 'not-run')) this.state = 'complete';
+  }
+
+  /** Each leaves room in the proxies for the handover back, so a stop for their sake need not leave the lead moved. */
+  private async runDrills(context: StageContext): Promise<void> {
+    const forecasts = new Map(this.plan.planned.map(({ drill, forecast }) => [drill.name, forecast.usualMs]));
+    const tasks = (await this.listTasks()).map((task) => ({
+      ...task,
+      leavesRoom: true,
+      usualMs: forecasts.get(task.key),
+    }));
+    try {
+      await runStage('drills', tasks, context);
+    } catch (error) {
+      if (!isProxyFull(error)) throw error;
+      await this.returnLead(context).catch((refusal: unknown) => {
+        if (!isProxyFull(refusal)) throw refusal;
+        this.record.leader.whyNotBack = 'The switchover back could fill a proxy too.';
+      });
+      throw error;
+    }
+  }
+
+  protected override completed(result: AuditResult): AuditResult {
+    const { last, plan, known } = this;
+    const record = this.recordNow();
+    const runs = resultsOf(known.endings);
+    const conditions = new Map(runs.flatMap((run) => run.conditions ?? []).map(({ name, text }) => [name, text]));
+    const limits = [
+      'Each drill ran once, with a light load. Another moment or a heavier load can give other times.',
+      ...conditions.values(),
+    ];
+    const closing = result.drills.find(({ name }) => name === plan.closing.name);
+    const drills = { drills: result.drills.filter((one) => one !== closing), ...(closing && { closing }) };
+    const own = { ...result, ...drills, record, limits, cluster: result.cluster && withoutGuesses(result.cluster) };
+    const compared = last && compareWithLast(own, last, plan.standard.promises.spreadMs);
+    return { ...own, headline: headlineOf(own), record: { ...record, last: compared } };
+  }
+
+  /** The record by the latest reading. Its `differences` so far are those of the attempts before `--resume`. */
+  private recordNow(): DrillRecord {
+    const { record, stateLog } = this;
+    const leader = { ...record.leader, after: record.leader.after ?? stateLog?.leader ?? null };
+    const parts = [record.differences, stateLog?.differences].filter((part) => part !== undefined);
+    if (parts.length + this.earlierReadings.length === 0) return { ...record, leader };
+    const now = stateLog?.latest ?? this.plan.state;
+    const all = now ? compareAcross(this.earlierReadings, now, parts.flat()) : parts.flat();
+    // The lead counts from the first attempt, and an earlier one may have left it elsewhere.
+    const ofLeader: Difference[] =
+      leader.after === leader.before ? [] : [leaderDifference(leader.before, leader.after)];
+    return { ...record, leader, differences: [...ofLeader, ...all.filter(({ kind }) => kind !== 'leader')] };
+  }
+
+  /** What a drill of this process has left broken; undefined if nothing. */
+  private damageBy(name: string | undefined): string | undefined {
+    const outcome = this.known.drills.find((one) => one.name === name);
+    const last = this.lastRunOf(name);
+    if (last?.result.drill?.brokenOff !== undefined && ['error', 'fail'].includes(last.result.verdict))
+      return last.result.drill.brokenOff;
+    const damage = outcome?.measures.find(
+      ({ kind, isHarm, run, check = '' }) =>
+        isHarm && run === last?.run && BREAKING.includes(kind) && !OF_READS.includes(check),
+    );
+    return damage?.reason?.replace(/\.$/, '') ?? damage?.text;
+  }
+
+  /** The lost writes or the second primary of a drill of this process, unless the plan has predicted them. */
+  private findUnpredicted(name: string | undefined): string | undefined {
+    const planned = this.plan.planned.find(({ drill }) => drill.name === name);
+    const result = this.lastRunOf(name)?.result;
+    if (!planned || !result) return undefined;
+    return [
+      ...(predictsSecondPrimary(planned.drill, this.plan) ? [] : [splitBrain(result)]),
+      ...(planned.forecast.canLoseWrites ? [] : [loss(result)]),
+    ].find(({ value }) => value > 0)?.text;
+  }
+
+  private lastRunOf(name = ''): KeptRun | undefined {
+    const ending = this.known.endings.get(name);
+    return ending && 'runs' in ending ? ending.runs.at(-1) : undefined;
+  }
+
+  private broken(name: string, why: string, cause?: ChaosError): EnvironmentError {
+    const { cluster } = this.record;
+    const report = shownPath(join(this.store.path, this.lastRunOf(name)?.run ?? '', 'report.html'));
+    return new EnvironmentError(`${cluster} may be broken after ${name}, so no further drill has run: ${why}`, {
+      code: 'CLUSTER_BROKEN',
+      hint:
+        '`patroni-chaos heal` undoes what is left of our faults. Then see `patronictl list`, and the logs in ' +
+        `${report}. If a replica cannot follow, \`patronictl reinit ${cluster} MEMBER\` replaces its data by a new copy.`,
+      cause,
+    });
+  }
+
+  private async returnLead(context: StageContext): Promise<void> {
+    const { plan, record } = this;
+    const leaderNow = async (): Promise<string> => (await membersOf(await projectOf(context.executor))).leader;
+    record.leader.after = await leaderNow();
+    if (record.leader.after === plan.leader) return;
+    if (plan.round.whyNoReturn !== undefined) {
+      record.leader.whyNotBack = `As the plan said, no switchover restores the first leader: ${plan.round.whyNoReturn}.`;
+      return;
+    }
+    const [task] = await this.drillTasks([plan.closing]);
+    if (!task) return;
+    record.leader.after = null;
+    // Whatever an earlier run did, the lead is elsewhere now.
+    const take: Task['take'] = (...runs) => ({ ...task.take(...runs), isOpen: true });
+    const { usualMs } = await forecastOf(plan.closing, task.scenario, plan.usersStack, plan.standard);
+    await runStage('lead', [{ ...task, take }], { ...context, usualMs });
+    record.leader.after = await leaderNow();
+    const { steps: [step] = [], cause, headline = '' } = this.lastRunOf(task.key)?.result ?? {};
+    const why = step?.outcome ? `${plan.leader}: ${step.outcome}` : (cause ?? headline);
+    if (record.leader.after !== plan.leader)
+      record.leader.whyNotBack = `The switchover back: ${why.replace(/\.?$/, '.')}`;
+  }
+}
+
+/** A twin needs what the files do not tell, such as members of the DCS at no known address. A drill has the real ones. */
+function withoutGuesses({ hosts, entries }: ClusterPicture): ClusterPicture {
+  const isMadeUp = ({ address, programs }: ClusterHost): boolean => address === null && programs[0]?.kind === 'dcs';
+  return { hosts: hosts.filter((host) => !isMadeUp(host)), entries, assumptions: [] };
+}
+
+/** The user's cluster, once it is whole. @throws EnvironmentError if it does not become so. */
+export function projectOf({ findProject }: Executor): Promise<FoundProject> {
+  if (!findProject) throw new Error("an executor without the user's cluster");
+  return findProject();
+}

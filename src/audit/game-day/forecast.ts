@@ -1,0 +1,85 @@
+import type { Scenario } from '../../scenario/file/schema.js';
+import { isFault, singleSteps } from '../../scenario/file/steps.js';
+import { stepTraits } from '../../scenario/steps/registry.js';
+import { failureModeOf } from '../../verdict/judge/failover/predictions.js';
+import { outageBoundMs } from '../configuration.js';
+import type { Standard } from '../drill-job.js';
+import type { Drill } from '../drills/define-drill.js';
+import type { Stack } from '../input.js';
+import type { Plan } from '../plan.js';
+import type { Situation, Warning } from '../rules/rule.js';
+import type { Stake } from '../../cluster/state/kind.js';
+import { REINIT, STAYS_OUT } from '../../cluster/state/kinds/rebuild.js';
+import { noRewind } from '../rules/kinds/no-rewind.js';
+
+/** What the settings say of a drill, before it runs. */
+export interface Forecast {
+  /** The longest write outage; null where only the heal ends it. */
+  outageMs: number | null;
+  canLoseWrites: boolean;
+  /** How long the drill takes, roughly. */
+  usualMs: number;
+}
+
+/** Reading the cluster, a steady load, and the final read. */
+const AROUND_MS = 12_000;
+/** Beside a cycle of the HA loop: a start, or a rewind of little data. */
+const REJOIN_MS = 5000;
+
+export async function forecastOf(
+  drill: Drill,
+  scenario: Scenario,
+  stack: Stack,
+  standard: Standard,
+): Promise<Forecast> {
+  const { configuration, promises } = standard;
+  const { patroni, failoverMs = Infinity, commitsWait = true } = configuration;
+  const steps = singleSteps(scenario.steps);
+  const ofLeader = steps.filter(isFault).findLast(({ step }) => step.target === 'leader');
+  const turns = steps.filter(({ step }) => 'lead' in step).length;
+  const mode =
+    turns > 0
+      ? 'switchover'
+      : !drill.demands.includes('leader-stays') && ofLeader
+        ? failureModeOf(ofLeader.step, patroni)
+        : null;
+  const isAbrupt = mode !== null && !['graceful', 'switchover', 'crash-in-place'].includes(mode);
+  const { outageMs = 0, canLoseWrites = false } = drill.forecast ?? {};
+  const predictedMs = mode === null ? 0 : await outageBoundMs({ stack }, mode);
+  const boundMs = Math.max(outageMs, predictedMs, isAbrupt ? failoverMs : 0);
+  const heldMs = steps.reduce((sum, { step }) => {
+    const until = 'whileDown' in step && drill.isSurvived ? undefined : stepTraits(step).hold?.until;
+    return sum + (typeof until === 'object' ? until.ms : 0);
+  }, 0);
+  const movesMs = isAbrupt ? patroni.ttlMs + REJOIN_MS : Math.max(turns, Number(mode !== null)) * REJOIN_MS;
+  return {
+    outageMs: drill.isSurvived && Number.isFinite(boundMs) ? boundMs : null,
+    canLoseWrites: canLoseWrites || (isAbrupt && !promises.keepsWrites) || (mode === 'crash-in-place' && !commitsWait),
+    usualMs: AROUND_MS + heldMs + movesMs + patroni.loopWaitMs * Math.max(1, turns),
+  };
+}
+
+/** Whether a rule expects this drill to leave a second primary that acknowledges writes. */
+export function predictsSecondPrimary({ situations }: Drill, { warnings, standard }: Plan): boolean {
+  const isIn = (situation: Situation): boolean => situations.includes(situation);
+  return (
+    !standard.promises.keepsWrites &&
+    warnings
+      .flatMap(({ symptoms = [] }) => symptoms)
+      .some(({ harm, when }) => harm === 'split-brain' && when?.some(isIn))
+  );
+}
+
+/** What the rules know to keep a diverged member out. Of pg_rewind's own settings, the cluster's state knows more. */
+export function predictStuckMembers(warnings: readonly Warning[]): Stake[] {
+  return warnings
+    .filter(({ about, isGuess, restsOn }) => about !== noRewind.name && !isGuess && !restsOn)
+    .filter(({ symptoms = [] }) => symptoms.some(({ harm }) => harm === 'stuck'))
+    .map(({ about, title }) => ({ consent: REINIT, text: `${title} (rule ${about}). ${STAYS_OUT}` }));
+}
+
+/** Those that can lose writes come last, and before them those whose outage only the heal ends. */
+export function mildestFirst(a: { drill: Drill; forecast: Forecast }, b: { drill: Drill; forecast: Forecast }): number {
+  const rank = ({ forecast }: typeof a): number => (forecast.canLoseWrites ? 2 : Number(forecast.outageMs === null));
+  return rank(a) - rank(b) || a.drill.harshness - b.drill.harshness;
+}

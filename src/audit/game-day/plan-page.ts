@@ -1,0 +1,158 @@
+import { formatBound } from '../../core/units.js';
+import { grouped } from '../../verdict/judge/events/grouped.js';
+import { coded, strong, type Block } from '../../verdict/report/document/model.js';
+import { formatCount, roughly } from '../../verdict/report/format.js';
+import { objectivesOf, undecidedBy } from '../objectives.js';
+import { byReason } from '../report/drill-table.js';
+import { nameOfObjective, sentence } from '../report/words.js';
+import type { DrillRecord } from '../result.js';
+import { predictsSecondPrimary, type Forecast } from './forecast.js';
+import type { DrillPlan } from './plan.js';
+import { isLacking } from '../../targets/shared/stakes.js';
+import { stakeBlocks } from '../report/record.js';
+import { REINIT } from '../../cluster/state/kinds/rebuild.js';
+
+/** What `drill` prints without `--allow-faults`: the contract of its `--json` then. */
+export interface ShownPlan extends Pick<DrillRecord, 'cluster' | 'way' | 'leftOut'> {
+  leader: string;
+  /** Why it cannot get the lead back, once a drill has moved that. */
+  whyNoReturn?: string | undefined;
+  /** The most switchovers that one handover takes, each with its outage. */
+  mostSwitchovers: number;
+  drills: (Forecast & {
+    name: string;
+    title: string;
+    hits: string;
+    notes: string[];
+    movesVirtualIp: boolean;
+    /** `canLoseWrites` holds only for what `state` names, such as an unlogged table. */
+    losesOnlyState: boolean;
+    canHaveSecondPrimary: boolean;
+  })[];
+  /** The drills that ran before `--resume`. */
+  finished: readonly string[];
+  /** `open`: the drills decide it. */
+  objectives: { name: string; state: 'open' | 'undecided' | 'missed'; reason?: string | undefined }[];
+  state: NonNullable<DrillRecord['state']>;
+  usualMs: number;
+}
+
+/** `given`: the user's consent, where the plan assumes more. */
+export function shownPlanOf(plan: DrillPlan, given = plan.found.target.consent): ShownPlan {
+  const { found, leader, finished, whyLeftOut, warnings } = plan;
+  const planned = plan.planned.filter(({ drill }) => !finished.includes(drill.name));
+  const undecided = undecidedBy(plan);
+  const objectives = objectivesOf(plan, []).map((objective): ShownPlan['objectives'][number] => {
+    const name = nameOfObjective(objective);
+    const ruling = warnings.find(({ rulesOut, restsOn }) => rulesOut === objective.name && !restsOn);
+    if (ruling) return { name, state: 'missed', reason: sentence(ruling.text) };
+    const reason = objective.doubtedBy
+      ? objective.reason
+      : undecided.find((one) => one.name === objective.name)?.reason;
+    return { name, state: reason === undefined ? 'open' : 'undecided', reason };
+  });
+  return {
+    cluster: found.scope,
+    leader,
+    whyNoReturn: plan.round.whyNoReturn,
+    mostSwitchovers: plan.round.mostSwitchovers,
+    way: [...(found.routeNotes ?? []), ...(found.remarks ?? [])],
+    drills: planned.map(({ drill, forecast, notes, movesVirtualIp, stakes }) => ({
+      ...{ name: drill.name, title: drill.title, hits: drill.hits },
+      ...forecast,
+      canLoseWrites: forecast.canLoseWrites || stakes.some(({ losesRows }) => losesRows),
+      losesOnlyState: !forecast.canLoseWrites && stakes.some(({ losesRows }) => losesRows),
+      canHaveSecondPrimary: predictsSecondPrimary(drill, plan),
+      notes,
+      movesVirtualIp,
+    })),
+    state: [...grouped(plan.stakes, ({ text }) => text)].map(([text, same]) => ({
+      text,
+      consent: same[0]?.consent,
+      lacksConsent: same.some((stake) => isLacking(stake, given)),
+      drills: same.map(({ drill }) => drill),
+    })),
+    finished,
+    leftOut: whyLeftOut,
+    objectives,
+    usualMs: planned.reduce((sum, { forecast }) => sum + forecast.usualMs, 0),
+  };
+}
+
+const STATES = { open: 'the drills decide it', undecided: 'will be undecided', missed: 'is missed already' } as const;
+
+function describeOutage({ outageMs, movesVirtualIp }: ShownPlan['drills'][number]): string {
+  if (outageMs === null) return 'until the heal';
+  if (outageMs > 0) return `≤ ${formatBound(Math.ceil(outageMs / 1000) * 1000)}`;
+  return movesVirtualIp ? 'if the IP moves' : 'none';
+}
+
+function describeHandovers({ leader, whyNoReturn, mostSwitchovers }: ShownPlan): string[] {
+  const detours =
+    `Making one member the leader can take up to ${mostSwitchovers} switchovers, each with its outage: ` +
+    'the primary role goes only to a synchronous standby, or in asynchronous mode to a replica that streams from the leader.';
+  return [
+    ...(whyNoReturn === undefined ? [] : [`${leader} cannot become the leader again without risk: ${whyNoReturn}.`]),
+    ...(mostSwitchovers > 1 ? [detours] : []),
+  ];
+}
+
+function describeRisks({ drills }: ShownPlan): string[] {
+  const split = drills.flatMap(({ name, canHaveSecondPrimary }) => (canHaveSecondPrimary ? name : []));
+  return [
+    ...(drills.some(({ losesOnlyState }) => losesOnlyState)
+      ? ["kept*: except for what is named under the cluster's state."]
+      : []),
+    ...(split.length > 0 ? [`In ${split.join(', ')}, a second primary can take writes.`] : []),
+    ...(drills.length > 1
+      ? ['The drills stop after lost writes or a second primary that this plan does not predict.']
+      : []),
+  ];
+}
+
+function describeExtent({ cluster, drills, finished, usualMs, leader, whyNoReturn, state }: ShownPlan): string {
+  if (drills.length + finished.length === 0) return `No drill can run on ${cluster} without more consent.`;
+  const mayStop = state.some(
+    ({ consent, drills: names }) => consent === REINIT && drills.some(({ name }) => names.includes(name)),
+  );
+  return [
+    ...(finished.length > 0 ? [`${formatCount(finished.length, 'drill')} ran earlier.`] : []),
+    drills.length === 0
+      ? `No further drill runs on ${cluster}.`
+      : `${formatCount(drills.length, finished.length > 0 ? 'more drill' : 'drill')} on ${cluster}, about ${roughly(usualMs)} in all.`,
+    whyNoReturn === undefined
+      ? `${leader} is the leader again at the end${mayStop ? ', unless a member that needs a reinit stops the drills' : ''}.`
+      : 'The primary role is not switched back at the end.',
+  ].join(' ');
+}
+
+export function planBlocks(plan: ShownPlan): Block[] {
+  const { way, drills, state, leftOut, objectives } = plan;
+  const cells = drills.map((drill) => [
+    drill.name,
+    drill.hits,
+    describeOutage(drill),
+    drill.losesOnlyState ? 'kept*' : drill.canLoseWrites ? { text: 'can lose', tone: 'fail' as const } : 'kept',
+  ]);
+  const noted = drills.flatMap(({ name, notes }) => notes.map((note) => ({ name, note })));
+  const notes = [...grouped(noted, ({ note }) => note)].map(([note, same]) => {
+    const names = same.length > drills.length / 2 ? 'most drills' : same.map(({ name }) => name).join(', ');
+    return sentence(`in ${names}, ${note}`);
+  });
+  return [
+    strong(describeExtent(plan)),
+    drills.length > 0 && {
+      columns: [{ title: 'drill', whole: true }, 'hits', 'outage', { title: 'writes', whole: true }],
+      cells,
+    },
+    { list: [...describeRisks(plan), ...way.map(sentence), ...describeHandovers(plan), ...notes] },
+    { title: "The cluster's state", blocks: stakeBlocks(state, drills, leftOut) },
+    { title: 'Left out', blocks: { list: byReason(leftOut) } },
+    {
+      title: 'Objectives',
+      blocks: {
+        list: objectives.map(({ name, state, reason = '' }) => coded(`${name}: ${STATES[state]}. ${reason}`.trim())),
+      },
+    },
+  ];
+}

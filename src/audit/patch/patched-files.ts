@@ -1,0 +1,162 @@
+import { readFileSync, realpathSync, statSync } from 'node:fs';
+import { dirname, relative, resolve, sep } from 'node:path';
+import { diffLines, formatPatch, FILE_HEADERS_ONLY, structuredPatch } from 'diff';
+import { isPlainServer } from '../../cluster/components/haproxy/plain-lines.js';
+import type { SourceFile } from '../../cluster/deployment/source.js';
+import { decodeLossless, withLatin1 } from '../../core/user-text.js';
+import { generatorOf, type Generator } from './generators.js';
+
+interface File {
+  before: string;
+  lines: string[];
+  newline: string;
+}
+
+/** A key with a switch, a number or addresses, or a health check without headers. */
+const PLAIN_SETTING = new RegExp(
+  [
+    /[a-z_]+: *(["']?)(true|false|on|off|yes|no|auto|automatic|local|disabled?|-?\d{0,9})\1/,
+    /(listen|connect_address|allowlist|unix_socket_directories):[\w\s.,:/*'"[\]-]*/,
+    /maximum_lag_on_failover: *\d+/,
+    /verify_client: *["']?required["']?/,
+    /mode\s+http|timeout\s+[a-z]+\s+\d+[a-z]*|http-check\s+expect\s+(!\s*)?status\s+[\d,-]+/,
+    /option\s+(tcp-check|pgsql-check(\s+user\s+\w+)?)/,
+    /(option|type)\s+httpchk(\s+[A-Z]+)?(\s+[A-Z]*\/[a-z-]*(\?lag=\w+)?)?(\s+HTTP\/1\.[01])?/,
+    /tcp-check\s+send\s+"?[A-Z]+\\? \/[a-z-]*(\?lag=\w+)?\\? HTTP\/1\.[01](\\[rn])*"?/,
+    /tcp-check\s+expect\s+(!\s*)?r?string\s+"?\^?(HTTP\/1[\\.[\]01]*\\? )?\d{3}(\\? OK)?"?/,
+    /http-check\s+send(\s+meth\s+[A-Z]+|\s+uri\s+\/[a-z-]*(\?lag=\w+)?|\s+ver\s+HTTP\/1\.[01])+/,
+  ]
+    .map(({ source }) => `^\\s*(?:${source})\\s*$`)
+    .join('|'),
+  'i',
+);
+/** Ordinary words and short numbers, and none that announces a secret. */
+const PLAIN_COMMENT =
+  /^(?!.*(?:pass|pw|secret|token|key|cred|login|user))(?:[\s#,.;()'`|-]|:(?!\S)|\b[A-Z]?[a-z_]+\b|\b\d{1,4}[a-z]?\b)*$/;
+
+/** Whether a line certainly holds no secret, so that a patch may show it. */
+function isPlain(line: string): boolean {
+  const [, setting = '', comment = ''] = /^([^#]*)(.*)$/s.exec(line.trimEnd()) ?? [];
+  // Letters with accents count as ordinary ones, also in Latin-1.
+  const words = withLatin1(comment).replace(/[^\P{L}A-Za-z]/gu, 'a');
+  return (
+    (PLAIN_SETTING.test(setting) || isPlainServer(setting)) &&
+    PLAIN_COMMENT.test(words.replace(/\b[A-Z](?=[a-z]*\b)/g, (one) => one.toLowerCase()))
+  );
+}
+
+/** The user's files with edits, in memory only. */
+export class PatchedFiles {
+  private readonly files = new Map<string, File | undefined>();
+
+  /** `texts`: by their paths, where the files are not on this machine. */
+  constructor(
+    private readonly texts?: ReadonlyMap<string, string>,
+    private readonly sources: readonly SourceFile[] = [],
+  ) {}
+
+  /** Returns the tool that renders a configuration from this file. No patch changes such a file. */
+  findRenderer(path: string): Generator | undefined {
+    const { renderedBy: name, text = '' } =
+      this.sources.find(
+        (file) => file.renderedBy && [file, ...(file.origins ?? [])].some((one) => one.path === path),
+      ) ?? {};
+    return name && { name, ...generatorOf(text), isRenderer: true };
+  }
+
+  /** Applies a change, unless it fails, a tool writes the file, or the patch would show a line that may hold a secret. */
+  edit(path: string, change: (lines: readonly string[]) => string[] | undefined): boolean {
+    const file = this.open(path);
+    const lines = file && change(file.lines);
+    if (!lines) return false;
+    if (!this.texts && generatorOf(file.before)) return textOf({ ...file, lines }) === file.before;
+    const removed = diffLines(file.before, textOf({ ...file, lines })).filter((part) => part.removed);
+    if (
+      !removed.every(({ value }) =>
+        value
+          .replace(/\r?\n$/, '')
+          .split('\n')
+          .every(isPlain),
+      )
+    )
+      return false;
+    file.lines = lines;
+    return true;
+  }
+
+  /** As `edit`, for files that a program reads as one text. All of them take their part of the change, or none. */
+  editJoined(paths: readonly string[], change: (lines: readonly string[]) => string[] | undefined): boolean {
+    const files = paths.flatMap((path) => this.open(path) ?? []);
+    if (files.length < paths.length) return false;
+    const before = files.map(({ lines }) => lines);
+    const joined = change(before.flatMap((lines, index) => (index === 0 ? lines : [NEXT_FILE, ...lines])));
+    const parts = joined?.join('\n').split(`\n${NEXT_FILE}\n`);
+    if (parts && paths.every((path, index) => this.edit(path, () => parts[index]?.split('\n')))) return true;
+    for (const [index, file] of files.entries()) file.lines = before[index] ?? file.lines;
+    return false;
+  }
+
+  /** The file as it was; undefined if no patch can change it. */
+  textOf(path: string): string | undefined {
+    return this.open(path)?.before;
+  }
+
+  private open(path: string): File | undefined {
+    if (this.findRenderer(path)) return undefined;
+    const key = this.texts ? path : realPathOf(path);
+    if (!this.files.has(key)) this.files.set(key, fileOf(this.texts ? this.texts.get(key) : readFile(key)));
+    return this.files.get(key);
+  }
+
+  changed(): { path: string; before: string; after: string }[] {
+    return [...this.files].flatMap(([path, file]) =>
+      file && textOf(file) !== file.before ? [{ path, before: file.before, after: textOf(file) }] : [],
+    );
+  }
+
+  /**
+   * A unified diff without context, whose paths are relative to `directory`; null if nothing has changed.
+   * `encodeLossless` gives its lines the bytes that they have in the files.
+   */
+  toPatch(): { text: string; directory: string } | null {
+    const changed = this.changed();
+    if (changed.length === 0) return null;
+    let directory = dirname(changed[0]?.path ?? '');
+    while (changed.some(({ path }) => relative(directory, path).startsWith(`..${sep}`))) directory = dirname(directory);
+    const parts = changed.map(({ path, before, after }) => {
+      const name = relative(directory, path);
+      // `patch` takes a name with a space only before a tab.
+      const header = name.includes(' ') ? '' : undefined;
+      const patch = structuredPatch(`a/${name}`, `b/${name}`, before, after, header, header, {
+        context: 0,
+      });
+      return formatPatch(patch, FILE_HEADERS_ONLY);
+    });
+    return { text: parts.join(''), directory };
+  }
+}
+
+/** `patch` refuses a symbolic link, so a patch names the file behind it. */
+export function realPathOf(path: string): string {
+  return statSync(path, { throwIfNoEntry: false })?.isFile() ? realpathSync(path) : resolve(path);
+}
+
+const MARK = '\ufeff';
+/** A comment that no file has, since `fileOf` takes none with a NUL. */
+const NEXT_FILE = '#\0';
+
+function textOf({ before, lines, newline }: File): string {
+  return (before.startsWith(MARK) ? MARK : '') + lines.join(newline);
+}
+
+function readFile(path: string): string | undefined {
+  return statSync(path, { throwIfNoEntry: false })?.isFile() ? decodeLossless(readFileSync(path)) : undefined;
+}
+
+/** Undefined for what no patch can change: a pipe, UTF-16, or mixed ends of lines. */
+function fileOf(before: string | undefined): File | undefined {
+  if (before === undefined) return undefined;
+  const newline = before.includes('\r\n') ? '\r\n' : '\n';
+  const lines = before.replace(MARK, '').split(newline);
+  return lines.some((line) => /[\r\n\0]/.test(line)) ? undefined : { before, lines, newline };
+}

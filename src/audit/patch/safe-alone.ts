@@ -1,0 +1,46 @@
+import type { Edit } from '../../cluster/deployment/edit.js';
+import { isSafeAlone, type Fix } from '../deployment/fix.js';
+import type { Objectives, Warning } from '../rules/rule.js';
+import type { Input } from '../input.js';
+import { combineFixes, type CombinedFixes } from './combine-fixes.js';
+import { editFiles } from './file-edits.js';
+
+/** The part of a change that a user may make without its runbook. */
+export interface SafePart {
+  /** Those of the fixes whose preconditions are known to hold. */
+  edits: Edit[];
+  /** Those for audit.patch, which also takes a fix only as a whole. */
+  patched: Edit[];
+  /** Why a fix of the runbook is not in audit.patch, by its rule. */
+  withheld: ReadonlyMap<string, string>;
+}
+
+/** The fixes are combined anew, since one may rely on another that is withheld. `warnings` are those of `all`. */
+export async function selectSafePart(
+  input: Input,
+  objectives: Objectives,
+  warnings: readonly Warning[],
+  all: CombinedFixes,
+): Promise<SafePart> {
+  const narrow = async (from: CombinedFixes, refuse: (fix: Fix) => string | undefined): Promise<CombinedFixes> => {
+    if (!from.made.some(({ fix }) => fix && refuse(fix))) return from;
+    return combineFixes(input, objectives, warnings, ({ about, fix }) =>
+      all.made.some((one) => one.about === about) ? fix && refuse(fix) : 'the runbook does not make it',
+    );
+  };
+  const refuseUnsafe = (fix: Fix): string | undefined =>
+    isSafeAlone(fix) ? undefined : 'what it needs has to be checked first';
+  // Half of a fix can be worse than none, such as a health check over HTTP without its port.
+  const refusePartial = ({ edits }: Fix): string | undefined =>
+    editFiles(input, edits).left.some(({ at }) => at) ? 'no patch can make all of it' : undefined;
+  const safe = await narrow(all, refuseUnsafe);
+  const hasPatch = !input.imported?.source.hosts && editFiles(input, safe.edits).files.changed().length > 0;
+  const patched = hasPatch ? await narrow(safe, (fix) => refuseUnsafe(fix) ?? refusePartial(fix)) : safe;
+  const withheld = all.made
+    .filter(({ about, fix }) => fix && !patched.made.some((one) => one.about === about))
+    .map(({ about }): [string, string] => [
+      about,
+      patched.leftOut.find(({ warning }) => warning.about === about)?.why ?? 'it goes with a fix that is not in it',
+    ]);
+  return { edits: safe.edits, patched: patched.edits, withheld: new Map(withheld) };
+}

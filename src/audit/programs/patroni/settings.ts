@@ -1,0 +1,213 @@
+import { isDeepStrictEqual } from 'node:util';
+import { readDynamicConfig } from '../../../cluster/components/patroni/dynamic-config.js';
+import {
+  bootstrapConfig,
+  DCS_SECTIONS,
+  patched,
+  valueAt,
+  withValue,
+} from '../../../cluster/components/patroni/node-config.js';
+import { acceptedParameters, DEFAULT_PARAMETERS } from '../../../cluster/components/patroni/parameters.js';
+import { isTruthy, parseBoolean, type Mapping } from '../../../cluster/components/patroni/values.js';
+import type { LocalSection, PassThroughSettings } from '../../../cluster/components/settings.js';
+import { applyConfigEdits, type ConfigEdit } from './config-edits.js';
+import { takeDynamic } from './dynamic.js';
+import { takeParameters, type Twin } from './parameters.js';
+import { takeMaxRate, takeOfPrimary, takePostgresql } from './postgresql.js';
+import { takeTags } from './tags.js';
+import { Section, type Findings, type Reason } from '../../../cluster/deployment/section.js';
+import { findArchive, type ImportedArchive } from './archive.js';
+import type { WatchdogDevice } from '../../../cluster/topology/layout.js';
+import { takeWatchdog, type ImportedWatchdog } from './watchdog.js';
+import {
+  leaveUntested,
+  omit,
+  PREMISE,
+  OWN,
+  explainKey,
+  explainParameter,
+} from '../../../cluster/components/patroni/deployment/reasons.js';
+
+/** All that the sources say about Patroni. Maps are by the name of the twin's node. */
+interface PatroniSources {
+  files: ReadonlyMap<string, Section>;
+  /** The parameters of each node's `custom_conf`. */
+  bases?: ReadonlyMap<Section | undefined, Section | undefined>;
+  /** What is known of each node's watchdog device. */
+  devices?: ReadonlyMap<Section | undefined, WatchdogDevice>;
+  /** The dynamic configuration as it is now, of `GET /config` or `patronictl show-config`. */
+  current: Section | undefined;
+  configEdits?: readonly ConfigEdit[];
+  /** The tags of a running cluster. */
+  tags: ReadonlyMap<string, Section>;
+}
+
+/** The twin's settings of Patroni and PostgreSQL. What all given files agree on holds for every node. */
+export function takeSettings(
+  { files, current, configEdits = [], tags, devices, bases }: PatroniSources,
+  target: Omit<Twin, 'isSynchronous'>,
+  findings: Findings,
+): Required<PassThroughSettings> & {
+  dynamic: Section;
+  maxRate: string;
+  archive?: ImportedArchive;
+  watchdog?: ImportedWatchdog;
+} {
+  const dynamic = applyConfigEdits(chooseDynamic([...files.values()], current, findings), configEdits, findings);
+  const patroni = takeDynamic(dynamic, target);
+  const section = dynamic.section('postgresql');
+  const readBase = (file: Section): Section | undefined => {
+    const base = bases?.get(file);
+    const overruled = [section, file.section('postgresql')].flatMap((one) => one.section('parameters').keys);
+    return base?.section(
+      'parameters',
+      without(
+        base.section('parameters').values,
+        overruled.map((key) => key.toLowerCase()),
+      ),
+    );
+  };
+  const archive = findArchive(
+    section.values,
+    [...files.values()].map((file) =>
+      patched({ parameters: readBase(file)?.values }, file.section('postgresql').values),
+    ),
+  );
+  const watchdog = takeWatchdog([...files.values()], findings, devices);
+  const sections = [dynamic, ...files.values()].map((one) => one.section('postgresql'));
+  const copiesAnew = sections.some(({ keys, values }) =>
+    keys.some((key) => key.startsWith('remove_data_directory_') && isTruthy(values[key])),
+  );
+  const twin = { ...target, archive, copiesAnew, isSynchronous: patroni['synchronous_mode'] !== false };
+  section.take('use_slots');
+  const { use_pg_rewind, use_slots } = readDynamicConfig(dynamic.values).postgresql;
+  const { parameters, ...switches } = takePostgresql(section, 'dynamic', twin);
+  const own = mapValues(files, (file): LocalSection => {
+    const taken = takePostgresql(file.section('postgresql'), 'local', twin);
+    const ofPrimary = takeOfPrimary([section, file.section('postgresql')], twin);
+    const base = readBase(file);
+    return {
+      ...taken,
+      parameters: { ...(base && takeParameters(base, 'local', twin)), ...taken.parameters, ...ofPrimary },
+    };
+  });
+  const shared = splitShared(own, isTruthy(switches.recovery_conf));
+  for (const file of files.values()) noteOtherKeys(file);
+  for (const file of files.size > 0 ? files.values() : [dynamic]) {
+    const owner = [file.section('postgresql'), section].find(({ values }) => values['custom_conf']);
+    if (!bases?.get(file))
+      owner?.note(
+        'custom_conf',
+        leaveUntested('settings', 'the file was not found or not understood, and may set any parameter'),
+      );
+  }
+  const postgresql: PassThroughSettings['postgresql'] = {
+    max_connections: Number(DEFAULT_PARAMETERS['max_connections']),
+    ...parameters,
+    ...(files.size === 0 && takeOfPrimary([section], twin)),
+    ...shared.parameters,
+  };
+  if (
+    parseBoolean(postgresql['wal_log_hints']) === false &&
+    ![...files.values()].some(({ values }) => isTruthy(valueAt(values, ['bootstrap', 'initdb'])))
+  )
+    findings.assume('data checksums', 'on; with neither them nor wal_log_hints, your cluster cannot run pg_rewind', {
+      kind: 'assumed',
+      affects: 'rejoin',
+      name: 'data-checksums',
+    });
+  const allTags = new Map([...Object.entries(mapValues(files, (file) => file.section('tags'))), ...tags]);
+  return {
+    patroni: filled({ ...patroni, postgresql: filled({ use_pg_rewind, use_slots, ...switches, ...shared.switches }) }),
+    postgresql,
+    tags: filled(mapValues(allTags, (ofNode) => takeTags(ofNode, twin))),
+    local: filled(shared.local),
+    ...(watchdog && { watchdog }),
+    ...(archive && { archive }),
+    dynamic,
+    maxRate: takeMaxRate(sections, twin),
+  };
+}
+
+/** Patroni reads `bootstrap.dcs` only on the node that makes the cluster, and only then. */
+function chooseDynamic(files: readonly Section[], current: Section | undefined, findings: Findings): Section {
+  const initial = files
+    .map((file) => file.section('bootstrap').section('dcs', bootstrapConfig(file.values)))
+    .filter(({ keys }) => keys.length > 0);
+  const chosen = current ?? initial[0];
+  if (!chosen) {
+    findings.assume('dynamic configuration', "Patroni's defaults; --show-config FILE has yours", PREMISE);
+    return new Section({}, () => ({ at: 'not known', exact: 'not known' }), findings);
+  }
+  if (!current)
+    findings.assume('later edits of bootstrap.dcs', 'none; --show-config FILE has what is in force', PREMISE);
+  const { at } = chosen.place();
+  for (const other of initial.filter(({ values }) => !isDeepStrictEqual(values, chosen.values))) {
+    const why = `it differs from ${at}, which the twin has`;
+    const disputed: Reason = isDeepStrictEqual(readEffective(other), readEffective(chosen))
+      ? omit('equivalent', why)
+      : { why: `left out: ${why}`, kind: 'assumed', name: 'bootstrap.dcs', option: '--show-config FILE' };
+    const reason = current ? omit('equivalent', `${at} has what is in force`) : disputed;
+    findings.changes.push({ at: other.place().at, was: 'bootstrap.dcs', ...reason });
+  }
+  return chosen;
+}
+
+/** Returns a dynamic configuration with its defaults, and without the parameters that cannot change a result. */
+function readEffective({ values }: Section): unknown {
+  const path = ['postgresql', 'parameters'];
+  const parameters = Object.entries(acceptedParameters(valueAt(values, path), 'dynamic')).filter(
+    ([name]) => !['sizing', 'monitoring', 'equivalent'].includes(explainParameter(name)?.kind ?? ''),
+  );
+  return withValue(patched(values, readDynamicConfig(values)), path, Object.fromEntries(parameters));
+}
+
+/** An apply delay stays with its node even if it is the only one given: a cluster seldom delays all replicas. */
+function splitShared(own: Record<string, LocalSection>, hasDynamicDelay: boolean) {
+  const all = Object.values(own);
+  const parameters = common(all.map((one) => one.parameters ?? {}));
+  const switches = without(common(all), ['parameters', 'recovery_conf']);
+  const local = mapValues(Object.entries(own), (one): LocalSection => ({
+    ...filled({
+      ...without(one, Object.keys(switches)),
+      parameters: without(one.parameters ?? {}, Object.keys(parameters)),
+    }),
+    // Even an empty one replaces that of the dynamic configuration.
+    ...(hasDynamicDelay && one.recovery_conf ? { recovery_conf: one.recovery_conf } : {}),
+  }));
+  return { parameters, switches, local };
+}
+
+function noteOtherKeys(file: Section): void {
+  const read = ['bootstrap', 'postgresql', 'tags', 'watchdog', ...DCS_SECTIONS];
+  for (const key of file.keys.filter((one) => !read.includes(one))) file.note(key, explainKey(key));
+  // The group decides whether Patroni takes the section, and with it quorum mode.
+  file.section('citus').require('group');
+  const bootstrap = file.section('bootstrap');
+  for (const key of bootstrap.keys.filter((one) => one !== 'dcs'))
+    bootstrap.note(
+      key,
+      valueAt(bootstrap.values, [key, 'command']) === undefined ? explainKey(`bootstrap.${key}`) : OWN,
+    );
+}
+
+function common<T>([first = {}, ...others]: readonly Record<string, T>[]): Record<string, T> {
+  return Object.fromEntries(
+    Object.entries(first).filter(([key, value]) => others.every((other) => other[key] === value)),
+  );
+}
+
+function without<T>(values: Record<string, T>, keys: readonly string[]): Record<string, T> {
+  return Object.fromEntries(Object.entries(values).filter(([key]) => !keys.includes(key)));
+}
+
+function mapValues<From, To>(entries: Iterable<[string, From]>, convert: (value: From) => To): Record<string, To> {
+  return Object.fromEntries([...entries].map(([key, value]) => [key, convert(value)]));
+}
+
+/** Drops the empty maps and lists among the values. */
+export function filled<T extends Mapping>(parts: T): T {
+  return Object.fromEntries(
+    Object.entries(parts).filter(([, part]) => typeof part !== 'object' || isTruthy(part)),
+  ) as T;
+}

@@ -1,0 +1,53 @@
+import { readTags, TAG_SINCE, tagMeant, UNPARSED_TAGS } from '../../../cluster/components/patroni/tags.js';
+import { parseInteger, scalarText } from '../../../cluster/components/patroni/values.js';
+import { isSince } from '../../../cluster/components/patroni/versions.js';
+import type { Twin } from './parameters.js';
+import { takeSwitch } from './postgresql.js';
+import type { Section } from '../../../cluster/deployment/section.js';
+import { omit } from '../../../cluster/components/patroni/deployment/reasons.js';
+
+type Tags = Record<string, string | number | boolean>;
+
+/** The tags of one node, with the values that Patroni makes of them. */
+export function takeTags(section: Section, twin: Twin): Tags {
+  const taken: Tags = {};
+  for (const key of section.keys.filter((one) => section.values[one] !== null)) {
+    const value = takeTag(section, key, twin);
+    if (value !== undefined) taken[key] = value;
+  }
+  for (const [tag, since] of TAG_SINCE) {
+    if (tag in taken && taken[tag] !== false && !isSince(twin.patroni, since))
+      section.noteValue(tag, `kept, but it needs Patroni ${since} and the twin has ${twin.patroni}; write versions`, {
+        kind: 'changed',
+        affects: 'promotion',
+      });
+  }
+  return taken;
+}
+
+function takeTag(section: Section, key: string, { nodeOf }: Twin): Tags[string] | undefined {
+  if (UNPARSED_TAGS.includes(key)) return takeSwitch(section, key);
+  if (key === 'nostream') return readTags({ nostream: section.take(key) }).nostream;
+  if (key === 'failover_priority' || key === 'sync_priority') {
+    const priority = parseInteger(section.take(key));
+    if (priority === undefined)
+      section.noteValue(key, 'changed: Patroni cannot read it, and uses 1', { kind: 'ignored' });
+    return priority ?? 1;
+  }
+  if (key !== 'replicatefrom') return takeLabel(section, key);
+  const node = nodeOf(scalarText(section.take(key)));
+  if (node === null) section.note(key, omit('ignored', 'no source names that member, so the node follows the leader'));
+  return node ?? undefined;
+}
+
+/** A health check can ask for a label: `/replica?tag_zone=a`. */
+function takeLabel(section: Section, key: string): Tags[string] | undefined {
+  const text = scalarText(section.values[key]);
+  const meant = tagMeant(key);
+  if (meant !== undefined)
+    section.note(key, { why: `kept, but Patroni does not act on it: did you mean ${meant}?`, kind: 'ignored' });
+  if (/^([\p{L}\d_ -]+|\d+\.\d+)$/u.test(text) && !/pass|secret|token|(api|access|private).?key/i.test(key))
+    return section.take(key) as Tags[string];
+  section.note(key, omit('monitoring', 'a label that may hold an address or a secret'));
+  return undefined;
+}

@@ -1,0 +1,192 @@
+import { mkdtempSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import type { RunResult } from '../../verdict/judge/run-result.js';
+import { toHtml } from '../../verdict/report/document/html.js';
+import { toMarkdown } from '../../verdict/report/document/markdown.js';
+import { conclude } from '../findings.js';
+import { readInput } from '../input.js';
+import { objectivesOf } from '../objectives.js';
+import { drillOutcomes } from '../outcomes.js';
+import { planAudit } from '../plan.js';
+import type { AuditResult } from '../result.js';
+import { endingsOf, type Shown } from '../testing/runs.js';
+import { drop, OBJECTIVES, writeCluster } from '../testing/sample.js';
+import { auditStatically, terminalOf } from '../testing/static-audit.js';
+import { verdictOf } from '../verdict.js';
+import { describeCaveats } from './caveats.js';
+import { compactLists } from './compact.js';
+import { headlineOf } from './headline.js';
+import { auditPage } from './page.js';
+
+const files = writeCluster(mkdtempSync(join(tmpdir(), 'audit-')), { change: drop('failsafe_mode') });
+const input = await readInput(files);
+
+/** An audit of a sample without failsafe mode, with only these drills. */
+async function audited(runs: Record<string, Shown | 'skipped'>): Promise<AuditResult> {
+  const plan = await planAudit(input, OBJECTIVES, Object.keys(runs).join());
+  const endings = await endingsOf(plan, (name) => runs[name]);
+  const drills = drillOutcomes(plan, endings);
+  const concluded = { objectives: objectivesOf(plan, drills), drills, ...conclude(plan, drills, endings) };
+  const judged = { state: 'complete' as const, subject: 'sample', ...concluded };
+  return {
+    ...judged,
+    ...{ schemaVersion: 1, verdict: verdictOf(judged), headline: headlineOf(judged), rtoMs: 45_000 },
+    ...{ startedAt: '', durationMs: 0, seed: 1, versions: null, limits: [] },
+    remedies: { patchCommand: null, editConfig: null, byHand: [] },
+  };
+}
+
+const failed = await audited({
+  'dcs-lost': { downMs: 60_000, untilHeal: true },
+  'host-dies': { misrouted: 1, stall: { fromMs: 17_000, toMs: 19_000 } },
+  'patroni-frozen': { stale: 7 },
+  switchover: 'skipped',
+  'short-cut': 'skipped',
+});
+
+describe('the headline', () => {
+  it('says what the worst failure cost, and where to begin', () => {
+    expect(failed.headline).toBe(
+      'A hung Patroni let a second primary take 7 writes. No rule knows the cause: start with the run of patroni-frozen.',
+    );
+  });
+
+  it('names the line of the first cause', async () => {
+    const { headline } = await audited({ 'dcs-lost': { downMs: 60_000, untilHeal: true } });
+    expect(headline).toMatch(/\. Start with failsafe_mode \(\S*db1\.yml:\d+\)\.$/);
+  });
+
+  it('claims of undecided objectives only what the drills have shown', async () => {
+    expect((await audited({ 'host-dies': {} })).headline).toMatch(
+      /^In 1 drill, at worst the death .* for 10\.0 s \(RTO 45 s\)\. All objectives are undecided/,
+    );
+    expect((await audited({ 'host-dies': 'skipped' })).headline).toMatch(/^No drill has a result/);
+  });
+
+  it('does not say that no write was lost where a drill could not tell, and counts the drill that it quotes', async () => {
+    const result = await audited({ 'host-dies': { downMs: 20_000 }, 'patroni-frozen': {} });
+    const drills = result.drills.map((drill) => {
+      const measures = drill.measures.map((one) => (one.kind === 'loss' ? { ...one, doubt: 'No final read.' } : one));
+      return drill.name === 'host-dies' ? { ...drill, state: 'inconclusive' as const, measures } : drill;
+    });
+    expect(headlineOf({ ...result, drills })).toMatch(/^In 2 drills, at worst the death .* 20\.0 s \(RTO 45 s\)\. All/);
+  });
+
+  it('does not say so either where the fate of a cancelled commit is unknown', async () => {
+    const result = await audited({ 'host-dies': {} });
+    const drills = result.drills.map((drill) => ({ ...drill, cancelled: { count: 1, lost: 0, unknown: 1 } }));
+    expect(headlineOf({ ...result, drills })).toMatch(/\(RTO 45 s\)\. All/);
+    const objectives = result.objectives.map((one) => ({ ...one, state: 'met' as const }));
+    expect(headlineOf({ ...result, objectives })).toMatch(/^All objectives met, and no acknowledged write was lost\./);
+    expect(headlineOf({ ...result, objectives, drills })).toMatch(/^All objectives met\. At worst/);
+    expect(describeCaveats({ ...result, drills })).toMatch(/0 of them lost, and 1 may be\.$/);
+  });
+
+  it('says for which way the RTO holds, where no proxy was given', async () => {
+    const result = await audited({ 'host-dies': {} });
+    const objectives = result.objectives.map((one) => ({ ...one, state: 'met' as const }));
+    expect(describeCaveats({ ...result, objectives, assumedWay: 'hosts' })).toMatch(
+      /^No proxy was given, so the RTO holds for clients that list all nodes\.$/,
+    );
+  });
+
+  it('points to drill where a part of the way is not tested, and the terminal names that part once', async () => {
+    const sound = await auditStatically({});
+    const untested = { untested: 'way', reason: 'Not tested: notify_master.' } as const;
+    const objectives = sound.objectives.map((one) => (one.limit === null ? one : { ...one, ...untested }));
+    const result = { ...sound, objectives };
+    expect(headlineOf(result)).toMatch(/^RTO 45 s and RPO 0 are undecided, since .*\. Run patroni-chaos drill/);
+    expect(terminalOf(result).match(/notify_master/g)).toHaveLength(1);
+  });
+
+  it('says which files gave nothing, and what was not judged', async () => {
+    const result = await auditStatically({});
+    const left = [{ path: 'etcd.j2', why: 'a template' }];
+    expect(result.headline).toBe('Nothing found in the files. No drill has run.');
+    expect(describeCaveats({ ...result, files: result.files && { ...result.files, left } })).toMatch(
+      /^Judged: \S*db1\.yml, .*haproxy\.cfg\. Not judged: etcd\.j2; PgBouncer, etcd/,
+    );
+  });
+
+  it('asks for no file of etcd where the DCS is another, and says that this was not judged', async () => {
+    const result = await auditStatically({ change: (text) => text.replace(/^etcd3:\n(  .*\n)+/m, 'consul: {}\n') });
+    const page = toMarkdown(auditPage(result));
+    expect(page).toContain("only etcd's files are read");
+    expect(page).toContain('PgBouncer, keepalived and vip-manager: no file was given');
+  });
+});
+
+describe('a finding without a rule', () => {
+  it("has the run's sentences below its heading, and nowhere else", async () => {
+    const result = await audited({ 'postgresql-crashes': { moves: true, staysOut: true } });
+    const page = toMarkdown(auditPage(result));
+    expect(result.headline).toMatch(/^After a crash of PostgreSQL, a node did not recover\. No rule/);
+    expect(page).toContain('### 1. PostgreSQL crashes on the leader: a node did not recover\n');
+    expect(page.match(/^.*At the end db1/gm)).toEqual(['- **The run:** At the end db1']);
+    expect(result.findings.map(({ advice }) => advice)).toEqual([undefined]);
+  });
+
+  it('has its own advice in the terminal, and no other', async () => {
+    const ignoredLines = [{ node: 'etcd1', text: 'etcd ignores ETCD_TYPO', logLine: 'unrecognized' }];
+    const text = terminalOf(await audited({ 'host-dies': { other: { ignoredLines } } }));
+    expect(text).toContain('Correct the line or remove it.');
+    expect(text).not.toContain('timeouts');
+  });
+
+  it('gets no advice about a driver that did not hang', async () => {
+    const clients = [{ name: 'jdbc', lost: 0 }] as NonNullable<RunResult['clients']>;
+    const { findings } = await audited({ 'silent-cut': { hangMs: 60_000, other: { clients } } });
+    expect(findings.map(({ harm, advice }) => [harm.kind, advice])).toEqual([['hang', undefined]]);
+  });
+});
+
+it('the terminal lists every finding, however little room is left', () => {
+  const text = compactLists(failed, { width: 80, color: false }, 3).flat().join('\n');
+  expect(failed.findings.map(({ harm }) => text.includes(`${harm.drill}: `))).toEqual([true, true, true]);
+});
+
+it('the RTO shows an outage that misses it, rather than a misrouted session', () => {
+  expect(failed.objectives[0]?.worst).toMatchObject({ kind: 'outage', drill: 'dcs-lost' });
+});
+
+describe('the drills', () => {
+  it('are one chart, with each outage to scale against the RTO, and the same after the runbook', async () => {
+    const repeated = (await audited({ 'dcs-lost': { downMs: 15_000 } })).drills;
+    const runbook = { status: 'rehearsed' as const, run: null, fixes: [], preconditions: [], steps: [], back: [] };
+    const html = toHtml(auditPage({ ...failed, runbook: { ...runbook, remaining: [], repeated } }));
+    expect(html.match(/class="chart"/g)).toHaveLength(1);
+    const numberOf = (pattern: RegExp): number => Number(pattern.exec(html)?.[1]);
+    const rto = numberOf(/class="limit" x1="(\d+)"/) - numberOf(/class="bar harm" x="(\d+)"/);
+    const secondsOf = (style: string): number =>
+      Math.round((45 * numberOf(new RegExp(`class="bar ${style}"[^>]*width="(\\d+)"`))) / rto);
+    expect(['harm', 'within', 'compared'].map(secondsOf)).toEqual([60, 10, 15]);
+    expect(html).toContain('>◆ 7<');
+  });
+
+  it('have further outages, reads, and the way to a second primary in their table', () => {
+    const page = toMarkdown(auditPage(failed));
+    expect(page).toMatch(/host-dies.*\| 1 \(2\.\d+ s\) \| none \|/);
+    expect(page).toMatch(/patroni-frozen.*\| 7 writes, none through the applications' endpoint \|/);
+    expect(page).toMatch(/dcs-lost.*█┃█/);
+  });
+
+  it('name the scenario with the same failure, and call no state `harm`', async () => {
+    const page = auditPage(await audited({ 'host-dies': { lost: 3 }, 'short-cut': {} }));
+    const markdown = toMarkdown(page);
+    expect(markdown).toMatch(/\| host-dies +\| `patroni-chaos run leader-kill` +\|\n\n/);
+    expect(toHtml(page)).toContain('patroni-chaos run leader-kill');
+    expect(markdown).toMatch(/host-dies.*\| \W*finding\W* \|/);
+    expect(markdown).not.toMatch(/\bharm\b/);
+  });
+
+  it('that are left out take one line for each reason, and without any there is no section', async () => {
+    expect(toMarkdown(auditPage(failed))).toContain('### Left out\n\n- switchover, short-cut: no\n');
+    expect(toMarkdown(auditPage(await auditStatically({})))).not.toMatch(/# Left out|All drills|each failure/);
+  });
+
+  it.for([false, true])('are not cut in a terminal (verbose: %s)', (verbose) => {
+    expect(terminalOf(failed, { verbose })).not.toContain('…');
+  });
+});

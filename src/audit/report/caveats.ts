@@ -1,0 +1,47 @@
+import { formatCount } from '../../verdict/report/format.js';
+import { cancelledIn, observationsOf } from '../outcomes.js';
+import { allDrills, type UntestedPart } from '../result.js';
+import type { Judged } from '../verdict.js';
+import { describeFiles } from './files.js';
+
+/** What qualifies the headline, in sentences that stand below it. Empty if nothing does. */
+export function describeCaveats(judged: Judged): string {
+  const { state, record, untestedParts = [], unmatchedAcceptances: unmatched = [] } = judged;
+  const { count, lost, unknown } = cancelledIn(allDrills(judged));
+  const fate = `${lost} of them lost${unknown > 0 ? `, and ${unknown} may be` : ''}`;
+  const sentences = [
+    ...(state === 'static' ? describeCoverage(judged) : []),
+    describeWay(judged),
+    count > 0 && `${formatCount(count, 'commit')} returned without a standby after a cancel, ${fate}`,
+    ...new Set(untestedParts.map(describeAccepted)),
+    unmatched.length > 0 && `Accepted, but not found: ${unmatched.join(', ')}`,
+    state === 'incomplete' && `The ${record ? 'drills have' : 'audit has'} not ended`,
+  ];
+  return sentences.flatMap((text) => (text ? `${text}.` : [])).join(' ');
+}
+
+function describeAccepted({ name, kind, accepted, changesSettings }: UntestedPart): string | undefined {
+  if (accepted === undefined) return undefined;
+  const meaning =
+    kind === 'assumed'
+      ? 'as it was assumed'
+      : `and taken to do nothing${changesSettings ? ', although it changes settings' : ''}`;
+  return `Accepted without a test, ${meaning}: ${name} (${accepted})`;
+}
+
+/** An audit that found nothing says what it has looked at. */
+function describeCoverage(judged: Judged): (string | undefined)[] {
+  if (judged.warnings.some(({ accepted }) => accepted === undefined)) return ['No drill has run'];
+  const { taken, left } = describeFiles(judged);
+  return [`Judged: ${taken}`, left];
+}
+
+const WAYS = { hosts: 'clients that list all nodes', haproxy: "clients of an HAProxy like the twin's" } as const;
+
+/** Where no proxy or address was given, an outage is that of the way which the load took instead. */
+function describeWay(judged: Judged): string | undefined {
+  const { assumedWay, objectives } = judged;
+  if (!assumedWay || !observationsOf(allDrills(judged)).some(({ kind }) => kind === 'outage')) return undefined;
+  const isMet = objectives.some(({ name, state }) => name === 'rto' && state === 'met');
+  return `No proxy was given, so ${isMet ? 'the RTO holds for' : 'the outages are those of'} ${WAYS[assumedWay]}`;
+}

@@ -1,0 +1,204 @@
+import { SEVERITIES, type Severity } from '../deployment/fix.js';
+import { differencesSection } from '../../verdict/report/differences.js';
+import {
+  coded,
+  soft,
+  strong,
+  type Block,
+  type Document,
+  type Row,
+  type Section,
+} from '../../verdict/report/document/model.js';
+import { formatCount } from '../../verdict/report/format.js';
+import { markup, NOTHING } from '../../verdict/report/html/escape.js';
+import { SEVERITY_TITLES } from '../rules/rule.js';
+import { grouped } from '../../verdict/judge/events/grouped.js';
+import { describeSubjects } from '../assumptions.js';
+import { formatCluster } from '../cluster/describe.js';
+import { drawCluster } from '../cluster/draw.js';
+import type { AuditResult, Finding, Observation, Remark } from '../result.js';
+import { describeNext } from '../untested.js';
+import { describeCaveats } from './caveats.js';
+import { CHART_STYLE } from './drill-chart.js';
+import { leftOutSection, overviewSection, tableSection } from './drill-table.js';
+import { filesSection } from './files.js';
+import { placementSection } from './placements.js';
+import { questionBlocks } from './questions.js';
+import { recordSections } from './record.js';
+import { describeRehearsal, runbookSection } from './runbook.js';
+import {
+  codedRows,
+  describeAudit,
+  describeCause,
+  describeObservation,
+  describeRouted,
+  describeWorst,
+  titleOf,
+  linkToRun,
+  objectiveCards,
+  remedyRows,
+  rowsOf,
+  verdictLabel,
+  commandOf,
+} from './words.js';
+
+const STYLE = `${CHART_STYLE}h1{font-size:22px;text-wrap:pretty}#drills :is(td,th){overflow-wrap:normal}
+h2 .verdict{font-size:11.5px;margin:0 0 0 8px;vertical-align:2px;white-space:nowrap}
+#warnings h3{font-size:14px}
+li{margin:0 0 4px}li pre{margin:4px 0 10px}li .rows{margin:4px 0 14px}details{margin:8px 0}
+@media (max-width:720px){.cards{grid-template-columns:1fr}h1{font-size:18px}}
+@media print{main{padding:0 2px}h1{font-size:18px}section{font-size:13px}.cards{grid-template-columns:repeat(4,1fr)}
+#overview,[id^=finding-]{break-inside:avoid}#drills thead{display:table-header-group}#drills tr{display:table-row}
+#drills :is(td,th){display:table-cell;font-size:10.5px;padding:3px 6px 3px 0}#drills td::before{content:none}}
+`;
+
+/** report.html and report.md. */
+export function auditPage(result: AuditResult): Document {
+  const { headline, error, runbook } = result;
+  const verdict = verdictLabel(result);
+  const alarms = [error ?? '', runbook?.status === 'failed' ? describeRehearsal(runbook, null) : ''];
+  return {
+    title: `${verdict.label} ${commandOf(result)}`,
+    verdict,
+    subject: [strong(commandOf(result)), ' ', soft(describeAudit(result))],
+    headline,
+    notes: [describeCaveats(result), alarms.map((text) => ({ text, style: 'alarm' })), pointers(result)],
+    blocks: [
+      { cards: objectiveCards(result, describeWorst) },
+      { id: 'questions', title: 'Open questions', blocks: questionBlocks(result) },
+      overviewSection(result),
+      detailSections(result),
+    ],
+    style: STYLE,
+  };
+}
+
+/** All but the verdict and the objectives, the gravest first. */
+export function detailSections(result: AuditResult): Block[] {
+  const differences = result.record?.differences;
+  return [
+    ...findingSections(result),
+    differences?.length ? differencesSection({ differences }) : false,
+    tableSection(result),
+    placementSection(result),
+    leftOutSection(result),
+    result.state !== 'static' && recordSections(result),
+    warningSection(result),
+    listUntested(result),
+    clusterSection(result),
+    { only: ['html', 'markdown'], blocks: filesSection(result) },
+    runbookSection(result),
+    acceptedSection(result),
+    apartSection(result),
+    {
+      id: 'limits',
+      title: `What this ${commandOf(result)} cannot show`,
+      foldedIn: ['markdown'],
+      blocks: { list: result.limits.map(coded) },
+    },
+  ];
+}
+
+/** The assumptions stand below the findings, which hold only if they do. */
+function pointers({ cluster, runbook }: AuditResult): Block {
+  const count = cluster?.assumptions.length ?? 0;
+  if (count === 0) return false;
+  const next = runbook ? markup` before you follow the <a href="#remedies">runbook</a>` : NOTHING;
+  return markup`<p class="soft">Check <a href="#cluster">your cluster as the audit understood it</a>, and its
+${formatCount(count, 'assumption')}${next}.</p>`;
+}
+
+function clusterSection(result: AuditResult): Block {
+  const { cluster } = result;
+  if (!cluster) return false;
+  const { assumptions } = cluster;
+  const blocks: Block = [
+    drawCluster(cluster),
+    {
+      only: ['markdown', 'terminal'],
+      blocks: { title: 'Hosts and endpoints', foldedIn: ['markdown'], blocks: { list: formatCluster(cluster) } },
+    },
+    { title: `Assumed, since the files do not say (${assumptions.length})`, blocks: { list: assumptions.map(coded) } },
+  ];
+  return { id: 'cluster', title: `Your cluster, as the ${commandOf(result)} understood it`, blocks };
+}
+
+function findingSections({ findings }: AuditResult): Section[] {
+  const own = findings.filter(({ standsApart }) => !standsApart);
+  return own.map((finding, index) => {
+    const { harm, cause, isUnreachable } = finding;
+    const badge = isUnreachable
+      ? 'no setting meets the objective'
+      : cause?.fix?.status === 'proven'
+        ? 'fix proven'
+        : '';
+    const tone = isUnreachable ? 'inconclusive' : 'pass';
+    return {
+      id: `finding-${index + 1}`,
+      title: [`${index + 1}. ${describeObservation(harm)}`, badge && [' ', { text: badge, style: 'badge', tone }]],
+      blocks: { rows: [...measuredRows(finding), ...codedRows(rowsOf(finding))] },
+    };
+  });
+}
+
+/** The harm before and after the fix, each as a link to its run. */
+function measuredRows({ harm, cause }: Finding): Row[] {
+  const linked = (one: Observation): Block => ({
+    text: [linkToRun(one.short, one.run), ` in ${one.drill}`, describeRouted(one) && `, ${describeRouted(one)}`],
+  });
+  const after = cause?.fix?.after;
+  return [
+    ['Now', linked(harm)],
+    ['After', after && linked(after)],
+  ];
+}
+
+const SEVERITY_TONES: Readonly<Record<Severity, 'fail' | 'inconclusive' | undefined>> = {
+  'data-loss': 'fail',
+  'no-failover': 'fail',
+  outage: 'inconclusive',
+  advice: undefined,
+};
+
+function warningSection({ warnings, state }: AuditResult): Section {
+  const blocks = SEVERITIES.map((severity): Section => {
+    const own = warnings.filter((one) => one.severity === severity && one.accepted === undefined);
+    const text = `${SEVERITY_TITLES[severity].replace(/^./, (first) => first.toUpperCase())} (${own.length})`;
+    return { title: { text, tone: SEVERITY_TONES[severity] }, blocks: { list: own.map(warningItem) } };
+  });
+  const title = state === 'static' ? 'What the files show' : 'Warnings from the files that caused no finding';
+  return { id: 'warnings', title, blocks };
+}
+
+function warningItem(warning: Remark): Block {
+  return [
+    { text: [strong(`${titleOf(warning)}.`), ' ', { text: warning.rule, style: 'code' }] },
+    { rows: [['Found', coded(describeCause(warning))], ...codedRows(remedyRows(warning))] },
+  ];
+}
+
+function acceptedSection({ warnings }: AuditResult): Section {
+  const list = warnings.filter(({ accepted }) => accepted !== undefined).map(warningItem);
+  return { id: 'accepted', title: 'Accepted warnings', blocks: { list } };
+}
+
+function listUntested({ untestedParts = [] }: AuditResult): Section {
+  const list = [...grouped(untestedParts, ({ name }) => name).values()].map((same): Block => {
+    const [first] = same;
+    if (!first) return false;
+    const { accepted } = first;
+    const found = [...grouped(same, ({ why }) => why)].map(([why, lines]) => `${describeSubjects(lines)}: ${why}.`);
+    const next = describeNext(first, first);
+    return [
+      coded(found.join(' ')),
+      { rows: codedRows([accepted === undefined ? ['Next', next] : ['Accepted', accepted]]) },
+    ];
+  });
+  return { id: 'untested', title: 'Untested parts', blocks: { list } };
+}
+
+function apartSection({ findings }: AuditResult): Section {
+  const apart = findings.filter(({ standsApart }) => standsApart);
+  const list = apart.map(({ harm, advice = '' }) => coded(`${describeObservation(harm)}. ${advice}`));
+  return { id: 'apart', title: 'What no configuration survives (not part of the verdict)', blocks: { list } };
+}

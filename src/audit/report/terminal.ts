@@ -1,0 +1,65 @@
+import { dirname, join } from 'node:path';
+import { small, strong, type Block } from '../../verdict/report/document/model.js';
+import { joinGroups, toLines, type Screen } from '../../verdict/report/document/terminal.js';
+import type { AuditResult } from '../result.js';
+import { describeCaveats } from './caveats.js';
+import { compactLists, describeRest, heightOf, objectiveSummary } from './compact.js';
+import { detailSections } from './page.js';
+import { questionBlocks } from './questions.js';
+import { describeRehearsal } from './runbook.js';
+import { describeAudit, describeWorst, objectiveCards, verdictLabel } from './words.js';
+import { describeRecord } from './record.js';
+import { differenceLines } from '../../verdict/report/differences.js';
+
+interface TerminalOptions extends Screen {
+  /** The path of report.html. */
+  report: string;
+  /** Prints all that the page has. */
+  verbose?: boolean | undefined;
+}
+
+/** Two screens of 24 lines, less the command, the empty line after it, and the next prompt. */
+const MOST_LINES = 45;
+
+/** The result, with the verdict last, where it stays in sight. */
+export function renderTerminal(result: AuditResult, { report, verbose, ...size }: TerminalOptions): string {
+  const screen = { ...size, unbroken: pathsIn(result) };
+  const render = (blocks: readonly Block[]): string[][] => blocks.map((block) => toLines(block, screen));
+  const ending = verdictBlock(result, report);
+  if (verbose)
+    return joinGroups(
+      render([
+        ...detailSections(result),
+        { cards: objectiveCards(result, describeWorst) },
+        ...questionBlocks(result),
+        ending,
+      ]),
+    );
+  const { runbook, record } = result;
+  const alarm = runbook?.status === 'failed' && strong(describeRehearsal(runbook, null), 'fail');
+  const fixed = [
+    ...render([small(describeRest(result)), objectiveSummary(result), ...questionBlocks(result)]),
+    differenceLines(record ?? {}, screen),
+    ...render([alarm, ending]),
+  ];
+  return joinGroups([...compactLists(result, screen, MOST_LINES - heightOf(fixed, screen.width)), ...fixed]);
+}
+
+/** A path may have spaces in it. */
+function pathsIn({ findings, warnings, files }: AuditResult): string[] {
+  const places = [...findings, ...findings.map(({ cause }) => cause), ...warnings];
+  const paths = [...(files?.taken ?? []), ...(files?.left ?? [])].map(({ path }) => path);
+  return [...places.flatMap((one) => one?.at ?? []), ...paths];
+}
+
+function verdictBlock(result: AuditResult, report: string): Block {
+  const { label, tone } = verdictLabel(result);
+  const runbook = result.runbook ? [`runbook ${join(dirname(report), 'runbook.md')}`] : [];
+  return [
+    strong(`${label} ${result.headline}`, tone),
+    describeCaveats(result),
+    result.state !== 'static' && result.record && describeRecord(result.record),
+    small(describeAudit(result)),
+    { code: [`report  ${report}`, ...runbook] },
+  ];
+}

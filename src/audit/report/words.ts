@@ -1,0 +1,285 @@
+import { formatStamp } from '../../core/harness-version.js';
+import { describeAssumption } from '../assumptions.js';
+import { isOpenWithoutDrills } from '../untested.js';
+import type { Verdict } from '../../verdict/judge/run-result.js';
+import { coded, plainText, type Card, type Span } from '../../verdict/report/document/model.js';
+import { count, duration, formatVersions, VERDICT_LABELS } from '../../verdict/report/format.js';
+import {
+  allDrills,
+  isRecommended,
+  type AuditResult,
+  type DrillOutcome,
+  type Finding,
+  type FixStatus,
+  type Measure,
+  type ObjectiveOutcome,
+  type Observation,
+  type Remark,
+  type TriedFix,
+} from '../result.js';
+import { formatList } from '../deployment/describe.js';
+import { SEVERITY_TITLES } from '../rules/rule.js';
+import { describeBreak } from '../runbook/regressions.js';
+import type { AuditCommand } from '../request.js';
+import { lacksSource } from '../verdict.js';
+
+/** The words that all forms of the page share. Backticks mark code. */
+
+/** The files alone never make a PASS, and none stands above a failed run. `tone`: the verdict whose colour it has. */
+export function verdictLabel(
+  result: Pick<AuditResult, 'state' | 'verdict' | 'drills' | 'closing' | 'subject' | 'files'>,
+): {
+  label: string;
+  tone: AuditResult['verdict'];
+} {
+  const { state, verdict } = result;
+  if (verdict === 'pass' && allDrills(result).some((drill) => drill.state === 'harm'))
+    return { label: 'FINDINGS', tone: 'inconclusive' };
+  if (state !== 'static' || verdict !== 'pass') return { label: VERDICT_LABELS[verdict], tone: verdict };
+  return { label: lacksSource(result) ? 'NO FILES' : 'FILES ONLY', tone: 'inconclusive' };
+}
+
+export const OBJECTIVE_STATES = {
+  met: { label: 'met', tone: 'pass' },
+  missed: { label: 'missed', tone: 'fail' },
+  unknown: { label: 'undecided', tone: 'inconclusive' },
+} as const;
+
+export const DRILL_TONES: Partial<Record<DrillOutcome['state'], Verdict>> = {
+  passed: 'pass',
+  harm: 'fail',
+  error: 'fail',
+};
+
+/** The state of a drill as the pages show it. JSON keeps the released value `harm`. */
+export function formatDrillState(state: DrillOutcome['state']): string {
+  return state === 'harm' ? 'finding' : state;
+}
+
+const STATUS: Readonly<Record<FixStatus, string>> = {
+  proven: 'proven',
+  helps: 'helps, but is not enough',
+  'within-spread': 'not recommended: the gain could be chance',
+  'no-help': 'not recommended: it did not help',
+  'not-tried': 'not tried',
+};
+
+/** The name of a setting or a program keeps its case. */
+export function sentence(text: string): string {
+  const first = /^(?!ttl|fsync|etcd|systemd|keepalived)[a-z]+(?=[ ,:])/.test(text)
+    ? text.charAt(0).toUpperCase()
+    : text.charAt(0);
+  return `${first}${text.slice(1)}${/[.?!]$/.test(text) ? '' : '.'}`;
+}
+
+export function describeObservation({ kind, when, text }: Observation): string {
+  return `${kind === 'no-cluster' ? 'Before any fault' : when}: ${text}`;
+}
+
+function describeStatus({ status, whyNotTried, breaks }: TriedFix): string {
+  if (breaks) return `not recommended: ${describeBreak(breaks)}`;
+  return whyNotTried === undefined ? STATUS[status] : `${STATUS[status]}: ${whyNotTried}`;
+}
+
+/** Results of earlier releases have no titles. */
+export function titleOf({ title, rule }: Remark): string {
+  return title ?? rule;
+}
+
+/** Whether applications would have reached a second primary; empty where that is not known. */
+export function describeRouted({ routed, value }: Measure): string {
+  if (routed === undefined) return '';
+  return `${routed === 0 ? 'none' : routed === value ? 'all' : count(routed)} through the applications' endpoint`;
+}
+
+/** "lost: 79 writes" */
+export function describeBriefly({ kind, short }: Measure): string {
+  return `${KIND[kind]} ${short}`;
+}
+
+export function describeCause({ at, text }: Remark): string {
+  return at === null ? sentence(text) : `\`${at}\` ${sentence(text)}`;
+}
+
+type Row = [label: string, text: string];
+
+const ACCEPTED = 'Accepted';
+
+function present(rows: [string, string | false | undefined][]): Row[] {
+  return rows.flatMap(([label, text]): Row[] => (text ? [[label, text]] : []));
+}
+
+/** A change is never shown without these. */
+export function termsOf({ preconditions, cost }: Pick<TriedFix, 'preconditions' | 'cost'>): Row[] {
+  return present([
+    ['Needs', preconditions?.join(' ')],
+    ['Cost', cost],
+  ]);
+}
+
+/** What is done about a warning: its acceptance, and its fix or why it has none. */
+export function remedyRows({ accepted, restsOn, severity, fix, whyNoFix }: Remark): Row[] {
+  return present([
+    [ACCEPTED, accepted && `${accepted} (severity: ${SEVERITY_TITLES[severity]})`],
+    // A fix has the assumption among its preconditions.
+    ['Assumed', !fix && restsOn && describeAssumption(restsOn)],
+    ...(fix ? fixRows(fix) : []),
+    ['No fix', !fix && whyNoFix],
+  ]);
+}
+
+function fixRows(fix: TriedFix): Row[] {
+  const isOffered = isRecommended(fix) || fix.status === 'not-tried';
+  const text = `${fix.changes.join('; ')} – ${describeStatus(fix).replace(/\.$/, '')}. ${fix.how ?? ''}`;
+  return [[isOffered ? 'Fix' : 'Tried', text.trimEnd()], ...termsOf(fix)];
+}
+
+/** What the run says beyond a finding's title. Where a rule explains a time or a count, the run adds nothing. */
+export function quoteRun({ harm, others, cause }: Finding): string | undefined {
+  return cause
+    ? [harm, ...others].find(({ unit, unended }) => unit === 'times' || unended === 'for-good')?.reason
+    : harm.reason;
+}
+
+/** The rows below the title of a finding. */
+export function rowsOf(finding: Finding): Row[] {
+  const { harm, cause, others, advice, at, hasRivals } = finding;
+  const also = new Set(others.map((one) => `${one.drill} (${describeBriefly(one)})`));
+  const logLine = [harm, ...others].find((one) => one.logLine !== undefined)?.logLine;
+  return present([
+    ['The run', quoteRun(finding)],
+    ['Assumed', harm.assumption],
+    ['Log', logLine && `\`${logLine.replaceAll('`', "'")}\``],
+    ['See', at !== undefined && at !== cause?.at && `\`${at}\``],
+    [
+      'Cause',
+      cause && `\`${cause.rule}\`: ${describeCause(cause)}${hasRivals ? ' It is one of several possible causes.' : ''}`,
+    ],
+    ['Cause', !cause && advice === undefined && 'No rule knows its cause: see the run.'],
+    ...(cause ? remedyRows(cause) : []),
+    ['Advice', advice],
+    ['Also in', [...also].join(', ')],
+  ]);
+}
+
+export function codedRows(rows: readonly Row[]): [string, Span][] {
+  // The reason for an acceptance is the user's own text, in which a backtick marks nothing.
+  return rows.map(([label, text]) => [label, label === ACCEPTED ? { text } : coded(text)]);
+}
+
+export function linkToRun(text: string, run: string | null): Span {
+  return run === null ? { text } : { text, href: `${run}/report.html`, markdownHref: `${run}/report.md` };
+}
+
+/** The name of a drill as a link to its run. Where it ran more than once, each run has a link with its verdict. */
+export function linkToRuns({ name, run, runs = [] }: DrillOutcome): Span {
+  if (runs.length < 2) return linkToRun(name, run);
+  const links = runs.flatMap((one, index) => [
+    ' · ',
+    linkToRun(`${index + 1}: ${VERDICT_LABELS[one.verdict]}`, one.run),
+  ]);
+  return { text: [name, links] };
+}
+
+const KIND: Readonly<Record<Measure['kind'], string>> = {
+  'split-brain': 'stale:',
+  loss: 'lost:',
+  misroutes: 'misrouted:',
+  outage: 'down',
+  hang: 'hung',
+  'no-cluster': 'the twin',
+  unanswered: 'never answered:',
+  'no-route': 'route',
+  'no-lead': 'promotion',
+  stuck: 'a node',
+  'failed-check': 'a check',
+  'read-outage': 'reads down',
+  failover: 'leader',
+  'stale-reads': 'stale reads',
+};
+
+export function nameOfObjective({ name, limit }: ObjectiveOutcome): string {
+  if (name === 'integrity') return 'A healthy cluster';
+  if (name === 'one-primary') return 'One primary';
+  return `${name.toUpperCase()} ${limit ?? 'as configured'}`;
+}
+
+/** "RTO 45 s and one primary", within a sentence. */
+export function listObjectives(objectives: readonly ObjectiveOutcome[]): string {
+  const nameOf = (one: ObjectiveOutcome): string => {
+    if (one.name !== 'rto' && one.name !== 'rpo') return nameOfObjective(one).toLowerCase();
+    return one.limit === null ? `the ${one.name.toUpperCase()}` : nameOfObjective(one);
+  };
+  return formatList(objectives.map(nameOf));
+}
+
+/** Without drills, only those that the files rule out, or that the rules could not judge. */
+export function shownObjectives({ objectives, state }: Pick<AuditResult, 'objectives' | 'state'>): ObjectiveOutcome[] {
+  if (state !== 'static') return objectives;
+  return objectives.filter((one) => one.state === 'missed' || isOpenWithoutDrills(one));
+}
+
+/** The objectives with their notes. A reason that several share stands only with the first. */
+export function objectiveCards(result: AuditResult, describe: (objective: ObjectiveOutcome) => string): Card[] {
+  const shown = shownObjectives(result);
+  return shown.map((objective): Card => {
+    const { label: value, tone } = OBJECTIVE_STATES[objective.state];
+    const first = shown.find(({ reason }) => reason !== undefined && reason === objective.reason) ?? objective;
+    const note = first === objective ? plainText(coded(describe(objective))) : `As for ${listObjectives([first])}.`;
+    return { name: nameOfObjective(objective), value, tone, note };
+  });
+}
+
+function describeRuledOut(names: readonly string[] = []): string {
+  return `the settings rule it out (${[...new Set(names)].join(', ')})`;
+}
+
+export function describeWorst({ worst, state, reason, ruledOutBy, except }: ObjectiveOutcome): string {
+  if (reason !== undefined) return reason;
+  if (state === 'missed' && !worst?.misses) return describeRuledOut(ruledOutBy);
+  const seen = worst ? [describeObservation(worst), describeRouted(worst)].filter(Boolean).join(', ') : '';
+  return except === undefined ? seen : `${seen && sentence(seen)} ${except}`.trim();
+}
+
+/** As `describeWorst`, in a few words. */
+export function describeState(objective: NonNullable<ObjectiveOutcome['after']>): string {
+  const { state, worst, reason, ruledOutBy, except, withoutStandby } = objective;
+  const measured = worst && `${worst.short} in ${worst.drill}`;
+  const note = reason ?? (state === 'missed' && !worst?.misses ? describeRuledOut(ruledOutBy) : measured);
+  const commits = withoutStandby
+    ? `${withoutStandby} commits without a standby, and cancelled ones`
+    : 'cancelled commits';
+  return [except !== undefined && `but for ${commits}`, note].filter(Boolean).join(': ');
+}
+
+/** The drills that ran, and have answered nothing. */
+export function openDrills(result: AuditResult): DrillOutcome[] {
+  return allDrills(result).filter(({ state }) => state === 'inconclusive' || state === 'error');
+}
+
+/** What a drill has measured: its harms, or else its handovers and its outage. What it forces is called so. */
+export function describeDrill({ state, reason, measures }: DrillOutcome): string {
+  if (state !== 'harm' && state !== 'passed') return reason ?? '';
+  const isShown = ({ kind, isHarm, isForced }: Measure): boolean =>
+    state === 'harm' ? isHarm : !isForced && (kind === 'no-lead' || kind === 'outage');
+  const [shown = [], forced = []] = [measures.filter(isShown), measures.filter(({ isForced }) => isForced)].map(
+    (some) => some.map(({ text }) => text),
+  );
+  return [...shown, ...(forced.length > 0 ? [`forced: ${forced.join(', ')}`] : [])].join('; ');
+}
+
+/** "2026-03-01 09:30 UTC" */
+export function formatDay(time: string): string {
+  return `${time.slice(0, 16).replace('T', ' ')} UTC`;
+}
+
+export function commandOf({ record }: AuditResult): AuditCommand {
+  return record ? 'drill' : 'audit';
+}
+
+export function describeAudit(result: AuditResult): string {
+  const { subject, versions, seed, state, durationMs, record, startedAt } = result;
+  const ofRuns = state === 'static' ? [] : [`seed ${seed}`, `took ${duration(durationMs)}`];
+  const what = record ? [`${record.cluster} (${record.place})`, formatDay(startedAt)] : [subject];
+  return [...what, versions && formatVersions(versions), ...ofRuns, ...formatStamp(result)].filter(Boolean).join(' · ');
+}

@@ -1,0 +1,334 @@
+import type { VersionStamp } from '../core/harness-version.js';
+import type { Assumption, NextStep } from '../cluster/deployment/origin.js';
+import type { Severity } from './deployment/fix.js';
+import type { Change } from '../cluster/topology/changes.js';
+import type { Difference } from '../history/cluster-state.js';
+import type { RunStart } from '../history/events.js';
+import type { Sign } from '../history/no-cluster.js';
+import type { Placement } from '../history/placement.js';
+import type { ScriptStep } from './rehearsal/script/shell.js';
+import type { FileList } from './sources/folder/file-list.js';
+import type { DrillSummary } from '../verdict/judge/drill/summary.js';
+import type { CancelledCounts, Verdict } from '../verdict/judge/run-result.js';
+import type { HarmKind } from '../verdict/hazards/harms.js';
+import type { ClusterPicture } from './cluster/describe.js';
+import type { ObjectiveName, Untested } from './drills/define-drill.js';
+
+/** The result of an audit: the contract of audit.json. Paths of runs are relative to its directory. */
+
+/** What the checks of one run say of one kind of harm. */
+export interface Measure {
+  kind: HarmKind;
+  value: number;
+  unit: 'ms' | 'writes' | 'sessions' | 'times';
+  /** In a few words: "38.2 s", "41 writes". */
+  short: string;
+  /** As a clause. */
+  text: string;
+  /** A check has failed for it. */
+  isHarm: boolean;
+  /** What that check says on the run's own page. */
+  reason?: string | undefined;
+  /** The drill forces it on purpose, so its run expects it. */
+  isForced?: boolean;
+  /** Only the heal ended it, so in production it lasts until a person acts. */
+  lastsUntilHeal?: boolean;
+  /** Of `misroutes` that came only before a proxy's first checks, and for no longer than an outage may last. */
+  isAtProxyStart?: true;
+  /** Of an `outage` whose end the run did not see. */
+  unended?: DrillSummary['unended'];
+  /** It is the consequence of this harm in the same drill, and so has its causes. */
+  follows?: HarmKind;
+  misses?: ObjectiveName | undefined;
+  /** A check that bears on it is missing or has not passed, so nothing is claimed. */
+  doubt?: string | undefined;
+  /** The harm rests on this, which the files do not decide. So its objective is neither met nor missed. */
+  assumption?: string | undefined;
+  /** The option that would settle that assumption. */
+  option?: string | undefined;
+  /** The twin's name of the node that it is about. */
+  node?: string | undefined;
+  logLine?: string | undefined;
+  /** The path in the layout that the log line points to. */
+  setting?: string | undefined;
+  sign?: Sign | undefined;
+  /** Of a `failed-check`: its name. */
+  check?: string | undefined;
+  /** The known bug by which the run explains it. */
+  bug?: string | undefined;
+  /** Of an `outage`: the shorter ones of the same run. Absent where there was none. */
+  further?: { count: number; totalMs: number } | undefined;
+  /** Of a `split-brain`: how many of its writes came by the applications' way. Absent where that is not known. */
+  routed?: number | undefined;
+  run?: string;
+}
+
+export interface Observation extends Measure {
+  drill: string;
+  /** The title of the drill. */
+  when: string;
+  run: string;
+}
+
+/**
+ * `proven`: the harm is gone. `helps`: it is smaller, and remains. Only these two are recommended. `within-spread`: the
+ * difference could be chance.
+ */
+export type FixStatus = 'proven' | 'helps' | 'within-spread' | 'no-help' | 'not-tried';
+
+export interface TriedFix {
+  /** One for each setting. */
+  changes: string[];
+  /** What puts it in force. */
+  how?: string | undefined;
+  /** What has to be true before the change is made. */
+  preconditions?: readonly string[] | undefined;
+  cost: string;
+  status: FixStatus;
+  /** The same drill after the runbook. */
+  after?: Observation | undefined;
+  whyNotTried?: string | undefined;
+  /** A harm that came with the runbook, in a drill on which this fix bears. It was taken out for that. */
+  breaks?: Observation | undefined;
+}
+
+/** What a rule says of the configuration. */
+export interface Remark {
+  /** The warning's name. */
+  rule: string;
+  /** What is wrong, in one line. Results of earlier releases have none. */
+  title?: string | undefined;
+  severity: Severity;
+  /** The reason with which the user has accepted it. */
+  accepted?: string | undefined;
+  /** The warning holds only under this assumption, so it fails nothing. */
+  restsOn?: Assumption | undefined;
+  text: string;
+  /** The setting to blame, where it has a name: "failsafe_mode". */
+  setting?: string | undefined;
+  /** "patroni.yml:12"; null where no file has a place for it. */
+  at: string | null;
+  fix?: TriedFix | undefined;
+  whyNoFix?: string | undefined;
+}
+
+export interface Finding {
+  harm: Observation;
+  /** Further harms with the same cause. */
+  others: Observation[];
+  /** The line of the user's files that the twin's log points to. */
+  at?: string;
+  /** Absent where no rule knows one. */
+  cause?: Remark;
+  /** Other mistakes could explain the harm too, and the run does not tell which one did it. */
+  hasRivals?: boolean;
+  /** What is left to do where no fix is recommended. Absent where nothing is known. */
+  advice?: string | undefined;
+  /** No setting meets the objective that it misses. */
+  isUnreachable: boolean;
+  /** No configuration survives its drill, so it decides nothing. */
+  standsApart?: true;
+}
+
+export interface ObjectiveOutcome extends NextStep {
+  name: ObjectiveName;
+  /** "45 s"; null: the user set none, and what the configuration promises holds. */
+  limit: string | null;
+  state: 'met' | 'missed' | 'unknown';
+  /** Why it is undecided, or missed without a measure. */
+  reason?: string | undefined;
+  /** It is undecided since it rests on this part, which the audit does not have as the user has it. */
+  untested?: Untested['part'];
+  untestedKind?: Untested['kind'];
+  /** Its result with each value of the unknown that decides it, as a sentence. */
+  alternatives?: string | undefined;
+  /** The names of the warnings that would miss it, if their assumptions held. */
+  doubtedBy?: string[];
+  /** The names of the warnings by which the files alone miss it. */
+  ruledOutBy?: string[];
+  /** The worst that a drill measured. */
+  worst: Observation | null;
+  /** What an RPO that is met does not cover. */
+  except?: string;
+  /** Of an RPO that is met: the commits of all runs that were acknowledged without a synchronous standby. */
+  withoutStandby?: number;
+  /** The same objective on the twin after the runbook; absent unless that was rehearsed. */
+  after?: Pick<ObjectiveOutcome, 'state' | 'reason' | 'ruledOutBy' | 'worst' | 'except' | 'withoutStandby'>;
+}
+
+/** A difference between the cluster and its twin that leaves objectives undecided, unless the user accepts it. */
+export interface UntestedPart extends NextStep, Pick<Untested, 'kind'>, Pick<Change, 'overrules' | 'changesSettings'> {
+  /** Its name for `--accept`. Several lines can share one. */
+  name: string;
+  at: string;
+  was: string;
+  why: string;
+  affects: Untested['part'];
+  /** The reason with which the user has accepted it. */
+  accepted?: string | undefined;
+}
+
+/** All that would decide the open objectives. */
+export interface Questions {
+  /** The file of answers; absent for a source that takes none. */
+  file?: string | undefined;
+  /** Lines for that file. Capitals, and words with a bar between them, stand for the true values. */
+  lines: string[];
+  commands: { command: string; breaksCluster: boolean }[];
+}
+
+export interface DrillOutcome {
+  name: string;
+  title: string;
+  state: 'passed' | 'harm' | 'inconclusive' | 'skipped' | 'error' | 'not-run';
+  /** Why it has no result. */
+  reason?: string | undefined;
+  /** The first that showed harm, or else the last. */
+  run: string | null;
+  /** All of them in order of time, with what their own pages say. */
+  runs?: { run: string; verdict: Verdict; cause: string | null }[];
+  measures: Measure[];
+  /** The longest time without a read in its last run. `ms` is null if it never ended. Absent where it is not known. */
+  readOutage?: { ms: number | null };
+  /** Where the DCS's leader and the virtual IP were before the fault of `run`. */
+  placement?: Placement;
+  /** They count as no loss among the measures. */
+  cancelled?: CancelledCounts;
+  /** The commits of its runs that were acknowledged without a synchronous standby; absent where there were none. */
+  withoutStandby?: number;
+}
+
+/** The changes of the runbook that are safe without its order and its checks; none where it has failed. */
+export interface Remedies {
+  /** The command that applies audit.patch; null without a patch. */
+  patchCommand: string | null;
+  /** For the dynamic settings of a cluster that runs. It changes nothing unless they have the audited values. */
+  editConfig: string | null;
+  /** What neither of them changes. */
+  byHand: string[];
+}
+
+export interface RunbookStep extends ScriptStep {
+  state?: 'done' | 'failed' | 'not-tried';
+  /** The write outages of the rehearsal that began during it. */
+  outageMs?: number;
+}
+
+export interface RunbookFix extends Pick<TriedFix, 'changes' | 'preconditions' | 'cost'> {
+  rule: string;
+  /** What its rule says. */
+  why: string;
+  /** A drill has shown the harm that it is for. */
+  isConfirmed: boolean;
+  /** Another fix needs it. */
+  isCalledFor: boolean;
+  /** Why the steps do not make it. */
+  leftOut?: string | undefined;
+  /** Why audit.patch lacks it, although the steps make it. */
+  notInPatch?: string | undefined;
+}
+
+/** All fixes as one ordered change to a running cluster. */
+export interface Runbook {
+  /** `failed`: it is not recommended. */
+  status: 'rehearsed' | 'failed' | 'not-tried';
+  reason?: string;
+  run: string | null;
+  /** The write outages that the steps themselves caused on the twin. */
+  cost?: { longestMs: number; totalMs: number };
+  fixes: RunbookFix[];
+  preconditions: string[];
+  steps: RunbookStep[];
+  /** The rollback, which an audit does not rehearse. */
+  back: RunbookStep[];
+  /** What the rules say once the steps are done. `isNew`: they did not say it before. */
+  warningsAfter?: (Pick<Remark, 'rule' | 'severity' | 'text'> & { isNew: boolean })[];
+  /** The harms that the drills have shown on the changed twin. */
+  remaining: Observation[];
+  /** The drills that ran again on the changed twin: those with findings, and those on which a changed setting bears. */
+  repeated?: DrillOutcome[];
+}
+
+/** What a team files of drills on its own cluster, beside their results. */
+export interface DrillRecord {
+  /** Its scope. */
+  cluster: string;
+  /** Its hosts, its namespace, or its compose file. */
+  place: string;
+  /** Those in force, by the names that their programs use. */
+  settings: Record<string, string>;
+  /** The sections of Patroni's dynamic configuration, by paths such as `postgresql.use_pg_rewind`, without secrets. */
+  nestedSettings?: Record<string, string | string[]> | undefined;
+  /** Where the load connected, and the ways not taken. */
+  way: string[];
+  /** `after` is null where no reading since the latest drill has found a leader. */
+  leader: { before: string; after: string | null; whyNotBack?: string | undefined };
+  /** What the plan said that these drills can do to the cluster's state. `consent`: the name that accepts it. */
+  state?: { text: string; consent?: string | undefined; lacksConsent: boolean; drills: string[] }[] | undefined;
+  /** What is different in that state after the latest run. Absent until a run has ended. */
+  differences?: Difference[] | undefined;
+  leftOut: { name: string; reason: string }[];
+  /** The cluster's last drill in the same folder. `outages`: by the name of a drill, in a few words. */
+  last?:
+    | {
+        startedAt: string;
+        report: string;
+        changes: string[];
+        outages: Record<string, string>;
+        /** What its drills measured of outages, lost writes and second primaries, and their other harms. */
+        drills?: Pick<DrillOutcome, 'name' | 'measures'>[];
+        lacksNestedSettings?: true;
+      }
+    | undefined;
+}
+
+export interface AuditResult extends VersionStamp {
+  schemaVersion: 1;
+  state: 'static' | 'incomplete' | 'complete';
+  /** `fail`: an objective is missed. `pass`: all are met, though findings that no objective covers may remain. */
+  verdict: 'pass' | 'fail' | 'inconclusive' | 'error';
+  headline: string;
+  /** What was audited. */
+  subject: string;
+  /** The files that were judged, and those that were not. Absent where no file or folder was given. */
+  files?: FileList | undefined;
+  startedAt: string;
+  durationMs: number;
+  seed: number;
+  versions: RunStart['versions'] | null;
+  /** Why the audit ended early. */
+  error?: string | undefined;
+  rtoMs: number | null;
+  objectives: ObjectiveOutcome[];
+  /** Where no proxy or address was given, the RTO holds for libpq's list of all nodes, or behind an HAProxy of ours. */
+  assumedWay?: 'hosts' | 'haproxy' | undefined;
+  /** The cluster as the audit understood it; absent where the sources name no hosts. */
+  cluster?: ClusterPicture | undefined;
+  /** Worst first. */
+  findings: Finding[];
+  /** What the rules say, and no drill has shown. The gravest first, and the accepted ones last. */
+  warnings: Remark[];
+  /** Absent where the drills broke the user's own cluster. */
+  untestedParts?: UntestedPart[] | undefined;
+  questions?: Questions | undefined;
+  /** The names that the user has accepted, and that match no warning, finding or untested part. */
+  unmatchedAcceptances?: string[];
+  drills: DrillOutcome[];
+  /** The run that handed the lead back at the end of a game day. It counts like a drill. */
+  closing?: DrillOutcome;
+  remedies: Remedies;
+  /** Absent where there is nothing to change. */
+  runbook?: Runbook;
+  /** What the twin cannot show. */
+  limits: string[];
+  /** Only where the drills broke the user's own cluster. */
+  record?: DrillRecord;
+}
+
+export function allDrills({ drills, closing }: Pick<AuditResult, 'drills' | 'closing'>): DrillOutcome[] {
+  return closing ? [...drills, closing] : drills;
+}
+
+export function isRecommended(fix: TriedFix | undefined): boolean {
+  return fix?.status === 'proven' || fix?.status === 'helps';
+}

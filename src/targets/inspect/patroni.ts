@@ -1,0 +1,68 @@
+import { USUAL_PORTS } from '../../cluster/components/usual-ports.js';
+import { valueAt } from '../../cluster/components/patroni/node-config.js';
+import { scalarText, type Mapping } from '../../cluster/components/patroni/values.js';
+import { seenBy, type Host } from './connect.js';
+import type { HostProgram } from './survey.js';
+import type { EnvEntry } from '../../cluster/deployment/env-file.js';
+import { parseEndpoints } from '../../cluster/deployment/addresses.js';
+import { nodeSection } from '../../cluster/components/patroni/deployment/node-section.js';
+import { Findings } from '../../cluster/deployment/section.js';
+import { environmentOf, type HostFile } from '../../cluster/deployment/host-facts.js';
+import { pathFor, readFiles } from './host-files.js';
+
+/** A running Patroni with its configuration. */
+export interface Patroni {
+  /** As the program sees it. */
+  host: Host;
+  program: HostProgram;
+  /** What its command line names. */
+  path: string | undefined;
+  files: HostFile[];
+  env: EnvEntry[];
+  values: Mapping;
+}
+
+export const UNIT = "Patroni's supervisor";
+
+/** The index of the script, or of the module after `-m`. */
+export function scriptAt({ argv }: HostProgram): number {
+  return argv.findIndex((word) => /(^|\/)patroni(\.py|\.__main__|\/__main__\.py)?$/.test(word));
+}
+
+/** @throws Unread; UsageError for a file that Patroni would refuse too. */
+export async function readPatroni(machine: Host, program: HostProgram): Promise<Patroni> {
+  const host = seenBy(machine, program);
+  const named = program.argv.slice(scriptAt(program) + 1).find((word) => !word.startsWith('-'));
+  const path = named ? pathFor(program, named) : undefined;
+  const files = path === undefined ? [] : await readFiles(host, { path, endings: ['.yml', '.yaml'] });
+  const env = Object.entries(program.environment)
+    .filter(([name]) => name.startsWith('PATRONI_'))
+    .map(([name, value]) => ({ name, value, file: environmentOf(host.name, 'Patroni'), line: 1 }));
+  return { host, program, path, files, env, values: nodeSection({ files, env }, new Findings()).values };
+}
+
+/** Undefined for a Patroni that is packed into one binary. */
+export function pythonOf({ executable }: HostProgram): string | undefined {
+  return /python[^/]*$/.test(executable) ? executable : undefined;
+}
+
+/** The port that a section of its configuration listens at, by the host's number. */
+export function portIn({ values, program }: Patroni, section: 'restapi' | 'postgresql'): number | undefined {
+  const usual = section === 'postgresql' ? USUAL_PORTS.postgres : undefined;
+  const port = parseEndpoints(valueAt(values, [section, 'listen']), usual)[0]?.port;
+  return port && (program.enclosure?.portOnHost(port) ?? port);
+}
+
+export function postmasterOf(patroni: Patroni): HostProgram | undefined {
+  const all = patroni.host.programs.filter(
+    ({ name, enclosure }) => name === 'postmaster' && enclosure?.name === patroni.program.enclosure?.name,
+  );
+  return (
+    all.find(({ directory }) => directory === valueAt(patroni.values, ['postgresql', 'data_dir'])) ??
+    all.find(({ listens }) => listens.some(({ port }) => port === portIn(patroni, 'postgresql')))
+  );
+}
+
+export function dataDirectoryOf(patroni: Patroni): string {
+  return postmasterOf(patroni)?.directory || scalarText(valueAt(patroni.values, ['postgresql', 'data_dir']));
+}
