@@ -70,9 +70,16 @@ describe("Consul's timers", () => {
 });
 
 describe('autopilot', () => {
+  const SHORT_TIMERS = all(
+    drop('synchronous_mode'),
+    replace(/loop_wait: \d+/g, 'loop_wait: 1'),
+    replace(/retry_timeout: \d+/g, 'retry_timeout: 3'),
+  );
+
   it.each<[string, Setup, string | undefined]>([
     ['can make two primaries where the agent is a server', {}, 'data-loss'],
     ['loses no write in synchronous mode', { change: all() }, 'advice'],
+    ['comes too late for a leader that demotes itself within 4 s', { change: SHORT_TIMERS }, 'advice'],
     ['is harmless beside client agents', { servers: [21, 22, 23], hcl: '' }, undefined],
     ['is harmless without its clean-up', { hcl: `${SERVER}autopilot { cleanup_dead_servers = false }` }, undefined],
     ['removes one of three with a min_quorum of 2', { hcl: `${SERVER}autopilot { min_quorum = 2 }` }, 'data-loss'],

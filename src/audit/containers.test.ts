@@ -4,6 +4,8 @@ import { writeTree, type Tree } from './sources/testing/write-tree.js';
 import { warningsOf } from './configuration.js';
 import { readInput } from './input.js';
 import { all, OBJECTIVES, replace, type Change } from './testing/sample.js';
+import type { Warning } from './rules/rule.js';
+import { expectFixed } from './testing/make-fix.js';
 
 const etcd = (name: string): string =>
   `${name}: { image: coreos/etcd:v3.5.16, networks: [back], command: "etcd --name ${name} --listen-client-urls http://0.0.0.0:2379 --advertise-client-urls http://${name}:2379 --listen-peer-urls http://0.0.0.0:2380 --initial-advertise-peer-urls http://${name}:2380 --initial-cluster e1=http://e1:2380,e2=http://e2:2380,e3=http://e3:2380" }`;
@@ -34,11 +36,14 @@ const addPooler = (name: string, more: string): Change =>
     `${name}: { image: edoburu/pgbouncer, volumes: ["./pgbouncer.ini:/etc/pgbouncer/pgbouncer.ini"], ${more} }`,
   );
 
+async function warn(change: Change): Promise<Warning[]> {
+  const tree: Tree = Object.fromEntries(Object.entries(PROJECT).map(([name, text]) => [name, change(text, name)]));
+  return warningsOf(await readInput({ paths: [writeTree(tree)] }), OBJECTIVES);
+}
+
 /** Returns the warnings about containers: "container-port rto", with a question mark if it rests on an assumption. */
 async function audit(change: Change): Promise<string[]> {
-  const tree: Tree = Object.fromEntries(Object.entries(PROJECT).map(([name, text]) => [name, change(text, name)]));
-  const warnings = await warningsOf(await readInput({ paths: [writeTree(tree)] }), OBJECTIVES);
-  const own = warnings.filter(({ about }) => about.startsWith('container-'));
+  const own = (await warn(change)).filter(({ about }) => about.startsWith('container-'));
   return [
     ...new Set(own.map(({ about, rulesOut, restsOn }) => `${about} ${rulesOut ?? 'warns'}${restsOn ? '?' : ''}`)),
   ];
@@ -125,5 +130,34 @@ describe.skipIf((await composeVersionOfCommand()) === null)('a Compose project',
     ['one volume for backups', inCompose('"./node.yml:/p.yml"', '$&, "./backups:/srv/backups"')],
   ])('with %s gets none', async (_what, change) => {
     expect(await audit(change)).toEqual([]);
+  });
+
+  /** Each step takes its mistake back. */
+  const MISTAKES: Record<string, [rule: string, mistake: Change]> = {
+    'give lb a network in common with db1, db2 and db3 under `networks`': ['container-network', setNetworks('lb', '[front]')],
+    'replace pg1, pg2 and pg3 by the names of the services, or add such `aliases` to them': ['container-network', callServers('pg$1')],
+    'publish port 5000 of lb, and have HAProxy listen there on all addresses': ['container-port', inCompose('6000:5000', '5000:5432')],
+    'give db2 and db3 other ports of the Docker host under `ports`': ['container-port-taken', inCompose('image: own,', 'image: own, ports: ["5432:5432"],')],
+    'stop db2 and db3, and give each an empty volume of its own': ['container-volume', inCompose(/"db\d:\/srv"/g, '"db1:/srv"')],
+  };
+  it.each(Object.entries(MISTAKES))('is fixed by: %s', async (sentence, [rule, mistake]) => {
+    await expectFixed<Change>({ setup: mistake, audit: warn, rule, steps: { [sentence]: () => all() } });
+  });
+
+  it('with a pooler for each node is fixed by a policy that restarts them', async () => {
+    const withPoolers = (more: string): Change =>
+      all(
+        replace('host=lb port=5000', 'host=127.0.0.1'),
+        replace(/:5432 check/g, ':6432 check', 'haproxy.cfg'),
+        ...NODES.map((name) => addPooler(`pool-${name}`, `network_mode: "service:${name}"${more}`)),
+      );
+    await expectFixed<Change>({
+      setup: withPoolers(''),
+      audit: async (change) => (await warn(change)).filter(({ isGuess }) => !isGuess),
+      rule: 'single-proxy',
+      steps: {
+        'give each service of PgBouncer `restart: unless-stopped`, and create it anew': () => withPoolers(', restart: unless-stopped'),
+      },
+    });
   });
 });

@@ -35,9 +35,11 @@ export const FILES_BY_SUITE = {
  */
 export const SLOW_AUDIT_TESTS = [
   ...['every-case', 'cases', 'way', 'by-hand', 'deployment-properties', 'ports', 'proxy-hosts', '*-files'],
-  ...['hosts', 'pods', 'releases', 'virtual-ip', 'ignored-settings'],
+  ...['hosts', 'pods', 'releases', 'virtual-ip', 'ignored-settings', 'containers', 'consul'],
   ...['failover-rules', 'patch/second-audit', 'runbook/*', 'report/page'],
-].map((name) => `src/audit/${name}.test.ts`);
+]
+  .map((name) => `src/audit/${name}.test.ts`)
+  .concat('src/cli/audit/next-steps.test.ts');
 
 /** How many stacks run at a time. A stack under load takes half a core, and a bring-up takes two. */
 export const STACKS =

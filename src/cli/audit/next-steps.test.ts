@@ -28,7 +28,7 @@ const spilo = (name: string, scope = 'shop'): string =>
 const DOOR = "  door: { image: 'haproxy:3.2', volumes: ['./haproxy.cfg:/usr/local/etc/haproxy/haproxy.cfg'] }\n";
 const compose = (define: (name: string) => string, more = ''): string => `services:
   store:
-    image: quay.io/coreos/etcd:v3.5.16
+    image: coreos/etcd:v3.5.16
     command: etcd --listen-client-urls=http://0.0.0.0:2379 --advertise-client-urls=http://store:2379
   a: { ${define('a')} }
   b: { ${define('b')} }

@@ -58,6 +58,7 @@ function missingFiles(path: string, text: string, known: readonly string[]): str
 /** Names that stand for a file of the reader's, or that a run writes. */
 const FOR_EXAMPLE = [
   'accepted.yaml',
+  'audit-answers.yaml',
   'my.yaml',
   'file.yaml',
   'failover.ts',

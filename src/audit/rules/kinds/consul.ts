@@ -5,8 +5,13 @@ import { inLayout } from '../../deployment/files.js';
 import { caveat, requirement } from '../../deployment/fix.js';
 import { fileRule, type Found, type Problem, type Subject } from '../rule.js';
 
+/** Gossip declares an agent dead no sooner: one probe of 1 s, and four more intervals of suspicion. */
+const SOONEST_LOSS_MS = 5000;
+
 /** What follows from a leader key that goes some seconds after a cut, whatever the ttl. */
-function describeEarlyLoss({ promises }: Subject): Pick<Found, 'severity' | 'rulesOut' | 'symptoms'> & { so: string } {
+function describeEarlyLoss({ promises, configuration: { patroni } }: Subject): Pick<Found, 'severity' | 'rulesOut' | 'symptoms'> & { so: string } {
+  if (patroni.loopWaitMs + patroni.retryTimeoutMs < SOONEST_LOSS_MS)
+    return { severity: 'advice', so: 'only your short timers let a leader that is cut off demote itself before that' };
   if (promises.keepsWrites)
     return {
       severity: 'advice',
