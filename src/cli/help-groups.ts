@@ -4,11 +4,11 @@ import { Help, type Command, type Option } from 'commander';
 type Groups = Readonly<Record<string, string>>;
 
 const COMMANDS: Groups = {
-  'Everyday commands:': 'run audit drill',
+  'Everyday commands:': 'run campaign audit drill',
   'Find and check scenarios:': 'list validate',
   'Get a cluster to try, and clean up:': 'samples lab up down heal',
   'Copy or watch your own cluster:': 'import watch hatest',
-  'Repeat, compare and search:': 'campaign matrix bisect explore',
+  'Compare and search:': 'matrix bisect explore',
   'Read stored runs:': 'replay report merge',
   'Prepare machines:': 'setup doctor worker swarm',
 };

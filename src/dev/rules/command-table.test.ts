@@ -84,5 +84,5 @@ it('the table is found wanting for a new command, a new target, a new consent an
 it('--help begins with the everyday commands', () => {
   const help = program(() => undefined).helpInformation();
   const names = [...help.matchAll(/^ {2}([a-z]+) /gm)].map(([, name]) => name);
-  expect(names.slice(0, 3)).toEqual(['run', 'audit', 'drill']);
+  expect(names.slice(0, 4)).toEqual(['run', 'campaign', 'audit', 'drill']);
 });
