@@ -2,7 +2,7 @@
 name: bootstrap
 title: A cluster is bootstrapped
 act: >
-  Nothing; `patronictl list` must show one leader and replicas that stream. If a member does not join, read its
+  Check that `patronictl list` shows one leader and replicas that stream. If a member does not join, read its
   Patroni log before you delete anything.
 description: >
   Three nodes start at once on empty disks: one of them bootstraps the cluster, the others clone it, and nothing

@@ -2,7 +2,7 @@
 name: power-loss
 title: All nodes lose power and what they had not synced
 act: >
-  Nothing: start the nodes. With fsync and synchronous mode, every acknowledged write is on two disks.
+  Start the nodes. With fsync and synchronous mode, every acknowledged write is on two disks.
 description: >
   PostgreSQL and etcd lose power together, and their disks drop all that was not synced. No acknowledged write is lost.
   power-loss-fsync-off is the same run without fsync.

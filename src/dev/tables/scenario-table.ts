@@ -14,6 +14,7 @@ import { writeSections } from './write-page.js';
 import { derivedSections } from './derived-sections.js';
 import { describeExpected } from './expected-cells.js';
 import { scenarioLink } from './scenario-link.js';
+import { DO_NOTHING } from '../../verdict/judge/advice.js';
 
 /**
  * Writes the tables of scenarios in docs/results/, and all derived sections. A scenario without a run keeps its row,
@@ -52,7 +53,7 @@ const rows = measured.map(({ name, title, planted, act, runs: [result] }) => {
     ? [outagesOf(result), leaderOf(result), findingsOf(result, planted)]
     : (before.get(name)?.slice(2, 5) ?? describeExpected(readFileSync(file, 'utf8')));
   const subject = subjectOf(file);
-  return { subject, cells: [scenarioLink(name), title, ...cells, act] };
+  return { subject, cells: [scenarioLink(name), title, ...cells, act.replace(DO_NOTHING, '').trim()] };
 });
 const durations = measured.flatMap(({ name, runs }) => {
   const lastMs = runs.slice(0, LAST_RUNS).map(({ durationMs }) => durationMs);

@@ -4,7 +4,8 @@ import { killedAfterMs } from './events/injections.js';
 import type { Check, Verdict } from './run-result.js';
 import { REPAIR_ARCHIVE } from './writes/archive.js';
 
-const FIRST_SENTENCE = /^.*?(\.(?=\s)|$)/s;
+/** The first sentence of advice that begins by asking for nothing. */
+export const DO_NOTHING = /^nothing\b.*?(\.(?=\s)|$)/is;
 
 /** The advice for on-call. A scenario's `act` is written for the course that it expects; null after any other. */
 export function adviceOf(analysis: Analysis, verdict: Verdict, checks: readonly Check[]): string | null {
@@ -14,8 +15,8 @@ export function adviceOf(analysis: Analysis, verdict: Verdict, checks: readonly 
   // The advice of `watch` assumes no course.
   if (act === null || injections.some(({ seenMode }) => seenMode !== null)) return act;
   if (verdict !== 'pass' || checks.some(({ hazard }) => hazard !== undefined)) return null;
-  const open = /^nothing\b/i.test(act) ? openMatters(analysis) : [];
-  return open.length === 0 ? act : act.replace(FIRST_SENTENCE, () => `Look into ${formatList(open)}.`);
+  const open = DO_NOTHING.test(act) ? openMatters(analysis) : [];
+  return open.length === 0 ? act : act.replace(DO_NOTHING, () => `Look into ${formatList(open)}.`);
 }
 
 /** What a run can pass with, and what "nothing" is no answer to. */
