@@ -47,6 +47,13 @@ describe('a baseline', () => {
     expect(headline).toMatch(/further outages: 40\.\d s in all.*Regression/);
   });
 
+  it('keeps a hiccup out of its answer', () => {
+    const stalling = changed(same, ({ writeOutageMs: ms }) => ({
+      writeOutages: { count: 2, longestMs: ms ?? 0, totalMs: (ms ?? 0) + 300, downAtEnd: false },
+    }));
+    expect(compared(single(stalling), before).headline).not.toContain('further outages');
+  });
+
   it('catches lost writes, and does not pass one great loss', () => {
     const always = compared(single(changed(same, () => ({ lostWrites: 3 }))), before);
     expect(always.verdict).toBe('fail');

@@ -128,12 +128,16 @@ function describeUncompared(analysis: CampaignResult['analysis'], effects: reado
   return [`The comparison has no answer: ${why}.`];
 }
 
+/** Less than this is a hiccup, which only the table shows. */
+const NOTABLE_MS = 1000;
+
 function describeFurtherOutages(analysis: CampaignResult['analysis']): string[] {
-  const medians = analysis.flatMap(({ distributions }) =>
-    distributions.filter(({ measure }) => measure === 'downtime').map(({ p50Ms }) => p50Ms),
-  );
+  const listMedians = (wanted: Measure): number[] =>
+    analysis.flatMap(({ distributions }) => distributions.find(({ measure }) => measure === wanted)?.p50Ms ?? []);
+  const [mains, medians] = [listMedians('writeOutage'), listMedians('downtime')];
+  if (medians.every((ms, index) => ms - (mains[index] ?? 0) < NOTABLE_MS)) return [];
   const ends = new Set([Math.min(...medians), Math.max(...medians)].map((ms) => duration(ms)));
-  return medians.length === 0 ? [] : [`Rounds had further outages: ${[...ends].join(' to ')} in all.`];
+  return [`Rounds had further outages: ${[...ends].join(' to ')} in all.`];
 }
 
 /** The median of the only cell, or the range of the medians. Cells are ranked only if a setting made a difference. */
