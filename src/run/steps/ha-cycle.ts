@@ -101,7 +101,11 @@ async function endOfHaCycle(leader: StackNode, context: HaCycleContext, heldUpMs
     const output = outputLogOf(leader, remote);
     const seen = [...(leader.logs ?? []).map(inSource), ...(output ? [cycle(output)] : [])];
     if (context.cluster.isUserProject) seen.push(byStatus());
-    return await within(firstSuccess(seen), `an HA cycle of ${leader.name}`, 2 * loopWaitMs + heldUpMs + timeout('answer'));
+    return await within(
+      firstSuccess(seen),
+      `an HA cycle of ${leader.name}`,
+      2 * loopWaitMs + heldUpMs + timeout('answer'),
+    );
   } finally {
     over.abort();
   }

@@ -19,10 +19,16 @@ const SLACK_MS = 700;
 const USUAL_INJECTION_MS = 500;
 /** A machine that misses the cycle this often will not hit it. */
 const MOST_MISSES = 5;
+/** A fault goes on for about this long once its heal has been asked for. */
+const USUAL_HEAL_MS = 1000;
 
-/** From a third of retry_timeout up to ttl, in tenths of retry_timeout, but at least half a second apart. */
+/**
+ * When to ask for each heal: so that the first fault lasts a third of retry_timeout, and the last one ttl. They grow in
+ * tenths of retry_timeout, but by at least half a second.
+ */
 export function listCutLengths({ retryTimeoutMs, ttlMs }: Pick<HaLoop, 'retryTimeoutMs' | 'ttlMs'>): number[] {
-  const [firstMs, stepMs] = [Math.round(retryTimeoutMs / 3), Math.max(500, retryTimeoutMs / 10)];
+  const firstMs = Math.max(0, Math.round(retryTimeoutMs / 3) - USUAL_HEAL_MS);
+  const stepMs = Math.max(500, retryTimeoutMs / 10);
   return Array.from({ length: 1 + Math.floor((ttlMs - firstMs) / stepMs) }, (_, index) => firstMs + index * stepMs);
 }
 
@@ -65,7 +71,11 @@ export async function lengthenFault(step: FaultStep, number: number | undefined,
 }
 
 /** The end of the leader's next HA cycle; null if it is demoted first. */
-async function awaitCycleUnless(isDemoted: () => boolean, leader: string, context: StepContext): Promise<number | null> {
+async function awaitCycleUnless(
+  isDemoted: () => boolean,
+  leader: string,
+  context: StepContext,
+): Promise<number | null> {
   const over = new AbortController();
   const signal = AbortSignal.any([context.signal, over.signal]);
   const demotion = waitFor(() => (isDemoted() ? { done: true, value: null } : { done: false, saw: 'none' }), {
