@@ -11,15 +11,13 @@ export function findConfigCommands(command: ConfigCommand): ConfigCommand[] {
   const { words, path, line } = command;
   if (/^(echo|printf)$/.test(words[0] ?? '') || !editsDynamicConfig(words.join(' '))) return [];
   if (words.some((word) => word === 'edit-config' || basename(word) === 'curl')) return [command];
-  const script = words.find(editsDynamicConfig);
-  // The spaces of a placeholder must not split its word.
-  const text = script?.replaceAll(/\{\{ *([\w.]+) *\}\}/g, '{{$1}}') ?? '';
+  const text = words.find(editsDynamicConfig) ?? '';
   const found = splitCommands({ path, line, text }).flatMap((inner) => {
     const own = inner.words
       .filter((word, index) => !isRedirection(word) && !isRedirection(inner.words[index - 1]))
       .map((word) => expandWord(word.text, () => undefined));
     const next = { ...command, words: own, isConditional: command.isConditional || inner.isConditional };
-    return own.includes(text) ? [next] : findConfigCommands(next);
+    return own.length === 1 ? [next] : findConfigCommands(next);
   });
   return found.length > 0 ? found : [command];
 }

@@ -60,6 +60,7 @@ export function resolveServers({
   const proxies = parsed.haproxy.proxies.map(({ launch, source: own }) => {
     const { changes, ...planned } = planProxy(own, parsed.pgbouncer, {
       ...nodes,
+      knownNames: launch.container?.knownNames,
       isComplete: source.isComplete || source.cluster !== undefined,
     });
     findings.changes.push(...changes);

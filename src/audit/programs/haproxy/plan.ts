@@ -33,6 +33,8 @@ interface Cluster {
   isComplete: boolean;
   network: Network;
   poolers: readonly PoolerPorts[];
+  /** The names that HAProxy's container can resolve. */
+  knownNames?: readonly string[] | undefined;
 }
 
 /** @throws UsageError `IMPORT_HAPROXY` for more servers than a stack has nodes. */
@@ -51,7 +53,7 @@ export function planHaproxy(source: HaproxySource, cluster: Cluster): HaproxyPla
 
 function memberServers(
   { sections, write, read, others }: HaproxySource,
-  { members, isComplete, network, poolers }: Cluster,
+  { members, isComplete, network, poolers, knownNames }: Cluster,
 ): HaproxyPlan['servers'] {
   const asking = [
     ...[write, read, ...others].map(({ back }) => back),
@@ -80,7 +82,7 @@ function memberServers(
         ? []
         : [{ ...server, ...portOfClient(server, section, [write, read, ...others]), node }];
     });
-    return [section, placeServers(found, network, poolers)] as const;
+    return [section, placeServers(found, network, poolers, knownNames)] as const;
   });
   return new Map(entries.filter(([, found]) => found.length > 0));
 }

@@ -7,6 +7,7 @@ import { USUAL_PORTS } from '../../../cluster/components/usual-ports.js';
 import { after } from '../../../cluster/components/haproxy/config-file.js';
 import type { Server } from '../../../cluster/components/haproxy/servers.js';
 import type { PoolerPorts } from '../../../cluster/components/haproxy/deployment/choice.js';
+import { hasName } from '../../../cluster/deployment/container.js';
 
 /** A server of HAProxy, and where it leads in the twin. */
 export interface PlacedServer extends Server {
@@ -30,6 +31,8 @@ export const UNSEEN_POOLER = {
   option: '--pgbouncer FILE',
 } as const;
 
+const STRAY_SERVER = { kind: 'assumed', affects: 'way', name: 'server-address' } as const;
+
 /** The node that is surely at a server's address. On a host with several, the ports tell them apart. */
 export function nodeAt(server: Server, section: readonly Server[], network: Network): string | undefined {
   const there = network.at(server.host);
@@ -47,6 +50,7 @@ export function placeServers(
   servers: readonly (Server & { node: string })[],
   network: Network,
   poolers: readonly PoolerPorts[],
+  knownNames: readonly string[] = [],
 ): PlacedServer[] {
   const sharesNetwork = servers.some(({ host }) => isIP(host) !== 0 && network.at(host).length > 0);
   const hostOf = (written: string, meant: string): string => {
@@ -84,10 +88,12 @@ export function placeServers(
   return placed.map(({ isGuess, ...server }, index) => {
     const earlier = placed.slice(0, index).filter(({ node }) => node === server.node).length;
     const twinName = earlier === 0 ? server.node : `${server.node}-${earlier + 1}`;
+    // Compose gives a node all its names, so one that it knows besides them may well lead elsewhere.
+    const doubt = hasName(knownNames, server.host) ? STRAY_SERVER : ({ kind: 'premise' } as const);
     const named = {
       ...server,
       twinName,
-      assumption: isGuess ? ({ why: `assumed: ${guess}`, kind: 'premise' } as const) : undefined,
+      assumption: isGuess ? { why: `assumed: ${guess}`, ...doubt } : undefined,
     };
     if (isPooler(server, placed, poolers, network)) return { ...named, reaches: 'pooler' };
     const isAstray =

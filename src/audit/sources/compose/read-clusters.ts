@@ -170,7 +170,9 @@ function splitByScope(all: readonly ContainerLaunch[]): Pick<Cluster, 'scope' | 
   // One node with another scope is a mistake, which the rules name, unless it is a standby cluster.
   const most = groups.find(({ own }) => own.length > 1 && own.length === nodes.length - 1);
   const isMistake = most && !nodes.some((node) => printLaunch(node).includes('standby_cluster'));
-  const only = isMistake ? most : groups.find(({ scope }) => scope.includes('{{'));
+  // A node whose file is missing shows no scope, and is no cluster of its own.
+  const [named, second] = groups.filter(({ scope, own }) => scope !== '' || own.some(({ files }) => files.length > 0));
+  const only = isMistake ? most : second ? groups.find(({ scope }) => scope.includes('{{')) : named;
   return (only ? [{ ...only, own: nodes }] : groups).map(({ scope, own }) => {
     const belongs = (launch: ContainerLaunch): boolean => {
       const { program, isConfigured } = launch;

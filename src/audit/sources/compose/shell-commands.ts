@@ -39,7 +39,9 @@ export function splitCommands({ path, line, text }: FileLine): ShellCommand[] {
     },
   );
   const state = { line, depth: 0, isGuarded: false, words: [] as FileLine[] };
-  for (const [token] of `${script}\n`.matchAll(TOKEN)) {
+  // The spaces of a placeholder must not split its word.
+  const closed = script.replaceAll(/\{\{ *([\w.]+) *\}\}/g, '{{$1}}');
+  for (const [token] of `${closed}\n`.matchAll(TOKEN)) {
     const { words, depth, isGuarded } = state;
     const isFirst = words.length === 0;
     if (/^([;&|()\n]|&&|\|\|)$/.test(token)) {
@@ -55,6 +57,28 @@ export function splitCommands({ path, line, text }: FileLine): ShellCommand[] {
     state.line += token.split('\n').length - 1;
   }
   return commands;
+}
+
+/**
+ * Of each outer `case` on a script's first argument, keeps only the commands of the branch that is taken, on their
+ * lines. One image often starts every program of the cluster in that way.
+ */
+export function chooseBranches(script: string, argument: string): string {
+  const blank = (text: string): string => text.replaceAll(/.+/g, '');
+  return script.replaceAll(
+    /^(case +"?\$(?:1|\{1(?::?-)?\})"? +in)([^]*?)^esac/gm,
+    (all: string, _head: string, body: string) => {
+      const branches = body.split(';;').map((one) => /^((?:\s*#.*)*\s*([-\w*|"' ]+)\))([^]*)$/.exec(one) ?? [one]);
+      const isPlain = branches.slice(0, -1).every(({ length }) => length > 1);
+      if (!isPlain || /\bcase\b/.test(body) || argument.includes('{{')) return all;
+      const taken = branches.find(([, , patterns]) =>
+        patterns
+          ?.split('|')
+          .some((one) => new RegExp(`^${one.replaceAll(/["' ]/g, '').replaceAll('*', '.*')}$`).test(argument)),
+      );
+      return branches.map((one) => (one === taken ? blank(one[1] ?? '') + one[3] : blank(one[0] ?? ''))).join('');
+    },
+  );
 }
 
 export function isRedirection(word?: FileLine): boolean {
