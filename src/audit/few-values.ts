@@ -1,3 +1,4 @@
+import { stringify } from 'yaml';
 import { applyFacts, NODES_OPTION, WATCHDOG_OPTION } from '../cluster/deployment/facts.js';
 import type { Source } from '../cluster/deployment/source.js';
 import { UsageError } from '../core/errors.js';
@@ -9,6 +10,9 @@ import { warningsOf } from './configuration.js';
 import type { Alternatives, ObjectiveName, Untested } from './drills/define-drill.js';
 import type { Input } from './input.js';
 import { AFFECTED, listOpenParts } from './untested.js';
+import { bootstrapConfig } from '../cluster/components/patroni/node-config.js';
+import { scalarText } from '../cluster/components/patroni/values.js';
+import type { Deployment } from './deployment/deployment.js';
 
 /** An unknown with few possible values is judged with each of them. Where all agree, its value does not matter. */
 
@@ -16,7 +20,7 @@ interface Unknown {
   /** The option by which doubts ask for it. */
   option: string;
   /** Each possible value, as the source that has it. */
-  listValues: (source: Source) => { value: string; source: Source }[];
+  listValues: (source: Source, deployment: Deployment) => { value: string; source: Source }[];
   /** Names some of its values, after "missed". */
   describe: (values: readonly string[]) => string;
 }
@@ -78,6 +82,18 @@ const UNKNOWNS: readonly Unknown[] = [
     },
     describe: ([value]) => `if edit-config ${value}`,
   },
+  {
+    option: '--show-config FILE',
+    // Only the bootstrap.dcs of the node that has made the cluster is in force, unless something else writes it.
+    listValues: (source, { parsed }) => {
+      if (source.configCommands?.length || source.differences.some(({ kind }) => kind === 'unread')) return [];
+      return parsed.patroni.nodes.map(({ values }, index) => {
+        const value = scalarText(values['name']) || `node ${index + 1}`;
+        return { value, source: { ...source, dynamic: { path: value, text: stringify(bootstrapConfig(values)) } } };
+      });
+    },
+    describe: (values) => `if ${anyOf(values)} has made the cluster`,
+  },
 ];
 
 /** Makes the warnings certain that hold with every value, and returns each objective's results beside them. */
@@ -117,7 +133,7 @@ function listDependent(input: Input, warnings: readonly Warning[], option: strin
 /** A value that the files contradict, such as fewer nodes than they name, is not a possible one. */
 async function judgeEach({ option, listValues }: Unknown, input: Input, objectives: Objectives): Promise<Outcome[]> {
   const outcomes: Outcome[] = [];
-  for (const { value, source } of input.imported ? listValues(input.imported.source) : []) {
+  for (const { value, source } of input.imported ? listValues(input.imported.source, input.imported.deployment) : []) {
     try {
       const imported = await importSource(source);
       const own = { ...input, imported, stack: await parseImported(imported, {}), running: imported.running };

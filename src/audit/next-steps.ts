@@ -17,6 +17,8 @@ const NOTES: Readonly<Record<string, string>> = {
   '--show-config': 'the output of patronictl show-config',
   '--extra-vars': "for a task's result, a map: {rc: 0}",
 };
+/** More unknown variables of Ansible than this probably come from the environment, if that is unknown too. */
+const MOST_VARIABLES = 5;
 const OF_EACH_HOST = ['--patroni', '--etcd', '--keepalived', '--vip-manager'];
 
 /** `option` is the one that the doubt asks for. Where none can answer it, the step is a drill on the user's cluster. */
@@ -65,7 +67,10 @@ export function findVariableOption({ at, kind }: Difference, source: Source | un
 /** Sorts the steps for all open doubts into lines for the file of answers, and whole commands. */
 export function listQuestions(steps: readonly NextStep[], input: Input, objectives: Objectives): Questions | undefined {
   const { answersFile: file, place } = input;
-  const lines = steps.flatMap(({ option = '', command }) => (file && !command ? formatAnswer(option) : []));
+  const options = steps.flatMap(({ option = '', command }) => (file && !command ? option : []));
+  const variables = new Set(options.filter((one) => one.startsWith('--extra-vars')));
+  const canWait = variables.size > MOST_VARIABLES && options.some((one) => one.startsWith('--env-file'));
+  const lines = options.filter((one) => !(canWait && variables.has(one))).flatMap(formatAnswer);
   // A project that runs can answer everything at once.
   const offered = place?.compose !== undefined && steps.length > 0 ? [chooseStep(undefined, input, objectives)] : [];
   const commands = [...steps, ...offered].flatMap(({ command, breaksCluster = false }) =>

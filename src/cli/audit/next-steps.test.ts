@@ -115,7 +115,6 @@ describe('an unread image of the database', () => {
     [proxy('option httpchk GET /health'), 'writes-to-replicas'],
     [proxy('mode http\n  option httpchk GET /primary'), 'proxy-mode'],
     [proxy(undefined, 'b:5432'), 'write-servers'],
-    [proxy(undefined, 'store:5432 check port 8008'), 'write-servers'],
     [proxy('option httpchk GET /primary\n  default-server inter 60s'), 'slow-failover'],
   ])('hides no mistake in haproxy.cfg (%#)', async (text, rule) => {
     const { exitCode, result } = await auditFolder([writeTree({ ...SPILO, 'haproxy.cfg': text })]);
@@ -133,6 +132,33 @@ describe('an unread image of the database', () => {
     const root = writeTree({ ...SPILO, ...SHOWN });
     expect((await auditFolder([root, '--show-config', join(root, 'notes/now.txt')])).exitCode).toBe(1);
   });
+});
+
+it('does not take the name of another service for that of a node', async () => {
+  const audit = (b: string) =>
+    auditFolder([
+      writeTree({
+        ...NODES,
+        'compose.yaml': compose(mounting, DOOR),
+        'haproxy.cfg': proxy(undefined, `${b}:5432 check port 8008`),
+      }),
+    ]);
+  expect([(await audit('b')).exitCode, (await audit('store')).exitCode]).toEqual([0, 2]);
+});
+
+it.each([
+  ['case "$1" in\n  # the DCS\n  etcd|zoo*) exec "$@" ;;\nesac\nexec patroni /p.yml', 0],
+  ['case ${1:-} in\n  etcd)\n    exec "$@"\n    ;;\n  *) exec patroni /p.yml ;;\nesac', 0],
+])('follows only the branch of an entrypoint that a service takes (%#)', async (script, code) => {
+  const shared = "image: own, entrypoint: [sh, /start], volumes: ['./start:/start'";
+  const project = compose((name) => `${shared}, './${name}.yml:/p.yml']`).replace(
+    'image: coreos/etcd:v3.5.16',
+    "image: own\n    entrypoint: [sh, /start]\n    volumes: ['./start:/start', './a.yml:/p.yml']",
+  );
+  const { exitCode, stdout } = await auditFolder([
+    writeTree({ ...NODES, 'compose.yaml': project, start: `#!/bin/sh\n${script}\n` }),
+  ]);
+  expect([exitCode, stdout.includes('small-dcs')]).toEqual([code, true]);
 });
 
 describe('a command that changes the dynamic configuration', () => {
@@ -169,6 +195,7 @@ describe('an unknown with few values', () => {
   it.each<[Tree, string]>([
     [{ ...NODES, 'patroni.service': UNIT }, 'met with a watchdog device, and missed without a watchdog device'],
     [{ 'a.yml': node('a') }, 'met with 2, 3 or more nodes, and missed with 1 node'],
+    [{ ...NODES, 'b.yml': node('b', 'shop', 'ttl: 90') }, 'met if a has made the cluster, and missed if b has made'],
     [tuned(MAYBE), 'met if edit-config does not run, and missed if edit-config runs'],
   ])('has both results where they differ (%#)', async (tree, text) => {
     const { exitCode, result } = await auditFolder([writeTree(tree)]);
@@ -176,6 +203,10 @@ describe('an unknown with few values', () => {
     expect(result.objectives.flatMap(({ alternatives }) => alternatives ?? [])).toEqual([
       expect.stringContaining(text),
     ]);
+  });
+
+  it('decides where none of them misses the objective', async () => {
+    expect((await auditFolder([writeTree({ ...NODES, 'b.yml': node('b', 'shop', 'ttl: 31') })])).exitCode).toBe(0);
   });
 
   it('decides where all of them miss the objective', async () => {
@@ -195,7 +226,7 @@ describe('the file of answers', () => {
     ['--watchdog: present|absent', ':1:13: --watchdog: expected present or absent'],
     ['--node: 3', ':1:1: expected the option of a fact, got --node: did you mean --nodes?'],
     ['nodes: 3', ':1:1: expected a fact with the dashes of its option, --nodes'],
-    ['--nodes:', ':1:1: --nodes: expected a value'],
+    ['--nodes:', ':1:9: --nodes: expected a value'],
     ['--running etcd: VERSION', ':1:17: --running etcd: expected full versions'],
     ['--extra-vars use_tls: VALUE', ':1:23: --extra-vars use_tls: expected a name with its true value'],
     ['--patroni: [FILE, FILE]', ':1:12: --patroni: expected a file'],
