@@ -2,7 +2,14 @@ import { chooseTotal, listMeasures, listSamples, valuesOf } from './measures.js'
 import { compareRounds } from './stats/compare.js';
 import { excludesZero } from './stats/quantile.js';
 import type { Shift } from './stats/shift.js';
-import { describeChange, formatChange, formatInterval, formatSampleSizes, MEASURE_LABELS, nameTotal } from './format-measures.js';
+import {
+  describeChange,
+  formatChange,
+  formatInterval,
+  formatSampleSizes,
+  MEASURE_LABELS,
+  nameTotal,
+} from './format-measures.js';
 import type { Campaign, Cell, Effect, Measure, Total } from './campaign.js';
 import { PHASES } from '../../verdict/judge/run-result.js';
 

@@ -128,14 +128,22 @@ function describeUncompared(analysis: CampaignResult['analysis'], effects: reado
   return [`The comparison has no answer: ${why}.`];
 }
 
-/** Less than this is a hiccup, which only the table shows. */
+/** Less than this is a hiccup, which only the table of phases shows. */
 const NOTABLE_MS = 1000;
 
+function listMedians(analysis: CampaignResult['analysis'], wanted: Measure): number[] {
+  return analysis.flatMap(({ distributions }) => distributions.find(({ measure }) => measure === wanted)?.p50Ms ?? []);
+}
+
+/** Whether all outages together are notably longer than the main one, in any configuration. */
+export function hasFurtherOutages(analysis: CampaignResult['analysis']): boolean {
+  const mains = listMedians(analysis, 'writeOutage');
+  return listMedians(analysis, 'downtime').some((ms, index) => ms - (mains[index] ?? 0) >= NOTABLE_MS);
+}
+
 function describeFurtherOutages(analysis: CampaignResult['analysis']): string[] {
-  const listMedians = (wanted: Measure): number[] =>
-    analysis.flatMap(({ distributions }) => distributions.find(({ measure }) => measure === wanted)?.p50Ms ?? []);
-  const [mains, medians] = [listMedians('writeOutage'), listMedians('downtime')];
-  if (medians.every((ms, index) => ms - (mains[index] ?? 0) < NOTABLE_MS)) return [];
+  if (!hasFurtherOutages(analysis)) return [];
+  const medians = listMedians(analysis, 'downtime');
   const ends = new Set([Math.min(...medians), Math.max(...medians)].map((ms) => duration(ms)));
   return [`Rounds had further outages: ${[...ends].join(' to ')} in all.`];
 }
@@ -158,8 +166,7 @@ function describeOutage(analysis: CampaignResult['analysis'], effects: readonly 
   if (analysis.length === 1) return `${what}: ${duration(best.outage.p50Ms)} (${limit}).`;
   const describe = ({ cell, outage }: typeof best) => `${duration(outage.p50Ms)} with ${cell}`;
   if (best === worst) return `${what}: ${describe(best)}.`;
-  if (effects.some(({ isDifferent }) => isDifferent))
-    return `${what}: from ${describe(best)} to ${describe(worst)}.`;
+  if (effects.some(({ isDifferent }) => isDifferent)) return `${what}: from ${describe(best)} to ${describe(worst)}.`;
   const medians = [...new Set([best, worst].map(({ outage }) => duration(outage.p50Ms)))].join(' to ');
   const isCompared = effects.length > 0 && effects.every(({ isDifferent }) => isDifferent === false);
   return `${what}: ${medians}.${isCompared ? ' No difference between the settings was found.' : ''}`;

@@ -35,7 +35,14 @@ it('puts it beside the outage on the page of several failures', () => {
   ].map((one) => ({ ...one, directory: one.scenario }));
   const headline = describeSeries(campaigns);
   expect(headline).toMatch(/writes were down 10\.0 s shorter in leader-kill; the longest harmless cut was [45]\./);
-  const page = drawSeriesPage({ kind: 'campaigns', schemaVersion: 1, harnessVersion: '', verdict: 'pass', headline, campaigns });
+  const page = drawSeriesPage({
+    kind: 'campaigns',
+    schemaVersion: 1,
+    harnessVersion: '',
+    verdict: 'pass',
+    headline,
+    campaigns,
+  });
   expect(toMarkdown(page)).toMatch(/leader-short-cuts longest harmless cut +\| \*\*[78]\.\d+ s.*\| \*\*[23]\.\d+ s/);
 });
 

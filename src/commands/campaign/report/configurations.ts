@@ -2,7 +2,7 @@ import { formatBound } from '../../../core/units.js';
 import { numbers, type Table } from '../../../verdict/report/document/model.js';
 import { duration } from '../../../verdict/report/format.js';
 import type { Campaign, CampaignResult, Cell, Round } from '../campaign.js';
-import { MEASURE_LABELS } from '../format-measures.js';
+import { hasFurtherOutages, MEASURE_LABELS } from '../format-measures.js';
 import { describeLosses } from '../lost-writes.js';
 import { chooseMain } from '../measures.js';
 
@@ -51,7 +51,7 @@ export function tabulateConfigurations({ cells, analysis }: CampaignResult): Tab
     return [
       cells.length > 1 && cell.name,
       duration(outage?.p50Ms),
-      downtime !== undefined && duration(downtime.p50Ms),
+      hasFurtherOutages(analysis) && duration(downtime?.p50Ms),
       describeLosses(cell),
       formatTimers(cell),
       `${counts?.counted ?? 0}${busy}`,

@@ -222,6 +222,15 @@ function rounds(result: CampaignResult): Block {
     ]),
   );
   const injection = numbers('share of loop_wait', 'after the last HA cycle', 'seed');
-  const columns = ['settings', 'round', 'verdict', ...numbers('harmless cut', 'write outage'), 'machine', 'leader', ...injection, ''];
+  const columns = [
+    'settings',
+    'round',
+    'verdict',
+    ...numbers('harmless cut', 'write outage'),
+    'machine',
+    'leader',
+    ...injection,
+    '',
+  ];
   return cells.length === 0 ? soft('None was made.') : { columns, cells };
 }

@@ -12,7 +12,7 @@ import {
 } from '../../../verdict/report/document/model.js';
 import { duration, formatVersions, VERDICT_LABELS } from '../../../verdict/report/format.js';
 import type { CampaignResult, Effect } from '../campaign.js';
-import { describeChange, formatChange, MEASURE_LABELS } from '../format-measures.js';
+import { describeChange, formatChange, MEASURE_LABELS, hasFurtherOutages } from '../format-measures.js';
 import { asCounted } from '../hosts.js';
 import { describeLosses } from '../lost-writes.js';
 import { chooseMain } from '../measures.js';
@@ -88,7 +88,10 @@ export function drawSeriesPage({ verdict, headline, campaigns: all }: SeriesResu
     notes: [...warnings].map((text): Block => ({ text, tone: 'inconclusive' })),
     blocks: [
       tabulateSeries(campaigns),
-      { only: ['html'], blocks: { id: 'outage', title: 'Write outage', blocks: chart && [chart, drawLegend(outages)] } },
+      {
+        only: ['html'],
+        blocks: { id: 'outage', title: 'Write outage', blocks: chart && [chart, drawLegend(outages)] },
+      },
       {
         id: 'comparisons',
         title: 'Comparisons',
@@ -115,7 +118,9 @@ function link({ scenario, directory }: Member): Block & { text: string } {
 function tabulateSeries(campaigns: readonly Member[]): Table {
   const names = campaigns[0]?.cells.map(({ name }) => name) ?? [];
   const rows = campaigns.map((campaign) => [
-    { text: [link(campaign), ' ', soft(chooseMain(campaign.cells) === 'harmlessCut' ? MEASURE_LABELS.harmlessCut : '')] },
+    {
+      text: [link(campaign), ' ', soft(chooseMain(campaign.cells) === 'harmlessCut' ? MEASURE_LABELS.harmlessCut : '')],
+    },
     ...names.map((_name, index) => describeCell(campaign, index)),
   ]);
   const timers = names.map((_name, index) =>
@@ -130,7 +135,7 @@ function describeCell({ cells, analysis }: CampaignResult, index: number): Block
   const find = (name: string) => distributions.find(({ measure }) => measure === name);
   const [outage, downtime] = [find(chooseMain(cells)), find('downtime')];
   const remarks = [
-    downtime && `${duration(downtime.p50Ms)} with all outages`,
+    hasFurtherOutages(analysis) && `${duration(downtime?.p50Ms)} with all outages`,
     counts?.neverBack ? `writes never came back in ${counts.neverBack}` : '',
     `lost writes: ${describeLosses(cells[index] ?? { rounds: [] })}`,
     counts?.busy ? `${counts.busy} busy` : '',

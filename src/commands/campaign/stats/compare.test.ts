@@ -89,8 +89,7 @@ describe("with Patroni's default timers and ten rounds", () => {
       const shares = Array.from({ length: 10 }, (_, index) =>
         planRound({ seed: 10 * campaign, schedule: 'balanced' }, index + 1),
       );
-      const draw = (shiftS: number) =>
-        keyed(shares.map(({ loopShare }) => 30 - 10 * loopShare + drawNoise() + shiftS));
+      const draw = (shiftS: number) => keyed(shares.map(({ loopShare }) => 30 - 10 * loopShare + drawNoise() + shiftS));
       const before = draw(0);
       const shifts = shiftsS.map((shiftS) => compareRounds([{ before, after: draw(shiftS) }], shiftsS.length));
       if (shifts.some((shift) => shift && excludesZero(shift.interval))) claims++;
