@@ -69,13 +69,13 @@ const FOR_EXAMPLE = [
 const isExample = (finding: string) => FOR_EXAMPLE.some((name) => finding.endsWith(`: ${name}`));
 const withoutFences = (text: string) => text.replace(/^( *)```[\s\S]*?^\1```$/gm, '');
 
-it('the generated sections are fresh: npm run table', async () => {
+it('the generated sections are fresh: npm run table', () => {
   const unformatted = (text: string) =>
     text
       .replace(/-{3,}|\\/g, '')
       .replace(/\s+/g, ' ')
       .trim();
-  for (const [page, sections] of Object.entries(await derivedSections()))
+  for (const [page, sections] of Object.entries(derivedSections()))
     for (const [name, text] of Object.entries(sections))
       expect(unformatted(readSection(page, name)), `${page}: ${name}`).toBe(unformatted(text));
 });

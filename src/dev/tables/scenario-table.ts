@@ -65,7 +65,7 @@ for (const subject of new Set(rows.map((row) => row.subject))) {
   const own = rows.filter((row) => row.subject === subject).map(({ cells }) => cells);
   await writeSubject(subject, markdownTable(HEAD, own));
 }
-for (const [page, sections] of Object.entries(await derivedSections())) await writeSections(page, sections);
+for (const [page, sections] of Object.entries(derivedSections())) await writeSections(page, sections);
 process.stdout.write(
   `docs/results: ${measured.filter(({ runs }) => runs.length > 0).length} of ${rows.length} rows anew\n`,
 );

@@ -43,7 +43,7 @@ if (missing.length > 0) {
 } else {
   await writeSections(TIMINGS_PAGE, tabulateTimings(results));
   writeFileSync(join(packageRoot(), TIMINGS_CHART), drawTimingsChart(results));
-  for (const [page, sections] of Object.entries(await derivedSections())) await writeSections(page, sections);
+  for (const [page, sections] of Object.entries(derivedSections())) await writeSections(page, sections);
 }
 
 /** Adds rounds until enough of them count, but at most as many again: a busy machine stays busy. */
@@ -53,7 +53,9 @@ async function measure(measurement: Measurement): Promise<void> {
     const counts = (await readResult(measurement))?.counts;
     if (counts && counts.counted >= rounds) return;
     const runs = Math.min(2 * rounds, rounds + (counts ? counts.done - counts.counted : 0));
-    const start = counts ? ['--resume', locate(measurement)] : [...args, '--seed', '1', '--out', join(values.out, name)];
+    const start = counts
+      ? ['--resume', locate(measurement)]
+      : [...args, '--seed', '1', '--out', join(values.out, name)];
     const cli = join(packageRoot(), 'dist', 'cli', 'main.js');
     const label = function* (line: unknown): Generator<string> {
       yield `${name}: ${String(line)}`;

@@ -48,7 +48,10 @@ export const CLUSTERS = [
 
 /** Each campaign sends writes through all its routes at once. Only Consul's topology has vip-manager. */
 export const ROUTES = {
-  etcd: { ...varyDeadLeader('routes', 'routes', '--routes', 'all', '--matrix', 'topology=routes'), isHeavy: true as const },
+  etcd: {
+    ...varyDeadLeader('routes', 'routes', '--routes', 'all', '--matrix', 'topology=routes'),
+    isHeavy: true as const,
+  },
   consul: CONSUL,
 };
 
@@ -76,7 +79,12 @@ function definePreset(preset: string, calculated: NonNullable<Timers['calculated
 }
 
 export const TIMERS: Timers[] = [
-  { title: "Patroni's defaults", outage: DEAD_LEADER, cuts: defineCuts('defaults', ...DEFAULTS), calculated: [22, 34, 46] },
+  {
+    title: "Patroni's defaults",
+    outage: DEAD_LEADER,
+    cuts: defineCuts('defaults', ...DEFAULTS),
+    calculated: [22, 34, 46],
+  },
   definePreset('norm', [27, 34, 41]),
   definePreset('fast', [16, 23, 29]),
   defineTimers('fast', 'our fast', '--profile', 'fast'),

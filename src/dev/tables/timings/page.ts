@@ -57,12 +57,20 @@ function tabulateOutages(what: string, rows: readonly Row[], results: Results): 
 
 function tabulateRoutes(results: Results): string {
   const listRoutes = ({ name }: Measurement): RouteDistribution[] => results.get(name)?.analysis[0]?.routes ?? [];
-  const describe = (measurement: Measurement, { name, p50Ms, back, rounds, routingMs }: RouteDistribution): string[] => {
+  const describe = (
+    measurement: Measurement,
+    { name, p50Ms, back, rounds, routingMs }: RouteDistribution,
+  ): string[] => {
     const counted = findCell(results, measurement).rounds.filter(({ isMachineBusy }) => !isMachineBusy);
     const outages = counted.flatMap(({ routes }) => routes?.[name]?.writeOutageMs ?? []);
     const down = back < rounds ? `no writes in ${rounds - back} of ${rounds} rounds` : '';
     const range = [outages.length > 0 && formatRange(outages), down].filter(Boolean).join('; ');
-    return [`\`${name}\`${measurement === ROUTES.consul ? ', with Consul' : ''}`, duration(p50Ms), range, duration(routingMs)];
+    return [
+      `\`${name}\`${measurement === ROUTES.consul ? ', with Consul' : ''}`,
+      duration(p50Ms),
+      range,
+      duration(routingMs),
+    ];
   };
   const ofEtcd = listRoutes(ROUTES.etcd);
   const ofConsul = listRoutes(ROUTES.consul).filter(({ name }) => !ofEtcd.some((other) => other.name === name));
@@ -74,7 +82,9 @@ function tabulateRoutes(results: Results): string {
 
 function describeTimers({ title, outage, cuts, calculated }: Timers, results: Results): string[] {
   const [dead, cutOff] = [findCell(results, outage), findCell(results, cuts)];
-  const harmful = cutOff.rounds.flatMap(({ harmlessCut, leftOut }) => (leftOut === null && harmlessCut?.demotedByMs) || []);
+  const harmful = cutOff.rounds.flatMap(
+    ({ harmlessCut, leftOut }) => (leftOut === null && harmlessCut?.demotedByMs) || [],
+  );
   return [
     title,
     formatTimers(dead),
