@@ -134,11 +134,26 @@ describe.skipIf((await composeVersionOfCommand()) === null)('a Compose project',
 
   /** Each step takes its mistake back. */
   const MISTAKES: Record<string, [rule: string, mistake: Change]> = {
-    'give lb a network in common with db1, db2 and db3 under `networks`': ['container-network', setNetworks('lb', '[front]')],
-    'replace pg1, pg2 and pg3 by the names of the services, or add such `aliases` to them': ['container-network', callServers('pg$1')],
-    'publish port 5000 of lb, and have HAProxy listen there on all addresses': ['container-port', inCompose('6000:5000', '5000:5432')],
-    'give db2 and db3 other ports of the Docker host under `ports`': ['container-port-taken', inCompose('image: own,', 'image: own, ports: ["5432:5432"],')],
-    'stop db2 and db3, and give each an empty volume of its own': ['container-volume', inCompose(/"db\d:\/srv"/g, '"db1:/srv"')],
+    'give lb a network in common with db1, db2 and db3 under `networks`': [
+      'container-network',
+      setNetworks('lb', '[front]'),
+    ],
+    'replace pg1, pg2 and pg3 by the names of the services, or add such `aliases` to them': [
+      'container-network',
+      callServers('pg$1'),
+    ],
+    'publish port 5000 of lb, and have HAProxy listen there on all addresses': [
+      'container-port',
+      inCompose('6000:5000', '5000:5432'),
+    ],
+    'give db2 and db3 other ports of the Docker host under `ports`': [
+      'container-port-taken',
+      inCompose('image: own,', 'image: own, ports: ["5432:5432"],'),
+    ],
+    'stop db2 and db3, and give each an empty volume of its own': [
+      'container-volume',
+      inCompose(/"db\d:\/srv"/g, '"db1:/srv"'),
+    ],
   };
   it.each(Object.entries(MISTAKES))('is fixed by: %s', async (sentence, [rule, mistake]) => {
     await expectFixed<Change>({ setup: mistake, audit: warn, rule, steps: { [sentence]: () => all() } });
@@ -156,7 +171,8 @@ describe.skipIf((await composeVersionOfCommand()) === null)('a Compose project',
       audit: async (change) => (await warn(change)).filter(({ isGuess }) => !isGuess),
       rule: 'single-proxy',
       steps: {
-        'give each service of PgBouncer `restart: unless-stopped`, and create it anew': () => withPoolers(', restart: unless-stopped'),
+        'give each service of PgBouncer `restart: unless-stopped`, and create it anew': () =>
+          withPoolers(', restart: unless-stopped'),
       },
     });
   });

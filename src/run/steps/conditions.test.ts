@@ -220,7 +220,8 @@ describe('a cluster without load', () => {
   });
 
   it('has not while a consumer is behind', async () => {
-    vi.stubEnv('PATRONI_CHAOS_TIMEOUT_FACTOR', '0.001');
+    // The member has to answer within its shortened limit.
+    vi.stubEnv('PATRONI_CHAOS_TIMEOUT_FACTOR', '0.05');
     const direct = { patroni1: await memberAt(1000) };
     const { context, events } = recording();
     expect(await awaitCaughtUp({ direct, consumers: [subscriberAt(900)] }, context)).toBe(false);

@@ -49,7 +49,7 @@ it('begins each cut just before a cycle, and stops at the first that demotes the
 });
 
 it('heals a cut at once that has missed its cycle, and tries that length again', async () => {
-  const { cuts } = await cutLeader(5000, [2000, 2000, 2000]);
+  const { cuts } = await cutLeader(5000, [2000, 2000, 2000, 2000]);
   expect(cuts.map(({ fromMs, toMs }) => toMs - fromMs)).toEqual([0, 3033, 4033, 5033]);
 });
 

@@ -30,7 +30,9 @@ it('finds a value beside any JSON, and ends for any text', () => {
   fc.assert(findsValue, options);
   const junk = fc.string({ unit: fc.constantFrom(...'{}[]=:,"#/*<\\$a1 \n'.split('')) });
   fc.assert(
-    fc.property(junk, (text) => void expect(() => parseConsulFile(text)).not.toThrow()),
+    fc.property(junk, (text) => {
+      expect(() => parseConsulFile(text)).not.toThrow();
+    }),
     options,
   );
 });

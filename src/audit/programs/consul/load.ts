@@ -5,7 +5,7 @@ import { PREMISE } from '../../../cluster/components/patroni/deployment/reasons.
 import { usedDcsSection } from '../../../cluster/components/patroni/node-config.js';
 import type { SettingOverrides } from '../../../cluster/components/settings.js';
 import { consulModel, DEFAULT_RAFT_MULTIPLIER } from '../../../cluster/components/consul/model.js';
-import { isFlagOn, listValues } from '../../../cluster/components/consul/deployment/command-line.js';
+import { isFlagOn, listValues } from '../../../cluster/components/consul/command-line.js';
 import { parseConsulFile } from './config-file.js';
 
 /** Autopilot removes no failed server if fewer than `MinQuorum` would remain. */

@@ -1,6 +1,6 @@
 import type { DcsModel } from '../../../cluster/components/dcs.js';
 import { DCS_MODELS } from '../../../cluster/components/dcs-models.js';
-import { findDnsName } from '../../../cluster/components/patroni/dns-name.js';
+import { findDnsName } from '../../../cluster/components/patroni/deployment/dns-name.js';
 import { DCS_SECTIONS, listOf } from '../../../cluster/components/patroni/node-config.js';
 import type { SettingOverrides } from '../../../cluster/components/settings.js';
 import type { ParsedFiles } from '../../deployment/load.js';

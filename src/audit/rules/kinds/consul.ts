@@ -1,4 +1,4 @@
-import { findDnsName } from '../../../cluster/components/patroni/dns-name.js';
+import { findDnsName } from '../../../cluster/components/patroni/deployment/dns-name.js';
 import { formatNodes } from '../../deployment/describe.js';
 import { byHand } from '../../../cluster/deployment/edit.js';
 import { inLayout } from '../../deployment/files.js';
@@ -9,7 +9,10 @@ import { fileRule, type Found, type Problem, type Subject } from '../rule.js';
 const SOONEST_LOSS_MS = 5000;
 
 /** What follows from a leader key that goes some seconds after a cut, whatever the ttl. */
-function describeEarlyLoss({ promises, configuration: { patroni } }: Subject): Pick<Found, 'severity' | 'rulesOut' | 'symptoms'> & { so: string } {
+function describeEarlyLoss({
+  promises,
+  configuration: { patroni },
+}: Subject): Pick<Found, 'severity' | 'rulesOut' | 'symptoms'> & { so: string } {
   if (patroni.loopWaitMs + patroni.retryTimeoutMs < SOONEST_LOSS_MS)
     return { severity: 'advice', so: 'only your short timers let a leader that is cut off demote itself before that' };
   if (promises.keepsWrites)

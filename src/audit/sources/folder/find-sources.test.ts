@@ -33,7 +33,7 @@ const NODES = ['patroni db1.yml', 'patroni db2.yml', 'patroni db3.yml'];
 /** What is found in a folder, with paths below it. */
 async function found(tree: Tree | string, options: (root: string) => FileOptions = () => ({})) {
   const root = typeof tree === 'string' ? tree : writeTree(tree);
-  const short = (text: string): string => text.replaceAll(`${root}/`, '');
+  const short = (text: string): string => text.replaceAll(`${root}/`, '').replaceAll(root, '.');
   const { sources, files } = await findSources({ paths: [root], ...options(root) }).catch((error: unknown) => {
     const { message, hint = '' } = error as UsageError;
     throw new Error(short(`${message} ${hint}`).replaceAll(/\s+/g, ' '));

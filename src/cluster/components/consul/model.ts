@@ -2,7 +2,7 @@ import { formatBound } from '../../../core/units.js';
 import type { DcsInForce } from '../../../history/effective-config.js';
 import type { DcsModel } from '../dcs.js';
 import type { ProcessModel } from '../process-model.js';
-import { listValues } from './deployment/command-line.js';
+import { listValues } from './command-line.js';
 import { readInForce } from './in-force.js';
 import { formatServiceName } from './service.js';
 

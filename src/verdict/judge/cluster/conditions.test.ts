@@ -63,7 +63,7 @@ it.each([
   ['patroni/post-bootstrap', "'scram_iterations', '1'"],
   ['patroni/service/patroni/finish', 'sleep 0.1'],
   ['pgbouncer/image/pgbouncer.ini', 'default_pool_size = 800'],
-  ['consul/image/start', 'raft_multiplier = 1'],
+  ['consul/docker-compose.yml', 'raft_multiplier = ${PATRONI_CHAOS_CONSUL_RAFT_MULTIPLIER:-1}'],
 ])('quotes what compose/%s has: %s', (file, text) => {
   expect(readFileSync(join(composeDirectory(), file), 'utf8')).toContain(text);
 });

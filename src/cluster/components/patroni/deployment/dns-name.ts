@@ -1,7 +1,7 @@
-import { decidedText } from '../../deployment/addresses.js';
-import { DCS_MODELS } from '../dcs-models.js';
-import { usedDcsSection, valueAt } from './node-config.js';
-import { isTruthy, type Mapping } from './values.js';
+import { decidedText } from '../../../deployment/addresses.js';
+import { DCS_MODELS } from '../../dcs-models.js';
+import { usedDcsSection, valueAt } from '../node-config.js';
+import { isTruthy, type Mapping } from '../values.js';
 
 /** The name that the DNS of the DCS has for this node while it is the primary; undefined if it registers none. */
 export function findDnsName(values: Mapping | undefined): string | undefined {
