@@ -108,6 +108,10 @@ describe('each printed step gets further', () => {
     cpSync(join(examples, name), root, { recursive: true });
     expect(await followSteps(root, {})).toHaveLength(1);
   });
+
+  it.each(['autobase', 'pigsty', 'percona', 'patroni'])('with no step left in the example %s', async (name) => {
+    expect(await followSteps(join(examples, name), {})).toEqual(['0']);
+  });
 });
 
 describe('an unread image of the database', () => {

@@ -59,26 +59,26 @@ export function splitCommands({ path, line, text }: FileLine): ShellCommand[] {
   return commands;
 }
 
+const CASE_ON_ARGUMENT = /^case +"?\$(?:1|\{1(?::?-)?\})"? +in([^]*?)^esac([^]*)/m;
+const BRANCH = /^((?:\s*#.*)*\s*([-\w*|"' ]+)\))([^]*)$/;
+
 /**
- * Of each outer `case` on a script's first argument, keeps only the commands of the branch that is taken, on their
- * lines. One image often starts every program of the cluster in that way.
+ * Of an outer `case` on a script's first argument, keeps only the branch that is taken, on its lines. One image often
+ * starts every program of the cluster in that way.
  */
-export function chooseBranches(script: string, argument: string): string {
-  const blank = (text: string): string => text.replaceAll(/.+/g, '');
-  return script.replaceAll(
-    /^(case +"?\$(?:1|\{1(?::?-)?\})"? +in)([^]*?)^esac/gm,
-    (all: string, _head: string, body: string) => {
-      const branches = body.split(';;').map((one) => /^((?:\s*#.*)*\s*([-\w*|"' ]+)\))([^]*)$/.exec(one) ?? [one]);
-      const isPlain = branches.slice(0, -1).every(({ length }) => length > 1);
-      if (!isPlain || /\bcase\b/.test(body) || argument.includes('{{')) return all;
-      const taken = branches.find(([, , patterns]) =>
-        patterns
-          ?.split('|')
-          .some((one) => new RegExp(`^${one.replaceAll(/["' ]/g, '').replaceAll('*', '.*')}$`).test(argument)),
-      );
-      return branches.map((one) => (one === taken ? blank(one[1] ?? '') + one[3] : blank(one[0] ?? ''))).join('');
-    },
-  );
+export function chooseBranch(script: string, argument: string): string {
+  const blank = (text = ''): string => text.replaceAll(/.+/g, '');
+  const fits = (pattern: string): boolean =>
+    new RegExp(`^${pattern.replaceAll(/["' ]/g, '').replaceAll('*', '.*')}$`).test(argument);
+  return script.replace(CASE_ON_ARGUMENT, (all: string, body: string, rest: string) => {
+    const branches = body.split(';;').map((one) => BRANCH.exec(one) ?? [one]);
+    const isPlain = branches.slice(0, -1).every(({ length }) => length > 1);
+    if (!isPlain || /\bcase\b/.test(body) || argument.includes('{{')) return all;
+    const taken = branches.find(([, , patterns]) => patterns?.split('|').some(fits));
+    const endsScript = /(^|\n)\s*exec [^&\n]*\s*$/.test(taken?.[3] ?? '');
+    const kept = branches.map((one) => (one === taken ? blank(one[1]) + one[3] : blank(one[0])));
+    return kept.join('') + (endsScript ? '' : rest);
+  });
 }
 
 export function isRedirection(word?: FileLine): boolean {

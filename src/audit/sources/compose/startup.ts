@@ -6,7 +6,7 @@ import { findConfigCommands } from '../config-commands.js';
 import type { ContainerFiles } from './container-files.js';
 import { parseCopies, type Copy } from './copy-command.js';
 import { isProgram, type ContainerProgram } from './programs.js';
-import { expandText, expandWord, isRedirection, splitCommands, chooseBranches } from './shell-commands.js';
+import { expandText, expandWord, isRedirection, splitCommands, chooseBranch } from './shell-commands.js';
 
 export interface Process {
   program: ContainerProgram;
@@ -97,7 +97,7 @@ export class Startup {
     const lookUp = (name: string): string | undefined =>
       args[Number(name) - 1]?.text ?? (this.env.get(name) ?? this.locals.get(name))?.value;
     // `if [ -z "$A" ]; then A=b; fi` only gives a default.
-    const text = chooseBranches(script.text, args[0]?.text ?? '').replaceAll(
+    const text = chooseBranch(script.text, args[0]?.text ?? '').replaceAll(
       /if \[+ -z "\$\{?(\w+)(?::-)?\}?" \]+; then(\s+(?:export )?)\1=([^;\n]*)(;?\s+)fi/g,
       '$2$1=$${$1:-$3}$4',
     );
@@ -120,7 +120,6 @@ export class Startup {
         text: document.isLiteral ? document.text : expandText(document.text, lookUp),
       };
       await this.readCommand(words, isConditional, input);
-      if (first?.text === 'exec' && !command.isConditional && words[1] && !isRedirection(words[1])) break;
     }
     return true;
   }
