@@ -202,6 +202,7 @@ describe('several scenarios', () => {
     expect(stdout.replaceAll(/\s+/g, ' ')).toMatch(
       /PASS With profile production instead of fast, writes were down 10\.\d s longer in leader-kill; no difference was found in switchover\./,
     );
+    expect(stdout).toMatch(/leader-kill +22\.\d s +3[23]\.\d s\n/);
     const text = readFileSync(join(resume, 'report.md'), 'utf8');
     expect(text).toMatch(
       /profile=fast *\| profile=production.*\n.*\n.*leader-kill.*22\.\d s.*3[23]\.\d s.*\n.*switchover/,

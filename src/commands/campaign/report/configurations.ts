@@ -16,6 +16,8 @@ function findTimers({ rounds, settings }: Cell): Timers {
 }
 
 export const TIMERS_TITLE = 'ttl / loop_wait / retry_timeout';
+/** For a table that has to fit 80 columns. */
+export const SHORT_TIMERS_TITLE = 'ttl / loop / retry';
 
 /** "30 / 10 / 10 s". */
 export function formatTimers(cell: Cell): string {
@@ -61,8 +63,7 @@ export function tabulateConfigurations({ cells, analysis }: CampaignResult): Tab
     'configuration',
     ...numbers(main === 'writeOutage' ? 'median outage' : MEASURE_LABELS[main], 'with all outages'),
     'lost writes',
-    // The table has to fit 80 columns.
-    'ttl / loop / retry',
+    SHORT_TIMERS_TITLE,
     'rounds',
   ];
   return { columns, cells: rows };

@@ -18,7 +18,7 @@ import { describeLosses } from '../lost-writes.js';
 import { chooseMain } from '../measures.js';
 import { conditionsOfRounds } from '../round.js';
 import type { SeriesResult } from '../series.js';
-import { formatTimers, TIMERS_TITLE, warnOfShortTimers } from './configurations.js';
+import { formatTimers, SHORT_TIMERS_TITLE, TIMERS_TITLE, warnOfShortTimers } from './configurations.js';
 import { describeMethod, listCaveats } from './notes.js';
 import { drawLegend, STRIP_STYLE, stripPlot } from './strip.js';
 
@@ -29,7 +29,9 @@ export function describeSeries(campaigns: readonly CampaignResult[]): string {
   const effects = campaigns.flatMap(({ scenario, effects: all }) => all.map((effect) => ({ ...effect, scenario })));
   const answers = [...grouped(effects, ({ setting, to }) => `${setting} ${to}`).values()].map(describeEffects);
   const regressed = campaigns.filter(({ comparison }) => comparison?.outcome === 'regression');
-  const open = campaigns.filter((one) => one.verdict !== 'pass' && !regressed.includes(one));
+  const lacksRounds = (one: CampaignResult): boolean =>
+    one.verdict === 'inconclusive' && one.effects.some(({ isDifferent }) => isDifferent === null);
+  const open = campaigns.filter((one) => one.verdict !== 'pass' && !regressed.includes(one) && !lacksRounds(one));
   const name = (some: readonly CampaignResult[]): string => formatList(some.map(({ scenario }) => scenario));
   return [
     ...(regressed.length > 0 ? [`Regression in ${name(regressed)}.`] : []),
@@ -87,7 +89,9 @@ export function drawSeriesPage({ verdict, headline, campaigns: all }: SeriesResu
     headline,
     notes: [...warnings].map((text): Block => ({ text, tone: 'inconclusive' })),
     blocks: [
-      tabulateSeries(campaigns),
+      { only: ['html', 'markdown'], blocks: tabulateSeries(campaigns, true) },
+      // A terminal would cut off the last configurations.
+      { only: ['terminal'], blocks: [tabulateSeries(campaigns, false), { list: listRemarks(campaigns) }] },
       {
         only: ['html'],
         blocks: { id: 'outage', title: 'Write outage', blocks: chart && [chart, drawLegend(outages)] },
@@ -115,22 +119,33 @@ function link({ scenario, directory }: Member): Block & { text: string } {
 }
 
 /** The median outage and the lost writes of each failure, and last the timers. */
-function tabulateSeries(campaigns: readonly Member[]): Table {
+function tabulateSeries(campaigns: readonly Member[], withRemarks: boolean): Table {
   const names = campaigns[0]?.cells.map(({ name }) => name) ?? [];
   const rows = campaigns.map((campaign) => [
     {
       text: [link(campaign), ' ', soft(chooseMain(campaign.cells) === 'harmlessCut' ? MEASURE_LABELS.harmlessCut : '')],
     },
-    ...names.map((_name, index) => describeCell(campaign, index)),
+    ...names.map((_name, index): Block => {
+      const { median, remarks } = describeCell(campaign, index);
+      return { text: [strong(median), ' ', soft(withRemarks ? remarks : '')] };
+    }),
   ]);
   const timers = names.map((_name, index) =>
     [...new Set(campaigns.flatMap(({ cells }) => (cells[index] ? formatTimers(cells[index]) : [])))].join(', '),
   );
   const columns = ['median write outage', ...names.map((name) => name || 'measured')];
-  return { columns, cells: [...rows, [soft(TIMERS_TITLE), ...timers.map(soft)]] };
+  return { columns, cells: [...rows, [soft(withRemarks ? TIMERS_TITLE : SHORT_TIMERS_TITLE), ...timers.map(soft)]] };
 }
 
-function describeCell({ cells, analysis }: CampaignResult, index: number): Block {
+function listRemarks(campaigns: readonly Member[]): string[] {
+  return campaigns.flatMap((campaign) =>
+    campaign.cells.map(
+      ({ name }, index) => `${`${campaign.scenario} ${name}`.trim()}, ${describeCell(campaign, index).remarks}`,
+    ),
+  );
+}
+
+function describeCell({ cells, analysis }: CampaignResult, index: number): Record<'median' | 'remarks', string> {
   const { counts, distributions = [] } = analysis[index] ?? {};
   const find = (name: string) => distributions.find(({ measure }) => measure === name);
   const [outage, downtime] = [find(chooseMain(cells)), find('downtime')];
@@ -140,7 +155,7 @@ function describeCell({ cells, analysis }: CampaignResult, index: number): Block
     `lost writes: ${describeLosses(cells[index] ?? { rounds: [] })}`,
     counts?.busy ? `${counts.busy} busy` : '',
   ];
-  return { text: [strong(duration(outage?.p50Ms)), ' ', soft(remarks.filter(Boolean).join('; '))] };
+  return { median: duration(outage?.p50Ms), remarks: remarks.filter(Boolean).join('; ') };
 }
 
 /** The cells of all campaigns as those of one, with paths from the directory of the series. */
