@@ -97,7 +97,7 @@ function describeTimers({ title, outage, cuts, calculated }: Timers, results: Re
 }
 
 /** The sizes of the chart, in pixels. */
-const [WIDTH, LEFT, RIGHT, ROW] = [760, 240, 70, 24];
+const [WIDTH, LEFT, RIGHT, ROW] = [780, 260, 70, 24];
 
 /** One bar for each median outage, and one dot for each round. */
 export function drawTimingsChart(results: Results): string {
