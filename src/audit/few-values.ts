@@ -12,7 +12,7 @@ import type { Input } from './input.js';
 import { AFFECTED, listOpenParts } from './untested.js';
 import { bootstrapConfig } from '../cluster/components/patroni/node-config.js';
 import { scalarText } from '../cluster/components/patroni/values.js';
-import type { Deployment } from './deployment/deployment.js';
+import type { LoadedDeployment } from './deployment/load.js';
 
 /** An unknown with few possible values is judged with each of them. Where all agree, its value does not matter. */
 
@@ -20,7 +20,7 @@ interface Unknown {
   /** The option by which doubts ask for it. */
   option: string;
   /** Each possible value, as the source that has it. */
-  listValues: (source: Source, deployment: Deployment) => { value: string; source: Source }[];
+  listValues: (source: Source, deployment: LoadedDeployment) => { value: string; source: Source }[];
   /** Names some of its values, after "missed". */
   describe: (values: readonly string[]) => string;
 }

@@ -76,7 +76,7 @@ export function chooseBranch(script: string, argument: string): string {
     if (!isPlain || /\bcase\b/.test(body) || argument.includes('{{')) return all;
     const taken = branches.find(([, , patterns]) => patterns?.split('|').some(fits));
     const endsScript = /(^|\n)\s*exec [^&\n]*\s*$/.test(taken?.[3] ?? '');
-    const kept = branches.map((one) => (one === taken ? blank(one[1]) + one[3] : blank(one[0])));
+    const kept = branches.map((one) => (one === taken ? blank(one[1]) + (one[3] ?? '') : blank(one[0])));
     return kept.join('') + (endsScript ? '' : rest);
   });
 }
