@@ -55,7 +55,7 @@ it('runs nothing of a repository, not even in the container', async () => {
     const { plans } = await render(sandbox, { playbooks: [], inventory: [] });
     expect(await run('ls /tmp')).not.toContain('planted');
     expect(plans[0]?.result?.hosts[0]?.files.at(-1)?.text).toContain('# {{ lookup_pipe }}\n# {{ configured }}');
-    expect(plans[0]?.result?.gaps.map(({ name }) => name)).toEqual(['cloud.sh', 'cloud.yml']);
+    expect(plans[0]?.result?.gaps.map(({ name }) => name)).toEqual(['own.py', 'cloud.sh', 'cloud.yml']);
     expect(await run('find . /renderer /usr/lib/python3 -maxdepth 2 -writable; ls /sys/class/net')).not.toMatch(
       /\.|\/|eth/,
     );
