@@ -13,6 +13,7 @@ import { AFFECTED, listOpenParts } from './untested.js';
 import { bootstrapConfig } from '../cluster/components/patroni/node-config.js';
 import { scalarText } from '../cluster/components/patroni/values.js';
 import type { LoadedDeployment } from './deployment/load.js';
+import { formatAnyOf } from './deployment/describe.js';
 
 /** An unknown with few possible values is judged with each of them. Where all agree, its value does not matter. */
 
@@ -32,9 +33,6 @@ interface Outcome {
   isOpen: boolean;
 }
 
-const anyOf = (values: readonly string[]): string =>
-  new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(values);
-
 function defineRelease(program: 'etcd' | 'patroni', title: string, releases: readonly string[]): Unknown {
   return {
     option: `--running ${program}=VERSION`,
@@ -43,7 +41,7 @@ function defineRelease(program: 'etcd' | 'patroni', title: string, releases: rea
         value: release.replace(/\.\d+$/, ''),
         source: { ...source, releases: { ...source.releases, [program]: release } },
       })),
-    describe: (values) => `with ${title} ${anyOf(values)}`,
+    describe: (values) => `with ${title} ${formatAnyOf(values)}`,
   };
 }
 
@@ -65,7 +63,7 @@ const UNKNOWNS: readonly Unknown[] = [
       return [1, 2, 3, 4].map((nodes) => ({ value: `${nodes}`, source: applyFacts(source, { nodes }) }));
     },
     describe: (values) =>
-      `with ${anyOf(values.map((value) => (value === '4' ? 'more' : value)))} ${values.join() === '1' ? 'node' : 'nodes'}`,
+      `with ${formatAnyOf(values.map((value) => (value === '4' ? 'more' : value)))} ${values.join() === '1' ? 'node' : 'nodes'}`,
   },
   defineRelease('etcd', 'etcd', ['3.3.27', '3.4.37', '3.5.16', '3.6.4']),
   defineRelease('patroni', 'Patroni', ['2.1.7', '3.3.8', '4.0.7']),
@@ -92,7 +90,7 @@ const UNKNOWNS: readonly Unknown[] = [
         return { value, source: { ...source, dynamic: { path: value, text: stringify(bootstrapConfig(values)) } } };
       });
     },
-    describe: (values) => `if ${anyOf(values)} has made the cluster`,
+    describe: (values) => `if ${formatAnyOf(values)} has made the cluster`,
   },
 ];
 

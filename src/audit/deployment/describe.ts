@@ -8,6 +8,11 @@ export function formatList(items: readonly string[]): string {
   return new Intl.ListFormat('en-GB').format(new Set(items));
 }
 
+/** "a, b or c". */
+export function formatAnyOf(items: Iterable<string>): string {
+  return new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(items);
+}
+
 export function formatNodes(nodes: readonly { label: string }[]): string {
   return formatList(nodes.map(({ label }) => label).toSorted());
 }

@@ -75,8 +75,6 @@ export interface ConfigCommand extends SourceLine {
   words: readonly string[];
   /** It may not run. */
   isConditional: boolean;
-  /** Its standard input, where a source shows that. */
-  input?: SourceFile | undefined;
   /** Returns a file that it names. */
   readFile: (path: string) => Promise<SourceFile | undefined>;
 }

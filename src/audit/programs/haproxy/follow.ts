@@ -1,4 +1,4 @@
-import { formatHost } from '../../deployment/describe.js';
+import { formatHost, formatAnyOf } from '../../deployment/describe.js';
 import type { Setting } from '../../../cluster/deployment/edit.js';
 import type { Files } from '../../deployment/files.js';
 import {
@@ -140,9 +140,7 @@ function checkVirtualIp({ files, all }: Hop, writePort: number | undefined): Fla
       return deaf
         .flatMap((one) => listBinds(one).slice(0, Number(use === 'writes')))
         .map((bind) => blameAddress(files, bind));
-    const names = new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(
-      deaf.map(({ host }) => describeHost(files, host)),
-    );
+    const names = formatAnyOf(deaf.map(({ host }) => describeHost(files, host)));
     const effect = {
       title: `Not every HAProxy accepts ${use} at the virtual IP`,
       harm: `${use} fail while ${names} holds the virtual IP`,

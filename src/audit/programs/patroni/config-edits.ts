@@ -170,7 +170,8 @@ async function readEditFile(
   command: ConfigCommand,
   replaces?: readonly string[],
 ): Promise<ConfigEdit | undefined> {
-  const file = path === '-' ? command.input : await command.readFile(path);
+  // No source shows a command's standard input.
+  const file = path === '-' ? undefined : await command.readFile(path);
   return file && parseDocument(file.text, (line) => locateLine(file, line), replaces);
 }
 

@@ -1,4 +1,4 @@
-import { formatList } from '../../deployment/describe.js';
+import { formatList, formatAnyOf } from '../../deployment/describe.js';
 import type { Files } from '../../deployment/files.js';
 import { type Fix, type Severity, bothFixes } from '../../deployment/fix.js';
 import {
@@ -136,8 +136,7 @@ function tell(files: Files, { flaws, breaks }: Mistake): Told {
 }
 
 function describeFailure(files: Files, moments: readonly FailureCase[]): { predicate: string; harm: string } {
-  const anyOf = (names: readonly string[]): string =>
-    new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(new Set(names));
+  const anyOf = (names: readonly string[]): string => formatAnyOf(new Set(names));
   if (!isWhole(moments[0])) {
     const dead = moments.flatMap((moment) => moment.dead ?? []);
     const names = dead.map(({ host, program }) =>

@@ -67,8 +67,9 @@ export function sortGaps({ gaps, hosts }: PlanResult, isOnly: boolean): { comman
     return findConfigCommands({ path: at[0], line: at[1], words, isConditional: isConditional || !isOnly, readFile });
   };
   const doesMore = ({ text = '' }: Gap): boolean => NODE_CHANGE.test(text) || PAUSE.test(text);
+  const commands = gaps.map(listCommands);
   return {
-    commands: gaps.flatMap(listCommands),
-    rest: gaps.filter((gap) => listCommands(gap).length === 0 || doesMore(gap)),
+    commands: commands.flat(),
+    rest: gaps.filter((gap, index) => commands[index]?.length === 0 || doesMore(gap)),
   };
 }
