@@ -157,6 +157,10 @@ describe('src/', () => {
     expect(harness.filter((path) => !sources.some((file) => file.path === `${path}.ts`))).toEqual([]);
     expect(listLoaded(sources, harness).filter((path) => path.startsWith('audit/'))).toEqual([]);
   });
+  it('loads the code of a run only when the library starts one', () => {
+    const loaded = listLoaded(sources, ['index', 'vitest']);
+    expect(loaded.filter((path) => path === 'run/run' || path === 'targets/stack/stack')).toEqual([]);
+  });
   it('judges and reports without a database or an engine', () => expect(driversReached(sources)).toEqual([]));
   it('prints only where a person reads', () => expect(printing(sources)).toEqual([]));
   it('asks a target what it can do, and not which one it is', () => expect(asksForTargets(sources)).toEqual([]));

@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
-import { DockerComposeEnvironment, getContainerRuntimeClient, type WaitStrategy } from 'testcontainers';
+import type { WaitStrategy } from 'testcontainers';
 import { serviceNames, type ComposeService } from '../../cluster/topology/compose-services.js';
 import { EnvironmentError, messageOf } from '../../core/errors.js';
 import { withTemporaryFolder } from '../../core/temporary-folder.js';
@@ -53,6 +53,8 @@ async function startServices(
   environment: Record<string, string>,
 ): Promise<void> {
   process.env['TESTCONTAINERS_RYUK_DISABLED'] = 'true';
+  // It takes half a second to load, and a run on a cluster that is already up does not need it.
+  const { DockerComposeEnvironment } = await import('testcontainers');
   const directory = dirname(files[0] ?? '');
   const names = files.map((file) => relative(directory, file));
   const compose = new DockerComposeEnvironment(directory, names)
@@ -76,6 +78,7 @@ async function startServices(
  * are restored: a worker that inherited them would take a tunnel for a local engine.
  */
 async function connectTestcontainers(engine: Engine): Promise<void> {
+  const { getContainerRuntimeClient } = await import('testcontainers');
   // In a container it would pull and run an image of its own to find the engine's host, which we do not ask it for.
   const host = process.env['TESTCONTAINERS_HOST_OVERRIDE'] || NO_HOST;
   const environment = { ...engine.environment, TESTCONTAINERS_HOST_OVERRIDE: host };

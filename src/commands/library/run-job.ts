@@ -1,0 +1,55 @@
+import { resolve } from 'node:path';
+import { freshSeed } from '../../core/random.js';
+import type { Job, JobContext } from '../../run/jobs/job.js';
+import { createPool, LocalExecutor } from '../../run/jobs/local.js';
+import { runImageNeeds } from '../../run/stack/image-needs.js';
+import { prepareEngine } from '../../run/stack/prepare-engine.js';
+import type { Scenario } from '../../scenario/file/schema.js';
+import type { Request } from '../request/request.js';
+import { reserveSlot } from './cluster-slot.js';
+import { makeReady } from './make-ready.js';
+import type { RunScenarioOptions } from './options.js';
+import type { RunOutcome } from './outcome.js';
+import { askToGiveWay, type SharedPool } from './shared-pool.js';
+
+/** The options that are no part of a request. */
+export type CallOptions = Pick<RunScenarioOptions, 'out' | 'seed' | 'signal' | 'onEvent' | 'log' | 'install'> & {
+  shared?: SharedPool | undefined;
+};
+
+/** Makes a job. On a user's cluster it is called again with that cluster's stack. */
+export type JobFactory = (place: Pick<Job, 'out' | 'seed'>, userStack?: Scenario['stack']) => Promise<Job>;
+
+const ignore = (): void => undefined;
+
+/** Checks a job, waits for a free slot, provides the engine and the images, and runs the job. */
+export async function runJob(
+  makeJob: JobFactory,
+  { target, execution }: Request,
+  options: CallOptions,
+  context: JobContext,
+): Promise<RunOutcome> {
+  const { out = 'reports', seed = freshSeed(), install = false, onEvent = ignore, shared } = options;
+  const place = { out: resolve(out), seed };
+  const checked = await makeJob(place);
+  context.signal.throwIfAborted();
+  if (execution.attach) await askToGiveWay(shared);
+  const release = await reserveSlot(context, execution.attach);
+  let executor: LocalExecutor | undefined;
+  try {
+    const isRunning = execution.attach === true || shared?.pool?.hasStack === true;
+    if ((!target && !isRunning) || install) await makeReady({ install, ...context });
+    // Not withLocalExecutor, which would raise the priority of the caller's process.
+    const ready = await prepareEngine(target, runImageNeeds([checked]), context);
+    const pool = shared && (shared.pool ??= createPool({ ...context, ...ready }, execution));
+    executor = new LocalExecutor({ ...context, ...ready }, { ...execution, reuseStacks: shared !== undefined }, pool);
+    const { userStack } = executor;
+    if (userStack?.project && target) userStack.project.options = target.options;
+    const job = userStack ? await makeJob(place, userStack) : checked;
+    const view = { event: onEvent, line: ignore, close: ignore };
+    const { result, events, directory, failure } = await executor.run(job, () => view);
+    return { result, events, directory, failure };
+  } finally {
+    await Promise.resolve(shared ? undefined : executor?.close()).finally(release);
+  }
+}
