@@ -219,6 +219,14 @@ describe('a cluster without load', () => {
     ]);
   });
 
+  it('does not take a consumer for caught up when no member says how much was written', async () => {
+    vi.stubEnv('PATRONI_CHAOS_TIMEOUT_FACTOR', '0.01');
+    const direct = { patroni1: await scriptedServer((_received, socket) => socket.destroy()) };
+    const { context, events } = recording();
+    await awaitCaughtUp({ direct, consumers: [subscriberAt(900)] }, context);
+    expect(events.at(-1)).toMatchObject({ what: 'consumer-caught-up', reached: false });
+  });
+
   it('has not while a consumer is behind', async () => {
     // The member has to answer within its shortened limit.
     vi.stubEnv('PATRONI_CHAOS_TIMEOUT_FACTOR', '0.05');

@@ -181,8 +181,10 @@ export async function awaitCaughtUp(
   const direct = Object.fromEntries(Object.entries(all).filter(([name]) => name !== context.stuckNode?.()));
   const members = await awaitCondition('caught-up', 'caughtUp', caughtUp(direct), context);
   if (consumers.length === 0) return members;
-  const wal = await writtenBy(direct);
+  let goal: number | undefined;
   const have = async (): Promise<Seen<string>> => {
+    const wal = (goal ??= await writtenBy(direct));
+    if (wal === undefined) return { done: false, saw: 'no member gives its WAL position' };
     const seen = await Promise.all(consumers.map(({ has }) => has(wal)));
     const text = seen.map((one) => (one.done ? one.value : one.saw)).join(', ');
     return seen.every(({ done }) => done) ? { done: true, value: text } : { done: false, saw: text };
@@ -190,10 +192,11 @@ export async function awaitCaughtUp(
   return (await awaitCondition('consumer-caught-up', 'caughtUp', have, context)) && members;
 }
 
-/** The highest position of any member that answers, in bytes of WAL. */
-async function writtenBy(direct: Record<string, SessionTarget>): Promise<number> {
-  const asked = Object.entries(direct).map(([name, target]) => position(name, target).catch(() => ({ lsn: 0 })));
-  return Math.max(0, ...(await Promise.all(asked)).map(({ lsn }) => lsn));
+/** The highest position of any member that answers, in bytes of WAL; undefined if none does. */
+async function writtenBy(direct: Record<string, SessionTarget>): Promise<number | undefined> {
+  const answers = await Promise.allSettled(Object.entries(direct).map(([name, target]) => position(name, target)));
+  const positions = answers.flatMap((answer) => (answer.status === 'fulfilled' ? answer.value.lsn : []));
+  return positions.length === 0 ? undefined : Math.max(...positions);
 }
 
 /** Returns the check that every member has reached the highest position of its first look. */
