@@ -62,6 +62,22 @@ it('says that Compose is missing, and needs none for plain files', async () => {
 });
 
 describe.skipIf((await composeVersionOfCommand()) === null)('a Compose project', { timeout: 60_000 }, () => {
+  it.each([
+    ['. /usr/bin/role.sh', 'db'],
+    ['source /usr/bin/role.sh', 'db'],
+    ['source /usr/bin/role.sh other', 'other'],
+    ['exec sh /usr/bin/role.sh', 'none'],
+  ])("gives a sourced script its caller's arguments, unless it has its own: %s", async (call, role) => {
+    const branch = (pattern: string, value: string) => `${pattern}) export PATRONI_NAMESPACE=${value} ;;\n`;
+    const branches = branch('db', 'db') + branch('other', 'other') + branch('*', 'none');
+    const { launches } = await read({
+      ...withScript(call),
+      'compose.yaml': compose('build: ., command: start.sh db'),
+      'role.sh': `case "$1" in\n${branches}esac\nexec patroni /p.yml\n`,
+    });
+    expect(launches[0]?.env).toContainEqual(expect.objectContaining({ name: 'PATRONI_NAMESPACE', value: role }));
+  });
+
   it('gives hosts, files, flags and releases, and leaves what it does not deploy', async () => {
     const more = `  dcs:
     image: registry.example/coreos/etcd:v3.5.9

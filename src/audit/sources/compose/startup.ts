@@ -48,8 +48,16 @@ export class Startup {
     return posix.resolve(this.folder, path);
   }
 
-  /** Returns whether the command is one of our programs, or a script of the repository. */
-  async follow(argv: readonly FileLine[], isConditional = false): Promise<boolean> {
+  /**
+   * Returns whether the command is one of our programs, or a script of the repository. A script that is sourced without
+   * arguments sees `callerArgs`.
+   */
+  async follow(
+    argv: readonly FileLine[],
+    isConditional = false,
+    callerArgs: readonly FileLine[] = [],
+  ): Promise<boolean> {
+    const inheritsArgs = argv.length === 2 && /^(source|\.)$/.test(argv[0]?.text ?? '');
     for (const [index, word] of argv.entries()) {
       const [name, args] = [posix.basename(word.text).replace(/\.py$/, ''), argv.slice(index + 1)];
       const isUser = /^(gosu|su-exec|su|-[uUg]?|--(re[ug]id|user|group))$/.test(
@@ -63,7 +71,11 @@ export class Startup {
       const paths = [this.resolve(word.text), ...PATH.map((folder) => posix.resolve(folder, word.text))];
       const [script] = await this.files.readAll(paths).catch(() => []);
       if (script && (/^#!.*sh\b/.test(script.text) || name.endsWith('.sh')))
-        return this.readScript({ ...script, line: script.origins?.[0]?.line ?? 1 }, args, isConditional);
+        return this.readScript(
+          { ...script, line: script.origins?.[0]?.line ?? 1 },
+          inheritsArgs ? callerArgs : args,
+          isConditional,
+        );
       if (isProgram(name)) {
         const isCheck = args.some(({ text }) => /^(--(version|help|validate-config)|-c)$/.test(text));
         if (!isCheck) this.processes.push({ program: name, args, env: [...this.env.values()] });
@@ -119,12 +131,17 @@ export class Startup {
         ...document,
         text: document.isLiteral ? document.text : expandText(document.text, lookUp),
       };
-      await this.readCommand(words, isConditional, input);
+      await this.readCommand(words, isConditional, args, input);
     }
     return true;
   }
 
-  private async readCommand(words: readonly FileLine[], isConditional: boolean, document?: FileLine): Promise<void> {
+  private async readCommand(
+    words: readonly FileLine[],
+    isConditional: boolean,
+    scriptArgs: readonly FileLine[],
+    document?: FileLine,
+  ): Promise<void> {
     const findTarget = (sign: RegExp): FileLine | undefined =>
       words.find((_word, index) => sign.test(words[index - 1]?.text ?? ''));
     const argv = words.filter((word, index) => !isRedirection(word) && !isRedirection(words[index - 1]));
@@ -154,7 +171,7 @@ export class Startup {
     const copies = parseCopies(command, (variable) => this.env.get(variable)?.value);
     const done = await Promise.all(copies.map((copy) => this.copy(copy)));
     if (done.length > 0 && !done.includes(false) && !isConditional) return;
-    const isFollowed = await this.follow(argv, isConditional);
+    const isFollowed = await this.follow(argv, isConditional, scriptArgs);
     const isHidden =
       !isFollowed && /^(source|\.|eval|export|set -\w*a\w*)( |$)/.test(text) && !first.endsWith('/activate');
     if (isHidden) this.opaque.push(...argv.slice(0, 1));
