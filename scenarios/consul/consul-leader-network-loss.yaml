@@ -2,7 +2,7 @@
 name: consul-leader-network-loss
 title: The leader and its Consul agent lose their network
 act: >
-  Nothing while it fails over. If it takes less than ttl − loop_wait, look for a session with health checks
+  Nothing while it fails over. If the failover takes less than ttl − loop_wait, look for health checks
   (`consul.checks`), or for a Consul server on the database host.
 description: >
   As leader-network-loss, in a cluster on Consul. Consul's members soon declare the agent failed, but the session

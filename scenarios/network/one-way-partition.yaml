@@ -2,8 +2,8 @@
 name: one-way-partition
 title: The leader can send to other nodes, but receives nothing
 act: >
-  Nothing while it fails over. Then repair the network in both directions, and check that the old leader streams
-  again (`patronictl list`).
+  Nothing while it fails over. After the failover, repair the network in both directions, and check that the old leader
+  streams again (`patronictl list`).
 description: >
   Only what comes in to the leader from other members is dropped; what it sends still arrives. TCP needs both
   directions, so it has to demote itself as if it were cut off.

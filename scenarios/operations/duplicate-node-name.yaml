@@ -2,7 +2,7 @@
 name: duplicate-node-name
 title: A second node with a name that is taken
 act: >
-  Nothing on the cluster: Patroni refuses the second node. Stop that node and give it a `name` of its own.
+  Nothing on the cluster: Patroni refuses the second node. Stop the second node and give it a `name` of its own.
 description: >
   A second container starts with a replica's name and configuration and an empty disk. Patroni must refuse to run it;
   the cluster must not notice.

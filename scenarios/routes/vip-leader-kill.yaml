@@ -2,7 +2,7 @@
 name: vip-leader-kill
 title: The leader dies, seen on the routes with a virtual IP
 act: >
-  Nothing while it fails over. Clients at a virtual IP of the leader itself are reset and connect again.
+  Nothing while it fails over: clients at a virtual IP of the leader itself are reset and connect again.
 description: >
   Four routes to the leader see the same failover: HAProxy, the virtual IP that keepalived moves between two
   HAProxies, a virtual IP that keepalived moves to the leader itself, and one that Patroni's callback moves. The

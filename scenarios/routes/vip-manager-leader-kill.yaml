@@ -2,7 +2,7 @@
 name: vip-manager-leader-kill
 title: The leader dies, and vip-manager moves the virtual IP
 act: >
-  Nothing while it fails over. Clients at the virtual IP are reset and connect again.
+  Nothing while it fails over: clients at the virtual IP are reset and connect again.
 description: >
   As consul-leader-kill, on two routes at once: HAProxy, and a virtual IP that vip-manager gives to the node whose
   name is in the leader key. It follows the key and not the promotion, and checks the key every second.

@@ -2,7 +2,7 @@
 name: half-upgraded-4-1-leader-kill
 title: The leader dies in the middle of an upgrade from Patroni 4.0 to 4.1
 act: >
-  Nothing during the outage: an upgraded replica takes over. Then go on with the upgrade.
+  Nothing during the outage: an upgraded replica takes over. After the failover, go on with the upgrade.
 description: >
   The replicas have Patroni 4.1, and the leader still has 4.0, when the leader's host dies.
 reference: Patroni's docs/releases.rst (4.1.0)

@@ -2,7 +2,7 @@
 name: half-upgraded-minor-leader-kill
 title: The leader dies in the middle of a minor upgrade of PostgreSQL
 act: >
-  Nothing during the outage: a replica takes over, upgraded or not. Then go on with the upgrade.
+  Nothing during the outage: a replica takes over, upgraded or not. After the failover, go on with the upgrade.
 description: >
   Both replicas already run the newer image when the leader's host dies. Until then they follow an older PostgreSQL.
   Afterwards the old leader has to rewind from a newer one, and to follow it.
