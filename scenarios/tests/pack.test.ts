@@ -1,7 +1,8 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { pathToFileURL } from 'node:url';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { packageRoot } from '../../src/core/paths.js';
 import { contentHash } from '../../src/infra/images/build-context.js';
 import { installPacked, runIn, type Packed } from './support/packed.js';
@@ -54,6 +55,18 @@ describe('npm pack', () => {
     const scenario = join('node_modules', 'patroni-chaos', 'scenarios', 'leader-kill.yaml');
     const validate = await inFolder('npx', '--no-install', 'patroni-chaos', 'validate', scenario);
     expect(validate.exitCode, validate.stderr).toBe(0);
+  });
+
+  it('is installed globally from a git URL by the lines of the manual', async () => {
+    const page = readFileSync(join(packageRoot(), 'docs', 'install.md'), 'utf8');
+    const [, lines = ''] = /^```sh\n(npm pack git\+.*?)^```$/ms.exec(page) ?? [];
+    const script = lines.replace(/git\+\S+/, '"$1"').replace('~/.local', 'local');
+    const folder = mkdtempSync(join(tmpdir(), 'patroni-chaos-git-'));
+    onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+    const install = await runIn(folder, 'sh', '-ec', script, 'sh', `git+${pathToFileURL(packageRoot()).href}`);
+    expect(install.exitCode, install.all).toBe(0);
+    const list = await runIn(folder, join(folder, 'local', 'bin', 'patroni-chaos'), 'list');
+    expect(list.stdout, list.stderr).toContain('leader-kill');
   });
 
   it('builds the same images as from the repository: they need not be built again', () => {
