@@ -18,12 +18,17 @@ const OUT = process.argv[2] ?? join('reports', 'matrix');
 const scenarios = await loadScenarios();
 const [oldHead = [], ...oldRows] = tableRows(readSection(PAGE, 'releases'));
 const names = oldRows.map(([link = '']) => /([\w-]+)\.yaml\)/.exec(link)?.[1] ?? '');
+const passedBefore: string[] = readSection(PAGE, 'passing').match(/[\w-]+/g) ?? [];
 
 // The default release has its figures on the pages of the subjects.
 const columns = SUITES.filter((suite) => suite !== DEFAULT_SUITE).map((suite) => {
   const index = oldHead.findIndex((cell) => cell.startsWith(`\`${suite}\``));
-  const cells = index < 0 ? [] : names.map((name, row) => [name, oldRows[row]?.[index] ?? '–'] as const);
-  return { suite, head: oldHead[index], cells: new Map(cells) };
+  const cells = new Map<string, string>();
+  if (index >= 0) {
+    for (const name of passedBefore) cells.set(name, 'pass');
+    for (const [row, name] of names.entries()) cells.set(name, oldRows[row]?.[index] ?? '–');
+  }
+  return { suite, head: oldHead[index], cells };
 });
 for (const column of columns) {
   for (const { result } of await tellingRuns(join(OUT, column.suite), scenarios, OUT)) {
@@ -34,10 +39,13 @@ for (const column of columns) {
 }
 
 const measured = columns.flatMap(({ head, cells }) => (head === undefined ? [] : [{ head, cells }]));
-const rows = [...new Set(measured.flatMap(({ cells }) => [...cells.keys()]))]
+const listed = [...new Set(measured.flatMap(({ cells }) => [...cells.keys()]))]
   .filter((scenario) => fileOfScenario(scenario) !== undefined)
   .filter((scenario) => measured.some(({ cells }) => (cells.get(scenario) ?? '–') !== '–'))
-  .toSorted((a, b) => a.localeCompare(b))
+  .toSorted((a, b) => a.localeCompare(b));
+const passing = listed.filter((scenario) => measured.every(({ cells }) => cells.get(scenario) === 'pass'));
+const rows = listed
+  .filter((scenario) => !passing.includes(scenario))
   .map((scenario) => [scenarioLink(scenario), ...measured.map(({ cells }) => cells.get(scenario) ?? '–')]);
 const table = markdownTable(['scenario', ...measured.map(({ head }) => head)], rows);
-await writeSections(PAGE, { releases: table });
+await writeSections(PAGE, { releases: table, passing: passing.map((name) => `\`${name}\``).join(', ') });

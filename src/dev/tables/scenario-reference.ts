@@ -35,7 +35,7 @@ const propertySchema: z.ZodType<Property> = z.lazy(() =>
 );
 
 /** Fields of every fault step; the text describes them once. */
-const OF_EVERY_FAULT = ['fault', 'target', 'hold', 'id', 'seed', 'optional'];
+const OF_EVERY_FAULT = ['fault', 'target', 'hold', 'id', 'seed', 'optional', 'repeat'];
 
 export interface ReferenceTables {
   faults: string;
@@ -60,7 +60,9 @@ export function referenceTables(schema: unknown): ReferenceTables {
     const withoutDefault = expectations.required?.includes(name)
       ? 'must be given'
       : (property.ifAbsent ?? 'not checked');
-    const values = [valuesOf(property), ...partsOf(property)].filter(Boolean).join('<br>');
+    // Only `audit` and `drill` write that key. An editor shows its parts from the schema.
+    const parts = name === 'drill' ? ['see [the schema](../scenarios/schema.json)'] : partsOf(property);
+    const values = [valuesOf(property), ...parts].filter(Boolean).join('<br>');
     return [`\`${name}\``, property.description ?? '', values, defaultOf(property) || withoutDefault];
   });
   const settings = Object.entries(properties['stack']?.properties?.['settings']?.properties ?? {});

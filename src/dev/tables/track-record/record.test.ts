@@ -30,7 +30,7 @@ it('has the rate on both releases', () => {
   const results = { strict: { bookworm: present, trixie: measured({ passed: 5, patroni: '4.0.7' }) } };
   const table = recordTable(entries, results);
   expect(table).toContain('bookworm: **4 of 5**, 1 more without a clear result, Patroni 3.0.2 | trixie: **0 of 5**');
-  expect(table).toContain('campaign strict --suite bookworm --runs 5');
+  expect(table).toContain('| `strict` |');
   expect(table).not.toContain('abc1234');
   expect(recordTable(entries, {})).toContain('not counted');
 });

@@ -47,7 +47,7 @@ interface Entry {
   bug: Bug;
 }
 
-/** A row for each bug: number, what it is, both releases with their rates, and the command. */
+/** A row for each bug: number, what it is, both releases with their rates, and the scenario. */
 export function recordTable(entries: readonly Entry[], results: Results): string {
   const rows = entries.map(({ name, title, bug }) => {
     const [present, absent] = [bug.presentIn, bug.absentIn].map((suite) => results[name]?.[suite]);
@@ -56,10 +56,10 @@ export function recordTable(entries: readonly Entry[], results: Results): string
       `[${title}](../../scenarios/track-record/${name}.yaml)`,
       `${bug.presentIn}: ${rateText(present)}`,
       `${bug.absentIn}: ${rateText(absent)}`,
-      `\`patroni-chaos campaign ${name} --suite ${bug.presentIn} --runs 5\``,
+      `\`${name}\``,
     ];
   });
-  return markdownTable(['upstream', 'the bug', 'with the bug', 'without the bug', 'command'], rows);
+  return markdownTable(['upstream', 'the bug', 'with the bug', 'without the bug', 'scenario'], rows);
 }
 
 /** Patroni's repository redirects from an issue to a pull request of that number. */
