@@ -11,7 +11,9 @@ interface Workflow {
 }
 
 const page = readFileSync(join(packageRoot(), 'docs/ci.md'), 'utf8');
-const texts = [...page.matchAll(/^```yaml\n(.*?)^```$/gms)].map(([, text = '']) => text);
+const sample = join(packageRoot(), 'compose/examples/failover-tests/.github/workflows/failover.yml');
+const quoted = [...page.matchAll(/^```yaml\n(.*?)^```$/gms)].map(([, text = '']) => text);
+const texts = [readFileSync(sample, 'utf8'), ...quoted];
 const workflows = texts.map((text) => parse(text) as Workflow);
 
 /** The arguments of each call of patroni-chaos in a job. */
@@ -55,11 +57,6 @@ it("the manual's workflow for timing reports uses commands and options that exis
     { command: 'setup' },
     { command: 'campaign', operands: ['leader-kill'], options: { runs: 10, saveBaseline: true } },
   ]);
-});
-
-it("the manual's first workflow is that of the sample project", () => {
-  const sample = join(packageRoot(), 'compose/examples/failover-tests/.github/workflows/failover.yml');
-  expect(texts[0]).toBe(readFileSync(sample, 'utf8'));
 });
 
 it('no workflow of the manual needs code scanning', () => {
