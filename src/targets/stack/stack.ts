@@ -1,5 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import pRetry from 'p-retry';
+import { predictPreemptionMs } from '../../cluster/components/vip/preemption.js';
+import { sleep } from '../../core/wait.js';
 import { EnvironmentError, UsageError } from '../../core/errors.js';
 import { seededRandom } from '../../core/random.js';
 import { composeUp } from './compose.js';
@@ -116,6 +118,10 @@ export async function bringUp(options: StackOptions): Promise<Stack> {
     if (topology.twin) for (const node of patroniNodes(versionless)) adoptRestLogin(versionless, topology, node);
     for (const node of dcsNodes(versionless)) adoptDcsPort(versionless, node);
     const { times, ...seen } = await awaitReady(engine, versionless, { startedAt, composeMs, signal: options.signal });
+    // The proxy that started first may have the virtual IP only until another one preempts it.
+    const settledAt =
+      startedAt + composeMs + predictPreemptionMs(topology, options.settings, Object.keys(topology.routes));
+    await sleep(Math.max(0, settledAt - performance.now()), options.signal);
     if (topology.twin && layoutSchema.parse(topology.twin.layout).paused)
       await pauseCluster(versionless, options.signal);
     return { cluster: { ...versionless, ...seen }, times };

@@ -3,11 +3,10 @@ import { sleep, waitFor, type Seen } from '../../../core/wait.js';
 import { execute, type RemoteOf } from '../../../infra/remote/remote.js';
 import type { Cluster, StackNode } from '../cluster.js';
 import { holdersOf, type MovingAddress } from './holders.js';
+import { LONGEST_SETTLE_MS } from './preemption.js';
 
 const SERVICE = '/run/service/keepalived';
 const LOOK_MS = 1000;
-/** A preempt_delay can be minutes, and the address would then return in the middle of the run. */
-const LONGEST_SETTLE_MS = 30_000;
 
 /**
  * Moves a twin's virtual IP to one of the `wanted` nodes as an administrator would: keepalived is stopped on the others,
