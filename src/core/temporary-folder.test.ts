@@ -31,3 +31,15 @@ it('removes the folder of a process that was killed, and no other', async () => 
   await withTemporaryFolder(() => Promise.resolve());
   expect([abandoned, inUse, other].map((folder) => existsSync(folder))).toEqual([false, true, true]);
 });
+
+it('removes many folders when the process ends, without a warning of Node', () => {
+  const script = `const { folderUntilExit } = await import(process.argv[1]);
+    for (let count = 0; count < 12; count += 1) process.stdout.write(await folderUntilExit() + '\\n');`;
+  const module = new URL('temporary-folder.ts', import.meta.url).href;
+  const args = ['--import=tsx', '--input-type=module', '-e', script, module];
+  const { stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8', timeout: 15_000 });
+  const folders = stdout.trim().split('\n');
+  expect(folders, stderr).toHaveLength(12);
+  expect(folders.filter((folder) => existsSync(folder))).toEqual([]);
+  expect(stderr).not.toContain('MaxListenersExceededWarning');
+});

@@ -21,10 +21,18 @@ export async function withTemporaryFolder<T>(use: (folder: string) => Promise<T>
   }
 }
 
+/** They share one listener, since Node warns of more than ten. */
+const untilExit: string[] = [];
+
+function removeAtExit(): void {
+  for (const folder of untilExit) rmSync(folder, { recursive: true, force: true });
+}
+
 /** A temporary folder that only this user can enter, and that is removed when the process ends. */
 export async function folderUntilExit(): Promise<string> {
   const folder = await newFolder(tmpdir());
-  process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
+  if (untilExit.length === 0) process.once('exit', removeAtExit);
+  untilExit.push(folder);
   return folder;
 }
 
