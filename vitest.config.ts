@@ -106,7 +106,7 @@ export default defineConfig({
           exclude: [...WITH_MOCKS, ...(SUITE === 'quick' ? SLOW_AUDIT_TESTS : [])],
           testTimeout: 20_000,
           // Some CIs set FORCE_COLOR. No test may depend on that.
-          setupFiles: support('without-colour', 'without-engine'),
+          setupFiles: support('without-colour', 'without-engine', 'quiet-commands'),
           // A process for each file would take twice as long as the tests themselves.
           isolate: false,
           maxWorkers: availableParallelism(),

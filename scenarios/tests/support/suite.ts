@@ -37,6 +37,8 @@ export const SLOW_AUDIT_TESTS = [
   ...['every-case', 'cases', 'way', 'by-hand', 'deployment-properties', 'ports', 'proxy-hosts', '*-files'],
   ...['hosts', 'pods', 'releases', 'virtual-ip', 'ignored-settings', 'containers', 'consul'],
   ...['failover-rules', 'patch/second-audit', 'runbook/*', 'report/page'],
+  ...['sources/compose/read-projects', 'programs/patroni/layout/layout', 'programs/pgbouncer/translate'],
+  ...['long-hba', 'edit-input', 'explore/draw', 'explore/search', 'explore/shrink'],
 ]
   .map((name) => `src/audit/${name}.test.ts`)
   .concat('src/cli/audit/next-steps.test.ts');

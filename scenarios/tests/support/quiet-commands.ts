@@ -1,0 +1,25 @@
+import { beforeEach, vi } from 'vitest';
+
+const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+
+// A command that a unit test calls prints its progress. That is shown only if the test fails.
+beforeEach(({ onTestFailed }) => {
+  const printed: string[] = [];
+  const write = vi.spyOn(process.stderr, 'write').mockImplementation((text) => {
+    printed.push(String(text));
+    return true;
+  });
+  onTestFailed(() => void process.stdout.write(printed.join('')));
+  return () => write.mockRestore();
+});
+
+// It also keeps its signal handlers, which would answer the SIGTERM with which vitest ends its worker.
+beforeEach(() => {
+  const before = SIGNALS.flatMap((name) => process.listeners(name));
+  return () => {
+    for (const name of SIGNALS) {
+      const added = process.listeners(name).filter((listener) => !before.includes(listener));
+      for (const listener of added) process.off(name, listener);
+    }
+  };
+});
