@@ -1,7 +1,6 @@
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import type { HistoryEvent } from '../../src/history/events.js';
+import { readHistory } from '../../src/history/read.js';
 import { REPORTS, succeed } from './support/cli.js';
 import { skipWithout } from './support/platform.js';
 
@@ -9,10 +8,7 @@ it('a virtual IP returns to its healed proxy before the next run on that stack',
   await skipWithout(context, 'host-engine');
   const [out, next] = [join(REPORTS, 'returning-address'), 'reference-etcd-leader-loss'];
   await succeed(['run', 'reference-haproxy-kill', next, '--reuse-stacks', '--seed', '42', '--out', out]);
-  const lines = readFileSync(join(out, next, 'latest', 'history.ndjson'), 'utf8')
-    .trim()
-    .split('\n');
-  const events = lines.map((line) => JSON.parse(line) as HistoryEvent);
+  const events = await readHistory(join(out, next, 'latest', 'history.ndjson'));
   const steadyMs = events.find((event) => event.kind === 'phase' && event.phase === 'steady')?.t ?? 0;
   const moves = events.filter((event) => event.kind === 'vip');
   expect(events.find(({ kind }) => kind === 'run-start')).toMatchObject({ isReused: true });

@@ -1,6 +1,6 @@
 import { ExitCode, InterruptedError } from '../core/errors.js';
 
-const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+export const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 /**
  * Returns a signal that the first Ctrl-C aborts, for an orderly end: heal, tear down, write results. The second Ctrl-C

@@ -1,6 +1,5 @@
 import { beforeEach, vi } from 'vitest';
-
-const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+import { SIGNALS } from '../../../src/cli/interrupt.js';
 
 // A command that a unit test calls prints its progress. That is shown only if the test fails.
 beforeEach(({ onTestFailed }) => {

@@ -14,6 +14,7 @@ import type { HatestSummary, HatestVerdict } from '../../audit/watch/hatest/summ
 import { summaryText } from '../../audit/watch/hatest/summary-text.js';
 import { endWith } from '../ending.js';
 import { exitCodeOfVerdict } from '../exit-code.js';
+import { SIGNALS } from '../interrupt.js';
 import { intervalOf, settingsOf, type HatestCommandOptions } from './hatest-options.js';
 import { openHatestScreen } from './hatest-screen.js';
 import type { CommandResult } from '../scenarios/list.js';
@@ -96,8 +97,6 @@ function opening({ route, hosts, user, database, rate, readOnly, table }: Hatest
   const name = route === null ? '' : `${route}: `;
   return `${name}${formatHosts(hosts)} ${database} as ${user}: ${what}.`;
 }
-
-const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 /** The first Ctrl-C stops the load, the second skips the final read, the third exits at once. */
 function endings(stream: NodeJS.WriteStream, notify: (text: string) => void): Ends {

@@ -1,6 +1,6 @@
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished, vi } from 'vitest';
+import { expect, vi } from 'vitest';
 import type { AuditResult } from '../../../audit/result.js';
 import { UsageError } from '../../../core/errors.js';
 import { writeTree } from '../../../audit/sources/testing/write-tree.js';
@@ -19,8 +19,6 @@ export type Audited = CommandResult & { result: AuditResult };
 
 /** `audit --static --rto 60s`, as on a command line. */
 export async function auditFolder(args: readonly string[]): Promise<Audited> {
-  const stderr = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
-  onTestFinished(() => stderr.mockRestore());
   const out = writeTree({});
   let ended: CommandResult = { exitCode: 3, stdout: '' };
   const words = ['audit', ...args, '--static', '--rto', '60s', '--out', out];

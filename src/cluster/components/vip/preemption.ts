@@ -2,7 +2,7 @@ import type { Cluster } from '../cluster.js';
 import { settingsOnRoute, type StackSettings } from '../settings.js';
 
 /** A backup takes over after three advert intervals and a skew of less than one (RFC 5798, 6.1). */
-const ADVERTS_TO_TAKE_OVER = 4;
+export const ADVERTS_TO_TAKE_OVER = 4;
 /** A preempt_delay can be minutes. No run waits for that. */
 export const LONGEST_SETTLE_MS = 30_000;
 

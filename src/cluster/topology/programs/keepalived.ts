@@ -2,6 +2,7 @@ import type { Check } from '../../components/keepalived/check.js';
 import { readKeepalived } from '../../components/keepalived/config-file.js';
 import { isOfHost } from '../../components/keepalived/host-lines.js';
 import { ancestorsOf, linesOf, statementsOf, type Statement } from '../../components/keepalived/statements.js';
+import { ADVERTS_TO_TAKE_OVER } from '../../components/vip/preemption.js';
 import { checkScript, fallbackCheck } from './check-script.js';
 import type { Runner } from './runner.js';
 
@@ -55,7 +56,7 @@ export const keepalivedRunner: Runner = {
         const checksMs = tracks.map(
           ({ intervalMs, rise, fall }) => intervalMs.value * Math.max(rise.value, fall.value),
         );
-        return 4 * advertMs.value + preemptDelayMs.value + Math.max(0, ...checksMs);
+        return ADVERTS_TO_TAKE_OVER * advertMs.value + preemptDelayMs.value + Math.max(0, ...checksMs);
       }),
     ),
 };
