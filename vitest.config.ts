@@ -18,6 +18,8 @@ const EXCLUSIVE = tests(
   'audit-short',
   'audit-drills',
   'drill',
+  'merge',
+  'hosts',
   'hosts-outage',
   'explore',
   'twin-agrees',

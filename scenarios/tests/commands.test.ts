@@ -3,15 +3,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
-import type { CampaignResult } from '../../src/commands/campaign/campaign.js';
-import { startQueueServer } from '../../src/commands/campaign/queue/queue-server.js';
 import type { ExploreResult } from '../../src/audit/explore/result.js';
 import type { HatestSummary } from '../../src/audit/watch/hatest/summary.js';
-import { Cleanup } from '../../src/core/cleanup.js';
 import { post } from '../../src/core/http.js';
-import { connectEngine } from '../../src/infra/docker/engine.js';
 import type { RunResult } from '../../src/verdict/judge/run-result.js';
-import { down, newestOfSeed, REPORTS, said, startCli, succeed, succeedWithJson } from './support/cli.js';
+import { down, REPORTS, said, startCli, succeed, succeedWithJson } from './support/cli.js';
 import { orphans } from './support/engine.js';
 import { withReducedLoad } from './support/reduced-load.js';
 
@@ -78,28 +74,6 @@ it('`import` reads the stack of `up`, `hatest` and `watch` see its switchover, a
   await watch;
   await down();
   expect(await orphans()).toEqual([]);
-});
-
-it('`merge` joins a `campaign` of this process with one of a `worker`', async ({ signal, onTestFinished }) => {
-  const cleanup = new Cleanup();
-  onTestFinished(async () => expect(await cleanup.close()).toEqual([]));
-  const { url, ownPassword = '' } = await startQueueServer(await connectEngine(), cleanup, signal);
-  const login = { PGPASSWORD: ownPassword };
-  const campaign = ['campaign', withReducedLoad('leader-stop'), '--runs', '1', '--out', OUT];
-  await succeed([...campaign, '--seed', '100']);
-  const worker = startCli(['worker', '--queue', url], login);
-  cleanup.add('the worker', async () => {
-    worker.kill();
-    await worker;
-  });
-  await succeed([...campaign, '--seed', '200', '--queue', url], login);
-
-  const campaigns = join(OUT, 'leader-stop', 'campaigns');
-  await succeed(['merge', newestOfSeed(campaigns, 100), newestOfSeed(campaigns, 200), '--out', OUT]);
-  expect((readJson(campaigns, 'latest', 'campaign.json') as CampaignResult).cells[0]?.rounds).toMatchObject([
-    { seed: 100, verdict: 'pass' },
-    { seed: 200, verdict: 'pass' },
-  ]);
 });
 
 it('`matrix` runs on two releases, and `replay` and `report` judge a run in the same way', async () => {

@@ -20,6 +20,7 @@ export const FILES_BY_SUITE = {
     'drill-short',
     'audit-short',
     'commands',
+    'merge',
     'bisect',
     'heal',
     'targets',
