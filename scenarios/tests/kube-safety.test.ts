@@ -145,7 +145,7 @@ describe('nothing is changed', () => {
     writeFileSync(file, JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
     await kubectl(lab, ORDERS, 'create -f', file);
     const { exitCode, stderr } = await startKubeDrill(lab, ORDERS, 'switchover', ['--map', 'write=stray']);
-    expect([exitCode, stderr]).toEqual([64, expect.stringContaining('leads to another cluster')]);
+    expect([exitCode, stderr]).toEqual([64, expect.stringContaining('got no password of the superuser')]);
   });
 
   it('through a Service that leads to a copy of the cluster, which has its system identifier', async () => {
