@@ -6,6 +6,8 @@ act: >
 description: >
   A surge takes every unreserved connection slot of the leader. Patroni has its own sessions and sees nothing wrong,
   but the rewind user is locked out with the application. A second surge meets a limit on the application's role.
+  Open sessions go on writing, but each one that the load renews can lose its slot to the surge. Writes stop only when
+  the last is lost, so the outage is a matter of chance: from none to most of the surge.
 reference: patroni#956
 hazard: >
   A leader that refuses new sessions stays healthy for Patroni and HAProxy. A CONNECTION LIMIT below max_connections
