@@ -114,7 +114,7 @@ function findingsOf(result: RunResult, planted: boolean): string {
       ? [
           `**${formatCount(splitBrain.staleWrites, 'stale write')}**` +
             (splitBrain.dualWritableMs > 0
-              ? ` for ${formatDuration(splitBrain.dualWritableMs)} beside the new leader`
+              ? ` for ${formatDuration(splitBrain.dualWritableMs)} with two nodes writable`
               : ''),
         ]
       : []),
