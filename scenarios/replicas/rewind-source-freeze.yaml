@@ -2,10 +2,13 @@
 name: rewind-source-freeze
 title: The source of a rewind freezes
 act: >
-  Alert on a pg_rewind that makes no progress. `patronictl reinit --force` cancels it and copies the present leader.
+  Alert on a pg_rewind that makes no progress. Stop that node's Patroni, move its data directory aside, and start it:
+  it copies the present leader.
 description: >
   The old leader returns and begins its rewind, and then the new leader freezes. The third node takes over, but
-  pg_rewind goes on waiting for the frozen one. The scenario ends with the remedy, a forced reinit.
+  pg_rewind goes on waiting for the frozen one. The scenario ends with the remedy, a new copy.
+  `patronictl reinit --force` is not reliable here: Patroni 4.0.7 can begin another rewind beside the reinit. That
+  replaces the password file, and pg_basebackup can then get stuck asking for a password.
 reference: patroni#3720
 hazard: >
   Patroni gives pg_rewind no deadline, and does not cancel it when the leader changes. The cluster runs on one node
@@ -25,9 +28,11 @@ steps:
   - wait: 10s
   - exec: cat /proc/[0-9]*/comm | grep -x pg_rewind
     target: patroni1
-  - exec: patronictl -c /etc/patroni/patroni.yml reinit --force "$CHAOS_SCOPE" patroni1
+  - exec: |
+      s6-svc -wd -d /run/service/patroni
+      mv "$PGDATA" "$PGDATA.old"
+      s6-svc -u /run/service/patroni
     target: patroni1
-    expect: { contains: Success }
   - { waitForLog: started streaming WAL, target: patroni1 }
 expect:
   leader: changes
