@@ -2,7 +2,8 @@
 name: connections-used-up
 title: The application uses up max_connections
 act: >
-  Do not fail over: the sessions would follow. Shrink the pools, and give the application's role a CONNECTION LIMIT.
+  Do not fail over: the sessions would follow. Shrink the pools, and give the application's role a CONNECTION LIMIT
+  well below max_connections.
 description: >
   A surge takes every unreserved connection slot of the leader. Patroni has its own sessions and sees nothing wrong,
   but the rewind user is locked out with the application. A second surge meets a limit on the application's role.
@@ -11,13 +12,13 @@ description: >
 reference: patroni#956
 hazard: >
   A leader that refuses new sessions stays healthy for Patroni and HAProxy. A CONNECTION LIMIT below max_connections
-  keeps slots for the other roles.
+  keeps slots for the other roles. A login holds a slot until it is refused, so a burst of retries can still take them.
 tags: [incident, hazard, leader]
 stack:
-  postgresql: { max_connections: 40 }
+  postgresql: { max_connections: 60 }
 load: { writesPerSecond: 20, readsPerSecond: 10 }
 steps:
-  - surge: { sessions: 50, queriesPerSecond: 10 }
+  - surge: { sessions: 55, queriesPerSecond: 10 }
     hold: 22s # longer than ttl
   - waitForLog: { matches: remaining connection slots|too many clients }
     target: leader
@@ -29,7 +30,7 @@ steps:
     expect: { exitCode: 2, matches: remaining connection slots|too many clients }
   - heal: all
   - sql: ALTER ROLE app CONNECTION LIMIT 20
-  - surge: { sessions: 50, queriesPerSecond: 10 }
+  - surge: { sessions: 55, queriesPerSecond: 10 }
   - { waitForLog: too many connections for role "app", target: leader }
   - exec: *logins
 expect:
