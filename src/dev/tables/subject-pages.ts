@@ -36,7 +36,7 @@ export function storedRows(): Map<string, string[]> {
 
 /** Writes a subject's table of scenarios. A new subject gets a page, with its folder's name as the title. */
 export async function writeSubject(subject: string, table: string): Promise<void> {
-  const intro = '[Results](../results.md) gives the conditions, and explains the columns.';
+  const intro = '[Results](../results.md) explains conditions and columns.';
   const empty = `# ${subject}\n\n${intro}\n\n<!-- begin: results -->\n<!-- end: results -->\n`;
   if (!hasPage(subject)) writeFileSync(join(packageRoot(), resultsPage(subject)), empty);
   await writeSections(resultsPage(subject), { results: table });
