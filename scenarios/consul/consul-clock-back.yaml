@@ -8,6 +8,8 @@ description: >
   The leader's wall clock jumps back by 5 min. Patroni plans its next HA cycle by that clock, and sleeps for as
   long. The key expires, and HAProxy takes the leader out. No replica takes over, since the REST API still shows a
   running primary. Observed for 45 s.
+  One slow answer of that API lets a replica take over beside it. With etcd, the leader wakes when its key expires,
+  and takes it again.
 reference: patroni/patroni#3560
 tags: [leader, clock, consul, hazard, incident]
 hazard: >

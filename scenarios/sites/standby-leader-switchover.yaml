@@ -7,6 +7,7 @@ act: >
 description: >
   The standby leader switches over to its replica, which then streams from the first site. Writes must not notice.
   The report behind this scenario got "503, Switchover failed".
+  It succeeds on Patroni 4.0.7 and 3.0.2. An idle cluster on Kubernetes, as in that report, is not covered.
 reference: patroni#2700
 tags: [site, operation, incident]
 stack: { topology: standby-cluster, profile: fast }

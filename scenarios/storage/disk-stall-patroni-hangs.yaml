@@ -6,6 +6,7 @@ act: >
 description: >
   The leader's disk hangs, and a changed parameter makes Patroni write postgresql.conf. Its HA loop hangs, and the key
   expires. Its REST API still answers as a primary, so no replica promotes.
+  This stalls a write, whereas the incident was probably a read.
 reference: patroni#2388
 tags: [leader, disk, hazard, incident]
 hazard: >

@@ -6,6 +6,8 @@ description: >
   side and forgets the client's. A pool without a connect timeout waits for that answer for ever.
 reference: docs/findings.md#frozen-connections; haproxy@6365eb85e (3.2.0)
 tags: [track-record]
+# The affected releases were found with HAProxy alone: 40 clients connect within 4 s, the check fails halfway, and those
+# that still wait 9 s later count as frozen. The fix takes two commits. 3.0.10 got only 51611a5b7, which makes it worse.
 bug: haproxy-frozen-connections
 # A pool lives on while one of its workers is free. With these retries, the only one waits until the server is down.
 stack: { settings: { haproxyWorkaround: false, haproxyRetries: 10 } }

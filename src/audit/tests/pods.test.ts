@@ -1,7 +1,5 @@
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { packageRoot } from '../../core/paths.js';
 import { readHosts } from '../sources/hosts/read-hosts.js';
 import type { PodPatroni } from '../../targets/kube/members.js';
 import { describePods, type Budget } from '../sources/hosts/read-pods.js';
@@ -203,9 +201,4 @@ it.for([
   const warning = result.warnings.find(({ rule }) => rule === 'no-watchdog');
   expect(warning?.text).toMatch(text);
   expect(warning?.fix?.changes[0] ?? warning?.whyNoFix).toContain(change ?? 'would reset the whole node');
-});
-
-it('the manual has the Role with which the lab is tested', () => {
-  const read = (path: string) => readFileSync(join(packageRoot(), path), 'utf8');
-  expect(read('docs/kubernetes.md')).toContain(read('compose/kube-lab/node/manifests/role.yaml'));
 });

@@ -48,11 +48,17 @@ export function referenceTables(schema: unknown): ReferenceTables {
   const { properties = {} } = propertySchema.parse(schema);
   const steps = properties['steps']?.items?.anyOf ?? [];
   const faults = steps.flatMap(({ oneOf, anyOf }) => oneOf ?? anyOf ?? []);
+  const described = new Set<string>();
   const faultRows = faults.map(({ properties: of = {} }) => {
     const parameters = Object.entries(of).filter(
       ([name, { deprecated }]) => !OF_EVERY_FAULT.includes(name) && !deprecated,
     );
-    const listed = parameters.map(([name, property]) => describeParameter(name, property));
+    const listed = parameters.map(([name, property]) => {
+      const text = describeParameter(name, property);
+      if (described.has(text)) return `**\`${name}\`**, as above`;
+      described.add(text);
+      return text;
+    });
     return [`\`${String(of['fault']?.const)}\``, of['fault']?.description ?? '', listed.join('<br>')];
   });
   const expectations = properties['expect'] ?? {};
