@@ -30,6 +30,7 @@ import { withStopFacts } from './inspect/units.js';
 import { findWatchdog } from './inspect/watchdog.js';
 import { supervisorOf } from './kube/supervisor.js';
 import { runOnHost } from './scripts/run-script.js';
+import { simulateTime } from '../core/testing/simulate-time.js';
 
 /** A parser's error quotes only ten characters or so. */
 const SECRET = 'Canary7pw';
@@ -84,9 +85,19 @@ function fakeDocker(end: End): Docker {
   return { getContainer: () => ({ exec, modem: { demuxStream } }) } as unknown as Docker;
 }
 
+/** How many commands have printed their output, and hang. */
+let countHanging = (): number => 0;
+
+function hang(): string {
+  const marks = mkdtempSync(join(tmpdir(), 'hanging-'));
+  onTestFinished(() => rmSync(marks, { recursive: true }));
+  countHanging = () => readdirSync(marks).length;
+  return `: > ${marks}/$$; exec sleep 15`;
+}
+
 const REMOTES = {
-  ssh: (end: End) => openSsh(`${START}; ${end === 'times out' ? 'exec sleep 5' : `exit ${ENDS[end]}`}`),
-  kubectl: (end: End) => openPod(`${START}; ${end === 'times out' ? 'exec sleep 5' : `exit ${ENDS[end] || 250}`}`),
+  ssh: (end: End) => openSsh(`${START}; ${end === 'times out' ? hang() : `exit ${ENDS[end]}`}`),
+  kubectl: (end: End) => openPod(`${START}; ${end === 'times out' ? hang() : `exit ${ENDS[end] || 250}`}`),
   docker: (end: End) => {
     const clock = () => Promise.resolve({ offset: 0, unc: 0 });
     return dockerRemote({ docker: fakeDocker(end), clock, tools: { image: '', runId: '' } }, 'db1');
@@ -152,10 +163,13 @@ it('finds a secret in base64 wherever it begins', () => {
 });
 
 describe.each(Object.keys(ENDS) as End[])('a command that %s', (end) => {
-  it.each(Object.entries(REMOTES))('gives no secret away through %s', async (_way, connect) => {
+  it.each(Object.entries(REMOTES))('gives no secret away through %s', async (way, connect) => {
     if (end === 'times out') vi.stubEnv('PATRONI_CHAOS_TIMEOUT_FACTOR', '0.05');
     onTestFinished(() => void vi.unstubAllEnvs());
-    const shown = dump(await readAll(connect(end)));
+    const remote = connect(end);
+    const { calls } = vi.spyOn(remote, 'exec').mock;
+    if (end === 'times out') simulateTime(() => way !== 'docker' && countHanging() < calls.length);
+    const shown = dump(await readAll(remote));
     expect(findSecret(shown, SECRET)).toBeUndefined();
     expect(shown).toMatch({ 'times out': /db1 did not answer/, fails: /exit code 3/, 'returns garbage': /JSON/ }[end]);
   });
@@ -206,6 +220,7 @@ it.each([
 describe('the error of a command', () => {
   it('names a slow host, the deadline, the command and the remedy', async () => {
     REMOTES.ssh('times out');
+    simulateTime(() => countHanging() === 0);
     vi.stubEnv('PATRONI_CHAOS_TIMEOUT_FACTOR', '0.05');
     await expect(openHosts({ ssh: ['slow'] })).rejects.toMatchObject({
       code: 'COMMAND_TIMEOUT',

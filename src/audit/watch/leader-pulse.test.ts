@@ -4,8 +4,10 @@ import { clockFrom, newClockOrigin } from '../../core/clock.js';
 import type { StackNode } from '../../cluster/components/cluster.js';
 import { Ticker } from '../../scenario/workload/ticker.js';
 import { LeaderPulse } from './leader-pulse.js';
+import { simulateTime } from '../../core/testing/simulate-time.js';
 
 it('dates the silence of a frozen leader between the last request that it answered and the next', async () => {
+  simulateTime();
   let [frozenMs, answered] = [Number.POSITIVE_INFINITY, 0];
   const clock = clockFrom(newClockOrigin());
   const server = createServer((socket) => {
@@ -26,7 +28,7 @@ it('dates the silence of a frozen leader between the last request that it answer
   const pulse = new LeaderPulse({ clock, ticker: new Ticker(clock), leader: () => leader, silent });
   pulse.start();
   onTestFinished(() => pulse.stop());
-  await vi.waitFor(() => expect(answered).toBe(2), 5000);
+  await vi.waitFor(() => expect(answered).toBe(2), { timeout: 5000, interval: 1 });
   expect(pulse.silence).toBeNull();
   await vi.waitFor(() => expect(silent).toHaveBeenCalled(), 5000);
   const { t = 0, unc = 0 } = pulse.silence ?? {};

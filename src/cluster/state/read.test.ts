@@ -1,8 +1,10 @@
 import { expect, it } from 'vitest';
 import { compareWithFiles, type FileRow, type SettingRow } from './configuration.js';
 import { readState, type SqlSession } from './read.js';
+import { simulateTime } from '../../core/testing/simulate-time.js';
 
 it('lists what did not answer in time as unread, and ends every session', async () => {
+  simulateTime();
   const open = new Set<SqlSession>();
   const connect = (member: string) => (database?: string) => {
     if (database === 'closed') return Promise.reject(new Error('no pg_hba.conf entry'));

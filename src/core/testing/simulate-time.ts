@@ -5,11 +5,11 @@ const STEP_MS = 20;
 
 /**
  * Puts the rest of a test on a clock that advances by one step in each turn of the event loop. Servers of this process
- * keep up with that on any machine. Child processes do not.
+ * keep up with that on any machine. Child processes do not, so the clock stands while `isHeld`.
  */
-export function simulateTime(): void {
-  const ticker = setInterval(() => vi.advanceTimersByTime(STEP_MS), 1);
-  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval', 'performance'] });
+export function simulateTime(isHeld: () => boolean = () => false): void {
+  const ticker = setInterval(() => isHeld() || vi.advanceTimersByTime(STEP_MS), 1);
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval', 'performance', 'hrtime'] });
   const timeout = vi.spyOn(AbortSignal, 'timeout').mockImplementation((ms) => {
     const controller = new AbortController();
     setTimeout(

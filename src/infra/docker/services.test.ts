@@ -2,6 +2,7 @@ import type Docker from 'dockerode';
 import { expect, it } from 'vitest';
 import { newRunOwner, RUN_LABEL, runLabelOf } from './labels.js';
 import { sweepServices } from './services.js';
+import { simulateTime } from '../../core/testing/simulate-time.js';
 
 const alive = newRunOwner(false);
 const OWNERS = {
@@ -30,6 +31,7 @@ function manager() {
 }
 
 it('removes the service of a dead campaign, once its containers have ended', async () => {
+  simulateTime();
   const { engine, removed, looks } = manager();
   expect(await sweepServices(engine)).toBe(1);
   expect(removed).toEqual(['dead']);
@@ -37,6 +39,7 @@ it('removes the service of a dead campaign, once its containers have ended', asy
 });
 
 it('with `all` also that of another host, but never that of a living one', async () => {
+  simulateTime();
   const { engine, removed } = manager();
   expect(await sweepServices(engine, { all: true })).toBe(2);
   expect(removed).toEqual(['dead', 'elsewhere']);

@@ -6,6 +6,7 @@ import { ownState } from '../../scenario/faults/testing/own-state.js';
 import { newRunOwner, RUN_LABEL, runLabelOf } from '../../infra/docker/labels.js';
 import { composeProjectOf } from '../../targets/stack/stack.js';
 import { removeLateResources, runsKilledInBringUp, sweepKilledRuns } from './killed-runs.js';
+import { simulateTime } from '../../core/testing/simulate-time.js';
 
 const QUIET_MS = 600;
 /** A run of this machine whose process is dead. */
@@ -32,6 +33,7 @@ describe('what a run that was killed during its bring-up has asked of the engine
   ownState();
 
   it('is removed although it comes after the sweep, and the journal is forgotten then', async () => {
+    simulateTime();
     const runId = deadRun();
     new Journal(runId);
     const busy = engine(runId, 3);
@@ -53,6 +55,7 @@ describe('what a run that was killed during its bring-up has asked of the engine
   });
 
   it('is asked for no more: a `docker compose` in its name is ended', async () => {
+    simulateTime();
     const runId = deadRun();
     new Journal(runId);
     const script = 'setTimeout(() => {}, 60_000)';

@@ -163,6 +163,7 @@ describe('a cluster', () => {
 
 describe('a wait for a condition', () => {
   it('records at the deadline what was last seen', async () => {
+    simulateTime();
     vi.stubEnv('PATRONI_CHAOS_TIMEOUT_FACTOR', '0.001');
     const { cluster } = await clusterWith({ members: [LEADER, REPLICA, BEHIND] });
     const { context, events } = recording();
@@ -221,6 +222,7 @@ describe('a cluster without load', () => {
   });
 
   it('does not take a consumer for caught up when no member says how much was written', async () => {
+    simulateTime();
     vi.stubEnv('PATRONI_CHAOS_TIMEOUT_FACTOR', '0.01');
     const direct = { patroni1: await scriptedServer((_received, socket) => socket.destroy()) };
     const { context, events } = recording();

@@ -2,6 +2,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { openEntries } from './journal.js';
 import { fakeRun, type FakeRun } from './testing/fake-run.js';
 import { ownState } from './testing/own-state.js';
+import { simulateTime } from '../../core/testing/simulate-time.js';
 
 ownState();
 
@@ -64,6 +65,7 @@ describe('the life cycle of a fault', () => {
   });
 
   it('is tried again when the freezer gives up, as it does while a process forks', async () => {
+    simulateTime();
     let refusals = 2;
     const said = 'OCI runtime pause failed: unable to freeze: unknown';
     run.engine.before = (what) =>
@@ -99,6 +101,7 @@ describe('the life cycle of a fault', () => {
   });
 
   it('that is still under way is over before it is healed', async () => {
+    simulateTime();
     vi.stubEnv('PATRONI_CHAOS_TIMEOUT_FACTOR', '0.01');
     run.engine.before = (what) =>
       what === 'pause patroni1' ? new Promise((resolve) => setTimeout(resolve, 170)) : undefined;

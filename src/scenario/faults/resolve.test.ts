@@ -180,6 +180,7 @@ describe('a target', () => {
 
 describe('a target that is not there yet', () => {
   it('is waited for', async () => {
+    simulateTime();
     const [, standby] = members;
     members[1] = { name: 'patroni2', role: 'replica', state: 'streaming' };
     setTimeout(() => (members[1] = standby ?? { name: '', role: '', state: '' }), 150);
@@ -187,12 +188,14 @@ describe('a target that is not there yet', () => {
   });
 
   it('is not taken from those that may become synchronous', async () => {
+    simulateTime();
     vi.stubEnv('PATRONI_CHAOS_TIMEOUT_FACTOR', '0.01');
     members[1] = { name: 'patroni2', role: 'replica', state: 'streaming' };
     await expect(resolved('async-standby')).rejects.toMatchObject({ code: 'TARGET_NOT_FOUND' });
   });
 
   it('is an error at the deadline, with what was seen last', async () => {
+    simulateTime();
     vi.stubEnv('PATRONI_CHAOS_TIMEOUT_FACTOR', '0.01');
     etcdLeaders = ['etcd1', 'etcd2'];
     await expect(resolved('etcd-follower')).rejects.toMatchObject({

@@ -4,6 +4,7 @@ import { seededRandom } from '../../core/random.js';
 import { dial, READ_ONLY_SESSION, type RouteTarget } from './dial.js';
 import { fakeServer, refusing } from './testing/fake-server.js';
 import { routeTarget } from './testing/route-target.js';
+import { simulateTime } from '../../core/testing/simulate-time.js';
 
 /** For a list with a silent host. On a busy machine the others need up to some hundred ms. */
 const CONNECT_TIMEOUT_MS = 500;
@@ -38,6 +39,7 @@ describe('a session through a list of hosts', () => {
   });
 
   it('passes a silent host after its connect time-out', async () => {
+    simulateTime();
     const [silent, leader] = [await fakeServer('silent'), await fakeServer('writable')];
     const startedAt = performance.now();
     (await dial(toSilent(silent, leader))).drop();
@@ -56,6 +58,7 @@ describe('a session through a list of hosts', () => {
   });
 
   it('fails as silent where one host was silent and the others refused', async () => {
+    simulateTime();
     const failure = dial(toSilent(await fakeServer('silent'), await refusing()));
     await expect(failure).rejects.toMatchObject({ code: 'TIMEOUT' });
     await expect(failure).rejects.toThrow(/ECONNREFUSED/);
@@ -71,6 +74,7 @@ describe('a session through a list of hosts', () => {
   });
 
   it('reports the time-out of a single host as it is', async () => {
+    simulateTime();
     await expect(dial(toSilent(await fakeServer('silent')))).rejects.toMatchObject({ code: 'TIMEOUT' });
   });
 

@@ -13,6 +13,7 @@ import type { WorkloadConfig } from './protocol.js';
 import { fakeServer } from './testing/fake-server.js';
 import { routeTarget } from './testing/route-target.js';
 import { BOUND, describedRow, message, PARSED, READY } from './testing/scripted-server.js';
+import { simulateTime } from '../../core/testing/simulate-time.js';
 
 const REFUSAL = message('E', 'SERROR\0C25006\0Mcannot execute INSERT in a read-only transaction\0\0');
 const row = (...fields: string[]) =>
@@ -94,6 +95,7 @@ const until = (what: string, isSo: () => boolean) =>
 
 describe('the writers, where nothing but a hot standby answers', () => {
   it('ask one session again until it takes writes, and open few new ones; each refusal names its node', async () => {
+    simulateTime();
     const node = await startNode();
     const { writes, ...context } = recording(node.config);
     const { limit } = context;
@@ -118,6 +120,7 @@ describe('the writers, where nothing but a hot standby answers', () => {
 
 describe('the writers of an extra route', () => {
   it('have numbers of their own, name their route, and take only a part of the new sessions', async () => {
+    simulateTime();
     const node = await startNode();
     const { writes, ...context } = recording(node.config);
     const { limit } = context;
@@ -154,6 +157,7 @@ describe('the writers with a list of hosts', () => {
   }
 
   it('get past a silent first host after its time-out, as libpq does', async () => {
+    simulateTime();
     const { node, load, writes, context, acknowledged } = await listAfter(await fakeServer('silent'));
     await until('answers of the standby', () => writes.length >= 5);
     node.inRecovery = false;
@@ -165,6 +169,7 @@ describe('the writers with a list of hosts', () => {
   });
 
   it('stay down while the first host lets them in and its commits hang, although the second takes writes', async () => {
+    simulateTime();
     const old = Object.assign(await startNode(), { inRecovery: false, hangs: true });
     const { node, load, acknowledged } = await listAfter(old.config.readWrite.hosts[0] as RouteHost);
     node.inRecovery = false;

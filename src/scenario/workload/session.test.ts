@@ -14,6 +14,8 @@ import {
   PARSED,
   READY,
 } from './testing/scripted-server.js';
+import { simulateTime } from '../../core/testing/simulate-time.js';
+import { sleep } from '../../core/wait.js';
 
 const WRITE: Prepared<{ node: string | null; lsn: string }> = {
   name: 'write',
@@ -192,23 +194,24 @@ describe('a prepared statement on a connection that ends', () => {
   });
 
   it('has the whole time for each answer, however long the session was idle before', async () => {
+    simulateTime();
     let answers = 3;
     const target = await scriptedServer((bytes, from) => {
       const isParsed = bytes[0] === 'P'.charCodeAt(0);
       answers -= 1;
       if (answers >= 0) void send(from, [isParsed ? Buffer.concat([PARSED, WHOLE]) : WHOLE]);
     });
-    const session = await Session.open({ ...target, statementTimeoutMs: 120 });
+    const session = await Session.open({ ...target, statementTimeoutMs: 600 });
     await session.run(WRITE, [1, 1]);
-    await pause(80);
+    await sleep(400);
     await session.run(WRITE, [1, 2]);
-    await pause(200);
+    await sleep(1000);
     expect(session.usable).toBe(true);
     await session.run(WRITE, [1, 3]);
     const startMs = performance.now();
     const run = session.run(WRITE, [1, 4]).catch((error: unknown) => error);
     expect(failure(await run)).toEqual({ outcome: 'indeterminate', code: 'TIMEOUT' });
-    expect(performance.now() - startMs).toBeGreaterThan(110);
+    expect(performance.now() - startMs).toBeGreaterThan(590);
     expect(session.usable).toBe(false);
   });
 

@@ -3,6 +3,7 @@ import type { Engine } from '../../infra/docker/engine.js';
 import { findProject } from './project.js';
 import { container } from './testing/project.js';
 import { awaitProxies } from '../shared/open.js';
+import { simulateTime } from '../../core/testing/simulate-time.js';
 
 /** An engine with a project of one container, which runs nginx. */
 const listed = { Id: 'web', Labels: { 'com.docker.compose.service': 'web' } };
@@ -12,6 +13,7 @@ const docker = { listContainers: () => Promise.resolve([listed]), getContainer: 
 const engine = { host: '127.0.0.1', docker } as unknown as Engine;
 
 it('a project without Patroni is refused before the time is up, with what runs there', async () => {
+  simulateTime();
   const file = { path: '/shop/docker-compose.yml', project: 'shop', services: { web: { labels: {} } } };
   const options = { file, name: 'shop', options: '', map: [] };
   const found = findProject(engine, options, { timeoutMs: 1200, signal: new AbortController().signal });
@@ -24,12 +26,14 @@ it('a project without Patroni is refused before the time is up, with what runs t
 const { signal } = new AbortController();
 
 it('waits for a proxy whose first checks come after the cluster is whole', async () => {
+  simulateTime();
   const looks = [{ unready: ['haproxy'] }, { unready: [] }];
   const look = () => Promise.resolve({ done: true as const, value: looks.shift() ?? { unready: ['again'] } });
   expect(await awaitProxies({ unready: ['haproxy'] }, look, signal)).toEqual({ unready: [] });
 });
 
 it('goes on without a proxy that never leads to the cluster', async () => {
+  simulateTime();
   vi.stubEnv('PATRONI_CHAOS_TIMEOUT_FACTOR', '0.001');
   onTestFinished(() => void vi.unstubAllEnvs());
   const look = () => Promise.resolve({ done: true as const, value: { unready: ['web-lb'] } });

@@ -7,17 +7,22 @@ import { shellQuoted } from '../../core/shell.js';
 import { armScript, leaseScript, releaseScript } from './guard.js';
 import { skipUnlessLinux } from '../../core/testing/linux-only.js';
 
-/** A host whose guard lives in a temporary folder, and which has no systemd. */
-function host(leaseS = 60) {
+/** A host whose guard lives in a temporary folder, and which has no systemd. Its uptime is a file. */
+function host() {
   const root = mkdtempSync(join(tmpdir(), 'guard-'));
   onTestFinished(() => rmSync(root, { recursive: true, force: true }));
-  mkdirSync(join(root, 'bin'));
+  for (const name of ['bin', 'proc']) mkdirSync(join(root, name));
   writeFileSync(join(root, 'bin', 'systemd-run'), '#!/bin/sh\nexit 1\n', { mode: 0o755 });
-  const options = { folder: join(root, 'guard'), leaseS };
+  writeFileSync(join(root, 'bin', 'cut'), `#!/bin/sh\nexec /usr/bin/cut "$1" "$2" ${root}/"$3"\n`, { mode: 0o755 });
+  writeFileSync(join(root, 'bin', 'sleep'), '#!/bin/sh\nexec /bin/sleep 0.05\n', { mode: 0o755 });
+  const setUptime = (seconds: number) => writeFileSync(join(root, 'proc', 'uptime'), `${seconds}.25 7.50\n`);
+  setUptime(1000);
+  const options = { folder: join(root, 'guard'), leaseS: 60 };
   const env = { PATH: `${join(root, 'bin')}:${process.env['PATH'] ?? ''}` };
   const run = (script: string) => spawnSync('sh', ['-ec', script], { encoding: 'utf8', env, timeout: 10_000 });
   const log = join(root, 'log');
   return {
+    setUptime,
     isTaken: () => existsSync(options.folder),
     take: (owner: string) => run(leaseScript(owner, options)),
     renewAtOnce: (owner: string) =>
@@ -32,10 +37,11 @@ describe('the guard of a host', () => {
   beforeEach(skipUnlessLinux);
 
   it('undoes the faults, newest first, when the lease is not renewed, and tells their owner', async () => {
-    const { take, arm, undone, isTaken } = host(3);
+    const { take, arm, undone, isTaken, setUptime } = host();
     expect(take('one').status).toBe(0);
     arm('0001');
     arm('0002');
+    setUptime(1060);
     await expect.poll(isTaken, { timeout: 15_000 }).toBe(false);
     expect(undone()).toBe('0002\n0001\n');
     expect(take('one')).toMatchObject({ status: 1, stderr: expect.stringContaining('its lease ran out') as string });

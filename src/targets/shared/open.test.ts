@@ -78,11 +78,13 @@ describe('proxies', () => {
   });
 
   it('are looked at until they do', async () => {
+    simulateTime();
     const look = seeing(ready).mockResolvedValueOnce({ done: true, value: late });
     expect(await awaitProxies(late, look, signal)).toBe(ready);
   });
 
   it('are waited for, and listed if they stay out', async () => {
+    simulateTime();
     expect(await awaitProxies(late, seeing(ready), signal)).toBe(ready);
     vi.stubEnv('PATRONI_CHAOS_TIMEOUT_FACTOR', '0.001');
     const latest = { ...late };

@@ -3,6 +3,7 @@ import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
 import type { Endpoint } from '../../core/http.js';
 import { Gateway } from './gateway.js';
+import { simulateTime } from '../../core/testing/simulate-time.js';
 
 const VIP = { host: '10.0.0.100', port: 6000 };
 
@@ -25,6 +26,7 @@ async function session(at: Endpoint | null): Promise<{ socket: Socket; through: 
 }
 
 it('takes the load off a host before a fault hits it, and never through one that does not reach the address', async () => {
+  simulateTime();
   const gateway = new Gateway();
   const port = await gateway.open(VIP, [await host('db2'), await host('far', false), await host('db3')]);
   const { socket, through } = await session(port);

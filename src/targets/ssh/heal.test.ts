@@ -46,6 +46,7 @@ async function serverOf(): Promise<{ port: AskedPort; answers: boolean }> {
 }
 
 it('never counts an unreachable host as healed, and says how it is freed', async () => {
+  simulateTime();
   vi.stubEnv('PATRONI_CHAOS_TIMEOUT_FACTOR', '0.01');
   const remotes = remotesWith(() => Promise.reject(new Error('no route')));
   for (const heal of [undo, undoOfEndedRun]) {
@@ -56,12 +57,14 @@ it('never counts an unreachable host as healed, and says how it is freed', async
 });
 
 it('does not count an undo whose fault is still there', async () => {
+  simulateTime();
   vi.stubEnv('PATRONI_CHAOS_TIMEOUT_FACTOR', '0.01');
   const remotes = remotesWith(() => Promise.resolve({ exitCode: 0, stdout: 'patroni is stopped\n', stderr: '' }));
   await expect(undo(remotes, record, UNDO_ON_HOSTS)).rejects.toThrow('patroni is stopped');
 });
 
 it('starts nothing after its run has ended, and does not call healed what does not run', async () => {
+  simulateTime();
   vi.stubEnv('PATRONI_CHAOS_TIMEOUT_FACTOR', '0.01');
   const scripts = new Set<string>();
   const remotes = remotesWith((argv) => {
@@ -73,6 +76,7 @@ it('starts nothing after its run has ended, and does not call healed what does n
 });
 
 it.each(['host-script', 'boot-host'] as const)('heals a %s of a journal only once Patroni answers', async (kind) => {
+  simulateTime();
   vi.stubEnv('PATRONI_CHAOS_TIMEOUT_FACTOR', '0.01');
   const remotes = remotesWith(() => Promise.resolve({ exitCode: 0, stdout: '', stderr: '' }));
   const patroni = await serverOf();
@@ -125,6 +129,7 @@ describe('the heal of a run', () => {
   });
 
   it('is left to the next one while another fault is in force, and keeps its time', async () => {
+    simulateTime();
     const { patroni, injector, freeze, healed } = await drill();
     await freeze('db1');
     await freeze('db2');

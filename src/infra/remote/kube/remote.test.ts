@@ -5,6 +5,7 @@ import { sleep } from '../../../core/wait.js';
 import { fakeKubectl, podWith } from '../testing/fake-kubectl.js';
 import { kubeRemote } from './remote.js';
 import { tunnelTo } from './tunnel.js';
+import { simulateTime } from '../../../core/testing/simulate-time.js';
 
 const RUNNING = podWith('first', { postgres: { running: {} } });
 
@@ -49,7 +50,9 @@ it.each([
   const ref = await fakeKubectl({ pod }, 'exit 1');
   const socket = connect(await tunnelTo(ref).tunnel('127.0.0.1', 9), '127.0.0.1');
   const closed = once(socket, 'close').then(() => 'closed');
-  expect(await Promise.race([closed, sleep(expected === 'silent' ? 800 : 10_000).then(() => 'silent')])).toBe(expected);
+  await expect(tunnelTo(ref).start()).rejects.toThrow('no tunnel into');
+  simulateTime();
+  expect(await Promise.race([closed, sleep(400).then(() => 'silent')])).toBe(expected);
   socket.destroy();
 });
 

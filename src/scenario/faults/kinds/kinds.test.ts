@@ -161,6 +161,7 @@ describe('each fault', () => {
   waiting.push('commit-answer-lost');
   const injectable = ofNodes.filter(({ step }) => !waiting.includes(step.fault));
   it.each(injectable)('$step.fault: takes effect with a proof, and is undone', async ({ step }) => {
+    simulateTime();
     await run.injector.inject(step);
     expect(run.last(step.fault)).toMatchObject({ stage: 'effective', unc: expect.any(Number) as number });
     expect(run.last(step.fault)?.proof).toMatch(/\w/);

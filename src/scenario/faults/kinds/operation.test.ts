@@ -4,6 +4,7 @@ import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { StackNode } from '../../../cluster/components/cluster.js';
 import type { FaultContext } from '../fault.js';
 import { operate, outcomeOf } from './operation.js';
+import { simulateTime } from '../../../core/testing/simulate-time.js';
 
 afterEach(() => vi.unstubAllEnvs());
 
@@ -53,6 +54,7 @@ describe('an operation without an answer', () => {
   const dies: RequestListener = ({ socket }) => socket.destroy();
 
   it('has an open outcome if it moves the leader, which may die or be stuck meanwhile', async () => {
+    simulateTime();
     expect(await request(dies)).toMatchObject({ outcome: 'open' });
     expect(await request(dies, { operation: 'failover' })).toMatchObject({ outcome: 'open' });
     vi.stubEnv('PATRONI_CHAOS_TIMEOUT_FACTOR', '0.002');

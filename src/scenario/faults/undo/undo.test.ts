@@ -6,6 +6,7 @@ import { undoOfEndedRun, UNDO_KINDS, undoKindOf } from './registry.js';
 import { UNDO_OF_TARGETS } from '../../../targets/registry.js';
 import type { StoredUndo } from './define-undo.js';
 import type { Remotes } from '../../../infra/remote/remotes.js';
+import { simulateTime } from '../../../core/testing/simulate-time.js';
 
 type UndoRecord = StoredUndo & Record<string, unknown>;
 const undo = (remotes: Remotes, record: StoredUndo) => undoKindOf(record, UNDO_OF_TARGETS).undo(remotes, record);
@@ -146,6 +147,7 @@ describe('what an undo does', () => {
   });
 
   it('execute runs its command, and fails with it', async () => {
+    simulateTime();
     await undo(engine.remotes, CASES.execute.record);
     expect(engine.log).toEqual(['exec in a: put back']);
     vi.stubEnv('PATRONI_CHAOS_TIMEOUT_FACTOR', '0.01');
@@ -187,6 +189,7 @@ describe('what an undo does', () => {
   });
 
   it('end-maintenance fails where no member answers', async () => {
+    simulateTime();
     vi.stubEnv('PATRONI_CHAOS_TIMEOUT_FACTOR', '0.04');
     const record: UndoRecord = { ...node, undo: 'end-maintenance', endpoints: [{ host: '127.0.0.1', port: 1 }] };
     await expect(undo(engine.remotes, record)).rejects.toMatchObject({ code: 'WAIT_TIMEOUT' });
@@ -240,6 +243,7 @@ describe('a host that does not answer', () => {
   it.each(['delete-rules', 'continue-process', 'execute', 'end-command'] as const)(
     'is not healed by %s',
     async (kind) => {
+      simulateTime();
       vi.stubEnv('PATRONI_CHAOS_TIMEOUT_FACTOR', '0.01');
       await expect(undo({ remoteOf: () => remote }, onHost(kind))).rejects.toThrow('no route to host');
     },

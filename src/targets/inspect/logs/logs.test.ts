@@ -21,11 +21,13 @@ beforeEach(() => {
 });
 afterEach(() => {
   over.abort();
+  vi.useRealTimers();
   rmSync(folder, { recursive: true });
 });
 
 /** Follows a log on this machine. Its command is never killed: it only loses its input. */
 function follow(source: LogSource) {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval'] });
   const seen = { texts: [] as string[], breaks: [] as (string | null)[], ended: 0, output: 0, cut: () => {} };
   const exec: Remote['exec'] = ([program = '', ...args], { stdin, signal, onOutput } = {}) =>
     new Promise((resolve) => {
@@ -51,7 +53,18 @@ function follow(source: LogSource) {
   return seen;
 }
 
-const soon = (check: () => void) => vi.waitFor(check, { timeout: 20_000 });
+/** Skips to the follower's next look for as long as the check fails. */
+function soon(check: () => void) {
+  const checkOrSkip = () => {
+    try {
+      check();
+    } catch (error) {
+      vi.advanceTimersToNextTimer();
+      throw error;
+    }
+  };
+  return vi.waitFor(checkOrSkip, { timeout: 20_000, interval: 25 });
+}
 
 describe('a log file', () => {
   it('is read once from its end on, through a rotation, a truncation and a lost connection', async (context) => {
