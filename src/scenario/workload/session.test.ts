@@ -1,5 +1,4 @@
 import type { Socket } from 'node:net';
-import { setTimeout as pause } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import { classify } from './classify.js';
 import type { Prepared } from './prepared.js';
@@ -55,7 +54,7 @@ async function prepared(...answers: (readonly Buffer[])[]) {
 
 async function send(socket: Socket, parts: readonly Buffer[]): Promise<void> {
   for (const part of parts) {
-    if (parts.length > 1) await pause(2);
+    if (parts.length > 1) await sleep(2);
     socket.write(part);
   }
 }
@@ -96,7 +95,7 @@ describe('a statement that the session has prepared', () => {
     const { session, server } = await prepared([Buffer.concat([BOUND, describedRow('patroni1', '0/1'), INSERTED])]);
     let done = false;
     const run = session.run(WRITE, [1, 1]).then(() => (done = true));
-    await pause(20);
+    await sleep(20);
     expect(done).toBe(false);
     server()?.write(READY);
     await run;
@@ -152,7 +151,7 @@ describe('a prepared statement on a connection that ends', () => {
   it('is indeterminate: closed without an answer', async () => {
     const { session, server } = await prepared([]);
     const run = session.run(WRITE, [1, 1]).catch((error: unknown) => error);
-    await pause(10);
+    await sleep(10);
     server()?.destroy();
     expect(failure(await run)).toEqual({ outcome: 'indeterminate', code: 'CLOSED' });
     expect(session.usable).toBe(false);
@@ -161,7 +160,7 @@ describe('a prepared statement on a connection that ends', () => {
   it('is indeterminate: closed in the middle of the answer', async () => {
     const { session, server } = await prepared([WHOLE.subarray(0, WHOLE.length - 3)]);
     const run = session.run(WRITE, [1, 1]).catch((error: unknown) => error);
-    await pause(10);
+    await sleep(10);
     server()?.destroy();
     expect(failure(await run)).toEqual({ outcome: 'indeterminate', code: 'CLOSED' });
   });
@@ -169,7 +168,7 @@ describe('a prepared statement on a connection that ends', () => {
   it('is indeterminate: reset', async () => {
     const { session, server } = await prepared([]);
     const run = session.run(WRITE, [1, 1]).catch((error: unknown) => error);
-    await pause(10);
+    await sleep(10);
     server()?.resetAndDestroy();
     expect(failure(await run)).toEqual({ outcome: 'indeterminate', code: 'ECONNRESET' });
   });
@@ -229,7 +228,7 @@ describe('a prepared statement on a connection that ends', () => {
     dropped.session.onLost = () => lost.push('dropped');
     closed.server()?.destroy();
     dropped.session.drop();
-    await pause(50);
+    await sleep(50);
     expect(lost).toEqual(['closed']);
   });
 });

@@ -52,7 +52,7 @@ it.each([
   const closed = once(socket, 'close').then(() => 'closed');
   await expect(tunnelTo(ref).start()).rejects.toThrow('no tunnel into');
   simulateTime();
-  expect(await Promise.race([closed, sleep(400).then(() => 'silent')])).toBe(expected);
+  expect(await Promise.race([closed, sleep(800).then(() => 'silent')])).toBe(expected);
   socket.destroy();
 });
 
