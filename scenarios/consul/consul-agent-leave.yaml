@@ -12,7 +12,7 @@ description: >
 reference: patroni#1661, patroni#2070
 tags: [leader, dcs, consul]
 # The agent is back after 5 to 6 s, which Patroni's default retry_timeout outlasts. With the profile's 3 s the leader
-# demotes, and writes can be lost: docs/findings.md#consul-agent-restart.
+# demotes, and writes can be lost: docs/reference/findings.md#consul-agent-restart.
 stack: { topology: consul, profile: fast, settings: { retryTimeout: 9 } }
 steps:
   - fault: process

@@ -8,7 +8,7 @@ description: >
   As consul-leader-network-loss, with `checks: [serfHealth]`. Consul's other members declare the agent failed after
   some seconds, whatever the ttl, and Consul ends the session and deletes the leader key (patroni#2868). The
   replicas race for the key at once.
-reference: patroni#2868, docs/findings.md#consul-health-check
+reference: patroni#2868, docs/reference/findings.md#consul-health-check
 tags: [leader, failover, network, consul]
 hazard: >
   The key goes long before ttl, while the old leader may still take writes of clients that reach it. `checks: []`,

@@ -3,12 +3,12 @@ name: consul-server-leader-kill
 title: Consul's leader dies
 act: >
   Nothing at once. Bring the server back soon, since Consul loses its quorum if another one fails; if PostgreSQL was
-  demoted meanwhile, raise retry_timeout and ttl (docs/findings.md#dead-consul-server).
+  demoted meanwhile, raise retry_timeout and ttl (docs/reference/findings.md#dead-consul-server).
 description: >
   The leader of Consul's three servers is killed; the two others elect a new one, which restarts the timers of all
   sessions. PostgreSQL has to go on under the same leader without a failed write. The agent beside Patroni may send
   its requests to the dead server for 7 s, so a retry_timeout of 9 s can be too short
-  (docs/findings.md#dead-consul-server); here it is 12 s.
+  (docs/reference/findings.md#dead-consul-server); here it is 12 s.
 reference: patroni#3407
 tags: [dcs, consul]
 stack: { topology: consul, profile: fast, settings: { ttl: 30, retryTimeout: 12 } }

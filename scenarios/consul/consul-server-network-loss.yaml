@@ -8,7 +8,7 @@ description: >
   Three hosts each run Patroni and a Consul server, which is that Patroni's agent. Autopilot removes the cut-off server
   within about 20 s, and Consul deletes the sessions of its node, with the leader key. The old leader is still retrying.
   With Patroni's default timers that is a race; the long retry_timeout here decides it.
-reference: docs/findings.md#consul-autopilot
+reference: docs/reference/findings.md#consul-autopilot
 tags: [leader, failover, network, consul, hazard]
 hazard: >
   The key goes long before ttl, and the old leader takes writes beside the new one. A client agent for Patroni, or an

@@ -7,7 +7,7 @@ act: >
 description: >
   The leader of etcd is killed; the two others elect a new one. PostgreSQL has to go on under the same leader without a
   failed write. retry_timeout is 9 s here: the 3 s of the fast profile can be shorter than etcd's election, and then the
-  leader demotes itself for a moment (docs/findings.md#short-retry_timeout).
+  leader demotes itself for a moment (docs/reference/findings.md#short-retry_timeout).
 reference: patroni#3407
 tags: [dcs, acceptance]
 stack: { topology: haproxy, profile: fast, settings: { retryTimeout: 9 } }

@@ -20,7 +20,7 @@ expect:
   # etcd's new leader lets the leader key live on, so the same node has it.
   leader: stays
   # Held for 30 s, of which the leader may go on for its ttl, 20 s; 3 to 16 s were seen
-  # (docs/findings.md#late-demotion).
+  # (docs/reference/findings.md#late-demotion).
   writeOutage: '> 10s'
   lostWrites: 0
   staleWrites: 0

@@ -8,7 +8,7 @@ description: >
   An etcd leader dies and comes back, as it does now and then; later all members lose their disks. The new cluster
   begins with a lower Raft term than Patroni remembers. Observed for 30 s, then Patroni is killed and restarted on
   every node.
-reference: docs/findings.md#rebuilt-etcd; patroni/dcs/etcd3.py (StaleEtcdNode)
+reference: docs/reference/findings.md#rebuilt-etcd; patroni/dcs/etcd3.py (StaleEtcdNode)
 tags: [dcs, hazard]
 hazard: >
   Patroni takes an etcd whose Raft term is lower than the last one it saw for a member that was left behind, and asks

@@ -8,7 +8,7 @@ description: >
   As etcd-wiped-lower-term, but the rebuilt etcd has another initial-cluster-token, and so another cluster ID. Patroni
   remembers the Raft term of one cluster ID only: the lower term of the new cluster must not keep it out. Patroni is
   not restarted.
-reference: docs/findings.md#rebuilt-etcd; patroni/dcs/etcd3.py (StaleEtcdNodeGuard)
+reference: docs/reference/findings.md#rebuilt-etcd; patroni/dcs/etcd3.py (StaleEtcdNodeGuard)
 tags: [dcs]
 stack: { topology: haproxy, profile: fast, fresh: true }
 steps:

@@ -31,7 +31,7 @@ steps:
   - heal: all
 expect:
   leader: changes
-  # Did the old leader disqualify the others, there would be no leader for 45 s (docs/findings.md#stopping-leader).
+  # Did the old leader disqualify the others, there would be no leader for 45 s (docs/reference/findings.md#stopping-leader).
   writeOutage: predicted
   # The hazard has to show: 3 s of writes at least.
   lostWrites: { sync: 0, async: '>= 300' }

@@ -29,7 +29,7 @@ steps:
   - heal: all
 expect:
   # PostgreSQL is neither demoted nor promoted again: the same node on the same timeline
-  # (docs/findings.md#pause-mode-without-etcd).
+  # (docs/reference/findings.md#pause-mode-without-etcd).
   leader: stays
   timeline: same
   # 45 s without etcd, of which the REST API goes on for ttl, 20 s.

@@ -7,7 +7,7 @@ act: >
 description: >
   The container of the leader is paused, as a stalled hypervisor does, and resumes after the failover. It must
   notice that it is no longer the leader; what it acknowledges until then is counted as stale
-  (docs/findings.md#thawed-leader).
+  (docs/reference/findings.md#thawed-leader).
 reference: patroni#2787
 hazard: >
   What clients had sent to the leader before it froze it carries out and acknowledges when it goes on, on the old

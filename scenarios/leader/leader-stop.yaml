@@ -18,7 +18,7 @@ steps:
   - heal: all
 expect:
   leader: changes
-  # No ttl is waited for: with a key that only expires it would be 20 s (docs/findings.md#election-delay), and the bound
+  # No ttl is waited for: with a key that only expires it would be 20 s (docs/reference/findings.md#election-delay), and the bound
   # is 9 s.
   writeOutage: predicted
   lostWrites: 0

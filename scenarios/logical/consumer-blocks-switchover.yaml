@@ -7,7 +7,7 @@ description: >
   The subscriber freezes, and the leader is switched over. PostgreSQL writes its shutdown checkpoint only when the
   subscriber's WAL sender has ended, and Patroni keeps the leader key until then. Writes are down for wal_sender_timeout,
   which is 20 s here and 60 s by default.
-reference: docs/findings.md#held-shutdown
+reference: docs/reference/findings.md#held-shutdown
 tags: [operations, failover, logical]
 stack: { topology: logical, profile: fast, postgresql: { wal_sender_timeout: 20s } }
 load: { writesPerSecond: 30, readsPerSecond: 10, writers: 3, readers: 2 }

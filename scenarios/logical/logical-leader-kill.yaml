@@ -9,7 +9,7 @@ description: >
   copies it to the replicas and advances it there about every loop_wait. The slot of the new leader is a little
   behind, and the subscriber tells the new leader where to resume. So no row is missed, and none arrives twice.
   HAProxy gives up a connection to a dead server before it can mark that server down, so that even one without our
-  workaround seldom holds the subscriber in such a connection (docs/findings.md#hanging-subscriber).
+  workaround seldom holds the subscriber in such a connection (docs/reference/findings.md#hanging-subscriber).
 reference: Patroni's features/permanent_slots.feature
 tags: [leader, failover, logical]
 stack:

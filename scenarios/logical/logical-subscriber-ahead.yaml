@@ -9,7 +9,7 @@ description: >
   the rows of those 4 s; the cluster loses them, within what asynchronous replication allows. The subscriber then
   asks the new leader to resume from an LSN that the new leader has not reached. What the new leader writes up to
   that position is never sent.
-reference: docs/findings.md#subscriber-ahead
+reference: docs/reference/findings.md#subscriber-ahead
 tags: [leader, network, failover, logical, hazard]
 hazard: >
   With asynchronous replication a logical subscriber can have rows that no replica has. If the leader is lost then, the

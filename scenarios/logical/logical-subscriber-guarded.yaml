@@ -8,7 +8,7 @@ description: >
   As logical-subscriber-ahead, with synchronized_standby_slots of PostgreSQL 17: a failover slot sends a row only once
   every replica has it. The subscriber gets nothing while the replicas are cut off, and has no row that the cluster
   loses. The price is availability: it also gets nothing from the new leader until the old one streams again.
-reference: docs/findings.md#subscriber-ahead
+reference: docs/reference/findings.md#subscriber-ahead
 tags: [leader, network, failover, logical]
 stack:
   topology: logical

@@ -8,7 +8,7 @@ description: >
   that Patroni has to turn to another member. It keeps the addresses that it has looked up, so nothing happens.
 reference: patroni/dcs/etcd.py (DnsCachingResolver)
 tags: [leader, network, dcs]
-# As in etcd-leader-loss: 3 s can be shorter than etcd's election (docs/findings.md#short-retry_timeout).
+# As in etcd-leader-loss: 3 s can be shorter than etcd's election (docs/reference/findings.md#short-retry_timeout).
 stack: { topology: haproxy, profile: fast, settings: { retryTimeout: 9 } }
 steps:
   - fault: dns-outage

@@ -22,5 +22,5 @@ expect:
   staleWrites: 0
   misroutes: 0
   timeline: '+1'
-  # 80 s when it was measured: PostgreSQL's shutdown waited for authentication_timeout, docs/findings.md#slow-rejoin.
+  # 80 s when it was measured: PostgreSQL's shutdown waited for authentication_timeout, docs/reference/findings.md#slow-rejoin.
   rejoin: { means: any, within: 120s }

@@ -24,5 +24,5 @@ expect:
   staleWrites: 0
   misroutes: 0
   timeline: '+1'
-  # Usually 6 s; 74 s were measured where forgotten connections held up the shutdown: docs/findings.md#slow-rejoin.
+  # Usually 6 s; 74 s were measured where forgotten connections held up the shutdown: docs/reference/findings.md#slow-rejoin.
   rejoin: { means: [restart, rewind], within: 120s }

@@ -24,5 +24,5 @@ expect:
   staleWrites: 0
   misroutes: 0
   timeline: '+1'
-  # Usually 6 s; up to authentication_timeout (60 s) longer: docs/findings.md#slow-rejoin.
+  # Usually 6 s; up to authentication_timeout (60 s) longer: docs/reference/findings.md#slow-rejoin.
   rejoin: { means: any, within: 75s }

@@ -7,7 +7,7 @@ act: >
 description: >
   One replica is cut off from the network. No failover, no failed write; its reads move to the other replica, and
   it streams again once the network is back.
-reference: docs/findings.md#silent-replica
+reference: docs/reference/findings.md#silent-replica
 tags: [replica, network, acceptance]
 stack: { topology: haproxy, profile: fast }
 steps:

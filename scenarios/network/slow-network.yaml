@@ -7,12 +7,12 @@ act: >
 description: >
   The leader's connections take 40 to 60 ms in each direction; then the link of the replica that commits do not wait
   for carries 8 kB a second. Commits wait for the network, and no replica may take over.
-reference: Patroni's docs/replication_modes.rst, docs/findings.md#slow-standby
+reference: Patroni's docs/replication_modes.rst, docs/reference/findings.md#slow-standby
 tags: [leader, network, sync]
 stack: { topology: haproxy, profile: fast, settings: { synchronousMode: true } }
 steps:
   # Open connections are reset, so that Patroni names a synchronous standby anew: a replica that streams when it looks.
-  # It has to be named before the other one's link gets slow (docs/findings.md#slow-standby).
+  # It has to be named before the other one's link gets slow (docs/reference/findings.md#slow-standby).
   - fault: latency
     target: leader
     delay: 40ms

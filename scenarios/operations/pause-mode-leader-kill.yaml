@@ -7,7 +7,7 @@ act: >
 description: >
   Pause mode is on (maintenance) and the leader is killed: Patroni must not promote a replica. Observed for 50 s,
   much longer than the ttl, the last 15 s with the node back: in pause mode Patroni does not start its PostgreSQL
-  either (docs/findings.md#crash-in-pause-mode). Then pause mode ends, and with it the outage.
+  either (docs/reference/findings.md#crash-in-pause-mode). Then pause mode ends, and with it the outage.
 reference: Patroni's docs/pause.rst
 tags: [leader, operations]
 stack: { topology: haproxy, profile: fast }

@@ -8,10 +8,10 @@ description: >
   The leader's container may use 3 % of one core for 40 s, longer than the ttl: a noisy neighbour on an overbooked
   host. As a rule it goes on renewing its leader key, so no replica takes over. Now and then it is too slow for
   HAProxy's checks and is marked down for some seconds; in between it serves a part of the load, with frequent
-  stalls (docs/findings.md#starved-leader). At times it fails to renew the key in time; then another node takes
+  stalls (docs/reference/findings.md#starved-leader). At times it fails to renew the key in time; then another node takes
   over, and the old leader, too slow to demote itself, can still acknowledge a write that reaches it directly
-  (docs/findings.md#starved-leader).
-reference: docs/findings.md#starved-leader, Patroni's docs/dynamic_configuration.rst
+  (docs/reference/findings.md#starved-leader).
+reference: docs/reference/findings.md#starved-leader, Patroni's docs/dynamic_configuration.rst
 tags: [leader, resources, hazard]
 hazard: >
   The leader keeps its key and serves less than half of the load: writes stall again and again for as long as the
@@ -22,7 +22,7 @@ stack: { topology: haproxy, profile: fast }
 steps:
   - fault: cpu
     target: leader
-    # On a fast machine 5 % can be enough to pass every check of HAProxy (docs/findings.md#starved-leader).
+    # On a fast machine 5 % can be enough to pass every check of HAProxy (docs/reference/findings.md#starved-leader).
     cores: 0.03
     hold: 40s
   - heal: all

@@ -13,7 +13,7 @@ hazard: >
   Patroni does not fail over from a PostgreSQL that hangs but exists; no setting closes this gap, so watch new
   sessions from outside and alert.
 stack: { topology: haproxy, profile: fast }
-# Long: PostgreSQL first answers every client that has given up meanwhile (docs/findings.md#reconnect-storms).
+# Long: PostgreSQL first answers every client that has given up meanwhile (docs/reference/findings.md#reconnect-storms).
 after: 30s
 steps:
   - fault: process

@@ -6,7 +6,7 @@ act: >
   replica answers it.
 description: >
   Two of three etcd members die. failsafe_mode is in the DCS, and the leader reaches the replica's REST API. It keeps
-  taking writes (docs/findings.md#inactive-failsafe).
+  taking writes (docs/reference/findings.md#inactive-failsafe).
 reference: Patroni's features/dcs_failsafe_mode.feature
 tags: [dcs, failsafe, reference]
 stack: { topology: reference, profile: reference }

@@ -7,7 +7,7 @@ act: >
 description: >
   As reference-etcd-quorum-loss-failsafe, with a firewall between the nodes that passes PostgreSQL and not the REST
   API. Nothing shows it while etcd is healthy. Without etcd, the leader asks the replica in vain and has to demote
-  itself, so the cluster is read-only (docs/findings.md#inactive-failsafe).
+  itself, so the cluster is read-only (docs/reference/findings.md#inactive-failsafe).
 reference: Patroni's docs/dcs_failsafe_mode.rst
 tags: [dcs, failsafe, read-only, reference]
 stack: { topology: reference, profile: reference }

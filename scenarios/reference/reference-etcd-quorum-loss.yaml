@@ -7,7 +7,7 @@ act: >
 description: >
   A second etcd member is lost, HAProxy has no leader, reads go on, and both nodes refuse writes; with etcd back the
   same node becomes the primary again. That takes a cluster without failsafe_mode in force
-  (docs/findings.md#inactive-failsafe).
+  (docs/reference/findings.md#inactive-failsafe).
 reference: Patroni's docs/faq.rst
 tags: [dcs, read-only, reference]
 stack: { topology: reference, profile: reference, settings: { failsafeMode: false } }

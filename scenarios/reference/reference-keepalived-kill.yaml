@@ -6,7 +6,7 @@ act: >
 description: >
   Two HAProxies share a virtual IP through keepalived. SIGKILL of keepalived on the host with the virtual IP, and it
   stays down; HAProxy there goes on. keepalived's child process ends with it, removes the virtual IP and notifies
-  the other host (docs/findings.md#keepalived-weight).
+  the other host (docs/reference/findings.md#keepalived-weight).
 reference: keepalived.conf(5)
 tags: [proxy, vip, reference]
 stack: { topology: reference, profile: reference }

@@ -22,5 +22,5 @@ expect:
   staleWrites: 0
   misroutes: 0
   timeline: '+1'
-  # Up to authentication_timeout (60 s) longer than usual: docs/findings.md#slow-rejoin.
+  # Up to authentication_timeout (60 s) longer than usual: docs/reference/findings.md#slow-rejoin.
   rejoin: { means: any, within: 120s }

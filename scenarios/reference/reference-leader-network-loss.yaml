@@ -6,7 +6,7 @@ act: >
   takes no commit without a standby, and it has none.
 description: >
   The leader of two nodes is cut off. The replica promotes, and HAProxy sends writes there. With synchronous_mode_strict
-  it may acknowledge none, since its only standby is the node that was lost (docs/findings.md#strict-mode).
+  it may acknowledge none, since its only standby is the node that was lost (docs/reference/findings.md#strict-mode).
 reference: Patroni's docs/replication_modes.rst
 tags: [leader, failover, network, sync, reference]
 stack: { topology: reference, profile: reference }

@@ -7,7 +7,7 @@ act: >
 description: >
   The leader dies with writes that no replica has, and comes back without a working pg_rewind. Patroni keeps its
   data directory (remove_data_directory_on_diverged_timelines is off): the node stays out, observed for 20 s, and
-  does not come back when pg_rewind does (docs/findings.md#failed-rewind). Then it is reinitialized.
+  does not come back when pg_rewind does (docs/reference/findings.md#failed-rewind). Then it is reinitialized.
 reference: Patroni's docs/yaml_configuration.rst
 tags: [leader, failover, hazard]
 hazard: >

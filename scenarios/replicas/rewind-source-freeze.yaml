@@ -38,5 +38,5 @@ expect:
   leader: changes
   writeOutage: any
   lostWrites: { sync: 0, async: bounded }
-  # The thawed leader may take writes: docs/findings.md#thawed-leader.
+  # The thawed leader may take writes: docs/reference/findings.md#thawed-leader.
   staleWrites: '>= 0'

@@ -6,7 +6,7 @@ act: >
   two proxies.
 description: >
   HAProxy is killed and started again: the database is healthy, but unreachable. Nothing may fail over.
-reference: docs/findings.md#haproxy-start
+reference: docs/reference/findings.md#haproxy-start
 tags: [proxy, acceptance]
 stack: { topology: haproxy, profile: fast }
 steps:
@@ -19,7 +19,7 @@ expect:
   writeOutage: '> 8s'
   lostWrites: 0
   staleWrites: 0
-  # A HAProxy that starts takes every server for UP until it has checked it: docs/findings.md#haproxy-start.
+  # A HAProxy that starts takes every server for UP until it has checked it: docs/reference/findings.md#haproxy-start.
   misroutes: '< 100'
   readsOnPrimary: '< 100'
   timeline: same

@@ -8,7 +8,7 @@ description: >
   Clients with the list of all PgBouncers and target_session_attrs=read-write, transaction pools. PgBouncer keeps its
   clients when its server becomes a replica, and tells new ones in_hot_standby as its first server had it. So the old
   leader is taken for the leader, and the new one is not, until both PgBouncers are started again
-  (docs/findings.md#cached-role).
+  (docs/reference/findings.md#cached-role).
 reference: pgbouncer#1311, pgbouncer#859
 tags: [pgbouncer, operations, failover, hazard, routes]
 hazard: >

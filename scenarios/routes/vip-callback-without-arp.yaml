@@ -5,7 +5,7 @@ act: >
   Send a gratuitous ARP from the new leader: `arping -c 1 -A -I eth0 ADDRESS`. Then add that to the callback.
 description: >
   As vip-callback-switchover, without the gratuitous ARP: a client goes on sending to the MAC of the old leader,
-  which drops that, until its ARP cache entry expires and it asks again (docs/findings.md#missing-arp).
+  which drops that, until its ARP cache entry expires and it asks again (docs/reference/findings.md#missing-arp).
 reference: arp(7)
 tags: [operations, failover, vip]
 hazard: >

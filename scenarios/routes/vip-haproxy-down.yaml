@@ -25,7 +25,7 @@ expect:
   writeOutage: '> 14s'
   lostWrites: 0
   staleWrites: 0
-  # A HAProxy that starts takes every server for UP until it has checked it: docs/findings.md#haproxy-start.
+  # A HAProxy that starts takes every server for UP until it has checked it: docs/reference/findings.md#haproxy-start.
   misroutes: '< 100'
   readsOnPrimary: '< 100'
   timeline: same

@@ -9,7 +9,7 @@ description: >
   the virtual IP. VRRP has no quorum. The impact is small here, since both HAProxies route to the same leader:
   sessions are reset when the virtual IP changes its MAC, and writes are down for less than a second. That takes
   `higher_prio_send_advert`. Without it, clients may go on sending to the host that gave the virtual IP up at the
-  heal, for about 8 s (docs/findings.md#healed-vrrp-cut).
+  heal, for about 8 s (docs/reference/findings.md#healed-vrrp-cut).
 reference: RFC 5798
 tags: [proxy, network, vip]
 hazard: >

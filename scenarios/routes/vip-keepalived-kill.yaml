@@ -5,7 +5,7 @@ act: >
   Nothing: the other keepalived takes over the virtual IP. Start keepalived again; the virtual IP then moves back.
 description: >
   SIGKILL of keepalived, which stays down; HAProxy goes on. Its child process ends with it, removes the virtual IP
-  and notifies the other host (priority 0), which waits for its skew only (docs/findings.md#keepalived-weight).
+  and notifies the other host (priority 0), which waits for its skew only (docs/reference/findings.md#keepalived-weight).
 reference: keepalived.conf(5)
 tags: [proxy, vip]
 stack: { topology: routes, profile: fast, routes: [keepalived-vip] }

@@ -13,7 +13,7 @@ hazard: >
   Two nodes have the address until vip-manager has its answer. No setting of 1.0.2 closes this: `interval` does not bound
   a request that is under way.
 # vip-manager has its answer when the agent's keep-alive fails. On a used stack that can be before the failover:
-# docs/findings.md#isolated-vip-manager.
+# docs/reference/findings.md#isolated-vip-manager.
 stack: { topology: consul, profile: fast, routes: [haproxy, vip-manager], fresh: true }
 steps:
   - fault: partition
@@ -30,5 +30,5 @@ expect:
   misroutes: 0
   twoHolders: '> 1s'
   timeline: '+1'
-  # 74 s were measured where forgotten connections held up the shutdown: docs/findings.md#slow-rejoin.
+  # 74 s were measured where forgotten connections held up the shutdown: docs/reference/findings.md#slow-rejoin.
   rejoin: { means: any, within: 120s }

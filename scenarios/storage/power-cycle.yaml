@@ -26,6 +26,6 @@ expect:
   writeOutage: '> 5s'
   lostWrites: 0
   staleWrites: 0
-  # A HAProxy that starts takes every server for UP until it has checked it: docs/findings.md#haproxy-start.
+  # A HAProxy that starts takes every server for UP until it has checked it: docs/reference/findings.md#haproxy-start.
   misroutes: '< 100'
   readsOnPrimary: '< 100'

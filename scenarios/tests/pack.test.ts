@@ -29,7 +29,7 @@ describe('npm pack', () => {
     for (const needed of [
       'LICENSE',
       'README.md',
-      'docs/your-cluster.md',
+      'docs/guides/your-cluster.md',
       'compose/docker-compose.yml',
       'compose/Dockerfile',
       'scenarios/schema.json',
@@ -58,7 +58,7 @@ describe('npm pack', () => {
   });
 
   it('is installed globally from a git URL by the lines of the manual', async () => {
-    const page = readFileSync(join(packageRoot(), 'docs', 'install.md'), 'utf8');
+    const page = readFileSync(join(packageRoot(), 'docs/guides/install.md'), 'utf8');
     const [, lines = ''] = /^```sh\n(npm pack git\+.*?)^```$/ms.exec(page) ?? [];
     const script = lines.replace(/git\+\S+/, '"$1"').replace('~/.local', 'local');
     const folder = mkdtempSync(join(tmpdir(), 'patroni-chaos-git-'));

@@ -5,7 +5,7 @@ import type { AuditResult } from '../../src/audit/result.js';
 import { followPage, FOLLOWING, readPage } from './support/follow-page.js';
 
 it('the tutorial works word for word, from the packed package, for a user who is not root', FOLLOWING, async () => {
-  const { folder, printed } = await followPage('tutorial', readPage('docs/tutorial.md'));
+  const { folder, printed } = await followPage('tutorial', readPage('docs/guides/tutorial.md'));
   const audits = join(folder, 'samples', 'reports', 'audit');
   const [, flawed, fixed] = readdirSync(audits)
     .toSorted()

@@ -5,7 +5,7 @@ description: >
   Patroni is killed on both replicas and starts again. It reads the settings of the running PostgreSQL from pg_settings,
   which does not list those with a dot. After a switchover the replica that was not promoted follows another leader, and
   Patroni writes its postgresql.conf without them.
-reference: docs/findings.md#dotted-settings; from patroni#2876 (3.1.2)
+reference: docs/reference/findings.md#dotted-settings; from patroni#2876 (3.1.2)
 tags: [track-record]
 bug: dotted-setting-lost
 # On the stack of an earlier run the setting may be gone already.

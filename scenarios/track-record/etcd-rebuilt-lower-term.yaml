@@ -5,7 +5,7 @@ description: >
   etcd has an election, and later loses all its data. Since the fix for members that return with stale data, Patroni
   takes the new cluster's lower Raft term for one of those and never asks it again. Older versions go on by
   themselves.
-reference: docs/findings.md#rebuilt-etcd; from patroni#3318 (4.0.6)
+reference: docs/reference/findings.md#rebuilt-etcd; from patroni#3318 (4.0.6)
 tags: [track-record]
 bug: etcd-rebuilt-lower-term
 stack: { fresh: true }

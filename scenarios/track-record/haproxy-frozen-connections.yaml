@@ -4,7 +4,7 @@ title: HAProxy never answers a pool that connects during a switchover
 description: >
   A client is connecting when HAProxy marks the old leader down and shuts down its sessions. HAProxy ends the server's
   side and forgets the client's. A pool without a connect timeout waits for that answer for ever.
-reference: docs/findings.md#frozen-connections; haproxy@6365eb85e (3.2.0)
+reference: docs/reference/findings.md#frozen-connections; haproxy@6365eb85e (3.2.0)
 tags: [track-record]
 # The affected releases were found with HAProxy alone: 40 clients connect within 4 s, the check fails halfway, and those
 # that still wait 9 s later count as frozen. The fix takes two commits. 3.0.10 got only 51611a5b7, which makes it worse.

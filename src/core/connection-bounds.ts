@@ -2,7 +2,7 @@
 
 /**
  * Maximum of new sessions at one node within a second. Each costs a server about 14 ms of CPU (fork, authentication,
- * catalogue caches). A burst of them can keep a new leader down (docs/findings.md#reconnect-storms).
+ * catalogue caches). A burst of them can keep a new leader down (docs/reference/findings.md#reconnect-storms).
  */
 export const MAX_NEW_PER_SECOND = 25;
 

@@ -1,5 +1,5 @@
 """A small load through libpq itself, which looks for the end of an outage as the harness's own load does. It speaks the
-protocol of docs/application.md. CHAOS_LOAD describes the load (src/scenario/clients/libpq-load.ts)."""
+protocol of docs/guides/application.md. CHAOS_LOAD describes the load (src/scenario/clients/libpq-load.ts)."""
 import itertools
 import json
 import os

@@ -1,4 +1,4 @@
-// An application with node-postgres's Pool. It speaks the protocol of docs/application.md.
+// An application with node-postgres's Pool. It speaks the protocol of docs/guides/application.md.
 import { Client, Pool } from 'pg';
 import manifest from 'pg/package.json' with { type: 'json' };
 

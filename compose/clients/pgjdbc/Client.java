@@ -17,7 +17,7 @@ import org.postgresql.Driver;
 import org.postgresql.PGProperty;
 import org.postgresql.util.DriverInfo;
 
-/** An application with pgjdbc and HikariCP. It speaks the protocol of docs/application.md. */
+/** An application with pgjdbc and HikariCP. It speaks the protocol of docs/guides/application.md. */
 public class Client {
   static final Map<String, String> ENV = System.getenv();
   static final String SQL = ENV.get("CHAOS_SQL").replace("$1", "?");

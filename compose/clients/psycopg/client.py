@@ -1,4 +1,4 @@
-"""An application with psycopg 3 and its pool. It speaks the protocol of docs/application.md."""
+"""An application with psycopg 3 and its pool. It speaks the protocol of docs/guides/application.md."""
 import contextlib
 import inspect
 import itertools

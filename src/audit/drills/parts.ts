@@ -100,7 +100,7 @@ const SETTLE = { wait: '10s' } as const;
 
 /**
  * A fault on the holder of the virtual IP, which lasts until writes are back, or the limit is missed. An HAProxy that
- * starts counts every server as up until its first check (docs/findings.md#haproxy-start), so the heal can misroute.
+ * starts counts every server as up until its first check (docs/reference/findings.md#haproxy-start), so the heal can misroute.
  */
 export function atHolder(
   fault: Steps[number] & { fault: string },

@@ -29,7 +29,7 @@ interface Fixes extends Pick<CombinedFixes, 'made' | 'leftOut'> {
 const TIMEOUTS =
   'Give your applications `connect_timeout`, `tcp_user_timeout` and keepalives, or what their driver has instead.';
 const PROXY_START =
-  'HAProxy counts every server as up until its first check. Set `init-state down` (HAProxy 3.1), or let applications retry on SQLSTATE 25006. See "HAProxy start" in docs/findings.md.';
+  'HAProxy counts every server as up until its first check. Set `init-state down` (HAProxy 3.1), or let applications retry on SQLSTATE 25006. See "HAProxy start" in docs/reference/findings.md.';
 
 /** Puts together what the rules say, what the drills measured, and what the fixes did. */
 export function conclude(

@@ -101,7 +101,7 @@ function describeMistake([name, reason]: Entry, { parts, takesOthers }: Known): 
   const nearest = didYouMean(name, names);
   if (!names.includes(name) && (!takesOthers || nearest || name === '')) {
     const orPart = parts.length > 0 ? ` or of an untested part (${parts.join(', ')})` : '';
-    return `expected the name of a warning${orPart}, got ${name || 'none'}${nearest || ': docs/rules.md lists the warnings'}`;
+    return `expected the name of a warning${orPart}, got ${name || 'none'}${nearest || ': docs/reference/rules.md lists the warnings'}`;
   }
   return reason.trim() === '' ? `expected a reason for accepting ${name}, got none` : undefined;
 }

@@ -81,7 +81,7 @@ function ofRemark(remark: Remark): Problem {
       `${title}. Severity: ${SEVERITY_TITLES[severity]}.`,
       'Read what a fix needs and costs before you make it; `runbook.md` beside the report has the steps.',
       `To live with the warning, add \`${rule}: your reason\` to audit-answers.yaml, or to the file of \`--accept-file\`.`,
-      'The manual describes each rule in `docs/rules.md`.',
+      'The manual describes each rule in `docs/reference/rules.md`.',
     ].join(' '),
   };
 }

@@ -15,7 +15,7 @@ it.each([
 });
 
 it('the manual has the name of every rule, since users accept warnings by it', () => {
-  const manual = readFileSync(join(packageRoot(), 'docs/rules.md'), 'utf8');
+  const manual = readFileSync(join(packageRoot(), 'docs/reference/rules.md'), 'utf8');
   const names = PROBLEMS.flatMap(({ name, warn }) => (warn && !name.startsWith('known-bug-') ? name : []));
   expect(names.filter((name) => !manual.includes(`\`${name}\``))).toEqual([]);
 });

@@ -8,7 +8,7 @@ export interface Timers {
   retry_timeout: number;
 }
 
-/** Patroni asks for two retry_timeouts within ttl. A leader can need a third (docs/findings.md#late-demotion). */
+/** Patroni asks for two retry_timeouts within ttl. A leader can need a third (docs/reference/findings.md#late-demotion). */
 export const RETRIES_IN_TTL = 3;
 /** No fix makes Patroni ask the DCS more often. */
 export const LEAST_LOOP_S = 2;

@@ -235,7 +235,7 @@ it('a run that passes has neither a link nor a remedy', () => {
 });
 
 it('each remedy and diagnosis names what exists', async () => {
-  const findings = readFileSync(join(packageRoot(), 'docs', 'findings.md'), 'utf8');
+  const findings = readFileSync(join(packageRoot(), 'docs/reference/findings.md'), 'utf8');
   const anchors = [...findings.matchAll(/^### (.*)/gm)].map(([, title = '']) =>
     title.toLowerCase().replaceAll(' ', '-'),
   );

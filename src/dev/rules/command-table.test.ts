@@ -8,7 +8,7 @@ import { SPREAD, TARGET } from '../../commands/request/parts.js';
 import { packageRoot } from '../../core/paths.js';
 import { tableRows } from '../tables/readme-sections.js';
 
-const page = readFileSync(join(packageRoot(), 'docs', 'commands.md'), 'utf8');
+const page = readFileSync(join(packageRoot(), 'docs/reference/commands.md'), 'utf8');
 const table = /^## What each command can change\n(.*?)^## /ms.exec(page)?.[1] ?? '';
 
 /** Options that could be taken for a target or a consent, but change nothing about what a command may touch. */

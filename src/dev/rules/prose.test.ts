@@ -35,9 +35,15 @@ function leadsSomewhere(path: string, link: string): boolean {
   return anchor === undefined || anchorsOf(read(target)).includes(anchor);
 }
 
+/** Paths into the manual, such as a message prints, that lead to no file or to no heading. */
+function brokenManualPaths(path: string, text: string): string[] {
+  const paths = text.match(/(?<![\w/.-])docs\/[\w/-]+\.(?:md|png|svg|yaml|service)(?:#[\w-]+)?/g) ?? [];
+  return paths.filter((link) => !leadsSomewhere('.', link)).map((link) => `${path}: ${link}`);
+}
+
 /** The anchors that a page's headings get: lower case, without punctuation, hyphens for spaces. */
 function anchorsOf(text: string): string[] {
-  const headings = [...text.matchAll(/^#+ (.*)$/gm)].map(([, heading = '']) => heading.toLowerCase());
+  const headings = [...withoutFences(text).matchAll(/^#+ (.*)$/gm)].map(([, heading = '']) => heading.toLowerCase());
   return headings.map((heading) => heading.replace(/[^\p{L}\p{N}_\- ]/gu, '').replaceAll(' ', '-'));
 }
 
@@ -81,11 +87,9 @@ it('the generated sections are fresh: npm run table', () => {
       expect(unformatted(readSection(page, name)), `${page}: ${name}`).toBe(unformatted(text));
 });
 
-it('sources, scenarios and compose files point to headings of the manual that exist', () => {
-  const texts = files.filter((path) => /^(src|scenarios|compose)\//.test(path)).map(read);
-  const links = texts.flatMap((text) => text.match(/docs\/[\w-]+\.md#[\w-]+/g) ?? []);
-  expect(links).not.toEqual([]);
-  expect(links.filter((link) => !leadsSomewhere('.', link))).toEqual([]);
+it('messages, comments, scenarios and pages name only pages and headings of the manual that exist', () => {
+  const current = files.filter((path) => !/^(reports|src\/dev\/(released|histories))\/|\.png$/.test(path));
+  expect(current.flatMap((path) => brokenManualPaths(path, read(path)))).toEqual([]);
 });
 
 it('no page and no message starts the command with npx, which would fetch that name from the registry', () => {
@@ -110,7 +114,7 @@ describe('the comments of the sources', () => {
 
 describe('these rules', () => {
   it('see a file or a link that leads nowhere', () => {
-    const known = ['src/verdict/judge/outage/outage.ts', 'docs/findings.md'];
+    const known = ['src/verdict/judge/outage/outage.ts', 'docs/reference/findings.md'];
     const text =
       'judge/outage/outage.ts, `outage.ts` and findings.md; also profiles/*.yaml, judge/inage.ts and ../inage.ts.';
     expect(missingFiles('src/README.md', text, known)).toEqual([
@@ -126,6 +130,12 @@ describe('these rules', () => {
       'src/README.md: none.svg',
       'src/README.md: #one',
     ]);
+  });
+
+  it('see a message that names a page or a heading that the manual lacks', () => {
+    const [page, heading] = ['guides/none.md', 'guides/install.md#nowhere'].map((path) => `docs/${path}`);
+    const text = `See ${page}, ${heading} and docs/guides/install.md.`;
+    expect(brokenManualPaths('a.ts', text)).toEqual([`a.ts: ${page}`, `a.ts: ${heading}`]);
   });
 
   it('read comments and nothing else', () => {

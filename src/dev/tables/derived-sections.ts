@@ -18,10 +18,10 @@ export function derivedSections(): Record<string, Record<string, string>> {
       test: quoteExample('ts', 'failover-tests', 'failover.test.ts'),
       results: readmeResults(),
     },
-    'docs/results.md': { subjects: subjectIndex() },
-    'docs/findings.md': { bugs: knownBugsTable() },
-    'docs/scenarios.md': { faults, expectations },
-    'docs/stacks.md': { settings },
+    'docs/reference/results.md': { subjects: subjectIndex() },
+    'docs/reference/findings.md': { bugs: knownBugsTable() },
+    'docs/reference/scenarios.md': { faults, expectations },
+    'docs/reference/stacks.md': { settings },
   };
 }
 

@@ -9,7 +9,7 @@ import { scenarioLink } from './scenario-link.js';
 const PAGE = resultsPage('releases');
 
 /**
- * Writes the table of docs/results/releases.md: the verdict of each scenario on each Debian release but the default, from
+ * Writes the table of docs/reference/results/releases.md: the verdict of each scenario on each Debian release but the default, from
  * the runs of `patroni-chaos matrix` in reports/matrix. What has no run there keeps its cell, so that one scenario or
  * one release can be run by itself. Usage: `npm run releases`.
  */

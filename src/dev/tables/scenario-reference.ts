@@ -67,7 +67,7 @@ export function referenceTables(schema: unknown): ReferenceTables {
       ? 'must be given'
       : (property.ifAbsent ?? 'not checked');
     // Only `audit` and `drill` write that key. An editor shows its parts from the schema.
-    const parts = name === 'drill' ? ['see [the schema](../scenarios/schema.json)'] : partsOf(property);
+    const parts = name === 'drill' ? ['see [the schema](../../scenarios/schema.json)'] : partsOf(property);
     const values = [valuesOf(property), ...parts].filter(Boolean).join('<br>');
     return [`\`${name}\``, property.description ?? '', values, defaultOf(property) || withoutDefault];
   });

@@ -17,7 +17,7 @@ import { scenarioLink } from './scenario-link.js';
 import { DO_NOTHING } from '../../verdict/judge/advice.js';
 
 /**
- * Writes the tables of scenarios in docs/results/, and all derived sections. A scenario without a run keeps its row,
+ * Writes the tables of scenarios in docs/reference/results/, and all derived sections. A scenario without a run keeps its row,
  * or gets one with what its file expects. Also writes durations.json, by which the suite distributes scenarios.
  * Usage: `npm run table -- DIR`.
  */
@@ -67,7 +67,7 @@ for (const subject of new Set(rows.map((row) => row.subject))) {
 }
 for (const [page, sections] of Object.entries(derivedSections())) await writeSections(page, sections);
 process.stdout.write(
-  `docs/results: ${measured.filter(({ runs }) => runs.length > 0).length} of ${rows.length} rows anew\n`,
+  `docs/reference/results: ${measured.filter(({ runs }) => runs.length > 0).length} of ${rows.length} rows anew\n`,
 );
 
 /** Runs with the given verdict, newest first. */

@@ -42,7 +42,7 @@ export async function writeSubject(subject: string, table: string): Promise<void
   await writeSections(resultsPage(subject), { results: table });
 }
 
-/** The index of these pages, for docs/results.md. */
+/** The index of these pages, for docs/reference/results.md. */
 export function subjectIndex(): string {
   const rows = subjects().map((subject) => {
     const title = /^# (.*)/.exec(readFileSync(join(packageRoot(), resultsPage(subject)), 'utf8'))?.[1] ?? subject;

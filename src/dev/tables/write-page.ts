@@ -6,7 +6,7 @@ import { sectionOf, withSection } from './readme-sections.js';
 
 /** The page with the results of one subject, relative to the package. */
 export function resultsPage(subject: string): string {
-  return `docs/results/${subject}.md`;
+  return `docs/reference/results/${subject}.md`;
 }
 
 /** Reads a generated section of a page, whose path is relative to the package. */

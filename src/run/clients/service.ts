@@ -93,7 +93,7 @@ export class Service implements ClientProgram {
       'No fault was injected.',
       this.log.lines.length > 0 && `The service's output is in the run's logs/client-${name}.log.`,
       image !== undefined && "An image has to listen on 0.0.0.0, at the URL's port.",
-      'docs/application.md says what a service needs.',
+      'docs/guides/application.md says what a service needs.',
     ];
     return new EnvironmentError(lines.join('\n'), { code: 'CLIENT_FAILED', hint: hints.filter(Boolean).join(' ') });
   }

@@ -5,7 +5,7 @@ import { parse, stringify } from 'yaml';
 import { packageRoot } from '../../core/paths.js';
 import { parseScenario } from './load.js';
 
-const page = readFileSync(join(packageRoot(), 'docs', 'scenarios.md'), 'utf8');
+const page = readFileSync(join(packageRoot(), 'docs/reference/scenarios.md'), 'utf8');
 const examples = [...page.matchAll(/```yaml\n(.*?)```/gs)].map(([, text = '']) => text);
 const load = (more: object) =>
   parseScenario(stringify({ name: 'example', expect: { leader: 'any', writeOutage: 'any' }, ...more }), 'example.yaml');

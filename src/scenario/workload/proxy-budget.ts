@@ -10,7 +10,7 @@ const UNWATCHED_MS = 4000;
 
 /**
  * Limits what a probe leaves in the user's proxy while its server is silent. HAProxy keeps the session of an attempt
- * that was given up, and Patroni's example configuration has room for only 100 (docs/findings.md#leaked-sessions).
+ * that was given up, and Patroni's example configuration has room for only 100 (docs/reference/findings.md#leaked-sessions).
  */
 export class ProxyBudget {
   private spent = 0;

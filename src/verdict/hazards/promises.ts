@@ -127,7 +127,7 @@ export interface Promises {
   spreadMs: number;
 }
 
-/** Patroni divides it among the members of the DCS (docs/findings.md#short-retry_timeout). */
+/** Patroni divides it among the members of the DCS (docs/reference/findings.md#short-retry_timeout). */
 export const ENOUGH_RETRY_TIMEOUT_S = 9;
 
 /** Sources: Patroni's docs/replication_modes.rst, dcs_failsafe_mode.rst, watchdog.rst and rest_api.rst. */

@@ -14,7 +14,7 @@ import { LEAST_LOOP_S, RETRIES_IN_TTL, setTimers, timersOf, withMargin } from '.
 import { FAILSAFE_PRECONDITION } from './no-failsafe.js';
 import { missesLeaders } from './way.js';
 
-/** Patroni runs no shorter ttl, and replicas wait 2 s for the dead leader's answer (docs/findings.md#election-delay). */
+/** Patroni runs no shorter ttl, and replicas wait 2 s for the dead leader's answer (docs/reference/findings.md#election-delay). */
 const LEAST_TTL_S = 20;
 const ELECTION_S = 2;
 const LEAST_FAILOVER_MS = (LEAST_TTL_S + ELECTION_S) * 1000;

@@ -6,7 +6,7 @@ import { STAYS_OUT, fileRule } from '../rule.js';
 
 const DIRECTORY = '/run/postgresql';
 
-/** Source: patroni#781, and docs/findings.md#socket-directory. */
+/** Source: patroni#781, and docs/reference/findings.md#socket-directory. */
 export const socketInDataDir = fileRule('socket-in-data-dir', (files, { configuration: { rewind } }) => {
   const nodes = files.nodes.filter(({ postgres }) => postgres?.sockets === 'data-directory');
   if (!nodes[0] || rewind !== 'rewinds') return undefined;

@@ -50,7 +50,7 @@ export const etcdModel: DcsModel = {
      * - Latest, for a fault in the middle of a cycle: the write of /status waits for one member and touch_member for
      *   2 × retry_timeout, both without consequence. Patroni divides retry_timeout among the members (dcs/etcd.py,
      *   _calculate_timeouts). Then the next cycle waits for retry_timeout until the watch's cache is back, and demotes
-     *   (dcs/etcd3.py; docs/findings.md#late-demotion).
+     *   (dcs/etcd3.py; docs/reference/findings.md#late-demotion).
      */
     demotion: ({ loopWaitMs, retryTimeoutMs }, members) => {
       const minMs = loopWaitMs + soonestFailureMs(retryTimeoutMs, members);
@@ -62,7 +62,7 @@ export const etcdModel: DcsModel = {
     },
     /**
      * A watch on all keys of the cluster wakes Patroni, whether the leader key was deleted or has expired
-     * (dcs/etcd3.py, _process_event; since 2.0). See docs/findings.md#election-delay.
+     * (dcs/etcd3.py, _process_event; since 2.0). See docs/reference/findings.md#election-delay.
      */
     notice: () => ({ maxMs: 0, rule: '' }),
     /** A member waits for 1 to 2 election time-outs, at random. */

@@ -5,7 +5,7 @@ import { haproxyServers, type ServerRow } from './client.js';
 
 /**
  * Waits until the proxies route by the results of their checks. A HAProxy that has just started counts a server as UP
- * until its first check, which can be a whole `inter` away (docs/findings.md#haproxy-start). A load that began before
+ * until its first check, which can be a whole `inter` away (docs/reference/findings.md#haproxy-start). A load that began before
  * that would be sent to replicas.
  * @throws EnvironmentError `WAIT_TIMEOUT` with the servers that are in doubt.
  */

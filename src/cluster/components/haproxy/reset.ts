@@ -12,7 +12,7 @@ import type { StackNode } from '../cluster.js';
  * Applies the settings to the proxies and drops the sessions that an earlier run left in them. If needed this is done
  * by a reload, so container and address stay.
  *
- * Without `haproxyWorkaround`, a few failovers would use up maxconn (docs/findings.md#leaked-sessions).
+ * Without `haproxyWorkaround`, a few failovers would use up maxconn (docs/reference/findings.md#leaked-sessions).
  * @throws EnvironmentError `WAIT_TIMEOUT` when the proxy does not settle; Error when it refuses the settings.
  */
 export async function resetHaproxy(

@@ -85,7 +85,7 @@ export function parseSlots(
   };
 }
 
-/** Whether failovers can leave dead connections behind these ports (docs/findings.md#leaked-sessions). */
+/** Whether failovers can leave dead connections behind these ports (docs/reference/findings.md#leaked-sessions). */
 export function mayLeak(listeners: readonly Listener[], sections: readonly ConfigSection[], version?: string): boolean {
   if (!listeners.some((one) => letsConnectionsFreeze(one, sections))) return false;
   return version === undefined || presenceIn(FROZEN_CONNECTIONS, version) !== 'absent';

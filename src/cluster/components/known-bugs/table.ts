@@ -44,7 +44,7 @@ function seenSince(oldest: string, ...fixedIn: string[]): KnownBug['releases'] {
   return { since: [oldest], fixedIn, unestablished: [['0', oldest]] };
 }
 
-/** How its releases were found: docs/findings.md#frozen-connections. */
+/** How its releases were found: docs/reference/findings.md#frozen-connections. */
 export const FROZEN_CONNECTIONS: KnownBug = {
   id: 'haproxy-frozen-connections',
   program: 'haproxy',

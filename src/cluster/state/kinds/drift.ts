@@ -81,7 +81,7 @@ function compareLines(was: Drift, is: Drift): FileChange[] {
 function predictOverwrites({ changes, edited }: Drift): SharedStake[] {
   return changes.map((change) => {
     const { file, name, now } = change;
-    // A restarted Patroni drops dotted settings by itself (docs/findings.md), and their return costs nothing.
+    // A restarted Patroni drops dotted settings by itself (docs/reference/findings.md), and their return costs nothing.
     const isRepair = name?.includes('.') && now === null && edited.length === 0;
     const kind = file === AUTO_CONF ? 'alter-system' : 'setting';
     return {

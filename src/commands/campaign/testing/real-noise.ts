@@ -4,7 +4,7 @@ export const DEAD_LEADER_S = [
   6.074, 5.697, 5.909,
 ];
 
-/** The outages of the six switchovers in docs/timings.svg, on the profile production. */
+/** The outages of the six switchovers in docs/reference/timings.svg, on the profile production. */
 export const SWITCHOVER_S = [6.2, 4.8, 4.6, 6.3, 7.3, 7.1];
 
 /** The outages of the switchovers in the pinned baselines of seven releases, on the profile fast, with their outliers. */

@@ -9,7 +9,7 @@ export interface Example {
 }
 
 /** Where people look for examples. */
-const PAGES = ['docs/scenarios.md', 'docs/library.md'];
+const PAGES = ['docs/reference/scenarios.md', 'docs/guides/library.md'];
 
 /** The TypeScript examples of the manual, as they stand there. */
 export function readmeExamples(): Example[] {
@@ -27,7 +27,7 @@ export function readSampleApplication(): Example {
 
 /** Their YAML examples that are whole scenarios. */
 export function readmeScenarios(): string[] {
-  return blocks('yaml', ['docs/scenarios.md']).filter((text) => /^name:/m.test(text));
+  return blocks('yaml', ['docs/reference/scenarios.md']).filter((text) => /^name:/m.test(text));
 }
 
 function blocks(language: string, pages: readonly string[]): string[] {

@@ -1,4 +1,4 @@
-// Measures the frameworks of docs/application.md: npm run frameworks [-- FAILURE...]
+// Measures the frameworks of docs/guides/application.md: npm run frameworks [-- FAILURE...]
 // It goes on where it has stopped. Remove reports/frameworks to begin anew.
 import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -46,5 +46,5 @@ if (missing.length > 0) {
   process.exitCode = 2;
 } else {
   const results = FAILURES.flatMap((failure) => findResult(failure) ?? []);
-  await writeSections('docs/application.md', { frameworks: formatTable(results) });
+  await writeSections('docs/guides/application.md', { frameworks: formatTable(results) });
 }

@@ -20,7 +20,7 @@ function formatRow({ name, title, remedy }: Framework, results: readonly RunResu
     return `**${formatOutage(plain)}**, mended ${formatOutage(findClient(result, `${name}-mended`))}`;
   });
   const needsRemedy = results.some((result) => isBad(findClient(result, name)));
-  return [`[${title}](../compose/examples/services/${name})`, ...cells, needsRemedy ? remedy : ''];
+  return [`[${title}](../../compose/examples/services/${name})`, ...cells, needsRemedy ? remedy : ''];
 }
 
 function findClient({ clients, scenario }: RunResult, name: string): ClientOutcome {

@@ -13,7 +13,7 @@ import { listMeasurements, type Measurement } from './measurements.js';
 import { drawTimingsChart, tabulateTimings, TIMINGS_CHART, TIMINGS_PAGE } from './page.js';
 
 /**
- * Runs the campaigns of docs/timings.md, and writes that page. It goes on where it was stopped; remove reports/timings
+ * Runs the campaigns of docs/reference/timings.md, and writes that page. It goes on where it was stopped; remove reports/timings
  * to measure anew. Usage: `npm run timings`, or `npm run timings -- --jobs 2` for two stacks at a time.
  */
 const { values, positionals: wanted } = parseArgs({

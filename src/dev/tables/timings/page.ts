@@ -8,8 +8,8 @@ import { duration, formatVersions } from '../../../verdict/report/format.js';
 import { markdownTable } from '../readme-sections.js';
 import { CLUSTERS, FAILURES, ROUTES, TIMERS, type Measurement, type Row, type Timers } from './measurements.js';
 
-export const TIMINGS_PAGE = 'docs/timings.md';
-export const TIMINGS_CHART = 'docs/timings.svg';
+export const TIMINGS_PAGE = 'docs/reference/timings.md';
+export const TIMINGS_CHART = 'docs/reference/timings.svg';
 
 /** The campaigns, by the name of their measurement. */
 type Results = ReadonlyMap<string, CampaignResult>;

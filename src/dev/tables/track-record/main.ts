@@ -16,7 +16,7 @@ const PAGE = resultsPage('track-record');
 
 /**
  * Runs the scenarios of scenarios/track-record on the Debian release that has the bug and on one that has not, and
- * writes docs/results/track-record.md. Usage: `npm run track-record -- --anew` for the whole record, `npm run track-record
+ * writes docs/reference/results/track-record.md. Usage: `npm run track-record -- --anew` for the whole record, `npm run track-record
  * -- reinit-stopped --runs 3` for three more runs of one bug, `npm run track-record -- --table` for only the table.
  */
 const OUT = join('reports', 'track-record');

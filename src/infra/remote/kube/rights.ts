@@ -30,6 +30,6 @@ export function describeLack({ namespace }: KubeAccess, rights: readonly string[
 export async function requireRights(access: KubeAccess, rights: readonly string[]): Promise<void> {
   const missing = await lacking(access, rights);
   if (missing.length === 0) return;
-  const hint = 'Nothing was changed. docs/kubernetes.md has the minimal Role.';
+  const hint = 'Nothing was changed. docs/guides/kubernetes.md has the minimal Role.';
   throw new EnvironmentError(describeLack(access, missing), { code: 'RIGHTS_MISSING', hint });
 }

@@ -26,7 +26,7 @@ export function keyBackFor(keys: readonly LeaderKey[], lostMs: number): number |
 
 /**
  * In failsafe mode the leader tells the replicas that it leads, and they follow it for ttl, even if the leader key is
- * free meanwhile (ha.py, Failsafe.update_cluster; docs/findings.md#after-failsafe). Where only the time is known at
+ * free meanwhile (ha.py, Failsafe.update_cluster; docs/reference/findings.md#after-failsafe). Where only the time is known at
  * which it had its key back, it last did so at most one HA cycle before that, with its attempts to reach the DCS.
  * Nothing wakes the replicas when ttl is over: they look in their next cycle.
  */

@@ -6,7 +6,7 @@ export const AWAITS_OLD_LEADER =
 
 /**
  * Whether a new leader takes no write before the old one streams from it. Strict synchronous mode allows no commit
- * without a standby, and of two members none is left (docs/findings.md#strict-mode).
+ * without a standby, and of two members none is left (docs/reference/findings.md#strict-mode).
  * @param members The number of those that were up; undefined in histories that do not list them.
  */
 export function awaitsOldLeader(

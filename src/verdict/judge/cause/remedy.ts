@@ -5,9 +5,9 @@ export interface Remedy<Evidence = never> {
   text: string;
   /** Whether the run shows, from its first step on, what this mends, in a state in which it could have helped. */
   when: (evidence: Evidence) => boolean;
-  /** A rule of docs/rules.md. */
+  /** A rule of docs/reference/rules.md. */
   rule?: string;
-  /** An anchor of docs/findings.md. */
+  /** An anchor of docs/reference/findings.md. */
   hazard?: string;
   /** A built-in scenario that shows it. */
   scenario?: string;
@@ -17,7 +17,7 @@ export function formatRemedies(remedies: readonly Remedy[]): string {
   const texts = new Set(remedies.map(({ text }) => text));
   const sources = remedies.flatMap(({ rule, hazard, scenario }) => [
     ...(rule === undefined ? [] : [`the rule \`${rule}\``]),
-    ...(hazard === undefined ? [] : [`docs/findings.md#${hazard}`]),
+    ...(hazard === undefined ? [] : [`docs/reference/findings.md#${hazard}`]),
     ...(scenario === undefined ? [] : [`the scenario \`${scenario}\``]),
   ]);
   return [...texts, ...(sources.length > 0 ? [`See ${formatList([...new Set(sources)])}.`] : [])].join(' ');

@@ -102,7 +102,7 @@ const ANONYMOUS_SLOT_MS = 100;
 /**
  * Operations of the load that succeeded without naming the node that carried them out: where they were routed is
  * unknown. A Patroni that lost the setting with the name has hidden misroutes before
- * (docs/findings.md#dotted-settings). A few are tolerated: while Patroni writes postgresql.conf, a session that reads
+ * (docs/reference/findings.md#dotted-settings). A few are tolerated: while Patroni writes postgresql.conf, a session that reads
  * it finds no name there.
  */
 function anonymousAnswers({ config, writes, ackStreaks, unacknowledged, reads }: Facts): Blindness[] {

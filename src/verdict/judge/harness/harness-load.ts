@@ -49,7 +49,7 @@ function firstOn({ readsPerSecond }: ExtraRoute): number {
 /**
  * The most sessions that a load with the usual time-out can have at one server. Each connection may have left one
  * behind: a backend that waits for its standby does not notice that its client is gone
- * (docs/findings.md#session-pile-up), nor does one behind a proxy that was cut off. Each write that was given up only
+ * (docs/reference/findings.md#session-pile-up), nor does one behind a proxy that was cut off. Each write that was given up only
  * after the usual time-out may have left one more.
  *
  * Null where the number says nothing about the harness: a project that is not ours has other clients in the same

@@ -214,7 +214,7 @@ function receives(facts: Facts, node: string, fromMs: number, bytes: number): Mi
 
 /**
  * When PostgreSQL ended a shutdown that was under way at the heal. It waits for connections that HAProxy has forgotten
- * (docs/findings.md#slow-rejoin).
+ * (docs/reference/findings.md#slow-rejoin).
  */
 function endOfShutdown(facts: Facts, node: string, healedMs: number, backMs: number): Pick<Rejoin, 'shutdownMs'> {
   const underWay = shutdownsOf(node, facts).find(

@@ -119,7 +119,7 @@ export function staysOut(facts: Facts, { node, healedMs, streaming, leads, obsta
   return obstacle?.isLasting === true || (!isInRepair && toMs - readyMs(facts, node, healedMs) >= WATCHED_MS);
 }
 
-/** A shutdown from before the heal can take a minute (docs/findings.md#slow-rejoin). The node's time begins after it. */
+/** A shutdown from before the heal can take a minute (docs/reference/findings.md#slow-rejoin). The node's time begins after it. */
 function readyMs({ members }: Facts, node: string, healedMs: number): number {
   const own = members.filter((member) => member.node === node && member.reachable);
   if (own.findLast(({ t }) => t <= healedMs)?.state !== 'stopping') return healedMs;

@@ -7,7 +7,7 @@ import type { Injection } from '../events/injections.js';
 /** A container or a host counts as healed before its proxy listens. */
 const START_MS = 5000;
 
-/** The write sessions that a proxy sent to replicas before its first checks (docs/findings.md#haproxy-start). */
+/** The write sessions that a proxy sent to replicas before its first checks (docs/reference/findings.md#haproxy-start). */
 interface EarlyMisroutes {
   writes: Write[];
   /** The longest time from the first of them to the last, at one start. */
