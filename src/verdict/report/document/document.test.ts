@@ -21,6 +21,7 @@ const documentOf = (text: string): Document => ({
   notes: { text, style: 'alarm' },
   blocks: [
     { cards: [{ name: text, value: text, note: text }] },
+    { limits: [{ name: text, verdict: 'fail', expected: text, measured: text, reason: text }] },
     { title: text, blocks: [text, strong(text), small(text), { list: [text] }, { rows: [[text, text]] }] },
     { title: text, foldedIn: ['html', 'markdown'], blocks: { columns: [text], cells: [[[text, text]]] } },
   ],
@@ -110,4 +111,19 @@ it('wraps text on a terminal beside its label, never code, and leaves out what i
     '            three',
     '   a command that is long',
   ]);
+});
+
+it('shows each limit beside its measurement in every form, the missed ones first', () => {
+  const limits = (['pass', 'inconclusive', 'fail'] as const).map((verdict) => ({
+    name: `is-${verdict}`,
+    verdict,
+    expected: '15s',
+    measured: '22 s',
+  }));
+  const forms = [
+    toHtml({ headline: '', blocks: { limits } }),
+    blocksToMarkdown({ limits }, 1),
+    toLines({ limits }, { width: 80, color: false }).join('\n'),
+  ];
+  for (const text of forms) expect(text).toMatch(/is-fail.*15s.*22 s.*is-inconclusive.*is-pass/s);
 });

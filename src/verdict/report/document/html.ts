@@ -1,7 +1,9 @@
+import { CHECK_MARK } from '../format.js';
 import { escapeHtml, Markup, markup, NOTHING } from '../html/escape.js';
 import { table } from '../html/parts.js';
 import { shell } from '../html/shell.js';
-import { encodePath, isArray, partsOf, type Block, type Document, type Part, type Span, type Text } from './model.js';
+import { encodePath, isArray, partsOf } from './model.js';
+import type { Block, Document, Limit, Part, Span, Text } from './model.js';
 
 /** The document as one page, without network or scripts. */
 export function toHtml({ title, verdict, subject = '', headline, notes, blocks, style }: Document): string {
@@ -30,16 +32,18 @@ function compact(block: Block): Markup {
 function renderPart(part: Part | Markup, isPanel = false): Markup {
   if (part instanceof Markup) return part;
   if ('text' in part) {
-    if (part.style === 'alarm') return markup`<p class="cause error"><span>${inline(part.text)}</span></p>\n`;
+    if (part.style === 'alarm' || part.style === 'callout')
+      return markup`<p class="cause ${part.tone ?? 'error'}"><span>${inline(part.text)}</span></p>\n`;
     return part.style === 'small'
       ? markup`<p class="legend">${inline(part.text)}</p>\n`
       : markup`<p>${inline(part)}</p>\n`;
   }
   if ('title' in part) {
     const [title, content] = [inline(part.title), render(part.blocks)];
-    if (part.foldedIn?.includes('html')) return markup`<details><summary>${title}</summary>${content}</details>\n`;
-    if (!isPanel) return markup`<h3>${title}</h3>${content}`;
-    return markup`<section${part.id === undefined ? NOTHING : markup` id="${part.id}"`}><h2>${title}</h2>\n${content}</section>\n`;
+    const id = part.id === undefined ? NOTHING : markup` id="${part.id}"`;
+    if (part.foldedIn?.includes('html')) return markup`<details${id}><summary>${title}</summary>${content}</details>\n`;
+    if (!isPanel) return markup`<h3${id}>${title}</h3>${content}`;
+    return markup`<section${id}><h2>${title}</h2>\n${content}</section>\n`;
   }
   if ('list' in part) {
     const items = part.list.map((item) => markup`<li>${compact(item)}</li>\n`);
@@ -50,13 +54,31 @@ function renderPart(part: Part | Markup, isPanel = false): Markup {
   if ('code' in part) return markup`<pre>${new Markup(part.code.map(escapeHtml).join('\n'))}</pre>`;
   if ('cells' in part) {
     const rows = part.cells.map((row) => ({ cells: row.map(compact) }));
-    return table(part.columns, rows);
+    return table(part.columns, rows, part.isCompact ? 'keep' : 'stack');
   }
+  if ('limits' in part) return renderLimits(part.limits);
   const cards = part.cards.map(
     ({ name, value, note, tone = '' }) =>
       markup`<div class="card ${tone}"><span>${name}</span><b>${value}</b><span>${note}</span></div>\n`,
   );
   return markup`<div class="cards">${cards}</div>\n`;
+}
+
+function renderLimits(limits: readonly Limit[]): Markup {
+  const hasLinks = limits.some(({ links }) => links !== undefined);
+  const rows = limits.map(({ name, verdict, expected, measured, reason, links = '' }) => {
+    const value = verdict === 'pass' ? measured : markup`<b class="${verdict}">${measured}</b>`;
+    return {
+      cells: [
+        markup`<b class="check ${verdict}">${CHECK_MARK[verdict]} ${name}</b>`,
+        expected,
+        markup`${value}${reason === undefined ? NOTHING : markup`<small>${reason}</small>`}`,
+        ...(hasLinks ? [inline(links)] : []),
+      ],
+    };
+  });
+  const columns = ['', 'expected', 'measured', ...(hasLinks ? [''] : [])].map((title) => ({ title }));
+  return markup`<div class="limits">${table(columns, rows)}</div>\n`;
 }
 
 const ELEMENTS: Readonly<Record<NonNullable<Span['style']>, [tag: string, className?: string]>> = {
@@ -68,14 +90,15 @@ const ELEMENTS: Readonly<Record<NonNullable<Span['style']>, [tag: string, classN
   verdict: ['b'],
   badge: ['span', 'verdict'],
   alarm: ['b', 'error'],
+  callout: ['span'],
 };
 
 function inline(text: Text): Markup {
   if (typeof text === 'string') return markup`${text}`;
   if (isArray(text)) return markup`${text.map(inline)}`;
-  const { style, tone, href } = text;
-  const content =
-    href === undefined ? inline(text.text) : markup`<a href="${encodePath(href)}">${inline(text.text)}</a>`;
+  const { style, tone, href, anchor } = text;
+  const target = encodePath(href ?? '') + (anchor === undefined ? '' : `#${encodePath(anchor)}`);
+  const content = target === '' ? inline(text.text) : markup`<a href="${target}">${inline(text.text)}</a>`;
   if (!style && !tone) return content;
   const [tag, className] = style ? ELEMENTS[style] : ['span'];
   const classes = [className, tone].filter(Boolean).join(' ');

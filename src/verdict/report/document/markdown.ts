@@ -53,6 +53,15 @@ function renderPart(part: Part, level: number): string {
     const rows = part.cells.map((row) => row.map(oneCell));
     return [head, head.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n');
   }
+  if ('limits' in part) {
+    const cells = part.limits.map(({ verdict, name, expected, measured, reason }) => [
+      SIGN[verdict],
+      name,
+      expected,
+      [measured, reason],
+    ]);
+    return blocksToMarkdown({ columns: ['', 'check', 'expected', 'measured'], cells }, level);
+  }
   const cards = part.cards.map(({ name, value, note }) => ({
     text: [`${name}: `, strong(value), note && ` – ${note}`],
   }));

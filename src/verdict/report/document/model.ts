@@ -1,7 +1,8 @@
-import type { Verdict } from '../../judge/run-result.js';
+import type { CheckVerdict, Verdict } from '../../judge/run-result.js';
 import { VERDICT_LABELS } from '../format.js';
 import { Markup } from '../html/escape.js';
 import type { Column } from '../html/parts.js';
+import type { Colors } from '../terminal/text.js';
 
 /** What a page says, apart from its form. Every string in it is plain text: only the renderers escape. */
 export interface Document {
@@ -25,13 +26,15 @@ export type Text = string | Span | readonly Text[];
 /** Styled text. Among blocks it is a paragraph. */
 export interface Span {
   text: Text;
-  style?: 'code' | 'strong' | 'soft' | 'small' | 'marked' | 'verdict' | 'badge' | 'alarm' | undefined;
+  style?: 'code' | 'strong' | 'soft' | 'small' | 'marked' | 'verdict' | 'badge' | 'alarm' | 'callout' | undefined;
   /** The verdict whose colour it has. */
   tone?: Verdict | undefined;
   /** A relative path, not encoded. */
   href?: string | undefined;
   /** Where Markdown links to instead; null for no link. */
   markdownHref?: string | null;
+  /** The id of a place on the same page. Only HTML links to it. */
+  anchor?: string | undefined;
 }
 
 export interface Section {
@@ -49,6 +52,23 @@ export interface Card {
   tone?: Verdict | undefined;
 }
 
+/** A limit beside its measurement. Every form shows the missed ones first, then the undecided ones. */
+export interface Limit {
+  name: string;
+  verdict: CheckVerdict;
+  expected: string;
+  measured: string;
+  /** Why it was missed or is undecided. */
+  reason?: string | undefined;
+  /** Links to the evidence, which only HTML shows. */
+  links?: Text | undefined;
+}
+
+/** A figure of characters, which only a terminal shows. */
+export interface Drawing {
+  draw: (width: number, colors: Colors) => string[];
+}
+
 export type Row = readonly [label: string, value: Block];
 
 type Content =
@@ -57,12 +77,15 @@ type Content =
   | { list: readonly Block[]; isNumbered?: boolean }
   | { rows: readonly Row[] }
   | { code: readonly string[]; language?: string }
-  | { cards: readonly Card[] };
+  | { cards: readonly Card[] }
+  | { limits: readonly Limit[] };
 
 /** A column whose cells are all `false` is left out. */
 export interface Table<Head = string | Column> {
   columns: readonly Head[];
   cells: readonly (readonly Block[])[];
+  /** It stays a table on a phone, where other tables show each row as a block. */
+  isCompact?: boolean;
 }
 
 /** `Markup` is a figure, which only HTML shows. Whatever is empty is left out, and so is a section with nothing else. */
@@ -70,6 +93,7 @@ export type Block =
   | Content
   | Table
   | Markup
+  | Drawing
   | { only: readonly Form[]; blocks: Block }
   | string
   | false
@@ -80,21 +104,29 @@ export type Part = Content | Table<Column>;
 
 /** What a form shows of a block, in order. */
 export function partsOf(block: Block, form: 'html'): (Part | Markup)[];
-export function partsOf(block: Block, form: 'markdown' | 'terminal'): Part[];
-export function partsOf(block: Block, form: Form): (Part | Markup)[] {
+export function partsOf(block: Block, form: 'terminal'): (Part | Drawing)[];
+export function partsOf(block: Block, form: 'markdown'): Part[];
+export function partsOf(block: Block, form: Form): (Part | Markup | Drawing)[] {
   return shownIn(form, block);
 }
 
-function shownIn(form: Form, block: Block): (Part | Markup)[] {
+const MISSED_FIRST: readonly CheckVerdict[] = ['fail', 'inconclusive', 'pass'];
+
+function shownIn(form: Form, block: Block): (Part | Markup | Drawing)[] {
   const isShown = (inner: Block): boolean => shownIn(form, inner).length > 0;
   if (!block) return [];
   if (typeof block === 'string') return [{ text: block }];
   if (block instanceof Markup) return form === 'html' && block.text !== '' ? [block] : [];
   if (isArray(block)) return block.flatMap((inner) => shownIn(form, inner));
   if ('only' in block) return block.only.includes(form) ? shownIn(form, block.blocks) : [];
+  if ('draw' in block) return form === 'terminal' ? [block] : [];
   if ('text' in block) return plainText(block) === '' ? [] : [block];
   if ('title' in block) return isShown(block.blocks) ? [block] : [];
   if ('cells' in block) return block.cells.length > 0 ? [withoutUnused(block)] : [];
+  if ('limits' in block) {
+    const limits = block.limits.toSorted((a, b) => MISSED_FIRST.indexOf(a.verdict) - MISSED_FIRST.indexOf(b.verdict));
+    return limits.length > 0 ? [{ limits }] : [];
+  }
   if ('rows' in block) {
     const rows = block.rows.filter(([, value]) => isShown(value));
     return rows.length > 0 ? [{ rows }] : [];
@@ -102,9 +134,10 @@ function shownIn(form: Form, block: Block): (Part | Markup)[] {
   return ('list' in block ? block.list : 'code' in block ? block.code : block.cards).length > 0 ? [block] : [];
 }
 
-function withoutUnused({ columns, cells }: Table): Table<Column> {
+function withoutUnused({ columns, cells, ...others }: Table): Table<Column> {
   const isUsed = (_cell: unknown, index: number): boolean => cells.some((row) => row[index] !== false);
   return {
+    ...others,
     columns: columns.filter(isUsed).map((column) => (typeof column === 'string' ? { title: column } : column)),
     cells: cells.map((row) => row.filter(isUsed)),
   };

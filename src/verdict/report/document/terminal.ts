@@ -1,6 +1,7 @@
+import { checkLines } from '../terminal/checks.js';
 import { clientTable } from '../terminal/clients.js';
 import { alignedLines, cell, colorsFor, columns, printable, wrap, type Colors } from '../terminal/text.js';
-import { partsOf, plainText, type Block, type Part, type Span } from './model.js';
+import { partsOf, plainText, type Block, type Drawing, type Part, type Span } from './model.js';
 
 export interface Screen {
   width: number;
@@ -22,12 +23,14 @@ export function joinGroups(groups: readonly (readonly string[])[]): string {
 /** So that the values of most rows on a screen begin in the same column. */
 const LEAST_LABEL = 7;
 
-function renderPart(part: Part, screen: Screen): string[] {
+function renderPart(part: Part | Drawing, screen: Screen): string[] {
   const c = colorsFor(screen.color);
   const hanging = (start: string, block: Block): string[] =>
     toLines(block, { ...screen, width: Math.max(1, screen.width - columns(start)) }).map((line, index) =>
       ((index === 0 ? start : ' '.repeat(columns(start))) + line).trimEnd(),
     );
+  if ('draw' in part) return part.draw(screen.width, c);
+  if ('limits' in part) return checkLines(part.limits, screen.width, c);
   if ('text' in part) return wrap(plainText(part), screen.width, screen.unbroken).map((line) => paint(line, part, c));
   if ('title' in part) {
     if (part.foldedIn?.includes('terminal')) return [];
@@ -58,5 +61,9 @@ function paint(line: string, { style, tone }: Omit<Span, 'text'>, c: Colors): st
   const colored = tone
     ? { pass: c.green, fail: c.red, error: c.red, inconclusive: c.yellow, skipped: c.yellow }[tone](line)
     : line;
-  return style === 'soft' || style === 'small' ? c.dim(colored) : style ? c.bold(colored) : colored;
+  return style === 'soft' || style === 'small'
+    ? c.dim(colored)
+    : style && style !== 'callout'
+      ? c.bold(colored)
+      : colored;
 }

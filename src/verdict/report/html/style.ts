@@ -52,7 +52,9 @@ td{padding:6px 12px 6px 0;border-bottom:1px solid var(--line);vertical-align:top
 tr:last-child td{border-bottom:0}
 td.n{text-align:right;font-variant-numeric:tabular-nums;white-space:nowrap}
 th.n{text-align:right}td.w{white-space:nowrap}.keep td:first-child{overflow-wrap:normal}header{overflow-wrap:anywhere}
-b.check{white-space:nowrap}
+b.check{white-space:nowrap}.limits small{display:block;font-size:13px}.limits td:first-child{width:1%;padding-right:24px}
+header .limits{background:var(--panel);border:1px solid var(--line);border-radius:10px;padding:6px 16px 2px;margin:12px 0}
+.limits td{padding-block:4px}@media (min-width:721px){.limits td:nth-child(2){width:30%}}
 #routes{overflow-x:auto}#routes table{font-size:13px}#routes :is(td,th){padding-right:8px;overflow-wrap:normal}
 #routes td:first-child{white-space:nowrap}
 tr:target{background:var(--warn-bg)}

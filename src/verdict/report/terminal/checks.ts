@@ -1,10 +1,11 @@
-import type { Check, Verdict } from '../../judge/run-result.js';
+import type { Verdict } from '../../judge/run-result.js';
+import type { Limit } from '../document/model.js';
 import { CHECK_MARK } from '../format.js';
 import { cell, columns, oneLine, paragraph, wrap, type Colors } from './text.js';
 
 /** One line per check, `✓ name  expected …  measured …`; a further line gives the reason if it did not pass. */
-export function checkLines(checks: readonly Check[], width: number, c: Colors): string[] {
-  const longest = (text: (check: Check) => string, most: number) =>
+export function checkLines(checks: readonly Limit[], width: number, c: Colors): string[] {
+  const longest = (text: (check: Limit) => string, most: number) =>
     Math.min(most, Math.max(0, ...checks.map((check) => columns(oneLine(text(check))))));
   const name = longest((check) => check.name, Math.floor(width * 0.3));
   const expected = longest((check) => check.expected, Math.floor((width - name - 4) * 0.45) - 9);
@@ -17,7 +18,7 @@ interface Layout {
   width: number;
 }
 
-function lines(check: Check, layout: Layout, c: Colors): string[] {
+function lines(check: Limit, layout: Layout, c: Colors): string[] {
   const paint = painter(check.verdict, c);
   const indent = 4 + layout.name + 2;
   const start = `  ${paint(CHECK_MARK[check.verdict])} `;
@@ -36,7 +37,7 @@ function lines(check: Check, layout: Layout, c: Colors): string[] {
 }
 
 /** Expected and measured value: in columns if they fit, else on one line, else on two. */
-function values(check: Check, expectedWidth: number, room: number): string[] {
+function values(check: Limit, expectedWidth: number, room: number): string[] {
   const expected = oneLine(check.expected);
   const measured = oneLine(check.measured);
   const aligned = `expected ${cell(expected, Math.max(expectedWidth, columns(expected)))}  measured ${measured}`;
