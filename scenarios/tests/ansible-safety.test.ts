@@ -3,8 +3,8 @@ import { expect, it, vi } from 'vitest';
 import { connectEngine } from '../../src/infra/docker/engine.js';
 import { runCommand } from '../../src/infra/docker/exec.js';
 import { RUN_LABEL, ownerState, parseRunLabel } from '../../src/infra/docker/labels.js';
-import { locateInCopy } from '../../src/audit/sources/ansible/copy.js';
-import { render, withSandbox } from '../../src/audit/sources/ansible/sandbox.js';
+import { locateInCopy } from '../../src/deployment/sources/ansible/copy.js';
+import { render, withSandbox } from '../../src/deployment/sources/ansible/sandbox.js';
 import { TEMPLATE, WRITE_TEMPLATE, writeRepository } from './support/ansible.js';
 import { startCli } from './support/cli.js';
 

@@ -3,9 +3,9 @@ import { join, relative } from 'node:path';
 import { expect, it } from 'vitest';
 import { splitLines } from '../../src/cluster/source/source.js';
 import { folderUntilExit } from '../../src/core/temporary-folder.js';
-import { render, withSandbox } from '../../src/audit/sources/ansible/sandbox.js';
+import { render, withSandbox } from '../../src/deployment/sources/ansible/sandbox.js';
 import { auditFolder, followSteps, type Truth } from '../../src/cli/audit/testing/follow-steps.js';
-import { findSources } from '../../src/audit/sources/folder/find-sources.js';
+import { findSources } from '../../src/deployment/sources/folder/find-sources.js';
 import { TEMPLATE, WRITE_TEMPLATE, writeRepository } from './support/ansible.js';
 import { startCli } from './support/cli.js';
 

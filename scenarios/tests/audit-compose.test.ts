@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, it, onTestFinished } from 'vitest';
-import { writeTree } from '../../src/audit/sources/testing/write-tree.js';
+import { writeTree } from '../../src/deployment/sources/testing/write-tree.js';
 import { composeProject } from '../../src/audit/testing/compose-project.js';
 import { all, replace, SECRET } from '../../src/audit/testing/sample.js';
 import { auditFolder } from '../../src/cli/audit/testing/follow-steps.js';

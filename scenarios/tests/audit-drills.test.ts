@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { Audit } from '../../src/audit/audit.js';
-import { readInput } from '../../src/audit/input/input.js';
+import { readInput } from '../../src/deployment/input/input.js';
 import { planAudit } from '../../src/audit/plan/plan.js';
 import { AuditStore } from '../../src/audit/twin/store.js';
 import { writeCase } from '../../src/audit/testing/cases.js';

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { connectEngine } from '../../src/infra/docker/engine.js';
 import { ensureImages } from '../../src/infra/images/images.js';
-import { checkHaproxy } from '../../src/audit/sources/check-haproxy.js';
-import { importTexts } from '../../src/audit/sources/testing/proxies.js';
+import { checkHaproxy } from '../../src/deployment/sources/check-haproxy.js';
+import { importTexts } from '../../src/deployment/sources/testing/proxies.js';
 
 /** Its parts refer to each other, and the import renames or removes many of them. */
 const FILE = `# A comment

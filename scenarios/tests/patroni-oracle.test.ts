@@ -11,7 +11,7 @@ import { timesInForce } from '../../src/cluster/components/patroni/times-in-forc
 import type { Mapping } from '../../src/cluster/components/patroni/values.js';
 import { connectEngine } from '../../src/infra/docker/engine.js';
 import { ensureImages } from '../../src/infra/images/images.js';
-import { importTexts } from '../../src/audit/sources/testing/import-texts.js';
+import { importTexts } from '../../src/deployment/sources/testing/import-texts.js';
 import { patroniFile } from './support/patroni-files.js';
 
 interface Answer {

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { stringify } from 'yaml';
-import { readInput } from '../../src/audit/input/input.js';
+import { readInput } from '../../src/deployment/input/input.js';
 import { planAudit } from '../../src/audit/plan/plan.js';
 import { planChange, prepareRehearsal } from '../../src/audit/runbook/change.js';
 import { operationsFor } from '../../src/audit/runbook/order.js';

@@ -6,7 +6,7 @@ import type { CheckVerdict } from '../verdict/judge/run-result.js';
 import type { Objectives } from './rules/rule.js';
 import type { Executor } from '../run/jobs/job.js';
 import { Audit } from './audit.js';
-import { readInput } from './input/input.js';
+import { readInput } from '../deployment/input/input.js';
 import { planAudit } from './plan/plan.js';
 import type { AuditResult } from './result.js';
 import { AuditStore } from './twin/store.js';

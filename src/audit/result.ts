@@ -1,13 +1,13 @@
 import type { VersionStamp } from '../core/harness-version.js';
 import type { Assumption, NextStep } from '../cluster/source/origin.js';
-import type { Severity } from './deployment/fix.js';
+import type { Severity } from '../deployment/fix.js';
 import type { Change } from '../cluster/topology/changes.js';
 import type { Difference } from '../history/cluster-state.js';
 import type { RunStart } from '../history/events.js';
 import type { Sign } from '../history/no-cluster.js';
 import type { Placement } from '../history/placement.js';
 import type { ScriptStep } from './rehearsal/script/shell.js';
-import type { FileList } from './sources/folder/file-list.js';
+import type { FileList } from '../deployment/sources/folder/file-list.js';
 import type { DrillSummary } from '../verdict/judge/drill/summary.js';
 import type { CancelledCounts, Verdict } from '../verdict/judge/run-result.js';
 import type { HarmKind } from '../verdict/hazards/harms.js';

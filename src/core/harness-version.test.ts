@@ -6,7 +6,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { rejudgeCommand, replayCommand } from '../cli/run/replay.js';
 import { reportCommand } from '../cli/run/report.js';
 import { Audit } from '../audit/audit.js';
-import { readInput } from '../audit/input/input.js';
+import { readInput } from '../deployment/input/input.js';
 import { planAudit } from '../audit/plan/plan.js';
 import { readRequest } from '../audit/input/request.js';
 import { AuditStore } from '../audit/twin/store.js';

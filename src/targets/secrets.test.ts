@@ -253,9 +253,12 @@ describe('the error of a command', () => {
 it('leaves the stderr of commands on targets to core/command-failure.ts', () => {
   const folder = fileURLToPath(new URL('..', import.meta.url));
   const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((name) =>
-    /^(targets|audit\/sources)\/.*(?<!test)\.ts$/.test(name),
+    /^(targets|deployment\/sources)\/.*(?<!test)\.ts$/.test(name),
   );
   const using = files.filter((name) => /(?<!sys\.)\bstderr\b/.test(readFileSync(join(folder, name), 'utf8')));
   // These run on this machine, and mask what they quote.
-  expect(using.toSorted()).toEqual(['audit/sources/ansible/sandbox.ts', 'audit/sources/compose/read-services.ts']);
+  expect(using.toSorted()).toEqual([
+    'deployment/sources/ansible/sandbox.ts',
+    'deployment/sources/compose/read-services.ts',
+  ]);
 });

@@ -1,7 +1,7 @@
 import { assert, expect, it } from 'vitest';
-import { withSources } from '../sources/testing/import-texts.js';
-import { threeNodes, type Replacement } from '../sources/testing/three-nodes.js';
-import { readInput } from '../input/input.js';
+import { withSources } from '../../deployment/sources/testing/import-texts.js';
+import { threeNodes, type Replacement } from '../../deployment/sources/testing/three-nodes.js';
+import { readInput } from '../../deployment/input/input.js';
 import { describeCluster, formatCluster, type ClusterPicture } from './describe.js';
 import { drawCluster } from './draw.js';
 

@@ -5,7 +5,7 @@ import { usedDcsSection } from '../../cluster/components/patroni/node-config.js'
 import { programsOnHostOf, CLOSED_PORT, type Address, type NodeLayout } from '../../cluster/topology/layout.js';
 import type { Warning } from '../rules/rule.js';
 import { assumptionsOf } from '../plan/assumptions.js';
-import { findDeployment, labelOf, type Input } from '../input/input.js';
+import { findDeployment, labelOf, type Input } from '../../deployment/input/input.js';
 import { listDifferences } from '../plan/untested.js';
 import { addressEntries, hopsOf, poolerEntries, type Entry, type Hop } from './way.js';
 

@@ -4,7 +4,7 @@ import type { ScenarioInput } from '../../scenario/file/schema.js';
 import type { Configuration, ConsumerSlot, Promises } from '../../verdict/hazards/promises.js';
 import type { Objectives, Situation, Warning } from '../rules/rule.js';
 import type { HarmKind } from '../../verdict/hazards/harms.js';
-import type { Stack } from '../input/input.js';
+import type { Stack } from '../../deployment/input/input.js';
 
 export type Steps = NonNullable<ScenarioInput['steps']>;
 export type ObjectiveName = 'rto' | 'rpo' | 'one-primary' | 'integrity';

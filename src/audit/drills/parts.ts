@@ -3,16 +3,13 @@ import { usesWatchdog } from '../../cluster/topology/twin/unit.js';
 import { DEMOTED_WITHIN_MS } from '../../scenario/file/adapt.js';
 import type { Configuration } from '../../verdict/hazards/promises.js';
 import type { Objectives } from '../rules/rule.js';
-import type { Stack } from '../input/input.js';
+import type { Stack } from '../../deployment/input/input.js';
 import type { Course, DrillKind, Standard, Steps } from './define-drill.js';
 import { programsOnHostOf } from '../../cluster/topology/layout.js';
 import type { Position } from '../../history/placement.js';
 import type { WantedPlacement } from '../../scenario/file/placement.js';
 
 /** What several drills are made of. */
-
-/** Light, so that several twins fit on one machine. */
-export const LOAD = { writesPerSecond: 20, readsPerSecond: 10, writers: 4, readers: 4 };
 
 export const HEAL = { heal: 'all' } as const;
 export const KILL_LEADER = { fault: 'kill', target: 'leader', hold: 'until-failover' } as const;

@@ -1,6 +1,7 @@
 import { HANG_MS } from '../../verdict/judge/drill/hang.js';
 import type { DrillKind } from './define-drill.js';
-import { beyondObjectiveMs, FAILOVER, failover, hasReplica, HEAL, LOAD, seconds, placeWithDcsLeader } from './parts.js';
+import { LOAD } from '../../deployment/input/bounds.js';
+import { beyondObjectiveMs, FAILOVER, failover, hasReplica, HEAL, seconds, placeWithDcsLeader } from './parts.js';
 
 export const silentCut: DrillKind = {
   ...FAILOVER,

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { diagnose } from './diagnose.js';
 import { conclude } from './findings.js';
-import { readInput } from '../input/input.js';
+import { readInput } from '../../deployment/input/input.js';
 import { drillOutcomes, harmsOf } from './outcomes.js';
 import { planAudit, type Plan } from '../plan/plan.js';
 import { occurred } from './readings.js';

@@ -2,7 +2,7 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { readInput } from '../input/input.js';
+import { readInput } from '../../deployment/input/input.js';
 import { limitsOf } from './limits.js';
 import { planAudit } from '../plan/plan.js';
 import { writeCase } from '../testing/cases.js';

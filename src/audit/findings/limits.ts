@@ -2,7 +2,7 @@ import { wayOf } from '../../cluster/topology/programs/way.js';
 import { formatBound } from '../../core/units.js';
 import { grouped } from '../../verdict/judge/events/grouped.js';
 import { groupedChanges } from '../../verdict/report/changes.js';
-import { formatList } from '../deployment/describe.js';
+import { formatList } from '../../deployment/describe.js';
 import { describeSubjects, isAssumption } from '../plan/assumptions.js';
 import type { Standard } from '../drills/define-drill.js';
 import { absentDrills } from '../drills/registry.js';

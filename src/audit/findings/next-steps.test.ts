@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Input } from '../input/input.js';
+import type { Input } from '../../deployment/input/input.js';
 import { chooseStep, listQuestions } from './next-steps.js';
 
 type Doubt = Parameters<typeof chooseStep>[0] & { acceptable?: string[] };

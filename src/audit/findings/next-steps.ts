@@ -5,7 +5,7 @@ import type { Difference } from '../../cluster/topology/changes.js';
 import { formatFlags } from '../../core/shell.js';
 import type { Objectives } from '../rules/rule.js';
 import type { Untested } from '../drills/define-drill.js';
-import type { Input } from '../input/input.js';
+import type { Input } from '../../deployment/input/input.js';
 import type { Questions } from '../result.js';
 
 /** What a user can do about a doubt. A step is one that works with the source that was given. */

@@ -6,7 +6,7 @@ import type { Change } from '../../cluster/topology/changes.js';
 import type { RunResult } from '../../verdict/judge/run-result.js';
 import type { Objectives, Warning } from '../rules/rule.js';
 import { prepareDrill } from '../twin/drill-job.js';
-import { readInput, type Input } from '../input/input.js';
+import { readInput, type Input } from '../../deployment/input/input.js';
 import { objectivesOf } from './objectives.js';
 import { drillOutcomes, harmsOf } from './outcomes.js';
 import { drillTrials, planAudit, type Plan } from '../plan/plan.js';

@@ -3,7 +3,7 @@ import { measuresOf } from './measures.js';
 import { withStakes } from './stakes.js';
 import { judge } from '../../verdict/judge/judge.js';
 import { leaderKill, scenario } from '../../verdict/judge/testing/cases.js';
-import { readInput } from '../input/input.js';
+import { readInput } from '../../deployment/input/input.js';
 import { objectivesOf, undecidedBy } from './objectives.js';
 import { planAudit } from '../plan/plan.js';
 

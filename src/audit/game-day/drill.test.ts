@@ -14,7 +14,7 @@ import { onPods } from '../../targets/kube/effects.js';
 import type { FoundProject } from '../../targets/shared/target.js';
 import { onHosts } from '../../targets/ssh/effects.js';
 import type { DrillHost } from '../../targets/ssh/hosts.js';
-import { readInput, type Input } from '../input/input.js';
+import { readInput, type Input } from '../../deployment/input/input.js';
 import { compactLists } from '../report/compact.js';
 import type { AuditRequest } from '../input/request.js';
 import { AuditStore } from '../twin/store.js';

@@ -2,7 +2,7 @@ import { readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { patroniNodes } from '../../cluster/components/cluster.js';
 import { patroniConfig } from '../../cluster/components/patroni/client.js';
-import { flatSettings, HIDDEN_VALUE, type FlatSettings } from '../programs/patroni/flat-settings.js';
+import { flatSettings, HIDDEN_VALUE, type FlatSettings } from '../../deployment/programs/patroni/flat-settings.js';
 import { programTitle } from '../../cluster/components/process-models.js';
 import { formatDuration } from '../../core/units.js';
 import type { FoundProject } from '../../targets/shared/target.js';

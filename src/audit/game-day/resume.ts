@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { flatSettings } from '../programs/patroni/flat-settings.js';
+import { flatSettings } from '../../deployment/programs/patroni/flat-settings.js';
 import { dropDigest } from '../../cluster/state/configuration.js';
 import type { StateReading } from '../../cluster/state/reading.js';
 import { differencesOf } from '../../cluster/state/registry.js';

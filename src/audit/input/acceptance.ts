@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { Severity } from '../deployment/fix.js';
+import type { Severity } from '../../deployment/fix.js';
 import { UsageError } from '../../core/errors.js';
 import { didYouMean } from '../../core/nearest.js';
 import { readUserText } from '../../core/user-text.js';

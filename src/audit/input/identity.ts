@@ -2,7 +2,7 @@ import { memberName, valueAt } from '../../cluster/components/patroni/node-confi
 import { parseInteger } from '../../cluster/components/patroni/values.js';
 import { UNKNOWN_SCOPE, type Identity } from '../rehearsal/script/site.js';
 import { decidedText } from '../../cluster/source/addresses.js';
-import type { Input } from './input.js';
+import type { Input } from '../../deployment/input/input.js';
 
 /** HAProxy's names for its servers need not be those of the members, so they only count. */
 export function identifyCluster({ imported, stack }: Input): Identity {

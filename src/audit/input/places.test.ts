@@ -2,8 +2,8 @@ import { mkdtempSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { readInput } from './input.js';
-import { placeOf } from './places.js';
+import { readInput } from '../../deployment/input/input.js';
+import { placeOf } from '../../deployment/input/places.js';
 import { above, drop, replace, writeCluster } from '../testing/sample.js';
 
 const OLD = 'master_start_timeout: 300';

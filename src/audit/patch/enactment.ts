@@ -1,8 +1,8 @@
 import { valueAt } from '../../cluster/components/patroni/node-config.js';
 import type { Configuration } from '../../verdict/hazards/promises.js';
 import type { Edit } from '../../cluster/source/edit.js';
-import type { Input } from '../input/input.js';
-import { spellPath } from '../programs/patroni/edit.js';
+import type { Input } from '../../deployment/input/input.js';
+import { spellPath } from '../../deployment/programs/patroni/edit.js';
 import { isOfDynamicHba } from './live-values.js';
 import { variableFor } from './node-files.js';
 

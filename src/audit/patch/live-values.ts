@@ -1,8 +1,8 @@
 import { listOf, valueAt } from '../../cluster/components/patroni/node-config.js';
 import type { Edit } from '../../cluster/source/edit.js';
-import { pathsInStack } from '../input/edit-stack.js';
-import type { Input } from '../input/input.js';
-import { findOldPath, spellPath } from '../programs/patroni/edit.js';
+import { pathsInStack } from '../../deployment/input/edit-stack.js';
+import type { Input } from '../../deployment/input/input.js';
+import { findOldPath, spellPath } from '../../deployment/programs/patroni/edit.js';
 import { withGroup } from '../rehearsal/script/machines.js';
 import { UNKNOWN_SCOPE, type Identity } from '../rehearsal/script/site.js';
 import { printLines, words } from '../rehearsal/script/shell.js';

@@ -2,7 +2,7 @@ import { identifyCluster } from '../input/identity.js';
 import { shellQuoted } from '../../core/shell.js';
 import { shownPath } from '../../core/shown-path.js';
 import type { Edit } from '../../cluster/source/edit.js';
-import type { Input } from '../input/input.js';
+import type { Input } from '../../deployment/input/input.js';
 import type { Remedies } from '../result.js';
 import { describeLeftovers, editFiles } from './file-edits.js';
 import { checkedEditConfig, overwritesOf } from './live-values.js';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, assert, expect, it } from 'vitest';
 import { warningsOf } from '../plan/configuration.js';
-import { readInput } from '../input/input.js';
+import { readInput } from '../../deployment/input/input.js';
 import { Knowledge } from '../findings/knowledge.js';
 import { planAudit } from '../plan/plan.js';
 import { above, all, drop, OBJECTIVES, replace, writeCluster, type Variation } from '../testing/sample.js';

@@ -1,8 +1,8 @@
 import { execFileSync } from 'node:child_process';
 import { expect, it } from 'vitest';
-import { readInput, type InputOptions } from '../input/input.js';
+import { readInput, type InputOptions } from '../../deployment/input/input.js';
 import { chooseFixes, planAudit } from '../plan/plan.js';
-import { writeTree } from '../sources/testing/write-tree.js';
+import { writeTree } from '../../deployment/sources/testing/write-tree.js';
 import { above, all, drop, replace, sampleText, writeCluster, type Variation } from '../testing/sample.js';
 import { writeStatically } from '../testing/static-audit.js';
 

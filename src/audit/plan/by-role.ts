@@ -3,8 +3,8 @@ import { scalarText } from '../../cluster/components/patroni/values.js';
 import { BY_ROLE_SINCE, isSince } from '../../cluster/components/patroni/versions.js';
 import { byHand, type Edit, type Setting } from '../../cluster/source/edit.js';
 import type { Warning } from '../rules/rule.js';
-import type { Input } from '../input/input.js';
-import { versionOf } from '../input/places.js';
+import type { Input } from '../../deployment/input/input.js';
+import { versionOf } from '../../deployment/input/places.js';
 
 /**
  * A warning about a parameter that the user sets in `parameters_primary` points there, and is fixed by hand. The twin

@@ -1,12 +1,12 @@
-import { findInstances, type HaproxyDeployment, type HaproxyInstance } from '../programs/haproxy/load.js';
-import { printInstance } from '../programs/haproxy/translate.js';
+import { findInstances, type HaproxyDeployment, type HaproxyInstance } from '../../deployment/programs/haproxy/load.js';
+import { printInstance } from '../../deployment/programs/haproxy/translate.js';
 import type { Edit, Setting } from '../../cluster/source/edit.js';
-import { bothFixes, type Fix } from '../deployment/fix.js';
+import { bothFixes, type Fix } from '../../deployment/fix.js';
 import { haproxySettings } from '../../cluster/topology/custom-haproxy.js';
 import { PROBLEMS } from '../rules/registry.js';
 import { bySeverity, type Warning } from '../rules/rule.js';
-import type { Input, Stack } from '../input/input.js';
-import { placeOf } from '../input/places.js';
+import type { Input, Stack } from '../../deployment/input/input.js';
+import { placeOf } from '../../deployment/input/places.js';
 
 /** Only the walk of a write reads these lines, and it sees all proxies at once. */
 const OF_HOST = /^(bind|node|description|localpeer|log\S*|stats)$/;

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { prepareDrill } from '../twin/drill-job.js';
-import { readInput, type InputOptions } from '../input/input.js';
+import { readInput, type InputOptions } from '../../deployment/input/input.js';
 import { limitsOf } from '../findings/limits.js';
 import { objectivesOf, undecidedBy } from '../findings/objectives.js';
 import { planAudit } from './plan.js';

@@ -2,20 +2,21 @@ import { stringify } from 'yaml';
 import { applyFacts, NODES_OPTION, WATCHDOG_OPTION } from '../../cluster/source/facts.js';
 import type { Source } from '../../cluster/source/source.js';
 import { UsageError } from '../../core/errors.js';
-import { importSource } from '../sources/import-stack.js';
-import { parseImported } from '../sources/parse-imported.js';
+import { importSource } from '../../deployment/sources/import-stack.js';
+import { parseImported } from '../../deployment/sources/parse-imported.js';
 import type { Objectives, Warning } from '../rules/rule.js';
 import { describeAssumption } from './assumptions.js';
 import { promisesOf } from '../../verdict/hazards/promises.js';
 import { wouldFail } from './forecast.js';
-import { configurationOf, warningsOf } from './configuration.js';
+import { configurationOf } from '../../deployment/input/configuration.js';
+import { warningsOf } from './configuration.js';
 import type { Alternatives, ObjectiveName, Standard, Untested } from '../drills/define-drill.js';
-import type { Input } from '../input/input.js';
+import type { Input } from '../../deployment/input/input.js';
 import { AFFECTED, listOpenParts } from './untested.js';
 import { bootstrapConfig } from '../../cluster/components/patroni/node-config.js';
 import { scalarText } from '../../cluster/components/patroni/values.js';
-import type { LoadedDeployment } from '../deployment/load.js';
-import { formatAnyOf } from '../deployment/describe.js';
+import type { LoadedDeployment } from '../../deployment/load.js';
+import { formatAnyOf } from '../../deployment/describe.js';
 
 /** An unknown with few possible values is judged with each of them. Where all agree, its value does not matter. */
 

@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
 import { withAcceptances } from '../input/acceptance.js';
 import { addForecast, sortByWarnings } from './forecast.js';
-import { readInput } from '../input/input.js';
+import { readInput } from '../../deployment/input/input.js';
 import { objectivesOf } from '../findings/objectives.js';
 import { planAudit } from './plan.js';
 import { compactLists } from '../report/compact.js';
 import { renderJUnit } from '../report/junit.js';
-import { writeTree } from '../sources/testing/write-tree.js';
+import { writeTree } from '../../deployment/sources/testing/write-tree.js';
 import { CASES } from '../testing/cases.js';
 import { above, all, drop, replace, writeCluster, type Change } from '../testing/sample.js';
 import { auditStatically, terminalOf } from '../testing/static-audit.js';

@@ -4,40 +4,13 @@ import {
   PROGRAM_TITLES,
   type Program,
   type Running,
-  type Software,
 } from '../../cluster/components/known-bugs/bug.js';
-import { findBugs, releasesOf, statedReleases } from '../../cluster/components/known-bugs/find.js';
-import { valueAt } from '../../cluster/components/patroni/node-config.js';
-import { isTruthy } from '../../cluster/components/patroni/values.js';
+import { findBugs, releasesOf } from '../../cluster/components/known-bugs/find.js';
 import type { Configuration } from '../../verdict/hazards/promises.js';
 import type { RunResult } from '../../verdict/judge/run-result.js';
 import { notesOnBugs } from '../rules/kinds/known-bugs.js';
-import type { ProgramsInForce } from '../../history/effective-config.js';
-import { exposureOf, usesEtcd } from '../../verdict/judge/cluster/software.js';
-import type { Topology } from '../../cluster/topology/topology.js';
-import type { Input } from '../input/input.js';
 
 type Run = Pick<RunResult, 'knownBugs' | 'projectOptions'>;
-
-/** Patroni's other clients for which a twin has etcd3. */
-const REPLACED_BY_ETCD = ['etcd', 'kubernetes', 'raft'];
-
-/** What the user runs. `own`: the settings of their proxy, if they have named one. */
-export function softwareOf(
-  { stack, imported, running }: Input,
-  own: ProgramsInForce,
-  { services }: Topology,
-): Software {
-  const files = [...(imported?.deployment.nodes.files.values() ?? [])];
-  const isReplaced = files.some(({ values }) => REPLACED_BY_ETCD.some((section) => section in values));
-  return {
-    ...exposureOf(stack, own),
-    releases: statedReleases(running),
-    usesEtcd: !isReplaced && usesEtcd(services),
-    usesEtcdApi2: files.some(({ values }) => 'etcd' in values),
-    logsInToEtcd: files.some(({ values }) => isTruthy(valueAt(values, ['etcd3', 'username']))),
-  };
-}
 
 /**
  * Whether a bug that a run names is only the twin's: the user's release is another or unknown, or the twin's settings

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { assert, describe, expect, it } from 'vitest';
 import { prepareDrill } from '../twin/drill-job.js';
 import { conclude } from '../findings/findings.js';
-import { readInput } from '../input/input.js';
+import { readInput } from '../../deployment/input/input.js';
 import { remediesFor } from '../patch/remedies.js';
 import { drillTrials, planAudit, type Plan } from './plan.js';
 import { OBJECTIVES, PLANTS, SECRET, writeCluster, type Plant } from '../testing/plants.js';

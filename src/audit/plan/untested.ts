@@ -1,14 +1,14 @@
 import type { Assumption, NextStep } from '../../cluster/source/origin.js';
 import { DRILL_OPTION } from '../../cluster/source/facts.js';
-import { requirement } from '../deployment/fix.js';
+import { requirement } from '../../deployment/fix.js';
 import { grouped } from '../../verdict/judge/events/grouped.js';
-import { placeOf } from '../input/places.js';
+import { placeOf } from '../../deployment/input/places.js';
 import { isHarmless, migrateChange, type ClusterPart, type Difference } from '../../cluster/topology/changes.js';
 import { wayOf } from '../../cluster/topology/programs/way.js';
 import type { Objectives, Warning } from '../rules/rule.js';
 import { describeAssumption, describeSubjects } from './assumptions.js';
 import type { ObjectiveName, Untested } from '../drills/define-drill.js';
-import type { Input } from '../input/input.js';
+import type { Input } from '../../deployment/input/input.js';
 import type { AuditResult, ObjectiveOutcome, UntestedPart } from '../result.js';
 import { chooseStep, describeStep, findVariableOption } from '../findings/next-steps.js';
 import { dependsOnVariables, sharesConfiguration } from './scope.js';

@@ -1,7 +1,7 @@
 import { patroniNodes, type StackNode } from '../../cluster/components/cluster.js';
 import { restOf } from '../../cluster/components/patroni/client.js';
 import { discoverCluster, type RunningCluster } from '../../cluster/components/patroni/discover.js';
-import { openDeployedFiles } from '../deployment/file-system.js';
+import { openDeployedFiles } from '../../deployment/file-system.js';
 import type { HostFile, NodeFacts, ProxyFacts } from '../../cluster/source/host-facts.js';
 import { WATCHDOG_DEVICE } from '../../cluster/topology/add-ons/watchdog.js';
 import { retry } from '../../core/wait.js';

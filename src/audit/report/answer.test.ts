@@ -6,7 +6,7 @@ import type { RunResult } from '../../verdict/judge/run-result.js';
 import { toHtml } from '../../verdict/report/document/html.js';
 import { toMarkdown } from '../../verdict/report/document/markdown.js';
 import { conclude } from '../findings/findings.js';
-import { readInput } from '../input/input.js';
+import { readInput } from '../../deployment/input/input.js';
 import { objectivesOf } from '../findings/objectives.js';
 import { drillOutcomes } from '../findings/outcomes.js';
 import { planAudit } from '../plan/plan.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { SEVERITIES } from '../deployment/fix.js';
+import { SEVERITIES } from '../../deployment/fix.js';
 import type { AuditResult, Remark } from '../result.js';
 import { CASES } from '../testing/cases.js';
 import { above, all, drop, replace, type Change, type Variation } from '../testing/sample.js';

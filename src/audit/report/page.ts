@@ -1,4 +1,4 @@
-import { SEVERITIES, type Severity } from '../deployment/fix.js';
+import { SEVERITIES, type Severity } from '../../deployment/fix.js';
 import { differencesSection } from '../../verdict/report/differences.js';
 import {
   coded,

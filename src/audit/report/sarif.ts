@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, statSync } from 'node:fs';
 import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import type { Severity } from '../deployment/fix.js';
+import type { Severity } from '../../deployment/fix.js';
 import { packageVersion } from '../../core/paths.js';
 import { grouped } from '../../verdict/judge/events/grouped.js';
 import { SEVERITY_TITLES } from '../rules/rule.js';

@@ -17,7 +17,7 @@ import {
   type Remark,
   type TriedFix,
 } from '../result.js';
-import { formatList } from '../deployment/describe.js';
+import { formatList } from '../../deployment/describe.js';
 import { SEVERITY_TITLES } from '../rules/rule.js';
 import { describeBreak } from '../runbook/regressions.js';
 import type { AuditCommand } from '../input/request.js';

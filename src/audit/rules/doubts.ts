@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { PatroniDeployment } from '../programs/patroni/load.js';
+import type { PatroniDeployment } from '../../deployment/programs/patroni/load.js';
 import { readDynamicConfig } from '../../cluster/components/patroni/dynamic-config.js';
 import { valueAt } from '../../cluster/components/patroni/node-config.js';
 import type { Warning } from './rule.js';

@@ -1,10 +1,10 @@
-import type { ProxyPort } from '../programs/haproxy/proxy-ports.js';
+import type { ProxyPort } from '../../deployment/programs/haproxy/proxy-ports.js';
 import { timeOf } from '../../cluster/components/haproxy/file-settings.js';
 import { HAPROXY_TIME, haproxyTimeMs } from '../../cluster/components/settings-table.js';
-import { withPlace } from '../deployment/describe.js';
+import { withPlace } from '../../deployment/describe.js';
 import type { Edit, Setting } from '../../cluster/source/edit.js';
-import type { Files } from '../deployment/files.js';
-import { bothFixes } from '../deployment/fix.js';
+import type { Files } from '../../deployment/files.js';
+import { bothFixes } from '../../deployment/fix.js';
 import { promisesOf } from '../../verdict/hazards/promises.js';
 import { bySeverity, type Found, type Problem, type Subject } from './rule.js';
 

@@ -2,11 +2,11 @@ import { isIP } from 'node:net';
 import { listOf } from '../../cluster/components/patroni/node-config.js';
 import { parseBoolean } from '../../cluster/components/patroni/values.js';
 import type { HbaRule } from '../../cluster/topology/layout.js';
-import { formatNodes, nameOf } from '../deployment/describe.js';
+import { formatNodes, nameOf } from '../../deployment/describe.js';
 import { byHand, type Edit, type Setting } from '../../cluster/source/edit.js';
-import { findSettings, inLayout, writtenFor, type FileNode, type Files } from '../deployment/files.js';
+import { findSettings, inLayout, writtenFor, type FileNode, type Files } from '../../deployment/files.js';
 import type { Found, Subject } from './rule.js';
-import { listLogins, matchHba, type NodeLogin } from '../programs/patroni/layout/logins.js';
+import { listLogins, matchHba, type NodeLogin } from '../../deployment/programs/patroni/layout/logins.js';
 import { judgeTakeover } from './takeover.js';
 
 /** A login that Patroni, PostgreSQL or an application needs. */

@@ -1,6 +1,6 @@
 import type { Setting } from '../../cluster/source/edit.js';
-import type { Files } from '../deployment/files.js';
-import { type Fix, SEVERITIES, type Severity } from '../deployment/fix.js';
+import type { Files } from '../../deployment/files.js';
+import { type Fix, SEVERITIES, type Severity } from '../../deployment/fix.js';
 import type { Assumption } from '../../cluster/source/origin.js';
 import type { WalTrouble } from '../../cluster/state/wal-troubles.js';
 import type { ConfigurationName } from '../../cluster/topology/changes.js';

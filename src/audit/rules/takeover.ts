@@ -1,4 +1,4 @@
-import type { FileNode, Files } from '../deployment/files.js';
+import type { FileNode, Files } from '../../deployment/files.js';
 import { needsStandby } from '../../verdict/hazards/promises.js';
 import type { Found, Subject } from './rule.js';
 

@@ -1,5 +1,5 @@
 import type { MemberTags } from '../../cluster/components/patroni/tags.js';
-import type { FileNode, Files } from '../deployment/files.js';
+import type { FileNode, Files } from '../../deployment/files.js';
 import { type Found, type Problem, type Subject, fileRule } from './rule.js';
 
 /** A walk through every failover: each node leads once, and under it each other node dies once. */

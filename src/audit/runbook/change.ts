@@ -7,7 +7,7 @@ import { prepareDrill, type Runnable, type Standard, type Additions } from '../t
 import type { Drill } from '../drills/define-drill.js';
 import { twinDrills } from '../drills/registry.js';
 import { combineFixes, type CombinedFixes, type Restrictions } from '../patch/combine-fixes.js';
-import { editInput } from '../input/edit-input.js';
+import { editInput } from '../../deployment/input/edit-input.js';
 import { standardOf, type Plan, type Trial } from '../plan/plan.js';
 import { selectSafePart, type SafePart } from '../patch/safe-alone.js';
 import { listUnverified } from './unverified.js';

@@ -7,7 +7,7 @@ import { DRIFT_FILE } from '../rehearsal/script/drift-step.js';
 import { writeScript } from '../rehearsal/script/script.js';
 import { RUNBOOK_PATCH, type Site } from '../rehearsal/script/site.js';
 import { prepareTwinSite } from '../rehearsal/twin-site.js';
-import { readInput } from '../input/input.js';
+import { readInput } from '../../deployment/input/input.js';
 import { editFiles } from '../patch/file-edits.js';
 import { remediesFor } from '../patch/remedies.js';
 import { planAudit } from '../plan/plan.js';

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { ComposeSite } from '../rehearsal/script/site.js';
-import type { Input } from '../input/input.js';
+import type { Input } from '../../deployment/input/input.js';
 import type { Leftover } from '../patch/file-edits.js';
 
 /** Whether Compose starts a node. A runbook then has no use for ssh and systemctl. */

@@ -1,11 +1,11 @@
 import type { FilePart } from '../rehearsal/script/site.js';
 import type { Side } from '../../scenario/steps/operations.js';
 import { grouped } from '../../verdict/judge/events/grouped.js';
-import { formatList } from '../deployment/describe.js';
-import type { Input } from '../input/input.js';
+import { formatList } from '../../deployment/describe.js';
+import type { Input } from '../../deployment/input/input.js';
 import { describeLeftovers, type Leftover } from '../patch/file-edits.js';
 import { describeSetting } from '../patch/generators.js';
-import { describeEdit } from '../input/places.js';
+import { describeEdit } from '../../deployment/input/places.js';
 import { isInCompose } from './compose-site.js';
 import { listNodePaths, listProxies } from './copies.js';
 

@@ -1,8 +1,8 @@
-import { formatList } from '../deployment/describe.js';
-import type { Input } from '../input/input.js';
+import { formatList } from '../../deployment/describe.js';
+import type { Input } from '../../deployment/input/input.js';
 import type { CombinedFixes } from '../patch/combine-fixes.js';
 import { overwritesOf } from '../patch/live-values.js';
-import { describeEdit, versionOf } from '../input/places.js';
+import { describeEdit, versionOf } from '../../deployment/input/places.js';
 import type { Remedies, Runbook } from '../result.js';
 import { findProject, isInCompose } from './compose-site.js';
 import { listUnverified } from './unverified.js';

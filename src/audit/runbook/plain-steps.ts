@@ -1,7 +1,7 @@
 import { changing, type Edit } from '../../cluster/source/edit.js';
 import { patronictlArguments, type Operation } from '../../scenario/steps/operations.js';
 import { grouped } from '../../verdict/judge/events/grouped.js';
-import { formatList } from '../deployment/describe.js';
+import { formatList } from '../../deployment/describe.js';
 import { describeChanges } from '../findings/findings.js';
 import { enactmentOf, type Enactment } from '../patch/enactment.js';
 import type { Plan } from '../plan/plan.js';

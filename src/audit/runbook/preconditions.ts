@@ -1,8 +1,8 @@
 import { HERE } from '../rehearsal/script/shell.js';
 import type { Site } from '../rehearsal/script/site.js';
-import { formatList } from '../deployment/describe.js';
+import { formatList } from '../../deployment/describe.js';
 import type { Edit } from '../../cluster/source/edit.js';
-import type { Input } from '../input/input.js';
+import type { Input } from '../../deployment/input/input.js';
 import { enactmentOf, type Enactment } from '../patch/enactment.js';
 import type { Leftover } from '../patch/file-edits.js';
 import type { Plan } from '../plan/plan.js';

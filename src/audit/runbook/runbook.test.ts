@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { assert, describe, expect, it } from 'vitest';
 import { stringify } from 'yaml';
 import { parseScenario } from '../../scenario/file/load.js';
-import { readInput } from '../input/input.js';
+import { readInput } from '../../deployment/input/input.js';
 import { Knowledge } from '../findings/knowledge.js';
 import { planAudit } from '../plan/plan.js';
 import type { RunbookStep } from '../result.js';

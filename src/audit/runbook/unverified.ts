@@ -1,4 +1,4 @@
-import { listTexts } from '../deployment/fix.js';
+import { listTexts } from '../../deployment/fix.js';
 import type { CombinedFixes } from '../patch/combine-fixes.js';
 
 /** Returns the preconditions of the fixes that only a person can check, each after the name of its rule. */

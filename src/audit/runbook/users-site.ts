@@ -10,7 +10,7 @@ import { HERE, PROXY, words } from '../rehearsal/script/shell.js';
 import type { Site } from '../rehearsal/script/site.js';
 import type { ScriptVariant } from '../../scenario/steps/operations.js';
 import { identifyCluster } from '../input/identity.js';
-import { labelOf, type Input } from '../input/input.js';
+import { labelOf, type Input } from '../../deployment/input/input.js';
 import type { FileEdits } from '../patch/file-edits.js';
 import { auditedValue, overwritesOf } from '../patch/live-values.js';
 import type { PatchedFiles } from '../patch/patched-files.js';

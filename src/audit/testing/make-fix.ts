@@ -1,10 +1,10 @@
 import { assert, expect } from 'vitest';
 import { parseDocument } from 'yaml';
-import type { Replacement } from '../sources/testing/three-nodes.js';
+import type { Replacement } from '../../deployment/sources/testing/three-nodes.js';
 import type { Edit, Values } from '../../cluster/source/edit.js';
 import { bySeverity, type Objectives, type Warning } from '../rules/rule.js';
 import { warningsOf } from '../plan/configuration.js';
-import type { InputOptions } from '../input/input.js';
+import type { InputOptions } from '../../deployment/input/input.js';
 import type { Change } from './sample.js';
 import { readWay, replaceIn, type Texts } from './ways.js';
 

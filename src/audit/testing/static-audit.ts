@@ -5,7 +5,7 @@ import { expect, onTestFinished } from 'vitest';
 import { toHtml } from '../../verdict/report/document/html.js';
 import { toMarkdown } from '../../verdict/report/document/markdown.js';
 import { Audit } from '../audit.js';
-import { readInput, type InputOptions, type Stack } from '../input/input.js';
+import { readInput, type InputOptions, type Stack } from '../../deployment/input/input.js';
 import { planAudit, type Plan } from '../plan/plan.js';
 import { renderJUnit } from '../report/junit.js';
 import { auditPage } from '../report/page.js';

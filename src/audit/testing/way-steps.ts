@@ -1,4 +1,4 @@
-import type { Replacement } from '../sources/testing/three-nodes.js';
+import type { Replacement } from '../../deployment/sources/testing/three-nodes.js';
 import { edit, install, setIn, type Step, type Steps, type UserFiles } from './make-fix.js';
 import { drop, replace, type Change } from './sample.js';
 import { WAYS } from './ways.js';

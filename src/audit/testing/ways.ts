@@ -1,7 +1,7 @@
 import { dirname, join } from 'node:path';
-import { withSources } from '../sources/testing/import-texts.js';
-import { threeNodes, type Replacement } from '../sources/testing/three-nodes.js';
-import { readInput, type Input, type InputOptions } from '../input/input.js';
+import { withSources } from '../../deployment/sources/testing/import-texts.js';
+import { threeNodes, type Replacement } from '../../deployment/sources/testing/three-nodes.js';
+import { readInput, type Input, type InputOptions } from '../../deployment/input/input.js';
 
 /** Sound ways in to three nodes. A test plants its mistake in one of them. */
 

@@ -1,7 +1,7 @@
 import { describe, it } from 'vitest';
-import { readHosts } from '../sources/hosts/read-hosts.js';
-import { importWithDefaults } from '../sources/import-stack.js';
-import { parseImported } from '../sources/parse-imported.js';
+import { readHosts } from '../../deployment/sources/hosts/read-hosts.js';
+import { importWithDefaults } from '../../deployment/sources/import-stack.js';
+import { parseImported } from '../../deployment/sources/parse-imported.js';
 import type { HostProgram } from '../../targets/inspect/survey.js';
 import type { MemberState } from '../rules/cluster-state.js';
 import type { Edit } from '../../cluster/source/edit.js';

@@ -4,12 +4,12 @@ import { parseEtcdFile, renderEtcdFile, type EtcdSetting } from '../../cluster/t
 import { readCompose } from '../../cluster/topology/compose-services.js';
 import { resolveStack } from '../../cluster/topology/resolve-stack.js';
 import { seededRandom } from '../../core/random.js';
-import { withSources } from '../sources/testing/import-texts.js';
-import { threeNodes, type Replacement } from '../sources/testing/three-nodes.js';
-import { renderStack } from '../sources/write-stack.js';
+import { withSources } from '../../deployment/sources/testing/import-texts.js';
+import { threeNodes, type Replacement } from '../../deployment/sources/testing/three-nodes.js';
+import { renderStack } from '../../deployment/sources/write-stack.js';
 import { warningsOf } from '../plan/configuration.js';
-import { readInput, type Input } from '../input/input.js';
-import { placeOf } from '../input/places.js';
+import { readInput, type Input } from '../../deployment/input/input.js';
+import { placeOf } from '../../deployment/input/places.js';
 import { expectFixed, type Step, type Steps } from '../testing/make-fix.js';
 
 const LIST = [1, 2, 3].map((n) => `e${n}=http://192.0.2.2${n}:2380`).join(',');

@@ -9,7 +9,7 @@ import type { RunResult } from '../../verdict/judge/run-result.js';
 import { prepareDrill } from '../twin/drill-job.js';
 import { closingDrill, DRILLS, waysOn } from '../drills/registry.js';
 import { conclude } from '../findings/findings.js';
-import { readInput } from '../input/input.js';
+import { readInput } from '../../deployment/input/input.js';
 import { objectivesOf } from '../findings/objectives.js';
 import { drillOutcomes, type Ending } from '../findings/outcomes.js';
 import { drillTrials, planAudit, type Plan } from '../plan/plan.js';

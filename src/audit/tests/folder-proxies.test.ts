@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { writeTree, type Tree } from '../sources/testing/write-tree.js';
+import { writeTree, type Tree } from '../../deployment/sources/testing/write-tree.js';
 import { warningsOf } from '../plan/configuration.js';
-import { readInput, type Input } from '../input/input.js';
-import { placeOf } from '../input/places.js';
+import { readInput, type Input } from '../../deployment/input/input.js';
+import { placeOf } from '../../deployment/input/places.js';
 import { OBJECTIVES, sampleText } from '../testing/sample.js';
 import { listUntestedParts } from '../plan/untested.js';
 import { expectFixed } from '../testing/make-fix.js';

@@ -4,11 +4,11 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { fileLineOf, joinedText } from '../programs/haproxy/files.js';
+import { fileLineOf, joinedText } from '../../deployment/programs/haproxy/files.js';
 import { warningsOf } from '../plan/configuration.js';
-import { readInput } from '../input/input.js';
+import { readInput } from '../../deployment/input/input.js';
 import { remediesFor } from '../patch/remedies.js';
-import { placeOf } from '../input/places.js';
+import { placeOf } from '../../deployment/input/places.js';
 import { writeCluster } from '../testing/sample.js';
 
 const MAIN = 'defaults\n  mode tcp\n  timeout connect 4s\n  timeout client 30m\n  timeout server 30m\n';

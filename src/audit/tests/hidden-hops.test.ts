@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Replacement } from '../sources/testing/three-nodes.js';
+import type { Replacement } from '../../deployment/sources/testing/three-nodes.js';
 import { warningsOf } from '../plan/configuration.js';
 import { readWay, WAYS } from '../testing/ways.js';
 

@@ -13,10 +13,10 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { assert, describe, expect, it } from 'vitest';
-import { readHosts } from '../sources/hosts/read-hosts.js';
-import { importWithDefaults } from '../sources/import-stack.js';
-import { parseImported } from '../sources/parse-imported.js';
-import { renderStack } from '../sources/write-stack.js';
+import { readHosts } from '../../deployment/sources/hosts/read-hosts.js';
+import { importWithDefaults } from '../../deployment/sources/import-stack.js';
+import { parseImported } from '../../deployment/sources/parse-imported.js';
+import { renderStack } from '../../deployment/sources/write-stack.js';
 import { parseTimespan } from '../../core/systemd-timespan.js';
 import { Audit } from '../audit.js';
 import { planAudit } from '../plan/plan.js';

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { assert, expect, it } from 'vitest';
-import { withSources } from '../sources/testing/import-texts.js';
-import { threeNodes } from '../sources/testing/three-nodes.js';
+import { withSources } from '../../deployment/sources/testing/import-texts.js';
+import { threeNodes } from '../../deployment/sources/testing/three-nodes.js';
 import { warningsOf } from '../plan/configuration.js';
-import { readInput } from '../input/input.js';
-import { placeOf } from '../input/places.js';
+import { readInput } from '../../deployment/input/input.js';
+import { placeOf } from '../../deployment/input/places.js';
 
 const START = {
   dynamic: ['  dcs: { ttl: 30 }\n', '  dcs:\n    ttl: 30\n', '    '],

@@ -1,11 +1,11 @@
 import { assert, describe, expect, it } from 'vitest';
-import { readHosts } from '../sources/hosts/read-hosts.js';
-import { importWithDefaults } from '../sources/import-stack.js';
-import { withSources } from '../sources/testing/import-texts.js';
-import { threeNodes } from '../sources/testing/three-nodes.js';
+import { readHosts } from '../../deployment/sources/hosts/read-hosts.js';
+import { importWithDefaults } from '../../deployment/sources/import-stack.js';
+import { withSources } from '../../deployment/sources/testing/import-texts.js';
+import { threeNodes } from '../../deployment/sources/testing/three-nodes.js';
 import { describeCluster, formatCluster } from '../cluster/describe.js';
 import { warningsOf } from '../plan/configuration.js';
-import { readInput, type Input } from '../input/input.js';
+import { readInput, type Input } from '../../deployment/input/input.js';
 import { program, sampleHosts } from '../testing/hosts.js';
 
 /** Gives further files by the start of their names, beside those of three nodes. */

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { withSources } from '../sources/testing/import-texts.js';
-import type { Replacement } from '../sources/testing/three-nodes.js';
+import { withSources } from '../../deployment/sources/testing/import-texts.js';
+import type { Replacement } from '../../deployment/sources/testing/three-nodes.js';
 import { warningsOf } from '../plan/configuration.js';
-import { readInput, type Input } from '../input/input.js';
-import { placeOf } from '../input/places.js';
+import { readInput, type Input } from '../../deployment/input/input.js';
+import { placeOf } from '../../deployment/input/places.js';
 import { expectFixed, type Steps } from '../testing/make-fix.js';
 import { readWay, replaceIn, WAYS } from '../testing/ways.js';
 

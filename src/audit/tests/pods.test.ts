@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { readHosts } from '../sources/hosts/read-hosts.js';
+import { readHosts } from '../../deployment/sources/hosts/read-hosts.js';
 import type { PodPatroni } from '../../targets/kube/members.js';
-import { describePods, type Budget } from '../sources/hosts/read-pods.js';
-import { importWithDefaults } from '../sources/import-stack.js';
-import { parseImported } from '../sources/parse-imported.js';
+import { describePods, type Budget } from '../../deployment/sources/hosts/read-pods.js';
+import { importWithDefaults } from '../../deployment/sources/import-stack.js';
+import { parseImported } from '../../deployment/sources/parse-imported.js';
 import { Audit } from '../audit.js';
 import { planAudit } from '../plan/plan.js';
 import { renderRunbook } from '../report/runbook.js';

@@ -4,11 +4,11 @@ import type { Edit } from '../../cluster/source/edit.js';
 import { warningsOf } from '../plan/configuration.js';
 import { combineFixes } from '../patch/combine-fixes.js';
 import { editFiles } from '../patch/file-edits.js';
-import { describeEdit } from '../input/places.js';
-import { withSources } from '../sources/testing/import-texts.js';
-import { threeNodes } from '../sources/testing/three-nodes.js';
+import { describeEdit } from '../../deployment/input/places.js';
+import { withSources } from '../../deployment/sources/testing/import-texts.js';
+import { threeNodes } from '../../deployment/sources/testing/three-nodes.js';
 import { describeCluster, formatCluster } from '../cluster/describe.js';
-import { readInput, type Input } from '../input/input.js';
+import { readInput, type Input } from '../../deployment/input/input.js';
 
 const OPTIONS = 'default-server inter 2s on-marked-down shutdown-sessions';
 

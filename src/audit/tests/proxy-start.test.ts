@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import type { HistoryBuilder } from '../../verdict/judge/testing/history.js';
 import { conclude } from '../findings/findings.js';
-import { readInput } from '../input/input.js';
+import { readInput } from '../../deployment/input/input.js';
 import { objectivesOf } from '../findings/objectives.js';
 import { drillOutcomes } from '../findings/outcomes.js';
 import { planAudit } from '../plan/plan.js';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Running } from '../../cluster/components/known-bugs/bug.js';
-import { readInput, type InputOptions } from '../input/input.js';
+import { readInput, type InputOptions } from '../../deployment/input/input.js';
 import { Knowledge } from '../findings/knowledge.js';
 import { planAudit } from '../plan/plan.js';
 import { above, all, drop, OBJECTIVES, replace, SECRET, writeCluster, type Change } from '../testing/sample.js';

@@ -2,9 +2,9 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import type { Severity } from '../deployment/fix.js';
+import type { Severity } from '../../deployment/fix.js';
 import { warningsOf } from '../plan/configuration.js';
-import { readInput } from '../input/input.js';
+import { readInput } from '../../deployment/input/input.js';
 import { above, all, drop, replace, writeCluster, type Change } from '../testing/sample.js';
 
 const ASYNCHRONOUS = drop('synchronous_mode');

@@ -6,11 +6,12 @@ import type { ScenarioInput } from '../../scenario/file/schema.js';
 import { pinSource } from '../../scenario/file/to-run.js';
 import { resolveStack } from '../../cluster/topology/resolve-stack.js';
 import { usesWatchdog } from '../../cluster/topology/twin/unit.js';
-import { withConsumer } from './consumer-stack.js';
+import { withConsumer } from '../../deployment/input/consumer-stack.js';
 import type { Drill, Standard } from '../drills/define-drill.js';
-import { holdMs, LOAD, seconds } from '../drills/parts.js';
+import { LOAD } from '../../deployment/input/bounds.js';
+import { holdMs, seconds } from '../drills/parts.js';
 import { expectationsOf } from './expectations.js';
-import type { Stack } from '../input/input.js';
+import type { Stack } from '../../deployment/input/input.js';
 import { withoutAddress } from './without-address.js';
 
 export type { Standard };

@@ -1,8 +1,8 @@
 import { FROZEN_CONNECTIONS } from '../../cluster/components/known-bugs/table.js';
 import type { ScenarioInput } from '../../scenario/file/schema.js';
 import type { Demand, Drill, Standard } from '../drills/define-drill.js';
-import { LOAD } from '../drills/parts.js';
-import type { Stack } from '../input/input.js';
+import { LOAD } from '../../deployment/input/bounds.js';
+import type { Stack } from '../../deployment/input/input.js';
 import { isBugOfTwin } from '../plan/known-bugs.js';
 
 type Expectations = ScenarioInput['expect'];

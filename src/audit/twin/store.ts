@@ -13,7 +13,7 @@ import { toHtml } from '../../verdict/report/document/html.js';
 import { toMarkdown } from '../../verdict/report/document/markdown.js';
 import type { Scenario } from '../../scenario/file/schema.js';
 import { createCommandDirectory, makeRunDirectory, type RunDirectory } from '../../run/output/directory.js';
-import type { Stack } from '../input/input.js';
+import type { Stack } from '../../deployment/input/input.js';
 import { renderJUnit } from '../report/junit.js';
 import { auditPage } from '../report/page.js';
 import { renderRunbook, renderScript } from '../report/runbook.js';

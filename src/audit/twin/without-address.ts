@@ -4,7 +4,7 @@ import { deriveReleasedKeys, type Change } from '../../cluster/topology/changes.
 import { wayOf } from '../../cluster/topology/programs/way.js';
 import { EnvironmentError } from '../../core/errors.js';
 import { connectEngine } from '../../infra/docker/engine.js';
-import type { Input, Stack } from '../input/input.js';
+import type { Input, Stack } from '../../deployment/input/input.js';
 
 /** A twin on an engine whose networks this machine is not on, so that the load cannot reach a virtual IP. */
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { writeTree } from '../../audit/sources/testing/write-tree.js';
+import { writeTree } from '../../deployment/sources/testing/write-tree.js';
 import { addAnswers } from './answers.js';
 import { parseExtraVars } from './fact-options.js';
 

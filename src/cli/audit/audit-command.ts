@@ -1,5 +1,5 @@
 import { Option, type Command } from 'commander';
-import { SEVERITIES } from '../../audit/deployment/fix.js';
+import { SEVERITIES } from '../../deployment/fix.js';
 import { TARGET } from '../../commands/request/parts.js';
 import { SCENARIO_BY_DRILL } from '../../scenario/file/suggest.js';
 import { formatExamples, formatExitCodes } from '../help-text.js';

@@ -2,7 +2,7 @@ import { basename, dirname, join } from 'node:path';
 import { readAcceptances } from '../../audit/input/acceptance.js';
 import { listUntestedParts } from '../../audit/plan/untested.js';
 import { Audit } from '../../audit/audit.js';
-import { readInput, type Stack } from '../../audit/input/input.js';
+import { readInput, type Stack } from '../../deployment/input/input.js';
 import { chooseFixes, planAudit } from '../../audit/plan/plan.js';
 import { type AuditRequest } from '../../audit/input/request.js';
 import { AuditStore } from '../../audit/twin/store.js';
@@ -25,7 +25,7 @@ import { type AuditCommandOptions, requestOf } from './request.js';
 import { twinsAtOnce } from './twins-at-once.js';
 import { printFileList } from './file-list.js';
 import { checkOutputs, listenerOf, endAudit } from './output.js';
-import { findSubstitutes } from '../../audit/input/substitutes.js';
+import { findSubstitutes } from '../../deployment/input/substitutes.js';
 import { provideReleases } from './provide-releases.js';
 
 /** @throws UsageError for bad input; all later errors end with the page as far as it is known. */

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { formatJson } from '../json-output.js';
-import { readInput, type Input } from '../../audit/input/input.js';
+import { readInput, type Input } from '../../deployment/input/input.js';
 import { withPollers } from '../../targets/shared/pollers.js';
 import type { AuditCommand, AuditRequest } from '../../audit/input/request.js';
 import { membersOf, planDrills, type DrillPlan } from '../../audit/game-day/plan.js';

@@ -1,4 +1,4 @@
-import { KIND_NAMES, type FileList, type TakenFile } from '../../audit/sources/folder/file-list.js';
+import { KIND_NAMES, type FileList, type TakenFile } from '../../deployment/sources/folder/file-list.js';
 import { grouped } from '../../verdict/judge/events/grouped.js';
 import { formatCount } from '../../verdict/report/format.js';
 import { terminalWidth } from '../run/screen.js';

@@ -1,8 +1,8 @@
 import { writeFile } from 'node:fs/promises';
 import { basename } from 'node:path';
-import { rewriteHaproxy } from '../../audit/programs/haproxy/file.js';
-import { shortPlace } from '../../audit/programs/haproxy/files.js';
-import { findInstances } from '../../audit/programs/haproxy/load.js';
+import { rewriteHaproxy } from '../../deployment/programs/haproxy/file.js';
+import { shortPlace } from '../../deployment/programs/haproxy/files.js';
+import { findInstances } from '../../deployment/programs/haproxy/load.js';
 import { restEndpoint } from '../../cluster/components/patroni/rest.js';
 import { packagesOf } from '../../cluster/topology/packages.js';
 import type { PlaceOptions, SourceOptions } from '../../commands/request/parts.js';
@@ -13,18 +13,18 @@ import { connectEngine, type Engine } from '../../infra/docker/engine.js';
 import { ensureImages } from '../../infra/images/images.js';
 import type { Packages } from '../../infra/images/packages.js';
 import { stackImages } from '../../infra/setup/stack-images.js';
-import { checkHaproxy } from '../../audit/sources/check-haproxy.js';
-import { findSources } from '../../audit/sources/folder/find-sources.js';
-import { applySubstitutes, importStack } from '../../audit/sources/import-stack.js';
-import { parseImported } from '../../audit/sources/parse-imported.js';
-import { renderStack } from '../../audit/sources/write-stack.js';
-import { readTarget } from '../../audit/sources/hosts/read-target.js';
+import { checkHaproxy } from '../../deployment/sources/check-haproxy.js';
+import { findSources } from '../../deployment/sources/folder/find-sources.js';
+import { applySubstitutes, importStack } from '../../deployment/sources/import-stack.js';
+import { parseImported } from '../../deployment/sources/parse-imported.js';
+import { renderStack } from '../../deployment/sources/write-stack.js';
+import { readTarget } from '../../deployment/sources/hosts/read-target.js';
 import { formatChanges } from '../../verdict/report/changes.js';
 import { SOURCE_FILES } from '../options/options.js';
 import type { CommandResult } from '../scenarios/list.js';
 import { addAnswers } from './answers.js';
 import { printFileList } from './file-list.js';
-import { findSubstitutes } from '../../audit/input/substitutes.js';
+import { findSubstitutes } from '../../deployment/input/substitutes.js';
 import { provideReleases } from './provide-releases.js';
 
 export interface ImportCommandOptions extends SourceOptions, PlaceOptions {

@@ -2,7 +2,7 @@ import { cpSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { writeTree, type Tree } from '../../audit/sources/testing/write-tree.js';
+import { writeTree, type Tree } from '../../deployment/sources/testing/write-tree.js';
 import { auditFolder, followSteps, type Truth } from './testing/follow-steps.js';
 
 const node = (name: string, scope = 'shop', dcs = 'ttl: 30'): string => `scope: ${scope}

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { writeTree } from '../../audit/sources/testing/write-tree.js';
+import { writeTree } from '../../deployment/sources/testing/write-tree.js';
 import { program } from '../program.js';
 
 it('says that no file was read where the folder was forgotten', async () => {

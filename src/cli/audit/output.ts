@@ -1,6 +1,6 @@
 import { mkdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import type { Severity } from '../../audit/deployment/fix.js';
+import type { Severity } from '../../deployment/fix.js';
 import { unacceptedIn } from '../../audit/input/acceptance.js';
 import type { Audit, AuditListener } from '../../audit/audit.js';
 import { renderJUnit } from '../../audit/report/junit.js';

@@ -1,5 +1,5 @@
 import { wayOf } from '../../cluster/topology/programs/way.js';
-import type { Stack } from '../../audit/input/input.js';
+import type { Stack } from '../../deployment/input/input.js';
 import { countStacks, type Capacity } from '../../infra/docker/capacity.js';
 
 /**

@@ -14,7 +14,7 @@ import type { Reported } from '../../audit/watch/failover-report.js';
 import { dcsNodesOf } from '../../audit/watch/dcs-nodes.js';
 import { findCluster, type FoundCluster } from '../../audit/watch/find-cluster.js';
 import { RefusedLogins } from '../../audit/watch/refused-logins.js';
-import { formatWarning } from '../../audit/deployment/describe.js';
+import { formatWarning } from '../../deployment/describe.js';
 import type { Warning } from '../../audit/watch/warnings.js';
 import { Watch, type WatchOptions } from '../../audit/watch/watch.js';
 import { exitCodeOfVerdict } from '../exit-code.js';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { importTexts } from '../../audit/sources/testing/import-texts.js';
+import { importTexts } from '../../deployment/sources/testing/import-texts.js';
 
 it.each([
   [

@@ -1,4 +1,4 @@
-import { configurationOf } from '../../audit/plan/configuration.js';
+import { configurationOf } from '../../deployment/input/configuration.js';
 import { hasSites } from '../../cluster/components/sites.js';
 import { UsageError } from '../../core/errors.js';
 import { ENOUGH_RETRY_TIMEOUT_S, type Configuration } from '../../verdict/hazards/promises.js';

@@ -1,43 +1,10 @@
-import type { RestOptions } from '../../cluster/components/patroni/rest.js';
-import type { Running } from '../../cluster/components/known-bugs/bug.js';
-import type { Facts } from '../../cluster/source/facts.js';
+import type { PlaceOptions, SourceOptions, StackOptions } from '../../deployment/input/options.js';
 import type { LocalOptions } from '../../run/jobs/local.js';
-import type { Choices } from '../../scenario/file/to-run.js';
 import type { TargetOptions } from '../../targets/shared/target.js';
 
+export type { PlaceOptions, SourceOptions, StackOptions };
+
 /** The options that commands share, by the part of a request that they belong to. It loads nothing, so `--help` is quick. */
-
-/** Where a configuration is read, beside hosts and pods. */
-export interface SourceOptions extends RestOptions, Facts {
-  /** Folders and files, which are known by their content. */
-  paths?: readonly string[] | undefined;
-  /** Its scope, where the hosts or the folders have several clusters. */
-  cluster?: string | undefined;
-  url?: string | undefined;
-  /** The file of `--compose`, where its containers are only read. */
-  runningProject?: string | undefined;
-  patroni?: readonly string[] | undefined;
-  showConfig?: string | undefined;
-  envFile?: readonly string[] | undefined;
-  inventory?: readonly string[] | undefined;
-  /** One path in the requests of older audits. */
-  haproxy?: string | readonly string[] | undefined;
-  pgbouncer?: string | readonly string[] | undefined;
-  etcd?: readonly string[] | undefined;
-  keepalived?: readonly string[] | undefined;
-  vipManager?: readonly string[] | undefined;
-  running?: Running | undefined;
-  extraVars?: Readonly<Record<string, unknown>> | undefined;
-}
-
-/** The options of a target that say where it is. A command that only reads takes them as its source. */
-export type PlaceOptions = Pick<TargetOptions, 'ssh' | 'sshConfig' | 'kube' | 'context' | 'kubeconfig' | 'via'>;
-
-/** What a command chooses in the place of a scenario's `stack`. */
-export type StackOptions = Omit<
-  Choices,
-  'userStack' | 'awaitsCluster' | 'checksVersions' | 'patroniUpgrade' | 'postgresqlUpgrade' | 'minorUpgrade'
->;
 
 /** What runs the jobs; without any of the first three this process does. */
 export interface SpreadOptions {

@@ -5,7 +5,7 @@ import { gunzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { Audit } from '../../audit/audit.js';
-import { readInput } from '../../audit/input/input.js';
+import { readInput } from '../../deployment/input/input.js';
 import { planAudit } from '../../audit/plan/plan.js';
 import { readRequest } from '../../audit/input/request.js';
 import type { AuditResult } from '../../audit/result.js';

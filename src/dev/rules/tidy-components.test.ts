@@ -13,7 +13,9 @@ const isOfPrograms = (path: string) => /^(cluster\/topology\/programs|audit\/rul
 
 /** Where the name of a router or a DCS may be asked for: its own folder. */
 const inFolderOf = (path: string, names: readonly string[]) =>
-  names.some((name) => path.startsWith(`cluster/components/${name}/`) || path.startsWith(`audit/programs/${name}/`));
+  names.some(
+    (name) => path.startsWith(`cluster/components/${name}/`) || path.startsWith(`deployment/programs/${name}/`),
+  );
 
 /** "run/run.ts: role === 'haproxy'" for each place that asks which router there is instead of asking the route. */
 function asksForRouters(files: readonly SourceFile[], names: readonly string[]): string[] {
@@ -33,10 +35,10 @@ const LISTS = [
   'cluster/components/dcs-registry.ts',
   'cluster/components/process-models.ts',
   'cluster/components/settings-table.ts',
-  'audit/deployment/deployment.ts',
-  'audit/deployment/from-stack.ts',
-  'audit/deployment/load.ts',
-  'audit/deployment/registry.ts',
+  'deployment/deployment.ts',
+  'deployment/from-stack.ts',
+  'deployment/load.ts',
+  'deployment/registry.ts',
 ];
 
 /**

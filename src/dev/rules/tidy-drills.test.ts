@@ -21,11 +21,7 @@ function asksForDrills(files: readonly SourceFile[]): string[] {
   ];
   const pattern = new RegExp(asking.join('|'), 'g');
   return files
-    .filter(
-      (file) =>
-        !isExempt(file) &&
-        /^(audit(?!\/(?:watch|sources|programs|deployment|rehearsal)\/)|cli\/audit|verdict)\//.test(file.path),
-    )
+    .filter((file) => !isExempt(file) && /^(audit(?!\/(?:watch|rehearsal)\/)|cli\/audit|verdict)\//.test(file.path))
     .flatMap(({ path, text }) =>
       [...text.matchAll(pattern)].flatMap(([found]) =>
         path === `${HOME}${found.slice(1, -1)}.ts` ? [] : `${path}: ${found}`,

@@ -20,13 +20,13 @@ const ORDER = Object.entries({
   ],
   verdict: ['hazards', 'judge', 'report'],
   run: [],
-  commands: ['request', 'campaign', 'bisect', 'library', 'hatest'],
+  // The empty name stands for all that lies in no other part.
+  deployment: ['', 'sources', 'input'],
+  commands: ['request', 'campaign', 'bisect', 'library', 'hatest', 'explore'],
   'index.ts': [],
   'vitest.ts': [],
-  // The harness ends here. The empty name stands for all that lies in no other part.
-  audit: ['deployment', 'sources', 'rules', 'rehearsal', 'watch', '', 'game-day'],
-  // A search holds its runs to the promises that the audit works out.
-  'commands/explore': [],
+  // The harness ends here.
+  audit: ['rules', 'rehearsal', 'watch', '', 'game-day'],
   cli: [],
   dev: [],
 }).flatMap(([folder, parts]) => (parts.length === 0 ? folder : parts.map((part) => posix.join(folder, part))));
@@ -52,7 +52,6 @@ const REGISTRIES = [
 /** A program's part of the deployment lies in its own folder. */
 function folderOf(path: string): string {
   if (/^cluster\/components\/[\w-]+\/source\//.test(path)) return 'cluster/source';
-  if (path.startsWith('audit/programs/')) return 'audit/deployment';
   const around = ORDER.filter((folder) => `${path}/`.startsWith(`${folder}/`));
   return around.toSorted((a, b) => b.length - a.length)[0] ?? '';
 }
@@ -127,7 +126,7 @@ function asksForFaults(files: readonly SourceFile[], names: readonly string[]): 
 }
 
 /** The targets, the ways to their nodes, and the reader of what runs have stored of them. */
-const KNOWS_TARGETS = ['targets/', 'audit/sources/', 'infra/remote/', 'cluster/topology/project.ts', 'dev/'];
+const KNOWS_TARGETS = ['targets/', 'deployment/sources/', 'infra/remote/', 'cluster/topology/project.ts', 'dev/'];
 
 /** "run/run.ts: ref.via ===" for each place that asks which target it has, or imports one of a user's targets. */
 function asksForTargets(files: readonly SourceFile[]): string[] {

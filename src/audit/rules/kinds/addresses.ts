@@ -1,7 +1,7 @@
-import { formatHost, formatList, nameOf, withPlace } from '../../deployment/describe.js';
+import { formatHost, formatList, nameOf, withPlace } from '../../../deployment/describe.js';
 import { byHand, type Edit } from '../../../cluster/source/edit.js';
-import { covers, inLayout, listenPortOf, type FileNode, type Files } from '../../deployment/files.js';
-import { requirement, type Fix } from '../../deployment/fix.js';
+import { covers, inLayout, listenPortOf, type FileNode, type Files } from '../../../deployment/files.js';
+import { requirement, type Fix } from '../../../deployment/fix.js';
 import {
   cannotStream,
   failing,

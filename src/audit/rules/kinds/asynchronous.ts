@@ -1,7 +1,7 @@
 import { parseBoolean } from '../../../cluster/components/patroni/values.js';
 import { setDynamic } from '../../../cluster/source/edit.js';
-import { parameterOf, type Files } from '../../deployment/files.js';
-import { caveat, requirement, type Precondition } from '../../deployment/fix.js';
+import { parameterOf, type Files } from '../../../deployment/files.js';
+import { caveat, requirement, type Precondition } from '../../../deployment/fix.js';
 import { plural } from '../../../core/units.js';
 import { type Problem, type Subject, fileRule } from '../rule.js';
 import { countStandbys, STANDBY_NAMES } from './standby-names.js';

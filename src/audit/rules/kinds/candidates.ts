@@ -1,8 +1,8 @@
 import { valueAt } from '../../../cluster/components/patroni/node-config.js';
-import { formatList, formatNodes } from '../../deployment/describe.js';
+import { formatList, formatNodes } from '../../../deployment/describe.js';
 import { byHand, setDynamic, switchTag } from '../../../cluster/source/edit.js';
-import { findSettings, applyDelayOf } from '../../deployment/files.js';
-import { caveat, requirement, type Fix } from '../../deployment/fix.js';
+import { findSettings, applyDelayOf } from '../../../deployment/files.js';
+import { caveat, requirement, type Fix } from '../../../deployment/fix.js';
 import { formatBytes } from '../../../core/units.js';
 import { inAnyDrill, fileRule } from '../rule.js';
 

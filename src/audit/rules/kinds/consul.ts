@@ -1,8 +1,8 @@
 import { findDnsName } from '../../../cluster/components/patroni/source/dns-name.js';
-import { formatNodes } from '../../deployment/describe.js';
+import { formatNodes } from '../../../deployment/describe.js';
 import { byHand } from '../../../cluster/source/edit.js';
-import { inLayout } from '../../deployment/files.js';
-import { caveat, requirement } from '../../deployment/fix.js';
+import { inLayout } from '../../../deployment/files.js';
+import { caveat, requirement } from '../../../deployment/fix.js';
 import { fileRule, type Found, type Problem, type Subject } from '../rule.js';
 
 /** Gossip declares an agent dead no sooner: one probe of 1 s, and four more intervals of suspicion. */

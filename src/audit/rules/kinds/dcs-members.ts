@@ -1,8 +1,8 @@
 import { programsOnHostOf } from '../../../cluster/topology/layout.js';
-import { formatList, formatNodes, nameOf } from '../../deployment/describe.js';
+import { formatList, formatNodes, nameOf } from '../../../deployment/describe.js';
 import { byHand } from '../../../cluster/source/edit.js';
-import { inLayout, type FileNode } from '../../deployment/files.js';
-import { requirement, type Fix } from '../../deployment/fix.js';
+import { inLayout, type FileNode } from '../../../deployment/files.js';
+import { requirement, type Fix } from '../../../deployment/fix.js';
 import { plural } from '../../../core/units.js';
 import { LASTING_OUTAGE, rule, type Symptom, fileRule } from '../rule.js';
 import { DCS_WAY_RULES, LIST_ALL } from './dcs-way.js';

@@ -1,8 +1,8 @@
 import { releasesOf } from '../../../cluster/components/known-bugs/find.js';
-import { formatList, formatNodes, withPlace } from '../../deployment/describe.js';
+import { formatList, formatNodes, withPlace } from '../../../deployment/describe.js';
 import { byHand, setByHand, type Setting } from '../../../cluster/source/edit.js';
-import type { FileNode, Files } from '../../deployment/files.js';
-import { bothFixes, requirement, type Fix } from '../../deployment/fix.js';
+import type { FileNode, Files } from '../../../deployment/files.js';
+import { bothFixes, requirement, type Fix } from '../../../deployment/fix.js';
 import { flagOf, intendedFlag } from '../../../cluster/topology/programs/etcd/file.js';
 import { DcsWalk, type Break } from '../../../cluster/topology/programs/etcd/walk.js';
 import { TWIN_RELEASE } from '../../../cluster/topology/programs/etcd/flags.js';

@@ -1,8 +1,8 @@
 import { parseBoolean } from '../../../cluster/components/patroni/values.js';
-import { formatNodes } from '../../deployment/describe.js';
+import { formatNodes } from '../../../deployment/describe.js';
 import { setDynamic } from '../../../cluster/source/edit.js';
-import { parameterOf } from '../../deployment/files.js';
-import { caveat, type Fix } from '../../deployment/fix.js';
+import { parameterOf } from '../../../deployment/files.js';
+import { caveat, type Fix } from '../../../deployment/fix.js';
 import { STAYS_OUT, type Found, type Problem, fileRule } from '../rule.js';
 
 function switchedOff(parameter: string, warning: Omit<Found, 'fix'>, advice: Omit<Fix, 'edits'>): Problem {

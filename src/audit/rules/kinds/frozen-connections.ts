@@ -2,7 +2,7 @@ import { UNFREEZING_FILTER } from '../../../cluster/components/haproxy/freezing.
 import { describeBug, describeRemedy, findBug, releasesOf } from '../../../cluster/components/known-bugs/find.js';
 import { FROZEN_CONNECTIONS } from '../../../cluster/components/known-bugs/table.js';
 import { setProxy } from '../../../cluster/source/edit.js';
-import { caveat, type Fix, type Precondition } from '../../deployment/fix.js';
+import { caveat, type Fix, type Precondition } from '../../../deployment/fix.js';
 import type { Configuration } from '../../../verdict/hazards/promises.js';
 import { knownBug } from './known-bugs.js';
 

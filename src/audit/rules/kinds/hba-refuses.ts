@@ -1,7 +1,7 @@
-import { formatList, formatNodes, nameOf } from '../../deployment/describe.js';
+import { formatList, formatNodes, nameOf } from '../../../deployment/describe.js';
 import { byHand } from '../../../cluster/source/edit.js';
-import { inLayout, type FileNode, type Files } from '../../deployment/files.js';
-import { caveat, requirement } from '../../deployment/fix.js';
+import { inLayout, type FileNode, type Files } from '../../../deployment/files.js';
+import { caveat, requirement } from '../../../deployment/fix.js';
 import {
   admit,
   describeHba,

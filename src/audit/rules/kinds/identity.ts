@@ -1,7 +1,7 @@
-import { formatList, formatNodes, withPlace } from '../../deployment/describe.js';
+import { formatList, formatNodes, withPlace } from '../../../deployment/describe.js';
 import { byHand } from '../../../cluster/source/edit.js';
-import { inLayout } from '../../deployment/files.js';
-import { requirement } from '../../deployment/fix.js';
+import { inLayout } from '../../../deployment/files.js';
+import { requirement } from '../../../deployment/fix.js';
 import { failing, inAnyDrill, STAYS_OUT, fileRule } from '../rule.js';
 
 export const twoClusters = fileRule('two-clusters', (files) => {

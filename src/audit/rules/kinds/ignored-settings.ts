@@ -1,17 +1,17 @@
 import { readDynamicConfig, SCALAR_NAMES } from '../../../cluster/components/patroni/dynamic-config.js';
 import type { Ignored } from '../../../cluster/components/patroni/ignored.js';
-import { malformedInDynamic, malformedInFile } from '../../programs/patroni/malformed-settings.js';
+import { malformedInDynamic, malformedInFile } from '../../../deployment/programs/patroni/malformed-settings.js';
 import {
   byRoleUnknownTo,
   misplacedInDynamic,
   misplacedInFile,
   unknownTo,
-} from '../../programs/patroni/misplaced-settings.js';
+} from '../../../deployment/programs/patroni/misplaced-settings.js';
 import { bootstrapConfig, valueAt } from '../../../cluster/components/patroni/node-config.js';
 import { isTruthy } from '../../../cluster/components/patroni/values.js';
-import { withPlace } from '../../deployment/describe.js';
+import { withPlace } from '../../../deployment/describe.js';
 import { byHand, type Setting } from '../../../cluster/source/edit.js';
-import { requirement, type Severity } from '../../deployment/fix.js';
+import { requirement, type Severity } from '../../../deployment/fix.js';
 import { bySeverity, fileRule } from '../rule.js';
 import { severityOfIgnored } from './misread-values.js';
 

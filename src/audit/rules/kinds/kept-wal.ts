@@ -1,5 +1,5 @@
 import { isTruthy, parseInteger, scalarText } from '../../../cluster/components/patroni/values.js';
-import { formatNodes } from '../../deployment/describe.js';
+import { formatNodes } from '../../../deployment/describe.js';
 import { byHand, setDynamic, type Setting } from '../../../cluster/source/edit.js';
 import {
   findSettings,
@@ -9,8 +9,8 @@ import {
   writtenFor,
   type FileNode,
   type Files,
-} from '../../deployment/files.js';
-import { caveat, requirement } from '../../deployment/fix.js';
+} from '../../../deployment/files.js';
+import { caveat, requirement } from '../../../deployment/fix.js';
 import { inAnyDrill, type Problem, fileRule } from '../rule.js';
 
 /** With this much, the user has chosen wal_keep_size in place of slots. */

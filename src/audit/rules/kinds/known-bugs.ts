@@ -7,7 +7,7 @@ import {
 } from '../../../cluster/components/known-bugs/bug.js';
 import { describeBug, describeRemedy, findBug, findBugs } from '../../../cluster/components/known-bugs/find.js';
 import { byHand } from '../../../cluster/source/edit.js';
-import { requirement, type Fix } from '../../deployment/fix.js';
+import { requirement, type Fix } from '../../../deployment/fix.js';
 import type { Configuration } from '../../../verdict/hazards/promises.js';
 import { rule, type Found, type Problem, type Subject } from '../rule.js';
 

@@ -1,13 +1,13 @@
 import { valueAt } from '../../../cluster/components/patroni/node-config.js';
 import { isSince } from '../../../cluster/components/patroni/versions.js';
-import { formatList, formatNodes, withPlace } from '../../deployment/describe.js';
+import { formatList, formatNodes, withPlace } from '../../../deployment/describe.js';
 import { byHand, type Edit } from '../../../cluster/source/edit.js';
-import { covers, inLayout, type FileNode, type Files } from '../../deployment/files.js';
-import { caveat, requirement } from '../../deployment/fix.js';
+import { covers, inLayout, type FileNode, type Files } from '../../../deployment/files.js';
+import { caveat, requirement } from '../../../deployment/fix.js';
 import type { Login } from '../../../cluster/topology/layout.js';
 import { STAYS_OUT, type Subject, cannotStream, type Symptom, fileRule } from '../rule.js';
 import { findLogins, judgeFailedLogins } from '../hba.js';
-import { needsPassword } from '../../programs/patroni/layout/logins.js';
+import { needsPassword } from '../../../deployment/programs/patroni/layout/logins.js';
 
 /** The symptoms of failsafe calls that are refused. */
 function listFailsafeSymptoms(isOfEveryLeader: boolean): Symptom[] {

@@ -1,11 +1,11 @@
 import { listOf, valueAt } from '../../../cluster/components/patroni/node-config.js';
 import { parseBoolean } from '../../../cluster/components/patroni/values.js';
 import { isSince } from '../../../cluster/components/patroni/versions.js';
-import { formatList, formatNodes } from '../../deployment/describe.js';
+import { formatList, formatNodes } from '../../../deployment/describe.js';
 import { byHand, setByHand, setDynamic, type Edit } from '../../../cluster/source/edit.js';
-import { parameterOf, usesSlots, type Files } from '../../deployment/files.js';
-import { caveat, requirement } from '../../deployment/fix.js';
-import { hasLogicalWal, logicalSlotsOf, type LogicalSlot } from '../logical-slots.js';
+import { parameterOf, usesSlots, type Files } from '../../../deployment/files.js';
+import { caveat, requirement } from '../../../deployment/fix.js';
+import { hasLogicalWal, logicalSlotsOf, type LogicalSlot } from '../../../deployment/programs/patroni/logical-slots.js';
 import type { Subject } from '../rule.js';
 import { beforeTakeover, chainOf, upstreamOf, walkRule, type Member, type Situation } from '../walk.js';
 

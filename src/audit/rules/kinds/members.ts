@@ -1,5 +1,5 @@
 import { byHand } from '../../../cluster/source/edit.js';
-import { requirement, type Fix } from '../../deployment/fix.js';
+import { requirement, type Fix } from '../../../deployment/fix.js';
 import type { ClockOffset } from '../../../core/clock.js';
 import { formatBytes, formatDuration } from '../../../core/units.js';
 import { isBehindInReplay, isCutFromDcs, tagsOf, type ClusterState, type MemberState } from '../cluster-state.js';

@@ -1,6 +1,6 @@
 import { misreadValues as misreadIn } from '../../../cluster/components/patroni/dynamic-config.js';
 import { byHand } from '../../../cluster/source/edit.js';
-import { requirement, type Fix, type Severity } from '../../deployment/fix.js';
+import { requirement, type Fix, type Severity } from '../../../deployment/fix.js';
 import { rule, type Subject } from '../rule.js';
 
 const fix: Fix = {

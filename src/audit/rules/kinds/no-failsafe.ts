@@ -1,6 +1,6 @@
 import { isSince } from '../../../cluster/components/patroni/versions.js';
 import { setDynamic } from '../../../cluster/source/edit.js';
-import { caveat, type Fix } from '../../deployment/fix.js';
+import { caveat, type Fix } from '../../../deployment/fix.js';
 import { rule } from '../rule.js';
 
 /** Where the calls fail, the leader demotes itself as it does without failsafe mode. */

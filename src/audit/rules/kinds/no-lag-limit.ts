@@ -1,6 +1,6 @@
 import { LAG_PATH } from '../../../verdict/hazards/promises.js';
 import { setCheck, setProxy } from '../../../cluster/source/edit.js';
-import { requirement } from '../../deployment/fix.js';
+import { requirement } from '../../../deployment/fix.js';
 import { NO_HTTP_CHECK, passedBy } from '../../../cluster/components/haproxy/health-check.js';
 import { rule } from '../rule.js';
 import { checkAtRest, requireRestAccess } from './proxy-servers.js';

@@ -1,5 +1,5 @@
 import { setDynamic } from '../../../cluster/source/edit.js';
-import { caveat, type Fix } from '../../deployment/fix.js';
+import { caveat, type Fix } from '../../../deployment/fix.js';
 import { needsStandby } from '../../../verdict/hazards/promises.js';
 import { inAnyDrill, STAYS_DIVERGED, type Problem, type Subject } from '../rule.js';
 

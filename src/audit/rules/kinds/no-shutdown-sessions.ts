@@ -1,7 +1,7 @@
 import { roughly } from '../../../core/units.js';
-import { formatList, nameOf } from '../../deployment/describe.js';
+import { formatList, nameOf } from '../../../deployment/describe.js';
 import { setProxy } from '../../../cluster/source/edit.js';
-import { caveat } from '../../deployment/fix.js';
+import { caveat } from '../../../deployment/fix.js';
 import { rule } from '../rule.js';
 import { shutdownSessionsCaveats } from './frozen-connections.js';
 

@@ -1,7 +1,7 @@
-import { formatNodes } from '../../deployment/describe.js';
+import { formatNodes } from '../../../deployment/describe.js';
 import { byHand, switchTag } from '../../../cluster/source/edit.js';
-import { findSettings, applyDelayOf, type Files } from '../../deployment/files.js';
-import { requirement, type Fix } from '../../deployment/fix.js';
+import { findSettings, applyDelayOf, type Files } from '../../../deployment/files.js';
+import { requirement, type Fix } from '../../../deployment/fix.js';
 import { leaderOf, type ClusterState } from '../cluster-state.js';
 import { candidatesOf } from '../eligibility.js';
 import type { Configuration, ConfiguredNode } from '../../../verdict/hazards/promises.js';

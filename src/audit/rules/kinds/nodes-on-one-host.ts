@@ -1,7 +1,7 @@
-import { formatNodes } from '../../deployment/describe.js';
+import { formatNodes } from '../../../deployment/describe.js';
 import { byHand } from '../../../cluster/source/edit.js';
-import { inLayout } from '../../deployment/files.js';
-import { requirement } from '../../deployment/fix.js';
+import { inLayout } from '../../../deployment/files.js';
+import { requirement } from '../../../deployment/fix.js';
 import { LASTING_OUTAGE, fileRule } from '../rule.js';
 
 export const nodesOnOneHost = fileRule('nodes-on-one-host', ({ layout, nodes }, { configuration: { patroni } }) => {

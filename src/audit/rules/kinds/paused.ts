@@ -1,5 +1,5 @@
 import { setDynamic } from '../../../cluster/source/edit.js';
-import { requirement } from '../../deployment/fix.js';
+import { requirement } from '../../../deployment/fix.js';
 import { failing, inAnyDrill, LASTING_OUTAGE, STAYS_OUT, type Problem } from '../rule.js';
 
 export const paused: Problem = {

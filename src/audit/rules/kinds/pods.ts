@@ -1,7 +1,7 @@
-import { formatNodes } from '../../deployment/describe.js';
+import { formatNodes } from '../../../deployment/describe.js';
 import { byHand } from '../../../cluster/source/edit.js';
-import type { FileNode, Files } from '../../deployment/files.js';
-import { requirement, type Fix } from '../../deployment/fix.js';
+import type { FileNode, Files } from '../../../deployment/files.js';
+import { requirement, type Fix } from '../../../deployment/fix.js';
 import type { PodLayout } from '../../../cluster/topology/layout.js';
 import { formatBound } from '../../../core/units.js';
 import { type Remedy, fileRule } from '../rule.js';

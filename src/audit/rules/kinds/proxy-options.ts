@@ -1,8 +1,8 @@
-import { DEAD_END, type ProxyPort } from '../../programs/haproxy/proxy-ports.js';
-import { formatList, nameOf } from '../../deployment/describe.js';
+import { DEAD_END, type ProxyPort } from '../../../deployment/programs/haproxy/proxy-ports.js';
+import { formatList, nameOf } from '../../../deployment/describe.js';
 import { byHand, setProxy } from '../../../cluster/source/edit.js';
-import { listenPortOf } from '../../deployment/files.js';
-import { caveat, requirement } from '../../deployment/fix.js';
+import { listenPortOf } from '../../../deployment/files.js';
+import { caveat, requirement } from '../../../deployment/fix.js';
 import { formatBound } from '../../../core/units.js';
 import { inAnyDrill, LASTING_OUTAGE, fileRule } from '../rule.js';
 

@@ -1,10 +1,10 @@
-import { DEAD_END, type ProxyPort, type ProxyServer } from '../../programs/haproxy/proxy-ports.js';
+import { DEAD_END, type ProxyPort, type ProxyServer } from '../../../deployment/programs/haproxy/proxy-ports.js';
 import { NO_HTTP_CHECK } from '../../../cluster/components/haproxy/health-check.js';
 import { isPlainServer } from '../../../cluster/components/haproxy/plain-lines.js';
-import { formatHost, nameOf, withPlace } from '../../deployment/describe.js';
+import { formatHost, nameOf, withPlace } from '../../../deployment/describe.js';
 import { byHand, type Edit } from '../../../cluster/source/edit.js';
-import { listenPortOf, type FileNode, type Files } from '../../deployment/files.js';
-import { caveat, requirement, type Precondition } from '../../deployment/fix.js';
+import { listenPortOf, type FileNode, type Files } from '../../../deployment/files.js';
+import { caveat, requirement, type Precondition } from '../../../deployment/fix.js';
 import { CLOSED_PORT } from '../../../cluster/topology/layout.js';
 import { inAnyDrill, LASTING_OUTAGE, type Problem, fileRule } from '../rule.js';
 

@@ -1,10 +1,10 @@
 import { valueAt } from '../../../cluster/components/patroni/node-config.js';
 import { scalarText } from '../../../cluster/components/patroni/values.js';
 import { isSince } from '../../../cluster/components/patroni/versions.js';
-import { formatList, formatNodes } from '../../deployment/describe.js';
+import { formatList, formatNodes } from '../../../deployment/describe.js';
 import { byHand } from '../../../cluster/source/edit.js';
-import { hasRestoreCommand, usesSlots } from '../../deployment/files.js';
-import { requirement, type Fix } from '../../deployment/fix.js';
+import { hasRestoreCommand, usesSlots } from '../../../deployment/files.js';
+import { requirement, type Fix } from '../../../deployment/fix.js';
 import { inAnyDrill, LASTING_OUTAGE, STAYS_OUT, type Found } from '../rule.js';
 import { before, chainOf, standbysOf, upstreamOf, walkRule, type Member, type Situation } from '../walk.js';
 

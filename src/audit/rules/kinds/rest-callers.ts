@@ -1,11 +1,11 @@
-import { DEAD_END, type ProxyPort, type ProxyServer } from '../../programs/haproxy/proxy-ports.js';
+import { DEAD_END, type ProxyPort, type ProxyServer } from '../../../deployment/programs/haproxy/proxy-ports.js';
 import { valueAt } from '../../../cluster/components/patroni/node-config.js';
 import { isTruthy } from '../../../cluster/components/patroni/values.js';
 import { isSince } from '../../../cluster/components/patroni/versions.js';
-import { formatList, formatNodes } from '../../deployment/describe.js';
+import { formatList, formatNodes } from '../../../deployment/describe.js';
 import { byHand } from '../../../cluster/source/edit.js';
-import { inLayout, hasRestTls } from '../../deployment/files.js';
-import { requirement, type Fix } from '../../deployment/fix.js';
+import { inLayout, hasRestTls } from '../../../deployment/files.js';
+import { requirement, type Fix } from '../../../deployment/fix.js';
 import { onEveryPort } from '../every-port.js';
 import { inAnyDrill, type Found, type Problem } from '../rule.js';
 import { walkRule, type Member } from '../walk.js';

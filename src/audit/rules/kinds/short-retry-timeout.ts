@@ -1,5 +1,5 @@
 import { ENOUGH_RETRY_TIMEOUT_S as ENOUGH_S } from '../../../verdict/hazards/promises.js';
-import { caveat } from '../../deployment/fix.js';
+import { caveat } from '../../../deployment/fix.js';
 import { rule } from '../rule.js';
 import { setTimers, timersOf, withMargin } from '../timers.js';
 

@@ -1,6 +1,6 @@
 import { passedBy } from '../../../cluster/components/haproxy/health-check.js';
 import { setCheck } from '../../../cluster/source/edit.js';
-import { requirement } from '../../deployment/fix.js';
+import { requirement } from '../../../deployment/fix.js';
 import { fileRule } from '../rule.js';
 
 /** A port with one server, or for the synchronous standby, is meant for that node alone. */

@@ -1,6 +1,6 @@
 import { formatBound } from '../../../core/units.js';
 import { setDynamic } from '../../../cluster/source/edit.js';
-import { caveat, requirement } from '../../deployment/fix.js';
+import { caveat, requirement } from '../../../deployment/fix.js';
 import { rule } from '../rule.js';
 
 /** patroni/patroni#3121: with a timeout of 0, `recover` in ha.py skips the plain start of a crashed primary. */

@@ -1,11 +1,11 @@
 import { after } from '../../../cluster/components/haproxy/config-file.js';
-import type { ProxyPort } from '../../programs/haproxy/proxy-ports.js';
+import type { ProxyPort } from '../../../deployment/programs/haproxy/proxy-ports.js';
 import { timeOf } from '../../../cluster/components/haproxy/file-settings.js';
 import { fallingMs, unansweredCheckMs } from '../../../cluster/components/haproxy/model.js';
 import { isSince } from '../../../cluster/components/patroni/versions.js';
 import { HAPROXY_TIME, haproxyTimeMs } from '../../../cluster/components/settings-table.js';
 import { byHand, setDynamic, setProxy, type Edit } from '../../../cluster/source/edit.js';
-import { caveat, requirement, type Fix } from '../../deployment/fix.js';
+import { caveat, requirement, type Fix } from '../../../deployment/fix.js';
 import type { EtcdMember } from '../../../cluster/topology/programs/etcd/member.js';
 import { formatBound } from '../../../core/units.js';
 import { ENOUGH_RETRY_TIMEOUT_S, type Configuration } from '../../../verdict/hazards/promises.js';

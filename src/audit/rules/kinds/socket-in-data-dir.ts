@@ -1,7 +1,7 @@
-import { formatNodes } from '../../deployment/describe.js';
+import { formatNodes } from '../../../deployment/describe.js';
 import { byHand, type Edit } from '../../../cluster/source/edit.js';
-import { inLayout, writtenFor } from '../../deployment/files.js';
-import { requirement } from '../../deployment/fix.js';
+import { inLayout, writtenFor } from '../../../deployment/files.js';
+import { requirement } from '../../../deployment/fix.js';
 import { STAYS_OUT, fileRule } from '../rule.js';
 
 const DIRECTORY = '/run/postgresql';

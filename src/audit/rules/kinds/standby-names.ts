@@ -1,8 +1,8 @@
 import { scalarText } from '../../../cluster/components/patroni/values.js';
-import { formatNodes } from '../../deployment/describe.js';
+import { formatNodes } from '../../../deployment/describe.js';
 import { setDynamic } from '../../../cluster/source/edit.js';
-import { parameterOf, type FileNode, type Files } from '../../deployment/files.js';
-import { requirement } from '../../deployment/fix.js';
+import { parameterOf, type FileNode, type Files } from '../../../deployment/files.js';
+import { requirement } from '../../../deployment/fix.js';
 import { type Problem, fileRule } from '../rule.js';
 
 export const STANDBY_NAMES = 'synchronous_standby_names';

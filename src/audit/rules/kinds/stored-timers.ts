@@ -1,5 +1,5 @@
 import { changing } from '../../../cluster/source/edit.js';
-import { caveat, type Fix } from '../../deployment/fix.js';
+import { caveat, type Fix } from '../../../deployment/fix.js';
 import type { ClusterState } from '../cluster-state.js';
 import { ENOUGH_RETRY_TIMEOUT_S } from '../../../verdict/hazards/promises.js';
 import { rule, type Found } from '../rule.js';

@@ -1,6 +1,6 @@
 import { fewestConfirmers } from '../../../verdict/hazards/promises.js';
 import { setDynamic } from '../../../cluster/source/edit.js';
-import { requirement } from '../../deployment/fix.js';
+import { requirement } from '../../../deployment/fix.js';
 import { rule } from '../rule.js';
 
 export const strictTwoNodes = rule('strict-two-nodes', ({ configuration, promises }) => {

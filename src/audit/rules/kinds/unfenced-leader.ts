@@ -1,7 +1,7 @@
-import { formatList, withPlace } from '../../deployment/describe.js';
+import { formatList, withPlace } from '../../../deployment/describe.js';
 import { setUnit, type Edit } from '../../../cluster/source/edit.js';
-import { inLayout, type FileNode, type Files } from '../../deployment/files.js';
-import type { Fix } from '../../deployment/fix.js';
+import { inLayout, type FileNode, type Files } from '../../../deployment/files.js';
+import type { Fix } from '../../../deployment/fix.js';
 import { sparesPostgres, usesWatchdog } from '../../../cluster/topology/twin/unit.js';
 import { formatBound } from '../../../core/units.js';
 import type { Found, Problem, Subject } from '../rule.js';

@@ -1,8 +1,8 @@
-import { formatList, formatNodes } from '../../deployment/describe.js';
+import { formatList, formatNodes } from '../../../deployment/describe.js';
 import { byHand, setByHand, setUnit, type Edit } from '../../../cluster/source/edit.js';
 import { WATCHDOG_OPTION } from '../../../cluster/source/facts.js';
-import { inLayout, type FileNode, type Files } from '../../deployment/files.js';
-import { caveat, requirement, type Fix } from '../../deployment/fix.js';
+import { inLayout, type FileNode, type Files } from '../../../deployment/files.js';
+import { caveat, requirement, type Fix } from '../../../deployment/fix.js';
 import type { Unit } from '../../../cluster/topology/layout.js';
 import { downtimeMs, sparesPostgres, usesWatchdog } from '../../../cluster/topology/twin/unit.js';
 import { formatBound } from '../../../core/units.js';

@@ -1,6 +1,6 @@
 import { setByHand, setDynamic } from '../../../cluster/source/edit.js';
-import type { FileNode } from '../../deployment/files.js';
-import { caveat, requirement, type Fix } from '../../deployment/fix.js';
+import type { FileNode } from '../../../deployment/files.js';
+import { caveat, requirement, type Fix } from '../../../deployment/fix.js';
 import { usesWatchdog } from '../../../cluster/topology/twin/unit.js';
 import { inAnyDrill, rule, fileRule } from '../rule.js';
 import { LEAST_LOOP_S, timersOf } from '../timers.js';

@@ -1,6 +1,6 @@
-import { formatList, formatAnyOf } from '../../deployment/describe.js';
-import type { Files } from '../../deployment/files.js';
-import { type Fix, type Severity, bothFixes } from '../../deployment/fix.js';
+import { formatList, formatAnyOf } from '../../../deployment/describe.js';
+import type { Files } from '../../../deployment/files.js';
+import { type Fix, type Severity, bothFixes } from '../../../deployment/fix.js';
 import {
   describeHost,
   nodeOn,
@@ -9,7 +9,7 @@ import {
   type Flaw,
   type FailureCase,
   type PathRule,
-} from '../../deployment/hop.js';
+} from '../../../deployment/hop.js';
 import {
   bySeverity,
   failing,

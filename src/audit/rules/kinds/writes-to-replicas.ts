@@ -1,7 +1,7 @@
-import { DEAD_END } from '../../programs/haproxy/proxy-ports.js';
+import { DEAD_END } from '../../../deployment/programs/haproxy/proxy-ports.js';
 import { NO_HTTP_CHECK, passedBy } from '../../../cluster/components/haproxy/health-check.js';
 import { byHand, setCheck } from '../../../cluster/source/edit.js';
-import { caveat, requirement, type Fix } from '../../deployment/fix.js';
+import { caveat, requirement, type Fix } from '../../../deployment/fix.js';
 import { inAnyDrill, rule, type Found, type RouteState, fileRule } from '../rule.js';
 import { checkAtRest, requireRestAccess } from './proxy-servers.js';
 

@@ -1,19 +1,19 @@
-import { findInstances } from '../../programs/haproxy/load.js';
+import { findInstances } from '../../../deployment/programs/haproxy/load.js';
 import { after } from '../../../cluster/components/haproxy/config-file.js';
 import { listOf, usedDcsSection, valueAt } from '../../../cluster/components/patroni/node-config.js';
-import type { PoolerConfig } from '../../programs/pgbouncer/config.js';
+import type { PoolerConfig } from '../../../deployment/programs/pgbouncer/config.js';
 import { parsePgbouncerConfig, type PgbouncerConfig } from '../../../cluster/components/pgbouncer/config-file.js';
-import { locateStatement } from '../../programs/pgbouncer/source.js';
-import { listServers } from '../../programs/haproxy/proxy-ports.js';
+import { locateStatement } from '../../../deployment/programs/pgbouncer/source.js';
+import { listServers } from '../../../deployment/programs/haproxy/proxy-ports.js';
 import { USUAL_PORTS } from '../../../cluster/components/usual-ports.js';
 import { parseEndpoints, type Endpoint } from '../../../cluster/source/addresses.js';
 import { findObstacle, type Container, type Obstacle } from '../../../cluster/source/container.js';
-import { formatList } from '../../deployment/describe.js';
+import { formatList } from '../../../deployment/describe.js';
 import { byHand, type Setting } from '../../../cluster/source/edit.js';
-import { withoutComments } from '../../deployment/file-forms.js';
-import type { FileNode, Files } from '../../deployment/files.js';
+import { withoutComments } from '../../../deployment/file-forms.js';
+import type { FileNode, Files } from '../../../deployment/files.js';
 import type { Launch } from '../../../cluster/source/source.js';
-import { caveat } from '../../deployment/fix.js';
+import { caveat } from '../../../deployment/fix.js';
 import { rule, type Found, type Subject } from '../rule.js';
 import { judgeTakeover } from '../takeover.js';
 

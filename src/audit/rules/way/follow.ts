@@ -1,8 +1,8 @@
 import { CLOSED_PORT } from '../../../cluster/topology/layout.js';
 import { isSameHost } from '../../../cluster/topology/programs/way.js';
-import type { Files } from '../../deployment/files.js';
+import type { Files } from '../../../deployment/files.js';
 import type { Launch } from '../../../cluster/source/source.js';
-import { haproxyListeners } from '../../programs/haproxy/follow.js';
+import { haproxyListeners } from '../../../deployment/programs/haproxy/follow.js';
 import {
   describeHost,
   isDead,
@@ -18,10 +18,10 @@ import {
   type FailureCase,
   type VipElection,
   type Stop,
-} from '../../deployment/hop.js';
-import { listPgbouncerListeners, OWN_POSTGRES } from '../../programs/pgbouncer/follow.js';
+} from '../../../deployment/hop.js';
+import { listPgbouncerListeners, OWN_POSTGRES } from '../../../deployment/programs/pgbouncer/follow.js';
 import { postgresListener } from './postgres.js';
-import { createElection } from '../../programs/vip/follow.js';
+import { createElection } from '../../../deployment/programs/vip/follow.js';
 
 /** A flaw in the moment in which a write has met it. Without a moment, no write does. */
 export interface Break {

@@ -1,7 +1,7 @@
 import { USUAL_PORTS } from '../../../cluster/components/usual-ports.js';
 import type { HbaRule } from '../../../cluster/topology/layout.js';
-import { formatNodes, nameOf } from '../../deployment/describe.js';
-import { covers, inLayout, type FileNode, type Files } from '../../deployment/files.js';
+import { formatNodes, nameOf } from '../../../deployment/describe.js';
+import { covers, inLayout, type FileNode, type Files } from '../../../deployment/files.js';
 import { describeHba, refusalOf, type Connection } from '../hba.js';
 import { listenOnAll } from '../kinds/addresses.js';
 import {
@@ -12,7 +12,7 @@ import {
   type Call,
   type Flaw,
   type Listener,
-} from '../../deployment/hop.js';
+} from '../../../deployment/hop.js';
 
 type Login = Pick<Connection, 'user' | 'database' | 'from' | 'hasTls'>;
 

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, vi } from 'vitest';
 import type { AuditResult } from '../../../audit/result.js';
 import { UsageError } from '../../../core/errors.js';
-import { writeTree } from '../../../audit/sources/testing/write-tree.js';
+import { writeTree } from '../../../deployment/sources/testing/write-tree.js';
 import { program } from '../../program.js';
 import type { CommandResult } from '../../scenarios/list.js';
 

@@ -1,0 +1,12 @@
+import { HAPROXY, hasForm } from '../../file-forms.js';
+import type { Sample } from '../../program-kind.js';
+
+const HAPROXY_SECTION = /^[ \t]*(global|defaults( +\S+)*|(listen|frontend|backend)[ \t]+[^\s=]\S*.*)[ \t]*(#.*)?$/m;
+const HAPROXY_LINE = /^[ \t]*(bind|server(-template)?|default_backend|maxconn|timeout|mode|stats|daemon|log)\b(?!:)/m;
+const NGINX_LINE = /^[ \t]*listen[ \t][^#\n]*;/m;
+
+export function isHaproxyFile({ name, text }: Sample): boolean {
+  return (
+    HAPROXY_SECTION.test(text) && HAPROXY_LINE.test(text) && !NGINX_LINE.test(text) && hasForm(HAPROXY, name, text)
+  );
+}

@@ -1,0 +1,103 @@
+import { UsageError } from '../../../core/errors.js';
+import { parseEndpoints } from '../../../cluster/source/addresses.js';
+import { variablesOf } from '../../../cluster/source/env-file.js';
+import type { ParsedFiles } from '../../load.js';
+import type { Findings, Section } from '../../../cluster/source/section.js';
+import { findLaunches, type Launch, type Source } from '../../../cluster/source/source.js';
+import { readDynamicConfig } from '../../../cluster/components/patroni/dynamic-config.js';
+import { bootstrapConfig, valueAt } from '../../../cluster/components/patroni/node-config.js';
+import type { Mapping } from '../../../cluster/components/patroni/values.js';
+import { portsOfPooler } from '../pgbouncer/source.js';
+import { acceptsLeaderOnly } from '../../../cluster/components/haproxy/health-check.js';
+import { READ_NAME } from '../../../cluster/components/haproxy/listeners.js';
+import { servesDatabase } from './collect.js';
+import { shortPlace } from './files.js';
+import { parseHaproxyFiles, UnknownRoute, type HaproxyReading, type HaproxySource } from './source.js';
+
+export interface ParsedHaproxy {
+  /** Those that a twin can run come first. */
+  proxies: { launch: Launch; source: HaproxySource }[];
+  /** The first one, by which other programs tell HAProxy's ports and servers. */
+  haproxy: HaproxySource | undefined;
+}
+
+/** Each launch is parsed once, also when a fix loads the deployment again. */
+export const parsedLaunches = new WeakMap<Launch, HaproxySource>();
+
+/** @throws UsageError for a file that is not what it should be. */
+export function parseHaproxyLaunches(
+  source: Source,
+  findings: Findings,
+  { patroni, pgbouncer }: Omit<ParsedFiles, 'haproxy'>,
+): ParsedHaproxy {
+  const { hosts, via, cluster, releases, refusesBroken } = source;
+  const launches = findLaunches(source, 'haproxy');
+  if (launches.length === 0 && via?.length)
+    throw new UsageError('expected the files of an HAProxy with --via, got none', {
+      hint: 'In a twin, --via chooses among the ports of HAProxy. Add --haproxy FILE, or its host to --ssh.',
+    });
+  const all = launches.flatMap((launch) =>
+    parseLaunch(launch, findings, {
+      via,
+      pooler: pgbouncer.map(portsOfPooler)[0],
+      keepsBroken: !refusesBroken,
+      release: launch.release ?? releases?.haproxy,
+      knowsVariables: hosts !== undefined || launch.env.length > 0,
+      hasNamesakes: hosts !== undefined || launches.length > 1,
+      ...readingFor(patroni.nodes, cluster?.config ?? patroni.shown?.values),
+    }),
+  );
+  const forReads = all.filter(
+    ({ source: { write } }) => !acceptsLeaderOnly(write.check) && READ_NAME.test(write.back.name),
+  );
+  const left = forReads.length < all.length ? forReads : [];
+  for (const { source: own } of left)
+    findings.changes.push({
+      at: shortPlace(own, own.write.front.number),
+      was: 'an HAProxy without a port for writes',
+      why: 'assumed: no writer uses it; the twin does not have it',
+      ...{ kind: 'assumed', affects: 'way', name: own.write.front.name },
+    });
+  const proxies = all
+    .filter((one) => !left.includes(one))
+    .toSorted((a, b) => Number(a.source.hasUnreadCheck) - Number(b.source.hasUnreadCheck));
+  return { proxies, haproxy: proxies[0]?.source };
+}
+
+function parseLaunch(launch: Launch, findings: Findings, reading: HaproxyReading): ParsedHaproxy['proxies'] {
+  const { host, files, env } = launch;
+  const leave = (at: string, why: string, kind: 'left-out' | 'unused'): [] => {
+    findings.changes.push({
+      at,
+      was: `the HAProxy of ${host?.name}`,
+      why: `left out: ${why}`,
+      kind,
+      affects: 'way',
+      name: 'haproxy',
+      ...(files.length === 0 && { option: '--haproxy FILE' }),
+    });
+    return [];
+  };
+  if (!files[0]) return leave('not known', 'its configuration was not found', 'left-out');
+  if (host && !servesDatabase(files) && !files.some(({ text }) => text.includes('{{')))
+    return leave(files[0].path, 'it has no port for PostgreSQL', 'unused');
+  try {
+    const source = parsedLaunches.get(launch) ?? parseHaproxyFiles(files, variablesOf(env), reading);
+    parsedLaunches.set(launch, source);
+    return [{ launch, source }];
+  } catch (error) {
+    if (!(error instanceof UnknownRoute)) throw error;
+    return leave(error.message, 'an unknown value decides where its sessions go', 'left-out');
+  }
+}
+
+/** Without any dynamic configuration, a check for the standby leader is believed. */
+function readingFor(nodes: readonly Section[], current: Mapping | undefined): HaproxyReading {
+  const dynamic =
+    current ?? nodes.map(({ values }) => bootstrapConfig(values)).find((one) => Object.keys(one).length > 0);
+  const listens = nodes.flatMap(({ values }) => parseEndpoints(valueAt(values, ['postgresql', 'listen'])));
+  return {
+    isStandbyCluster: !dynamic || Boolean(readDynamicConfig(dynamic).standby_cluster),
+    postgresPorts: listens.flatMap(({ port }) => port ?? []),
+  };
+}

@@ -1,0 +1,167 @@
+import { isIP } from 'node:net';
+import { isLocal, LOOPBACK, parseHost } from '../../../cluster/source/addresses.js';
+import type { Network } from '../../network.js';
+import type { Reason } from '../../../cluster/source/section.js';
+import type { Address } from '../../../cluster/topology/layout.js';
+import { USUAL_PORTS } from '../../../cluster/components/usual-ports.js';
+import { after } from '../../../cluster/components/haproxy/config-file.js';
+import type { Server } from '../../../cluster/components/haproxy/servers.js';
+import type { PoolerPorts } from '../../../cluster/components/haproxy/source/choice.js';
+import { hasName } from '../../../cluster/source/container.js';
+
+/** A server of HAProxy, and where it leads in the twin. */
+export interface PlacedServer extends Server {
+  /** A node, or nobody<n>. */
+  node: string;
+  /** The node, with a suffix where a section has it twice. */
+  twinName: string;
+  /** What is at its port and at that of its check; undefined where the files do not tell. */
+  reaches?: Address['port'] | undefined;
+  checks?: Address['port'] | undefined;
+  /** Where `addr` sends its check, if that is another host. */
+  checkHost?: string | undefined;
+  hasNoPort?: boolean;
+  assumption?: Reason | undefined;
+}
+
+export const UNSEEN_POOLER = {
+  kind: 'assumed',
+  affects: 'way',
+  name: 'pgbouncer',
+  option: '--pgbouncer FILE',
+} as const;
+
+const STRAY_SERVER = { kind: 'assumed', affects: 'way', name: 'server-address' } as const;
+
+/** The node that is surely at a server's address. On a host with several, the ports tell them apart. */
+export function nodeAt(server: Server, section: readonly Server[], network: Network): string | undefined {
+  const there = network.at(server.host);
+  const isShared = there.length > 1 || section.some(({ host, port }) => host === server.host && port !== server.port);
+  if (isShared) return there.find((one) => network.serviceAt(one, server.port, 'postgres') === 'postgres')?.node;
+  // The slots of a template share one name.
+  return section.some((one) => one.line === server.line && one.name !== server.name) ? undefined : there[0]?.node;
+}
+
+/**
+ * Corrects the nodes that the servers of a section were matched with by their names or order. An address is nobody's
+ * only where other servers show that HAProxy uses the network that the nodes announce.
+ */
+export function placeServers(
+  servers: readonly (Server & { node: string })[],
+  network: Network,
+  poolers: readonly PoolerPorts[],
+  knownNames: readonly string[] = [],
+): PlacedServer[] {
+  const sharesNetwork = servers.some(({ host }) => isIP(host) !== 0 && network.at(host).length > 0);
+  const hostOf = (written: string, meant: string): string => {
+    const host = parseHost(written) ?? '';
+    const there = network.at(host).map(({ node }) => node);
+    if (there.length > 0) return there.includes(meant) || isIP(host) === 0 ? meant : (there[0] ?? meant);
+    const isComparable = isIP(host) !== 0 && network.machine(meant).addresses.some((one) => isIP(one) === isIP(host));
+    return sharesNetwork && isComparable && !isLocal(host) ? network.standIns.nameOf('nobody', host) : meant;
+  };
+  const checkHosts = servers.map(({ options, host }) => after(options, 'addr') ?? host);
+  const checksNodes = checkHosts.some((host) => network.at(host).length > 0);
+  const placed = servers.map((server, index) => {
+    const machine = network.machine(server.node);
+    const same = servers.find(
+      ({ host, port, line }) => line < server.line && parseHost(host) && host === server.host && port === server.port,
+    );
+    const node = machine.addresses.length === 0 ? (same ?? server).node : hostOf(server.host, server.node);
+    const checked = checkHosts[index] ?? server.host;
+    const checkHost = checked !== server.host && checksNodes ? hostOf(checked, server.node) : node;
+    const isAt = (host: string): boolean => network.at(host).includes(machine);
+    const isGuess = node === server.node && machine.addresses.length > 0 && !isAt(server.host);
+    return {
+      ...server,
+      node,
+      reaches: isAt(server.host) ? network.serviceAt(machine, server.port, 'postgres') : undefined,
+      checks: isAt(checked) ? network.serviceAt(machine, Number(server.checkPort), 'rest') : undefined,
+      checkHost: checkHost === node ? undefined : checkHost,
+      isGuess,
+    };
+  });
+  const guess = describeGuess(
+    placed.filter(({ isGuess }) => isGuess),
+    network,
+  );
+  return placed.map(({ isGuess, ...server }, index) => {
+    const earlier = placed.slice(0, index).filter(({ node }) => node === server.node).length;
+    const twinName = earlier === 0 ? server.node : `${server.node}-${earlier + 1}`;
+    // Compose gives a node all its names, so one that it knows besides them may well lead elsewhere.
+    const doubt = hasName(knownNames, server.host) ? STRAY_SERVER : ({ kind: 'premise' } as const);
+    const named = {
+      ...server,
+      twinName,
+      assumption: isGuess ? { why: `assumed: ${guess}`, ...doubt } : undefined,
+    };
+    if (isPooler(server, placed, poolers, network)) return { ...named, reaches: 'pooler' };
+    const isAstray =
+      server.port === USUAL_PORTS.pgbouncer &&
+      poolers.some(({ upstreamPorts }) => upstreamPorts.includes(USUAL_PORTS.postgres));
+    if (server.reaches === undefined && isAstray) return { ...named, reaches: 'closed' };
+    if (server.reaches !== 'closed') return named;
+    // The file of the PgBouncer beside that PostgreSQL has another port.
+    const isKnown = poolers.some(({ upstreamPorts }) =>
+      upstreamPorts.some((port) => network.serviceAt(network.machine(server.node), port, 'postgres') === 'postgres'),
+    );
+    return !isKnown && mayBePooler(server, placed)
+      ? {
+          ...named,
+          reaches: undefined,
+          assumption: { ...UNSEEN_POOLER, why: 'assumed: a pooler at its port leads to the PostgreSQL beside it' },
+        }
+      : named;
+  });
+}
+
+/** For servers at other addresses than their nodes announce. It names no address, since a stack file keeps it. */
+function describeGuess(servers: readonly (Server & { node: string })[], network: Network): string {
+  const nodes = servers.map(({ node }) => network.machine(node).name ?? node.replace('patroni', 'node '));
+  const [list, isOne] = [new Intl.ListFormat('en-GB').format(nodes), nodes.length === 1];
+  if (servers.every(({ host }, index) => host === nodes[index]))
+    return isOne ? `the name ${list} resolves to this node` : `the names ${list} resolve to these nodes`;
+  return isOne
+    ? `its address is another address of ${list}`
+    : `their addresses are other addresses of ${list}, in this order`;
+}
+
+/** Whether a server is one of the user's PgBouncers. On a host with several nodes, each has its own port. */
+function isPooler(
+  server: Omit<PlacedServer, 'twinName'>,
+  all: readonly Server[],
+  poolers: readonly PoolerPorts[],
+  network: Network,
+): boolean {
+  const { reaches, host, node } = server;
+  const hasPooler = ({ port }: Server): boolean =>
+    poolers.some((one) => one.port === port && (port !== USUAL_PORTS.postgres || !one.upstreamPorts.includes(port)));
+  if (reaches === undefined || reaches === 'closed') return all.some((one) => one.host === host && hasPooler(one));
+  const isHidden = (): boolean => network.machine(node).postgres.listens.every((one) => one.host === LOOPBACK);
+  return reaches === 'postgres' && hasPooler(server) && !network.isTrial && isHidden();
+}
+
+/** A pooler runs on all nodes, and seldom at the ports of further PostgreSQL instances. */
+function mayBePooler(
+  { port, hasNoPort }: Omit<PlacedServer, 'twinName'>,
+  all: readonly Omit<PlacedServer, 'twinName'>[],
+): boolean {
+  if (hasNoPort && port !== 6432) return false;
+  if (all.some(({ reaches }) => reaches === 'postgres') || /^543[3-9]$/.test(String(port))) return false;
+  const others = all.filter((one) => one.port !== port);
+  return others.length < 2 || new Set(others.map((one) => one.port)).size > 1;
+}
+
+/** Gives nodes without an address that of their server, if HAProxy knows another node by its own. */
+export function learnAddresses(servers: readonly PlacedServer[], network: Network): void {
+  const sharesNetwork = servers.some(({ host }) => network.at(host).length > 0);
+  for (const server of servers.filter(({ node }) => node.startsWith('patroni'))) {
+    const machine = network.machine(server.node);
+    const host = parseHost(server.host);
+    const isSlot = servers.some((one) => one !== server && one.line === server.line);
+    if (host === undefined || isLocal(host) || isSlot || machine.addresses.length > 0) continue;
+    network.standIns.names[server.node] = host;
+    if (sharesNetwork || (machine.postgres.announces && isIP(host) !== 0)) machine.addresses.push(host);
+    else if (servers.filter((one) => one.host === server.host).length === 1) machine.alias = host;
+  }
+}

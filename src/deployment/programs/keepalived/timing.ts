@@ -1,0 +1,57 @@
+import type { Track } from '../../../cluster/components/keepalived/config-file.js';
+import type { ClientPath } from '../../../cluster/topology/programs/way.js';
+import { needsLeader } from '../../hop.js';
+import { holdsAddress, listRouters, tracksOf, type Router } from './vrrp.js';
+import type { Instance } from '../../deployment.js';
+import type { SettingOverrides } from '../../../cluster/components/settings.js';
+import { toSetting } from '../vip/context.js';
+import type { KeepalivedConfig } from './load.js';
+import type { AddressTimes } from '../../../verdict/hazards/promises.js';
+
+/** Undefined without keepalived. vip-manager follows the key, which comes before the promotion. */
+export function predictAddressTimes(
+  keepalived: readonly Instance<KeepalivedConfig>[],
+  way: ClientPath,
+): AddressTimes | undefined {
+  const all = listRouters(keepalived).map(timesOf);
+  const [slowest] = all.toSorted((a, b) => Math.max(b.followMs, b.leaveMs) - Math.max(a.followMs, a.leaveMs));
+  if (!slowest) return undefined;
+  const most = (key: 'followMs' | 'leaveMs'): number => Math.max(...all.map((one) => one[key]));
+  return { followMs: needsLeader(way) ? most('followMs') : 0, leaveMs: most('leaveMs'), cause: slowest.cause };
+}
+
+function timesOf(router: Router): AddressTimes {
+  const { advertMs, priority, preemptDelayMs } = router;
+  const tracks = tracksOf(router);
+  const checksMs = (count: 'rise' | 'fall'): number =>
+    Math.max(0, ...tracks.map((track) => track.intervalMs.value * track[count].value));
+  // RFC 5798, 6.1: how long a backup waits for an advert.
+  const silenceMs = (3 + (256 - priority.value) / 256) * advertMs.value;
+  // A host whose weight has fallen goes on as the master, until another one preempts.
+  const delayMs = tracks.some(({ weight }) => weight.value !== 0) ? preemptDelayMs.value : 0;
+  const parts = [
+    { ...advertMs, value: silenceMs },
+    { ...preemptDelayMs, value: delayMs },
+    ...tracks.map((track) => ({ ...track.intervalMs, value: measureTrack(track) })),
+  ];
+  return {
+    followMs: checksMs('rise') + delayMs + silenceMs,
+    leaveMs: checksMs('fall') + delayMs + silenceMs,
+    cause: toSetting('keepalived', parts.toSorted((a, b) => b.value - a.value)[0] ?? router),
+  };
+}
+
+/** Returns how long a track takes to change its result, in ms. */
+function measureTrack({ intervalMs, rise, fall }: Track): number {
+  return intervalMs.value * Math.max(rise.value, fall.value);
+}
+
+/** Returns the stack's settings, from which the bounds of an outage come. They have whole seconds. */
+export function deriveSettings([first]: readonly Instance<KeepalivedConfig>[]): SettingOverrides {
+  const instance = first?.config.instances.find(holdsAddress) ?? first?.config.instances[0];
+  if (!instance) return {};
+  return {
+    keepalivedAdvertInt: Math.ceil(instance.advertMs.value / 1000),
+    keepalivedCheckInterval: Math.ceil(Math.max(1000, ...instance.tracks.map(measureTrack)) / 1000),
+  };
+}

@@ -1,0 +1,11 @@
+import { INI, hasForm } from '../../file-forms.js';
+import type { Sample } from '../../program-kind.js';
+
+const PGBOUNCER_SECTION = /^\s*(\[(pgbouncer|databases)\]|%include\s)/im;
+const PGBOUNCER_LINE = /^[ \t]*((listen_(port|addr)|pool_mode|auth_\w+|max_client_conn)\s*=|%include\s)/im;
+
+export function isPgbouncerFile({ name, text }: Sample): boolean {
+  const hasSettings = PGBOUNCER_SECTION.test(text) && PGBOUNCER_LINE.test(text);
+  const hasEntries = /^\[pgbouncer\]/m.test(text) && /^\S+\s*=\s*(host|dbname)=/m.test(text);
+  return (hasSettings || hasEntries) && hasForm(INI, name, text);
+}

@@ -1,0 +1,187 @@
+import { basename, resolve } from 'node:path';
+import { PROGRAM_KINDS } from '../../registry.js';
+import type { Launch } from '../../../cluster/source/source.js';
+import type { Difference } from '../../../cluster/topology/changes.js';
+import { EnvironmentError, UsageError } from '../../../core/errors.js';
+import type { Sources } from '../import-stack.js';
+import type { Project, Repository } from './deployment-tool.js';
+import {
+  FILE_KINDS,
+  OPTION_KEYS,
+  raiseDoubt,
+  type Doubt,
+  type FileKind,
+  type FileList,
+  type Leave,
+} from './file-list.js';
+import { dropPrograms, fillNodes, lacksFile, printNodeFiles } from './fill-gaps.js';
+import { LooseChoice } from './loose-files.js';
+import { findProject, listProjectFiles } from './projects.js';
+import { survey, type Survey } from './survey.js';
+
+export type FileOptions = Partial<Record<FileKind, string | readonly string[] | undefined>> & {
+  /** Folders and files, which are known by their content. */
+  paths?: readonly string[] | undefined;
+  /** The scope of the cluster to read, where they have several. */
+  cluster?: string | undefined;
+  inventory?: string | readonly string[] | undefined;
+  extraVars?: Repository['extraVars'];
+  url?: string | undefined;
+};
+
+export interface FoundSources {
+  /** Those of the options, and those that were found. `stack`: a stack file, where there is nothing else. */
+  sources: Pick<Sources, FileKind | 'found' | 'proxyUnits' | 'differences' | 'deployed'> & { stack?: string };
+  files: FileList;
+  place?: Project['place'] | undefined;
+}
+
+type Left = FileList['left'][number] & { doubt?: Doubt | undefined };
+
+/**
+ * Sorts the files at `paths` into the sources of an import. What Compose or Ansible deploys counts first. Without that,
+ * each file is known by its content. @throws UsageError where it is not clear which files count, or none does.
+ */
+export async function findSources(options: FileOptions): Promise<FoundSources> {
+  const notes: Left[] = [];
+  const leave: Leave = ({ path }, why, doubt) => void notes.push({ path, why, doubt });
+  const { paths: roots = [], url } = options;
+  const found = survey(roots, leave);
+  const { project, rest } = (await askTools(found, options)) ?? { rest: options };
+  const choice = new LooseChoice(rest, leave);
+  await choice.makeAmong(project ? [] : found.candidates);
+  const taken = [...choice.taken];
+  const isTaken = (file: { path: string }): boolean => taken.some(({ path }) => resolve(path) === resolve(file.path));
+  if (project) {
+    taken.unshift(...(await listProjectFiles(project)).filter((file) => !isTaken(file)));
+    for (const file of found.candidates)
+      if (file.kind !== 'includer')
+        leave(file, file.draft === 'an example' ? file.draft : 'it is not deployed with this cluster');
+  }
+  const left = notes.filter((file) => !isTaken(file));
+  const listed = new Set([...taken, ...left].map(({ path }) => resolve(path)));
+  const unlisted = found.paths.filter((path) => !listed.has(resolve(path)));
+  const named = unlisted.filter((path) => roots.some((one) => resolve(one) === resolve(path)));
+  left.push(...named.map((path) => ({ path, why: "not a file of the cluster's programs" })));
+  const lacksNodes =
+    left.some(({ doubt }) => doubt?.affects === 'cluster') &&
+    !taken.some(({ kind }) => /^(patroni|showConfig|stack)$/.test(kind));
+  if (roots.length > 0 && url === undefined && !project && (!choice.hasCluster || lacksNodes))
+    throw describeNothing(
+      roots,
+      [...left, ...taken.map(({ path }) => ({ path, why: 'it shows no Patroni' }))],
+      found.hints,
+    );
+  const drafts = found.candidates.flatMap(({ path, kind, draft, isNamed }) =>
+    draft &&
+    !isNamed &&
+    isTaken({ path }) &&
+    ![options[kind as FileKind]].flat().some((one) => one && resolve(one) === resolve(path))
+      ? {
+          path,
+          why: `it is ${draft}, so the deployed file may differ; name the file if it runs as it is`,
+          doubt: raiseDoubt(kind),
+        }
+      : [],
+  );
+  const differences = [...left, ...drafts].flatMap(describeDoubt);
+  const kindsNotGiven = FILE_KINDS.filter(
+    (kind) =>
+      !taken.some((one) => one.kind === kind) &&
+      !project?.deployed.launches.some(({ program }) => OPTION_KEYS[program] === kind),
+  );
+  return {
+    sources: {
+      ...choice.sources,
+      ...(project ? { deployed: project.deployed } : differences.length > 0 && { differences }),
+    },
+    files: {
+      taken,
+      left: left.map(({ path, why }) => ({ path, why })),
+      others: unlisted.length - named.length,
+      kindsNotGiven,
+    },
+    place: project?.place,
+  };
+}
+
+/**
+ * Returns the project that a tool deploys, and the options that are left for loose files. Undefined without a project,
+ * or if the named files of nodes are not those of its nodes.
+ */
+async function askTools(
+  found: Survey,
+  options: FileOptions,
+): Promise<{ project: Project; rest: FileOptions } | undefined> {
+  const { paths: roots = [], envFile = [], inventory, cluster, extraVars, url } = options;
+  const { files, candidates } = found;
+  const namesNodes =
+    !!options.patroni?.length ||
+    (candidates.some(({ kind, isNamed }) => kind === 'patroni' && isNamed) && !files.every(({ isNamed }) => isNamed));
+  const named = candidates.flatMap(({ kind, isNamed, path }) => (kind === 'patroni' && isNamed ? path : []));
+  const givenNodes =
+    namesNodes && roots.length > 0 ? await printNodeFiles([options.patroni ?? named].flat()) : undefined;
+  const repository = { givenNodes, roots, files, envFile: [envFile].flat(), inventory, cluster, extraVars };
+  const project = await findProject(repository).catch((error: unknown) => {
+    // The files of the nodes can be judged without a project that cannot be read.
+    if (namesNodes && (error instanceof UsageError || error instanceof EnvironmentError)) return undefined;
+    throw error;
+  });
+  if (!project) return undefined;
+  const nodeFiles = listGiven('patroni', project, found, options);
+  const deployed = nodeFiles.length > 0 ? await fillNodes(project.deployed, nodeFiles) : project.deployed;
+  if (!deployed || (namesNodes && nodeFiles.length === 0)) return undefined;
+  // A running Patroni tells of its nodes itself.
+  if (deployed.unconfigured && url !== undefined) return undefined;
+  if (deployed.unconfigured) throw deployed.unconfigured.error;
+  const others = PROGRAM_KINDS.flatMap(({ name }) => {
+    const paths = name === 'patroni' ? [] : listGiven(name, project, found, options);
+    return paths.length > 0 ? { name, paths } : [];
+  });
+  const given = Object.fromEntries(others.map(({ name, paths }) => [OPTION_KEYS[name], paths]));
+  const replaced = others.map(({ name }) => name);
+  return {
+    project: { ...project, deployed: dropPrograms(deployed, replaced) },
+    rest: { ...options, ...given, patroni: undefined, cluster: undefined },
+  };
+}
+
+/** A program's option replaces what the project deploys. A file that is only named fills a gap, if there is one. */
+function listGiven(
+  program: Launch['program'],
+  project: Project,
+  { candidates }: Survey,
+  options: FileOptions,
+): string[] {
+  const kind = OPTION_KEYS[program];
+  const ofOption = [options[kind] ?? []].flat();
+  if (ofOption.length > 0 || !lacksFile(project.deployed, program)) return ofOption;
+  const used = new Set(project.used.map((path) => resolve(path)));
+  return candidates.flatMap((one) =>
+    one.kind === kind && one.isNamed && !used.has(resolve(one.path)) ? one.path : [],
+  );
+}
+
+function describeDoubt({ path, why, doubt }: Left): Difference[] {
+  const name = basename(path);
+  return doubt ? [{ at: `${path}:1`, was: name, why: `not read: ${why}`, kind: 'unread', name, ...doubt }] : [];
+}
+
+function describeNothing(
+  paths: readonly string[],
+  all: readonly Left[],
+  hints: ReadonlyMap<string, string>,
+): UsageError {
+  const rank = ({ doubt, path }: Left): number =>
+    doubt?.affects === 'cluster' ? 0 : hints.has(path) && !path.includes('.service') ? 1 : 2;
+  const left = all.toSorted((a, b) => rank(a) - rank(b));
+  const [first] = left;
+  const shown = left.slice(0, 5).map(({ path, why }) => `  ${path}: ${why}`);
+  const more = left.length > shown.length ? [`  and ${left.length - shown.length} more`] : [];
+  const message = `expected a patroni.yml in ${paths.map((path) => (path === '.' ? 'this folder' : path)).join(', ')}, got none${left.length > 0 ? '. Left:' : ''}`;
+  const fromHosts = 'Give the patroni.yml of each node as it runs, or read the hosts with --ssh HOSTS.';
+  return new UsageError([message, ...shown, ...more].join('\n  '), {
+    code: 'NOTHING_TO_IMPORT',
+    hint: hints.get(first?.path ?? '') ?? fromHosts,
+  });
+}

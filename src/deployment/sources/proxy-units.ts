@@ -1,0 +1,31 @@
+import { basename } from 'node:path';
+import type { Launch } from '../../cluster/source/source.js';
+import { findMissingRestart, parseUnit } from '../systemd-unit.js';
+import { nearestTo } from '../../core/nearest-path.js';
+import { readUserTextOrLatin1 } from '../../core/user-text.js';
+
+export type ProxyProgram = 'haproxy' | 'pgbouncer';
+
+/** Returns the proxy that a unit starts. */
+export function findUnitProxy(text: string): ProxyProgram | undefined {
+  return /^ExecStart=(?:\S+ )?\S*\b(haproxy|pgbouncer)(\s|$)/m.exec(text)?.[1] as ProxyProgram | undefined;
+}
+
+/** Gives each launch of loose files what its program's units say that lie nearest to it. All of those must agree. */
+export async function applyProxyUnits(launches: readonly Launch[], paths: readonly string[]): Promise<Launch[]> {
+  const units = await Promise.all(
+    paths.map(async (path) => ({ path, text: await readUserTextOrLatin1(path, 'a unit') })),
+  );
+  return Promise.all(
+    launches.map(async (launch) => {
+      const own = units.filter(({ text }) => findUnitProxy(text) === launch.program);
+      const all = await Promise.all(
+        nearestTo(launch.files[0]?.path ?? '', own, (unit) => [unit]).map(async (unit) => {
+          const dropIns = await launch.fileSystem.find(`${basename(unit.path)}.d/*.conf`, unit);
+          return findMissingRestart(parseUnit([unit, ...dropIns]));
+        }),
+      );
+      return all[0] && all.every(Boolean) ? { ...launch, staysDown: all[0] } : launch;
+    }),
+  );
+}
