@@ -32,6 +32,7 @@ import { assumedWayOf, listUntestedParts } from './plan/untested.js';
 import { DEFAULT_SUBJECT, verdictOf } from './findings/verdict.js';
 import { namesOfPlace } from '../targets/place.js';
 import { addForecast, sortByWarnings } from './plan/forecast.js';
+import { hasTag } from '../verdict/judge/checks/index.js';
 
 export interface AuditListener extends StageListener {
   /** What the files alone show. */
@@ -239,7 +240,7 @@ function addStep({ option, ...part }: UntestedPart, { input, standard }: Plan): 
 
 /** Whether the harness did not finish, could not keep up, or could not see. Another run may fare better. */
 function wasDisturbed({ noCluster, drill, checks }: RunResult): boolean {
-  const ofHarness = checks.filter(({ name }) => ['harness-health', 'harness-load', 'observation'].includes(name));
+  const ofHarness = checks.filter(({ name }) => hasTag(name, 'harness'));
   return !noCluster && (drill?.brokenOff !== undefined || ofHarness.some(isDoubt));
 }
 

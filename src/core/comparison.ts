@@ -12,6 +12,11 @@ export class Comparison {
     readonly written: number | string,
   ) {}
 
+  /** A time is written with its unit, and a count without one. */
+  get isCount(): boolean {
+    return /\d\s*$/.test(String(this.written));
+  }
+
   holds(measured: number): boolean {
     switch (this.operator) {
       case '<':

@@ -9,6 +9,7 @@ import type { HarmKind } from '../../verdict/hazards/harms.js';
 import type { Measure } from '../result.js';
 import { describeClient } from '../../verdict/judge/routes/clients.js';
 import { quoteLastErrors, staysDown } from '../../verdict/judge/routes/services.js';
+import { findDefinition } from '../../verdict/judge/checks/index.js';
 
 /** The numbers of a run in words, for each kind of harm. Whether one is a harm, only the run's checks say. */
 
@@ -158,23 +159,9 @@ export function leads(kind: 'no-lead' | 'no-route' | 'stuck', { steps = [] }: Ru
   });
 }
 
-const FAILED_CHECKS: Readonly<Record<string, string>> = {
-  convergence: 'a node did not recover',
-  'unexpected-writes': 'the cluster had rows that it had not accepted',
-  'duplicated-writes': 'rows were duplicated',
-  answers: 'Patroni did not carry out the operation',
-  'two-holders': 'two hosts had the virtual IP',
-  archive: 'the archive did not restore the same rows',
-  archiving: 'a new leader could not archive its WAL',
-  subscriber: "the consumer's rows differed from the leader's",
-  clients: 'a driver failed',
-  'read-outage': 'reads never came back',
-  'nothing-left-behind': 'the clean-up left something behind',
-};
-
 /** A clause that fits a heading. The check's own sentences are the measure's `reason`. */
 export function describeFailedCheck(name: string): string {
-  return FAILED_CHECKS[name] ?? `the check ${name} failed`;
+  return findDefinition(name)?.failureSummary ?? `the check ${name} failed`;
 }
 
 export function noFailedCheck({ consumers }: RunResult): Reading {

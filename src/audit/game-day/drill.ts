@@ -22,11 +22,10 @@ import { loss, splitBrain } from '../findings/readings.js';
 import { compareAcross, loadReadings, mergePlans, storeReading } from './resume.js';
 import { REPAIR_ARCHIVE } from '../../verdict/judge/writes/archive.js';
 import { describeUnnoticed } from '../../verdict/judge/routes/services.js';
+import { hasTag } from '../../verdict/judge/checks/index.js';
 
 /** A harm after which a member is out of the cluster, or its data is in doubt. */
 const BREAKING = ['stuck', 'failed-check'];
-/** Failed checks that leave the cluster whole. */
-const OF_READS = ['read-outage', 'read-routing'];
 
 /** The audit's drills on the user's own cluster, one after another. No setting is changed, so no fix is tried. */
 export class ClusterDrills extends Audit {
@@ -195,7 +194,7 @@ export class ClusterDrills extends Audit {
       return last.result.drill.brokenOff;
     const damage = outcome?.measures.find(
       ({ kind, isHarm, run, check = '' }) =>
-        isHarm && run === last?.run && BREAKING.includes(kind) && !OF_READS.includes(check),
+        isHarm && run === last?.run && BREAKING.includes(kind) && !hasTag(check, 'read-route'),
     );
     return damage?.reason?.replace(/\.$/, '') ?? damage?.text;
   }

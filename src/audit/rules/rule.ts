@@ -8,6 +8,7 @@ import type { Sign } from '../../history/no-cluster.js';
 import type { ClusterState } from './cluster-state.js';
 import type { Configuration, Promises } from '../../verdict/hazards/promises.js';
 import type { HarmKind } from '../../verdict/hazards/harms.js';
+import type { CheckName } from '../../verdict/judge/checks/index.js';
 
 /** What the sessions of a route have shown since the last look. */
 export interface RouteState {
@@ -75,7 +76,7 @@ export interface Symptom {
   /** The mistake cannot cause a longer one. */
   upToMs?: number;
   /** Of a `failed-check`: the check that fails. */
-  check?: string;
+  check?: CheckName;
   /** Whether such a drill shows it, where the settings tell. Absent: it may. */
   isExpected?: boolean | undefined;
 }
@@ -169,7 +170,7 @@ export function inAnyDrill(...harms: Exclude<HarmKind, 'failed-check'>[]): Sympt
 }
 
 /** The symptom of a mistake that fails one of the judge's checks, whatever a drill does. */
-export function failing(check: 'answers' | 'convergence' | 'two-holders'): Symptom {
+export function failing(check: CheckName): Symptom {
   return { harm: 'failed-check', check };
 }
 

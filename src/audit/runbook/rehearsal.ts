@@ -1,11 +1,7 @@
 import type { RunResult } from '../../verdict/judge/run-result.js';
 import type { StepSummary } from '../../verdict/judge/events/step-summaries.js';
 import type { Runbook } from '../result.js';
-
-/** A failure of these stands, however busy the machine was, so no repeat follows it. */
-const OF_WRITES = ['lost-writes', 'stale-writes', 'unexpected-writes', 'duplicated-writes'];
-/** What a change must not break. Other checks may be red for the mistakes that it is about to fix. */
-const CHECKS = [...OF_WRITES, 'leader', 'convergence', 'steps'];
+import { hasTag } from '../../verdict/judge/checks/index.js';
 
 export type RehearsalOutcome = Pick<Runbook, 'status' | 'reason' | 'cost'> & {
   /** A busy machine may explain the failure, so the rehearsal is worth repeating. */
@@ -16,7 +12,8 @@ export type RehearsalOutcome = Pick<Runbook, 'status' | 'reason' | 'cost'> & {
 export function judgeRehearsal(result: RunResult): RehearsalOutcome {
   const { steps = [], timings, interrupted, harness } = result;
   const missed = steps.find((step) => step.missed !== null);
-  const proof = result.checks.find(({ name, verdict }) => verdict === 'fail' && OF_WRITES.includes(name));
+  // Harm to the writes stands, however busy the machine was, so no repeat follows it.
+  const proof = result.checks.find(({ name, verdict }) => verdict === 'fail' && hasTag(name, 'ledger'));
   if (proof && result.verdict === 'fail') return { status: 'failed', reason: proof.reason ?? proof.measured };
   if (missed) {
     const [reason, busy] = [`${missed.label} failed: ${missed.outcome}`, busyDuring(missed, result)];
@@ -25,7 +22,8 @@ export function judgeRehearsal(result: RunResult): RehearsalOutcome {
   if (interrupted || !('final-read' in harness.phasesMs)) {
     return { status: 'not-tried', reason: `the rehearsal has no result: ${result.cause ?? result.headline}` };
   }
-  const checks = result.checks.filter(({ name }) => CHECKS.includes(name));
+  // Other checks may be red for the mistakes that the runbook is about to fix.
+  const checks = result.checks.filter(({ name }) => hasTag(name, 'ledger', 'rehearsal'));
   const failed = checks.find(({ verdict }) => verdict === 'fail');
   if (failed) return { status: 'failed', reason: failed.reason ?? failed.measured };
   if (timings.writeOutages?.downAtEnd) return { status: 'failed', reason: 'writes were down at the end' };

@@ -3,7 +3,7 @@ import type { Condition } from '../../verdict/judge/cluster/conditions.js';
 import { totalsOf } from '../../verdict/judge/outage/outage-totals.js';
 import type { RouteOutcome } from '../../verdict/judge/routes/route-types.js';
 import type { Check, RunResult } from '../../verdict/judge/run-result.js';
-import { MEASUREMENT_CHECKS } from '../../verdict/judge/verdict.js';
+import { hasTag } from '../../verdict/judge/checks/index.js';
 import { HA_CYCLE } from '../../run/steps/ha-cycle.js';
 import { wallMsOf } from '../../infra/docker/container-log.js';
 import type { Campaign, Round, RoundRoute } from './campaign.js';
@@ -20,9 +20,7 @@ export const BUSY_MACHINE = 'the machine was busy';
  * measurement too.
  */
 export function leftOutBecause(result: Pick<RunResult, 'verdict' | 'cause' | 'checks' | 'timings'>): string | null {
-  const doubtful = result.checks.find(
-    ({ name, verdict }) => MEASUREMENT_CHECKS.includes(name) && verdict === 'inconclusive',
-  );
+  const doubtful = result.checks.find(({ name, verdict }) => hasTag(name, 'measurement') && verdict === 'inconclusive');
   if (doubtful) return reasonOf(doubtful);
   if (result.verdict !== 'pass' && result.verdict !== 'fail') return result.cause ?? result.verdict;
   if (result.timings.writeOutageMs === null) return NO_END;

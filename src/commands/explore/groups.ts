@@ -1,10 +1,8 @@
 import { grouped } from '../../verdict/judge/events/grouped.js';
 import type { RunRecord } from './store.js';
+import { hasTag } from '../../verdict/judge/checks/index.js';
 
 type Ended = Pick<RunRecord, 'verdict' | 'cause' | 'failed' | 'replication'>;
-
-/** What these checks allow depends on the replication mode, and their reasons say little about the cause. */
-const BY_MODE = ['write-outage', 'lost-writes'];
 
 /** The same for runs that ended for the same reason, whatever their nodes and numbers. */
 export function symptomOf({ verdict, cause, failed: [check = ''], replication }: Ended): string {
@@ -19,7 +17,7 @@ export function symptomOf({ verdict, cause, failed: [check = ''], replication }:
     .replace(/ for N( in N periods)?/g, '')
     .replace(/s\b/g, '')
     .replace(/\s+/g, ' ');
-  return [verdict, check, BY_MODE.includes(check) ? replication : '', words].join('/');
+  return [verdict, check, hasTag(check, 'replication-mode') ? replication : '', words].join('/');
 }
 
 /** Runs with equal symptoms, in the order of their first. */

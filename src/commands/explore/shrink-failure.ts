@@ -10,22 +10,13 @@ import { shrink, type Shrunk } from './shrink.js';
 import { omitted, withFewerSteps, withShorterSteps } from './smaller.js';
 import type { ExploreStore } from './store.js';
 import type { Written } from './written.js';
+import { CHECKS } from '../../verdict/judge/checks/index.js';
 
 export interface ShrunkFailure extends Shrunk<Written> {
   /** The directory of a run in which the smallest has failed. */
   directory: string;
   spentMs: number;
 }
-
-/** Expectations that are about what the steps do together. With fewer steps they would be wrong or invalid. */
-const OF_ALL_STEPS = {
-  leader: ['leader', 'winner'],
-  'write-outage': ['writeOutage'],
-  timeline: ['timeline'],
-  rejoin: ['rejoin'],
-  'read-only': ['readOnly'],
-  'watchdog-resets': ['watchdogResets'],
-};
 
 /** Shrinks with real runs. Those that have a record already count again, with their time. */
 export async function shrinkFailure(
@@ -76,7 +67,7 @@ export async function shrinkFailure(
 /** The scenario without what it says about all its steps, except for the expectation that was missed. */
 function aboutOneCheck({ scenario, check }: Pick<FailedRun, 'scenario' | 'check'>): Written {
   const { expect } = scenario;
-  const others = Object.entries(OF_ALL_STEPS).flatMap(([name, keys]) => (name === check ? [] : keys));
+  const others = CHECKS.flatMap(({ name, keysOfAllSteps = [] }) => (name === check ? [] : keysOfAllSteps));
   const writeOutage = expect.writeOutage === 'promised' ? 'promised' : 'any';
   const staysOut = typeof expect.rejoin === 'string' && check !== 'rejoin' ? { rejoin: 'any' as const } : {};
   return {

@@ -15,6 +15,7 @@ import { proxiesOf } from '../../targets/shared/state.js';
 import { ProxyRoom } from '../state/proxy-room.js';
 import { StateLog } from '../state/log.js';
 import type { ServiceConsent } from '../../scenario/file/commands.js';
+import { hasTag } from '../../verdict/judge/checks/index.js';
 
 export interface LocalOptions extends ServiceConsent {
   /** Jobs share a stack while it is fit. Otherwise each run has its own. */
@@ -147,8 +148,7 @@ function servesNextRun({ scenario, liveSteps }: Job, outcome: RunOutcome): boole
 
 /** Whether all that failed is about time, and says nothing against the state of the cluster. */
 function wasOnlySlow({ result }: RunOutcome): boolean {
-  const ofTime = ['write-outage', 'failed-writes', 'read-outage', 'stale-reads', 'rejoin'];
-  return result.checks.every(({ name, verdict }) => verdict !== 'fail' || ofTime.includes(name));
+  return result.checks.every(({ name, verdict }) => verdict !== 'fail' || hasTag(name, 'speed'));
 }
 
 /** Calls `use` with an executor whose engine has the images for `needs`. @throws as prepareEngine */

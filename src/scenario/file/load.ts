@@ -148,13 +148,15 @@ async function hasBuiltInLimit(scenario: Scenario, file: string): Promise<boolea
 /** Whether the rates of the load are the defaults, and no expectation counts on them, as "< 50" lost writes does. */
 function mayLowerLoad({ expect }: Scenario, source: YamlSource): boolean {
   const isSet = ['writesPerSecond', 'readsPerSecond'].some((key) => source.get(['load', key]) !== undefined);
-  const { lostWrites, failedWrites, staleWrites, routedStaleWrites, misroutes, readsOnPrimary, staleReads } = expect;
-  const limits = [
-    ...(lostWrites instanceof Comparison ? [lostWrites] : [lostWrites.sync, lostWrites.async]),
-    ...[failedWrites, staleWrites, routedStaleWrites, misroutes, readsOnPrimary, staleReads],
-    ...[expect.subscriber, expect.archive].flatMap((copy) => Object.values(copy ?? {})),
-  ];
-  return !isSet && !limits.some((limit) => limit instanceof Comparison && limit.value > 1);
+  const { clients: _clients, watchdogResets: _watchdogResets, ...ofLoad } = expect;
+  // The age of a stale read is a time, but it is measured by the load's writes.
+  const limits = listComparisons(ofLoad).filter((limit) => limit.isCount || limit === expect.staleReads);
+  return !isSet && limits.every(({ value }) => value <= 1);
+}
+
+function listComparisons(value: unknown): Comparison[] {
+  if (value instanceof Comparison) return [value];
+  return typeof value === 'object' && value !== null ? Object.values(value).flatMap(listComparisons) : [];
 }
 
 /** A fault that picks sessions picks those of a service, so no write of the load has to fail. */

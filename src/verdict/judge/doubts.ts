@@ -3,7 +3,8 @@ import { blindReason, type CheckDefinition, type Finding } from './checks/check.
 import { lapsedOf } from './events/lapses.js';
 import { findLoadDoubt } from './harness/load-doubt.js';
 import { isCutShort } from './outage/downtime.js';
-import type { Doubt } from './run-result.js';
+import type { Check, Doubt } from './run-result.js';
+import { findDefinition } from './checks/index.js';
 
 /** All that speaks against taking a finding for the cluster's own doing. verdict.ts weighs it. */
 export function listDoubts(definition: CheckDefinition, finding: Finding, analysis: Analysis): Doubt[] {
@@ -47,7 +48,12 @@ function canAbortExplain({ abortCanExplain }: CheckDefinition, finding: Finding,
 }
 
 /** Whether the run can pass while this check is undecided. */
-export function isDispensable(definition: CheckDefinition, finding: Finding, analysis: Analysis): boolean {
+export function isDispensable(
+  definition: CheckDefinition,
+  finding: Finding,
+  analysis: Analysis,
+  others: readonly Check[],
+): boolean {
   const { askedBy, isHarmless } = definition;
   const { facts, scenario } = analysis;
   if (facts.aborted) return false;
@@ -56,6 +62,7 @@ export function isDispensable(definition: CheckDefinition, finding: Finding, ana
   const asked = scenario.testExpects;
   if (hasWritten && asked && askedBy?.every((key) => !asked.includes(key)))
     return finding.verdict !== 'fail' || finding.isMereDelay === true;
+  const earlier = others.flatMap(({ name }) => findDefinition(name) ?? []);
   // Without evidence, nothing was measured at all.
-  return finding.verdict === 'inconclusive' && finding.evidence.length > 0 && isHarmless?.(analysis) === true;
+  return finding.verdict === 'inconclusive' && finding.evidence.length > 0 && isHarmless?.(analysis, earlier) === true;
 }

@@ -6,12 +6,9 @@ import type { Scenario } from '../../scenario/file/schema.js';
 import { adviceOf } from './advice.js';
 import { analyse, type Analysis } from './analysis.js';
 import { brokenPartOf } from './cluster/broken-part.js';
-import { assertions } from './checks/assertions.js';
 import { runCheck } from './run-check.js';
-import { CHECKS } from './checks/index.js';
-import { clusterForms } from './checks/cluster-forms.js';
+import { CHECKS, hasTag } from './checks/index.js';
 import { drillSummaryIn } from './drill/summary.js';
-import { nothingLeftBehind } from './checks/nothing-left-behind.js';
 import { conditionsOf } from './cluster/conditions.js';
 import { neverBegan, phaseStart, type Facts } from './events/facts.js';
 import { harnessLoadOf } from './harness/harness-load.js';
@@ -39,8 +36,6 @@ import { failoverResult, intervalOf, timingsOf } from './timings.js';
 import { explainCause, type Explanation } from './explain-cause.js';
 import { detectAttach, formatServiceOptions } from '../../scenario/clients/service/options.js';
 
-/** Only these can be held against a run that never began. */
-const BEFORE_LOAD = [assertions, nothingLeftBehind, clusterForms];
 const UNEXPLAINED: Explanation = { sentences: [] };
 const UNKNOWN_LEADER = { before: null, after: null, timelineBefore: null, timelineAfter: null };
 
@@ -54,7 +49,7 @@ export function judge(written: Scenario, events: readonly HistoryEvent[], harnes
   const checks: Check[] = [];
   for (const definition of CHECKS) {
     const check = runCheck(definition, analysis, checks);
-    const isShown = !neverBegan(facts) || (BEFORE_LOAD.includes(definition) && check?.verdict === 'fail');
+    const isShown = !neverBegan(facts) || (hasTag(definition.name, 'before-load') && check?.verdict === 'fail');
     if (check && isShown) checks.push(check);
   }
   const placed = events.find((event) => event.kind === 'placement');

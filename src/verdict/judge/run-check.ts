@@ -16,7 +16,7 @@ export function runCheck(definition: CheckDefinition, analysis: Analysis, others
     const findDoubts = (): Doubt[] => (finding.hazard ? [] : listDoubts(definition, finding, analysis));
     // A bug in an excuse must not lose the failure.
     const doubts = finding.verdict === 'fail' ? orElse(findDoubts, []) : findDoubts();
-    const decision = decide(finding, doubts, isDispensable(definition, finding, analysis));
+    const decision = decide(finding, doubts, isDispensable(definition, finding, analysis, others));
     return { name, ...describeDecision(decision, finding, doubts) };
   } catch (error) {
     return { name, ...inconclusive('–', '–', `the check itself crashed: ${messageOf(error)}`) };

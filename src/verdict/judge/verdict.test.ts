@@ -97,6 +97,7 @@ it('a check that crashes is inconclusive, and the others stand', () => {
   const analysis = analyse(scenario(), leaderKill().events());
   const crashing = {
     name: 'bad',
+    rank: 1,
     machineCanExplain: false,
     judge: () => {
       throw new Error('undefined is not a function');

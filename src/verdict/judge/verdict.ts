@@ -3,6 +3,7 @@ import type { Aborted } from '../../history/events.js';
 import { sentence, type Finding } from './checks/check.js';
 import type { Check, CheckVerdict, Doubt, Verdict } from './run-result.js';
 import type { Analysis } from './analysis.js';
+import { findDefinition, hasTag } from './checks/index.js';
 
 /** A note is an inconclusive check that the run can do without. */
 export type Decision = CheckVerdict | 'note';
@@ -45,62 +46,14 @@ export function isDoubt({ verdict, isNote }: Check): boolean {
 }
 
 /**
- * The order in which failed checks explain a failed run: the worst come first, and those that other failures follow
- * from. Each check is here or in DOUBTFUL.
+ * The check that best explains that verdict: the one with the lowest rank. Only checks of the machine and of the
+ * measurement are ranked for an inconclusive run, since the others' doubts follow from theirs.
  */
-const TELLING = [
-  'assertions',
-  'cluster-forms',
-  'stale-writes',
-  'routed-split-brain',
-  'lost-writes',
-  'subscriber',
-  'archive',
-  'archiving',
-  'two-holders',
-  'misroutes',
-  'unexpected-writes',
-  'duplicated-writes',
-  'steps',
-  'answers',
-  'watchdog-resets',
-  'leader',
-  'takeover',
-  'write-outage',
-  'writes-return',
-  'routes',
-  'clients',
-  'hung-sessions',
-  'never-answered',
-  'failed-writes',
-  'read-only',
-  'timeline',
-  'bootstrap',
-  'rejoin',
-  'old-leader',
-  'convergence',
-  'read-outage',
-  'stale-reads',
-  'readers-leave',
-  'read-routing',
-  'nothing-left-behind',
-];
-/** Checks of the measurement itself: where one of them is inconclusive, a campaign does not use the run's times. */
-export const MEASUREMENT_CHECKS = [
-  'fault-effective',
-  'baseline',
-  'harness-health',
-  'harness-load',
-  'observation',
-  'timings',
-];
-/** The order in which checks explain an inconclusive run: those that others follow from come first. */
-const DOUBTFUL = ['machine', ...MEASUREMENT_CHECKS];
-
-/** The check that best explains that verdict. */
 export function tellingCheck(verdict: 'fail' | 'inconclusive', checks: readonly Check[]): Check | undefined {
-  const order = verdict === 'fail' ? TELLING : DOUBTFUL;
-  const rank = (check: Check): number => (order.includes(check.name) ? order.indexOf(check.name) : order.length);
+  const rank = ({ name }: Check): number => {
+    const isRanked = verdict === 'fail' || hasTag(name, 'machine', 'measurement');
+    return (isRanked ? findDefinition(name)?.rank : undefined) ?? Number.MAX_SAFE_INTEGER;
+  };
   return checks.filter((check) => check.verdict === verdict && !check.isNote).sort((a, b) => rank(a) - rank(b))[0];
 }
 

@@ -12,6 +12,7 @@ import type {
 } from '../judge/run-result.js';
 import { describeRoute } from '../judge/routes/describe-route.js';
 import { formatFates } from '../judge/writes/cancelled-commits.js';
+import type { CheckName } from '../judge/checks/index.js';
 
 export { roughly } from '../../core/units.js';
 
@@ -88,7 +89,7 @@ export function formatCount(value: number, one: string, many = `${one}s`): strin
 }
 
 /** The verdict of the check with this name; null if the scenario does not have it. */
-export function checkVerdict(result: RunResult, name: string): CheckVerdict | null {
+export function checkVerdict(result: RunResult, name: CheckName): CheckVerdict | null {
   return result.checks.find((check) => check.name === name)?.verdict ?? null;
 }
 

@@ -12,6 +12,7 @@ import { LINK_REMEDIES } from './link-remedies.js';
 import { chooseNodeRemedies } from './node-remedies.js';
 import { findRefusal, findRefusedStep, quoteLogs } from './quotes.js';
 import type { Remedy } from './remedy.js';
+import { hasTag, type CheckName } from '../checks/index.js';
 
 /** Why a check failed, beyond what it has measured, and what to do about it. */
 export interface Diagnosis {
@@ -22,17 +23,14 @@ export interface Diagnosis {
 
 export const NO_DIAGNOSIS: Diagnosis = { links: [], sentences: [], remedies: [] };
 
-const OF_OUTAGE = ['write-outage', 'writes-return', 'failed-writes', 'takeover'];
+type Diagnose = (analysis: Analysis, failed: readonly string[]) => Diagnosis;
 
-/** `failed` has the names of all failed checks. */
-export const DIAGNOSES: Readonly<Record<string, (analysis: Analysis, failed: readonly string[]) => Diagnosis>> = {
-  ...Object.fromEntries(OF_OUTAGE.map((name) => [name, diagnoseOutage])),
+/** For the checks that are about neither an outage nor split-brain. `failed` has the names of all failed checks. */
+export const DIAGNOSES: Readonly<Partial<Record<CheckName, Diagnose>>> = {
   timeline: diagnoseOutage,
   leader: diagnoseLeader,
   answers: diagnoseStep,
   steps: diagnoseStep,
-  'stale-writes': diagnoseSplitBrain,
-  'routed-split-brain': diagnoseSplitBrain,
   rejoin: diagnoseAbsence,
   'old-leader': diagnoseAbsence,
   convergence: diagnoseAbsence,
@@ -42,9 +40,17 @@ export const DIAGNOSES: Readonly<Record<string, (analysis: Analysis, failed: rea
 export function diagnose(analysis: Analysis, checks: readonly Check[]): Diagnosis {
   const { name = '' } = tellingCheck('fail', checks) ?? {};
   const failed = checks.filter(({ verdict }) => verdict === 'fail').map((check) => check.name);
-  const diagnosis = DIAGNOSES[name]?.(analysis, failed) ?? NO_DIAGNOSIS;
-  const remedies = HARM_REMEDIES.filter((remedy) => remedy.checks.includes(name) && remedy.when(analysis));
+  const diagnosis = chooseDiagnosis(name)?.(analysis, failed) ?? NO_DIAGNOSIS;
+  const remedies = HARM_REMEDIES.filter(
+    (remedy) => remedy.checks.some((check) => check === name) && remedy.when(analysis),
+  );
   return { ...diagnosis, remedies: [...remedies, ...diagnosis.remedies] };
+}
+
+function chooseDiagnosis(name: string): Diagnose | undefined {
+  if (hasTag(name, 'write-outage')) return diagnoseOutage;
+  if (hasTag(name, 'split-brain')) return diagnoseSplitBrain;
+  return DIAGNOSES[name as CheckName];
 }
 
 function diagnoseOutage(analysis: Analysis, failed: readonly string[]): Diagnosis {
@@ -60,7 +66,8 @@ function diagnoseOutage(analysis: Analysis, failed: readonly string[]): Diagnosi
     sentences.push(`The load was refused with “${refusal}”.`);
 
   // A scenario may also demand an outage. One that was too short needs no remedy.
-  const isTooLong = failed.some((name) => OF_OUTAGE.includes(name)) && durationOf(outage) >= findLowerBoundMs(analysis);
+  const isTooLong =
+    failed.some((name) => hasTag(name, 'write-outage')) && durationOf(outage) >= findLowerBoundMs(analysis);
   const wanted = scenario.expect.leader;
   const useful = LINK_REMEDIES.filter(({ leader }) =>
     leader && wanted !== 'any' ? leader.includes(wanted) : isTooLong,
@@ -87,7 +94,7 @@ function diagnoseLeader(analysis: Analysis, failed: readonly string[]): Diagnosi
 }
 
 function diagnoseStep(analysis: Analysis, failed: readonly string[]): Diagnosis {
-  if (failed.some((name) => OF_OUTAGE.includes(name))) return diagnoseOutage(analysis, failed);
+  if (failed.some((name) => hasTag(name, 'write-outage'))) return diagnoseOutage(analysis, failed);
   const time = findRefusedStep(analysis);
   return { ...NO_DIAGNOSIS, sentences: time ? quoteLogs(analysis, time, analysis.leadership.before) : [] };
 }

@@ -10,13 +10,14 @@ import { commitsWithoutStandby } from '../writes/unprotected-commits.js';
 import { HANG_MS } from './links.js';
 import { findRefusedStep, listLogged } from './quotes.js';
 import type { Remedy } from './remedy.js';
+import { CHECKS, hasTag, type CheckName } from '../checks/index.js';
 
-const SPLIT_BRAIN = ['stale-writes', 'routed-split-brain'];
+const SPLIT_BRAIN = CHECKS.map(({ name }) => name).filter((name) => hasTag(name, 'split-brain'));
 /** The hazards in which only Patroni stands still. A watchdog is frozen along with its machine. */
 const NEED_WATCHDOG = ['patroni-freeze', 'patroni-kill-stays-down', 'dns-outage-patroni-restart'];
 
 /** The remedies that do not depend on a broken link, each with the checks whose failure it mends. */
-export const HARM_REMEDIES: readonly (Remedy<Analysis> & { checks: readonly string[] })[] = [
+export const HARM_REMEDIES: readonly (Remedy<Analysis> & { checks: readonly CheckName[] })[] = [
   {
     text: 'Promote a node only with `patronictl switchover` or `failover`, and let applications write only through a route that follows the leader key.',
     checks: SPLIT_BRAIN,

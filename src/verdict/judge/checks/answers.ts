@@ -1,13 +1,15 @@
 import { traitsOf } from '../../../scenario/faults/registry.js';
 import type { FaultOutcome } from '../../../history/events.js';
 import type { Injection } from '../events/injections.js';
-import { fail, inconclusive, pass, type CheckDefinition } from './check.js';
+import { defineCheck, fail, inconclusive, pass } from './check.js';
 import { describeFault } from '../describe-fault.js';
 import { isFirmlyRefused } from '../harness/beyond-load.js';
 
 /** Whether Patroni answered an operation, or a duplicate node, as the fault expects. */
-export const answers: CheckDefinition = {
+export const answers = defineCheck({
   name: 'answers',
+  rank: 140,
+  failureSummary: 'Patroni did not carry out the operation',
   machineCanExplain: true,
   isBeyondLoad: (analysis) =>
     analysis.injections.some(
@@ -41,7 +43,7 @@ export const answers: CheckDefinition = {
     }
     return pass(expected, measured, ids);
   },
-};
+});
 
 /** The recorded outcome; null: the fault was never in force. */
 function outcomeOf({ effective }: Injection, unrecorded: FaultOutcome): FaultOutcome | null {

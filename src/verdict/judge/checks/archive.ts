@@ -2,16 +2,7 @@ import { exactly } from '../../../core/comparison.js';
 import { formatDuration } from '../../../core/units.js';
 import { archiveDifference } from '../writes/archive.js';
 import { countRows } from '../writes/row-difference.js';
-import {
-  describeShortfall,
-  fail,
-  firstIds,
-  inconclusive,
-  leaderUnread,
-  pass,
-  plural,
-  type CheckDefinition,
-} from './check.js';
+import { defineCheck, describeShortfall, fail, firstIds, inconclusive, leaderUnread, pass, plural } from './check.js';
 import { describeWrites } from './subscriber.js';
 
 const DIFFERENCES = [
@@ -20,8 +11,10 @@ const DIFFERENCES = [
 ] as const;
 
 /** Whether a restore from the WAL archive gives the ledger of the final leader: all of its rows, and no others. */
-export const archive: CheckDefinition = {
+export const archive = defineCheck({
   name: 'archive',
+  rank: 70,
+  failureSummary: 'the archive did not restore the same rows',
   machineCanExplain: false,
   needs: { acknowledgedWrites: true },
   judge: (analysis) => {
@@ -47,4 +40,4 @@ export const archive: CheckDefinition = {
       `the restored archive ${wrong.verb} ${plural(rows.count, 'row')} that ${wrong.which}${describeWrites(writes)}`;
     return fail(expected, measured, reason, [id, ...firstIds(writes)]);
   },
-};
+});

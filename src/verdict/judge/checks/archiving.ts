@@ -1,11 +1,13 @@
 import { describeArchiver, hasGap } from '../writes/archive.js';
-import { fail, firstIds, inconclusive, pass, type CheckDefinition } from './check.js';
+import { defineCheck, fail, firstIds, inconclusive, pass } from './check.js';
 
 const EXPECTED = 'each new leader archives its WAL';
 
 /** Whether archive_command has worked on each member that became the leader of a user's cluster. */
-export const archiving: CheckDefinition = {
+export const archiving = defineCheck({
   name: 'archiving',
+  rank: 80,
+  failureSummary: 'a new leader could not archive its WAL',
   machineCanExplain: false,
   judge: ({ facts: { archivers } }) => {
     if (archivers.length === 0) return null;
@@ -15,4 +17,4 @@ export const archiving: CheckDefinition = {
     if (unread) return inconclusive(EXPECTED, '–', describeArchiver(unread), [unread.id]);
     return pass(EXPECTED, [...new Set(archivers.map(({ node }) => node))].join(', '), firstIds(archivers));
   },
-};
+});

@@ -1,9 +1,11 @@
 import { firstLine } from '../../../core/errors.js';
-import { fail, plural, type CheckDefinition } from './check.js';
+import { defineCheck, fail, plural } from './check.js';
 
 /** Whether the user's own test held. Only its failure is in the history, and no doubt about the run reaches it. */
-export const assertions: CheckDefinition = {
+export const assertions = defineCheck({
   name: 'assertions',
+  rank: 10,
+  tags: ['before-load'],
   machineCanExplain: false,
   judge: ({ facts: { testFailed } }) => {
     const [first] = testFailed?.errors ?? [];
@@ -11,4 +13,4 @@ export const assertions: CheckDefinition = {
     const reason = `The test failed${first.at === undefined ? '' : ` at ${first.at}`}: ${firstLine(first.message)}`;
     return fail('the test passes', plural(testFailed.errors.length, 'error'), reason, [testFailed.id]);
   },
-};
+});

@@ -1,7 +1,7 @@
 import { formatDuration } from '../../../core/units.js';
 import { isRefusedByReplica } from '../routes/misroutes.js';
 import { lowerBound } from '../events/sorted.js';
-import { inconclusive, pass, type CheckDefinition } from './check.js';
+import { defineCheck, inconclusive, pass } from './check.js';
 
 const LEAST_MS = 2000;
 const LEAST_SHARE = 0.9;
@@ -15,8 +15,10 @@ function expectation(refused: number): string {
  * Whether the load before the first fault was enough for a result; modelled on etcd's robustness tests (MinimalQPS).
  * Writes that a replica refused count too: the machine carried them, and the route is judged by `misroutes`.
  */
-export const baseline: CheckDefinition = {
+export const baseline = defineCheck({
   name: 'baseline',
+  rank: 380,
+  tags: ['measurement'],
   machineCanExplain: true,
   askedBy: [],
   judge: ({ facts, leadership }) => {
@@ -41,4 +43,4 @@ export const baseline: CheckDefinition = {
       return inconclusive(expected, measured, 'it is not known which node was the leader before the first fault');
     return pass(expected, `${measured}, ${leadership.before} led`);
   },
-};
+});

@@ -1,13 +1,14 @@
 import type { Bootstrap } from '../../../history/events.js';
 import type { Facts } from '../events/facts.js';
 import { wouldLogRepair } from '../rejoin/rejoin-means.js';
-import { fail, inconclusive, pass, plural, type CheckDefinition } from './check.js';
+import { defineCheck, fail, inconclusive, pass, plural } from './check.js';
 
 const EXPECTED = 'one initdb, one base backup and one active slot for each replica, one initialise key';
 
 /** How the cluster was made. Two nodes that each bootstrap a cluster are a split-brain before the first write. */
-export const bootstrap: CheckDefinition = {
+export const bootstrap = defineCheck({
   name: 'bootstrap',
+  rank: 270,
   machineCanExplain: false,
   judge: ({ scenario, facts }) => {
     if (scenario.expect.bootstrap === undefined) return null;
@@ -26,7 +27,7 @@ export const bootstrap: CheckDefinition = {
       ? pass(EXPECTED, measured, [seen.id])
       : fail(EXPECTED, measured, wrong.join('; '), [seen.id]);
   },
-};
+});
 
 interface Made {
   makers: string[];

@@ -20,9 +20,46 @@ export interface Finding extends Omit<
   isMereDelay?: boolean;
 }
 
+/** What other code may ask about a check, with `hasTag`, so that it keeps no list of names. */
+export type CheckTag =
+  /** It judges the measurement, not the cluster. If it is inconclusive, a campaign leaves the run's times out. */
+  | 'measurement'
+  /** It judges the harness itself. If it is inconclusive, an audit repeats the run. */
+  | 'harness'
+  /** It judges whether the machine kept up. */
+  | 'machine'
+  /** It can fail in a run whose load never began. */
+  | 'before-load'
+  /** It fails when writes are down, so the causes of an outage explain it. */
+  | 'write-outage'
+  /** It fails when two nodes take writes. */
+  | 'split-brain'
+  /** It judges what became of the load's writes. Its failure ends the rehearsal of a runbook at once. */
+  | 'ledger'
+  /** It judges only the route for reads, so `drill` goes on after its failure. */
+  | 'read-route'
+  /** It judges how fast something was. After its failure, a costly stack is still used for the next run. */
+  | 'speed'
+  /** What it allows depends on the replication mode, so `explore` groups its failures by mode. */
+  | 'replication-mode'
+  /** The rehearsal of a runbook has to pass it, as it has to pass those of the ledger. */
+  | 'rehearsal'
+  /** It makes no allowance for a harness that was late, so such a run is inconclusive. */
+  | 'needs-punctual-harness';
+
 /** One question to a run. */
-export interface CheckDefinition {
-  name: string;
+export interface CheckDefinition<Name extends string = string> {
+  name: Name;
+  /**
+   * Of several failed checks, the one with the lowest rank is the cause of the run's verdict. Rank a check before
+   * those whose failure follows from it. RED.md lists the ranks.
+   */
+  rank: number;
+  tags?: readonly CheckTag[];
+  /** Its keys in `expect` that are about what all steps do together. `explore` drops them when it removes steps. */
+  keysOfAllSteps?: readonly (keyof Scenario['expect'])[];
+  /** Its failure as a clause for an audit's heading: "a node did not recover". */
+  failureSummary?: string;
   /**
    * Whether a machine that cannot keep up may cause what the check finds; its failure is then inconclusive
    * (load-doubt.ts). False where a failure is proof under any load: lost, stale, misrouted, duplicated or
@@ -44,8 +81,8 @@ export interface CheckDefinition {
   abortCanExplain?: (analysis: Analysis, finding: Finding) => boolean;
   /** An application's test needs the check only if it has one of these keys in `expect`. Absent: it always does. */
   askedBy?: readonly (keyof Scenario['expect'])[];
-  /** For a check of the measurement: whether the flaw that it found can turn no result of this run. */
-  isHarmless?: (analysis: Analysis) => boolean;
+  /** For a check of the measurement: whether the flaw that it found can turn none of the checks before it. */
+  isHarmless?: (analysis: Analysis, others: readonly CheckDefinition[]) => boolean;
   /** What a pass of the check depends on. */
   needs?: {
     /** At least one acknowledged write: an empty run shows nothing. */
@@ -63,6 +100,11 @@ export interface CheckDefinition {
   quotes?: (error: NodeError, analysis: Analysis) => boolean;
   /** The finding; null where the scenario does not ask for it. `others`: the results of the checks before this one. */
   judge: (analysis: Analysis, others: readonly Check[]) => Finding | null;
+}
+
+/** Keeps the check's name as a literal type, from which the registry derives `CheckName`. */
+export function defineCheck<const Name extends string>(definition: CheckDefinition<Name>): CheckDefinition<Name> {
+  return definition;
 }
 
 /** The text with a capital and a full stop. One of `names` at its start keeps its spelling. */

@@ -3,7 +3,7 @@ import { formatDuration } from '../../../core/units.js';
 import type { HarmKind } from '../../hazards/harms.js';
 import type { Analysis } from '../analysis.js';
 import { describeClient, type ClientOutcome } from '../routes/clients.js';
-import { fail, inconclusive, leaderUnread, pass, plural, type CheckDefinition } from './check.js';
+import { defineCheck, fail, inconclusive, leaderUnread, pass, plural } from './check.js';
 import { expectedOf as expectedLoss } from './lost-writes.js';
 import { isCutShort } from '../outage/downtime.js';
 import { failsPromptly, quoteLastErrors, staysDown } from '../routes/services.js';
@@ -23,8 +23,10 @@ interface Violation {
 }
 
 /** Whether each client kept running, recovered, and stayed within `expect.clients`. */
-export const clients: CheckDefinition = {
+export const clients = defineCheck({
   name: 'clients',
+  rank: 210,
+  failureSummary: 'a driver failed',
   machineCanExplain: (analysis) => !violationsOf(analysis).some(({ isProof, client }) => isProof || client.cause?.bug),
   during: (analysis) => violationsOf(analysis).flatMap(({ client }) => client.outages),
   endless: (analysis) =>
@@ -51,7 +53,7 @@ export const clients: CheckDefinition = {
       return inconclusive(EXPECTED, '–', `the stored ids of ${unread.name} are unknown: ${unread.service?.unread}`);
     return analysis.ledger.truth ? pass(EXPECTED, measured) : inconclusive(EXPECTED, '–', leaderUnread(analysis));
   },
-};
+});
 
 function describeViolation({ client, text, isProof }: Violation): string {
   const { name, cause, service, state } = client;

@@ -1,10 +1,12 @@
-import { fail, formatList, inconclusive, pass, type CheckDefinition } from './check.js';
+import { defineCheck, fail, formatList, inconclusive, pass } from './check.js';
 
 const EXPECTED = 'the nodes form one cluster';
 
 /** Whether the configuration of a drill's twin made a cluster at all. */
-export const clusterForms: CheckDefinition = {
+export const clusterForms = defineCheck({
   name: 'cluster-forms',
+  rank: 20,
+  tags: ['before-load'],
   machineCanExplain: false,
   judge: ({ scenario, facts }) => {
     if (!scenario.expect.drill) return null;
@@ -17,4 +19,4 @@ export const clusterForms: CheckDefinition = {
     ];
     return fail(EXPECTED, 'they did not', reasons.join('; ') || 'the nodes formed no cluster', []);
   },
-};
+});

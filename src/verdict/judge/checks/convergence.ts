@@ -7,7 +7,7 @@ import { finalReadOf } from '../writes/ledger.js';
 import { countRows, RowDifference } from '../writes/row-difference.js';
 import { lastingObstacleOf } from '../rejoin/stuck-node.js';
 import { waitedInVain } from '../events/waits.js';
-import { fail, inconclusive, leaderUnread, formatList, pass, type CheckDefinition } from './check.js';
+import { defineCheck, fail, inconclusive, leaderUnread, formatList, pass } from './check.js';
 import { isStuckUnderAnyLoad } from './rejoin.js';
 import { describeUnsynced } from '../writes/power-loss.js';
 
@@ -17,8 +17,11 @@ const EXPECTED = 'all members: same rows, same timeline';
  * Whether every member that should be back holds what the leader holds, on the leader's timeline, and still has the
  * scenario's parameters of PostgreSQL.
  */
-export const convergence: CheckDefinition = {
+export const convergence = defineCheck({
   name: 'convergence',
+  rank: 300,
+  tags: ['rehearsal'],
+  failureSummary: 'a node did not recover',
   // A busy machine delays a member. It does not take its settings or its WAL away.
   machineCanExplain: (analysis) => {
     const { facts } = analysis;
@@ -100,7 +103,7 @@ export const convergence: CheckDefinition = {
       );
     return pass(expected, `${count}, ${rows} rows, timeline ${truth.timeline ?? '?'}`, [truth.id]);
   },
-};
+});
 
 /** The node of `rejoin: never` or `any`, unless it came back. A second primary is never excused. */
 export function expectedOut({ scenario, facts, rejoin: { node, streaming, leads } }: Analysis): string | null {

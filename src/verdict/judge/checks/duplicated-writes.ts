@@ -1,9 +1,12 @@
 import { exactly } from '../../../core/comparison.js';
-import { inconclusive, judgeCount, leaderUnread, plural, type CheckDefinition } from './check.js';
+import { defineCheck, inconclusive, judgeCount, leaderUnread, plural } from './check.js';
 
 /** Rows that exist more than once: a write was applied twice. */
-export const duplicatedWrites: CheckDefinition = {
+export const duplicatedWrites = defineCheck({
   name: 'duplicated-writes',
+  rank: 120,
+  tags: ['ledger'],
+  failureSummary: 'rows were duplicated',
   machineCanExplain: false,
   needs: { acknowledgedWrites: true },
   judge: (analysis) => {
@@ -17,4 +20,4 @@ export const duplicatedWrites: CheckDefinition = {
       [ledger.truth.id],
     );
   },
-};
+});

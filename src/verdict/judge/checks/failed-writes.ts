@@ -1,9 +1,11 @@
-import { inconclusive, judgeCount, plural, type CheckDefinition } from './check.js';
+import { defineCheck, inconclusive, judgeCount, plural } from './check.js';
 import { isRefusal } from '../harness/ruled-out.js';
 
 /** How many writes of clients failed from the first fault on: for what clients must not notice as an error. */
-export const failedWrites: CheckDefinition = {
+export const failedWrites = defineCheck({
   name: 'failed-writes',
+  rank: 240,
+  tags: ['write-outage', 'speed', 'needs-punctual-harness'],
   machineCanExplain: true,
   isBeyondLoad: ({ scenario: { expect }, facts }) =>
     expect.failedWrites?.holds(0) === true && !expect.failedWrites.holds(1) && facts.unacknowledged.some(isRefusal),
@@ -19,4 +21,4 @@ export const failedWrites: CheckDefinition = {
       : '';
     return judgeCount(wanted, { count, noun: 'failed write' }, () => `${plural(count, 'write')} failed${said}`, first);
   },
-};
+});

@@ -1,13 +1,15 @@
 import { faultSteps, type Injection } from '../events/injections.js';
 import { lapsedOf, mustLast } from '../events/lapses.js';
-import { formatList, inconclusive, pass, plural, type CheckDefinition } from './check.js';
+import { defineCheck, formatList, inconclusive, pass, plural } from './check.js';
 import { describeFault } from '../describe-fault.js';
 
 const EXPECTED = 'every fault proven in force until its heal, and proven gone after it';
 
 /** A fault that never took effect tests nothing, however well the cluster looks. */
-export const faultEffective: CheckDefinition = {
+export const faultEffective = defineCheck({
   name: 'fault-effective',
+  rank: 370,
+  tags: ['measurement'],
   machineCanExplain: (analysis) => lapsedOf(analysis).length === 0,
   judge: (analysis) => {
     const { scenario, injections: causes } = analysis;
@@ -48,7 +50,7 @@ export const faultEffective: CheckDefinition = {
     proofs.push(...left.map(({ fault, target }) => `${fault} of ${target} was skipped`));
     return pass(EXPECTED, `${plural(made.length, 'fault')}: ${proofs.join('; ')}`, made.flatMap(evidence));
   },
-};
+});
 
 /** "db1", or for a fault on its host "db1 with db1-etcd and db1-haproxy". */
 function namesHit({ node, beganMs }: Injection, all: readonly Injection[]): string {

@@ -1,13 +1,15 @@
-import { firstIds, inconclusive, pass, type CheckDefinition } from './check.js';
+import { defineCheck, firstIds, inconclusive, pass } from './check.js';
 
 const EXPECTED = 'event loop ≤ 100 ms or 10 % late around the ends of the outage, ≤ 1 s within';
 
 /** Whether the harness was on time while it measured. */
-export const harnessHealth: CheckDefinition = {
+export const harnessHealth = defineCheck({
   name: 'harness-health',
+  rank: 390,
+  tags: ['measurement', 'harness'],
   machineCanExplain: true,
-  // The checks of outages and of stale writes allow for lateness themselves.
-  isHarmless: ({ scenario }) => scenario.expect.failedWrites === undefined,
+  // Most checks, such as those of outages and of stale writes, allow for lateness themselves.
+  isHarmless: (_analysis, others) => !others.some(({ tags }) => tags?.includes('needs-punctual-harness')),
   judge: ({ harness }) => {
     const measured = `${harness.maxLoopDelayMs.toFixed(0)} ms at most`;
     if (!harness.measured) return inconclusive(EXPECTED, '–', 'the delay of the event loop was not recorded');
@@ -20,4 +22,4 @@ export const harnessHealth: CheckDefinition = {
       firstIds(harness.late),
     );
   },
-};
+});

@@ -1,13 +1,15 @@
 import { harnessLoadOf, type HarnessLoad } from '../harness/harness-load.js';
-import { inconclusive, pass, type CheckDefinition } from './check.js';
+import { defineCheck, inconclusive, pass } from './check.js';
 import { findLowerBoundMs } from './write-outage.js';
 
 /**
  * Whether the harness's own connections, and the sessions that they left at a server, stayed within their limits, so
  * that they cannot explain an outage.
  */
-export const harnessLoad: CheckDefinition = {
+export const harnessLoad = defineCheck({
   name: 'harness-load',
+  rank: 400,
+  tags: ['measurement', 'harness'],
   machineCanExplain: false,
   // The application's own sessions count too.
   askedBy: [],
@@ -25,7 +27,7 @@ export const harnessLoad: CheckDefinition = {
     const reason = `the harness itself ${describeExcess(load)}: a part of the outage may be its own`;
     return inconclusive(expected, measured, reason, [...above, ...crowded].slice(0, 10));
   },
-};
+});
 
 /** What the harness had too much of. */
 function describeExcess({ held, newPerSecond, serverSessions, above, crowded }: HarnessLoad): string {

@@ -4,12 +4,13 @@ import { describeHang, HANG_MS, longestHangOf } from '../drill/hang.js';
 import { findLongestDowntime } from '../outage/downtime.js';
 import { findStalledWriters } from '../outage/hung-sessions.js';
 import { durationOf } from '../outage/outage.js';
-import { fail, pass, type CheckDefinition, type Finding } from './check.js';
+import { defineCheck, fail, pass, type Finding } from './check.js';
 import { isTimedAgain } from '../harness/busy-timings.js';
 
 /** Whether open sessions, or drivers, waited for longer than the cluster was down. */
-export const hungSessions: CheckDefinition = {
+export const hungSessions = defineCheck({
   name: 'hung-sessions',
+  rank: 220,
   machineCanExplain: (analysis) =>
     analysis.scenario.expect.drill
       ? isTimedAgain(analysis) && !longestHangOf(analysis)?.lastsUntilHeal
@@ -34,7 +35,7 @@ export const hungSessions: CheckDefinition = {
     const reason = `${hang.client ? 'the client ' : ''}${describeHang(hang)} for ${time}, while the cluster was down for ${formatDuration(outageMs)}`;
     return fail(expected, length, reason, []);
   },
-};
+});
 
 /** A user's limit on the outage holds for their pool too. That of a built-in scenario is about the cluster. */
 function judgeWriters(analysis: Analysis): Finding | null {

@@ -13,10 +13,16 @@ const PLANTED: Record<string, string> = {
 };
 
 describe('the table of red cases', () => {
-  const rows = CHECKS.map(({ name }) => {
+  const rows = CHECKS.map(({ name, rank }) => {
     const ending = (wanted: string) =>
       (RED_CASES[name] ?? []).filter(({ verdict }) => verdict === wanted).map(({ what }) => what);
-    const cells = [name, ending('fail').join('; '), ending('inconclusive').join('; '), PLANTED[name] ?? ''];
+    const cells = [
+      name,
+      String(rank),
+      ending('fail').join('; '),
+      ending('inconclusive').join('; '),
+      PLANTED[name] ?? '',
+    ];
     return `|${cells.map((cell) => (cell === '' ? ' ' : ` ${cell} `)).join('|')}|`;
   });
   const table = [
@@ -27,8 +33,8 @@ describe('the table of red cases', () => {
     '',
     '`index.test.ts` writes this page: `npx vitest run --project unit src/verdict/judge/checks -u`.',
     '',
-    '| check | fails on | inconclusive on | planted bug |',
-    '| --- | --- | --- | --- |',
+    '| check | rank | fails on | inconclusive on | planted bug |',
+    '| --- | --- | --- | --- | --- |',
     ...rows,
     '',
   ];
@@ -41,7 +47,8 @@ describe('every check', () => {
   it.each(CHECKS.map(({ name }) => name))('%s was seen red', (name) => {
     expect(RED_CASES[name]?.some(({ verdict }) => verdict !== 'pass')).toBe(true);
   });
-  it('has a name of its own', () => {
+  it('has a name and a rank of its own', () => {
+    expect(new Set(CHECKS.map(({ rank }) => rank)).size).toBe(CHECKS.length);
     expect(new Set(CHECKS.map(({ name }) => name)).size).toBe(CHECKS.length);
   });
   it.each(CHECKS.map(({ name }) => name))('%s knows nothing of an empty history, and does not pass', (name) => {

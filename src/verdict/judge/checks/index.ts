@@ -1,8 +1,9 @@
+import type { Check } from '../run-result.js';
 import { answers } from './answers.js';
 import { assertions } from './assertions.js';
 import { baseline } from './baseline.js';
 import { bootstrap } from './bootstrap.js';
-import type { CheckDefinition } from './check.js';
+import type { CheckDefinition, CheckTag } from './check.js';
 import { clients } from './clients.js';
 import { clusterForms } from './cluster-forms.js';
 import { hungSessions } from './hung-sessions.js';
@@ -46,7 +47,7 @@ import { archiving } from './archiving.js';
  * All checks in the order of the report: what the scenario asks, what must always hold, whether the run was able to
  * tell. `machine` is last: it judges the results of the others.
  */
-export const CHECKS: readonly CheckDefinition[] = [
+export const CHECKS = [
   assertions,
   writeOutage,
   writesReturn,
@@ -89,4 +90,22 @@ export const CHECKS: readonly CheckDefinition[] = [
   harnessLoad,
   routes,
   machine,
-];
+] as const;
+
+/** `Check.name` stays a string, since a stored run of another release may have other checks. */
+export type CheckName = (typeof CHECKS)[number]['name'];
+
+/** Undefined for a check that only another release has. */
+export function findDefinition(name: string): CheckDefinition | undefined {
+  return CHECKS.find((definition) => definition.name === name);
+}
+
+/** Whether the check with that name has one of the tags. */
+export function hasTag(name: string, ...tags: CheckTag[]): boolean {
+  return findDefinition(name)?.tags?.some((tag) => tags.includes(tag)) ?? false;
+}
+
+/** The result of one check, if the run has it. */
+export function findCheck(checks: readonly Check[], name: CheckName): Check | undefined {
+  return checks.find((check) => check.name === name);
+}

@@ -4,14 +4,17 @@ import { describeHoldups } from '../failover/holdups.js';
 import { sawLeaderKey } from '../failover/leader.js';
 import { waitedInVain } from '../events/waits.js';
 import { isLeaderBeyondLoad } from '../harness/beyond-load.js';
-import { fail, inconclusive, pass, type CheckDefinition } from './check.js';
+import { defineCheck, fail, inconclusive, pass } from './check.js';
 import { findUnpromoted } from '../failover/promotion.js';
 import { describeUnpromoted } from '../failover/succession.js';
 import { isCutShort } from '../outage/downtime.js';
 
 /** Whether another node leads at the end, or the same one, as the scenario expects. */
-export const leader: CheckDefinition = {
+export const leader = defineCheck({
   name: 'leader',
+  rank: 160,
+  tags: ['rehearsal'],
+  keysOfAllSteps: ['leader', 'winner'],
   machineCanExplain: true,
   waitsFor: ['failover'],
   isBeyondLoad: (analysis) => isLeaderBeyondLoad(analysis, analysis.scenario.expect.leader === 'stays'),
@@ -49,7 +52,7 @@ export const leader: CheckDefinition = {
       return pass(expected, measured, evidence);
     return fail(expected, measured, describeLeader(analysis), evidence);
   },
-};
+});
 
 /** The final read shows which node leads at the end. Only the key shows that no other one led meanwhile. */
 function isConfirmedByRead({ scenario, ledger: { truth } }: Analysis): boolean {

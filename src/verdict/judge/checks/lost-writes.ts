@@ -7,6 +7,7 @@ import { grouped } from '../events/grouped.js';
 import { formatBytes, lsnBytes } from '../events/lsn.js';
 import { distinctNodes } from '../events/nodes.js';
 import {
+  defineCheck,
   fail,
   firstIds,
   inconclusive,
@@ -15,15 +16,16 @@ import {
   formatList,
   pass,
   plural,
-  type CheckDefinition,
   type Finding,
 } from './check.js';
 import { sitePromotionsOf } from '../failover/sites.js';
 import { describeUnsynced } from '../writes/power-loss.js';
 
 /** Acknowledged writes that the final leader does not have. */
-export const lostWrites: CheckDefinition = {
+export const lostWrites = defineCheck({
   name: 'lost-writes',
+  rank: 50,
+  tags: ['ledger', 'replication-mode'],
   machineCanExplain: false,
   hazard: (analysis) => {
     const expectation = expectedOf(analysis);
@@ -56,7 +58,7 @@ export const lostWrites: CheckDefinition = {
       firstIds(ledger.lost),
     );
   },
-};
+});
 
 /** Whether a promoted standby cluster lacked all that was lost. No commit waits for one, and no setting bounds its lag. */
 function isLostWithSite(analysis: Analysis): boolean {

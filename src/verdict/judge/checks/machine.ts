@@ -1,12 +1,14 @@
 import { formatDuration } from '../../../core/units.js';
 import { couldNotKeepUp, describeUnknown, type MachineHealth } from '../harness/machine.js';
-import { firstIds, inconclusive, formatList, pass, type CheckDefinition } from './check.js';
+import { defineCheck, firstIds, inconclusive, formatList, pass } from './check.js';
 
 const EXPECTED = 'CPU and disk to spare, or no failed check that a busy machine may explain';
 
 /** Whether the machine could keep up, as far as that may explain failures of the checks before this one. */
-export const machine: CheckDefinition = {
+export const machine = defineCheck({
   name: 'machine',
+  rank: 360,
+  tags: ['machine'],
   machineCanExplain: false,
   judge: ({ machine: health }, others) => {
     // Nothing was measured: an older history, or a kernel that reports nothing. Then no failure is excused either.
@@ -18,7 +20,7 @@ export const machine: CheckDefinition = {
     const reason = `${couldNotKeepUp(health)}, which may explain ${formatList(doubtful)}`;
     return inconclusive(EXPECTED, measured, reason, evidence);
   },
-};
+});
 
 /** "CPU saturated for 12.0 s of 61.0 s; in the worst second tasks waited for 96 % of it, and 0 % was idle". */
 function describePressure(health: MachineHealth): string {

@@ -6,12 +6,13 @@ import type { Facts } from '../events/facts.js';
 import type { Misroutes } from '../routes/misroutes.js';
 import { findEarlyMisroutes } from '../routes/proxy-start.js';
 import { unprobedNodes } from '../events/observation.js';
-import { firstIds, inconclusive, judgeCount, formatList, pass, plural, type CheckDefinition } from './check.js';
+import { defineCheck, firstIds, inconclusive, judgeCount, formatList, pass, plural } from './check.js';
 import { isPrimary } from '../failover/leader.js';
 
 /** Write sessions that a route gave to a read-only node. */
-export const misroutes: CheckDefinition = {
+export const misroutes = defineCheck({
   name: 'misroutes',
+  rank: 100,
   machineCanExplain: false,
   needs: {
     sight: ['probe', 'answers'],
@@ -48,7 +49,7 @@ export const misroutes: CheckDefinition = {
       firstIds(writes),
     );
   },
-};
+});
 
 interface Judged {
   facts: Facts;

@@ -1,12 +1,13 @@
 import { neverAnsweredOf } from '../drill/hang.js';
-import { fail, pass, plural, type CheckDefinition } from './check.js';
+import { defineCheck, fail, pass, plural } from './check.js';
 import { isCutShort } from '../outage/downtime.js';
 
 const EXPECTED = 'every connection without a timeout is answered or closed';
 
 /** Whether an application without timeouts would still hang after the recovery. */
-export const neverAnswered: CheckDefinition = {
+export const neverAnswered = defineCheck({
   name: 'never-answered',
+  rank: 230,
   machineCanExplain: false,
   needs: { acknowledgedWrites: true },
   abortCanExplain: isCutShort,
@@ -19,4 +20,4 @@ export const neverAnswered: CheckDefinition = {
     if (expectation === 'any') return pass(expectation, measured, evidence);
     return count === 0 ? pass(EXPECTED, measured) : fail(EXPECTED, measured, text, evidence);
   },
-};
+});

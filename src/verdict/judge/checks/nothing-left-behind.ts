@@ -1,8 +1,11 @@
-import { fail, firstIds, inconclusive, pass, plural, type CheckDefinition } from './check.js';
+import { defineCheck, fail, firstIds, inconclusive, pass, plural } from './check.js';
 
 /** Whether the heal and the tear-down removed everything that the harness had made. */
-export const nothingLeftBehind: CheckDefinition = {
+export const nothingLeftBehind = defineCheck({
   name: 'nothing-left-behind',
+  rank: 350,
+  tags: ['before-load'],
+  failureSummary: 'the clean-up left something behind',
   // A slow tear-down may be the machine's fault. What is found after it is ours.
   machineCanExplain: ({ facts: { leftovers } }) =>
     leftovers.every(({ items, isUnfinished }) => items.length === 0 || isUnfinished === true),
@@ -17,4 +20,4 @@ export const nothingLeftBehind: CheckDefinition = {
     const isMereDelay = left.every(({ isUnfinished }) => isUnfinished);
     return { ...fail('nothing', plural(items.length, 'item'), reason, firstIds(left)), isMereDelay };
   },
-};
+});

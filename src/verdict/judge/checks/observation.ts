@@ -1,10 +1,12 @@
-import { blindReason, inconclusive, pass, plural, type CheckDefinition } from './check.js';
+import { defineCheck, blindReason, inconclusive, pass, plural } from './check.js';
 
 const EXPECTED = 'no observer blind for 1 s or more from the first fault to the last heal and the rejoin';
 
 /** Whether every observer that should have seen the failover could. */
-export const observation: CheckDefinition = {
+export const observation = defineCheck({
   name: 'observation',
+  rank: 410,
+  tags: ['measurement', 'harness'],
   machineCanExplain: true,
   // A check that depends on one of these observers says so in `needs`, and is itself in doubt if that was blind.
   isHarmless: ({ blindness }) => blindness.every(({ kind }) => kind === 'dcs' || kind === 'proxy' || kind === 'probe'),
@@ -26,4 +28,4 @@ export const observation: CheckDefinition = {
       blindness.flatMap(({ events }) => events),
     );
   },
-};
+});

@@ -1,15 +1,16 @@
 import { formatDuration } from '../../../core/units.js';
 import { isErrorBeyondLoad } from '../harness/beyond-load.js';
 import { describeObstacle } from '../rejoin/stuck-node.js';
-import { fail, inconclusive, pass, type CheckDefinition } from './check.js';
+import { defineCheck, fail, inconclusive, pass } from './check.js';
 import { isStuckUnderAnyLoad } from './rejoin.js';
 import { isCutShort } from '../outage/downtime.js';
 
 const EXPECTED = 'the old leader follows the new one';
 
 /** Whether the old leader came back by itself. Unlike `rejoin`, it does not make the run wait for a node that is stuck. */
-export const oldLeader: CheckDefinition = {
+export const oldLeader = defineCheck({
   name: 'old-leader',
+  rank: 290,
   machineCanExplain: (analysis) => !isStuckUnderAnyLoad(analysis),
   isBeyondLoad: (analysis) =>
     analysis.nodeErrors.some((error) => error.node === analysis.rejoin.node && isErrorBeyondLoad(error, analysis)),
@@ -28,4 +29,4 @@ export const oldLeader: CheckDefinition = {
       evidence,
     );
   },
-};
+});

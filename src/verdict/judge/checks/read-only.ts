@@ -2,7 +2,7 @@ import { formatDuration } from '../../../core/units.js';
 import type { DirectWrite } from '../../../history/events.js';
 import type { Analysis } from '../analysis.js';
 import { READ_ONLY } from '../../../core/sqlstates.js';
-import { fail, inconclusive, pass, type CheckDefinition } from './check.js';
+import { defineCheck, fail, inconclusive, pass } from './check.js';
 import { judgeReplicas } from './replicas-read-only.js';
 import { findCutOffMs, isCutShort } from '../outage/downtime.js';
 
@@ -11,8 +11,10 @@ const EXPECTED = 'every node refuses writes (25006) until the heal';
 const WATCHED_MS = 3000;
 
 /** Whether direct writes to all nodes, the former leader included, or to all replicas were refused as read-only. */
-export const readOnly: CheckDefinition = {
+export const readOnly = defineCheck({
   name: 'read-only',
+  rank: 250,
+  keysOfAllSteps: ['readOnly'],
   machineCanExplain: true,
   needs: { sight: ['probe'] },
   abortCanExplain: (analysis) =>
@@ -50,7 +52,7 @@ export const readOnly: CheckDefinition = {
     const message = facts.directWrites.find(({ id }) => id === evidence[0])?.message;
     return pass(EXPECTED, `${said.join(', ')}: ${message ?? ''}`, evidence);
   },
-};
+});
 
 function healBegan({ injections }: Analysis): number | null {
   const heals = injections.flatMap(({ healing }) => healing?.t ?? []);

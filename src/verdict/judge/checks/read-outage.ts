@@ -6,14 +6,17 @@ import { hits } from '../events/injections.js';
 import { explainStall } from '../harness/machine.js';
 import { durationOf } from '../outage/outage.js';
 import { hadNoReaders } from '../reads/reads.js';
-import { fail, inconclusive, pass, WITHIN_ERROR, type CheckDefinition } from './check.js';
+import { defineCheck, fail, inconclusive, pass, WITHIN_ERROR } from './check.js';
 import { judgeDuration } from './durations.js';
 
 const OWN_LATENESS = 'the harness itself was late, and no read failed';
 
 /** The longest time without a successful read on the read-only port. */
-export const readOutage: CheckDefinition = {
+export const readOutage = defineCheck({
   name: 'read-outage',
+  rank: 310,
+  tags: ['read-route', 'speed'],
+  failureSummary: 'reads never came back',
   machineCanExplain: (analysis) => !(findLastingReadOutage(analysis) && wasEveryReplicaHit(analysis)),
   during: ({ readOutage: outage }) => [outage.main],
   endless: (analysis) =>
@@ -64,7 +67,7 @@ export const readOutage: CheckDefinition = {
     if (outage.mayBeOurs) return inconclusive(expected, text, OWN_LATENESS, evidence);
     return minMs === 0 ? inconclusive(expected, text, WITHIN_ERROR, evidence) : failure;
   },
-};
+});
 
 /** Then no replica could have served reads, however idle the machine. */
 function wasEveryReplicaHit({ facts, injections, leadership }: Analysis): boolean {

@@ -1,7 +1,7 @@
 import { routerModelOf } from '../../../cluster/components/router-models.js';
 import { routeOf } from '../../../history/route.js';
 import { hadNoReaders } from '../reads/reads.js';
-import { describeShortfall, fail, firstIds, inconclusive, pass, plural, type CheckDefinition } from './check.js';
+import { defineCheck, describeShortfall, fail, firstIds, inconclusive, pass, plural } from './check.js';
 
 const capitalize = (text: string) => text.charAt(0).toUpperCase() + text.slice(1);
 
@@ -10,8 +10,10 @@ const capitalize = (text: string) => text.charAt(0).toUpperCase() + text.slice(1
  * `/read-only` and the like accept it, so reads on the leader are then only reported. A node that has just become
  * primary does not count, nor does a session from before that.
  */
-export const readRouting: CheckDefinition = {
+export const readRouting = defineCheck({
   name: 'read-routing',
+  rank: 340,
+  tags: ['read-route'],
   machineCanExplain: true,
   needs: {
     sight: ['probe', 'answers'],
@@ -49,4 +51,4 @@ export const readRouting: CheckDefinition = {
     const finding = fail(expected, counted, shortfall ?? reason, firstIds(late));
     return { ...finding, isShortfall: shortfall !== null, isMereDelay: true };
   },
-};
+});

@@ -5,13 +5,14 @@ import { formatBytes, lsnBytes } from '../events/lsn.js';
 import { durationOf } from '../outage/outage.js';
 import { readCountsOf } from '../reads/reads.js';
 import type { Interval } from '../run-result.js';
-import { fail, inconclusive, pass, type CheckDefinition } from './check.js';
+import { defineCheck, fail, inconclusive, pass } from './check.js';
 
 const EXPECTED = 'readers leave a replica that stays behind';
 
 /** Whether the route for reads gave up a replica that replays nothing, before its fault was healed. */
-export const readersLeave: CheckDefinition = {
+export const readersLeave = defineCheck({
   name: 'readers-leave',
+  rank: 330,
   machineCanExplain: false,
   judge: (analysis) => {
     const { readersLeave: isAsked, lagLimitBytes } = analysis.scenario.expect.drill ?? {};
@@ -28,7 +29,7 @@ export const readersLeave: CheckDefinition = {
       return inconclusive(EXPECTED, measured, `the drill wrote only ${formatBytes(walBytes)} of WAL, within the limit`);
     return fail(EXPECTED, measured, `Readers got ever older rows for as long as the fault lasted (${length}).`, []);
   },
-};
+});
 
 function walDuring({ facts }: Analysis, { fromMs, toMs }: Interval): number {
   const positions = facts.acks.flatMap(({ t, lsn }) => (t >= fromMs && t <= toMs ? (lsnBytes(lsn) ?? []) : []));

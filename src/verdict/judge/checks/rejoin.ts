@@ -3,12 +3,15 @@ import type { Analysis } from '../analysis.js';
 import { NEEDS_INFO } from '../rejoin/rejoin-means.js';
 import type { Recovery } from '../rejoin/rejoin.js';
 import { describeObstacle, staysOut } from '../rejoin/stuck-node.js';
-import { fail, inconclusive, pass, type CheckDefinition, type Finding } from './check.js';
+import { defineCheck, fail, inconclusive, pass, type Finding } from './check.js';
 import { isCutShort } from '../outage/downtime.js';
 
 /** How the target came back after its heal, and how soon. Not judged where the scenario does not ask. */
-export const rejoin: CheckDefinition = {
+export const rejoin = defineCheck({
   name: 'rejoin',
+  rank: 280,
+  tags: ['speed'],
+  keysOfAllSteps: ['rejoin'],
   // A busy machine delays a node. It neither brings one back nor makes its WAL diverge.
   machineCanExplain: (analysis) =>
     analysis.scenario.expect.rejoin !== 'never' && !isStuckUnderAnyLoad(analysis) && !lacksOnlyLog(analysis),
@@ -27,7 +30,7 @@ export const rejoin: CheckDefinition = {
     const worst = all.find(({ verdict }) => verdict === 'fail') ?? all.find(({ verdict }) => verdict !== 'pass');
     return worst ?? { ...first, measured: all.map(({ measured }) => measured).join('; ') };
   },
-};
+});
 
 /** Whether the target is stuck however fast the machine is. A Patroni that is slow to start refuses a reinit. */
 export function isStuckUnderAnyLoad({ rejoin: { node, obstacle }, injections }: Analysis): boolean {

@@ -1,11 +1,13 @@
 import { hazardOfStaleWrites } from '../cluster/known-hazards.js';
 import { exactly } from '../../../core/comparison.js';
 import { acknowledgedBy, describePeriods } from '../writes/split-brain.js';
-import { firstIds, judgeCount, formatList, type CheckDefinition } from './check.js';
+import { defineCheck, firstIds, judgeCount, formatList } from './check.js';
 
 /** Two nodes that took writes through the read-write port in the same period: the split-brain reached clients. */
-export const routedSplitBrain: CheckDefinition = {
+export const routedSplitBrain = defineCheck({
   name: 'routed-split-brain',
+  rank: 40,
+  tags: ['split-brain'],
   machineCanExplain: false,
   hazard: (analysis) =>
     (analysis.scenario.expect.routedStaleWrites?.holds(0) ?? true) ? hazardOfStaleWrites(analysis) : undefined,
@@ -22,4 +24,4 @@ export const routedSplitBrain: CheckDefinition = {
       [...(witness ? [witness.id] : []), ...firstIds(stale)],
     );
   },
-};
+});

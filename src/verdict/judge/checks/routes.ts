@@ -1,12 +1,13 @@
 import type { Analysis } from '../analysis.js';
-import { fail, formatList, inconclusive, pass, type CheckDefinition } from './check.js';
+import { defineCheck, fail, formatList, inconclusive, pass } from './check.js';
 import { isCutShort } from '../outage/downtime.js';
 
 const EXPECTED = 'each route takes writes before the fault and at the end';
 
 /** Whether every route of a run with several can be compared: it took writes, and came back after the failover. */
-export const routes: CheckDefinition = {
+export const routes = defineCheck({
   name: 'routes',
+  rank: 200,
   machineCanExplain: true,
   waitsFor: ['routes'],
   askedBy: [],
@@ -30,7 +31,7 @@ export const routes: CheckDefinition = {
     const evidence = down.flatMap(({ outage }) => outage.main?.last.id ?? []);
     return fail(EXPECTED, measured, `writes never came back on ${formatList(names)}`, evidence);
   },
-};
+});
 
 type Routes = Analysis['routes'];
 

@@ -1,12 +1,14 @@
 import { exactly, parseComparison, parseCount } from '../../../core/comparison.js';
 import { formatDuration } from '../../../core/units.js';
 import { describeStaleReads } from '../reads/stale-reads.js';
-import { firstIds, inconclusive, judgeCount, pass, plural, type CheckDefinition } from './check.js';
+import { defineCheck, firstIds, inconclusive, judgeCount, pass, plural } from './check.js';
 import { judgeDuration } from './durations.js';
 
 /** How many reads were stale, or how far behind the worst was. Not judged where the scenario does not ask. */
-export const staleReads: CheckDefinition = {
+export const staleReads = defineCheck({
   name: 'stale-reads',
+  rank: 320,
+  tags: ['speed'],
   machineCanExplain: true,
   during: ({ staleReads: { reads } }) => reads.map(({ startMs, t }) => ({ fromMs: startMs, toMs: t })),
   needs: { acknowledgedWrites: true },
@@ -28,4 +30,4 @@ export const staleReads: CheckDefinition = {
     const between = { minMs: worstMs, maxMs: worstMs };
     return judgeDuration(limit, { lengthMs: worstMs, between, text, evidence }, seen);
   },
-};
+});

@@ -9,16 +9,7 @@ import { failureModeOf } from '../failover/predictions.js';
 import { findPromotedWithoutKey } from '../failover/promotion.js';
 import { acknowledgedBy, describePeriods } from '../writes/split-brain.js';
 import { findUnseenPrimaries } from '../writes/unseen-primaries.js';
-import {
-  blindReason,
-  firstIds,
-  inconclusive,
-  judgeCount,
-  formatList,
-  pass,
-  plural,
-  type CheckDefinition,
-} from './check.js';
+import { defineCheck, blindReason, firstIds, inconclusive, judgeCount, formatList, pass, plural } from './check.js';
 import { describeUnit } from '../cluster/supervisor.js';
 import { resetsOf } from '../cluster/watchdog.js';
 import { NOT_SERVING } from '../failover/command-causes.js';
@@ -26,8 +17,10 @@ import { NOT_SERVING } from '../failover/command-causes.js';
 /**
  * Writes that a node acknowledged after a newer timeline had taken writes: split-brain, proven by two acknowledgements.
  */
-export const staleWrites: CheckDefinition = {
+export const staleWrites = defineCheck({
   name: 'stale-writes',
+  rank: 30,
+  tags: ['split-brain', 'ledger'],
   machineCanExplain: false,
   hazard: (analysis) => (analysis.scenario.expect.staleWrites.holds(0) ? hazardOfStaleWrites(analysis) : undefined),
   needs: { acknowledgedWrites: true, sight: ['answers'] },
@@ -57,7 +50,7 @@ export const staleWrites: CheckDefinition = {
       [...new Set(evidence)],
     );
   },
-};
+});
 
 /** "patroni1 acknowledged 412 writes on timeline 1 for 18.2 s after patroni2 had taken writes on timeline 2: …" */
 function describeStaleWrites(analysis: Analysis): string {

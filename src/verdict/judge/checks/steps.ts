@@ -1,14 +1,16 @@
 import { describeStep } from '../../../history/step-stage.js';
 import { actionSteps, singleSteps } from '../../../scenario/file/steps.js';
 import { HARMS } from '../../hazards/harms.js';
-import { fail, firstIds, inconclusive, pass, plural, type CheckDefinition } from './check.js';
+import { defineCheck, fail, firstIds, inconclusive, pass, plural } from './check.js';
 import { findCutOffMs } from '../outage/downtime.js';
 
 const EXPECTED = 'every step ends as the scenario says';
 
 /** Whether commands, changes of the configuration, surges and waits for a log line had their expected outcome. */
-export const steps: CheckDefinition = {
+export const steps = defineCheck({
   name: 'steps',
+  rank: 130,
+  tags: ['rehearsal'],
   // A deadline that has passed proves little on a machine that was busy for half of the wait, unless a log says why.
   machineCanExplain: ({ facts: { steps: stages } }) => {
     const missed = stages.filter((stage) => stage.missed !== undefined);
@@ -44,4 +46,4 @@ export const steps: CheckDefinition = {
     if (open) return inconclusive(EXPECTED, 'not all ended', `step ${open.index + 1} has no outcome`);
     return pass(EXPECTED, plural(actions.length, 'step'), firstIds(ended));
   },
-};
+});

@@ -6,6 +6,7 @@ import type { ConsumerFacts } from '../writes/consumers.js';
 import { distinctNodes } from '../events/nodes.js';
 import type { RowDifference } from '../writes/row-difference.js';
 import {
+  defineCheck,
   describeShortfall,
   fail,
   firstIds,
@@ -14,7 +15,6 @@ import {
   leaderUnread,
   pass,
   plural,
-  type CheckDefinition,
   type Finding,
 } from './check.js';
 
@@ -24,8 +24,10 @@ type Wanted = Readonly<Record<'missed' | 'doubled' | 'ahead', Comparison>>;
 const SAME: Wanted = { missed: exactly(0), doubled: exactly(0), ahead: exactly(0) };
 
 /** Whether a logical subscriber holds the rows of the final leader: each of them, once, and no others. */
-export const subscriber: CheckDefinition = {
+export const subscriber = defineCheck({
   name: 'subscriber',
+  rank: 60,
+  failureSummary: "the consumer's rows differed from the leader's",
   machineCanExplain: false,
   needs: { acknowledgedWrites: true },
   judge: (analysis) => {
@@ -33,7 +35,7 @@ export const subscriber: CheckDefinition = {
     const worst = (verdict: Finding['verdict']) => findings.find((finding) => finding.verdict === verdict);
     return worst('fail') ?? worst('inconclusive') ?? findings[0] ?? null;
   },
-};
+});
 
 function judgeOne(analysis: Analysis, consumer: ConsumerFacts): Finding {
   const wanted = analysis.scenario.expect.subscriber ?? SAME;

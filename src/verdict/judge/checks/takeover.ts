@@ -1,14 +1,16 @@
 import type { Analysis } from '../analysis.js';
 import { faultTimeOf, outageUntilHeal } from '../drill/until-heal.js';
-import { fail, inconclusive, pass, type CheckDefinition } from './check.js';
+import { defineCheck, fail, inconclusive, pass } from './check.js';
 import { listTakeovers } from '../failover/succession.js';
 
 const EXPECTED = 'another node takes over while the fault lasts';
 const NONE = 'No other node took over while the fault lasted';
 
 /** Whether a drill that takes the leader away has tested a failover. */
-export const takeover: CheckDefinition = {
+export const takeover = defineCheck({
   name: 'takeover',
+  rank: 170,
+  tags: ['write-outage'],
   needsFaults: true,
   machineCanExplain: ({ scenario }) => scenario.expect.drill?.foretoldOutage !== 'until-heal',
   endless: outageUntilHeal,
@@ -21,7 +23,7 @@ export const takeover: CheckDefinition = {
     if (outage) return fail(EXPECTED, 'none did', `${NONE}, and writes were down.`, [outage.last.id]);
     return inconclusive(EXPECTED, 'none did', `${NONE}, so the drill has not tested a failover.`);
   },
-};
+});
 
 /** The first other node that was seen to lead before the first heal began. */
 function successorOf(analysis: Analysis): string | null {

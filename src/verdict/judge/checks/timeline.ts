@@ -1,10 +1,12 @@
-import { fail, inconclusive, pass, type CheckDefinition } from './check.js';
+import { defineCheck, fail, inconclusive, pass } from './check.js';
 import { isCutShort } from '../outage/downtime.js';
 import { isLeaderBeyondLoad } from '../harness/beyond-load.js';
 
 /** Whether the timeline went up by one, or stayed, as the scenario expects. */
-export const timeline: CheckDefinition = {
+export const timeline = defineCheck({
   name: 'timeline',
+  rank: 260,
+  keysOfAllSteps: ['timeline'],
   machineCanExplain: true,
   isBeyondLoad: (analysis) => isLeaderBeyondLoad(analysis, analysis.scenario.expect.timeline === 'same'),
   askedBy: ['timeline'],
@@ -23,4 +25,4 @@ export const timeline: CheckDefinition = {
     const seen = before === after ? `stayed at ${before}` : `went from ${before} to ${after}`;
     return fail(expected, measured, `The timeline ${seen}, but the scenario expects ${expected}.`, evidence);
   },
-};
+});

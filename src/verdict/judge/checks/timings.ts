@@ -1,10 +1,12 @@
 import { messageOf } from '../../../core/errors.js';
 import { measureTimings } from '../timings.js';
-import { inconclusive, type CheckDefinition } from './check.js';
+import { defineCheck, inconclusive } from './check.js';
 
 /** Shown only where the timings could not be computed: their absence must not pass for a run without an outage. */
-export const timings: CheckDefinition = {
+export const timings = defineCheck({
   name: 'timings',
+  rank: 420,
+  tags: ['measurement'],
   machineCanExplain: false,
   judge: (analysis) => {
     try {
@@ -14,4 +16,4 @@ export const timings: CheckDefinition = {
       return inconclusive('measured', 'unknown', `the timings could not be computed: ${messageOf(error)}`);
     }
   },
-};
+});

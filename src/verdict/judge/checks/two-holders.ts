@@ -1,15 +1,17 @@
 import { formatDuration } from '../../../core/units.js';
 import { durationOf } from '../outage/outage.js';
 import { isOfRun, overlapsOf } from '../routes/two-holders.js';
-import { formatList, inconclusive, pass, type CheckDefinition } from './check.js';
+import { defineCheck, formatList, inconclusive, pass } from './check.js';
 import { judgeDuration } from './durations.js';
 
 /**
  * The longest time for which two nodes had the same moving address: each client is then at the node whose ARP answer it
  * heard last.
  */
-export const twoHolders: CheckDefinition = {
+export const twoHolders = defineCheck({
   name: 'two-holders',
+  rank: 90,
+  failureSummary: 'two hosts had the virtual IP',
   machineCanExplain: true,
   during: ({ facts }) => overlapsOf(facts),
   askedBy: ['twoHolders'],
@@ -34,4 +36,4 @@ export const twoHolders: CheckDefinition = {
       : 'no two nodes had the virtual IP at once';
     return judgeDuration(expectation, { lengthMs, between, text, evidence }, reason);
   },
-};
+});

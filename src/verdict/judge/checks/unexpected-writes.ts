@@ -1,9 +1,12 @@
 import { exactly } from '../../../core/comparison.js';
-import { firstIds, inconclusive, judgeCount, leaderUnread, plural, type CheckDefinition } from './check.js';
+import { defineCheck, firstIds, inconclusive, judgeCount, leaderUnread, plural } from './check.js';
 
 /** Rows that should not exist: definitely rejected, or never sent. Either the database or the harness is wrong. */
-export const unexpectedWrites: CheckDefinition = {
+export const unexpectedWrites = defineCheck({
   name: 'unexpected-writes',
+  rank: 110,
+  tags: ['ledger'],
+  failureSummary: 'the cluster had rows that it had not accepted',
   machineCanExplain: false,
   needs: { acknowledgedWrites: true },
   judge: (analysis) => {
@@ -18,4 +21,4 @@ export const unexpectedWrites: CheckDefinition = {
       ...firstIds(ledger.rejectedButPresent),
     ]);
   },
-};
+});

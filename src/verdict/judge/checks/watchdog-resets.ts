@@ -1,10 +1,12 @@
 import { ranBefore } from '../rejoin/rejoin-means.js';
 import { describeResets, resetsOf } from '../cluster/watchdog.js';
-import { firstIds, inconclusive, judgeCount, type CheckDefinition } from './check.js';
+import { defineCheck, firstIds, inconclusive, judgeCount } from './check.js';
 
 /** How often an emulated watchdog reset its node. Not judged where the scenario does not ask. */
-export const watchdogResets: CheckDefinition = {
+export const watchdogResets = defineCheck({
   name: 'watchdog-resets',
+  rank: 150,
+  keysOfAllSteps: ['watchdogResets'],
   machineCanExplain: false,
   needs: { sight: ['logs'] },
   judge: ({ scenario, facts }) => {
@@ -15,4 +17,4 @@ export const watchdogResets: CheckDefinition = {
     const resets = resetsOf(facts);
     return judgeCount(expected, { count: resets.length, noun: 'reset' }, () => describeResets(facts), firstIds(resets));
   },
-};
+});

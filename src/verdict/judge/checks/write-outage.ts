@@ -17,23 +17,17 @@ import { lacksStandby, NO_STANDBY } from '../outage/no-standby.js';
 import { sessionTimesOf } from '../outage/session-times.js';
 import { describeSilentProxy } from '../outage/silent-proxy.js';
 import { outageBounds } from '../outage/write-outage.js';
-import {
-  fail,
-  formatList,
-  inconclusive,
-  pass,
-  plural,
-  WITHIN_ERROR,
-  type CheckDefinition,
-  type Finding,
-} from './check.js';
+import { defineCheck, fail, formatList, inconclusive, pass, plural, WITHIN_ERROR, type Finding } from './check.js';
 import { judgeDuration, type MeasuredDuration } from './durations.js';
 import { isTimedAgain } from '../harness/busy-timings.js';
 import { isRefusal, measureRuledOutMs } from '../harness/ruled-out.js';
 
 /** How long no write of the load was acknowledged: T1 → T8. */
-export const writeOutage: CheckDefinition = {
+export const writeOutage = defineCheck({
   name: 'write-outage',
+  rank: 180,
+  tags: ['write-outage', 'speed', 'replication-mode'],
+  keysOfAllSteps: ['writeOutage'],
   machineCanExplain: (analysis) => !isOutageForetold(analysis) || isTimedAgain(analysis),
   during: (analysis) => [breachOf(analysis)?.outage ?? findJudgedDowntime(analysis) ?? analysis.outage.worst],
   endless: (analysis) => {
@@ -83,7 +77,7 @@ export const writeOutage: CheckDefinition = {
     if (finding.verdict === 'inconclusive') return inconclusive(expected, one.text, reason, one.evidence);
     return { ...finding, doubts: [{ kind: 'measurement', reason }] };
   },
-};
+});
 
 /** Whether an error that no delay causes has lasted to the end, or the fault alone kept writes away for too long. */
 function isDownUnderAnyLoad(analysis: Analysis): boolean {

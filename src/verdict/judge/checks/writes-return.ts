@@ -2,13 +2,15 @@ import { formatDuration } from '../../../core/units.js';
 import { findLongestDowntime } from '../outage/downtime.js';
 import { outageUntilHeal } from '../drill/until-heal.js';
 import { durationOf } from '../outage/outage.js';
-import { fail, inconclusive, pass, type CheckDefinition } from './check.js';
+import { defineCheck, fail, inconclusive, pass } from './check.js';
 
 const EXPECTED = 'writes come back while the fault lasts';
 
 /** An outage that only the heal ends lasts, in production, until a person acts. So no limit holds for it. */
-export const writesReturn: CheckDefinition = {
+export const writesReturn = defineCheck({
   name: 'writes-return',
+  rank: 190,
+  tags: ['write-outage'],
   needsFaults: true,
   machineCanExplain: ({ scenario }) => scenario.expect.drill?.foretoldOutage !== 'until-heal',
   endless: outageUntilHeal,
@@ -27,4 +29,4 @@ export const writesReturn: CheckDefinition = {
     if (expectation === 'any') return pass(expected, measured, evidence);
     return fail(expected, measured, `Writes were down for as long as the fault lasted (${length}).`, evidence);
   },
-};
+});
