@@ -1,5 +1,6 @@
 import type { ClientEvent } from './client.js';
 import type { ConsumerRead, ConsumerState } from './consumer.js';
+import type { Decision, ListedStandbys, NoDecisions } from './decision.js';
 import type { EffectiveConfig } from './effective-config.js';
 import type { FaultStage } from './fault-stage.js';
 import type { FinalRead } from './final-read.js';
@@ -203,6 +204,8 @@ export interface Member extends Base {
   replicationState?: string;
   /** It has the tag `nostream`, and restores WAL from the archive. */
   followsArchive?: true;
+  /** Those of its tags that Patroni acts on. Absent if it has none, and in older histories. */
+  tags?: { [name: string]: string };
   /** For how long it had not read its DCS. Only `watch` records it, of a leader that has just lost its key. */
   dcsUnseenMs?: number;
 }
@@ -326,6 +329,9 @@ export type HistoryEvent =
   | ContainerState
   | LogLine
   | LogError
+  | Decision
+  | NoDecisions
+  | ListedStandbys
   | FaultStage
   | StepStage
   | Gap

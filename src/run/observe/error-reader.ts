@@ -1,7 +1,7 @@
 import type { LogError } from '../../history/log-error.js';
 import { parseLogEntry, type LogEntry } from './log-entry.js';
 import { tagOf } from './log-tags.js';
-import { maskMessage } from './mask-secrets.js';
+import { formatMessage } from './mask-secrets.js';
 import { maskCommand } from '../../core/mask-command.js';
 
 export type LogPosition = Pick<LogError, 't' | 'unc' | 'src' | 'node' | 'lineNumber' | 'source'>;
@@ -34,10 +34,7 @@ const NOISE = [
 ];
 /** The output of pg_isready and pg_ctl, which Patroni runs all the time. */
 const OF_POLL = /:\d+ - |^server \w+$/;
-/** How Python names an object in an exception. It would take the room of the reason, which follows it. */
-const PYTHON_OBJECT = /<[\w.]+ object at 0x[\da-f]+>[:,] /g;
 const LONGEST_LINE = 20_000;
-const LONGEST_PART = 300;
 
 interface OpenError {
   program: LogError['program'];
@@ -144,18 +141,11 @@ export class ErrorReader {
 
   private report({ program, parts, at, isWarning }: OpenError): void {
     if (NOISE.some((pattern) => pattern.test(parts.join(': ')))) return;
-    const message = parts.filter(Boolean).map(formatPart).join(': ');
+    const message = parts
+      .filter(Boolean)
+      .map((part) => formatMessage(part))
+      .join(': ');
     const tag = tagOf(message);
     if (message !== '') this.onError({ ...at, program, message, ...(tag && { tag }), ...(isWarning && { isWarning }) });
   }
-}
-
-function formatPart(part: string): string {
-  const text = maskMessage(
-    part
-      .replaceAll(PYTHON_OBJECT, '')
-      .replaceAll(/[\s\p{Cc}]+/gu, ' ')
-      .trim(),
-  );
-  return text.length > LONGEST_PART ? `${text.slice(0, LONGEST_PART)}…` : text;
 }

@@ -31,6 +31,7 @@ async function eventsOf(role: string, times: number[]): Promise<object[]> {
   return events;
 }
 
+const NO_DECISIONS = { kind: 'no-decisions', node: 'db1' };
 const gapFrom = (fromMs: number) => [{ kind: 'gap', node: 'db1', fromMs, t: END_MS, isEmptyLog: true }];
 
 it.concurrent.for([
@@ -41,7 +42,7 @@ it.concurrent.for([
   { role: 'haproxy', log: 'quiet', times: [1000], events: [] },
 ])('counts the gaps of $role with a log that is $log', async ({ role, times, events }) => {
   simulateTime();
-  expect(await eventsOf(role, times)).toMatchObject(events);
+  expect(await eventsOf(role, times)).toMatchObject(role === 'patroni' ? [...events, NO_DECISIONS] : events);
 });
 
 it("records an error in a host's journal with its line in the masked copy", async () => {
@@ -76,6 +77,7 @@ it("records an error in a host's journal with its line in the masked copy", asyn
   const message = 'no login with password=[hidden]';
   expect(events).toMatchObject([
     { kind: 'log-error', message, lineNumber: 3, source: 'the journal of patroni.service' },
+    NO_DECISIONS,
   ]);
   expect(readFileSync(join(logsDir, 'db1.log'), 'utf8').split('\n')[2]).toContain(message);
 });

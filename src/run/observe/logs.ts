@@ -15,6 +15,7 @@ import { tagOf } from './log-tags.js';
 import { maskSecrets } from './mask-secrets.js';
 import { readRecoveryLine } from '../../history/data.js';
 import { outputLogOf } from '../../targets/inspect/logs/sources.js';
+import { DecisionRecorder } from './decision-recorder.js';
 import { ErrorRecorder } from './error-recorder.js';
 
 /** Minimum interval between recorded lines with the same repeating tag. An outage of the DCS logs hundreds of them. */
@@ -29,6 +30,8 @@ const QUIET_MS = 1000;
 export interface LogOptions {
   remoteOf: RemoteOf;
   node: StackNode;
+  /** The names of the cluster's members. */
+  members?: readonly string[];
   /** Where the file with all lines goes. */
   logsDir: string;
   clock: Clock;
@@ -66,12 +69,14 @@ export class LogObserver implements Observer {
   private lookingBack: Promise<void> | undefined;
   private readonly lastTagged = new Map<string, number>();
   private readonly errors: ErrorRecorder;
+  private readonly decisions: DecisionRecorder;
   private readonly titles = new Map<LogSource | undefined, string>();
   private writtenLines = 0;
 
   constructor(private readonly options: LogOptions) {
     const { node, logsDir, clock } = options;
     this.errors = new ErrorRecorder(options.record);
+    this.decisions = new DecisionRecorder(options.record, options.members ?? []);
     this.file = createWriteStream(join(logsDir, `${node.name}.log`));
     this.file.on('error', (error) => this.gap(clock.now(), `cannot write the log file: ${messageOf(error)}`));
   }
@@ -155,6 +160,8 @@ export class LogObserver implements Observer {
     this.over.abort();
     await Promise.all([this.reading, this.ofSources, this.lookingBack]);
     this.errors.flush();
+    this.decisions.flush();
+    this.reportNoDecisions();
     this.file.end();
     await finished(this.file).catch(() => undefined);
   }
@@ -171,6 +178,12 @@ export class LogObserver implements Observer {
     this.gap(isPatroni && !isReadable ? 0 : clock.now(), `no line of the log of ${node.name} was read`);
   }
 
+  private reportNoDecisions(): void {
+    const { node, clock, record } = this.options;
+    if (node.role !== 'patroni' || this.decisions.hasDecisions) return;
+    record({ kind: 'no-decisions', t: clock.now(), unc: 0, src: 'logs', node: node.name });
+  }
+
   private line({ wallMs, uncMs = 0, text: raw }: LogLine, { offset, unc }: ClockOffset, source?: LogSource): void {
     this.hasLines = true;
     if (this.file.writableEnded || this.isCopy(raw, source)) return;
@@ -185,7 +198,10 @@ export class LogObserver implements Observer {
     const place = { node: name, lineNumber: this.writtenLines + 1, ...(title !== undefined && { source: title }) };
     this.writtenLines += text.split('\n').length;
     // A masked line of CSV or JSON no longer parses, so the recorder masks what it takes.
-    if (node.role === 'patroni') this.errors.read(raw, { ...at, ...place });
+    if (node.role === 'patroni') {
+      this.errors.read(raw, { ...at, ...place });
+      this.decisions.read(raw, { ...at, ...place });
+    }
     const change = readLine(text);
     if (change) record({ ...change, ...at });
     if (readRecoveryLine(text)) record({ kind: 'recovery-log', ...at, node: name, line: text });

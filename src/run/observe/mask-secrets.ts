@@ -12,21 +12,29 @@ const IN_URL = /(:\/\/[^\s:/@]*:)\S*@/g;
 const FROM_LITERAL = /(?:'(?![st]\b)|\$[A-Za-z_]*\$).*/s;
 /** Patroni logs a script with its arguments, and any of them can be a password. */
 const ARGUMENTS = /(script `[^\s`]+ ).*(?=` exited)/s;
+/** Patroni logs these commands whole, and both values of a parameter that it changes. */
+const BEFORE_COMMAND =
+  /(bootstrap script: |fetch the missing wal: |Trying to archive \S+: |Changed \S+ from (?!'?(?:\d+[a-zA-Z]{0,3}|on|off)'? to )).*/s;
 /** The value of a parameter that holds a command or a login, and the part of one that does not parse. */
 const BEFORE_VALUE =
   /(_(?:command|conninfo)"?:? (?=")|connection string syntax: |command was: |near token |\s-[pP] ?(?=\S)).*/s;
-/** The exceptions of the network and of a DCS. Their text is the library's own, while a KeyError quotes a user's value. */
+/** The exceptions of the network, a DCS and Patroni. Their text is their own, while a KeyError quotes a user's value. */
 const OF_NETWORK =
-  /\b(?:(?:New)?Connect|ReadTimeout|Timeout|Protocol|Remote|SSL|Retry|Etcd|Consul|ZooKeeper|K8s|Kubernetes)\w*(?:\(|: )(?:\d+, )?/;
-/** The quotes that stay: a host, an apostrophe, a plain path, an answer of etcd, and the text of such an exception. */
+  /\b(?:(?:New)?Connect|ReadTimeout|Timeout|Protocol|Remote|SSL|Retry|Etcd|Consul|ZooKeeper|K8s|Kubernetes|PostgresConnection|PatroniFatal|Watchdog|DCS)\w*(?:\(|: )(?:\d+, )?/;
+/** The quotes that stay: a host, an apostrophe, a plain path or value, a slot, an answer of etcd, and such an exception. */
 const HARMLESS_QUOTES = [
   /(?<=host=)'[\w.-]*'/.source,
   `(?<=${OF_NETWORK.source})'[^']*'`,
   /'[st]\b/.source,
   /'\/[\w./-]*'/.source,
+  /(?<=(?:from|to) )'(?:\d+[a-zA-Z]{0,3}|on|off)'/.source,
+  /(?<=slot )'\w+'/.source,
   /'etcdserver: [^']*'/.source,
 ];
-const FROM_QUOTED = new RegExp(`^((?:[^']|${HARMLESS_QUOTES.join('|')})*)(.*)`, 's');
+const UNTIL_QUOTED = new RegExp(`^(?:[^']|${HARMLESS_QUOTES.join('|')})*`);
+/** How Python names an object in an exception. It would take the room of the reason, which follows it. */
+const PYTHON_OBJECT = /<[\w.]+ object at 0x[\da-f]+>[:,] /g;
+const LONGEST_MESSAGE = 300;
 const OF_PATRONI = /^[\d-]{10} [\d:]{8},\d{3} [A-Z]+: /;
 /** Whole messages of systemd and HAProxy that quote only a result of a unit, or the name of a section. */
 const HARMLESS = [
@@ -48,16 +56,27 @@ export function maskSecrets(line: string): string {
   return keepsQuotes ? masked : masked.replace(FROM_LITERAL, HIDDEN);
 }
 
-/** As `maskSecrets`, for an error message that reports quote. */
-export function maskMessage(message: string): string {
-  return maskMarked(message)
-    .replace(BEFORE_VALUE, `$1${HIDDEN}`)
-    .replace(FROM_QUOTED, (_all, plain: string, rest: string) => (rest === '' ? plain : plain + HIDDEN));
+/** A message as reports quote it: one short line, masked as by `maskSecrets`. The names of `members` keep their quotes. */
+export function formatMessage(message: string, members: readonly string[] = []): string {
+  const line = message
+    .replaceAll(PYTHON_OBJECT, '')
+    .replaceAll(/[\s\p{Cc}]+/gu, ' ')
+    .trim();
+  const text = maskQuoted(maskMarked(line).replace(BEFORE_VALUE, `$1${HIDDEN}`), members);
+  return text.length > LONGEST_MESSAGE ? `${text.slice(0, LONGEST_MESSAGE)}…` : text;
+}
+
+function maskQuoted(text: string, members: readonly string[]): string {
+  // The stand-in has the length of the name, so the position of the first harmful quote holds for the text too.
+  const plain = members.reduce((rest, name) => rest.replaceAll(`'${name}'`, '_'.repeat(name.length + 2)), text);
+  const { length } = UNTIL_QUOTED.exec(plain)?.[0] ?? '';
+  return length === text.length ? text : text.slice(0, length) + HIDDEN;
 }
 
 function maskMarked(text: string): string {
   return text
     .replace(ARGUMENTS, `$1${HIDDEN}`)
+    .replace(BEFORE_COMMAND, `$1${HIDDEN}`)
     .replace(BEFORE_SQL, `$1${HIDDEN}`)
     .replace(BEFORE_SECRET, `$1${HIDDEN}`)
     .replaceAll(IN_URL, `$1${HIDDEN}@`);

@@ -58,10 +58,11 @@ export async function startObservers(
   try {
     cleanup.add('event loop delay', watchLoopDelay('main', RESOLUTION_MS.elsewhere, clock, record));
     if (cluster.isUserProject) await findLogs(remotes.remoteOf, cluster.nodes);
+    const members = patroniNodes(cluster).map(({ name }) => name);
     const logs = cluster.nodes.map((node) => {
       const readLog = node.writeBackend ? readHaproxyLog : programOf(cluster, node)?.readLog;
       const readLine = (line: string) => readMove(node.name, line) ?? readLog?.(node, line) ?? null;
-      return new LogObserver({ remoteOf: remotes.remoteOf, node, logsDir, clock, record, readLine });
+      return new LogObserver({ remoteOf: remotes.remoteOf, node, members, logsDir, clock, record, readLine });
     });
     for (const log of logs) cleanup.add('a log', () => log.stop());
     await Promise.all(logs.map((log) => log.follow()));

@@ -65,7 +65,12 @@ export function describeEvent(event: HistoryEvent): string {
     case 'log':
       return withoutTimestamp(event.line);
     case 'log-error':
+    case 'decision':
       return event.message;
+    case 'no-decisions':
+      return `Patroni on ${event.node} logged no INFO line`;
+    case 'listed-standbys':
+      return `synchronous standbys: ${event.standbys.join(', ') || 'none'}`;
     case 'fault': {
       const stage = event.isStillDown ? 'over, but not healed' : event.stage;
       if (event.beside !== undefined) return `${describeFault(event)} ${event.node}, with ${event.beside}, ${stage}`;

@@ -4,7 +4,7 @@ import type { PollRate } from '../../../history/poll-rate.js';
 import type { RecordEvent } from '../../../history/events.js';
 import type { StackNode } from '../cluster.js';
 import { GapKeeper, poll, type Observer } from '../observer.js';
-import { LEADER_ROLES, patroniMembers } from './client.js';
+import { LEADER_ROLES, patroniMembers, SYNCHRONOUS_ROLES } from './client.js';
 
 const SRC = 'patroni-cluster';
 const EVERY_MS = 50;
@@ -32,6 +32,7 @@ export function observeLeader(
   { clock, record, pollRate, idleEveryMs = IDLE_EVERY_MS }: LeaderContext,
 ): Observer {
   let holder: string | null | undefined;
+  let standbys: string[] = [];
   let last: StackNode | undefined;
   let answeredMs = clock.now();
   const gap = new GapKeeper(SRC, BLIND_AFTER_MS, clock, record);
@@ -56,6 +57,10 @@ export function observeLeader(
       // The key has changed since the last answer; the middle is off by at most half of that time.
       const unc = (t - answeredMs) / 2;
       answeredMs = t;
+      const named = listed.filter(({ role }) => SYNCHRONOUS_ROLES.includes(role)).map(({ name }) => name);
+      if (named.join() !== standbys.join())
+        record({ kind: 'listed-standbys', t, unc: 2 * unc, src: SRC, standbys: named });
+      standbys = named;
       const now = listed.find(({ role }) => LEADER_ROLES.includes(role))?.name ?? null;
       if (now === holder) return;
       const isFirst = holder === undefined;

@@ -1,7 +1,9 @@
 import type { Clock } from '../../../core/clock.js';
 import type { PollRate } from '../../../history/poll-rate.js';
-import type { RecordEvent } from '../../../history/events.js';
-import { followsArchive, patroniStatus } from './client.js';
+import type { Member, RecordEvent } from '../../../history/events.js';
+import { followsArchive, patroniStatus, type PatroniStatus } from './client.js';
+import { TAG_NAMES } from './tags.js';
+import { scalarText } from './values.js';
 import type { StackNode } from '../cluster.js';
 import { poll, type Observer } from '../observer.js';
 
@@ -43,7 +45,14 @@ export function observePatroni(
         ...(status.timeline == null ? {} : { timeline: status.timeline }),
         ...(status.replication_state === undefined ? {} : { replicationState: status.replication_state }),
         ...(followsArchive(status) && { followsArchive: true }),
+        ...pickTags(status),
       }),
     failed: (_error, t, unc) => change(t, unc, { reachable: false }),
   });
+}
+
+/** Any other tag is the user's own label, and may hold anything. */
+function pickTags({ tags = {} }: PatroniStatus): Pick<Member, 'tags'> {
+  const names = TAG_NAMES.filter((name) => scalarText(tags[name]));
+  return names.length > 0 ? { tags: Object.fromEntries(names.map((name) => [name, scalarText(tags[name])])) } : {};
 }

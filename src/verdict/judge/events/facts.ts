@@ -46,6 +46,7 @@ import type { ArchiveRestore } from '../../../history/archive-restore.js';
 import type { StepStage } from '../../../history/step-stage.js';
 import type { ClientConnect, ClientEnd, ClientRead, ClientStart, ClientWrite } from '../../../history/client.js';
 import { isAcknowledged } from '../writes/ledger.js';
+import type { Decision, ListedStandbys, NoDecisions } from '../../../history/decision.js';
 import type { LogError } from '../../../history/log-error.js';
 
 /**
@@ -85,6 +86,9 @@ export interface Facts {
   containers: ContainerState[];
   logs: LogLine[];
   logErrors: LogError[];
+  decisions: Decision[];
+  noDecisions: NoDecisions[];
+  listedStandbys: ListedStandbys[];
   recoveryLogs: RecoveryLog[];
   databases: Database[];
   background: BackgroundLoad[];
@@ -241,6 +245,9 @@ export function indexFacts(events: readonly HistoryEvent[], fallbackLoad: Load):
     containers: before(kinds.of('container')),
     logs: before(kinds.of('log')),
     logErrors: before(kinds.of('log-error')),
+    decisions: before(kinds.of('decision')),
+    noDecisions: kinds.of('no-decisions'),
+    listedStandbys: before(kinds.of('listed-standbys')),
     recoveryLogs: before(kinds.of('recovery-log')),
     databases: kinds.of('database'),
     background: kinds.of('background'),
