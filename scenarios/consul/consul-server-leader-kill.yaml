@@ -2,7 +2,7 @@
 name: consul-server-leader-kill
 title: Consul's leader dies
 act: >
-  Nothing at once. Bring the server back soon, since Consul loses its quorum if another one fails; if PostgreSQL was
+  Nothing at once. Bring the Consul server back soon, since another failure costs Consul its quorum; if PostgreSQL was
   demoted meanwhile, raise retry_timeout and ttl (docs/reference/findings.md#dead-consul-server).
 description: >
   The leader of Consul's three servers is killed; the two others elect a new one, which restarts the timers of all

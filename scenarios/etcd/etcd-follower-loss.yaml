@@ -2,7 +2,7 @@
 name: etcd-follower-loss
 title: An etcd follower dies
 act: >
-  Nothing at once. Bring the member back soon, since etcd loses its quorum if another member fails, and check
+  Nothing at once. Bring the etcd member back soon, since etcd loses its quorum if another member fails, and check
   `etcdctl endpoint health --cluster`.
 description: >
   One etcd follower is killed. Neither the cluster nor its clients may notice.

@@ -2,7 +2,7 @@
 name: etcd-leader-loss
 title: The etcd leader dies
 act: >
-  Bring the member back soon: etcd loses its quorum if another member fails. If PostgreSQL was demoted, raise
+  Bring the etcd member back soon: etcd loses its quorum if another member fails. If PostgreSQL was demoted, raise
   retry_timeout above etcd's election, and ttl with it.
 description: >
   The leader of etcd is killed; the two others elect a new one. PostgreSQL has to go on under the same leader without a

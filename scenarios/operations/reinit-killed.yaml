@@ -2,7 +2,7 @@
 name: reinit-killed
 title: A replica dies while it is reinitialized
 act: >
-  Reinitialize the replica again: `patronictl reinit`. It does not do that by itself, and the cluster has one
+  Reinitialize the replica again: `patronictl reinit`. Patroni does not do that by itself, and the cluster has one
   replica fewer until then.
 description: >
   A replica takes a base backup when its host dies. What it had copied is neither empty nor a database. After the start

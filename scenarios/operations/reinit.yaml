@@ -2,7 +2,7 @@
 name: reinit
 title: A replica is reinitialized
 act: >
-  Nothing: there is one replica fewer until its base backup is done. Watch `patronictl list` until it streams.
+  Nothing: there is one replica fewer until its base backup is done. Watch `patronictl list` until the replica streams.
 description: >
   POST /reinitialize to a replica: it takes a new base backup while writers go on.
 reference: Patroni's docs/rest_api.rst

@@ -2,7 +2,7 @@
 name: switchover
 title: A planned switchover
 act: >
-  Nothing: it is planned. Do it while no long transaction is open, and check that the old leader streams
+  Nothing: it is planned. Switch over while no long transaction is open, and check that the old leader streams
   afterwards (`patronictl list`).
 description: >
   POST /switchover to the leader. It has to be short, lose nothing, and the old leader follows without

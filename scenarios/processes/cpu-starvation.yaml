@@ -2,8 +2,8 @@
 name: cpu-starvation
 title: The leader gets next to no CPU
 act: >
-  Give the leader's host its CPU back, or stop that node so that a replica takes over: Patroni often does not. Alert
-  on a proxy whose write server flaps.
+  Free the leader's CPU, or stop that node so a replica takes over: Patroni often does not fail over. Alert on a
+  flapping server in the proxy.
 description: >
   The leader's container may use 3 % of one core for 40 s, longer than the ttl: a noisy neighbour on an overbooked
   host. As a rule it goes on renewing its leader key, so no replica takes over. Now and then it is too slow for

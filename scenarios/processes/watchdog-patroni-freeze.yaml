@@ -2,7 +2,7 @@
 name: watchdog-patroni-freeze
 title: Patroni freezes on a leader that has a watchdog
 act: >
-  Nothing: the watchdog resets the node before a replica takes over. Check that it streams after its boot
+  Nothing: the watchdog resets the node before a replica takes over. Check that the node streams after its boot
   (`patronictl list`).
 description: >
   The remedy for patroni-freeze. The frozen Patroni no longer feeds the emulated device, which kills PostgreSQL

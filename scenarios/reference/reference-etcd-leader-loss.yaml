@@ -2,7 +2,7 @@
 name: reference-etcd-leader-loss
 title: The etcd leader dies, two nodes
 act: >
-  Nothing at once. Bring the member back soon, since etcd loses its quorum if another member fails.
+  Nothing at once. Bring the etcd member back soon, since etcd loses its quorum if another member fails.
 description: >
   One of three etcd members dies, the etcd leader. The two others elect a new one. There are errors in Patroni's log,
   and the cluster goes on.

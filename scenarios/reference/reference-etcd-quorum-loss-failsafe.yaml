@@ -2,7 +2,7 @@
 name: reference-etcd-quorum-loss-failsafe
 title: etcd loses its quorum, two nodes with failsafe mode
 act: >
-  Restore etcd's quorum soon. Until then do not stop or restart any member: the leader stays primary only while the
+  Restore etcd's quorum soon. Until then do not stop or restart any Patroni: the leader stays primary only while the
   replica answers it.
 description: >
   Two of three etcd members die. failsafe_mode is in the DCS, and the leader reaches the replica's REST API. It keeps

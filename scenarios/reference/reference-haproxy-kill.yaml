@@ -2,7 +2,7 @@
 name: reference-haproxy-kill
 title: The proxy with the virtual IP dies, and the other one takes over
 act: >
-  Nothing at once: the virtual IP moves to the other proxy. Start the dead one soon, and expect a second, short
+  Nothing at once: the virtual IP moves to the other proxy. Start the dead proxy soon, and expect a second, short
   interruption when it takes the virtual IP back.
 description: >
   Two HAProxies share a virtual IP through keepalived. The host with the virtual IP is killed; keepalived on the

@@ -2,8 +2,8 @@
 name: cascade
 title: A replica dies from which another one streams
 act: >
-  Nothing at once: the other replica turns to the leader when the lost one's member key expires. Bring the lost one
-  back, and check that both stream (`patronictl list`).
+  Nothing at once: the other replica turns to the leader when the dead node's member key expires. Restart the dead
+  replica, and check that both replicas stream (`patronictl list`).
 description: >
   patroni3 has the tag replicatefrom, and streams from patroni2, which is killed. patroni3 gets no WAL until the member
   key of patroni2 expires, and then follows the leader. Writers must not notice.

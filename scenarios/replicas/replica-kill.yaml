@@ -2,8 +2,8 @@
 name: replica-kill
 title: A replica dies
 act: >
-  Nothing at once: reads move to the other replica. Bring the lost one back, and check that it streams
-  (`patronictl list`).
+  Nothing at once: reads move to the other replica. Bring the dead replica back, and check that it streams (`patronictl
+  list`).
 description: >
   A replica is killed with its container and started again. Writers must not notice; reads move to the other
   replica.

@@ -2,7 +2,7 @@
 name: replica-patroni-kill
 title: Patroni dies on a replica
 act: >
-  Nothing: its supervisor starts Patroni again, and PostgreSQL goes on. Afterwards look in its log for the cause.
+  Nothing: its supervisor starts Patroni again, and PostgreSQL goes on. Afterwards look in Patroni's log for the cause.
 description: >
   SIGKILL of Patroni on a replica. Its supervisor starts it again, and writers must not notice.
 reference: Pigsty's HA drills, case 4B

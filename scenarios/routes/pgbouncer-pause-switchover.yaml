@@ -2,7 +2,7 @@
 name: pgbouncer-pause-switchover
 title: A planned switchover while PgBouncer is paused
 act: >
-  Nothing: it is planned. `PAUSE`, switchover, wait until HAProxy routes to the new leader, `RESUME`; keep
+  Nothing: it is planned. Send `PAUSE`, switch over, and send `RESUME` once HAProxy routes to the new leader; keep
   transactions short, and client timeouts long.
 description: >
   PgBouncer in front of HAProxy, with transaction pools. PAUSE lets each transaction finish and closes the connections

@@ -2,7 +2,7 @@
 name: disk-stall-fenced
 title: The leader's disk hangs, and the node is powered off
 act: >
-  Let a failing write probe power the leader off. Writes are back one ttl later.
+  Have your monitoring power the leader off when test writes fail. Writes are back one ttl later.
 description: >
   The remedy for disk-stall: 5 s into the stall the leader loses power, as by a fencing agent. Its key expires, and the
   synchronous standby takes over with every acknowledged write.

@@ -2,8 +2,8 @@
 name: leader-and-commit-standby-kill
 title: The leader and a standby die together
 act: >
-  Look at `patronictl list`. If there is no leader, bring one of the dead ones back: only they have every
-  acknowledged write.
+  Look at `patronictl list`. If there is no leader, bring one of the dead nodes back: only they have every acknowledged
+  write.
 description: >
   The leader is killed, and a standby that commits wait for right after it. With asynchronous replication the third
   node is promoted, without the writes that it has not got. With one synchronous standby, or a quorum of one, the

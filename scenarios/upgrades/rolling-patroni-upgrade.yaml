@@ -2,7 +2,7 @@
 name: rolling-patroni-upgrade
 title: Patroni 3 is upgraded to 4, the replicas first
 act: >
-  Patroni's notes ask for 3.1 or later before 4. Upgrade the replicas, switch over, then upgrade the old leader; between
+  Upgrade to Patroni 4 only from 3.1 or later. Upgrade the replicas, switch over, then upgrade the old leader; between
   the steps wait until all stream (`patronictl list`).
 description: >
   Both replicas get the new Patroni at the same time, while the leader still runs the old one. A planned switchover

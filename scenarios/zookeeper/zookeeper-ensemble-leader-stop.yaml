@@ -2,7 +2,7 @@
 name: zookeeper-ensemble-leader-stop
 title: ZooKeeper's leader is shut down
 act: >
-  Nothing at once. Bring the server back soon, since ZooKeeper loses its quorum if another one fails; if PostgreSQL
+  Nothing at once. Bring the ZooKeeper server back soon, since another failure costs ZooKeeper its quorum; if PostgreSQL
   was demoted meanwhile, raise retry_timeout above ZooKeeper's election.
 description: >
   The leader of ZooKeeper is shut down; the two others elect a new one, and close all connections meanwhile.

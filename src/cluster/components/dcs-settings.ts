@@ -10,28 +10,40 @@ const consul = rowsOf('consul', 'never');
 const milliseconds = z.int({ error: 'expected whole milliseconds, without a unit: 1000' }).min(1);
 
 export const DCS_SETTINGS = {
-  etcdHeartbeatMs: etcd('heartbeat-interval', milliseconds.describe('etcd heartbeat interval, ms.'), { unit: 'ms' }),
-  etcdElectionMs: etcd('election-timeout', milliseconds.describe('etcd election timeout, ms: at least 5 heartbeats.'), {
+  etcdHeartbeatMs: etcd('heartbeat-interval', milliseconds.describe("etcd's heartbeat interval, in milliseconds."), {
     unit: 'ms',
   }),
+  etcdElectionMs: etcd(
+    'election-timeout',
+    milliseconds.describe("etcd's election timeout, in milliseconds (at least 5 heartbeats)."),
+    {
+      unit: 'ms',
+    },
+  ),
   consulChecks: consul(
     'checks',
     z
       .enum(['serfHealth', ''])
       .describe(
-        "Consul health check that ends Patroni's session, and with it the leader key, when its agent seems dead. " +
-          "Empty, Patroni's default: the session lives for ttl.",
+        "A Consul health check that ends Patroni's session, and so deletes the leader key, when the Consul agent " +
+          "seems dead. If the value is empty, as by Patroni's default, the session lasts for ttl.",
       ),
     { unit: 'text', defaultValue: '' },
   ),
   consulRaftMultiplier: consul(
     'raft_multiplier',
-    z.int().min(1).max(10).describe("Factor of the timeouts of Consul's elections. Consul's own default is 5."),
+    z
+      .int()
+      .min(1)
+      .max(10)
+      .describe("Consul's raft_multiplier, which scales its election timeouts. Consul's own default is 5."),
     { unit: 'count', defaultValue: 1 },
   ),
   consulCleanupDeadServers: consul(
     'cleanup_dead_servers',
-    z.boolean().describe("Consul's autopilot removes a failed server, and with it the sessions of its node."),
+    z
+      .boolean()
+      .describe("Whether Consul's autopilot removes a failed server, which ends the sessions of that server's node."),
     { unit: 'toggle', defaultValue: true },
   ),
 } as const satisfies Record<string, Setting>;

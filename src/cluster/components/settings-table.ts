@@ -75,31 +75,34 @@ const TIMEOUTS = 'HAProxy timeout check / connect';
 export const SETTINGS = {
   ttl: patroni(
     'ttl',
-    seconds(20, 'ttl').describe('Patroni ttl, s: how long the leader key lives without a refresh. At least 20.'),
+    seconds(20, 'ttl').describe(
+      "Patroni's ttl, in seconds (at least 20): how long the leader key lives unless it is renewed.",
+    ),
     { unit: 's', defaultValue: 30, floor: 20, historyKey: 'ttlMs' },
   ),
   loopWait: patroni(
     'loop_wait',
-    seconds(1, 'loop_wait').describe('Patroni loop_wait, s: the pause between two HA cycles. At least 1.'),
+    seconds(1, 'loop_wait').describe("Patroni's loop_wait, in seconds (at least 1): the pause between two HA cycles."),
     { unit: 's', defaultValue: 10, floor: 1, historyKey: 'loopWaitMs' },
   ),
   retryTimeout: patroni(
     'retry_timeout',
     seconds(3, 'retry_timeout').describe(
-      'Patroni retry_timeout, s: how long DCS and PostgreSQL operations are retried. At least 3; ' +
-        'loopWait + 2 × retryTimeout ≤ ttl.',
+      "Patroni's retry_timeout, in seconds (at least 3): how long it retries DCS and PostgreSQL operations. " +
+        'loop_wait + 2 × retry_timeout must not exceed ttl.',
     ),
     { unit: 's', defaultValue: 10, floor: 3, historyKey: 'retryTimeoutMs' },
   ),
   maximumLagOnFailover: patroni(
     'maximum_lag_on_failover',
-    walSize(0).describe('Patroni maximum_lag_on_failover, such as 1MB: a replica further behind is not promoted.'),
+    walSize(0).describe("Patroni's maximum_lag_on_failover, such as 1MB. A replica that lags more is not promoted."),
     { unit: 'bytes', defaultValue: 1_048_576, historyKey: 'maximumLagOnFailoverBytes' },
   ),
   maximumLagOnSyncnode: patroni(
     'maximum_lag_on_syncnode',
     walSize(-1).describe(
-      'Patroni maximum_lag_on_syncnode, such as 1MB: a synchronous standby further behind is replaced; -1: off.',
+      "Patroni's maximum_lag_on_syncnode, such as 1MB. A synchronous standby that lags more is replaced, unless " +
+        'the value is -1.',
     ),
     { unit: 'bytes', defaultValue: -1, historyKey: 'maximumLagOnSyncnodeBytes' },
   ),
@@ -108,14 +111,17 @@ export const SETTINGS = {
     z
       .int(wholeSeconds)
       .nonnegative()
-      .describe('Patroni primary_start_timeout, s: how long a crashed primary may take to start before a failover.'),
+      .describe(
+        "Patroni's primary_start_timeout, in seconds: how long a crashed primary may take to start before Patroni " +
+          'fails over.',
+      ),
     { unit: 's', defaultValue: 300, historyKey: 'primaryStartTimeoutMs' },
   ),
   synchronousMode: patroni(
     'synchronous_mode',
     z
       .union([z.boolean(), z.literal('quorum')], { error: 'expected true, false or quorum' })
-      .describe('Patroni synchronous_mode; quorum: a commit waits for any of the synchronous standbys.'),
+      .describe("Patroni's synchronous_mode. With `quorum`, any of the synchronous standbys can confirm a commit."),
     {
       unit: 'toggle',
       defaultValue: false,
@@ -125,7 +131,7 @@ export const SETTINGS = {
   ),
   synchronousModeStrict: patroni(
     'synchronous_mode_strict',
-    toggle.describe('Patroni synchronous_mode_strict: no commit without a synchronous standby.'),
+    toggle.describe("Patroni's synchronous_mode_strict: commits wait while there is no synchronous standby."),
     { unit: 'toggle', defaultValue: false, historyKey: 'synchronousModeStrict' },
   ),
   synchronousNodeCount: patroni(
@@ -133,12 +139,14 @@ export const SETTINGS = {
     z
       .int({ error: 'expected a number of standbys: 1' })
       .min(1)
-      .describe('Patroni synchronous_node_count: how many synchronous standbys.'),
+      .describe("Patroni's synchronous_node_count: the number of synchronous standbys."),
     { unit: 'count', defaultValue: 1 },
   ),
   failsafeMode: patroni(
     'failsafe_mode',
-    toggle.describe('Patroni failsafe_mode: without the DCS the primary goes on while all members answer.'),
+    toggle.describe(
+      "Patroni's failsafe_mode: a leader that has lost the DCS keeps running while all members answer it.",
+    ),
     {
       unit: 'toggle',
       defaultValue: false,
@@ -152,7 +160,7 @@ export const SETTINGS = {
     schema: z
       .string({ error: MAX_RATE })
       .refine((text) => text === '' || parseRate(text) !== null, { error: MAX_RATE })
-      .describe('pg_basebackup max-rate for a new replica: 100MB/s. Empty: no limit.'),
+      .describe("pg_basebackup's max-rate for a new replica, such as 100MB/s. An empty value means no limit."),
     toVariable: inKilobytes,
     defaultValue: '',
     takesEffect: 'never',
@@ -161,79 +169,85 @@ export const SETTINGS = {
   ...DCS_SETTINGS,
   haproxyRwCheck: haproxy(
     'option httpchk',
-    healthCheck.describe('HAProxy health check of the read-write port: OPTIONS /primary.'),
+    healthCheck.describe("HAProxy's health check for the read-write port, such as OPTIONS /primary."),
     { unit: 'text', historyKey: 'rwCheck', reportLabel: CHECK_OF.rw },
   ),
   haproxyRoCheck: haproxy(
     'option httpchk',
-    healthCheck.describe('HAProxy health check of the read-only port: GET /replica.'),
+    healthCheck.describe("HAProxy's health check for the read-only port, such as GET /replica."),
     { unit: 'text', historyKey: 'roCheck', reportLabel: CHECK_OF.ro },
   ),
   haproxyInter: haproxy(
     'inter',
-    haproxyTime.describe('HAProxy inter: the pause between two checks of a server that is up.'),
+    haproxyTime.describe("HAProxy's inter: the time between two checks of a server that is up."),
     { unit: 'haproxy-time', historyKey: 'interMs', reportLabel: INTERVALS },
   ),
   haproxyFastinter: haproxy(
     'fastinter',
-    haproxyTime.describe('HAProxy fastinter: the pause while a server changes its state.'),
+    haproxyTime.describe("HAProxy's fastinter: the time between two checks of a server that is going up or down."),
     { unit: 'haproxy-time', historyKey: 'fastinterMs', reportLabel: INTERVALS },
   ),
-  haproxyDowninter: haproxy('downinter', haproxyTime.describe('HAProxy downinter: the pause while a server is down.'), {
-    unit: 'haproxy-time',
-    historyKey: 'downinterMs',
-    reportLabel: INTERVALS,
-  }),
-  haproxyFall: haproxy('fall', checks.describe('HAProxy fall: failed checks until a server is down.'), {
+  haproxyDowninter: haproxy(
+    'downinter',
+    haproxyTime.describe("HAProxy's downinter: the time between two checks of a server that is down."),
+    {
+      unit: 'haproxy-time',
+      historyKey: 'downinterMs',
+      reportLabel: INTERVALS,
+    },
+  ),
+  haproxyFall: haproxy('fall', checks.describe("HAProxy's fall: how many failed checks mark a server down."), {
     unit: 'count',
     historyKey: 'fall',
     reportLabel: 'HAProxy fall',
   }),
   haproxyRwRise: haproxy(
     'rise',
-    checks.describe('HAProxy rise of the read-write port: good checks until a server is up.'),
+    checks.describe("HAProxy's rise for the read-write port: how many successful checks mark a server up."),
     { unit: 'count', historyKey: 'rwRise', reportLabel: CHECK_OF.rw },
   ),
-  haproxyRoRise: haproxy('rise', checks.describe('HAProxy rise of the read-only port.'), {
+  haproxyRoRise: haproxy('rise', checks.describe("HAProxy's rise for the read-only port."), {
     unit: 'count',
     historyKey: 'roRise',
     reportLabel: CHECK_OF.ro,
   }),
   haproxyTimeoutCheck: haproxy(
     'timeout check',
-    haproxyTime.describe('HAProxy timeout check: how long an answer to a check may take.'),
+    haproxyTime.describe("HAProxy's timeout check: how long the answer to a check may take."),
     { unit: 'haproxy-time', historyKey: 'timeoutCheckMs', reportLabel: TIMEOUTS },
   ),
-  haproxyTimeoutConnect: haproxy('timeout connect', haproxyTime.describe('HAProxy timeout connect.'), {
+  haproxyTimeoutConnect: haproxy('timeout connect', haproxyTime.describe("HAProxy's timeout connect."), {
     unit: 'haproxy-time',
     historyKey: 'timeoutConnectMs',
     reportLabel: TIMEOUTS,
   }),
   haproxyTimeoutClient: haproxy(
     'timeout client',
-    haproxyTime.describe('HAProxy timeout client: idle sessions, client side.'),
+    haproxyTime.describe("HAProxy's timeout client: how long a client may be idle."),
     { unit: 'haproxy-time' },
   ),
   haproxyTimeoutServer: haproxy(
     'timeout server',
-    haproxyTime.describe('HAProxy timeout server: idle sessions, server side.'),
+    haproxyTime.describe("HAProxy's timeout server: how long a server may be idle."),
     { unit: 'haproxy-time' },
   ),
   haproxyRetries: haproxy(
     'retries',
-    z.int().nonnegative().describe('HAProxy retries of a failed connection to a server.'),
+    z.int().nonnegative().describe('How many times HAProxy retries a failed connection to a server.'),
     { unit: 'count' },
   ),
   haproxyOnMarkedDown: haproxy(
     'on-marked-down',
     z
       .enum(['shutdown-sessions', ''])
-      .describe('HAProxy on-marked-down; empty: sessions stay with a server that is marked down.'),
+      .describe("HAProxy's on-marked-down. If it is empty, sessions stay open to a server that is marked down."),
     { unit: 'text', historyKey: 'onMarkedDown', reportLabel: 'HAProxy on-marked-down' },
   ),
   haproxyWorkaround: haproxy(
     'filter',
-    toggle.describe('Keeps HAProxy 2.8 to 3.1 from freezing connections, by a filter; false: it has that bug.'),
+    toggle.describe(
+      'Adds a filter that avoids the frozen connections of HAProxy 2.8 to 3.1. Set false to see that bug.',
+    ),
     { unit: 'toggle', defaultValue: true, historyKey: 'hasWorkaround', reportLabel: 'HAProxy workaround' },
   ),
   ...VIP_SETTINGS,
@@ -243,8 +257,9 @@ export const SETTINGS = {
     schema: z
       .enum(['permanent', 'failover', 'guarded', 'unprotected'])
       .describe(
-        "What keeps the logical subscriber's slot during a failover: Patroni (permanent), PostgreSQL (failover, with " +
-          'sync_replication_slots; guarded, with synchronized_standby_slots too), or neither of them (unprotected).',
+        "How the logical subscriber's slot survives a failover. `permanent` uses a permanent slot of Patroni. " +
+          "`failover` uses PostgreSQL's sync_replication_slots, and `guarded` adds synchronized_standby_slots. With " +
+          '`unprotected`, the slot is lost.',
       ),
     takesEffect: 'never',
     unit: 'text',
@@ -262,7 +277,8 @@ export const SETTINGS = {
       .string({ error: DATA_DISK })
       .refine((text) => text === '' || parseSize(text) !== null, { error: DATA_DISK })
       .describe(
-        "Size of a disk of its own for each PostgreSQL, in memory: 512MB. Empty: a volume on the engine's disk.",
+        'Gives each PostgreSQL node an in-memory disk of this size, such as 512MB. If the value is empty, the nodes ' +
+          'use ordinary volumes.',
       ),
     toVariable: inKilobytes,
     takesEffect: 'never',

@@ -49,7 +49,7 @@ const RESTARTED: FaultTraits = {
 /** What all faults have in common that restart the container of their target. */
 export const RESTART = {
   parameters: z.strictObject({
-    grace: durationOr('60s', 'How long the stop may take before it is killed, e.g. 60s.'),
+    grace: durationOr('60s', 'How long the stop may take before the container is killed.'),
   }),
   peers: [],
   needs: [],

@@ -7,7 +7,7 @@ import type { Injection } from './fault.js';
 export const wholeHost = z
   .boolean()
   .optional()
-  .describe("Also hits the programs that share the target's host: in stack.layout, or in your own cluster.");
+  .describe("Also hits the other programs on the target's host, as stack.layout or your own cluster places them.");
 
 /** The part of a step that says how far it reaches. */
 interface Reach {

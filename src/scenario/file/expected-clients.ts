@@ -25,4 +25,7 @@ export const expectedClientsSchema = z
       })
       .partial(),
   )
-  .describe('By the name of a client. The keys below `all` hold for each client that does not set them itself.');
+  .describe(
+    'Limits for each of your clients, by its name. Limits under `all` apply to every client that does not set ' +
+      'its own.',
+  );

@@ -26,6 +26,7 @@ export const expectedDrillSchema = z
   })
   .partial()
   .describe(
-    'What `audit` and `drill` ask beyond the other keys. With it, a cluster that does not form fails the run, and so ' +
-      'does a failure seen in a run that is aborted. Write outages with only a moment between them count together.',
+    'Further checks, which `audit` and `drill` write into their scenarios. With this key, a run also fails if ' +
+      'no cluster forms, or if a check had failed before the run was aborted. Write outages in quick succession ' +
+      'are added up.',
   );

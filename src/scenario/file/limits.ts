@@ -13,7 +13,7 @@ const countComparison = (error: string) => parsed((text) => parseComparison(text
 
 export const countSchema = z
   .union([exactCount(COUNT), countComparison(COUNT)], { error: COUNT })
-  .describe('A count (exactly that many) or a comparison: 0, "< 10", ">= 1".');
+  .describe('An exact count, such as 0, or a comparison, such as "< 10".');
 export const boundedSchema = z.union([z.literal('bounded'), exactCount(BOUNDED), countComparison(BOUNDED)], {
   error: BOUNDED,
 });

@@ -34,10 +34,10 @@ const rejoinSchema = z.strictObject({
       error: `expected ${MEANS.join(', ')}, any, or a list of them`,
     })
     .default('any')
-    .describe('restart: neither pg_rewind nor a base backup was needed.'),
-  within: durationOr('60s', 'From the heal until it streams again.'),
+    .describe('The rejoin method. `restart` means that neither pg_rewind nor a base backup was needed.'),
+  within: durationOr('60s', 'The longest time from the heal until the node streams again.'),
   notBefore: duration(
-    'It must stay stuck for at least this long after the heal: for a scenario that shows that hazard.',
+    'The node must stay out for at least this long after the heal. Use this to demonstrate a hazard.',
   ).optional(),
 });
 
@@ -54,32 +54,33 @@ const staleReadsSchema = z.union(
 const TIMELINE = ['+1', 'same', 'any'] as const;
 
 /** `ifAbsent` tells the manual what holds without a key that has no default value. */
-const SAME_ROWS = 'all 0, if the stack has one';
+const SAME_ROWS = 'all 0, if the test cluster has one';
 
 const EXPECT = 'expected a map with at least leader and writeOutage: { leader: any, writeOutage: any }';
 
 const expectSchema = z.strictObject(
   {
     leader: z.enum(['changes', 'stays', 'any']).describe('Whether another node is the leader at the end.'),
-    winner: z.string().optional().describe('The node that is the leader at the end: patroni3.'),
+    winner: z.string().optional().describe('The node that must be the leader at the end, such as patroni3.'),
     writeOutage: lengthOr(['predicted', 'promised', 'none', 'any']).describe(
-      'How long writes may be down: a time such as "< 30s". predicted: within the bounds that follow from the ' +
-        'settings, for a fault on the leader. none: no write fails at all. ' +
-        'promised: no longer than the settings allow for the nodes that were hit, which is how explore judges.',
+      'How long writes may be down, such as "< 30s". `predicted` means within the range that the settings predict ' +
+        'for a fault on the leader. `promised` means no longer than the settings allow for the nodes that were hit. ' +
+        '`none` means that no write may fail.',
     ),
     failedWrites: countSchema
       .optional()
       .describe(
-        'Writes of the load that failed from the first fault on: 0 where clients may wait, but must not see an error.',
+        'How many writes of the load may fail after the first fault. Set 0 if clients may wait, but must not see an ' +
+          'error.',
       ),
     readOutage: lengthOr(['none', 'any'])
       .prefault('any')
-      .describe('How long reads on the read-only port may be down: a time such as "< 5s". none: they are never down.'),
+      .describe('How long reads on the read-only port may be down, such as "< 5s". `none` allows no read outage.'),
     staleReads: staleReadsSchema
       .optional()
       .describe(
-        'A count: reads that missed a write acknowledged more than 1 s before. A time, "< 5s": how far behind the ' +
-          'worst read was.',
+        'A count limits the reads that missed a write acknowledged more than 1 s earlier. A time, such as "< 5s", ' +
+          'limits how far behind the worst read was.',
       ),
     lostWrites: z
       .union(
@@ -90,69 +91,92 @@ const expectSchema = z.strictObject(
             async: boundedSchema
               .prefault('bounded')
               .describe(
-                'bounded: what asynchronous replication may lose: maximum_lag_on_failover + the WAL of the last ttl.',
+                '`bounded` allows what asynchronous replication may lose: maximum_lag_on_failover plus the WAL of the last ' +
+                  'ttl seconds.',
               ),
           }),
         ],
         { error: `${COUNT}; or sync: and async: with one each, and bounded below async:` },
       )
       .prefault(0)
-      .describe('Acknowledged writes that may be missing at the end; by replication mode, or one bound for both.'),
+      .describe(
+        'How many acknowledged writes may be missing at the end. Give one limit, or one for each replication mode.',
+      ),
     staleWrites: countSchema
       .prefault(0)
-      .describe('Writes that were acknowledged on an older timeline after a newer one had taken writes: split-brain.'),
+      .describe(
+        'How many writes an old leader may acknowledge after a newer timeline has taken writes. Any such stale ' +
+          'write proves a split-brain.',
+      ),
     routedStaleWrites: countSchema
       .optional()
-      .meta({ description: 'Stale writes that the load made while its route led to two primaries.', ifAbsent: '`0`' }),
-    misroutes: countSchema.prefault(0).describe('Write sessions that were routed to a read-only node.'),
+      .meta({
+        description: 'How many stale writes the load may make while its route leads to two primaries.',
+        ifAbsent: '`0`',
+      }),
+    misroutes: countSchema.prefault(0).describe('How many write sessions may be routed to a read-only node.'),
     readsOnPrimary: countSchema
       .prefault(0)
       .describe(
-        "Reads on a long-standing primary, against the route's check. An upper bound counts only new sessions.",
+        "How many reads may reach the primary although the route's health check allows only replicas. Reads just " +
+          'after a promotion do not count. An upper limit also ignores sessions that were already open then.',
       ),
     twoHolders: lengthOr(['any'])
       .prefault('< 1s')
-      .describe('How long two nodes hold the same virtual IP: "< 1s" as a limit, or "> 5s" to demand that hazard.'),
+      .describe(
+        'How long two nodes may hold the same virtual IP, such as "< 1s". Write "> 5s" to demonstrate that hazard.',
+      ),
     timeline: z
       // YAML reads an unquoted +1 as the number 1.
       .union([z.enum(TIMELINE), z.literal(1).transform(() => '+1' as const)], { error: `expected "+1", same or any` })
       .default('any')
-      .describe('The timeline at the end, compared with that at the start. After several failovers, write any.'),
+      .describe(
+        'The timeline at the end, compared with the timeline at the start. If you expect several failovers, write ' +
+          '`any`.',
+      ),
     subscriber: z
       .strictObject({
-        missed: countSchema.prefault(0).describe('Rows that the final leader has and the subscriber has not.'),
+        missed: countSchema.prefault(0).describe('Rows that the final leader has and the subscriber lacks.'),
         doubled: countSchema.prefault(0).describe('Rows that the subscriber has more often than the final leader.'),
         ahead: countSchema.prefault(0).describe('Rows that the subscriber has and the cluster lost.'),
       })
       .optional()
-      .meta({ description: "The logical subscriber's copy of the rows at the end.", ifAbsent: SAME_ROWS }),
+      .meta({
+        description: "How the logical subscriber's rows may differ from the leader's at the end.",
+        ifAbsent: SAME_ROWS,
+      }),
     archive: z
       .strictObject({
-        missed: countSchema.prefault(0).describe('Rows that the final leader has and the restored server has not.'),
+        missed: countSchema.prefault(0).describe('Rows that the final leader has and the restored server lacks.'),
         ahead: countSchema.prefault(0).describe('Rows that the restored server has and the cluster lost.'),
       })
       .optional()
-      .meta({ description: 'The rows of a restore from the WAL archive at the end.', ifAbsent: SAME_ROWS }),
+      .meta({
+        description: 'How a server that is restored from the WAL archive at the end may differ from the leader.',
+        ifAbsent: SAME_ROWS,
+      }),
     knownHazards: z.enum(['fail', 'pass']).optional().meta({
-      description: 'pass: a check that fails only because of a known hazard passes, and names the hazard.',
+      description:
+        'With `pass`, a check that fails only because of a known hazard counts as passed, and names the hazard.',
       ifAbsent: '`fail`',
     }),
-    watchdogResets: countSchema.optional().describe('How often the emulated watchdog resets a node.'),
+    watchdogResets: countSchema.optional().describe('How many times the emulated watchdog must reset a node.'),
     clients: expectedClientsSchema.optional(),
     drill: expectedDrillSchema.optional(),
     readOnly: z
       .enum(['everywhere', 'replicas'])
       .optional()
       .describe(
-        'everywhere: before the first heal every node refused writes with SQLSTATE 25006, and went on doing so. ' +
-          'replicas: every replica did, before the first fault and at the end.',
+        'With `everywhere`, every node must begin to refuse writes with SQLSTATE 25006, and keep refusing them ' +
+          'until the first heal. With `replicas`, every replica must refuse writes before the first fault and at the ' +
+          'end.',
       ),
     bootstrap: z
       .literal('clean')
       .optional()
       .describe(
-        'clean: one node made the cluster, every other one took one base backup of it and streams by its own slot, ' +
-          'and there is one initialise key, of that cluster.',
+        "With `clean`, exactly one node must have created the cluster, and the DCS must have that cluster's " +
+          '`initialize` key. Every other node must have taken one base backup, and must stream through its own slot.',
       ),
     rejoin: z
       .union(
@@ -163,9 +187,9 @@ const expectSchema = z.strictObject(
       )
       .optional()
       .describe(
-        'How and how soon one node comes back: the old leader. Without a failover, it is the target of the first fault ' +
-          'on the leader, or else of the first fault. `rewind` is short for `{ means: rewind }`, and so are the other means. ' +
-          'never: it stays out, and the cluster has to recover without it. any: it may come back or stay out.',
+        'How, and how soon, the old leader must stream again. A method alone, such as `rewind`, is short for `{ ' +
+          'means: rewind }`. With `never`, the node must stay out while the cluster recovers without it. With `any`, ' +
+          'the node may come back or stay out.',
       ),
   },
   { error: ({ code }) => (code === 'invalid_type' ? EXPECT : undefined) },

@@ -16,35 +16,36 @@ export const PGBOUNCER_SETTINGS = {
     z
       .string(hostsError)
       .regex(/^[\w.-]+(,[\w.-]+)*$/, hostsError)
-      .describe('PgBouncer host: where it connects to, on each database host; one host, or a list.'),
+      .describe('The host, or the list of hosts, to which the PgBouncer on each database host connects.'),
     { unit: 'text', defaultValue: '127.0.0.1', historyKey: 'host', reportLabel: 'PgBouncer host' },
   ),
   pgbouncerPoolMode: pgbouncer(
     'pool_mode',
     z
       .enum(['session', 'transaction', 'statement'])
-      .describe(
-        'PgBouncer pool_mode: a server connection belongs to a client for a session, transaction or statement.',
-      ),
+      .describe("PgBouncer's pool_mode: a client keeps its server connection for a session, transaction or statement."),
     { unit: 'text', defaultValue: 'session', historyKey: 'poolMode', reportLabel: 'PgBouncer pool_mode' },
   ),
   pgbouncerServerConnectTimeout: pgbouncer(
     'server_connect_timeout',
     seconds
       .positive({ error: 'expected more than 0: the bounds of a failover need a limit' })
-      .describe('PgBouncer server_connect_timeout, s: how long a connection to a server may take.'),
+      .describe("PgBouncer's server_connect_timeout, in seconds: how long connecting to a server may take."),
     { unit: 's', defaultValue: 15, historyKey: 'serverConnectTimeoutMs', reportLabel: TIMES },
   ),
   pgbouncerServerLoginRetry: pgbouncer(
     'server_login_retry',
     seconds.describe(
-      'PgBouncer server_login_retry, s: the pause after a failed connection; clients are refused meanwhile.',
+      "PgBouncer's server_login_retry, in seconds: how long it refuses clients after a failed server login.",
     ),
     { unit: 's', defaultValue: 15, historyKey: 'serverLoginRetryMs', reportLabel: TIMES },
   ),
   pgbouncerQueryWaitTimeout: pgbouncer(
     'query_wait_timeout',
-    seconds.describe('PgBouncer query_wait_timeout, s: how long a client waits for a server connection. 0: no limit.'),
+    seconds.describe(
+      "PgBouncer's query_wait_timeout, in seconds: how long a client waits for a server connection. 0 means no " +
+        'limit.',
+    ),
     { unit: 's', defaultValue: 120, historyKey: 'queryWaitTimeoutMs', reportLabel: TIMES },
   ),
 } as const satisfies Record<string, Setting>;

@@ -15,9 +15,7 @@ const seconds = z.int({ error: 'expected whole seconds, without a unit: 2' }).mi
 export const VIP_SETTINGS = {
   keepalivedAdvertInt: vip(
     'advert_int',
-    seconds.describe(
-      'keepalived advert_int, s: the pause between two VRRP advertisements of the holder of an address.',
-    ),
+    seconds.describe("keepalived's advert_int, in seconds: the time between two VRRP advertisements."),
     {
       routers: OF_KEEPALIVED,
       unit: 's',
@@ -26,20 +24,24 @@ export const VIP_SETTINGS = {
       reportLabel: KEEPALIVED,
     },
   ),
-  keepalivedCheckInterval: vip('interval', seconds.describe('keepalived interval of the tracked script, s.'), {
-    routers: OF_KEEPALIVED,
-    unit: 's',
-    defaultValue: 2,
-    historyKey: 'checkIntervalMs',
-    reportLabel: KEEPALIVED,
-  }),
+  keepalivedCheckInterval: vip(
+    'interval',
+    seconds.describe('How often keepalived runs its check script, in seconds.'),
+    {
+      routers: OF_KEEPALIVED,
+      unit: 's',
+      defaultValue: 2,
+      historyKey: 'checkIntervalMs',
+      reportLabel: KEEPALIVED,
+    },
+  ),
   keepalivedWeight: vip(
     'weight',
     z
       .int({ error: 'expected points of priority: 2' })
       .min(1)
       .max(100)
-      .describe("keepalived weight: what a good check of HAProxy's process adds to the priorities 100 and 90."),
+      .describe("keepalived's weight: what a running HAProxy adds to its host's priority, which is 100 or 90."),
     { routers: OF_PROXIES, unit: 'count', defaultValue: 2, historyKey: 'weight', reportLabel: KEEPALIVED },
   ),
   keepalivedAnswersHigher: vip(
@@ -47,7 +49,8 @@ export const VIP_SETTINGS = {
     z
       .boolean({ error: 'expected true or false' })
       .describe(
-        'keepalived higher_prio_send_advert: a host that gives up the virtual IP announces it, and the other sends ARP again.',
+        "keepalived's higher_prio_send_advert: a host that gives up the virtual IP tells the other host, which then " +
+          'sends a gratuitous ARP again.',
       ),
     {
       routers: OF_PROXIES,
@@ -61,7 +64,7 @@ export const VIP_SETTINGS = {
     'gratuitous ARP',
     z
       .boolean({ error: 'expected true or false' })
-      .describe("Whether Patroni's callback announces the address that it has moved, by gratuitous ARP."),
+      .describe("Whether Patroni's callback sends a gratuitous ARP after it has moved the virtual IP."),
     {
       routers: ['patroni-callback'],
       unit: 'toggle',
@@ -75,7 +78,7 @@ export const VIP_SETTINGS = {
     z
       .int({ error: 'expected whole milliseconds, without a unit: 1000' })
       .min(1)
-      .describe('vip-manager interval, ms: the pause between two reads of the leader key.'),
+      .describe("vip-manager's interval, in milliseconds: the time between two reads of the leader key."),
     {
       routers: ['vip-manager', 'vip-manager-pgbouncer', 'vip-manager-haproxy', 'vip-manager-haproxy-pgbouncer'],
       unit: 'ms',

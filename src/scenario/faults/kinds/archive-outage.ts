@@ -14,12 +14,15 @@ const READ_BLOCKS = 'mkfifo /var/lib/stall; code=0; timeout 0.1 cat /var/lib/sta
 
 export const archiveOutage = defineFault({
   name: 'archive-outage',
-  description: "The target cannot use the repository of the WAL archive; the repository's files stay intact.",
+  description: "Cuts the target off from the repository of the WAL archive. The repository's files stay intact.",
   parameters: z.strictObject({
     action: z
       .enum(['stall', 'fail'])
       .default('stall')
-      .describe('stall: pgBackRest hangs until the heal, as on a lost NFS server. fail: it is denied access.'),
+      .describe(
+        'With `stall`, pgBackRest hangs until the heal, as with a lost NFS server. With `fail`, it is denied ' +
+          'access.',
+      ),
   }),
   ...FILE_FAULT,
   needs: [{ name: 'stalled archive', how: { script: READ_BLOCKS } }],

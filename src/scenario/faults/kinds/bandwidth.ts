@@ -11,11 +11,11 @@ const TRIAL_LIMIT = '-m hashlimit --hashlimit-above 8kb/s --hashlimit-burst 256k
 
 export const bandwidth = defineFault({
   name: 'bandwidth',
-  description: 'What goes beyond a rate between the target and other members is dropped, as by a policer.',
+  description: 'Limits the bandwidth between the target and the other nodes, by dropping the packets above `rate`.',
   parameters: z.strictObject({
     rate: sizeSchema(8 * KB, 900 * MB, '/s')
       .optional()
-      .describe('In each direction, such as 200kB/s. It must be given.'),
+      .describe('The limit in each direction, such as 200kB/s. It is required.'),
     kilobytesPerSecond: z.int().min(8).max(1_000_000).optional().meta({ deprecated: true, description: 'Write rate.' }),
   }),
   targets: 'any',

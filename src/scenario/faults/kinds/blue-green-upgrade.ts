@@ -13,8 +13,8 @@ import type { FaultContext, Injection, Proof } from '../fault.js';
 export const blueGreenUpgrade = defineFault({
   name: 'blue-green-upgrade',
   description:
-    'A replica becomes a new cluster with the PostgreSQL of stack.postgresqlUpgrade, follows by logical replication, ' +
-    'and takes the clients over; then the others are cloned from it.',
+    'Turns a replica into a new cluster with the PostgreSQL of stack.postgresqlUpgrade. That cluster catches up ' +
+    'by logical replication and takes over the clients. The other nodes are then cloned from it.',
   ...CLUSTER_UPGRADE,
   traits: () => clusterUpgradeTraits(true),
   problems: (step, situation) => [

@@ -17,12 +17,14 @@ const RELOADS_SINCE = '2.1.0';
 
 export const certificateExpiry = defineFault({
   name: 'certificate-expiry',
-  description: "The target's certificates expire: open connections go on, new ones fail. The heal renews them.",
+  description:
+    "Makes the target's certificates expire, so that new connections fail. Open connections continue. The heal " +
+    'renews the certificates.',
   parameters: z.strictObject({
     certificate: z
       .enum(['all', ...TLS_PARTS])
       .default('all')
-      .describe("Which of the target's certificates."),
+      .describe('Selects the certificates that expire.'),
   }),
   targets: ['patroni', ...DCS_NAMES.filter((name) => DCS_MODELS[name].tls)],
   peers: [],

@@ -11,7 +11,7 @@ import { failWith } from '../../../core/command-failure.js';
 
 export const clientsTerminated = defineFault({
   name: 'clients-terminated',
-  description: 'Every client session ended at once with pg_terminate_backend; new sessions are accepted.',
+  description: 'Ends all client sessions at once with pg_terminate_backend. New sessions are still accepted.',
   parameters: z.strictObject({}),
   targets: ['patroni'],
   peers: [],

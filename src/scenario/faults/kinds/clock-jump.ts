@@ -22,10 +22,10 @@ export function jumpFrom(text: string): Duration | null {
 
 export const clockJump = defineFault({
   name: 'clock-jump',
-  description: 'The wall clock of Patroni and PostgreSQL jumps. The heal sets it right and restarts Patroni.',
+  description: 'Moves the wall clock of Patroni and PostgreSQL. The heal corrects the clock and restarts Patroni.',
   parameters: z.strictObject({
     by: parsed(jumpFrom, 'expected whole seconds from 1s to 3650d, forward or back: +30s, -5min, +2h, -1d').describe(
-      'How far: +2h is forward, -5min is back.',
+      'How far the clock jumps: +2h is forward, and -5min is back.',
     ),
   }),
   // Programs in Go, such as etcd, read the clock past the C library.

@@ -16,10 +16,14 @@ import { momentBetweenStamps } from '../timing.js';
 
 export const commitAnswerLost = defineFault({
   name: 'commit-answer-lost',
-  description: 'The next commit succeeds, but its session ends before the answer.',
+  description: 'Lets the next commit succeed, but ends its session before the client gets the answer.',
   parameters: z.strictObject({
     commits: z.int().min(1).default(1).describe('At least this many commits lose their answer.'),
-    table: z.string().min(1).optional().describe('Only commits that wrote to this table count: orders, shop.orders.'),
+    table: z
+      .string()
+      .min(1)
+      .optional()
+      .describe('Hits only commits that wrote to this table, such as orders or shop.orders.'),
   }),
   targets: ['patroni'],
   peers: [],

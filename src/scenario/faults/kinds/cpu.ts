@@ -13,13 +13,13 @@ const REACHED_WITHIN_MS = 3000;
 
 export const cpu = defineFault({
   name: 'cpu',
-  description: 'CPU starvation: the target is limited to a share of one core.',
+  description: 'Limits the target to a share of one CPU core.',
   parameters: z.strictObject({
     cores: z
       .number()
       .min(0.01)
       .max(64)
-      .describe('A number such as 0.05, which allows 5 ms of CPU time in every 100 ms.'),
+      .describe('The share of a core. For example, 0.05 allows 5 ms of CPU time in every 100 ms.'),
   }),
   targets: 'any',
   peers: [],

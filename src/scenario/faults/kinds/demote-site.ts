@@ -21,12 +21,12 @@ const DATA_DIRECTORY = '/var/lib/postgresql/data';
 
 export const demoteSite = defineFault({
   name: 'demote-site',
-  description: 'Makes a site a standby cluster of the other one. Of a site that is down, only the DCS is started.',
+  description: 'Turns a site into a standby cluster of the other site. If the site is down, only its DCS is started.',
   parameters: z.strictObject({
     rebuild: z
       .boolean()
       .default(false)
-      .describe('Of a site that is down: remove its data, so that it is cloned from the other site.'),
+      .describe('If the site is down, also removes its data, so that it is cloned from the other site.'),
   }),
   ...SITE_OPERATION,
   erasesData: true,

@@ -15,7 +15,7 @@ const FILLER = 'patroni-chaos-filler';
 
 export const diskFull = defineFault({
   name: 'disk-full',
-  description: "The target's data volume filled to the last block; needs stack.settings.dataDisk.",
+  description: "Fills the target's data volume completely. This fault needs stack.settings.dataDisk.",
   parameters: z.strictObject({}),
   targets: ['patroni'],
   peers: [],

@@ -23,11 +23,15 @@ rm -f "$file" &>/dev/null &`;
 export const diskSlow = defineFault({
   ...ON_OWN_DISK,
   name: 'disk-slow',
-  description:
-    "The target's disk is limited to a number of operations a second (IOPS), as a volume without burst credits.",
+  description: "Limits the IOPS of the target's disk, like a cloud volume that has run out of burst credits.",
   parameters: z.strictObject({
     // cgroup v2 refuses a limit of 1.
-    iops: z.int().min(2).max(100_000).default(DEFAULT_IOPS).describe('Writes a second, and as many reads.'),
+    iops: z
+      .int()
+      .min(2)
+      .max(100_000)
+      .default(DEFAULT_IOPS)
+      .describe('The writes allowed per second. Reads have the same limit.'),
   }),
   needs: [{ name: 'disk-slow', how: { run: (engine) => withTrialDisk(engine, throttle) } }],
   stallsDisk: true,

@@ -15,7 +15,7 @@ kill -0 $! 2>/dev/null || { echo "a write went through"; exit 1; }`;
 export const diskStall = defineFault({
   ...ON_OWN_DISK,
   name: 'disk-stall',
-  description: "Every write to the target's disk hangs until the heal. Reads go on.",
+  description: "Makes every write to the target's disk hang until the heal. Reads still work.",
   parameters: z.strictObject({}),
   needs: [{ name: 'disk-stall', how: { run: (engine) => withTrialDisk(engine, freeze) } }],
   stallsDisk: true,

@@ -17,12 +17,12 @@ type Action = 'drop' | 'reject';
 
 export const dnsOutage = defineFault({
   name: 'dns-outage',
-  description: 'No name can be resolved in the target; connections, and lookups that are cached, go on.',
+  description: 'Makes DNS lookups fail in the target. Open connections and cached lookups still work.',
   parameters: z.strictObject({
     action: z
       .enum(['drop', 'reject'])
       .default('drop')
-      .describe('drop: a lookup waits for its time-out. reject: it fails at once.'),
+      .describe('With `drop`, a lookup waits for its timeout. With `reject`, it fails at once.'),
   }),
   targets: 'any',
   peers: [],

@@ -19,12 +19,15 @@ const ADMISSION = /Lock owner: .*; I am .*/;
 
 export const duplicate = defineFault({
   name: 'duplicate',
-  description: "A second container with the target's name and configuration and an empty disk joins the cluster.",
+  description: "Starts a second node with the target's name and configuration, and with an empty disk.",
   parameters: z.strictObject({
     answer: z
       .enum(['refused', 'admitted', 'any'])
       .default('refused')
-      .describe('What Patroni must make of it; judged by the check `answers`. Before 3.0.4 it lets the second one in.'),
+      .describe(
+        'What Patroni must do with the second node to pass the check `answers`. Patroni before 3.0.4 admits the ' +
+          'node.',
+      ),
   }),
   targets: ['patroni'],
   peers: [],

@@ -10,7 +10,8 @@ const NO_QUOTA = 'expected an etcd that the run gave a small quota (stack.etcdQu
 
 export const etcdQuota = defineFault({
   name: 'etcd-quota',
-  description: 'etcd filled to its quota through the target: all members refuse writes, with the alarm NOSPACE.',
+  description:
+    'Fills etcd up to its quota through the target. All etcd members then refuse writes, with the alarm ' + 'NOSPACE.',
   parameters: z.strictObject({}),
   targets: ['etcd'],
   peers: [],

@@ -4,7 +4,7 @@ import { wholeHost } from '../whole-host.js';
 
 export const kill = defineFault({
   name: 'kill',
-  description: 'SIGKILL of the container: the node is gone at once, but unflushed data survives.',
+  description: 'Kills the container with SIGKILL. The node is gone at once, but data that it had not flushed survives.',
   parameters: z.strictObject({ wholeHost }),
   targets: 'any',
   peers: [],

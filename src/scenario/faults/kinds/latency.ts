@@ -36,10 +36,10 @@ interface Delay {
 
 export const latency = defineFault({
   name: 'latency',
-  description: 'TCP between the target and other members takes longer; existing sessions are reset.',
+  description: 'Delays TCP traffic between the target and the other nodes. Open sessions are reset.',
   parameters: z.strictObject({
-    delay: duration('One way, e.g. 50ms.'),
-    jitter: durationOr('0ms', 'Added to the delay: evenly distributed from 0 to this.'),
+    delay: duration('The delay in one direction, such as 50ms.'),
+    jitter: durationOr('0ms', 'A random time between 0 and this value is added to the delay.'),
   }),
   targets: 'any',
   peers: [],

@@ -13,8 +13,8 @@ import type { FaultContext, Injection, Proof } from '../fault.js';
 export const majorUpgrade = defineFault({
   name: 'major-upgrade',
   description:
-    "PostgreSQL of all nodes replaced by that of stack.postgresqlUpgrade: pg_upgrade of the leader's data, then the " +
-    'replicas are cloned again.',
+    'Upgrades all nodes to the PostgreSQL of stack.postgresqlUpgrade. It runs pg_upgrade on the leader, and ' +
+    'then clones the replicas again.',
   ...CLUSTER_UPGRADE,
   traits: () => clusterUpgradeTraits(false),
   problems: clusterUpgradeProblems,

@@ -11,11 +11,11 @@ const TRIED = 256 * MB;
 
 export const memory = defineFault({
   name: 'memory',
-  description: "Memory pressure: the target's memory is limited, its page cache included.",
+  description: "Limits the target's memory, including its page cache.",
   parameters: z.strictObject({
     size: sizeSchema(8 * MB, 1024 * GB)
       .optional()
-      .describe('The limit, such as 256MB. It must be given.'),
+      .describe('The limit, such as 256MB. It is required.'),
     megabytes: z.int().min(8).max(1_000_000).optional().meta({ deprecated: true, description: 'Write size.' }),
   }),
   targets: 'any',

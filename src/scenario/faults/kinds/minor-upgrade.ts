@@ -10,8 +10,7 @@ import { containerOf } from '../../../infra/remote/docker.js';
 export const minorUpgrade = defineFault({
   name: 'minor-upgrade',
   description:
-    'The container replaced by one of a newer image on the same volume, as Compose does: the newest ' +
-    'minor release of its PostgreSQL.',
+    'Replaces the container by one with the newest minor release of its PostgreSQL. The data volume is kept.',
   ...RESTART,
   targets: ['patroni'],
   breaks: 'operation',

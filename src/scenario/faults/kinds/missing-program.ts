@@ -5,7 +5,8 @@ import { PROGRAMS, setAside } from '../set-aside.js';
 
 export const missingProgram = defineFault({
   name: 'missing-program',
-  description: 'A program of PostgreSQL cannot be started, as after a broken upgrade; what runs goes on.',
+  description:
+    "Keeps one of PostgreSQL's programs from starting, as after a broken upgrade. Running processes continue.",
   parameters: z.strictObject({ program: z.enum(PROGRAMS) }),
   ...FILE_FAULT,
   needs: [],

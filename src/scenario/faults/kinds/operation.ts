@@ -42,19 +42,20 @@ const OBSTACLES: Partial<Record<OperationName, string>> = {
 
 export const operation = defineFault({
   name: 'operation',
-  description: "An administrator's operation on a running cluster, through the REST API of Patroni.",
+  description: "Asks Patroni's REST API for an administrative operation, such as a switchover.",
   parameters: z.strictObject({
     operation: z
       .enum(OPERATIONS)
       .describe(
-        'switchover and failover take the primary role from the target. restart restarts its PostgreSQL, reinit gives it a ' +
-          'new base backup, and reload rereads its configuration. maintenance is `patronictl pause`, until the heal.',
+        "`switchover` and `failover` move the primary role away from the target. `restart` restarts the target's " +
+          'PostgreSQL, `reinit` gives the target a new base backup, and `reload` rereads its configuration. ' +
+          '`maintenance` is `patronictl pause`, and lasts until the heal.',
       ),
-    candidate: targetSchema.optional().describe('The node that is to be the leader after a switchover or failover.'),
+    candidate: targetSchema.optional().describe('The node that should become the leader in a switchover or failover.'),
     answer: z
       .enum(['accepted', 'refused', 'any'])
       .default('accepted')
-      .describe('What Patroni must answer, for the check `answers`. A refusal is HTTP status 412 or 503.'),
+      .describe('What Patroni must answer to pass the check `answers`. HTTP status 412 and 503 count as `refused`.'),
   }),
   targets: ['patroni'],
   peers: ['candidate'],

@@ -8,13 +8,13 @@ import { injectionsOn } from '../whole-host.js';
 
 export const packetLoss = defineFault({
   name: 'packet-loss',
-  description: 'The target loses a share of all packets from and to other members.',
+  description: 'Drops a share of the packets between the target and the other nodes.',
   parameters: z.strictObject({
     percent: z
       .number()
       .min(1)
       .max(99)
-      .describe('A number such as 5: how many of a hundred packets are lost, in each direction.'),
+      .describe('The percentage of packets that are lost in each direction, such as 5.'),
   }),
   targets: 'any',
   peers: [],

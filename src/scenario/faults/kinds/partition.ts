@@ -9,20 +9,20 @@ const port = z.int().min(1).max(65535);
 
 export const partition = defineFault({
   name: 'partition',
-  description: 'Cuts the target off the other members; the observer still sees it.',
+  description: 'Cuts the network between the target and the other nodes. patroni-chaos can still observe the target.',
   parameters: z.strictObject({
-    from: peersSchema.default(EVERYONE).describe('The nodes from which it is cut off. By default it is `everyone`.'),
+    from: peersSchema
+      .default(EVERYONE)
+      .describe('The nodes from which the target is cut off. The default is `everyone`.'),
     direction: z.enum(['both', 'in', 'out']).default('both'),
     action: z
       .enum(['drop', 'reset'])
       .default('drop')
-      .describe('With drop, packets vanish. With reset, TCP answers with RST at once.'),
+      .describe('`drop` discards packets silently. `reset` answers TCP packets with RST at once.'),
     ports: z
       .union([z.array(port).max(15), port.transform((one) => [one])], { error: 'expected a port or a list of ports' })
       .default([])
-      .describe(
-        'Blocks only TCP to or from these ports, as numbered in the container. By default it blocks everything.',
-      ),
+      .describe('Blocks only TCP to or from these ports of the container. By default, all traffic is blocked.'),
     wholeHost,
   }),
   targets: 'any',

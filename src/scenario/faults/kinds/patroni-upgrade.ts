@@ -5,7 +5,7 @@ import { execute } from '../../../infra/remote/remote.js';
 
 export const patroniUpgrade = defineFault({
   name: 'patroni-upgrade',
-  description: 'Patroni replaced by that of stack.patroniUpgrade, and restarted: as the upgrade of its package does.',
+  description: 'Installs the Patroni release of stack.patroniUpgrade and restarts Patroni, as a package upgrade does.',
   ...RESTART,
   targets: ['patroni'],
   breaks: 'operation',

@@ -5,7 +5,8 @@ import { wholeHost } from '../whole-host.js';
 export const pause = defineFault({
   name: 'pause',
   description:
-    "Every process of the container frozen at once, as a stalled hypervisor does. Patroni's pause mode is maintenance.",
+    'Freezes every process of the container, as a stalled hypervisor does. For `patronictl pause`, use the ' +
+    'operation `maintenance`.',
   parameters: z.strictObject({ wholeHost }),
   targets: 'any',
   peers: [],

@@ -12,7 +12,8 @@ const RESUME = ['s6-svc', '-2', '/run/service/pgbouncer'];
 
 export const pgbouncerPause = defineFault({
   name: 'pgbouncer-pause',
-  description: 'PAUSE of a PgBouncer, as before a planned switchover: clients wait. The heal is RESUME.',
+  description:
+    'Sends PAUSE to a PgBouncer, as before a planned switchover, so that its clients wait. The heal sends ' + 'RESUME.',
   parameters: z.strictObject({}),
   targets: ['pgbouncer'],
   peers: [],

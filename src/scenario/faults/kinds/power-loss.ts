@@ -12,7 +12,7 @@ import { injectionsOn } from '../whole-host.js';
 export const powerLoss = defineFault({
   ...ON_OWN_DISK,
   name: 'power-loss',
-  description: 'SIGKILL of the container, and its disk drops all that was not synced.',
+  description: 'Kills the container, and discards all data that was not synced to its disk.',
   parameters: z.strictObject({}),
   needs: [{ name: 'power-loss', how: { run: (engine) => withTrialDisk(engine, cutPower) } }],
   erasesData: true,

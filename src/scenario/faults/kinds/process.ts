@@ -25,19 +25,21 @@ const HAZARDS: Partial<Record<`${ProcessName} ${Signalled['signal']}`, string>> 
 
 export const processFault = defineFault({
   name: 'process',
-  description: 'A signal to a process inside the target.',
+  description: 'Sends a signal to one process inside the target.',
   parameters: z.strictObject({
     process: z
       .enum(PROCESS_NAMES)
       .describe(
-        `The signal goes to the oldest process of that name; for ${processesThat('isServedByChildren')}, stop goes to all of them. ` +
-          'postmaster is the main process of PostgreSQL, session serves the load, and consul-agent runs beside Patroni.',
+        `The signal goes to the oldest process of that name, but \`stop\` hits all processes of ${processesThat('isServedByChildren')}. ` +
+          '`postmaster` is the main process of PostgreSQL, `session` is a backend that serves the load, and ' +
+          '`consul-agent` runs beside Patroni.',
       ),
     signal: z
       .enum(SIGNALS)
       .describe(
-        'kill: SIGKILL; its supervisor restarts it. terminate: SIGTERM. stop: SIGSTOP, continued by the heal. ' +
-          `keep-down (${processesThat('canBeKeptDown')}): SIGKILL, and it is not started before the heal.`,
+        '`kill` sends SIGKILL, and a supervisor restarts the process. `terminate` sends SIGTERM. `stop` sends SIGSTOP, ' +
+          'and the heal resumes the process. `keep-down` sends SIGKILL and prevents a restart until the heal; ' +
+          `it works for ${processesThat('canBeKeptDown')}.`,
       ),
   }),
   targets: 'any',

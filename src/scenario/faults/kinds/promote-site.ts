@@ -4,7 +4,7 @@ import { headOf, setRole, SITE_OPERATION, siteOperation, siteOperationTraits } f
 
 export const promoteSite = defineFault({
   name: 'promote-site',
-  description: 'Makes a standby cluster a primary one, by removing standby_cluster. Nothing fences the other site.',
+  description: 'Promotes a standby cluster by removing its setting standby_cluster. The other site is not fenced.',
   parameters: z.strictObject({}),
   ...SITE_OPERATION,
   traits: () => siteOperationTraits('primary'),

@@ -13,7 +13,7 @@ const LOOK_AGAIN_MS = 300;
 
 export const replayPause = defineFault({
   name: 'replay-pause',
-  description: 'A replica receives WAL and does not replay it: its lag grows.',
+  description: 'Stops WAL replay on a replica. The replica still receives WAL, so its replay lag grows.',
   parameters: z.strictObject({}),
   targets: ['patroni'],
   peers: [],

@@ -3,7 +3,7 @@ import { defineFault } from '../define-fault.js';
 
 export const restart = defineFault({
   name: 'restart',
-  description: 'The container stopped gracefully and started again at once.',
+  description: 'Stops the container gracefully, and starts it again at once.',
   ...RESTART,
   targets: 'any',
   breaks: 'target',

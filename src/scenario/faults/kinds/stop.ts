@@ -4,9 +4,9 @@ import { durationOr } from '../../../core/duration.js';
 
 export const stop = defineFault({
   name: 'stop',
-  description: 'Graceful stop of the container (SIGTERM, then SIGKILL after `grace`).',
+  description: 'Stops the container gracefully, with SIGTERM and then SIGKILL after `grace`.',
   parameters: z.strictObject({
-    grace: durationOr('60s', 'How long it may take before it is killed, e.g. 60s.'),
+    grace: durationOr('60s', 'How long the stop may take before the container is killed.'),
   }),
   targets: 'any',
   peers: [],

@@ -11,7 +11,9 @@ import { execute } from '../../../infra/remote/remote.js';
 
 export const watchdogMissing = defineFault({
   name: 'watchdog-missing',
-  description: 'The emulated watchdog device is gone, as after a boot without its module. A leader keeps it open.',
+  description:
+    'Removes the emulated watchdog device, as after a boot without its kernel module. A leader that has already ' +
+    'opened the device can still use it.',
   parameters: z.strictObject({}),
   ...FILE_FAULT,
   needs: [{ name: 'emulated watchdog', how: { script: 'mkfifo /var/lib/pipe && echo 1 1<> /var/lib/pipe' } }],

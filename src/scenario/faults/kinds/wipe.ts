@@ -11,12 +11,12 @@ import { containerOf, requireDocker } from '../../../infra/remote/docker.js';
 
 export const wipe = defineFault({
   name: 'wipe',
-  description: 'SIGKILL of the container, and its volumes emptied: it comes back with a new disk.',
+  description: 'Kills the container and empties its volumes, so that the node comes back with an empty disk.',
   parameters: z.strictObject({
     token: z
       .enum(['same', 'new'])
       .default('same')
-      .describe('new, of etcd only: it comes back with another initial-cluster-token, and so with another cluster ID.'),
+      .describe('With `new`, etcd comes back with another initial-cluster-token, and so with another cluster ID.'),
   }),
   targets: 'any',
   peers: [],
