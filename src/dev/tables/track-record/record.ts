@@ -94,13 +94,13 @@ export function isShown(present: Measured | undefined, absent: Measured | undefi
   return isInEachRun && absent.reproduced === 0 && absent.passed > 0;
 }
 
-/** "8 of 13 bugs are shown: …", with the rule of `isShown`. */
+/** "8 of 13 bugs are shown. …", with the rule of `isShown`. */
 export function headline(entries: readonly Entry[], results: Results): string {
   const shown = entries.filter(({ name, bug }) =>
     isShown(results[name]?.[bug.presentIn], results[name]?.[bug.absentIn]),
   );
   return (
-    `${shown.length} of ${entries.length} bugs are shown: at least ${ENOUGH_RUNS} runs gave a clear result on the release ` +
-    'that has the bug, all of them failed, and none did on the other release.'
+    `${shown.length} of ${entries.length} bugs are shown. A bug counts as shown if at least ${ENOUGH_RUNS} runs gave a ` +
+    'clear result on the release with the bug, all of those runs failed, and no run failed on the release without the bug.'
   );
 }
