@@ -5,7 +5,7 @@ import { packageRoot } from '../../core/paths.js';
 import { SCENARIO_BY_DRILL } from '../../scenario/file/suggest.js';
 
 it("the manual's table has every drill, with the scenario that causes the same failure", () => {
-  const page = readFileSync(join(packageRoot(), 'docs/guides/audit.md'), 'utf8');
+  const page = readFileSync(join(packageRoot(), 'docs/reference/audit.md'), 'utf8');
   const table = /^\| drill .*\| scenario +\|\n.*\n((?:\|.*\n)+)/m.exec(page)?.[1] ?? '';
   const listed = table
     .trim()
