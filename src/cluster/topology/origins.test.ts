@@ -18,6 +18,8 @@ it.each([
   ['patroni', 'v3.3.5', '3.3.5'],
   ['patroni', '2.0.2', 'bullseye'],
   ['patroni', '2.0.1', undefined],
+  ['patroni', '3', undefined],
+  ['patroni', '3.0', 'bookworm'],
   ['patroni', '3.3.5 && true', undefined],
   ['patroni', '3.3.5\n', undefined],
 ])('reads %s=%j as %s', (program, text, origin) => {

@@ -52,6 +52,8 @@ export function parseOrigin(program: string, text: string): Origin | undefined {
 
 /** The only suite that has such a version of the program. */
 function findSuite(program: string, version: string): Suite | undefined {
+  // Only PostgreSQL names a branch by one number. Patroni 3 would be 3.0.2 from bookworm, although 3.3 exists.
+  if (program !== 'postgresql' && !version.includes('.')) return undefined;
   const packaged = PACKAGED[program];
   const found = SUITES.filter((suite) => packaged && `${packaged[suite]}.`.startsWith(`${version}.`));
   return found.length === 1 ? found[0] : undefined;
