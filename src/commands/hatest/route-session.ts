@@ -8,7 +8,8 @@ import type { Session } from '../../scenario/workload/session.js';
 import type { StatementAttempt } from './attempt.js';
 import { openerFor, patient, withSession, type Open } from './connect.js';
 import { readBack, type RowsFound } from './final-read.js';
-import { Gaps, type ErrorCount } from './gaps.js';
+import type { ErrorCount } from '../../verdict/judge/outage/find-outages.js';
+import { RouteOutages } from './outages.js';
 import type { HatestSettings } from './hatest-settings.js';
 import { reads, steadyPace, writes, type Pace } from './loads.js';
 import { dropTable } from './table.js';
@@ -39,7 +40,7 @@ export class RouteSession {
   readonly run: string = randomUUID();
   readonly settings: HatestSettings;
   readonly tally = new Tally();
-  readonly gaps: Gaps;
+  readonly gaps: RouteOutages;
   /** What the final read found, or why it failed; both null where nothing was written. */
   found: RowsFound | null = null;
   readFailure: string | null = null;
@@ -50,7 +51,7 @@ export class RouteSession {
     const { settings, index, clock, attempt: onAttempt, fatal } = options;
     const { open = openerFor(settings), pace = steadyPace(settings, clock) } = options;
     this.settings = settings;
-    this.gaps = new Gaps(clock.now(), 1000 / settings.rate, longestAttempt(settings));
+    this.gaps = new RouteOutages(clock.now(), 1000 / settings.rate, longestAttempt(settings));
     const record = (attempt: StatementAttempt) => {
       // Aborted by the end of the session: neither a success nor a failure.
       if (this.isOver && attempt.code === ABANDONED) return;

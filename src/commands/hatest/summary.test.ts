@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { StatementAttempt } from './attempt.js';
 import type { RowsFound } from './final-read.js';
-import { Gaps } from './gaps.js';
+import { RouteOutages } from './outages.js';
 import { Progress } from './progress.js';
 import type { HatestSettings } from './hatest-settings.js';
 import { summarise, type Route } from './summary.js';
@@ -36,7 +36,7 @@ const failover: StatementAttempt[] = [
 
 function summary(attempts: readonly StatementAttempt[], change: Partial<Route> = {}) {
   const tally = new Tally();
-  const gaps = new Gaps(0, 100, 5000);
+  const gaps = new RouteOutages(0, 100, 5000);
   for (const attempt of attempts) {
     tally.add(attempt);
     gaps.add(attempt);
@@ -160,7 +160,7 @@ describe('the summary of a route', () => {
 
 describe('the progress of a session', () => {
   const run = (attempts: readonly StatementAttempt[], each = false) => {
-    const gaps = new Gaps(0, 100, 5000);
+    const gaps = new RouteOutages(0, 100, 5000);
     const progress = new Progress({ readOnly: false, each, toWall: clock.toWall });
     const lines = attempts.flatMap((attempt) => {
       const before = gaps.current;

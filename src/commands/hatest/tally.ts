@@ -1,6 +1,6 @@
 import { ABANDONED } from '../../scenario/workload/classify.js';
 import { isSameNode, type NodeAnswer, type StatementAttempt } from './attempt.js';
-import { countError, type ErrorCount } from './gaps.js';
+import { countError, type ErrorCount } from '../../verdict/judge/outage/find-outages.js';
 import { Latencies } from './latencies.js';
 import { WriterLedger } from '../../verdict/judge/writes/ledger.js';
 

@@ -3,7 +3,8 @@ import type { Write } from '../../../history/events.js';
 import type { Analysis } from '../analysis.js';
 import { phaseStart, type Facts } from '../events/facts.js';
 import { lateAround } from '../harness/harness.js';
-import { durationOf, SHORT_PAUSE_MS, type Outage } from './outage.js';
+import { groupOutages } from './find-outages.js';
+import { durationOf, SHORT_PAUSE_MS, totalOf, type Outage } from './outage.js';
 import { firstFailure, outageBounds } from './write-outage.js';
 
 /** Write outages of one fault with only a moment between them. Their sum is held against `writeOutage`, or a drill's RTO. */
@@ -33,20 +34,20 @@ export function findLongestDowntime({ facts, outage, injections }: Analysis): Do
     ...injections.map(({ beganMs }) => beganMs),
     ...facts.steps.filter(({ stage }) => stage === 'began').map(({ t }) => t),
   ];
-  const continues = (before: Downtime, next: Outage<Write>): boolean =>
-    next.fromMs - before.toMs < Math.min(RECOVERED_MS, Math.max(before.downMs, durationOf(next))) &&
-    !actionsMs.some((ms) => ms > before.toMs - STEP_AHEAD_MS && ms < Math.min(next.toMs, next.fromMs + STEP_AHEAD_MS));
-  const all: Downtime[] = [];
-  let before: Downtime | undefined;
-  for (const part of outage.all.flatMap((one) => clipAtCutOff(one, facts))) {
-    const alone = { ...part, parts: [part], downMs: durationOf(part) };
-    if (isSlowCommit(part, facts)) all.push(alone);
-    else if (before && continues(before, part)) {
-      before.parts.push(part);
-      Object.assign(before, { toMs: part.toMs, first: part.first, downMs: before.downMs + durationOf(part) });
-    } else all.push((before = alone));
-  }
-  return all.toSorted((a, b) => b.downMs - a.downMs)[0] ?? null;
+  const continues = (group: readonly Outage<Write>[], next: Outage<Write>): boolean => {
+    const backMs = Math.max(...group.map(({ toMs }) => toMs));
+    const isSoon = next.fromMs - backMs < Math.min(RECOVERED_MS, Math.max(totalOf(group), durationOf(next)));
+    const latestMs = Math.min(next.toMs, next.fromMs + STEP_AHEAD_MS);
+    return isSoon && !actionsMs.some((ms) => ms > backMs - STEP_AHEAD_MS && ms < latestMs);
+  };
+  const all = outage.all.flatMap((one) => clipAtCutOff(one, facts));
+  const pauses = all.filter((one) => isSlowCommit(one, facts));
+  const others = all.filter((one) => !pauses.includes(one));
+  const groups = [...groupOutages(others, continues), ...pauses.map((pause) => [pause])];
+  const [parts = []] = groups.toSorted((a, b) => totalOf(b) - totalOf(a));
+  const [earliest, latest] = [parts[0], parts.at(-1)];
+  if (!earliest || !latest) return null;
+  return { ...earliest, toMs: latest.toMs, first: latest.first, parts, downMs: totalOf(parts) };
 }
 
 /** A short pause in which no write failed is added to nothing. A busy machine has many of them after a failover. */

@@ -1,6 +1,6 @@
 import type { Outcome, Skipped, Write } from '../../../history/events.js';
-import { firstWhere } from '../events/sorted.js';
 import type { Interval } from '../run-result.js';
+import type { OutageThresholds } from './find-outages.js';
 
 export interface Attempt {
   id: number;
@@ -38,7 +38,7 @@ export const TIMEOUT = 'TIMEOUT';
 const ABANDONED = 'ABANDONED';
 
 /** Whether the harness itself called the attempt off, which says nothing about the service. */
-export function wasAbandoned(attempt: Pick<Attempt, 'code'>): boolean {
+export function wasAbandoned(attempt: { code?: string | undefined }): boolean {
   return attempt.code === ABANDONED;
 }
 
@@ -52,71 +52,19 @@ export function isOnUsedSession({ nth }: Pick<Write, 'nth'>): boolean {
   return nth !== undefined && nth > 1;
 }
 
-export interface OutageInput<A extends Attempt> {
-  /** In order of their end. */
-  successes: readonly A[];
-  /** In order of their end. */
-  failures: readonly Attempt[];
-  pacingMs: number;
-  /** When the last attempt began or was due; no success is expected after it. */
-  lastDueMs: number;
+/** The thresholds of a load that sends a request every `pacingMs`, and has many sessions to send it on. */
+export function chooseThresholds(pacingMs: number): OutageThresholds {
+  return { failingMs: FAILING_INTERVALS * pacingMs, silentMs: longestUnseenMs(pacingMs) };
 }
 
-/**
- * All outages: gaps between consecutive successes with failed attempts in them, or longer than ten paced intervals
- * (at least 250 ms). O(n log n).
- */
-export function outagesOf<A extends Attempt>(input: OutageInput<A>): Outage<A>[] {
-  const gaps = gapsOf(input);
-  const isLong = (gap: Interval) => isOutage(durationOf(gap), false, input.pacingMs);
-  const long = gaps.filter(isLong);
-  if (long.length === gaps.length) return gaps;
-  const failing = new Set<Interval | undefined>();
-  for (const failure of input.failures) {
-    // An attempt that was under way in a long outage failed because of that one, even if it ended beside a slow commit.
-    if (wasAbandoned(failure) || gapDuring(long, failure.startMs, failure.t)) continue;
-    const atMs = failedAtMs(failure);
-    failing.add(gapDuring(gaps, atMs, atMs));
-  }
-  return gaps.filter((gap) => isLong(gap) || failing.has(gap));
-}
-
-/** The gaps between successes that are long enough for an outage of any kind. */
-function gapsOf<A extends Attempt>({ successes, pacingMs, lastDueMs }: OutageInput<A>): Outage<A>[] {
-  const leastMs = FAILING_INTERVALS * pacingMs;
-  const gaps: Outage<A>[] = [];
-  let last: A | null = null;
-  for (const first of successes) {
-    if (last && first.t - last.t > leastMs) gaps.push({ fromMs: last.t, toMs: first.t, last, first });
-    last = first;
-  }
-  if (last && lastDueMs - last.t > leastMs) gaps.push({ fromMs: last.t, toMs: lastDueMs, last, first: null });
-  return gaps;
-}
-
-/** The first of these gaps that overlaps that time. One without a success after it has no end. */
-function gapDuring(gaps: readonly Outage[], fromMs: number, toMs: number): Outage | undefined {
-  const gap = firstWhere(gaps, (one) => one.first === null || one.toMs >= fromMs);
-  return gap && gap.fromMs < toMs ? gap : undefined;
-}
-
-/** Whether a gap between two successes is an outage. `failing`: an attempt failed in it. */
+/** Whether a gap between two successes of such a load is an outage. `failing`: an attempt failed in it. */
 export function isOutage(lengthMs: number, failing: boolean, pacingMs: number): boolean {
-  if (failing && lengthMs > FAILING_INTERVALS * pacingMs) return true;
-  return lengthMs > longestUnseenMs(pacingMs);
+  return lengthMs > chooseThresholds(pacingMs)[failing ? 'failingMs' : 'silentMs'];
 }
 
 /** The longest gap without a failed attempt that does not count as an outage. */
 export function longestUnseenMs(pacingMs: number): number {
   return Math.max(SILENT_INTERVALS * pacingMs, SILENCE_MS);
-}
-
-/**
- * When a failed attempt found the service down. Usually at its end: the service may have been well when it began. For a
- * timeout, at its start: its end comes long after the service failed, perhaps when it is back.
- */
-export function failedAtMs({ code, startMs, t }: Pick<Attempt, 'code' | 'startMs' | 't'>): number {
-  return code === TIMEOUT ? startMs : t;
 }
 
 /** The longest of some intervals, or null. */

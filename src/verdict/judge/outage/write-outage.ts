@@ -4,7 +4,8 @@ import type { Write } from '../../../history/events.js';
 import type { Facts } from '../events/facts.js';
 import { lateAround } from '../harness/harness.js';
 import type { Leadership } from '../failover/leader.js';
-import { isOnUsedSession, lastDue, longest, outagesOf, wasAbandoned, type Outage } from './outage.js';
+import { findOutages } from './find-outages.js';
+import { chooseThresholds, isOnUsedSession, lastDue, longest, wasAbandoned, type Outage } from './outage.js';
 import { servedAcksOf } from './served.js';
 import { sessionTimesOf, type SessionTimes } from './session-times.js';
 import { lastBefore, lowerBound } from '../events/sorted.js';
@@ -88,12 +89,10 @@ export function measureOutage(facts: Facts, outage: Outage<Write> | null): Measu
 /** All write outages of the load, in order of time. */
 export function writeOutagesOf(facts: Facts): Outage<Write>[] {
   const successes = servedAcksOf(facts);
-  const outages = outagesOf({
-    successes,
-    failures: facts.unacknowledged,
-    pacingMs: facts.writePacingMs,
-    lastDueMs: lastDue(facts.lastWriteStartMs, facts.skippedWrites, facts.load.toMs),
-  });
+  // A write that was acknowledged with a warning is no success, although its outcome is `ok`.
+  const failures = facts.unacknowledged.map((write): Write => ({ ...write, outcome: 'indeterminate' }));
+  const endMs = lastDue(facts.lastWriteStartMs, facts.skippedWrites, facts.load.toMs);
+  const outages = findOutages([...successes, ...failures], chooseThresholds(facts.writePacingMs), endMs);
   const byStart = new Map([...outages, ...findRestarts(facts, successes)].map((outage) => [outage.last, outage]));
   return [...byStart.values()]
     .map((outage) => ({ ...outage, fromMs: servedUntil(outage.last) }))

@@ -1,13 +1,13 @@
 import type { Facts } from '../events/facts.js';
 import { lateAround } from '../harness/harness.js';
+import { findOutages } from '../outage/find-outages.js';
 import {
+  chooseThresholds,
   isOutage,
   lastDue,
   durationOf,
   longest,
-  outagesOf,
   wasAbandoned,
-  type Attempt,
   type Outage,
 } from '../outage/outage.js';
 
@@ -29,14 +29,11 @@ export interface ReadOutage {
 export function readOutageOf(facts: Facts): ReadOutage {
   const sinceMs = facts.firstFaultMs ?? facts.load.fromMs;
   const failures = facts.reads.filter((read) => read.outcome !== 'ok');
-  const successes = failures.length === 0 ? facts.reads : facts.reads.filter((read) => read.outcome === 'ok');
   const lastStartMs = facts.reads.reduce((last, read) => Math.max(last, read.startMs), 0);
-  const all = outagesOf<Attempt>({
-    successes,
-    failures,
-    pacingMs: facts.readPacingMs,
-    lastDueMs: lastDue(lastStartMs, facts.skippedReads, facts.load.toMs),
-  }).filter((outage) => outage.toMs > sinceMs);
+  const endMs = lastDue(lastStartMs, facts.skippedReads, facts.load.toMs);
+  const all = findOutages(facts.reads, chooseThresholds(facts.readPacingMs), endMs).filter(
+    ({ toMs }) => toMs > sinceMs,
+  );
   const unended = all.find((outage) => outage.first === null) ?? null;
   const main = unended ?? longest(all);
   const lateMs = main ? Math.max(lateAround(facts, main.fromMs), lateAround(facts, main.toMs)) : 0;
@@ -48,6 +45,6 @@ export function readOutageOf(facts: Facts): ReadOutage {
     uncertaintyMs: Math.max(facts.readPacingMs, lateMs),
     mayBeOurs: main !== null && !failed && !isOutage(durationOf(main) - lateMs, false, facts.readPacingMs),
     hasFailures: failures.some((read) => read.t >= sinceMs && read.startMs <= facts.load.toMs && !wasAbandoned(read)),
-    succeeded: successes.length,
+    succeeded: facts.reads.length - failures.length,
   };
 }

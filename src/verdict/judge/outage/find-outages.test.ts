@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { outagesOf, type Attempt } from './outage.js';
+import { findOutages } from './find-outages.js';
+import { chooseThresholds, type Attempt } from './outage.js';
 
 let id = 0;
 const attempt = (t: number, outcome: Attempt['outcome'] = 'ok', code?: string, startMs = t - 1): Attempt => ({
@@ -12,7 +13,7 @@ const attempt = (t: number, outcome: Attempt['outcome'] = 'ok', code?: string, s
 const paced = (from: number, to: number) =>
   Array.from({ length: (to - from) / 10 }, (_, index) => attempt(from + index * 10));
 const find = (successes: Attempt[], failures: Attempt[] = [], lastDueMs = successes.at(-1)?.t ?? 0) =>
-  outagesOf({ successes, failures, pacingMs: 10, lastDueMs }).map(({ fromMs, toMs }) => [fromMs, toMs]);
+  findOutages([...successes, ...failures], chooseThresholds(10), lastDueMs).map(({ fromMs, toMs }) => [fromMs, toMs]);
 
 describe('an outage', () => {
   it('is a gap with failures in it', () => {

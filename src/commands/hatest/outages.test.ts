@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { StatementAttempt } from './attempt.js';
-import { Gaps } from './gaps.js';
+import { RouteOutages } from './outages.js';
 import { ok as written, refused } from './testing/attempts.js';
 
 const A = { address: '10.0.0.1', port: 5432, inRecovery: false, timeline: 1 };
@@ -22,7 +22,7 @@ const failed = (
 
 /** Ten attempts a second from 0; what they show is given in order of their ends. */
 function session(attempts: readonly StatementAttempt[], endMs: number) {
-  const gaps = new Gaps(0, 100, 5000);
+  const gaps = new RouteOutages(0, 100, 5000);
   for (const attempt of attempts) {
     gaps.add(attempt);
   }
