@@ -9,7 +9,7 @@ description: >
   connections, which pass their health checks. Without `shutdown-sessions`, nothing ends them.
 reference: brettwooldridge/HikariCP#1802, patroni#1235
 hazard: Writes fail with 25006 on a healthy cluster until the pool retires its connections. The recommended settings close this.
-tags: [drivers, operations, failover, hazard, incident]
+tags: [drivers, operations, failover, hazard, incident, application]
 stack:
   settings:
     haproxyOnMarkedDown: ''

@@ -11,7 +11,7 @@ reference: patroni#421
 hazard: >
   node-postgres and psycopg at their defaults wait for `timeout server`. clients-shutdown-sessions shows the
   remedy in HAProxy.
-tags: [drivers, leader, failover, hazard]
+tags: [drivers, leader, failover, hazard, application]
 stack:
   settings:
     haproxyOnMarkedDown: ''

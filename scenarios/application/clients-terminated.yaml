@@ -9,7 +9,7 @@ description: >
   own session is ended, too; it must not fail over. Clients are back as soon as they reconnect, and reads on the
   replicas go on.
 reference: patroni/postgresql/connection.py
-tags: [leader, postgresql]
+tags: [leader, postgresql, application]
 stack: { topology: haproxy, profile: fast }
 steps:
   - fault: clients-terminated

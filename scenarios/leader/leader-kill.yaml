@@ -9,7 +9,7 @@ description: >
   for its ttl to run out before one of them promotes. The writes that had not reached that replica are lost, within the
   bounds of asynchronous replication. Then the old leader is started again and has to come back as a replica.
 reference: Patroni's docs/replication_modes.rst
-tags: [leader, failover, acceptance]
+tags: [leader, failover, acceptance, application]
 stack: { topology: haproxy, profile: fast }
 steps:
   - fault: kill

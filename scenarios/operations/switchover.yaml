@@ -8,7 +8,7 @@ description: >
   POST /switchover to the leader. It has to be short, lose nothing, and the old leader follows without
   pg_rewind.
 reference: Patroni's docs/rest_api.rst
-tags: [operations, failover, acceptance]
+tags: [operations, failover, acceptance, application]
 stack: { topology: haproxy, profile: fast }
 steps:
   - fault: operation

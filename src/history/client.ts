@@ -9,6 +9,12 @@ export interface ServiceRecord {
   request: string;
   /** It has a query for its stored ids. */
   checksData: boolean;
+  /** How many good requests in a row prove that it has recovered. Absent in histories that ended without that proof. */
+  proofRequests?: number;
+  /** Where the harness started it. Absent if it was already running. */
+  runsOn?: 'machine' | 'container' | undefined;
+  /** The node through which its route leads. Absent if it connects to the database nodes itself. */
+  proxy?: string | undefined;
 }
 
 /** A client is about to start. */
@@ -50,8 +56,10 @@ export interface ClientEnd extends Base {
   /** How it broke, as the rest of a sentence: "ended with exit code 1". */
   problem?: string;
   lastLines?: string[];
-  /** The last line of a service's output that names an error. */
+  /** The last line of a service's output that names an error. After a crash, the line that ended it. */
   loggedError?: string | undefined;
+  /** From this time on the cluster was healthy, and the client had to prove that it had recovered. */
+  healthyMs?: number;
 }
 
 /** The ids of a service's requests that the final leader has. Without `present`, `message` says why it is unknown. */
@@ -61,6 +69,19 @@ export interface ClientRead extends Base {
   present?: number[];
   duplicated?: number[];
   message?: string;
+  /** The longest that a row was seen to be missing after its write had been acknowledged, before it arrived. */
+  lateMs?: number | undefined;
 }
 
-export type ClientEvent = ClientStart | ClientWrite | ClientConnect | ClientEnd | ClientRead;
+/** An error with which a node answered a statement that is not the harness's. Recorded only in runs with a service. */
+export interface StatementError extends Base {
+  kind: 'statement-error';
+  node: string;
+  message: string;
+  /** The start of the statement, without values. Empty if the log is CSV or JSON. */
+  statement: string;
+  /** With the repeats since the last such event. There is at most one event a second. */
+  count: number;
+}
+
+export type ClientEvent = ClientStart | ClientWrite | ClientConnect | ClientEnd | ClientRead | StatementError;

@@ -21,6 +21,7 @@ export function createDriver(run: RunState, client: Client, { onWrite, onProblem
       const sql = `INSERT INTO patroni_chaos.ledger (writer, seq, sent_us) VALUES (${writer}, $1, 0)`;
       return startClient(run, container, { client, cluster, route, writer, sql });
     },
+    listUnanswered: () => container.listUnanswered().map((request) => clientWriteOf(request, name)),
     giveUp: (count, waited) => {
       const lack = container.hello ? `had no ${count} successful writes in a row` : 'flushed no hello';
       onProblem(`${lack} within ${waited}`, [...container.lastLines]);

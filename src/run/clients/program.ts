@@ -1,5 +1,6 @@
 import type { ClusterRoute } from '../../cluster/components/routers.js';
 import type { ClientEnd, ClientStart, ClientWrite } from '../../history/client.js';
+import type { TimedRequest } from '../../verdict/judge/outage/find-outages.js';
 import type { ReadyStack } from '../parts/part.js';
 
 export interface ProgramListener {
@@ -11,7 +12,7 @@ export interface ProgramListener {
 /** What makes the requests of one client: a driver in its container, or the harness for an HTTP service. */
 export interface ClientProgram {
   /** What the history says of it beyond its name. */
-  describeStart: () => Pick<ClientStart, 'service'>;
+  describeStart: (route: ClusterRoute) => Pick<ClientStart, 'service'>;
   describeEnd: () => Pick<ClientEnd, 'driver' | 'lastLines' | 'loggedError'>;
   /** Throws, before there is a stack, if it cannot start. */
   check?: () => Promise<void>;
@@ -19,6 +20,10 @@ export interface ClientProgram {
   launch?: (stack: ReadyStack, route: ClusterRoute) => Promise<void>;
   /** Begins its requests. */
   start: (stack: ReadyStack, route: ClusterRoute, writer: number) => Promise<void> | void;
+  /** The requests that are under way. */
+  listUnanswered: () => TimedRequest[];
+  /** The cluster has recovered from the last fault. */
+  onHealthy?: () => void;
   /** Reports as a problem that it has no `count` successes in a row after `waited`. */
   giveUp: (count: number, waited: string) => void;
   /** The error of a run in which it had this problem before any fault. */

@@ -1,12 +1,12 @@
-import type { ClusterRoute } from '../../cluster/components/routers.js';
-import { EnvironmentError, messageOf } from '../../core/errors.js';
+import { endpointsOf, type ClusterRoute } from '../../cluster/components/routers.js';
+import { EnvironmentError } from '../../core/errors.js';
 import { timeout } from '../../core/timeouts.js';
 import { formatDuration } from '../../core/units.js';
 import { sleep } from '../../core/wait.js';
-import type { ClientRead } from '../../history/client.js';
 import { CLIENT_LOAD } from '../../scenario/clients/drivers.js';
 import type { Client } from '../../scenario/clients/schema.js';
 import { ServiceLog } from '../../scenario/clients/service/log.js';
+import { startsLocally } from '../../scenario/clients/service/options.js';
 import type { StartedService } from '../../scenario/clients/service/process.js';
 import {
   buildRequest,
@@ -16,6 +16,8 @@ import {
   type Answer,
 } from '../../scenario/clients/service/request.js';
 import { createMask, type Mask } from '../../scenario/clients/service/secrets.js';
+import type { TimedRequest } from '../../verdict/judge/outage/find-outages.js';
+import { PROOF_REQUESTS } from '../../verdict/judge/outage/recovery.js';
 import { oneLine } from '../../verdict/report/terminal/text.js';
 import type { Targets } from '../load/targets.js';
 import { write } from '../output/write-file.js';
@@ -24,7 +26,7 @@ import { stamp, type RunState } from '../run-state.js';
 import { checkService } from './check-service.js';
 import type { ClientProgram, ProgramListener } from './program.js';
 import { startService } from './start-service.js';
-import { countStoredIds } from './stored-ids.js';
+import { readStoredIds, StoredRows, type StoredIds } from './stored-rows.js';
 
 const REQUEST_TIMEOUT_MS = 30_000;
 const POLL_MS = 200;
@@ -33,14 +35,23 @@ const WRONG_REQUEST_MS = 10_000;
 
 /** An HTTP service, which gets requests at a steady rate whether or not it has answered the earlier ones. */
 export class Service implements ClientProgram {
-  private readonly log = new ServiceLog();
+  private readonly log: ServiceLog;
   private readonly sentIds: number[] = [];
-  private readonly pending = new Set<Promise<void>>();
+  /** The requests under way, with the time at which each began. */
+  private readonly pending = new Map<Promise<void>, number>();
+  private readonly rows: StoredRows;
   private readonly requests = new AbortController();
   private mask: Mask = String;
   private members: Targets['direct'] = {};
   private started: StartedService | undefined;
   private timer: NodeJS.Timeout | undefined;
+  private followingRows: Promise<void> | undefined;
+  /** Until when rows may still arrive. Set when the requests end. */
+  private rowsDueMs: number | undefined;
+  private databasePort: number | undefined;
+  /** It has failed, or the harness is stopping it. */
+  private isOver = false;
+  private hasExited = false;
   private lastAcknowledgedId = 0;
   private lastError = 'no answer';
 
@@ -48,15 +59,25 @@ export class Service implements ClientProgram {
     private readonly run: RunState,
     private readonly client: Client,
     private readonly listener: ProgramListener,
-  ) {}
+  ) {
+    this.log = new ServiceLog(run.clock);
+    this.rows = new StoredRows(run.clock, (ids) => this.readStored(ids));
+  }
 
-  describeStart(): ReturnType<ClientProgram['describeStart']> {
-    const { url, stored } = this.client;
-    return { service: { request: `${chooseMethod(this.client)} ${url}`, checksData: stored !== undefined } };
+  describeStart({ route }: ClusterRoute): ReturnType<ClientProgram['describeStart']> {
+    const { client } = this;
+    const runsOn = client.image === undefined ? 'machine' : 'container';
+    const service = {
+      request: `${chooseMethod(client)} ${client.url}`,
+      checksData: client.stored !== undefined,
+      proofRequests: PROOF_REQUESTS,
+    };
+    return { service: this.started ? { ...service, runsOn, proxy: route.service } : service };
   }
 
   describeEnd(): ReturnType<ClientProgram['describeEnd']> {
-    return this.log.quote();
+    const quoted = this.log.quote();
+    return this.hasExited ? { ...quoted, loggedError: this.log.findFatalLine() } : quoted;
   }
 
   check(): Promise<void> {
@@ -68,18 +89,39 @@ export class Service implements ClientProgram {
     // Another service of this run may have taken the port since.
     await this.check();
     this.members = stack.targets.direct;
+    this.databasePort = endpointsOf(route).write.hosts[0]?.port;
     this.mask = createMask(client, { ...process.env, PGPASSWORD: stack.cluster.credentials.app });
     run.cleanup.add('the log of a service', () => this.writeLog());
     const createOutput = (): ReturnType<ServiceLog['createWriter']> => log.createWriter(this.mask);
     this.started = await startService(run, { service: client, stack, route, createOutput });
-    run.cleanup.add('the requests to a service', () => this.stopRequests());
-    void this.started?.ended.then((how) => this.fail(how));
+    run.cleanup.add('the requests to a service', () => {
+      this.isOver = true;
+      return this.stopRequests();
+    });
+    void this.started?.ended.then((how) => {
+      this.hasExited = true;
+      this.fail(how);
+    });
     const problem = (await this.awaitFirstSuccess()) ?? (await this.awaitStored());
     if (problem !== undefined) this.fail(problem);
   }
 
   start(): void {
     if (!this.requests.signal.aborted) this.sendAfter(this.run.clock.now());
+  }
+
+  listUnanswered(): TimedRequest[] {
+    return [...this.pending.values()].map((startMs) => ({ startMs, t: Infinity, outcome: 'unanswered' }));
+  }
+
+  /** A service may answer first and store later, so its rows are awaited until `wait` after its last request. */
+  onHealthy(): void {
+    if (this.client.stored === undefined) return;
+    const { clock, signal } = this.run;
+    const isDone = (isMissing: boolean): boolean =>
+      this.isOver || (this.rowsDueMs !== undefined && (!isMissing || clock.now() > this.rowsDueMs));
+    // Only an interruption rejects it, and the run reports that.
+    this.followingRows = this.rows.follow(isDone, signal).catch(() => undefined);
   }
 
   giveUp(count: number, waited: string): void {
@@ -92,6 +134,8 @@ export class Service implements ClientProgram {
     const hints = [
       'No fault was injected.',
       this.log.lines.length > 0 && `The service's output is in the run's logs/client-${name}.log.`,
+      this.mayMissDatabase() &&
+        'DATABASE_URL names this machine, which a container of your own cannot reach as 127.0.0.1. Give the service as `image` in a file of clients, or start its container with `network_mode: host`.',
       image !== undefined && "An image has to listen on 0.0.0.0, at the URL's port.",
       'docs/guides/application.md says what a service needs.',
     ];
@@ -99,18 +143,25 @@ export class Service implements ClientProgram {
   }
 
   async stop(): Promise<void> {
-    const hasEnded = this.requests.signal.aborted;
     await this.stopRequests();
-    // A service may answer first and store later. The last read shows what it never stores.
-    if (!hasEnded) await this.awaitStored();
+    this.rowsDueMs = this.run.clock.now() + this.client.waitMs;
+    await this.followingRows;
+    this.isOver = true;
     await this.started?.stop();
   }
 
   async readWrites(): Promise<void> {
     const { run, client } = this;
     if (client.stored === undefined) return;
-    const found = await this.readStored(this.sentIds);
+    const found = { ...(await this.readStored(this.sentIds)), lateMs: this.rows.lateMs };
     run.record({ kind: 'client-read', ...stamp(run, client.name), client: client.name, ...found });
+  }
+
+  /** Whether a command that never worked starts a container, or has complained of the database's port. */
+  private mayMissDatabase(): boolean {
+    if (!startsLocally(this.client) || this.lastAcknowledgedId !== 0) return false;
+    const isRefused = (line: string): boolean => line.includes(String(this.databasePort)) && /refused/i.test(line);
+    return /docker|podman|nerdctl/.test(String(this.client.command)) || this.log.lines.some(isRefused);
   }
 
   /** Returns the problem, if there is no success in time. */
@@ -133,7 +184,7 @@ export class Service implements ClientProgram {
   private async awaitStored(): Promise<string | undefined> {
     if (this.client.stored === undefined) return undefined;
     const { clock, signal } = this.run;
-    const deadlineMs = clock.now() + timeout('answer');
+    const deadlineMs = clock.now() + this.client.waitMs;
     while (clock.now() < deadlineMs) {
       const { present, message } = await this.readStored([this.lastAcknowledgedId]);
       if (!present) return `has a \`stored\` query that failed: ${message}`;
@@ -143,18 +194,15 @@ export class Service implements ClientProgram {
     return `acknowledged the id ${this.lastAcknowledgedId}, but its \`stored\` query does not list it`;
   }
 
-  private async readStored(ids: readonly number[]): Promise<Pick<ClientRead, 'present' | 'duplicated' | 'message'>> {
+  private async readStored(ids: readonly number[]): Promise<StoredIds> {
     const leader = this.members[this.run.view.leader ?? ''];
     // Before the load, nothing observes the cluster.
-    const [first, ...others] = leader ? [leader] : Object.values(this.members);
-    if (!first) return { message: 'the cluster has no member' };
-    try {
-      const rows = await countStoredIds(this.client, [first, ...others], ids);
-      const duplicated = rows.filter(({ times }) => times > 1);
-      return { present: rows.map(({ id }) => id), duplicated: duplicated.map(({ id }) => id) };
-    } catch (error) {
-      return { message: this.mask(messageOf(error)) };
-    }
+    const { message, ...found } = await readStoredIds(
+      this.client,
+      leader ? [leader] : Object.values(this.members),
+      ids,
+    );
+    return message === undefined ? found : { message: this.mask(message) };
   }
 
   /** Unlike with setInterval, a late timer does not delay all further requests. */
@@ -175,9 +223,10 @@ export class Service implements ClientProgram {
     this.sentIds.push(seq);
     const recorded = this.send(seq).then(({ status: _status, ...answer }) => {
       this.pending.delete(recorded);
+      if (answer.outcome === 'ok') this.rows.expect(seq);
       this.listener.onWrite({ kind: 'client-write', ...stamp(this.run, name), client: name, seq, startMs, ...answer });
     });
-    this.pending.add(recorded);
+    this.pending.set(recorded, startMs);
   }
 
   private async send(id: number): Promise<Answer> {
@@ -185,6 +234,7 @@ export class Service implements ClientProgram {
     const answer = await sendRequest(buildRequest(client, process.env, id), {
       via: this.started?.via,
       status: client.status,
+      answer: client.answer,
       timeoutMs: client.timeout?.ms ?? REQUEST_TIMEOUT_MS,
       signals: [this.requests.signal, this.run.signal],
       mask,
@@ -197,11 +247,12 @@ export class Service implements ClientProgram {
   private async stopRequests(): Promise<void> {
     clearTimeout(this.timer);
     this.requests.abort();
-    await Promise.all(this.pending);
+    await Promise.all(this.pending.keys());
   }
 
   private fail(problem: string): void {
-    if (this.requests.signal.aborted) return;
+    if (this.isOver) return;
+    this.isOver = true;
     void this.stopRequests();
     this.listener.onProblem(problem, this.log.quote().lastLines);
   }

@@ -7,6 +7,7 @@ import { messageOf } from '../../core/errors.js';
 import { timeout } from '../../core/timeouts.js';
 import { within } from '../../core/wait.js';
 import { forceRemove } from '../../infra/docker/force-remove.js';
+import { archiveOf } from '../../infra/images/archive.js';
 import { requireDocker } from '../../infra/remote/docker.js';
 import { accessOf } from '../../scenario/clients/access.js';
 import { createOptionsOf, describeExit, type ContainerPlan } from '../../scenario/clients/container.js';
@@ -19,6 +20,8 @@ import { write } from '../output/write-file.js';
 import type { ReadyStack } from '../parts/part.js';
 import type { RunState } from '../run-state.js';
 import { locateService } from './check-service.js';
+
+const AUTHORITY_IN_IMAGE = 'patroni-chaos-ca.crt';
 
 interface ServicePlan {
   service: Client;
@@ -34,8 +37,10 @@ export async function startService(run: RunState, plan: ServicePlan): Promise<St
   const login = buildLogin(stack, route);
   if (image !== undefined) {
     const { network, hosts } = await accessOf(requireDocker(run.options.engine).docker, stack.cluster, route);
-    const environment = buildEnvironment(service, { ...login, hosts });
-    return startContainer(run, plan, { image, command, network, environment });
+    const authority = findAuthority(login, stack.cluster);
+    const sslrootcert = authority === undefined ? undefined : `/${AUTHORITY_IN_IMAGE}`;
+    const environment = buildEnvironment(service, { ...login, hosts, sslrootcert });
+    return startContainer(run, plan, { image, command, network, environment }, authority);
   }
   if (command === undefined) return undefined;
   const environment = buildEnvironment(service, await addAuthority(login, stack.cluster, run));
@@ -52,10 +57,15 @@ function buildLogin({ cluster, targets }: ReadyStack, route: ClusterRoute): Logi
 }
 
 /** node-postgres verifies the server even with `require`, so it needs the CA of our stack. */
-async function addAuthority(login: Login, { tls }: Cluster, { directory }: RunState): Promise<Login> {
-  if (login.sslmode === 'disable' || !tls) return login;
+function findAuthority({ sslmode }: Login, { tls }: Cluster): string | undefined {
+  return sslmode === 'disable' ? undefined : tls?.authority;
+}
+
+async function addAuthority(login: Login, cluster: Cluster, { directory }: RunState): Promise<Login> {
+  const authority = findAuthority(login, cluster);
+  if (authority === undefined) return login;
   const sslrootcert = resolve(directory.file('ca.crt'));
-  await write(sslrootcert, tls.authority);
+  await write(sslrootcert, authority);
   return { ...login, sslrootcert };
 }
 
@@ -71,6 +81,7 @@ async function startContainer(
   run: RunState,
   { service, stack, createOutput }: ServicePlan,
   plan: Omit<ContainerPlan, 'runId'>,
+  authority: string | undefined,
 ): Promise<StartedService> {
   const { docker, host, bindAddress } = requireDocker(run.options.engine);
   const port = `${locateService(service, process.env).port}/tcp`;
@@ -80,6 +91,10 @@ async function startContainer(
   const container = await docker.createContainer(createOptionsOf({ ...plan, ...place, runId }));
   const stop = (): Promise<void> => within(forceRemove(container), 'the removal of a service', timeout('tearDown'));
   run.cleanup.add('a service', stop);
+  if (authority !== undefined) {
+    const archive = await archiveOf({ folder: '.', paths: [], made: { [AUTHORITY_IN_IMAGE]: authority } });
+    await container.putArchive(archive, { path: '/' });
+  }
   const stream = await container.attach({ stream: true, stdout: true, stderr: true });
   const [stdout, stderr] = [createOutput(), createOutput()];
   docker.modem.demuxStream(stream, stdout, stderr);

@@ -37,6 +37,7 @@ export async function observeAndLoad(run: RunState, stack: ReadyStack) {
     engineLost: run.crash,
     reportAccepted: (report: AcceptedConnections) => workload?.reportAccepted(report),
     routes: scenario.stack.routes,
+    hasService: hasService(scenario.clients),
   };
   let workload: Workload | null = null;
   const observers = await startObservers(remotes, cluster, logsDir, run.clock, record, hooks);

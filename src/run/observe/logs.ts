@@ -17,6 +17,7 @@ import { readRecoveryLine } from '../../history/data.js';
 import { outputLogOf } from '../../targets/inspect/logs/sources.js';
 import { DecisionRecorder } from './decision-recorder.js';
 import { ErrorRecorder } from './error-recorder.js';
+import type { StatementErrorRecorder } from './statement-errors.js';
 
 /** Minimum interval between recorded lines with the same repeating tag. An outage of the DCS logs hundreds of them. */
 const SAME_TAG_EVERY_MS = 1000;
@@ -38,6 +39,8 @@ export interface LogOptions {
   record: RecordEvent;
   /** The event that a line of this node's own program is, besides the tags that all programs share. */
   readLine: (line: string) => LoggedChange | null;
+  /** Gets each line of a database node, in a run with a service. */
+  statementErrors?: StatementErrorRecorder | undefined;
 }
 
 /** A change that a log tells, of a server or of the place of a moving address; the observer knows when. */
@@ -201,6 +204,7 @@ export class LogObserver implements Observer {
     if (node.role === 'patroni') {
       this.errors.read(raw, { ...at, ...place });
       this.decisions.read(raw, { ...at, ...place });
+      this.options.statementErrors?.read(raw, { ...at, ...place });
     }
     const change = readLine(text);
     if (change) record({ ...change, ...at });

@@ -16,6 +16,7 @@ import { recordHolders } from '../../cluster/components/vip/holders.js';
 import { readMove } from '../../cluster/components/vip/log-lines.js';
 import { pollNodeStates } from './node-states.js';
 import { LogObserver } from './logs.js';
+import { StatementErrorRecorder } from './statement-errors.js';
 import type { Observer } from '../../cluster/components/observer.js';
 import { observeLeader } from '../../cluster/components/patroni/leader.js';
 import { observePatroni } from '../../cluster/components/patroni/observer.js';
@@ -32,6 +33,7 @@ export interface ObserverHooks {
   routes?: readonly string[] | undefined;
   /** How often to look. If absent, always as often as possible. */
   pollRate?: PollRate;
+  hasService?: boolean;
 }
 
 /** Of a cluster that is not ours the DCS may be out of reach: then its members are asked which one leads. */
@@ -52,7 +54,7 @@ export async function startObservers(
   logsDir: string,
   clock: Clock,
   record: RecordEvent,
-  { engineLost, reportAccepted, routes, pollRate }: ObserverHooks,
+  { engineLost, reportAccepted, routes, pollRate, hasService }: ObserverHooks,
 ): Promise<Cleanup> {
   const cleanup = new Cleanup();
   try {
@@ -62,7 +64,17 @@ export async function startObservers(
     const logs = cluster.nodes.map((node) => {
       const readLog = node.writeBackend ? readHaproxyLog : programOf(cluster, node)?.readLog;
       const readLine = (line: string) => readMove(node.name, line) ?? readLog?.(node, line) ?? null;
-      return new LogObserver({ remoteOf: remotes.remoteOf, node, members, logsDir, clock, record, readLine });
+      const statementErrors = hasService && node.role === 'patroni' ? new StatementErrorRecorder(record) : undefined;
+      return new LogObserver({
+        remoteOf: remotes.remoteOf,
+        node,
+        members,
+        logsDir,
+        clock,
+        record,
+        readLine,
+        statementErrors,
+      });
     });
     for (const log of logs) cleanup.add('a log', () => log.stop());
     await Promise.all(logs.map((log) => log.follow()));

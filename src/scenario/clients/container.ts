@@ -57,6 +57,10 @@ export class ClientContainer {
     return this.reader.hello;
   }
 
+  listUnanswered(): Request[] {
+    return this.reader.unanswered(this.run.clock.now());
+  }
+
   /** The run's clean-up removes the container. A command that cannot be started is a problem of the client. */
   async start(docker: Docker, plan: ContainerPlan): Promise<void> {
     const container = await docker.createContainer(createOptionsOf(plan));
@@ -89,7 +93,7 @@ export class ClientContainer {
     const stopped = container.stop({ t: GRACE_S }).catch(() => undefined);
     await within(Promise.all([stopped, ended]), 'the end of a client', timeout('engineAnswer'));
     if (this.isBroken) return;
-    for (const request of this.reader.unanswered(this.run.clock.now())) this.listener.onRequest(request);
+    for (const request of this.listUnanswered()) this.listener.onRequest(request);
     for (const attempt of this.reader.unconnected(this.run.clock.now())) this.listener.onConnect?.(attempt);
   }
 

@@ -51,7 +51,9 @@ const entrySchema = z
       ),
     settings: z.record(z.string(), valueSchema).optional().describe('Of the driver and its pool, by their own names.'),
     route: z.string().optional().describe('A route of the topology; by default that of the load.'),
-    wait: duration('How long it may take to recover once the cluster has; 60s by default.').optional(),
+    wait: duration(
+      'How long it may take to recover once the cluster has, and how late its rows may arrive; 60s by default.',
+    ).optional(),
     ...serviceSchema.shape,
   })
   .superRefine((entry, context) => {

@@ -141,7 +141,8 @@ export function scenarioFrom(input: ScenarioInput, options: LoadOptions = {}): P
 }
 
 async function hasBuiltInLimit(scenario: Scenario, file: string): Promise<boolean> {
-  if (typeof scenario.expect.writeOutage === 'string') return false;
+  const { writeOutage, readOutage, clients } = scenario.expect;
+  if (typeof writeOutage === 'string' && typeof readOutage === 'string' && !clients) return false;
   return file === fileOfScenario(scenario.name) || (await builtInLike(scenario)) !== undefined;
 }
 

@@ -9,7 +9,6 @@ import { lastLeader } from './failover/failovers.js';
 import { describeUnpromoted, listTakeovers } from './failover/succession.js';
 import { formatList, plural } from './checks/check.js';
 import { longest, SHORT_PAUSE_MS } from './outage/outage.js';
-import { findStalledWriters } from './outage/hung-sessions.js';
 import { formatOutages, outageTotals } from './outage/outage-totals.js';
 import { acknowledgedBy, describePeriods } from './writes/split-brain.js';
 import type { Check, Verdict } from './run-result.js';
@@ -58,7 +57,7 @@ export function headlineOf(analysis: Analysis, verdict: Verdict, checks: readonl
   if (facts.acks.length === 0)
     return `${machine}No write was acknowledged in the whole run. ${describeCancelled(analysis.cancelled)}`.trimEnd();
   const held = longest(analysis.heldShutdowns);
-  const stalled = findStalledWriters(analysis);
+  const stalled = analysis.hungPools.find(({ pool, stall }) => pool === 'writer' && stall);
   const hung = analysis.unanswered?.text;
   const happened = [
     describeServices(analysis.clients),

@@ -35,7 +35,7 @@ export function clientFootnotes({ clients = [] }: RunResult): string[] {
   const isCut = clients.some(({ state, outlastedFault }) => state === 'recovered' && outlastedFault);
   return [
     ...(clients.some(({ state }) => state === 'not-recovered') ? ['“>”: had not recovered when the run ended'] : []),
-    ...(isCut ? ['“*”: came back only after the heal; a lasting fault may cost more'] : []),
+    ...(isCut ? ['“*”: was still down when the fault was healed; a lasting fault may cost more'] : []),
     ...(clients.some(({ service }) => service?.checksData === false)
       ? ['“–”: a service’s writes are checked only if its file has the key “stored”']
       : []),
@@ -59,6 +59,7 @@ export function brokenClients({ clients = [] }: RunResult): { title: string; lin
 export function describeClientEvent(event: ClientEvent): string {
   if (event.kind === 'client-start') return `the client ${event.client} starts on route ${event.route}`;
   if (event.kind === 'client-end') return `the client ${event.client} ${event.problem ?? 'is stopped'}`;
+  if (event.kind === 'statement-error') return `${event.node} refused a statement: ${event.message}`;
   if (event.kind === 'client-read')
     return `the stored ids of ${event.client}: ${event.present?.length ?? event.message}`;
   if (event.kind === 'client-connect')

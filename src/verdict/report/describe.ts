@@ -28,6 +28,7 @@ export function describeEvent(event: HistoryEvent): string {
     case 'client-write':
     case 'client-connect':
     case 'client-read':
+    case 'statement-error':
     case 'client-end':
       return describeClientEvent(event);
     case 'untimed-connect':

@@ -6,7 +6,7 @@ import { ServiceLog } from './log.js';
 import { startProcess } from './process.js';
 
 async function runToEnd(command: string | string[]): Promise<{ how: string } & ReturnType<ServiceLog['quote']>> {
-  const log = new ServiceLog();
+  const log = new ServiceLog({ now: () => 0 });
   const how = await startProcess({ command, cwd: undefined, environment: {} }, () => log.createWriter(String)).ended;
   return { how, ...log.quote() };
 }
@@ -18,6 +18,27 @@ it('quotes the error of a command that ends, without its stack', async () => {
     loggedError: 'Error: 2',
   });
   expect((await runToEnd(['/no/such/program'])).how).toMatch(/^did not start: .*ENOENT/);
+});
+
+it.each([
+  [
+    'Node',
+    'AssertionError [ERR_ASSERTION]: nudge called after worker terminated',
+    '    at nudge (worker.js)\n}\nNode.js v20',
+  ],
+  ['Python', 'shop.Unavailable: no session', ''],
+  ['Go', 'panic: no session', 'goroutine 1 [running]:\nmain.handleError()\nexit status 2'],
+  ['a shell script', 'giving up', ''],
+])('quotes the line with which %s ended, and no earlier error', (_what, fatal, rest) => {
+  let nowMs = 0;
+  const log = new ServiceLog({ now: () => nowMs });
+  const output = log.createWriter(String);
+  output.write('ERROR: Error with notify listener (trying again)\n');
+  nowMs = 3000;
+  output.write(`${fatal}\n${rest}\n`);
+  expect(log.findFatalLine()).toBe(fatal);
+  nowMs = 9000;
+  expect(log.findFatalLine()).toBeUndefined();
 });
 
 it("keeps the user's variables from leading to another server", async () => {

@@ -14,7 +14,7 @@ async function ask(listener: RequestListener, keys: ServiceKeys = {}, timeoutMs 
   const via = { host: '127.0.0.1', port: (server.address() as AddressInfo).port };
   const service = { url: `http://localhost:${via.port}/`, ...keys };
   const variables = { SHOP: 'a/very"secret' };
-  const options = { via, timeoutMs, status: keys.status, mask: createMask(service, variables) };
+  const options = { via, timeoutMs, status: keys.status, answer: keys.answer, mask: createMask(service, variables) };
   return sendRequest(buildRequest(service, variables, 7), { ...options, signals: [] });
 }
 
@@ -27,6 +27,28 @@ it('carries any value of a variable unchanged in the login, the query and JSON',
     expect(JSON.parse(body)).toEqual({ v: [V, '${V}', 'n7'] });
   });
   fc.assert(property, { seed: 1 });
+});
+
+it('carries any value of a variable unchanged in a form, and a variable that is whole fields', () => {
+  const service = { url: 'http://localhost/', body: 'token=${V}&${MORE}&n={id}' };
+  const property = fc.property(fc.oneof(fc.string(), fc.constant('a+b&c')), (V) => {
+    const { body = '', headers } = buildRequest(service, { V, MORE: 'a=1&b=2' }, 7);
+    expect(Object.fromEntries(new URLSearchParams(body))).toEqual({ token: V, a: '1', b: '2', n: '7' });
+    expect(headers['content-length']).toBe(String(Buffer.byteLength(body)));
+  });
+  fc.assert(property, { seed: 1 });
+});
+
+it.each([
+  ['{"data":null,"errors":[{"message":"closed"}]}', undefined, 'indeterminate'],
+  ['{"data":1,"errors":[]}', undefined, 'ok'],
+  ['null', undefined, 'ok'],
+  ['{"errors":["slow"]}', {}, 'ok'],
+  ['{"ok":false}', { contains: '"ok":true' }, 'indeterminate'],
+  ['{"ok":true}', { contains: ['ok', 'true'], excludes: 'false' }, 'ok'],
+  ['<p>Sorry</p>', { excludes: ['Error', 'Sorry'] }, 'indeterminate'],
+])('takes the body %s of a 200, with answer: %j, for %s', async (text, answer, outcome) => {
+  expect((await ask((_, response) => response.end(text), { answer })).outcome).toBe(outcome);
 });
 
 it('gives each request another id that fits an integer column', () => {

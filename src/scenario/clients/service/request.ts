@@ -21,7 +21,7 @@ export interface Answer extends Pick<ClientWrite, 'outcome' | 'code' | 'message'
   status?: number;
 }
 
-interface SendOptions extends Pick<ServiceKeys, 'status'> {
+interface SendOptions extends Pick<ServiceKeys, 'status' | 'answer'> {
   /** Where to connect in the place of the URL's host: the published port of a container. */
   via?: Endpoint | undefined;
   timeoutMs: number;
@@ -32,8 +32,9 @@ interface SendOptions extends Pick<ServiceKeys, 'status'> {
 
 const FIRST_ID = 1_000_000_000;
 const MS_PER_ID = 5;
-const READ_CHARACTERS = 65_536;
+const READ_CHARACTERS = 1_048_576;
 const SHOWN_CHARACTERS = 200;
+const FORM = 'application/x-www-form-urlencoded';
 const NEVER_SENT = ['ECONNREFUSED', 'ENOTFOUND', 'EAI_AGAIN'];
 
 let lastId = 0;
@@ -59,17 +60,21 @@ export function buildRequest(service: ServiceKeys, variables: Variables, id: num
   // A variable in the login or the query is one value. Elsewhere it may be a whole host or path.
   const [, login = '', place = '', query = ''] = /^(\w+:\/\/[^/?]*@)?([^?]*)(.*)$/s.exec(service.url ?? '') ?? [];
   const url = new URL(fill(login, encodeURIComponent) + fill(place) + fill(query, encodeURIComponent));
-  const body =
+  let body =
     typeof service.body === 'object'
       ? fill(JSON.stringify(service.body), (value) => JSON.stringify(value).slice(1, -1))
       : service.body && fill(service.body);
   const headers: Record<string, string> = { host: url.host, accept: '*/*', 'user-agent': 'patroni-chaos' };
-  if (body !== undefined) {
-    headers['content-type'] = /^\s*[{[]/.test(body) ? 'application/json' : 'application/x-www-form-urlencoded';
-    headers['content-length'] = String(Buffer.byteLength(body));
-  }
+  if (body !== undefined) headers['content-type'] = /^\s*[{[]/.test(body) ? 'application/json' : FORM;
   for (const [name, value] of Object.entries(service.headers ?? {}))
     headers[name.toLowerCase()] = fill(String(value)).trim();
+  // A variable in the value of a form's field is one value. Elsewhere it may be whole fields.
+  if (typeof service.body === 'string' && headers['content-type']?.startsWith(FORM))
+    body = service.body.replaceAll(
+      /([^&=]*)(=[^&]*)?/g,
+      (_field, name: string, value: string | undefined) => fill(name) + fill(value ?? '', encodeURIComponent),
+    );
+  if (body !== undefined) headers['content-length'] ??= String(Buffer.byteLength(body));
   return { url, method: chooseMethod(service), headers, body };
 }
 
@@ -100,17 +105,37 @@ export async function sendRequest({ url, body, ...head }: ServiceRequest, option
   }
 }
 
-async function readAnswer(response: IncomingMessage, { status: wanted, mask }: SendOptions): Promise<Answer> {
+async function readAnswer(response: IncomingMessage, { status: wanted, answer, mask }: SendOptions): Promise<Answer> {
   let text = '';
   for await (const chunk of response.setEncoding('utf8')) if (text.length < READ_CHARACTERS) text += String(chunk);
   const status = response.statusCode ?? 0;
   const isSuccess = wanted === undefined ? status < 300 : [wanted].flat().includes(status);
-  if (isSuccess) return { outcome: 'ok' };
+  if (isSuccess && isGoodBody(text, answer)) return { outcome: 'ok' };
+  if (isSuccess) {
+    const message = `HTTP ${status} with a bad body: ${summarizeBody(mask(text)) || 'no text'}`;
+    return { outcome: 'indeterminate', code: 'BAD_BODY', message };
+  }
   const { location } = response.headers;
   const detail = location === undefined ? mask(text) : `a redirect to ${mask(location).replace(/\?.*/, '')}`;
   const message = `HTTP ${status}: ${summarizeBody(detail) || (STATUS_CODES[status] ?? 'no text')}`;
   // An error may follow a commit, so no status proves that nothing was written.
   return { outcome: 'indeterminate', code: `HTTP_${status}`, message, status };
+}
+
+function isGoodBody(text: string, wanted: ServiceKeys['answer']): boolean {
+  if (wanted === undefined) return !listsErrors(text);
+  const isIn = (part: string): boolean => text.includes(part);
+  return [wanted.contains ?? []].flat().every(isIn) && ![wanted.excludes ?? []].flat().some(isIn);
+}
+
+/** GraphQL reports a failure with the status 200, and a list of errors in the body. */
+function listsErrors(text: string): boolean {
+  try {
+    const { errors } = JSON.parse(text) as { errors?: unknown };
+    return Array.isArray(errors) && errors.length > 0;
+  } catch {
+    return false;
+  }
 }
 
 /** Of a page, only the title is kept. */

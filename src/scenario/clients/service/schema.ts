@@ -5,6 +5,9 @@ import { expandVariables, ID, listVariables } from './template.js';
 const METHOD = /^(GET|HEAD|POST|PUT|PATCH|DELETE|get|head|post|put|patch|delete)$/;
 const HEADER_NAME = /^[\w!#$%&'*+.^`|~-]+$/;
 const status = z.int().min(200).max(499);
+const texts = z.union([z.string().min(1), z.array(z.string().min(1))], {
+  error: 'expected a text, or a list of texts',
+});
 const scalar = z.union([z.string(), z.number(), z.boolean()], { error: 'expected a string, a number, true or false' });
 
 /** The keys of a client that only an HTTP service has. */
@@ -24,6 +27,13 @@ export const serviceSchema = z
     status: z
       .union([status, z.array(status).min(1)], { error: 'expected a status from 200 to 499, or a list of them' })
       .describe('The statuses of a success; 200 to 299 by default.'),
+    answer: z
+      .strictObject({
+        contains: texts.describe('A good body has this text, or all of these.'),
+        excludes: texts.describe('A good body lacks this text, or all of these.'),
+      })
+      .partial()
+      .describe('What the body of a success is. By default any body but JSON with a list of `errors`, as in GraphQL.'),
     rate: z.number().min(1).max(50).describe('Requests a second; 5 by default.'),
     timeout: duration('How long a request waits for its answer; 30s by default.'),
     stored: z.string().min(1).describe('A query whose first column has the {id} of each stored write.'),

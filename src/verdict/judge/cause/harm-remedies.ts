@@ -5,7 +5,7 @@ import { configurationOfRun } from '../cluster/configuration.js';
 import { hazardOfLoss, hazardOfStaleWrites } from '../cluster/known-hazards.js';
 import { heldTheKey } from '../failover/leader.js';
 import { findPromotedWithoutKey } from '../failover/promotion.js';
-import { findStalledWriters } from '../outage/hung-sessions.js';
+import { ASK_FOR_PRIMARY } from '../routes/client-cause.js';
 import { commitsWithoutStandby } from '../writes/unprotected-commits.js';
 import { HANG_MS } from './links.js';
 import { findRefusedStep, listLogged } from './quotes.js';
@@ -86,7 +86,12 @@ export const HARM_REMEDIES: readonly (Remedy<Analysis> & { checks: readonly Chec
     text: "Set `on-marked-down shutdown-sessions` on the proxy's servers, so that no session stays with a node that has left.",
     rule: 'no-shutdown-sessions',
     checks: ['hung-sessions', 'write-outage'],
-    when: (analysis) => findStalledWriters(analysis)?.isKeptByProxy === true,
+    when: ({ hungPools }) => hungPools.some(({ pool, isKeptByProxy }) => pool === 'writer' && isKeptByProxy),
+  },
+  {
+    text: ASK_FOR_PRIMARY,
+    checks: ['clients'],
+    when: ({ clients }) => clients.some(({ service, cause }) => service && cause?.kind === 'read-only'),
   },
   {
     text: 'Let the port for reads check `/read-only`, so that the leader takes reads while no replica can.',

@@ -1,8 +1,9 @@
+import { Comparison } from '../../../core/comparison.js';
 import { formatDuration } from '../../../core/units.js';
 import type { Analysis } from '../analysis.js';
 import { describeHang, HANG_MS, longestHangOf } from '../drill/hang.js';
 import { findLongestDowntime } from '../outage/downtime.js';
-import { findStalledWriters } from '../outage/hung-sessions.js';
+import { findPartialOutage, type PartialOutage } from '../outage/hung-sessions.js';
 import { durationOf } from '../outage/outage.js';
 import { defineCheck, fail, pass, type Finding } from './check.js';
 import { isTimedAgain } from '../harness/busy-timings.js';
@@ -14,11 +15,11 @@ export const hungSessions = defineCheck({
   machineCanExplain: (analysis) =>
     analysis.scenario.expect.drill
       ? isTimedAgain(analysis) && !longestHangOf(analysis)?.lastsUntilHeal
-      : (findStalledWriters(analysis)?.longestMs ?? 0) < measureOutageMs(analysis) + HANG_MS,
+      : (findWorstPool(analysis)?.outage.ms ?? 0) < measureOutageMs(analysis) + HANG_MS,
   needs: { acknowledgedWrites: true },
   judge: (analysis) => {
     const limit = analysis.scenario.expect.drill?.hungSessions;
-    if (limit === undefined) return judgeWriters(analysis);
+    if (limit === undefined) return judgePools(analysis);
     const hang = longestHangOf(analysis);
     if (!hang) return null;
     const [length, outageMs] = [formatDuration(hang.ms), measureOutageMs(analysis)];
@@ -37,18 +38,30 @@ export const hungSessions = defineCheck({
   },
 });
 
-/** A user's limit on the outage holds for their pool too. That of a built-in scenario is about the cluster. */
-function judgeWriters(analysis: Analysis): Finding | null {
+/** A user's limit on an outage holds for each session of their pool. That of a built-in scenario is about the cluster. */
+function judgePools(analysis: Analysis): Finding | null {
+  const worst = findWorstPool(analysis);
+  if (!worst) return null;
+  const { port, limit, outage } = worst;
+  if (limit.holds(outage.ms)) return pass(limit.toString(), outage.text, outage.evidence);
+  const reason = `${outage.text}, but the scenario expects a ${port} outage ${limit.toString()}`;
+  return { ...fail(limit.toString(), outage.text, reason, outage.evidence), excessMs: outage.ms - limit.value };
+}
+
+/** The pool that came closest to the user's limit, or went furthest beyond it. */
+function findWorstPool(analysis: Analysis): { port: string; limit: Comparison; outage: PartialOutage } | undefined {
   const { expect, isBuiltIn, hasBuiltInLimit } = analysis.scenario;
-  const limit = expect.writeOutage;
-  if (isBuiltIn || hasBuiltInLimit || typeof limit === 'string' || !limit.operator.startsWith('<')) return null;
-  const writers = findStalledWriters(analysis);
-  if (!writers?.stall) return null;
-  const stallMs = durationOf(writers.stall);
-  const measured = `every writer hung for ${formatDuration(stallMs)}`;
-  if (limit.holds(stallMs)) return pass(limit.toString(), measured, writers.evidence);
-  const reason = `${measured}, but the scenario expects a write outage ${limit.toString()}`;
-  return { ...fail(limit.toString(), measured, reason, writers.evidence), excessMs: stallMs - limit.value };
+  if (isBuiltIn || hasBuiltInLimit) return undefined;
+  const pools = [
+    { port: 'write', pool: 'writer', limit: expect.writeOutage },
+    { port: 'read', pool: 'reader', limit: expect.readOutage },
+  ] as const;
+  const limited = pools.flatMap(({ port, pool, limit }) => {
+    if (!(limit instanceof Comparison) || !limit.operator.startsWith('<')) return [];
+    const outage = findPartialOutage(pool, analysis);
+    return outage ? { port, limit, outage } : [];
+  });
+  return limited.sort((a, b) => b.outage.ms - b.limit.value - (a.outage.ms - a.limit.value))[0];
 }
 
 /** A session can hang through all outages of a downtime, and through the clean-up of a run that was cut short. */

@@ -44,7 +44,14 @@ import type { BackgroundLoad, Database, RecoveryLog } from '../../../history/dat
 import type { ArchiverRead } from '../../../history/cluster-state.js';
 import type { ArchiveRestore } from '../../../history/archive-restore.js';
 import type { StepStage } from '../../../history/step-stage.js';
-import type { ClientConnect, ClientEnd, ClientRead, ClientStart, ClientWrite } from '../../../history/client.js';
+import type {
+  ClientConnect,
+  ClientEnd,
+  ClientRead,
+  ClientStart,
+  ClientWrite,
+  StatementError,
+} from '../../../history/client.js';
 import { isAcknowledged } from '../writes/ledger.js';
 import type { Decision, ListedStandbys, NoDecisions } from '../../../history/decision.js';
 import type { LogError } from '../../../history/log-error.js';
@@ -112,6 +119,7 @@ export interface Facts {
     connects: ClientConnect[];
     ends: ClientEnd[];
     reads: ClientRead[];
+    statementErrors: StatementError[];
   };
   untimed: UntimedConnect[];
   archiveRestore: ArchiveRestore | null;
@@ -272,6 +280,7 @@ export function indexFacts(events: readonly HistoryEvent[], fallbackLoad: Load):
       connects: kinds.of('client-connect'),
       ends: kinds.of('client-end'),
       reads: kinds.of('client-read'),
+      statementErrors: kinds.of('statement-error'),
     },
     untimed: kinds.of('untimed-connect'),
     consumerReads: kinds.of('consumer-read'),

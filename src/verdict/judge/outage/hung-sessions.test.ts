@@ -30,7 +30,9 @@ describe('writers that hang', () => {
     [10, 34_000, '< 30s', 'fail', 10],
     [10, 30_000, '< 30s', 'fail', 10],
     [10, 28_000, '< 30s', 'pass', 10],
-    [9, 34_000, '< 30s', 'pass', 9],
+    [9, 34_000, '< 30s', 'fail', 9],
+    [1, 34_000, '< 30s', 'fail', 1],
+    [1, 28_000, '< 30s', 'pass', 1],
     [10, 34_000, 'any', 'pass', 10],
     [10, 21_500, '< 30s', 'pass', undefined],
   ] as const)('%i for %i ms, against %s: %s', ([writers, tookMs, writeOutage, verdict, hung]) => {
@@ -46,6 +48,23 @@ describe('writers that hang', () => {
     expect(judge(scenario(), hang(10, 34_000, setting)).headline).toContain(
       `10 of 10 writers hung for up to 34.0 s while new sessions worked, since ${cause}.`,
     );
+  });
+
+  it('get the remedy for the proxy, even if one writer hangs alone', () => {
+    expect(judge(scenario({}, { writeOutage: '< 30s' }), hang(1, 34_000)).remedy).toContain('shutdown-sessions');
+  });
+
+  it.for([
+    [44_000, 'fail'],
+    [33_000, 'pass'],
+  ] as const)('or keep failing beside others until %i ms: %s', ([to, verdict]) => {
+    const events = withPool(
+      leaderKill()
+        .fails({ from: AT.firstAck + 5, to })
+        .events(),
+      10,
+    );
+    expect(judge(scenario({}, { writeOutage: '< 30s' }), events).verdict).toBe(verdict);
   });
 
   it('miss no built-in limit, until the user changes it', async () => {

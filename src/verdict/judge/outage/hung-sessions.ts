@@ -8,6 +8,7 @@ import { lowerBound } from '../events/sorted.js';
 import { STRANDED, strandedAtMs } from '../routes/stranded.js';
 import type { Interval } from '../run-result.js';
 import { durationOf, longest, overlapMs } from './outage.js';
+import { findClientOutages } from './recovery.js';
 
 /** The sessions of one pool that still waited for an answer when others worked again. */
 export interface HungPool {
@@ -41,8 +42,52 @@ export function findHungPools(analysis: Analysis): HungPool[] {
   ].filter((pool) => pool !== null);
 }
 
-export function findStalledWriters({ hungPools }: Analysis): HungPool | undefined {
-  return hungPools.find(({ pool, stall }) => pool === 'writer' && stall);
+/** The longest that some sessions of a pool went on hanging or failing while other sessions worked. */
+export interface PartialOutage {
+  ms: number;
+  /** What happened, as a clause. */
+  text: string;
+  evidence: number[];
+}
+
+/** Null if the pool did as well as its port. The port's outage ends with the first success of any session. */
+export function findPartialOutage(pool: HungPool['pool'], analysis: Analysis): PartialOutage | null {
+  const { facts } = analysis;
+  const [all, outages] =
+    pool === 'writer' ? [facts.writes, analysis.outage.all] : [facts.reads, analysis.readOutage.all];
+  const { size, own, hangs } = listHangs(pool, all, outages, analysis);
+  const hangMs = Math.max(0, ...hangs.map(({ startMs, t }) => t - startMs));
+  const times = { faultMs: facts.firstFaultMs ?? facts.load.fromMs, endMs: facts.load.toMs };
+  const beyondPort = findClientOutages(own, Infinity, times).filter(
+    (one) => durationOf(one) - outages.reduce((sum, outage) => sum + overlapMs(outage, one), 0) > NOTABLE_MS,
+  );
+  const failing = longest(beyondPort);
+  if (failing && durationOf(failing) > hangMs + NOTABLE_MS) {
+    const failures = own.filter(({ outcome, t }) => outcome !== 'ok' && t > failing.fromMs && t <= failing.toMs);
+    const text = `some ${pool}s kept failing for ${formatDuration(durationOf(failing))}`;
+    return { ms: durationOf(failing), text, evidence: firstIds(failures.toReversed()) };
+  }
+  if (hangs.length === 0) return null;
+  const hung = new Set(hangs.map(findSlot)).size;
+  const ms = Math.max(hangMs, durationOf(findStall(hangs, own, size) ?? { fromMs: 0, toMs: 0 }));
+  return {
+    ms,
+    text: `${hung} of ${plural(size, pool)} hung for up to ${formatDuration(ms)}`,
+    evidence: firstIds(hangs),
+  };
+}
+
+function listHangs(
+  pool: HungPool['pool'],
+  all: readonly Operation[],
+  outages: readonly Interval[],
+  { facts: { start, load } }: Analysis,
+): { size: number; own: Operation[]; hangs: Operation[] } {
+  const size = start?.load[`${pool}s`] ?? 0;
+  // The sessions that look for the end of an outage have the number after the pool's last.
+  const own = all.filter((one) => findSlot(one) < size);
+  const hangs = own.filter((one) => one.t - one.startMs > LEAST_HANG_MS && isOvertaken(one, all, outages, load));
+  return { size, own, hangs };
 }
 
 function findHungPool(
@@ -51,11 +96,7 @@ function findHungPool(
   outages: readonly Interval[],
   analysis: Analysis,
 ): HungPool | null {
-  const { start, load } = analysis.facts;
-  const size = start?.load[`${pool}s`] ?? 0;
-  // The sessions that look for the end of an outage have the number after the pool's last.
-  const own = all.filter((one) => findSlot(one) < size);
-  const hangs = own.filter((one) => one.t - one.startMs > LEAST_HANG_MS && isOvertaken(one, all, outages, load));
+  const { size, own, hangs } = listHangs(pool, all, outages, analysis);
   const [worst] = hangs.toSorted((a, b) => b.t - b.startMs - (a.t - a.startMs));
   if (!worst) return null;
   const hung = new Set(hangs.map(findSlot)).size;

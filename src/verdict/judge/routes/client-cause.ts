@@ -1,9 +1,10 @@
 import { READ_ONLY } from '../../../core/sqlstates.js';
 import { formatDuration } from '../../../core/units.js';
-import type { ClientConnect, ClientWrite } from '../../../history/client.js';
+import type { ClientConnect, ClientWrite, StatementError } from '../../../history/client.js';
 import type { Analysis } from '../analysis.js';
 import { plural } from '../checks/check.js';
 import { durationOf, overlapMs, totalOf } from '../outage/outage.js';
+import { countRepeats, READ_ONLY_ERROR } from '../outage/recovery.js';
 import type { Interval } from '../run-result.js';
 import { describeFreeze, freezeOf } from '../outage/unanswered.js';
 import { firstWhere } from '../events/sorted.js';
@@ -37,8 +38,30 @@ export function causeOfLag(lag: Lag, analysis: Analysis): ClientCause {
 /** A request hangs if it waits for this long while the cluster takes writes. */
 const SERVICE_HANG_MS = 10_000;
 
+export const ASK_FOR_PRIMARY: string =
+  'Make its driver ask for the primary, even behind a proxy: `targetServerType=primary` for JDBC, or ' +
+  `\`target_session_attrs=read-write\` for libpq. Or have its pool drop a connection after SQLSTATE ${READ_ONLY}.`;
+
+/** `logged` has all errors of its statements in the nodes' logs, and `refusals` those that lasted to the end. */
+export function findServiceCause(
+  lag: Lag,
+  logged: readonly StatementError[],
+  refusals: readonly StatementError[],
+): ClientCause | undefined {
+  const refused = logged.filter(({ message }) => READ_ONLY_ERROR.test(message));
+  const [first, last] = [refused[0], refused.at(-1)];
+  const isLate = totalOf(lag.excess) > SERVICE_HANG_MS;
+  const explainsDelay = first && last && isLate && explains({ startMs: first.t, t: last.t }, lag);
+  if (last && (explainsDelay || refused.some((one) => refusals.includes(one)))) {
+    const count = countRepeats(refused.filter(({ node }) => node === last.node));
+    const text = `it kept connections to the replica ${last.node}, which refused ${plural(count, 'write')} with “${last.message}”`;
+    return { kind: 'read-only', text, remedy: ASK_FOR_PRIMARY, evidence: [last.id] };
+  }
+  return refusals.length > 0 ? undefined : findHangingRequests(lag);
+}
+
 /** From outside, a service shows only whether its requests waited. Its errors speak for themselves. */
-export function findServiceCause(lag: Lag): ClientCause | undefined {
+function findHangingRequests(lag: Lag): ClientCause | undefined {
   const waitedAloneMs = ({ startMs, t }: Span): number =>
     lag.excess.reduce((sum, one) => sum + overlapMs(one, { fromMs: startMs, toMs: t }), 0);
   const during = lag.writes.filter((one) => waitedAloneMs(one) > 0);

@@ -1,15 +1,18 @@
-import { clientOutages, listServiceOutages, type ClientOutage } from '../../../scenario/clients/outages.js';
 import { NumberRanges } from '../../../core/number-ranges.js';
 import { formatDuration } from '../../../core/units.js';
 import { traitsOf } from '../../../scenario/faults/registry.js';
-import type { ClientStart, ClientWrite } from '../../../history/client.js';
+import type { ClientEnd, ClientStart, ClientWrite } from '../../../history/client.js';
 import type { Analysis } from '../analysis.js';
 import { formatList, plural } from '../checks/check.js';
+import { phaseStart } from '../events/facts.js';
 import { grouped } from '../events/grouped.js';
 import { totalOf } from '../outage/outage.js';
+import { assessRecovery, type ClientOutage, type Watch } from '../outage/recovery.js';
 import type { Interval } from '../run-result.js';
+import { summarizeLosses, type UnexplainedLoss } from '../writes/client-losses.js';
 import { causeOfLag, findServiceCause, suspectOfLag, type ClientCause } from './client-cause.js';
-import { describeUnnoticed, judgeService, type ServiceOutcome } from './services.js';
+import { describeFlaw, describeUnnoticed, judgeService, summarizeRecovery, type ServiceOutcome } from './services.js';
+import { selectOwnErrors } from './statement-errors.js';
 
 /** What one client went through, from the first fault on. */
 export interface ClientOutcome extends Pick<ClientStart, 'route' | 'settings'> {
@@ -40,6 +43,10 @@ export interface ClientOutcome extends Pick<ClientStart, 'route' | 'settings'> {
   /** Null where the final leader could not be read, and for a service whose data is not checked. */
   lost: number | null;
   doubled: number | null;
+  /** When its lost writes were acknowledged; an even sample if there are many. */
+  lostAtMs?: number[];
+  /** Those of its lost writes that replication cannot have lost. */
+  unexplainedLoss?: UnexplainedLoss;
   /** How it broke, as the rest of a sentence. */
   problem?: string;
   lastLines?: string[];
@@ -65,23 +72,23 @@ export function clientOutcomesOf(analysis: Analysis): ClientOutcome[] {
 }
 
 function outcomeOf(start: ClientStart, writes: ClientWrite[], analysis: Analysis): ClientOutcome {
-  const { facts, outage, ledger } = analysis;
-  const { client: name, route, settings, writer } = start;
+  const { facts, outage } = analysis;
+  const { client: name, route, settings } = start;
   const ends = facts.clients.ends.filter(({ client }) => client === name);
   const broken = ends.find(({ problem }) => problem !== undefined);
-  const sinceMs = facts.firstFaultMs ?? facts.load.fromMs;
-  const endMs = ends[0]?.t ?? facts.load.toMs;
+  const watch = buildWatch(start, writes, ends[0], analysis);
+  const recovery = assessRecovery(watch);
+  const { outages } = recovery;
   const acks = writes.filter(({ outcome }) => outcome === 'ok');
-  const outages = (start.service ? listServiceOutages : clientOutages)(writes, sinceMs, endMs);
   const excess = outages.flatMap((one) => without(one, outage.all));
-  const isKnown = ends.length > 0 && acks.some(({ t }) => t <= sinceMs);
-  const rows = new NumberRanges(ledger.truth?.present?.[writer]);
-  const state = broken ? 'broken' : !isKnown ? 'unknown' : outages.at(-1)?.isOpen ? 'not-recovered' : 'recovered';
+  const isKnown = ends.length > 0 && acks.some(({ t }) => t <= watch.faultMs);
+  const state = broken ? 'broken' : !isKnown ? 'unknown' : recovery.flaw ? 'not-recovered' : 'recovered';
   const isBehind =
     state === 'recovered' ? totalOf(excess) > STUCK_MS : state === 'not-recovered' && totalOf(excess) > RECONNECT_MS;
   const connects = facts.clients.connects.filter(({ client }) => client === name);
   const lag = { route, excess, writes, connects };
-  const cause = isBehind ? (start.service ? findServiceCause(lag) : causeOfLag(lag, analysis)) : undefined;
+  const ofService = start.service && findServiceCause(lag, watch.statementErrors, recovery.refusals);
+  const cause = start.service ? ofService : isBehind && causeOfLag(lag, analysis);
   const suspectedBug = suspectOfLag(lag, analysis);
   return {
     name,
@@ -97,13 +104,40 @@ function outcomeOf(start: ClientStart, writes: ClientWrite[], analysis: Analysis
     ...(suspectedBug && { suspectedBug }),
     outlastedFault: outages.some((one) => outlastsFault(one, writes, analysis)),
     acknowledged: acks.length,
-    ...failuresOf(writes, { fromMs: sinceMs, toMs: endMs }),
-    lost: ledger.truth && acks.filter(({ seq, localOnly }) => !localOnly && !rows.has(seq)).length,
-    doubled: ledger.truth && (ledger.truth.duplicated ?? []).filter((row) => row.writer === writer).length,
+    ...failuresOf(writes, { fromMs: watch.faultMs, toMs: watch.endMs }),
+    ...(start.service ? { lost: null, doubled: null } : countDriverLosses(start, acks, analysis)),
     ...(broken ? { problem: broken.problem ?? '', lastLines: broken.lastLines ?? [] } : {}),
-    ...judgeService(start, writes, analysis),
-    evidence: [(broken ?? ends[0] ?? start).id, ...(cause?.evidence ?? [])],
+    ...judgeService(start, writes, summarizeRecovery(recovery, watch), analysis),
+    evidence: [(broken ?? ends[0] ?? start).id, ...(cause ? cause.evidence : [])],
   };
+}
+
+function buildWatch(start: ClientStart, writes: ClientWrite[], end: ClientEnd | undefined, analysis: Analysis): Watch {
+  const { facts, outage } = analysis;
+  const { client, service } = start;
+  const faultMs = facts.firstFaultMs ?? phaseStart(facts.phases, 'faults') ?? facts.load.fromMs;
+  const endMs = end?.t ?? facts.load.toMs;
+  // Older histories do not say when the cluster was healthy. Their drivers were stopped after RECONNECT_MS of success.
+  const backMs = service ? Math.max(faultMs, outage.all.at(-1)?.toMs ?? 0) : Infinity;
+  const healthyMs = end?.healthyMs ?? Math.min(backMs, endMs - RECONNECT_MS);
+  const services = new Set(facts.clients.starts.filter((one) => one.service).map((one) => one.client));
+  const ofServices = facts.clients.writes.filter((one) => services.has(one.client));
+  const logged = service ? facts.clients.statementErrors.filter(({ t }) => t <= endMs) : [];
+  const statementErrors = selectOwnErrors(client, logged, ofServices);
+  return { requests: writes, statementErrors, faultMs, healthyMs, endMs, proofRequests: service?.proofRequests };
+}
+
+function countDriverLosses(
+  { writer }: ClientStart,
+  acks: ClientWrite[],
+  analysis: Analysis,
+): Pick<ClientOutcome, 'lost' | 'doubled' | 'lostAtMs' | 'unexplainedLoss'> {
+  const { truth } = analysis.ledger;
+  if (!truth) return { lost: null, doubled: null };
+  const rows = new NumberRanges(truth.present?.[writer]);
+  const lost = acks.filter(({ seq, localOnly }) => !localOnly && !rows.has(seq));
+  const doubled = (truth.duplicated ?? []).filter((row) => row.writer === writer).length;
+  return { ...summarizeLosses(lost, analysis), doubled };
 }
 
 /** Whether a heal found the client still down, or hanging, although the cluster took writes. */
@@ -144,9 +178,10 @@ export function describeClient(client: ClientOutcome): string {
   const { state, outageMs, excessMs, outlastedFault, problem = '' } = client;
   if (state === 'broken') return problem;
   if (state === 'unknown') return 'was not observed from before the fault to the end';
-  if (state === 'not-recovered') return `had not recovered after ${formatDuration(outageMs)}`;
+  const flaw = client.service?.recovery && describeFlaw(client.service.recovery);
+  if (state === 'not-recovered') return flaw ?? `had not recovered after ${formatDuration(outageMs)}`;
   if (outageMs === 0) return 'was never down';
-  const heal = outlastedFault ? ', and came back only after the heal' : '';
+  const heal = outlastedFault ? ', and was still down when the fault was healed' : '';
   const own = client.service ? 'of it while the cluster was up' : 'longer than the cluster';
   return `was down for ${formatDuration(outageMs)}, ${formatDuration(excessMs)} ${own}${heal}`;
 }

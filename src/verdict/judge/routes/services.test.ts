@@ -1,9 +1,11 @@
 import { expect, it } from 'vitest';
 import { FIRST_CLIENT_WRITER as writer, type ClientRead } from '../../../history/client.js';
+import type { Scenario, ScenarioInput } from '../../../scenario/file/schema.js';
 import { clientRows } from '../../report/clients.js';
 import { judge } from '../judge.js';
 import type { RunResult } from '../run-result.js';
 import { AT, leaderKill, scenario } from '../testing/cases.js';
+import type { HistoryBuilder } from '../testing/history.js';
 
 /** Each request has its time as its id. */
 const TIMES = Array.from({ length: 215 }, (_, index) => 2200 + 200 * index);
@@ -65,7 +67,7 @@ it('points out a service that never noticed', () => {
 it('allows the loss of asynchronous replication, but not writes that were only acknowledged', () => {
   const present = STORED.filter((id) => id !== AT.killed);
   expect(judgeShop(isClusterUp, { present })).toMatchObject({ verdict: 'pass', clients: [{ lost: 1, doubled: 0 }] });
-  expect(judgeShop(() => true, { present }).cause).toMatch(/acknowledged \d+ writes while no node took any/);
+  expect(judgeShop(() => true, { present }).cause).toMatch(/acknowledged .*83 writes while no node took any/);
 });
 
 it('fails a doubled write, and decides nothing if the query failed', () => {
@@ -74,4 +76,135 @@ it('fails a doubled write, and decides nothing if the query failed', () => {
     verdict: 'inconclusive',
     clients: [{ lost: null }],
   });
+});
+
+const HUNG = { t: AT.drain + 1, outcome: 'unanswered' } as const;
+const FAILED = { outcome: 'indeterminate', code: 'HTTP_500', message: 'HTTP 500: closed' } as const;
+const usual = (t: number) => (isClusterUp(t) ? {} : FAILED);
+
+/** leaderKill with the services in `answers`, each of which sends its requests 50 ms after the one before it. */
+function withServices(
+  answers: Record<string, (t: number) => object>,
+  { end = {}, service = {}, present }: { end?: object; service?: object; present?: number[] } = {},
+) {
+  const history = leaderKill();
+  for (const [place, [client, answer]] of Object.entries(answers).entries()) {
+    const base = { unc: 0, src: client, client };
+    const record = { request: 'GET http://localhost/', checksData: present !== undefined, ...service };
+    history.add({
+      ...base,
+      kind: 'client-start',
+      t: 900,
+      writer: writer + place,
+      route: 'haproxy',
+      settings: {},
+      service: record,
+    });
+    for (const seq of TIMES) {
+      const t = seq + 50 * place;
+      history.add({ ...base, kind: 'client-write', t, startMs: t - 5, seq, outcome: 'ok', ...answer(seq) });
+    }
+    history.add({ ...base, kind: 'client-end', t: AT.drain, ...end });
+    if (present) history.add({ ...base, kind: 'client-read', t: AT.drain, present });
+  }
+  return history;
+}
+
+const ASYNC = { lostWrites: { sync: 0, async: 'bounded' } } as const;
+const judgeWith = (history: HistoryBuilder, expected = {}, change = {}) =>
+  judge(scenario(change, { ...ASYNC, ...expected }), history.events());
+const findCheck = ({ checks }: RunResult) => checks.find(({ name }) => name === 'clients');
+
+it.each([
+  [
+    'after the failover',
+    (t: number) => t > AT.firstAck,
+    /acknowledged 70 writes after the failover, and never stored them/,
+  ],
+  ['just after the promotion', (t: number) => t === 31_200, /acknowledged 1 write after the failover/],
+  ['long before the fault', (t: number) => t === 4000, /acknowledged 1 write while the database lost none/],
+])('fails a service that loses writes %s', (_when, isLost, cause) => {
+  const result = judgeWith(withServices({ shop: usual }, { present: STORED.filter((t: number) => !isLost(t)) }));
+  expect([result.verdict, result.cause]).toEqual(['fail', expect.stringMatching(cause)]);
+});
+
+it('fails a service that never answers every second request', () => {
+  const result = judgeWith(withServices({ shop: (t: number) => (t > AT.firstAck && t % 400 === 0 ? HUNG : usual(t)) }));
+  expect([result.verdict, result.clients?.[0]?.state]).toEqual(['fail', 'not-recovered']);
+});
+
+it('fails a service that has exited, whatever the scenario expects of it', () => {
+  const end = { problem: 'ended with exit code 1', loggedError: 'panic: no session' };
+  const result = judgeWith(withServices({ shop: usual }, { end }), { clients: { all: { recovers: 'any' } } });
+  expect([result.verdict, result.cause]).toEqual(['fail', expect.stringMatching(/exit code 1.*“panic: no session”/)]);
+});
+
+it('fails a service that stays down in a drill that tolerates hanging sessions', () => {
+  const drill = { drill: { hungSessions: 'any' } };
+  expect(
+    findCheck(judgeWith(withServices({ shop: (t: number) => (t > AT.killed ? FAILED : {}) }), drill))?.verdict,
+  ).toBe('fail');
+});
+
+it.each([
+  ['fails at once', () => FAILED, 'fail'],
+  ['never answers every second request', (t: number) => (t % 400 === 0 ? HUNG : usual(t)), 'fail'],
+  ['answers nothing', () => HUNG, 'inconclusive'],
+])('on a busy machine, a service that %s is a %s', (_what, answer, verdict) => {
+  const history = withServices({ shop: (t: number) => (t > AT.killed ? answer(t) : {}) });
+  expect(findCheck(judgeWith(history.machine({ from: 0, to: AT.drain })))?.verdict).toBe(verdict);
+});
+
+it("holds a user's limit on the outage against a request that hung alone", () => {
+  const history = withServices({ shop: (t: number) => (t === 10_200 ? { ...FAILED, t: 42_000 } : usual(t)) });
+  const limit = { clients: { all: { outage: '< 30s' } } };
+  expect(judgeWith(history, limit).cause).toMatch(/31.8 s/);
+  expect(judgeWith(history, limit, { hasBuiltInLimit: true }).verdict).toBe('pass');
+});
+
+const WITH_PROOF = { service: { proofRequests: 50 }, end: { healthyMs: 33_000 } };
+
+function refuse(history: HistoryBuilder, offsetMs: number) {
+  const message = 'cannot execute INSERT in a read-only transaction';
+  const base = {
+    kind: 'statement-error',
+    unc: 0,
+    src: 'log:patroni1',
+    node: 'patroni1',
+    statement: 'INSERT INTO t',
+  } as const;
+  for (let t = 34_000; t < AT.drain; t += 1000) history.add({ ...base, t: t + offsetMs, message, count: 5 });
+  return history;
+}
+
+it('fails the service whose writes a node still refuses, whatever it answers', () => {
+  const result = judgeWith(refuse(withServices({ sound: usual, hiding: usual }, WITH_PROOF), 48));
+  expect(result.verdict).toBe('fail');
+  expect(result.cause).toMatch(
+    /hiding .* patroni1 still refused its writes with “cannot execute INSERT in a read-only/,
+  );
+  expect(result.cause).not.toContain('sound');
+  expect(result.remedy).toContain('targetServerType=primary');
+});
+
+it("does not blame the service for another application's errors on a user's cluster", () => {
+  const written = scenario({}, ASYNC);
+  const onProject = { ...written, stack: { ...written.stack, project: { name: 'shop' } } } as Scenario;
+  const check = findCheck(judge(onProject, refuse(withServices({ shop: usual }, WITH_PROOF), 100).events()));
+  expect([check?.verdict, check?.reason]).toEqual(['inconclusive', expect.stringContaining("another application's")]);
+});
+
+it.each([
+  [{ runsOn: 'machine' }, /did not reach the service shop/],
+  [{ runsOn: 'machine', proxy: 'haproxy' }, /reached the service shop only through haproxy/],
+  [{ runsOn: 'container' }, /^$/],
+])('says whether a partition reached a service with %j', (service, text) => {
+  const events = withServices({ shop: usual }, { service }).events();
+  const cut = events.map((event) => (event.kind === 'fault' ? { ...event, fault: 'partition' } : event));
+  const steps = [
+    { fault: 'partition', target: 'leader', hold: 'until-failover' },
+    { heal: 'all' },
+  ] as ScenarioInput['steps'];
+  expect(judge(scenario({ steps }, ASYNC), cut).clients?.[0]?.service?.missedFault ?? '').toMatch(text);
+  expect(judge(scenario({}, ASYNC), events).clients?.[0]?.service?.missedFault).toBeUndefined();
 });

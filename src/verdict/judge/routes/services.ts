@@ -1,17 +1,24 @@
+import { formatDuration, plural } from '../../../core/units.js';
 import type { ClientStart, ClientWrite, ServiceRecord } from '../../../history/client.js';
+import { faultOf } from '../../../scenario/faults/registry.js';
 import type { Analysis } from '../analysis.js';
 import { durationOf } from '../outage/outage.js';
+import { countRepeats, type Recovery, type RequestSummary, type Watch } from '../outage/recovery.js';
 import type { Interval } from '../run-result.js';
-import { WriterLedger } from '../writes/ledger.js';
+import { summarizeLosses } from '../writes/client-losses.js';
 import type { ClientOutcome } from './clients.js';
 
 /** What only a client has that is an HTTP service. */
 export interface ServiceOutcome extends ServiceRecord {
   /** It answered as usual while the cluster took no writes. */
   unnoticed: boolean;
+  /** How it did on the healthy cluster. */
+  recovery?: ServiceRecovery;
+  /** Why a fault of the network did not reach its connections, as a sentence. */
+  missedFault?: string | undefined;
   /** Of its last failed request. */
   lastError?: string | undefined;
-  /** The last line of its output that names an error. */
+  /** The last line of its output that names an error. After a crash, the line that ended it. */
   loggedError?: string | undefined;
   /** Why its stored ids are not known, although it has a query for them. */
   unread?: string;
@@ -20,42 +27,66 @@ export interface ServiceOutcome extends ServiceRecord {
   doubledIds?: number[];
   /** Lost writes that it acknowledged while no node took any, so that replication cannot have lost them. */
   neverStored?: number;
+  /** The longest that a row was still missing after its write had been acknowledged. Absent if none was late. */
+  storedLateMs?: number | undefined;
+}
+
+export interface ServiceRecovery extends Pick<Recovery, 'flaw' | 'before' | 'after'> {
+  /** How long it was watched after the cluster had recovered. */
+  watchedMs: number;
+  /** The error with which a node still answered its statements at the end. */
+  refusal?: { node: string; message: string; statement: string; count: number; event: number };
 }
 
 const SHOWN_IDS = 5;
 const LAST_MS = 10_000;
 const PROMPT_MS = 200;
+const SLOW_MS = 2000;
 /** Fewer requests during an outage may all have been lucky. */
 const TELLING_REQUESTS = 3;
-/** A node that takes writes acknowledges one of the harness's within this time. */
-const NEAR_MS = 2000;
 
 /** The fields of a service's outcome that differ from a driver's. Nothing for a driver. */
-export function judgeService(start: ClientStart, writes: ClientWrite[], analysis: Analysis): Partial<ClientOutcome> {
+export function judgeService(
+  start: ClientStart,
+  writes: ClientWrite[],
+  recovery: ServiceRecovery,
+  analysis: Analysis,
+): Partial<ClientOutcome> {
   if (!start.service) return {};
   const { ends, reads } = analysis.facts.clients;
-  const end = ends.find(({ client }) => client === start.client);
+  const end = ends.findLast(({ client }) => client === start.client);
   const read = reads.find(({ client }) => client === start.client);
   const service: ServiceOutcome = {
     ...start.service,
     unnoticed: hasMissedOutage(writes, analysis.outage.all),
+    recovery,
+    missedFault: describeMissedFault(start, analysis),
     lastError: writes.findLast(({ message }) => message !== undefined)?.message,
     loggedError: end?.loggedError,
   };
   const unchecked = { service, lost: null, doubled: null, lastLines: end?.lastLines ?? [] };
   if (!service.checksData) return unchecked;
   if (!read?.present) return { ...unchecked, service: { ...service, unread: read?.message ?? 'the run ended early' } };
-  const ledger = new WriterLedger();
-  for (const write of writes) if (write.outcome === 'ok') ledger.add({ seq: write.seq, outcome: 'ok' });
-  const missing = ledger.against(read.present.map((id) => [id, id])).lost;
-  const lost = writes.filter(({ seq }) => missing.has(seq));
+  const present = new Set(read.present);
+  const lost = writes.filter(({ seq, outcome }) => outcome === 'ok' && !present.has(seq));
+  const losses = summarizeLosses(lost, analysis);
   const { duplicated = [] } = read;
   const data = {
     lostIds: lost.slice(0, SHOWN_IDS).map(({ seq }) => seq),
     doubledIds: duplicated.slice(0, SHOWN_IDS),
-    neverStored: countNeverStored(lost, analysis),
+    neverStored: losses.unexplainedLoss?.duringOutage ?? 0,
+    storedLateMs: read.lateMs,
   };
-  return { ...unchecked, service: { ...service, ...data }, lost: lost.length, doubled: duplicated.length };
+  return { ...unchecked, service: { ...service, ...data }, ...losses, doubled: duplicated.length };
+}
+
+export function summarizeRecovery({ flaw, before, after, refusals }: Recovery, watch: Watch): ServiceRecovery {
+  const summary = { flaw, before, after, watchedMs: Math.max(0, watch.endMs - watch.healthyMs) };
+  const last = refusals.at(-1);
+  if (!last) return summary;
+  const { node, message, statement, id } = last;
+  const count = countRepeats(refusals.filter((one) => one.node === node));
+  return { ...summary, refusal: { node, message, statement, count, event: id } };
 }
 
 function hasMissedOutage(writes: readonly ClientWrite[], outages: readonly Interval[]): boolean {
@@ -67,35 +98,77 @@ function hasMissedOutage(writes: readonly ClientWrite[], outages: readonly Inter
   return during.length >= TELLING_REQUESTS && during.every(isUsual);
 }
 
-function countNeverStored(lost: readonly ClientWrite[], { facts }: Analysis): number {
-  // Without the probes of each node, an old leader may have taken writes unseen.
-  if (lost.length === 0 || facts.directWrites.length === 0) return 0;
-  const taken = [...facts.acks, ...facts.directWrites.filter(({ outcome }) => outcome === 'ok')];
-  return lost.filter(({ startMs, t }) => !taken.some((one) => one.t > startMs - NEAR_MS && one.t < t + NEAR_MS)).length;
+/** Faults of the network spare this machine, so that the harness can still observe the node. */
+function describeMissedFault({ client, service }: ClientStart, { injections, facts }: Analysis): string | undefined {
+  const { proxy, runsOn } = service ?? {};
+  const fault = injections.find(({ step, node, effective }) => {
+    if (!step || !effective || faultOf(step).breaks !== 'network' || !facts.patroniNodes.includes(node)) return false;
+    return !('from' in step) || step.from === 'everyone';
+  });
+  if (!fault || runsOn === undefined) return undefined;
+  const subject = `The ${fault.fault} of ${fault.node}`;
+  if (proxy !== undefined)
+    return `${subject} reached the service ${client} only through ${proxy}. To cut the service's own connections, run it as an \`image\` with \`route: libpq\`.`;
+  if (runsOn === 'container') return undefined;
+  return `${subject} did not reach the service ${client}, because a network fault spares programs on this machine. To cut its connections, run it as an \`image\`.`;
 }
 
-/** Whether it is a service that was still down at the end, well after the cluster's return. */
+/** Whether it is a service that had not recovered well after the cluster's return. */
 export function staysDown({ service, state, excessMs }: ClientOutcome): boolean {
-  return service !== undefined && state === 'not-recovered' && excessMs >= LAST_MS;
+  if (!service || state !== 'not-recovered') return false;
+  const { flaw = 'down', watchedMs = 0 } = service.recovery ?? {};
+  return (flaw === 'down' ? excessMs : watchedMs) >= LAST_MS;
 }
 
-/** Whether a service that is down still failed requests at the end, and was slow with none. Load does not do that. */
-export function failsPromptly(client: ClientOutcome, { facts }: Analysis): boolean {
-  const { name, excess } = client;
-  const last = excess.at(-1);
-  if (!last || !staysDown(client)) return false;
-  const recent = facts.clients.writes.filter((one) => one.client === name && one.t > last.toMs - LAST_MS);
-  const hasFailed = recent.some(
-    ({ code, startMs, t }) => code !== undefined && startMs > last.fromMs && t - startMs < PROMPT_MS,
+/** Whether a service that stays down showed it in a way that a busy machine cannot cause. */
+export function isDownUnderAnyLoad(client: ClientOutcome, { facts }: Analysis): boolean {
+  if (!staysDown(client)) return false;
+  if (client.service?.recovery?.refusal) return true;
+  const endMs = facts.clients.ends.find((end) => end.client === client.name)?.t ?? facts.load.toMs;
+  const recent = facts.clients.writes.filter((one) => one.client === client.name && one.t > endMs - LAST_MS);
+  const answered = recent.filter(({ outcome }) => outcome !== 'unanswered');
+  const prompt = answered.filter(({ startMs, t }) => t - startMs < PROMPT_MS);
+  // Load delays all requests alike. It does not make one fail at once, or hang while later ones are answered at once.
+  const failsPromptly = prompt.some(({ outcome }) => outcome !== 'ok');
+  if (failsPromptly && answered.every(({ startMs, t }) => t - startMs < SLOW_MS)) return true;
+  const sinceMs = endMs - (client.service?.recovery?.watchedMs ?? 0);
+  const hangs = recent.some(
+    ({ outcome, startMs, t }) => outcome !== 'ok' && startMs > sinceMs && t - startMs > LAST_MS,
   );
-  return hasFailed && recent.every(({ startMs, t }) => t - startMs < NEAR_MS);
+  return hangs && prompt.filter(({ outcome }) => outcome === 'ok').length >= TELLING_REQUESTS;
+}
+
+/** Why a service that answers has not recovered, as the rest of a sentence; undefined if it is simply down. */
+export function describeFlaw({ flaw, before, after, watchedMs, refusal }: ServiceRecovery): string | undefined {
+  const when = `had not recovered ${formatDuration(watchedMs)} after the cluster`;
+  if (refusal) return `${when}: ${refusal.node} still refused its writes with “${refusal.message}”`;
+  if (flaw === 'slow')
+    return `${when}: its requests took ${formatMean(after)}, against ${formatMean(before)} before the fault`;
+  if (flaw === null || after.failed === 0 || after.failed === after.requests) return undefined;
+  return `${when}: ${after.failed} of its last ${after.requests} requests failed or got no answer, against ${before.failed} of ${before.requests} before the fault`;
+}
+
+/** How long a service was watched, with its errors and latency before and after. */
+export function describeWatch({ before, after, watchedMs }: ServiceRecovery): string {
+  const describe = (summary: RequestSummary): string => {
+    const latency = summary.meanMs === null ? '' : `, and a success took ${formatMean(summary)} on average`;
+    return `${summary.failed} of ${plural(summary.requests, 'request')} failed${latency}`;
+  };
+  return `was watched for ${formatDuration(watchedMs)} after the cluster had recovered. Before the fault, ${describe(before)}. At the end, ${describe(after)}.`;
+}
+
+function formatMean({ meanMs }: RequestSummary): string {
+  return formatDuration(meanMs ?? 0);
 }
 
 /** A service's last errors, as the end of a sentence about its failure. */
-export function quoteLastErrors({ service, state, lastLines = [] }: ClientOutcome): string {
-  const logged = service?.loggedError ?? (state === 'broken' ? lastLines.at(-1) : undefined);
+export function quoteLastErrors({ service, state }: ClientOutcome): string {
+  // The node's own words say more.
+  if (state !== 'broken' && service?.recovery?.refusal) return '';
+  if (state !== 'broken' && service?.recovery?.flaw === 'slow') return '';
+  const logged = service?.loggedError;
   const quotes = [
-    state !== 'broken' && service?.lastError && `; its last request: “${service.lastError}”`,
+    state === 'not-recovered' && service?.lastError && `; its last error: “${service.lastError}”`,
     logged && `; its log: “${logged}”`,
   ];
   return quotes.filter(Boolean).join('');
