@@ -16,11 +16,6 @@ export function exitCodeOfVerdict({ verdict }: Pick<RunResult, 'verdict'>): Exit
   }
 }
 
-/** A campaign that passed, but could not store the baseline that was asked for, has not done its job. */
-export function exitCodeOfCampaigns(result: Pick<RunResult, 'verdict'>, lacksBaseline: boolean): ExitCode {
-  return lacksBaseline && result.verdict === 'pass' ? ExitCode.inconclusive : exitCodeOfVerdict(result);
-}
-
 /** The worst outcome decides: an error of the harness, then a failed check, then inconclusive. */
 export function exitCodeOf(outcomes: readonly { result: RunResult; failure: ChaosError | null }[]): ExitCode {
   // A run that a busy machine broke off may have proven a failure by then.

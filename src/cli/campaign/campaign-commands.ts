@@ -59,6 +59,7 @@ export function addCampaignCommands(cli: Command, act: Act): void {
       .option('--baseline <file>', 'compare with a stored campaign; exit with 1 on a regression')
       .option('--max-regression <length|percent>', 'how much longer writes may be down (default: 10%, at least 500ms)')
       .option('--save-baseline [file]', 'store this campaign (default: reports/baseline.json)')
+      .option('--junit <file>', 'also write the verdict, the comparisons and the rounds to a JUnit file')
       .addOption(outOption("where the campaign's directory is created"))
       .option('--seed <n>', 'seed of the first round; each later round adds 1', seedNumber),
   );

@@ -1,13 +1,16 @@
 import { countBaselineRounds } from '../../commands/campaign/baseline.js';
 import { carryOutCampaign } from '../../commands/campaign/carry-out.js';
 import type { CampaignCommandOptions, CheckedCampaign } from '../../commands/campaign/check-campaign.js';
+import { renderCampaignJUnit } from '../../commands/campaign/report/junit.js';
 import { renderCampaignSummary } from '../../commands/campaign/report/terminal.js';
 import { resumeCommand } from '../../commands/campaign/resume.js';
 import type { CampaignReporter } from '../../commands/campaign/run-campaign.js';
 import { predictShortfall } from '../../commands/campaign/sample-size.js';
+import { writeWhole } from '../../commands/campaign/store.js';
 import { shownPath } from '../../core/shown-path.js';
+import { writeOverview } from '../../run/jobs/overview.js';
 import { endWith } from '../ending.js';
-import { exitCodeOfCampaigns } from '../exit-code.js';
+import { exitCodeOfVerdict } from '../exit-code.js';
 import { interruptible } from '../interrupt.js';
 import { log } from '../run/run-progress.js';
 import type { CommandResult } from '../scenarios/list.js';
@@ -28,6 +31,8 @@ export async function campaignCommand(
   const [name] = names;
   const request = parseRequest(options);
   const { target, stack } = request;
+  // Written now, so that an unwritable file is noticed at once, and an old result does not stay.
+  await writeOverview([], { junit: options.junit });
   if (names.length > 1 || (options.resume !== undefined && isSeriesDirectory(options.resume)))
     return seriesCommand(names, options, request);
   if (options.dryRun && target)
@@ -42,11 +47,12 @@ export async function campaignCommand(
     return reporter;
   };
   const context = { interruption: () => interruptible(log), log, reporterFor };
-  const { result, failure, lacksBaseline, directory: path } = await carryOutCampaign(name, options, request, context);
+  const { result, failure, directory: path } = await carryOutCampaign(name, options, request, context);
+  if (options.junit !== undefined) await writeWhole(options.junit, renderCampaignJUnit([result]));
   const directory = shownPath(path);
   return endWith(
     {
-      exitCode: exitCodeOfCampaigns(result, lacksBaseline),
+      exitCode: exitCodeOfVerdict(result),
       failure,
       resume: resumeCommand('campaign', directory, listOptionsToRepeat(target?.options, options)),
       document: result,

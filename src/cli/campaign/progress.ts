@@ -1,14 +1,18 @@
 import type { CampaignCommandOptions, CheckedCampaign } from '../../commands/campaign/check-campaign.js';
 import { estimateCampaignMs } from '../../commands/campaign/estimate.js';
 import { formatRoundOutages } from '../../commands/campaign/format-measures.js';
-import { chooseMain, valuesOf } from '../../commands/campaign/measures.js';
+import type { Round } from '../../commands/campaign/campaign.js';
+import type { Repeat } from '../../commands/campaign/repeats.js';
+import { isBusy } from '../../commands/campaign/round.js';
 import type { CampaignReporter } from '../../commands/campaign/run-campaign.js';
 import { missingRounds } from '../../commands/campaign/schedule.js';
-import { quantile } from '../../commands/campaign/stats/quantile.js';
 import { shellQuoted } from '../../core/shell.js';
+import { formatList } from '../../verdict/judge/checks/check.js';
+import { grouped } from '../../verdict/judge/events/grouped.js';
 import { duration, formatCount, roughly } from '../../verdict/report/format.js';
 import { noPlan } from '../../verdict/report/live.js';
-import { Progress } from '../progress.js';
+import { fitMessage } from '../messages.js';
+import { Progress, progressLine } from '../progress.js';
 import { log, notifyOfChanges } from '../run/run-progress.js';
 import { openScreen } from '../run/screen.js';
 
@@ -25,8 +29,8 @@ export function announceLength(
 
 /** A campaign stores neither its baselines nor the permission to harm a compose project. */
 export function listOptionsToRepeat(ofTarget: string | undefined, options: CampaignCommandOptions): string {
-  const { baseline, maxRegression, saveBaseline } = options;
-  const given = Object.entries({ baseline, 'max-regression': maxRegression, 'save-baseline': saveBaseline });
+  const { baseline, maxRegression, saveBaseline, junit } = options;
+  const given = Object.entries({ baseline, 'max-regression': maxRegression, 'save-baseline': saveBaseline, junit });
   const flags = given.map(
     ([flag, value]) => value && (value === true ? `--${flag}` : `--${flag} ${shellQuoted(value)}`),
   );
@@ -47,14 +51,28 @@ export function makeReporter(options: CampaignCommandOptions, { campaign, cells 
   return {
     openView: ({ cell, plan }) =>
       openScreen(noPlan([scenario, cell.name, `round ${plan.round}/${runs}`].filter(Boolean).join(' ')), false),
-    roundEnds: (cell, round) => {
-      const own = campaign.cells.find(({ name }) => name === cell);
-      const p50 = duration(own ? quantile(valuesOf(own, chooseMain([own])), 0.5) : null);
-      const why = round.isMachineBusy ? 'busy machine, not counted' : 'not counted';
-      const cut = round.harmlessCut && `longest harmless cut ${duration(round.harmlessCut.longestMs)}`;
-      const outcome = `${round.verdict}, ${cut ?? `writes down ${formatRoundOutages(round)}`}, ${round.leftOut === null ? `p50 ${p50}` : why}`;
-      const cause = round.verdict === 'pass' ? null : round.cause;
-      log(progress.add({ name: `${cell} round ${round.round}`.trim(), outcome, cause }, round));
+    roundEnds: (cell, round) => log(progress.add(describeRound(cell, round), round)),
+    repeatsBegin: (repeats) => {
+      for (const [purpose, some] of grouped(repeats, (one) => one.purpose)) {
+        const names = some.map(({ cell, round }) => `${round.round}${cells.length > 1 ? ` (${cells[cell]?.name})` : ''}`);
+        log(fitMessage(`Repeating ${some.length === 1 ? 'round' : 'rounds'} ${formatList(names)} ${PURPOSES[purpose]}.`));
+      }
     },
+    repeatEnds: (cell, result) => log(progressLine('repeat', describeRound(cell, result))),
   };
+}
+
+const PURPOSES: Record<Repeat['purpose'], string> = {
+  replace: 'because load on the machine disturbed the measurement',
+  miss: 'to see whether the busy machine caused its result',
+  regression: 'to see whether the busy machine caused the regression',
+};
+
+function describeRound(cell: string, round: Round): { name: string; outcome: string; cause: string | null } {
+  const { verdict, harmlessCut, leftOut, doubts = [] } = round;
+  const cut = harmlessCut && `longest harmless cut ${duration(harmlessCut.longestMs)}`;
+  const measured = cut ?? `writes down ${formatRoundOutages(round)}`;
+  const outcome = [verdict, measured, isBusy(round) && 'busy machine', leftOut !== null && 'not counted'];
+  const cause = doubts.find(({ miss }) => miss)?.miss ?? round.cause;
+  return { name: `${cell} round ${round.round}`.trim(), outcome: outcome.filter(Boolean).join(', '), cause };
 }

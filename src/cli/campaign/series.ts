@@ -1,7 +1,11 @@
+import { analyse } from '../../commands/campaign/analyse.js';
 import { carryOutCampaign } from '../../commands/campaign/carry-out.js';
 import type { CampaignCommandOptions } from '../../commands/campaign/check-campaign.js';
+import { renderCampaignJUnit } from '../../commands/campaign/report/junit.js';
 import { drawSeriesPage } from '../../commands/campaign/report/series-page.js';
 import { resumeCommand } from '../../commands/campaign/resume.js';
+import { describeEnding } from '../../commands/campaign/run-campaign.js';
+import { writeWhole } from '../../commands/campaign/store.js';
 import { beginSeries, resumeSeries, writeSeries } from '../../commands/campaign/series.js';
 import type { Request } from '../../commands/request/request.js';
 import { asChaosError, type ChaosError } from '../../core/errors.js';
@@ -10,7 +14,7 @@ import { strong } from '../../verdict/report/document/model.js';
 import { joinGroups, toLines } from '../../verdict/report/document/terminal.js';
 import { VERDICT_LABELS } from '../../verdict/report/format.js';
 import { endWith } from '../ending.js';
-import { exitCodeOfCampaigns } from '../exit-code.js';
+import { exitCodeOfVerdict } from '../exit-code.js';
 import { interruptible } from '../interrupt.js';
 import { log } from '../run/run-progress.js';
 import type { CommandResult } from '../scenarios/list.js';
@@ -32,26 +36,26 @@ export async function seriesCommand(
   const signal = interruptible(log);
   const user = { interruption: () => signal, log, reporterFor: makeReporter.bind(null, options) };
   let failure: ChaosError | null = null;
-  let lacksBaseline = false;
   for (const member of series.members) {
     try {
       const outcome = await carryOutCampaign(undefined, { ...options, resume: member.directory }, request, user);
       member.result = outcome.result;
-      lacksBaseline ||= outcome.lacksBaseline;
       failure = outcome.failure;
     } catch (error) {
       failure = asChaosError(error);
+      member.result = analyse({ ...member.checked.campaign, state: 'interrupted' }, null, describeEnding(failure));
     }
     if (failure) break;
     await writeSeries(series);
   }
   const result = await writeSeries(series);
+  if (options.junit !== undefined) await writeWhole(options.junit, renderCampaignJUnit(result.campaigns));
   const directory = shownPath(series.path);
   const { notes, blocks } = drawSeriesPage(result);
   const head = strong(`${VERDICT_LABELS[result.verdict]} ${result.headline}`, result.verdict);
   return endWith(
     {
-      exitCode: exitCodeOfCampaigns(result, lacksBaseline),
+      exitCode: exitCodeOfVerdict(result),
       failure,
       resume: resumeCommand('campaign', directory, listOptionsToRepeat(undefined, options)),
       document: result,

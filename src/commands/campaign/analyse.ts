@@ -5,7 +5,7 @@ import { effectsOf } from './effects.js';
 import { compareHosts, withoutOddHosts } from './hosts.js';
 import { listMeasures, measured, type Measured } from './measures.js';
 import { quantile, quantileInterval } from './stats/quantile.js';
-import { neverCameBack } from './round.js';
+import { isBusy, neverCameBack } from './round.js';
 import { routeDistributionsOf } from './route-analysis.js';
 import { headlineOf } from './format-measures.js';
 import { commonVersions } from './versions.js';
@@ -22,7 +22,7 @@ import {
 } from './campaign.js';
 
 /** Derives all results from a campaign's rounds. Pure: the same rounds always give the same result. */
-export function analyse(campaign: Campaign, comparison: Comparison | null = null): CampaignResult {
+export function analyse(campaign: Campaign, comparison: Comparison | null = null, ending: Pick<CampaignResult, 'error' | 'baselineNotSaved'> = {}): CampaignResult {
   const known = markIncomparableRounds(campaign);
   const hosts = compareHosts(known);
   const cells = withoutOddHosts(known, hosts);
@@ -41,6 +41,7 @@ export function analyse(campaign: Campaign, comparison: Comparison | null = null
   const lowered = load === undefined ? [] : [`The load was ${describeLoad(load)}.`];
   const effects = effectsOf({ ...campaign, cells });
   const lacksAnswer =
+    campaign.state === 'interrupted' || ending.baselineNotSaved !== undefined ||
     analysis.some((cell) => cell.counts.counted === 0) || effects.some(({ isDifferent }) => isDifferent === null);
   const stored = { ...campaign };
   // The rounds decide this list again.
@@ -52,19 +53,21 @@ export function analyse(campaign: Campaign, comparison: Comparison | null = null
       campaign.cells.flatMap(({ rounds }) => rounds),
     ),
     versions: commonVersions(campaign),
-    verdict: verdictOf(counts, comparison, lacksAnswer),
-    headline: [headlineOf(analysis, counts, comparison, effects, cells), ...lowered, ...repeats].join(' '),
+    verdict: ending.error === undefined ? verdictOf(counts, comparison, lacksAnswer) : 'error',
+    headline: [...(ending.baselineNotSaved ? [`${ending.baselineNotSaved}.`] : []), headlineOf(analysis, counts, comparison, effects, cells), ...lowered, ...repeats].join(' '),
     counts,
     analysis,
     effects,
     hosts,
     comparison,
+    ...ending,
   };
 }
 
 /**
  * An error of the harness decides first, as with several runs. Missing rounds make the verdict inconclusive, and so
- * does a cell without a timing, or a comparison without an interval.
+ * does a cell without a timing, a comparison without an interval, or a baseline that was not saved. The exit code
+ * follows from this verdict alone.
  */
 function verdictOf(counts: Counts, comparison: Comparison | null, lacksAnswer: boolean): CampaignResult['verdict'] {
   if (counts.error > 0) return 'error';
@@ -83,7 +86,9 @@ function countsOf(rounds: readonly Round[], asked: number): Counts {
     inconclusive: of('inconclusive', 'skipped'),
     error: of('error'),
     counted: rounds.filter(({ leftOut }) => leftOut === null).length,
-    busy: rounds.filter(({ isMachineBusy }) => isMachineBusy).length,
+    busy: rounds.filter(isBusy).length,
+    replaced: rounds.flatMap(({ replaced = [] }) => replaced).length,
+    confirmations: rounds.flatMap(({ confirmations = [] }) => confirmations).length,
     neverBack: rounds.filter(neverCameBack).length,
   };
 }

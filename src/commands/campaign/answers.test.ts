@@ -15,14 +15,13 @@ import { DEFAULT_MAX_REGRESSION } from './regression.js';
 import { commandOf } from './report/command.js';
 import { formatRoundsCsv } from './report/csv.js';
 import { campaignPage } from './report/page.js';
-import { BUSY_MACHINE } from './round.js';
 import { saveBaseline } from './save-baseline.js';
 import { beginSeries } from './series.js';
 import { CampaignStore } from './store.js';
 import { campaignByHand, cellByHand, roundByHand, roundsAround } from './testing/example.js';
 
 const folder = () => mkdtempSync(join(tmpdir(), 'campaign-'));
-const BUSY = { isMachineBusy: true, leftOut: BUSY_MACHINE };
+const BUSY = { isMachineBusy: true, leftOut: 'a second failover' };
 const changed = (rounds: Round[], change: (round: Round) => Partial<Round>) =>
   rounds.map((round) => ({ ...round, ...change(round) }));
 const single = (rounds: Round[]) => campaignByHand([cellByHand(rounds)]);
@@ -99,7 +98,7 @@ describe('a campaign without an answer', () => {
 
   it('still shows every setting, its busy rounds, its lost writes and the short timers', () => {
     const page = campaignPage(result);
-    expect(toHtml(page).match(/<circle class="dot pass busy"/g)?.length).toBeGreaterThanOrEqual(4);
+    expect(toHtml(page)).toContain('no round counts');
     const [firstScreen] = toMarkdown(page)
       .split('\n#### ')
       .flatMap((part) => part.split(/\n#+ (?=Effect)/));

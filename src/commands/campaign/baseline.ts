@@ -11,7 +11,7 @@ import { settingLabel } from './matrix.js';
 import { allowedMs, type MaxRegression } from './regression.js';
 import { compareLosses, describeLosses } from './lost-writes.js';
 import { chooseTotal, valuesOf } from './measures.js';
-import { hasNoTimings, neverCameBack } from './round.js';
+import { hasNoTimings, isBusy, neverCameBack } from './round.js';
 import { excludesZero, quantile } from './stats/quantile.js';
 import type { Shift } from './stats/shift.js';
 import { describeChange, nameTotal, formatInterval, formatP, formatSampleSizes } from './format-measures.js';
@@ -110,7 +110,7 @@ export function compareWithBaseline(
   const old = { ...baseline, cells: ofComparableHosts(baseline) };
   const cells = ofComparableHosts(campaign).flatMap((cell) => {
     const before = counterpart(cell, old);
-    return before ? [compareCell(cell, before, max, (campaign.among ?? 1) * campaign.cells.length)] : [];
+    return before ? [confirmRegression(cell, before, max, (campaign.among ?? 1) * campaign.cells.length)] : [];
   });
   return {
     baseline: file,
@@ -137,6 +137,31 @@ export function countBaselineRounds(campaign: Campaign, baseline: Campaign): num
 function ofComparableHosts(campaign: Campaign): Cell[] {
   const cells = markIncomparableRounds(campaign);
   return withoutOddHosts(cells, compareHosts(cells));
+}
+
+/** The fewest pairs that give an interval by signed ranks. If their repeats show no regression, all are repeated. */
+const FIRST_CONFIRMATIONS = 6;
+
+/** Compares a cell. A regression that only busy rounds show has to show again in their repeats. */
+function confirmRegression(after: Cell, before: Cell, max: MaxRegression, comparisons: number): CellComparison {
+  const compare = (rounds: Round[]): CellComparison => compareCell({ ...after, rounds }, before, max, comparisons);
+  const first = compare(after.rounds);
+  const busy = after.rounds.filter((round) => round.leftOut === null && isBusy(round));
+  const others = after.rounds.filter((round) => !busy.includes(round));
+  if (first.outcome !== 'regression' || compare(others).outcome === 'regression') return first;
+
+  const repeats = busy.flatMap(({ confirmations = [] }) => confirmations.slice(0, 1));
+  const second = compare([...others, ...repeats]);
+  const further = formatCount(repeats.length, 'further round');
+  const lacking = Math.min(FIRST_CONFIRMATIONS, busy.length) - repeats.length;
+  if (lacking <= 0 && second.outcome === 'regression')
+    return { ...first, sentence: `${first.sentence} The machine was busy, but ${further} confirmed the regression.` };
+  const open = busy.filter(({ confirmations }) => !confirmations).map(({ round }) => round);
+  if (open.length === 0)
+    return { ...second, sentence: `${second.sentence} Busy rounds showed a regression, which ${further} did not confirm.` };
+  const summary = 'Busy rounds show a regression, which further rounds have not confirmed.';
+  const roundsToConfirm = lacking > 0 ? open.slice(0, lacking) : open;
+  return { ...first, outcome: 'inconclusive', roundsToConfirm, summary, sentence: `${summary} ${first.sentence}` };
 }
 
 function compareCell(after: Cell, before: Cell, max: MaxRegression, comparisons: number): CellComparison {
@@ -249,6 +274,11 @@ function describeComparison(
   }
 }
 
+function isMostlyBusy({ cells }: Campaign): boolean {
+  const rounds = cells.flatMap((cell) => cell.rounds);
+  return 2 * rounds.filter(isBusy).length > rounds.length;
+}
+
 function warningsOf(campaign: Campaign, baseline: Campaign): string[] {
   const [here, there] = [commonVersions(campaign), baseline.versions];
   const names = [...new Set([...Object.keys(there ?? {}), ...Object.keys(here ?? {})])];
@@ -265,5 +295,7 @@ function warningsOf(campaign: Campaign, baseline: Campaign): string[] {
   const left = baseline.state === 'complete' ? [] : ['the baseline is a campaign that was not finished'];
   const [oldLoad, load] = [baseline, campaign].map((one) => describeLoad(findSettledLoad(one)));
   const loads = load === oldLoad ? [] : [`the load was ${oldLoad} in the baseline, and ${load} here`];
-  return [...versions, ...cores, ...loads, ...newer, ...left];
+  const [oldBusy, busy] = [baseline, campaign].map(isMostlyBusy);
+  const lenient = oldBusy && !busy ? ['the baseline was measured on a busy machine, which may have lengthened its times'] : [];
+  return [...versions, ...cores, ...lenient, ...loads, ...newer, ...left];
 }

@@ -64,7 +64,8 @@ export const hostFactsSchema = z.object({
   baselineDurationMs: z.number().optional(),
 });
 
-export const roundSchema = z.object({
+/** One run of a round. */
+const attemptSchema = z.object({
   /** From 1, within the cell. */
   round: z.int(),
   seed: z.int(),
@@ -90,12 +91,18 @@ export const roundSchema = z.object({
   verdict: z.enum(['pass', 'fail', 'inconclusive', 'skipped', 'error']),
   /** Why the round did not pass. */
   cause: z.string().nullable(),
-  /** Why its first run was inconclusive; absent unless it was repeated. */
+  /** Why its first run was inconclusive, if the executor repeated it: a single job on the queue, or before 0.12.0. */
   repeatedAfter: z.string().optional(),
   /** Why the round's times do not count; null if they do. */
   leftOut: z.string().nullable(),
-  /** As in run.json. None of the times of such a round count. */
+  /** As in run.json. */
   isMachineBusy: z.boolean().optional(),
+  /** The machine's load changed what happened, or kept it from being measured. Such a run is replaced. */
+  isDisturbed: z.boolean().optional(),
+  /** The checks that a busy machine left undecided. `miss`: what a check found that would otherwise have failed. */
+  doubts: z.array(z.object({ check: z.string(), miss: z.string().optional() })).optional(),
+  /** How many failovers it had. Absent in older campaigns. */
+  failovers: z.int().optional(),
   /** As in run.json. */
   loweredWritesPerSecond: z.int().positive().optional(),
   leader: z.object({ before: z.string().nullable(), after: z.string().nullable() }),
@@ -128,6 +135,14 @@ export const roundSchema = z.object({
   /** With several routes in one run: each of them, by name. */
   routes: z.record(z.string(), routeSchema).optional(),
   clients: z.array(clientSchema).optional(),
+});
+
+/** The run that counts. Its `verdict` and `cause` take its confirmations into account, unlike its run.json. */
+export const roundSchema = attemptSchema.extend({
+  /** Runs with the same seed that load has disturbed. They are in no statistics. */
+  replaced: z.array(attemptSchema).optional(),
+  /** Later runs with the same seed, which confirm or refute a miss or a regression. They are in no distribution. */
+  confirmations: z.array(attemptSchema).optional(),
 });
 
 /** Open to any name: a baseline of an earlier version lacks settings that were added later. */
@@ -204,6 +219,7 @@ export const campaignSchema = z.object({
 });
 
 export type HostFacts = z.infer<typeof hostFactsSchema>;
+export type Attempt = z.infer<typeof attemptSchema>;
 export type Round = z.infer<typeof roundSchema>;
 export type RoundRoute = z.infer<typeof routeSchema>;
 export type Cell = z.infer<typeof cellSchema>;
@@ -242,6 +258,10 @@ export interface Counts {
   counted: number;
   /** Rounds on a busy machine, whatever their verdict. */
   busy: number;
+  /** Runs that load had disturbed, and that were run again. Like `confirmations`, they are in no other count. */
+  replaced: number;
+  /** Further runs that checked a miss or a regression of busy rounds. */
+  confirmations: number;
   /** Failed rounds in which writes never came back. */
   neverBack: number;
 }
@@ -273,6 +293,8 @@ export interface CellComparison {
   allowedMs: number;
   changes: Partial<Record<Measure, Shift>>;
   outcome: ComparisonOutcome;
+  /** Busy rounds that have to be repeated before a regression counts. */
+  roundsToConfirm?: number[];
   /** `sentence` has the numbers, `summary` does not. */
   sentence: string;
   summary: string;
@@ -300,4 +322,8 @@ export interface CampaignResult extends Campaign {
   /** Where several hosts ran the rounds. */
   hosts: HostComparison[];
   comparison: Comparison | null;
+  /** The error that ended it early. */
+  error?: string;
+  /** Why the file of --save-baseline was not written. */
+  baselineNotSaved?: string;
 }

@@ -2,6 +2,7 @@ import type { JobContext } from '../../run/jobs/job.js';
 import { withLocalExecutor } from '../../run/jobs/local.js';
 import { runImageNeeds } from '../../run/stack/image-needs.js';
 import type { Request } from '../request/request.js';
+import { analyse } from './analyse.js';
 import { compareWithBaseline } from './baseline.js';
 import { checkCampaign, type CampaignCommandOptions, type CheckedCampaign } from './check-campaign.js';
 import { adviseRounds } from './needed-rounds.js';
@@ -32,7 +33,7 @@ export async function carryOutCampaign(
   options: CampaignCommandOptions,
   request: Request,
   { interruption, log, reporterFor }: CampaignUser,
-): Promise<CampaignOutcome & { directory: string; lacksBaseline: boolean }> {
+): Promise<CampaignOutcome & { directory: string }> {
   const checked = await checkCampaign(name, options, request);
   const { target, execution } = request;
   const signal = interruption();
@@ -46,10 +47,14 @@ export async function carryOutCampaign(
     const compare = () => baseline && compareWithBaseline(campaign, baseline.campaign, baseline.file, maxRegression);
     const outcome = await run({ ...known, store, argument, compare, signal, reporter: reporterFor(known) });
     const saved = saveTo === null ? null : await saveBaseline(saveTo, outcome.result, maxRegression);
-    if (saved) log(saved.message);
-    return { ...outcome, directory: store.path, lacksBaseline: saved?.isSaved === false };
+    if (saved?.isSaved) log(saved.message);
+    else if (saved && !outcome.failure) {
+      outcome.result = analyse(campaign, outcome.result.comparison, { baselineNotSaved: saved.message });
+      await store.write(outcome.result);
+    }
+    return { ...outcome, directory: store.path };
   };
-  if (checked.isComplete) return carryOut(checked, (all) => recordCampaign(all, () => Promise.resolve()));
+  if (checked.isComplete) return carryOut(checked, recordCampaign);
   const context = { needs: runImageNeeds(checked.cells), signal, log };
   if (isSpread(execution))
     return withWorkers(execution, context, (collect) => carryOut(checked, (all) => spreadCampaign(all, collect)));

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { UsageError } from '../../core/errors.js';
 import { freshSeed } from '../../core/random.js';
-import { assertComparable, differencesFrom } from './baseline.js';
+import { assertComparable, compareWithBaseline, differencesFrom } from './baseline.js';
 import {
   applyConfiguration,
   isWhole,
@@ -14,7 +14,9 @@ import {
 import { newCampaign, takeUp } from './new-campaign.js';
 import { planCampaign, planStored } from './plan.js';
 import { DEFAULT_MAX_REGRESSION, parseMaxRegression, type MaxRegression } from './regression.js';
+import { listRepeats } from './repeats.js';
 import { resumeCommand } from './resume.js';
+import { DEFAULT_RUNS } from './sample-size.js';
 import { missingRounds } from './schedule.js';
 import { findSettledLoad } from './settled-load.js';
 import { CampaignStore, readCampaign, readCampaignDirectory } from './store.js';
@@ -42,6 +44,8 @@ export interface CampaignCommandOptions extends RequestOptions, Pick<Choices, 'u
   resume?: string | undefined;
   /** The number of scenarios, if there are several. */
   among?: number | undefined;
+  /** File for the JUnit report. */
+  junit?: string | undefined;
   json: boolean;
 }
 
@@ -54,13 +58,11 @@ export interface CheckedCampaign {
   /** The file for the new baseline. */
   saveTo: string | null;
   maxRegression: MaxRegression;
-  /** All rounds have been run. */
+  /** All rounds and their repeats have been run. */
   isComplete: boolean;
   /** Creates the directory, or opens that of a campaign that goes on. */
   openStore: () => Promise<CampaignStore>;
 }
-
-const DEFAULT_RUNS = 10;
 
 /**
  * Reads and checks everything that a campaign needs. Starts and creates nothing. With a target it is called twice:
@@ -93,7 +95,9 @@ export async function checkCampaign(
   if (seeds.length > 0 && (options.seed ?? options.resume) === undefined) campaign.seed = Math.min(...seeds);
   if (baseline) campaign.initialWritesPerSecond ??= findSettledLoad(baseline.campaign);
   const saveTo = isKnown ? await writableBaseline(options.saveBaseline, campaign) : null;
-  const isComplete = campaign.cells.every(({ rounds }) => missingRounds(rounds, campaign.runs).length === 0);
+  const isComplete =
+    campaign.cells.every(({ rounds }) => missingRounds(rounds, campaign.runs).length === 0) &&
+    listRepeats(campaign, baseline && compareWithBaseline(campaign, baseline.campaign, baseline.file, maxRegression)).length === 0;
   if (!isComplete) {
     requireProject(campaign, options.resume, target);
     refuseSourceElsewhere(execution, campaign.patroniSource);

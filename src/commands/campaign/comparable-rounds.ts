@@ -1,21 +1,31 @@
+import { median } from '../../core/median.js';
 import { isCutMeasured } from '../../verdict/judge/failover/harmless-cut.js';
 import type { Campaign, Cell, Round } from './campaign.js';
+import { isBusy } from './round.js';
 import { describeLoad, findSettledLoad } from './settled-load.js';
 import { withoutOtherVersions } from './versions.js';
 
 /** Why a round is left out whose cuts missed their HA cycles, or lasted longer than planned. */
 export const NO_CUT = 'no harmless cut was measured';
+const DISTURBED = { isDisturbed: true };
 
 /** The cells, with a reason in each round whose times cannot be compared with the others'. */
 export function markIncomparableRounds(campaign: Pick<Campaign, 'cells' | 'versions'>): Cell[] {
   const settled = findSettledLoad(campaign);
-  return withoutOtherVersions(campaign).map((cell) => ({
-    ...cell,
-    rounds: cell.rounds.map((round) => ({ ...round, leftOut: round.leftOut ?? findReason(round, settled) })),
-  }));
+  return withoutOtherVersions(campaign).map((cell) => {
+    const usualFailovers = median(cell.rounds.flatMap(({ failovers }) => failovers ?? []));
+    const mark = (round: Round): Round =>
+      round.leftOut === null ? { ...round, ...findReason(round, settled, usualFailovers) } : round;
+    return { ...cell, rounds: cell.rounds.map(mark) };
+  });
 }
 
-function findReason({ loweredWritesPerSecond: load, harmlessCut }: Round, settled: number | undefined): string | null {
-  if (load !== settled) return `its load was ${describeLoad(load)}, unlike that of the other rounds`;
-  return harmlessCut && !isCutMeasured(harmlessCut) ? NO_CUT : null;
+function findReason(round: Round, settled: number | undefined, usualFailovers: number): Partial<Round> {
+  const { loweredWritesPerSecond: load, harmlessCut, failovers = 0 } = round;
+  if (load !== settled)
+    return { leftOut: `its load was ${describeLoad(load)}, unlike that of the other rounds`, ...DISTURBED };
+  if (harmlessCut) return isCutMeasured(harmlessCut) ? {} : { leftOut: NO_CUT, ...(isBusy(round) && DISTURBED) };
+  if (isBusy(round) && failovers > usualFailovers)
+    return { leftOut: 'it had more failovers than the other rounds, on a busy machine', ...DISTURBED };
+  return {};
 }

@@ -13,16 +13,16 @@ import { clientTable } from './report/clients.js';
 import { campaignPage } from './report/page.js';
 import { campaignRouteRows } from './report/routes.js';
 import { renderCampaignSummary } from './report/terminal.js';
-import { BUSY_MACHINE, roundOf } from './round.js';
+import { roundOf } from './round.js';
 import { routeDistributionsOf } from './route-analysis.js';
 import { predictShortfall } from './sample-size.js';
 import { saveBaseline } from './save-baseline.js';
 import { campaignByHand, cellByHand, matrixByHand, roundByHand, roundsAround } from './testing/example.js';
 
-const BUSY = { isMachineBusy: true, leftOut: BUSY_MACHINE };
+const BUSY = { isMachineBusy: true };
 
 function markBusy(rounds: Round[], count = rounds.length): Round[] {
-  return rounds.map((round, index) => (index < count ? { ...round, ...BUSY, writeOutageMs: 9000 } : round));
+  return rounds.map((round, index) => (index < count ? { ...round, ...BUSY } : round));
 }
 
 function makeMatrix(first: Round[], second: Round[]): Campaign {
@@ -50,51 +50,54 @@ describe('a round on a busy machine', () => {
     const round = roundOf(roundByHand(1, 0), run, roundByHand(1, 0));
     const stored = campaignSchema.parse(campaignByHand([cellByHand([round])]));
     expect(stored.cells[0]?.rounds).toMatchObject([{ verdict: 'pass', ...BUSY }]);
-    expect(analyse(stored).headline).toBe(
-      'No usable timings. 1 of 1 round passed, 1 on a busy machine and not counted.',
-    );
+    expect(analyse(stored)).toMatchObject({ verdict: 'pass', counts: { busy: 1, counted: 1 } });
   });
 
-  it('is marked in all reports, and credits no setting', () => {
+  it('counts, and is marked in all reports', () => {
     const campaign = makeMatrix(markBusy(roundsAround(2500, 12), 8), roundsAround(2500, 12));
-    expect(analyse(campaign)).toMatchObject({ counts: { busy: 8, counted: 16 }, effects: [{ isDifferent: false }] });
+    expect(analyse(campaign)).toMatchObject({ counts: { busy: 8, counted: 24 }, effects: [{ isDifferent: false }] });
     const { terminal, page } = render(campaign);
     expect(terminal).toMatch(/~{8}✓{4} .*\n +~ on a busy machine: rounds 1, 2, 3, 4, 5, 6, 7, 8\n/);
-    expect(terminal).toContain("Too few rounds per setting for the median's interval");
     expect(page.match(/>busy</g)).toHaveLength(8);
   });
 
-  it('decides no comparison with a baseline, on either side', () => {
-    const idle = campaignByHand([cellByHand(roundsAround(2500, 8))]);
-    const busy = campaignByHand([cellByHand(markBusy(roundsAround(2500, 8)))]);
-    expect(compareWithBaseline(busy, idle, 'b', DEFAULT_MAX_REGRESSION).outcome).toBe('inconclusive');
-    expect(compareWithBaseline(idle, busy, 'b', DEFAULT_MAX_REGRESSION).outcome).toBe('inconclusive');
-    expect(countBaselineRounds(idle, busy)).toEqual([0]);
+  it('is compared with a baseline, on either side', () => {
+    const idle = campaignByHand([cellByHand(roundsAround(22_500, 8))]);
+    const busy = campaignByHand([cellByHand(markBusy(roundsAround(22_800, 8, { seed: 2 })))]);
+    expect(compareWithBaseline(busy, idle, 'b', DEFAULT_MAX_REGRESSION)).toMatchObject({ outcome: 'none', warnings: [] });
+    expect(compareWithBaseline(idle, busy, 'b', DEFAULT_MAX_REGRESSION)).toMatchObject({
+      outcome: 'none',
+      warnings: [expect.stringContaining('the baseline was measured on a busy machine')],
+    });
+    expect(countBaselineRounds(idle, busy)).toEqual([8]);
   });
 
-  it('leaves a stored baseline alone unless enough other rounds count', async () => {
+  it('leaves a stored baseline alone if load has disturbed too many', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'baseline-'));
     onTestFinished(() => rmSync(folder, { recursive: true }));
     const file = join(folder, 'baseline.json');
     writeFileSync(file, 'earlier');
-    const save = async (busy: number): Promise<string> =>
-      (await saveBaseline(file, analyse(makeMatrix(roundsAround(2500, 6), markBusy(roundsAround(2500, 6), busy)))))
-        .message;
-    expect(await save(3)).toContain('was not written: the machine was busy');
+    const save = async (disturbed: number): Promise<string> => {
+      const rounds = markBusy(roundsAround(2500, 6)).map((round, index) =>
+        index < disturbed ? { ...round, leftOut: 'a second failover', isDisturbed: true } : round,
+      );
+      return (await saveBaseline(file, analyse(makeMatrix(roundsAround(2500, 6), rounds)))).message;
+    };
+    expect(await save(3)).toContain('was not written: the machine was so busy');
     expect(readFileSync(file, 'utf8')).toBe('earlier');
     expect(await save(2)).toContain('is now the baseline: 10 of 12 rounds count');
   });
 
-  it('shows the harm to its routes and clients, without their times', () => {
+  it('counts for its routes and clients', () => {
     const clients = [{ name: 'jdbc', state: 'recovered', outageMs: 9000, excessMs: 0, lost: 2, doubled: 0 }];
     const cell = cellByHand([
       roundByHand(1, 9000, { ...BUSY, clients, routes: { a: makeRoute(9000, 5), b: makeRoute(null) } }),
     ]);
     expect(routeDistributionsOf(cell)).toMatchObject([
-      { p50Ms: null, back: 1, misroutes: 5 },
+      { p50Ms: 9000, back: 1, misroutes: 5 },
       { rounds: 1, back: 0 },
     ]);
-    expect(clientTable({ cells: [cell] }).cells).toEqual([['jdbc', '1 of 1', '–', '–', '–', '2', '0']]);
+    expect(clientTable({ cells: [cell] }).cells).toEqual([['jdbc', '1 of 1', '9.00 s', '9.00 s', '0.00 ms', '2', '0']]);
   });
 });
 

@@ -84,9 +84,8 @@ export function formatCounts(counts: Counts): string {
     counts.error > 0 ? `${counts.error} ended with an error` : '',
     counts.done < counts.asked ? `${counts.asked - counts.done} not run` : '',
   ].filter((text) => text !== '');
-  if (counts.busy > 0) others.push(`${counts.busy} on a busy machine and not counted`);
-  const left = counts.done - counts.counted - counts.busy;
-  if (left > 0) others.push(`${left}${counts.busy > 0 ? ' more' : ''} not in the distributions`);
+  if (counts.busy > 0) others.push(`${counts.busy} on a busy machine`);
+  if (counts.done > counts.counted) others.push(`${counts.done - counts.counted} not in the distributions`);
   return [`${counts.pass} of ${formatCount(counts.asked, 'round')} passed`, ...others].join(', ');
 }
 

@@ -1,5 +1,6 @@
 import { describeSpeed } from '../../core/machine-speed.js';
 import { formatCount } from '../../verdict/report/format.js';
+import { listOtherAttempts } from './repeats.js';
 import { countsForRoutes } from './route-analysis.js';
 import { formatChange, formatInterval } from './format-measures.js';
 import { valuesOf } from './measures.js';
@@ -76,7 +77,7 @@ export function asCounted(result: CampaignResult): CampaignResult {
 
 /** The time of machines that a campaign took, in ms: of its rounds, and of those by which hosts measured themselves. */
 export function machineTimeOf(cells: readonly Cell[]): number {
-  const rounds = cells.flatMap((cell) => cell.rounds).map(({ durationMs }) => durationMs);
+  const rounds = cells.flatMap((cell) => cell.rounds).flatMap((round) => [round, ...listOtherAttempts(round)]).map(({ durationMs }) => durationMs);
   const baselines = [...factsIn(cells).values()].map(({ baselineDurationMs = 0 }) => baselineDurationMs);
   return [...rounds, ...baselines].reduce((sum, ms) => sum + ms, 0);
 }

@@ -1,10 +1,11 @@
 import { formatCount } from '../../verdict/report/format.js';
 import type { Cell, ComparisonOutcome } from './campaign.js';
+import { wasJudged } from './round.js';
 import { isSignificantlyGreater } from './stats/rank-sum.js';
 
 /** The lost writes of each round that was judged. A busy machine does not make a loss less real. */
 function listLosses({ rounds }: Pick<Cell, 'rounds'>): number[] {
-  return rounds.filter(({ verdict }) => verdict === 'pass' || verdict === 'fail').map(({ lostWrites }) => lostWrites);
+  return rounds.filter(wasJudged).map(({ lostWrites }) => lostWrites);
 }
 
 /** "none", or "12 in 3 of 10 rounds". */

@@ -5,7 +5,7 @@ import { wallNow } from '../../core/clock.js';
 import { UsageError } from '../../core/errors.js';
 import { difference, differencesFrom } from './baseline.js';
 import { CampaignStore, readCampaignDirectory } from './store.js';
-import type { Campaign, Cell, Round } from './campaign.js';
+import type { Attempt, Campaign, Cell, Round } from './campaign.js';
 
 /** A campaign of one machine, as its directory has it. */
 interface Part {
@@ -13,10 +13,10 @@ interface Part {
   campaign: Campaign;
 }
 
-/** A round, and where its directory is. */
+/** A round, and the directory of its campaign. */
 interface Found {
   round: Round;
-  path: string;
+  from: string;
 }
 
 /**
@@ -48,10 +48,17 @@ export async function mergeCampaigns(
   const merged: Cell[] = [];
   for (const [index, { cell, found }] of cells.entries()) {
     const rounds: Round[] = [];
-    for (const [position, { round, path }] of found.entries()) {
+    for (const [position, { round, from }] of found.entries()) {
       const target = store.roundDirectory(index + 1, cell.name, position + 1);
-      await cp(path, target.path, { recursive: true, force: true });
-      rounds.push({ ...round, round: position + 1, directory: store.inside(target.path) });
+      const copy = async (attempt: Attempt, to: string): Promise<Attempt> => {
+        await cp(join(from, attempt.directory), to, { recursive: true, force: true });
+        return { ...attempt, round: position + 1, directory: store.inside(to) };
+      };
+      const own: Round = await copy(round, target.path);
+      let repeats = 0;
+      for (const key of ['replaced', 'confirmations'] as const)
+        if (round[key]) own[key] = await Promise.all(round[key].map((one) => copy(one, `${target.path}-repeat-${++repeats}`)));
+      rounds.push(own);
     }
     merged.push({ ...cell, rounds });
   }
@@ -71,7 +78,7 @@ function roundsOf({ chosen }: Cell, parts: readonly Part[]): Found[] {
   for (const { campaign, directory } of parts) {
     for (const round of campaign.cells.find((cell) => isDeepStrictEqual(cell.chosen, chosen))?.rounds ?? []) {
       const host = round.host ?? campaign.host;
-      const found = { round: { ...round, ...(host ? { host } : {}) }, path: join(directory, round.directory) };
+      const found = { round: { ...round, ...(host ? { host } : {}) }, from: directory };
       const known = bySeed.get(round.seed);
       if (!known || supersedes(round, known.round)) bySeed.set(round.seed, found);
     }
@@ -82,7 +89,7 @@ function roundsOf({ chosen }: Cell, parts: readonly Part[]): Found[] {
 /** Whether a round takes the place of one with the same seed that measured nothing. A failure always stays. */
 function supersedes(round: Round, known: Round): boolean {
   if (known.verdict === 'error') return true;
-  return known.isMachineBusy === true && known.verdict !== 'fail' && round.leftOut === null;
+  return known.isMachineBusy === true && known.leftOut !== null && known.verdict !== 'fail' && round.leftOut === null;
 }
 
 function requireSame(first: Part, other: Part): void {

@@ -3,7 +3,7 @@ import { listBaselineCells } from './baseline.js';
 import type { Campaign, Cell } from './campaign.js';
 import { chooseTotal, measured } from './measures.js';
 import { allowedMs, DEFAULT_MAX_REGRESSION, type MaxRegression } from './regression.js';
-import { LEAST_FOR_COMPARISON } from './sample-size.js';
+import { DEFAULT_RUNS } from './sample-size.js';
 import { estimatePairNoise, type Point } from './stats/noise.js';
 import { CONFIDENCE } from './stats/quantile.js';
 import { invertTail, normalQuantile } from './stats/rank-sum.js';
@@ -13,9 +13,8 @@ import { studentTail } from './stats/student.js';
 const RISK = 0.004;
 /** An interval from few pairs is wider than the normal one, by about as much as if there were this many fewer. */
 const SPARE_ROUNDS = 3;
-const LEAST_ROUNDS = 6;
-/** With fewer pairs, a single outlier can be the end of the interval. */
-export const LEAST_WITH_WIDER_LIMIT = 10;
+/** The spread of fewer rounds is so uncertain that the prediction would be several times too high. */
+const LEAST_FOR_PREDICTION = 6;
 const MOST_ROUNDS = 1000;
 /**
  * One real switchover in ten took seconds longer than the rest, which a short baseline may not show. With a limit
@@ -27,7 +26,7 @@ const OUTLIERS = { tightMs: 2000, rounds: 45, absorbedMs: 3000 };
 export interface Need {
   /** On each side, with room for as many uncounted rounds as the baseline has. */
   rounds: number;
-  /** The --max-regression with which the rounds at hand would do, if they are at least LEAST_WITH_WIDER_LIMIT. */
+  /** The --max-regression with which the rounds at hand would do, if they are at least DEFAULT_RUNS. */
   resolutionMs: number;
 }
 
@@ -55,12 +54,12 @@ interface Plan {
 
 function predictForCell(cell: Cell, { risk, max, runs, isPaired }: Plan): Need | null {
   const points = listPoints(cell, isPaired);
-  if (points.length < LEAST_FOR_COMPARISON) return null;
+  if (points.length < LEAST_FOR_PREDICTION) return null;
   const medianMs = median(points.map(({ y }) => y));
   const marginMs = predictMarginMs(points, medianMs, risk);
   const allowed = allowedMs(max, medianMs);
   const fearsOutliers = medianMs > 0 && allowed < OUTLIERS.tightMs && chooseTotal([cell]) !== 'harmlessCut';
-  const leastPairs = fearsOutliers ? OUTLIERS.rounds : LEAST_ROUNDS;
+  const leastPairs = fearsOutliers ? OUTLIERS.rounds : DEFAULT_RUNS;
   const pairs = marginMs === 0 ? 0 : (marginMs / allowed) ** 2 + SPARE_ROUNDS;
   const countedShare = points.length / cell.rounds.length;
   const pairsAtHand = Math.min(points.length, runs * countedShare);
@@ -96,7 +95,7 @@ export function adviseRounds(
 ): { isEnough: boolean; text: string } {
   const need = predictNeed(campaign, baseline, max);
   if (!need) {
-    const text = `The baseline has too few rounds to show its spread. Save one with --runs ${LEAST_ROUNDS} or more.`;
+    const text = `The baseline has too few rounds to show its spread. Save one with --runs ${DEFAULT_RUNS}.`;
     return { isEnough: false, text };
   }
   const { rounds, resolutionMs } = need;
@@ -106,7 +105,7 @@ export function adviseRounds(
   const count = rounds > MOST_ROUNDS ? `more than ${MOST_ROUNDS}` : rounds;
   const action = rounds > baseline.runs ? 'Save the baseline and compare' : 'Compare';
   const limit = `${Math.ceil(resolutionMs / 100) / 10}s`;
-  const fewer = Math.max(atHand, LEAST_WITH_WIDER_LIMIT);
+  const fewer = Math.max(atHand, DEFAULT_RUNS);
   const sentences = [
     `A comparison needs ${count} rounds on each side, or an unchanged cluster may get exit code 2.`,
     rounds <= MOST_ROUNDS && `${action} with --runs ${rounds}.`,

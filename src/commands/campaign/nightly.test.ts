@@ -111,7 +111,7 @@ describe('the advised rounds', () => {
       writeOutageMs: (writeOutageMs ?? 0) + 10_000 * loopShare,
     }));
     const { message } = await saveBaseline(join(makeFolder(), 'baseline.json'), analyse(dead));
-    expect(message).toContain('A comparison with it needs 6 rounds (--runs 6).');
+    expect(message).toContain('A comparison with it needs 10 rounds (--runs 10).');
   });
 
   it('are many for a noisy switchover, unless the advised limit is given', () => {
@@ -127,8 +127,8 @@ describe('the advised rounds', () => {
     expect(adviseRounds(switchover(10), switchover(200), DEFAULT_MAX_REGRESSION).text).toContain('Compare with --runs');
   });
 
-  it('are not guessed from three rounds, or for a limit of 0', () => {
-    expect(advise(switchover(3)).text).toContain('too few rounds to show its spread');
+  it('are not guessed from four rounds, or for a limit of 0', () => {
+    expect(advise(switchover(4)).text).toContain('too few rounds to show its spread. Save one with --runs 10.');
     expect(advise(switchover(10), parseMaxRegression('0ms')).text).toMatch(/more than 1000 .*code 2\. For 10 rounds/);
   });
 });

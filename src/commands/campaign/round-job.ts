@@ -7,6 +7,7 @@ import { settingLabel, type PlannedCell } from './matrix.js';
 import { loopOffsetOf, roundOf, sinceLastCycle } from './round.js';
 import { alternateRounds, planRound, type RoundPlan } from './schedule.js';
 import { findSettledLoad } from './settled-load.js';
+import type { Repeat } from './repeats.js';
 import type { CampaignStore } from './store.js';
 import type { Campaign, Round } from './campaign.js';
 
@@ -23,15 +24,15 @@ export interface RoundContext {
 export interface RoundJob extends Job {
   plan: RoundPlan;
   cell: { index: number; name: string };
+  repeat?: Repeat;
 }
 
 /** The job of a round (from 1) in the cell with that index. */
-export function roundJob(context: RoundContext, index: number, round: number): RoundJob {
+export function roundJob(context: RoundContext, index: number, round: number, plan = planRound(context.campaign, round)): RoundJob {
   const { campaign, cells, store, argument } = context;
   const cell = cells[index];
   if (!cell) throw new Error(`the campaign has no cell ${index}`);
   const { name, chosen, scenario, settings, topology } = cell;
-  const plan = planRound(campaign, round);
   const values = Object.entries(chosen).map(([setting, value]) => shellQuoted(`${settingLabel(setting)}=${value}`));
   const matrix = name === '' ? '' : ` --matrix ${values.join(' ')}`;
   const alternates = campaign.schedule === 'balanced' && cells.length > 1;
@@ -45,11 +46,19 @@ export function roundJob(context: RoundContext, index: number, round: number): R
     ...(alternates && { stackGroup: `${name} round ${round}` }),
     seed: plan.seed,
     loopShare: plan.loopShare,
+    isRepeatedByCaller: true,
     findSettledLoad: () => findSettledLoad(campaign),
     reproduce: `patroni-chaos campaign ${argument}${formatSharedChoices(campaign)} --runs 1 --seed ${plan.seed}${matrix}`,
     out: store.path,
     createDirectory: (isRepeat) => store.roundDirectory(index + 1, name, round, isRepeat ? 'inconclusive' : undefined),
   };
+}
+
+/** The job that runs a round again. */
+export function repeatJob(context: RoundContext, repeat: Repeat): RoundJob {
+  const { round, seed, loopShare } = repeat.round;
+  const job = roundJob(context, repeat.cell, round, { round, seed, loopShare });
+  return { ...job, repeat, createDirectory: () => context.store.repeatDirectory(repeat.round) };
 }
 
 /** The jobs of the missing rounds, for this process. An older campaign goes on with one cell after the other. */
@@ -61,13 +70,13 @@ export function listLocalJobs(context: RoundContext): RoundJob[] {
 
 /** What a campaign keeps of the outcome of a job. */
 export async function roundFrom({ plan }: RoundJob, outcome: LocalOutcome, store: CampaignStore): Promise<Round> {
-  const { result, events, stack, directory, repeatedAfter } = outcome;
+  const { result, events, stack, directory, repeatedAfter, failure } = outcome;
   const round = roundOf(plan, result, {
     stack: Math.max(1, stack),
     directory: store.inside(directory),
     loopOffsetMs: loopOffsetOf(events),
     sinceLoopMs: await sinceLoop(outcome),
-  });
+  }, failure);
   const { ttlMs, loopWaitMs, retryTimeoutMs } = events.find((event) => event.kind === 'config')?.patroni ?? {};
   if (ttlMs && loopWaitMs && retryTimeoutMs) round.timers = { ttlMs, loopWaitMs, retryTimeoutMs };
   return repeatedAfter === undefined ? round : { ...round, repeatedAfter };

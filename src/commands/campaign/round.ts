@@ -4,6 +4,9 @@ import { totalsOf } from '../../verdict/judge/outage/outage-totals.js';
 import type { RouteOutcome } from '../../verdict/judge/routes/route-types.js';
 import type { Check, RunResult } from '../../verdict/judge/run-result.js';
 import { hasTag } from '../../verdict/judge/checks/index.js';
+import { isDoubt, listDoubtedFailures } from '../../verdict/judge/verdict.js';
+import type { ChaosError } from '../../core/errors.js';
+import { isExcusedByMachine } from '../../run/jobs/repeats.js';
 import { HA_CYCLE } from '../../run/steps/ha-cycle.js';
 import { wallMsOf } from '../../infra/docker/container-log.js';
 import type { Campaign, Round, RoundRoute } from './campaign.js';
@@ -12,19 +15,52 @@ import type { RoundPlan } from './schedule.js';
 
 /** Why a round is left out whose outage has no end. Its other routes may have come back. */
 export const NO_END = 'the write outage did not end, or could not be measured';
-/** Why a round is left out that is sound apart from its times. */
-export const BUSY_MACHINE = 'the machine was busy';
+/** If one of these is undecided, the run may have taken another course, such as a second failover. */
+const COURSE_CHECKS = ['leader', 'timeline'];
 
 /**
- * Why the times of a run do not enter a distribution; null if they do. A failed run's times do: a long outage is a
- * measurement too.
+ * Why the times of a run do not enter a distribution; null if they do. Those of a failed run do, since a long outage is
+ * a measurement too. So do those of a busy machine, since a failover consists mostly of timers.
  */
 export function leftOutBecause(result: Pick<RunResult, 'verdict' | 'cause' | 'checks' | 'timings'>): string | null {
-  const doubtful = result.checks.find(({ name, verdict }) => hasTag(name, 'measurement') && verdict === 'inconclusive');
-  if (doubtful) return reasonOf(doubtful);
-  if (result.verdict !== 'pass' && result.verdict !== 'fail') return result.cause ?? result.verdict;
-  if (result.timings.writeOutageMs === null) return NO_END;
-  return result.timings.isMachineBusy ? BUSY_MACHINE : null;
+  const { verdict, cause, checks, timings } = result;
+  const doubts = checks.filter(isDoubt);
+  // A note on the harness's own connections still means that a part of the outage may be the harness's.
+  const crowded = checks.filter(({ name, isNote }) => name === 'harness-load' && isNote);
+  const unmeasured = [...doubts, ...crowded].find(({ name }) => hasTag(name, 'measurement'));
+  if (unmeasured) return reasonOf(unmeasured);
+  const isOpenAboutCourse = doubts.length === 0 || doubts.some(({ name }) => COURSE_CHECKS.includes(name));
+  const isJudged = verdict === 'inconclusive' ? !isOpenAboutCourse : verdict === 'pass' || verdict === 'fail';
+  if (!isJudged) return cause ?? verdict;
+  return timings.writeOutageMs === null ? NO_END : null;
+}
+
+/** Whether load may have lengthened the times of a round. */
+export function isBusy({ isMachineBusy, doubts }: Pick<Round, 'isMachineBusy' | 'doubts'>): boolean {
+  return isMachineBusy === true || doubts !== undefined;
+}
+
+/** Whether a round ran as planned, so that its load and its lost writes mean something. */
+export function wasJudged({ verdict, leftOut }: Pick<Round, 'verdict' | 'leftOut'>): boolean {
+  return verdict === 'pass' || verdict === 'fail' || (verdict === 'inconclusive' && leftOut === null);
+}
+
+/** Whether the times of a run count, and what a busy machine has to do with its verdict. */
+function assessRun(result: RunResult, failure: ChaosError | null): Pick<Round, 'leftOut' | 'isDisturbed' | 'doubts'> {
+  const { verdict, cause, checks, timings } = result;
+  const leftOut = failure && verdict !== 'fail' ? (cause ?? verdict) : leftOutBecause(result);
+  const isExcused = isExcusedByMachine({ result, failure });
+  const isOfLoad = isExcused || (timings.isMachineBusy === true && verdict !== 'error' && verdict !== 'skipped');
+  if (isOfLoad && leftOut !== null && leftOut !== NO_END) return { leftOut, isDisturbed: true };
+  if (!isExcused) return { leftOut };
+  const misses = listDoubtedFailures(checks);
+  const doubts = checks
+    .filter((check) => isDoubt(check) && check.explainedByMachine)
+    .map(({ name }) => {
+      const miss = misses.find((one) => one.name === name);
+      return { check: name, ...(miss && { miss: miss.reason ?? name }) };
+    });
+  return { leftOut, doubts };
 }
 
 /** Whether writes were still down when the round ended. It has no length then, and is in no distribution. */
@@ -46,6 +82,7 @@ export function roundOf(
   plan: RoundPlan,
   result: RunResult,
   rest: Pick<Round, 'stack' | 'directory' | 'loopOffsetMs' | 'sinceLoopMs'>,
+  failure: ChaosError | null = null,
 ): Round {
   const { timings, leader } = result;
   const phases = Object.entries(timings.phases).map(([name, { measuredMs, predictedMinMs, predictedMaxMs }]) => [
@@ -60,7 +97,8 @@ export function roundOf(
     durationMs: result.durationMs,
     verdict: result.verdict,
     cause: result.cause,
-    leftOut: leftOutBecause(result),
+    ...assessRun(result, failure),
+    ...(result.failovers && { failovers: result.failovers.length }),
     ...(timings.isMachineBusy !== undefined && { isMachineBusy: timings.isMachineBusy }),
     ...(timings.loweredWritesPerSecond !== undefined && { loweredWritesPerSecond: timings.loweredWritesPerSecond }),
     leader: { before: leader.before, after: leader.after },

@@ -2,12 +2,12 @@ import { formatList, plural } from '../../verdict/judge/checks/check.js';
 import { grouped } from '../../verdict/judge/events/grouped.js';
 import { quantile, quantileInterval, type ConfidenceInterval } from './stats/quantile.js';
 import type { Cell, Round, RoundRoute } from './campaign.js';
-import { BUSY_MACHINE, NO_END } from './round.js';
+import { NO_END } from './round.js';
 
 /** One route over the rounds of a cell. Every round saw all routes at once, so its differences are paired. */
 export interface RouteDistribution {
   name: string;
-  /** Rounds that count or were only busy, and those of them in which writes came back. */
+  /** Rounds that count, and those of them in which writes came back. */
   rounds: number;
   back: number;
   p50Ms: number | null;
@@ -26,14 +26,12 @@ export interface RouteDistribution {
   stillHung: number;
 }
 
+/** Up to 0.11.0, this alone left a round out. What its routes and clients lost is real all the same. */
+const ONLY_BUSY = 'the machine was busy';
+
 /** Writes that never came back on the load's own route leave the round out of the distributions, but not its routes. */
 export function countsForRoutes({ leftOut }: Pick<Round, 'leftOut'>): boolean {
-  return leftOut === null || leftOut === NO_END || leftOut === BUSY_MACHINE;
-}
-
-/** Whether the times of a round's routes and clients count. A busy machine spoils those, but excuses no lost write. */
-export function hasRouteTimes(round: Pick<Round, 'leftOut' | 'isMachineBusy'>): boolean {
-  return countsForRoutes(round) && !round.isMachineBusy;
+  return leftOut === null || leftOut === NO_END || leftOut === ONLY_BUSY;
 }
 
 /** The routes of a cell, the shortest median outage first; those that never came back last. */
@@ -46,7 +44,7 @@ export function routeDistributionsOf({ rounds }: Pick<Cell, 'rounds'>): RouteDis
   return all.map((one) => ({
     ...one,
     isBest: one === best,
-    behindBest: one === best ? null : differenceOf(one.name, best.name, counted.filter(hasRouteTimes)),
+    behindBest: one === best ? null : differenceOf(one.name, best.name, counted),
   }));
 }
 
@@ -67,11 +65,10 @@ function lengthOf({ p50Ms }: RouteDistribution): number {
 
 function distributionOf(name: string, rounds: readonly Round[]): RouteDistribution {
   const seen = rounds.flatMap(({ routes }) => routes?.[name] ?? []);
-  const timed = rounds.filter(hasRouteTimes).flatMap(({ routes }) => routes?.[name] ?? []);
-  const values = (of: (route: RoundRoute) => number | null) => timed.flatMap((route) => of(route) ?? []);
+  const values = (of: (route: RoundRoute) => number | null) => seen.flatMap((route) => of(route) ?? []);
   const median = (of: (route: RoundRoute) => number | null) => quantile(values(of), 0.5);
   const sum = (of: (route: RoundRoute) => number) => seen.reduce((total, route) => total + of(route), 0);
-  const outages = timed.map(outageOf);
+  const outages = seen.map(outageOf);
   const { low, high } = quantileInterval(outages, 0.5);
   return {
     name,

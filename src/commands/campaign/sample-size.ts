@@ -2,6 +2,8 @@ import { formatList } from '../../verdict/judge/checks/check.js';
 import type { Campaign, CampaignResult, Distribution } from './campaign.js';
 import { givesInterval } from './stats/shift.js';
 
+/** Also the least that a baseline should have: with fewer pairs, a single outlier can be the end of the interval. */
+export const DEFAULT_RUNS = 10;
 /** With fewer values, even the least and the greatest do not enclose the median with 95 % confidence. */
 const LEAST_FOR_MEDIAN_INTERVAL = 6;
 /** With fewer rounds, not even one is expected above the 95th percentile. */

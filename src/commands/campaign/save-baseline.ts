@@ -61,8 +61,8 @@ export async function saveBaseline(
 
 function findObstacle(file: string, { state, counts, analysis, comparison }: CampaignResult): string | null {
   if (state !== 'complete') return 'the campaign is not complete';
-  if (analysis.some((cell) => cell.counts.busy > 0 && cell.counts.counted < LEAST_FOR_COMPARISON))
-    return `the machine was busy, and fewer than ${LEAST_FOR_COMPARISON} rounds of a setting count`;
+  if (analysis.some(({ counts: own }) => own.busy > 0 && own.counted < Math.min(own.asked, LEAST_FOR_COMPARISON)))
+    return `the machine was so busy that fewer than ${LEAST_FOR_COMPARISON} rounds of a configuration count`;
   if (counts.fail + counts.error > 0 || counts.counted === 0)
     return `a baseline needs passed and measured rounds, but ${counts.counted === 0 ? 'nothing was measured' : 'not every round passed'}`;
   // A change that is still in doubt would otherwise become the standard, step by step.

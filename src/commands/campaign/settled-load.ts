@@ -1,4 +1,5 @@
 import type { Campaign } from './campaign.js';
+import { wasJudged } from './round.js';
 
 /**
  * The lowered writes per second of a campaign; undefined for the scenario's own load. The first round settles it, and
@@ -7,7 +8,7 @@ import type { Campaign } from './campaign.js';
 export function findSettledLoad(campaign: Pick<Campaign, 'cells' | 'initialWritesPerSecond'>): number | undefined {
   const rates = campaign.cells
     .flatMap(({ rounds }) => rounds)
-    .filter(({ verdict }) => verdict === 'pass' || verdict === 'fail')
+    .filter(wasJudged)
     .map(({ loweredWritesPerSecond }) => loweredWritesPerSecond ?? Infinity);
   if (rates.length === 0) return campaign.initialWritesPerSecond;
   const count = (rate: number): number => rates.filter((other) => other === rate).length;

@@ -11,7 +11,8 @@ import { toMarkdown } from '../../verdict/report/document/markdown.js';
 import { asCounted } from './hosts.js';
 import { formatRoundsCsv } from './report/csv.js';
 import { campaignPage } from './report/page.js';
-import { campaignSchema, type Campaign, type CampaignResult } from './campaign.js';
+import { listOtherAttempts } from './repeats.js';
+import { campaignSchema, type Campaign, type CampaignResult, type Round } from './campaign.js';
 
 const RECORD = 'campaign.json';
 const MAX_MIB = 64;
@@ -39,6 +40,14 @@ export class CampaignStore {
     const parent = cellName === '' ? 'rounds' : join('rounds', `${cellNumber}-${cellName.replace(/[^\w=.]+/g, '-')}`);
     const path = this.file(join(parent, String(round).padStart(2, '0')));
     if (existsSync(path)) this.putAside(path, why);
+    return makeRunDirectory(path);
+  }
+
+  /** Creates the directory of a round's next repeat, beside that of its first run: `rounds/03-repeat-1`. */
+  repeatDirectory(round: Round): RunDirectory {
+    const first = round.directory.replace(/-repeat-\d+$/, '');
+    const path = this.file(`${first}-repeat-${listOtherAttempts(round).length + 1}`);
+    if (existsSync(path)) this.putAside(path);
     return makeRunDirectory(path);
   }
 

@@ -1,8 +1,9 @@
 import Table from 'cli-table3';
 import { compareWithBaseline } from '../../commands/campaign/baseline.js';
 import type { Campaign, ComparisonOutcome, Round } from '../../commands/campaign/campaign.js';
-import { LEAST_WITH_WIDER_LIMIT, predictNeed } from '../../commands/campaign/needed-rounds.js';
+import { predictNeed } from '../../commands/campaign/needed-rounds.js';
 import { allowedMs, DEFAULT_MAX_REGRESSION, type MaxRegression } from '../../commands/campaign/regression.js';
+import { DEFAULT_RUNS } from '../../commands/campaign/sample-size.js';
 import { planRound } from '../../commands/campaign/schedule.js';
 import { campaignByHand, cellByHand, roundByHand } from '../../commands/campaign/testing/example.js';
 import { DEAD_LEADER_S, FAST_SWITCHOVER_S, SWITCHOVER_S } from '../../commands/campaign/testing/real-noise.js';
@@ -50,7 +51,7 @@ function simulateUser({ realS, jitterS, expiryS }: Failure, firstRounds: number,
   const { rounds, resolutionMs } = need;
   const baseline = rounds > firstRounds ? draw(rounds) : first;
   const allowed = allowedMs(DEFAULT_MAX_REGRESSION, 1000 * (expiryS(0.5) + median(realS)));
-  const short = firstRounds < LEAST_WITH_WIDER_LIMIT ? draw(LEAST_WITH_WIDER_LIMIT) : first;
+  const short = firstRounds < DEFAULT_RUNS ? draw(DEFAULT_RUNS) : first;
   const wider = { ...DEFAULT_MAX_REGRESSION, floorMs: resolutionMs };
   return {
     rounds,

@@ -15,6 +15,8 @@ export interface Job extends Pick<
   stackGroup?: string;
   /** On a user's cluster: it begins only if the proxies have room for one more run after it. */
   leavesRoom?: boolean;
+  /** The executor does not repeat it on a busy machine. A campaign does that itself, and keeps every run. */
+  isRepeatedByCaller?: boolean;
   /** Creates the directory of a run, in place of a new one below `out`. */
   createDirectory?: (isRepeat: boolean) => RunDirectory;
 }

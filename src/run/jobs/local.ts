@@ -69,7 +69,7 @@ export class LocalExecutor implements Executor {
     // A repeat would break the user's own cluster more often than asked, or leave a second stack running.
     if (project || this.options.keep || signal.aborted || !isExcusedByMachine(first)) return first;
     // An audit repeats its drills itself, since it keeps every run and a worker hands in only one.
-    if (job.scenario.expect.drill) return first;
+    if (job.scenario.expect.drill || job.isRepeatedByCaller) return first;
     // The caller's own steps cannot be taken again.
     if (job.liveSteps) return first;
     const repeatedAfter = first.result.cause ?? first.result.verdict;

@@ -1,5 +1,5 @@
 import type { Campaign, Round } from '../campaign.js';
-import { hasRouteTimes } from '../route-analysis.js';
+import { countsForRoutes } from '../route-analysis.js';
 import { BaselineError, NotPossibleError, type ChaosError } from '../../../core/errors.js';
 import type { Task } from './round-queue.js';
 
@@ -27,12 +27,12 @@ export function isOfOneRound(failure: ChaosError): boolean {
 /** What follows from a round that was run to its end, or to an error. Either is its result. */
 export function afterRound(
   failure: ChaosError | null,
-  round: Pick<Round, 'leftOut' | 'isMachineBusy'>,
+  round: Pick<Round, 'leftOut'>,
   { runs }: Pick<Campaign, 'runs'>,
 ): AfterRound {
   // Single jobs differ in their scenarios: the error of one says nothing of the next.
   const isOfHost = runs > 1 && failure !== null && !isOfOneRound(failure);
-  const isUnmeasured = runs > 1 && !hasRouteTimes(round);
+  const isUnmeasured = runs > 1 && !countsForRoutes(round);
   return { failure, isGivenBack: false, isOfHost, restMs: isUnmeasured ? REST_MS : 0 };
 }
 

@@ -176,7 +176,7 @@ async function runTask(
   const { queue, signal } = options;
   const { campaign, store, keepAll, job: single } = joined;
   joined.hostFacts ??= await hostFactsFor(joined, executor, options);
-  const own = single && { loopShare: single.loopShare, reproduce: single.reproduce };
+  const own = single && { loopShare: single.loopShare, reproduce: single.reproduce, isRepeatedByCaller: false };
   const job = { ...roundJob(joined, task.cell, task.round), ...own };
   const outcome = await executor.run(job);
   signal.throwIfAborted();

@@ -22,9 +22,7 @@ export function describeCampaignData({ cells }: Pick<Campaign, 'cells'>): string
         all.map((data) => data[key]),
         formatBytes,
       );
-    const pieces = rounds.flatMap(({ data, isMachineBusy }) =>
-      (data?.work ?? []).map((one) => (isMachineBusy ? { ...one, ms: null } : one)),
-    );
+    const pieces = all.flatMap((data) => data.work);
     const work = [...grouped(pieces, ({ kind }) => kind)].map(([kind, own]) => {
       const [bytes, ms] = [own.map((one) => one.bytes), own.map((one) => one.ms)];
       const time = ms.some((one) => one !== null) ? ` in ${span(ms, formatDuration)}` : '';

@@ -1,3 +1,4 @@
+import { formatCount } from '../../../verdict/report/format.js';
 import type { CampaignResult } from '../campaign.js';
 
 /** How the differences were found, and why a reader who subtracts two medians gets another figure. */
@@ -15,9 +16,13 @@ export function describeMethod(campaigns: readonly CampaignResult[]): string {
 
 /** What a reader has to know about the conditions of the experiment. */
 export function listCaveats({ counts, schedule, effects }: CampaignResult): string[] {
-  const busy = 'Rounds on a busy machine are in no median, comparison or baseline. Add more with --resume and --runs.';
+  const { replaced, confirmations } = counts;
+  const repeats = [
+    replaced > 0 && `Load on the machine disturbed ${formatCount(replaced, 'round')}, which ran again.`,
+    confirmations > 0 && `${formatCount(confirmations, 'further round')} checked the result of busy rounds.`,
+  ].filter((text) => text !== false);
   const unbalanced =
     'This campaign began with an earlier release, which may have run one setting after the other. A change in the ' +
     "machine's load can then look like the effect of a setting.";
-  return [...(counts.busy > 0 ? [busy] : []), ...(schedule === undefined && effects.length > 0 ? [unbalanced] : [])];
+  return [...repeats, ...(schedule === undefined && effects.length > 0 ? [unbalanced] : [])];
 }

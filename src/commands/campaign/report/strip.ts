@@ -5,9 +5,9 @@ import { duration, formatCount, range, VERDICT_LABELS } from '../../../verdict/r
 import { measured } from '../measures.js';
 import type { CampaignResult, Distribution, Measure, Round } from '../campaign.js';
 import { formatBounds, MEASURE_LABELS } from '../format-measures.js';
-import { BUSY_MACHINE } from '../round.js';
+import { isBusy } from '../round.js';
 import { supportsP95 } from '../sample-size.js';
-import { hasRouteTimes, type RouteDistribution } from '../route-analysis.js';
+import { countsForRoutes, type RouteDistribution } from '../route-analysis.js';
 
 /** One row of a strip plot: the rounds of one cell, or of one route. */
 interface Row extends Partial<Pick<Distribution, 'predicted'>> {
@@ -54,7 +54,7 @@ line.p95{stroke:var(--ink);stroke-width:1.5;stroke-dasharray:4 3}
 export function stripPlot({ cells, analysis }: Plotted, measure: Measure): Markup | undefined {
   const rows = cells.flatMap(({ name, rounds }, index): Row[] => {
     const distribution = analysis[index]?.distributions.find((candidate) => candidate.measure === measure);
-    const isDrawn = ({ leftOut }: Round): boolean => leftOut === null || leftOut === BUSY_MACHINE;
+    const isDrawn = ({ leftOut }: Round): boolean => leftOut === null;
     const dots = dotsOf(rounds.filter(isDrawn), (round) => measured(round, measure)?.measuredMs);
     if (!distribution) {
       const empty = { p50Ms: null, p50Interval: { low: null, high: null }, remarks: [], note: 'no round counts' };
@@ -77,7 +77,7 @@ export function stripPlot({ cells, analysis }: Plotted, measure: Measure): Marku
 /** The write outages, one row per route. */
 export function routeStrips(routes: readonly RouteDistribution[], rounds: readonly Round[]): Markup | undefined {
   const rows = routes.map(({ name, p50Ms, p50Interval }) => {
-    const dots = dotsOf(rounds.filter(hasRouteTimes), (round) => round.routes?.[name]?.writeOutageMs);
+    const dots = dotsOf(rounds.filter(countsForRoutes), (round) => round.routes?.[name]?.writeOutageMs);
     return { name, dots, p50Ms, p50Interval, remarks: [], label: `${name}: median ${duration(p50Ms)}` };
   });
   return plot(rows, 'routes');
@@ -109,8 +109,8 @@ export function drawLegend({ cells, analysis }: Plotted): Markup {
   const hasInterval = all.some(({ p50Interval }) => p50Interval.low !== null);
   const items = [
     item('dot', 'a round, linked to its report'),
-    cells.some(({ rounds }) => rounds.some(({ isMachineBusy }) => isMachineBusy))
-      ? item('dot busy', 'on a busy machine, not counted')
+    cells.some(({ rounds }) => rounds.some(isBusy))
+      ? item('dot busy', 'a round on a busy machine')
       : NOTHING,
     item('predicted', 'predicted from the effective settings'),
     item('median', hasInterval ? 'median and its 95 % confidence interval' : 'median'),
@@ -176,7 +176,7 @@ function predictedBand(predicted: Row['predicted'], axis: Axis): Markup {
 
 function dot(round: Round, ms: number, axis: Axis): Markup {
   const y = 9 + ((round.round * 2) % LANES) * ((HEIGHT - 18) / (LANES - 1));
-  const title = `round ${round.round} (seed ${round.seed}): ${duration(ms)}, ${VERDICT_LABELS[round.verdict]}${round.isMachineBusy ? ', busy machine' : ''}`;
-  return markup`<a href="${round.directory}/report.html" aria-label="${title}"><circle class="dot ${round.verdict}${round.isMachineBusy ? ' busy' : ''}"
+  const title = `round ${round.round} (seed ${round.seed}): ${duration(ms)}, ${VERDICT_LABELS[round.verdict]}${isBusy(round) ? ', busy machine' : ''}`;
+  return markup`<a href="${round.directory}/report.html" aria-label="${title}"><circle class="dot ${round.verdict}${isBusy(round) ? ' busy' : ''}"
 cx="${percent(ms, axis)}%" cy="${y}" r="4"><title>${title}</title></circle></a>`;
 }

@@ -30,7 +30,7 @@ import { CAMPAIGN_ROUTE_COLUMNS, campaignRouteRows } from './routes.js';
 import { clientTable } from './clients.js';
 import { tabulateConfigurations, warnOfShortTimers } from './configurations.js';
 import { describeMethod, listCaveats } from './notes.js';
-import { BUSY_MACHINE } from '../round.js';
+import { isBusy } from '../round.js';
 import { describeShortfall, supportsP95 } from '../sample-size.js';
 import { describeCampaignData } from './data.js';
 import { differenceLines } from '../../../verdict/report/differences.js';
@@ -167,12 +167,12 @@ function roundLines({ cells }: CampaignResult, width: number, c: Colors): string
   return cells.flatMap(({ name, rounds }) => {
     if (rounds.length === 0) return [];
     const marks = rounds
-      .map(({ verdict, isMachineBusy }) => (verdict === 'pass' && isMachineBusy ? c.yellow('~') : mark[verdict]))
+      .map((round) => (round.verdict === 'pass' && isBusy(round) ? c.yellow('~') : mark[round.verdict]))
       .join('');
     const listed = rounds.filter(
-      ({ verdict, leftOut }) => verdict !== 'pass' || (leftOut !== null && leftOut !== BUSY_MACHINE),
+      ({ verdict, leftOut }) => verdict !== 'pass' || leftOut !== null,
     );
-    const busy = rounds.filter(({ isMachineBusy }) => isMachineBusy).map(({ round }) => round);
+    const busy = rounds.filter(isBusy).map(({ round }) => round);
     const busyText = `~ on a busy machine: ${busy.length === 1 ? 'round' : 'rounds'} ${busy.join(', ')}`;
     return [
       `  ${c.dim(cell('rounds', LABEL_WIDTH))}${marks}${name === '' ? '' : `  ${c.dim(name)}`}`,
