@@ -54,8 +54,12 @@ export function makeReporter(options: CampaignCommandOptions, { campaign, cells 
     roundEnds: (cell, round) => log(progress.add(describeRound(cell, round), round)),
     repeatsBegin: (repeats) => {
       for (const [purpose, some] of grouped(repeats, (one) => one.purpose)) {
-        const names = some.map(({ cell, round }) => `${round.round}${cells.length > 1 ? ` (${cells[cell]?.name})` : ''}`);
-        log(fitMessage(`Repeating ${some.length === 1 ? 'round' : 'rounds'} ${formatList(names)} ${PURPOSES[purpose]}.`));
+        const names = some.map(
+          ({ cell, round }) => `${round.round}${cells.length > 1 ? ` (${cells[cell]?.name})` : ''}`,
+        );
+        log(
+          fitMessage(`Repeating ${some.length === 1 ? 'round' : 'rounds'} ${formatList(names)} ${PURPOSES[purpose]}.`),
+        );
       }
     },
     repeatEnds: (cell, result) => log(progressLine('repeat', describeRound(cell, result))),

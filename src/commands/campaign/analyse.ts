@@ -22,7 +22,11 @@ import {
 } from './campaign.js';
 
 /** Derives all results from a campaign's rounds. Pure: the same rounds always give the same result. */
-export function analyse(campaign: Campaign, comparison: Comparison | null = null, ending: Pick<CampaignResult, 'error' | 'baselineNotSaved'> = {}): CampaignResult {
+export function analyse(
+  campaign: Campaign,
+  comparison: Comparison | null = null,
+  ending: Pick<CampaignResult, 'error' | 'baselineNotSaved'> = {},
+): CampaignResult {
   const known = markIncomparableRounds(campaign);
   const hosts = compareHosts(known);
   const cells = withoutOddHosts(known, hosts);
@@ -41,8 +45,10 @@ export function analyse(campaign: Campaign, comparison: Comparison | null = null
   const lowered = load === undefined ? [] : [`The load was ${describeLoad(load)}.`];
   const effects = effectsOf({ ...campaign, cells });
   const lacksAnswer =
-    campaign.state === 'interrupted' || ending.baselineNotSaved !== undefined ||
-    analysis.some((cell) => cell.counts.counted === 0) || effects.some(({ isDifferent }) => isDifferent === null);
+    campaign.state === 'interrupted' ||
+    ending.baselineNotSaved !== undefined ||
+    analysis.some((cell) => cell.counts.counted === 0) ||
+    effects.some(({ isDifferent }) => isDifferent === null);
   const stored = { ...campaign };
   // The rounds decide this list again.
   delete stored.recordedBy;
@@ -54,7 +60,12 @@ export function analyse(campaign: Campaign, comparison: Comparison | null = null
     ),
     versions: commonVersions(campaign),
     verdict: ending.error === undefined ? verdictOf(counts, comparison, lacksAnswer) : 'error',
-    headline: [...(ending.baselineNotSaved ? [`${ending.baselineNotSaved}.`] : []), headlineOf(analysis, counts, comparison, effects, cells), ...lowered, ...repeats].join(' '),
+    headline: [
+      ...(ending.baselineNotSaved ? [`${ending.baselineNotSaved}.`] : []),
+      headlineOf(analysis, counts, comparison, effects, cells),
+      ...lowered,
+      ...repeats,
+    ].join(' '),
     counts,
     analysis,
     effects,

@@ -2,13 +2,15 @@ import { isDeepStrictEqual } from 'node:util';
 import type { z } from 'zod';
 import { UsageError } from '../../core/errors.js';
 import { formatDuration } from '../../core/units.js';
+import { formatList } from '../../verdict/judge/checks/check.js';
 import { formatCount } from '../../verdict/report/format.js';
 import { scenarioSchema } from '../../scenario/file/schema.js';
+import { compareClients, listClientNames } from './client-comparison.js';
 import { changesOf } from './effects.js';
 import { compareExtraOutages } from './extra-outages.js';
 import { compareHosts, withoutOddHosts } from './hosts.js';
 import { settingLabel } from './matrix.js';
-import { allowedMs, type MaxRegression } from './regression.js';
+import { allowedMs, findWorst, judgeShift, type MaxRegression } from './regression.js';
 import { compareLosses, describeLosses } from './lost-writes.js';
 import { chooseTotal, valuesOf } from './measures.js';
 import { hasNoTimings, isBusy, neverCameBack } from './round.js';
@@ -21,7 +23,10 @@ import { describeLoad, findSettledLoad } from './settled-load.js';
 import type { Campaign, Cell, CellComparison, Comparison, ComparisonOutcome, Round, Total } from './campaign.js';
 
 /** What two campaigns must have in common to be compared. */
-export type Subject = Pick<Campaign, 'scenario' | 'topology' | 'load' | 'steps' | 'dataOptions' | 'routes'> & {
+export type Subject = Pick<
+  Campaign,
+  'scenario' | 'topology' | 'load' | 'steps' | 'dataOptions' | 'routes' | 'clientNames'
+> & {
   cells: readonly Pick<Cell, 'name' | 'settings'>[];
 };
 
@@ -54,6 +59,8 @@ export function differencesFrom(subject: Subject, baseline: Campaign): string[] 
     ...difference('data', dataOf(subject), dataOf(baseline)),
     ...difference('steps', withDefaults(steps, subject.steps), withDefaults(steps, baseline.steps)),
   ];
+  const missing = listMissingClients(subject, baseline);
+  if (missing.length > 0) differs.push(`services and drivers: ${formatList(missing)} here, but not there`);
   for (const cell of subject.cells) {
     const other = counterpart(cell, baseline);
     if (other) continue;
@@ -62,6 +69,12 @@ export function differencesFrom(subject: Subject, baseline: Campaign): string[] 
     differs.push(`settings${cell.name === '' ? '' : ` of ${cell.name}`}: ${text}`);
   }
   return differs;
+}
+
+/** The services and drivers of one campaign that the other did not have. */
+function listMissingClients(one: Subject, other: Subject): string[] {
+  const known = listClientNames(other);
+  return listClientNames(one).filter((name) => !known.includes(name));
 }
 
 /** A stored part of a scenario, with the defaults of keys that the version which stored it did not have. */
@@ -158,7 +171,10 @@ function confirmRegression(after: Cell, before: Cell, max: MaxRegression, compar
     return { ...first, sentence: `${first.sentence} The machine was busy, but ${further} confirmed the regression.` };
   const open = busy.filter(({ confirmations }) => !confirmations).map(({ round }) => round);
   if (open.length === 0)
-    return { ...second, sentence: `${second.sentence} Busy rounds showed a regression, which ${further} did not confirm.` };
+    return {
+      ...second,
+      sentence: `${second.sentence} Busy rounds showed a regression, which ${further} did not confirm.`,
+    };
   const summary = 'Busy rounds show a regression, which further rounds have not confirmed.';
   const roundsToConfirm = lacking > 0 ? open.slice(0, lacking) : open;
   return { ...first, outcome: 'inconclusive', roundsToConfirm, summary, sentence: `${summary} ${first.sentence}` };
@@ -171,9 +187,9 @@ function compareCell(after: Cell, before: Cell, max: MaxRegression, comparisons:
   const allowed = allowedMs(max, baselineP50Ms ?? 0);
   // A pass needs every cell to pass, so only the claim of a regression has to share the risk.
   const alone = changesOf([{ before, after }], 1);
-  const isWithin = outcomeOf(alone[measure], measure, allowed) === 'none';
+  const isWithin = judgeShift(alone[measure], allowed, measure === 'harmlessCut') === 'none';
   const changes = isWithin ? alone : changesOf([{ before, after }], comparisons);
-  const found = outcomeOf(changes[measure], measure, allowed);
+  const found = judgeShift(changes[measure], allowed, measure === 'harmlessCut');
   const lossOutcome = compareLosses(before, after, comparisons);
   const lost = `lost writes are ${describeLosses(after)}, against ${describeLosses(before)} in the baseline`;
   const others = [
@@ -181,8 +197,11 @@ function compareCell(after: Cell, before: Cell, max: MaxRegression, comparisons:
     compareExtraOutages(before, after, allowed, comparisons),
   ].filter((other) => other.outcome !== 'none');
   const uncompared = listUncompared(after, (baselineP50Ms ?? 0) - allowed);
+  const clients = compareClients(before, after, max, comparisons);
+  const oddClients = clients.filter((client) => client.outcome !== 'none');
   const outcome = findWorst([
     found,
+    ...clients.map((client) => client.outcome),
     ...others.map((other) => other.outcome),
     uncompared.length > 0 ? 'inconclusive' : 'none',
   ]);
@@ -190,10 +209,11 @@ function compareCell(after: Cell, before: Cell, max: MaxRegression, comparisons:
     measure,
     rounds: now.length,
     before: old.length,
-    hasOthers: others.length > 0,
+    hasOthers: others.length + oddClients.length > 0,
   });
   const where = [
     after.name === '' ? '' : `${after.name}: `,
+    ...oddClients.map((client) => `${client.outcome === 'regression' ? 'Regression: ' : ''}${client.summary}. `),
     ...uncompared.map((rounds) => `Not compared: ${rounds}. `),
     ...others.map(
       (other) => `${other.outcome === 'regression' ? 'Regression' : 'More rounds are needed'}: ${other.text}. `,
@@ -209,6 +229,7 @@ function compareCell(after: Cell, before: Cell, max: MaxRegression, comparisons:
     lossOutcome,
     allowedMs: allowed,
     changes,
+    ...(clients.length > 0 && { clients }),
     outcome,
     sentence: `${where}${summary} (${numbers}).`,
     summary: `${where}${summary}.`,
@@ -227,20 +248,6 @@ function listUncompared({ rounds }: Cell, leastCutMs: number): string[] {
   return Object.entries(kinds)
     .filter(([, found]) => found.length > 0)
     .map(([kind, found]) => `${formatCount(found.length, 'round')} ${kind}`);
-}
-
-function findWorst(outcomes: readonly ComparisonOutcome[]): ComparisonOutcome {
-  return (['regression', 'inconclusive'] as const).find((one) => outcomes.includes(one)) ?? 'none';
-}
-
-function outcomeOf(shift: Shift | undefined, measure: Total, allowed: number): ComparisonOutcome {
-  const { low: from = null, high: to = null } = shift?.interval ?? {};
-  if (from === null || to === null) return 'inconclusive';
-  // For a harmless cut, shorter is worse.
-  const [low, high] = measure === 'harmlessCut' ? [-to, -from] : [from, to];
-  // `<=`: a shift of zero is no regression even if nothing is allowed.
-  if (high <= allowed) return 'none';
-  return low > allowed ? 'regression' : 'inconclusive';
 }
 
 function describeComparison(
@@ -296,6 +303,10 @@ function warningsOf(campaign: Campaign, baseline: Campaign): string[] {
   const [oldLoad, load] = [baseline, campaign].map((one) => describeLoad(findSettledLoad(one)));
   const loads = load === oldLoad ? [] : [`the load was ${oldLoad} in the baseline, and ${load} here`];
   const [oldBusy, busy] = [baseline, campaign].map(isMostlyBusy);
-  const lenient = oldBusy && !busy ? ['the baseline was measured on a busy machine, which may have lengthened its times'] : [];
-  return [...versions, ...cores, ...lenient, ...loads, ...newer, ...left];
+  const lenient =
+    oldBusy && !busy ? ['the baseline was measured on a busy machine, which may have lengthened its times'] : [];
+  const absent = listMissingClients(baseline, campaign).map(
+    (name) => `${name} ran only in the baseline, and was not compared`,
+  );
+  return [...absent, ...versions, ...cores, ...lenient, ...loads, ...newer, ...left];
 }

@@ -205,6 +205,8 @@ export const campaignSchema = z.object({
   /** What `--clients` said. */
   clientsOption: z.string().optional(),
   serviceOptions: z.string().optional(),
+  /** Its services and drivers. Absent in older campaigns, and where it has none. */
+  clientNames: z.array(z.string()).optional(),
   state: z.enum(['running', 'complete', 'interrupted']),
   /** The process that runs the campaign, in the format of the run label. */
   owner: z.string(),
@@ -280,6 +282,21 @@ export interface Effect {
 
 export type ComparisonOutcome = 'regression' | 'none' | 'inconclusive';
 
+/** A service or a driver against the same one in the baseline. */
+export interface ClientComparison {
+  name: string;
+  /** Of its outage, in the rounds in which it recovered. */
+  baselineP50Ms: number | null;
+  p50Ms: number | null;
+  allowedMs: number;
+  change: Shift | null;
+  /** The worst of its outage, its recovery and its lost writes. */
+  outcome: ComparisonOutcome;
+  /** `summary` is the clause that decided the outcome, and `sentence` has all of them. */
+  summary: string;
+  sentence: string;
+}
+
 export interface CellComparison {
   cell: string;
   baselineRounds: number;
@@ -293,6 +310,8 @@ export interface CellComparison {
   allowedMs: number;
   changes: Partial<Record<Measure, Shift>>;
   outcome: ComparisonOutcome;
+  /** Absent without services and drivers. */
+  clients?: ClientComparison[];
   /** Busy rounds that have to be repeated before a regression counts. */
   roundsToConfirm?: number[];
   /** `sentence` has the numbers, `summary` does not. */

@@ -97,7 +97,8 @@ export async function checkCampaign(
   const saveTo = isKnown ? await writableBaseline(options.saveBaseline, campaign) : null;
   const isComplete =
     campaign.cells.every(({ rounds }) => missingRounds(rounds, campaign.runs).length === 0) &&
-    listRepeats(campaign, baseline && compareWithBaseline(campaign, baseline.campaign, baseline.file, maxRegression)).length === 0;
+    listRepeats(campaign, baseline && compareWithBaseline(campaign, baseline.campaign, baseline.file, maxRegression))
+      .length === 0;
   if (!isComplete) {
     requireProject(campaign, options.resume, target);
     refuseSourceElsewhere(execution, campaign.patroniSource);

@@ -64,7 +64,10 @@ describe('a round on a busy machine', () => {
   it('is compared with a baseline, on either side', () => {
     const idle = campaignByHand([cellByHand(roundsAround(22_500, 8))]);
     const busy = campaignByHand([cellByHand(markBusy(roundsAround(22_800, 8, { seed: 2 })))]);
-    expect(compareWithBaseline(busy, idle, 'b', DEFAULT_MAX_REGRESSION)).toMatchObject({ outcome: 'none', warnings: [] });
+    expect(compareWithBaseline(busy, idle, 'b', DEFAULT_MAX_REGRESSION)).toMatchObject({
+      outcome: 'none',
+      warnings: [],
+    });
     expect(compareWithBaseline(idle, busy, 'b', DEFAULT_MAX_REGRESSION)).toMatchObject({
       outcome: 'none',
       warnings: [expect.stringContaining('the baseline was measured on a busy machine')],
@@ -97,7 +100,7 @@ describe('a round on a busy machine', () => {
       { p50Ms: 9000, back: 1, misroutes: 5 },
       { rounds: 1, back: 0 },
     ]);
-    expect(clientTable({ cells: [cell] }).cells).toEqual([['jdbc', '1 of 1', '9.00 s', '9.00 s', '0.00 ms', '2', '0']]);
+    expect(clientTable({ cells: [cell] }).cells).toEqual([['jdbc', '1 of 1', '9.00 s', '9.00 s', '0 s', '2', '0']]);
   });
 });
 

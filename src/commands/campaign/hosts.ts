@@ -77,7 +77,10 @@ export function asCounted(result: CampaignResult): CampaignResult {
 
 /** The time of machines that a campaign took, in ms: of its rounds, and of those by which hosts measured themselves. */
 export function machineTimeOf(cells: readonly Cell[]): number {
-  const rounds = cells.flatMap((cell) => cell.rounds).flatMap((round) => [round, ...listOtherAttempts(round)]).map(({ durationMs }) => durationMs);
+  const rounds = cells
+    .flatMap((cell) => cell.rounds)
+    .flatMap((round) => [round, ...listOtherAttempts(round)])
+    .map(({ durationMs }) => durationMs);
   const baselines = [...factsIn(cells).values()].map(({ baselineDurationMs = 0 }) => baselineDurationMs);
   return [...rounds, ...baselines].reduce((sum, ms) => sum + ms, 0);
 }

@@ -57,7 +57,8 @@ export async function mergeCampaigns(
       const own: Round = await copy(round, target.path);
       let repeats = 0;
       for (const key of ['replaced', 'confirmations'] as const)
-        if (round[key]) own[key] = await Promise.all(round[key].map((one) => copy(one, `${target.path}-repeat-${++repeats}`)));
+        if (round[key])
+          own[key] = await Promise.all(round[key].map((one) => copy(one, `${target.path}-repeat-${++repeats}`)));
       rounds.push(own);
     }
     merged.push({ ...cell, rounds });

@@ -1,6 +1,7 @@
 import { median } from '../../core/median.js';
 import { listBaselineCells } from './baseline.js';
 import type { Campaign, Cell } from './campaign.js';
+import { listClientNames, viewClientOutages } from './client-comparison.js';
 import { chooseTotal, measured } from './measures.js';
 import { allowedMs, DEFAULT_MAX_REGRESSION, type MaxRegression } from './regression.js';
 import { DEFAULT_RUNS } from './sample-size.js';
@@ -35,10 +36,14 @@ export function predictNeed(campaign: Campaign, baseline: Campaign, max: MaxRegr
   const cells = listBaselineCells(campaign, baseline);
   // Every cell of every scenario has to pass.
   const risk = RISK / (cells.length * (campaign.among ?? 1));
-  const needs = cells.map((cell) =>
-    predictForCell(cell, { risk, max, runs: campaign.runs, isPaired: campaign.schedule === baseline.schedule }),
+  const plan = { risk, max, runs: campaign.runs, isPaired: campaign.schedule === baseline.schedule };
+  const ofCluster = cells.map((cell) => predictForCell(cell, plan));
+  if (!ofCluster.every((need) => need !== null)) return null;
+  // The outage of a service or a driver may vary more than the cluster's.
+  const ofClients = listClientNames(campaign).flatMap((name) =>
+    cells.flatMap((cell) => predictForCell(viewClientOutages(cell, name), plan) ?? []),
   );
-  if (!needs.every((need) => need !== null)) return null;
+  const needs = [...ofCluster, ...ofClients];
   return {
     rounds: Math.max(...needs.map(({ rounds }) => rounds)),
     resolutionMs: Math.max(...needs.map(({ resolutionMs }) => resolutionMs)),

@@ -8,6 +8,7 @@ import { matrixAsText, type Dimension, type PlannedCell } from './matrix.js';
 import type { Campaign } from './campaign.js';
 import { dataOptionsOf } from '../../scenario/file/data.js';
 import { refuseIfOwned, thisOwner } from './resume.js';
+import { clientsOf } from '../../scenario/clients/schema.js';
 import { formatServiceOptions } from '../../scenario/clients/service/options.js';
 
 /** A campaign before its first round. */
@@ -17,6 +18,7 @@ export function newCampaign(
   { runs, seed, dimensions }: { runs: number; seed: number; dimensions: readonly Dimension[] },
 ): Campaign {
   const { file, project, replication } = scenario.stack;
+  const clientNames = clientsOf(scenario.clients).map(({ name }) => name);
   return {
     kind: 'campaign',
     schemaVersion: 1,
@@ -38,6 +40,7 @@ export function newCampaign(
     ...(scenario.stack.routes ? { routes: scenario.stack.routes } : {}),
     ...(scenario.clientsOption === undefined ? {} : { clientsOption: scenario.clientsOption }),
     ...formatServiceOptions(scenario),
+    ...(clientNames.length > 0 && { clientNames }),
     state: 'running',
     owner: thisOwner(),
     startedAt: wallNow().toISOString(),

@@ -1,5 +1,7 @@
 import { UsageError } from '../../core/errors.js';
 import { parseDuration } from '../../core/units.js';
+import type { ComparisonOutcome } from './campaign.js';
+import type { Shift } from './stats/shift.js';
 
 /** The allowed increase of the write outage over the baseline. */
 export interface MaxRegression {
@@ -30,4 +32,22 @@ export function parseMaxRegression(text: string): MaxRegression {
 
 export function allowedMs({ share, floorMs }: MaxRegression, baselineMedianMs: number): number {
   return Math.max(floorMs, share * baselineMedianMs);
+}
+
+/** Whether the interval of a change lies above the allowed increase, within it, or on both sides. */
+export function judgeShift(
+  shift: Shift | null | undefined,
+  allowed: number,
+  isShorterWorse = false,
+): ComparisonOutcome {
+  const { low: from = null, high: to = null } = shift?.interval ?? {};
+  if (from === null || to === null) return 'inconclusive';
+  const [low, high] = isShorterWorse ? [-to, -from] : [from, to];
+  // `<=`: a shift of zero is no regression even if nothing is allowed.
+  if (high <= allowed) return 'none';
+  return low > allowed ? 'regression' : 'inconclusive';
+}
+
+export function findWorst(outcomes: readonly ComparisonOutcome[]): ComparisonOutcome {
+  return (['regression', 'inconclusive'] as const).find((one) => outcomes.includes(one)) ?? 'none';
 }

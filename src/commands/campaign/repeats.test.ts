@@ -75,23 +75,36 @@ describe('a miss of a busy round', () => {
     ['passes if two repeats pass', [BUSY, BUSY], 'pass'],
     ['passes after one repeat on an idle machine', [IDLE], 'pass'],
     ['stays open if the repeats disagree', [BUSY, MISS], 'inconclusive'],
-    ['stays open if they miss something else', [MISS, { ...MISS, doubts: [{ check: 'rejoin', miss: 'No.' }] }], 'inconclusive'],
+    [
+      'stays open if they miss something else',
+      [MISS, { ...MISS, doubts: [{ check: 'rejoin', miss: 'No.' }] }],
+      'inconclusive',
+    ],
     ['fails if a repeat fails', [{ verdict: 'fail', cause: 'Split-brain.' }], 'fail'],
     ['is not decided by a disturbed repeat', [DISTURBED, MISS, MISS], 'fail'],
   ] as [string, Partial<Round>[], string][])('%s', async ([, answers, verdict]) => {
-    const result = await finish(make(22_500, (round) => round === 4 && MISS), (index) => answers[index] ?? {});
+    const result = await finish(
+      make(22_500, (round) => round === 4 && MISS),
+      (index) => answers[index] ?? {},
+    );
     expect([result.verdict, result.repeated]).toEqual([verdict, answers.map(() => 4)]);
     expect(result.counts).toMatchObject({ done: 10, counted: 10 });
     expect(campaignSchema.parse(result).cells).toEqual(result.cells);
   });
 
   it('is confirmed only once if every round misses', async () => {
-    const { verdict, repeated } = await finish(make(22_500, () => MISS), () => MISS);
+    const { verdict, repeated } = await finish(
+      make(22_500, () => MISS),
+      () => MISS,
+    );
     expect([verdict, repeated.length]).toEqual(['fail', 2]);
   });
 
   it("causes no further fault on the user's own cluster", async () => {
-    const { verdict, repeated } = await finish(make(22_500, () => MISS, { projectOptions: '--ssh db1' }), () => MISS);
+    const { verdict, repeated } = await finish(
+      make(22_500, () => MISS, { projectOptions: '--ssh db1' }),
+      () => MISS,
+    );
     expect([verdict, repeated]).toEqual(['inconclusive', []]);
   });
 });
@@ -102,12 +115,20 @@ describe('a round that load has disturbed', () => {
     ['by a second failover', { ...BUSY, failovers: 2 }],
     ['by a lower write rate', { loweredWritesPerSecond: 25 }],
   ] as const)('%s is replaced', async ([, change]) => {
-    const result = await finish(make(22_500, (round) => (round === 3 ? change : { failovers: 1 })), () => BUSY);
+    const result = await finish(
+      make(22_500, (round) => (round === 3 ? change : { failovers: 1 })),
+      () => BUSY,
+    );
     expect(result).toMatchObject({ verdict: 'pass', repeated: [3], counts: { counted: 10, replaced: 1 } });
   });
 
   it('is replaced only up to a bound', async () => {
-    expect(await finish(make(22_500, () => DISTURBED), () => DISTURBED)).toMatchObject({
+    expect(
+      await finish(
+        make(22_500, () => DISTURBED),
+        () => DISTURBED,
+      ),
+    ).toMatchObject({
       verdict: 'inconclusive',
       counts: { replaced: 5 },
     });
@@ -117,7 +138,14 @@ describe('a round that load has disturbed', () => {
     ['failed', { ...DISTURBED, verdict: 'fail' }],
     ['had a second failover on an idle machine', { failovers: 2 }],
   ] as const)('stays if it %s', async ([, change]) => {
-    expect((await finish(make(22_500, (round) => (round === 3 ? change : { failovers: 1 })), () => BUSY)).repeated).toEqual([]);
+    expect(
+      (
+        await finish(
+          make(22_500, (round) => (round === 3 ? change : { failovers: 1 })),
+          () => BUSY,
+        )
+      ).repeated,
+    ).toEqual([]);
   });
 });
 
@@ -134,7 +162,15 @@ describe('a regression', () => {
   });
 
   it('stays open if load disturbs every repeat', async () => {
-    expect((await finish(make(32_500, () => BUSY), () => DISTURBED, baseline)).verdict).toBe('inconclusive');
+    expect(
+      (
+        await finish(
+          make(32_500, () => BUSY),
+          () => DISTURBED,
+          baseline,
+        )
+      ).verdict,
+    ).toBe('inconclusive');
   });
 });
 
@@ -146,18 +182,34 @@ describe('the verdict agrees with the exit code', () => {
     const fail = () => {
       throw error;
     };
-    expect((await finish(make(32_500, () => BUSY), fail, make(22_500, () => false))).verdict).toBe(verdict);
+    expect(
+      (
+        await finish(
+          make(32_500, () => BUSY),
+          fail,
+          make(22_500, () => false),
+        )
+      ).verdict,
+    ).toBe(verdict);
   });
 
   it('if the baseline was not saved, in the summary and in JUnit', async () => {
     const out = mkdtempSync(join(tmpdir(), 'verdict-'));
     const { campaign, openStore } = await checkCampaign('leader-kill', { out, json: false, runs: 4 });
     const unmeasured = { ...BUSY, leftOut: 'the machine was busy' };
-    campaign.cells[0]?.rounds.push(...roundsAround(22_500, 4).map((one) => ({ ...one, ...(one.round > 1 && unmeasured) })));
+    campaign.cells[0]?.rounds.push(
+      ...roundsAround(22_500, 4).map((one) => ({ ...one, ...(one.round > 1 && unmeasured) })),
+    );
     const store = await openStore();
     await store.write(analyse({ ...campaign, state: 'complete' }));
     const [saveBaseline, junit] = [join(out, 'baseline.json'), join(out, 'ci', 'junit.xml')];
-    const { exitCode, stdout } = await campaignCommand([], { out, json: false, resume: store.path, saveBaseline, junit });
+    const { exitCode, stdout } = await campaignCommand([], {
+      out,
+      json: false,
+      resume: store.path,
+      saveBaseline,
+      junit,
+    });
     expect(exitCode).toBe(2);
     expect(stdout).toMatch(/^\s*INCONCLUSIVE.*was\s+not\s+(written|saved)/s);
     expect(readFileSync(junit, 'utf8')).toMatch(/tests="5" failures="0" errors="0" skipped="1".*name="round 4"/s);

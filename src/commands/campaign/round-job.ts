@@ -28,7 +28,12 @@ export interface RoundJob extends Job {
 }
 
 /** The job of a round (from 1) in the cell with that index. */
-export function roundJob(context: RoundContext, index: number, round: number, plan = planRound(context.campaign, round)): RoundJob {
+export function roundJob(
+  context: RoundContext,
+  index: number,
+  round: number,
+  plan = planRound(context.campaign, round),
+): RoundJob {
   const { campaign, cells, store, argument } = context;
   const cell = cells[index];
   if (!cell) throw new Error(`the campaign has no cell ${index}`);
@@ -71,12 +76,17 @@ export function listLocalJobs(context: RoundContext): RoundJob[] {
 /** What a campaign keeps of the outcome of a job. */
 export async function roundFrom({ plan }: RoundJob, outcome: LocalOutcome, store: CampaignStore): Promise<Round> {
   const { result, events, stack, directory, repeatedAfter, failure } = outcome;
-  const round = roundOf(plan, result, {
-    stack: Math.max(1, stack),
-    directory: store.inside(directory),
-    loopOffsetMs: loopOffsetOf(events),
-    sinceLoopMs: await sinceLoop(outcome),
-  }, failure);
+  const round = roundOf(
+    plan,
+    result,
+    {
+      stack: Math.max(1, stack),
+      directory: store.inside(directory),
+      loopOffsetMs: loopOffsetOf(events),
+      sinceLoopMs: await sinceLoop(outcome),
+    },
+    failure,
+  );
   const { ttlMs, loopWaitMs, retryTimeoutMs } = events.find((event) => event.kind === 'config')?.patroni ?? {};
   if (ttlMs && loopWaitMs && retryTimeoutMs) round.timers = { ttlMs, loopWaitMs, retryTimeoutMs };
   return repeatedAfter === undefined ? round : { ...round, repeatedAfter };

@@ -8,9 +8,7 @@ import { quantile, sorted } from '../stats/quantile.js';
 /** A row for each client of each cell. Times are those of the rounds in which it recovered; counts are totals. */
 export function clientTable({ cells }: Pick<Campaign, 'cells'>): Table {
   const rows = cells.flatMap((cell) => {
-    const all = cell.rounds
-      .filter(countsForRoutes)
-      .flatMap((round) => round.clients ?? []);
+    const all = cell.rounds.filter(countsForRoutes).flatMap((round) => round.clients ?? []);
     return [...grouped(all, ({ name }) => name)].map(([name, rounds]) => {
       const back = rounds.filter(({ state }) => state === 'recovered');
       const at = (key: 'outageMs' | 'excessMs', q: number) =>

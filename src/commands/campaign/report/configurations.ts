@@ -2,6 +2,7 @@ import { formatBound } from '../../../core/units.js';
 import { numbers, type Table } from '../../../verdict/report/document/model.js';
 import { duration } from '../../../verdict/report/format.js';
 import type { Campaign, CampaignResult, Cell, Round } from '../campaign.js';
+import { listClientNames, viewClientLosses } from '../client-comparison.js';
 import { hasFurtherOutages, MEASURE_LABELS } from '../format-measures.js';
 import { describeLosses } from '../lost-writes.js';
 import { chooseMain } from '../measures.js';
@@ -42,6 +43,17 @@ export function warnOfShortTimers({ cells, projectOptions }: Pick<Campaign, 'cel
   return `${which} for short test timers (loop_wait 1 s, retry_timeout 3 s), which are too tight for production. For Patroni's defaults, use the profile production.`;
 }
 
+/** The writes that the built-in load lost, and those of each service or driver that lost any. */
+export function describeAllLosses(cell: Cell): string {
+  const ofClients = listClientNames({ cells: [cell] })
+    .map((name) => ({ name, lossy: viewClientLosses(cell, name) }))
+    .filter(({ lossy }) => lossy.rounds.some(({ lostWrites }) => lostWrites > 0))
+    .map(({ name, lossy }) => `${name}: ${describeLosses(lossy)}`);
+  return ofClients.length === 0
+    ? describeLosses(cell)
+    : [...ofClients, `test load: ${describeLosses(cell)}`].join('; ');
+}
+
 /** One row for each configuration, whether or not any of its rounds counts. */
 export function tabulateConfigurations({ cells, analysis }: CampaignResult): Table {
   const main = chooseMain(cells);
@@ -54,7 +66,7 @@ export function tabulateConfigurations({ cells, analysis }: CampaignResult): Tab
       cells.length > 1 && cell.name,
       duration(outage?.p50Ms),
       hasFurtherOutages(analysis) && duration(downtime?.p50Ms),
-      describeLosses(cell),
+      describeAllLosses(cell),
       formatTimers(cell),
       `${counts?.counted ?? 0}${busy}`,
     ];

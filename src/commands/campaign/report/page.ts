@@ -179,6 +179,11 @@ function comparisonOf(result: CampaignResult): Block {
     `lost writes decide; the phases show where a change comes from. ${describeMethod([result])} p is two-sided.`;
   return [
     cells.map(({ sentence }) => strong(sentence, tone)),
+    {
+      list: cells.flatMap(({ cell, clients = [] }) =>
+        clients.map(({ sentence }) => `${cell && `${cell}: `}${sentence}`),
+      ),
+    },
     warnings.map((text) => ({ text: `Note: ${text}.`, tone: 'inconclusive' })),
     { columns: ['settings', 'of', ...numbers('median now', 'difference', '95 % CI', 'p')], cells: rows },
     small(note),

@@ -14,11 +14,16 @@ import { duration, formatVersions, VERDICT_LABELS } from '../../../verdict/repor
 import type { CampaignResult, Effect } from '../campaign.js';
 import { describeChange, formatChange, MEASURE_LABELS, hasFurtherOutages } from '../format-measures.js';
 import { asCounted } from '../hosts.js';
-import { describeLosses } from '../lost-writes.js';
 import { chooseMain } from '../measures.js';
 import { conditionsOfRounds } from '../round.js';
 import type { SeriesResult } from '../series.js';
-import { formatTimers, SHORT_TIMERS_TITLE, TIMERS_TITLE, warnOfShortTimers } from './configurations.js';
+import {
+  describeAllLosses,
+  formatTimers,
+  SHORT_TIMERS_TITLE,
+  TIMERS_TITLE,
+  warnOfShortTimers,
+} from './configurations.js';
 import { describeMethod, listCaveats } from './notes.js';
 import { drawLegend, STRIP_STYLE, stripPlot } from './strip.js';
 
@@ -152,7 +157,7 @@ function describeCell({ cells, analysis }: CampaignResult, index: number): Recor
   const remarks = [
     hasFurtherOutages(analysis) && `${duration(downtime?.p50Ms)} with all outages`,
     counts?.neverBack ? `writes never came back in ${counts.neverBack}` : '',
-    `lost writes: ${describeLosses(cells[index] ?? { rounds: [] })}`,
+    cells[index] && `lost writes: ${describeAllLosses(cells[index])}`,
     counts?.busy ? `${counts.busy} busy` : '',
   ];
   return { median: duration(outage?.p50Ms), remarks: remarks.filter(Boolean).join('; ') };

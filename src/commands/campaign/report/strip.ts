@@ -109,9 +109,7 @@ export function drawLegend({ cells, analysis }: Plotted): Markup {
   const hasInterval = all.some(({ p50Interval }) => p50Interval.low !== null);
   const items = [
     item('dot', 'a round, linked to its report'),
-    cells.some(({ rounds }) => rounds.some(isBusy))
-      ? item('dot busy', 'a round on a busy machine')
-      : NOTHING,
+    cells.some(({ rounds }) => rounds.some(isBusy)) ? item('dot busy', 'a round on a busy machine') : NOTHING,
     item('predicted', 'predicted from the effective settings'),
     item('median', hasInterval ? 'median and its 95 % confidence interval' : 'median'),
     all.some(supportsP95) ? item('p95', '95th percentile') : NOTHING,

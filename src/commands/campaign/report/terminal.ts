@@ -56,7 +56,13 @@ export function renderCampaignSummary(all: CampaignResult, options: SummaryOptio
     lines(head(result)),
     lines(tabulateConfigurations(result)),
     lines([
-      { list: [...compared, ...result.hosts].map(({ sentence }) => sentence) },
+      {
+        list: [
+          ...compared,
+          ...(result.comparison?.cells.flatMap(({ clients = [] }) => clients) ?? []),
+          ...result.hosts,
+        ].map(({ sentence }) => sentence),
+      },
       hasDifference && soft(describeMethod([result])),
       shortfall !== options.announced && soft(shortfall),
     ]),
@@ -169,9 +175,7 @@ function roundLines({ cells }: CampaignResult, width: number, c: Colors): string
     const marks = rounds
       .map((round) => (round.verdict === 'pass' && isBusy(round) ? c.yellow('~') : mark[round.verdict]))
       .join('');
-    const listed = rounds.filter(
-      ({ verdict, leftOut }) => verdict !== 'pass' || leftOut !== null,
-    );
+    const listed = rounds.filter(({ verdict, leftOut }) => verdict !== 'pass' || leftOut !== null);
     const busy = rounds.filter(isBusy).map(({ round }) => round);
     const busyText = `~ on a busy machine: ${busy.length === 1 ? 'round' : 'rounds'} ${busy.join(', ')}`;
     return [
