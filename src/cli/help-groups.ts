@@ -14,14 +14,14 @@ const COMMANDS: Groups = {
 };
 
 const OPTIONS: Groups = {
-  'Your objectives:': 'rto rpo accept accept-file with-fix fail-on',
+  'Your limits:': 'rto rpo accept accept-file with-fix fail-on',
   'What to run:':
     'for faults shrink shrink-for static drills all tag only shard runs rounds seed bail resume allow-commands',
   'Your application:': 'app url clients',
   'What to compare:': 'suites good bad matrix baseline max-regression save-baseline',
   'Your cluster:':
     'patroni show-config haproxy pgbouncer etcd keepalived vip-manager env-file inventory extra-vars nodes watchdog via dcs host route',
-  'The test cluster:': 'stack topology profile replication tls routes attach reuse-stacks keep setup',
+  'The test cluster:': 'config set stack topology profile replication tls routes attach reuse-stacks keep setup',
   'Data and background load:': 'data extension locale background background-clients background-script wal-to-replay',
   'Versions:': 'running suite versions patroni-source',
   'Your own compose project, hosts or pods:':
@@ -31,7 +31,7 @@ const OPTIONS: Groups = {
   "TLS of Patroni's REST API:": 'cacert cert key insecure',
   'TLS of etcd:': 'dcs-cacert dcs-cert dcs-key',
   'The load:': 'rate read-only table drop duration connect-timeout statement-timeout',
-  'Output:': 'out output force interval junit sarif json verbose',
+  'Output:': 'out output force interval junit sarif json verbose help-all',
 };
 
 /** A list up to this length is read faster without headings. */

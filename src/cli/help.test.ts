@@ -29,6 +29,40 @@ it.each(['run', 'campaign', 'audit', 'drill'])('the help of %s has examples', (n
   expect(EXAMPLES.filter((example) => example.startsWith(`${name} `)).length).toBeGreaterThan(1);
 });
 
+it.each(['run', 'campaign'])(
+  'the help of %s is short and begins with examples, and --help-all has the rest',
+  (name) => {
+    const help = new Map(HELPS).get(name) ?? '';
+    expect(help.split('\n').length).toBeLessThanOrEqual(60);
+    expect(help).toMatch(/^(.*\n){3,6}Examples:\n[^]*\nCommon options:\n/);
+    const command = program(() => undefined).commands.find((one) => one.name() === name) as Command;
+    let all = '';
+    command.configureOutput({ writeOut: (part) => void (all += part), getOutHelpWidth: () => 80 });
+    expect(() => command.parse(['--help-all'], { from: 'user' })).toThrow(expect.objectContaining({ exitCode: 0 }));
+    expect(command.options.filter(({ hidden, flags }) => !hidden && !all.includes(flags))).toEqual([]);
+  },
+);
+
+it.each([
+  ['--ttl 25', '--set ttl=VALUE'],
+  ['--loop-wait=5', '--set loop_wait=VALUE'],
+  ['--patroni patroni.yml', '--config FILE'],
+])('run %s points to %s', (words, pointer) => {
+  const cli = program(() => undefined);
+  let text = '';
+  cli.commands[0]?.configureOutput({ writeErr: (part) => void (text += part) });
+  expect(() => cli.parse(['run', ...words.split(' ')], { from: 'user' })).toThrow('unknown option');
+  expect(text).toContain(pointer);
+});
+
+it('a scenario may follow the settings of --set', () => {
+  const cli = program(() => undefined);
+  const seen: unknown[] = [];
+  cli.commands[0]?.action((names, { set }) => void seen.push(names, set));
+  cli.parse(['run', '--set', 'ttl=25', 'loop_wait=5', 'leader-kill', '--set', 'retry_timeout=5'], { from: 'user' });
+  expect(seen).toEqual([['leader-kill'], ['ttl=25', 'loop_wait=5', 'retry_timeout=5']]);
+});
+
 it.each(['audit', 'drill'])('the help of %s lists each drill with its scenario', (name) => {
   const help = new Map(HELPS).get(name);
   expect(help).toMatch(/^ {2}host-dies +leader-kill$/m);

@@ -23,7 +23,6 @@ import {
   outOption,
   replicationOption,
   seedNumber,
-  STACK_OPTION,
 } from './options/options.js';
 import { PATRONI_SOURCE_OPTION, SUITE_OPTION, VERSIONS_OPTION, RUNNING_OPTION } from './options/package-options.js';
 import type { RunCommandOptions } from './run/run.js';
@@ -34,22 +33,26 @@ import { withoutPassword } from '../core/libpq/conninfo.js';
 import { DATA_OPTION, EXTENSION_OPTION, LOCALE_OPTION } from './options/data-options.js';
 import { announceIgnoredOptions } from './options/ignored-options.js';
 import { addDrillOptions } from './options/ssh-options.js';
-import { formatExamples, formatExitCodes } from './help-text.js';
+import { shortenHelp, formatExitCodes } from './help-text.js';
 import { fitMessage } from './messages.js';
+import { addConfigOptions } from './options/config-options.js';
+import type { StackOptions } from '../commands/request/parts.js';
 
 // Each command's module is loaded when called: loading all of them takes longer than most commands run.
 const EXIT_CODES = formatExitCodes({
   0: 'pass',
-  1: 'an expectation or invariant is violated',
+  1: 'fail: a limit was missed, or a check failed',
   2: 'inconclusive or skipped',
 });
 
-const RUN_EXAMPLES = formatExamples({
-  'Kill the leader of a test cluster; `list` shows more scenarios': 'run leader-kill',
-  'The same with your configuration, as `import` has written it': 'run leader-kill --stack stack.yaml',
-  'A switchover on PostgreSQL 15': 'run switchover --versions postgresql=15',
+const RUN_EXAMPLES = {
+  'Kill the leader of a test cluster; `patroni-chaos list` has more scenarios': 'run leader-kill',
+  'Does my configuration fail over within 30 s, and lose no write?':
+    'run leader-kill --config patroni.yml --rto 30s --rpo 0',
+  'Would a shorter ttl be enough?': 'run leader-kill --config patroni.yml --set ttl=25 --rto 30s',
   'Several scenarios in CI': 'run switchover leader-stop --junit junit.xml',
-});
+  'How long is my service down?': 'run leader-kill --app ./serve --url http://127.0.0.1:8000/',
+};
 
 /** Defines all commands. `finish` gets the stdout and the exit code of the one that ran. */
 export function program(finish: (result: CommandResult) => void): Command {
@@ -58,7 +61,7 @@ export function program(finish: (result: CommandResult) => void): Command {
     async (...args: A) =>
       finish(await work(...args));
   const cli = new Command('patroni-chaos')
-    .description('Breaks a real Patroni cluster, and reports with evidence how long it was down and what was lost.')
+    .description('Breaks a real Patroni cluster in containers, and reports how long it was down and what was lost.')
     .version(packageVersion())
     .addHelpText('after', EXIT_CODES)
     .configureHelp({ groupItems, subcommandTerm: (command) => command.name(), minWidthToWrap: 20 })
@@ -71,20 +74,21 @@ export function program(finish: (result: CommandResult) => void): Command {
 
   const run = addChoices(
     addSelection(cli.command('run'))
-      .description('break a test cluster as a scenario says, and write a report; with consent, your own cluster')
+      .description('start a test cluster, break it as a scenario says, and write a report')
       .option('--shard <i/n>', 'run the i-th of n parts of the selection')
       .option('--bail', 'stop after the first run that does not pass', false)
-      .addOption(outOption('where run directories are created'))
+      .addOption(outOption('the folder for the reports'))
       .option('--seed <n>', 'seed for choosing targets (random by default; the report shows it)', seedNumber),
   );
   addDrillOptions(addProjectOptions(addSpreadOptions(run, ['keep', 'bail', 'attach']), ['keep']))
-    .option('--keep', 'leave the stack running afterwards', false)
-    .addOption(new Option('--attach', 'break the stack that `up` left running, and leave it running').conflicts('keep'))
-    .option('--reuse-stacks', 'scenarios with the same settings share a stack, one after another', false)
+    .option('--keep', 'leave the test cluster running, and print how to connect', false)
+    .addOption(
+      new Option('--attach', 'break the test cluster that `up` left running, and leave it running').conflicts('keep'),
+    )
+    .option('--reuse-stacks', 'scenarios with the same settings share a test cluster, one after another', false)
     .addOption(new Option('--bring-up-ahead', 'has no effect').default(false).hideHelp())
-    .option('--junit <file>', 'also write all runs to one JUnit file (each run always has its own)')
-    .option('--verbose', 'show the start-up too, and end with all checks, charts and counts', false)
-    .addHelpText('after', RUN_EXAMPLES)
+    .option('--junit <file>', 'write the results of all runs to one JUnit file')
+    .option('--verbose', 'also show the start-up, all checks and the charts', false)
     .option('--setup', 'prepare this machine first, as `setup` does', false)
     .addOption(JSON_OPTION)
     .action(
@@ -95,6 +99,10 @@ export function program(finish: (result: CommandResult) => void): Command {
         return runCommand(names, options);
       }),
     );
+  shortenHelp(run, RUN_EXAMPLES, 'config set rto rpo versions app url junit out keep verbose json').addHelpText(
+    'after',
+    EXIT_CODES,
+  );
   addCampaignCommands(cli, act);
   addVersionCommands(cli, act);
   cli
@@ -109,11 +117,14 @@ export function program(finish: (result: CommandResult) => void): Command {
         (await import('./scenarios/list.js')).listCommand({ ...options, words }),
       ),
     );
-  cli
-    .command('validate')
-    .description('check scenario files without running them')
-    .argument('<file...>')
-    .action(act(async (files: string[]) => (await import('./scenarios/validate.js')).validateCommand({ files })));
+  addChoices(cli.command('validate'))
+    .description('check scenarios, your configuration and the chosen versions, without starting a cluster')
+    .argument('[name|file.yaml...]', 'scenarios or stack files; with none, only --config is checked')
+    .action(
+      act(async (files: string[], options: StackOptions) =>
+        (await import('./scenarios/validate.js')).validateCommand({ ...options, files }),
+      ),
+    );
   cli
     .command('samples')
     .description('copy a sample cluster, scenario and test project into a folder')
@@ -140,12 +151,10 @@ export function program(finish: (result: CommandResult) => void): Command {
         (await import('./run/report.js')).reportCommand(folders, options),
       ),
     );
-  cli
-    .command('up')
-    .description('start a stack and leave it running; its proxy uses its usual ports if they are free')
-    .addOption(STACK_OPTION)
-    .option('--topology <name>', 'a file of compose/topologies (default: haproxy)')
-    .option('--profile <name>', 'a file of compose/profiles (default: fast)')
+  addConfigOptions(cli.command('up'))
+    .description('start a test cluster and leave it running')
+    .option('--topology <name>', 'its DCS and proxy, from `list --topologies` (default: haproxy)')
+    .option('--profile <name>', 'its timers: fast, production or reference (default: fast)')
     .addOption(replicationOption("profile's replication"))
     .addOption(DATA_OPTION)
     .addOption(EXTENSION_OPTION)
@@ -162,6 +171,7 @@ export function program(finish: (result: CommandResult) => void): Command {
   addExploreCommand(cli, act);
   addHostSources(addSourceOptions(addOperands(cli.command('import'))))
     .description('make a stack file from the configuration of your cluster, which it only reads')
+    .addOption(RUNNING_OPTION)
     .option('-o, --output <file>', 'the stack file (default: stdout)')
     .option('--force', 'replace the stack file if it exists', false)
     .action(
@@ -172,7 +182,7 @@ export function program(finish: (result: CommandResult) => void): Command {
     );
   cli
     .command('down')
-    .description('remove stacks and labs that were left running, and what killed runs left behind')
+    .description('remove test clusters and labs that were left running, and what killed runs left behind')
     .option('--all', 'also remove those of other scopes, other hosts or unknown owners on this engine', false)
     .action(act(async (options: { all: boolean }) => (await import('./machine/stacks.js')).downCommand(options)));
   cli

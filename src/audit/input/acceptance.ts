@@ -1,14 +1,12 @@
-import { z } from 'zod';
 import type { Severity } from '../../deployment/fix.js';
 import { UsageError } from '../../core/errors.js';
 import { didYouMean } from '../../core/nearest.js';
-import { readUserText } from '../../core/user-text.js';
-import { readYaml } from '../../core/yaml/read.js';
-import { refusal, type YamlSource } from '../../core/yaml/source.js';
+import { refusal } from '../../core/yaml/source.js';
 import { PROBLEMS } from '../rules/registry.js';
 import { bySeverity } from '../rules/rule.js';
 import type { Plan } from '../plan/plan.js';
 import type { AuditResult } from '../result.js';
+import { isFactKey, readAnswersFile } from '../../deployment/input/answers.js';
 
 /** The reason for which the user accepts a warning or an untested part, by its name. */
 export type Acceptances = Readonly<Record<string, string>>;
@@ -35,20 +33,6 @@ interface Known {
 
 /** Facts that a user may write without the dashes of their options. */
 const BARE_FACT = /^(watchdog|nodes|running|extra-vars|show-config)( |$)/;
-
-/** Whether a key in the file of answers states a fact. No warning or part has such a name. */
-export function isFactKey(key: string): boolean {
-  return key.startsWith('--');
-}
-
-/** @throws UsageError unless the file is a map. A file that has only comments left says nothing. */
-export async function readAnswersFile(
-  file: string,
-): Promise<{ entries: [string, unknown][]; source: YamlSource; text: string }> {
-  const text = await readUserText(file, 'a file of answers');
-  const { value, source } = readYaml(text, z.record(z.string(), z.unknown()).nullish(), { file, code });
-  return { entries: Object.entries(value ?? {}), source, text };
-}
 
 /**
  * Of two reasons for one name, that of `--accept` or of the later file counts. `mayBeSettled`: an accepted part need not

@@ -4,10 +4,11 @@ import type { Demand, Drill, Standard } from '../drills/define-drill.js';
 import { LOAD } from '../../deployment/input/bounds.js';
 import type { Stack } from '../../deployment/input/input.js';
 import { isBugOfTwin } from '../plan/known-bugs.js';
+import { limitLoss, limitOutage } from '../../verdict/judge/objectives.js';
 
 type Expectations = ScenarioInput['expect'];
 
-const atMost = (ms: number): string => `<= ${Math.ceil(ms)}ms`;
+const atMost = (ms: number): string => `<= ${limitOutage(ms).value}ms`;
 
 /** Whether a drill's run is held to this. */
 export function demands(drill: Drill, demand: Demand): boolean {
@@ -50,7 +51,7 @@ export function expectationsOf(drill: Drill, standard: Standard, { project }: St
 function lossOf(drill: Drill, { promises, objectives: { rpoMs } }: Standard): Expectations['lostWrites'] & {} {
   if (drill.forces?.includes('loss')) return '>= 0';
   if (rpoMs === 0 || promises.keepsWrites) return 0;
-  if (rpoMs !== undefined) return `<= ${Math.floor((rpoMs * LOAD.writesPerSecond) / 1000)}`;
+  if (rpoMs !== undefined) return limitLoss(rpoMs, LOAD.writesPerSecond).toString();
   return demands(drill, 'loses-nothing') ? 0 : { sync: '>= 0', async: 'bounded' };
 }
 

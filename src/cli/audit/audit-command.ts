@@ -5,6 +5,7 @@ import { SCENARIO_BY_DRILL } from '../../scenario/file/suggest.js';
 import { formatExamples, formatExitCodes } from '../help-text.js';
 import { addDataOptions } from '../options/data-options.js';
 import {
+  parseObjective,
   addProjectOptions,
   addSourceOptions,
   addSpreadOptions,
@@ -12,7 +13,6 @@ import {
   collect,
   joinLists,
   JSON_OPTION,
-  lengthOrZero,
   outOption,
   seedNumber,
   SERVICE_URL_OPTION,
@@ -57,8 +57,6 @@ const OLD_NAME: Readonly<Record<string, string>> = {
   'allow-faults': 'with --compose: your consent to break those containers',
 };
 
-const objective = lengthOrZero('Expected 0, or a length with its unit: 45s, 2min.');
-
 /** The names that `--drills` takes, each with the name that `run` has for its failure. */
 function formatDrills(): string {
   const nameColumns = Math.max(...[...SCENARIO_BY_DRILL.keys()].map((name) => name.length));
@@ -68,8 +66,8 @@ function formatDrills(): string {
 
 function addSharedOptions(command: Command): Command {
   return command
-    .option('--rto <length>', 'the longest that writes may be down: 45s', objective)
-    .option('--rpo <length>', 'how much of the acknowledged writes may be lost: 0, 5s', objective)
+    .option('--rto <length>', 'the longest that writes may be down: 45s', parseObjective)
+    .option('--rpo <length>', 'how much of the acknowledged writes may be lost: 0, 5s', parseObjective)
     .option('--drills <patterns>', 'only these drills: host-dies,dcs-*; !switchover leaves one out', joinLists)
     .option('--accept <name=reason>', 'accept an untested part, or a warning without its fix; repeatable', collect)
     .option('--accept-file <file>', 'your acceptances and facts (default of audit: audit-answers.yaml)', collect)

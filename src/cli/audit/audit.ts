@@ -20,13 +20,13 @@ import { failureOf } from '../ending.js';
 import { interruptible } from '../interrupt.js';
 import type { CommandResult } from '../scenarios/list.js';
 import { log } from '../run/run-progress.js';
-import { addAnswers } from './answers.js';
+import { addAnswers } from '../../deployment/input/answers.js';
 import { type AuditCommandOptions, requestOf } from './request.js';
 import { twinsAtOnce } from './twins-at-once.js';
 import { printFileList } from './file-list.js';
 import { checkOutputs, listenerOf, endAudit } from './output.js';
 import { findSubstitutes } from '../../deployment/input/substitutes.js';
-import { provideReleases } from './provide-releases.js';
+import { provideReleases } from '../../deployment/input/provide-releases.js';
 
 /** @throws UsageError for bad input; all later errors end with the page as far as it is known. */
 export async function auditCommand(url: string | undefined, given: AuditCommandOptions): Promise<CommandResult> {
@@ -40,7 +40,11 @@ export async function auditCommand(url: string | undefined, given: AuditCommandO
   const { rtoMs, rpoMs } = kept;
   const usesEngine = options.static !== true && execution.queue === undefined;
   const substitute = async (twin: Stack): Promise<Substitutes> =>
-    (kept.substitutes ??= await findSubstitutes(twin, stack, usesEngine ? provideReleases : undefined));
+    (kept.substitutes ??= await findSubstitutes(
+      twin,
+      stack,
+      usesEngine ? (packages) => provideReleases(packages, log) : undefined,
+    ));
   const input = await readInput(
     { dsn: options.dsn, answersFile: options.answersFile, substitute, ...source, ...stack },
     (files) => printFileList(files, options.verbose),

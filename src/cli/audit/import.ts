@@ -15,17 +15,16 @@ import type { Packages } from '../../infra/images/packages.js';
 import { stackImages } from '../../infra/setup/stack-images.js';
 import { checkHaproxy } from '../../deployment/sources/check-haproxy.js';
 import { findSources } from '../../deployment/sources/folder/find-sources.js';
-import { applySubstitutes, importStack } from '../../deployment/sources/import-stack.js';
-import { parseImported } from '../../deployment/sources/parse-imported.js';
 import { renderStack } from '../../deployment/sources/write-stack.js';
 import { readTarget } from '../../deployment/sources/hosts/read-target.js';
-import { formatChanges } from '../../verdict/report/changes.js';
 import { SOURCE_FILES } from '../options/options.js';
 import type { CommandResult } from '../scenarios/list.js';
-import { addAnswers } from './answers.js';
+import { addAnswers } from '../../deployment/input/answers.js';
 import { printFileList } from './file-list.js';
-import { findSubstitutes } from '../../deployment/input/substitutes.js';
-import { provideReleases } from './provide-releases.js';
+import { provideReleases } from '../../deployment/input/provide-releases.js';
+import { importCluster } from '../../deployment/input/read-config.js';
+import { summarizeConfig } from '../run/config-summary.js';
+import { topologyOf } from '../../cluster/topology/topology.js';
 
 export interface ImportCommandOptions extends SourceOptions, PlaceOptions {
   output?: string;
@@ -43,15 +42,15 @@ export async function importCommand(url: string | undefined, given: ImportComman
   if (options.paths) printFileList(files);
   if (sources.stack !== undefined)
     throw new UsageError(`expected the files of a cluster, got the stack file ${sources.stack}`, {
-      hint: 'It needs no import: give it to `run` or `audit` as --stack FILE.',
+      hint: 'It needs no import: give it to `run` as --config FILE, or to `audit` as --stack FILE.',
     });
   const { via, running, watchdog, nodes } = options;
-  const exact = await importStack({ ...sources, rest, hosts, via, running, watchdog, nodes });
-  const substitutes = await findSubstitutes(await parseImported(exact, options), {}, provideReleases);
-  const imported = await applySubstitutes(exact, substitutes);
-  const { changes = [] } = imported.stack;
+  const { imported, stack } = await importCluster(
+    { ...sources, rest, hosts, via, running, watchdog, nodes },
+    { chosen: {}, provide: (packages) => provideReleases(packages, notify) },
+  );
+  const summary = summarizeConfig({ stack }, await topologyOf(stack), 'the stack file');
   const text = renderStack(imported, commandOf(rest, options));
-  const stack = await parseImported(imported, options);
   const proxies = findInstances(imported.deployment.haproxy).flatMap(({ config }) => config.placed ?? []);
   for (const [own, proxy] of new Map(proxies.map((one) => [rewriteHaproxy(one).text, one]))) {
     const file = proxy.source.files.map(({ path }) => basename(path)).join(', ');
@@ -59,7 +58,7 @@ export async function importCommand(url: string | undefined, given: ImportComman
     await askHaproxy(own, { file, places }, packagesOf(stack));
   }
   if (options.output === undefined) {
-    notify(formatChanges(changes));
+    notify(summary);
     return { exitCode: ExitCode.pass, stdout: text };
   }
   await writeNew(options.output, text, options.force);
@@ -67,8 +66,10 @@ export async function importCommand(url: string | undefined, given: ImportComman
     `wrote ${options.output}`,
     ...imported.members.map(({ name, host, node }) => `  ${name}${host === name ? '' : ` (${host})`} is ${node}`),
     '',
-    formatChanges(changes),
-    `  patroni-chaos run leader-kill --stack ${shellQuoted(options.output)}`,
+    summary,
+    '',
+    'To run a scenario on it:',
+    `  patroni-chaos run leader-kill --config ${shellQuoted(options.output)}`,
     '',
   ];
   return { exitCode: ExitCode.pass, stdout: lines.join('\n') };
@@ -95,8 +96,18 @@ async function askHaproxy(
 
 function commandOf(rest: HttpEndpoint | undefined, options: ImportCommandOptions): string {
   const { ssh, kube, cluster, via, watchdog, nodes } = options;
+  const running = Object.entries(options.running ?? {}).map((pair) => pair.join('='));
   const files = Object.fromEntries(SOURCE_FILES.map((name) => [name, options[name]]));
-  const flags = formatFlags({ ssh: ssh?.join(), kube, cluster, ...files, via, watchdog, nodes: nodes?.toString() });
+  const flags = formatFlags({
+    ssh: ssh?.join(),
+    kube,
+    cluster,
+    ...files,
+    via,
+    watchdog,
+    nodes: nodes?.toString(),
+    running,
+  });
   return ['patroni-chaos import', rest && 'URL', ...(options.paths ?? []).map(shellQuoted), flags]
     .filter(Boolean)
     .join(' ');

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { parseRunning } from '../options/package-options.js';
+import { parseRunning } from '../../deployment/input/parse-facts.js';
 
 it('reads any release, with or without the revision of its package', () => {
   const release = fc.tuple(fc.nat(9), fc.nat(30), fc.nat(99)).map((parts) => parts.join('.'));

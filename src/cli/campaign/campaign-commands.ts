@@ -14,30 +14,21 @@ import type { WorkerCommandOptions } from './worker.js';
 import { addResumeOption } from '../options/resume.js';
 import { addDrillOptions } from '../options/ssh-options.js';
 import { TARGET } from '../../commands/request/parts.js';
+import { shortenHelp } from '../help-text.js';
 
 /** A campaign stores no target, so that is named again. */
 const WITH_RESUME = ['runs', 'baseline', 'maxRegression', 'saveBaseline', 'out', ...Object.keys(TARGET)].filter(
   (name) => name !== 'dryRun',
 );
 
-const EXAMPLES = `
-Examples:
-  # How long are writes down when the leader dies?
-  patroni-chaos campaign leader-kill --runs 20
-
-  # Compare settings
-  patroni-chaos campaign leader-kill --runs 6 --matrix ttl=20,30
-  patroni-chaos campaign switchover --runs 6 --matrix synchronous_mode=off,on
-
-  # Which configuration should we run?
-  patroni-chaos campaign leader-kill switchover --matrix stack=now.yaml,new.yaml
-
-  # Store a baseline, and fail later if failovers have become slower
-  patroni-chaos campaign leader-kill --save-baseline baseline.json
-  patroni-chaos campaign leader-kill --baseline baseline.json
-
-  # Continue a campaign, or add rounds to it
-  patroni-chaos campaign --resume reports/leader-kill/campaigns/latest --runs 30`;
+const EXAMPLES = {
+  'How long are writes down when the leader dies?': 'campaign leader-kill --runs 20',
+  'Does my configuration always fail over within 30 s?': 'campaign leader-kill --config patroni.yml --rto 30s',
+  'Compare two settings': 'campaign leader-kill --runs 6 --matrix ttl=20,30',
+  'Store a baseline': 'campaign leader-kill --save-baseline baseline.json',
+  'Fail if failovers have become slower since then': 'campaign leader-kill --baseline baseline.json',
+};
+const COMMON = 'runs config set rto rpo matrix save-baseline baseline max-regression resume workers junit out json';
 
 /** Adds the commands that repeat a scenario, here or on several machines. */
 export function addCampaignCommands(cli: Command, act: Act): void {
@@ -67,12 +58,12 @@ export function addCampaignCommands(cli: Command, act: Act): void {
   // On a compose project rounds take turns, with the settings that it has.
   addDrillOptions(addProjectOptions(addSpreadOptions(campaign), ['matrix']))
     .addOption(JSON_OPTION)
-    .addHelpText('after', EXAMPLES)
     .action(
       act(async (names: string[], options: CampaignCommandOptions) =>
         (await import('./campaign.js')).campaignCommand(names, options),
       ),
     );
+  shortenHelp(campaign, EXAMPLES, COMMON);
   cli
     .command('worker')
     .description("run rounds of other machines' campaigns, with this machine's engine")

@@ -29,13 +29,12 @@ import { containerIdOf } from '../../infra/remote/docker.js';
 import { forgetKeptStack, locateKeptStack, storeKeptStack } from '../../run/stack/kept-stack.js';
 import { listStackUsers } from '../../run/stack/stack-lease.js';
 import { describeRunningStack, formatStackOptions } from './up-text.js';
-import { formatChanges } from '../../verdict/report/changes.js';
-import { loadStackFile } from '../../scenario/file/stack-file.js';
+import { applySettings, makeBareScenario, stackFrom } from '../../scenario/file/stack-file.js';
 import { interruptible } from '../interrupt.js';
 import type { CommandResult } from '../scenarios/list.js';
 import { sweep, sweepOwn } from '../../run/stack/prepare-engine.js';
 import { loadData } from '../../run/data/load-data.js';
-import { hasData, type DataKeys } from '../../scenario/file/data.js';
+import { hasData } from '../../scenario/file/data.js';
 import { withDataChoices } from '../../scenario/file/data-files.js';
 import { dumpNeedsOf, withDumpNeeds } from '../../scenario/file/dumps/dump-needs.js';
 import { makeLeader } from '../../run/parts/first-leader.js';
@@ -45,12 +44,14 @@ import type { StoredUndo } from '../../scenario/faults/undo/define-undo.js';
 import type { ConnectionStrings, TestCluster } from '../../commands/library/cluster.js';
 import { connectionStringsOf } from '../../commands/library/connection-strings.js';
 import { mergeVersions } from '../../cluster/topology/origins.js';
+import { resolveChoices } from '../../commands/request/choices.js';
+import type { StackOptions } from '../../commands/request/parts.js';
+import { withoutReplication } from '../../cluster/topology/replication.js';
+import { summarizeConfig } from '../run/config-summary.js';
 
 const notify = (text: string) => void process.stderr.write(`${text}\n`);
 
-export interface UpCommandOptions extends WrittenPackages {
-  /** A stack file. The other options override it. */
-  stack?: string | undefined;
+export interface UpCommandOptions extends WrittenPackages, Pick<StackOptions, 'config' | 'stack' | 'set'> {
   topology?: string | undefined;
   data?: string[] | undefined;
   extension?: string[] | undefined;
@@ -68,17 +69,18 @@ export interface UpCommandOptions extends WrittenPackages {
 export async function upCommand(options: UpCommandOptions): Promise<CommandResult> {
   const { patroniSource } = options;
   const pinned = patroniSource === undefined ? {} : { patroniSource: await pinPatroniSource(patroniSource) };
-  const { stack, data, extension, locale, ...chosen } = options;
-  const own = stack === undefined ? { topology: 'haproxy', profile: 'fast' } : await loadStackFile(stack);
+  const { json: _json, ...asked } = options;
+  const choices = await resolveChoices(asked, { log: notify });
+  const { stack: _name, userStack, settings: set, userOptions, data, extension, locale, ...chosen } = choices;
+  const own = userStack ?? (await stackFrom({}, ''));
+  if (chosen.replication) own.settings = withoutReplication(own.settings);
   const given = Object.fromEntries(Object.entries({ ...chosen, ...pinned }).filter(([, value]) => value !== undefined));
-  const versions = 'versions' in own && mergeVersions(own, chosen);
-  const named = await withDumpNeeds(
-    withDataChoices<typeof own & DataKeys>({ ...own, ...given, ...versions }, { data, extension, locale }),
-  );
+  const merged = withDataChoices({ ...own, ...given, ...mergeVersions(own, chosen) }, { data, extension, locale });
+  const named = await withDumpNeeds(set ? await applySettings(makeBareScenario(merged), set, true) : merged);
   const { topology, settings } = await resolveStack(named);
   (await dumpNeedsOf(named)).warnings.forEach(notify);
   if (named.background) notify('left out: the background load, which lasts only as long as a run');
-  if ('changes' in own) notify(formatChanges(own.changes));
+  if (own.changes) notify(summarizeConfig({ stack: named, userOptions }, topology, 'the output of `import`'));
   const [problem] = versionProblems({ settings, topology });
   if (problem) throw new UsageError(problem.message, { code: 'SETTINGS_REFUSED' });
   const signal = interruptible(notify);
@@ -122,7 +124,7 @@ export async function upCommand(options: UpCommandOptions): Promise<CommandResul
         onProgress: notify,
       });
     }
-    if ('firstLeader' in own && own.firstLeader !== undefined) await makeLeader(cluster, own.firstLeader, signal);
+    if (own.firstLeader !== undefined) await makeLeader(cluster, own.firstLeader, signal);
     passwordFile = writePasswordFile(cluster);
     tls = writeTlsFiles(cluster, passwordFile);
     storeKeptStack(cluster, settings, formatStackOptions(options));

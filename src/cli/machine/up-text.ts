@@ -77,7 +77,17 @@ export function formatStackOptions(options: UpCommandOptions): string {
   const { stack, topology, profile, replication, tls, suite, patroniSource, data, extension, locale } = options;
   const versions = Object.entries(options.versions ?? {}).map(([program, from]) => `${program}=${from}`);
   const packages = { suite, versions, patroniSource, extension, locale };
-  return formatFlags({ stack, topology, profile, replication, tls, data, ...packages });
+  return formatFlags({
+    config: options.config,
+    stack,
+    set: options.set,
+    topology,
+    profile,
+    replication,
+    tls,
+    data,
+    ...packages,
+  });
 }
 
 /** Breaks a long command before an option, so that it can still be pasted. */

@@ -5,6 +5,7 @@ import { PATRONI_SOURCE_OPTION, SUITE_OPTION, VERSIONS_OPTION } from './package-
 import { addDataOptions } from './data-options.js';
 import { viaOption } from './via-option.js';
 import { NOT_ON_PROJECTS } from '../../commands/request/parts.js';
+import { addConfigOptions } from './config-options.js';
 
 /** Parses a whole number. @throws InvalidArgumentError, which commander turns into exit code 64. */
 export function wholeNumber(text: string): number {
@@ -46,10 +47,7 @@ export function outOption(description: string, usual = 'reports'): Option {
 
 export const JSON_OPTION = new Option('--json', 'print one JSON document on stdout').default(false);
 
-export const PROFILE_OPTION = new Option(
-  '--profile <name>',
-  "fast, production or reference, instead of the scenario's profile",
-);
+export const PROFILE_OPTION = new Option('--profile <name>', 'a set of timers: fast, production or reference');
 
 /** Which scenarios to run. */
 export function addSelection(command: Command): Command {
@@ -64,7 +62,14 @@ export function addSelection(command: Command): Command {
     );
 }
 
-export const STACK_OPTION = new Option('--stack <file>', 'your own stack, as `import` writes it');
+export const STACK_OPTION = new Option('--stack <file>', 'a stack file, as `import` writes it');
+
+/** Its value is stored under `name`. */
+function renameOption(option: Option, name: string): Option {
+  return Object.assign(option, { attributeName: () => name });
+}
+
+export const parseObjective = lengthOrZero('Expected 0, or a length with its unit: 45s, 2min.');
 
 export const CLIENTS_OPTION = new Option(
   '--clients <names>',
@@ -72,9 +77,9 @@ export const CLIENTS_OPTION = new Option(
 );
 
 /** `--url`. Its value is `appUrl`, since the `url` of a request is that of Patroni's REST API. */
-export const SERVICE_URL_OPTION: Option = Object.assign(
-  new Option('--url <url>', 'measure your HTTP service at this address, which should use the database'),
-  { attributeName: () => 'appUrl' },
+export const SERVICE_URL_OPTION: Option = renameOption(
+  new Option('--url <url>', 'an address of your service that uses the database'),
+  'appUrl',
 );
 
 /** The options of `addSourceOptions` that name the files of a cluster. */
@@ -139,7 +144,7 @@ export function addProjectOptions(command: Command, conflicts: readonly string[]
 export function addSpreadOptions(command: Command, conflicts: readonly string[] = []): Command {
   return command
     .addOption(
-      new Option('--workers <n>', 'n runs at a time on this machine, each on a stack of its own')
+      new Option('--workers <n>', 'n runs at a time on this machine, each on its own cluster')
         .argParser(positiveNumber)
         .conflicts([...conflicts]),
     )
@@ -168,15 +173,20 @@ export function addSpreadOptions(command: Command, conflicts: readonly string[] 
 
 /** What the command line may choose in the place of a scenario's `stack`. */
 export function addChoices(command: Command): Command {
-  return addDataOptions(command)
-    .addOption(STACK_OPTION)
+  const objective = (flags: string, description: string, name: string): Option =>
+    renameOption(new Option(flags, description).argParser(parseObjective), name);
+  return addConfigOptions(addDataOptions(command))
+    .addOption(objective('--rto <length>', 'fail if writes are down for longer than this: 30s', 'rtoMs'))
+    .addOption(
+      objective('--rpo <length>', 'fail if more committed writes are lost than this: 0, or a span such as 5s', 'rpoMs'),
+    )
     .addOption(PROFILE_OPTION)
     .addOption(replicationOption("scenario's replication"))
     .addOption(SUITE_OPTION)
     .addOption(VERSIONS_OPTION)
     .addOption(PATRONI_SOURCE_OPTION)
     .addOption(CLIENTS_OPTION)
-    .option('--app <command>', 'start your service with DATABASE_URL set to the cluster; needs --url')
+    .option('--app <command>', 'start your service, with DATABASE_URL set; needs --url')
     .addOption(SERVICE_URL_OPTION)
     .option('--routes <names>', 'several routes to the leader at once: all, or a,b; a small load on each');
 }

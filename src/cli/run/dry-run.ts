@@ -8,6 +8,7 @@ import type { CommandResult } from '../scenarios/list.js';
 import { findForDryRun, dryRunOf, formatDryRun } from '../../targets/shared/dry-run.js';
 import { refuseState } from '../../cluster/state/registry.js';
 import { stateOf } from '../../targets/shared/state.js';
+import { resolveChoices } from '../../commands/request/choices.js';
 
 /** Prints what these scenarios would run on each host. Itself it runs only the commands that read. */
 export async function dryRunCommand(
@@ -21,7 +22,11 @@ export async function dryRunCommand(
   const state = await stateOf(project);
   refuseState(state, project.scope);
   const userStack = stackOfProject(project);
-  const jobs = await prepareJobs({ selected, names: selected }, { ...stack, userStack, out: '' }, () => undefined);
+  const jobs = await prepareJobs(
+    { selected, names: selected },
+    { ...(await resolveChoices(stack)), userStack, out: '' },
+    () => undefined,
+  );
   const scenarios = jobs.map(({ scenario }) => scenario);
   const plan = dryRunOf(scenarios, project, reading, state);
   return {

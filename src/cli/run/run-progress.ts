@@ -1,6 +1,5 @@
 import { shownPath } from '../../core/shown-path.js';
 import type { Verdict } from '../../verdict/judge/run-result.js';
-import { formatChanges } from '../../verdict/report/changes.js';
 import { summarizeWrites } from '../../verdict/report/format.js';
 import type { LiveSuite } from '../../verdict/report/live.js';
 import type { Job, JobListener, RunView } from '../../run/jobs/job.js';
@@ -8,6 +7,7 @@ import { livePlan, suitePlace } from './live-plan.js';
 import { Progress } from '../progress.js';
 import { openScreen, printMessage } from './screen.js';
 import type { SpreadOptions } from '../../commands/request/parts.js';
+import { summarizeConfig } from './config-summary.js';
 
 export function log(line: string): void {
   printMessage(line);
@@ -44,11 +44,10 @@ export function progressOf(jobs: readonly Job[], options: SpreadOptions, verbose
   };
 }
 
-/** Says what differs from the user's own configuration, each line once. */
-export function notifyOfChanges(jobs: readonly Pick<Job, 'scenario'>[]): void {
-  const stacks = jobs.map(({ scenario }) => scenario.stack);
-  const all = stacks.flatMap(({ changes = [] }) => changes);
-  const changes = [...new Map(all.map((change) => [JSON.stringify(change), change])).values()];
-  const isUntouched = stacks.some(({ project }) => project !== undefined);
-  if (changes.length > 0) log(formatChanges(changes, isUntouched));
+/** Says once for each configuration of the user's what is tested, and what was assumed. */
+export function notifyOfChanges(jobs: readonly Pick<Job, 'scenario' | 'topology'>[]): void {
+  const own = jobs.filter(({ scenario }) => scenario.stack.changes?.some(({ routine }) => !routine));
+  const byFile = new Map(own.toReversed().map((job) => [job.scenario.stack.file, job]));
+  for (const { scenario, topology } of [...byFile.values()].toReversed())
+    log(summarizeConfig(scenario, topology, 'the report'));
 }

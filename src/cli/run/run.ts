@@ -19,6 +19,7 @@ import { log, notifyOfChanges, progressOf } from './run-progress.js';
 import { terminalWidth } from './screen.js';
 import { summaryOptions } from './summary-options.js';
 import { fitMessage } from '../messages.js';
+import { resolveChoices } from '../../commands/request/choices.js';
 
 export interface RunCommandOptions extends RequestOptions, Partial<Omit<Selection, 'names'>> {
   out: string;
@@ -75,7 +76,7 @@ async function runSelected(
   options: RunCommandOptions,
   done: Done[],
 ): Promise<void> {
-  const choices = { ...request.stack, out: options.out, seed: options.seed };
+  const choices = { ...(await resolveChoices(request.stack, { log })), out: options.out, seed: options.seed };
   const checked = await prepareJobs(selection, { ...choices, awaitsCluster: request.target !== undefined }, log);
   const overview = { junit: options.junit, indexIn: checked.length > 1 ? options.out : undefined };
   // Written now and after every run: an unwritable file is noticed at once, and no result is lost.

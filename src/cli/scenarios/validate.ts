@@ -1,19 +1,24 @@
-import { ExitCode, UsageError } from '../../core/errors.js';
+import { EnvironmentError, ExitCode, firstLine, UsageError } from '../../core/errors.js';
 import { scenariosDirectory } from '../../core/paths.js';
 import { readUserText } from '../../core/user-text.js';
 import { YamlSource } from '../../core/yaml/source.js';
 import { settingsWithoutEffect } from '../../scenario/file/checks/no-effect.js';
-import { dumpNeedsOf, withDumpNeeds } from '../../scenario/file/dumps/dump-needs.js';
+import { dumpNeedsOf } from '../../scenario/file/dumps/dump-needs.js';
 import { findScenario } from '../../scenario/file/find.js';
-import { parseScenario } from '../../scenario/file/load.js';
-import { scenarioSchema } from '../../scenario/file/schema.js';
+import { scenarioSchema, type Scenario } from '../../scenario/file/schema.js';
 import { parseStack } from '../../scenario/file/stack-file.js';
 import { topologyOf } from '../../cluster/topology/topology.js';
 import type { CommandResult } from './list.js';
 import { fitMessage } from '../messages.js';
-import { findPatroniRelease } from '../../infra/images/packages.js';
+import { findOrigin, findPatroniRelease, isRelease } from '../../infra/images/packages.js';
+import type { StackOptions } from '../../commands/request/parts.js';
+import { resolveChoices } from '../../commands/request/choices.js';
+import { loadToRun, type Choices } from '../../scenario/file/to-run.js';
+import { printMessage } from '../run/screen.js';
+import { summarizeConfig } from '../run/config-summary.js';
+import { resolveStack } from '../../cluster/topology/resolve-stack.js';
 
-interface ValidateOptions {
+interface ValidateOptions extends StackOptions {
   /** Paths or names of scenarios, or paths of stack files. */
   files: readonly string[];
   directory?: string;
@@ -26,12 +31,17 @@ interface ValidateOptions {
 export async function validateCommand({
   files,
   directory = scenariosDirectory(),
+  ...options
 }: ValidateOptions): Promise<CommandResult> {
   let exitCode: ExitCode = ExitCode.pass;
   const lines: string[] = [];
-  for (const file of files) {
+  const choices = await resolveChoices(options, { log: printMessage });
+  if (files.length === 0 && !choices.userStack)
+    throw new UsageError('expected a scenario, a file or --config, got nothing', { code: 'NOTHING_TO_RUN' });
+  for (const file of files.length > 0 ? files : [undefined]) {
     try {
-      lines.push(...(await validateFile(file, await findScenario(file, directory))));
+      const path = file === undefined ? undefined : await findScenario(file, directory);
+      lines.push(...(await (path === undefined ? validateConfig(choices) : validateFile(file ?? path, path, choices))));
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
       exitCode = ExitCode.usage;
@@ -41,14 +51,17 @@ export async function validateCommand({
   return { exitCode, stdout: `${lines.join('\n')}\n` };
 }
 
-async function validateFile(name: string, path: string): Promise<string[]> {
+async function validateFile(name: string, path: string, choices: Choices): Promise<string[]> {
   const source = new YamlSource(path, await readUserText(path, 'a scenario file'));
   const has = (...keys: string[]): boolean => keys.some((key) => source.get([key]) !== undefined);
   const isStack =
     has(...Object.keys(scenarioSchema.shape.stack.unwrap().in.shape)) && !has('name', 'title', 'expect', 'steps');
   const { stack, title } = isStack
-    ? { stack: await withDumpNeeds(await parseStack(source.text, path)), title: 'a stack file' }
-    : (await parseScenario(source.text, path, { checksVersions: true })).scenario;
+    ? {
+        stack: await loadAlone({ ...choices, stack: path, userStack: await parseStack(source.text, path) }),
+        title: 'a stack file',
+      }
+    : await loadToRun(path, { ...choices, checksVersions: true });
   const nodes = (await topologyOf(stack)).services.filter(({ role }) => role === 'patroni').map((node) => node.name);
   const versions = { patroni: stack.patroniUpgrade ?? stack.versions?.['patroni'] };
   const version = stack.patroniSource === undefined ? findPatroniRelease({ ...stack, versions }) : undefined;
@@ -57,5 +70,51 @@ async function validateFile(name: string, path: string): Promise<string[]> {
     .map((warning) => ({ ...source.atKey([...root, ...warning.path]), message: warning.message }))
     .toSorted((a, b) => a.line - b.line || a.column - b.column)
     .map(({ line, column, message }) => `${path}:${line}:${column}: warning: ${message}`);
-  return [...warnings, ...(await dumpNeedsOf(stack)).warnings, `${name}: ok, ${title}`];
+  // The catalogue's own releases are known to exist.
+  const asksForReleases = path === name || choices.versions !== undefined;
+  return [...warnings, ...(await checkCluster(name, stack, asksForReleases)), `${name}: ok, ${title}`];
+}
+
+async function validateConfig(choices: Choices): Promise<string[]> {
+  const [name = '', stack] = [choices.stack, await loadAlone(choices)];
+  const summary = summarizeConfig({ ...choices, stack }, await topologyOf(stack), 'the output of `import`');
+  return [summary, ...(await checkCluster(name, stack, true)), `${name}: ok, a test cluster can be made of it`];
+}
+
+/** The user's stack with the other choices, under a scenario that asks nothing of it. */
+async function loadAlone(choices: Choices): Promise<Scenario['stack']> {
+  const input = { name: 'validate', expect: { leader: 'any', writeOutage: 'any' } } as const;
+  try {
+    return (await loadToRun(input, { ...choices, checksVersions: true })).stack;
+  } catch (error) {
+    if (error instanceof UsageError)
+      error.message = error.message.replaceAll(/^scenario validate:\d+:\d+/gm, () => choices.stack ?? '');
+    throw error;
+  }
+}
+
+/** Returns warnings about the cluster as a whole. @throws UsageError for what a run would refuse before it begins */
+async function checkCluster(name: string, stack: Scenario['stack'], asksForReleases: boolean): Promise<string[]> {
+  await resolveStack(stack);
+  const warnings = asksForReleases ? await checkReleases(name, stack) : [];
+  return [...(await dumpNeedsOf(stack)).warnings, ...warnings.map((text) => `${name}: warning: ${text}`)];
+}
+
+/** Only PyPI and conda-forge know their releases. They are asked as a run asks them, which then finds the download. */
+async function checkReleases(name: string, stack: Scenario['stack']): Promise<string[]> {
+  const warnings: string[] = [];
+  for (const program of ['patroni', 'postgresql'] as const) {
+    const release = findOrigin(stack, program);
+    if (!isRelease(release)) continue;
+    const { connectEngine } = await import('../../infra/docker/engine.js');
+    const { fetchRelease } = await import('../../infra/images/releases.js');
+    try {
+      await fetchRelease(await connectEngine(), program, release, { log: printMessage });
+    } catch (error) {
+      if (error instanceof UsageError) error.message = `${name}: ${error.message}`;
+      if (!(error instanceof EnvironmentError)) throw error;
+      warnings.push(`it is not known whether ${program} ${release} exists: ${firstLine(error.message)}`);
+    }
+  }
+  return warnings;
 }

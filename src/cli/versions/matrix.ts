@@ -21,6 +21,7 @@ import type { CommandResult } from '../scenarios/list.js';
 import { log, notifyOfChanges, progressOf } from '../run/run-progress.js';
 import type { RunCommandOptions } from '../run/run.js';
 import { parseRequest } from '../../commands/request/request.js';
+import { resolveChoices } from '../../commands/request/choices.js';
 
 export interface MatrixCommandOptions extends Omit<RunCommandOptions, 'suite' | 'keep'>, Pick<MatrixOptions, 'resume'> {
   /** Debian releases with commas between them. */
@@ -46,8 +47,9 @@ export async function matrixCommand(named: readonly string[], given: MatrixComma
     names: request.names,
     selected: await selectScenarios({ ...options, all: options.all ?? false }),
   };
+  const choices = await resolveChoices(stack, { log });
   const jobsOf = (suite: Suite) =>
-    prepareJobs(selection, { ...stack, suite, seed: options.seed, out: join(out, suite) }, log);
+    prepareJobs(selection, { ...choices, suite, seed: options.seed, out: join(out, suite) }, log);
   const releases = await Promise.all(suites.map(async (suite) => ({ suite, jobs: await jobsOf(suite) })));
   notifyOfChanges(releases.flatMap(({ jobs }) => jobs));
   await orRefuse(out, () => mkdir(out, { recursive: true }));

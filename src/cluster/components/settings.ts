@@ -57,6 +57,11 @@ export type SettingOverrides = z.infer<typeof settingOverridesSchema>;
 
 export const SETTING_NAMES = SETTING_ROWS.map(([name]) => name);
 
+/** The setting's name as Patroni writes it: `loop_wait` for `loopWait`. */
+export function settingLabel(name: string): string {
+  return name.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
+}
+
 /** Settings that contradict each other, and what Patroni or etcd would do with them. */
 export interface SettingConflict {
   /** The settings involved; the first is the one to change. */

@@ -1,6 +1,8 @@
 import { z } from 'zod';
-import { settingNamed, SETTINGS } from '../components/settings-table.js';
+import { SETTING_ROWS, settingNamed, SETTINGS } from '../components/settings-table.js';
 import {
+  settingLabel,
+  settingOverridesSchema,
   settingsSchema,
   type PassThroughSettings,
   type SettingName,
@@ -48,6 +50,38 @@ export const passThroughShape = {
       "postgresql: of a node's own patroni.yml: patroni3: { recovery_conf: { recovery_min_apply_delay: 1h } }.",
     ),
 };
+
+type SnakeCase<Name extends string> = Name extends `${infer First}${infer Rest}`
+  ? `${First extends Lowercase<First> ? First : `_${Lowercase<First>}`}${SnakeCase<Rest>}`
+  : Name;
+type PatroniShape = {
+  [
+    Name in SettingName as (typeof SETTINGS)[Name]['component'] extends 'patroni' ? SnakeCase<Name> : never
+  ]: (typeof settingOverridesSchema.shape)[Name];
+};
+
+const RESPELLED = SETTING_ROWS.filter(([name, row]) => row.component === 'patroni' && settingLabel(name) !== name);
+const patroniShape = Object.fromEntries(
+  RESPELLED.map(([name, { unit }]) => {
+    const schema = settingOverridesSchema.shape[name];
+    return [settingLabel(name), unit === 'toggle' ? z.preprocess(asToggle, schema).optional() : schema];
+  }),
+) as unknown as PatroniShape;
+
+/** `settings` as a user writes them: Patroni's may have Patroni's spelling, such as `loop_wait`. The result has ours. */
+export const writtenSettingsSchema = settingOverridesSchema.extend(patroniShape).transform((written, context) => {
+  const settings: Record<string, unknown> = { ...written };
+  for (const [name] of RESPELLED) {
+    const label = settingLabel(name);
+    const { [label]: value, [name]: other = value } = settings;
+    Reflect.deleteProperty(settings, label);
+    if (value === undefined) continue;
+    const message = `expected ${JSON.stringify(other)}, which ${name} has`;
+    if (other !== value) context.addIssue({ code: 'custom', path: [label], message });
+    settings[name] = value;
+  }
+  return settings as SettingOverrides;
+});
 
 /** The keys of a scenario's `stack` that hold pass-through settings. */
 export interface WrittenPassThrough {

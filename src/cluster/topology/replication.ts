@@ -25,6 +25,11 @@ export function chosenSettings({ replication, settings = {} }: WrittenSettings):
   return replication === undefined ? settings : { ...SETTINGS_OF[replication], ...settings };
 }
 
+/** The settings without those that a replication mode stands for. */
+export function withoutReplication(settings: SettingOverrides): SettingOverrides {
+  return Object.fromEntries(Object.entries(settings).filter(([name]) => !(name in SETTINGS_OF.async)));
+}
+
 /** The written settings that contradict the replication mode, each with the value that the mode needs. */
 export function contradictions({ replication, settings = {} }: WrittenSettings): {
   name: keyof ReplicationSettings;

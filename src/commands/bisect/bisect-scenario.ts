@@ -13,6 +13,7 @@ import { bisect, type Bisection, type RunCommit } from './bisect.js';
 import { formatBisection } from './format.js';
 import { GitSearch } from './git-search.js';
 import { parseRequest } from '../request/request.js';
+import { resolveChoices } from '../request/choices.js';
 
 export interface BisectRequest extends Pick<JobChoices, 'out' | 'profile' | 'replication' | 'suite'> {
   good: string;
@@ -24,13 +25,13 @@ export interface BisectRequest extends Pick<JobChoices, 'out' | 'profile' | 'rep
 }
 
 /** Bisects with runs of a scenario, and writes the result as `text` to `file`. @throws as bisect and prepareJob */
-export function bisectScenario(
+export async function bisectScenario(
   name: string,
   { good, bad, patroniSource, rounds, ...chosen }: BisectRequest,
   { signal, log, openView }: JobContext & Pick<JobListener<Job>, 'openView'>,
 ): Promise<{ bisection: Bisection; text: string; file: string }> {
   const out = join(chosen.out, 'bisect');
-  const { stack } = parseRequest(chosen);
+  const stack = await resolveChoices(parseRequest(chosen).stack, { log });
   const runs: Pick<JobOutcome, 'repeatedAfter'>[] = [];
   const run: RunCommit = async (commit) => {
     // From the checkout, not the clone: reports name the source, and the clone is removed at the end.

@@ -7,6 +7,7 @@ import type { HostComparison } from './hosts.js';
 import type { RouteDistribution } from './route-analysis.js';
 import type { ConfidenceInterval } from './stats/quantile.js';
 import type { Shift } from './stats/shift.js';
+import { userOptionsSchema } from '../../scenario/file/user-options.js';
 
 /**
  * The contract of campaign.json. Measurements are in the schemas, since a resumed campaign and a later comparison read
@@ -184,6 +185,7 @@ export const campaignSchema = z.object({
   /** The user's stack file, or the options for their compose project, if one of them decided the stack. */
   stackFile: z.string().optional(),
   projectOptions: z.string().optional(),
+  userOptions: userOptionsSchema.optional(),
   /** The name of the compose project, if it is the user's. */
   topology: z.string(),
   /** The scenario's load and steps: campaigns are comparable only if these are equal. */

@@ -7,6 +7,7 @@ import {
   isWhole,
   matrixFromText,
   parseMatrix,
+  settingLabel,
   type Configuration,
   type Dimension,
   type PlannedCell,
@@ -29,6 +30,7 @@ import { loadToRun, type Choices } from '../../scenario/file/to-run.js';
 import { requireSameCluster, withoutConsent } from '../../targets/shared/identity.js';
 import { locateBaseline, writableBaseline } from './save-baseline.js';
 import { refuseFilesElsewhere, refuseSourceElsewhere } from './queue/spread-options.js';
+import { resolveChoices } from '../request/choices.js';
 
 export interface CampaignCommandOptions extends RequestOptions, Pick<Choices, 'userStack'> {
   runs?: number | undefined;
@@ -42,6 +44,8 @@ export interface CampaignCommandOptions extends RequestOptions, Pick<Choices, 'u
   maxRegression?: string | undefined;
   /** Directory of an interrupted campaign. */
   resume?: string | undefined;
+  /** Gets the progress of fetching the releases that `config` names. */
+  log?: ((line: string) => void) | undefined;
   /** The number of scenarios, if there are several. */
   among?: number | undefined;
   /** File for the JUnit report. */
@@ -84,7 +88,7 @@ export async function checkCampaign(
     });
   }
   const isKnown = !target || userStack !== undefined;
-  const choices = { ...stack, userStack, awaitsCluster: !isKnown };
+  const choices = { ...(await resolveChoices({ ...stack, userStack }, { log: options.log })), awaitsCluster: !isKnown };
   const found = await (options.resume === undefined
     ? begin(name, options, choices)
     : resume(options.resume, options.runs, userStack));
@@ -144,7 +148,8 @@ async function begin(
   const file = await findScenario(name);
   const dimensions = parseMatrix(options.matrix ?? []);
   refuseChosenTwice(dimensions, choices);
-  const load = (configuration: Configuration) => loadToRun(file, applyConfiguration(choices, configuration));
+  const load = async (configuration: Configuration) =>
+    loadToRun(file, await resolveChoices(applyConfiguration(choices, configuration), { log: options.log }));
   const cells = await planCampaign(load, dimensions, choices.awaitsCluster);
   // The first configuration stands for the campaign.
   const scenario = await load(Object.fromEntries(dimensions.filter(isWhole).map((one) => [one.name, one.values[0]])));
@@ -161,6 +166,11 @@ async function begin(
 
 /** @throws UsageError `MATRIX_INVALID` */
 function refuseChosenTwice(dimensions: readonly Dimension[], choices: Choices): void {
+  const set = dimensions.find(({ name }) => name in (choices.settings ?? {}));
+  if (set)
+    throw new UsageError(`expected ${settingLabel(set.name)} in either --set or --matrix, got both`, {
+      code: 'MATRIX_INVALID',
+    });
   const twice = dimensions.filter(isWhole).find(({ name }) => Reflect.get(choices, name) !== undefined);
   if (!twice) return;
   const message = `expected either --${twice.name} or --matrix ${twice.name}=…, got both`;

@@ -7,7 +7,7 @@ import { loadProfile } from '../../cluster/topology/profile.js';
 import { loadTopology } from '../../cluster/topology/topology.js';
 import { SETTING_ROWS } from '../../cluster/components/settings-table.js';
 import { formatBytes } from '../../core/units.js';
-import { parseMatrixValue } from './matrix-value.js';
+import { parseMatrixValue } from '../request/matrix-value.js';
 import { alignCells, matrixAsText, matrixFromText, parseMatrix, planCells } from './matrix.js';
 
 let context: StackContext;
@@ -92,7 +92,7 @@ describe('--matrix', () => {
 
   it.each([
     ['ttl', 'expected a setting with its values, name=value,value, got ttl'],
-    ['tll=20', /expected a setting \(ttl, loop_wait, .*\), got tll: did you mean ttl\?/],
+    ['tll=20', /expected a setting, got tll: did you mean ttl\?/],
     ['ttl=10,30', /^ttl=10: expected at least 20: Patroni runs a shorter ttl as 20 s.*got 10$/],
     ['synchronous_mode=on,true', 'expected different values, got one twice'],
     ['ttl=off', /^ttl=off: expected whole seconds/],

@@ -29,6 +29,7 @@ export function newCampaign(
     ...packagesOfRun(scenario.stack),
     ...dataOptionsOf(scenario.stack),
     ...(file === undefined ? {} : { stackFile: file }),
+    ...(scenario.userOptions && { userOptions: scenario.userOptions }),
     ...(project ? { projectOptions: project.options } : {}),
     topology: project?.name ?? scenario.stack.topology,
     load: scenario.load,

@@ -6,6 +6,7 @@ import { loadToRun } from '../../scenario/file/to-run.js';
 import type { Request } from '../request/request.js';
 import type { ClusterOptions } from './cluster.js';
 import { parseOptions, TEST_CLUSTER_OPTIONS } from './parse-options.js';
+import { resolveChoices } from '../request/choices.js';
 
 const DEFAULT_EXPECT = { leader: 'any', writeOutage: 'any', lostWrites: { sync: 0, async: 'bounded' } } as const;
 /** Light, to leave the machine to the application. */
@@ -37,8 +38,9 @@ export async function clusterScenario(options: ClusterOptions): Promise<{ scenar
     { ...input, expect: { ...DEFAULT_EXPECT, ...expect } },
     { clients: request.stack.clients, hasRun: true },
   );
-  const scenario = await loadToRun(input, { ...request.stack, checksVersions: true });
+  const scenario = await loadToRun(input, { ...(await resolveChoices(request.stack, options)), checksVersions: true });
   const testExpects = Object.entries(expect ?? {}).flatMap(([key, value]) => (acceptsAll(value) ? [] : key));
+  if (request.stack.rtoMs !== undefined) testExpects.push('writeOutage');
   return { scenario: { ...scenario, expect: expecting.scenario.expect, testExpects }, request };
 }
 

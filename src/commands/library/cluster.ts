@@ -15,7 +15,10 @@ export interface ClusterOptions
   extends
     Omit<TestClusterOptions, 'clients' | 'stack'>,
     Partial<
-      Omit<ScenarioInput, 'stack' | 'steps' | 'rounds' | 'expect' | 'clients' | 'clientsOption' | 'serviceOption'>
+      Omit<
+        ScenarioInput,
+        'stack' | 'steps' | 'rounds' | 'expect' | 'clients' | 'clientsOption' | 'serviceOption' | 'userOptions'
+      >
     > {
   /** A scenario's `stack`, or the path of a stack file such as the twin that `patroni-chaos import` writes. */
   stack?: string | ScenarioInput['stack'];

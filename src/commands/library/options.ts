@@ -14,8 +14,16 @@ export interface TestClusterOptions {
    * Seed for choosing targets; the same seed chooses the same targets. Default: a new one, which the result contains.
    */
   seed?: number | undefined;
-  /** The path of a stack file, as `patroni-chaos import` writes it, instead of the scenario's own stack. */
+  /** Your patroni.yml, several files of your cluster, a folder of them, or a stack file that `import` has written. */
+  config?: OneOrMore;
+  /** The other name of `config`, for one path. */
   stack?: string | undefined;
+  /** Settings that win over the scenario's and your files: `{ ttl: 25, loop_wait: 5 }`, or `'ttl=25'` as in `--set`. */
+  set?: Readonly<Record<string, string | number | boolean | undefined>> | OneOrMore;
+  /** The longest that writes may be down, for the cluster and for each client: `30s`. It adds to `expect`. */
+  rto?: string | 0 | undefined;
+  /** How much of the acknowledged writes may be lost: `0`, or a span of them such as `5s`. It adds to `expect`. */
+  rpo?: string | 0 | undefined;
   /** `fast`, `production` or `reference`, instead of the scenario's own profile. */
   profile?: string | undefined;
   /** `async`, `sync`, `strict`, `two-standbys` or `quorum`, instead of the scenario's own replication mode. */

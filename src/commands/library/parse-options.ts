@@ -18,6 +18,8 @@ import {
 import type { Request } from '../request/request.js';
 import { sortOptions } from '../request/sort-options.js';
 import type { RunScenarioOptions, TestClusterOptions } from './options.js';
+import { parsed } from '../../core/parsed.js';
+import { parseDuration } from '../../core/units.js';
 
 const text = z.string();
 const list = z
@@ -25,8 +27,21 @@ const list = z
   .transform((given) => [given].flat());
 const names = list.transform((items) => items.flatMap((item) => item.trim().split(/\s*,\s*/)));
 
+const OBJECTIVE = "expected 0, or a length with its unit: '30s'";
+const objective = z.union(
+  [z.literal(0), z.literal('0').transform(() => 0), parsed(parseDuration, OBJECTIVE)],
+  OBJECTIVE,
+);
+const settings = z
+  .record(text, z.union([text, z.number(), z.boolean(), z.undefined()]))
+  .transform((all) => Object.entries(all).flatMap(([name, value]) => (value === undefined ? [] : `${name}=${value}`)));
+
 /** The compiler asks for every choice of the command line here. */
 const STACK_SHAPE = {
+  config: list.pipe(z.array(text).min(1, 'expected at least one path')),
+  set: z.union([list, settings], 'expected settings with their values: { ttl: 25 }'),
+  rto: objective,
+  rpo: objective,
   stack: z.string("expected the path of a stack file; a stack as an object belongs in the scenario's own `stack`"),
   profile: text,
   replication: z.enum(REPLICATION_MODES),
@@ -42,7 +57,7 @@ const STACK_SHAPE = {
   backgroundClients: z.number(),
   backgroundScript: list,
   walToReplay: text,
-} satisfies Record<Exclude<keyof StackOptions, 'app' | 'appUrl'>, z.ZodType>;
+} satisfies Record<Exclude<keyof StackOptions, 'app' | 'appUrl' | 'rtoMs' | 'rpoMs'> | 'rto' | 'rpo', z.ZodType>;
 
 const TARGET_SHAPE = {
   compose: text,
@@ -61,7 +76,7 @@ const TARGET_SHAPE = {
   powerOn: text,
 } satisfies Record<Exclude<keyof RunScenarioOptions, keyof TestClusterOptions>, z.ZodType>;
 
-const RUN_OPTIONS: Record<Exclude<keyof TestClusterOptions, keyof StackOptions>, true> = {
+const RUN_OPTIONS: Record<Exclude<keyof TestClusterOptions, keyof typeof STACK_SHAPE>, true> = {
   out: true,
   seed: true,
   keep: true,
@@ -97,13 +112,13 @@ export function parseOptions(options: RunScenarioOptions, ownOptions: readonly s
     if (problems.length > 0) refuse(problems);
   }
   for (const message of unknown) process.emitWarning(`${message}. The run ignores it.`, 'PatroniChaosWarning');
-  const { allowFaults, ...choices } = data;
+  const { allowFaults, rto: rtoMs, rpo: rpoMs, ...choices } = data;
   const consent =
     Array.isArray(allowFaults) && place !== undefined
       ? { allowFaultsOn: allowFaults }
       : { allowFaults: Boolean(allowFaults) };
   const attach = place === undefined && isAttached(options) ? { attach: true } : {};
-  const all = { ...choices, ...consent, ...attach, keep: options.keep };
+  const all = { ...choices, rtoMs, rpoMs, ...consent, ...attach, keep: options.keep };
   return sortOptions(all, nameTarget(partOf(TARGET, all)));
 }
 

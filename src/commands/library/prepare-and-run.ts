@@ -6,6 +6,7 @@ import { loadToRun } from '../../scenario/file/to-run.js';
 import type { Request } from '../request/request.js';
 import type { RunOutcome } from './outcome.js';
 import type { CallOptions, JobFactory } from './run-job.js';
+import { resolveChoices } from '../request/choices.js';
 
 /** Runs a scenario with the choices of a request. @throws as runScenario */
 export function runRequest(
@@ -15,7 +16,11 @@ export function runRequest(
 ): Promise<RunOutcome> {
   const makeJob: JobFactory = async (place, userStack) => {
     const awaitsCluster = request.target && !userStack;
-    const choices = { ...request.stack, awaitsCluster, userStack, checksVersions: true };
+    const choices = {
+      ...(await resolveChoices({ ...request.stack, userStack }, options)),
+      awaitsCluster,
+      checksVersions: true,
+    };
     if (typeof source === 'string') return prepareJob(source, { ...choices, ...place });
     const scenario = await loadToRun(source, choices);
     return { scenario, ...(await resolveStack(scenario.stack)), ...place };

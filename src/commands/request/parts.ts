@@ -48,7 +48,7 @@ export const TARGET: Part<TargetOptions> = {
 export const STACK: Part<StackOptions> = {
   ...all('stored', 'stack', 'profile', 'routes', 'replication', 'clients', 'suite', 'versions', 'patroniSource'),
   ...all('stored', 'data', 'background', 'backgroundClients', 'backgroundScript', 'walToReplay', 'extension', 'locale'),
-  ...all('stored', 'app', 'appUrl'),
+  ...all('stored', 'app', 'appUrl', 'config', 'set', 'rtoMs', 'rpoMs'),
 };
 
 export const SPREAD: Part<SpreadOptions> = all('again', 'workers', 'swarm', 'queue', 'keepAll', 'allowCommands');
@@ -60,7 +60,7 @@ export const EXECUTION: Part<Execution> = {
 
 /** The user's own cluster is as it is, and takes one run at a time. */
 export const NOT_ON_PROJECTS = [
-  ...['stack', 'profile', 'replication', 'suite', 'versions', 'patroniSource'],
+  ...['config', 'set', 'stack', 'profile', 'replication', 'suite', 'versions', 'patroniSource'],
   ...['workers', 'swarm', 'queue', 'keepAll', 'attach'],
 ];
 

@@ -33,5 +33,20 @@ export type PlaceOptions = Pick<TargetOptions, 'ssh' | 'sshConfig' | 'kube' | 'c
 /** What a command chooses in the place of a scenario's `stack`. */
 export type StackOptions = Omit<
   Choices,
-  'userStack' | 'awaitsCluster' | 'checksVersions' | 'patroniUpgrade' | 'postgresqlUpgrade' | 'minorUpgrade'
->;
+  | 'userStack'
+  | 'awaitsCluster'
+  | 'checksVersions'
+  | 'patroniUpgrade'
+  | 'postgresqlUpgrade'
+  | 'minorUpgrade'
+  | 'topology'
+  | 'settings'
+  | 'userOptions'
+> & {
+  /** The cluster's files and folders, or a stack file. `stack` is its other name, for one path. */
+  config?: readonly string[] | undefined;
+  /** `name=value`, for anything that `--matrix` compares. */
+  set?: readonly string[] | undefined;
+  rtoMs?: number | undefined;
+  rpoMs?: number | undefined;
+};

@@ -12,7 +12,7 @@ export function renderStack({ stack, members, legend }: ImportedStack, command: 
     );
   const lines = [
     `Written by: ${command}`,
-    'Run a scenario on it: patroni-chaos run leader-kill --stack THIS-FILE',
+    'Run a scenario on it: patroni-chaos run leader-kill --config THIS-FILE',
     'Its keys are those of `stack:` in a scenario. Change what you like.',
     ...members.map(({ name, node }) => `${name} is ${node}`),
   ];

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { readAcceptances } from '../../audit/input/acceptance.js';
-import { addAnswers } from '../../cli/audit/answers.js';
+import { addAnswers } from '../../deployment/input/answers.js';
 import { resumeSeries, writeSeries, type SeriesResult } from '../../commands/campaign/series.js';
 import { parseRequest } from '../../commands/request/request.js';
 import { storedJson, storedPath } from './releases.js';

@@ -9,8 +9,6 @@ import { reproduceCommand } from '../output/reproduce.js';
 import type { Job } from './job.js';
 import { dataOptionsOf } from '../../scenario/file/data.js';
 import { detectAttach, formatServiceOptions } from '../../scenario/clients/service/options.js';
-import { adaptToStackFile } from '../../scenario/file/adapt.js';
-import { builtInLike } from '../../scenario/file/load.js';
 
 export interface JobChoices extends Choices {
   out: string;
@@ -28,12 +26,11 @@ export async function prepareJob(name: string, choices: JobChoices): Promise<Fil
   const { out, seed = freshSeed(), ...ofStack } = choices;
   const file = await findScenario(name);
   const scenario = await loadToRun(file, ofStack);
-  const builtIn = choices.stack !== undefined && (await builtInLike(scenario));
-  if (builtIn) await adaptToStackFile(scenario, builtIn);
   const stack = await resolveStack(scenario.stack);
   const { profile, replication, file: stackFile, project } = scenario.stack;
   const own = {
     stackFile,
+    userOptions: scenario.userOptions,
     clientsOption: scenario.clientsOption,
     ...formatServiceOptions(scenario),
     ...detectAttach(scenario),
@@ -58,7 +55,7 @@ export async function prepareJobs(
   const jobs: FileJob[] = [];
   let unfit: UsageError | undefined;
   // A bad stack file fits no scenario.
-  if (choices.stack !== undefined) await loadStackFile(choices.stack);
+  if (choices.stack !== undefined && !choices.userStack) await loadStackFile(choices.stack);
   for (const name of selected) {
     try {
       jobs.push(await prepareJob(name, choices));

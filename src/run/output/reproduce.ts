@@ -2,6 +2,7 @@ import { formatPackages, type PackagesOfRun } from '../../infra/images/packages.
 import { shellQuoted } from '../../core/shell.js';
 import type { RunResult } from '../../verdict/judge/run-result.js';
 import { scenarioArgument } from '../../scenario/file/argument.js';
+import { formatUserOptions, type UserOptions } from '../../scenario/file/user-options.js';
 
 /** The fields of a run that a command to repeat it needs. */
 type Repeatable = Pick<RunResult, 'scenario' | 'profile' | 'seed' | 'needsAttach'> & Choices;
@@ -13,6 +14,7 @@ interface Choices extends PackagesOfRun {
   clientsOption?: string | undefined;
   serviceOptions?: string | undefined;
   stackFile?: string | undefined;
+  userOptions?: UserOptions | undefined;
   dataOptions?: string | undefined;
   /** Those for a compose project that is not ours, which decides all else. */
   projectOptions?: string | undefined;
@@ -47,13 +49,16 @@ function commandOf(which: string, run: Repeatable): string {
 /** The options for what the command line may choose in the place of the scenario. */
 export function formatChoices(run: Choices & { profile: string | undefined }): string {
   const { profile, replication, chosenRoutes, stackFile, projectOptions } = run;
-  const stack = stackFile === undefined ? '' : ` --stack ${shellQuoted(stackFile)}`;
+  const own = formatUserOptions(run.userOptions);
+  // A cluster's files bring their profile.
+  const isImported = run.userOptions?.config !== undefined;
+  const stack = stackFile === undefined || isImported ? '' : ` --stack ${shellQuoted(stackFile)}`;
   const mode = replication === undefined ? '' : ` --replication ${replication}`;
   const routes = chosenRoutes === undefined ? '' : ` --routes ${chosenRoutes}`;
   const data = run.dataOptions === undefined ? '' : ` ${run.dataOptions}`;
   const listed = run.clientsOption === undefined ? '' : ` --clients ${shellQuoted(run.clientsOption)}`;
   const clients = run.serviceOptions === undefined ? listed : `${listed} ${run.serviceOptions}`;
-  if (projectOptions !== undefined) return ` ${projectOptions}${data}${routes}${clients}`;
-  const timers = profile === undefined ? '' : ` --profile ${profile}`;
-  return `${stack}${timers}${mode}${formatPackages(run)}${data}${routes}${clients}`;
+  if (projectOptions !== undefined) return ` ${projectOptions}${own}${data}${routes}${clients}`;
+  const timers = profile === undefined || isImported ? '' : ` --profile ${profile}`;
+  return `${stack}${own}${timers}${mode}${formatPackages(run)}${data}${routes}${clients}`;
 }

@@ -58,5 +58,5 @@ function withoutChoices(scenario: Scenario) {
     locales: undefined,
     fresh: false,
   };
-  return { ...scenario, stack: { ...scenario.stack, ...chosen } };
+  return { ...scenario, userOptions: undefined, stack: { ...scenario.stack, ...chosen } };
 }

@@ -1,4 +1,4 @@
-import { access } from 'node:fs/promises';
+import { access, readdir } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { UsageError } from '../../core/errors.js';
 import { scenariosDirectory } from '../../core/paths.js';
@@ -6,6 +6,7 @@ import { TRACK_RECORD } from './bug.js';
 import { EXTENSION, fileOfScenario, scenarioFiles } from './files.js';
 import { loadScenarioFile, type LoadedScenario } from './load.js';
 import { suggestScenarios } from './suggest.js';
+import { nearest } from '../../core/nearest.js';
 
 export { fileOfScenario, scenarioFiles };
 
@@ -32,15 +33,27 @@ export async function findScenario(nameOrPath: string, directory = scenariosDire
   if (await exists(nameOrPath)) return nameOrPath;
   const moved = await movedFile(nameOrPath);
   if (moved !== undefined) return moved;
-  const names = await scenarioNames(directory);
-  const near = suggestScenarios(nameOrPath.replace(/^.*\/|\.ya?ml$/g, ''), names);
-  const looksLikeFile = /\/|\.ya?ml$/.test(nameOrPath);
-  const more = near || (looksLikeFile ? ': there is no such file' : '');
+  const more = await suggestInstead(nameOrPath, await scenarioNames(directory));
   throw new UsageError(`expected the name of a scenario or the path of a .yaml file, got ${nameOrPath}${more}`, {
     code: 'SCENARIO_UNKNOWN',
     hint: 'Run `patroni-chaos list` to see all scenarios.',
   });
 }
+
+/** The end of the message about an unknown scenario. For a path, the user's own files come before the catalogue. */
+async function suggestInstead(typed: string, names: readonly string[]): Promise<string> {
+  const folder = dirname(typed);
+  const files = (await readdir(folder).catch(() => [])).filter((file) => YAML.test(file));
+  const stem = basename(typed).replace(YAML, '');
+  const same = files.find((file) => file.replace(YAML, '') === stem);
+  if (!typed.includes('/') && !YAML.test(typed))
+    return same ? `: did you mean ${same}?` : suggestScenarios(typed, names);
+  const [file] = same ? [same] : nearest(basename(typed), files);
+  const other = names.includes(stem) && !same ? stem : file && join(folder, file);
+  return `: there is no such file${other ? `; did you mean ${other}?` : ''}`;
+}
+
+const YAML = /\.ya?ml$/;
 
 /** All scenarios of a folder. @throws UsageError `SCENARIO_INVALID` for the first invalid one. */
 export async function loadScenarios(directory = scenariosDirectory()): Promise<LoadedScenario[]> {

@@ -26,6 +26,8 @@ import { fileOfScenario } from './files.js';
 import { adaptToCluster } from './adapt.js';
 import { refuseOtherFile } from './other-file.js';
 import { isVersionPath, mergeVersions, resolveBinaries } from '../../cluster/topology/origins.js';
+import { settingLabel } from '../../cluster/components/settings.js';
+import { withoutReplication } from '../../cluster/topology/replication.js';
 
 export interface LoadedScenario {
   scenario: Scenario;
@@ -114,6 +116,7 @@ export async function parseScenario(text: string, file: string, options: LoadOpt
   if (userStack) scenario.stack = inPlaceOf(scenario.stack, userStack, source);
   const builtIn = (userStack ?? clients ?? appUrl) === undefined ? undefined : await builtInLike(scenario);
   if (userStack?.project) await adaptToCluster(scenario, userStack.project, builtIn);
+  if (userStack && chosen.replication) scenario.stack.settings = withoutReplication(scenario.stack.settings);
   Object.assign(scenario.stack, Object.fromEntries(given), mergeVersions(scenario.stack, chosen));
   scenario.stack = withDataChoices(scenario.stack, dataChoices);
   await chooseClients(scenario, clients, { app, appUrl });
@@ -192,7 +195,7 @@ function inPlaceOf(
     key in data ||
     ['routes', 'firstLeader', 'fresh', 'profile'].includes(key) ||
     (key === 'topology' && topology === own.topology);
-  const decides = own.project ? 'cluster' : 'stack file';
+  const decides = own.project ? 'cluster' : 'configuration';
   const written = Object.entries(source.get(['stack']) ?? {}).filter(([key]) => !isUsed(key));
   const unused = written.map(([key, value]: [string, unknown]) => ({
     at: `${basename(source.file)}:${source.atKey(['stack', key]).line}`,
@@ -261,6 +264,8 @@ export async function problemsOnStack(
 function asWritten(path: Path, source: Places): Path {
   const [stack, section, name] = path;
   if (stack !== 'stack' || name === undefined || source.get(path) !== undefined) return path;
+  const respelled = [stack, 'settings', settingLabel(String(name))];
+  if (section === 'settings' && source.get(respelled) !== undefined) return respelled;
   const patroni = ['stack', 'patroni'];
   const elsewhere =
     section === 'settings'

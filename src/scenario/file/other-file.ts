@@ -20,15 +20,19 @@ const CLUSTER_FILES: readonly [sign: RegExp, kind: string][] = [
   [/^apiVersion:/m, 'a Kubernetes manifest'],
 ];
 
+/** Whether most of the keys of a text are those of this kind of file. */
+export function hasKeysOf(kind: keyof typeof KEYS, text: string): boolean {
+  const keys: string[] = text.match(/^[\w-]+(?=:)/gm) ?? [];
+  return 2 * keys.filter((key) => KEYS[kind].includes(key)).length > keys.length;
+}
+
 /**
  * Recognises a file of another kind, whose schema errors would help nobody. One with mostly the expected keys is left
  * to the schema.
  * @throws UsageError with `code`, and with the command that takes the file.
  */
 export function refuseOtherFile(text: string, file: string, expected: keyof typeof KEYS, code: string): void {
-  const keys: string[] = text.match(/^[\w-]+(?=:)/gm) ?? [];
-  const fits = (kind: keyof typeof KEYS): boolean =>
-    2 * keys.filter((key) => KEYS[kind].includes(key)).length > keys.length;
+  const fits = (kind: keyof typeof KEYS): boolean => hasKeysOf(kind, text);
   const refuse = (kind: string, ...hint: string[]): never => {
     throw new UsageError(`${file}:1:1: expected ${expected}, got ${kind}`, { code, hint: hint.join('\n') });
   };
@@ -38,13 +42,14 @@ export function refuseOtherFile(text: string, file: string, expected: keyof type
   if (kind !== undefined)
     refuse(
       kind,
+      'To run a scenario on a copy of your cluster:',
+      `  patroni-chaos run leader-kill --config ${path}`,
       "To check your cluster's files:",
       `  patroni-chaos audit ${folder} --static`,
-      'To run a scenario on a copy of your cluster:',
+      'To make a stack file from them:',
       `  patroni-chaos import ${folder} -o stack.yaml`,
-      '  patroni-chaos run leader-kill --stack stack.yaml',
     );
-  if (fits('a stack file') && !keys.includes('expect'))
-    refuse('a stack file', `To run a scenario on it: patroni-chaos run leader-kill --stack ${path}`);
+  if (fits('a stack file') && !/^expect:/m.test(text))
+    refuse('a stack file', `To run a scenario on it: patroni-chaos run leader-kill --config ${path}`);
   if (fits('a scenario')) refuse('a scenario', `To run it: patroni-chaos run ${path}`);
 }

@@ -5,7 +5,7 @@ import { parsed } from '../../core/parsed.js';
 import { MB, parseSize, sizeSchema } from '../../core/size.js';
 import { operationSchema, variantSchema } from '../steps/operations.js';
 import { stepSchema } from '../steps/registry.js';
-import { passThroughShape, inOnePlace } from '../../cluster/topology/pass-through-settings.js';
+import { passThroughShape, inOnePlace, writtenSettingsSchema } from '../../cluster/topology/pass-through-settings.js';
 import { changesSchema } from '../../cluster/topology/changes.js';
 import { withHaproxySettings } from '../../cluster/topology/custom-haproxy.js';
 import { customPartsShape } from '../../cluster/topology/custom-parts.js';
@@ -13,13 +13,13 @@ import { withPgbouncerSettings } from '../../cluster/topology/programs/pgbouncer
 import { packagesShape } from '../../cluster/topology/packages.js';
 import { projectSchema } from '../../cluster/topology/project.js';
 import { REPLICATION_MODES } from '../../cluster/topology/replication-modes.js';
-import { settingOverridesSchema } from '../../cluster/components/settings.js';
 import { bugSchema } from './bug.js';
 import { clientsSchema } from '../clients/schema.js';
 import { expectedClientsSchema } from './expected-clients.js';
 import { expectedDrillSchema } from './expected-drill.js';
 import { boundedSchema, COUNT, countSchema, exactCount, lengthOr, parseLength } from './limits.js';
 import { placementSchema } from './placement.js';
+import { userOptionsSchema } from './user-options.js';
 
 /** The form of a scenario file. `scenarios/schema.json` is generated from it, for editors. */
 
@@ -108,12 +108,10 @@ const expectSchema = z.strictObject(
         'How many writes an old leader may acknowledge after a newer timeline has taken writes. Any such stale ' +
           'write proves a split-brain.',
       ),
-    routedStaleWrites: countSchema
-      .optional()
-      .meta({
-        description: 'How many stale writes the load may make while its route leads to two primaries.',
-        ifAbsent: '`0`',
-      }),
+    routedStaleWrites: countSchema.optional().meta({
+      description: 'How many stale writes the load may make while its route leads to two primaries.',
+      ifAbsent: '`0`',
+    }),
     misroutes: countSchema.prefault(0).describe('How many write sessions may be routed to a read-only node.'),
     readsOnPrimary: countSchema
       .prefault(0)
@@ -228,9 +226,9 @@ const plainSchema = z.strictObject({
           'Sets synchronous_mode, synchronous_mode_strict and synchronous_node_count. async: a commit waits for no ' +
             'standby; sync: for one; strict: even while there is none; two-standbys: for two; quorum: for any one.',
         ),
-      settings: settingOverridesSchema
+      settings: writtenSettingsSchema
         .prefault({})
-        .describe('Settings that differ from the profile: ttl, loopWait, synchronousMode, haproxyRwCheck …'),
+        .describe('Settings that differ from the profile: ttl, loop_wait or loopWait, haproxyRwCheck …'),
       ...passThroughShape,
       ...customPartsShape,
       etcdQuota: sizeSchema(4 * MB, 64 * MB)
@@ -240,7 +238,7 @@ const plainSchema = z.strictObject({
         ),
       changes: changesSchema.optional(),
       project: projectSchema.optional(),
-      file: z.string().optional().describe('The stack file that all this comes from (`--stack`).'),
+      file: z.string().optional().describe('The files that all this comes from (`--config`).'),
       routes: z
         .array(z.string(), { error: 'expected a list of routes: [haproxy, libpq]' })
         .min(1, 'expected at least one route')
@@ -289,6 +287,10 @@ const plainSchema = z.strictObject({
     .optional()
     .meta({ readOnly: true })
     .describe('What `--app` and `--url` said, for the command that repeats the run.'),
+  userOptions: userOptionsSchema
+    .optional()
+    .meta({ readOnly: true })
+    .describe('What `--config`, `--set`, `--rto` and `--rpo` said. The two limits hold in addition to `expect`.'),
   steady: durationOr('2500ms', 'Undisturbed load before the first fault.'),
   after: durationOr('1s', 'Undisturbed load after the cluster has recovered.'),
   failoverTimeout: duration('How long `until-failover` waits; 3min by default.').optional(),

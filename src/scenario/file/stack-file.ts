@@ -9,6 +9,9 @@ import { withDataPaths } from './data-files.js';
 import { refuseOtherFile } from './other-file.js';
 import { resolveFolders } from '../clients/service/options.js';
 import { isVersionPath, resolveBinaries } from '../../cluster/topology/origins.js';
+import { SETTING_NAMES, settingLabel, type SettingOverrides } from '../../cluster/components/settings.js';
+import { chosenSettings, contradictions } from '../../cluster/topology/replication.js';
+import { UsageError } from '../../core/errors.js';
 
 const INVALID = 'STACK_INVALID';
 /** A scenario that asks nothing of its stack. */
@@ -49,12 +52,39 @@ export async function stackFrom(written: object, file: string): Promise<Scenario
   return parseStack(stringify(written), file);
 }
 
+/**
+ * Returns the stack of a scenario with the settings of `--set`.
+ * @throws UsageError `SETTINGS_REFUSED` if the scenario could not run with them.
+ */
+export async function applySettings(
+  scenario: Scenario,
+  settings: SettingOverrides,
+  checksVersions: boolean,
+): Promise<Scenario['stack']> {
+  const { replication, ...withoutMode } = scenario.stack;
+  const stack =
+    contradictions({ replication, settings }).length === 0
+      ? { ...scenario.stack, settings: { ...scenario.stack.settings, ...settings } }
+      : { ...withoutMode, settings: { ...chosenSettings(scenario.stack), ...settings } };
+  const problems = await problemsOnStack({ ...scenario, stack }, NOWHERE, checksVersions);
+  if (problems.length === 0) return stack;
+  const names = new RegExp(`\\b(?:${SETTING_NAMES.join('|')})\\b`, 'g');
+  const lines = problems.map(({ message }) => `--set: ${message.replaceAll(names, settingLabel)}`);
+  const hint = 'You can change several settings at once: --set ttl=25 --set loop_wait=5 --set retry_timeout=10';
+  throw new UsageError(lines.join('\n'), { code: 'SETTINGS_REFUSED', hint });
+}
+
+/** A scenario that asks nothing of this stack. */
+export function makeBareScenario(stack: Scenario['stack']): Scenario {
+  return { ...scenarioSchema.parse(ANY), stack };
+}
+
 function resolvePaths(stack: Scenario['stack'], file: string): Scenario['stack'] {
   return resolveBinaries(withDataPaths(stack, dirname(file)), dirname(file));
 }
 
 function problemsOf(stack: Scenario['stack'], places: Places): Promise<Problem[]> {
-  return problemsOnStack({ ...scenarioSchema.parse(ANY), stack }, places, true);
+  return problemsOnStack(makeBareScenario(stack), places, true);
 }
 
 /** A copy without the keys that YAML would leave out. JSON would lose an infinite number. */

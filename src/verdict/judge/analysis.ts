@@ -47,6 +47,7 @@ import { measureHarmlessCut } from './failover/harmless-cut.js';
 import type { CancelledCounts, HarmlessCut } from './run-result.js';
 import { findNodeErrors, type NodeError } from './rejoin/node-errors.js';
 import { findNodesWithoutRewind } from './cluster/configuration.js';
+import { applyObjectives } from './objectives.js';
 
 /**
  * What the judge concludes from a history. Each part is computed once, when it is first asked for. A part that crashes
@@ -84,16 +85,23 @@ export interface Analysis {
   readonly blindness: readonly Blindness[];
   readonly harness: HarnessHealth;
   readonly machine: MachineHealth;
+  /** The same run with the scenario's own expectations; null unless `--rto` or `--rpo` have replaced some. */
+  readonly withoutObjectives: Analysis | null;
 }
 
 export function analyse(written: Scenario, events: readonly HistoryEvent[]): Analysis {
   const facts = indexFacts(events, written.load);
   facts.nodesWithoutRewind = findNodesWithoutRewind(written.stack, facts.patroniNodes);
-  const scenario = orElse(() => adaptToRun(written, facts), written);
+  const adapted = orElse(() => adaptToRun(written, facts), written);
+  const scenario = applyObjectives(adapted, 1000 / facts.writePacingMs);
   const predictOf = (of: Facts, leadership: Leadership, milestones: Milestones) =>
     predictionsOf({ facts: of, injections: analysis.injections, milestones }, leadership);
   const analysis: Analysis = lazily<Analysis>({
     scenario: () => scenario,
+    withoutObjectives: () =>
+      scenario === adapted
+        ? null
+        : (Object.create(analysis, { scenario: { value: { ...adapted, userOptions: undefined } } }) as Analysis),
     facts: () => facts,
     injections: () => causesOf(facts, scenario),
     leadership: ({ injections }) => leadershipOf(facts, injections),

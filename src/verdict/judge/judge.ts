@@ -35,6 +35,7 @@ import { orElse } from './or-else.js';
 import { failoverResult, intervalOf, timingsOf } from './timings.js';
 import { explainCause, type Explanation } from './explain-cause.js';
 import { detectAttach, formatServiceOptions } from '../../scenario/clients/service/options.js';
+import { OF_OBJECTIVES, pickWorse } from './objectives.js';
 
 const UNEXPLAINED: Explanation = { sentences: [] };
 const UNKNOWN_LEADER = { before: null, after: null, timelineBefore: null, timelineAfter: null };
@@ -48,7 +49,8 @@ export function judge(written: Scenario, events: readonly HistoryEvent[], harnes
   const { facts, scenario } = analysis;
   const checks: Check[] = [];
   for (const definition of CHECKS) {
-    const check = runCheck(definition, analysis, checks);
+    const own = OF_OBJECTIVES.includes(definition.name) ? analysis.withoutObjectives : null;
+    const check = pickWorse(runCheck(definition, analysis, checks), own && runCheck(definition, own, checks));
     const isShown = !neverBegan(facts) || (hasTag(definition.name, 'before-load') && check?.verdict === 'fail');
     if (check && isShown) checks.push(check);
   }
@@ -104,6 +106,7 @@ export function judge(written: Scenario, events: readonly HistoryEvent[], harnes
     ...(analysis.nodeErrors.length > 0 && { nodeErrors: [...analysis.nodeErrors] }),
     knownBugs,
     ...(scenario.stack.file === undefined ? {} : { stackFile: scenario.stack.file }),
+    ...(scenario.userOptions && { userOptions: scenario.userOptions }),
     ...(scenario.stack.project === undefined ? {} : { projectOptions: scenario.stack.project.options }),
     ...(scenario.stack.project && facts.vipMoves.length > 0 && { virtualIps: holdingsOf(facts) }),
     ...(scenario.stack.changes === undefined ? {} : { changes: scenario.stack.changes }),

@@ -22,6 +22,7 @@ import type { Unanswered } from './outage/unanswered.js';
 import type { Difference } from '../../history/cluster-state.js';
 import type { TestError } from '../../history/test-failed.js';
 import type { Placement } from '../../history/placement.js';
+import type { UserOptions } from '../../scenario/file/user-options.js';
 
 /** The result of a run: the contract of run.json. Times in ms since the run began, lengths in ms. */
 
@@ -373,6 +374,8 @@ export interface RunResult extends PackagesOfRun, VersionStamp {
   knownBugs?: BugOfRun[];
   /** The stack file that the command line chose. Absent where it chose none. */
   stackFile?: string;
+  /** What `--config`, `--set`, `--rto` and `--rpo` said. */
+  userOptions?: UserOptions;
   /** The options of `run` for a compose project that is not ours. Absent without one. */
   projectOptions?: string;
   /** Where the DCS's leader and the virtual IP were before the fault, if the scenario has a `placement`. */

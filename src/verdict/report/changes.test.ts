@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { formatChanges } from './changes.js';
 import { renderHtml } from './html.js';
 import { renderMarkdown } from './markdown.js';
 import { exampleRun } from './testing/example.js';
@@ -12,19 +11,6 @@ const changes = [
 ];
 
 describe("what differs from a user's configuration", () => {
-  it('is listed by reason in the terminal', () => {
-    expect(formatChanges(changes).split('\n')).toEqual([
-      '3 differences from your configuration:',
-      `  ${PATH}`,
-      '    haproxy.cfg:3   chroot /var/lib/haproxy',
-      '    haproxy.cfg:7   stats socket /run/<a>',
-      '  changed: the address of the container',
-      '    haproxy.cfg:28  bind 10.0.0.9:5000',
-      '',
-    ]);
-    expect(formatChanges([])).toBe('');
-  });
-
   it('is in the reports, and only there where there is any', () => {
     const { result, events } = exampleRun();
     const changed = { ...result, changes };

@@ -25,16 +25,3 @@ export function countChanges(changes: Changes = [], isUntouched = false): string
   if (isUntouched) return `${formatCount(changes.length, 'line')} of your configuration not considered`;
   return `${formatCount(changes.length, 'difference')} from your configuration`;
 }
-
-/** All of them for a terminal, grouped by reason. */
-export function formatChanges(changes: Changes = [], isUntouched = false): string {
-  if (changes.length === 0) return '';
-  const width = Math.max(...changes.map(({ at, routine }) => (routine ? 0 : at.length)));
-  const groups = groupedChanges(changes).flatMap(({ why, lines }) => [
-    `  ${why}`,
-    ...lines.map(({ at, was }) => `    ${at.padEnd(width)}  ${was}`),
-  ]);
-  const routine = formatRoutineChanges(changes);
-  if (routine !== '') groups.push(`  ${routine}`);
-  return `${[`${countChanges(changes, isUntouched)}:`, ...groups].join('\n')}\n`;
-}

@@ -13,6 +13,7 @@ import type {
 import { describeRoute } from '../judge/routes/describe-route.js';
 import { formatFates } from '../judge/writes/cancelled-commits.js';
 import type { CheckName } from '../judge/checks/index.js';
+import type { UserOptions } from '../../scenario/file/user-options.js';
 
 export { roughly } from '../../core/units.js';
 
@@ -255,11 +256,16 @@ export function describeServiceOutage({ timings }: RunResult): string {
 export function formatProfile({
   profile,
   projectOptions,
+  stackFile,
+  userOptions,
 }: {
   profile: string;
+  stackFile?: string | undefined;
+  userOptions?: UserOptions | undefined;
   projectOptions?: string | undefined;
 }): string {
-  if (projectOptions === undefined) return `profile ${profile}`;
+  const settings = userOptions?.set ? ` with ${userOptions.set.join(', ')}` : '';
+  if (projectOptions === undefined) return `${stackFile ?? `profile ${profile}`}${settings}`;
   if (projectOptions.startsWith('--kube')) return 'your pods';
   return projectOptions.startsWith('--ssh') ? 'your hosts' : 'your compose project';
 }

@@ -21,7 +21,7 @@ export function commandOf(result: CampaignResult, scenario = result.scenario): s
 
 /** The options that all cells share. The matrix says the rest, and a stack file brings its own profile. */
 export function formatSharedChoices(campaign: Campaign): string {
-  const { matrix, profile, replication, stackFile } = campaign;
+  const { matrix, profile, replication, stackFile, userOptions } = campaign;
   const hasOneProfile = !('profile' in matrix) && !profile.includes(', ');
   const keepShared = (chosen: Campaign['origins'] = {}): Campaign['origins'] =>
     Object.fromEntries(Object.entries(chosen).filter(([program]) => !(program in matrix)));
@@ -32,5 +32,10 @@ export function formatSharedChoices(campaign: Campaign): string {
     profile: hasOneProfile ? profile : undefined,
     replication: 'replication' in matrix ? undefined : replication,
     stackFile: 'stack' in matrix ? undefined : stackFile,
+    userOptions: {
+      ...userOptions,
+      ...('stack' in matrix && { config: undefined }),
+      profile: 'stack' in matrix || !hasOneProfile ? undefined : userOptions?.profile,
+    },
   });
 }

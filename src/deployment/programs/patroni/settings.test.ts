@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { formatChanges } from '../../../verdict/report/changes.js';
 import { twinOf } from '../../sources/testing/twin-of.js';
 
 const dcs = (...lines: string[]): string => `bootstrap:\n  dcs:\n${lines.map((line) => `    ${line}\n`).join('')}`;
@@ -164,12 +163,12 @@ describe('the twin', () => {
     expect(text).not.toMatch(/hunter|192\.0/);
   });
 
-  it('lists first what can change a result, and routine differences in one line', async () => {
+  it('lists first what can change a result, and routine differences last', async () => {
     const { stack } = await twinOf('scope: a\nlog: { level: INFO }\nwatchdog: { mode: required }');
-    const lines = formatChanges(stack.changes).trimEnd().split('\n');
-    expect(lines[1]).toContain('an emulated device');
-    expect(lines.at(-1)).toContain('2 routine');
-    expect(lines.join()).not.toContain('scope');
+    const { changes = [] } = stack;
+    expect(changes[0]?.why).toContain('an emulated device');
+    expect(changes.slice(-2)).toEqual(changes.filter(({ routine }) => routine));
+    expect(changes.slice(-2).map(({ was }) => was)).toContain('scope');
   });
 });
 

@@ -50,11 +50,12 @@ function judgePools(analysis: Analysis): Finding | null {
 
 /** The pool that came closest to the user's limit, or went furthest beyond it. */
 function findWorstPool(analysis: Analysis): { port: string; limit: Comparison; outage: PartialOutage } | undefined {
-  const { expect, isBuiltIn, hasBuiltInLimit } = analysis.scenario;
-  if (isBuiltIn || hasBuiltInLimit) return undefined;
+  const { expect, isBuiltIn, hasBuiltInLimit, userOptions } = analysis.scenario;
+  const isOurs = isBuiltIn ?? hasBuiltInLimit;
+  if (isOurs && userOptions?.rtoMs === undefined) return undefined;
   const pools = [
     { port: 'write', pool: 'writer', limit: expect.writeOutage },
-    { port: 'read', pool: 'reader', limit: expect.readOutage },
+    { port: 'read', pool: 'reader', limit: isOurs ? 'any' : expect.readOutage },
   ] as const;
   const limited = pools.flatMap(({ port, pool, limit }) => {
     if (!(limit instanceof Comparison) || !limit.operator.startsWith('<')) return [];

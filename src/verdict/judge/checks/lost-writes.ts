@@ -28,6 +28,7 @@ export const lostWrites = defineCheck({
   tags: ['ledger', 'replication-mode'],
   machineCanExplain: false,
   hazard: (analysis) => {
+    if (analysis.scenario.userOptions?.rpoMs !== undefined) return undefined;
     const expectation = expectedOf(analysis);
     const wantsLoss = expectation instanceof Comparison && !expectation.holds(0);
     return wantsLoss || beyondReplication(analysis, new Set(analysis.ledger.lost)) !== null
@@ -76,8 +77,9 @@ export function isLostToFailover(analysis: Analysis): boolean {
 /** For a run that passed: why its lost writes are allowed, and how to forbid them. Empty if it lost none. */
 export function describeAllowedLoss(analysis: Analysis): string {
   const { ledger, clients, scenario, facts, injections } = analysis;
-  if (ledger.lost.length === 0 && !clients.some(({ lost }) => lost)) return '';
+  if (ledger.lost.length === 0 && !clients.some(({ lost }) => lost)) return describeLuckyRpo(analysis);
   const expectation = expectedOf(analysis);
+  if (scenario.userOptions?.rpoMs !== undefined) return 'The loss is within your RPO.';
   if (expectation instanceof Comparison && !expectation.holds(ledger.lost.length))
     return 'The loss is a known hazard, which fails the run without knownHazards: pass.';
   const why =
@@ -88,7 +90,13 @@ export function describeAllowedLoss(analysis: Analysis): string {
   const allowed = `${why}${isPreventable ? ', and synchronous_mode prevents it' : ''}.`;
   // `watch` has no expectations of the user's.
   if (injections.some(({ seenMode }) => seenMode !== null)) return allowed;
-  return `${allowed} ${scenario.expect.drill ? 'Give --rpo 0' : "Set the scenario's expect.lostWrites to 0"} to fail on any loss.`;
+  return `${allowed} ${scenario.testExpects ? 'Give rpo: 0' : 'Give --rpo 0'} to fail on any loss.`;
+}
+
+/** An audit rules such an RPO out by the settings. A run can only tell what happened in it. */
+function describeLuckyRpo({ scenario, facts }: Analysis): string {
+  if (scenario.userOptions?.rpoMs === undefined || facts.config?.patroni.synchronousMode !== false) return '';
+  return 'This run met your RPO, but replication is asynchronous: another failover can lose writes.';
 }
 
 export function expectedOf(analysis: Analysis): Comparison | 'bounded' | null {

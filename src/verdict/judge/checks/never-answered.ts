@@ -12,7 +12,8 @@ export const neverAnswered = defineCheck({
   needs: { acknowledgedWrites: true },
   abortCanExplain: isCutShort,
   judge: (analysis) => {
-    const expectation = analysis.scenario.expect.drill?.hungSessions;
+    const { expect, userOptions } = analysis.scenario;
+    const expectation = expect.drill?.hungSessions ?? userOptions?.rtoMs;
     if (expectation === undefined) return null;
     const { text = '', evidence = [], tried = 0 } = analysis.unanswered ?? {};
     const { count } = neverAnsweredOf(analysis);

@@ -4,6 +4,7 @@ import { durationOf } from '../outage/outage.js';
 import { strandedAtMs } from '../routes/stranded.js';
 import { isCutShort } from '../outage/downtime.js';
 import { faultTimeOf } from './until-heal.js';
+import { FROZEN_CONNECTIONS } from '../../../cluster/components/known-bugs/table.js';
 
 /** Sessions that still hang this long after the cluster's outage are not about to end with it. */
 export const HANG_MS = 10_000;
@@ -46,7 +47,9 @@ export function describeHang({ client }: Hang): string {
  * every cluster. `bug` is a known one that explains some of them.
  */
 export function neverAnsweredOf({ scenario, unanswered }: Analysis): { count: number; bug?: string | undefined } {
-  const { excusedBugs = [] } = scenario.expect.drill ?? {};
+  // As in an audit, a bug of the test cluster's own HAProxy misses no RTO.
+  const ofTestCluster = scenario.stack.project || scenario.stack.versions?.['haproxy'] ? [] : [FROZEN_CONNECTIONS.id];
+  const excusedBugs = scenario.expect.drill ? (scenario.expect.drill.excusedBugs ?? []) : ofTestCluster;
   const places = (unanswered?.places ?? []).filter(({ bug }) => bug === undefined || !excusedBugs.includes(bug));
   return {
     count: places.reduce((sum, { hung, stranded = 0 }) => sum + hung - stranded, 0),

@@ -2,13 +2,14 @@ import { existsSync, statSync } from 'node:fs';
 import { dirname, isAbsolute, join } from 'node:path';
 import { InvalidArgumentError } from 'commander';
 import { isAlias, isNode, isScalar, parseDocument, type Document } from 'yaml';
-import { isFactKey, readAnswersFile, type AcceptOptions } from '../../audit/input/acceptance.js';
-import type { PlaceOptions, SourceOptions } from '../../commands/request/parts.js';
+import type { PlaceOptions, SourceOptions } from './options.js';
+import { z } from 'zod';
 import { didYouMean } from '../../core/nearest.js';
-import { refusal } from '../../core/yaml/source.js';
+import { refusal, type YamlSource } from '../../core/yaml/source.js';
 import { namesPlace } from '../../targets/place.js';
-import { parseRunning } from '../options/package-options.js';
-import { parseExtraVars, parseNodes, parseWatchdog } from './fact-options.js';
+import { parseExtraVars, parseNodes, parseRunning, parseWatchdog } from './parse-facts.js';
+import { readUserText } from '../../core/user-text.js';
+import { readYaml } from '../../core/yaml/read.js';
 
 /** The facts in the file of answers. Each is an option, written as `--nodes: 3` or `--running etcd: 3.5.16`. */
 
@@ -16,8 +17,11 @@ const ANSWERS_FILE = 'audit-answers.yaml';
 
 type Facts = Omit<SourceOptions, 'paths' | 'url'>;
 type Options = SourceOptions &
-  PlaceOptions &
-  AcceptOptions & { stack?: string | undefined; compose?: string | undefined };
+  PlaceOptions & {
+    acceptFile?: readonly string[] | undefined;
+    stack?: string | undefined;
+    compose?: string | undefined;
+  };
 /** Adds one value to the facts so far. `locate` makes a path relative to the file. */
 type AddFact = (text: string, before: Facts, locate: (path: string) => string) => Facts;
 
@@ -70,6 +74,20 @@ function mergeFacts<Later extends Facts>(earlier: Facts, later: Later): Later {
     ...(earlier.running && { running: { ...earlier.running, ...later.running } }),
     ...(earlier.extraVars && { extraVars: { ...earlier.extraVars, ...later.extraVars } }),
   };
+}
+
+/** Whether a key in the file of answers states a fact. No warning or part has such a name. */
+export function isFactKey(key: string): boolean {
+  return key.startsWith('--');
+}
+
+/** @throws UsageError unless the file is a map. A file that has only comments left says nothing. */
+export async function readAnswersFile(
+  file: string,
+): Promise<{ entries: [string, unknown][]; source: YamlSource; text: string }> {
+  const text = await readUserText(file, 'a file of answers');
+  const { value, source } = readYaml(text, z.record(z.string(), z.unknown()).nullish(), { file, code: 'ACCEPT' });
+  return { entries: Object.entries(value ?? {}), source, text };
 }
 
 async function readFacts(file: string): Promise<Facts> {

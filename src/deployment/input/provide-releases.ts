@@ -1,10 +1,9 @@
 import { EnvironmentError, messageOf } from '../../core/errors.js';
 import { connectEngine } from '../../infra/docker/engine.js';
 import type { Packages } from '../../infra/images/packages.js';
-import { log } from '../run/run-progress.js';
 
 /** Fetches the releases of a twin. Without an engine, that is left to its first run. @throws as fetchReleases */
-export async function provideReleases(packages: Packages): Promise<void> {
+export async function provideReleases(packages: Packages, log: (line: string) => void): Promise<void> {
   const engine = await connectEngine().catch((error: unknown) => {
     if (error instanceof EnvironmentError) return undefined;
     throw error;

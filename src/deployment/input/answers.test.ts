@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { writeTree } from '../../deployment/sources/testing/write-tree.js';
+import { writeTree } from '../sources/testing/write-tree.js';
 import { addAnswers } from './answers.js';
-import { parseExtraVars } from './fact-options.js';
+import { parseExtraVars } from './parse-facts.js';
 
 async function readVariables(text: string): Promise<unknown> {
   const options = { paths: [writeTree({ 'audit-answers.yaml': text })], extraVars: undefined };

@@ -1,0 +1,73 @@
+import { findDcs } from '../../cluster/components/dcs-models.js';
+import { membersAt } from '../../cluster/components/sites.js';
+import { isHarmless, migrateChange, type Difference } from '../../cluster/topology/changes.js';
+import type { Topology } from '../../cluster/topology/topology.js';
+import { plural } from '../../core/units.js';
+import { findPatroniRelease, findPostgresqlMajor } from '../../infra/images/packages.js';
+import type { Scenario } from '../../scenario/file/schema.js';
+import { clip } from '../../verdict/report/terminal/text.js';
+import { measureStderr } from '../messages.js';
+
+/**
+ * Says in at most five lines which cluster is made of a user's configuration, and what it may not have in common with
+ * theirs. `details` names the place that lists everything: "the report".
+ */
+export function summarizeConfig(
+  { stack, userOptions }: Pick<Scenario, 'stack' | 'userOptions'>,
+  topology: Topology,
+  details: string,
+  width = measureStderr(),
+): string {
+  const changes = (stack.changes ?? []).filter(({ routine }) => !routine).map(migrateChange);
+  const list = (label: string, items: readonly string[]): string[] => fitList(`  ${label}: `, items, width);
+  const locate = ({ was, at }: Difference): string => `${was} (${at})`;
+  if (stack.project)
+    return [
+      `This run does not consider some of your configuration (see ${details}):`,
+      ...list('Lines', changes.map(locate)),
+    ].join('\n');
+  // What can change a result comes first.
+  const sorted = changes.toSorted((a, b) => Number(isHarmless(a)) - Number(isHarmless(b)));
+  const isAssumed = ({ at, kind }: Difference): boolean => at === 'not known' || kind === 'assumed';
+  const assumed = sorted.filter(isAssumed).map(({ was }) => was);
+  const settings = userOptions?.set ? ` with ${userOptions.set.join(', ')}` : '';
+  return [
+    `Test cluster from ${stack.file ?? 'your configuration'}${settings} (details in ${details}):`,
+    `  ${describeShape(stack, topology)}`,
+    `  Versions: ${describeVersions(stack, assumed.includes('versions'))}`,
+    ...list(
+      'Assumed',
+      assumed.filter((subject) => subject !== 'versions'),
+    ),
+    ...list('Changed or left out', sorted.filter((one) => !isAssumed(one)).map(locate)),
+  ].join('\n');
+}
+
+function describeShape({ routes }: Scenario['stack'], topology: Topology): string {
+  const dcs = findDcs(topology.services);
+  const [route] = routes ?? Object.keys(topology.routes);
+  const parts = [
+    plural(membersAt(topology.services).length, 'Patroni node'),
+    dcs && plural(dcs.members, `${dcs.model.title} member`),
+    route === 'libpq' ? 'no proxy (clients list all hosts)' : `clients connect through ${route}`,
+  ];
+  return parts.filter(Boolean).join(', ');
+}
+
+function describeVersions(stack: Scenario['stack'], areUnknown: boolean): string {
+  const patroni = stack.patroniSource === undefined ? findPatroniRelease(stack) : `from ${stack.patroniSource}`;
+  const isChosen = (stack.versions?.['patroni'] ?? stack.versions?.['postgresql'] ?? stack.patroniSource) !== undefined;
+  return `${areUnknown && !isChosen ? 'not given, using ' : ''}Patroni ${patroni} and PostgreSQL ${findPostgresqlMajor(stack)}`;
+}
+
+/** One line with as many items as fit, and the count of the others; none without items. */
+function fitList(start: string, all: readonly string[], width: number): string[] {
+  const items = [...new Set(all)];
+  const more = (shown: number): string => (shown < items.length ? ` and ${items.length - shown} more` : '');
+  const format = (shown: number): string => `${start}${items.slice(0, shown).join(', ')}`;
+  const shown = Math.max(
+    1,
+    items.findLastIndex((_, index) => (format(index + 1) + more(index + 1)).length <= width) + 1,
+  );
+  return items.length === 0 ? [] : [clip(format(shown), width - more(shown).length) + more(shown)];
+}

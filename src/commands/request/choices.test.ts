@@ -1,0 +1,149 @@
+import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+// Loaded on demand otherwise, within the first test's time.
+import '../../deployment/input/read-config.js';
+import { prepareJob } from '../../run/jobs/prepare.js';
+import { parseScenario } from '../../scenario/file/load.js';
+import { findScenario } from '../../scenario/file/find.js';
+import { checkCampaign } from '../campaign/check-campaign.js';
+import { formatSharedChoices } from '../campaign/report/command.js';
+import { clusterScenario } from '../library/cluster-scenario.js';
+import { resolveChoices } from './choices.js';
+import { parseSet } from './matrix-option.js';
+import type { StackOptions } from './parts.js';
+
+const folder = mkdtempSync(join(tmpdir(), 'choices-'));
+
+function write(name: string, text: string): string {
+  const path = join(folder, name);
+  mkdirSync(join(path, '..'), { recursive: true });
+  writeFileSync(path, text);
+  return path;
+}
+
+const PATRONI = `scope: orders
+name: pg1
+restapi: { listen: 0.0.0.0:8008 }
+etcd3: { hosts: 192.0.2.1:2379 }
+bootstrap:
+  dcs: { ttl: 40, loop_wait: 5, retry_timeout: 8 }
+postgresql: { listen: 0.0.0.0:5432, data_dir: /data }
+`;
+const patroni = write('cluster/patroni.yml', PATRONI);
+const stackFile = write('stack.yaml', 'settings: { ttl: 40, loop_wait: 5, retry_timeout: 8 }\n');
+
+const prepare = async (options: StackOptions, name = 'leader-kill') =>
+  prepareJob(name, { ...(await resolveChoices(options)), out: folder, seed: 1 });
+
+describe('--config', () => {
+  it.each<StackOptions>([
+    { config: [patroni] },
+    { config: [join(folder, 'cluster')] },
+    { config: [stackFile] },
+    { stack: patroni },
+    { set: [`config=${patroni}`] },
+  ])('takes %o', async (options) => {
+    expect((await prepare(options)).settings).toMatchObject({ ttl: 40, loopWait: 5, retryTimeout: 8 });
+  });
+
+  it('is in the command that repeats the run, with the settings and the limits', async () => {
+    const job = await prepare({ config: [patroni], set: ['ttl=25'], rtoMs: 30_000, rpoMs: 0 });
+    expect(job.settings).toMatchObject({ ttl: 25, loopWait: 5 });
+    expect(job.reproduce).toContain(`run leader-kill --config ${patroni} --set ttl=25 --rto 30s --rpo 0 --suite`);
+  });
+
+  it('takes the facts of the answers in its folder, as import does', async () => {
+    write('answered/patroni.yml', PATRONI);
+    write('answered/audit-answers.yaml', '--nodes: 2\n');
+    const { topology } = await prepare({ config: [join(folder, 'answered')] });
+    expect(topology.services.filter(({ role }) => role === 'patroni')).toHaveLength(2);
+  });
+
+  it.each([
+    ['typo.yaml', 'topology: haproxy\nsettings: { ttl: soon }\n', /typo.yaml:2:18: /],
+    ['scenario.yaml', 'name: a\nsteps: []\nexpect: {}\n', /got a scenario/],
+    ['broken.yml', PATRONI.replace('ttl: 40', 'ttl: ${TTL}'), /broken.yml:6:\d+: /],
+  ])('refuses %s for what is wrong with it', async (name, text, message) => {
+    await expect(prepare({ config: [write(name, text)] })).rejects.toThrow(message);
+  });
+
+  it('lets --replication win over the files', async () => {
+    expect((await prepare({ config: [patroni], replication: 'sync' })).settings.synchronousMode).toBe(true);
+  });
+});
+
+describe('--set', () => {
+  it('reads any spelling and any separator', () => {
+    const name = fc.constantFrom('loop_wait', 'loopWait', 'loop-wait');
+    const check = fc.property(
+      name,
+      fc.integer({ min: 1, max: 9 }),
+      fc.constantFrom('', 's'),
+      fc.constantFrom(',', ', '),
+      (written, seconds, unit, comma) => {
+        const found = parseSet([`${written}=${seconds}${unit}${comma}ttl=40`]).map((one) => [one.name, one.values]);
+        expect(found).toEqual([
+          ['loopWait', [seconds]],
+          ['ttl', [40]],
+        ]);
+      },
+    );
+    fc.assert(check, { seed: 1, numRuns: 30 });
+  });
+
+  it.each<[StackOptions, RegExp]>([
+    [{ set: ['ttl'] }, /one setting with one value/],
+    [{ set: ['ttl=20,30'] }, /one setting with one value/],
+    [{ set: ['tll=20'] }, /did you mean ttl/],
+    [{ set: ['ttl=20', 'ttl=30'] }, /each setting once/],
+    [{ set: ['ttl=20'], config: [patroni] }, /^--set: expected loop_wait \+ 2 × retry_timeout ≤ ttl/],
+    [{ set: ['profile=fast'], profile: 'production' }, /got both/],
+    [{ set: ['topology=consul'], config: [patroni] }, /got both/],
+  ])('refuses %o', async (options, message) => {
+    await expect(prepare(options)).rejects.toThrow(message);
+  });
+
+  it('fits a built-in scenario to the setting', async () => {
+    const { scenario } = await prepare({ set: ['failsafe_mode=on'] }, 'etcd-quorum-loss');
+    expect(scenario.expect.leader).toBe('stays');
+  });
+});
+
+it('a campaign and the library take the same options', async () => {
+  const userOptions = { config: [patroni], set: ['ttl=25'], rtoMs: 30_000, rpoMs: 0 };
+  const { campaign, cells } = await checkCampaign('leader-kill', {
+    ...userOptions,
+    matrix: ['loop_wait=2,4'],
+    out: folder,
+    json: false,
+  });
+  expect(cells.map(({ settings, scenario }) => [settings.ttl, settings.loopWait, scenario.userOptions])).toEqual([
+    [25, 2, userOptions],
+    [25, 4, userOptions],
+  ]);
+  expect(formatSharedChoices(campaign)).toContain(`--config ${patroni} --set ttl=25 --rto 30s --rpo 0`);
+  const { scenario } = await clusterScenario({ config: patroni, set: { ttl: 25 }, rto: '30s', rpo: 0 });
+  expect([scenario.stack.settings.ttl, scenario.userOptions]).toEqual([25, userOptions]);
+});
+
+describe("Patroni's spelling in a scenario", () => {
+  const parse = (settings: string) =>
+    parseScenario(`name: a\nstack:\n  settings: { ${settings} }\nexpect: { leader: any, writeOutage: any }`, 'a.yaml');
+
+  it('gives the same settings as ours', async () => {
+    const { scenario } = await parse('loop_wait: 5, synchronous_mode: on, failsafe_mode: on');
+    expect(scenario.stack.settings).toEqual({ loopWait: 5, synchronousMode: true, failsafeMode: true });
+  });
+
+  it.each(['loopWait: 4, loop_wait: 5', 'ttl: 20,     loop_wait: 50'])('refuses %s at its place', async (settings) => {
+    await expect(parse(settings)).rejects.toThrow(/^a.yaml:3:39: /);
+  });
+});
+
+it('a missing scenario file is not taken for a mistyped name', async () => {
+  const file = write('slo.yaml', '');
+  await expect(findScenario(join(folder, 'slo.yml'))).rejects.toThrow(`there is no such file; did you mean ${file}?`);
+});

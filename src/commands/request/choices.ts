@@ -1,0 +1,81 @@
+import { statSync } from 'node:fs';
+import { settingLabel, type SettingOverrides } from '../../cluster/components/settings.js';
+import { UsageError } from '../../core/errors.js';
+import type { Scenario } from '../../scenario/file/schema.js';
+import { loadStackFile } from '../../scenario/file/stack-file.js';
+import type { Choices } from '../../scenario/file/to-run.js';
+import type { UserOptions } from '../../scenario/file/user-options.js';
+import { applyConfiguration, isWhole, parseSet } from './matrix-option.js';
+import type { StackOptions } from './parts.js';
+import type { Provide } from '../../deployment/input/substitutes.js';
+
+interface ResolveOptions {
+  log?: ((line: string) => void) | undefined;
+}
+
+/**
+ * Turns the options of a command or a program into what `loadToRun` takes: parses `--set`, and reads `--config`.
+ * Choices that are resolved already stay as they are.
+ * @throws UsageError for a bad setting or file, or for one thing that is chosen twice
+ */
+export async function resolveChoices(
+  { config, set = [], rtoMs, rpoMs, ...given }: StackOptions & Choices,
+  options: ResolveOptions = {},
+): Promise<Choices> {
+  const dimensions = parseSet(set);
+  const whole = dimensions.filter(isWhole);
+  const twice = whole.find(({ name }) => Reflect.get(given, name) !== undefined);
+  if (twice) refuseBoth(`--${twice.name}`, `--set ${twice.name}=…`);
+  const choices = applyConfiguration(
+    given,
+    Object.fromEntries(whole.map(({ name, values }) => [name, values[0]])),
+    '--set',
+  );
+  if (config && choices.stack !== undefined) refuseBoth('--config', '--stack');
+  const paths = config ?? (choices.stack === undefined ? [] : [choices.stack]);
+  if (paths.length > 0 && whole.some(({ name }) => name === 'topology')) refuseBoth('--config', '--set topology=…');
+  const own = paths.length > 0 && !choices.userStack ? await readStack(paths, choices, options) : undefined;
+  const settings = dimensions.filter((one) => !isWhole(one));
+  const recorded = dimensions.filter((one) => !isWhole(one) || one.name === 'topology');
+  const userOptions: UserOptions = {
+    ...choices.userOptions,
+    ...(own?.isImported && { config: [...paths], ...(choices.profile !== undefined && { profile: choices.profile }) }),
+    ...(recorded.length > 0 && { set: recorded.map(({ name, labels }) => `${settingLabel(name)}=${labels.join()}`) }),
+    ...(rtoMs !== undefined && { rtoMs }),
+    ...(rpoMs !== undefined && { rpoMs }),
+  };
+  return {
+    ...choices,
+    ...(own && { stack: own.stack.file, userStack: own.stack }),
+    ...(settings.length > 0 && {
+      settings: Object.fromEntries(settings.map(({ name, values }) => [name, values[0]])) as SettingOverrides,
+    }),
+    ...(Object.keys(userOptions).length > 0 && { userOptions }),
+  };
+}
+
+/** A single file is first tried as a stack file, which takes none of the readers of a cluster's files. */
+async function readStack(
+  paths: readonly string[],
+  chosen: Choices,
+  { log = () => undefined }: ResolveOptions,
+): Promise<{ stack: Scenario['stack']; isImported: boolean }> {
+  const [path = ''] = paths;
+  let asStackFile: UsageError | undefined;
+  if (paths.length === 1 && !statSync(path, { throwIfNoEntry: false })?.isDirectory()) {
+    try {
+      return { stack: await loadStackFile(path), isImported: false };
+    } catch (error) {
+      if (!(error instanceof UsageError) || error.code === 'FILE_MISSING') throw error;
+      asStackFile = error;
+    }
+  }
+  const { readConfig } = await import('../../deployment/input/read-config.js');
+  const { provideReleases } = await import('../../deployment/input/provide-releases.js');
+  const provide: Provide = (packages) => provideReleases(packages, log);
+  return { stack: await readConfig(paths, { chosen, provide, log }, asStackFile), isImported: true };
+}
+
+function refuseBoth(one: string, other: string): never {
+  throw new UsageError(`expected either ${one} or ${other}, got both`, { code: 'OPTIONS_INVALID' });
+}

@@ -1,0 +1,122 @@
+import { SETTINGS } from '../../cluster/components/settings-table.js';
+import { SETTING_NAMES, settingLabel, settingsSchema, type SettingName } from '../../cluster/components/settings.js';
+import { describeOrigins, parseOrigin, PROGRAMS } from '../../cluster/topology/origins.js';
+import { REPLICATION_MODES } from '../../cluster/topology/replication-modes.js';
+import { UsageError } from '../../core/errors.js';
+import { didYouMean } from '../../core/nearest.js';
+import type { Choices } from '../../scenario/file/to-run.js';
+import { parseMatrixValue, type MatrixValue } from './matrix-value.js';
+
+/** The programs whose releases `--matrix` compares. */
+export const MATRIX_PROGRAMS = ['patroni', 'postgresql'] as const;
+
+/** What `--matrix` takes beside settings. Each chooses many of them at once, as the option of its name does. */
+const WHOLE_NAMES = ['stack', 'profile', 'replication', 'topology', ...MATRIX_PROGRAMS] as const;
+type WholeName = (typeof WHOLE_NAMES)[number];
+
+/** A value for each of those that a matrix has. */
+export type Configuration = Partial<Record<WholeName, MatrixValue>>;
+
+export function isWhole({ name }: { name: string }): boolean {
+  return WHOLE_NAMES.some((one) => one === name);
+}
+
+/** The choices of a command, with those of a cell. @throws UsageError `MATRIX_INVALID` if both choose a release. */
+export function applyConfiguration(choices: Choices, configuration: Configuration, flag = '--matrix'): Choices {
+  const { patroni: _patroni, postgresql: _postgresql, ...options } = configuration;
+  const applied = { ...choices, ...(options as Choices) };
+  for (const program of MATRIX_PROGRAMS.filter((name) => name in configuration)) {
+    const isCheckout = program === 'patroni' && choices.patroniSource !== undefined;
+    if (isCheckout || choices.versions?.[program] !== undefined) {
+      const option = isCheckout ? '--patroni-source' : `--versions ${program}=…`;
+      throw new UsageError(`expected either ${option} or ${flag} ${program}=…, got both`, { code: 'MATRIX_INVALID' });
+    }
+    applied.versions = { ...applied.versions, [program]: parseOrigin(program, String(configuration[program])) };
+    // A comparison with a cell whose rounds are all skipped would be in vain.
+    applied.checksVersions = true;
+  }
+  return applied;
+}
+
+/** A setting of `--matrix` with its values in the given order. */
+export interface Dimension {
+  name: SettingName | WholeName;
+  values: MatrixValue[];
+  /** The values as the campaign names them: `on` stays `on`. */
+  labels: string[];
+}
+
+/**
+ * Parses `ttl=20,30 loop_wait=2,10`; accepts both `loop_wait` and `loopWait`.
+ * @throws UsageError `MATRIX_INVALID` with every mistake found.
+ */
+export function parseMatrix(items: readonly string[], hint = MATRIX_HINT): Dimension[] {
+  const problems: string[] = [];
+  const dimensions = items.flatMap((item) => parseDimension(item, (problem) => void problems.push(problem)));
+  const names = dimensions.map(({ name }) => name);
+  const twice = names.filter((name, index) => names.indexOf(name) !== index);
+  problems.push(...twice.map((name) => `expected each setting once, got ${settingLabel(name)} again`));
+  if (problems.length > 0) throw new UsageError(problems.join('\n'), { code: 'MATRIX_INVALID', hint });
+  return dimensions;
+}
+
+/** Parses the values of `--set`. Each is `name=value`, or several with commas between them. @throws as parseMatrix */
+export function parseSet(items: readonly string[]): Dimension[] {
+  const hint = 'Example: patroni-chaos run leader-kill --set ttl=25 --set retry_timeout=5';
+  const pairs = items.flatMap((item) => item.trim().split(/\s*,\s*(?=[\w-]+\s*=)/));
+  const bad = pairs.find((pair) => !/^[a-z][\w-]*\s*=[^,]+$/i.test(pair));
+  if (bad === undefined)
+    return parseMatrix(
+      pairs.map((pair) => pair.replace(/\s*=/, '=')),
+      hint,
+    );
+  throw new UsageError(`--set: expected one setting with one value, such as ttl=25, got ${bad || 'nothing'}`, {
+    code: 'MATRIX_INVALID',
+    hint: /=.+,/.test(bad) ? `To compare values: patroni-chaos campaign leader-kill --matrix ${bad}` : hint,
+  });
+}
+
+const MATRIX_HINT = 'Example: patroni-chaos campaign leader-kill --matrix ttl=20,30 loop_wait=2,10';
+
+function parseDimension(item: string, addProblem: (problem: string) => void): Dimension[] {
+  const [, written = '', list = ''] = /^([a-z][\w-]*)=(.*)$/i.exec(item) ?? [];
+  if (written === '') {
+    addProblem(`expected a setting with its values, name=value,value, got ${item}`);
+    return [];
+  }
+  const texts = list.split(',').map((text) => text.trim());
+  const whole = WHOLE_NAMES.find((known) => known === (written === 'config' ? 'stack' : written));
+  if (whole) return [parseWhole(whole, texts, addProblem)];
+  const name = SETTING_NAMES.find((known) => known === written || settingLabel(known) === written.replaceAll('-', '_'));
+  if (!name) {
+    const labels = [...SETTING_NAMES.map(settingLabel), ...WHOLE_NAMES];
+    const near = didYouMean(written, labels);
+    addProblem(`expected a setting${near ? '' : ` (${labels.join(', ')})`}, got ${written}${near}`);
+    return [];
+  }
+  const given = texts.map((text) => {
+    const { value, label } = parseMatrixValue(text, SETTINGS[name].unit);
+    const read = settingsSchema.shape[name].safeParse(value);
+    if (!read.success)
+      addProblem(`${written}=${text}: ${read.error.issues[0]?.message ?? 'not understood'}, got ${text}`);
+    return { value, label };
+  });
+  const values = given.map(({ value }) => value);
+  if (new Set(values).size < values.length) addProblem(`${item}: expected different values, got one twice`);
+  return [{ name, values, labels: given.map(({ label }) => label) }];
+}
+
+/** Files and names are checked when the scenario is loaded with them. */
+function parseWhole(name: WholeName, texts: string[], addProblem: (problem: string) => void): Dimension {
+  const modes: readonly string[] = REPLICATION_MODES;
+  for (const text of texts) {
+    if (text === '') addProblem(`${name}=: expected a value, got nothing`);
+    else if (name === 'replication' && !modes.includes(text))
+      addProblem(`replication=${text}: expected ${modes.join(', ')}, got ${text}${didYouMean(text, modes)}`);
+    else if (PROGRAMS.includes(name) && parseOrigin(name, text) === undefined)
+      addProblem(`${name}=${text}: expected ${describeOrigins(name)}, got ${text}`);
+  }
+  if (new Set(texts).size < texts.length)
+    addProblem(`${name}=${texts.join(',')}: expected different values, got one twice`);
+  return { name, values: texts, labels: texts };
+}

@@ -1,0 +1,69 @@
+import { statSync } from 'node:fs';
+import { UsageError } from '../../core/errors.js';
+import { shellQuoted } from '../../core/shell.js';
+import { readUserText } from '../../core/user-text.js';
+import type { Chosen } from '../../scenario/file/load.js';
+import { hasKeysOf } from '../../scenario/file/other-file.js';
+import { loadStackFile } from '../../scenario/file/stack-file.js';
+import { findSources } from '../sources/folder/find-sources.js';
+import { applySubstitutes, importStack, type ImportedStack, type Sources } from '../sources/import-stack.js';
+import { parseImported } from '../sources/parse-imported.js';
+import { addAnswers } from './answers.js';
+import type { Stack } from './input.js';
+import { findSubstitutes, type Provide } from './substitutes.js';
+
+interface ReadOptions {
+  /** The command's other options, which may choose the releases. */
+  chosen: Chosen;
+  provide: Provide;
+  log: (line: string) => void;
+}
+
+/** Imports a cluster, with the nearest releases where its own cannot be had. @throws as importStack and parseImported */
+export async function importCluster(
+  sources: Sources,
+  { chosen, provide }: Omit<ReadOptions, 'log'>,
+): Promise<{ imported: ImportedStack; stack: Stack }> {
+  const exact = await importStack(sources);
+  const stack = await parseImported(exact, sources);
+  const imported = await applySubstitutes(exact, await findSubstitutes(stack, chosen, provide));
+  return { imported, stack: imported === exact ? stack : await parseImported(imported, sources) };
+}
+
+/**
+ * Reads the files and folders of `--config` as `import` does. `asStackFile` is the error of a single file that is no
+ * valid stack file: it stands unless the file turns out to be one of a cluster.
+ * @throws UsageError
+ */
+export async function readConfig(
+  paths: readonly string[],
+  options: ReadOptions,
+  asStackFile?: UsageError,
+): Promise<Stack> {
+  const given = await addAnswers({ paths }, options.log);
+  const { sources } = await findSources(given).catch(async (error: unknown) => {
+    throw asStackFile && (await looksLikeOurs(paths[0] ?? '')) ? asStackFile : pointToImport(error, paths);
+  });
+  if (sources.stack !== undefined) return loadStackFile(sources.stack);
+  const { stack } = await importCluster({ ...given, ...sources }, options).catch((error: unknown) => {
+    throw pointToImport(error, paths);
+  });
+  return { ...stack, file: paths.join(', ') };
+}
+
+async function looksLikeOurs(path: string): Promise<boolean> {
+  if (!statSync(path, { throwIfNoEntry: false })?.isFile()) return false;
+  const text = await readUserText(path, 'a stack file');
+  return hasKeysOf('a stack file', text) || hasKeysOf('a scenario', text);
+}
+
+/** The readers advise options that only `import` and `audit` have. */
+function pointToImport(error: unknown, paths: readonly string[]): unknown {
+  if (!(error instanceof UsageError) || !/ --[a-z]/.test(`${error.message} ${error.hint ?? ''}`)) return error;
+  const hint = [
+    error.hint,
+    'Such options belong to `import`. Add them to this command, and then use --config stack.yaml:',
+    `  patroni-chaos import ${paths.map(shellQuoted).join(' ')} -o stack.yaml`,
+  ];
+  return new UsageError(error.message, { code: error.code, hint: hint.filter(Boolean).join('\n'), cause: error });
+}

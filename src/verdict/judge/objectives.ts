@@ -1,0 +1,47 @@
+import { Comparison, exactly } from '../../core/comparison.js';
+import type { Scenario } from '../../scenario/file/schema.js';
+import { formatObjective, type UserOptions } from '../../scenario/file/user-options.js';
+import type { Check } from './run-result.js';
+
+/** `--rto` and `--rpo` as expectations, for the drills of an audit and for any other run. */
+
+/** The limit that an RTO puts on an outage, and on the time for which a client or a session cannot write. */
+export function limitOutage(rtoMs: number): Comparison {
+  return new Comparison('<=', Math.ceil(rtoMs), `<= ${formatObjective(rtoMs)}${rtoMs === 0 ? 's' : ''}`);
+}
+
+/** The limit that an RPO puts on lost writes: as many as the load makes in that time. */
+export function limitLoss(rpoMs: number, writesPerSecond: number): Comparison {
+  const count = Math.floor((rpoMs * writesPerSecond) / 1000);
+  return rpoMs === 0 ? exactly(0) : new Comparison('<=', count, `<= ${count}`);
+}
+
+/** The checks that read those expectations. Each also runs with the scenario's own, so that no limit is lost. */
+export const OF_OBJECTIVES: readonly string[] = ['write-outage', 'hung-sessions', 'clients', 'lost-writes'];
+
+/** The scenario with the user's limits in the place of its own. `writesPerSecond` is the rate that its load had. */
+export function applyObjectives(scenario: Scenario, writesPerSecond: number): Scenario {
+  const { rtoMs, rpoMs }: UserOptions = scenario.userOptions ?? {};
+  if ((rtoMs ?? rpoMs) === undefined) return scenario;
+  const outage = rtoMs === undefined ? undefined : limitOutage(rtoMs);
+  const lost = rpoMs === undefined ? undefined : limitLoss(rpoMs, writesPerSecond);
+  const limits = { ...(outage && { outage }), ...(lost && { lost }) };
+  const clients = Object.entries({ all: {}, ...scenario.expect.clients }).map(
+    ([name, own]) => [name, { ...own, ...limits }] as const,
+  );
+  const expect: Scenario['expect'] = {
+    ...scenario.expect,
+    // A length could never be shown to be 0.
+    ...(outage && { writeOutage: rtoMs === 0 ? 'none' : outage }),
+    ...(lost && { lostWrites: lost }),
+    clients: Object.fromEntries(clients),
+  };
+  return { ...scenario, expect };
+}
+
+/** Of a check by the user's limits and the same by the scenario's own, the one that decides. */
+export function pickWorse(byLimits: Check | null, byScenario: Check | null): Check | null {
+  const rank = (check: Check | null): number =>
+    check === null ? -1 : check.isNote ? 0.5 : ['pass', 'inconclusive', 'fail'].indexOf(check.verdict);
+  return rank(byScenario) > rank(byLimits) ? byScenario : byLimits;
+}
