@@ -135,7 +135,7 @@ function violationOf(client: ClientOutcome, analysis: Analysis): Violation | nul
 
 /** A user's upper limit on the outage also holds for each single request, even if others were answered meanwhile. */
 function findHangLimit(outage: Comparison | 'any' | undefined, { scenario }: Analysis): Comparison | undefined {
-  const isUsers = !scenario.isBuiltIn && !scenario.hasBuiltInLimit;
+  const isUsers = scenario.userOptions?.rtoMs !== undefined || !(scenario.isBuiltIn ?? scenario.hasBuiltInLimit);
   return isUsers && outage instanceof Comparison && outage.operator.startsWith('<') ? outage : undefined;
 }
 

@@ -160,6 +160,7 @@ it("holds a user's limit on the outage against a request that hung alone", () =>
   const limit = { clients: { all: { outage: '< 30s' } } };
   expect(judgeWith(history, limit).cause).toMatch(/31.8 s/);
   expect(judgeWith(history, limit, { hasBuiltInLimit: true }).verdict).toBe('pass');
+  expect(judgeWith(history, {}, { isBuiltIn: true, userOptions: { rtoMs: 30_000 } }).cause).toMatch(/31.8 s/);
 });
 
 const WITH_PROOF = { service: { proofRequests: 50 }, end: { healthyMs: 33_000 } };
