@@ -8,7 +8,7 @@ import type { RunResult } from '../../src/verdict/judge/run-result.js';
 import { REPORTS, startCli } from './support/cli.js';
 
 const DIRECTORY = join(REPORTS, 'clients');
-const MANUAL = readFileSync(join(packageRoot(), 'docs/guides/application.md'), 'utf8');
+const MANUAL = readFileSync(join(packageRoot(), 'docs/reference/drivers.md'), 'utf8');
 const SCRIPT = /```sh\n(echo '\{"type":"hello".*?)```/s.exec(MANUAL)?.[1] ?? '';
 /** It has psql. */
 const image = imageName('patroni', tagOf(contentHash()));

@@ -137,7 +137,7 @@ export class Service implements ClientProgram {
       this.mayMissDatabase() &&
         'DATABASE_URL names this machine, which a container of your own cannot reach as 127.0.0.1. Give the service as `image` in a file of clients, or start its container with `network_mode: host`.',
       image !== undefined && "An image has to listen on 0.0.0.0, at the URL's port.",
-      'docs/guides/application.md says what a service needs.',
+      'docs/reference/services.md says what a service needs.',
     ];
     return new EnvironmentError(lines.join('\n'), { code: 'CLIENT_FAILED', hint: hints.filter(Boolean).join(' ') });
   }

@@ -89,6 +89,6 @@ export function clientError(name: string, problem: string, lastLines: readonly s
   const lines = [`the client ${name} ${problem}`, ...lastLines.map((line) => `  ${oneLine(line)}`)];
   return new EnvironmentError(lines.join('\n'), {
     code: 'CLIENT_FAILED',
-    hint: `Its standard error is in the run's logs/client-${name}.log. docs/guides/application.md has the settings and the protocol.`,
+    hint: `Its standard error is in the run's logs/client-${name}.log. docs/reference/drivers.md has the settings and the protocol.`,
   });
 }

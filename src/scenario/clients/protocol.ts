@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { ConnectAttempt } from '../../history/events.js';
 
-/** What a client prints on its standard output, one JSON object a line (docs/guides/application.md). */
+/** What a client prints on its standard output, one JSON object a line (docs/reference/drivers.md). */
 export const PROTOCOL_VERSION = 1;
 
 /** A client in a tight loop must not fill the harness's memory. At the usual pace this lasts a day. */

@@ -41,7 +41,7 @@ const entrySchema = z
       .regex(/^[A-Za-z0-9][\w.:/@-]*$/, 'expected the name of an image: my-app:test')
       .optional()
       .describe(
-        'An image on the engine: a service with a url, or one that speaks the protocol of docs/guides/application.md.',
+        'An image on the engine: a service with a url, or one that speaks the protocol of docs/reference/drivers.md.',
       ),
     command: z
       .union([z.string().min(1), z.array(z.string()).min(1)], { error: 'expected a shell script or a list of words' })
