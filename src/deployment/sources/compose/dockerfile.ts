@@ -6,7 +6,7 @@ import { isFile } from '../folder/walk.js';
 import type { Boundary } from './boundary.js';
 import type { Mount } from './container-files.js';
 import type { Service } from './read-services.js';
-import { expandWord, splitCommands } from './shell-commands.js';
+import { expandText, expandWord, splitCommands } from './shell-commands.js';
 
 /** What the repository tells of an image. */
 export interface Image {
@@ -38,8 +38,12 @@ export async function readImage({ context, boundary, config, inlineDockerfile }:
   const file = inlineDockerfile ?? { path, line: 1, text: await readUserTextOrLatin1(path, 'a Dockerfile') };
   for (const { keyword, ...rest } of splitInstructions(file)) {
     const list = parseList(rest.text);
-    const raw = list ?? splitCommands(rest)[0]?.words.map(({ text }) => text) ?? [];
-    const words = raw.filter((word) => !word.startsWith('--')).map((word) => expandWord(word, lookUp));
+    // The keyword stands in for a command's name, so that no argument is taken for a word of the shell's grammar.
+    const [command] = splitCommands({ ...rest, text: `${keyword} ${rest.text}` });
+    const raw = list ?? command?.words.slice(1).map(({ text }) => text) ?? [];
+    const words = raw
+      .filter((word) => !word.startsWith('--'))
+      .map((word) => (list ? expandText : expandWord)(word, lookUp));
     const [first = '', ...others] = words;
     const pairs = first.includes('=') ? words.map((word) => word.split(/=(.*)/s)) : [[first, others.join(' ')]];
     const argv = (list ?? ['sh', '-c', rest.text]).map((text) => ({ ...rest, text }));

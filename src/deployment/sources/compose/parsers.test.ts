@@ -22,6 +22,22 @@ it('gives back the words of a quoted command', () => {
   fc.assert(property, { seed: 99, numRuns: 200 });
 });
 
+it.for<[string, string[]]>([
+  ['a=$(b $(c "d)") | e); f', ['1 a=$(b $(c "d)") | e)', '1 f']],
+  ['n=$((1 << 2))\nexec patroni', ['1 n=$((1 << 2))', '2 exec patroni']],
+  ['if a; then\r\nb\r\nfi\r\nc\r\n', ['1? a', '2? b', '4 c']],
+  ['[[ -f a ]] && b | c\nd && e', ['1? b', '1? c', '2 d', '2 e']],
+  ['for etcd in a; do b; done 2>&1 >c', ['1? for a', '1? b', '1 > c']],
+  ['case $1 in\netcd) case $a in b) c;; esac\nexec etcd;;\n*) d;;\nesac\ne', ['2? c', '3 exec etcd']],
+  ['a ) b\nc', ['1 a', "1? eval ''"]],
+])('splits %j into its commands', ([text, expected]) => {
+  const commands = splitCommands({ path: 'a', line: 1, text }, 'etcd').map(
+    ({ words, isConditional }) =>
+      `${words[0]?.line}${isConditional ? '?' : ''} ${words.map((word) => word.text).join(' ')}`,
+  );
+  expect(commands).toEqual(expected);
+});
+
 it('refuses an anchor that contains itself', () => {
   expect(() => parseTree('a', 'x: &x [*x]')).toThrow(/^a:1:\d+: /);
 });

@@ -6,7 +6,7 @@ import { findConfigCommands } from '../config-commands.js';
 import type { ContainerFiles } from './container-files.js';
 import { parseCopies, type Copy } from './copy-command.js';
 import { isProgram, type ContainerProgram } from './programs.js';
-import { expandText, expandWord, isRedirection, splitCommands, chooseBranch } from './shell-commands.js';
+import { expandText, expandWord, isRedirection, splitCommands } from './shell-commands.js';
 
 export interface Process {
   program: ContainerProgram;
@@ -109,12 +109,12 @@ export class Startup {
     const lookUp = (name: string): string | undefined =>
       args[Number(name) - 1]?.text ?? (this.env.get(name) ?? this.locals.get(name))?.value;
     // `if [ -z "$A" ]; then A=b; fi` only gives a default.
-    const text = chooseBranch(script.text, args[0]?.text ?? '').replaceAll(
+    const text = script.text.replaceAll(
       /if \[+ -z "\$\{?(\w+)(?::-)?\}?" \]+; then(\s+(?:export )?)\1=([^;\n]*)(;?\s+)fi/g,
       '$2$1=$${$1:-$3}$4',
     );
     const wrappers = [...text.matchAll(/(\w+) ?\(\) *\{[^}]*\bexec [^}]*"\$@"/g)].map(([, name]) => name);
-    for (const command of splitCommands({ ...script, text })) {
+    for (const command of splitCommands({ ...script, text }, args[0]?.text ?? '')) {
       const [first] = command.words;
       if (first && wrappers.includes(first.text)) first.text = 'exec';
       const words = command.words.flatMap((word) =>
@@ -124,7 +124,7 @@ export class Startup {
       for (const word of command.words) {
         const [all, name] = /\$\{(\w+):?=.*\}/.exec(word.text) ?? [];
         if (all)
-          this.assign({ ...word, text: `${name}=${expandWord(all, lookUp)}` }, { isExported: false, isConditional });
+          this.assign({ ...word, text: `${name}=${expandText(all, lookUp)}` }, { isExported: false, isConditional });
       }
       const { document } = command;
       const input = document && {

@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import { FILTERS, matchesGlob, OPAQUE, passIf, printed, test, type Result } from './filters.js';
 import { connects, pidOf, PROBES, type Asker, type World } from './probes.js';
-import { ensure, parseShell, type Command, type Word } from './syntax.js';
+import { ensure, parseShell, Unreadable, type Command, type Word } from './syntax.js';
 
 /** Works out what a script would do for given answers. Nothing is executed: a command is a function of ours, or unknown. */
 
@@ -159,6 +159,8 @@ export class Shell implements Asker {
       case 'function':
         this.functions.set(command.name, command.body);
         return 0;
+      case 'loop':
+        throw new Unreadable();
     }
   }
 

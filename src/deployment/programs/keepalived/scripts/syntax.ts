@@ -1,4 +1,7 @@
-/** The part of the shell's grammar that health checks use. It has no loops, so each script ends. */
+import { parse } from 'unbash';
+import type * as Bash from 'unbash';
+
+/** The part of the shell's grammar that health checks use, from unbash's tree. It has no loops, so each script ends. */
 
 /** A script has something whose effect is not known. */
 export class Unreadable extends Error {}
@@ -19,186 +22,153 @@ export type Command =
   | { kind: 'not'; body: Command }
   | { kind: 'if'; condition: Command; body: Command; otherwise: Command | undefined }
   | { kind: 'case'; word: Word; arms: { patterns: Word[]; body: Command }[] }
-  | { kind: 'function'; name: string; body: Command };
+  | { kind: 'function'; name: string; body: Command }
+  /** A script is unreadable only if it reaches its loop. */
+  | { kind: 'loop' };
 
-const DEEPEST = 30;
-const END_OF_LIST = /$|\)|;;|(?:then|elif|else|fi|esac|\})(?![^\s;&|)])/y;
-
-/** @throws Unreadable */
+/** unbash reads every script as Bash, so what dash lacks is refused here unless `isBash`. @throws Unreadable */
 export function parseShell(text: string, isBash: boolean): Command {
-  const parser = new Parser(text, isBash);
-  const list = parser.list();
-  parser.expect(/$/y);
-  return list;
+  return new Converter(isBash).script(parse(text));
 }
 
-class Parser {
-  private offset = 0;
-  private depth = 0;
+class Converter {
+  constructor(private readonly isBash: boolean) {}
 
-  constructor(
-    private readonly text: string,
-    private readonly isBash: boolean,
-  ) {}
+  script(script: Bash.ParsedScript | undefined): Command {
+    ensure(script && !script.errors?.length);
+    return this.list(script);
+  }
 
-  list(): Command {
-    if ((this.depth += 1) > DEEPEST) throw new Unreadable();
-    const commands: Command[] = [];
-    while (!this.skipLines().sees(END_OF_LIST)) {
-      commands.push(this.andOr());
-      if (!this.sees(END_OF_LIST)) this.expect(/[;\n]/y);
+  private list({ commands: statements }: Pick<Bash.CompoundList, 'commands'>): Command {
+    ensure(statements.every(({ background }) => !background));
+    return { kind: 'list', commands: statements.map(({ command }) => this.command(command)) };
+  }
+
+  private command(node: Bash.Statement['command'] | Bash.CompoundList): Command {
+    switch (node.type) {
+      case 'Command': {
+        const assignments = node.prefix.filter((one) => one.type === 'Assignment');
+        const words = [...assignments, ...(node.name ? [node.name] : []), ...node.args].map((one) => this.word(one));
+        return { kind: 'simple', words, redirections: node.redirects.map((one) => this.redirection(one)) };
+      }
+      case 'Redirected': {
+        const redirections = node.redirects.map((one) => this.redirection(one));
+        return { kind: 'simple', words: [], redirections, body: this.command(node.command) };
+      }
+      case 'AndOr':
+        return node.commands
+          .map((one) => this.command(one))
+          .reduce((left, right, index) => ({ kind: node.operators[index - 1] ?? '&&', left, right }));
+      case 'Pipeline': {
+        const [prefix, second] = node.prefixes;
+        ensure(prefix?.type !== 'Time' && !second && !node.operators.includes('|&'));
+        const commands = node.commands.map((one) => this.command(one));
+        const body: Command = { kind: commands.length > 1 ? 'pipe' : 'list', commands };
+        return prefix ? { kind: 'not', body } : body;
+      }
+      case 'If':
+        return this.branches([node, ...node.elif], node.else);
+      case 'Case':
+        return { kind: 'case', word: this.word(node.word), arms: node.items.map((item) => this.arm(item)) };
+      case 'BraceGroup':
+        return this.list(node.body);
+      case 'Subshell':
+        return { kind: 'subshell', commands: [this.list(node.body)] };
+      case 'Function': {
+        const hasKeyword = node.name.pos > node.pos;
+        ensure(this.isBash || (!hasKeyword && /^\w+$/.test(node.name.text)));
+        return { kind: 'function', name: node.name.text, body: this.command(node.body) };
+      }
+      case 'TestCommand':
+        ensure(this.isBash);
+        return { kind: 'simple', words: [quoted('[['), ...this.condition(node.expression)], redirections: [] };
+      case 'For':
+      case 'While':
+        return { kind: 'loop' };
+      default:
+        throw new Unreadable();
     }
-    this.depth -= 1;
-    ensure(commands.length > 0 || this.sees(/$|;;|esac/y));
-    return { kind: 'list', commands };
   }
 
-  expect(pattern: RegExp): void {
-    if (!this.token(pattern)) throw new Unreadable();
+  private branches([first, ...others]: readonly (Bash.If | Bash.Elif)[], last?: Bash.CompoundList): Command {
+    if (!first) return this.list(last ?? { commands: [] });
+    const otherwise = this.branches(others, last);
+    return { kind: 'if', condition: this.list(first.clause), body: this.list(first.then), otherwise };
   }
 
-  private take(pattern: RegExp): RegExpExecArray | null {
-    pattern.lastIndex = this.offset;
-    const found = pattern.exec(this.text);
-    this.offset += found?.[0].length ?? 0;
-    return found;
+  private arm({ pattern, body, terminator = ';;' }: Bash.CaseItem): { patterns: Word[]; body: Command } {
+    ensure(terminator === ';;');
+    return { patterns: pattern.map((word) => this.pattern(word)), body: this.list(body) };
   }
 
-  private token(pattern: RegExp): RegExpExecArray | null {
-    this.take(/(?:[ \t]|\\\n)*(?:#.*)?/y);
-    const found = this.take(pattern);
-    ensure(this.isBash || !/^(function\s|\[\[|&>|\d?<<<)/.test(found?.[0] ?? ''));
-    return found;
-  }
-
-  private sees(pattern: RegExp): boolean {
-    const found = this.token(pattern);
-    this.offset -= found?.[0].length ?? 0;
-    return found !== null;
-  }
-
-  private skipLines(): this {
-    while (this.token(/\n/y));
-    return this;
-  }
-
-  private andOr(): Command {
-    let left = this.pipe();
-    for (let found; (found = this.token(/&&|\|\|/y));) {
-      this.skipLines();
-      left = { kind: found[0] === '&&' ? '&&' : '||', left, right: this.pipe() };
-    }
-    return left;
-  }
-
-  private pipe(): Command {
-    const isNegated = this.token(/!\s/y) !== null;
-    const commands = [this.command()];
-    while (this.token(/\|(?!\|)\s*/y)) commands.push(this.command());
-    const body: Command = { kind: commands.length > 1 ? 'pipe' : 'list', commands };
-    return isNegated ? { kind: 'not', body } : body;
-  }
-
-  private command(): Command {
-    const name = this.token(/function\s+(\w+)(?:\s*\(\))?\s*(?=\{)|(\w+)\s*\(\)\s*(?=\{)/y);
-    if (name) return { kind: 'function', name: name[1] ?? name[2] ?? '', body: this.command() };
-    if (this.token(/\[\[\s/y)) return { kind: 'simple', words: this.condition(), redirections: [] };
-    const compound = this.compound();
-    const [words, redirections]: [Word[], Redirection[]] = [[], []];
-    for (;;) {
-      const operator = this.token(/\d?(?:<<<|<>|>>|[<>](?:&(?=\d))?)|&>>?/y)?.[0];
-      const word = operator !== undefined || !compound ? this.word() : [];
-      ensure(word.length > 0 || operator === undefined);
-      if (word.length === 0) break;
-      if (operator === undefined) words.push(word);
-      else redirections.push({ operator, target: word });
-    }
-    ensure(compound ?? words.length + redirections.length > 0);
-    return { kind: 'simple', words, redirections, body: compound };
-  }
-
-  private compound(): Command | undefined {
-    if (this.token(/if\s/y)) return this.branches();
-    if (this.token(/case\s/y)) return this.arms();
-    const opening = this.token(/\((?!\()|\{\s/y)?.[0];
-    if (opening === undefined) return undefined;
-    const body = this.list();
-    this.expect(opening === '(' ? /\)/y : /\}/y);
-    return opening === '(' ? { kind: 'subshell', commands: [body] } : body;
-  }
-
-  private branches(): Command {
-    const condition = this.list();
-    this.expect(/then/y);
-    const body = this.list();
-    if (this.token(/elif/y)) return { kind: 'if', condition, body, otherwise: this.branches() };
-    const otherwise = this.token(/else/y) ? this.list() : undefined;
-    this.expect(/fi/y);
-    return { kind: 'if', condition, body, otherwise };
-  }
-
-  private arms(): Command {
-    const word = this.word();
-    this.expect(/\s*in\s/y);
-    const arms = [];
-    while (!this.skipLines().token(/esac/y)) {
-      const patterns = [this.pattern()];
-      while (this.token(/\|/y)) patterns.push(this.pattern());
-      this.expect(/\)/y);
-      arms.push({ patterns, body: this.list() });
-      this.token(/;;/y);
-    }
-    return { kind: 'case', word, arms };
+  private redirection(node: Bash.Redirection): Redirection {
+    ensure(node.type !== 'HereDoc' && node.target && node.descriptor?.type !== 'FileDescriptorVariable');
+    ensure(this.isBash || !/^(&>|<<<)/.test(node.operator));
+    ensure(!node.operator.endsWith('&') || /^\d$/.test(node.target.text));
+    return { operator: `${node.descriptor?.value ?? ''}${node.operator}`, target: this.word(node.target) };
   }
 
   /** The words of `[[ … ]]`, which are not split at spaces. */
-  private condition(): Word[] {
-    const words: Word[] = [[{ text: '[[', isQuoted: true }]];
-    while (!this.token(/\]\]/y)) {
-      const operator = this.token(/&&|\|\|/y)?.[0];
-      const word = operator === undefined ? this.pattern() : [{ text: operator, isQuoted: true }];
-      if (word.length === 0) throw new Unreadable();
-      words.push(word.map((part) => ({ ...part, isQuoted: true })));
+  private condition(node: Bash.TestExpression): Word[] {
+    const operand = (word: Bash.Word): Word => this.pattern(word).map((part) => ({ ...part, isQuoted: true }));
+    switch (node.type) {
+      case 'TestUnary':
+        return [quoted(node.operator), operand(node.operand)];
+      case 'TestBinary':
+        return [operand(node.left), quoted(node.operator), operand(node.right)];
+      case 'TestLogical':
+        return node.operands.flatMap((one) => [quoted(node.operator), ...this.condition(one)]).slice(1);
+      case 'TestNot':
+        return [...node.negations.map(() => quoted('!')), ...this.condition(node.operand)];
+      case 'TestGroup':
+        throw new Unreadable();
     }
-    return words;
   }
 
   /** Quotes take the meaning from a pattern's signs, which the matching does not know. */
-  private pattern(): Word {
-    const word = this.word();
+  private pattern(node: Bash.Word): Word {
+    const word = this.word(node);
     ensure(!word.some((part) => part.isQuoted && 'text' in part && /[*?.+|^$()[]/.test(part.text)));
     return word;
   }
 
-  private word(): Word {
-    const parts: Word = [];
-    for (this.token(/(?:)/y); ;) {
-      const plain = this.take(/([^\s;&|()<>"'`$\\]+)|'([^']*)'|\\([^\n])/y);
-      if (plain) parts.push({ text: plain[1] ?? plain[2] ?? plain[3] ?? '', isQuoted: plain[1] === undefined });
-      else if (this.take(/"/y)) parts.push(...this.quoted());
-      else if (/[$`]/.test(this.text[this.offset] ?? '')) parts.push(this.expansion(false));
-      else return parts;
+  private word(node: Bash.CommandArgument): Word {
+    if (node.type === 'Word') {
+      const parts = node.parts ?? [{ ...node, type: 'Literal', text: node.text, value: node.value }];
+      return parts.flatMap((part) => this.part(part, false));
     }
+    ensure(node.value.type === 'Word' && !node.append && !node.index);
+    return [{ text: `${node.name}=`, isQuoted: false }, ...this.word(node.value)];
   }
 
-  private quoted(): Word {
-    const parts: Word = [{ text: '', isQuoted: true }];
-    while (!this.take(/"/y)) {
-      const plain = this.take(/\\(["`$\\])|[^"`$\\]+|\\/y);
-      parts.push(plain ? { text: plain[1] ?? plain[0], isQuoted: true } : this.expansion(true));
+  private part(node: Bash.WordPart, isQuoted: boolean): Word {
+    switch (node.type) {
+      case 'Literal':
+      case 'Glob':
+        return [{ text: node.value, isQuoted: isQuoted || node.text.includes('\\') }];
+      case 'SingleQuoted':
+        return quoted(node.value);
+      case 'DoubleQuoted':
+        return [...quoted(''), ...node.parts.flatMap((part) => this.part(part, true))];
+      case 'SimpleExpansion':
+        ensure(/^\$[\w?*@]/.test(node.text));
+        return [{ variable: node.text.slice(1), fallback: '', isQuoted }];
+      case 'ParameterExpansion': {
+        const { parameter: variable, prefix, index, operation } = node;
+        ensure(/^\w+$/.test(variable) && !prefix && !index);
+        if (!operation) return [{ variable, fallback: '', isQuoted }];
+        ensure(operation.type === 'Default' && operation.operator === ':-' && !/[$`"'\\]/.test(operation.operand.text));
+        return [{ variable, fallback: operation.operand.text, isQuoted }];
+      }
+      case 'CommandExpansion':
+        ensure(!node.text.startsWith('${'));
+        return [{ output: this.script(node.script), isQuoted }];
+      default:
+        throw new Unreadable();
     }
-    return parts;
   }
+}
 
-  private expansion(isQuoted: boolean): Part {
-    const named = this.take(/\$(?:([A-Za-z_]\w*|[\d?*@])|\{(\w+)(?::-([^}$`"']*))?\})/y);
-    if (named) return { variable: named[1] ?? named[2] ?? '', fallback: named[3] ?? '', isQuoted };
-    const old = this.take(/`([^`\\]*)`/y);
-    if (old) return { output: parseShell(old[1] ?? '', this.isBash), isQuoted };
-    if (this.take(/\$(?=["\s]|$)/y)) return { text: '$', isQuoted };
-    if (!this.take(/\$\((?!\()/y)) throw new Unreadable();
-    const output = this.list();
-    this.expect(/\)/y);
-    return { output, isQuoted };
-  }
+function quoted(text: string): Word {
+  return [{ text, isQuoted: true }];
 }
