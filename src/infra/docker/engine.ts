@@ -34,8 +34,6 @@ export interface Engine extends Reach {
   /** The version of its kernel, as `uname -r` has it. */
   kernel: string;
   isRootless: boolean;
-  /** A container that starts again gets the lowest free address, as a rule its old one. Podman gives it the next one. */
-  reusesAddresses: boolean;
   /** Where the other engines of its Swarm reach it; null unless it manages one. */
   swarmAddress: string | null;
   /** For child processes and testcontainers; not all of them know docker contexts. */
@@ -84,7 +82,6 @@ export async function connectEngine(
     memoryBytes: info.MemTotal,
     kernel: info.KernelVersion,
     isRootless: info.SecurityOptions?.includes('name=rootless') ?? false,
-    reusesAddresses: product !== 'Podman',
     swarmAddress: info.Swarm?.ControlAvailable ? info.Swarm.NodeAddr : null,
     environment: environmentOf(direct),
   };

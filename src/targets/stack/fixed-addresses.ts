@@ -8,7 +8,8 @@ export const STACK_NETWORK = 'cluster';
 
 /**
  * What pins each service to the address that it has in a twin. A host keeps its address when it restarts, and the
- * cluster relies on that: after a cut, only a reset from there frees the replication slot of a killed replica.
+ * cluster relies on that: after a cut, only a reset from there frees the replication slot of a killed replica. Podman would give a
+ * restarted container a new address, and Docker the lowest free one, which may be that of a node that is down.
  */
 export function fixedAddresses(topology: Topology, network: StackNetwork): Record<string, ComposeService> {
   const { services } = readCompose(topology.composeFile);

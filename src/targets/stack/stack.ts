@@ -77,12 +77,10 @@ export async function bringUp(options: StackOptions): Promise<Stack> {
       const preferred = options.ownPortNumbers && attempt === 1 ? unsharedPorts(topology) : [];
       const ports = await portVariables(topology, preferred, engine.isLocal, random);
       const name = `${composeProject}_${STACK_NETWORK}`;
-      const network =
-        (topology.isIsolated || !engine.reusesAddresses) &&
-        (await createNetwork(engine.docker, name, runId, composeLabels(composeProject)));
-      const addresses = network && !engine.reusesAddresses ? fixedAddresses(topology, network) : {};
+      const network = await createNetwork(engine.docker, name, runId, composeLabels(composeProject));
+      const addresses = fixedAddresses(topology, network);
       const environment = {
-        ...(network && twinVariables({ topology, network, credentials, scope: SCOPE })),
+        ...twinVariables({ topology, network, credentials, scope: SCOPE }),
         ...runVariables(options, tag, runId, credentials),
         ...(secrets && tlsVariables(secrets)),
         ...(await provideDisks(options, tag, runId)),
