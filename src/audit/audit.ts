@@ -84,9 +84,9 @@ export class Audit {
   async write(error?: string): Promise<AuditResult> {
     const { known, request, state } = this;
     const { plan, drills } = known;
-    const { patch, runbookPatch, ...concluded } = await known.conclude(this.store.patchPath);
-    if (!plan.usersStack)
-      concluded.objectives = concluded.objectives.map((one) => addForecast(one, plan, state === 'static'));
+    const isStatic = state === 'static' && !plan.usersStack;
+    const { patch, runbookPatch, ...concluded } = await known.conclude(this.store.patchPath, isStatic);
+    if (!plan.usersStack) concluded.objectives = concluded.objectives.map((one) => addForecast(one, plan));
     const { input } = plan;
     const limits = plan.standard.objectives;
     const untestedParts = plan.usersStack ? undefined : listUntestedParts(input).map((part) => addStep(part, plan));

@@ -143,7 +143,7 @@ export class Knowledge {
     return { ...outcome, ...(reason && { reason: withUsersNames(reason, this.plan.standard.configuration) }) };
   }
 
-  async conclude(patchPath: string): Promise<Conclusions> {
+  async conclude(patchPath: string, isStatic = false): Promise<Conclusions> {
     const change = await this.change();
     const proofs = new Map([...this.proofs(change), ...this.rejected]);
     const { findings, warnings } = conclude(this.plan, this.drills, this.endings, { ...change, proofs });
@@ -157,7 +157,7 @@ export class Knowledge {
     const { runbook, ...written } = writeRunbook(this.plan, change, evidence, patchPath);
     if (runbook?.status !== 'rehearsed')
       return {
-        objectives: objectivesOf(this.plan, this.drills),
+        objectives: objectivesOf(this.plan, this.drills, isStatic),
         findings,
         warnings,
         ...written,

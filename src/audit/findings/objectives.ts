@@ -5,7 +5,7 @@ import { describeAssumption } from '../plan/assumptions.js';
 import { byGravity } from './diagnose.js';
 import type { Drill, ObjectiveName, Untested } from '../drills/define-drill.js';
 import { isDeciding } from '../drills/registry.js';
-import { wouldFail } from '../plan/forecast.js';
+import { listFailingWarnings, wouldFail } from '../plan/forecast.js';
 import { chooseStep } from './next-steps.js';
 import { cancelledIn, observationsOf } from './outcomes.js';
 import type { Plan } from '../plan/plan.js';
@@ -25,8 +25,9 @@ function isListed({ name, limit, state, worst, doubtedBy, alternatives }: Object
   );
 }
 
-export function objectivesOf(plan: Plan, drills: readonly DrillOutcome[]): ObjectiveOutcome[] {
-  return decide(plan, drills).filter(isListed);
+/** `isStatic`: no drill will run, so a warning that is certain to miss a limit of the user's decides. */
+export function objectivesOf(plan: Plan, drills: readonly DrillOutcome[], isStatic = false): ObjectiveOutcome[] {
+  return decide(plan, drills, isStatic).filter(isListed);
 }
 
 /** The objectives, each with what became of it on the twin after the runbook. */
@@ -44,7 +45,7 @@ export function compareObjectives(
 }
 
 /** A fold over the checks of all runs: missed if one has failed, undecided if one is missing or open, and else met. */
-function decide(plan: Plan, drills: readonly DrillOutcome[]): ObjectiveOutcome[] {
+function decide(plan: Plan, drills: readonly DrillOutcome[], isStatic = false): ObjectiveOutcome[] {
   const { rtoMs, rpoMs } = plan.standard.objectives;
   const limits: Partial<Record<ObjectiveName, number | undefined>> = { rto: rtoMs, rpo: rpoMs };
   const counting = observationsOf(drills).filter(({ isForced, isAtProxyStart }) => !isForced && !isAtProxyStart);
@@ -53,7 +54,8 @@ function decide(plan: Plan, drills: readonly DrillOutcome[]): ObjectiveOutcome[]
     const seen = counting.filter(({ kind, value, isHarm }) => HARMS_OF[name].includes(kind) && (value > 0 || isHarm));
     const [worst = null] = seen.toSorted(seen.some(({ misses }) => misses) ? byMiss : byLength);
     const ruling = plan.warnings.filter(({ rulesOut }) => rulesOut === name);
-    const ruledOutBy = ruling.flatMap(({ about, restsOn }) => (restsOn ? [] : about));
+    const failing = isStatic && limitMs !== undefined ? listFailingWarnings(name, plan) : [];
+    const ruledOutBy = [...new Set([...ruling.flatMap(({ about, restsOn }) => (restsOn ? [] : about)), ...failing])];
     const limit = limitMs === undefined ? null : limitMs === 0 ? '0' : formatBound(limitMs);
     if (ruledOutBy.length > 0) return { name, limit, state: 'missed', worst, ruledOutBy };
     if (worst?.misses !== undefined) return { name, limit, state: 'missed', worst };

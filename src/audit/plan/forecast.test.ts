@@ -23,7 +23,14 @@ const planWith = async (change: Change) =>
 // The forecasts are of the RTO, the RPO, one primary and a healthy cluster.
 it.for<[string, Change, string, string]>([
   ['a sound cluster', all(), 'met met met met', 'pass'],
-  ['a wait for crash recovery', drop('primary_start_timeout'), 'met met met met', 'pass'],
+  ['a wait for crash recovery', drop('primary_start_timeout'), 'unknown met met met', 'pass'],
+  [
+    'a wait that fits only without two loops',
+    replace('start_timeout: 0', 'start_timeout: 58'),
+    'unknown met met met',
+    'pass',
+  ],
+  ['a wait that fits', replace('start_timeout: 0', 'start_timeout: 20'), 'met met met met', 'pass'],
   ['no watchdog in synchronous mode', NO_WATCHDOG, 'met met met met', 'pass'],
   ['no failsafe mode', NO_FAILSAFE, 'missed met met met', 'fail'],
   ['refused failsafe calls', above('listen: 0.0.0.0:8008', 'allowlist: [127.0.0.1]'), 'missed met met met', 'fail'],
@@ -56,7 +63,7 @@ it.for([
   'decides only without drills, by a warning that is not accepted (%#)',
   async ([accepted, isStatic, state]) => {
     const plan = withAcceptances(await planWith(all(NO_FAILSAFE, KEEPS_SESSIONS)), accepted);
-    const [rto] = objectivesOf(plan, []).map((one) => addForecast(one, plan, isStatic));
+    const [rto] = objectivesOf(plan, [], isStatic).map((one) => addForecast(one, plan));
     expect(rto).toMatchObject({ state, forecast: { state: 'missed', drills: ['dcs-lost', 'silent-cut'] } });
   },
 );

@@ -30,9 +30,10 @@ function listRisks(warning: Warning, plan: Plan): Risk[] {
 
 /** Returns the objectives that a warning may miss although none of its symptoms is about them. */
 function listEndangered(warning: Warning, { standard }: Plan): ObjectiveName[] {
-  const { severity, rulesOut, isRefinement, symptoms = [] } = warning;
+  const { severity, rulesOut, isRefinement, canMissRto, symptoms = [] } = warning;
   const losesStandby = needsStandby(standard.configuration) && symptoms.some(({ harm }) => harm === 'stuck');
-  const stopsWrites = severity === 'no-failover' || losesStandby;
+  const isSlow = canMissRto === true && standard.objectives.rtoMs !== undefined;
+  const stopsWrites = severity === 'no-failover' || losesStandby || isSlow;
   const losesWrites =
     rulesOut === 'one-primary' || (severity === 'data-loss' && symptoms.length === 0 && !isRefinement);
   return OBJECTIVES.filter((name) => (name === 'rto' && stopsWrites) || (name === 'rpo' && losesWrites));
@@ -72,12 +73,23 @@ export function rankByNeed(warning: Warning, plan: Plan): number {
   return warning.rulesOut ? 3 : 4;
 }
 
-/** Adds its forecast to an objective. Without drills, a warning that is not accepted misses a limit of the user's. */
-export function addForecast(objective: ObjectiveOutcome, plan: Plan, isStatic: boolean): ObjectiveOutcome {
-  const { name, limit, worst, ruledOutBy = [] } = objective;
-  const risks = plan.warnings
+function listRisksTo(objective: ObjectiveName, plan: Plan): (Risk & { warning: Warning })[] {
+  return plan.warnings
     .flatMap((warning) => listRisks(warning, plan).map((risk) => ({ ...risk, warning })))
-    .filter((risk) => risk.objective === name);
+    .filter((risk) => risk.objective === objective);
+}
+
+/** Returns the names of the warnings that are certain to miss an objective, and that the user has not accepted. */
+export function listFailingWarnings(objective: ObjectiveName, plan: Plan): string[] {
+  return listRisksTo(objective, plan)
+    .filter(({ isCertain, warning }) => isCertain && warning.accepted === undefined)
+    .map(({ warning }) => warning.about);
+}
+
+/** Adds its forecast to an objective, and leaves its state as it is. */
+export function addForecast(objective: ObjectiveOutcome, plan: Plan): ObjectiveOutcome {
+  const { name } = objective;
+  const risks = listRisksTo(name, plan);
   const certain = risks.filter(({ isCertain }) => isCertain);
   const restsOnService = name === 'rto' && Object.values(plan.input.stack.layout?.nodes ?? {}).some(({ pod }) => pod);
   const isOpen = risks.length > 0 || restsOnService || isOpenWithoutDrills(objective);
@@ -87,9 +99,7 @@ export function addForecast(objective: ObjectiveOutcome, plan: Plan, isStatic: b
     drills: [...new Set(certain.flatMap(({ drill }) => drill ?? []))],
     ...(restsOnService && { reason: 'a Service ends no session with a pod that has fallen silent' }),
   };
-  const failing = certain.flatMap(({ warning }) => (warning.accepted === undefined ? warning.about : []));
-  if (!isStatic || limit === null || failing.length === 0) return { ...objective, forecast };
-  return { name, limit, state: 'missed', worst, ruledOutBy: [...new Set([...ruledOutBy, ...failing])], forecast };
+  return { ...objective, forecast };
 }
 
 /** Puts the drills first that are certain to show a warning, and then those that suit one best. */

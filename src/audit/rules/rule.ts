@@ -134,6 +134,8 @@ export interface Warning {
   rulesOut?: 'rto' | 'rpo' | 'one-primary' | undefined;
   /** The longest outage that it foretells. */
   outageMs?: number;
+  /** It can cause an outage beyond the RTO that no drill shows, so the forecast has the RTO at risk. */
+  canMissRto?: true;
   /** No setting reaches that objective. */
   isUnreachable?: boolean;
 }

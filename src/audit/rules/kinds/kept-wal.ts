@@ -84,6 +84,7 @@ const noArchiveCommand = fileRule('no-archive-command', (files) => {
   return {
     title: 'The leader keeps all WAL until its disk is full',
     severity: 'outage',
+    canMissRto: true,
     text: `archive_mode is on without an archive_command in the files of ${formatNodes(nodes)}: such a leader keeps all WAL until its disk is full`,
     cause: parameter('archive_mode'),
     fix: {

@@ -34,6 +34,7 @@ export const replayBacklog = memberRule('replay-backlog', (member) => {
   return {
     title: 'A replica has much WAL to replay',
     severity: 'outage',
+    canMissRto: true,
     text,
     fix: isReplayPaused ? RESUME : KEEP_OUT,
   };

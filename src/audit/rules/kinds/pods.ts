@@ -58,6 +58,7 @@ const noBudget = fileRule('no-disruption-budget', (files) => {
   return {
     title: 'A drain can evict all pods at once',
     severity: 'outage',
+    canMissRto: true,
     text: 'no PodDisruptionBudget keeps any member running: when nodes are drained, all pods can be evicted at the same time',
     fix: fixOf(
       'give the members one PodDisruptionBudget with `maxUnavailable: 1`',

@@ -11,6 +11,8 @@ const WITHOUT_SUCCESSOR =
 export const slowCrashRecovery = rule('slow-crash-recovery', ({ configuration, promises, objectives }) => {
   const { patroni } = configuration;
   if (patroni.primaryStartTimeoutMs === 0) return undefined;
+  // The worst case by Patroni's manual, under primary_start_timeout.
+  const worstMs = patroni.primaryStartTimeoutMs + 2 * patroni.loopWaitMs;
   const loss = promises.keepsWrites ? '' : ' A failover can lose acknowledged writes, which waiting does not.';
   return {
     title: 'A long crash recovery delays the failover',
@@ -18,7 +20,8 @@ export const slowCrashRecovery = rule('slow-crash-recovery', ({ configuration, p
     text:
       `Patroni waits up to ${formatBound(patroni.primaryStartTimeoutMs)} (primary_start_timeout) for the crash ` +
       'recovery of the leader, which grows with the WAL since its last checkpoint',
-    isGuess: patroni.primaryStartTimeoutMs <= (objectives.rtoMs ?? Infinity),
+    isGuess: worstMs <= (objectives.rtoMs ?? Infinity),
+    canMissRto: true,
     // A twin has little WAL to replay.
     symptoms: [{ harm: 'outage', when: ['postgres-dies'], isExpected: false }],
     fix: {

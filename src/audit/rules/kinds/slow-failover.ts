@@ -193,6 +193,7 @@ function ofOtherPorts({ configuration, objectives: { rtoMs = Infinity }, files }
       cause: servers[0]?.setting,
       title: "HAProxy's checks make a failover slow",
       severity: 'outage',
+      canMissRto: true,
       text: `the checks of HAProxy's ${label} take ${takes}: the death of the leader can cost ${Math.ceil(outageMs / 1000)} s of writes there`,
       fix: {
         edits: edits.map((edit) => ({ ...edit, side })),
