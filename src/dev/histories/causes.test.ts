@@ -192,9 +192,10 @@ describe('a failed run', () => {
   });
 
   it('blames a replica that was promoted by hand, and not the leader', () => {
-    const { headline, cause, remedy } = replay('causes/replica-promoted-by-hand');
+    const { headline, cause, remedy, splitBrain } = replay('causes/replica-promoted-by-hand');
+    expect(splitBrain).toMatchObject({ nodes: ['patroni1'], routedStaleWrites: 0 });
     expect(headline).toMatch(/Split-brain: patroni1 took writes .* without the leader key/);
-    expect(cause).toMatch(/^patroni1 left recovery without the leader key.*patroni3 kept the key\.$/);
+    expect(cause).toMatch(/^patroni1 left recovery without the leader key.*patroni3 held the key\.$/);
     expect(remedy).toMatch(/^Promote a node only[^.]*\.$/);
   });
 

@@ -13,9 +13,11 @@ import { defineCheck, blindReason, firstIds, inconclusive, judgeCount, formatLis
 import { describeUnit } from '../cluster/supervisor.js';
 import { resetsOf } from '../cluster/watchdog.js';
 import { NOT_SERVING } from '../failover/command-causes.js';
+import { listRestarts } from '../events/restarts.js';
 
 /**
- * Writes that a node acknowledged after a newer timeline had taken writes: split-brain, proven by two acknowledgements.
+ * Writes that a node acknowledged after a newer timeline had taken writes, or after a promotion without the leader key:
+ * split-brain, proven by two acknowledgements.
  */
 export const staleWrites = defineCheck({
   name: 'stale-writes',
@@ -58,8 +60,11 @@ function describeStaleWrites(analysis: Analysis): string {
   const { stale, witness, periods, nodes } = splitBrain.all;
   if (!witness) return 'no stale write';
   const promoted = findPromotedWithoutKey(analysis);
-  if (promoted !== null)
-    return `${promoted} left recovery without the leader key, and took writes on timeline ${witness.timeline} while ${formatList(nodes)} kept the key.`;
+  if (promoted !== null) {
+    const own = stale.filter((ack) => splitBrain.keyless.has(ack) && acknowledgedBy(ack) === promoted);
+    const more = own.length < stale.length ? ` The run has ${plural(stale.length, 'stale write')} in all.` : '';
+    return `${promoted} left recovery without the leader key, and acknowledged ${plural(own.length, 'write')} while ${acknowledgedBy(witness) ?? 'the leader'} held the key.${more}`;
+  }
   const timelines = formatList([...new Set(stale.map((ack) => String(ack.timeline)))]);
   const rightful = periods.length > 1 ? null : acknowledgedBy(witness);
   const why = wasStartedWithoutPatroni(analysis)
@@ -85,7 +90,9 @@ function wasStartedWithoutPatroni({ facts, splitBrain }: Analysis): boolean {
       ?.findLast(({ t, code = '' }) => t < staleMs && NOT_SERVING.includes(code));
     const logs = facts.logs.filter((log) => isOwn(log) && log.t > (facts.firstFaultMs ?? 0));
     // A packet rule can refuse a probe too, so the log has to show the stop or the start.
-    const hasRestarted = logs.some(({ tag }) => tag === 'shutdown' || tag === 'crash-recovery');
+    const hasRestarted = listRestarts(facts).some(
+      (one) => one.node === node && one.fromMs > (facts.firstFaultMs ?? 0) && one.fromMs < staleMs,
+    );
     const isByPatroni = logs.some(({ tag, t }) => t > patroni.t && (tag === 'holdup' || tag === 'promoting'));
     return down !== undefined && down.t > patroni.t && hasRestarted && !isByPatroni;
   };

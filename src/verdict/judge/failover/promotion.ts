@@ -3,7 +3,6 @@ import type { Facts } from '../events/facts.js';
 import { HOLDUP_LINES } from '../../../history/holdup-lines.js';
 import type { Analysis } from '../analysis.js';
 import { acknowledgedBy } from '../writes/split-brain.js';
-import { heldTheKey, sawLeaderKey } from './leader.js';
 
 /**
  * Whether the node that took the leader key was seen to stay a standby, as after a failed pre_promote script. The leader
@@ -39,13 +38,7 @@ export function findUnpromoted(facts: Facts): string[] {
 }
 
 /** The replica that began a split-brain by leaving recovery while the leader kept its key; null in any other run. */
-export function findPromotedWithoutKey(analysis: Analysis): string | null {
-  const { facts, splitBrain } = analysis;
-  const { witness, nodes } = splitBrain.all;
-  // Each site has a leader key of its own.
-  if (!witness || facts.sites.length > 0 || !sawLeaderKey(analysis)) return null;
-  // The watch may see a change of the key only after the first write of its new holder.
-  const time = { fromMs: witness.startMs, toMs: witness.t + (facts.config?.patroni.loopWaitMs ?? 0) };
-  const hasKept = nodes.length > 0 && nodes.every((node) => heldTheKey(facts.leaderKeys, node, time));
-  return hasKept ? acknowledgedBy(witness) : null;
+export function findPromotedWithoutKey({ splitBrain }: Analysis): string | null {
+  const [first] = splitBrain.all.stale;
+  return first && splitBrain.keyless.has(first) ? acknowledgedBy(first) : null;
 }

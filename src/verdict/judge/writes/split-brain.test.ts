@@ -118,7 +118,14 @@ it('is one of the load only where the load itself wrote to both nodes, and not a
   const writes = [ack('a', 1, 0), ack('b', 2, 100), ack('b', 2, 300)];
   const all = [...writes, { ...ack('a', 1, 200), route: 'libpq' }].sort((a, b) => a.t - b.t);
   const allWrites = { writes: all, ackStreaks: [], unacknowledged: all };
-  const found = splitBrainOf({ writes, allWrites, directWrites: [], newClustersMs: [] } as unknown as Facts);
+  const found = splitBrainOf({
+    writes,
+    allWrites,
+    directWrites: [],
+    newClustersMs: [],
+    sites: [],
+    probesByNode: new Map(),
+  } as unknown as Facts);
   expect(found.all.stale).toHaveLength(1);
   expect([found.routed.stale, found.routedStale]).toEqual([[], []]);
 });

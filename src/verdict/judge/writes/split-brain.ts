@@ -7,6 +7,8 @@ import { distinctNodes } from '../events/nodes.js';
 import { totalOf } from '../outage/outage.js';
 import { lowerBound, mergeSorted } from '../events/sorted.js';
 import type { Interval } from '../run-result.js';
+import { grouped } from '../events/grouped.js';
+import { findKeylessAcks, type KeylessAcks } from './keyless-acks.js';
 
 /** An acknowledgement whose timeline is known. */
 export type TimelineAck = (Write | DirectWrite) & { timeline: number };
@@ -22,7 +24,7 @@ export interface StaleAcks {
   periods: Interval[];
   /** The nodes that acknowledged stale writes. */
   nodes: string[];
-  /** The acknowledgement that made them stale: the first on the newer timeline, or of the other node. */
+  /** The acknowledgement that made them stale: the first of the rightful leader. */
   witness: TimelineAck | null;
 }
 
@@ -33,24 +35,33 @@ export interface SplitBrain {
   routed: StaleAcks;
   /** Those of `all` that the load got. */
   routedStale: TimelineAck[];
+  /** Those of `all` that a replica acknowledged after it had left recovery without the leader key. */
+  keyless: KeylessAcks;
 }
 
 /** Finds writes that two primaries acknowledged in the same period. */
 export function splitBrainOf(facts: Facts): SplitBrain {
   const { allWrites, directWrites, newClustersMs } = facts;
   const { writes } = allWrites;
+  const listOperations = () => mergeSorted<Operation>(writes, directWrites, ({ t }) => t);
   // Most runs have one cluster. Its streaks then spare a pass over all writes.
-  const all =
+  const byTimeline =
     newClustersMs.length === 0
       ? staleIn(timelinesOf(facts), writes, directWrites)
-      : staleOfClusters(
-          mergeSorted<Operation>(writes, directWrites, ({ t }) => t),
-          newClustersMs,
-        );
+      : staleOfClusters(listOperations(), newClustersMs);
   // A write that is stale among the routed ones is stale among all, too.
+  if (byTimeline.stale.length === 0)
+    return { all: byTimeline, routed: byTimeline, routedStale: [], keyless: new Map() };
+  const acks = listOperations().filter(isTimelineAck);
+  const keyless = findKeylessAcks(
+    facts,
+    grouped(acks, (ack) => acknowledgedBy(ack) ?? ''),
+  );
+  const all = keyless.size === 0 ? byTimeline : staleAmong(acks, { keyless });
   return {
     all,
-    routed: all.stale.length === 0 ? all : staleOfClusters(facts.writes, newClustersMs, { beside: true }),
+    keyless,
+    routed: staleOfClusters(facts.writes, newClustersMs, { beside: true, keyless }),
     routedStale: all.stale.filter((ack) => ack.kind === 'write' && isOfLoad(ack)),
   };
 }
@@ -90,10 +101,11 @@ function isTimelineAck(operation: Operation): operation is TimelineAck {
  *   nothing.
  * - Where two nodes acknowledge on the same timeline in the same period (both were promoted to it): as a rule, those of
  *   the node with fewer of them.
+ * - The `keyless` ones. They make no other acknowledgement stale.
  */
 export function staleAmong(operations: readonly Operation[], options: StaleOptions = {}): StaleAcks {
   const timelines: Timelines = new Map();
-  addEach(timelines, operations);
+  addEach(timelines, operations, options.keyless);
   return staleIn(timelines, operations, [], options);
 }
 
@@ -102,6 +114,7 @@ interface StaleOptions {
    * Only acknowledgements that began before the last one of a newer timeline: a cluster may go back to an older one.
    */
   beside?: boolean;
+  keyless?: KeylessAcks;
 }
 
 /** A leader counts as taking writes for this long after an acknowledgement: each is asked several times a second. */
@@ -111,19 +124,22 @@ function staleIn(
   timelines: Timelines,
   routed: readonly Operation[],
   direct: readonly Operation[] = [],
-  { beside = false }: StaleOptions = {},
+  { beside = false, keyless = new Map() }: StaleOptions = {},
 ): StaleAcks {
   const newer = spansOfNewer(timelines);
   const rivals = sameTimelineWriters(timelines);
   const stale: TimelineAck[] = [];
   const periods: Interval[] = [];
   let witness: TimelineAck | null = null;
-  if (newer.size === 0 && rivals.size === 0) return { stale, periods, witness, nodes: [] };
+  if (newer.size === 0 && rivals.size === 0 && keyless.size === 0) return { stale, periods, witness, nodes: [] };
   /** When the rightful leader last acknowledged. */
   let rightfulMs = earliestWitnessMs(newer, rivals);
+  for (const { startMs } of keyless.keys()) rightfulMs = Math.min(rightfulMs, startMs);
   const since = endedAfter(rightfulMs);
   for (const ack of mergeSorted(since(routed), since(direct), ({ t }) => t)) {
-    const cause = causeOf(ack, newer.get(ack.timeline), rivals.get(ack.timeline)?.get(acknowledgedBy(ack) ?? ''));
+    const cause =
+      keyless.get(ack) ??
+      causeOf(ack, newer.get(ack.timeline), rivals.get(ack.timeline)?.get(acknowledgedBy(ack) ?? ''));
     if (!cause) {
       rightfulMs = ack.t;
       continue;
@@ -162,7 +178,7 @@ function begun(ack: TimelineAck): number {
   return notBeforeMs > ack.t ? ack.startMs : Math.max(ack.startMs, notBeforeMs);
 }
 
-interface Ends {
+export interface Ends {
   first: TimelineAck;
   last: TimelineAck;
 }
@@ -183,8 +199,9 @@ function timelinesOf({ allWrites: { ackStreaks, unacknowledged }, directWrites }
   return timelines;
 }
 
-function addEach(timelines: Timelines, operations: readonly Operation[]): void {
-  for (const ack of operations) if (isTimelineAck(ack)) addSpan(timelines, { first: ack, last: ack, count: 1 });
+function addEach(timelines: Timelines, operations: readonly Operation[], except?: KeylessAcks): void {
+  for (const ack of operations)
+    if (isTimelineAck(ack) && !except?.has(ack)) addSpan(timelines, { first: ack, last: ack, count: 1 });
 }
 
 /** Adds acknowledgements of one node on one timeline. */

@@ -15,7 +15,7 @@ export interface Lanes {
   nodes: Lane[];
   /** One lane per server and backend: `5000 patroni1`. */
   proxy: Lane[];
-  /** By node: when it acknowledged writes on an older timeline after a newer one had taken writes. */
+  /** By node: when it acknowledged stale writes. */
   stale: ReadonlyMap<string, readonly Segment[]>;
 }
 
