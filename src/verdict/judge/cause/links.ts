@@ -16,6 +16,7 @@ import { shutdownsOf } from '../failover/held-shutdown.js';
 import { holderAt } from '../failover/leader.js';
 import { TIMEOUT } from '../outage/outage.js';
 import type { Interval } from '../run-result.js';
+import { listRestarts } from '../events/restarts.js';
 
 /** The links that a write depends on, in their order, with the ways in which each breaks. */
 export const LINKS = {
@@ -208,14 +209,16 @@ export function isErrorOfRunningServer(code = ''): boolean {
 }
 
 /** The time from an orderly shutdown until the node accepted writes again, if Patroni neither demoted nor rescued it. */
-export function findRestart({ logs }: Facts, node: string, { fromMs, toMs }: Interval): Interval | undefined {
-  const own = logs.filter(
-    (log) => log.node === node && isWithin(log, { fromMs: fromMs - HANG_MS, toMs: toMs + HANG_MS }),
+export function findRestart(facts: Facts, node: string, { fromMs, toMs }: Interval): Interval | undefined {
+  const around = { fromMs: fromMs - HANG_MS, toMs: toMs + HANG_MS };
+  const wasRescued = facts.logs.some(
+    (log) => log.node === node && isWithin(log, around) && HOLDUP_LINES.restarted.test(log.line),
   );
-  const stop = own.find(({ tag }) => tag === 'shutdown');
-  const start = own.find(({ tag, t }) => tag === 'accepting' && stop && t > stop.t);
-  const isUnplanned = own.some(({ tag, line }) => tag === 'promoting' || HOLDUP_LINES.restarted.test(line));
-  return stop && start && !isUnplanned ? { fromMs: stop.t, toMs: start.t } : undefined;
+  if (wasRescued) return undefined;
+  return listRestarts(facts).find(
+    (one) =>
+      one.node === node && one.isOrderly && one.isInPlace && one.fromMs >= around.fromMs && one.toMs <= around.toMs,
+  );
 }
 
 export function isWithin({ t }: { t: number }, { fromMs, toMs }: Interval): boolean {

@@ -4,10 +4,10 @@ import { routeOf } from '../../../history/route.js';
 import { traitsOf } from '../../../scenario/faults/registry.js';
 import type { Analysis } from '../analysis.js';
 import { Chain, type Break } from '../cause/links.js';
-import { shutdownsOf } from '../failover/held-shutdown.js';
 import { durationOf, overlapMs } from '../outage/outage.js';
 import type { Interval } from '../run-result.js';
 import { hasKeptLeading, isBarred, isForced, listUnforcedLossesMs } from './beyond-load.js';
+import { listRestarts } from '../events/restarts.js';
 
 /** At how many moments of an outage its cause is looked up. */
 const MOMENTS = 200;
@@ -39,7 +39,9 @@ export function measureRuledOutMs(analysis: Analysis): number {
   const forced = failovers.filter((one) => one.leadership.change && isForced(one));
   const failoversMs = forced.map(({ predictions }) => predictions?.outage.minMs ?? 0);
   // Load decides how long a restart takes, but no machine does it in no time.
-  const isStopped = shutdownsOf(facts).some((one) => one.node === worst.last.node && overlapMs(one, worst) > 0);
+  const isStopped = listRestarts(facts).some(
+    (one) => one.isOrderly && one.node === worst.last.node && overlapMs(one, worst) > 0,
+  );
   const isRestarted = isStopped || analysis.predictions?.mode === 'crash-in-place';
   const restartMs = isRestarted && listUnforcedLossesMs(analysis).length === 0 ? 1 : 0;
   return Math.max(ruledOutMs, restartMs, ...failoversMs);

@@ -10,6 +10,7 @@ import { servedAcksOf } from './served.js';
 import { sessionTimesOf, type SessionTimes } from './session-times.js';
 import { lastBefore, lowerBound } from '../events/sorted.js';
 import type { Interval } from '../run-result.js';
+import { listRestarts } from '../events/restarts.js';
 
 /** An outage of writes, and how long it was. */
 export interface MeasuredOutage {
@@ -93,7 +94,7 @@ export function writeOutagesOf(facts: Facts): Outage<Write>[] {
   const failures = facts.unacknowledged.map((write): Write => ({ ...write, outcome: 'indeterminate' }));
   const endMs = lastDue(facts.lastWriteStartMs, facts.skippedWrites, facts.load.toMs);
   const outages = findOutages([...successes, ...failures], chooseThresholds(facts.writePacingMs), endMs);
-  const byStart = new Map([...outages, ...findRestarts(facts, successes)].map((outage) => [outage.last, outage]));
+  const byStart = new Map([...outages, ...listRestartOutages(facts, successes)].map((outage) => [outage.last, outage]));
   return [...byStart.values()]
     .map((outage) => ({ ...outage, fromMs: servedUntil(outage.last) }))
     .sort((a, b) => a.toMs - b.toMs);
@@ -103,12 +104,10 @@ export function writeOutagesOf(facts: Facts): Outage<Write>[] {
 const STARTING_MS = 100;
 
 /** The gaps in which the leader restarted. A slow load may have no failed write in them. */
-function findRestarts({ logs }: Facts, acks: readonly Write[]): Outage<Write>[] {
-  const marks = logs.filter(({ tag }) => ['shutdown', 'crash-recovery', 'promoting', 'accepting'].includes(tag));
-  return marks.flatMap(({ tag, node, t }) => {
-    const before = marks.findLast((mark) => mark.node === node && mark.t < t)?.tag;
-    if (tag !== 'accepting' || (before !== 'shutdown' && before !== 'crash-recovery')) return [];
-    const index = lowerBound(acks, (ack) => ack.t > t - STARTING_MS);
+function listRestartOutages(facts: Facts, acks: readonly Write[]): Outage<Write>[] {
+  return listRestarts(facts).flatMap(({ node, toMs, isInPlace }) => {
+    if (!isInPlace) return [];
+    const index = lowerBound(acks, (ack) => ack.t > toMs - STARTING_MS);
     const [last, first] = [acks[index - 1], acks[index]];
     return last?.node === node && first?.node === node
       ? [{ fromMs: last.t, toMs: first.t, last, first, isRestart: true }]
