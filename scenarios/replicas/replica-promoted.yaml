@@ -8,8 +8,8 @@ description: >
   and rewind it. The leader goes on, and the route must send no write to that replica.
 reference: Pigsty's HA drills, case 8B
 hazard: >
-  Until Patroni's next HA cycle, the replica takes writes from clients that connect to it directly. The rewind discards
-  them.
+  Until Patroni's next HA cycle, the replica takes writes from clients that connect to it directly. These writes never
+  reach the leader. With PostgreSQL 14, pg_rewind can find nothing to rewind, and the replica then needs a reinit.
 tags: [replica, hazard, acceptance]
 steps:
   - { exec: pg_ctl promote --no-wait, user: postgres, target: any-replica, hold: 5s }

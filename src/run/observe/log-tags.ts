@@ -26,6 +26,7 @@ const TAGS: readonly [LogTag, RegExp][] = [
   ['streaming', /started streaming WAL from primary/],
   ['diverged', /servers diverged at WAL location/],
   ['timeline-forked', /forked off current database system timeline|is not a child of this server's history/],
+  ['timeline-forked', /highest timeline \d+ of the primary is behind recovery timeline/],
   // The sender logs these errors too, without the receiver's prefix.
   ['timeline-forked', /could not start WAL streaming: .* is not in this server's history/],
   ['wal-removed', /could not receive data from WAL stream: .* has already been removed/],

@@ -12,6 +12,7 @@ import { restoresAgain, STALLED_MS, streamsAgain } from './streaming.js';
 import { obstacleOf, type Obstacle } from './stuck-node.js';
 import type { Milestone, Rejoin } from '../run-result.js';
 import { healedByBoot } from '../cluster/watchdog.js';
+import { TIMEOUT } from '../outage/outage.js';
 
 export interface RejoinFacts extends Recovery {
   /** The recoveries from the same step in the other rounds. */
@@ -185,9 +186,13 @@ function isSeenOut(facts: Facts, node: string, fromMs: number): boolean {
 
 /** When a probe first found the node neither leading nor streaming, between those times; null: never. */
 function leftAt(facts: Facts, node: string, fromMs: number, toMs: number): number | null {
-  const away = probesOf(facts, node).find(
-    (probe) => probe.t >= fromMs && probe.t <= toMs && !isPrimary(probe) && !isStreaming(probe),
-  );
+  const probes = probesOf(facts, node).filter(({ t }) => t >= fromMs);
+  const away = probes.find((probe, index) => {
+    const next = probes[index + 1];
+    // One probe can time out on a node that goes on streaming.
+    const isLate = probe.code === TIMEOUT && next !== undefined && isStreaming(next);
+    return probe.t <= toMs && !isPrimary(probe) && !isStreaming(probe) && !isLate;
+  });
   return away?.t ?? null;
 }
 

@@ -64,8 +64,8 @@ function sightingsOf(facts: Facts, node: string, fromMs: number, timeline: numbe
     state?.replicationState === 'streaming' && onTimeline(state.timeline);
   const states = facts.members.filter((state) => state.node === node);
   const probes = (facts.probesByNode.get(node) ?? []).filter(({ t, outcome }) => t >= fromMs && outcome === 'ok');
-  // A role without pg_monitor sees the positions, but not the walreceiver.
-  const seesReceiver = probes.some(({ walReceiver }) => typeof walReceiver === 'string');
+  // A role without pg_monitor sees the positions, but not the walreceiver. A node that is stuck has none to show.
+  const seesReceiver = facts.probes.some(({ walReceiver }) => typeof walReceiver === 'string');
   return {
     probes,
     logs: facts.logs.filter(
@@ -75,7 +75,7 @@ function sightingsOf(facts: Facts, node: string, fromMs: number, timeline: numbe
     streams: (probe) =>
       seesReceiver
         ? probe.walReceiver === 'streaming' && onTimeline(probe.timeline)
-        : saysStreaming(lastBefore(states, ({ t }) => t > probe.t)),
+        : !isPrimary(probe) && saysStreaming(lastBefore(states, ({ t }) => t > probe.t)),
   };
 }
 

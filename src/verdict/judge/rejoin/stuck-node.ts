@@ -72,6 +72,9 @@ export function lastingObstacleOf(facts: Facts, node: string): Obstacle | null {
 
 function describeRewind(logs: readonly LogLine[], isLogged: boolean, isOff: boolean): string {
   if (logs.some(({ tag }) => tag === 'rewind-failed')) return ', and pg_rewind failed';
+  const verdict = logs.findLast(({ tag }) => tag === 'rewind-not-needed' || tag === 'rewind-start');
+  const said = /pg_rewind: (.*)/.exec(verdict?.line ?? '')?.[1];
+  if (said !== undefined) return `, but pg_rewind said “${said}”`;
   if (!isLogged || logs.some(({ tag }) => tag === 'rewind-start')) return '';
   if (wasCheckedTooEarly(logs)) return ', and Patroni ruled out a rewind before that WAL was replayed';
   // A step may have turned the setting on since the start.
