@@ -112,6 +112,15 @@ describe('the objective that a harm misses', () => {
     expect(findMissed({ kind: 'failed-check', check: 'leftovers' })).toBeUndefined();
   });
 
+  it.each([
+    ['<= 5s', 'rto'],
+    ['<= 45s', undefined],
+  ])('is decided behind an untested proxy by the check of a run that expects %s', (writeOutage, missed) => {
+    const untested = [{ part: 'way', kind: 'left-out', reason: 'why' }];
+    const result = judge(scenario({}, { writeOutage }), leaderKill().events());
+    expect(findMissed({ kind: 'outage' }, { untested, result })).toBe(missed);
+  });
+
   it('is the RTO for a cluster that would be down behind any proxy', () => {
     const untested = [{ part: 'way', kind: 'left-out', reason: 'why' }];
     const missedIn = (situation: string) =>

@@ -10,6 +10,7 @@ import { AFFECTED } from '../plan/untested.js';
 import { isBugOfTwin } from '../plan/known-bugs.js';
 import type { Measure } from '../result.js';
 import type { Warning } from '../rules/rule.js';
+import { findCheck, type CheckName } from '../../verdict/judge/checks/index.js';
 
 /** The harms that each objective is about. */
 export const HARMS_OF: Readonly<Record<ObjectiveName, readonly HarmKind[]>> = {
@@ -76,9 +77,8 @@ function objectiveOf(
   if (name !== 'rto') return name;
   if (follows === 'outage') return undefined;
   if (objectives.rtoMs !== undefined || kind === 'misroutes' || kind === 'no-route') return name;
-  const hasFailed = (checkName: string): boolean =>
-    result.checks.some((check) => check.name === checkName && check.verdict === 'fail') &&
-    !result.drill?.excused?.includes(checkName);
+  const hasFailed = (check: CheckName): boolean =>
+    findCheck(result.checks, check)?.verdict === 'fail' && !result.drill?.excused?.includes(check);
   const isEndless = unended === 'for-good' || hasFailed('routes') || hasFailed('takeover');
   return kind === 'outage' && (isEndless || (lastsUntilHeal && drill.isBasic)) ? name : undefined;
 }
@@ -106,13 +106,11 @@ function mayCause(untested: Untested, { kind, sign, follows, check, misses }: Ha
 
 /** Whether the cluster itself had no leader to write to for too long. */
 function missesWithAnyWay({ result, drill, objectives }: PlannedRun): boolean {
-  const { checks = [], timings } = result ?? {};
-  const { T0, T6 } = timings?.milestones ?? {};
-  if (T0 && T6 && T6.atMs - T0.atMs > (objectives.rtoMs ?? Infinity)) return true;
+  const checks = result?.checks ?? [];
+  // Without an RTO, the limit of that check is only a forecast.
+  if (objectives.rtoMs !== undefined && findCheck(checks, 'write-outage')?.isMissedOnAnyRoute) return true;
   const isOfWay = drill.situations.some((one) => one === 'proxy-lost' || one === 'holder-lost');
-  return (
-    (!drill.isSurvived && !isOfWay) || checks.some(({ name, verdict }) => name === 'takeover' && verdict === 'fail')
-  );
+  return (!drill.isSurvived && !isOfWay) || findCheck(checks, 'takeover')?.verdict === 'fail';
 }
 
 /** Why a harm that the run has shown need not be one of the user's cluster, or has no known size. */

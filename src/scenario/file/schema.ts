@@ -65,7 +65,7 @@ const expectSchema = z.strictObject(
     writeOutage: lengthOr(['predicted', 'promised', 'none', 'any']).describe(
       'How long writes may be down, such as "< 30s". `predicted` means within the range that the settings predict ' +
         'for a fault on the leader. `promised` means no longer than the settings allow for the nodes that were hit. ' +
-        '`none` means that no write may fail.',
+        '`none` means that no write may fail. `any` allows any length, but writes must come back.',
     ),
     failedWrites: countSchema
       .optional()
@@ -75,7 +75,10 @@ const expectSchema = z.strictObject(
       ),
     readOutage: lengthOr(['none', 'any'])
       .prefault('any')
-      .describe('How long reads on the read-only port may be down, such as "< 5s". `none` allows no read outage.'),
+      .describe(
+        'How long reads on the read-only port may be down, such as "< 5s". `none` allows no read outage. ' +
+          '`any` allows any length, but reads must come back.',
+      ),
     staleReads: staleReadsSchema
       .optional()
       .describe(
@@ -105,8 +108,8 @@ const expectSchema = z.strictObject(
     staleWrites: countSchema
       .prefault(0)
       .describe(
-        'How many writes an old leader may acknowledge after a newer timeline has taken writes. Any such stale ' +
-          'write proves a split-brain.',
+        'How many writes a second primary may acknowledge: an old leader after a newer timeline has taken writes, or a ' +
+          'replica that was promoted without the leader key. Any such stale write proves a split-brain.',
       ),
     routedStaleWrites: countSchema.optional().meta({
       description: 'How many stale writes the load may make while its route leads to two primaries.',

@@ -159,7 +159,7 @@ export interface CountEvidence {
   indeterminate: number[];
   unexpected: number[];
   staleWrites: number[];
-  /** The acknowledgement on the newer timeline that made them stale. */
+  /** The rightful leader's acknowledgement that made them stale. */
   staleWitness: number[];
   misroutedWrites: number[];
   lateReadsOnPrimary: number[];
@@ -236,6 +236,8 @@ export interface Check {
   reason?: string;
   /** For a time that was too long: by at least how much. */
   excessMs?: number;
+  /** For `write-outage`: the promotion itself came after the limit, so no other route would have met it. */
+  isMissedOnAnyRoute?: true;
   /** For an inconclusive check: what it found, before its doubts were weighed. */
   found?: Pick<Check, 'verdict' | 'reason'>;
   /** Also those that explain too little to turn the verdict. */
@@ -411,7 +413,7 @@ export interface RunResult extends PackagesOfRun, VersionStamp {
   sitePromotions?: SitePromotion[];
   reads: { attempted: number; succeeded: number; byNode: { [node: string]: number }; maxStalenessMs: number | null };
   /**
-   * `staleWrites`: writes acknowledged on an older timeline after a newer one had taken writes. `routedStaleWrites`:
+   * `staleWrites`: writes that a second primary acknowledged (writes/split-brain.ts). `routedStaleWrites`:
    * those of them that came through the read-write port. `dualWritableMs`: how long two nodes took writes, in all.
    * `unit`: the systemd unit that had left the old leader's Patroni down.
    */

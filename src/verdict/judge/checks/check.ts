@@ -1,4 +1,4 @@
-import { plural } from '../../../core/units.js';
+import { formatDuration, plural } from '../../../core/units.js';
 import type { Comparison } from '../../../core/comparison.js';
 import type { Analysis } from '../analysis.js';
 import { endedUnread } from '../events/facts.js';
@@ -187,4 +187,10 @@ export function describeShortfall({ operator, value }: Comparison, { count, noun
 export function formatList(names: readonly string[]): string {
   if (names.length < 2) return names[0] ?? '';
   return `${names.slice(0, -1).join(', ')} and ${names.at(-1) ?? ''}`;
+}
+
+/** "at 22.5 s", or "between 20.1 s and 22.5 s". */
+export function formatWhen(fromMs: number, toMs: number): string {
+  const [from, to] = [formatDuration(fromMs), formatDuration(toMs)];
+  return from === to ? `at ${from}` : `between ${from} and ${to}`;
 }

@@ -82,6 +82,16 @@ it.each([
   expect(checkOf(name, scenario({}, expectation), steady())).toMatchObject({ verdict: 'fail', reason });
 });
 
+it.each([
+  ['read-outage', 'read', 'any, but reads must come back'],
+  ['write-outage', 'write', 'any, but writes must come back'],
+])('%s says what `any` still demands', (name, kind, expected) => {
+  const builder = steady().without((event) => event.kind === kind && event.t > 10_000);
+  const down = { from: 10_010, to: 20_000 };
+  const history = kind === 'read' ? builder.failedReads(down) : builder.fails(down);
+  expect(checkOf(name, scenario({}, { writeOutage: 'any' }), history)).toMatchObject({ verdict: 'fail', expected });
+});
+
 describe.each(Object.entries(RED_CASES))('%s', (name, cases) => {
   it.each(cases)('$verdict: $what', ({ scenario: expectation = scenario(), history: make, verdict, reason }) => {
     const { checks } = judge(expectation, make().events());

@@ -1,6 +1,5 @@
 import { hazardOfLoss } from '../cluster/known-hazards.js';
 import { Comparison } from '../../../core/comparison.js';
-import { formatDuration } from '../../../core/units.js';
 import type { EffectiveConfig, Write } from '../../../history/events.js';
 import type { Analysis } from '../analysis.js';
 import { grouped } from '../events/grouped.js';
@@ -8,6 +7,7 @@ import { formatBytes, lsnBytes } from '../events/lsn.js';
 import { distinctNodes } from '../events/nodes.js';
 import {
   defineCheck,
+  formatWhen,
   fail,
   firstIds,
   inconclusive,
@@ -20,6 +20,7 @@ import {
 } from './check.js';
 import { sitePromotionsOf } from '../failover/sites.js';
 import { describeUnsynced } from '../writes/power-loss.js';
+import { findPromotedWithoutKey } from '../failover/promotion.js';
 
 /** Acknowledged writes that the final leader does not have. */
 export const lostWrites = defineCheck({
@@ -122,11 +123,12 @@ function describeLoss(analysis: Analysis): string {
     ? 'in spite of synchronous_mode'
     : 'asynchronous replication';
   const mode = facts.config ? ` (${replication})` : '';
-  const when = `at ${formatDuration(first.t)} … ${formatDuration(last.t)}`;
+  const when = formatWhen(first.t, last.t);
   const them = lost.length === 1 ? 'it' : 'them';
   const stale = new Set(analysis.splitBrain.all.stale.map(({ id }) => id));
   const late = lost.filter(({ id }) => stale.has(id)).length;
-  const asSecond = 'as a second primary, after another node was promoted';
+  const isKeyless = findPromotedWithoutKey(analysis) !== null;
+  const asSecond = `as a second primary, ${isKeyless ? 'without the leader key' : 'after another node was promoted'}`;
   if (late === lost.length) return `${missing(late)}: ${nodes || 'a node'} acknowledged ${them} ${when} ${asSecond}.`;
   const promoted = leadership.change
     ? `, and ${leadership.after ?? 'the new leader'} was promoted without ${them}`

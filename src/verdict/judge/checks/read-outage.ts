@@ -8,6 +8,7 @@ import { durationOf } from '../outage/outage.js';
 import { hadNoReaders } from '../reads/reads.js';
 import { defineCheck, fail, inconclusive, pass, WITHIN_ERROR } from './check.js';
 import { judgeDuration } from './durations.js';
+import { lastingObstacleOf } from '../rejoin/stuck-node.js';
 
 const OWN_LATENESS = 'the harness itself was late, and no read failed';
 
@@ -17,7 +18,8 @@ export const readOutage = defineCheck({
   rank: 310,
   tags: ['read-route', 'speed'],
   failureSummary: 'reads never came back',
-  machineCanExplain: (analysis) => !(findLastingReadOutage(analysis) && wasEveryReplicaHit(analysis)),
+  machineCanExplain: (analysis) =>
+    !(findLastingReadOutage(analysis) && wasEveryReplicaHit(analysis)) && !isEveryReplicaStuck(analysis),
   during: ({ readOutage: outage }) => [outage.main],
   endless: (analysis) =>
     findLastingReadOutage(analysis) ?? (analysis.readOutage.neverEnded ? analysis.readOutage.main : null),
@@ -27,7 +29,8 @@ export const readOutage = defineCheck({
     const { facts, scenario, readOutage: outage } = analysis;
     if (hadNoReaders(facts)) return null;
     const { readOutage: expectation } = scenario.expect;
-    const expected = expectation.toString();
+    const expected =
+      expectation === 'any' && outage.neverEnded ? 'any, but reads must come back' : expectation.toString();
     if (outage.succeeded === 0) return inconclusive(expected, '–', 'no read succeeded in the whole run');
     const { main, uncertaintyMs: error } = outage;
     const lengthMs = main ? durationOf(main) : 0;
@@ -72,6 +75,12 @@ export const readOutage = defineCheck({
 /** Then no replica could have served reads, however idle the machine. */
 function wasEveryReplicaHit({ facts, injections, leadership }: Analysis): boolean {
   return facts.patroniNodes.every((node) => node === leadership.after || injections.some((one) => hits(one, node)));
+}
+
+function isEveryReplicaStuck({ facts, leadership, readOutage: outage }: Analysis): boolean {
+  return (
+    outage.neverEnded && facts.patroniNodes.every((node) => node === leadership.after || lastingObstacleOf(facts, node))
+  );
 }
 
 /** A drill that has given its only replica up does not wait for reads, though that replica may return just then. */

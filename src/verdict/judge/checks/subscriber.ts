@@ -7,6 +7,7 @@ import { distinctNodes } from '../events/nodes.js';
 import type { RowDifference } from '../writes/row-difference.js';
 import {
   defineCheck,
+  formatWhen,
   describeShortfall,
   fail,
   firstIds,
@@ -98,10 +99,10 @@ function violationsOf(
   return found;
 }
 
-/** ", acknowledged by patroni2 at 31.1 s … 32.4 s"; empty where no write that was acknowledged is among them. */
+/** ", acknowledged by patroni2 between 31.1 s and 32.4 s"; empty where no write that was acknowledged is among them. */
 export function describeWrites(writes: readonly Write[]): string {
   const [first, last] = [writes[0], writes.at(-1)];
   if (!first || !last) return '';
   const nodes = formatList(distinctNodes(writes, ({ node }) => node).sort());
-  return `, acknowledged by ${nodes} at ${formatDuration(first.t)} … ${formatDuration(last.t)}`;
+  return `, acknowledged by ${nodes} ${formatWhen(first.t, last.t)}`;
 }

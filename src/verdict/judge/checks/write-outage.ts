@@ -48,36 +48,46 @@ export const writeOutage = defineCheck({
   },
   hazard: (analysis) => (analysis.outage.neverEnded ? undefined : breachOf(analysis)?.hazard),
   askedBy: ['writeOutage'],
-  judge: (analysis) => {
-    const { outage, harness, scenario } = analysis;
-    const expected = describeExpected(analysis);
-    if (analysis.facts.acks.length === 0)
-      return inconclusive(expected, '–', 'no write was acknowledged in the whole run');
-    const downtime = findJudgedDowntime(analysis);
-    if (isCutShort(analysis)) return judgeCutShort(analysis, expected, downtime);
-    if (outage.neverEnded && outage.main) {
-      const since = formatDuration(durationOf(outage.main));
-      const cause = lacksStandby(analysis)
-        ? NO_STANDBY
-        : (describeSilentProxy(analysis) ?? describeHoldups(analysis.holdups, analysis.facts));
-      const reason = ['writes never came back', cause].filter(Boolean).join(': ');
-      return fail(expected, `> ${since}`, reason, [outage.main.last.id]);
-    }
-    // A slow load does not see a short hang.
-    const unseen = { minMs: 0, maxMs: longestUnseenMs(analysis.facts.writePacingMs) };
-    const main = measuredOf(outage.main, outage.main ? outage.between : unseen);
-    const worst = downtime ? measureDowntime(analysis, downtime) : measuredWorst(analysis, main);
-    // With several rounds, the worst one counts.
-    const one = scenario.rounds > 1 || downtime ? worst : main;
-    const finding = judgeLength(analysis, expected, one, worst);
-    if (harness.late.length === 0 || (finding.verdict === 'fail' && isBeyondLateness(analysis, worst))) return finding;
-    if (finding.verdict === 'pass' && holdsDespiteLateness(analysis, one)) return finding;
-    if (finding.doubts) return finding;
-    const reason = `the harness itself was late (${harness.maxLoopDelayMs.toFixed(0)} ms)`;
-    if (finding.verdict === 'inconclusive') return inconclusive(expected, one.text, reason, one.evidence);
-    return { ...finding, doubts: [{ kind: 'measurement', reason }] };
-  },
+  judge: (analysis) => ({
+    ...judgeOutage(analysis),
+    ...(wasPromotedTooLate(analysis) && { isMissedOnAnyRoute: true }),
+  }),
 });
+
+function judgeOutage(analysis: Analysis): Finding {
+  const { outage, harness, scenario } = analysis;
+  const expected = describeExpected(analysis);
+  if (analysis.facts.acks.length === 0)
+    return inconclusive(expected, '–', 'no write was acknowledged in the whole run');
+  const downtime = findJudgedDowntime(analysis);
+  if (isCutShort(analysis)) return judgeCutShort(analysis, expected, downtime);
+  if (outage.neverEnded && outage.main) {
+    const since = formatDuration(durationOf(outage.main));
+    const cause = lacksStandby(analysis)
+      ? NO_STANDBY
+      : (describeSilentProxy(analysis) ?? describeHoldups(analysis.holdups, analysis.facts));
+    const reason = ['writes never came back', cause].filter(Boolean).join(': ');
+    return fail(expected, `> ${since}`, reason, [outage.main.last.id]);
+  }
+  // A slow load does not see a short hang.
+  const unseen = { minMs: 0, maxMs: longestUnseenMs(analysis.facts.writePacingMs) };
+  const main = measuredOf(outage.main, outage.main ? outage.between : unseen);
+  const worst = downtime ? measureDowntime(analysis, downtime) : measuredWorst(analysis, main);
+  // With several rounds, the worst one counts.
+  const one = scenario.rounds > 1 || downtime ? worst : main;
+  const finding = judgeLength(analysis, expected, one, worst);
+  if (harness.late.length === 0 || (finding.verdict === 'fail' && isBeyondLateness(analysis, worst))) return finding;
+  if (finding.verdict === 'pass' && holdsDespiteLateness(analysis, one)) return finding;
+  if (finding.doubts) return finding;
+  const reason = `the harness itself was late (${harness.maxLoopDelayMs.toFixed(0)} ms)`;
+  if (finding.verdict === 'inconclusive') return inconclusive(expected, one.text, reason, one.evidence);
+  return { ...finding, doubts: [{ kind: 'measurement', reason }] };
+}
+
+function wasPromotedTooLate(analysis: Analysis): boolean {
+  const { T0, T6 } = analysis.milestones;
+  return !!T0 && !!T6 && T6.atMs - T0.atMs > (upperBound(analysis) ?? Infinity);
+}
 
 /** Whether an error that no delay causes has lasted to the end, or the fault alone kept writes away for too long. */
 function isDownUnderAnyLoad(analysis: Analysis): boolean {
@@ -239,8 +249,9 @@ export function findLowerBoundMs({ scenario, predictions }: Analysis): number {
   return typeof expectation !== 'string' && expectation.operator.startsWith('>') ? expectation.value : 0;
 }
 
-function describeExpected({ scenario, predictions }: Analysis): string {
+function describeExpected({ scenario, predictions, outage: { neverEnded } }: Analysis): string {
   const { writeOutage: expectation } = scenario.expect;
+  if (expectation === 'any' && neverEnded) return 'any, but writes must come back';
   if (expectation === 'none') return 'no failed write';
   if (expectation === 'promised') return 'what the configuration promises';
   if (expectation !== 'predicted') return expectation.toString();

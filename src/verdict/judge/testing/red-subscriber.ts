@@ -62,7 +62,7 @@ export const SUBSCRIBER: RedCase[] = [
     what: 'rows missed',
     history: () => withSubscriber({ rows: withHole }),
     verdict: 'fail',
-    reason: /^Subscriber misses 3 rows that the leader has, acknowledged by patroni\d at/,
+    reason: /^Subscriber misses 3 rows that the leader has, acknowledged by patroni\d between/,
   },
   {
     what: 'rows missed, as the hazard expects',
@@ -88,7 +88,7 @@ export const SUBSCRIBER: RedCase[] = [
     scenario: LOSSY,
     history: () => withSubscriber({ rows: withLost }, 20),
     verdict: 'fail',
-    reason: /^Subscriber has 20 rows that the cluster lost, acknowledged by patroni1 at 9\.80 s … 9\.99 s\.$/,
+    reason: /^Subscriber has 20 rows that the cluster lost, acknowledged by patroni1 between 9\.80 s and 9\.99 s\.$/,
   },
   {
     what: 'rows missed by one that is not connected',

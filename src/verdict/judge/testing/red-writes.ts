@@ -20,11 +20,17 @@ const bounded = scenario({}, { lostWrites: { async: 'bounded' } });
 export const WRITES: Record<string, RedCase[]> = {
   'lost-writes': [
     {
+      what: 'one write lost',
+      history: () => kill({ lost: 1 }),
+      verdict: 'fail',
+      reason: /acknowledged it at 9\.99 s \(/,
+    },
+    {
       what: '37 writes lost',
       history: () => kill({ lost: 37 }),
       verdict: 'fail',
       reason: new RegExp(
-        '^37 acknowledged writes are missing: patroni1 acknowledged them at 9\\.63 s … 9\\.99 s ' +
+        '^37 acknowledged writes are missing: patroni1 acknowledged them between 9\\.63 s and 9\\.99 s ' +
           '\\(asynchronous replication\\), and patroni2 was promoted without ' +
           'them\\.$',
       ),
