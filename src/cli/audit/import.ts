@@ -24,7 +24,7 @@ import { printFileList } from './file-list.js';
 import { provideReleases } from '../../deployment/input/provide-releases.js';
 import { importCluster } from '../../deployment/input/read-config.js';
 import { summarizeConfig } from '../run/config-summary.js';
-import { topologyOf } from '../../cluster/topology/topology.js';
+import { resolveStack } from '../../cluster/topology/resolve-stack.js';
 
 export interface ImportCommandOptions extends SourceOptions, PlaceOptions {
   output?: string;
@@ -49,7 +49,7 @@ export async function importCommand(url: string | undefined, given: ImportComman
     { ...sources, rest, hosts, via, running, watchdog, nodes },
     { chosen: {}, provide: (packages) => provideReleases(packages, notify) },
   );
-  const summary = summarizeConfig({ stack }, await topologyOf(stack), 'the stack file');
+  const summary = summarizeConfig({ stack }, await resolveStack(stack), 'the stack file');
   const text = renderStack(imported, commandOf(rest, options));
   const proxies = findInstances(imported.deployment.haproxy).flatMap(({ config }) => config.placed ?? []);
   for (const [own, proxy] of new Map(proxies.map((one) => [rewriteHaproxy(one).text, one]))) {

@@ -80,7 +80,8 @@ export async function upCommand(options: UpCommandOptions): Promise<CommandResul
   const { topology, settings } = await resolveStack(named);
   (await dumpNeedsOf(named)).warnings.forEach(notify);
   if (named.background) notify('left out: the background load, which lasts only as long as a run');
-  if (own.changes) notify(summarizeConfig({ stack: named, userOptions }, topology, 'the output of `import`'));
+  if (own.changes)
+    notify(summarizeConfig({ stack: named, userOptions }, { topology, settings }, 'the output of `import`'));
   const [problem] = versionProblems({ settings, topology });
   if (problem) throw new UsageError(problem.message, { code: 'SETTINGS_REFUSED' });
   const signal = interruptible(notify);

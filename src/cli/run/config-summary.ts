@@ -1,7 +1,7 @@
 import { findDcs } from '../../cluster/components/dcs-models.js';
 import { membersAt } from '../../cluster/components/sites.js';
 import { isHarmless, migrateChange, type Difference } from '../../cluster/topology/changes.js';
-import type { Topology } from '../../cluster/topology/topology.js';
+import type { ResolvedStack } from '../../cluster/topology/resolve-stack.js';
 import { plural } from '../../core/units.js';
 import { findPatroniRelease, findPostgresqlMajor } from '../../infra/images/packages.js';
 import type { Scenario } from '../../scenario/file/schema.js';
@@ -14,13 +14,13 @@ import { measureStderr } from '../messages.js';
  */
 export function summarizeConfig(
   { stack, userOptions }: Pick<Scenario, 'stack' | 'userOptions'>,
-  topology: Topology,
+  resolved: ResolvedStack,
   details: string,
   width = measureStderr(),
 ): string {
   const changes = (stack.changes ?? []).filter(({ routine }) => !routine).map(migrateChange);
   const list = (label: string, items: readonly string[]): string[] => fitList(`  ${label}: `, items, width);
-  const locate = ({ was, at }: Difference): string => `${was} (${at})`;
+  const locate = ({ was, at }: Difference): string => (/:\d+$/.test(at) ? `${was} (${at})` : was);
   if (stack.project)
     return [
       `This run does not consider some of your configuration (see ${details}):`,
@@ -33,7 +33,7 @@ export function summarizeConfig(
   const settings = userOptions?.set ? ` with ${userOptions.set.join(', ')}` : '';
   return [
     `Test cluster from ${stack.file ?? 'your configuration'}${settings} (details in ${details}):`,
-    `  ${describeShape(stack, topology)}`,
+    `  ${describeShape(stack, resolved)}`,
     `  Versions: ${describeVersions(stack, assumed.includes('versions'))}`,
     ...list(
       'Assumed',
@@ -43,13 +43,15 @@ export function summarizeConfig(
   ].join('\n');
 }
 
-function describeShape({ routes }: Scenario['stack'], topology: Topology): string {
+function describeShape({ routes }: Scenario['stack'], { topology, settings }: ResolvedStack): string {
   const dcs = findDcs(topology.services);
   const [route] = routes ?? Object.keys(topology.routes);
   const parts = [
     plural(membersAt(topology.services).length, 'Patroni node'),
     dcs && plural(dcs.members, `${dcs.model.title} member`),
-    route === 'libpq' ? 'no proxy (clients list all hosts)' : `clients connect through ${route}`,
+    route === 'libpq' ? 'no proxy' : route,
+    `ttl ${settings.ttl} s`,
+    `${settings.synchronousMode ? 'sync' : 'async'} replication`,
   ];
   return parts.filter(Boolean).join(', ');
 }

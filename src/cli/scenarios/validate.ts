@@ -77,7 +77,7 @@ async function validateFile(name: string, path: string, choices: Choices): Promi
 
 async function validateConfig(choices: Choices): Promise<string[]> {
   const [name = '', stack] = [choices.stack, await loadAlone(choices)];
-  const summary = summarizeConfig({ ...choices, stack }, await topologyOf(stack), 'the output of `import`');
+  const summary = summarizeConfig({ ...choices, stack }, await resolveStack(stack), 'the output of `import`');
   return [summary, ...(await checkCluster(name, stack, true)), `${name}: ok, a test cluster can be made of it`];
 }
 

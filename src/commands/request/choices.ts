@@ -1,4 +1,4 @@
-import { statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { settingLabel, type SettingOverrides } from '../../cluster/components/settings.js';
 import { UsageError } from '../../core/errors.js';
 import type { Scenario } from '../../scenario/file/schema.js';
@@ -60,13 +60,18 @@ async function readStack(
   chosen: Choices,
   { log = () => undefined }: ResolveOptions,
 ): Promise<{ stack: Scenario['stack']; isImported: boolean }> {
+  const missing = paths.find((one) => !existsSync(one));
+  if (missing !== undefined)
+    throw new UsageError(`expected your configuration as a file or a folder, got ${missing}, which is not there`, {
+      code: 'FILE_MISSING',
+    });
   const [path = ''] = paths;
   let asStackFile: UsageError | undefined;
-  if (paths.length === 1 && !statSync(path, { throwIfNoEntry: false })?.isDirectory()) {
+  if (paths.length === 1 && !statSync(path).isDirectory()) {
     try {
       return { stack: await loadStackFile(path), isImported: false };
     } catch (error) {
-      if (!(error instanceof UsageError) || error.code === 'FILE_MISSING') throw error;
+      if (!(error instanceof UsageError)) throw error;
       asStackFile = error;
     }
   }

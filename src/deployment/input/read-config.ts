@@ -1,4 +1,5 @@
 import { statSync } from 'node:fs';
+import { basename, resolve } from 'node:path';
 import { UsageError } from '../../core/errors.js';
 import { shellQuoted } from '../../core/shell.js';
 import { readUserText } from '../../core/user-text.js';
@@ -48,7 +49,10 @@ export async function readConfig(
   const { stack } = await importCluster({ ...given, ...sources }, options).catch((error: unknown) => {
     throw pointToImport(error, paths);
   });
-  return { ...stack, file: paths.join(', ') };
+  return {
+    ...stack,
+    file: paths.map((path) => (/^[./]+$/.test(path) ? `${basename(resolve(path))}/` : path)).join(', '),
+  };
 }
 
 async function looksLikeOurs(path: string): Promise<boolean> {
