@@ -42,6 +42,7 @@ import { protectState } from './state/protect.js';
 import { listLastingParameters } from './steps/change.js';
 import { followNewLeaders } from './state/new-leaders.js';
 import { awaitPreemption } from './steps/await-preemption.js';
+import { outlastRto } from './load/outlast-rto.js';
 
 export interface RunOutcome {
   result: RunResult;
@@ -196,6 +197,7 @@ class Run implements RunState {
         view: this.view,
         loop: followHaLoop(loop),
         awaitRecovered: awaitSettled,
+        outlastRto: () => outlastRto(scenario, { ...context, view: this.view }),
         readNewLeader,
       },
     );

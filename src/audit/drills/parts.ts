@@ -8,14 +8,12 @@ import type { Course, DrillKind, Standard, Steps } from './define-drill.js';
 import { programsOnHostOf } from '../../cluster/topology/layout.js';
 import type { Position } from '../../history/placement.js';
 import type { WantedPlacement } from '../../scenario/file/placement.js';
+import { beyondRtoMs } from '../../verdict/judge/objectives.js';
 
 /** What several drills are made of. */
 
 export const HEAL = { heal: 'all' } as const;
 export const KILL_LEADER = { fault: 'kill', target: 'leader', hold: 'until-failover' } as const;
-
-/** The default of primary_start_timeout. An outage that outlasts it counts as one that only a person ends. */
-const LONGEST_HOLD_MS = 300_000;
 
 export const seconds = (ms: number): string => `${Math.ceil(ms / 1000)}s`;
 
@@ -24,7 +22,7 @@ export function hasReplica({ configuration }: Standard): boolean {
 }
 
 export function beyondObjectiveMs({ rtoMs }: Objectives): number {
-  return rtoMs === undefined ? 0 : Math.min(rtoMs + 2000, LONGEST_HOLD_MS);
+  return beyondRtoMs(rtoMs);
 }
 
 /** Whatever Patroni does about a fault, it has done by then. An outage begins within ttl, and outlasts the objective. */

@@ -16,6 +16,7 @@ import { stamp, type RunState } from '../run-state.js';
 import { CONTAINERS } from '../../targets/stack/effects.js';
 import { openSuperuserSession } from './superuser-session.js';
 import { hasService } from '../../scenario/clients/service/options.js';
+import { makePatient } from './outlast-rto.js';
 
 /** Records the configuration in force, and starts the observers, the load and the injector. */
 export async function observeAndLoad(run: RunState, stack: ReadyStack) {
@@ -48,7 +49,7 @@ export async function observeAndLoad(run: RunState, stack: ReadyStack) {
   // On the user's own project nothing tells.
   const poolsTransactions =
     poolModesIn(config).some((mode) => mode !== 'session') || scenario.stack.project !== undefined;
-  const client = workloadOf(scenario.load, targets, { seed, poolsTransactions });
+  const client = workloadOf(makePatient(scenario), targets, { seed, poolsTransactions });
   // The time at which a node says it executed a write means nothing where its clock can jump.
   const nodeClock = cluster.topology.hasNodeClocks ? {} : { nodeClocks: Object.fromEntries(clocks) };
   const load = { ...client, sparesProxy: hasUsersProxy(scenario.stack), ...nodeClock, clock: run.origin };

@@ -24,6 +24,7 @@ import type { RunState } from '../run-state.js';
 import { write } from '../output/write-file.js';
 import { isolatedNamespace } from '../../infra/docker/isolation.js';
 import { requireDocker } from '../../infra/remote/docker.js';
+import { makePatient } from './outlast-rto.js';
 
 interface ClientPlan {
   client: Pick<Client, 'name' | 'driver' | 'image' | 'command' | 'settings'>;
@@ -41,7 +42,7 @@ export async function startClient(run: RunState, container: ClientContainer, pla
   const engine = requireDocker(run.options.engine, `the client ${client.name}`);
   const driver = client.driver && DRIVERS[client.driver];
   const { network, environment } = await accessOf(engine.docker, cluster, route);
-  const load = { route: route.route, writer, sql, origin: run.origin, limits: scenario.load };
+  const load = { route: route.route, writer, sql, origin: run.origin, limits: makePatient(scenario) };
   const log = run.directory.file(`logs/client-${client.name}.log`);
   run.cleanup.add('the log of a client', () => write(log, container.log.map((line) => `${line}\n`).join('')));
   const { runId, namespace } = await joinNetwork(run, cluster);

@@ -14,6 +14,8 @@ export class ClusterView {
   oldLeader: string | null = null;
   /** The last acknowledged write of the load. */
   lastWrite: { t: number; node: string; timeline: number } | null = null;
+  /** When each session of the load last had a write acknowledged, by its number. */
+  readonly lastWriteOf = new Map<number, number>();
   /** When a read of the load was last answered, in ms: by any node, and by a replica. Absent: never. */
   lastRead: { readonly any?: number; readonly replica?: number } = {};
   firstWriteAt: number | null = null;
@@ -55,6 +57,7 @@ export class ClusterView {
     }
     if (event.kind === 'write' && event.outcome === 'ok' && isOfLoad(event)) {
       this.lastWrite = { t: event.t, node: event.node ?? '', timeline: event.timeline ?? 0 };
+      this.lastWriteOf.set(event.writer, event.t);
       this.firstWriteAt ??= event.t;
       this.answered += 1;
     }

@@ -17,6 +17,8 @@ export interface StepContext extends ConditionContext {
   loop: HaLoop;
   /** Waits for a whole cluster (conditions.ts), and returns whether it came. */
   awaitRecovered: () => Promise<boolean>;
+  /** With `--rto`: waits after a failover while sessions may still hang. */
+  outlastRto?: (() => Promise<void>) | undefined;
   /** Of a user's cluster: reads its state if the leader is new, and returns whether further steps may run. */
   readNewLeader?: (() => Promise<boolean>) | undefined;
 }
@@ -103,7 +105,8 @@ async function hold(
 ): Promise<void> {
   if (what === 'until-failover') {
     const check = () => failedOver(context.view, before.leader, before.atMs);
-    await awaitCondition('failover', 'failover', check, context);
+    const hasMoved = await awaitCondition('failover', 'failover', check, context);
+    if (hasMoved && context.injector.hasLastingFault) await context.outlastRto?.();
   } else if (what === 'until-recovered') {
     await context.awaitRecovered();
   } else {

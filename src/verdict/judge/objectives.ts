@@ -10,6 +10,14 @@ export function limitOutage(rtoMs: number): Comparison {
   return new Comparison('<=', Math.ceil(rtoMs), `<= ${formatObjective(rtoMs)}${rtoMs === 0 ? 's' : ''}`);
 }
 
+/** The default of primary_start_timeout. An outage that outlasts it counts as one that only a person ends. */
+const LONGEST_HOLD_MS = 300_000;
+
+/** How long a fault has to last, so that a run shows whether an outage or a hang misses the RTO; 0 without one. */
+export function beyondRtoMs(rtoMs: number | undefined): number {
+  return rtoMs === undefined ? 0 : Math.min(rtoMs + 2000, LONGEST_HOLD_MS);
+}
+
 /** The limit that an RPO puts on lost writes: as many as the load makes in that time. */
 export function limitLoss(rpoMs: number, writesPerSecond: number): Comparison {
   const count = Math.floor((rpoMs * writesPerSecond) / 1000);
