@@ -10,7 +10,14 @@ export class Comparison {
     /** A count, or ms. */
     readonly value: number,
     readonly written: number | string,
+    /** The option that it comes from, if it is not the scenario's: `--rto`. */
+    readonly option?: string,
   ) {}
+
+  /** What comes before the limit in a sentence: "the scenario expects", "--rto allows". */
+  describeSource(): string {
+    return this.option === undefined ? 'the scenario expects' : `${this.option} allows`;
+  }
 
   /** A time is written with its unit, and a count without one. */
   get isCount(): boolean {

@@ -69,3 +69,15 @@ describe('a setting without effect', () => {
     expect(stdout).toMatch(/^\S+:2:30: warning: nosynk .*\n.*: ok, a stack file\n$/);
   });
 });
+
+it('checks a scenario on the cluster that the options choose', async () => {
+  const files = ['leader-kill'];
+  const { exitCode, stdout } = await validateCommand({ files, set: ['synchronous_mode=quorum'], suite: 'bookworm' });
+  expect([exitCode, stdout]).toEqual([64, expect.stringMatching(/^--set: .*quorum/)]);
+  expect((await validateCommand({ files, set: ['synchronous_mode=quorum'] })).exitCode).toBe(0);
+});
+
+it('warns that a release is unchecked where there is no engine', async () => {
+  const { stdout } = await validateCommand({ files: ['leader-kill'], versions: { patroni: '3.9.9' } });
+  expect(stdout).toContain('leader-kill: warning: it is not known whether patroni 3.9.9 exists');
+});

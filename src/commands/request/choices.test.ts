@@ -82,7 +82,7 @@ describe('--set', () => {
       name,
       fc.integer({ min: 1, max: 9 }),
       fc.constantFrom('', 's'),
-      fc.constantFrom(',', ', '),
+      fc.constantFrom(',', ', ', ' '),
       (written, seconds, unit, comma) => {
         const found = parseSet([`${written}=${seconds}${unit}${comma}ttl=40`]).map((one) => [one.name, one.values]);
         expect(found).toEqual([
@@ -100,6 +100,7 @@ describe('--set', () => {
     [{ set: ['tll=20'] }, /did you mean ttl/],
     [{ set: ['ttl=20', 'ttl=30'] }, /each setting once/],
     [{ set: ['ttl=20'], config: [patroni] }, /^--set: expected loop_wait \+ 2 × retry_timeout ≤ ttl/],
+    [{ set: ['topology=consull'] }, /^expected a topology .*did you mean consul/],
     [{ set: ['profile=fast'], profile: 'production' }, /got both/],
     [{ set: ['topology=consul'], config: [patroni] }, /got both/],
   ])('refuses %o', async (options, message) => {
@@ -107,7 +108,7 @@ describe('--set', () => {
   });
 
   it('fits a built-in scenario to the setting', async () => {
-    const { scenario } = await prepare({ set: ['failsafe_mode=on'] }, 'etcd-quorum-loss');
+    const { scenario } = await prepare({ set: ['failsafe_mode=Yes'] }, 'etcd-quorum-loss');
     expect(scenario.expect.leader).toBe('stays');
   });
 });

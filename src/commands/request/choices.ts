@@ -8,6 +8,7 @@ import type { UserOptions } from '../../scenario/file/user-options.js';
 import { applyConfiguration, isWhole, parseSet } from './matrix-option.js';
 import type { StackOptions } from './parts.js';
 import type { Provide } from '../../deployment/input/substitutes.js';
+import { loadTopology } from '../../cluster/topology/topology.js';
 
 interface ResolveOptions {
   log?: ((line: string) => void) | undefined;
@@ -34,6 +35,8 @@ export async function resolveChoices(
   if (config && choices.stack !== undefined) refuseBoth('--config', '--stack');
   const paths = config ?? (choices.stack === undefined ? [] : [choices.stack]);
   if (paths.length > 0 && whole.some(({ name }) => name === 'topology')) refuseBoth('--config', '--set topology=…');
+  // Otherwise the message would point into the scenario's file.
+  if (choices.topology !== undefined) await loadTopology(choices.topology);
   const own = paths.length > 0 && !choices.userStack ? await readStack(paths, choices, options) : undefined;
   const settings = dimensions.filter((one) => !isWhole(one));
   const recorded = dimensions.filter((one) => !isWhole(one) || one.name === 'topology');

@@ -63,7 +63,7 @@ export function parseMatrix(items: readonly string[], hint = MATRIX_HINT): Dimen
 /** Parses the values of `--set`. Each is `name=value`, or several with commas between them. @throws as parseMatrix */
 export function parseSet(items: readonly string[]): Dimension[] {
   const hint = 'Example: patroni-chaos run leader-kill --set ttl=25 --set retry_timeout=5';
-  const pairs = items.flatMap((item) => item.trim().split(/\s*,\s*(?=[\w-]+\s*=)/));
+  const pairs = items.flatMap((item) => item.trim().split(/[\s,]+(?=[a-z][\w-]*\s*=)/i));
   const bad = pairs.find((pair) => !/^[a-z][\w-]*\s*=[^,]+$/i.test(pair));
   if (bad === undefined)
     return parseMatrix(

@@ -13,7 +13,8 @@ const WORDS: readonly { unit: Setting['unit']; word: string; value: MatrixValue 
 
 /** Reads a value as scenario files write it or as reports print it. Its label names it, and reads as the same value. */
 export function parseMatrixValue(text: string, unit: Setting['unit']): { value: MatrixValue; label: string } {
-  const known = WORDS.find((one) => one.unit === unit && one.word === text.toLowerCase());
+  const word = unit === 'toggle' ? text.replace(/^yes$/i, 'on').replace(/^no$/i, 'off') : text;
+  const known = WORDS.find((one) => one.unit === unit && one.word === word.toLowerCase());
   if (known) return { value: known.value, label: known.word };
   const value = parseTime(text, unit) ?? parseLiteral(text);
   return { value, label: String(value) };
@@ -32,6 +33,6 @@ function parseTime(text: string, unit: Setting['unit']): MatrixValue | null {
 }
 
 function parseLiteral(text: string): MatrixValue {
-  if (text === 'true' || text === 'false') return text === 'true';
+  if (/^(true|false)$/i.test(text)) return /^t/i.test(text);
   return /^-?\d+(\.\d+)?$/.test(text) ? Number(text) : text;
 }

@@ -24,6 +24,11 @@ describe('--rto', () => {
     });
   });
 
+  it('is named as the limit that was missed', () => {
+    const { reason } = checkOf('write-outage', scenario({ userOptions: { rtoMs: 15_000 } }), leaderKill());
+    expect(reason).toContain('but --rto allows at most 15.0 s');
+  });
+
   it('leaves the predicted bounds in force', () => {
     const slow = leaderKill({ config: { patroni: { ttlMs: 5000, loopWaitMs: 1000, retryTimeoutMs: 1000 } } });
     expect(checkOf('write-outage', scenario({ userOptions: { rtoMs: 60_000 } }), slow).verdict).toBe('fail');

@@ -1,4 +1,4 @@
-import { Comparison, exactly } from '../../core/comparison.js';
+import { Comparison } from '../../core/comparison.js';
 import type { Scenario } from '../../scenario/file/schema.js';
 import { formatObjective, type UserOptions } from '../../scenario/file/user-options.js';
 import type { Check } from './run-result.js';
@@ -7,7 +7,7 @@ import type { Check } from './run-result.js';
 
 /** The limit that an RTO puts on an outage, and on the time for which a client or a session cannot write. */
 export function limitOutage(rtoMs: number): Comparison {
-  return new Comparison('<=', Math.ceil(rtoMs), `<= ${formatObjective(rtoMs)}${rtoMs === 0 ? 's' : ''}`);
+  return new Comparison('<=', Math.ceil(rtoMs), `<= ${formatObjective(rtoMs)}${rtoMs === 0 ? 's' : ''}`, '--rto');
 }
 
 /** The default of primary_start_timeout. An outage that outlasts it counts as one that only a person ends. */
@@ -21,7 +21,7 @@ export function beyondRtoMs(rtoMs: number | undefined): number {
 /** The limit that an RPO puts on lost writes: as many as the load makes in that time. */
 export function limitLoss(rpoMs: number, writesPerSecond: number): Comparison {
   const count = Math.floor((rpoMs * writesPerSecond) / 1000);
-  return rpoMs === 0 ? exactly(0) : new Comparison('<=', count, `<= ${count}`);
+  return rpoMs === 0 ? new Comparison('=', 0, 0, '--rpo') : new Comparison('<=', count, `<= ${count}`, '--rpo');
 }
 
 /** The checks that read those expectations. Each also runs with the scenario's own, so that no limit is lost. */

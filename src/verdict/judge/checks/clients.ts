@@ -176,5 +176,5 @@ function miss(
   format: (value: number) => string = String,
 ): string | null {
   if (measured === null || !(limit instanceof Comparison) || limit.holds(measured)) return null;
-  return `has ${key}: ${format(measured)}, but the scenario expects ${limit.toString()}`;
+  return `has ${key}: ${format(measured)}, but ${limit.describeSource()} ${limit.toString()}`;
 }

@@ -22,7 +22,7 @@ export function judgeDuration(expected: Comparison, measured: MeasuredDuration, 
   if (outcomes.every(Boolean)) return pass(expectation, text, evidence);
   if (outcomes.some(Boolean)) return inconclusive(expectation, text, WITHIN_ERROR, evidence);
   const limit = `${OPERATOR_LABELS[expected.operator]} ${formatDuration(expected.value)}`;
-  const finding = fail(expectation, text, `${reason}, but the scenario expects ${limit}`, evidence);
+  const finding = fail(expectation, text, `${reason}, but ${expected.describeSource()} ${limit}`, evidence);
   const excessMs = between.minMs - expected.value;
   return excessMs > 0 ? { ...finding, excessMs } : { ...finding, isShortfall: true };
 }

@@ -44,7 +44,7 @@ function judgePools(analysis: Analysis): Finding | null {
   if (!worst) return null;
   const { port, limit, outage } = worst;
   if (limit.holds(outage.ms)) return pass(limit.toString(), outage.text, outage.evidence);
-  const reason = `${outage.text}, but the scenario expects a ${port} outage ${limit.toString()}`;
+  const reason = `${outage.text}, but ${limit.describeSource()} a ${port} outage ${limit.toString()}`;
   return { ...fail(limit.toString(), outage.text, reason, outage.evidence), excessMs: outage.ms - limit.value };
 }
 
