@@ -31,8 +31,9 @@ export function summarizeConfig(
   const isAssumed = ({ at, kind }: Difference): boolean => at === 'not known' || kind === 'assumed';
   const assumed = sorted.filter(isAssumed).map(({ was }) => was);
   const settings = userOptions?.set ? ` with ${userOptions.set.join(', ')}` : '';
+  const title = `Test cluster from ${stack.file ?? 'your configuration'}${settings}`;
   return [
-    `Test cluster from ${stack.file ?? 'your configuration'}${settings} (details in ${details}):`,
+    [`${title} (details in ${details}):`, clip(`${title}:`, width)].find((line) => line.length <= width),
     `  ${describeShape(stack, resolved)}`,
     `  Versions: ${describeVersions(stack, assumed.includes('versions'))}`,
     ...list(

@@ -15,7 +15,7 @@ import { describeArchiver } from '../judge/writes/archive.js';
 export function describeEvent(event: HistoryEvent): string {
   switch (event.kind) {
     case 'run-start':
-      return `${event.scenario}, seed ${event.seed}, profile ${event.profile}`;
+      return `${event.scenario}, seed ${event.seed}`;
     case 'phase':
       return `phase ${event.phase}`;
     case 'config':
