@@ -6,6 +6,7 @@ import type { Lab } from '../../src/targets/lab/lab.js';
 import type { RunResult } from '../../src/verdict/judge/run-result.js';
 import { REPORTS } from './support/cli.js';
 import { drill, labDown, labUp, onHost, startDrill, troubleOf } from './support/lab.js';
+import { tellRun } from '../../src/verdict/judge/testing/tell-run.js';
 
 const DRILL = { timeout: 600_000 };
 let lab: Lab;
@@ -36,7 +37,7 @@ it('says in a dry run that the pooler refuses the superuser, and what to do', DR
 
 it('measures a switchover at the virtual IP, with an ordinary role', DRILL, async () => {
   const result = await drill(lab, 'switchover', '--via', via);
-  expect(result.verdict, result.headline).toBe('pass');
+  expect(result.verdict, tellRun(result)).toBe('pass');
   expect(result.route).toMatchObject({ write: `${vip}:5000`, read: `${vip}:5001` });
   expect(result.virtualIps).toMatchObject([{ address: vip, holders: [{ fromMs: null, toMs: null }] }]);
   // HAProxy lets the new leader in after four checks, a second apart.
@@ -57,7 +58,7 @@ it('goes on through another host where this machine has only ssh, and the holder
   );
   await expect.poll(() => troubleOf(lab), { timeout: 120_000, interval: 2000 }).toEqual([]);
   const result = await drill({ ...lab, sshConfig }, 'leader-network-loss', '--via', 'postgresql://app@/shop');
-  expect(result.verdict, result.headline).toBe('pass');
+  expect(result.verdict, tellRun(result)).toBe('pass');
   const [first, second] = result.virtualIps?.[0]?.holders ?? [];
   expect([result.route?.write, first?.node, result.leader.before]).toEqual([`${vip}:5000`, holder, holder]);
   expect(second?.node).not.toBe(holder);

@@ -180,9 +180,9 @@ describe('a fault that can hit more than its target', () => {
     await sleep(45_000);
     await execa('sh', ['-c', lab.power.on.replace('{host}', host)]);
     const { stdout, stderr } = await run;
-    const { verdict, headline } = JSON.parse(stdout) as RunResult;
+    const { verdict, details } = JSON.parse(stdout) as RunResult;
     expect(stderr).toContain('the host was reset, and has booted; Patroni answers again');
-    expect([verdict, headline]).toEqual(['pass', expect.stringContaining(`The watchdog reset ${host}`)]);
+    expect([verdict, details]).toEqual(['pass', expect.stringContaining(`The watchdog reset ${host}`)]);
   });
 
   it('is in force when its stop takes longer than 90 s', async () => {

@@ -7,6 +7,7 @@ import type { RunResult } from '../../src/verdict/judge/run-result.js';
 import { REPORTS, startCli } from './support/cli.js';
 import { skipIfImpossible } from './support/platform.js';
 import { publishedBugs } from './support/published-bugs.js';
+import { tellRun } from '../../src/verdict/judge/testing/tell-run.js';
 
 const RECORD = new URL('../track-record/results.json', import.meta.url);
 const record = JSON.parse(readFileSync(RECORD, 'utf8')) as Results;
@@ -37,7 +38,7 @@ it.for(bugs)('`matrix` shows where $name has its bug, of $suites', async (publis
     expect(existsSync(file), stderr).toBe(true);
     const result = JSON.parse(readFileSync(file, 'utf8')) as RunResult;
     await skipIfImpossible(context, result);
-    const story = `${result.verdict} on ${suite}: ${result.cause ?? result.headline}`;
+    const story = `${result.verdict} on ${suite}: ${result.cause ?? tellRun(result)}`;
     const outcome = outcomeOf(result, bug);
     if (expected === null) expect(isConclusive(outcome), story).toBe(true);
     else expect(outcome, story).toBe(expected);

@@ -7,6 +7,7 @@ import { packageRoot } from '../../src/core/paths.js';
 import { contentHash, imageName, tagOf } from '../../src/infra/images/build-context.js';
 import type { RunResult } from '../../src/verdict/judge/run-result.js';
 import { REPORTS, startCli } from './support/cli.js';
+import { tellRun } from '../../src/verdict/judge/testing/tell-run.js';
 
 const DIRECTORY = join(REPORTS, 'services');
 const SHOP = 'node scenarios/tests/support/shop.mjs';
@@ -52,7 +53,7 @@ it('passes a service that reconnects, and leaves no process', async () => {
   const url = `http://127.0.0.1:${port}/orders`;
   const { exitCode, output, result } = await run('mended', {}, ['--app', `PORT=${port} ${SHOP} & wait`, '--url', url]);
   expect(exitCode, output).toBe(0);
-  expect(result.headline).toMatch(/^The service app was down for .* The data of app was not checked\./);
+  expect(tellRun(result)).toMatch(/^The service app was down for .* The data of app was not checked\./);
   await expect(fetch(url)).rejects.toMatchObject({ cause: { code: 'ECONNREFUSED' } });
 });
 

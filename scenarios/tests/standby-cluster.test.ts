@@ -4,6 +4,7 @@ import { expect, it } from 'vitest';
 import { readHistory } from '../../src/history/read.js';
 import type { RunResult } from '../../src/verdict/judge/run-result.js';
 import { REPORTS, startCli } from './support/cli.js';
+import { tellRun } from '../../src/verdict/judge/testing/tell-run.js';
 
 const OUT = join(REPORTS, 'standby-cluster');
 
@@ -42,7 +43,7 @@ it('two sites change their leaders, and then their roles, on one shared stack', 
     PATRONI_CHAOS_STACKS: '1',
   });
   expect(exitCode, stdout).toBe(0);
-  expect(resultOf('leaders').headline).toMatch(/patroni[34] as standby leader\. patroni[12] took over/);
+  expect(tellRun(resultOf('leaders'))).toMatch(/patroni[34] as standby leader\. patroni[12] took over/);
   expect(resultOf('leaders').sitePromotions).toEqual([]);
   expect(resultOf('roles').sitePromotions).toMatchObject([{ site: 'second-site' }]);
   const events = await readHistory(join(OUT, 'roles', 'latest', 'history.ndjson'));

@@ -10,6 +10,7 @@ import type { RunResult } from '../../src/verdict/judge/run-result.js';
 import type { ScenarioInput } from '../../src/scenario/file/schema.js';
 import { REPORTS, startCli } from './support/cli.js';
 import { startedUntil } from './support/interrupt.js';
+import { tellRun } from '../../src/verdict/judge/testing/tell-run.js';
 
 function scenarioFile(name: string, parts: Partial<ScenarioInput>): string {
   const file = join(mkdtempSync(join(tmpdir(), 'patroni-chaos-test-')), `${name}.yaml`);
@@ -150,7 +151,7 @@ it.each<[string, NonNullable<ScenarioInput['stack']>]>([
     expect: { leader: 'changes', writeOutage: 'promised', rejoin: { within: '60s' } },
   });
   expect(result.timings.milestones.T0?.source).toBe('step:exec');
-  expect(result.verdict, result.headline).toBe('pass');
+  expect(result.verdict, tellRun(result)).toBe('pass');
 });
 
 it('a limit of bandwidth takes effect although the load is too light to reach it', async () => {

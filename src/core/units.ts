@@ -43,9 +43,9 @@ export function formatEstimate(between: DurationRange): string {
   return `${estimate} ± ${formatDuration(Math.max(1, Math.round((between.maxMs - between.minMs) / 2)))}`;
 }
 
-/** How long the service itself was down, whatever a client saw: "the service itself 20.68 s ± 14 ms". */
-export function formatServiceOutage(between: DurationRange): string {
-  return `the service itself ${formatEstimate(between)}`;
+/** How long the cluster itself was down, whatever a client saw: "the cluster itself 20.68 s ± 14 ms". */
+export function formatClusterOutage(between: DurationRange): string {
+  return `the cluster itself ${formatEstimate(between)}`;
 }
 
 /** An estimated duration, rounded: "45 s", "7 min". */

@@ -53,8 +53,8 @@ export function drawCluster(picture: ClusterPicture): Markup {
   });
   const top = hops[0] ? hops[0].y - ROW - GAP / 2 : 0;
   const width = Math.max(...[...boxes, ...hops].map((box) => box.x + box.width)) + 2;
-  return markup`<div style="overflow-x:auto"><svg role="img" aria-label="${formatCluster(picture).join('. ')}"
-viewBox="-1 ${top} ${width} ${height - top}" style="display:block;width:100%;max-width:${width}px;min-width:${Math.round(width * 0.75)}px">
+  return markup`<div><svg role="img" aria-label="${formatCluster(picture).join('. ')}"
+viewBox="-1 ${top} ${width} ${height - top}" style="display:block;width:100%;max-width:${width}px">
 ${drawWay(hops)}${links}${boxes.map(drawBox)}</svg></div>`;
 }
 

@@ -6,6 +6,7 @@ import { scenarioSchema } from '../../scenario/file/schema.js';
 import { failoverHistory } from './failover-history.js';
 import { failuresOf } from './failures.js';
 import { PATRONI } from '../rules/testing/cluster.js';
+import { tellRun } from '../../verdict/judge/testing/tell-run.js';
 
 /** The session has been running for this long. */
 const BEGAN_MS = 1_000_000;
@@ -58,7 +59,7 @@ function judged(events: readonly NewEvent[]) {
 
 it('makes a failover that was seen a history that the judge can read', () => {
   const result = judged(seen());
-  expect(result.headline).toMatch(/^Writes were down for 30\.1 s\. No acknowledged write was lost\. b took over\./);
+  expect(tellRun(result)).toMatch(/^Writes were down for 30\.1 s, and no acknowledged write was lost\. b took over\./);
   expect(result.timings.phases).toMatchObject({
     detection: { measuredMs: expect.closeTo(27_952, -1) as number, predictedMinMs: 19_500, predictedMaxMs: 30_500 },
     election: { measuredMs: 1000 },
@@ -70,5 +71,5 @@ it('makes a failover that was seen a history that the judge can read', () => {
 });
 
 it('tells which node took over where nothing was written', () => {
-  expect(judged(seen().filter(({ kind }) => kind !== 'write')).headline).toBe('Nothing was written. b took over.');
+  expect(tellRun(judged(seen().filter(({ kind }) => kind !== 'write')))).toBe('Nothing was written. b took over.');
 });

@@ -5,8 +5,7 @@ import type { HistoryEvent } from '../../history/events.js';
 import { scenarioSchema, type ScenarioInput } from '../../scenario/file/schema.js';
 import { judge } from '../../verdict/judge/judge.js';
 import type { RunResult } from '../../verdict/judge/run-result.js';
-import { renderHtml } from '../../verdict/report/html.js';
-import { renderMarkdown } from '../../verdict/report/markdown.js';
+import { renderHtml, renderMarkdown } from '../../verdict/report/run-document.js';
 import { renderBriefSummary } from '../../verdict/report/summary.js';
 
 type Edit = (event: HistoryEvent) => HistoryEvent;

@@ -14,7 +14,7 @@ import { CHECKS } from '../../verdict/judge/checks/index.js';
 import { judge } from '../../verdict/judge/judge.js';
 import { scenario as usualScenario } from '../../verdict/judge/testing/cases.js';
 import { RED_CASES } from '../../verdict/judge/testing/red-cases.js';
-import { renderMarkdown } from '../../verdict/report/markdown.js';
+import { renderMarkdown } from '../../verdict/report/run-document.js';
 import { renderBriefSummary } from '../../verdict/report/summary.js';
 import { PROBLEMS } from '../../audit/rules/registry.js';
 
@@ -192,9 +192,9 @@ describe('a failed run', () => {
   });
 
   it('blames a replica that was promoted by hand, and not the leader', () => {
-    const { headline, cause, remedy, splitBrain } = replay('causes/replica-promoted-by-hand');
+    const { details, cause, remedy, splitBrain } = replay('causes/replica-promoted-by-hand');
     expect(splitBrain).toMatchObject({ nodes: ['patroni1'], routedStaleWrites: 0 });
-    expect(headline).toMatch(/Split-brain: patroni1 took writes .* without the leader key/);
+    expect(details).toMatch(/Split-brain: patroni1 took writes .* without the leader key/);
     expect(cause).toMatch(/^patroni1 left recovery without the leader key.*patroni3 held the key\.$/);
     expect(remedy).toMatch(/^Promote a node only[^.]*\.$/);
   });

@@ -7,6 +7,7 @@ import { judge } from '../../verdict/judge/judge.js';
 import type { RunResult } from '../../verdict/judge/run-result.js';
 import { formatReadOutage } from '../../verdict/report/format.js';
 import { scenarioSchema, type ScenarioInput } from '../../scenario/file/schema.js';
+import { tellRun } from '../../verdict/judge/testing/tell-run.js';
 
 /** Each file of this folder holds the scenario and the history of a real run. */
 interface Stored {
@@ -53,12 +54,12 @@ const OBSERVERS = {
 } satisfies Record<string, Observer>;
 
 /** Each clause of the prose and each verdict, but for those that say unknown. Another observer may give other times. */
-function claimsOf({ headline, timings, checks, rejoin, act, leader, holdups = [] }: RunResult): string[] {
-  const clauses = [headline, timings.dominant?.sentence ?? '', act ?? '']
+function claimsOf({ headline, details = '', timings, checks, rejoin, act, leader, holdups = [] }: RunResult): string[] {
+  const clauses = [headline, details, timings.dominant?.sentence ?? '', act ?? '']
     .flatMap((text) =>
       text
         .replace(/\b\d[\d.]*( m?s\b)?/g, 'N')
-        .replace(', on a busy machine', '')
+        .replace(/, on a busy machine| \(on a busy machine\)|, but the check \S+ is undecided/g, '')
         .replace(/, then (patroni\d)/g, ', $1 took over')
         // The prose groups the nodes by their holdups, so these are compared as data.
         .replace(/Meanwhile .*?\. (?=[A-Z]|patroni)/, '')
@@ -101,7 +102,7 @@ describe('without logs', () => {
       ?.verdict;
 
   it('positions show that a leader had diverged', () => {
-    expect(judged('leader-network-loss', OBSERVERS.logs).headline).toContain(
+    expect(tellRun(judged('leader-network-loss', OBSERVERS.logs))).toContain(
       'had diverged, and came back by pg_rewind or',
     );
     expect(verdictOf('leader-network-loss', 'restart')).toBe('fail');
@@ -115,8 +116,8 @@ describe('without logs', () => {
 });
 
 it('the headline rules a second primary out only if its check does', () => {
-  const { headline } = judged('dcs-lost', (event) => event.kind === 'probe' && event.target === 'patroni2');
-  expect(headline).toMatch(/Whether two nodes took writes is unknown\.$/);
+  const { details } = judged('dcs-lost', (event) => event.kind === 'probe' && event.target === 'patroni2');
+  expect(details).toMatch(/Whether two nodes took writes is unknown\.$/);
 });
 
 it('a stop that ended in a kill has the bounds of an expired key', () => {
@@ -136,7 +137,7 @@ it('a nostream node has rejoined once it replays new WAL from the archive', () =
 
 it('empty data directories everywhere are the cause, and all writes are lost', () => {
   const result = judged('all-data-directories-empty');
-  expect(result.headline).toContain(
+  expect(tellRun(result)).toContain(
     'every node waited with an empty data directory for a leader to bootstrap from, since the DCS still knows the',
   );
   expect([result.verdict, result.cause]).toEqual([
@@ -157,12 +158,12 @@ describe('a pg_rewind', () => {
   const isEnd: Observer = (event) => 'line' in event && /Terminating|exit code=-15/.test(event.line);
 
   it("that Patroni's shutdown cancels is why its node stays out, and a known hazard", () => {
-    const { headline, checks } = judged('rewind-interrupted', undefined, { knownHazards: 'pass' });
-    expect(headline).toContain(`patroni2 is stuck: Patroni's own shutdown cancelled its pg_rewind, and ${FAILED}.`);
+    const { details, checks } = judged('rewind-interrupted', undefined, { knownHazards: 'pass' });
+    expect(details).toContain(`patroni2 is stuck: Patroni's own shutdown cancelled its pg_rewind, and ${FAILED}.`);
     expect(checks.find(({ name }) => name === 'convergence')?.hazard).toBe('rewind-interrupted');
   });
 
   it('that logs no end was interrupted', () => {
-    expect(judged('rewind-interrupted', isEnd).headline).toContain(`its pg_rewind was interrupted, and ${FAILED}`);
+    expect(tellRun(judged('rewind-interrupted', isEnd))).toContain(`its pg_rewind was interrupted, and ${FAILED}`);
   });
 });

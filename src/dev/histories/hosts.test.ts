@@ -27,7 +27,7 @@ async function builtIn(name: string, settings = {}): Promise<Scenario> {
 }
 
 it('a host that is cut off takes writes through its own HAProxy, and its log shows the rewind', () => {
-  const { verdict, headline, faults, rejoin, checks } = judged('leader-network-loss');
+  const { verdict, headline, details, faults, rejoin, checks } = judged('leader-network-loss');
   expect([verdict, rejoin.means]).toEqual(['pass', 'rewind']);
   expect(faults.map(({ node, beside }) => `${node} ${beside}`)).toEqual([
     'db2 undefined',
@@ -35,8 +35,9 @@ it('a host that is cut off takes writes through its own HAProxy, and its log sho
     'db2-haproxy db2',
   ]);
   expect(checks.find(({ name }) => name === 'write-outage')?.expected).toBe('2.50 s … 27.4 s (predicted)');
-  expect(headline).toContain(
-    '69 acknowledged writes were lost. Clients still reached db2 through db2-haproxy on the same host, and wrote there for 7.07 s',
+  expect(headline).toContain('69 acknowledged writes were lost');
+  expect(details).toContain(
+    'The load still reached db2 through db2-haproxy on the same host, and wrote there for 7.07 s',
   );
 });
 
@@ -66,9 +67,9 @@ describe('where Patroni logs only warnings', () => {
 
   it('unknown means name log.level, and decide only a scenario of the user', async () => {
     const events = quiet.filter(({ kind }) => kind !== 'recovery-log');
-    const { verdict, headline } = judge(await builtIn('leader-network-loss'), events);
+    const { verdict, details } = judge(await builtIn('leader-network-loss'), events);
     expect(verdict).toBe('pass');
-    expect(headline).toContain('The means are unknown because Patroni logs that only at log.level INFO.');
+    expect(details).toContain('The means are unknown because Patroni logs that only at log.level INFO.');
     expect(judge(asked, events).cause).toBe('How db2 came back is unknown: Patroni logs that only at log.level INFO.');
   });
 });

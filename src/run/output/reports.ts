@@ -5,10 +5,9 @@ import { stampVersion } from '../../core/harness-version.js';
 import { packageVersion } from '../../core/paths.js';
 import type { HistoryEvent } from '../../history/events.js';
 import type { RunResult } from '../../verdict/judge/run-result.js';
-import { renderHtml } from '../../verdict/report/html.js';
 import { renderJson } from '../../verdict/report/json.js';
 import { renderJUnit } from '../../verdict/report/junit.js';
-import { renderMarkdown } from '../../verdict/report/markdown.js';
+import { renderHtml, renderMarkdown } from '../../verdict/report/run-document.js';
 import { toHtml } from '../../verdict/report/document/html.js';
 import { toMarkdown } from '../../verdict/report/document/markdown.js';
 import { indexPage } from '../../verdict/report/run-index/page.js';
@@ -27,17 +26,12 @@ export async function writeReports(
   events: readonly HistoryEvent[],
   reproduce?: string,
 ): Promise<void> {
-  const texts: [string, string][] = [
-    ['run.json', renderJson(result)],
-    ['report.md', renderMarkdown(result, events)],
-    ['junit.xml', renderJUnit([result])],
-  ];
-  for (const [name, text] of texts) await write(directory.file(name), text);
-  const options = {
-    reproduce: reproduce ?? (await reproduceCommand(result, directory.file('scenario.yaml'))),
-    beside: await filesBeside(directory),
-  };
-  await write(directory.file('report.html'), renderHtml(result, events, options));
+  await write(directory.file('run.json'), renderJson(result));
+  await write(directory.file('junit.xml'), renderJUnit([result]));
+  const options = { reproduce: reproduce ?? (await reproduceCommand(result, directory.file('scenario.yaml'))) };
+  await write(directory.file('report.md'), renderMarkdown(result, events, options));
+  const beside = await filesBeside(directory);
+  await write(directory.file('report.html'), renderHtml(result, events, { ...options, beside }));
 }
 
 /**

@@ -3,6 +3,7 @@ import { judge } from './judge.js';
 import { leaderKill, scenario } from './testing/cases.js';
 import { history } from './testing/history.js';
 import { replicaStop, stuckReplica } from './testing/stuck-replica.js';
+import { tellRun } from './testing/tell-run.js';
 
 const act = 'Nothing: it is planned. Check the lag.';
 
@@ -36,11 +37,11 @@ it('a run that never began has its cause alone, however busy the machine was', (
 it('a pass with lost writes says why they are allowed, and how to forbid them', () => {
   const judgeLoss = (lost: number, lostWrites: 0 | '< 9' | { async: 'bounded' }) =>
     judge(scenario({ expect: { leader: 'changes', writeOutage: 'any', lostWrites } }), leaderKill({ lost }).events());
-  expect(judgeLoss(3, { async: 'bounded' }).headline).toMatch(
+  expect(tellRun(judgeLoss(3, { async: 'bounded' }))).toMatch(
     /were lost\. Asynchronous replication allows the loss, and synchronous_mode prevents it\..*expect\.lostWrites to 0/,
   );
-  expect(judgeLoss(3, '< 9').headline).toContain('The scenario allows the loss (< 9)');
-  expect(judgeLoss(0, '< 9').headline).not.toContain('allows');
-  expect(judgeLoss(3, 0).headline).not.toContain('allows');
+  expect(tellRun(judgeLoss(3, '< 9'))).toContain('The scenario allows the loss (< 9)');
+  expect(tellRun(judgeLoss(0, '< 9'))).not.toContain('allows');
+  expect(tellRun(judgeLoss(3, 0))).not.toContain('allows');
   expect(judgeLoss(3, 0).remedy).toContain('`synchronous_mode` prevents that');
 });

@@ -3,8 +3,9 @@ import { judge } from './judge.js';
 import { AT, leaderKill, scenario, steady } from './testing/cases.js';
 import type { HistoryBuilder } from './testing/history.js';
 import { RED_CASES } from './testing/red-cases.js';
+import { tellRun } from './testing/tell-run.js';
 
-const headline = (builder: HistoryBuilder): string => judge(scenario(), builder.events()).headline;
+const headline = (builder: HistoryBuilder): string => tellRun(judge(scenario(), builder.events()));
 const readsDown = (from: number, to: number): string =>
   headline(
     leaderKill()

@@ -1,17 +1,20 @@
 import { wasTimedWhileBusy } from './harness/busy-timings.js';
-import { formatDuration } from '../../core/units.js';
+import { Comparison } from '../../core/comparison.js';
+import { findCheck, hasTag } from './checks/index.js';
+import { tellingCheck } from './verdict.js';
+import { formatBound, formatDuration } from '../../core/units.js';
 import type { Analysis } from './analysis.js';
 import { endedUnread, neverBegan } from './events/facts.js';
 import { sawLeaderKey } from './failover/leader.js';
 import { findPromotedWithoutKey } from './failover/promotion.js';
-import { describeAllowedLoss } from './checks/lost-writes.js';
+import { describeAllowedLoss, expectedOf as expectedLoss } from './checks/lost-writes.js';
 import { lastLeader } from './failover/failovers.js';
 import { describeUnpromoted, listTakeovers } from './failover/succession.js';
-import { formatList, plural } from './checks/check.js';
+import { formatList, plural, sentence } from './checks/check.js';
 import { longest, SHORT_PAUSE_MS } from './outage/outage.js';
 import { formatOutages, outageTotals } from './outage/outage-totals.js';
 import { acknowledgedBy, describePeriods } from './writes/split-brain.js';
-import type { Check, Verdict } from './run-result.js';
+import type { Check, RunResult, Verdict } from './run-result.js';
 import { hadNoReaders } from './reads/reads.js';
 import { describeStaleReads } from './reads/stale-reads.js';
 import { NEEDS_INFO } from './rejoin/rejoin-means.js';
@@ -23,7 +26,7 @@ import { describeSlowWork } from './rejoin/data.js';
 import { describeArchive } from './writes/archive.js';
 import { describeResets } from './cluster/watchdog.js';
 import { describeUnit } from './cluster/supervisor.js';
-import { describeClients, describeServices, describeUncheckedData } from './routes/clients.js';
+import { describeClient, describeClients, describeServices, describeUncheckedData } from './routes/clients.js';
 import { describeDamage } from './writes/power-loss.js';
 import { describeOwnProxy } from './routes/own-proxy.js';
 import { describeHeldShutdown } from './failover/held-shutdown.js';
@@ -34,28 +37,135 @@ import { describeCancelled } from './writes/cancelled-commits.js';
 /** A healthy replica can be a few seconds behind while it turns to a new leader. */
 const BADLY_STALE_MS = 5000;
 
-/**
- * What happened, in a few short sentences: all that clients suffered, then leader, rejoin and split-brain. If the
- * machine may explain an inconclusive run, that comes first.
- */
-export function headlineOf(analysis: Analysis, verdict: Verdict, checks: readonly Check[]): string {
-  const { facts } = analysis;
-  if (facts.aborted?.reason === 'interrupted') return describeInterruption(analysis, checks);
+/** A failed check is named with its values only if they leave the headline short. */
+const LONGEST_VALUES = 80;
+/** The checks that have a clause of their own in the headline. A failed test has its own heading. */
+const HEADLINE_CHECKS = ['write-outage', 'lost-writes', 'assertions'];
+
+type Summary = Pick<RunResult, 'headline' | 'details'>;
+
+/** The result in one sentence, and what else happened in a few more. */
+export function summarizeRun(analysis: Analysis, verdict: Verdict, checks: readonly Check[]): Summary {
+  const { facts, ledger, splitBrain } = analysis;
+  const summarize = (headline: string, ...details: (string | false | null)[]): Summary => ({
+    headline,
+    details: details.filter(Boolean).join(' '),
+  });
+  if (facts.aborted?.reason === 'interrupted')
+    // Only the harm that was proven by then.
+    return summarize(
+      `The run was interrupted${neverBegan(facts) ? ' before its load began' : ''}.`,
+      ledger.lost.length > 0 && sentence(describeLoss(analysis)),
+      splitBrain.all.witness && describeSplitBrain(analysis, checks),
+      listFailedRegardless(checks),
+    );
   if (facts.aborted?.reason === 'inconclusive' && verdict === 'fail')
-    return `This machine could not keep up, and the run was aborted. ${listFailedRegardless(checks)}`;
+    return summarize('This machine could not keep up, and the run was aborted.', listFailedRegardless(checks));
   if (facts.aborted?.reason === 'inconclusive')
-    return facts.firstFaultMs === null
-      ? 'This machine cannot sustain the load of the scenario: no fault was injected.'
-      : 'This machine could not keep up: the run was aborted during its faults.';
+    return summarize(
+      facts.firstFaultMs === null
+        ? 'This machine cannot sustain the load of the scenario: no fault was injected.'
+        : 'This machine could not keep up: the run was aborted during its faults.',
+    );
   if (neverBegan(facts))
-    return facts.aborted?.noCluster ? 'This configuration formed no cluster.' : 'The run never began.';
+    return summarize(facts.aborted?.noCluster ? 'This configuration formed no cluster.' : 'The run never began.');
   const machine = machineSentence(analysis, verdict, checks);
+  const [result, details] = describeResult(analysis, verdict, checks, machine !== '');
+  return machine === '' ? summarize(result, details) : summarize(machine, result, details);
+}
+
+/** The upper limit by which the write outage was judged: the user's, or the scenario's own if that one has decided. */
+export function findOutageLimitMs(analysis: Analysis, checks: readonly Check[]): number | undefined {
+  const expected = findCheck(checks, 'write-outage')?.expected;
+  const limit = [analysis, analysis.withoutObjectives]
+    .map((one) => one?.scenario.expect.writeOutage)
+    .find((one) => String(one) === expected);
+  return limit instanceof Comparison && limit.operator.startsWith('<') ? limit.value : undefined;
+}
+
+/** The sentence and the details. `isMachineNamed`: a sentence before them tells of the machine. */
+function describeResult(
+  analysis: Analysis,
+  verdict: Verdict,
+  checks: readonly Check[],
+  isMachineNamed: boolean,
+): [result: string, details: string] {
+  const { facts, splitBrain } = analysis;
   // A session that only reads can still tell which node took over.
-  if (facts.writes.length === 0 && analysis.leadership.change) {
-    return `${machine}Nothing was written. ${describeLeader(analysis)}`;
-  }
+  if (facts.writes.length === 0 && analysis.leadership.change)
+    return ['Nothing was written.', describeLeader(analysis)];
   if (facts.acks.length === 0)
-    return `${machine}No write was acknowledged in the whole run. ${describeCancelled(analysis.cancelled)}`.trimEnd();
+    return ['No write was acknowledged in the whole run.', describeCancelled(analysis.cancelled)];
+  const isBusy = !isMachineNamed && wasTimedWhileBusy(analysis.machine, analysis.outage.all);
+  const remarks = [describeOutageLimit(analysis, checks), isBusy && 'on a busy machine'].filter(Boolean);
+  const clauses = [
+    splitBrain.all.witness && 'two nodes took writes (split-brain)',
+    describeWorstClient(analysis),
+    describeOutage(analysis) + (remarks.length === 0 ? '' : ` (${remarks.join(', ')})`),
+    analysis.hungPools.some(({ pool, stall }) => pool === 'writer' && stall) && 'open sessions hung',
+    describeLoss(analysis) + describeLossLimit(analysis, checks),
+  ].filter((clause) => typeof clause === 'string');
+  const measured = `${clauses.slice(0, -1).join(', ')}, and ${clauses.at(-1)}`;
+  const result = isMachineNamed ? measured : addOpenCheck(measured, analysis, verdict, checks);
+  return [sentence(result), listDetails(analysis, verdict, checks)];
+}
+
+/** Names the check that has decided against a pass, unless `measured` tells of it. */
+function addOpenCheck(measured: string, { splitBrain }: Analysis, verdict: Verdict, checks: readonly Check[]): string {
+  if (verdict !== 'fail' && verdict !== 'inconclusive') return measured;
+  if (verdict === 'inconclusive') {
+    const undecided = tellingCheck(verdict, checks);
+    return undecided ? `${measured}, but the check “${undecided.name}” is undecided` : measured;
+  }
+  const isTold = ({ name }: Check): boolean =>
+    HEADLINE_CHECKS.includes(name) || (hasTag(name, 'split-brain') && Boolean(splitBrain.all.witness));
+  const failed = tellingCheck(
+    verdict,
+    checks.filter((check) => !isTold(check)),
+  );
+  if (!failed) return measured;
+  const limit = failed.limits?.find((one) => one.verdict === 'fail') ?? failed;
+  if (checks.some((check) => check.verdict === 'fail' && isTold(check)))
+    return `${measured}; the check “${limit.name}” failed too`;
+  const values = ` (expected: ${limit.expected}, measured: ${limit.measured})`;
+  return `the check “${limit.name}” failed${values.length <= LONGEST_VALUES ? values : ''}; ${measured}`;
+}
+
+/** The outage that is nearest to the user: that of the worst service, or else of the worst driver. */
+function describeWorstClient({ clients }: Analysis): string | null {
+  // A service that never noticed the outage may not use this database.
+  const known = clients.filter(
+    ({ state, service }) => state !== 'unknown' && !(state === 'recovered' && service?.unnoticed),
+  );
+  const worst = known.find(({ service }) => service) ?? known[0];
+  if (!worst) return null;
+  const { state, outageMs } = worst;
+  const length = outageMs === 0 ? 'was never down' : `was down for ${formatDuration(outageMs)}`;
+  const what = state === 'recovered' ? length : state === 'broken' ? describeClient(worst) : 'did not recover';
+  return `the ${worst.service ? 'service' : 'client'} ${worst.name} ${what}`;
+}
+
+function describeOutageLimit(analysis: Analysis, checks: readonly Check[]): string {
+  const check = findCheck(checks, 'write-outage');
+  const limitMs = findOutageLimitMs(analysis, checks);
+  if (!check || check.hazard) return '';
+  const relation = { pass: 'within the limit of', fail: 'over the limit of', inconclusive: 'the limit is' };
+  if (limitMs !== undefined) return `${relation[check.verdict]} ${formatBound(limitMs)}`;
+  if (check.verdict !== 'fail') return '';
+  return analysis.scenario.expect.writeOutage === 'predicted'
+    ? 'not as the settings predict'
+    : `expected: ${check.expected}`;
+}
+
+function describeLossLimit(analysis: Analysis, checks: readonly Check[]): string {
+  const check = findCheck(checks, 'lost-writes');
+  if (check?.verdict !== 'fail') return '';
+  return expectedLoss(analysis) instanceof Comparison ? ` (expected: ${check.expected})` : ' (more than allowed)';
+}
+
+/** All that the headline has no room for: what else the load and the clients suffered, then leader and rejoin. */
+function listDetails(analysis: Analysis, verdict: Verdict, checks: readonly Check[]): string {
+  const { facts } = analysis;
   const held = longest(analysis.heldShutdowns);
   const stalled = analysis.hungPools.find(({ pool, stall }) => pool === 'writer' && stall);
   const hung = analysis.unanswered?.text;
@@ -63,7 +173,6 @@ export function headlineOf(analysis: Analysis, verdict: Verdict, checks: readonl
     describeServices(analysis.clients),
     describeHarmlessCut(analysis.harmlessCut),
     stalled?.text,
-    describeOutage(analysis, machine !== ''),
     analysis.holdups.length > 0 && `Meanwhile ${describeHoldups(analysis.holdups, facts)}.`,
     held && describeHeldShutdown(held),
     describeSlowWork(analysis),
@@ -73,7 +182,7 @@ export function headlineOf(analysis: Analysis, verdict: Verdict, checks: readonl
     describeReadOutage(analysis),
     describeOtherRoutes(analysis),
     (analysis.staleReads.worstMs ?? 0) >= BADLY_STALE_MS ? `${describeStaleReads(analysis.staleReads)}.` : '',
-    describeLoss(analysis),
+    describeClientLosses(analysis),
     describeUncheckedData(analysis.clients),
     describeCancelled(analysis.cancelled),
     describeOwnProxy(facts, analysis.leadership.causedBy, analysis.ledger.lost),
@@ -92,19 +201,7 @@ export function headlineOf(analysis: Analysis, verdict: Verdict, checks: readonl
     held && hung,
     describeLoweredLoad(analysis),
   ];
-  return machine + happened.filter(Boolean).join(' ');
-}
-
-/** Says that the run was interrupted, and adds only the harm that was proven by then. */
-function describeInterruption(analysis: Analysis, checks: readonly Check[]): string {
-  const { facts, ledger, splitBrain } = analysis;
-  const sentences = [
-    `The run was interrupted${neverBegan(facts) ? ' before its load began' : ''}.`,
-    ledger.lost.length > 0 && describeLoss(analysis),
-    splitBrain.all.witness && describeSplitBrain(analysis, checks),
-    listFailedRegardless(checks),
-  ];
-  return sentences.filter(Boolean).join(' ');
+  return happened.filter(Boolean).join(' ');
 }
 
 function listFailedRegardless(checks: readonly Check[]): string {
@@ -126,23 +223,20 @@ function machineSentence({ machine }: Analysis, verdict: Verdict, checks: readon
     machine.spells.length > 0 || machine.unknownMs === 0
       ? 'The machine could not keep up'
       : "The engine's load is unknown";
-  return blamed ? `${why}, so this run says nothing certain of the cluster. ` : '';
+  return blamed ? `${why}, so this run says nothing certain of the cluster.` : '';
 }
 
-/** `isMachineNamed`: the sentence before it tells of the machine. */
-function describeOutage({ outage, machine }: Analysis, isMachineNamed: boolean): string {
-  const { all, failures } = outage;
+function describeOutage({ outage: { all, failures }, clients }: Analysis): string {
+  const writes = clients.length === 0 ? 'writes' : 'writes to the cluster';
   if (all.length === 0)
-    return failures.count === 0
-      ? 'Writes were never down.'
-      : `Writes were never down, yet ${plural(failures.count, 'write')} failed.`;
-  const totals = outageTotals(all);
-  if (failures.count === 0 && !all.some(({ isRestart }) => isRestart) && totals.longestMs < SHORT_PAUSE_MS) {
-    const longest = formatDuration(totals.longestMs);
-    return `No write failed. The longest pause between two acknowledged writes was ${longest}.`;
-  }
-  const mostlyBusy = !isMachineNamed && wasTimedWhileBusy(machine, all);
-  return `Writes were down for ${formatOutages(totals)}${mostlyBusy ? ', on a busy machine' : ''}.`;
+    return `${writes} were never down${failures.count === 0 ? '' : `, yet ${plural(failures.count, 'write')} failed`}`;
+  const { count, longestMs, totalMs, downAtEnd } = outageTotals(all);
+  const length = formatDuration(longestMs);
+  if (failures.count === 0 && !all.some(({ isRestart }) => isRestart) && longestMs < SHORT_PAUSE_MS)
+    return `${writes} paused for at most ${length} without an error`;
+  if (count === 1) return `${writes} were ${downAtEnd ? 'still down after' : 'down for'} ${length}`;
+  const end = downAtEnd ? ', were still down at the end' : '';
+  return `${writes} were down ${count} times, for up to ${length} and ${formatDuration(totalMs)} in all${end}`;
 }
 
 function describeReadOutage({ facts, readOutage }: Analysis): string {
@@ -169,19 +263,23 @@ function describeConsumer({ difference, unfinished, stuck }: Analysis['consumers
 }
 
 function describeLoss({ clients, facts, ledger, leadership, splitBrain }: Analysis): string {
-  if (ledger.isWiped) return 'Every acknowledged write was lost.';
+  if (ledger.isWiped) return 'every acknowledged write was lost';
   if (!ledger.truth) {
-    if (endedUnread(facts)) return 'The run ended before it could tell whether writes were lost.';
+    if (endedUnread(facts)) return 'the run ended before it could tell whether writes were lost';
     const why = leadership.after === null ? 'no leader was seen' : `${leadership.after} could not be read`;
-    return `Whether writes were lost is unknown: ${why} at the end.`;
+    return `whether writes were lost is unknown: ${why} at the end`;
   }
   const lost = clients.reduce((sum, client) => sum + (client.lost ?? 0), ledger.counts.lost);
+  if (lost > 0) return `${plural(lost, 'acknowledged write was', 'acknowledged writes were')} lost`;
+  if (describeUncheckedData(clients) !== '') return "none of the harness's own writes was lost";
   // Direct writes of the probes are not in the ledger; stale ones are lost with the old leader's timeline.
-  if (lost === 0 && splitBrain.all.stale.length > 0)
-    return `No write acknowledged ${describeRoute(facts.config)} was lost.`;
-  if (lost === 0) return 'No acknowledged write was lost.';
-  const ofClients = lost - ledger.counts.lost;
-  return `${plural(lost, 'acknowledged write was', 'acknowledged writes were')} lost${ofClients === 0 ? '' : `, ${ofClients} of them by clients`}.`;
+  if (splitBrain.all.stale.length > 0) return `no write acknowledged ${describeRoute(facts.config)} was lost`;
+  return 'no acknowledged write was lost';
+}
+
+function describeClientLosses({ clients }: Analysis): string {
+  const losses = clients.flatMap(({ name, lost }) => (lost ? `${lost} came from ${name}` : []));
+  return losses.length === 0 ? '' : `Of the lost writes, ${formatList(losses)}.`;
 }
 
 function describeLeader(analysis: Analysis): string {
@@ -209,7 +307,7 @@ function describeLeader(analysis: Analysis): string {
   return back === '' ? `${stayed}.` : `${stayed}; ${back}`;
 }
 
-/** With more failovers than this, the headline gives only their number. */
+/** With more failovers than this, the details give only their number. */
 const MOST_NAMED = 4;
 
 function describeSuccession(failovers: Analysis['failovers'], after: string): string {

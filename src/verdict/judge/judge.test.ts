@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { judge } from './judge.js';
 import { history } from './testing/history.js';
 import { AT, leaderKill, scenario, steady, STEADY_SCENARIO, type Spoil } from './testing/cases.js';
+import { tellRun } from './testing/tell-run.js';
 
 describe('a leader that was killed', () => {
   const result = judge(scenario({}, { rejoin: { means: 'rewind' } }), leaderKill().events());
@@ -11,8 +12,8 @@ describe('a leader that was killed', () => {
     expect(result).toMatchObject({ verdict: 'pass', cause: null, interrupted: false });
   });
   it('is summed up in words', () => {
-    expect(result.headline).toBe(
-      'Writes were down for 21.1 s. No acknowledged write was lost. ' +
+    expect(tellRun(result)).toBe(
+      'Writes were down for 21.1 s, and no acknowledged write was lost. ' +
         'patroni2 took over; patroni1 came back by pg_rewind in 5.50 s. No two nodes took writes.',
     );
   });

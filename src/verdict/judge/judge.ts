@@ -12,7 +12,7 @@ import { drillSummaryIn } from './drill/summary.js';
 import { conditionsOf } from './cluster/conditions.js';
 import { neverBegan, phaseStart, type Facts } from './events/facts.js';
 import { harnessLoadOf } from './harness/harness-load.js';
-import { headlineOf } from './headline.js';
+import { findOutageLimitMs, summarizeRun } from './headline.js';
 import { countEvidenceOf } from './events/evidence.js';
 import { summaryOf } from './events/injections.js';
 import { totalOf } from './outage/outage.js';
@@ -62,6 +62,7 @@ export function judge(written: Scenario, events: readonly HistoryEvent[], harnes
   const { ignoredLines } = facts.aborted?.noCluster ?? facts.start ?? {};
   const measured = orElse(() => dataIn(analysis), {});
   const knownBugs = orElse(() => knownBugsOf(analysis, checks), []);
+  const outageLimitMs = findOutageLimitMs(analysis, checks);
   const cause = causeOf(verdict, deciding, aborted);
   const failures = verdict === 'inconclusive' ? listDoubtedFailures(checks) : deciding;
   const { sentences, remedy, ...diagnosed } = aborted
@@ -82,7 +83,8 @@ export function judge(written: Scenario, events: readonly HistoryEvent[], harnes
     ...(scenario.stack.replication === undefined ? {} : { replication: scenario.stack.replication }),
     ...packagesOfRun(scenario.stack),
     verdict,
-    headline: orElse(() => headlineOf(analysis, verdict, checks), 'The run could not be summarized.'),
+    ...orElse(() => summarizeRun(analysis, verdict, checks), { headline: 'The run could not be summarized.' }),
+    ...(outageLimitMs !== undefined && { limitsMs: { writeOutage: outageLimitMs } }),
     cause: cause && [cause, ...sentences].join(' '),
     ...diagnosed,
     ...(remedy && { remedy: verdict === 'fail' ? remedy : `If an idle machine shows the same: ${remedy}` }),

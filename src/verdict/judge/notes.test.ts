@@ -103,7 +103,7 @@ it('judges a lowered load by its own rate, says so, and marks its times', () => 
     .without(({ kind }) => kind === 'run-start')
     .start({ writesPerSecond: 400 })
     .add({ kind: 'phase', t: AT.steady, unc: 0, src: 'runner', phase: 'steady', loweredLoad });
-  const { verdict, headline, timings } = judge(scenario(), builder.events());
+  const { verdict, details, timings } = judge(scenario(), builder.events());
   expect([verdict, timings.loweredWritesPerSecond, timings.isMachineBusy]).toEqual(['pass', 100, undefined]);
-  expect(headline).toContain('The load was lowered from 400 to 100 writes/s');
+  expect(details).toContain('The load was lowered from 400 to 100 writes/s');
 });

@@ -66,7 +66,7 @@ export interface Timings {
   writeOutage: Interval | null;
   writeOutagePredicted: DurationRange | null;
   /**
-   * Bounds of how long the service itself was down. T1 → T8 overestimates it by the pacing of the writes, by that of
+   * Bounds of how long the cluster itself was down. T1 → T8 overestimates it by the pacing of the writes, by that of
    * the attempts at its end, and by the time to open the session that saw the end. Absent in older runs.
    */
   writeOutageBetween?: DurationRange;
@@ -234,6 +234,8 @@ export interface Check {
   evidence: number[];
   /** For a fail or inconclusive: the cause in one sentence. */
   reason?: string;
+  /** For a check of several limits, such as those of each client: each with its own result. */
+  limits?: Pick<Check, 'name' | 'verdict' | 'expected' | 'measured'>[];
   /** For a time that was too long: by at least how much. */
   excessMs?: number;
   /** For `write-outage`: the promotion itself came after the limit, so no other route would have met it. */
@@ -332,8 +334,12 @@ export interface RunResult extends PackagesOfRun, VersionStamp {
   /** The replication mode that the scenario or the command line chose. Absent where none did, and in older runs. */
   replication?: string;
   verdict: Verdict;
-  /** The verdict in one or two sentences. */
+  /** The result in one sentence. */
   headline: string;
+  /** What else happened, in short sentences. Absent in older runs, whose headline has them. */
+  details?: string;
+  /** The upper limit by which the write outage was judged, where that was a time. */
+  limitsMs?: { writeOutage: number };
   /** Why it is not a pass, in one sentence; null for a pass. */
   cause: string | null;
   interrupted: boolean;

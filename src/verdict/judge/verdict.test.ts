@@ -7,6 +7,7 @@ import { history, type HistoryBuilder } from './testing/history.js';
 import { AT, frozenLeader, leaderKill, replicasOnReadWrite, scenario, FROZEN_SCENARIO } from './testing/cases.js';
 import type { Check, CheckVerdict, RunResult } from './run-result.js';
 import { causeOf, mergeVerdicts } from './verdict.js';
+import { tellRun } from './testing/tell-run.js';
 
 const check = (name: string, verdict: CheckVerdict, reason?: string): Check => ({
   name,
@@ -113,7 +114,7 @@ describe('beside busy neighbours', () => {
   const busy = { from: AT.killed, to: AT.drain };
 
   const FOUND =
-    'Found: Writes were down for 21.1 s (the service itself 21.10 s ± 14 ms), longer than the settings explain.';
+    'Found: Writes were down for 21.1 s (the cluster itself 21.10 s ± 14 ms), longer than the settings explain.';
   const tooSlow = () => leaderKill({ config: { patroni: { ttlMs: 8_000 } } });
   const found = (builder: HistoryBuilder) => judge(scenario(), builder.events());
   const writeOutage = (result: RunResult) => result.checks.find(({ name }) => name === 'write-outage');
@@ -122,7 +123,7 @@ describe('beside busy neighbours', () => {
     expect(found(tooSlow())).toMatchObject({ verdict: 'fail', cause: expect.stringMatching(/longer than/) as string });
     const result = found(tooSlow().machine(busy));
     expect(result.verdict).toBe('inconclusive');
-    expect(result.headline).toMatch(
+    expect(tellRun(result)).toMatch(
       /^The machine could not keep up, so this run says nothing certain of the cluster\. Writes were down/,
     );
     expect(result.cause).toBe(
@@ -133,8 +134,8 @@ describe('beside busy neighbours', () => {
     expect(result.harness.machine).toMatchObject({ measuredMs: 35_000, saturatedMs: 35_000, spells, idleShare: 0 });
   });
   it('a run that passes says that its outage was on a busy machine', () => {
-    expect(found(leaderKill().machine(busy)).headline).toMatch(/^Writes were down for [\d.]+ s, on a busy machine\./);
-    expect(found(leaderKill().machine({ from: AT.killed, to: AT.killed + 5_000 })).headline).not.toMatch(/machine/);
+    expect(tellRun(found(leaderKill().machine(busy)))).toMatch(/^Writes were down for [\d.]+ s \(on a busy machine\)/);
+    expect(tellRun(found(leaderKill().machine({ from: AT.killed, to: AT.killed + 5_000 })))).not.toMatch(/machine/);
   });
   describe('with the engine on another machine', () => {
     const quiet = { idleShare: 0.8, cpuStalledShare: 0.1 };
@@ -151,7 +152,7 @@ describe('beside busy neighbours', () => {
     it('does not take an unknown load for idle, nor call it busy', () => {
       const result = found(tooSlow().machine(busy, unknown));
       expect(result.verdict).toBe('inconclusive');
-      expect(result.headline).toMatch(/^The engine's load is unknown, so this run says nothing certain/);
+      expect(tellRun(result)).toMatch(/^The engine's load is unknown, so this run says nothing certain/);
       expect(result.cause).toBe(
         "The machine may not have kept up: the engine's load is unknown for 35.0 s of 35.0 s, which may explain write-outage. " +
           FOUND,
@@ -205,7 +206,7 @@ describe('beside busy neighbours', () => {
   it('a pass stays a pass', () => {
     const result = judge(scenario(), leaderKill().machine(busy).events());
     expect(result).toMatchObject({ verdict: 'pass', cause: null });
-    expect(result.headline).toMatch(/^Writes were down/);
+    expect(tellRun(result)).toMatch(/^Writes were down/);
   });
 });
 
@@ -235,7 +236,7 @@ describe('a load that the machine does not carry', () => {
 
   it('is inconclusive, and says what it carries', () => {
     expect(result.verdict).toBe('inconclusive');
-    expect(result.headline).toBe('This machine cannot sustain the load of the scenario: no fault was injected.');
+    expect(tellRun(result)).toBe('This machine cannot sustain the load of the scenario: no fault was injected.');
     expect(result.cause).toBe(`T${message.slice(1)}.`);
   });
   it('does not blame the leader for rows that nobody asked it for', () => {
@@ -254,7 +255,7 @@ it('a run that was broken off during its faults does not say that none was injec
   const builder = leaderKill().add({ ...base, reason: 'inconclusive', message: 'this machine could not keep up' });
   const result = judge(scenario({}, { leader: 'stays' }), builder.events());
   expect(result.verdict).toBe('inconclusive');
-  expect(result.headline).toBe('This machine could not keep up: the run was aborted during its faults.');
+  expect(tellRun(result)).toBe('This machine could not keep up: the run was aborted during its faults.');
   const leader = result.checks.find(({ name }) => name === 'leader');
   expect(leader?.verdict).toBe('inconclusive');
   expect(leader?.reason).toMatch(/^the run was aborted during its faults; found: /);
@@ -271,13 +272,13 @@ describe('in one sentence', () => {
   it('writes that were lost', () => {
     const result = judge(scenario(), leaderKill({ lost: 37 }).events());
     expect(result.cause).toMatch(/^37 acknowledged writes are missing: patroni1/);
-    expect(result.headline).toContain('37 acknowledged writes were lost.');
+    expect(tellRun(result)).toContain('37 acknowledged writes were lost (expected: 0).');
     expect(result).toMatchObject({ verdict: 'fail', writes: { lost: 37 } });
   });
   it('a leader that was not fenced', () => {
     const result = judge(FROZEN_SCENARIO, frozenLeader().events());
     expect(result.cause).toMatch(/^patroni1 acknowledged 49 writes on timeline 1 for 9\.75 s after patroni2/);
-    expect(result.headline).toContain('Split-brain: patroni1 acknowledged 49 stale writes for 9.75 s beside patroni2.');
+    expect(tellRun(result)).toContain('Split-brain: patroni1 acknowledged 49 stale writes for 9.75 s beside patroni2.');
     expect(result.splitBrain).toEqual({
       staleWrites: 49,
       routedStaleWrites: 0,

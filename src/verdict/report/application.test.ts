@@ -3,8 +3,7 @@ import type { HistoryEvent } from '../../history/events.js';
 import type { TestError } from '../../history/test-failed.js';
 import { judge } from '../judge/judge.js';
 import { leaderKill, scenario } from '../judge/testing/cases.js';
-import { renderHtml } from './html.js';
-import { renderMarkdown } from './markdown.js';
+import { renderHtml, renderMarkdown } from './run-document.js';
 
 const lostAnswers = [{ xid: 771, statement: 'COMMIT', tables: ['<i>orders'] }];
 const asHtml: typeof renderMarkdown = (result, events) => renderHtml(result, events, { reproduce: 'run it again' });

@@ -1,6 +1,6 @@
 import type { HistoryEvent } from '../../history/events.js';
 import { describeFault } from '../judge/describe-fault.js';
-import type { Check, RunResult } from '../judge/run-result.js';
+import type { RunResult } from '../judge/run-result.js';
 import { coded, type Block, type Section } from './document/model.js';
 import { moment } from './format.js';
 
@@ -12,11 +12,6 @@ const ON_RETRIES =
 /** Whether the run was about a user's test or service. Its reports then put the cluster last. */
 export function isAboutApplication({ isApplicationTest, clients = [] }: RunResult): boolean {
   return isApplicationTest === true || clients.some(({ service }) => service);
-}
-
-/** The checks, beside the test's own assertions, that kept the run from passing. */
-export function listOpenChecks({ checks }: RunResult): Check[] {
-  return checks.filter(({ name, verdict, isNote }) => name !== 'assertions' && verdict !== 'pass' && !isNote);
 }
 
 /** The result without the doubts that its verdict does not depend on. run.json has them. */

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { chromium, type Browser, type Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { renderHtml } from './html.js';
+import { renderHtml } from './run-document.js';
 import { toHtml } from './document/html.js';
 import { indexPage } from './run-index/page.js';
 import { abortedRun, exampleRun, failingRun, type Example } from './testing/example.js';
@@ -166,11 +166,11 @@ describe.skipIf(executablePath === undefined)('report.html in a browser', () => 
 
   test('leads from the verdict to the check and from there to the line of the history', async () => {
     const { page } = await open('fail', { width: 1280, scheme: 'light' });
-    await page.locator('header a', { hasText: 'lost-writes' }).click();
+    await page.locator('header tr', { hasText: 'lost-writes' }).locator('a').click();
     expect(await page.evaluate<string>('location.hash')).toBe('#check-lost-writes');
-    await page.locator('#check-lost-writes a', { hasText: '#612' }).click();
-    const line = page.locator('tr#e612');
-    expect(await page.locator('tr:target').getAttribute('id')).toBe('e612');
+    await page.locator('#check-lost-writes + table a', { hasText: '#612' }).click();
+    const line = page.locator('#e612');
+    expect(await page.locator(':target').getAttribute('id')).toBe('e612');
     await line.locator('summary').click();
     expect(await line.locator('code').innerText()).toContain('"id":612');
     await page.close();

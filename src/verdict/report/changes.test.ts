@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { renderHtml } from './html.js';
-import { renderMarkdown } from './markdown.js';
+import { renderHtml, renderMarkdown } from './run-document.js';
 import { exampleRun } from './testing/example.js';
 
 const PATH = 'left out: a path of your host';

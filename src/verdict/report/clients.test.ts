@@ -3,9 +3,10 @@ import { judge } from '../judge/judge.js';
 import { scenario } from '../judge/testing/cases.js';
 import { withClient } from '../judge/testing/red-clients.js';
 import { clientRows } from './clients.js';
-import { renderHtml } from './html.js';
-import { renderMarkdown } from './markdown.js';
+import { strong } from './document/model.js';
+import { renderHtml, renderMarkdown } from './run-document.js';
 import { renderBriefSummary } from './summary.js';
+import { tellRun } from '../judge/testing/tell-run.js';
 
 const OPTIONS = { width: 80, color: false, runDir: 'reports/x', reproduce: 'patroni-chaos run x' };
 
@@ -13,15 +14,17 @@ describe('a client in the reports', () => {
   it('has its own counts, which stay out of the ledger of the load', () => {
     const allowed = scenario({}, { clients: { shop: { lost: 2, doubled: 1 } } });
     const result = judge(allowed, withClient({ lost: 2, isDoubled: true }).events());
-    expect(clientRows(result)).toEqual([['shop', '30.0 s*', '+8.90 s', '1', '29.8 s', '1', '2', '1']]);
+    expect(clientRows(result)).toEqual([
+      ['shop', '30.0 s*', '+8.90 s', '1', '29.8 s', '1', strong('2', 'fail'), strong('1', 'fail')],
+    ]);
     expect(result).toMatchObject({ verdict: 'pass', writes: { lost: 0, unexpected: 0, duplicated: 0 } });
-    expect(result.headline).toContain('The client shop was down for 30.0 s, 8.90 s longer than the cluster');
-    expect(result.headline).toContain('2 acknowledged writes were lost, 2 of them by clients.');
+    expect(tellRun(result)).toContain('The client shop was down for 30.0 s, 8.90 s longer than the cluster');
+    expect(tellRun(result)).toMatch(/2 acknowledged writes were lost\..*Of the lost writes, 2 came from shop\./);
   });
 
   it('is marked where only the heal may have ended its outage', () => {
-    const headline = (backMs: number) => judge(scenario(), withClient({ backMs }).events()).headline;
-    expect(headline(33_000)).toContain('than the cluster, and came back only after the heal.');
+    const headline = (backMs: number) => tellRun(judge(scenario(), withClient({ backMs }).events()));
+    expect(headline(33_000)).toContain('than the cluster, and was still down when the fault was healed.');
     expect(headline(31_400)).toContain('than the cluster.');
   });
 
@@ -44,7 +47,7 @@ describe('a client in the reports', () => {
       .trimEnd()
       .split('\n');
     expect(lines.filter((line) => /recommende\d +> 35.0 s/.test(line))).toHaveLength(6);
-    expect(lines.length).toBeLessThanOrEqual(31);
+    expect(lines.length).toBeLessThanOrEqual(40);
     expect(lines.filter((line) => line.length > 80)).toEqual([]);
   });
 });

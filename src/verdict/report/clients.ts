@@ -1,26 +1,60 @@
 import type { ClientOutcome } from '../judge/routes/clients.js';
 import type { RunResult } from '../judge/run-result.js';
 import { count, duration, formatOutage } from './format.js';
+import { footnote, numbers, small, strong, type Block, type Span, type Text } from './document/model.js';
+import type { Column } from './html/parts.js';
+import { clientsPicture } from './svg/clients.js';
+import { clip, oneLine } from './terminal/text.js';
+import type { ServiceOutcome } from '../judge/routes/services.js';
+import type { HistoryEvent } from '../../history/events.js';
 import type { ClientEvent } from '../../history/client.js';
 
-/** What the tables of all reports show of the clients of a run. */
-export const CLIENT_COLUMNS = ['client', 'outage', 'excess', 'errors', 'longest hang', 'in doubt', 'lost', 'doubled'];
+const COLUMNS: readonly Column[] = [
+  { title: 'client' },
+  ...numbers('outage', 'excess', 'errors'),
+  { title: 'longest hang', shortTitle: 'hang', number: true },
+  { title: 'in doubt', shortTitle: 'doubt', number: true },
+  ...numbers('lost', 'doubled'),
+];
+
+/** Of a broken client's last lines, on a terminal. */
+const SHOWN_LINES = 3;
 
 /** What the columns mean, below the table. */
-export const CLIENTS_NOTE =
-  'All clients saw the same faults. “Excess”: the part of the outage in which the harness’s own load could write. ' +
+const CLIENTS_NOTE =
+  'A client is a service or a driver that was tested beside the harness’s own load. All saw the same faults. “Excess”: the part of the outage in which the harness’s own load could write. ' +
   '“In doubt”: writes that ended without telling whether they were committed. “Lost”: acknowledged, and missing at the end.';
 
+/** The clients of a run, the worst first. Nothing for a run without clients. */
+export function clientsSection(result: RunResult, events: readonly HistoryEvent[]): Block {
+  const { clients } = result;
+  if (!clients) return false;
+  const hasDrivers = clients.some(({ service }) => !service);
+  const blocks: Block = [
+    clientsPicture(result, events),
+    { columns: COLUMNS, cells: clientRows(result) },
+    clientFootnotes(result).map(small),
+    clients.map(({ name, cause }) => cause && `${name}: ${cause.text}. ${cause.remedy ?? ''}`.trim()),
+    clients.map(quoteLastLines),
+    footnote(CLIENTS_NOTE),
+    {
+      title: `${hasDrivers ? 'Drivers, settings' : 'Requests'} and errors`,
+      foldedIn: hasDrivers ? ['html', 'markdown', 'terminal'] : ['terminal'],
+      blocks: clients.map(describeParticulars),
+    },
+  ];
+  return { id: 'clients', title: hasDrivers ? 'Clients' : 'Services', blocks };
+}
+
 /** The cells of each client, the worst first. */
-export function clientRows({ clients = [] }: RunResult): string[][] {
+export function clientRows({ clients = [] }: RunResult): Block[][] {
   return clients.map((client) => [
     client.name,
     ...outageCells(client),
     count(client.errors),
     duration(client.longestHangMs),
-    ...[client.service?.checksData === false ? null : client.inDoubt, client.lost, client.doubled].map((value) =>
-      value === null ? '–' : count(value),
-    ),
+    count(client.service?.checksData === false ? null : client.inDoubt),
+    ...[client.lost, client.doubled].map((value) => (value ? strong(count(value), 'fail') : count(value))),
   ]);
 }
 
@@ -31,7 +65,7 @@ function outageCells({ state, outageMs, excessMs, outlastedFault }: ClientOutcom
 }
 
 /** Explains the signs that the table has. */
-export function clientFootnotes({ clients = [] }: RunResult): string[] {
+function clientFootnotes({ clients = [] }: RunResult): string[] {
   const isCut = clients.some(({ state, outlastedFault }) => state === 'recovered' && outlastedFault);
   return [
     ...(clients.some(({ state }) => state === 'not-recovered') ? ['“>”: had not recovered when the run ended'] : []),
@@ -42,18 +76,29 @@ export function clientFootnotes({ clients = [] }: RunResult): string[] {
   ];
 }
 
-/** Why each client that was far behind the cluster stayed down, and what helps. */
-export function clientCauses({ clients = [] }: RunResult): string[] {
-  return clients.flatMap(({ name, cause }) => (cause ? `${name}: ${cause.text}. ${cause.remedy ?? ''}`.trim() : []));
+/** What a client printed last, if it broke or did not recover. */
+function quoteLastLines({ name, state, problem, lastLines: lines = [] }: ClientOutcome): Block {
+  if (!problem && (state !== 'not-recovered' || lines.length === 0)) return false;
+  const end = lines.length > 0 ? 'Its last lines:' : 'It printed nothing.';
+  return [
+    problem ? `${name} ${problem}. ${end}` : `The last lines of ${name}:`,
+    { only: ['html', 'markdown'], blocks: { code: lines } },
+    { draw: (width, c) => lines.slice(-SHOWN_LINES).map((line) => c.dim(clip(`    ${oneLine(line)}`, width))) },
+  ];
 }
 
-/** Each client that broke, and each service that did not recover, with what it printed last. */
-export function brokenClients({ clients = [] }: RunResult): { title: string; lines: string[] }[] {
-  return clients.flatMap(({ name, state, problem, lastLines: lines = [] }) => {
-    if (problem)
-      return { title: `${name} ${problem}. ${lines.length > 0 ? 'Its last lines:' : 'It printed nothing.'}`, lines };
-    return state === 'not-recovered' && lines.length > 0 ? { title: `The last lines of ${name}:`, lines } : [];
-  });
+function describeParticulars({ name, driver, route, settings, usualError, service }: ClientOutcome): Span {
+  const set = Object.entries(settings).map(([key, value]) => `${key}=${value}`);
+  const chosen: Text = set.length === 0 ? 'its defaults' : { text: set.join(' '), style: 'code' };
+  const error: Text = usualError === null ? '' : [' Most frequent error: ', { text: usualError, style: 'code' }];
+  if (service)
+    return { text: [strong(name), ': ', { text: service.request, style: 'code' }, '.', listIds(service), error] };
+  return { text: [strong(name), `: ${driver ?? 'a driver'} on route ${route}, with `, chosen, '.', error] };
+}
+
+function listIds({ lostIds = [], doubledIds = [] }: ServiceOutcome): string {
+  const lost = lostIds.length > 0 ? ` First lost ids: ${lostIds.join(', ')}.` : '';
+  return lost + (doubledIds.length > 0 ? ` First doubled ids: ${doubledIds.join(', ')}.` : '');
 }
 
 export function describeClientEvent(event: ClientEvent): string {

@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest';
-import { renderHtml } from './html.js';
-import { renderMarkdown } from './markdown.js';
+import { renderHtml, renderMarkdown } from './run-document.js';
 import { renderSummary } from './summary.js';
 import { exampleRun } from './testing/example.js';
 

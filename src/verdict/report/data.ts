@@ -4,8 +4,7 @@ import { formatBytes } from '../judge/events/lsn.js';
 import { WORK_LABELS } from '../judge/rejoin/recovery-work.js';
 import type { RunResult } from '../judge/run-result.js';
 import { duration, formatCount, moment } from './format.js';
-import { numbers, soft, type Section } from './document/model.js';
-import { paragraph } from './terminal/text.js';
+import { footnote, numbers, type Section } from './document/model.js';
 
 type WithData = Pick<RunResult, 'data'>;
 
@@ -49,27 +48,16 @@ function workRows({ data }: WithData): string[][] {
   ]);
 }
 
-/** The data and the recovery work on a terminal. */
-export function dataLines(result: WithData, width: number): string[] {
-  if (!result.data) return [];
-  const rows = workRows(result).flatMap(([work = '', node = '', bytes = '', took = '']) => {
-    const line = `  ${work.padEnd(24)} ${node} ${bytes.padStart(9)} ${took.padStart(8)}`;
-    return line.length <= width ? [line] : paragraph(line, width, 2);
-  });
-  return [...paragraph(describeData(result), width, 2), ...rows];
-}
-
-/** The same on the run's page. */
 export function dataSection(result: WithData): Section {
   const cells = workRows(result);
   const work = cells.length > 0 && [
     { columns: ['work', 'node', ...numbers('size', 'took', 'began')], cells },
-    soft(WORK_NOTE),
+    footnote(WORK_NOTE),
   ];
   return { id: 'data', title: 'Data and recovery work', blocks: [describeData(result), work] };
 }
 
-/** The same as properties of a JUnit suite. */
+/** The data and the recovery work as properties of a JUnit suite. */
 export function dataProperties(result: WithData): [string, string][] {
   if (!result.data) return [];
   const work = workRows(result).map((cells, index): [string, string] => [`work.${index + 1}`, cells.join(', ')]);

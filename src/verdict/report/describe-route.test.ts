@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { describeRoute } from '../judge/routes/describe-route.js';
-import { describeSplitBrain } from './format.js';
+import { renderMarkdown } from './run-document.js';
 import { staleCell } from './run-index/cells.js';
 import { failingRun } from './testing/example.js';
 
@@ -14,6 +14,6 @@ it.each([
 
 it('a run without a proxy speaks of none', () => {
   const result = { ...failingRun().result, route: route('libpq') };
-  expect(describeSplitBrain(result)).toContain('214 stale writes (3 through libpq)');
+  expect(renderMarkdown(result, [])).toContain('| of these through libpq | 3 |');
   expect(staleCell(result).note).toBe('3 through libpq');
 });

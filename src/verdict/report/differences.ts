@@ -7,10 +7,15 @@ export function differencesSection({ differences }: { differences?: readonly Dif
   if (!differences) return false;
   const blocks =
     differences.length > 0 ? { list: differences.map(({ text }) => text) } : 'Nothing in the state that was read.';
-  return { id: 'differences', title: 'What is different afterwards', blocks };
+  return {
+    id: 'differences',
+    title: 'What is different afterwards',
+    foldedIn: differences.length > 0 ? [] : ['terminal'],
+    blocks,
+  };
 }
 
 /** On a terminal, where no difference takes no room. */
 export function differenceLines(result: Parameters<typeof differencesSection>[0], screen: Screen): string[] {
-  return result.differences?.length ? toLines(differencesSection(result), screen) : [];
+  return toLines(differencesSection(result), screen);
 }

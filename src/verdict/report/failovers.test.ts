@@ -4,10 +4,9 @@ import { leaderKill, scenario } from '../judge/testing/cases.js';
 import type { HistoryBuilder } from '../judge/testing/history.js';
 import { SECOND, TWO_FAILOVERS, twoFailovers } from '../judge/testing/two-failovers.js';
 import type { RunResult } from '../judge/run-result.js';
-import { renderHtml } from './html.js';
+import { renderHtml, renderMarkdown } from './run-document.js';
 import { renderJson } from './json.js';
 import { renderJUnit } from './junit.js';
-import { renderMarkdown } from './markdown.js';
 import { MOST_SHOWN } from './shape/failovers.js';
 import { marksOf } from './shape/window.js';
 import { renderSummary } from './summary.js';
@@ -41,18 +40,21 @@ describe('a run of two failovers', () => {
     for (const title of [FIRST_TITLE, SECOND_TITLE]) {
       // Above the waterfall and above the milestones.
       expect(count(html, `<h3>${title}</h3>`)).toBe(2);
-      expect(count(markdown, `**${title}**\n\n| phase |`)).toBe(1);
-      expect(terminal).toContain(`${title}\n  phase `);
+      expect(count(markdown, `#### ${title}\n\n| phase |`)).toBe(1);
+      expect(terminal).toContain(`${title}\n    phase `);
     }
     expect(count(terminal, 'waited for the leader key to go')).toBe(2);
   });
 
   it('tells of its outages alike everywhere', () => {
     const phrase = '21.1 s; 2 outages, 42.1 s in all';
-    for (const text of [html, markdown, terminal, junit, json]) expect(text).toContain(`down for ${phrase}.`);
+    for (const text of [html, markdown, terminal, junit, json])
+      expect(text.replace(/\s+/g, ' ')).toContain('down 2 times, for up to 21.1 s and 42.1 s in all');
     expect(junit).toContain(`<property name="write-outages" value="${phrase}"/>`);
-    expect(markdown).toMatch(/\| write outage \| 21\.1 s \(the service itself .*\); 2 outages, 42\.1 s in all \|/);
-    expect(html).toMatch(/<span>longest write outage<\/span><b>21\.1 s<\/b><span>[^<]*; 2 outages, 42\.1 s in all;/);
+    expect(markdown).toMatch(
+      /longest write outage: \*\*21\.1 s\*\* – the cluster itself .*; 2 outages, 42\.1 s in all/,
+    );
+    expect(html).toMatch(/<span>longest write outage<\/span><b>21\.1 s<\/b><span>[^<]*; 2 outages, 42\.1\ss in all;/);
     expect(terminal).toMatch(/✓ write-outage\s+expected any\s+measured 21\.1 s \(.*\); 2 outages, 42\.1 s in\s+all/);
     expect(JSON.parse(json)).toMatchObject({ timings: { writeOutages: { count: 2, downAtEnd: false } } });
   });
@@ -83,7 +85,7 @@ describe('writes that were still down when the load ended', () => {
   const { result, html, terminal } = reportsOf(builder);
 
   it('are told so by the headline, and marked so, not as back', () => {
-    const phrase = 'Writes were down for 33.0 s; 2 outages, 54.1 s in all; still down when the load ended.';
+    const phrase = 'Writes were down 2 times, for up to 33.0 s and 54.1 s in all, were still down at the end';
     expect(result.headline).toContain(phrase);
     const marks = marksOf(result).filter(({ label }) => label.startsWith('writes'));
     expect(marks.map(({ label, atMs }) => [label, atMs])).toEqual([

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { exampleRun } from './testing/example.js';
-import { describeRejoin, range, roughly } from './format.js';
+import { listCards } from './cards.js';
+import { range, roughly } from './format.js';
 
 describe('roughly', () => {
   it.each([
@@ -29,9 +30,11 @@ describe('how the member that was hit came back', () => {
   const { result } = exampleRun();
   const gone = { ...result, rejoin: { ...result.rejoin, node: 'patroni1', means: 'none' as const, ms: null } };
 
-  it('did not', () => expect(describeRejoin(gone)).toBe('patroni1 did not come back'));
+  const describeRejoin = (run: typeof result) => listCards(run).find(({ name }) => name === 'rejoin')?.note;
+
+  it('did not', () => expect(describeRejoin(gone)).toContain('patroni1 did not come back'));
   it('has nothing to come back to where it leads', () =>
-    expect(describeRejoin({ ...gone, leader: { ...result.leader, after: 'patroni1' } })).toBe(
-      'patroni1 is the leader at the end: nothing to rejoin',
+    expect(describeRejoin({ ...gone, leader: { ...result.leader, after: 'patroni1' } })).toContain(
+      'patroni1 is the leader at the end',
     ));
 });

@@ -1,5 +1,5 @@
 import { programTitle } from '../../cluster/components/process-models.js';
-import { formatDuration, formatServiceOutage, type DurationRange } from '../../core/units.js';
+import { formatDuration, formatClusterOutage, type DurationRange } from '../../core/units.js';
 import { formatOutages, totalsOf } from '../judge/outage/outage-totals.js';
 import type {
   CancelledCounts,
@@ -10,7 +10,6 @@ import type {
   RunResult,
   Verdict,
 } from '../judge/run-result.js';
-import { describeRoute } from '../judge/routes/describe-route.js';
 import { formatFates } from '../judge/writes/cancelled-commits.js';
 import type { CheckName } from '../judge/checks/index.js';
 import type { UserOptions } from '../../scenario/file/user-options.js';
@@ -32,7 +31,7 @@ export const CHECK_MARK: Readonly<Record<CheckVerdict, string>> = { pass: '✓',
 export const MILESTONE_LABELS: Readonly<Record<MilestoneName, string>> = {
   T0: 'fault in force',
   T1: 'last write acknowledged before the outage',
-  T2: 'first client error',
+  T2: 'first failed write',
   T3: 'leader key gone',
   T4: 'leader key taken',
   T5: 'promotion begins',
@@ -99,19 +98,6 @@ export function sawTooLittle(result: RunResult): boolean {
   return result.writes.acknowledged === 0 || checkVerdict(result, 'stale-writes') === 'inconclusive';
 }
 
-/** Describes whether two nodes took writes, or that this could not be observed. */
-export function describeSplitBrain(result: RunResult): string {
-  const { splitBrain: found, writes } = result;
-  if (found.staleWrites > 0 || found.dualWritableMs > 0) {
-    const routed = `${count(found.routedStaleWrites)} ${describeRoute(result)}`;
-    const stale = `${formatCount(found.staleWrites, 'stale write')} (${routed})`;
-    const by = found.nodes.length > 0 ? ` by ${found.nodes.join(' and ')}` : '';
-    return `${stale}${by}, ${describeDual(found)}`;
-  }
-  if (checkVerdict(result, 'stale-writes') === 'inconclusive') return 'none seen, which proves nothing here';
-  return writes.acknowledged === 0 ? UNKNOWN : 'none: no write was acknowledged on an older timeline';
-}
-
 /** Whether two nodes took writes at the same time, and for how long. */
 export function describeDual({ dualWritableMs: ms }: RunResult['splitBrain']): string {
   return ms > 0 ? `two nodes writable for ${duration(ms)}` : 'one after another';
@@ -142,28 +128,9 @@ export function hasOnlyCause({ checks, writes, cause, interrupted }: RunResult):
   return interrupted || (cause !== null && checks.length === 0 && writes.attempted === 0);
 }
 
-/** The result as reports show it. Of an interrupted run they show only the checks whose failure is proven. */
+/** A run that was cut short shows only the checks whose failure is proven. */
 export function omitUnproven(result: RunResult): RunResult {
-  if (!result.interrupted) return result;
   return { ...result, hazard: null, checks: result.checks.filter(({ verdict }) => verdict === 'fail') };
-}
-
-/** Describes how the member that was hit came back. */
-export function describeRejoin(result: RunResult): string {
-  const { rejoin } = result;
-  if (rejoin.node === null) return UNKNOWN;
-  if (leadsAgain(result)) return `${rejoin.node} is the leader at the end: nothing to rejoin`;
-  if (rejoin.means === 'none' && rejoin.ms !== null)
-    return `${rejoin.node} kept its stream and had caught up ${duration(rejoin.ms)} after the heal`;
-  if (rejoin.means === 'none') return `${rejoin.node} did not come back`;
-  if (rejoin.means === 'unknown' && rejoin.ms === null) return `whether ${rejoin.node} came back is unknown`;
-  const { shutdownMs } = rejoin;
-  const follows = rejoin.followsArchive ? 'following the archive' : 'streaming';
-  const shutdown = shutdownMs === undefined ? '' : `; its PostgreSQL had shut down after ${duration(shutdownMs)}`;
-  return (
-    `${rejoin.node} by ${describeMeans(rejoin)}, ` +
-    (rejoin.ms === null ? 'not streaming again' : `${follows} after ${duration(rejoin.ms)}${shutdown}`)
-  );
 }
 
 /** Up to this many failovers, every leader is named. */
@@ -245,11 +212,11 @@ export function summarizeWrites(result: RunResult): string {
   return result.interrupted ? 'interrupted' : `writes down ${formatWriteOutages(result)}`;
 }
 
-/** How long the service itself was down in the longest write outage; empty if that is unknown. */
-export function describeServiceOutage({ timings }: RunResult): string {
+/** How long the cluster itself was down in the longest write outage; empty if that is unknown. */
+export function describeClusterOutage({ timings }: RunResult): string {
   const { writeOutageMs: ms, writeOutageBetween: between } = timings;
   const isLongest = ms !== null && ms > 0 && ms === totalsOf(timings)?.longestMs;
-  return isLongest && between ? formatServiceOutage(between) : '';
+  return isLongest && between ? formatClusterOutage(between) : '';
 }
 
 /** Where the settings came from: "profile fast", or the user's compose project. */

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { HistoryEvent } from '../../history/events.js';
-import { renderHtml } from './html.js';
+import { renderHtml } from './run-document.js';
 import { abortedRun, exampleRun, failingRun, type Example } from './testing/example.js';
 
 const page = ({ result, events }: Example) =>
@@ -36,8 +36,9 @@ describe('html', () => {
     const links = [...text.matchAll(/href="#(e\d+)"/g)].map((match) => match[1] ?? '');
     expect(links.length).toBeGreaterThan(10);
     for (const id of links) expect(text).toContain(`id="${id}"`);
-    expect(text).toContain('#999999');
-    expect(text).not.toContain('href="#e999999"');
+    const { result, events } = exampleRun();
+    const checks = result.checks.map((check) => ({ ...check, evidence: [999_999] }));
+    expect(page({ result: { ...result, checks }, events })).toMatch(/<td[^>]*>#999999 </);
   });
 
   test('tags are balanced', () => {
@@ -54,23 +55,21 @@ describe('html', () => {
 
   test('a check that is not a pass is opened down to its events, and the verdict leads there', () => {
     const text = page(failingRun());
-    expect(text).toContain('<a href="#check-lost-writes">lost-writes</a>');
-    const details = /<details class="drill fail" id="check-lost-writes" open>(.*?)<\/details>/s.exec(text)?.[1] ?? '';
-    expect(details).toContain('replication was asynchronous');
-    expect(details).toContain('href="#e612"');
-    expect(page(exampleRun())).not.toContain('class="drill');
+    expect(text).toMatch(/✗ lost-writes.*?<a href="#check-lost-writes">evidence<\/a>.*<\/header>/s);
+    expect(/<h3 id="check-lost-writes">(.*?)<\/table>/s.exec(text)?.[1]).toContain('href="#e612"');
+    expect(page(exampleRun())).not.toContain('id="check-');
   });
 
   test('a hazard and a phase outside its bounds are told plainly, and only then', () => {
     const { result, events } = exampleRun();
-    expect(page({ result, events })).not.toContain('id="findings"');
+    expect(page({ result, events })).not.toMatch(/Known hazard|than predicted/);
     const { detection } = result.timings.phases;
     if (!detection) throw new Error('the example has no detection');
     const late = { ...detection, measuredMs: 24_000 };
     const timings = { ...result.timings, phases: { ...result.timings.phases, detection: late } };
     const text = page({ result: { ...result, timings, hazard: 'A frozen leader goes on writing.' }, events });
     expect(text).toContain('A frozen leader goes on writing.');
-    expect(text).toMatch(/The phase detection<\/b> took 24\.0 s, 3\.50 s more than predicted: 18\.0 – 20\.5 s/);
+    expect(text).toMatch(/The phase detection took 24\.0 s, 3\.50 s more than predicted: 18\.0 – 20\.5 s/);
   });
 
   test('other values of the dominant setting stand beside the one of this run', () => {

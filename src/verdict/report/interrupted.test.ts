@@ -3,8 +3,7 @@ import type { HistoryEvent } from '../../history/events.js';
 import { judge } from '../judge/judge.js';
 import type { RunResult } from '../judge/run-result.js';
 import { AT, FROZEN_SCENARIO, frozenLeader, leaderKill, scenario } from '../judge/testing/cases.js';
-import { renderHtml } from './html.js';
-import { renderMarkdown } from './markdown.js';
+import { renderHtml, renderMarkdown } from './run-document.js';
 import { outageCell, rejoinCell } from './run-index/cells.js';
 import { renderBriefSummary, renderSummary } from './summary.js';
 

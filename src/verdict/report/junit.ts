@@ -67,7 +67,7 @@ function suite(result: RunResult, cases: readonly Case[]): string {
     `  <testsuite name="${xml(result.scenario)}" ${totals(cases)} time="${time}" timestamp="${xml(timestamp)}">`,
     ...renderProperties(result, properties(result)),
     ...cases.flatMap((one) => testcase(one, result, share)),
-    `    <system-out>${xml(result.headline)}</system-out>`,
+    `    <system-out>${xml(`${result.headline} ${result.details ?? ''}`.trim())}</system-out>`,
     '  </testsuite>',
   ].join('\n');
 }

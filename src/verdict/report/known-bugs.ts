@@ -3,30 +3,25 @@ import type { BugOfRun } from '../judge/cluster/known-bugs.js';
 import type { RunResult } from '../judge/run-result.js';
 import { coded, type Section } from './document/model.js';
 
-type Result = Pick<RunResult, 'knownBugs'>;
+type Result = Pick<RunResult, 'knownBugs' | 'unanswered'>;
 
 function isTelling({ isShown, mayExplain }: BugOfRun): boolean {
   return isShown || mayExplain.length > 0;
 }
 
 /** The bugs that the run has shown, or that may explain its failure; a paragraph each. */
-export function tellingBugs({ knownBugs = [] }: Result): string[] {
-  return knownBugs
-    .filter(isTelling)
-    .map(({ isShown, mayExplain, text, remedy }) =>
-      isShown
-        ? `${text} ${remedy}`
-        : `${text} It fits the faults and the failure of ${formatList(mayExplain)}, which is not proof. ${remedy}`,
-    );
+export function tellingBugs({ knownBugs = [], unanswered }: Result): string[] {
+  return knownBugs.filter(isTelling).map(({ id, isShown, mayExplain, text, remedy }) => {
+    // The run's details have named that bug.
+    if (id === unanswered?.bug) return remedy;
+    return isShown
+      ? `${text} ${remedy}`
+      : `${text} It fits the faults and the failure of ${formatList(mayExplain)}, which is not proof. ${remedy}`;
+  });
 }
 
 export function otherBugsSection({ knownBugs = [] }: Result): Section {
   const list = knownBugs.filter((bug) => !isTelling(bug)).map(({ text, remedy }) => coded(`${text} ${remedy}`));
   const title = 'Known bugs that this run did not show';
-  return { id: 'known-bugs', title, foldedIn: ['markdown'], blocks: { list } };
-}
-
-/** As `tellingBugs`, but only the remedy of a bug that the headline has named. */
-export function briefBugs({ knownBugs = [], unanswered }: Pick<RunResult, 'knownBugs' | 'unanswered'>): string[] {
-  return knownBugs.flatMap((bug) => (bug.id === unanswered?.bug ? bug.remedy : tellingBugs({ knownBugs: [bug] })));
+  return { id: 'known-bugs', title, foldedIn: ['markdown', 'terminal'], blocks: { list } };
 }

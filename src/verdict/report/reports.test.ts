@@ -1,10 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Check, RunResult } from '../judge/run-result.js';
-import { renderHtml } from './html.js';
+import { renderHtml, renderMarkdown } from './run-document.js';
 import { renderJson } from './json.js';
 import { renderJUnit } from './junit.js';
-import { renderMarkdown } from './markdown.js';
 import { renderSummary } from './summary.js';
 import { abortedRun, exampleRun, failingRun, type Example } from './testing/example.js';
 
@@ -51,14 +50,13 @@ describe('every report', () => {
     }
   });
 
-  test('on a page or in a comment says what on-call does, and on a terminal where it fits in one line', () => {
+  test('says what on-call does', () => {
     const { result, events } = exampleRun();
     const act = 'Check that the old leader streams again (`patronictl list`).';
     const { markdown, html, summary } = all({ events, result: { ...result, act } });
     expect(markdown).toContain('**On call:** Check that the old leader streams again (`patronictl list`).');
-    expect(html).toContain('<b>On call.</b> Check that the old leader streams again (<code>patronictl list</code>).');
-    expect(summary).toContain(`\nOn call: ${act}\n`);
-    expect(all({ events, result: { ...result, act: `${act} ${act}` } }).summary).not.toContain('On call');
+    expect(html).toContain('<b>On call:</b> Check that the old leader streams again (<code>patronictl list</code>).');
+    expect(summary).toContain('\nOn call: Check that the old leader streams again (patronictl list).\n');
     expect(all({ events, result }).markdown).not.toContain('On call');
   });
 

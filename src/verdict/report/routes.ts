@@ -1,25 +1,40 @@
 import { formatDuration } from '../../core/units.js';
 import type { RouteOutcome } from '../judge/routes/route-types.js';
 import type { RunResult } from '../judge/run-result.js';
+import { footnote, type Block } from './document/model.js';
+import type { Column } from './html/parts.js';
+import { routesPicture } from './svg/routes.js';
 import { count, duration, formatCount, formatOutage, range, tenths } from './format.js';
 
-/** What the tables of all reports show of the routes of a run. */
-export const ROUTE_COLUMNS = [
-  'route',
-  'write outage',
-  'service down',
-  'difference',
-  'after T6',
-  'errors',
-  'hung',
-  'still hung',
-  'routing',
-  'read outage',
-  'stale reads',
-  'to open',
-  'added',
-  'new sessions',
+const COLUMNS: readonly Column[] = [
+  { title: 'route', whole: true },
+  { title: 'write outage', whole: true },
+  { title: 'its range', whole: true, omitRank: 8 },
+  { title: 'difference', whole: true },
+  { title: 'after T6', whole: true },
+  { title: 'errors', omitRank: 10 },
+  { title: 'hung', number: true, omitRank: 9 },
+  { title: 'still hung', number: true, omitRank: 5 },
+  { title: 'routing', omitRank: 6 },
+  { title: 'read outage', omitRank: 7 },
+  { title: 'stale reads', omitRank: 4 },
+  { title: 'to open', omitRank: 3 },
+  { title: 'added', omitRank: 2 },
+  { title: 'new sessions', omitRank: 1 },
 ];
+
+/** The routes of a run with several, the shortest outage first. Nothing for a run with one route. */
+export function routesSection(result: RunResult): Block {
+  if (!result.routes) return false;
+  const hazards = result.routes.map(({ name, hazard }) => hazard && `${name}, not judged: ${hazard}`);
+  const blocks = [
+    routesPicture(result),
+    { columns: COLUMNS, cells: routeRows(result) },
+    hazards,
+    footnote(ROUTES_NOTE),
+  ];
+  return { id: 'routes', title: 'Routes', blocks };
+}
 
 /** The cells of each route, the shortest outage first. Empty for a run with one route. */
 export function routeRows({ routes = [], timings }: RunResult): string[][] {
@@ -37,7 +52,7 @@ export function routeRows({ routes = [], timings }: RunResult): string[][] {
 }
 
 /** What the columns mean, below the table. */
-export const ROUTES_NOTE =
+const ROUTES_NOTE =
   'All routes saw the same failover on the same clock; each difference is to the best route. “After T6”: the time ' +
   'from the end of recovery on the new leader to the first write on it. “Still hung”: sessions without an answer a ' +
   'minute after the fault, or at the end. “Routing”: T6 → T7, and the bound that the route’s health checks give. ' +
@@ -61,11 +76,6 @@ function measuredCells(route: RouteOutcome): string[] {
 
 function formatUpTo(ms: number | null): string {
   return ms === null ? 'no bound' : `≤ ${duration(ms)}`;
-}
-
-/** The known dangers of the routes of a run, a sentence each. */
-export function routeHazards({ routes = [] }: RunResult): string[] {
-  return routes.flatMap(({ name, hazard }) => (hazard === undefined ? [] : [`${name}, not judged: ${hazard}`]));
 }
 
 function formatRouteOutage({ writeOutageMs, writes }: RouteOutcome): string {

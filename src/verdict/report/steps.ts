@@ -3,7 +3,6 @@ import type { RunResult } from '../judge/run-result.js';
 import type { StepSummary } from '../judge/events/step-summaries.js';
 import { CHECK_MARK, duration, moment } from './format.js';
 import { numbers, type Section } from './document/model.js';
-import { paragraph } from './terminal/text.js';
 
 /** A row for each step that is no fault, and each of its nodes. */
 function stepRows({ steps = [] }: RunResult): string[][] {
@@ -21,15 +20,6 @@ function describeOutcome({ outcome, undone, missed }: StepSummary): string {
   return `${mark} ${parts.filter((part) => part !== null).join('; ')}`;
 }
 
-/** The steps on a terminal. */
-export function stepLines(result: RunResult, width: number): string[] {
-  return stepRows(result).flatMap(([at, step, took, outcome = '']) => [
-    ...paragraph(`${at} ${step}, ${took}`, width, 2),
-    ...paragraph(outcome, width, 4),
-  ]);
-}
-
-/** The steps on the page of a run. */
 export function stepsSection(result: RunResult): Section {
   const columns = [...numbers('at'), 'step', ...numbers('took'), 'outcome'];
   return { id: 'steps', title: 'Steps', foldedIn: ['markdown'], blocks: { columns, cells: stepRows(result) } };

@@ -14,13 +14,13 @@ describe('the brief summary', () => {
     renderBriefSummary(result, events, { width, color: false, runDir, reproduce }).trimEnd();
 
   test('has phases and chart, and ends with verdict and report', () => {
-    expect(brief(exampleRun())).toMatch(/detection.*▲ kill.*checks passed.*\nPASS leader-kill.*report\.html/s);
+    expect(brief(exampleRun())).toMatch(/▲ kill.*detection.*\nPASS leader-kill.*✓ write-outage.*report\.html/s);
   });
 
-  test('lists only the checks that did not pass', () => {
+  test('lists the limits below the verdict, the missed ones first, and counts the other checks', () => {
     const text = brief(failingRun());
-    expect(text).toMatch(/✗ lost-writes.*\? read-outage.*\nFAIL /s);
-    expect(text).not.toContain('✓');
+    expect(text).toMatch(/^FAIL .*✗ lost-writes.*\? read-outage.*✓ leader.*Other checks: \d+ passed/ms);
+    expect(text).not.toContain('convergence');
   });
 
   test.each([24, 40, 80, 200])('fits a screen of %i columns, however much failed', (width) => {
@@ -29,11 +29,11 @@ describe('the brief summary', () => {
     const worst = { result: { ...result, checks, headline: result.headline.repeat(50) }, events };
     for (const run of [exampleRun(), failingRun(), abortedRun(), worst]) {
       const lines = brief(run, width).split('\n');
-      expect(lines.length).toBeLessThanOrEqual(31);
+      expect(lines.length).toBeLessThanOrEqual(40);
       expect(Math.max(...lines.map(columns))).toBeLessThanOrEqual(width);
       expect(lines.join('')).toContain(`${runDir}/report.html`);
     }
-    expect(brief(worst, width)).toMatch(/✗.*more lines.*\nFAIL /s);
+    expect(brief(worst, width)).toMatch(/^FAIL .*✗.*more lines/ms);
   });
 });
 
@@ -45,7 +45,7 @@ describe('summary', () => {
 
   test('says the verdict first, and last what to type next', () => {
     const lines = summary(exampleRun()).trimEnd().split('\n');
-    expect(lines[0]).toMatch(/^PASS leader-kill Writes were down for 20\.7 s\./);
+    expect(lines[0]).toMatch(/^PASS leader-kill: Writes were down for 20\.7 s\./);
     expect(lines.at(-1)).toMatch(new RegExp(`next +${reproduce}$`));
     expect(lines.at(-2)).toMatch(new RegExp(`report +${runDir}/report.html$`));
     expect(summary(failingRun()).trimEnd()).toMatch(new RegExp(`next +${reproduce} --keep$`));

@@ -1,32 +1,13 @@
-import { formatStamp } from '../../core/harness-version.js';
 import type { HistoryEvent } from '../../history/events.js';
-import { sentence } from '../judge/checks/check.js';
 import type { RunResult } from '../judge/run-result.js';
-import { adaptedLines } from './adapted.js';
-import { conditionLines } from './conditions.js';
-import { failoverLines } from './terminal/bars.js';
+import { partsOf } from './document/model.js';
+import { joinGroups, toLines, type Screen } from './document/terminal.js';
+import { hasOnlyCause, VERDICT_LABELS } from './format.js';
+import { describeRun, type RunDocument } from './run-document.js';
 import { chartLines } from './terminal/chart.js';
-import { checkLines, painter } from './terminal/checks.js';
-import { countLines } from './terminal/counts.js';
-import { routeLines } from './terminal/routes.js';
-import {
-  clip,
-  colorsFor,
-  columns,
-  LABEL_WIDTH,
-  labelled,
-  oneLine,
-  paragraph,
-  wrap,
-  type Colors,
-} from './terminal/text.js';
-import { duration, formatProfile, formatVersions, hasOnlyCause, omitUnproven, VERDICT_LABELS } from './format.js';
-import { dataLines } from './data.js';
-import { clientLines } from './terminal/clients.js';
-import { stepLines } from './steps.js';
-import { wayLines } from './way.js';
-import { briefBugs } from './known-bugs.js';
-import { differenceLines } from './differences.js';
+import { painter } from './terminal/checks.js';
+import { clip, colorsFor, columns, LABEL_WIDTH, labelled, oneLine, paragraph, wrap } from './terminal/text.js';
+import type { Colors } from './terminal/text.js';
 
 export interface SummaryOptions {
   /** Width of the terminal; no line is wider. */
@@ -40,134 +21,75 @@ export interface SummaryOptions {
   next?: string | null;
 }
 
-/** The whole summary on a terminal: verdict first, then the evidence, then the next command. */
+/** The whole report on a terminal: verdict first, then the evidence, then the next command. */
 export function renderSummary(result: RunResult, events: readonly HistoryEvent[], options: SummaryOptions): string {
-  const width = Math.max(20, options.width);
-  const c = colorsFor(options.color);
-  if (hasOnlyCause(result))
-    return joined([
-      headlineLines(omitUnproven(result), width, c),
-      checkLines(omitUnproven(result).checks, width, c),
-      differenceLines(result, options),
-      nextLines(result, options, width, c).flat(),
-    ]);
-  const sections = [
-    [...headlineLines(result, width, c), ...contextLines(result, width, c)],
-    checkLines(result.checks, width, c),
-    differenceLines(result, options),
-    adaptedLines(result, width),
-    wayLines(result, width),
-    failoverLines(result, width, c),
-    dataLines(result, width),
-    routeLines(result, width, c),
-    clientLines(result, width, c),
-    stepLines(result, width),
-    chartLines(events, result, { width }, c),
-    countLines(result, width, c),
-    conditionLines(result, width, c),
-    nextLines(result, options, width, c).flat(),
-  ];
-  return joined(sections);
+  const screen = { width: Math.max(20, options.width), color: options.color };
+  const document = describeRun(result, events);
+  return joinGroups([
+    ...answerLines(result, document, screen),
+    ...document.blocks.map((block) => toLines(block, screen)),
+    nextLines(result, options, screen.width, colorsFor(screen.color)).flat(),
+  ]);
 }
 
-/** With the few lines that `run` adds, it fits a screen of 35. */
-const BRIEF_LINES = 31;
-/** A section that is cut to fewer lines says nothing. */
-const SHORTEST_SECTION = 3;
+const BRIEF_LINES = 40;
+/** The sections that the brief summary has if they fit, those that matter most first. */
+const BRIEF_SECTIONS = ['adapted', 'way', 'routes', 'anatomy', 'data'];
 
-/** The summary that fits one screen. It ends with the verdict and the report, which thus never scroll away. */
+/** The summary that fits one screen. It ends with the answer and the report, which thus never scroll away. */
 export function renderBriefSummary(
   result: RunResult,
   events: readonly HistoryEvent[],
   options: SummaryOptions,
 ): string {
-  if (result.interrupted) return renderSummary(result, events, options);
-  const width = Math.max(20, options.width);
-  const c = colorsFor(options.color);
-  const [, ...paths] = nextLines(result, options, width, c);
+  const screen = { width: Math.max(20, options.width), color: options.color };
+  const c = colorsFor(screen.color);
+  const document = describeRun(result, events);
+  const sections = partsOf(document.blocks, 'terminal').filter((part) => 'title' in part);
+  const sectionLines = (wanted: string): string[] =>
+    toLines(
+      sections.find(({ id }) => id === wanted),
+      screen,
+    );
+  const [, ...paths] = nextLines(result, options, screen.width, c);
   const next = paths.flat().length <= BRIEF_LINES / 4 ? paths.flat() : (paths[0] ?? []);
-  let room = BRIEF_LINES - next.length;
-  /** Takes what fits of a section, and the empty line after it. The sections that matter most ask first. */
-  const take = (lines: string[], most = room - 1): string[] => {
-    if (lines.length === 0 || most < Math.min(lines.length, SHORTEST_SECTION)) return [];
-    const more = c.dim(clip(`  … ${lines.length - most + 1} more lines with --verbose`, width));
-    const shown = lines.length <= most ? lines : [...lines.slice(0, most - 1), more];
-    room -= shown.length + 1;
-    return shown;
-  };
-  const notPassed = result.checks.filter(({ verdict }) => verdict !== 'pass');
-  const passed = `  ${result.checks.length - notPassed.length} of ${result.checks.length} checks passed; --verbose shows all`;
-  // A cause and its remedy matter more than any figure.
-  const headline = take(headlineLines(result, width, c), Math.floor(room * (result.remedy === undefined ? 0.5 : 0.75)));
   // Never cut: the user has to act on each.
-  const differences = take(differenceLines(result, options), Infinity);
-  const clients = take(clientLines(result, width, c), room - SHORTEST_SECTION - 2);
-  const checks = take(
-    result.checks.length === 0 ? [] : [c.dim(clip(passed, width)), ...checkLines(notPassed, width, c)],
-  );
-  const adapted = take(adaptedLines(result, width));
-  const way = take(wayLines(result, width));
-  const routes = take(routeLines(result, width, c));
-  const phases = take(failoverLines(result, width, c));
-  const data = take(dataLines(result, width));
-  const chart = chartLines(events, result, { width, isSmall: true }, c);
-  return joined([
-    phases,
-    data,
-    routes,
-    chart.length < room ? chart : [],
-    clients,
-    way,
-    adapted,
-    checks,
-    differences,
-    headline,
-    next,
-  ]);
+  const differences = sectionLines('differences');
+  let room = BRIEF_LINES - next.length - countLines([differences]);
+  const essential = [sectionLines('clients'), ...answerLines(result, document, screen)];
+  const [clients = [], ...answer] = cutToFit(essential, room, screen);
+  room -= countLines([clients, ...answer]);
+  const chart = hasOnlyCause(result) ? [] : chartLines(events, result, { ...screen, isSmall: true }, c);
+  const extras = [...BRIEF_SECTIONS.map(sectionLines), chart].filter((lines) => {
+    const fits = lines.length < room;
+    if (fits) room -= countLines([lines]);
+    return fits;
+  });
+  return joinGroups([...extras.toReversed(), clients, differences, ...answer, next]);
 }
 
-function joined(sections: readonly string[][]): string {
-  return `${sections
-    .filter((lines) => lines.length > 0)
-    .map((lines) => lines.join('\n'))
-    .join('\n\n')}\n`;
+/** With the empty line after each group. */
+function countLines(groups: readonly string[][]): number {
+  return groups.reduce((sum, { length }) => sum + (length === 0 ? 0 : length + 1), 0);
 }
 
-function headlineLines(result: RunResult, width: number, c: Colors): string[] {
-  const word = VERDICT_LABELS[result.verdict];
-  const paint = painter(result.verdict, c);
-  const [first = '', ...more] = paragraph(`${word}  ${oneLine(result.scenario)}  ${result.headline}`, width, 0);
-  return [
-    c.bold(paint(word)) + first.slice(word.length),
-    ...more,
-    ...(result.cause === null || result.headline.includes(result.cause)
-      ? []
-      : paragraph(`Cause: ${omitOutageLength(result.cause, result)}`, width, 0).map(paint)),
-    ...(result.remedy === undefined ? [] : paragraph(`Remedy: ${result.remedy}`, width, 0)),
-    ...briefBugs(result).flatMap((text) => paragraph(text, width, 0).map((line) => c.yellow(line))),
-    ...(result.hazard ? paragraph(`Known hazard: ${result.hazard}`, width, 0).map((line) => c.yellow(line)) : []),
-    ...onCallLine(result, width),
-  ];
+/** Cuts the longest groups until all fit into `room` lines. Each keeps at least three. */
+function cutToFit(groups: readonly string[][], room: number, { width, color }: Screen): string[][] {
+  let most = Math.max(...groups.map(({ length }) => length));
+  while (most > 3 && countLines(groups.map((lines) => lines.slice(0, most))) > room) most--;
+  return groups.map((lines) => {
+    const more = colorsFor(color).dim(clip(`  … ${lines.length - most + 1} more lines with --verbose`, width));
+    return lines.length <= most ? lines : [...lines.slice(0, most - 1), more];
+  });
 }
 
-/** The headline and the check's own line have that length. A cause keeps it where it stands alone, as in JUnit. */
-function omitOutageLength(cause: string, { checks, brokenLinks, verdict }: RunResult): string {
-  const reason = checks.find(({ name }) => name === 'write-outage')?.reason;
-  if (verdict !== 'fail' || !brokenLinks || reason === undefined) return cause;
-  return cause.replace(`${sentence(reason)} `, '');
-}
-
-function contextLines(result: RunResult, width: number, c: Colors): string[] {
-  const context =
-    `seed ${result.seed} · ${formatProfile(result)} · ${duration(result.durationMs)} · ` +
-    [formatVersions(result.versions), ...formatStamp(result)].join(' · ');
-  return paragraph(context, width, 0).map((line) => c.dim(line));
-}
-
-/** The action for on-call, if it fits on one line. report.html always has it. */
-function onCallLine({ act }: RunResult, width: number): string[] {
-  const line = `On call: ${oneLine(act ?? '')}`;
-  return act && columns(line) <= width ? [line] : [];
+/** The verdict with the headline, and the groups below it. */
+function answerLines({ verdict, scenario }: RunResult, { headline, notes }: RunDocument, screen: Screen): string[][] {
+  const c = colorsFor(screen.color);
+  const word = VERDICT_LABELS[verdict];
+  const [first = '', ...more] = wrap(`${word} ${oneLine(scenario)}: ${headline}`, screen.width);
+  const head = [c.bold(painter(verdict, c)(word)) + first.slice(word.length), ...more];
+  return [head, ...notes.map((group) => toLines(group, screen))];
 }
 
 /** Paths of the results, and the next command. Unless the run passed, the command keeps the stack for inspection. */

@@ -1,7 +1,6 @@
 import type { RunResult } from '../judge/run-result.js';
 import type { Section } from './document/model.js';
 import { moment } from './format.js';
-import { paragraph } from './terminal/text.js';
 import { describePlacement, describeUntried } from './placement.js';
 
 const TITLE = 'Route of the load';
@@ -30,11 +29,6 @@ export function describeWay({ route, projectOptions, virtualIps = [], placement 
     ...holders,
     ...placed,
   ];
-}
-
-export function wayLines(result: Way, width: number): string[] {
-  const sentences = describeWay(result);
-  return sentences.length === 0 ? [] : paragraph(sentences.join(' '), width, 2);
 }
 
 export function waySection(result: Way): Section {

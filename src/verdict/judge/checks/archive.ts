@@ -14,6 +14,7 @@ const DIFFERENCES = [
 export const archive = defineCheck({
   name: 'archive',
   rank: 70,
+  tags: ['limit'],
   failureSummary: 'the archive did not restore the same rows',
   machineCanExplain: false,
   needs: { acknowledgedWrites: true },

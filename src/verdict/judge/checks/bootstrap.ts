@@ -9,6 +9,7 @@ const EXPECTED = 'one initdb, one base backup and one active slot for each repli
 export const bootstrap = defineCheck({
   name: 'bootstrap',
   rank: 270,
+  tags: ['limit'],
   machineCanExplain: false,
   judge: ({ scenario, facts }) => {
     if (scenario.expect.bootstrap === undefined) return null;

@@ -36,6 +36,10 @@ export type CheckTag =
   | 'split-brain'
   /** It judges what became of the load's writes. Its failure ends the rehearsal of a runbook at once. */
   | 'ledger'
+  /** It holds a limit of the scenario's, so a report's first screen shows it also when it passes. */
+  | 'limit'
+  /** The same, but only if the scenario expects something other than 0. */
+  | 'limit-unless-zero'
   /** It judges only the route for reads, so `drill` goes on after its failure. */
   | 'read-route'
   /** It judges how fast something was. After its failure, a costly stack is still used for the next run. */

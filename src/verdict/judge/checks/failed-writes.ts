@@ -5,7 +5,7 @@ import { isRefusal } from '../harness/ruled-out.js';
 export const failedWrites = defineCheck({
   name: 'failed-writes',
   rank: 240,
-  tags: ['write-outage', 'speed', 'needs-punctual-harness'],
+  tags: ['write-outage', 'speed', 'needs-punctual-harness', 'limit'],
   machineCanExplain: true,
   isBeyondLoad: ({ scenario: { expect }, facts }) =>
     expect.failedWrites?.holds(0) === true && !expect.failedWrites.holds(1) && facts.unacknowledged.some(isRefusal),

@@ -13,7 +13,7 @@ import { isCutShort } from '../outage/downtime.js';
 export const leader = defineCheck({
   name: 'leader',
   rank: 160,
-  tags: ['rehearsal'],
+  tags: ['rehearsal', 'limit'],
   keysOfAllSteps: ['leader', 'winner'],
   machineCanExplain: true,
   waitsFor: ['failover'],

@@ -13,6 +13,7 @@ import { isPrimary } from '../failover/leader.js';
 export const misroutes = defineCheck({
   name: 'misroutes',
   rank: 100,
+  tags: ['limit-unless-zero'],
   machineCanExplain: false,
   needs: {
     sight: ['probe', 'answers'],

@@ -14,6 +14,7 @@ const WATCHED_MS = 3000;
 export const readOnly = defineCheck({
   name: 'read-only',
   rank: 250,
+  tags: ['limit'],
   keysOfAllSteps: ['readOnly'],
   machineCanExplain: true,
   needs: { sight: ['probe'] },

@@ -16,7 +16,7 @@ const OWN_LATENESS = 'the harness itself was late, and no read failed';
 export const readOutage = defineCheck({
   name: 'read-outage',
   rank: 310,
-  tags: ['read-route', 'speed'],
+  tags: ['read-route', 'speed', 'limit'],
   failureSummary: 'reads never came back',
   machineCanExplain: (analysis) =>
     !(findLastingReadOutage(analysis) && wasEveryReplicaHit(analysis)) && !isEveryReplicaStuck(analysis),

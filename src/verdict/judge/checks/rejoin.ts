@@ -10,7 +10,7 @@ import { isCutShort } from '../outage/downtime.js';
 export const rejoin = defineCheck({
   name: 'rejoin',
   rank: 280,
-  tags: ['speed'],
+  tags: ['speed', 'limit'],
   keysOfAllSteps: ['rejoin'],
   // A busy machine delays a node. It neither brings one back nor makes its WAL diverge.
   machineCanExplain: (analysis) =>

@@ -7,7 +7,7 @@ import { defineCheck, firstIds, judgeCount, formatList } from './check.js';
 export const routedSplitBrain = defineCheck({
   name: 'routed-split-brain',
   rank: 40,
-  tags: ['split-brain'],
+  tags: ['split-brain', 'limit-unless-zero'],
   machineCanExplain: false,
   hazard: (analysis) =>
     (analysis.scenario.expect.routedStaleWrites?.holds(0) ?? true) ? hazardOfStaleWrites(analysis) : undefined,

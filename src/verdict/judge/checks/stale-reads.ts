@@ -8,7 +8,7 @@ import { judgeDuration } from './durations.js';
 export const staleReads = defineCheck({
   name: 'stale-reads',
   rank: 320,
-  tags: ['speed'],
+  tags: ['speed', 'limit'],
   machineCanExplain: true,
   during: ({ staleReads: { reads } }) => reads.map(({ startMs, t }) => ({ fromMs: startMs, toMs: t })),
   needs: { acknowledgedWrites: true },

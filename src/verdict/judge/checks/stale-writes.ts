@@ -22,7 +22,7 @@ import { listRestarts } from '../events/restarts.js';
 export const staleWrites = defineCheck({
   name: 'stale-writes',
   rank: 30,
-  tags: ['split-brain', 'ledger'],
+  tags: ['split-brain', 'ledger', 'limit'],
   machineCanExplain: false,
   hazard: (analysis) => (analysis.scenario.expect.staleWrites.holds(0) ? hazardOfStaleWrites(analysis) : undefined),
   needs: { acknowledgedWrites: true, sight: ['answers'] },

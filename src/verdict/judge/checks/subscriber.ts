@@ -28,6 +28,7 @@ const SAME: Wanted = { missed: exactly(0), doubled: exactly(0), ahead: exactly(0
 export const subscriber = defineCheck({
   name: 'subscriber',
   rank: 60,
+  tags: ['limit'],
   failureSummary: "the consumer's rows differed from the leader's",
   machineCanExplain: false,
   needs: { acknowledgedWrites: true },

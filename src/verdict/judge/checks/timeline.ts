@@ -6,6 +6,7 @@ import { isLeaderBeyondLoad } from '../harness/beyond-load.js';
 export const timeline = defineCheck({
   name: 'timeline',
   rank: 260,
+  tags: ['limit'],
   keysOfAllSteps: ['timeline'],
   machineCanExplain: true,
   isBeyondLoad: (analysis) => isLeaderBeyondLoad(analysis, analysis.scenario.expect.timeline === 'same'),

@@ -11,6 +11,7 @@ import { judgeDuration } from './durations.js';
 export const twoHolders = defineCheck({
   name: 'two-holders',
   rank: 90,
+  tags: ['limit'],
   failureSummary: 'two hosts had the virtual IP',
   machineCanExplain: true,
   during: ({ facts }) => overlapsOf(facts),

@@ -15,7 +15,7 @@ export const unexpectedWrites = defineCheck({
     const rejected = ledger.rejectedButPresent.length;
     const describe = () =>
       `${plural(rejected, 'rejected write is', 'rejected writes are')} there all the same, and the leader has ` +
-      `${plural(ledger.neverAttempted, 'row')} that no client wrote`;
+      `${plural(ledger.neverAttempted, 'row')} that the load never wrote`;
     return judgeCount(exactly(0), { count: ledger.counts.unexpected, noun: 'unexpected write' }, describe, [
       ledger.truth.id,
       ...firstIds(ledger.rejectedButPresent),

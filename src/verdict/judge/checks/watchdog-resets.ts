@@ -6,6 +6,7 @@ import { defineCheck, firstIds, inconclusive, judgeCount } from './check.js';
 export const watchdogResets = defineCheck({
   name: 'watchdog-resets',
   rank: 150,
+  tags: ['limit'],
   keysOfAllSteps: ['watchdogResets'],
   machineCanExplain: false,
   needs: { sight: ['logs'] },

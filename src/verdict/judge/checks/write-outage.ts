@@ -1,5 +1,5 @@
 import { worstBreach, type Breach } from '../outage/promised-outage.js';
-import { formatDuration, formatServiceOutage, type DurationRange } from '../../../core/units.js';
+import { formatDuration, formatClusterOutage, type DurationRange } from '../../../core/units.js';
 import type { Write } from '../../../history/events.js';
 import type { Analysis } from '../analysis.js';
 import { AWAITS_OLD_LEADER } from '../bounds/strict-mode.js';
@@ -26,7 +26,7 @@ import { isRefusal, measureRuledOutMs } from '../harness/ruled-out.js';
 export const writeOutage = defineCheck({
   name: 'write-outage',
   rank: 180,
-  tags: ['write-outage', 'speed', 'replication-mode'],
+  tags: ['write-outage', 'speed', 'replication-mode', 'limit'],
   keysOfAllSteps: ['writeOutage'],
   machineCanExplain: (analysis) => !isOutageForetold(analysis) || isTimedAgain(analysis),
   during: (analysis) => [breachOf(analysis)?.outage ?? findJudgedDowntime(analysis) ?? analysis.outage.worst],
@@ -202,7 +202,7 @@ function wasRefused(write: Write): boolean {
 
 /** All outages, in the words of the other reports. */
 function describeAll({ outage: { all } }: Analysis, { between, text }: MeasuredDuration): string {
-  return all.length > 1 ? formatOutages(outageTotals(all), formatServiceOutage(between)) : text;
+  return all.length > 1 ? formatOutages(outageTotals(all), formatClusterOutage(between)) : text;
 }
 
 /** The longest outage. It is most often the main one, whose bounds are known already. */
@@ -213,7 +213,7 @@ function measuredWorst({ facts, outage: { main, worst } }: Analysis, ofMain: Mea
 function measuredOf(outage: Analysis['outage']['main'], between: DurationRange): MeasuredDuration {
   if (!outage) return { lengthMs: 0, between, text: 'none', evidence: [] };
   const lengthMs = durationOf(outage);
-  const text = `${formatDuration(lengthMs)} (${formatServiceOutage(between)})`;
+  const text = `${formatDuration(lengthMs)} (${formatClusterOutage(between)})`;
   return { lengthMs, between, text, evidence: [outage.last.id, outage.first?.id ?? outage.last.id] };
 }
 

@@ -2,10 +2,11 @@ import { describe, expect, it } from 'vitest';
 import type { HistoryEvent } from '../../../history/events.js';
 import { ENDED_WITH_IT } from '../../../scenario/faults/proofs.js';
 import { onUsersCluster } from '../../../scenario/file/testing/users-cluster.js';
-import { renderMarkdown } from '../../report/markdown.js';
+import { renderMarkdown } from '../../report/run-document.js';
 import { judge } from '../judge.js';
 import { AT, frozenLeader, leaderKill, steady } from '../testing/cases.js';
 import type { Check, RunResult } from '../run-result.js';
+import { tellRun } from '../testing/tell-run.js';
 
 const checkOf = ({ checks }: RunResult, name: string): Check | undefined => checks.find((one) => one.name === name);
 
@@ -53,7 +54,7 @@ describe('patroni-kill', () => {
   ])('with %s, a failover is a %s', async (unit, verdict, said) => {
     const result = judge(await onUsersCluster('patroni-kill'), failover(`pid 7 gone; patroni.service has ${unit}`));
     expect(result.verdict).toBe(verdict);
-    expect(result.headline).toContain(said);
+    expect(tellRun(result)).toContain(said);
   });
 
   it('fails a failover where the container went on, and one that the user has ruled out', async () => {

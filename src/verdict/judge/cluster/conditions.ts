@@ -156,7 +156,8 @@ function ofConnections({ stack, config }: Run): Texts {
 
 function ofHarness({ start: { nice = 0 } }: Run): Texts {
   return {
-    'eager-client': "The test client keeps trying to reconnect; an application's pool and back-off add to an outage.",
+    'eager-client':
+      "The harness's load keeps trying to reconnect; an application's pool and back-off add to an outage.",
     'raised-priority':
       nice < 0 && `The harness ran at raised priority (nice ${nice}); an ordinary client may wait longer for a core.`,
   };

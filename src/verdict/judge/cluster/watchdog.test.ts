@@ -3,13 +3,14 @@ import { judge } from '../judge.js';
 import { AT, FROZEN_SCENARIO, frozenLeader, leaderKill, scenario } from '../testing/cases.js';
 import { checkOf } from '../testing/check-of.js';
 import type { HistoryBuilder } from '../testing/history.js';
+import { tellRun } from '../testing/tell-run.js';
 
 const withReset = (builder: HistoryBuilder): HistoryBuilder =>
   builder.log(AT.killed + 15_000, 'patroni1', 'watchdog-reset');
 
 it('says that the device is emulated, and when it fired', () => {
-  const { headline, conditions } = judge(scenario({ stack: { watchdog: true } }), withReset(leaderKill()).events());
-  expect(headline).toContain('The emulated watchdog reset patroni1 15.0 s after the fault.');
+  const { details, conditions } = judge(scenario({ stack: { watchdog: true } }), withReset(leaderKill()).events());
+  expect(details).toContain('The emulated watchdog reset patroni1 15.0 s after the fault.');
   expect(conditions?.map(({ name }) => name)).toContain('emulated-watchdog');
 });
 
@@ -59,7 +60,7 @@ it("takes the death of a host for its watchdog's reset only during a fault that 
     const withProof = events.map((event) =>
       event.kind === 'fault' && event.stage === 'effective' ? { ...event, proof } : event,
     );
-    return judge(FROZEN_SCENARIO, withProof).headline;
+    return tellRun(judge(FROZEN_SCENARIO, withProof));
   };
   expect(headline('pid 7 stopped; a watchdog may reset db1')).toContain('The watchdog reset patroni1 15.0 s after');
   expect(headline('pid 7 stopped')).not.toContain('watchdog reset patroni1');

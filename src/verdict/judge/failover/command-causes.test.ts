@@ -5,6 +5,7 @@ import { analyse } from '../analysis.js';
 import { judge } from '../judge.js';
 import { AT, leaderKill, scenario, steady } from '../testing/cases.js';
 import type { HistoryBuilder } from '../testing/history.js';
+import { tellRun } from '../testing/tell-run.js';
 
 type Steps = NonNullable<ScenarioInput['steps']>;
 
@@ -46,7 +47,7 @@ test('a failover by exec has T0, phases, a rejoin from its stop on, and their he
   expect(failed(result)).toEqual([]);
   expect(result.timings.milestones.T0).toMatchObject({ atMs: AT.killed - 50, source: 'step:exec' });
   expect(result.timings.phases.detection?.measuredMs).toBe(AT.keyGone - AT.killed + 50);
-  expect(result.headline).toContain('patroni2 took over; patroni1 came back by pg_rewind in 27.9 s.');
+  expect(tellRun(result)).toContain('patroni2 took over; patroni1 came back by pg_rewind in 27.9 s.');
   expect(result.faults).toEqual([]);
 });
 

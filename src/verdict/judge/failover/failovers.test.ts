@@ -4,6 +4,7 @@ import { judge } from '../judge.js';
 import { AT, leaderKill, scenario, steady, STEADY_SCENARIO } from '../testing/cases.js';
 import type { HistoryBuilder } from '../testing/history.js';
 import { FIRST, SECOND, TWO_FAILOVERS, twoFailovers } from '../testing/two-failovers.js';
+import { tellRun } from '../testing/tell-run.js';
 
 /** The events; from a time on, the timelines are those after one more promotion. */
 const promotedAt = (fromMs: number, builder: HistoryBuilder): HistoryEvent[] =>
@@ -75,13 +76,13 @@ describe('the failovers of a run', () => {
   });
 
   it('leave timings to the first one, and the headline to all', () => {
-    const { timings, failovers, headline, verdict } = judge(TWO_FAILOVERS, twoFailovers().events());
+    const { timings, failovers, headline, details, verdict } = judge(TWO_FAILOVERS, twoFailovers().events());
     expect(verdict).toBe('pass');
     expect(timings.milestones).toEqual(failovers?.[0]?.milestones);
     expect(timings.phases).toEqual(failovers?.[0]?.phases);
     expect(timings.writeOutages).toEqual({ count: 2, longestMs: 21_110, totalMs: 42_120, downAtEnd: false });
-    expect(headline).toMatch(/^Writes were down for 21\.1 s; 2 outages, 42\.1 s in all\. /);
-    expect(headline).toMatch(/ patroni2 took over, then patroni3; patroni1 came back by unknown means in 4\.00 s\./);
+    expect(headline).toMatch(/^Writes were down 2 times, for up to 21\.1 s and 42\.1 s in all, and no/);
+    expect(details).toMatch(/patroni2 took over, then patroni3; patroni1 came back by unknown means in 4\.00 s\./);
   });
 
   it('share an outage where the first new leader acknowledged nothing, and it has no first write', () => {
@@ -108,10 +109,10 @@ describe('the failovers of a run', () => {
     expect(result.failovers?.[1]).toMatchObject({ leaderBefore: 'patroni2', leaderAfter: null, writeOutageMs: null });
     expect(Object.keys(result.failovers?.[1]?.milestones ?? {}).sort()).toEqual(['T0', 'T1', 'T2', 'T3']);
     expect(result.timings.writeOutages).toMatchObject({ count: 2, downAtEnd: true });
-    expect(result.headline).toMatch(
-      /^Writes were down for 33\.0 s; 2 outages, 54\.1 s in all; still down when the load/,
+    expect(tellRun(result)).toMatch(
+      /writes were down 2 times, for up to 33\.0 s and 54\.1 s in all, were still down at the end/i,
     );
-    expect(result.headline).toContain('No node took over from patroni2.');
+    expect(tellRun(result)).toContain('No node took over from patroni2.');
   });
 
   it.each([
@@ -125,7 +126,7 @@ describe('the failovers of a run', () => {
       .fails({ from: 40_000, to: AT.drain });
     const { timings, failovers, headline } = judge(scenario(), builder.events());
     expect(timings).toMatchObject({ writeOutageMs: null, writeOutages: { count: 2, downAtEnd: true } });
-    expect(headline).toMatch(/^Writes were down for 21\.1 s; 2 outages, [\d.]+ s in all; still down when the load/);
+    expect(headline).toMatch(/writes were down 2 times, for up to 21\.1 s and [\d.]+ s in all, were still down/i);
     expect([timings.milestones.T1?.atMs, timings.milestones.T8?.atMs]).toEqual([AT.killed - 10, AT.firstAck]);
     expect(timings.dominant?.phase).toBe('detection');
     const writeOutage = { fromMs: AT.killed - 10, toMs: AT.firstAck };

@@ -3,6 +3,7 @@ import { tagOf } from '../../../run/observe/log-tags.js';
 import { judge } from '../judge.js';
 import type { RunResult } from '../run-result.js';
 import { AT, leaderKill, scenario } from '../testing/cases.js';
+import { tellRun } from '../testing/tell-run.js';
 
 type Line = [t: number, text: string];
 
@@ -35,24 +36,24 @@ describe('a shutdown that waits for a WAL sender', () => {
     ['SLOT "patroni3" 0/3000000 TIMELINE 1', 'patroni3'],
     ['0/3000000 TIMELINE 1', 'a consumer of its WAL without a known slot'],
   ])('names the consumer of START_REPLICATION %s, and the setting', (statement, consumer) => {
-    const { headline, timings } = judged([REQUEST, CHECKPOINTER, ...timeout(statement), END]);
+    const { details, timings } = judged([REQUEST, CHECKPOINTER, ...timeout(statement), END]);
     const cause = `The shutdown of patroni1 waited 19.0 s for ${consumer} to confirm the last WAL; wal_sender_timeout`;
-    expect(headline).toContain(`Writes were down for 21.1 s. ${cause}`);
+    expect(details).toContain(cause);
     expect(timings.dominant?.sentence).toContain(`waited for the leader key to go. ${cause}`);
   });
 
   it('names a logical consumer that confirms late, without a timeout', () => {
     const released: Line = [29_000, 'LOG:  released logical replication slot "cdc"'];
-    expect(judged([REQUEST, CHECKPOINTER, released, END]).headline).toContain('the logical slot "cdc"');
+    expect(tellRun(judged([REQUEST, CHECKPOINTER, released, END]))).toContain('the logical slot "cdc"');
   });
 
   it('is no cause on a leader that is itself away, whose key expires meanwhile', () => {
     const lines = [REQUEST, CHECKPOINTER, ...timeout('SLOT "patroni3" 0/3000000 TIMELINE 1'), END];
-    expect(judged(lines, 'patroni1').headline).not.toContain('shutdown');
+    expect(tellRun(judged(lines, 'patroni1'))).not.toContain('shutdown');
   });
 
   it('names a frozen node whose heal ends the wait', () => {
-    expect(judged([REQUEST, CHECKPOINTER, END], 'patroni3').headline).toContain('waited 19.0 s for patroni3');
+    expect(tellRun(judged([REQUEST, CHECKPOINTER, END], 'patroni3'))).toContain('waited 19.0 s for patroni3');
   });
 
   it.each<[string, Line[]]>([

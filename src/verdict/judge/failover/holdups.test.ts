@@ -5,6 +5,7 @@ import { judge } from '../judge.js';
 import type { RunResult } from '../run-result.js';
 import { AT, leaderKill, scenario } from '../testing/cases.js';
 import { history, type HistoryBuilder } from '../testing/history.js';
+import { tellRun } from '../testing/tell-run.js';
 
 const END = 60_000;
 const NOT_HEALTHIEST = 'INFO: following a different leader because i am not the healthiest node';
@@ -49,8 +50,8 @@ describe('where no node takes over', () => {
     [['INFO: failed to start postgres', 'INFO: Still starting up as a standby.'], 'failed to start PostgreSQL'],
     [[NOT_HEALTHIEST], 'did not count as the healthiest node'],
   ])('%j is the cause', (lines, predicate) => {
-    const { headline, cause } = judged(saying(leaderless(), ['patroni2', 'patroni3'], lines));
-    expect(headline).toContain(`Meanwhile patroni2 and patroni3 ${predicate}`);
+    const { details, cause } = judged(saying(leaderless(), ['patroni2', 'patroni3'], lines));
+    expect(details).toContain(`Meanwhile patroni2 and patroni3 ${predicate}`);
     expect(cause).toContain(`No node took over from patroni1: patroni2 and patroni3 ${predicate}`);
   });
 
@@ -79,7 +80,7 @@ describe('where no node takes over', () => {
   it('writes count as lost only if every data directory is empty', () => {
     const wiped = (nodes: string[]): RunResult =>
       judged(saying(leaderless(), nodes, ['INFO: waiting for leader to bootstrap']));
-    expect(wiped(['patroni2', 'patroni3']).headline).toContain('Whether writes were lost is unknown');
+    expect(tellRun(wiped(['patroni2', 'patroni3']))).toContain('whether writes were lost is unknown');
     const { writes, checks } = wiped(['patroni1', 'patroni2', 'patroni3']);
     expect([writes.lost, checks.find(({ name }) => name === 'lost-writes')?.verdict]).toEqual([899, 'fail']);
   });
@@ -100,11 +101,11 @@ describe('where the leader stays', () => {
   it('its own lines tell why no replica could take over', () => {
     const lines = ['patroni2', 'patroni3'].map((name) => `INFO: Member ${name} exceeds maximum replication lag`);
     const recovers = 'INFO: doing crash recovery in a single user mode';
-    const { headline, checks } = judged(saying(stays(), ['patroni1'], [...lines, recovers], AT.killed + 900));
+    const { details, checks } = judged(saying(stays(), ['patroni1'], [...lines, recovers], AT.killed + 900));
     const why =
       'patroni2 and patroni3 exceeded the allowed lag (maximum_lag_on_failover), and patroni1 ran crash recovery in ' +
       'single-user mode';
-    expect(headline).toContain(`Meanwhile ${why}.`);
+    expect(details).toContain(`Meanwhile ${why}.`);
     expect(checks.find(({ name }) => name === 'write-outage')?.reason).toContain(why);
   });
 
@@ -117,8 +118,8 @@ describe('where the leader stays', () => {
       builder.add({ kind: 'member', ...SEEN, t: AT.killed + 1000, node, reachable: false });
       builder.add({ kind: 'member', ...SEEN, t: AT.killed + 13_000, node, reachable: true });
     }
-    const { headline, timings } = judged(builder);
-    expect(headline).toContain('Meanwhile no Patroni answered for 12.0 s.');
+    const { details, timings } = judged(builder);
+    expect(details).toContain('Meanwhile no Patroni answered for 12.0 s.');
     expect(timings.dominant?.sentence).toContain(
       'until the old leader, patroni1, took its key again: no Patroni answered for 12.0 s.',
     );

@@ -5,6 +5,7 @@ import { loadScenarioFile, parseScenario } from '../../../scenario/file/load.js'
 import { judge } from '../judge.js';
 import type { RunResult } from '../run-result.js';
 import { AT, leaderKill, scenario, steady, STEADY_SCENARIO } from '../testing/cases.js';
+import { tellRun } from '../testing/tell-run.js';
 
 const findCheck = ({ checks }: RunResult, wanted: string) => checks.find(({ name }) => name === wanted);
 const withPool = (events: HistoryEvent[], writers: number): HistoryEvent[] =>
@@ -45,7 +46,7 @@ describe('writers that hang', () => {
     ['', 'HAProxy marked patroni1 down and kept its sessions'],
     ['shutdown-sessions', 'nothing closed the sessions to patroni1 after its fault'],
   ] as const)('are in the headline, with on-marked-down "%s"', ([setting, cause]) => {
-    expect(judge(scenario(), hang(10, 34_000, setting)).headline).toContain(
+    expect(tellRun(judge(scenario(), hang(10, 34_000, setting)))).toContain(
       `10 of 10 writers hung for up to 34.0 s while new sessions worked, since ${cause}.`,
     );
   });
@@ -88,12 +89,12 @@ it("counts only the pool's failed writes, and stores all attempts", () => {
 
 it.for([
   ['patroni1', 'fail', 'Writes were down for 200 ms'],
-  ['patroni2', 'pass', 'Writes were never down'],
+  ['patroni2', 'pass', 'writes were never down'],
 ] as const)('judges a short pause in which %s restarted: %s', ([node, verdict, text]) => {
   const builder = steady().without(({ kind, t }) => kind === 'write' && t > 10_000 && t < 10_200);
   const result = judge(STEADY_SCENARIO, builder.log(10_010, node, 'shutdown').log(10_190, node, 'accepting').events());
   expect(findCheck(result, 'write-outage')?.verdict).toBe(verdict);
-  expect(result.headline).toContain(text);
+  expect(tellRun(result)).toContain(text);
 });
 
 it.for([

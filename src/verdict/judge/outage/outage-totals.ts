@@ -31,7 +31,7 @@ export function totalsOf(timings: Timings): OutageTotals | null {
 
 /**
  * Describes outages, the same in every report: "none", "21.1 s", "23.3 s; 5 outages, 45.8 s in all". `detail` is about
- * the longest: "23.3 s (the service itself 23.2 s ± 14 ms); 5 outages, …".
+ * the longest: "23.3 s (the cluster itself 23.2 s ± 14 ms); 5 outages, …".
  */
 export function formatOutages(totals: OutageTotals, detail = ''): string {
   const [first = '', ...more] = describeOutages(totals);

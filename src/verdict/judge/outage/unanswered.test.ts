@@ -5,6 +5,7 @@ import type { RunResult } from '../run-result.js';
 import { AT, leaderKill, scenario } from '../testing/cases.js';
 import type { HistoryBuilder } from '../testing/history.js';
 import { withClient } from '../testing/red-clients.js';
+import { tellRun } from '../testing/tell-run.js';
 
 const BUG = 'haproxy-frozen-connections';
 type Attempt = Pick<ConnectAttempt, 'startMs' | 't' | 'outcome'>;
@@ -44,7 +45,7 @@ describe('a connection without a timeout', () => {
   it('that outlives the shutdown of its server names the bug, and leaves the verdict', () => {
     const result = judged(untimed());
     expect(result.verdict).toBe('pass');
-    expect(result.headline).toMatch(
+    expect(tellRun(result)).toMatch(
       /1 connection .* at HAProxy \(port 5000\) 13.9 s after the recovery, by a known bug of HAProxy 3.0.11\./,
     );
     expect(shownIn(result)).toEqual([BUG]);

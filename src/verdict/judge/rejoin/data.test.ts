@@ -1,8 +1,7 @@
 import { expect, it } from 'vitest';
 import { MB } from '../../../core/size.js';
-import { renderHtml } from '../../report/html.js';
+import { renderHtml, renderMarkdown } from '../../report/run-document.js';
 import { renderJUnit } from '../../report/junit.js';
-import { renderMarkdown } from '../../report/markdown.js';
 import { renderSummary } from '../../report/summary.js';
 import type { Scenario, ScenarioInput } from '../../../scenario/file/schema.js';
 import { judge } from '../judge.js';

@@ -60,8 +60,8 @@ it('does not say that a node took over which only took the leader key', () => {
     .keyDelete(AT.drain + 10)
     .keyPut(AT.drain + 20, 'patroni2')
     .add({ kind: 'final-read', t: AT.finalRead, unc: 0, src: 'read', node: 'patroni2', ok: false });
-  const { headline, cause, failovers } = judge(scenario(), builder.events());
-  expect(headline).not.toContain('took over');
+  const { details, cause, failovers } = judge(scenario(), builder.events());
+  expect(details).not.toContain('took over');
   expect(cause).toMatch(/^patroni2 took the leader key but was not promoted\. .* logged once: “no luck”/);
   expect(failovers).toMatchObject([{ wasPromoted: false }, { wasPromoted: false }]);
 });

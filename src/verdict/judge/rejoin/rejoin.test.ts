@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { LogTag } from '../../../history/events.js';
 import { judge } from '../judge.js';
 import { AT, leaderKill, scenario, steady } from '../testing/cases.js';
+import { tellRun } from '../testing/tell-run.js';
 
 const withLogs = (...tags: LogTag[]) => {
   const builder = leaderKill().without((event) => event.kind === 'log' && event.tag.startsWith('rewind'));
@@ -32,10 +33,10 @@ describe('how a node came back', () => {
       leaderKill().log(atMs, 'patroni1', 'shutdown', 'LOG:  received fast shutdown request');
     const ended = (atMs: number, builder = asked(AT.killed + 1_000)) =>
       judge(scenario(), builder.log(atMs, 'patroni1', 'shutdown', 'LOG:  database system is shut down').events());
-    const { rejoin, headline } = ended(AT.healed + 3_000);
+    const { rejoin, details } = ended(AT.healed + 3_000);
     expect(rejoin).toMatchObject({ ms: 5_500, shutdownMs: 3_000 });
-    expect(headline).toContain('by pg_rewind in 5.50 s, 3.00 s of it for the shutdown of PostgreSQL.');
-    expect(ended(AT.healed + 1_000).headline).toContain('by pg_rewind in 5.50 s. ');
+    expect(details).toContain('by pg_rewind in 5.50 s, 3.00 s of it for the shutdown of PostgreSQL.');
+    expect(tellRun(ended(AT.healed + 1_000))).toContain('by pg_rewind in 5.50 s. ');
     // One that begins after the heal belongs to pg_rewind.
     expect(ended(AT.healed + 3_000, asked(AT.healed + 2_900)).rejoin).not.toHaveProperty('shutdownMs');
   });

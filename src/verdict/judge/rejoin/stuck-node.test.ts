@@ -4,14 +4,15 @@ import { AT, leaderKill, scenario } from '../testing/cases.js';
 import { seenOf, spoilRead } from '../testing/changes.js';
 import { checkOf } from '../testing/check-of.js';
 import { replicaStop, stuckReplica } from '../testing/stuck-replica.js';
+import { tellRun } from '../testing/tell-run.js';
 
 describe('a node that does not come back', () => {
   it('is reported with the reason, which no busy machine excuses', () => {
     const events = stuckReplica({ error: 'timeline-forked' }).machine({ from: 5_000, to: 30_000 }).events();
-    const { headline, cause, rejoin, checks } = judge(replicaStop({ rejoin: {} }), events);
+    const { details, cause, rejoin, checks } = judge(replicaStop({ rejoin: {} }), events);
     const reason = "its WAL has diverged from the leader's, and Patroni did not run pg_rewind";
     expect(rejoin).toMatchObject({ ms: null, reason });
-    expect(headline).toContain(`patroni3 did not come back: ${reason}.`);
+    expect(details).toContain(`patroni3 did not come back: ${reason}.`);
     expect(cause).toBe(`patroni3 was healed and never streamed again: ${reason}.`);
     expect(checks.find(({ name }) => name === 'convergence')?.reason).toContain(`patroni3 is stuck: ${reason}.`);
   });
@@ -78,7 +79,7 @@ describe('a node that does not come back', () => {
   });
   it('is not explained by an error that has stopped', () => {
     const events = stuckReplica({ error: null }).log(11_000, 'patroni3', 'slot-missing').events();
-    expect(judge(replicaStop(), events).headline).toContain('patroni3 did not come back. ');
+    expect(tellRun(judge(replicaStop(), events))).toContain('patroni3 did not come back. ');
   });
 });
 

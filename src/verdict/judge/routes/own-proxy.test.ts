@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { HistoryEvent } from '../../../history/events.js';
 import { judge } from '../judge.js';
 import { AT, leaderKill, scenario, type Spoil } from '../testing/cases.js';
+import { tellRun } from '../testing/tell-run.js';
 
 const STEPS = [{ fault: 'partition', target: 'leader', hold: 'until-failover' }, { heal: 'all' }] as const;
 const cutOff = (writeOutage: 'predicted' | 'promised' = 'predicted') =>
@@ -40,19 +41,19 @@ describe('a leader that is cut off with a proxy on its host', () => {
   it('may take writes until it demotes itself, and the headline says why they were lost', () => {
     const result = judge(cutOff(), onHosts(6000));
     expect(checkOf(result, 'write-outage')?.verdict).toBe('pass');
-    expect(result.headline).toMatch(
-      /Clients still reached patroni1 through proxy1 on the same host, .* 5\.9\d s after/,
+    expect(tellRun(result)).toMatch(
+      /The load still reached patroni1 through proxy1 on the same host, .* 5\.9\d s after/,
     );
     expect(checkOf(result, 'fault-effective')?.measured).toMatch(/^1 fault: partition of patroni1 with proxy1: /);
   });
 
   it('does not count the time until the clients got to that proxy as time in which they wrote', () => {
     const isBeforeMove = (event: HistoryEvent) => event.kind === 'write' && event.t >= AT.killed && event.t < 16_000;
-    const { headline, timings } = judge(
+    const { details, timings } = judge(
       cutOff(),
       onHosts(15_000).filter((event) => !isBeforeMove(event)),
     );
-    expect(headline).toContain('wrote there for 8.99 s after the cut');
+    expect(details).toContain('wrote there for 8.99 s after the cut');
     expect(timings.dominant?.sentence).toMatch(
       /In the first 15\.0 s writes were down for 6\.00 s, and went on for the rest\.$/,
     );
@@ -61,7 +62,7 @@ describe('a leader that is cut off with a proxy on its host', () => {
   it('keeps the bounds of a cut where the clients wrote through another proxy', () => {
     const result = judge(cutOff(), onHosts(0));
     expect(checkOf(result, 'write-outage')?.expected).toMatch(/^18\.5 s … /);
-    expect(result.headline).not.toContain('still reached');
+    expect(tellRun(result)).not.toContain('still reached');
   });
 
   it('does not excuse writes that came through a proxy elsewhere', () => {

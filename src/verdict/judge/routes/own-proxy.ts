@@ -38,7 +38,7 @@ export function describeOwnProxy(facts: Facts, cause: Injection | null, lost: re
   const fromMs = cause.effective.t;
   const writtenMs = last.t - fromMs - downWithin(facts, { fromMs, toMs: last.t });
   return (
-    `Clients still reached ${cause.node} through ${own.proxy} on the same host, and wrote there for ` +
+    `The load still reached ${cause.node} through ${own.proxy} on the same host, and wrote there for ` +
     `${formatDuration(writtenMs)} after the cut, when no replica could receive it.`
   );
 }

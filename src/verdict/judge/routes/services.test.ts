@@ -6,6 +6,7 @@ import { judge } from '../judge.js';
 import type { RunResult } from '../run-result.js';
 import { AT, leaderKill, scenario } from '../testing/cases.js';
 import type { HistoryBuilder } from '../testing/history.js';
+import { tellRun } from '../testing/tell-run.js';
 
 /** Each request has its time as its id. */
 const TIMES = Array.from({ length: 215 }, (_, index) => 2200 + 200 * index);
@@ -45,7 +46,7 @@ function judgeShop(
 it("leads with the service's outage, and claims nothing of its data", () => {
   const result = judgeShop(isClusterUp);
   expect(result.verdict).toBe('pass');
-  expect(result.headline).toMatch(/^The service shop was down for 21.2 s, .* The data of shop was not checked/);
+  expect(tellRun(result)).toMatch(/^The service shop was down for 21.2 s, .* The data of shop was not checked/);
   expect(clientRows(result)[0]?.slice(-3)).toEqual(['–', '–', '–']);
 });
 
@@ -61,7 +62,9 @@ it('fails a service with one dead connection among many, but not one that relaps
 });
 
 it('points out a service that never noticed', () => {
-  expect(judgeShop(() => true).headline).toMatch(/^The service shop never noticed the outage: its URL may not use/);
+  expect(tellRun(judgeShop(() => true))).toMatch(
+    /^Writes to the cluster .*The service shop never noticed the outage: its URL may not use/,
+  );
 });
 
 it('allows the loss of asynchronous replication, but not writes that were only acknowledged', () => {

@@ -1,13 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import type { NewEvent } from '../../../history/events.js';
-import { renderHtml } from '../../report/html.js';
-import { renderMarkdown } from '../../report/markdown.js';
-import { countLines } from '../../report/terminal/counts.js';
-import { colorsFor } from '../../report/terminal/text.js';
+import { renderHtml, renderMarkdown } from '../../report/run-document.js';
+import { renderSummary } from '../../report/summary.js';
 import { tagOf } from '../../../run/observe/log-tags.js';
 import { judge } from '../judge.js';
 import type { RunResult } from '../run-result.js';
 import { AT, leaderKill, scenario, steady, STEADY_SCENARIO, type Spoil } from '../testing/cases.js';
+import { tellRun } from '../testing/tell-run.js';
 
 const WARNING = 'WARNING:  canceling wait for synchronous replication due to user request';
 const FORK = 0x5000000;
@@ -101,11 +100,11 @@ describe('a commit whose wait for the standby was cancelled', () => {
 
   it('is named in the headline, the summary and the pages', () => {
     const result = judged(nothing, step(7000, 8000));
-    expect(result.headline).toContain(
-      'No acknowledged write was lost. 1 commit returned as a success after a cancelled wait for the synchronous ' +
+    expect(tellRun(result)).toContain(
+      'no acknowledged write was lost. 1 commit returned as a success after a cancelled wait for the synchronous ' +
         'standby: 1 lost.',
     );
-    const summary = countLines(result, 120, colorsFor(false)).join('\n');
+    const summary = renderSummary(result, [], { width: 120, color: false, runDir: '', reproduce: '' });
     for (const text of [summary, renderMarkdown(result, []), renderHtml(result, [], { reproduce: '' })])
       expect(text).toContain('1 commit that did not wait for the standby: 1 lost');
   });

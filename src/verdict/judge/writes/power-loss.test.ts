@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { judge } from '../judge.js';
 import { scenario } from '../testing/cases.js';
 import { stuckReplica } from '../testing/stuck-replica.js';
+import { tellRun } from '../testing/tell-run.js';
 
 function reasonOf(fault: string, fsync: string | boolean): string | null | undefined {
   const hit = { fault, target: 'patroni3', node: 'patroni3', injection: 2 };
@@ -19,5 +20,5 @@ it('blames fsync only if it was off in a power loss', () => {
 
 it('names the nodes with damaged data in the headline', () => {
   const events = stuckReplica({ error: null }).log(11_000, 'patroni3', 'data-damaged').events();
-  expect(judge(scenario(), events).headline).toContain('PostgreSQL found damaged data on patroni3.');
+  expect(tellRun(judge(scenario(), events))).toContain('PostgreSQL found damaged data on patroni3.');
 });

@@ -107,10 +107,10 @@ describe('the periods in which two nodes took writes', () => {
         .directWrites('patroni1', { from: 31_000, to: 33_000 }, 1)
         .directWrites('patroni2', { from: 54_000, to: 56_000 }, 2),
     );
-    const { headline, cause, splitBrain } = judge(TWO_FAILOVERS, builder.events());
+    const { details, cause, splitBrain } = judge(TWO_FAILOVERS, builder.events());
     expect(splitBrain).toMatchObject({ staleWrites: 20, dualWritableMs: 1_950 + 1_800 });
     expect(cause).toMatch(/^patroni1 and patroni2 acknowledged 20 writes on timeline 1 and 2 for 3\.75 s in 2 periods/);
-    expect(headline).toContain('20 stale writes for 3.75 s in 2 periods beside another leader.');
+    expect(details).toContain('20 stale writes for 3.75 s in 2 periods beside another leader.');
   });
 });
 

@@ -9,14 +9,14 @@ import type { Block, Document, Limit, Part, Span, Text } from './model.js';
 export function toHtml({ title, verdict, subject = '', headline, notes, blocks, style }: Document): string {
   const label = verdict ? inline({ text: verdict.label, style: 'badge', tone: verdict.tone }) : NOTHING;
   const body = markup`<header><p>${label}${inline(subject)}</p>
-<h1>${headline}</h1>${render(notes)}</header>
-${panels(blocks)}`;
+<h1>${bindUnits(headline)}</h1>${render(notes)}</header>
+${partsOf(blocks, 'html').map((part) => renderPart(part, true))}`;
   return shell(title ?? headline, body, style);
 }
 
-/** Blocks directly below the head of a page, where each section is a panel. */
-export function panels(block: Block): Markup {
-  return markup`${partsOf(block, 'html').map((part) => renderPart(part, true))}`;
+/** Keeps each number on one line with its unit. */
+function bindUnits(text: string): string {
+  return text.replace(/(?<=\d) (?=(?:ms|s|min|h|%)(?!\p{L}))/gu, '\u00a0');
 }
 
 function render(block: Block): Markup {
@@ -53,13 +53,13 @@ function renderPart(part: Part | Markup, isPanel = false): Markup {
     return markup`<dl class="rows">${part.rows.map(([label, value]) => markup`<dt>${label}</dt><dd>${compact(value)}</dd>\n`)}</dl>`;
   if ('code' in part) return markup`<pre>${new Markup(part.code.map(escapeHtml).join('\n'))}</pre>`;
   if ('cells' in part) {
-    const rows = part.cells.map((row) => ({ cells: row.map(compact) }));
+    const rows = part.cells.map((row) => row.map(compact));
     return table(part.columns, rows, part.isCompact ? 'keep' : 'stack');
   }
   if ('limits' in part) return renderLimits(part.limits);
   const cards = part.cards.map(
     ({ name, value, note, tone = '' }) =>
-      markup`<div class="card ${tone}"><span>${name}</span><b>${value}</b><span>${note}</span></div>\n`,
+      markup`<div class="card ${tone}"><span>${name}</span><b>${value}</b><span>${bindUnits(note)}</span></div>\n`,
   );
   return markup`<div class="cards">${cards}</div>\n`;
 }
@@ -68,14 +68,12 @@ function renderLimits(limits: readonly Limit[]): Markup {
   const hasLinks = limits.some(({ links }) => links !== undefined);
   const rows = limits.map(({ name, verdict, expected, measured, reason, links = '' }) => {
     const value = verdict === 'pass' ? measured : markup`<b class="${verdict}">${measured}</b>`;
-    return {
-      cells: [
-        markup`<b class="check ${verdict}">${CHECK_MARK[verdict]} ${name}</b>`,
-        expected,
-        markup`${value}${reason === undefined ? NOTHING : markup`<small>${reason}</small>`}`,
-        ...(hasLinks ? [inline(links)] : []),
-      ],
-    };
+    return [
+      markup`<b class="check ${verdict}">${CHECK_MARK[verdict]} ${name}</b>`,
+      expected,
+      markup`${value}${reason === undefined ? NOTHING : markup`<small>${reason}</small>`}`,
+      ...(hasLinks ? [inline(links)] : []),
+    ];
   });
   const columns = ['', 'expected', 'measured', ...(hasLinks ? [''] : [])].map((title) => ({ title }));
   return markup`<div class="limits">${table(columns, rows)}</div>\n`;

@@ -80,7 +80,7 @@ type Content =
   | { cards: readonly Card[] }
   | { limits: readonly Limit[] };
 
-/** A column whose cells are all `false` is left out. */
+/** A column whose cells are all `false`, or only for other forms, is left out. */
 export interface Table<Head = string | Column> {
   columns: readonly Head[];
   cells: readonly (readonly Block[])[];
@@ -122,7 +122,7 @@ function shownIn(form: Form, block: Block): (Part | Markup | Drawing)[] {
   if ('draw' in block) return form === 'terminal' ? [block] : [];
   if ('text' in block) return plainText(block) === '' ? [] : [block];
   if ('title' in block) return isShown(block.blocks) ? [block] : [];
-  if ('cells' in block) return block.cells.length > 0 ? [withoutUnused(block)] : [];
+  if ('cells' in block) return block.cells.length > 0 ? [withoutUnused(block, form)] : [];
   if ('limits' in block) {
     const limits = block.limits.toSorted((a, b) => MISSED_FIRST.indexOf(a.verdict) - MISSED_FIRST.indexOf(b.verdict));
     return limits.length > 0 ? [{ limits }] : [];
@@ -134,8 +134,10 @@ function shownIn(form: Form, block: Block): (Part | Markup | Drawing)[] {
   return ('list' in block ? block.list : 'code' in block ? block.code : block.cards).length > 0 ? [block] : [];
 }
 
-function withoutUnused({ columns, cells, ...others }: Table): Table<Column> {
-  const isUsed = (_cell: unknown, index: number): boolean => cells.some((row) => row[index] !== false);
+function withoutUnused({ columns, cells, ...others }: Table, form: Form): Table<Column> {
+  const isAbsent = (cell: Block): boolean =>
+    typeof cell === 'object' && 'only' in cell ? !cell.only.includes(form) : cell === false;
+  const isUsed = (_cell: unknown, index: number): boolean => cells.some((row) => !isAbsent(row[index]));
   return {
     ...others,
     columns: columns.filter(isUsed).map((column) => (typeof column === 'string' ? { title: column } : column)),
@@ -161,6 +163,11 @@ export function coded(text = ''): Span {
   };
 }
 
+/** What only the page shows. */
+export function onPage(blocks: Block): Block {
+  return { only: ['html'], blocks };
+}
+
 export function strong(text: Text, tone?: Verdict): Span {
   return { text, style: 'strong', tone };
 }
@@ -171,6 +178,11 @@ export function soft(text: Text): Span {
 
 export function small(text: Text): Span {
   return { text, style: 'small' };
+}
+
+/** Explains a table. A terminal has no room for it. */
+export function footnote(text: Text): Block {
+  return { only: ['html', 'markdown'], blocks: small(text) };
 }
 
 export function verdictMark(tone: Verdict, text: Text = VERDICT_LABELS[tone]): Span {

@@ -1,6 +1,6 @@
 import { checkLines } from '../terminal/checks.js';
-import { clientTable } from '../terminal/clients.js';
-import { alignedLines, cell, colorsFor, columns, printable, wrap, type Colors } from '../terminal/text.js';
+import { tableLines } from '../terminal/table.js';
+import { cell, colorsFor, columns, printable, wrap, type Colors } from '../terminal/text.js';
 import { partsOf, plainText, type Block, type Drawing, type Part, type Span } from './model.js';
 
 export interface Screen {
@@ -23,6 +23,11 @@ export function joinGroups(groups: readonly (readonly string[])[]): string {
 /** So that the values of most rows on a screen begin in the same column. */
 const LEAST_LABEL = 7;
 
+/** The parts that indent themselves. */
+const INDENTED = ['cells', 'limits', 'draw', 'cards'];
+/** The least room for a card's note beside its value. */
+const LEAST_NOTE = 20;
+
 function renderPart(part: Part | Drawing, screen: Screen): string[] {
   const c = colorsFor(screen.color);
   const hanging = (start: string, block: Block): string[] =>
@@ -34,7 +39,10 @@ function renderPart(part: Part | Drawing, screen: Screen): string[] {
   if ('text' in part) return wrap(plainText(part), screen.width, screen.unbroken).map((line) => paint(line, part, c));
   if ('title' in part) {
     if (part.foldedIn?.includes('terminal')) return [];
-    return [...toLines({ text: part.title }, screen).map(c.bold), ...hanging('  ', part.blocks)];
+    const content = partsOf(part.blocks, 'terminal').flatMap((inner) =>
+      INDENTED.some((key) => key in inner) ? renderPart(inner, screen) : hanging('  ', inner),
+    );
+    return content.length === 0 ? [] : [...toLines({ text: part.title }, screen).map(c.bold), ...content];
   }
   if ('list' in part)
     return part.list.flatMap((item, index) => hanging(part.isNumbered ? `${index + 1}. ` : '- ', item));
@@ -44,14 +52,14 @@ function renderPart(part: Part | Drawing, screen: Screen): string[] {
     return part.rows.flatMap(([label, value]) => hanging(c.dim(cell(label, longest + 2)), value));
   }
   if ('cells' in part) {
-    const titles = part.columns.map(({ title }) => title);
     const rows = part.cells.map((row) => row.map((one) => toLines(one, { width: Infinity, color: false }).join(' ')));
-    if (!part.columns.at(-1)?.whole) return clientTable(titles, rows, screen.width, c);
-    // A narrow screen breaks these lines itself.
-    const [head = '', ...lines] = alignedLines([titles, ...rows], ' ').map((line) => `  ${line}`);
-    return [c.dim(head), ...lines];
+    return tableLines(part.columns, rows, screen.width, c);
   }
   const longest = (key: 'name' | 'value'): number => Math.max(...part.cards.map((card) => columns(card[key]))) + 2;
+  if (screen.width - 2 - longest('name') - longest('value') < LEAST_NOTE)
+    return part.cards.flatMap(({ name, value, note, tone }) =>
+      hanging('  ', { text: `${name}: ${value}${note && ` – ${note}`}`, tone }),
+    );
   return part.cards.flatMap(({ name, value, note, tone }) =>
     hanging(paint(`  ${cell(name, longest('name'))}${cell(value, longest('value'))}`, { tone }, c), note || ' '),
   );

@@ -2,7 +2,13 @@ import { printable } from '../terminal/text.js';
 
 /** A piece of markup. Only `markup` creates it, so that other text cannot be inserted unescaped. */
 export class Markup {
-  constructor(readonly text: string) {}
+  /** A function is called when the text is first needed, so that other forms do not pay for a page's figures. */
+  constructor(private content: string | (() => Markup)) {}
+
+  get text(): string {
+    if (typeof this.content !== 'string') this.content = this.content().text;
+    return this.content;
+  }
 }
 
 type Piece = Markup | string | number | null | readonly Piece[];

@@ -6,7 +6,6 @@ import { shownFailovers } from '../shape/failovers.js';
 import { milestonesSeen } from '../shape/milestones-and-phases.js';
 import { MILESTONE_LABELS, moment, formatCount } from '../format.js';
 import { markup, NOTHING, type Markup } from './escape.js';
-import { eventLink, type Shown } from './parts.js';
 
 /** Maximum number of lines around the milestones; the rest is in history.ndjson. */
 const MOST_LINES = 160;
@@ -23,17 +22,11 @@ interface Line {
   kind: 'milestone' | 'proof' | 'line';
 }
 
-/** Files next to the page, for links to the logs, and the events that the page shows. */
-export interface StoryOptions {
-  beside: readonly string[];
-  shown: Shown;
-}
-
 /**
  * The course of the run, line by line: logs, leader key, proxy, containers and faults in order of time, with each
  * milestone above its line. Lines long before the first milestone or after the last one are folded.
  */
-export function story(result: RunResult, events: readonly HistoryEvent[], options: StoryOptions): Markup {
+export function story(result: RunResult, events: readonly HistoryEvent[], beside: readonly string[]): Markup {
   const milestones = shownFailovers(result).flatMap(({ timings }) => milestonesSeen(timings));
   const proofs = new Set(milestones.map(({ event }) => event));
   const isNews = newsFilter('text');
@@ -42,7 +35,7 @@ export function story(result: RunResult, events: readonly HistoryEvent[], option
   );
   const firstMs = Math.min(...milestones.map(({ atMs }) => atMs)) - AROUND_MS;
   const lastMs = Math.max(...milestones.map(({ atMs }) => atMs)) + AROUND_MS;
-  const lines = shown.map((event) => lineOf(event, proofs.has(event.id), options));
+  const lines = shown.map((event) => lineOf(event, proofs.has(event.id), beside));
   const marks = milestones.map(({ name, atMs, source }): Line => ({
     atMs,
     source,
@@ -98,10 +91,12 @@ ${lines.map(
 )}</tbody></table>`;
 }
 
-function lineOf(event: HistoryEvent, isProof: boolean, { beside, shown }: StoryOptions): Line {
+function lineOf(event: HistoryEvent, isProof: boolean, beside: readonly string[]): Line {
   const log = event.kind === 'log' || event.kind === 'log-error' ? `logs/${event.node}.log` : '';
   const source = beside.includes(log) ? markup`<a href="${log}">${event.src}</a>` : event.src;
-  const text = isProof ? markup`${describeEvent(event)} ${eventLink(event.id, shown)}` : describeEvent(event);
+  const text = isProof
+    ? markup`${describeEvent(event)} <a href="#e${event.id}">#${event.id}</a>`
+    : describeEvent(event);
   return { atMs: event.t, source, text, kind: isProof ? 'proof' : 'line' };
 }
 

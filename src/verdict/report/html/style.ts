@@ -41,7 +41,6 @@ margin-right:10px}
 .cards{display:grid;grid-template-columns:repeat(auto-fit,minmax(170px,1fr));gap:12px;margin:18px 0}
 .card{background:var(--panel);border:1px solid var(--line);border-radius:10px;padding:12px 16px}
 .card b{display:block;font-size:22px;line-height:1.25;font-weight:650;overflow-wrap:anywhere}
-.card.bad b{color:var(--bad)}.card.warn b{color:var(--warn)}
 .card span{font-size:13px;color:var(--soft);display:block}
 pre{background:var(--panel);border:1px solid var(--line);border-radius:6px;padding:8px 12px;margin:6px 0 0;
 white-space:pre-wrap;overflow-wrap:anywhere}
@@ -52,23 +51,21 @@ td{padding:6px 12px 6px 0;border-bottom:1px solid var(--line);vertical-align:top
 tr:last-child td{border-bottom:0}
 td.n{text-align:right;font-variant-numeric:tabular-nums;white-space:nowrap}
 th.n{text-align:right}td.w{white-space:nowrap}.keep td:first-child{overflow-wrap:normal}header{overflow-wrap:anywhere}
-b.check{white-space:nowrap}.limits small{display:block;font-size:13px}.limits td:first-child{width:1%;padding-right:24px}
+b.check{white-space:nowrap}.limits small{display:block;font-size:13px}
 header .limits{background:var(--panel);border:1px solid var(--line);border-radius:10px;padding:6px 16px 2px;margin:12px 0}
-.limits td{padding-block:4px}@media (min-width:721px){.limits td:nth-child(2){width:30%}}
+.limits td{padding-block:4px}@media (min-width:721px){.limits td:first-child{width:1%;padding-right:24px}
+.limits td:nth-child(2){width:30%}.limits td:nth-child(4){text-align:right;font-size:12.5px;width:15%}}
 #routes{overflow-x:auto}#routes table{font-size:13px}#routes :is(td,th){padding-right:8px;overflow-wrap:normal}
 #routes td:first-child{white-space:nowrap}
-tr:target{background:var(--warn-bg)}
-.settings{display:grid;grid-template-columns:repeat(auto-fill,minmax(300px,1fr));gap:0 32px;margin:0 0 12px;
-font-size:14px}
-.settings div{display:flex;justify-content:space-between;gap:12px;border-bottom:1px solid var(--line);padding:5px 0}
-.settings dt{color:var(--soft)}.settings dd{margin:0;text-align:right}
+tr:has(:target){background:var(--warn-bg)}
 .rows{display:grid;grid-template-columns:minmax(70px,max-content) 1fr;gap:4px 14px;margin:0;align-items:baseline}
 .rows dt{color:var(--soft);font-size:13px}.rows dd{margin:0;min-width:0}
-.pair{display:grid;grid-template-columns:1fr 1fr;gap:16px}.pair section{margin:0}
+@media screen and (min-width:900px){#settings>.rows{grid-template-columns:repeat(2,max-content 1fr)}
+section#ledger,section#split-brain{display:inline-block;width:calc(50% - 3px);vertical-align:top;margin:0}}
+#ledger td:last-child{min-width:84px}#anatomy table{max-width:760px}#anatomy>p{margin:12px 0 0}main>pre{margin:0}
 .log td{padding:3px 12px 3px 0;border:0}.log td:nth-child(-n+2){white-space:nowrap;color:var(--soft)}
 .log tr.milestone td{font-weight:600;color:var(--ink);border-top:1px solid var(--line);padding-top:6px}
 .log tr.proof td:last-child{box-shadow:inset 3px 0 var(--accent);padding-left:10px}
-.dominant{font-size:16px;font-weight:600;margin:12px 0 0}
 .legend{font-size:12.5px;margin:10px 0 0}.legend .item{white-space:nowrap;margin-right:10px}
 .timeline{display:grid;align-items:center;column-gap:12px;row-gap:2px;grid-template-columns:130px 1fr}
 @media (min-width:721px){#clients .timeline{grid-template-columns:200px 1fr}}
@@ -95,16 +92,11 @@ stroke-opacity:.75}
 .sample .points:not(.hollow):not(.indeterminate){stroke-width:4}.sample .points.rejected{stroke-width:2!important}
 .sample{display:inline-block;vertical-align:-2px}
 svg .halo{paint-order:stroke;stroke:var(--panel);stroke-width:4px;stroke-linejoin:round}
-.finding{border-left:3px solid var(--bad);padding:2px 0 2px 12px}.finding.warn{border-color:var(--warn)}
-.finding:last-child{margin:0}
 .value.outside small{color:var(--bad);font-weight:600}
 .note{font-size:12.5px;margin:6px 0 0}
-.what-if table{max-width:760px}.what-if td:not(:nth-child(n+2)){white-space:nowrap}
 summary{cursor:pointer}details summary:hover{color:var(--accent)}
-.drill{border:1px solid var(--line);border-left:3px solid var(--bad);border-radius:6px;padding:8px 12px;margin:0 0 12px}
-.drill.inconclusive{border-left-color:var(--warn)}
-.drill.pass,.drill.fail,.drill.inconclusive{color:var(--ink)}.drill p{margin:8px 0}
-.named{margin:8px 0;font-size:14px}.raw code{display:block;color:var(--soft);margin-top:4px;overflow-wrap:anywhere}
+.card.fail b{color:var(--bad)}.card.inconclusive b{color:var(--warn)}
+.raw code{display:block;color:var(--soft);margin-top:4px;overflow-wrap:anywhere}
 ul{margin:0;padding-left:20px}
 .grid{stroke:var(--line)}
 rect.predicted{fill:var(--predicted);stroke:var(--predicted-line);stroke-dasharray:3 2}
@@ -113,6 +105,10 @@ rect.measured.shorter{fill:var(--indeterminate)}
 .whisker{stroke:var(--ink);stroke-width:1.5}
 .shade{fill:var(--shade)}
 .mark{stroke-width:1.5;stroke-dasharray:3 2}.mark.fault{stroke:var(--bad)}.mark.write{stroke:var(--good)}
+.mark.limit,line.limit{stroke:var(--ink);stroke-width:2;stroke-dasharray:none}
+.key.key.limit{width:2px;height:12px;background:var(--ink)}
+rect.failed{fill:var(--rejected)}rect.lost{fill:var(--ink)}
+.key.key.up{background:var(--up)}.key.key.failed{background:var(--rejected)}.key.key.lost{background:var(--ink)}
 .mark.heal{stroke:var(--soft)}
 .flag line{stroke:var(--soft)}.flag text{font-weight:600}
 .state rect{fill:var(--unknown)}.state text{fill:var(--on-unknown);font-weight:500}
@@ -141,13 +137,13 @@ outline:1px dashed var(--predicted-line)}
 .key.whisker{background:none;border-left:1.5px solid var(--ink);border-right:1.5px solid var(--ink);border-radius:0;
 height:8px}
 @media screen and (max-width:720px){main{padding:14px 12px 40px}h1{font-size:20px}section{padding:14px 12px}
-.pair{grid-template-columns:1fr}.rows{grid-template-columns:minmax(56px,max-content) 1fr;gap:6px 8px}
+.rows{grid-template-columns:minmax(56px,max-content) 1fr;gap:6px 8px}
 .cards{grid-template-columns:1fr 1fr;gap:8px}.card{padding:10px 12px}.card b{font-size:18px}
 
 .waterfall .row{grid-template-columns:1fr auto;margin-top:8px}.waterfall .strip{grid-column:1/-1;grid-row:2}
 .value{text-align:right}
-.wide-only{display:none}.what-if table{font-size:12.5px}.what-if :is(td,th):nth-child(3){display:none}
-.what-if{overflow-x:auto}.what-if :is(td,th){padding-right:7px;overflow-wrap:normal}
+.wide-only{display:none}#anatomy table{font-size:12.5px}#anatomy :is(td,th):nth-child(3){display:none}
+#anatomy :is(td,th){padding-right:7px;overflow-wrap:normal}
 #ledger .keep td:nth-child(3){font-size:12.5px}#ledger .keep td:nth-child(4){max-width:84px;font-size:12.5px}
 .tip{left:0;right:0}.timeline{grid-template-columns:1fr}.timeline .name{margin-top:4px}
 .timeline .name:empty{display:none}
@@ -160,6 +156,7 @@ height:8px}
 .stack td[data-l]::before{content:attr(data-l) " ";color:var(--soft)}
 .log td{display:inline;padding:0 6px 0 0}.log tr{display:block;padding:3px 0}}
 @media print{:root{color-scheme:light}body{background:#fff}main{max-width:none;padding:0}section{border:0;padding:8px 0}
-.card,.row,tr,svg,h2,h3{break-inside:avoid}h2,h3{break-after:avoid}
-.pair{display:block}*{print-color-adjust:exact;-webkit-print-color-adjust:exact}}
+.card,.cards,.row,.waterfall,.lanes,.limits,tr,svg,h2,h3{break-inside:avoid}.legend{break-before:avoid}
+td,th{overflow-wrap:break-word}.cards{grid-template-columns:repeat(3,1fr)}h2,h3{break-after:avoid}
+*{print-color-adjust:exact;-webkit-print-color-adjust:exact}}
 `;

@@ -1,3 +1,4 @@
+import { formatBound } from '../../../core/units.js';
 import type { HistoryEvent } from '../../../history/events.js';
 import { longest } from '../../judge/outage/outage.js';
 import { totalsOf } from '../../judge/outage/outage-totals.js';
@@ -10,7 +11,7 @@ import { describeFault } from '../../judge/describe-fault.js';
 export interface Mark {
   atMs: number;
   label: string;
-  kind: 'fault' | 'heal' | 'write';
+  kind: 'fault' | 'heal' | 'write' | 'limit';
 }
 
 /** The part of the run to draw: the load and every mark. Null for an empty run. */
@@ -31,7 +32,7 @@ export function windowOf(events: readonly HistoryEvent[], result: RunResult): In
   return toMs > fromMs ? { fromMs, toMs } : null;
 }
 
-/** Faults, heals and ends of outages, in order of time. */
+/** Faults, heals, ends of outages and a missed limit, in order of time. */
 export function marksOf(result: RunResult): Mark[] {
   const marks: Mark[] = [];
   for (const fault of result.faults.filter(({ beside }) => beside === undefined)) {
@@ -46,6 +47,9 @@ export function marksOf(result: RunResult): Mark[] {
   const { writeOutage } = result.timings;
   if (writeOutage && totalsOf(result.timings)?.downAtEnd)
     marks.push({ atMs: writeOutage.toMs, label: 'writes still down', kind: 'fault' });
+  const limitMs = result.limitsMs?.writeOutage ?? Infinity;
+  if (writeOutage && writeOutage.fromMs + limitMs < writeOutage.toMs)
+    marks.push({ atMs: writeOutage.fromMs + limitMs, label: `${formatBound(limitMs)} limit`, kind: 'limit' });
   return marks.sort((a, b) => a.atMs - b.atMs);
 }
 

@@ -1,31 +1,89 @@
 import type { ClientOutcome } from '../../judge/routes/clients.js';
-import type { RunResult } from '../../judge/run-result.js';
+import type { HistoryEvent } from '../../../history/events.js';
+import { grouped } from '../../judge/events/grouped.js';
+import type { Interval, RunResult } from '../../judge/run-result.js';
 import { duration, moment } from '../format.js';
 import { markup, NOTHING, type Markup } from '../html/escape.js';
 import { laneRow } from '../html/parts.js';
-import type { Lane, Segment } from '../shape/segments.js';
+import type { Segment } from '../shape/segments.js';
 import { ticksOf } from '../shape/window.js';
 import { describeLane, ribbon, tickLabels, type Axis } from './lane.js';
 import { windowOver } from './routes.js';
 
-/** The outages of every client on one axis. Nothing where no client had one. */
-export function clientsPicture({ clients = [], faults }: RunResult): Markup {
+/** Every client on one axis, for all the time that they were watched: outages, failed requests and lost writes. */
+export function clientsPicture({ clients = [], faults }: RunResult, events: readonly HistoryEvent[]): Markup {
   const measured = clients.filter(({ state }) => state !== 'broken');
-  const outages = measured.flatMap((client) => client.outages);
-  if (outages.length === 0) return NOTHING;
-  const window = windowOver(outages);
+  const writes = grouped(
+    events.filter((event) => event.kind === 'client-write'),
+    ({ client }) => client,
+  );
+  const watched = measured.flatMap((client) => {
+    const own = writes.get(client.name) ?? [];
+    const [first, last] = [own[0], own.at(-1)];
+    if (!first || !last) return [];
+    return { client, own, fromMs: first.startMs, toMs: Math.max(last.t, client.outages.at(-1)?.toMs ?? 0) };
+  });
+  if (watched.length === 0) return NOTHING;
+  const window = windowOver(watched);
   const lines = faults
     .flatMap(({ effectiveAtMs }) => effectiveAtMs ?? [])
     .filter((atMs) => atMs >= window.fromMs && atMs <= window.toMs)
     .map((atMs) => ({ atMs, kind: 'fault', title: `a fault at ${moment(atMs)}` }));
   const axis: Axis = { ...window, shades: [], ticks: ticksOf(window, 9), lines };
-  const rows = measured.map(laneOf).map((lane) => laneRow(lane.name, ribbon(lane, axis), describeLane(lane)));
+  const rows = watched.map(({ client, own, fromMs, toMs }) => {
+    const up: Segment = { state: 'up', label: '', detail: '', fromMs, toMs };
+    const lane = { name: client.name, segments: [up, ...listOutageSegments(client)] };
+    const failedAtMs = own.filter(({ outcome }) => outcome === 'rejected' || outcome === 'indeterminate');
+    const marks = [
+      ...mergeMarks(
+        failedAtMs.map(({ t }) => t),
+        'failed',
+        window,
+      ),
+      ...mergeMarks(client.lostAtMs ?? [], 'lost', window),
+    ];
+    return laneRow(
+      lane.name,
+      ribbon(lane, axis, marks),
+      describeLane({ ...lane, segments: [...lane.segments, ...marks] }),
+    );
+  });
+  const keys = LEGEND.map(
+    ([state, text]) => markup`<span class="item"><span class="key ${state}"></span> ${text}</span> `,
+  );
   return markup`<div class="lanes timeline">${rows}${laneRow('', tickLabels(axis, 'seconds since the run began'))}</div>
-<p class="legend"><span class="item"><span class="key down"></span> the cluster is down</span>
-<span class="item"><span class="key starting"></span> only the client is down</span></p>`;
+<p class="legend">${keys}</p>`;
 }
 
-function laneOf({ name, outages, excess }: ClientOutcome): Lane {
+const LEGEND = [
+  ['up', 'up'],
+  ['down', 'the cluster is down'],
+  ['starting', 'down although the cluster takes writes'],
+  ['failed', 'failed requests'],
+  ['lost', 'lost writes'],
+] as const;
+
+/** Marks closer than this share of the axis are one, so that their number is bounded. */
+const CLOSE_SHARE = 0.01;
+
+function mergeMarks(timesMs: readonly number[], state: 'failed' | 'lost', { fromMs, toMs }: Interval): Segment[] {
+  const marks: Segment[] = [];
+  for (const atMs of timesMs) {
+    const last = marks.at(-1);
+    if (last && atMs - last.toMs < (toMs - fromMs) * CLOSE_SHARE) last.toMs = atMs;
+    else
+      marks.push({
+        state,
+        label: state === 'lost' ? 'lost writes' : 'failed requests',
+        detail: '',
+        fromMs: atMs,
+        toMs: atMs,
+      });
+  }
+  return marks;
+}
+
+function listOutageSegments({ outages, excess }: ClientOutcome): Segment[] {
   const segments = outages.flatMap((outage) => {
     const own = excess.filter(({ fromMs, toMs }) => fromMs >= outage.fromMs && toMs <= outage.toMs);
     // The parts between these edges are in turn the cluster's and the client's own.
@@ -37,5 +95,5 @@ function laneOf({ name, outages, excess }: ClientOutcome): Lane {
       return { state: 'starting', label, detail: 'while the cluster took writes', fromMs, toMs };
     });
   });
-  return { name, segments: segments.filter(({ fromMs, toMs }) => toMs > fromMs) };
+  return segments.filter(({ fromMs, toMs }) => toMs > fromMs);
 }

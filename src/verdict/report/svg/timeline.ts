@@ -48,11 +48,12 @@ export function timeline(result: RunResult, events: readonly HistoryEvent[]): Ma
     group('Load through the route', [load('write', axis), load('read', axes.reads)]),
     laneRow('', tickLabels(axis, 'seconds since the run began')),
   ];
+  const legend = [...LEGEND, ...axis.lines.filter(({ kind }) => kind === 'limit').map(({ title }) => ['limit', title])];
   return markup`<div class="lanes timeline">
 ${groups}
 </div>
 <p class="legend">
-${LEGEND.map(([state, text]) => markup`<span class="item"><span class="key ${state}"></span> ${text}</span> `)}·
+${legend.map(([state = '', text = '']) => markup`<span class="item"><span class="key ${state}"></span> ${text}</span> `)}·
 seconds since the run began
 </p>`;
 }

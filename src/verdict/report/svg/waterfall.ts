@@ -1,4 +1,4 @@
-import { formatEstimate, type DurationRange } from '../../../core/units.js';
+import { formatBound, formatEstimate, type DurationRange } from '../../../core/units.js';
 import {
   PHASES,
   type FailoverTimings,
@@ -32,6 +32,8 @@ interface Row {
   off: string;
   fromMs: number;
   whole: boolean;
+  /** The scenario's limit for this duration. */
+  limitMs?: number | undefined;
 }
 
 interface Scale {
@@ -41,12 +43,16 @@ interface Scale {
 }
 
 /** The outage with its phases below, each at its start, in seconds after the fault took effect. */
-export function waterfall(timings: FailoverTimings): Markup {
-  const rows = [...wholeOutage(timings), ...phaseRows(timings)];
+export function waterfall(timings: FailoverTimings, limitMs?: number): Markup {
+  const rows = [...wholeOutage(timings, limitMs), ...phaseRows(timings)];
   if (rows.length === 0) return markup`<p class="empty">There was no failover to break down into phases.</p>`;
   const firstMs = Math.min(...rows.map((row) => row.fromMs));
   const originMs = timings.milestones.T0?.atMs ?? firstMs;
   const ends = rows.map(({ fromMs, timing }) => fromMs + Math.max(timing.measuredMs, timing.predictedMaxMs ?? 0));
+  const limitAtMs = (timings.writeOutage?.fromMs ?? NaN) + (limitMs ?? NaN);
+  // A limit far beyond the outage would squeeze the phases. It is then only written beside the bar.
+  const isLimitDrawn = limitAtMs - originMs <= 2 * (Math.max(...ends) - originMs);
+  if (isLimitDrawn) ends.push(limitAtMs);
   const axis = { fromMs: Math.min(0, firstMs - originMs), toMs: Math.max(1, (Math.max(...ends) - originMs) * 1.02) };
   const scale: Scale = { originMs, axis, ticks: ticksOf(axis, 9) };
   const labels = tickLabels({ ...axis, ticks: scale.ticks }, 'seconds after the fault took effect');
@@ -56,10 +62,12 @@ ${rows.map((row) => rowMarkup(row, scale))}
 </div>
 <p class="legend"><span class="item"><span class="key measured"></span> measured</span> <span class="item"><span
 class="key predicted"></span> predicted from the effective settings</span> <span class="item"><span
-class="key whisker"></span> uncertainty</span> · seconds after the fault took effect</p>`;
+class="key whisker"></span> uncertainty</span> ${isLimitDrawn ? LIMIT_KEY : NOTHING}· seconds after the fault took effect</p>`;
 }
 
-function wholeOutage(timings: FailoverTimings): Row[] {
+const LIMIT_KEY = markup`<span class="item"><span class="key limit"></span> limit</span> `;
+
+function wholeOutage(timings: FailoverTimings, limitMs: number | undefined): Row[] {
   const { writeOutage, writeOutageMs, writeOutageBetween: between, writeOutagePredicted: predicted } = timings;
   if (writeOutage === null || writeOutageMs === null) return [];
   const timing: PhaseTiming = {
@@ -76,9 +84,10 @@ function wholeOutage(timings: FailoverTimings): Row[] {
       sources: sourcesOf(timings, ['T1', 'T8']),
       timing,
       between: between ?? phaseBounds(timing),
-      off: between ? `(service ${formatEstimate(between)})` : '',
+      off: between ? `(the cluster itself ${formatEstimate(between)})` : '',
       fromMs: writeOutage.fromMs,
       whole: true,
+      limitMs,
     },
   ];
 }
@@ -129,7 +138,7 @@ function sourcesOf({ milestones }: FailoverTimings, names: readonly MilestoneNam
 }
 
 function rowMarkup(row: Row, scale: Scale): Markup {
-  const { name, text, timing, between, off, whole } = row;
+  const { name, text, timing, between, off, whole, limitMs } = row;
   const { measuredMs, predictedMinMs: min, predictedMaxMs: max, rule } = timing;
   const verdict = asPredicted(timing, between);
   const predicted = verdict === null ? 'no rule bounds it' : `${formatDeviation(verdict)}${range(min, max)}`;
@@ -140,16 +149,22 @@ function rowMarkup(row: Row, scale: Scale): Markup {
   ];
   const picture = strip(34, lines.join('. '), drawing(row, scale, lines.join('\n')));
   const state = verdict === 'longer' || verdict === 'shorter' ? ' outside' : '';
+  const limit =
+    limitMs === undefined
+      ? NOTHING
+      : markup` <b class="${between.minMs > limitMs ? 'fail' : 'soft'}">limit ${formatBound(limitMs)}</b>`;
   const tip = lines.map((line) => markup`<span>${line}</span>`);
   return markup`<div class="row${whole ? ' whole' : ''}" tabindex="0">${[
     markup`<div class="name"><b>${name}</b><small>${text}</small></div>${picture}`,
-    markup`<div class="value${state}"><b>${duration(measuredMs)}</b><small>${predicted}</small></div>`,
+    markup`<div class="value${state}"><b>${duration(measuredMs)}</b>${limit}<small>${predicted}</small></div>`,
     markup`<div class="tip">${tip}</div>`,
   ]}</div>
 `;
 }
 
-function drawing({ timing, between, fromMs, whole }: Row, { originMs, axis, ticks }: Scale, title: string): Markup[] {
+function drawing(row: Row, { originMs, axis, ticks }: Scale, title: string): Markup[] {
+  const { timing, between, fromMs, whole, limitMs = Infinity } = row;
+  const state = between.minMs > limitMs ? 'longer' : (asPredicted(timing, between) ?? '');
   const x = (ms: number) => percent(fromMs - originMs + ms, axis);
   const span = (from: number, to: number) => Math.max(0.3, x(to) - x(from));
   const { measuredMs, predictedMinMs: min, predictedMaxMs: max } = timing;
@@ -162,11 +177,14 @@ function drawing({ timing, between, fromMs, whole }: Row, { originMs, axis, tick
     max === null
       ? NOTHING
       : markup`<rect class="predicted" x="${x(min ?? 0)}%" width="${span(min ?? 0, max)}%" y="3" height="28" rx="3"/>`,
-    markup`<rect class="measured ${asPredicted(timing, between) ?? ''} ${whole ? 'whole' : ''}" x="${x(0)}%"
+    markup`<rect class="measured ${state} ${whole ? 'whole' : ''}" x="${x(0)}%"
 width="${span(0, measuredMs)}%" y="10" height="14" rx="2"/>`,
     markup`<line class="whisker" x1="${x(between.minMs)}%" x2="${x(between.maxMs)}%" y1="17" y2="17"/>`,
     upright(between.minMs),
     upright(between.maxMs),
+    x(limitMs) > 0 && x(limitMs) < 100
+      ? markup`<line class="limit" x1="${x(limitMs)}%" x2="${x(limitMs)}%" y1="0" y2="100%"/>`
+      : NOTHING,
   ];
 }
 

@@ -1,8 +1,7 @@
-import type { FailoverTimings, PhaseTiming, RunResult } from '../../judge/run-result.js';
-import { shownFailovers } from '../shape/failovers.js';
+import type { FailoverTimings, PhaseTiming } from '../../judge/run-result.js';
 import { phasesSeen } from '../shape/milestones-and-phases.js';
 import { asPredicted, duration, range } from '../format.js';
-import { cell, cellRight, clip, columns, paragraph, type Colors } from './text.js';
+import { cell, cellRight, clip, columns, type Colors } from './text.js';
 
 const NAME = 11;
 const MEASURED = 8;
@@ -11,17 +10,8 @@ const NARROWEST = 8;
 const LEGEND = '█ measured  [··] predicted';
 const EIGHTHS = ['', '▏', '▎', '▍', '▌', '▋', '▊', '▉'];
 
-/** The phases of each failover, with its old and new leader as a heading if there are several. */
-export function failoverLines(result: RunResult, width: number, c: Colors): string[] {
-  return shownFailovers(result).flatMap(({ title, timings }, index) => {
-    const lines = phaseLines(timings, width, c);
-    if (title === null) return lines;
-    return [...(index === 0 ? [] : ['']), ...paragraph(title, width, 0).map((line) => c.bold(line)), ...lines];
-  });
-}
-
 /** The phases of a failover: measured and predicted duration, and a bar with the predicted range in brackets. */
-export function phaseLines(timings: Pick<FailoverTimings, 'phases' | 'dominant'>, width: number, c: Colors): string[] {
+export function phaseLines(timings: Pick<FailoverTimings, 'phases'>, width: number, c: Colors): string[] {
   const phases = phasesSeen(timings);
   if (phases.length === 0) return [];
   const predicted = Math.max('predicted'.length, ...phases.map((phase) => columns(rangeOf(phase))));
@@ -41,7 +31,6 @@ export function phaseLines(timings: Pick<FailoverTimings, 'phases' | 'dominant'>
     const paint = sign === ' ' ? c.cyan : c.yellow;
     lines.push(bar === '' ? clip(numbers, width).trimEnd() : `${numbers}  ${paint(bar)}`);
   }
-  if (timings.dominant) lines.push(...paragraph(timings.dominant.sentence, width, 2).map((line) => c.bold(line)));
   return lines;
 }
 

@@ -110,7 +110,7 @@ function axisLines(window: Interval, room: number): string[] {
 function markLines(marks: readonly Mark[], window: Interval, room: number, c: Colors): string[] {
   const rows: { text: string; painted: string }[] = [];
   for (const mark of marks) {
-    const label = `▲ ${clip(mark.label, NARROWEST - 12)} ${(mark.atMs / 1000).toFixed(1)} s`;
+    const label = `▲ ${clip(mark.label, NARROWEST - 12)} ${mark.kind === 'limit' ? 'at ' : ''}${(mark.atMs / 1000).toFixed(1)} s`;
     const at = columnOf(mark.atMs, window, room);
     // Near the right edge the text goes to the left of the arrow.
     const left = at + label.length > room;

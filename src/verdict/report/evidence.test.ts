@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { evidenceLinks } from './parts.js';
+import { plainText } from './document/model.js';
+import { linkEvents } from './evidence.js';
 
 describe('links to the evidence', () => {
-  const links = (ids: number[], total?: number) => evidenceLinks(ids, new Map(), total).text.trim();
+  const links = (ids: number[], total?: number) => plainText(linkEvents(ids, new Map(), total)).trim();
 
   it('are all there where they are few', () => {
     expect(links([1, 2, 3])).toBe('#1 #2 #3');

@@ -1,0 +1,6 @@
+import type { RunResult } from '../run-result.js';
+
+/** All that a run says in words: its headline, and the details below it. */
+export function tellRun({ headline, details = '' }: Pick<RunResult, 'headline' | 'details'>): string {
+  return `${headline} ${details}`.trim();
+}

@@ -1,0 +1,107 @@
+import type { DurationRange } from '../../core/units.js';
+import type { FailoverTimings, RunResult } from '../judge/run-result.js';
+import { numbers, onPage, small, soft, strong, type Block, type Section, type Span } from './document/model.js';
+import { linkEvents, type Shown } from './evidence.js';
+import { duration, MILESTONE_LABELS, moment, PHASE_LABELS, phaseBounds, range } from './format.js';
+import { describeOmittedFailovers, shownFailovers } from './shape/failovers.js';
+import { milestonesSeen, phasesSeen } from './shape/milestones-and-phases.js';
+import { waterfall } from './svg/waterfall.js';
+import { phaseLines } from './terminal/bars.js';
+
+/** The phases of each failover beside their predictions, and the predictions for other settings. */
+export function phasesSection(result: RunResult): Section {
+  const failovers = forEachFailover(result, (timings) => [
+    waterfall(timings, result.limitsMs?.writeOutage),
+    { draw: (width, colors) => phaseLines(timings, width, colors) },
+    { only: ['markdown'], blocks: tabulatePhases(timings) },
+    strong(timings.dominant?.sentence ?? ''),
+    listDeviations(timings),
+  ]);
+  const blocks = [failovers, soft(describeOmittedFailovers(result)), describeOtherSettings(result)];
+  return { id: 'anatomy', title: 'Where the time went', blocks };
+}
+
+/** With several failovers, each has its old and new leader as a heading. */
+function forEachFailover(result: RunResult, describe: (timings: FailoverTimings) => Block): Block {
+  return shownFailovers(result).map(({ title, timings }) =>
+    title === null ? describe(timings) : { title, blocks: describe(timings) },
+  );
+}
+
+function tabulatePhases(timings: FailoverTimings): Block {
+  const cells = phasesSeen(timings).map(({ name, measuredMs, predictedMinMs, predictedMaxMs }) => [
+    name,
+    PHASE_LABELS[name],
+    duration(measuredMs),
+    range(predictedMinMs, predictedMaxMs),
+  ]);
+  return { columns: ['phase', '', 'measured', 'predicted'], cells };
+}
+
+/** Every duration that the settings do not explain. */
+function listDeviations(timings: FailoverTimings): Block {
+  const { writeOutageMs: ms, writeOutageBetween: between, writeOutagePredicted: predicted } = timings;
+  const ofOutage = ms && predicted && describeDeviation(ms, between ?? { minMs: ms, maxMs: ms }, predicted);
+  const ofPhases = phasesSeen(timings).map((phase) => {
+    const { name, measuredMs, predictedMinMs: min, predictedMaxMs: max, rule } = phase;
+    const took = describeDeviation(measuredMs, phaseBounds(phase), { minMs: min ?? -Infinity, maxMs: max ?? Infinity });
+    return took !== null && warn(`The phase ${name} ${took}: ${range(min, max)} (${rule}).`);
+  });
+  return [ofOutage ? warn(`The write outage ${ofOutage} from the settings in force.`) : false, ofPhases];
+}
+
+function warn(text: string): Span {
+  return { text, style: 'callout', tone: 'inconclusive' };
+}
+
+/** "took 24.0 s, 3.10 s more than predicted"; null within the predicted range. */
+function describeDeviation(ms: number, between: DurationRange, predicted: DurationRange): string | null {
+  const took = `took ${duration(ms)}`;
+  if (between.minMs > predicted.maxMs) return `${took}, ${duration(ms - predicted.maxMs)} more than predicted`;
+  return between.maxMs < predicted.minMs ? `${took}, ${duration(predicted.minMs - ms)} less than predicted` : null;
+}
+
+/** Predictions for other values of the settings that govern the longest phase. */
+function describeOtherSettings({ timings: { dominant, whatIf = [] } }: RunResult): Block {
+  if (!dominant || whatIf.length === 0) return false;
+  const cells = whatIf.flatMap(({ setting, rows }) => {
+    const now = rows.find(({ inForce }) => inForce)?.outage;
+    return rows.map(({ value, inForce, phase, outage }, index) => [
+      strong(index === 0 ? setting : ''),
+      inForce ? strong(value) : value,
+      range(phase.minMs, phase.maxMs),
+      range(outage.minMs, outage.maxMs),
+      ...(inForce || !now
+        ? [strong('this run'), '']
+        : [formatDifference(outage.minMs - now.minMs), formatDifference(outage.maxMs - now.maxMs)]),
+    ]);
+  });
+  const columns = ['setting', ...numbers('value', dominant.phase, 'writes down', 'at best', 'at worst')];
+  return {
+    title: 'What the model predicts for other values, all else as it was',
+    foldedIn: ['markdown', 'terminal'],
+    blocks: [{ columns, cells, isCompact: true }, small(whatIf.map(({ setting, cost }) => `${setting}: ${cost}. `))],
+  };
+}
+
+function formatDifference(ms: number): string {
+  return ms === 0 ? 'same' : `${ms > 0 ? '+' : '−'}${duration(Math.abs(ms))}`;
+}
+
+/** T0 … T9 of each failover, with observer and uncertainty. */
+export function milestonesSection(result: RunResult, shown: Shown): Section {
+  const columns = ['milestone', ...numbers('after T0', 'in the run', 'uncertainty'), { title: 'source', whole: true }];
+  const blocks = forEachFailover(result, (timings) => {
+    const originMs = timings.milestones.T0?.atMs;
+    const cells = milestonesSeen(timings).map(({ name, atMs, uncertaintyMs, source, event }) => [
+      { text: [strong(name), ` ${MILESTONE_LABELS[name]}`] },
+      originMs === undefined ? '–' : `${atMs >= originMs ? '+' : '−'}${moment(Math.abs(atMs - originMs))}`,
+      moment(atMs),
+      duration(uncertaintyMs),
+      source,
+      onPage({ text: linkEvents([event], shown) }),
+    ]);
+    return { columns: [...columns, 'event'], cells };
+  });
+  return { id: 'milestones', title: 'Milestones', foldedIn: ['markdown', 'terminal'], blocks };
+}

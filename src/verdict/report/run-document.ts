@@ -1,0 +1,227 @@
+import { formatStamp } from '../../core/harness-version.js';
+import type { HistoryEvent } from '../../history/events.js';
+import type { RunResult } from '../judge/run-result.js';
+import { adaptedSection } from './adapted.js';
+import { faultsSection, isAboutApplication, omitNotes, OWN_FIGURES } from './application.js';
+import { listCards } from './cards.js';
+import { clientsSection } from './clients.js';
+import { conditionsSection } from './conditions.js';
+import { dataSection } from './data.js';
+import { differencesSection } from './differences.js';
+import { toHtml } from './document/html.js';
+import { toMarkdown } from './document/markdown.js';
+import { coded, onPage, soft, strong } from './document/model.js';
+import type { Block, Document, Section, Span, Text } from './document/model.js';
+import { collectEvidence, evidenceSection, type Shown } from './evidence.js';
+import { duration, formatProfile, formatVersions, hasOnlyCause, omitUnproven, VERDICT_LABELS } from './format.js';
+import { Markup } from './html/escape.js';
+import { operations } from './html/operations.js';
+import { story } from './html/story.js';
+import { otherBugsSection, tellingBugs } from './known-bugs.js';
+import { ledgerSection, splitBrainSection } from './ledger.js';
+import { checksSection, limitsBlock } from './limits.js';
+import { milestonesSection, phasesSection } from './phases.js';
+import { routesSection } from './routes.js';
+import { settingsSection } from './settings.js';
+import { stepsSection } from './steps.js';
+import { timeline } from './svg/timeline.js';
+import { chartLines } from './terminal/chart.js';
+import { describeTest, formatTestError } from './test-errors.js';
+import { waySection } from './way.js';
+
+export interface RunDocumentOptions {
+  /** The command that reproduces the run. */
+  reproduce?: string;
+  /** Files next to the page that it may link to: `run.json`, `logs/patroni1.log`. None by default. */
+  beside?: readonly string[];
+}
+
+export interface RunDocument extends Document {
+  /** The first screen, in groups that a terminal sets apart. */
+  notes: readonly Block[];
+  blocks: readonly Block[];
+}
+
+interface Run {
+  result: RunResult;
+  events: readonly HistoryEvent[];
+  shown: Shown;
+  beside: readonly string[];
+  /** Whether the run got far enough for its figures to mean something. */
+  isMeasured: boolean;
+}
+
+/** The run as one page, without network or scripts. Its size does not grow with the length of the run. */
+export function renderHtml(result: RunResult, events: readonly HistoryEvent[], options?: RunDocumentOptions): string {
+  return toHtml(describeRun(result, events, options));
+}
+
+/** The run for a pull request or a ticket: the answer is visible, and the rest is folded. */
+export function renderMarkdown(
+  result: RunResult,
+  events: readonly HistoryEvent[],
+  options?: RunDocumentOptions,
+): string {
+  return toMarkdown(describeRun(result, events, options));
+}
+
+/** The report of a run, from which the page, the Markdown and the terminal's summaries are made. */
+export function describeRun(
+  judged: RunResult,
+  events: readonly HistoryEvent[],
+  { reproduce, beside = [] }: RunDocumentOptions = {},
+): RunDocument {
+  const isMeasured = !hasOnlyCause(judged) && !endedBeforeFirstStep(judged, events);
+  const relevant = isAboutApplication(judged) ? omitNotes(judged) : judged;
+  const result = isMeasured ? relevant : omitUnproven(relevant);
+  const run = { result, events, beside, isMeasured, shown: collectEvidence(result, events) };
+  const { verdict, scenario, title, reference } = result;
+  const isRepeatable = reproduce !== undefined && !result.testErrors && !result.isApplicationTest;
+  return {
+    title: `${VERDICT_LABELS[verdict]} ${scenario}`,
+    verdict: { label: VERDICT_LABELS[verdict], tone: verdict },
+    subject: [strong(scenario), ' ', soft(reference === null ? title : `${title} (${reference})`)],
+    headline: describeTest(result) ?? result.headline,
+    notes: describeAnswer(run),
+    blocks: [
+      isMeasured && !isAboutApplication(result) && { cards: listCards(result) },
+      soft(describeContext(result)),
+      isRepeatable && { only: ['html', 'markdown'], blocks: { code: [reproduce], language: 'sh' } },
+      ...listSections(run),
+    ],
+  };
+}
+
+function endedBeforeFirstStep({ faults, steps = [] }: RunResult, events: readonly HistoryEvent[]): boolean {
+  return faults.length + steps.length === 0 && events.some(({ kind }) => kind === 'aborted');
+}
+
+/** What stands below the headline: the limits, why one was missed, and what else happened. */
+function describeAnswer({ result, shown }: Run): Block[] {
+  const { verdict, cause, remedy, hazard, details = '', act, testErrors = [] } = result;
+  const isTest = describeTest(result) !== null;
+  return [
+    { only: ['html', 'markdown'], blocks: testErrors.map((error) => ({ code: formatTestError(error) })) },
+    limitsBlock(result, shown),
+    [
+      cause !== null && !isTest && { ...labelled('Cause:', coded(cause)), style: 'callout', tone: verdict },
+      remedy !== undefined && labelled('Remedy:', coded(remedy)),
+    ],
+    [
+      isTest ? labelled('The cluster meanwhile:', `${result.headline} ${details}`) : details,
+      tellingBugs(result).map(coded),
+      hazard ? { ...labelled('Known hazard:', hazard), style: 'callout', tone: 'inconclusive' } : false,
+      act && !result.isApplicationTest ? labelled('On call:', coded(act)) : false,
+    ],
+  ];
+}
+
+function labelled(label: string, text: Text): Span {
+  return { text: [strong(label), ' ', text] };
+}
+
+/** What was tested, and when. */
+function describeContext(result: RunResult): string {
+  return [
+    result.startedAt.replace('T', ' ').replace(/(\.\d+)?Z$/, ' UTC'),
+    formatProfile(result),
+    formatVersions(result.versions),
+    `seed ${result.seed}`,
+    `took ${duration(result.durationMs)}`,
+    ...formatStamp(result),
+  ]
+    .filter(Boolean)
+    .join(' · ');
+}
+
+function listSections(run: Run): Block[] {
+  const { result, events, shown, beside } = run;
+  const isOfApplication = isAboutApplication(result);
+  const faults = isOfApplication && faultsSection(result, events);
+  const course: Section = {
+    id: 'story',
+    title: 'What happened',
+    blocks: new Markup(() => story(result, events, beside)),
+  };
+  const [settings, evidence] = [settingsSection(result), evidenceSection(result, shown)];
+  if (!run.isMeasured)
+    return [
+      faults,
+      differencesSection(result),
+      result.writes.attempted > 0 && course,
+      Object.keys(result.settings).length > 0 && settings,
+      filesSection(beside),
+      evidence,
+    ];
+  const figures = [ledgerSection(result, shown), splitBrainSection(result, shown), milestonesSection(result, shown)];
+  const checks = checksSection(result, shown);
+  if (!isOfApplication)
+    return [
+      differencesSection(result),
+      clientsSection(result, events),
+      phasesSection(result),
+      dataSection(result),
+      routesSection(result),
+      timelineSection(run),
+      stepsSection(result),
+      { id: 'operations', title: 'Every operation', blocks: new Markup(() => operations(result, events)) },
+      conditionsSection(result),
+      adaptedSection(result),
+      waySection(result),
+      checks,
+      ...figures,
+      course,
+      settings,
+      otherBugsSection(result),
+      filesSection(beside),
+      evidence,
+    ];
+  const folded = [checks, ...figures, course, conditionsSection(result), settings, evidence];
+  return [
+    clientsSection(result, events),
+    faults,
+    stepsSection(result),
+    differencesSection(result),
+    {
+      id: 'cluster',
+      title: 'The cluster meanwhile',
+      blocks: [soft(OWN_FIGURES), { cards: listCards(result) }, timelineSection(run).blocks],
+    },
+    dataSection(result),
+    routesSection(result),
+    adaptedSection(result),
+    waySection(result),
+    {
+      id: 'details',
+      title: 'More about the cluster',
+      blocks: folded.map((section): Section => ({ ...section, foldedIn: ['html', ...(section.foldedIn ?? [])] })),
+    },
+    filesSection(beside),
+  ];
+}
+
+function timelineSection({ result, events }: Run): Section {
+  const blocks: Block = [
+    new Markup(() => timeline(result, events)),
+    { draw: (width, colors) => chartLines(events, result, { width }, colors) },
+  ];
+  return { id: 'timeline', title: 'Timeline', blocks };
+}
+
+const FILE_DESCRIPTIONS: Readonly<Record<string, string>> = {
+  'history.ndjson': 'every event, one a line',
+  'run.json': 'the result, for programs',
+  'scenario.yaml': 'the scenario with all its defaults',
+  'report.md': 'for a pull request',
+  'junit.xml': 'for a CI server',
+};
+
+function filesSection(beside: readonly string[]): Section {
+  const link = (name: string): Text => [{ text: name, href: name }, ' '];
+  const list = Object.entries(FILE_DESCRIPTIONS)
+    .filter(([name]) => beside.includes(name))
+    .map(([name, description]) => ({ text: [link(name), soft(description)] }));
+  const logs = beside.filter((name) => name.startsWith('logs/'));
+  if (logs.length > 0) list.push({ text: [logs.map(link), soft('the log of each node')] });
+  return { id: 'files', title: 'Files beside this page', blocks: onPage({ list }) };
+}

@@ -1,0 +1,52 @@
+import { describeFault } from '../judge/describe-fault.js';
+import type { FaultSummary, RunResult } from '../judge/run-result.js';
+import { countChanges, formatRoutineChanges, groupedChanges } from './changes.js';
+import { soft, type Block, type Section } from './document/model.js';
+import { count, describeMachine, duration, formatCount } from './format.js';
+
+/** The settings and faults in force during the run, and the health of the harness itself. */
+export function settingsSection(result: RunResult): Section {
+  const entries = Object.entries(result.settings);
+  const faults = result.faults.map(describeFaultTimes);
+  const blocks: Block = [
+    { only: ['html', 'markdown'], blocks: entries.length === 0 ? 'The settings were not read.' : { rows: entries } },
+    listDifferences(result),
+    { title: 'Faults', blocks: faults.length === 0 ? 'None was injected.' : faults },
+    { title: 'Harness', blocks: describeHarness(result) },
+  ];
+  return { id: 'settings', title: 'Settings, faults and harness', foldedIn: ['markdown'], blocks };
+}
+
+function describeFaultTimes(fault: FaultSummary): Block {
+  const { target, node, effectiveAtMs, healedAtMs, isStillDown, proof } = fault;
+  const begin = effectiveAtMs === null ? 'never took effect' : `in force at ${duration(effectiveAtMs)}`;
+  const over = isStillDown ? 'over, but not healed' : 'healed';
+  const end = healedAtMs === null ? 'not healed' : `${over} at ${duration(healedAtMs)}`;
+  return { text: [`${describeFault(fault)} ${target} (${node}): ${begin}, ${end}`, soft(proof && ` (${proof})`)] };
+}
+
+function describeHarness(result: RunResult): Block {
+  const { maxLoopDelayMs, gaps, skippedAttempts, connections, aheadMs, phasesMs } = result.harness;
+  const machine = describeMachine(result);
+  const ahead = aheadMs === undefined ? [] : [`bring-up ahead of the run ${duration(aheadMs)}`];
+  const phases = Object.entries(phasesMs).map(([phase, ms]) => `${phase} ${duration(ms)}`);
+  return [
+    `At most ${duration(maxLoopDelayMs)} late; ${formatCount(gaps, 'gap')} in what was observed; ` +
+      `${count(skippedAttempts)} attempts not made.`,
+    connections &&
+      `At most ${connections.held} connections of its own, ${connections.newPerSecond} new ones a second at one node` +
+        (connections.serverSessions === null ? '.' : `, ${connections.serverSessions} sessions at one server.`),
+    machine && `Machine: ${machine}.`,
+    soft([...ahead, ...phases].join(' · ')),
+  ];
+}
+
+/** What differs from the user's own configuration. */
+function listDifferences({ changes = [], projectOptions }: RunResult): Section {
+  const cells = groupedChanges(changes).flatMap(({ lines }) => lines.map(({ at, was, why }) => [at, was, why]));
+  return {
+    title: countChanges(changes, projectOptions !== undefined),
+    foldedIn: ['html', 'markdown', 'terminal'],
+    blocks: [{ columns: ['line', 'yours', 'here'], cells }, formatRoutineChanges(changes)],
+  };
+}
