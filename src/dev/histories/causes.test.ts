@@ -191,6 +191,18 @@ describe('a failed run', () => {
     expect(knownBugs?.flatMap(({ mayExplain }) => mayExplain)).toEqual([]);
   });
 
+  it('does not let a replica come back that pg_rewind has left on its own timeline', () => {
+    // By chance, a probe may see the moment of the promotion, and miss the walreceiver of each failed attempt.
+    const edit = mapEvents((event) => {
+      if (event.kind !== 'probe' || event.target !== 'patroni1' || event.t < 20_900) return event;
+      return { ...event, walReceiver: null };
+    });
+    const { verdict, rejoin, cause, remedy } = replay('causes/rewind-not-required', { edit });
+    expect({ verdict, rejoin }).toMatchObject({ verdict: 'fail', rejoin: { node: 'patroni1', ms: null } });
+    expect(cause).toContain('pg_rewind said “no rewind required”');
+    expect(remedy).toContain('`patronictl reinit`');
+  });
+
   it('blames a replica that was promoted by hand, and not the leader', () => {
     const { details, cause, remedy, splitBrain } = replay('causes/replica-promoted-by-hand');
     expect(splitBrain).toMatchObject({ nodes: ['patroni1'], routedStaleWrites: 0 });
