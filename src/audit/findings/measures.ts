@@ -8,15 +8,16 @@ import * as read from './readings.js';
 import type { Measure } from '../result.js';
 import { withStakes } from './stakes.js';
 import { withUsersNames } from './users-names.js';
+import { findCheck, hasTag, type CheckName } from '../../verdict/judge/checks/index.js';
 
 /** A run's checks, sorted by the harm that they are about. A harm is a failed check, and its absence takes a pass. */
 
 interface Topic {
   kind: HarmKind;
   /** The judge makes these of every run that has the topic. */
-  checks: readonly string[];
+  checks: readonly CheckName[];
   /** It makes these only of some. */
-  more?: readonly string[];
+  more?: readonly CheckName[];
   /** Absent: every drill has it. */
   isOf?: (drill: Drill, result: RunResult) => boolean;
   read: (result: RunResult, isHarm: boolean) => read.Reading | read.Reading[];
@@ -40,7 +41,7 @@ const TOPICS: readonly Topic[] = [
   {
     kind: 'read-outage',
     checks: ['read-outage'],
-    isOf: (one, { checks }) => demands(one, 'writes-return') && checks.some(({ name }) => name === 'read-outage'),
+    isOf: (one, { checks }) => demands(one, 'writes-return') && findCheck(checks, 'read-outage') !== undefined,
     read: read.readOutage,
   },
   {
@@ -74,9 +75,6 @@ const INVARIANTS: Topic = {
   more: ['answers', 'two-holders', 'archive', 'archiving', 'subscriber', 'clients'],
   read: read.noFailedCheck,
 };
-
-/** A doubt about reads leaves no objective open, and `machine` only repeats which other checks are in doubt. */
-const BEAR_ON_NOTHING = ['read-outage', 'read-routing', 'machine'];
 
 /** All that a run has measured. One that was broken off has only the harms that it proves. */
 export function measuresOf(result: RunResult, drill: Drill, standard: Standard): Measure[] {
@@ -129,7 +127,7 @@ function isConsequence({ name }: Check, harms: readonly Measure[]): boolean {
 }
 
 function isAbout({ name }: Check, { checks, more = [] }: Topic): boolean {
-  return checks.includes(name) || more.includes(name);
+  return [...checks, ...more].some((one) => one === name);
 }
 
 function hasFailed(check: Check, topic: Topic): boolean {
@@ -146,10 +144,10 @@ function failedCheck(check: Check): Measure {
 
 function whyOpen(
   checks: readonly Check[],
-  needed: readonly string[],
+  needed: readonly CheckName[],
   isOpen: (check: Check) => boolean,
 ): string | undefined {
-  const absent = needed.find((name) => !checks.some((check) => check.name === name));
+  const absent = needed.find((name) => !findCheck(checks, name));
   if (absent !== undefined) return `The run has no check ${absent}.`;
   const open = checks.find((check) => check.verdict !== 'pass' && !check.isNote && isOpen(check));
   return open && (open.reason ?? `The check ${open.name} has not passed.`);
@@ -165,8 +163,10 @@ function doubtOf(topic: Topic, checks: readonly Check[]): string | undefined {
 /** A check without a topic, such as `baseline`, bears on them all. So does a failover that did not come. */
 function doubtOfRun(checks: readonly Check[], topics: readonly Topic[], drill: Drill): string | undefined {
   const asked = (['takeover', 'writes-return'] as const).filter((name) => demands(drill, name));
+  // A doubt about reads leaves no objective open, and `machine` only repeats which other checks are in doubt.
   const bearsOnAll = (check: Check): boolean =>
-    check.name === 'takeover' || !(BEAR_ON_NOTHING.includes(check.name) || topics.some((one) => isAbout(check, one)));
+    check.name === 'takeover' ||
+    !(hasTag(check.name, 'read-route', 'machine') || topics.some((one) => isAbout(check, one)));
   return whyOpen(
     checks,
     ['cluster-forms', 'baseline', 'fault-effective', 'observation', 'harness-health', ...asked],

@@ -1,12 +1,13 @@
 import { BaselineError } from '../../core/errors.js';
 import { formatCount } from '../../verdict/report/format.js';
 import type { JobOutcome } from './job.js';
+import { findCheck } from '../../verdict/judge/checks/index.js';
 
 /** Whether the judge calls a run inconclusive because of the machine. No other run may be repeated. */
 export function isExcusedByMachine({ result, failure }: Pick<JobOutcome, 'result' | 'failure'>): boolean {
   const { verdict, checks, faults } = result;
   if (verdict !== 'inconclusive') return false;
-  if (failure === null) return checks.some((check) => check.name === 'machine' && check.verdict === 'inconclusive');
+  if (failure === null) return findCheck(checks, 'machine')?.verdict === 'inconclusive';
   // A run that was broken off is inconclusive whatever it had found by then.
   const hasFinding = faults.length > 0 && checks.some((check) => check.verdict === 'fail');
   return failure instanceof BaselineError && !hasFinding;

@@ -3,6 +3,7 @@ import { formatList } from './checks/check.js';
 import { killedAfterMs } from './events/injections.js';
 import type { Check, Verdict } from './run-result.js';
 import { REPAIR_ARCHIVE } from './writes/archive.js';
+import { findCheck } from './checks/index.js';
 
 /** The first sentence of advice that begins by asking for nothing. */
 export const DO_NOTHING = /^nothing\b.*?(\.(?=\s)|$)/is;
@@ -10,7 +11,7 @@ export const DO_NOTHING = /^nothing\b.*?(\.(?=\s)|$)/is;
 /** The advice for on-call. A scenario's `act` is written for the course that it expects; null after any other. */
 export function adviceOf(analysis: Analysis, verdict: Verdict, checks: readonly Check[]): string | null {
   const { scenario, injections } = analysis;
-  if (checks.some((check) => check.name === 'archiving' && check.verdict === 'fail')) return REPAIR_ARCHIVE;
+  if (findCheck(checks, 'archiving')?.verdict === 'fail') return REPAIR_ARCHIVE;
   const act = scenario.act?.trim() ?? null;
   // The advice of `watch` assumes no course.
   if (act === null || injections.some(({ seenMode }) => seenMode !== null)) return act;

@@ -35,7 +35,7 @@ import { orElse } from './or-else.js';
 import { failoverResult, intervalOf, timingsOf } from './timings.js';
 import { explainCause, type Explanation } from './explain-cause.js';
 import { detectAttach, formatServiceOptions } from '../../scenario/clients/service/options.js';
-import { OF_OBJECTIVES, pickWorse } from './objectives.js';
+import { pickWorse } from './objectives.js';
 
 const UNEXPLAINED: Explanation = { sentences: [] };
 const UNKNOWN_LEADER = { before: null, after: null, timelineBefore: null, timelineAfter: null };
@@ -49,7 +49,7 @@ export function judge(written: Scenario, events: readonly HistoryEvent[], harnes
   const { facts, scenario } = analysis;
   const checks: Check[] = [];
   for (const definition of CHECKS) {
-    const own = OF_OBJECTIVES.includes(definition.name) ? analysis.withoutObjectives : null;
+    const own = hasTag(definition.name, 'objective') ? analysis.withoutObjectives : null;
     const check = pickWorse(runCheck(definition, analysis, checks), own && runCheck(definition, own, checks));
     const isShown = !neverBegan(facts) || (hasTag(definition.name, 'before-load') && check?.verdict === 'fail');
     if (check && isShown) checks.push(check);

@@ -24,9 +24,6 @@ export function limitLoss(rpoMs: number, writesPerSecond: number): Comparison {
   return rpoMs === 0 ? new Comparison('=', 0, 0, '--rpo') : new Comparison('<=', count, `<= ${count}`, '--rpo');
 }
 
-/** The checks that read those expectations. Each also runs with the scenario's own, so that no limit is lost. */
-export const OF_OBJECTIVES: readonly string[] = ['write-outage', 'hung-sessions', 'clients', 'lost-writes'];
-
 /** The scenario with the user's limits in the place of its own. `writesPerSecond` is the rate that its load had. */
 export function applyObjectives(scenario: Scenario, writesPerSecond: number): Scenario {
   const { rtoMs, rpoMs }: UserOptions = scenario.userOptions ?? {};

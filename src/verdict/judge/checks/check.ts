@@ -48,6 +48,8 @@ export type CheckTag =
   | 'replication-mode'
   /** The rehearsal of a runbook has to pass it, as it has to pass those of the ledger. */
   | 'rehearsal'
+  /** `--rto` or `--rpo` sets its limit. It then also runs with the scenario's own limit, so that neither is lost. */
+  | 'objective'
   /** It makes no allowance for a harness that was late, so such a run is inconclusive. */
   | 'needs-punctual-harness';
 

@@ -28,7 +28,7 @@ interface Violation {
 export const clients = defineCheck({
   name: 'clients',
   rank: 210,
-  tags: ['limit'],
+  tags: ['limit', 'objective'],
   failureSummary: 'a driver failed',
   machineCanExplain: (analysis) => !violationsOf(analysis).some(({ isProof, client }) => isProof || client.cause?.bug),
   during: (analysis) =>

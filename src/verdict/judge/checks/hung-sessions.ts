@@ -12,6 +12,7 @@ import { isTimedAgain } from '../harness/busy-timings.js';
 export const hungSessions = defineCheck({
   name: 'hung-sessions',
   rank: 220,
+  tags: ['objective'],
   machineCanExplain: (analysis) =>
     analysis.scenario.expect.drill
       ? isTimedAgain(analysis) && !longestHangOf(analysis)?.lastsUntilHeal

@@ -26,7 +26,7 @@ import { findPromotedWithoutKey } from '../failover/promotion.js';
 export const lostWrites = defineCheck({
   name: 'lost-writes',
   rank: 50,
-  tags: ['ledger', 'replication-mode', 'limit'],
+  tags: ['ledger', 'replication-mode', 'limit', 'objective'],
   machineCanExplain: false,
   hazard: (analysis) => {
     if (analysis.scenario.userOptions?.rpoMs !== undefined) return undefined;

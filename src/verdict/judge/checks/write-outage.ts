@@ -26,7 +26,7 @@ import { isRefusal, measureRuledOutMs } from '../harness/ruled-out.js';
 export const writeOutage = defineCheck({
   name: 'write-outage',
   rank: 180,
-  tags: ['write-outage', 'speed', 'replication-mode', 'limit'],
+  tags: ['write-outage', 'speed', 'replication-mode', 'limit', 'objective'],
   keysOfAllSteps: ['writeOutage'],
   machineCanExplain: (analysis) => !isOutageForetold(analysis) || isTimedAgain(analysis),
   during: (analysis) => [breachOf(analysis)?.outage ?? findJudgedDowntime(analysis) ?? analysis.outage.worst],
