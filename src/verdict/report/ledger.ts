@@ -46,7 +46,7 @@ export function splitBrainSection(result: RunResult, shown: Shown): Section {
   const { splitBrain: found, misroutes, evidence } = result;
   const { staleWitness = [] } = evidence ?? {};
   const cells = [
-    ['stale writes: acknowledged on an older timeline', markHarm(found.staleWrites)],
+    ['stale writes: acknowledged by a second primary', markHarm(found.staleWrites)],
     [`of these ${describeRoute(result)}`, markHarm(found.routedStaleWrites)],
     ['two nodes writable at once', found.dualWritableMs > 0 ? markHarm(found.dualWritableMs, duration) : 'never'],
     ...(found.nodes.length > 0 ? [['acknowledged by', found.nodes.join(', ')]] : []),

@@ -42,7 +42,7 @@ export function lostCell(result: RunResult): Cell {
   return { value: count(lost), note, state: verdict === 'pass' ? 'warn' : 'bad' };
 }
 
-/** Writes acknowledged on an older timeline after a newer one had taken writes. */
+/** Writes that a second primary acknowledged. */
 export function staleCell(result: RunResult): Cell {
   const { staleWrites: stale, routedStaleWrites: routed } = result.splitBrain;
   if (stale === 0 && result.interrupted) return INTERRUPTED;

@@ -21,8 +21,8 @@ td details{font-size:13px}td summary{color:var(--soft)}#open p{margin:4px 0 0}#o
 `;
 
 const LEGEND =
-  'outage: how long writes were down. lost: acknowledged writes that no member has at the end. stale: writes acknowledged on an older timeline after a ' +
-  'newer one had taken writes. rejoin: from the heal until the member that was hit streams again.';
+  'outage: how long writes were down. lost: acknowledged writes that no member has at the end. stale: writes acknowledged by a ' +
+  'second primary. rejoin: from the heal until the member that was hit streams again.';
 
 /** index.html and index.md of many runs, with links to their reports. What did not pass comes first, and is not folded. */
 export function indexPage(found: readonly Found[], stamp: VersionStamp = {}): Document {
@@ -62,7 +62,7 @@ function cards(index: RunIndex): Card[] {
         .join('; '),
     },
     beyondCard('writes lost', lost, lostBeyond, `of ${count(acknowledged)} acknowledged`),
-    beyondCard('stale writes', stale, staleBeyond, 'acknowledged on an older timeline'),
+    beyondCard('stale writes', stale, staleBeyond, 'acknowledged by a second primary'),
     { name: 'time', value: duration(durationMs), note: 'one run after another' },
   ];
 }
