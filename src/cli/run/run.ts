@@ -63,7 +63,8 @@ export async function runCommand(names: readonly string[], options: RunCommandOp
   }));
   const index = done.length > 1 ? [`index  ${join(shownPath(options.out), 'index.html')}\n`] : [];
   const summaries = done.map(({ summary }) => summary).filter((summary) => summary !== '');
-  const summary = () => [...summaries, ...verdictLines(done), ...index].join('\n');
+  const services = done.length > 1 ? await formatServiceChecklists(done) : [];
+  const summary = () => [...summaries, ...verdictLines(done), ...services, ...index].join('\n');
   // A list where several were asked for, however many of them ran.
   const document = selected.length === 1 ? results[0] : results;
   return endWith({ exitCode: exitCodeOf(done), failure: failure ?? null, document, summary }, options.json);
@@ -125,4 +126,12 @@ function verdictLines(outcomes: readonly Done[]): string[] {
     return clip(result.cause === null ? text : `${text}  ${result.cause}`, width);
   });
   return [`${lines.join('\n')}\n`];
+}
+
+/** A table for each service, with a row for each scenario. */
+async function formatServiceChecklists(outcomes: readonly Done[]): Promise<string[]> {
+  const { listServiceChecklists } = await import('../../verdict/report/service-checklist.js');
+  const { toLines } = await import('../../verdict/report/document/terminal.js');
+  const screen = { width: terminalWidth(process.stdout), color: false };
+  return listServiceChecklists(outcomes).map((section) => `${toLines(section, screen).join('\n')}\n`);
 }

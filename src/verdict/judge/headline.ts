@@ -111,14 +111,20 @@ function describeResult(
 }
 
 /** Names the check that has decided against a pass, unless `measured` tells of it. */
-function addOpenCheck(measured: string, { splitBrain }: Analysis, verdict: Verdict, checks: readonly Check[]): string {
+function addOpenCheck(measured: string, analysis: Analysis, verdict: Verdict, checks: readonly Check[]): string {
+  const { splitBrain, clients } = analysis;
   if (verdict !== 'fail' && verdict !== 'inconclusive') return measured;
   if (verdict === 'inconclusive') {
     const undecided = tellingCheck(verdict, checks);
     return undecided ? `${measured}, but the check “${undecided.name}” is undecided` : measured;
   }
+  const isServiceDown = clients.some(
+    ({ service, state }) => service && (state === 'broken' || state === 'not-recovered'),
+  );
   const isTold = ({ name }: Check): boolean =>
-    HEADLINE_CHECKS.includes(name) || (hasTag(name, 'split-brain') && Boolean(splitBrain.all.witness));
+    HEADLINE_CHECKS.includes(name) ||
+    (name === 'clients' && isServiceDown) ||
+    (hasTag(name, 'split-brain') && Boolean(splitBrain.all.witness));
   const failed = tellingCheck(
     verdict,
     checks.filter((check) => !isTold(check)),

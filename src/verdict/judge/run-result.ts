@@ -235,7 +235,7 @@ export interface Check {
   /** For a fail or inconclusive: the cause in one sentence. */
   reason?: string;
   /** For a check of several limits, such as those of each client: each with its own result. */
-  limits?: Pick<Check, 'name' | 'verdict' | 'expected' | 'measured'>[];
+  limits?: (Pick<Check, 'name' | 'verdict' | 'expected' | 'measured'> & { client?: string })[];
   /** For a time that was too long: by at least how much. */
   excessMs?: number;
   /** For `write-outage`: the promotion itself came after the limit, so no other route would have met it. */

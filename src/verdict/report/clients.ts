@@ -5,7 +5,7 @@ import { footnote, numbers, small, strong, type Block, type Span, type Text } fr
 import type { Column } from './html/parts.js';
 import { clientsPicture } from './svg/clients.js';
 import { clip, oneLine } from './terminal/text.js';
-import type { ServiceOutcome } from '../judge/routes/services.js';
+import { describeWatch, type ServiceOutcome } from '../judge/routes/services.js';
 import type { HistoryEvent } from '../../history/events.js';
 import type { ClientEvent } from '../../history/client.js';
 
@@ -34,6 +34,7 @@ export function clientsSection(result: RunResult, events: readonly HistoryEvent[
     clientsPicture(result, events),
     { columns: COLUMNS, cells: clientRows(result) },
     clientFootnotes(result).map(small),
+    clients.map(describeProof),
     clients.map(({ name, cause }) => cause && `${name}: ${cause.text}. ${cause.remedy ?? ''}`.trim()),
     clients.map(quoteLastLines),
     footnote(CLIENTS_NOTE),
@@ -50,7 +51,7 @@ export function clientsSection(result: RunResult, events: readonly HistoryEvent[
 export function clientRows({ clients = [] }: RunResult): Block[][] {
   return clients.map((client) => [
     client.name,
-    ...outageCells(client),
+    ...formatOutageCells(client),
     count(client.errors),
     duration(client.longestHangMs),
     count(client.service?.checksData === false ? null : client.inDoubt),
@@ -58,7 +59,7 @@ export function clientRows({ clients = [] }: RunResult): Block[][] {
   ]);
 }
 
-function outageCells({ state, outageMs, excessMs, outlastedFault }: ClientOutcome): string[] {
+export function formatOutageCells({ state, outageMs, excessMs, outlastedFault }: ClientOutcome): string[] {
   if (state === 'broken' || state === 'unknown') return [state, '–'];
   if (state === 'not-recovered') return [`> ${duration(outageMs)}`, `> ${duration(excessMs)}`];
   return [formatOutage(outageMs) + (outlastedFault ? '*' : ''), outageMs === 0 ? '–' : `+${duration(excessMs)}`];
@@ -74,6 +75,12 @@ function clientFootnotes({ clients = [] }: RunResult): string[] {
       ? ['“–”: a service’s writes are checked only if its file has the key “stored”']
       : []),
   ];
+}
+
+/** How long a service was watched, and how it did before and after the fault. */
+function describeProof({ name, state, service }: ClientOutcome): Block {
+  if (!service?.recovery || state === 'broken' || state === 'unknown') return false;
+  return `${name} ${describeWatch(service.recovery)}`;
 }
 
 /** What a client printed last, if it broke or did not recover. */

@@ -204,10 +204,22 @@ export function describeServices(clients: readonly ClientOutcome[]): string {
   const services = clients.filter(({ service, state }) => service && state !== 'unknown');
   const unnoticed = services.filter(({ service, state }) => service?.unnoticed && state === 'recovered');
   const worst = services.find((one) => !unnoticed.includes(one));
-  const sentences = describeUnnoticed(unnoticed);
-  if (!worst) return sentences.join(' ');
+  const sentences = [
+    ...services.flatMap(({ service }) => service?.missedFault ?? []),
+    ...services.flatMap(describeLateRows),
+    ...describeUnnoticed(unnoticed),
+  ];
+  // The cause tells of a service that has not recovered.
+  if (worst?.state !== 'recovered') return sentences.join(' ');
   const subject = services.length === 1 ? `The service ${worst.name}` : `The worst service, ${worst.name},`;
   return [`${subject} ${describeClient(worst)}.`, ...sentences].join(' ');
+}
+
+function describeLateRows({ name, service }: ClientOutcome): string[] {
+  const lateMs = service?.storedLateMs;
+  return lateMs === undefined
+    ? []
+    : [`The service ${name} stored writes up to ${formatDuration(lateMs)} after it had acknowledged them.`];
 }
 
 /** Limits the headline's sentence on lost writes to those that were looked for. */

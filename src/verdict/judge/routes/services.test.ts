@@ -2,6 +2,8 @@ import { expect, it } from 'vitest';
 import { FIRST_CLIENT_WRITER as writer, type ClientRead } from '../../../history/client.js';
 import type { Scenario, ScenarioInput } from '../../../scenario/file/schema.js';
 import { clientRows } from '../../report/clients.js';
+import { toLines } from '../../report/document/terminal.js';
+import { listServiceChecklists } from '../../report/service-checklist.js';
 import { judge } from '../judge.js';
 import type { RunResult } from '../run-result.js';
 import { AT, leaderKill, scenario } from '../testing/cases.js';
@@ -122,7 +124,7 @@ it.each([
   [
     'after the failover',
     (t: number) => t > AT.firstAck,
-    /acknowledged 70 writes after the failover, and never stored them/,
+    /acknowledged 70 writes after the failover and never stored them/,
   ],
   ['just after the promotion', (t: number) => t === 31_200, /acknowledged 1 write after the failover/],
   ['long before the fault', (t: number) => t === 4000, /acknowledged 1 write while the database lost none/],
@@ -211,4 +213,18 @@ it.each([
   ] as ScenarioInput['steps'];
   expect(judge(scenario({ steps }, ASYNC), cut).clients?.[0]?.service?.missedFault ?? '').toMatch(text);
   expect(judge(scenario({}, ASYNC), events).clients?.[0]?.service?.missedFault).toBeUndefined();
+});
+
+it('gives each service a row for each run, with its own verdict', () => {
+  const failed = judgeWith(withServices({ sound: usual, dead: (t: number) => (t > AT.killed ? FAILED : {}) }));
+  const passed = { ...judgeWith(withServices({ sound: usual, dead: usual })), scenario: 'switchover' };
+  const tables = listServiceChecklists([{ result: failed }, { result: passed }]);
+  const [dead, sound] = tables.map((table) => toLines(table, { width: 80, color: false }).join('\n'));
+  expect(dead).toMatch(/The service dead.*FAIL +leader-kill +> 3\d.*PASS +switchover +21\.2 s +21\.1 s/s);
+  expect(sound).toMatch(/The service sound.*PASS +leader-kill.*PASS +switchover/s);
+});
+
+it('does not let --rpo excuse a loss that replication does not explain', () => {
+  const history = withServices({ shop: usual }, { present: STORED.filter((t) => t !== 40_000) });
+  expect(judgeWith(history, {}, { userOptions: { rpoMs: 5000 } }).cause).toContain('1 write after the failover');
 });

@@ -2,6 +2,7 @@ import { formatStamp, type VersionStamp } from '../../../core/harness-version.js
 import { coded, numbers, small, soft, strong, verdictMark } from '../document/model.js';
 import type { Block, Card, Document, Section, Span } from '../document/model.js';
 import { count, duration, formatCount, VERDICT_LABELS } from '../format.js';
+import { listServiceChecklists } from '../service-checklist.js';
 import type { Cell } from './cells.js';
 import { describeActions, listItems } from './checklist.js';
 import { runIndex, verdictOf, type Found, type FoundRun, type Group, type Row, type RunIndex } from './run-index.js';
@@ -39,6 +40,7 @@ export function indexPage(found: readonly Found[], stamp: VersionStamp = {}): Do
     headline: headlineOf(index),
     blocks: [
       { cards: cards(index) },
+      listServiceChecklists(rows, (row) => linkToRun(row)),
       openRuns(index),
       groups.map(group),
       { id: 'surroundings', title: 'Versions and machine', foldedIn: ['markdown'], blocks: machines },

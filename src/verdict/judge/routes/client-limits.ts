@@ -1,0 +1,164 @@
+import { Comparison, exactly } from '../../../core/comparison.js';
+import { formatDuration } from '../../../core/units.js';
+import type { Scenario } from '../../../scenario/file/schema.js';
+import type { HarmKind } from '../../hazards/harms.js';
+import type { Analysis } from '../analysis.js';
+import { formatList, plural } from '../checks/check.js';
+import { expectedOf as findExpectedLoss } from '../checks/lost-writes.js';
+import type { UnexplainedLoss } from '../writes/client-losses.js';
+import { describeClient, type ClientOutcome } from './clients.js';
+import { isDownUnderAnyLoad, quoteLastErrors, staysDown } from './services.js';
+
+/** One thing that is expected of a client, beside what was measured. */
+export interface ClientLimit {
+  name: string;
+  expected: string;
+  measured: string;
+  /** Absent if the client has kept the limit. */
+  miss?: Miss | undefined;
+}
+
+export interface Miss {
+  /** The rest of a sentence that begins with the client's name. */
+  text: string;
+  /** A busy machine cannot explain it. */
+  isProof: boolean;
+  /** Absent where the client itself is broken. */
+  harm?: HarmKind | undefined;
+  /** By how much it missed a limit of time. */
+  excessMs?: number;
+}
+
+type Expected = NonNullable<Scenario['expect']['clients']>[string];
+
+/** The limits that apply to a client. The first one that it has missed is the gravest. */
+export function listClientLimits(client: ClientOutcome, analysis: Analysis): ClientLimit[] {
+  const { state, lost, acknowledged } = client;
+  if (state === 'unknown') return [];
+  const written = analysis.scenario.expect.clients;
+  const expected: Expected = { ...written?.['all'], ...written?.[client.name] };
+  const [recovery, loss] = [judgeRecovery(client, expected, analysis), judgeLoss(client, expected, analysis)];
+  const doubled = judgeCount('doubled', client.doubled, expected.doubled ?? exactly(0), 'failed-check');
+  // A crash or a node's refusal explains missing writes, so it comes first.
+  const explainsLoss = state === 'broken' || (client.service?.recovery?.refusal && lost !== acknowledged);
+  const limits = [
+    ...(explainsLoss ? [recovery, loss, doubled] : [loss, doubled, recovery]),
+    judgeOutage('outage', client, expected.outage),
+    judgeTime('longestHang', client.longestHangMs, findHangLimit(expected.outage, analysis)),
+    judgeOutage('excess', client, expected.excess),
+    judgeTime('longestHang', client.longestHangMs, expected.longestHang),
+    judgeCount('errors', client.errors, expected.errors, 'hang'),
+    judgeCount('inDoubt', client.inDoubt, expected.inDoubt, 'hang'),
+  ];
+  return limits.filter((limit) => limit !== null);
+}
+
+/** On a user's own cluster, the statements that a node refuses may be those of another application. */
+export function mayBeOfOthers({ service, unexplainedLoss }: ClientOutcome, { scenario }: Analysis): boolean {
+  const { refusal, after } = service?.recovery ?? {};
+  return scenario.stack.project !== undefined && refusal !== undefined && after?.failed === 0 && !unexplainedLoss;
+}
+
+function judgeRecovery(client: ClientOutcome, expected: Expected, analysis: Analysis): ClientLimit | null {
+  const { state, service, lastLines = [], unexplainedLoss } = client;
+  const name = 'recovery';
+  if (state === 'broken') {
+    const loss = service && unexplainedLoss ? `${describeUnexplainedLoss(unexplainedLoss, analysis)}; then it ` : '';
+    const quote = service ? quoteLastErrors(client) : `; its last line: ${lastLines.at(-1) ?? 'none'}`;
+    const miss = { text: `${loss}${describeClient(client)}${quote}`, isProof: true };
+    return { name, expected: 'keeps running', measured: describeClient(client), miss };
+  }
+  const mayHang = analysis.scenario.expect.drill?.hungSessions === 'any' && !staysDown(client);
+  const { recovers = mayHang && !service?.recovery?.refusal ? 'any' : true } = expected;
+  if (recovers === 'any' || mayBeOfOthers(client, analysis)) return null;
+  const hasRecovered = state === 'recovered';
+  const limit = {
+    name,
+    expected: recovers ? 'recovers' : 'stays down',
+    measured: hasRecovered ? 'recovered' : 'not recovered',
+  };
+  if (recovers === hasRecovered) return limit;
+  const miss: Miss = recovers
+    ? describeStayingDown(client, isDownUnderAnyLoad(client, analysis))
+    : { text: 'recovered, which the scenario does not expect', isProof: false, harm: 'hang' };
+  return { ...limit, miss };
+}
+
+function describeStayingDown(client: ClientOutcome, isProof: boolean): Miss {
+  return { text: describeClient(client) + quoteLastErrors(client), isProof, harm: 'hang' };
+}
+
+function judgeLoss(client: ClientOutcome, expected: Expected, analysis: Analysis): ClientLimit | null {
+  const { lost, acknowledged, unexplainedLoss } = client;
+  const failure = (text: string, harm?: HarmKind): ClientLimit => ({
+    name: 'lost',
+    expected: 'only what replication loses',
+    measured: String(lost),
+    miss: { text, isProof: true, harm },
+  });
+  if (lost === acknowledged) return failure(`reported ${acknowledged} writes, but the final leader has none`);
+  const ofLoad = findExpectedLoss(analysis);
+  // Where the load may lose nothing, neither may a client.
+  const usual = ofLoad instanceof Comparison && ofLoad.holds(0) ? ofLoad : 'any';
+  const byCount = judgeCount('lost', lost, expected.lost ?? usual, 'loss');
+  // A count in the scenario replaces the rule of replication. The span of --rpo does not.
+  const isAllowed = expected.lost === 'any' || (expected.lost && expected.lost.option === undefined);
+  if (!unexplainedLoss || isAllowed) return byCount;
+  const quote = unexplainedLoss.afterwards > 0 ? quoteLastErrors(client) : '';
+  const unexplained = failure(describeUnexplainedLoss(unexplainedLoss, analysis) + quote, 'loss');
+  return byCount?.miss ? { ...unexplained, expected: byCount.expected } : unexplained;
+}
+
+function describeUnexplainedLoss(loss: UnexplainedLoss, { leadership }: Analysis): string {
+  const { afterwards, duringOutage, earlier } = loss;
+  const parts = [
+    afterwards > 0 && `${plural(afterwards, 'write')} after the ${leadership.change ? 'failover' : 'fault'}`,
+    duringOutage > 0 && `${plural(duringOutage, 'write')} while no node took any`,
+    earlier > 0 && `${plural(earlier, 'write')} while the database lost none`,
+  ];
+  const them = afterwards + duringOutage + earlier === 1 ? 'it' : 'them';
+  const when = formatList(parts.filter((part) => part !== false));
+  return `acknowledged ${when} and never stored ${them}, which replication does not explain`;
+}
+
+/** An outage without an end keeps no upper limit. */
+function judgeOutage(name: 'outage' | 'excess', client: ClientOutcome, limit?: Comparison | 'any'): ClientLimit | null {
+  const judged = judgeTime(name, name === 'outage' ? client.outageMs : client.excessMs, limit);
+  if (!judged || client.state === 'recovered' || limit === 'any' || limit?.holds(Infinity)) return judged;
+  return { ...judged, measured: `> ${judged.measured}`, miss: describeStayingDown(client, false) };
+}
+
+/** A user's upper limit on the outage also holds for each single request, even if others were answered meanwhile. */
+function findHangLimit(outage: Comparison | 'any' | undefined, { scenario }: Analysis): Comparison | undefined {
+  const isUsers = scenario.userOptions?.rtoMs !== undefined || !(scenario.isBuiltIn ?? scenario.hasBuiltInLimit);
+  return isUsers && outage instanceof Comparison && outage.operator.startsWith('<') ? outage : undefined;
+}
+
+function judgeTime(name: string, ms: number, limit: Comparison | 'any' | undefined): ClientLimit | null {
+  if (!(limit instanceof Comparison)) return null;
+  const [expected, measured] = [limit.toString(), formatDuration(ms)];
+  if (limit.holds(ms)) return { name, expected, measured };
+  const text = describeMiss(name, measured, limit);
+  return { name, expected, measured, miss: { text, isProof: false, harm: 'hang', excessMs: ms - limit.value } };
+}
+
+function judgeCount(
+  name: string,
+  count: number | null,
+  limit: Comparison | 'any' | undefined,
+  harm: HarmKind,
+): ClientLimit | null {
+  if (count === null || !(limit instanceof Comparison)) return null;
+  const [expected, measured] = [limit.toString(), String(count)];
+  if (limit.holds(count)) return { name, expected, measured };
+  return {
+    name,
+    expected,
+    measured,
+    miss: { text: describeMiss(name, measured, limit), isProof: harm !== 'hang', harm },
+  };
+}
+
+function describeMiss(name: string, measured: string, limit: Comparison): string {
+  return `has ${name}: ${measured}, but ${limit.describeSource()} ${limit.toString()}`;
+}
