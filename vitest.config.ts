@@ -31,6 +31,7 @@ const EXCLUSIVE = tests(
   'targets-alone',
   'rootless',
   'laptop',
+  'job-in-container',
   'versions',
   'exclusive',
 );
@@ -41,7 +42,12 @@ const AUDIT_TESTS = AUDIT_FOLDERS.map((folder) => `${folder}**/*.test.ts`);
 const isOfAudit = (file: string): boolean => AUDIT_FOLDERS.some((folder) => file.startsWith(folder));
 const LEFT_OUT = SUITE === 'quick' ? AUDIT_TESTS : [];
 /** A mock does not replace a module that an earlier file has loaded, and would stay for later ones. */
-const WITH_MOCKS = ['src/infra/setup/podman.test.ts', 'src/vitest.test.ts', 'src/cli/audit/drill.test.ts'];
+const WITH_MOCKS = [
+  'src/targets/stack/unreachable.test.ts',
+  'src/infra/setup/podman.test.ts',
+  'src/vitest.test.ts',
+  'src/cli/audit/drill.test.ts',
+];
 /** These files divide their scenarios among the shards, or look for what the others left. */
 const IN_EACH_SHARD = tests('catalogue', 'release-images', 'published-bugs', 'exclusive');
 /** The slowest files, which begin first. A clean checkout has no durations of earlier runs. */

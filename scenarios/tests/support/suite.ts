@@ -26,6 +26,7 @@ export const FILES_BY_SUITE = {
     'targets',
     'targets-alone',
     'laptop',
+    'job-in-container',
     'exclusive',
     'library',
     'own-application',

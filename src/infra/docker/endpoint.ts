@@ -100,18 +100,20 @@ export function dockerodeOptions(endpoint: EngineEndpoint): Dockerode.DockerOpti
 
 /** How the harness reaches published ports of the engine's containers, and the address to bind them to. */
 export interface Reach {
+  /** This process shares the loopback on which the engine publishes. */
   isLocal: boolean;
+  /** This process runs in a container of the engine, beside the stack. */
+  isSibling?: boolean;
+  /** The network of that container, if it reaches published ports only through `relayPorts`. */
+  jobSubnet?: string;
   host: string;
-  bindAddress: '127.0.0.1' | '0.0.0.0';
+  bindAddress: string;
 }
 
 /** A value of `TESTCONTAINERS_HOST_OVERRIDE` that names no host. It keeps Testcontainers from looking for one. */
 export const NO_HOST = '0.0.0.0';
 
-/**
- * How the harness reaches containers of that engine. `TESTCONTAINERS_HOST_OVERRIDE` wins: a harness in a container has
- * the engine's socket, but not the host's loopback.
- */
+/** How the harness reaches containers of that engine, judged by its address. `TESTCONTAINERS_HOST_OVERRIDE` wins. */
 export function reachOf(endpoint: EngineEndpoint, env: Environment = process.env, sshHost?: string): Reach {
   const override = env['TESTCONTAINERS_HOST_OVERRIDE'];
   if (override && override !== NO_HOST) return { isLocal: false, host: override, bindAddress: '0.0.0.0' };

@@ -11,7 +11,7 @@ const STAMPING_MS = 1;
  * machine such as Docker Desktop's, takes the best of five requests, as NTP does.
  */
 export async function measureEngineClock(engine: Engine): Promise<ClockOffset> {
-  if (engine.isLocal && engine.kernel === release())
+  if ((engine.isLocal || engine.isSibling) && engine.kernel === release())
     return { offset: steppedSince(newClockOrigin()), unc: STAMPING_MS };
   let best = { offset: 0, unc: Number.POSITIVE_INFINITY };
   for (let round = 0; round < ROUNDS; round += 1) {

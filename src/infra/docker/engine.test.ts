@@ -14,6 +14,7 @@ async function engineWith(apiVersion: string, component = 'Engine'): Promise<str
   const version = { Version: '1.2.3', ApiVersion: apiVersion, Arch: 'amd64', Components: [{ Name: component }] };
   const answering = createServer((request, response) => {
     response.setHeader('content-type', 'application/json');
+    if (request.url?.includes('containers')) return void response.end('[]');
     response.end(JSON.stringify(request.url?.includes('version') ? version : INFO));
   });
   server = answering;

@@ -4,6 +4,7 @@ import { timeout } from '../../core/timeouts.js';
 import { waitFor, within } from '../../core/wait.js';
 import { dockerodeOptions, reachOf, resolveEndpoint, type EngineEndpoint, type Reach } from './endpoint.js';
 import { engineError } from './engine-errors.js';
+import { findReachFromContainer, isInContainer } from './job-container.js';
 import { tunnelTo } from './ssh-tunnel.js';
 
 /** The oldest supported API version: that of Docker 20.10. */
@@ -64,8 +65,16 @@ export async function connectEngine(
   const { Components = [] } = version as Partial<typeof version>;
   const product = Components.some(({ Name }) => Name === 'Podman Engine') ? 'Podman' : 'Docker';
   if (olderThan(version.ApiVersion, MINIMUM_API)) throw tooOld(`${product} ${version.Version}`, version.ApiVersion);
+  let reach = reachOf(endpoint, env, tunnel?.host);
+  if (reach.isLocal && isInContainer()) {
+    const finding = findReachFromContainer(docker, { isDesktop: info.OperatingSystem === 'Docker Desktop' });
+    const fromContainer = await within(finding, 'the Docker engine', timeoutMs).catch((error: unknown) => {
+      throw engineError(error, endpoint);
+    });
+    reach = fromContainer ?? reach;
+  }
   return {
-    ...reachOf(endpoint, env, tunnel?.host),
+    ...reach,
     docker,
     name: info.Name,
     url: endpoint.url,
@@ -109,6 +118,7 @@ interface EngineInfo {
   NCPU: number;
   MemTotal: number;
   KernelVersion: string;
+  OperatingSystem: string;
   SecurityOptions?: string[] | null;
   Swarm?: { NodeAddr: string; ControlAvailable: boolean };
 }

@@ -6,6 +6,7 @@ import type { Engine } from './engine.js';
 import { statusOf } from './engine-errors.js';
 import { runCommand } from './exec.js';
 import { newRunOwner, PROJECT, PROJECT_LABEL, RUN_LABEL, runLabelOf } from './labels.js';
+import { relayPorts } from './relay.js';
 import { listResources, removeRuns } from './sweep.js';
 
 const NUMBER = 7070;
@@ -18,7 +19,8 @@ const GREETING_MS = 2000;
  * Tries what every stack needs: a container on a bridge of its own, whose name resolves and whose published port answers.
  * @throws NotPossibleError with what is missing.
  */
-export async function tryStackNetwork({ docker, host, bindAddress }: Engine, image: string): Promise<void> {
+export async function tryStackNetwork(engine: Engine, image: string): Promise<void> {
+  const { docker, host, bindAddress } = engine;
   const runId = runLabelOf(newRunOwner(false));
   const Name = `patroni-chaos-${runId.slice(0, 8)}-trial`;
   const Labels = { [PROJECT_LABEL]: PROJECT, [RUN_LABEL]: runId };
@@ -37,6 +39,7 @@ export async function tryStackNetwork({ docker, host, bindAddress }: Engine, ima
     if (exitCode !== 0)
       throw new NotPossibleError('containers are not found by name; Podman needs aardvark-dns for that');
     const port = Number((await container.inspect()).NetworkSettings.Ports[PORT]?.[0]?.HostPort);
+    await relayPorts(engine, [port], runId);
     await retry('a greeting', () => awaitGreeting(host, port)).catch((cause: unknown) => {
       throw new NotPossibleError(`a port that the engine publishes does not answer at ${host}`, { cause });
     });

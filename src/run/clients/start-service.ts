@@ -8,6 +8,7 @@ import { timeout } from '../../core/timeouts.js';
 import { within } from '../../core/wait.js';
 import { forceRemove } from '../../infra/docker/force-remove.js';
 import { archiveOf } from '../../infra/images/archive.js';
+import { relayPorts } from '../../infra/docker/relay.js';
 import { requireDocker } from '../../infra/remote/docker.js';
 import { accessOf } from '../../scenario/clients/access.js';
 import { createOptionsOf, describeExit, type ContainerPlan } from '../../scenario/clients/container.js';
@@ -83,7 +84,8 @@ async function startContainer(
   plan: Omit<ContainerPlan, 'runId'>,
   authority: string | undefined,
 ): Promise<StartedService> {
-  const { docker, host, bindAddress } = requireDocker(run.options.engine);
+  const engine = requireDocker(run.options.engine);
+  const { docker, host, bindAddress } = engine;
   const port = `${locateService(service, process.env).port}/tcp`;
   const ports = { [port]: [{ HostIp: bindAddress, HostPort: '' }] };
   const { runId, namespace } = await joinNetwork(run, stack.cluster, ports);
@@ -113,5 +115,6 @@ async function startContainer(
   const published = NetworkSettings.Ports[port]?.[0]?.HostPort;
   // A container that has ended has no port, and no request may go to the URL's port on this machine instead.
   if (published === undefined) await within(ended, 'the end of a service without a port', timeout('engineAnswer'));
+  else run.cleanup.add('the relay of a service', await relayPorts(engine, [Number(published)], runId));
   return { stop, ended, via: { host, port: Number(published) } };
 }

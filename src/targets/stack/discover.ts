@@ -40,9 +40,12 @@ export async function discover(
   return { nodes, network: await networkOf(engine, runId) };
 }
 
-/** Where this machine reaches a published port: at the address that it is bound to, unless it is bound to all. */
-export function hostOf({ HostIp }: { HostIp: string }, { host }: Pick<Engine, 'host'>): string {
-  return EVERY_ADDRESS.includes(HostIp) ? host : HostIp;
+/** Where this machine reaches a published port: at its own address, unless it is bound as ours are, or to all. */
+export function hostOf(
+  { HostIp }: { HostIp: string },
+  { host, bindAddress }: Pick<Engine, 'host'> & Partial<Pick<Engine, 'bindAddress'>>,
+): string {
+  return EVERY_ADDRESS.includes(HostIp) || HostIp === bindAddress ? host : HostIp;
 }
 
 async function networkOf(engine: Engine, runId: string): Promise<StackNetwork> {

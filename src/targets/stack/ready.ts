@@ -17,6 +17,7 @@ import { awaitNoCluster, noClusterOf, type Member } from './no-cluster.js';
 import { DcsLooks } from './no-dcs.js';
 import { Refusals } from './refusals.js';
 import { wayPatienceMs } from './no-way.js';
+import { awaitReachable } from './unreachable.js';
 import { runAsApplication, WRITE } from './as-application.js';
 
 /** When bring-up reached each stage, in ms since it began. */
@@ -49,7 +50,7 @@ const READ = 'SELECT 1';
 /**
  * Waits for a leader, the first acknowledged write and read of a client, and until all replicas stream, the
  * consumers of the topology follow, and the routers know the roles of the servers.
- * @throws NoClusterError for a twin whose configuration prevents that.
+ * @throws NoClusterError for a twin whose configuration prevents that; as awaitReachable.
  */
 export async function awaitReady(
   engine: Engine,
@@ -66,6 +67,7 @@ export async function awaitReady(
   const end = (reason?: unknown): void => over.abort(reason);
   const refusals = new Refusals(engine.docker, cluster);
   const dcs = new DcsLooks(engine.docker, cluster);
+  if (members[0]) void awaitReachable(engine, members[0], signal).catch(end);
   if (cluster.topology.twin)
     void awaitNoCluster(engine.docker, cluster, { ...watch, refusals, dcs }, signal).then(end, end);
   try {

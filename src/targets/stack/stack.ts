@@ -7,6 +7,7 @@ import { seededRandom } from '../../core/random.js';
 import { composeUp } from './compose.js';
 import { discover } from './discover.js';
 import type { Engine } from '../../infra/docker/engine.js';
+import { relayPorts } from '../../infra/docker/relay.js';
 import type { StackImages } from '../../infra/images/images.js';
 import { stackImages } from '../../infra/setup/stack-images.js';
 import { passThroughConfig } from '../../cluster/topology/pass-through-settings.js';
@@ -104,6 +105,8 @@ export async function bringUp(options: StackOptions): Promise<Stack> {
     });
     const composeMs = performance.now() - startedAt;
     const found = await discover(engine, topology, runId);
+    const published = found.nodes.flatMap(({ ports }) => [...ports.values()].flatMap(({ port }) => port || []));
+    await relayPorts(engine, published, runId);
     const plain = {
       ...found,
       runId,

@@ -23,6 +23,7 @@ export function ownAddresses(networkId?: string, interfaces = networkInterfaces(
 export async function findBridgeObstacle(engine: Engine, gateway?: string): Promise<string | null> {
   const { url, isLocal, isRootless, kernel } = engine;
   // These rule it out even where this machine has the same address from another engine.
+  if (engine.isSibling) return 'this process runs in a container, without --network host';
   if (!isLocal) return `the engine at ${url} is on another machine`;
   if (isRootless) return `the engine at ${url} is rootless`;
   if (kernel !== release()) return `the engine at ${url} is in a virtual machine`;

@@ -12,6 +12,7 @@ import {
   RUN_LABEL,
   runLabelOf,
 } from '../../../infra/docker/labels.js';
+import { relayPorts } from '../../../infra/docker/relay.js';
 import { ensureImages } from '../../../infra/images/images.js';
 import { parseQueueUrl, type QueueAddress } from './address.js';
 import { RoundQueue } from './round-queue.js';
@@ -38,19 +39,21 @@ export async function startQueueServer(
 ): Promise<QueueAddress> {
   const { names } = await ensureImages(engine, { targets: ['patroni'], signal });
   const password = randomBytes(18).toString('base64url');
+  const runId = runLabelOf(newRunOwner(false));
   const container = await engine.docker.createContainer({
     Image: names.patroni,
     User: 'postgres',
     Entrypoint: ['bash', '-c', START],
     Env: [`QUEUE_PASSWORD=${password}`],
     ExposedPorts: { [`${PORT}/tcp`]: {} },
-    Labels: { [PROJECT_LABEL]: PROJECT, [RUN_LABEL]: runLabelOf(newRunOwner(false)), [ROLE_LABEL]: 'queue' },
+    Labels: { [PROJECT_LABEL]: PROJECT, [RUN_LABEL]: runId, [ROLE_LABEL]: 'queue' },
     HostConfig: { PortBindings: { [`${PORT}/tcp`]: [{ HostIp: bindAddress, HostPort: '' }] } },
   });
   cleanup.add('the PostgreSQL of the queue', () => forceRemove(container));
   await container.start();
   const { NetworkSettings } = await container.inspect();
   const port = Number(NetworkSettings.Ports[`${PORT}/tcp`]?.[0]?.HostPort);
+  if (host === engine.host) cleanup.add('the relay of the queue', await relayPorts(engine, [port], runId));
   const url = `postgres://postgres@${host}:${port}/postgres?sslmode=disable`;
   const address = { ...parseQueueUrl(url, { PGPASSWORD: password }), ownPassword: password };
   const look = async () => {
