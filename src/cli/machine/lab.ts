@@ -5,8 +5,7 @@ import { connectEngine, type Engine } from '../../infra/docker/engine.js';
 import { startKubeLab, type KubeLab } from '../../targets/lab/kube-lab.js';
 import { isOnBridge, removeLab, startLab, type Lab, type LabOptions } from '../../targets/lab/lab.js';
 import { DEFAULT_SHAPE, SHAPES } from '../../targets/lab/shapes.js';
-import { readHost } from '../../infra/setup/host.js';
-import { ensureSshClient } from '../../infra/setup/ssh-client.js';
+import { requireSshClient } from '../../infra/remote/ssh/client.js';
 import { interruptible } from '../interrupt.js';
 import type { CommandResult } from '../scenarios/list.js';
 import { findProgram } from '../../core/programs.js';
@@ -30,7 +29,7 @@ export async function labUpCommand({ json, kube, ...options }: LabUpOptions): Pr
       stdout: json ? formatJson(lab) : `${describeKubeLab(lab, engine)}\n`,
     };
   }
-  await ensureSshClient(readHost(), notify);
+  requireSshClient();
   const lab = await startLab(engine, options, { log: notify, signal });
   return { exitCode: ExitCode.pass, stdout: json ? formatJson(lab) : `${describeLab(lab)}\n` };
 }

@@ -49,7 +49,7 @@ export async function buildImage(engine: Engine, request: BuildRequest): Promise
     await pRetry(attempt, { retries: 1, minTimeout: 2000, shouldRetry: again });
     log?.(`built ${name} in ${formatDuration(performance.now() - startedAt)}`);
   } catch (cause) {
-    if (request.signal?.aborted) throw cause;
+    request.signal?.throwIfAborted();
     const full = diskFullError(building, cause) ?? diskFullError(building, output.slice(-LAST_LINES).join('\n'));
     if (full) throw full;
     const refusal = findRefusal(output, cause);

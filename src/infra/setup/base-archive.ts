@@ -3,6 +3,7 @@ import { chmod, readFile } from 'node:fs/promises';
 import { freemem } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
+import { EnvironmentError } from '../../core/errors.js';
 import { readMounts, type Mount } from '../../core/mounts.js';
 import { findProgram } from '../../core/programs.js';
 import { withTemporaryFolder } from '../../core/temporary-folder.js';
@@ -15,6 +16,7 @@ import { installPackages } from './packages.js';
 import { unpackPackage } from './throwaway-apt.js';
 
 const DEBIAN_ARCHIVE = 'http://archive.debian.org/debian';
+const MMDEBSTRAP_PACKAGES = ['mmdebstrap', 'debian-archive-keyring'];
 const SHARED_MEMORY = '/dev/shm';
 /** The files, apt's downloads and the archive together take about half of this. */
 const NEEDED_BYTES = 1024 ** 3;
@@ -23,38 +25,41 @@ interface ArchiveOptions {
   suite: Suite;
   info: (line: string) => void;
   signal?: AbortSignal | undefined;
+  isSetup?: boolean;
 }
 
 /**
- * Makes the files of a base image with mmdebstrap, as a tar archive. Needs no registry.
- * @throws EnvironmentError `INSTALL_*` as `installPackages`; ExecaError when mmdebstrap fails.
+ * Makes the files of a base image with mmdebstrap, as a tar archive. Needs no registry. Only set-up installs mmdebstrap.
+ * @throws EnvironmentError `INSTALL_*` as `installPackages`, `MMDEBSTRAP_MISSING`; ExecaError when mmdebstrap fails.
  */
-export async function makeBaseArchive(host: Host, { suite, info, signal }: ArchiveOptions): Promise<Buffer> {
-  if (findProgram('mmdebstrap') === null) {
-    const wanted = { packages: ['mmdebstrap', 'debian-archive-keyring'], what: 'mmdebstrap' };
-    await installPackages(host, wanted, info);
-  }
+export async function makeBaseArchive(host: Host, { suite, info, signal, isSetup }: ArchiveOptions): Promise<Buffer> {
+  if (isSetup && host.mayInstall && findProgram('mmdebstrap') === null)
+    await installPackages(host, { packages: MMDEBSTRAP_PACKAGES, what: 'mmdebstrap' }, info);
   const named = namedMirror();
   const own = host.mirror === undefined ? 'its default mirror' : "this machine's mirror";
   info(`mmdebstrap ${suite}, from ${named ?? own}`);
-  return runMmdebstrap('mmdebstrap', { ...host, mirror: named ?? host.mirror }, suite, signal).catch(
-    (error: unknown) => {
+  return withMmdebstrap(signal, (program) =>
+    runMmdebstrap(program, { ...host, mirror: named ?? host.mirror }, suite, signal).catch((error: unknown) => {
       if (suite !== 'bullseye' || signal?.aborted) throw error;
       info(`that failed; Debian 11 is leaving the mirrors, so trying ${DEBIAN_ARCHIVE}`);
-      return runMmdebstrap('mmdebstrap', { ...host, mirror: DEBIAN_ARCHIVE }, suite, signal);
-    },
+      return runMmdebstrap(program, { ...host, mirror: DEBIAN_ARCHIVE }, suite, signal);
+    }),
   );
 }
 
-/**
- * As `makeBaseArchive`, but installs nothing, so it can run while apt is busy. A missing mmdebstrap is only unpacked.
- * @throws ExecaError, also when the machine lacks what mmdebstrap depends on.
- */
-export async function makeBaseArchiveWithoutInstalling(host: Host, suite: Suite, signal: AbortSignal): Promise<Buffer> {
-  if (findProgram('mmdebstrap') !== null) return runMmdebstrap('mmdebstrap', host, suite, signal);
-  return withTemporaryFolder(async (folder) => {
-    const unpacked = await unpackPackage('mmdebstrap', { cwd: folder, cancelSignal: signal });
-    return runMmdebstrap(join(unpacked, 'usr/bin/mmdebstrap'), host, suite, signal);
+/** Unpacks a missing mmdebstrap into a temporary folder. That installs nothing, and works while apt is busy. */
+function withMmdebstrap(signal: AbortSignal | undefined, use: (program: string) => Promise<Buffer>): Promise<Buffer> {
+  if (findProgram('mmdebstrap') !== null) return use('mmdebstrap');
+  return withTemporaryFolder(async (cwd) => {
+    const options = { cwd, ...(signal && { cancelSignal: signal }) };
+    const unpacked = await unpackPackage('mmdebstrap', options).catch((cause: unknown) => {
+      throw new EnvironmentError('the base image cannot be pulled, and building it needs mmdebstrap', {
+        code: 'MMDEBSTRAP_MISSING',
+        hint: `On Debian or Ubuntu: apt-get install ${MMDEBSTRAP_PACKAGES.join(' ')}`,
+        cause,
+      });
+    });
+    return use(join(unpacked, 'usr/bin/mmdebstrap'));
   });
 }
 

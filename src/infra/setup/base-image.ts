@@ -27,6 +27,8 @@ export interface BaseImageOptions {
   signal?: AbortSignal | undefined;
   /** The files of the image, if they are already being made. */
   early?: EarlyArchive | undefined;
+  /** Only set-up may install mmdebstrap on the machine. */
+  isSetup?: boolean;
 }
 
 /**
@@ -51,7 +53,7 @@ export async function ensureBaseImage(
     if (full) throw full;
     info(`${name} cannot be pulled (${describeError(cause)}); building it with mmdebstrap`);
   }
-  await makeBaseImage(engine, host, { suite, name, info, signal, early });
+  await makeBaseImage(engine, host, { suite, name, info, signal, early, isSetup: options.isSetup ?? false });
   return 'made';
 }
 

@@ -32,8 +32,9 @@ export function obstacle(host: Host, packages: readonly string[], what: string):
   const names = packages.join(' ');
   if (!host.mayInstall) {
     const hint =
-      `Install it yourself (on Debian or Ubuntu: apt-get install ${names}), or ` + 'unset PATRONI_CHAOS_NO_INSTALL.';
-    return new EnvironmentError(`${what} is missing and PATRONI_CHAOS_NO_INSTALL=1 forbids installing it`, {
+      `Install it yourself (on Debian or Ubuntu: apt-get install ${names}), or ` +
+      'run `patroni-chaos setup` without PATRONI_CHAOS_NO_INSTALL=1.';
+    return new EnvironmentError(`${what} is missing, and this command may not install it`, {
       code: 'INSTALL_FORBIDDEN',
       hint,
     });

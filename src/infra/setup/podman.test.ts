@@ -23,7 +23,11 @@ vi.mock(import('../../core/programs.js'), async (original) => ({
   ...(await original()),
   findProgram: (name: string) => (machine.programs.includes(name) ? `/usr/bin/${name}` : null),
 }));
-vi.mock(import('./packages.js'), async (original) => ({ ...(await original()), installPackages: vi.fn() }));
+vi.mock(import('./packages.js'), async (original) => ({
+  ...(await original()),
+  installPackages: vi.fn(),
+  updateLists: vi.fn(),
+}));
 vi.mock('./daemon.js', () => ({ startDaemon: () => Promise.reject(new Error('started')) }));
 vi.mock('../docker/endpoint.js', () => ({ resolveEndpoint: () => ({ source: 'default' }) }));
 vi.mock('../docker/engine.js', async (original) => ({

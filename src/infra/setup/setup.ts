@@ -1,6 +1,6 @@
 import { execa } from 'execa';
 import { EnvironmentError } from '../../core/errors.js';
-import { makeBaseArchiveWithoutInstalling } from './base-archive.js';
+import { makeBaseArchive } from './base-archive.js';
 import { baseImageName, ensureBaseImage } from './base-image.js';
 import { composePlan, composeVersion, composeVersionOfCommand, installCompose } from './compose-plugin.js';
 import { startDaemon } from './daemon.js';
@@ -10,10 +10,9 @@ import { connectEngine, type Engine } from '../docker/engine.js';
 import type { Host } from './host.js';
 import { ensureImages, findImages, hasImage } from '../images/images.js';
 import { DEFAULT_SUITE } from '../images/packages.js';
-import { candidateVersions, installPackages, obstacle } from './packages.js';
+import { candidateVersions, installPackages, obstacle, updateLists } from './packages.js';
 import { missingBesidePodman, usesPodman } from './podman.js';
 import { findProgram } from '../../core/programs.js';
-import { ensureSshClient, hasSshClient, SSH_PACKAGES } from './ssh-client.js';
 import type { StepCheck, SetupStep } from './setup-flow.js';
 
 /**
@@ -23,7 +22,11 @@ import type { StepCheck, SetupStep } from './setup-flow.js';
 export function setupSteps(host: Host, stateDir: string, signal?: AbortSignal, engine?: Promise<Engine>): SetupStep[] {
   const connection = new Connection(engine);
   const early = new EarlyArchive((released) =>
-    makeBaseArchiveWithoutInstalling(host, DEFAULT_SUITE, signal ? AbortSignal.any([signal, released]) : released),
+    makeBaseArchive(host, {
+      suite: DEFAULT_SUITE,
+      info: () => undefined,
+      signal: signal ? AbortSignal.any([signal, released]) : released,
+    }),
   );
   return [
     engineStep(host, stateDir, connection, early),
@@ -31,7 +34,6 @@ export function setupSteps(host: Host, stateDir: string, signal?: AbortSignal, e
     composeStep(host, connection),
     baseImageStep(host, connection, early, signal),
     imagesStep(connection, signal),
-    sshStep(host),
   ];
 }
 
@@ -124,6 +126,8 @@ function commandStep(host: Host, connection: Connection): SetupStep {
       return { ok: false, why: 'there is none', plan: planTo('install docker-cli', host, ['docker-cli']) };
     },
     make: async ({ info }) => {
+      // A job's container has no package lists, and from Debian 13 on docker.io lacks the command.
+      if (obstacle(host, ['docker-cli'], 'it') === null) await updateLists(info);
       const name = (await candidateVersions(['docker-cli'])).has('docker-cli') ? 'docker-cli' : 'docker.io';
       await installPackages(host, { packages: [name], what: 'the docker command' }, info);
       return `installed: ${(await version()) ?? name}`;
@@ -146,24 +150,6 @@ function composeStep(host: Host, connection: Connection): SetupStep {
   };
 }
 
-/** Only the lab and `--ssh` need it, so a machine on which it may not be installed is ready without it. */
-function sshStep(host: Host): SetupStep {
-  return {
-    name: 'ssh command',
-    needs: [],
-    check: () => {
-      if (hasSshClient()) return Promise.resolve({ ok: true, what: 'OpenSSH' });
-      if (obstacle(host, SSH_PACKAGES, 'it'))
-        return Promise.resolve({ ok: true, what: 'none; only `lab` and --ssh need it' });
-      return Promise.resolve({ ok: false, why: 'there is none', plan: 'install openssh-client' });
-    },
-    make: async ({ info }) => {
-      await ensureSshClient(host, info);
-      return 'installed: OpenSSH';
-    },
-  };
-}
-
 function baseImageStep(
   host: Host,
   connection: Connection,
@@ -179,7 +165,7 @@ function baseImageStep(
       return { ok: false, why: `${name} is not there`, plan: 'pull it, or make it with mmdebstrap' };
     },
     make: async ({ info }) =>
-      `${await ensureBaseImage(await connection.get(), host, { info, signal, early })}: ${name}`,
+      `${await ensureBaseImage(await connection.get(), host, { info, signal, early, isSetup: true })}: ${name}`,
     release: () => early.release(),
   };
 }

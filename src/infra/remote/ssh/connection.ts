@@ -13,6 +13,7 @@ import { within } from '../../../core/wait.js';
 import { formatEndpoint } from '../../../core/route-endpoint.js';
 import { describeFailure } from '../../../core/command-failure.js';
 import { LOST } from '../shell.js';
+import { requireSshClient } from './client.js';
 
 /** A host as the user's `ssh` knows it: a destination, and perhaps a configuration file of its own. */
 export interface SshTarget {
@@ -145,6 +146,7 @@ export class SshConnection {
   }
 
   private async open(): Promise<Login> {
+    requireSshClient();
     const name = createHash('sha256').update(this.key).digest('hex').slice(0, 8);
     this.socket = join(await (folder ??= folderUntilExit()), name);
     rmSync(this.socket, { force: true });
