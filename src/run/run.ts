@@ -3,6 +3,7 @@ import { clockFrom, newClockOrigin, wallNow, type Clock, type ClockOrigin } from
 import { asChaosError, type ChaosError } from '../core/errors.js';
 import { Cleanup } from '../core/cleanup.js';
 import { sleep } from '../core/wait.js';
+import type { Cluster } from '../cluster/components/cluster.js';
 import { requireRoutesInReach } from '../cluster/components/vip/bridge-access.js';
 import { requireCapabilities } from '../scenario/faults/capabilities.js';
 import { PollRate } from '../history/poll-rate.js';
@@ -50,6 +51,8 @@ export interface RunOutcome {
   directory: string;
   /** The error that ended the run early; null if it was completed. */
   failure: ChaosError | null;
+  /** The stack that `keep` has left running. Absent if it never came up. */
+  keptCluster?: Cluster;
 }
 
 /**
@@ -80,7 +83,8 @@ export async function runScenario(options: RunOptions): Promise<RunOutcome> {
   const unwritten = await writeReports(directory, result, recorder.events, options.reproduce)
     .then(() => directory.markLatest())
     .then(() => null, asChaosError);
-  return { result, events: recorder.events, directory: directory.path, failure: failure ?? unwritten };
+  const kept = options.keep && run.cluster && { keptCluster: run.cluster };
+  return { result, events: recorder.events, directory: directory.path, failure: failure ?? unwritten, ...kept };
 }
 
 class Run implements RunState {
@@ -89,6 +93,7 @@ class Run implements RunState {
   readonly clock: Clock;
   readonly pollRate: PollRate;
   readonly view = new ClusterView();
+  cluster: Cluster | undefined;
 
   constructor(
     readonly options: RunOptions,
@@ -153,6 +158,7 @@ class Run implements RunState {
     this.enter('bring-up');
     const stack = await obtainStack(this);
     const { cluster } = stack;
+    this.cluster = cluster;
     const targets = targetsOf(cluster, scenario.stack.routes);
     const remotes = remotesOf(engine, { ...cluster, isOwnStack: !project }, project?.target.remoteOf);
     const ready = { ...stack, targets, remotes };

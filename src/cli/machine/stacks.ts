@@ -1,5 +1,4 @@
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { rmSync } from 'node:fs';
 import { formatJson } from '../json-output.js';
 import { EnvironmentError, NotPossibleError, ExitCode, messageOf, UsageError } from '../../core/errors.js';
 import { freshSeed } from '../../core/random.js';
@@ -9,7 +8,7 @@ import { removeLateResources, runsKilledInBringUp } from '../../run/stack/killed
 import { undoOfEndedRun } from '../../scenario/faults/undo/registry.js';
 import { connectEngine, type Engine } from '../../infra/docker/engine.js';
 import { sweepServices } from '../../infra/docker/services.js';
-import { canReachBridge, ownAddresses, requireRoutesInReach } from '../../cluster/components/vip/bridge-access.js';
+import { requireRoutesInReach } from '../../cluster/components/vip/bridge-access.js';
 import { provideImages } from '../../infra/setup/stack-images.js';
 import { socketFolder } from '../../infra/setup/trial-swarm.js';
 import { pinPatroniSource } from '../../infra/images/patroni-source.js';
@@ -23,11 +22,9 @@ import { targetsOf } from '../../run/load/targets.js';
 import type { WrittenPackages } from '../../cluster/topology/packages.js';
 import { refuseUnknownSettings, versionProblems } from '../../cluster/topology/versions.js';
 import type { ReplicationMode } from '../../cluster/topology/replication-modes.js';
-import { patroniNodes, type Cluster } from '../../cluster/components/cluster.js';
-import { isLeader, patroniStatus } from '../../cluster/components/patroni/client.js';
-import { containerIdOf } from '../../infra/remote/docker.js';
-import { forgetKeptStack, locateKeptStack, storeKeptStack } from '../../run/stack/kept-stack.js';
+import { forgetKeptStack, storeKeptStack } from '../../run/stack/kept-stack.js';
 import { listStackUsers } from '../../run/stack/stack-lease.js';
+import { findLeader, listApplicationUrls, nameContainers, writePasswordFile } from './stack-access.js';
 import { describeRunningStack, formatStackOptions } from './up-text.js';
 import { applySettings, makeBareScenario, stackFrom } from '../../scenario/file/stack-file.js';
 import { interruptible } from '../interrupt.js';
@@ -41,8 +38,6 @@ import { makeLeader } from '../../run/parts/first-leader.js';
 import { remotesOf, type Remotes } from '../../infra/remote/remotes.js';
 import { writeTlsFiles, type TlsFiles } from './up-tls.js';
 import type { StoredUndo } from '../../scenario/faults/undo/define-undo.js';
-import type { ConnectionStrings, TestCluster } from '../../commands/library/cluster.js';
-import { connectionStringsOf } from '../../commands/library/connection-strings.js';
 import { mergeVersions } from '../../cluster/topology/origins.js';
 import { resolveChoices } from '../../commands/request/choices.js';
 import type { StackOptions } from '../../commands/request/parts.js';
@@ -157,50 +152,10 @@ export async function upCommand(options: UpCommandOptions): Promise<CommandResul
   return { exitCode: ExitCode.pass, stdout: describeRunningStack(running) };
 }
 
-/** The application's URLs, named as in the library. The superuser's password stays in the password file. */
-function listApplicationUrls(cluster: Cluster): ConnectionStrings & Pick<TestCluster, 'routes'> {
-  const { topology, network } = cluster;
-  const hasBridge = canReachBridge(network, ownAddresses(network.id));
-  const inReach = Object.keys(topology.routes).filter((name) => hasBridge || topology.routes[name]?.vip === undefined);
-  const targets = targetsOf(cluster, inReach);
-  const { connectionString, readOnlyConnectionString, routes } = connectionStringsOf(
-    targets,
-    locateKeptStack(cluster.runId),
-  );
-  return { connectionString, readOnlyConnectionString, routes };
-}
-
-/** The name of each node's container, by the node's name. */
-async function nameContainers({ docker }: Engine, { nodes }: Cluster): Promise<Record<string, string>> {
-  const names = nodes.map(async (node) => {
-    const { Name } = await docker.getContainer(containerIdOf(node)).inspect();
-    return [node.name, Name.replace(/^\//, '')] as const;
-  });
-  return Object.fromEntries(await Promise.all(names));
-}
-
-async function findLeader(cluster: Cluster): Promise<string | null> {
-  for (const node of patroniNodes(cluster)) if (await patroniStatus(node).then(isLeader, () => false)) return node.name;
-  return null;
-}
-
 /** A run is skipped without the bridge. `up` has nothing to skip, and exits with 3. */
 function failWithoutBridge(error: unknown): never {
   if (!(error instanceof NotPossibleError && error.code === 'NO_WAY_TO_BRIDGE')) throw error;
   throw new EnvironmentError(error.message, { code: error.code, hint: error.hint ?? '', cause: error });
-}
-
-/** Writes the stack's passwords to a file for libpq, readable by its owner only. */
-function writePasswordFile(cluster: Cluster): string {
-  const file = join(locateKeptStack(cluster.runId), 'pgpass');
-  mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
-  const { app, superuser } = cluster.topology.accounts;
-  const lines = [
-    `*:*:*:${app.user}:${cluster.credentials.app}`,
-    `*:*:*:${superuser.user}:${cluster.credentials.superuser}`,
-  ];
-  writeFileSync(file, `${lines.join('\n')}\n`, { mode: 0o600 });
-  return file;
 }
 
 /**

@@ -1,14 +1,16 @@
 import { isIPv6 } from 'node:net';
-import type { Cluster, StackNode } from '../../cluster/components/cluster.js';
+import { patroniNodes, type Cluster, type StackNode } from '../../cluster/components/cluster.js';
 import { unsharedPorts } from '../../cluster/topology/ports.js';
 import { NotPossibleError } from '../../core/errors.js';
 import { formatFlags } from '../../core/shell.js';
 import { formatDuration } from '../../core/units.js';
+import { connectEngine } from '../../infra/docker/engine.js';
 import { targetsOf, type Targets } from '../../run/load/targets.js';
 import { DEFAULT_TOPOLOGY } from '../../scenario/file/schema.js';
 import { wrap } from '../../verdict/report/terminal/text.js';
+import { findLeader, listApplicationUrls, nameContainers, writePasswordFile } from './stack-access.js';
 import type { UpCommandOptions } from './stacks.js';
-import { describeTls, formatPath, type TlsFiles } from './up-tls.js';
+import { describeTls, formatPath, writeTlsFiles, type TlsFiles } from './up-tls.js';
 
 const WIDTH = 80;
 
@@ -28,9 +30,11 @@ interface RunningStack {
 export function describeRunningStack(stack: RunningStack): string {
   const { cluster, containers, leader, upMs, passwordFile, tls } = stack;
   const container = leader === null ? undefined : containers[leader];
-  const login = tls ? `. ${formatPath(tls.loginFile)}` : `export PGPASSFILE=${formatPath(passwordFile)}`;
   const commands: Record<string, string[]> = {
-    'Connect, or watch writes as an application sees them': [login, ...clientCommands(routesFor(cluster))],
+    'Connect, or watch writes as an application sees them': [
+      formatLogin(passwordFile, tls),
+      ...clientCommands(routesFor(cluster)),
+    ],
     [`It has TLS for ${tls?.servers.join(', ')}. Read it with`]: tls ? describeTls(cluster, tls) : [],
     'Break it from another terminal, with a scenario or with your tests': [
       formatRun(stack.options),
@@ -41,15 +45,41 @@ export function describeRunningStack(stack: RunningStack): string {
       : [],
     'Remove it, with its data': ['patroni-chaos down'],
   };
-  const sections = Object.entries(commands).filter(([, { length }]) => length > 0);
   return [
     `${cluster.composeProject} is up after ${formatDuration(upMs)}. ${leader ?? 'No node'} is the leader.`,
     '',
     ...listContainers(stack),
     ...describeTaken(cluster.nodes, unsharedPorts(cluster.topology)),
-    ...sections.flatMap(([title, lines]) => ['', `${title}:`, ...lines.map(fitCommand)]),
+    ...formatSections(commands),
     '',
   ].join('\n');
+}
+
+/** Writes the logins of a stack that `--keep` has left running, and returns how to connect to it. */
+export async function describeKeptStack(cluster: Cluster): Promise<string> {
+  const passwordFile = writePasswordFile(cluster);
+  const login = formatLogin(passwordFile, writeTlsFiles(cluster, passwordFile));
+  const [containers, leader] = await Promise.all([nameContainers(await connectEngine(), cluster), findLeader(cluster)]);
+  const container = containers[leader ?? patroniNodes(cluster)[0]?.name ?? ''];
+  const [psql] = clientCommands(routesFor(cluster));
+  const commands = {
+    'Connect with psql': psql === undefined ? [] : [login, psql],
+    'Connect an application': psql === undefined ? [] : [listApplicationUrls(cluster).connectionString],
+    "List the members, or read a node's log": [`docker exec ${container} patronictl list`, `docker logs ${container}`],
+    'Remove it, with its data': ['patroni-chaos down'],
+  };
+  const title = `The test cluster is still running. ${leader ?? 'No node'} is the leader.`;
+  return ['', title, ...formatSections(commands), ''].join('\n');
+}
+
+function formatLogin(passwordFile: string, tls: TlsFiles | undefined): string {
+  return tls ? `. ${formatPath(tls.loginFile)}` : `export PGPASSFILE=${formatPath(passwordFile)}`;
+}
+
+/** Each title with its commands. A title without commands is left out. */
+function formatSections(commands: Record<string, string[]>): string[] {
+  const sections = Object.entries(commands).filter(([, { length }]) => length > 0);
+  return sections.flatMap(([title, lines]) => ['', `${title}:`, ...lines.map(fitCommand)]);
 }
 
 function listContainers({ cluster: { nodes }, containers }: RunningStack): string[] {

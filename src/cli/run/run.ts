@@ -93,27 +93,30 @@ async function runSelected(
       ...progress,
       onEnd: async (job, outcome) => {
         await progress.onEnd(job, outcome);
-        const { events, ...kept } = outcome;
+        const { events, keptCluster, ...kept } = outcome;
         const summary = events && !options.json ? await summaryOf({ ...kept, events }, job.file, options) : '';
-        done.push({ ...kept, summary });
+        const access = keptCluster ? await describeAccess(keptCluster) : '';
+        if (options.json) process.stderr.write(access);
+        done.push({ ...kept, summary: options.json ? '' : summary + access });
         await writeOverview(done, overview);
       },
     });
   });
 }
 
-async function summaryOf(
-  outcome: RunOutcome,
-  file: string,
-  { keep, routes, verbose }: RunCommandOptions,
-): Promise<string> {
+async function summaryOf(outcome: RunOutcome, file: string, { routes, verbose }: RunCommandOptions): Promise<string> {
   const { result, events, directory, failure } = outcome;
   // Loaded here, so that the stack begins to come up sooner.
   const { renderSummary, renderBriefSummary } = await import('../../verdict/report/summary.js');
   const render = verbose ? renderSummary : renderBriefSummary;
   const summary = render(result, events, await summaryOptions(result, directory, file, routes));
-  const kept = keep ? '\nThe stack is left running; `patroni-chaos down` removes it.\n' : '';
-  return `${summary}${kept}${failure?.hint === undefined ? '' : `\n${fitMessage(failure.hint)}\n`}`;
+  return `${summary}${failure?.hint === undefined ? '' : `\n${fitMessage(failure.hint)}\n`}`;
+}
+
+/** An engine that has gone away must not hide the verdict. */
+async function describeAccess(cluster: NonNullable<RunOutcome['keptCluster']>): Promise<string> {
+  const { describeKeptStack } = await import('../machine/up-text.js');
+  return describeKeptStack(cluster).catch(() => '\nThe test cluster was kept; `patroni-chaos down` removes it.\n');
 }
 
 function verdictLines(outcomes: readonly Done[]): string[] {
