@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { PROXY_NAMES } from '../components/router-models.js';
 import { GB, MB, sizeSchema } from '../../core/size.js';
 
 /**
@@ -38,12 +39,13 @@ const hbaRule = z.strictObject({
     .describe('password: any method that checks a secret. invalid: a line with which PostgreSQL does not start.'),
 });
 
-/** The systemd unit that runs Patroni. */
+/** The systemd unit that runs Patroni, or one that behaves as its Compose service does. */
 export const unitSchema = z.strictObject({
   restart: z.enum(['no', 'always', 'on-success', 'on-failure', 'on-abnormal', 'on-abort', 'on-watchdog']),
   restartDelayMs: z.int().min(0).default(100),
   killMode: z.enum(['control-group', 'mixed', 'process', 'none']),
   stopTimeoutMs: z.int().min(1).optional().describe('Without it, there is no limit.'),
+  isContainer: z.boolean().optional().describe('Patroni is the only program of a container, with that restart policy.'),
   startsAtBoot: z.boolean().optional().describe('For the rules: a heal starts the node all the same.'),
 });
 
@@ -140,6 +142,10 @@ export const layoutSchema = z
       })
       .optional()
       .describe("Without checksums, initdb's own default holds."),
+    proxies: z
+      .partialRecord(z.enum(PROXY_NAMES), z.strictObject({ count: z.int().min(1), isRestarted: z.boolean() }))
+      .optional()
+      .describe('Whether your proxies are started again after a crash, where your files say so.'),
     paused: z.boolean().optional(),
     isStandbyCluster: z.boolean().optional().describe('For the rules: the twin is a primary cluster all the same.'),
     logicalSlots: z

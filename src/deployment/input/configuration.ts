@@ -61,7 +61,8 @@ export async function configurationOf(input: Input): Promise<Configuration> {
     ...boundsOf({ stack, keepalived }, resolved, config, written.commitsWait),
     addressNeedsDcs: vipManager.some((one) => needsDcs(one.config)),
     entrance: entranceOf(input),
-    knowsUnits: nodes.some((name) => stack.layout?.nodes[name]?.unit),
+    // The death of a container's only program is the death of its host, which has a drill of its own.
+    knowsUnits: nodes.map((name) => stack.layout?.nodes[name]?.unit).some((unit) => unit && !unit.isContainer),
     isStandbyCluster: stack.layout?.isStandbyCluster,
     consumerSlot: consumerSlotOf(input),
     ...written,

@@ -8,6 +8,8 @@ import type { Source } from '../../cluster/source/source.js';
 import { overruledVersions, unusedOfEnv } from '../unused-inputs.js';
 import { withEtcdOfTwin } from '../versions.js';
 import { deriveReleasedKeys, type Change } from '../../cluster/topology/changes.js';
+import type { Layout } from '../../cluster/topology/layout.js';
+import { PROXY_NAMES } from '../../cluster/components/router-models.js';
 import type { ScenarioInput } from '../../scenario/file/schema.js';
 
 export type StackInput = NonNullable<ScenarioInput['stack']>;
@@ -37,15 +39,28 @@ export function deriveTwin(source: Source, deployment: LoadedDeployment, finding
     {},
     ...parts.map(({ settings: _settings, programs: _programs, ...own }) => own),
   ) as StackInput;
+  const proxies = readProxyRestarts(deployment);
   return {
     topology: nodes.topology.name,
     profile: PROFILE,
     ...(etcd.hasOwnFiles ? withEtcdOfTwin(nodes.packages) : nodes.packages),
     ...filled({ settings: Object.assign({}, ...parts.map(({ settings }) => settings)) as SettingOverrides }),
     ...keys,
+    ...(keys.layout && proxies && { layout: { ...keys.layout, proxies } }),
     programs: parts.flatMap(({ programs = [] }) => programs),
     changes: sortDifferences(hosts ? withHostFacts(found, hosts) : found),
   };
+}
+
+/** For each proxy whose units or Compose services say so: whether all of its instances are restarted. */
+function readProxyRestarts(deployment: LoadedDeployment): Layout['proxies'] {
+  const known = PROXY_NAMES.flatMap((name) => {
+    const launches = deployment[name].instances.map(({ launch }) => launch);
+    const isRestarted = launches.length > 0 && launches.every(({ restartPolicy }) => restartPolicy?.restarts);
+    if (!isRestarted && !launches.some(({ staysDown }) => staysDown)) return [];
+    return [[name, { count: launches.length, isRestarted }] as const];
+  });
+  return known.length > 0 ? Object.fromEntries(known) : undefined;
 }
 
 /** Each difference once: first those that can change a result, then assumptions, then routine ones. */

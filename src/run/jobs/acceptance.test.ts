@@ -14,6 +14,9 @@ async function prepareOn(text: string, name: string): Promise<object> {
   return JSON.parse(JSON.stringify({ ...scenario.expect, steps: scenario.steps })) as object;
 }
 
+const withUnit = (unit: string) => `layout: { nodes: { patroni1: { unit: { ${unit} } } } }`;
+const withProxies = (proxies: string) => `layout: { proxies: { haproxy: { ${proxies} } } }`;
+
 it.each([
   ['settings: { failsafeMode: true }', 'etcd-quorum-loss', { leader: 'stays', writeOutage: '< 5s' }],
   ['settings: { primaryStartTimeout: 0 }', 'postmaster-kill', { leader: 'changes' }],
@@ -26,6 +29,11 @@ it.each([
     'leader-network-loss',
     { rejoin: { means: ['restart', 'rewind', 'basebackup'] } },
   ],
+  [withUnit('restart: no, killMode: mixed'), 'patroni-kill', { leader: 'any', steps: [{ hold: '29s' }] }],
+  [withUnit('restart: always, killMode: mixed'), 'patroni-kill', { leader: 'any', steps: [{ hold: '15s' }] }],
+  [withUnit('restart: always, killMode: process'), 'patroni-kill', { leader: 'stays', writeOutage: '< 10s' }],
+  [withProxies('count: 1, isRestarted: false'), 'haproxy-kill', { writeOutage: '< 10s' }],
+  [withProxies('count: 1, isRestarted: true'), 'haproxy-kill', { writeOutage: '> 8s' }],
 ])('fits a built-in scenario to the stack file "%s": %s', async (text, name, expected) => {
   expect(await prepareOn(text, name)).toMatchObject(expected);
 });

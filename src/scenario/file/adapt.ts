@@ -13,6 +13,7 @@ import { expectInstead, LOSS_BY_MODE, noteAdaptation, type Expectations } from '
 import type { FaultStep, Scenario } from './schema.js';
 import { isFault, singleSteps, waitsForFailover, type SingleStep } from './steps.js';
 import { topologyOf, type Topology } from '../../cluster/topology/topology.js';
+import { downtimeMs, sparesPostgres } from '../../cluster/topology/twin/unit.js';
 import { sectionOf } from '../../cluster/components/patroni/values.js';
 
 /** A built-in scenario on a user's cluster. */
@@ -63,7 +64,7 @@ export async function adaptToStackFile(scenario: Scenario, builtIn: Scenario): P
   const found = await readCase(scenario, builtIn, (await topologyOf(scenario.stack)).services);
   delete scenario.adapted;
   scenario.isBuiltIn = true;
-  for (const adapt of [...BY_SETTINGS, allowNewCopy]) adapt(found);
+  for (const adapt of [...BY_SETTINGS, byPatroniRestart, byProxyRestart, allowNewCopy]) adapt(found);
 }
 
 const BY_SETTINGS = [byTimers, byFailsafeMode, byStartTimeout, byReplication];
@@ -274,6 +275,38 @@ function byRejoin({ scenario }: Case): void {
   if (scenario.expect.rejoin === undefined) return;
   const why = 'A node has to come back, but how and how soon is up to your cluster';
   expectInstead(scenario, why, { rejoin: { means: 'any', within: '10min' } });
+}
+
+/** The built-in scenarios expect a supervisor that restarts Patroni at once, and leaves PostgreSQL running. */
+function byPatroniRestart(found: Case): void {
+  const { scenario, faults, own, dcs } = found;
+  const [step] = faults;
+  if (faults.length > 1 || step?.fault !== 'process' || step.process !== 'patroni' || step.signal !== 'kill') return;
+  const units = Object.values(scenario.stack.layout?.nodes ?? {}).flatMap(({ unit }) => unit ?? []);
+  const down = units.filter((unit) => !Number.isFinite(downtimeMs(unit)));
+  if (down.length === 0 && units.every(sparesPostgres)) return;
+  if (step.target === 'leader') {
+    const why = down.length > 0 ? 'Nothing restarts Patroni' : 'PostgreSQL ends with Patroni';
+    // The judge raises this limit to what the timers and the route allow for a failover.
+    const writeOutage = `< ${Math.max(20, own.ttl)}s`;
+    changeCourse(scenario, why, { leader: 'any', timeline: 'any', writeOutage, lostWrites: LOSS_BY_MODE });
+    // An earlier heal would hide the failover, and a second primary.
+    if (down.length > 0)
+      noteAdaptation(scenario, why, holdFor(scenario, step, reactionMs(own, dcs) + DEMOTED_WITHIN_MS));
+  }
+  if (down.length === 0) delete scenario.act;
+  else scenario.act = 'Start Patroni again, since nothing else does. Then give its unit or container a restart policy.';
+}
+
+/** If nothing restarts the only proxy, writes must not depend on the heal, which stands for a person. */
+function byProxyRestart({ scenario, faults, services }: Case): void {
+  const [step] = faults;
+  if (faults.length > 1 || step?.fault !== 'kill' || !(step.hold instanceof Duration)) return;
+  const name = PROXY_NAMES.find((role) => services.some((one) => one.name === step.target && one.role === role));
+  const proxy = name && scenario.stack.layout?.proxies?.[name];
+  if (!proxy || proxy.isRestarted || proxy.count > 1) return;
+  const why = 'Nothing restarts your only proxy, so writes have to come back before the test starts it again';
+  expectInstead(scenario, why, { writeOutage: `< ${step.hold.text}` });
 }
 
 /** Without pg_rewind, Patroni may be set to replace a diverged node's data. The node still has to come back. */

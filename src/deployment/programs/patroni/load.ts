@@ -30,7 +30,7 @@ import { PREMISE } from '../../../cluster/components/patroni/source/reasons.js';
 import { isTruthy, sectionOf, type Mapping } from '../../../cluster/components/patroni/values.js';
 import { mergeSettings, type NodeSettings } from './in-force.js';
 import { readCustomConf, readHbaFile } from './postgres-files.js';
-import { readUnitFile } from './unit.js';
+import { readRestartPolicy, readUnitFile } from './unit.js';
 import { findDevice } from './watchdog.js';
 
 const NO_LAUNCH: Launch = { program: 'patroni', files: [], env: [], fileSystem: { find: () => Promise.resolve([]) } };
@@ -136,7 +136,7 @@ async function readOtherFiles(
   const postgresql = patched(sectionOf(dynamic?.['postgresql']), sectionOf(file.values['postgresql']));
   return {
     hba: onHost ? onHost.hba : await readHbaFile(launch, postgresql),
-    unit: onHost ? onHost.unit : readUnitFile(launch, findings),
+    unit: onHost ? onHost.unit : (readUnitFile(launch, findings) ?? readRestartPolicy(launch)),
     customConf: await readCustomConf(launch, postgresql, findings),
   };
 }

@@ -22,6 +22,18 @@ export const STOP_POST = {
   affects: 'promotion',
 } as const;
 
+/** A container ends with its only program, and the kernel then kills PostgreSQL, as `KillMode=mixed` does. */
+export function readRestartPolicy({ restartPolicy, compose }: Launch): UnitFacts | undefined {
+  if (!restartPolicy) return undefined;
+  const { restarts, path, line } = restartPolicy;
+  return {
+    name: compose?.name ?? 'its container',
+    settings: { restart: restarts ? 'always' : 'no', restartDelayMs: 100, killMode: 'mixed', isContainer: true },
+    shown: {},
+    places: { 'unit.restart': { path, line } },
+  };
+}
+
 /** Reads the unit among a launch's files, with systemd's defaults. A drop-in alone does not tell enough. */
 export function readUnitFile({ files }: Launch, findings: Findings): UnitFacts | undefined {
   const directives = parseUnit(files.filter((file) => classifyFile(file) === 'unit'));

@@ -139,7 +139,8 @@ export class ProjectCopy {
       if (!isRead(key)) tree.keys?.delete(key);
     }
     definition.isPlaced = getChild(tree, 'deploy', 'placement') !== undefined;
-    keepKeys(getChild(tree, 'deploy'), /^(replicas|mode)$/);
+    keepKeys(getChild(tree, 'deploy'), /^(replicas|mode|restart_policy)$/);
+    keepKeys(getChild(tree, 'deploy', 'restart_policy'), /^condition$/);
     const isSet = (variable: string): boolean => this.variables.some((entry) => entry.name === variable);
     definition.defaults = (printTree(tree, String).match(DEFAULTED) ?? []).filter((variable) => !isSet(variable));
     keepKeys(getChild(tree, 'build'), /^(context|dockerfile|dockerfile_inline|args|target)$/);

@@ -95,8 +95,12 @@ export async function readContainer(
   if (launches.length === 0 && (isForImage || passesOn || isProxy))
     launches.push(...(await inferLaunch(container, isForImage ? argv : undefined)));
   // Swarm restarts a container by default. One with several programs may have its own supervisor.
-  const staysDown = launches.length === 1 && !passesOn && !service.isPlaced && (config.restart ?? 'no') === 'no';
-  if (staysDown && launches[0]) launches[0].staysDown = { ...place, manager: 'compose' };
+  const [only] = launches.length === 1 && !passesOn && !service.isPlaced ? launches : [];
+  const condition = config.deploy?.restart_policy && (config.deploy.restart_policy.condition ?? 'any');
+  const restarts = condition ? condition !== 'none' : (config.restart ?? 'no') !== 'no';
+  if (only && !restarts) only.staysDown = { ...place, manager: 'compose' };
+  // An image of Patroni whose start was not read, such as Spilo, may have a supervisor.
+  if (only && (isProxy || processes.length === 1)) only.restartPolicy = { ...place, restarts };
   return { launches, edits: startup.edits };
 }
 

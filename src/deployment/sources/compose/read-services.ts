@@ -51,7 +51,7 @@ interface ServiceConfig {
   container_name?: string;
   working_dir?: string;
   profiles?: string[];
-  deploy?: { replicas?: number };
+  deploy?: { replicas?: number; restart_policy?: { condition?: string } };
   scale?: number;
 }
 

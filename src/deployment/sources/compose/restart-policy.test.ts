@@ -1,0 +1,31 @@
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { composeDirectory } from '../../../core/paths.js';
+import { withTemporaryFolder } from '../../../core/temporary-folder.js';
+import { findSources } from '../folder/find-sources.js';
+import { importStack } from '../import-stack.js';
+
+/** Imports an example with two members and one HAProxy, after adding a line to each of their services. */
+function importWith(line: string) {
+  return withTemporaryFolder(async (folder) => {
+    cpSync(join(composeDirectory(), 'examples', 'lab-c'), folder, { recursive: true });
+    const file = join(folder, 'docker-compose.yml');
+    writeFileSync(file, readFileSync(file, 'utf8').replace(/^( +)command: .*$/gm, `$&\n$1${line}`));
+    const { sources } = await findSources({ paths: [folder] });
+    return (await importStack(sources)).stack.layout;
+  });
+}
+
+it.each([
+  ['', false],
+  ['restart: "no"', false],
+  ['restart: unless-stopped', true],
+  ['restart: on-failure:3', true],
+  ['deploy: { restart_policy: { condition: on-failure } }', true],
+])('keeps the restart policy "%s" of Patroni and HAProxy', async (line, isRestarted) => {
+  expect(await importWith(line)).toMatchObject({
+    nodes: { patroni1: { unit: { restart: isRestarted ? 'always' : 'no', killMode: 'mixed' } } },
+    proxies: { haproxy: { count: 1, isRestarted } },
+  });
+});
