@@ -2,7 +2,7 @@
 name: replica-kill
 title: A replica dies
 act: >
-  Nothing at once: reads move to the other replica. Bring the dead replica back, and check that it streams (`patronictl
+  Nothing at once: reads move to any other replica. Bring the dead replica back, and check that it streams (`patronictl
   list`).
 description: >
   A replica is killed with its container and started again. Writers must not notice; reads move to the other

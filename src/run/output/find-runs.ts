@@ -8,12 +8,13 @@ import type { Found, FoundRun } from '../../verdict/report/run-index/run-index.j
 import type { LoadedScenario } from '../../scenario/file/load.js';
 import { profileName } from '../../cluster/topology/profile.js';
 import { directoryName } from './directory.js';
+import { findCampaigns } from './find-campaigns.js';
 
 /** Depth of `DIR/<scenario>/<run>/`. Campaigns and other folders that are not single runs lie deeper. */
 const LEVELS = 2;
 
 /**
- * Returns every run directory in some folders: each folder itself, or up to two levels below it. Paths are relative to
+ * Returns the campaigns and the run directories in some folders, up to two levels below each. Paths are relative to
  * `from`. Of several folders, some may have no run, such as the part of a suite whose machine failed; the index says
  * so.
  * @throws UsageError RUN_DIRECTORY_INVALID if no folder has a run, or a folder does not exist.
@@ -22,7 +23,8 @@ export async function findRuns(folders: readonly string[], from: string): Promis
   const found: Found[] = [];
   for (const folder of folders) {
     if (!existsSync(folder)) throw noRuns(folder, 'no such folder');
-    const runs = await runsBelow(folder, from);
+    const campaigns = (await findCampaigns(folder)).map((one) => ({ ...one, path: pathFrom(from, one.path) }));
+    const runs = [...(await runsBelow(folder, from)), ...campaigns];
     found.push(...(runs.length > 0 ? runs : [{ path: pathFrom(from, folder), why: NO_RUN }]));
   }
   if (found.every((one) => 'why' in one && one.why === NO_RUN)) throw noRuns(folders.join(' '), NO_RUN);
@@ -127,7 +129,7 @@ function withoutCopies(found: readonly Found[]): Found[] {
 
 /** The path of a run as its result gives it. */
 function identityOf(one: Found): string {
-  if ('why' in one) return one.path;
+  if (!('result' in one)) return one.path;
   const { scenario, startedAt, seed } = one.result;
   const began = new Date(startedAt);
   return Number.isNaN(began.getTime()) ? one.path : `${scenario}/${directoryName(began, seed)}`;

@@ -30,6 +30,8 @@ import { lacksStandby } from './outage/no-standby.js';
 import { dataIn } from './rejoin/data.js';
 import { stepsIn } from './events/step-summaries.js';
 import { knownBugsOf } from './cluster/known-bugs.js';
+import { findRestartNote } from './cluster/restarts.js';
+import { describeUnsupportedPair } from '../../cluster/components/patroni/versions.js';
 import { idleUnitOf } from './cluster/supervisor.js';
 import { orElse } from './or-else.js';
 import { failoverResult, intervalOf, timingsOf } from './timings.js';
@@ -63,6 +65,8 @@ export function judge(written: Scenario, events: readonly HistoryEvent[], harnes
   const measured = orElse(() => dataIn(analysis), {});
   const knownBugs = orElse(() => knownBugsOf(analysis, checks), []);
   const outageLimitMs = findOutageLimitMs(analysis, checks);
+  const unsupportedVersions = facts.start && describeUnsupportedPair(facts.start.versions);
+  const restart = orElse(() => findRestartNote(analysis), undefined);
   const cause = causeOf(verdict, deciding, aborted);
   const failures = verdict === 'inconclusive' ? listDoubtedFailures(checks) : deciding;
   const { sentences, remedy, ...diagnosed } = aborted
@@ -107,6 +111,8 @@ export function judge(written: Scenario, events: readonly HistoryEvent[], harnes
     ...orElse(() => (analysis.holdups.length > 0 ? { holdups: [...analysis.holdups] } : {}), {}),
     ...(analysis.nodeErrors.length > 0 && { nodeErrors: [...analysis.nodeErrors] }),
     knownBugs,
+    ...(unsupportedVersions && { unsupportedVersions }),
+    ...(restart && { restart }),
     ...(scenario.stack.file === undefined ? {} : { stackFile: scenario.stack.file }),
     ...(scenario.userOptions && { userOptions: scenario.userOptions }),
     ...(scenario.stack.project === undefined ? {} : { projectOptions: scenario.stack.project.options }),

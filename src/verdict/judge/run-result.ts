@@ -10,6 +10,7 @@ import type { StepSummary } from './events/step-summaries.js';
 import type { ClientOutcome } from './routes/clients.js';
 import type { NoCluster } from '../../history/no-cluster.js';
 import type { BugOfRun } from './cluster/known-bugs.js';
+import type { RestartNote } from './cluster/restarts.js';
 import type { Adaptation } from '../../scenario/file/schema.js';
 import type { Holding } from './routes/two-holders.js';
 import type { NodeError } from './rejoin/node-errors.js';
@@ -380,6 +381,10 @@ export interface RunResult extends PackagesOfRun, VersionStamp {
   /** What the nodes logged that do not stream at the end, or did not become the primary. */
   nodeErrors?: NodeError[];
   knownBugs?: BugOfRun[];
+  /** Says that this Patroni does not support this PostgreSQL. Absent for a supported pair, and in older runs. */
+  unsupportedVersions?: string;
+  /** Absent unless a program of a user's configuration was killed that may not be restarted. */
+  restart?: RestartNote;
   /** The stack file that the command line chose. Absent where it chose none. */
   stackFile?: string;
   /** What `--config`, `--set`, `--rto` and `--rpo` said. */

@@ -109,6 +109,7 @@ function describeAnswer({ result, shown }: Run): Block[] {
     ],
     [
       isTest ? labelled('The cluster meanwhile:', `${result.headline} ${details}`) : details,
+      [result.restart?.text, result.unsupportedVersions].map((text) => text && { text, tone: 'inconclusive' }),
       tellingBugs(result).map(coded),
       hazard ? { ...labelled('Known hazard:', hazard), style: 'callout', tone: 'inconclusive' } : false,
       act && !result.isApplicationTest ? labelled('On call:', coded(act)) : false,

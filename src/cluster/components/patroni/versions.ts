@@ -22,6 +22,25 @@ export const SETTINGS_SINCE = { failsafe_mode: '3.0', member_slots_ttl: '4.0', p
 /** The first release that reads `parameters_primary`, `pg_hba_replica` and their like (#3530). */
 export const BY_ROLE_SINCE = '4.2';
 
+/** For each PostgreSQL, the first Patroni whose release notes name support for it, betas included (docs/releases.rst). */
+const SUPPORTED_SINCE: Readonly<Record<string, string>> = {
+  13: '2.0.0',
+  14: '2.1.0',
+  15: '2.1.5',
+  16: '3.0.3',
+  17: '3.3.3',
+  18: '4.0.7',
+};
+
+/** A sentence if that Patroni is older than its support for that PostgreSQL. A branch such as 3.3 means its newest release. */
+export function describeUnsupportedPair(versions: { patroni: string; postgresql: string }): string | undefined {
+  const [major = ''] = versions.postgresql.split('.');
+  const since = SUPPORTED_SINCE[major];
+  if (since === undefined || !/^\d+\.\d+/.test(versions.patroni)) return undefined;
+  if (isSince(versions.patroni, since) || since.startsWith(`${versions.patroni}.`)) return undefined;
+  return `Patroni ${versions.patroni} does not support PostgreSQL ${major}: its release notes add that in Patroni ${since}.`;
+}
+
 /** Dynamic settings that had another name before Patroni 3.0. */
 const OLD_NAMES: Readonly<Record<string, string>> = {
   primary_start_timeout: 'master_start_timeout',

@@ -119,7 +119,9 @@ function ofLoad({ stack, start, data }: Run): Texts {
 function ofPrograms({ stack, start, config }: Run): Texts {
   const roles = new Set(start.nodes.map(({ role }) => role));
   return {
-    'quick-restart': 'A Patroni that dies is restarted after 100 ms; yours may be restarted later, or never.',
+    'quick-restart':
+      !Object.values(stack.layout?.nodes ?? {}).some(({ unit }) => unit) &&
+      'A Patroni that dies is restarted after 100 ms; yours may be restarted later, or never.',
     'emulated-watchdog':
       !!stack.watchdog &&
       `The watchdog device is emulated: a reset keeps unflushed data, and the node is back after ${stack.watchdog.bootTime.text}. ` +

@@ -16,7 +16,7 @@ interface Unit {
 }
 
 /** Whether it is SIGKILL of Patroni alone, after which its supervisor decides. */
-function isLeftToSupervisor({ step }: Injection): boolean {
+export function isLeftToSupervisor({ step }: Injection): boolean {
   if (step === null) return false;
   const { killsPatroni, container, undoneInRunningNode } = traitsOf(step);
   return killsPatroni === true && container === 'runs' && !undoneInRunningNode;

@@ -1,12 +1,13 @@
 import { formatStamp, type VersionStamp } from '../../../core/harness-version.js';
 import { coded, numbers, small, soft, strong, verdictMark } from '../document/model.js';
 import type { Block, Card, Document, Section, Span } from '../document/model.js';
-import { count, duration, formatCount, VERDICT_LABELS } from '../format.js';
+import { count, duration, formatCount, formatVersions, VERDICT_LABELS } from '../format.js';
 import { listServiceChecklists } from '../service-checklist.js';
 import type { Cell } from './cells.js';
 import { describeActions, listItems } from './checklist.js';
 import { runIndex, verdictOf, type Found, type FoundRun, type Group, type Row, type RunIndex } from './run-index.js';
-import { describeEarlier, describeSpan, headlineOf, surroundings, totals } from './totals.js';
+import { describeSubject, isAcceptanceTest, listDifferences, nameConfiguration } from './subject.js';
+import { describeEarlier, describeSpan, headlineOf, isPassAssumed, surroundings, totals } from './totals.js';
 
 /** The tables of all groups have the same columns. */
 const STYLE = `
@@ -33,18 +34,26 @@ export function indexPage(found: readonly Found[], stamp: VersionStamp = {}): Do
     columns: ['versions', 'profile', 'machine', 'kept up', ...numbers('runs')],
     cells: surroundings(index).map((one) => [one.versions, one.profile, one.machine, one.keptUp, count(one.runs)]),
   };
+  const results = rows.map(({ result }) => result);
+  const name = isAcceptanceTest(results) ? 'Patroni acceptance test' : '';
   return {
-    title: `${VERDICT_LABELS[verdict]} ${formatCount(rows.length, 'run')}`,
+    title: `${VERDICT_LABELS[verdict]} ${name || formatCount(rows.length, 'run')}`,
     verdict: { label: VERDICT_LABELS[verdict], tone: verdict },
-    subject: soft([describeSpan(index), ...formatStamp(stamp)].filter(Boolean).join(' · ')),
+    subject: [
+      name && [strong(name), ' '],
+      soft([describeSpan(index), ...formatStamp(stamp)].filter(Boolean).join(' · ')),
+    ],
     headline: headlineOf(index),
     blocks: [
-      { cards: cards(index) },
+      rows.length > 0 && { cards: cards(index) },
+      describeSubject(results),
       listServiceChecklists(rows, (row) => linkToRun(row)),
       openRuns(index),
-      groups.map(group),
+      listCampaigns(index),
+      groups.map((one, place) => group(one, place, rows)),
+      listDifferences(results),
       { id: 'surroundings', title: 'Versions and machine', foldedIn: ['markdown'], blocks: machines },
-      small(`${LEGEND} ${describeEarlier(index)}`),
+      rows.length > 0 && small(`${LEGEND} ${describeEarlier(index)}`),
     ],
     style: STYLE,
   };
@@ -84,6 +93,7 @@ function beyondCard(name: string, value: number, beyond: number, note: string): 
 function openRuns({ open, unreadable }: RunIndex): Section {
   const cause = ({ isPlanted, result }: Row): Block => [
     isPlanted ? 'This bug was planted and not found.' : (result.cause ?? result.headline),
+    result.restart?.text,
     result.remedy !== undefined && soft([strong('Remedy.'), ' ', coded(result.remedy)]),
     result.act ? soft([strong('On call.'), ' ', coded(result.act)]) : false,
   ];
@@ -94,18 +104,44 @@ function openRuns({ open, unreadable }: RunIndex): Section {
   return { id: 'open', title: 'Did not pass', blocks: { columns: ['', 'scenario', 'cause'], cells } };
 }
 
-function group({ title, rows }: Group, place: number): Section {
+function listCampaigns({ campaigns }: RunIndex): Section {
+  const cells = campaigns.map(({ path, campaign: { scenario, startedAt, verdict, headline } }) => [
+    verdictMark(verdict),
+    { text: scenario, href: `${path}/report.html` },
+    coded(headline),
+    startedAt.slice(0, 16).replace('T', ' '),
+  ]);
+  const columns = ['verdict', 'scenario', 'result', 'started (UTC)'];
+  return { id: 'campaigns', title: 'Campaigns', blocks: { columns, cells } };
+}
+
+/** What tells a row from the other rows of its scenario; empty if there are none. */
+function describeVariant({ result }: Row, all: readonly Row[]): string {
+  const same = all.map((row) => row.result).filter(({ scenario }) => scenario === result.scenario);
+  const parts = [nameConfiguration, ({ versions }: Row['result']) => formatVersions(versions)];
+  return parts
+    .filter((describe) => same.some((other) => describe(other) !== describe(result)))
+    .map((describe) => describe(result))
+    .join(' · ');
+}
+
+function group({ title, rows }: Group, place: number, all: readonly Row[]): Section {
   const cells = rows.map((row): Block[] => {
     const { result, isPlanted, isAsExpected } = row;
     const earlier = row.earlier.map((run) => [' ', linkToRun(run, VERDICT_LABELS[run.result.verdict])]);
     const onCall: Block = { title: 'on call', foldedIn: ['html'], blocks: coded(result.act ?? '') };
     const items = listItems(result);
     return [
-      isPlanted && isAsExpected ? verdictMark('pass', 'FOUND') : verdictMark(result.verdict),
+      [
+        isPlanted && isAsExpected ? verdictMark('pass', 'FOUND') : verdictMark(result.verdict),
+        isPassAssumed(row) && small({ text: 'if restarted', tone: 'inconclusive' }),
+      ],
       [
         linkToRun(row),
         result.title,
+        small(describeVariant(row, all)),
         small(describeActions(result)),
+        result.restart && small({ text: result.restart.text, tone: 'inconclusive' }),
         onCall,
         earlier.length > 0 && small(['earlier:', earlier]),
       ],

@@ -191,6 +191,43 @@ describe('its page and its summary', () => {
   });
 });
 
+describe('a page that can be handed in', () => {
+  const page = (...found: Found[]) => toMarkdown(indexPage(found));
+
+  it('names the test, the configuration, its differences and the versions', () => {
+    const changes = [{ at: 'db1.yml:7', was: 'pre_promote', why: 'left out' }];
+    const own = { stackFile: 'orders.yaml', tags: ['acceptance'], changes };
+    const md = page(...['a', 'b', 'c'].map((scenario) => run(passed, { ...own, scenario })));
+    for (const text of ['Patroni acceptance test', 'orders.yaml', 'db1.yml:7', 'ttl 20 s', 'No RTO or RPO was given'])
+      expect(md).toContain(text);
+    expect(page(run(passed))).not.toContain('acceptance');
+  });
+
+  it('names a pair of releases that Patroni does not support', () => {
+    const versions = { ...passed.versions, patroni: '2.1.3', postgresql: '17.6' };
+    expect(page(run(passed, { versions }))).toContain('Patroni 2.1.3 does not support PostgreSQL 17');
+  });
+
+  it('marks a pass that assumes a restart', () => {
+    const md = page(run(passed, { restart: { isAssumed: true, text: 'It assumes a supervisor.' } }));
+    for (const text of ['1 pass assumes that', 'if restarted', 'It assumes a supervisor.']) expect(md).toContain(text);
+  });
+
+  it('tells two rows of one scenario apart', () => {
+    const rows = page(run(passed), run(passed, { stackFile: 'orders.yaml' }, 'leader-kill/2'))
+      .split('\n')
+      .filter((line) => line.includes('[leader-kill]'));
+    expect(rows).toEqual([expect.stringContaining('built-in, profile fast'), expect.stringContaining('orders.yaml')]);
+  });
+
+  it('counts a campaign', () => {
+    const campaign = { scenario: 'leader-kill', startedAt: '', verdict: 'fail', headline: 'It got slower.' } as const;
+    const found = [run(passed), { path: 'leader-kill/campaigns/1', campaign }];
+    expect(runIndex(found).verdict).toBe('fail');
+    expect(page(...found)).toContain('(leader-kill/campaigns/1/report.html) | It got slower.');
+  });
+});
+
 describe('run.json of an index', () => {
   it('is read as it was written', () => {
     expect(parseResult(JSON.stringify(passed))).toEqual({ result: JSON.parse(JSON.stringify(passed)) as RunResult });

@@ -2,13 +2,19 @@ import { brokenPartOfRun } from '../../judge/cluster/broken-part.js';
 import { BROKEN_PARTS, type BrokenPart, type RunResult, type Verdict } from '../../judge/run-result.js';
 
 /** What a folder of runs contains. */
-export type Found = FoundRun | UnreadableRun;
+export type Found = FoundRun | UnreadableRun | FoundCampaign;
 
 export interface FoundRun {
   /** The run directory, relative to the index: `leader-kill/20260101T120000Z-42`. */
   path: string;
   hasReport: boolean;
   result: RunResult;
+}
+
+/** The newest campaign of a scenario. */
+export interface FoundCampaign {
+  path: string;
+  campaign: { scenario: string; startedAt: string; verdict: Verdict; headline: string };
 }
 
 /** A run directory without a readable result. */
@@ -36,6 +42,7 @@ export interface RunIndex {
   /** Runs that are not as expected, including planted bugs that were not found. */
   open: Row[];
   unreadable: UnreadableRun[];
+  campaigns: FoundCampaign[];
   /** All runs that count, grouped by the broken part; unexpected results come first in each group. */
   groups: Group[];
   rows: Row[];
@@ -65,10 +72,16 @@ export function runIndex(found: readonly Found[]): RunIndex {
   const unreadable = found.filter((one) => 'why' in one).sort((a, b) => compare(a.path, b.path));
   const rows = countedRows(found.filter((one) => 'result' in one));
   const open = rows.filter(({ isAsExpected }) => !isAsExpected);
-  const verdicts: Verdict[] = [...open.map(verdictOf), ...unreadable.map(() => 'error' as const)];
+  const campaigns = found.filter((one) => 'campaign' in one).sort((a, b) => compare(a.path, b.path));
+  const verdicts: Verdict[] = [
+    ...open.map(verdictOf),
+    ...unreadable.map(() => 'error' as const),
+    ...campaigns.map(({ campaign }) => campaign.verdict),
+  ];
   return {
     open: open.toSorted((a, b) => rank(verdictOf(a)) - rank(verdictOf(b))),
     unreadable,
+    campaigns,
     groups: groupsOf(rows),
     rows,
     verdict: WORST_FIRST.find((verdict) => verdicts.includes(verdict)) ?? 'pass',

@@ -7,7 +7,13 @@ import type { Row, RunIndex } from './run-index.js';
 export function headlineOf(index: RunIndex): string {
   const usual = index.rows.filter(({ isPlanted }) => !isPlanted);
   const planted = index.rows.filter(({ isPlanted }) => isPlanted);
-  const sentences = [passedSentence(usual), plantedSentence(planted), unreadableSentence(index.unreadable.length)];
+  const sentences = [
+    passedSentence(usual),
+    describeAssumed(usual),
+    describeCampaigns(index),
+    plantedSentence(planted),
+    unreadableSentence(index.unreadable.length),
+  ];
   return sentences.filter((sentence) => sentence !== '').join(' ');
 }
 
@@ -20,6 +26,22 @@ function passedSentence(rows: readonly Row[]): string {
     return many === 0 ? [] : [`${count(many)} ${verdict}`];
   });
   return `${count(passed)} of ${formatCount(rows.length, 'run')} passed: ${others.join(', ')}.`;
+}
+
+/** Whether a run passed on a restart that the user's files do not show. */
+export function isPassAssumed({ result }: Row): boolean {
+  return result.verdict === 'pass' && result.restart?.isAssumed === true;
+}
+
+function describeAssumed(rows: readonly Row[]): string {
+  const { length } = rows.filter(isPassAssumed);
+  if (length === 0) return '';
+  return `${formatCount(length, 'pass assumes', 'passes assume')} that a killed program is restarted.`;
+}
+
+function describeCampaigns({ campaigns }: RunIndex): string {
+  const passed = campaigns.filter(({ campaign }) => campaign.verdict === 'pass').length;
+  return campaigns.length === 0 ? '' : `${count(passed)} of ${formatCount(campaigns.length, 'campaign')} passed.`;
 }
 
 function plantedSentence(rows: readonly Row[]): string {
@@ -148,7 +170,7 @@ export function describeEarlier({ rows }: RunIndex): string {
   });
   const verb = earlier.length === 1 ? 'does' : 'do';
   return (
-    `Of several runs of a scenario the newest counts: ${formatCount(earlier.length, 'earlier run')} ${verb} not ` +
+    `Of several runs of a scenario with the same configuration and versions, the newest counts: ${formatCount(earlier.length, 'earlier run')} ${verb} not ` +
     `(${counts.join(', ')}).`
   );
 }

@@ -1,0 +1,22 @@
+import { expect, it } from 'vitest';
+import { describeUnsupportedPair } from './versions.js';
+
+it.each([
+  ['2.1.3', '17.6', '3.3.3'],
+  ['2.0.2', '15.14', '2.1.5'],
+  ['3.3.11', '18.0', '4.0.7'],
+  ['3.2', '17', '3.3.3'],
+])('says that Patroni %s does not support PostgreSQL %s', (patroni, postgresql, since) => {
+  expect(describeUnsupportedPair({ patroni, postgresql })).toContain(`add that in Patroni ${since}.`);
+});
+
+it.each([
+  ['3.3.3', '17.6'],
+  ['4.0.10', '18.0'],
+  ['3.3', '17'],
+  ['2.0.2', '13.23'],
+  ['4.1.0', '19.0'],
+  ['', ''],
+])('says nothing of Patroni "%s" with PostgreSQL "%s"', (patroni, postgresql) => {
+  expect(describeUnsupportedPair({ patroni, postgresql })).toBeUndefined();
+});

@@ -1,0 +1,63 @@
+import { PROXY_NAMES } from '../../../cluster/components/router-models.js';
+import { programTitle } from '../../../cluster/components/process-models.js';
+import { downtimeMs } from '../../../cluster/topology/twin/unit.js';
+import { formatBound } from '../../../core/units.js';
+import type { Analysis } from '../analysis.js';
+import type { Injection } from '../events/injections.js';
+import { isLeftToSupervisor } from './supervisor.js';
+
+/** What started a killed program again in a twin, if that may differ from the user's cluster. */
+export interface RestartNote {
+  /** The user's files do not say whether the program is restarted, so the result holds only if it is. */
+  isAssumed: boolean;
+  text: string;
+}
+
+/** The note on the first program that the run killed; undefined unless it ran on a user's configuration. */
+export function findRestartNote(analysis: Analysis): RestartNote | undefined {
+  const { file, changes, project } = analysis.scenario.stack;
+  if (project || (file === undefined && changes === undefined)) return undefined;
+  return analysis.injections
+    .filter(({ effective }) => effective)
+    .map((injection) => describePatroniRestart(injection, analysis) ?? describeProxyRestart(injection, analysis))
+    .find(Boolean);
+}
+
+function describePatroniRestart(injection: Injection, { scenario }: Analysis): RestartNote | undefined {
+  if (!isLeftToSupervisor(injection)) return undefined;
+  const unit = scenario.stack.layout?.nodes[injection.node]?.unit;
+  if (!unit) {
+    const text =
+      'This result assumes that a supervisor restarts Patroni at once and leaves PostgreSQL running. ' +
+      'Your configuration does not say whether one does.';
+    return { isAssumed: true, text };
+  }
+  if (Number.isFinite(downtimeMs(unit))) return undefined;
+  return { isAssumed: false, text: `Nothing restarts Patroni in your configuration. ${describeHeal(injection)}` };
+}
+
+function describeProxyRestart(injection: Injection, { scenario, facts }: Analysis): RestartNote | undefined {
+  const { step, node } = injection;
+  const isProcessKill = step?.fault === 'process' && step.signal === 'kill';
+  const role = facts.start?.nodes.find(({ name }) => name === node)?.role;
+  const killed = isProcessKill ? step.process : step?.fault === 'kill' && role;
+  const proxy = PROXY_NAMES.find((name) => name === killed);
+  if (!proxy) return undefined;
+  const isRestarted = scenario.stack.layout?.proxies?.[proxy]?.isRestarted;
+  if (isRestarted) return undefined;
+  const [title, inTest] = [
+    programTitle(proxy),
+    isProcessKill ? 'The test restarted it at once.' : describeHeal(injection),
+  ];
+  return isRestarted === false
+    ? { isAssumed: false, text: `Nothing restarts ${title} in your configuration. ${inTest}` }
+    : {
+        isAssumed: true,
+        text: `This result assumes that something restarts ${title}, which your configuration does not show. ${inTest}`,
+      };
+}
+
+function describeHeal({ beganMs, healing }: Injection): string {
+  const after = healing ? `after ${formatBound(Math.round((healing.t - beganMs) / 1000) * 1000)}` : 'at its end';
+  return `The test started it again ${after}.`;
+}
