@@ -6,7 +6,7 @@ import { listServiceChecklists } from '../service-checklist.js';
 import type { Cell } from './cells.js';
 import { describeActions, listItems } from './checklist.js';
 import { runIndex, verdictOf, type Found, type FoundRun, type Group, type Row, type RunIndex } from './run-index.js';
-import { describeSubject, isAcceptanceTest, listDifferences, nameConfiguration } from './subject.js';
+import { describeSubject, formatLimits, isAcceptanceTest, listDifferences, nameConfiguration } from './subject.js';
 import { describeEarlier, describeSpan, headlineOf, isPassAssumed, surroundings, totals } from './totals.js';
 
 /** The tables of all groups have the same columns. */
@@ -118,7 +118,11 @@ function listCampaigns({ campaigns }: RunIndex): Section {
 /** What tells a row from the other rows of its scenario; empty if there are none. */
 function describeVariant({ result }: Row, all: readonly Row[]): string {
   const same = all.map((row) => row.result).filter(({ scenario }) => scenario === result.scenario);
-  const parts = [nameConfiguration, ({ versions }: Row['result']) => formatVersions(versions)];
+  const parts: ((one: Row['result']) => string)[] = [
+    nameConfiguration,
+    (one) => formatLimits(one) || 'no limits',
+    (one) => formatVersions(one.versions),
+  ];
   return parts
     .filter((describe) => same.some((other) => describe(other) !== describe(result)))
     .map((describe) => describe(result))

@@ -220,6 +220,13 @@ describe('a page that can be handed in', () => {
     expect(rows).toEqual([expect.stringContaining('built-in, profile fast'), expect.stringContaining('orders.yaml')]);
   });
 
+  it('names the limits, and lets no run without them replace one that missed them', () => {
+    const missed = run(failed, { userOptions: { rtoMs: 30_000, rpoMs: 0 } });
+    const later = run(passed, { startedAt: '2025-11-03T10:00:00.000Z' }, 'leader-kill/2');
+    expect(page(missed)).toContain('RTO 30s, RPO 0, in addition');
+    expect(runIndex([missed, later]).verdict).toBe('fail');
+  });
+
   it('counts a campaign', () => {
     const campaign = { scenario: 'leader-kill', startedAt: '', verdict: 'fail', headline: 'It got slower.' } as const;
     const found = [run(passed), { path: 'leader-kill/campaigns/1', campaign }];

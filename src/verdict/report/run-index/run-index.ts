@@ -99,10 +99,10 @@ function countedRows(runs: readonly FoundRun[]): Row[] {
   const same = new Map<string, FoundRun[]>();
   const newest = new Map<string, string>();
   for (const run of runs.toSorted((a, b) => compare(b.result.startedAt, a.result.startedAt))) {
-    const { scenario, profile, replication, versions, stackFile, projectOptions, startedAt } = run.result;
+    const { scenario, profile, replication, versions, stackFile, projectOptions, userOptions, startedAt } = run.result;
     // Each failover that `watch` saw happened once, and none takes the place of another.
     const event = profile === WATCHED ? startedAt : '';
-    const subject = JSON.stringify([scenario, profile, replication, stackFile, projectOptions, event]);
+    const subject = JSON.stringify([scenario, profile, replication, stackFile, projectOptions, userOptions, event]);
     // A run whose stack never came up knows no versions: its repetition, which is newer, takes its place.
     const key = versions.patroni === '' ? (newest.get(subject) ?? subject) : `${subject} ${JSON.stringify(versions)}`;
     if (!newest.has(subject)) newest.set(subject, key);

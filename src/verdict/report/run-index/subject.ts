@@ -1,4 +1,5 @@
 import { describeUnsupportedPair } from '../../../cluster/components/patroni/versions.js';
+import { formatObjective } from '../../../scenario/file/user-options.js';
 import type { RunResult } from '../../judge/run-result.js';
 import { countChanges, formatRoutineChanges, groupedChanges } from '../changes.js';
 import { coded, small, strong, type Block, type Row, type Section } from '../document/model.js';
@@ -31,7 +32,7 @@ export function isAcceptanceTest(results: readonly RunResult[]): boolean {
 export function nameConfiguration(result: RunResult): string {
   const { stackFile, projectOptions, replication } = result;
   if (projectOptions !== undefined) return `${formatProfile(result)}: ${projectOptions}`;
-  const name = stackFile ?? `built-in, ${formatProfile(result)}`;
+  const name = `${stackFile === undefined ? 'built-in, ' : ''}${formatProfile(result)}`;
   return replication === undefined ? name : `${name}, ${replication} replication`;
 }
 
@@ -53,7 +54,7 @@ export function describeSubject(results: readonly RunResult[]): Section {
         unsupported.map((text) => strong(text, 'inconclusive')),
       ],
     ],
-    ['Limits', results.length > 0 && listDistinct(formatLimits).map(coded)],
+    ['Limits', results.length > 0 && listDistinct(describeLimits).map(coded)],
     ['Test cluster', changes && { text: `${changes}, listed at the end`, anchor: 'differences' }],
     [
       'Not covered',
@@ -72,8 +73,16 @@ function formatSettings(results: readonly RunResult[]): string {
   }).join(' · ');
 }
 
-function formatLimits(_result: RunResult): string {
-  return NO_LIMITS;
+/** "RTO 30s, RPO 0"; empty without either. */
+export function formatLimits({ userOptions: { rtoMs, rpoMs } = {} }: RunResult): string {
+  return Object.entries({ RTO: rtoMs, RPO: rpoMs })
+    .flatMap(([name, ms]) => (ms === undefined ? [] : `${name} ${formatObjective(ms)}`))
+    .join(', ');
+}
+
+function describeLimits(result: RunResult): string {
+  const limits = formatLimits(result);
+  return limits === '' ? NO_LIMITS : `${limits}, in addition to what each scenario expects`;
 }
 
 /** How the test cluster differs from each of the user's configurations. */

@@ -170,7 +170,7 @@ export function describeEarlier({ rows }: RunIndex): string {
   });
   const verb = earlier.length === 1 ? 'does' : 'do';
   return (
-    `Of several runs of a scenario with the same configuration and versions, the newest counts: ${formatCount(earlier.length, 'earlier run')} ${verb} not ` +
+    `Of several runs of a scenario with the same configuration, limits and versions, the newest counts: ${formatCount(earlier.length, 'earlier run')} ${verb} not ` +
     `(${counts.join(', ')}).`
   );
 }
