@@ -45,6 +45,7 @@ const LEFT_OUT = SUITE === 'quick' ? AUDIT_TESTS : [];
 const WITH_MOCKS = [
   'src/targets/stack/unreachable.test.ts',
   'src/infra/setup/podman.test.ts',
+  'src/infra/setup/without-mmdebstrap.test.ts',
   'src/vitest.test.ts',
   'src/cli/audit/drill.test.ts',
 ];
