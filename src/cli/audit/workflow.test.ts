@@ -7,10 +7,10 @@ import { program } from '../program.js';
 
 interface Workflow {
   env?: Record<string, string>;
-  jobs: Record<string, { steps: { run?: string }[] }>;
+  jobs?: Record<string, { steps: { run?: string }[] }>;
 }
 
-const page = readFileSync(join(packageRoot(), 'docs/guides/ci.md'), 'utf8');
+const page = ['ci', 'ci-audit'].map((name) => readFileSync(join(packageRoot(), `docs/guides/${name}.md`))).join('\n');
 const sample = join(packageRoot(), 'compose/examples/failover-tests/.github/workflows/failover.yml');
 const quoted = [...page.matchAll(/^```yaml\n(.*?)^```$/gms)].map(([, text = '']) => text);
 const texts = [readFileSync(sample, 'utf8'), ...quoted];
@@ -18,7 +18,7 @@ const workflows = texts.map((text) => parse(text) as Workflow);
 
 /** The arguments of each call of patroni-chaos in a job. */
 function callsIn(job: string): string[][] {
-  const { env = {}, jobs = {} } = workflows.find((workflow) => job in workflow.jobs) ?? {};
+  const { env = {}, jobs = {} } = workflows.find((workflow) => job in (workflow.jobs ?? {})) ?? {};
   const script = (jobs[job]?.steps ?? []).map(({ run = '' }) => run).join('\n');
   const expanded = script.replaceAll('\\\n', ' ').replace(/\$(\w+)/g, (text, name: string) => env[name] ?? text);
   return [...expanded.matchAll(/(?:^|\s|\.bin\/)patroni-chaos ([^\n|]+)/g)].map(([, call = '']) =>

@@ -24,6 +24,6 @@ const REMEDIES = {
 export function missingBesidePodman(part: keyof typeof REMEDIES, host: { isRoot: boolean }): EnvironmentError {
   return new EnvironmentError(`${REMEDIES[part](host)}. Set-up installs no Docker beside Podman.`, {
     code: 'PODMAN_NOT_READY',
-    hint: '`audit --static` needs no engine. For the rest, see docs/guides/install.md#podman.',
+    hint: '`audit --static` needs no engine. For the rest, see docs/reference/platforms.md#podman.',
   });
 }
