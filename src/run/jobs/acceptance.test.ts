@@ -32,7 +32,7 @@ it.each([
   [withUnit('restart: no, killMode: mixed'), 'patroni-kill', { leader: 'any', steps: [{ hold: '29s' }] }],
   [withUnit('restart: always, killMode: mixed'), 'patroni-kill', { leader: 'any', steps: [{ hold: '15s' }] }],
   [withUnit('restart: always, killMode: process'), 'patroni-kill', { leader: 'stays', writeOutage: '< 10s' }],
-  [withProxies('count: 1, isRestarted: false'), 'haproxy-kill', { writeOutage: '< 10s' }],
+  [withProxies('count: 1, isRestarted: false'), 'haproxy-kill', { writeOutage: 'none' }],
   [withProxies('count: 1, isRestarted: true'), 'haproxy-kill', { writeOutage: '> 8s' }],
 ])('fits a built-in scenario to the stack file "%s": %s', async (text, name, expected) => {
   expect(await prepareOn(text, name)).toMatchObject(expected);

@@ -298,15 +298,15 @@ function byPatroniRestart(found: Case): void {
   else scenario.act = 'Start Patroni again, since nothing else does. Then give its unit or container a restart policy.';
 }
 
-/** If nothing restarts the only proxy, writes must not depend on the heal, which stands for a person. */
+/** If nothing restarts the only proxy, the heal stands for a person, and its time says nothing of the cluster. */
 function byProxyRestart({ scenario, faults, services }: Case): void {
   const [step] = faults;
-  if (faults.length > 1 || step?.fault !== 'kill' || !(step.hold instanceof Duration)) return;
+  if (faults.length > 1 || step?.fault !== 'kill') return;
   const name = PROXY_NAMES.find((role) => services.some((one) => one.name === step.target && one.role === role));
   const proxy = name && scenario.stack.layout?.proxies?.[name];
   if (!proxy || proxy.isRestarted || proxy.count > 1) return;
-  const why = 'Nothing restarts your only proxy, so writes have to come back before the test starts it again';
-  expectInstead(scenario, why, { writeOutage: `< ${step.hold.text}` });
+  const why = 'Nothing restarts your only proxy, so any outage would last until a person starts it';
+  expectInstead(scenario, why, { writeOutage: 'none' });
 }
 
 /** Without pg_rewind, Patroni may be set to replace a diverged node's data. The node still has to come back. */
