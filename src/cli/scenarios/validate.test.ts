@@ -77,6 +77,11 @@ it('checks a scenario on the cluster that the options choose', async () => {
   expect((await validateCommand({ files, set: ['synchronous_mode=quorum'] })).exitCode).toBe(0);
 });
 
+it('warns of a PostgreSQL that the chosen Patroni does not support', async () => {
+  const { stdout } = await validateCommand({ files: ['leader-kill'], versions: { patroni: 'bookworm' } });
+  expect(stdout).toContain('leader-kill: warning: Patroni 3.0.2 does not support PostgreSQL 17');
+});
+
 it('warns that a release is unchecked where there is no engine', async () => {
   const { stdout } = await validateCommand({ files: ['leader-kill'], versions: { patroni: '3.9.9' } });
   expect(stdout).toContain('leader-kill: warning: it is not known whether patroni 3.9.9 exists');

@@ -10,13 +10,14 @@ import { parseStack } from '../../scenario/file/stack-file.js';
 import { topologyOf } from '../../cluster/topology/topology.js';
 import type { CommandResult } from './list.js';
 import { fitMessage } from '../messages.js';
-import { findOrigin, findPatroniRelease, isRelease } from '../../infra/images/packages.js';
+import { findOrigin, findPatroniRelease, findPostgresqlMajor, isRelease } from '../../infra/images/packages.js';
 import type { StackOptions } from '../../commands/request/parts.js';
 import { resolveChoices } from '../../commands/request/choices.js';
 import { loadToRun, type Choices } from '../../scenario/file/to-run.js';
 import { printMessage } from '../run/screen.js';
 import { summarizeConfig } from '../run/config-summary.js';
 import { resolveStack } from '../../cluster/topology/resolve-stack.js';
+import { describeUnsupportedPair } from '../../cluster/components/patroni/versions.js';
 
 interface ValidateOptions extends StackOptions {
   /** Paths or names of scenarios, or paths of stack files. */
@@ -97,6 +98,9 @@ async function loadAlone(choices: Choices): Promise<Scenario['stack']> {
 async function checkCluster(name: string, stack: Scenario['stack'], asksForReleases: boolean): Promise<string[]> {
   await resolveStack(stack);
   const warnings = asksForReleases ? await checkReleases(name, stack) : [];
+  const versions = { patroni: findPatroniRelease(stack), postgresql: String(findPostgresqlMajor(stack)) };
+  const unsupported = stack.patroniSource === undefined ? describeUnsupportedPair(versions) : undefined;
+  if (unsupported !== undefined) warnings.push(unsupported);
   return [...(await dumpNeedsOf(stack)).warnings, ...warnings.map((text) => `${name}: warning: ${text}`)];
 }
 

@@ -13,7 +13,9 @@ export function groupedChanges(all: Changes): { why: string; lines: Changes }[] 
 /** One line for all other differences; empty without any. */
 export function formatRoutineChanges(changes: Changes): string {
   const count = changes.filter(({ routine }) => routine).length;
-  return count === 0 ? '' : `${count} routine, such as addresses, accounts, paths and logging: see the stack file`;
+  return count === 0
+    ? ''
+    : `${count} routine, such as addresses, accounts, paths and logging: see \`changes\` in run.json`;
 }
 
 /**
