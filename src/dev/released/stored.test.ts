@@ -40,11 +40,14 @@ function fieldsLost(before: unknown, now: unknown) {
   return [...new Set(fieldsOf(before))].filter((field) => !kept.has(field));
 }
 
-function unpackRun(release: string) {
+function unpackRun(release: string, folder = '.') {
   const reports = mkdtempSync(join(tmpdir(), 'released-'));
   const run = join(reports, 'small', 'one');
-  for (const file of ['scenario.yaml', 'run.json']) cpSync(storedPath(release, file), join(run, file));
-  writeFileSync(join(run, 'history.ndjson'), gunzipSync(readFileSync(storedPath(release, 'history.ndjson.gz'))));
+  for (const file of ['scenario.yaml', 'run.json']) cpSync(storedPath(release, `${folder}/${file}`), join(run, file));
+  writeFileSync(
+    join(run, 'history.ndjson'),
+    gunzipSync(readFileSync(storedPath(release, `${folder}/history.ndjson.gz`))),
+  );
   return { reports, run };
 }
 
@@ -80,6 +83,15 @@ describe.each(RELEASES)('what %s stored', (release) => {
     expect(baseline).toMatchObject(storedJson(release, 'baseline.json') as object);
     expect(differencesFrom(await readCampaign(storedPath('25b2268', 'campaign.json')), baseline)).toEqual([]);
   });
+});
+
+it('a run of 4a6b0fd6 with a service is judged as it was, although it has no proof of recovery', async () => {
+  const { run } = unpackRun('4a6b0fd6', 'service');
+  expect((await rejudgeCommand(run)).exitCode).toBe(0);
+  const before = storedJson('4a6b0fd6', 'service/run.json') as RunResult;
+  const now = JSON.parse(readFileSync(join(run, 'run.json'), 'utf8')) as RunResult;
+  expect(now.clients).toMatchObject(before.clients ?? []);
+  expect(fieldsLost(before, now)).toEqual([]);
 });
 
 it('the documents of 9d1bcd09 keep the version that recorded them', async () => {
