@@ -1,7 +1,6 @@
 import { PROXY_NAMES } from '../../../cluster/components/router-models.js';
 import { programTitle } from '../../../cluster/components/process-models.js';
 import { downtimeMs } from '../../../cluster/topology/twin/unit.js';
-import { formatBound } from '../../../core/units.js';
 import type { Analysis } from '../analysis.js';
 import type { Injection } from '../events/injections.js';
 import { isLeftToSupervisor } from './supervisor.js';
@@ -57,7 +56,7 @@ function describeProxyRestart(injection: Injection, { scenario, facts }: Analysi
       };
 }
 
-function describeHeal({ beganMs, healing }: Injection): string {
-  const after = healing ? `after ${formatBound(Math.round((healing.t - beganMs) / 1000) * 1000)}` : 'at its end';
+function describeHeal({ effective, healing }: Injection): string {
+  const after = effective && healing ? `after ${Math.round((healing.t - effective.t) / 1000)} s` : 'at its end';
   return `The test started it again ${after}.`;
 }

@@ -11,7 +11,7 @@ import { describeEarlier, describeSpan, headlineOf, isPassAssumed, surroundings,
 
 /** The tables of all groups have the same columns. */
 const STYLE = `
-h2 .soft{font-weight:400;font-size:14px;margin-left:4px}#surroundings th{white-space:nowrap}
+h2 .soft{font-weight:400;font-size:14px;margin-left:4px}#surroundings th,#campaigns :is(th,a){white-space:nowrap}
 [id^=runs] table{table-layout:fixed}[id^=runs] th:nth-child(1){width:126px}[id^=runs] th:nth-child(2){width:26%}
 td .rows{margin:0;gap:0 8px;grid-template-columns:72px 1fr;font-size:13px}
 td:first-child>b{white-space:nowrap;font-size:13px}td>span{font-weight:600}td p,td .legend{margin:0}
@@ -19,7 +19,7 @@ td details{font-size:13px}td summary{color:var(--soft)}#open p{margin:4px 0 0}#o
 @media screen and (max-width:720px){#open td:nth-child(2){min-width:0}
 :is([id^=runs],#open) .stack td:nth-child(2)::before{display:none}}
 @media print{.cards{grid-template-columns:repeat(5,1fr)}td details{display:none}[id^=runs] th:nth-child(1){width:84px}
-[id^=runs] :is(td,th,dt,.rows,.legend,b){font-size:10px!important}td .rows{grid-template-columns:52px 1fr;gap:0 4px}}
+:is([id^=runs],#differences) :is(td,th,dt,.rows,.legend,b){font-size:10px!important}td .rows{grid-template-columns:58px 1fr;gap:0 4px}}
 `;
 
 const LEGEND =
@@ -35,7 +35,7 @@ export function indexPage(found: readonly Found[], stamp: VersionStamp = {}): Do
     cells: surroundings(index).map((one) => [one.versions, one.profile, one.machine, one.keptUp, count(one.runs)]),
   };
   const results = rows.map(({ result }) => result);
-  const name = isAcceptanceTest(results) ? 'Patroni acceptance test' : '';
+  const name = isAcceptanceTest(results) ? `Patroni acceptance test, ${formatCount(rows.length, 'run')}` : '';
   return {
     title: `${VERDICT_LABELS[verdict]} ${name || formatCount(rows.length, 'run')}`,
     verdict: { label: VERDICT_LABELS[verdict], tone: verdict },
