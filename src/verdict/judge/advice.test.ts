@@ -38,7 +38,7 @@ it('a pass with lost writes says why they are allowed, and how to forbid them', 
   const judgeLoss = (lost: number, lostWrites: 0 | '< 9' | { async: 'bounded' }) =>
     judge(scenario({ expect: { leader: 'changes', writeOutage: 'any', lostWrites } }), leaderKill({ lost }).events());
   expect(tellRun(judgeLoss(3, { async: 'bounded' }))).toMatch(
-    /were lost\. Asynchronous replication allows the loss, and synchronous_mode prevents it\..*expect\.lostWrites to 0/,
+    /were lost\. Asynchronous replication allows the loss, and synchronous_mode prevents it\..*--rpo 0/,
   );
   expect(tellRun(judgeLoss(3, '< 9'))).toContain('The scenario allows the loss (< 9)');
   expect(tellRun(judgeLoss(0, '< 9'))).not.toContain('allows');
