@@ -96,7 +96,8 @@ function describeResult(
     return ['Nothing was written.', describeLeader(analysis)];
   if (facts.acks.length === 0)
     return ['No write was acknowledged in the whole run.', describeCancelled(analysis.cancelled)];
-  const isBusy = !isMachineNamed && wasTimedWhileBusy(analysis.machine, analysis.outage.all);
+  const outages = analysis.outage.all;
+  const isBusy = !isMachineNamed && outages.length > 0 && wasTimedWhileBusy(analysis.machine, outages);
   const remarks = [describeOutageLimit(analysis, checks), isBusy && 'on a busy machine'].filter(Boolean);
   const clauses = [
     splitBrain.all.witness && 'two nodes took writes (split-brain)',

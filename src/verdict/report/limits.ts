@@ -46,7 +46,8 @@ function toRows(checks: readonly Check[], cause: string | null, shown: Shown): L
     const { name, verdict, expected, measured, evidence, found, doubts = [], limits = [] } = check;
     const isDoubtSaid = doubts.some((doubt) => isSaid(doubt.reason));
     const whole = found && isDoubtSaid ? found.reason : check.reason;
-    const reason = whole === undefined || isSaid(whole) ? undefined : whole;
+    const isNew = whole !== undefined && !isSaid(whole);
+    const reason = isNew ? `${whole === check.reason ? '' : 'Undecided. Found: '}${whole}` : undefined;
     said.push(reason ?? '');
     const hasTable = verdict !== 'pass' && evidence.some((id) => shown.has(id));
     const links = hasTable ? { text: 'evidence', anchor: formatCheckAnchor(check) } : linkEvents(evidence, shown);
