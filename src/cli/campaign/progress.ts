@@ -76,7 +76,7 @@ function describeRound(cell: string, round: Round): { name: string; outcome: str
   const { verdict, harmlessCut, leftOut, doubts = [] } = round;
   const cut = harmlessCut && `longest harmless cut ${duration(harmlessCut.longestMs)}`;
   const measured = cut ?? `writes down ${formatRoundOutages(round)}`;
-  const outcome = [verdict, measured, isBusy(round) && 'busy machine', leftOut !== null && 'not counted'];
+  const outcome = [verdict, measured, isBusy(round) && 'busy', leftOut !== null && 'not counted'];
   const cause = doubts.find(({ miss }) => miss)?.miss ?? round.cause;
   return { name: `${cell} round ${round.round}`.trim(), outcome: outcome.filter(Boolean).join(', '), cause };
 }

@@ -27,7 +27,7 @@ describe('the analysis of a campaign', () => {
     ]);
     expect(verdict).toBe('pass');
     expect(counts).toMatchObject({ asked: 12, done: 12, pass: 12, counted: 12 });
-    expect(headline).toBe('Median write outage: 22.6 s (at most 23.1 s). 12 of 12 rounds passed.');
+    expect(headline).toBe('Writes were down for 22.6 s in the median of 12 rounds, and at most 23.1 s.');
   });
 
   it('leaves a round that could not measure out of the distribution, and says so', () => {
@@ -35,11 +35,11 @@ describe('the analysis of a campaign', () => {
       ...twelve(),
       roundByHand(13, 99_000, { verdict: 'inconclusive', cause: 'The harness was late.', leftOut: 'harness-health' }),
     ];
-    const { analysis, verdict, counts, headline } = analyse(campaignByHand([cellByHand(rounds)]));
+    const { analysis, verdict, counts, details } = analyse(campaignByHand([cellByHand(rounds)]));
     expect(analysis[0]?.distributions[0]).toMatchObject({ n: 12, maxMs: 23_100 });
     expect(counts).toMatchObject({ done: 13, inconclusive: 1, counted: 12 });
     expect(verdict).toBe('inconclusive');
-    expect(headline).toContain('12 of 13 rounds passed, 1 inconclusive, 1 not in the distributions.');
+    expect(details).toContain('12 of 13 rounds passed, 1 inconclusive, 1 left out of the statistics.');
   });
 
   it('keeps the long outage of a failed round in the distribution', () => {
@@ -54,7 +54,7 @@ describe('the analysis of a campaign', () => {
     expect(analyse(campaignByHand([cellByHand([failed])])).verdict).toBe('error');
     const cut = analyse(campaignByHand([cellByHand(twelve())], { runs: 20, state: 'interrupted' }));
     expect(cut.verdict).toBe('inconclusive');
-    expect(cut.headline).toContain('12 of 20 rounds passed, 8 not run');
+    expect(cut.details).toContain('12 of 20 rounds passed, 8 not run');
     expect(analyse(campaignByHand([cellByHand([])])).headline).toContain('No round measured a write outage.');
   });
 });

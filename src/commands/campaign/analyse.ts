@@ -1,16 +1,14 @@
 import { stampVersion } from '../../core/harness-version.js';
 import { packageVersion } from '../../core/paths.js';
-import { describeRepeats } from '../../run/jobs/repeats.js';
 import { effectsOf } from './effects.js';
 import { compareHosts, withoutOddHosts } from './hosts.js';
 import { listMeasures, measured, type Measured } from './measures.js';
 import { quantile, quantileInterval } from './stats/quantile.js';
 import { isBusy, neverCameBack } from './round.js';
 import { routeDistributionsOf } from './route-analysis.js';
-import { headlineOf } from './format-measures.js';
+import { summarizeCampaign } from './headline.js';
 import { commonVersions } from './versions.js';
 import { markIncomparableRounds } from './comparable-rounds.js';
-import { describeLoad, findSettledLoad } from './settled-load.js';
 import {
   type Campaign,
   type CampaignResult,
@@ -40,9 +38,6 @@ export function analyse(
     cells.flatMap(({ rounds }) => rounds),
     campaign.runs * campaign.cells.length,
   );
-  const repeats = describeRepeats(cells.flatMap(({ rounds }) => rounds));
-  const load = findSettledLoad(campaign);
-  const lowered = load === undefined ? [] : [`The load was ${describeLoad(load)}.`];
   const effects = effectsOf({ ...campaign, cells });
   const lacksAnswer =
     campaign.state === 'interrupted' ||
@@ -52,20 +47,14 @@ export function analyse(
   const stored = { ...campaign };
   // The rounds decide this list again.
   delete stored.recordedBy;
-  return {
+  const result = {
     ...stored,
     ...stampVersion(
       packageVersion(),
       campaign.cells.flatMap(({ rounds }) => rounds),
     ),
     versions: commonVersions(campaign),
-    verdict: ending.error === undefined ? verdictOf(counts, comparison, lacksAnswer) : 'error',
-    headline: [
-      ...(ending.baselineNotSaved ? [`${ending.baselineNotSaved}.`] : []),
-      headlineOf(analysis, counts, comparison, effects, cells),
-      ...lowered,
-      ...repeats,
-    ].join(' '),
+    verdict: ending.error === undefined ? verdictOf(counts, comparison, lacksAnswer) : ('error' as const),
     counts,
     analysis,
     effects,
@@ -73,6 +62,7 @@ export function analyse(
     comparison,
     ...ending,
   };
+  return { ...result, ...summarizeCampaign({ ...result, cells }) };
 }
 
 /**

@@ -41,16 +41,16 @@ describe('a baseline', () => {
     const flapping = changed(same, ({ writeOutageMs: ms }) => ({
       writeOutages: { count: 2, longestMs: ms ?? 0, totalMs: (ms ?? 0) + 18_000, downAtEnd: false },
     }));
-    const { verdict, headline } = compared(single(flapping), before);
+    const { verdict, headline, details } = compared(single(flapping), before);
     expect(verdict).toBe('fail');
-    expect(headline).toMatch(/further outages: 40\.\d s in all.*Regression/);
+    expect(`${headline} ${details}`).toMatch(/^Regression.*further outages: 40\.\d s in all/);
   });
 
   it('keeps a hiccup out of its answer', () => {
     const stalling = changed(same, ({ writeOutageMs: ms }) => ({
       writeOutages: { count: 2, longestMs: ms ?? 0, totalMs: (ms ?? 0) + 300, downAtEnd: false },
     }));
-    expect(compared(single(stalling), before).headline).not.toContain('further outages');
+    expect(compared(single(stalling), before).details).not.toContain('further outages');
   });
 
   it('catches lost writes, and does not pass one great loss', () => {
@@ -110,7 +110,7 @@ describe('a campaign without an answer', () => {
   it('does not warn of timers that a round found to be others', () => {
     const timers = { ttlMs: 30_000, loopWaitMs: 5000, retryTimeoutMs: 10_000 };
     const text = toMarkdown(campaignPage(analyse(single([roundByHand(1, 33_000, { timers })]))));
-    expect(text).toContain('30 / 5 / 10 s');
+    expect(text).toMatch(/ttl 30 s, loop.?_wait 5 s, retry.?_timeout 10 s/);
     expect(text).not.toContain('short test timers');
   });
 });

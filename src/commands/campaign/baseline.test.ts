@@ -61,7 +61,7 @@ describe('the comparison with a baseline', () => {
       /^Not compared: 2 rounds without writes to the end\. No regression: /,
     );
     const { headline, verdict } = analyse(campaign, comparison);
-    expect(headline).toMatch(/^Writes never came back in 2 rounds\. Median write outage: /);
+    expect(headline).toMatch(/^Writes never came back in 2 rounds\.$/);
     expect(verdict).toBe('fail');
   });
 

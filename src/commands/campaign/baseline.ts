@@ -177,7 +177,29 @@ function confirmRegression(after: Cell, before: Cell, max: MaxRegression, compar
     };
   const summary = 'Busy rounds show a regression, which further rounds have not confirmed.';
   const roundsToConfirm = lacking > 0 ? open.slice(0, lacking) : open;
-  return { ...first, outcome: 'inconclusive', roundsToConfirm, summary, sentence: `${summary} ${first.sentence}` };
+  return {
+    ...first,
+    outcome: 'inconclusive',
+    ...leaveOpen(first),
+    roundsToConfirm,
+    summary,
+    sentence: `${summary} ${first.sentence}`,
+  };
+}
+
+/** The parts of a comparison, without the claim of a regression. */
+function leaveOpen({ outageOutcome, lossOutcome, clients }: CellComparison): Partial<CellComparison> {
+  const open = (outcome: ComparisonOutcome): ComparisonOutcome => (outcome === 'none' ? outcome : 'inconclusive');
+  const ofClients = clients?.map((one) => ({
+    ...one,
+    outcome: open(one.outcome),
+    outageOutcome: open(one.outageOutcome),
+  }));
+  return {
+    outageOutcome: open(outageOutcome),
+    lossOutcome: open(lossOutcome),
+    ...(ofClients && { clients: ofClients }),
+  };
 }
 
 function compareCell(after: Cell, before: Cell, max: MaxRegression, comparisons: number): CellComparison {
@@ -211,14 +233,19 @@ function compareCell(after: Cell, before: Cell, max: MaxRegression, comparisons:
     before: old.length,
     hasOthers: others.length + oddClients.length > 0,
   });
-  const where = [
-    after.name === '' ? '' : `${after.name}: `,
-    ...oddClients.map((client) => `${client.outcome === 'regression' ? 'Regression: ' : ''}${client.summary}. `),
-    ...uncompared.map((rounds) => `Not compared: ${rounds}. `),
-    ...others.map(
-      (other) => `${other.outcome === 'regression' ? 'Regression' : 'More rounds are needed'}: ${other.text}. `,
-    ),
-  ].join('');
+  const findings = [
+    ...oddClients.map(({ outcome: own, summary: text }) => ({
+      outcome: own,
+      text: own === 'regression' ? `Regression: ${text.charAt(0).toLowerCase()}${text.slice(1)}` : text,
+    })),
+    ...uncompared.map((rounds) => ({ outcome: 'inconclusive', text: `Not compared: ${rounds}` })),
+    ...others.map(({ outcome: own, text }) => ({
+      outcome: own,
+      text: `${own === 'regression' ? 'Regression' : 'More rounds are needed'}: ${text}`,
+    })),
+    { outcome: found, text: summary },
+  ];
+  const where = after.name === '' ? '' : `${after.name}: `;
   return {
     cell: after.name,
     baselineRounds: old.length,
@@ -226,13 +253,14 @@ function compareCell(after: Cell, before: Cell, max: MaxRegression, comparisons:
     baselineP50Ms,
     p50Ms: quantile(now, 0.5),
     measure,
+    outageOutcome: found,
     lossOutcome,
     allowedMs: allowed,
     changes,
     ...(clients.length > 0 && { clients }),
     outcome,
-    sentence: `${where}${summary} (${numbers}).`,
-    summary: `${where}${summary}.`,
+    sentence: `${where}${findings.map(({ text }) => text).join('. ')} (${numbers}).`,
+    summary: `${where}${findings.find((one) => one.outcome === outcome)?.text}.`,
   };
 }
 
@@ -268,7 +296,7 @@ function describeComparison(
       return { summary: `Regression: ${change}, more than ${limit}`, numbers };
     case 'none':
       return {
-        summary: `${hasOthers ? 'Apart from that,' : 'No regression:'} ${change ? `${change},` : `any change of ${nameTotal(measure)} is`} within ${limit}`,
+        summary: `${hasOthers ? 'Apart from that,' : 'No regression:'} ${change ? `${change},` : `any change of ${nameTotal(measure)} against the baseline is`} within ${limit}`,
         numbers,
       };
     case 'inconclusive':

@@ -65,6 +65,17 @@ export const hostFactsSchema = z.object({
   baselineDurationMs: z.number().optional(),
 });
 
+const limitSchema = z.object({
+  /** `name` is that of the check, unless the check has several limits, such as those of each client. */
+  check: z.string(),
+  name: z.string(),
+  verdict: z.enum(['pass', 'fail', 'inconclusive']),
+  expected: z.string(),
+  measured: z.string(),
+  /** A busy machine left it undecided, and the repeats met it. */
+  isRefuted: z.boolean().optional(),
+});
+
 /** One run of a round. */
 const attemptSchema = z.object({
   /** From 1, within the cell. */
@@ -102,6 +113,10 @@ const attemptSchema = z.object({
   isDisturbed: z.boolean().optional(),
   /** The checks that a busy machine left undecided. `miss`: what a check found that would otherwise have failed. */
   doubts: z.array(z.object({ check: z.string(), miss: z.string().optional() })).optional(),
+  /** The limits at the top of its report. Absent in older campaigns. */
+  limits: z.array(limitSchema).optional(),
+  /** The upper limit on its write outage, if that is a time. */
+  outageLimitMs: z.number().optional(),
   /** How many failovers it had. Absent in older campaigns. */
   failovers: z.int().optional(),
   /** As in run.json. */
@@ -225,6 +240,7 @@ export const campaignSchema = z.object({
 export type HostFacts = z.infer<typeof hostFactsSchema>;
 export type Attempt = z.infer<typeof attemptSchema>;
 export type Round = z.infer<typeof roundSchema>;
+export type RoundLimit = z.infer<typeof limitSchema>;
 export type RoundRoute = z.infer<typeof routeSchema>;
 export type Cell = z.infer<typeof cellSchema>;
 export type Campaign = z.infer<typeof campaignSchema>;
@@ -292,6 +308,7 @@ export interface ClientComparison {
   p50Ms: number | null;
   allowedMs: number;
   change: Shift | null;
+  outageOutcome: ComparisonOutcome;
   /** The worst of its outage, its recovery and its lost writes. */
   outcome: ComparisonOutcome;
   /** `summary` is the clause that decided the outcome, and `sentence` has all of them. */
@@ -306,6 +323,8 @@ export interface CellComparison {
   baselineP50Ms: number | null;
   p50Ms: number | null;
   measure: Total;
+  /** Of `measure` alone. */
+  outageOutcome: ComparisonOutcome;
   /** Of lost writes alone. `outcome` is the worst of all that is compared. */
   lossOutcome: ComparisonOutcome;
   /** The allowed increase of the measure. */
@@ -316,7 +335,7 @@ export interface CellComparison {
   clients?: ClientComparison[];
   /** Busy rounds that have to be repeated before a regression counts. */
   roundsToConfirm?: number[];
-  /** `sentence` has the numbers, `summary` does not. */
+  /** `summary` is the one sentence that explains the outcome. `sentence` has all findings, and the numbers. */
   sentence: string;
   summary: string;
 }
@@ -335,7 +354,9 @@ export interface Comparison {
 /** A campaign with its derived results. */
 export interface CampaignResult extends Campaign {
   verdict: 'pass' | 'fail' | 'inconclusive' | 'error';
+  /** The result in one sentence, and what else happened. */
   headline: string;
+  details: string;
   counts: Counts;
   /** In the order of `cells`. */
   analysis: { cell: string; counts: Counts; distributions: Distribution[]; routes?: RouteDistribution[] }[];

@@ -1,6 +1,6 @@
 import { formatDuration } from '../../core/units.js';
 import type { Campaign, Cell, ClientComparison, ComparisonOutcome, Round } from './campaign.js';
-import { formatChange, formatInterval } from './format-measures.js';
+import { formatChange } from './format-measures.js';
 import { compareLosses, describeLosses } from './lost-writes.js';
 import { listSamples, valuesOf } from './measures.js';
 import { allowedMs, findWorst, judgeShift, type MaxRegression } from './regression.js';
@@ -91,7 +91,7 @@ function compareOutage({ name, comparisons, ...cells }: Sides, max: MaxRegressio
         text: `The outage of ${name} was not compared: it recovered in too few rounds`,
       };
     const outcome = judgeShift(shift, allowed);
-    const limit = `the ${formatDuration(allowed)} that are allowed (95 % CI ${formatInterval(shift.interval)})`;
+    const limit = `the ${formatDuration(allowed)} that are allowed`;
     const texts = {
       none: `Any change of the outage of ${name} is within ${limit}`,
       regression: `The outage of ${name} was ${formatChange(shift.estimate)} than in the baseline, more than ${limit}`,
@@ -99,7 +99,7 @@ function compareOutage({ name, comparisons, ...cells }: Sides, max: MaxRegressio
     };
     return { outcome, text: texts[outcome] };
   })();
-  return { finding, baselineP50Ms, p50Ms, allowedMs: allowed, change: shift };
+  return { finding, baselineP50Ms, p50Ms, allowedMs: allowed, change: shift, outageOutcome: finding.outcome };
 }
 
 function compareRecovery({ name, before, after, comparisons }: Sides): Finding[] {

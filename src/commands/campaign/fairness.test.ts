@@ -57,7 +57,7 @@ describe('a round on a busy machine', () => {
     const campaign = makeMatrix(markBusy(roundsAround(2500, 12), 8), roundsAround(2500, 12));
     expect(analyse(campaign)).toMatchObject({ counts: { busy: 8, counted: 24 }, effects: [{ isDifferent: false }] });
     const { terminal, page } = render(campaign);
-    expect(terminal).toMatch(/~{8}✓{4} .*\n +~ on a busy machine: rounds 1, 2, 3, 4, 5, 6, 7, 8\n/);
+    expect(terminal).toMatch(/~{8}✓{4} .*\n +~ passed on a busy machine\n/);
     expect(page.match(/>busy</g)).toHaveLength(8);
   });
 
@@ -107,7 +107,7 @@ describe('a round on a busy machine', () => {
 describe('a difference', () => {
   it('is not claimed if its interval includes zero', () => {
     for (const text of Object.values(render(makeMatrix(roundsAround(2500, 8), roundsAround(2560, 8, { seed: 2 }))))) {
-      expect(text).toContain('No difference between the settings was found.');
+      expect(text).toContain('no difference between the settings was found.');
       expect(text).not.toMatch(/longer|shorter|\+60 ms|with loop_wait/);
     }
   });

@@ -1,12 +1,8 @@
 import { formatDuration } from '../../core/units.js';
-import { formatList } from '../../verdict/judge/checks/check.js';
 import { formatOutages } from '../../verdict/judge/outage/outage-totals.js';
 import { duration, formatCount } from '../../verdict/report/format.js';
 import { excludesZero, type ConfidenceInterval } from './stats/quantile.js';
-import { describeRoutesDown } from './route-analysis.js';
-import { NO_CUT } from './comparable-rounds.js';
-import { describeExtraOutages } from './extra-outages.js';
-import type { CampaignResult, Cell, Comparison, Counts, Effect, Measure, Round, Total } from './campaign.js';
+import type { CampaignResult, Counts, Measure, Round, Total } from './campaign.js';
 
 /** The vocabulary of the campaign's reports. */
 
@@ -47,9 +43,9 @@ function signed(ms: number): string {
 }
 
 /** A difference in a table. It has a figure only if its interval excludes zero. */
-export function formatDifference(ms: number, interval: ConfidenceInterval): string {
+export function formatDifference(ms: number, interval: ConfidenceInterval, none = 'none found'): string {
   if (excludesZero(interval)) return signed(ms);
-  return interval.low === null ? NO_FIGURE : 'none found';
+  return interval.low === null ? NO_FIGURE : none;
 }
 
 /** "3 rounds against 12". */
@@ -85,7 +81,7 @@ export function formatCounts(counts: Counts): string {
     counts.done < counts.asked ? `${counts.asked - counts.done} not run` : '',
   ].filter((text) => text !== '');
   if (counts.busy > 0) others.push(`${counts.busy} on a busy machine`);
-  if (counts.done > counts.counted) others.push(`${counts.done - counts.counted} not in the distributions`);
+  if (counts.done > counts.counted) others.push(`${counts.done - counts.counted} left out of the statistics`);
   return [`${counts.pass} of ${formatCount(counts.asked, 'round')} passed`, ...others].join(', ');
 }
 
@@ -98,45 +94,14 @@ export function formatRoundOutages({ writeOutages, writeOutageMs }: Round): stri
 export function describeCause({ verdict, cause, leftOut }: Pick<Round, 'verdict' | 'cause' | 'leftOut'>): string {
   if (leftOut === null) return cause ?? '';
   // A failed round counts by itself: it is left out for another reason, such as its host.
-  if (verdict === 'fail' && cause !== null) return `${cause} Not in the distributions: ${leftOut}`;
-  return `not in the distributions: ${cause ?? leftOut}`;
-}
-
-/** The result in one sentence. */
-export function headlineOf(
-  analysis: CampaignResult['analysis'],
-  counts: Counts,
-  comparison: Comparison | null,
-  effects: readonly Effect[],
-  cells: readonly Cell[],
-): string {
-  const lacksCuts =
-    counts.counted === 0 && cells.some(({ rounds }) => rounds.some(({ leftOut }) => leftOut === NO_CUT));
-  const compared = (comparison?.cells ?? []).filter(({ outcome }) => outcome === comparison?.outcome);
-  return [
-    ...(counts.neverBack > 0 ? [`Writes never came back in ${formatCount(counts.neverBack, 'round')}.`] : []),
-    ...describeRoutesDown(analysis),
-    ...describeUncompared(analysis, effects),
-    lacksCuts ? 'No round measured a harmless cut.' : describeOutage(analysis, effects),
-    ...describeFurtherOutages(analysis),
-    ...cells.flatMap(describeExtraOutages),
-    `${formatCounts(counts)}.`,
-    ...compared.slice(0, 1).map(({ summary }) => summary),
-  ].join(' ');
-}
-
-function describeUncompared(analysis: CampaignResult['analysis'], effects: readonly Effect[]): string[] {
-  if (effects.every(({ isDifferent }) => isDifferent !== null)) return [];
-  const empty = analysis.filter(({ counts }) => counts.counted === 0).map(({ cell }) => cell);
-  const isSome = empty.length > 0 && empty.length < analysis.length;
-  const why = isSome ? `no round of ${formatList(empty)} counts` : 'it needs more rounds';
-  return [`The comparison has no answer: ${why}.`];
+  if (verdict === 'fail' && cause !== null) return `${cause} Left out of the statistics: ${leftOut}`;
+  return `left out of the statistics: ${cause ?? leftOut}`;
 }
 
 /** Less than this is a hiccup, which only the table of phases shows. */
 const NOTABLE_MS = 1000;
 
-function listMedians(analysis: CampaignResult['analysis'], wanted: Measure): number[] {
+export function listMedians(analysis: CampaignResult['analysis'], wanted: Measure): number[] {
   return analysis.flatMap(({ distributions }) => distributions.find(({ measure }) => measure === wanted)?.p50Ms ?? []);
 }
 
@@ -144,35 +109,4 @@ function listMedians(analysis: CampaignResult['analysis'], wanted: Measure): num
 export function hasFurtherOutages(analysis: CampaignResult['analysis']): boolean {
   const mains = listMedians(analysis, 'writeOutage');
   return listMedians(analysis, 'downtime').some((ms, index) => ms - (mains[index] ?? 0) >= NOTABLE_MS);
-}
-
-function describeFurtherOutages(analysis: CampaignResult['analysis']): string[] {
-  if (!hasFurtherOutages(analysis)) return [];
-  const medians = listMedians(analysis, 'downtime');
-  const ends = new Set([Math.min(...medians), Math.max(...medians)].map((ms) => duration(ms)));
-  return [`Rounds had further outages: ${[...ends].join(' to ')} in all.`];
-}
-
-/** The median of the only cell, or the range of the medians. Cells are ranked only if a setting made a difference. */
-function describeOutage(analysis: CampaignResult['analysis'], effects: readonly Effect[]): string {
-  const outages = analysis.flatMap(({ cell, distributions }) => {
-    const outage = distributions.find(({ measure }) => measure === 'writeOutage' || measure === 'harmlessCut');
-    return outage ? [{ cell, outage }] : [];
-  });
-  const ordered = outages.toSorted((a, b) => a.outage.p50Ms - b.outage.p50Ms);
-  const [best, worst] = [ordered[0], ordered.at(-1)];
-  if (!best || !worst)
-    return analysis.some(({ counts }) => counts.busy > 0) ? 'No usable timings.' : 'No round measured a write outage.';
-  const isCut = best.outage.measure === 'harmlessCut';
-  if (ordered.length === analysis.length && ordered.every(({ outage }) => outage.maxMs === 0))
-    return isCut ? 'No cut was harmless.' : 'No write outage.';
-  const what = isCut ? 'Longest harmless cut, in the median' : 'Median write outage';
-  const limit = isCut ? `at least ${duration(best.outage.minMs)}` : `at most ${duration(best.outage.maxMs)}`;
-  if (analysis.length === 1) return `${what}: ${duration(best.outage.p50Ms)} (${limit}).`;
-  const describe = ({ cell, outage }: typeof best) => `${duration(outage.p50Ms)} with ${cell}`;
-  if (best === worst) return `${what}: ${describe(best)}.`;
-  if (effects.some(({ isDifferent }) => isDifferent)) return `${what}: from ${describe(best)} to ${describe(worst)}.`;
-  const medians = [...new Set([best, worst].map(({ outage }) => duration(outage.p50Ms)))].join(' to ');
-  const isCompared = effects.length > 0 && effects.every(({ isDifferent }) => isDifferent === false);
-  return `${what}: ${medians}.${isCompared ? ' No difference between the settings was found.' : ''}`;
 }

@@ -24,7 +24,7 @@ const compare = (scenario: string, now: ReturnType<typeof roundsAround>, propose
 it('compares configurations by the longest harmless cut, not by the outages that the cuts caused', () => {
   const result = compare('leader-short-cuts', cuts(8000), cuts(3000));
   expect(result.effects).toMatchObject([{ measure: 'harmlessCut', isDifferent: true }]);
-  expect(result.headline).toMatch(/^Longest harmless cut, in the median: from [23]\.\d+ s with ttl=20 to [78]\./);
+  expect(result.headline).toMatch(/^The longest harmless cut was [23]\.\d+ s with ttl=20 and [78]\./);
   expect(toMarkdown(campaignPage(result))).toMatch(/the longest harmless cut was [45]\.\d+ s shorter/);
 });
 
@@ -33,7 +33,7 @@ it('puts it beside the outage on the page of several failures', () => {
     compare('leader-kill', roundsAround(33_000, 6), roundsAround(23_000, 6)),
     compare('leader-short-cuts', cuts(8000), cuts(3000)),
   ].map((one) => ({ ...one, directory: one.scenario }));
-  const headline = describeSeries(campaigns);
+  const { headline, details } = describeSeries(campaigns);
   expect(headline).toMatch(/writes were down 10\.0 s shorter in leader-kill; the longest harmless cut was [45]\./);
   const page = drawSeriesPage({
     kind: 'campaigns',
@@ -41,6 +41,7 @@ it('puts it beside the outage on the page of several failures', () => {
     harnessVersion: '',
     verdict: 'pass',
     headline,
+    details,
     campaigns,
   });
   expect(toMarkdown(page)).toMatch(/leader-short-cuts longest harmless cut +\| \*\*[78]\.\d+ s.*\| \*\*[23]\.\d+ s/);

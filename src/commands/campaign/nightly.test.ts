@@ -39,9 +39,9 @@ describe('an additional outage', () => {
   ] as const)('%s: %s', ([, verdict, now, before]) => expect(compare(now, before).verdict).toBe(verdict));
 
   it('is named with its rounds, also without a baseline', () => {
-    expect(analyse(flap([3, 9])).headline).toContain('Rounds 3 and 9 had an additional outage: up to 40.0 s in all.');
+    expect(analyse(flap([3, 9])).details).toContain('Rounds 3 and 9 had an additional outage: up to 40.0 s in all.');
     expect(compare(flap([3, 9]), flap([])).headline).toContain(
-      'Regression: 2 of 20 rounds had an additional outage, against 0 of 20 in the baseline. Apart from that,',
+      'Regression: 2 of 20 rounds had an additional outage, against 0 of 20 in the baseline.',
     );
   });
 });
@@ -64,7 +64,7 @@ describe('rounds without a harmless cut', () => {
   ] as const)('%i, demoted by %s ms: %s', ([rounds, demotedByMs, verdict, counted, text]) => {
     const result = compare(cut(rounds, demotedByMs), cut(0, null));
     expect([result.verdict, result.counts.counted]).toEqual([verdict, counted]);
-    expect(result.headline).toContain(text);
+    expect(`${result.headline} ${result.details}`).toContain(text);
   });
 });
 
@@ -72,9 +72,9 @@ describe('a lowered load', () => {
   const lower = (rounds: number) => make(6, ({ round }) => (round <= rounds ? { loweredWritesPerSecond: 25 } : {}));
 
   it('counts if it is that of the campaign', () => {
-    const { counts, headline, comparison } = compare(lower(6), lower(0));
+    const { counts, details, comparison } = compare(lower(6), lower(0));
     expect(counts.counted).toBe(6);
-    expect(headline).toContain('The load was lowered to 25 writes/s.');
+    expect(details).toContain('The load was lowered to 25 writes/s.');
     expect(comparison?.warnings).toEqual(['the load was not lowered in the baseline, and lowered to 25 writes/s here']);
   });
 

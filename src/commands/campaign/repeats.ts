@@ -1,4 +1,4 @@
-import type { Attempt, Campaign, Comparison, Round } from './campaign.js';
+import type { Attempt, Campaign, Comparison, Round, RoundLimit } from './campaign.js';
 import { markIncomparableRounds } from './comparable-rounds.js';
 
 /**
@@ -72,11 +72,17 @@ export function addRepeat(campaign: Campaign, { cell, round: marked, purpose }: 
 function settle(round: Round): Round {
   const { verdict, doubts = [], confirmations = [] } = round;
   const failed = confirmations.find((one) => one.verdict === 'fail');
-  if (failed && verdict !== 'fail') return { ...round, verdict: 'fail', cause: `Its repeat failed: ${failed.cause}` };
+  if (failed && verdict !== 'fail')
+    return { ...round, verdict: 'fail', cause: `Its repeat failed: ${failed.cause}`, limits: failed.limits };
   if (verdict !== 'inconclusive' || doubts.length === 0) return round;
   const passed = confirmations.filter((one) => one.verdict === 'pass');
   if (passed.length >= CONFIRMATIONS || passed.some(({ isMachineBusy }) => !isMachineBusy))
-    return { ...round, verdict: 'pass', cause: null };
+    return {
+      ...round,
+      verdict: 'pass',
+      cause: null,
+      limits: decideLimits(round, doubts, { verdict: 'pass', isRefuted: true }),
+    };
   const misses = (one: Attempt, name: string): boolean =>
     one.doubts?.some(({ check, miss }) => check === name && miss !== undefined) === true;
   const confirmed = doubts.find(
@@ -84,5 +90,15 @@ function settle(round: Round): Round {
   );
   if (!confirmed) return round;
   const cause = `${confirmed.miss} The machine was busy, but ${CONFIRMATIONS} repeats failed in the same way.`;
-  return { ...round, verdict: 'fail', cause };
+  return { ...round, verdict: 'fail', cause, limits: decideLimits(round, [confirmed], { verdict: 'fail' }) };
+}
+
+function decideLimits(
+  { limits }: Round,
+  doubts: readonly { check: string }[],
+  decision: Partial<RoundLimit>,
+): Round['limits'] {
+  const isOpen = ({ check, verdict }: RoundLimit): boolean =>
+    verdict === 'inconclusive' && doubts.some((doubt) => doubt.check === check);
+  return limits?.map((limit) => (isOpen(limit) ? { ...limit, ...decision } : limit));
 }

@@ -7,9 +7,10 @@ import { hasTag } from '../../verdict/judge/checks/index.js';
 import { isDoubt, listDoubtedFailures } from '../../verdict/judge/verdict.js';
 import type { ChaosError } from '../../core/errors.js';
 import { isExcusedByMachine } from '../../run/jobs/repeats.js';
+import { listLimits } from '../../verdict/report/limits.js';
 import { HA_CYCLE } from '../../run/steps/ha-cycle.js';
 import { wallMsOf } from '../../infra/docker/container-log.js';
-import type { Campaign, Round, RoundRoute } from './campaign.js';
+import type { Campaign, Round, RoundLimit, RoundRoute } from './campaign.js';
 import type { ClientOutcome } from '../../verdict/judge/routes/clients.js';
 import type { RoundPlan } from './schedule.js';
 
@@ -98,6 +99,10 @@ export function roundOf(
     verdict: result.verdict,
     cause: result.cause,
     ...assessRun(result, failure),
+    limits: listLimits(result)
+      .filter(({ name }) => !hasTag(name, 'machine'))
+      .flatMap(listRows),
+    ...(result.limitsMs?.writeOutage !== undefined && { outageLimitMs: result.limitsMs.writeOutage }),
     ...(result.failovers && { failovers: result.failovers.length }),
     ...(timings.isMachineBusy !== undefined && { isMachineBusy: timings.isMachineBusy }),
     ...(timings.loweredWritesPerSecond !== undefined && { loweredWritesPerSecond: timings.loweredWritesPerSecond }),
@@ -122,6 +127,20 @@ export function roundOf(
 export function conditionsOfRounds({ cells }: Pick<Campaign, 'cells'>): Condition[] {
   const all = cells.flatMap(({ rounds }) => rounds).flatMap(({ conditions = [] }) => conditions);
   return [...new Map(all.map((condition) => [condition.text, condition])).values()];
+}
+
+/** A check of several limits stands for those, and for itself only if none of them explains its verdict. */
+function listRows({ limits = [], ...check }: Check): RoundLimit[] {
+  const rows = limits.some(({ verdict }) => verdict === check.verdict) ? limits : [check, ...limits];
+  // A limit that the check found missed is as undecided as the check.
+  const decide = (verdict: Check['verdict']) => (verdict === 'fail' ? check.verdict : verdict);
+  return rows.map(({ name, verdict, expected, measured }) => ({
+    check: check.name,
+    name,
+    verdict: decide(verdict),
+    expected,
+    measured,
+  }));
 }
 
 function clientOf({ name, state, outageMs, excessMs, lost, doubled }: ClientOutcome) {

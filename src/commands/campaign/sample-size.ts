@@ -36,6 +36,8 @@ export function describeShortfall({ analysis, effects, comparison }: CampaignRes
 }
 
 function formatShortfall(rounds: number, lacksComparison: boolean, isMatrix: boolean): string {
+  if (!lacksComparison && rounds >= LEAST_FOR_MEDIAN_INTERVAL && rounds < LEAST_FOR_P95)
+    return `For a 95th percentile, ask for --runs ${LEAST_FOR_P95}.`;
   const lacking = [
     ...(lacksComparison ? [`a comparison (needs ${LEAST_FOR_COMPARISON} on each side)`] : []),
     ...(rounds < LEAST_FOR_MEDIAN_INTERVAL ? [`the median's interval (needs ${LEAST_FOR_MEDIAN_INTERVAL})`] : []),

@@ -51,7 +51,7 @@ export async function saveBaseline(
   max: MaxRegression = DEFAULT_MAX_REGRESSION,
 ): Promise<{ isSaved: boolean; message: string }> {
   const obstacle = findObstacle(file, result);
-  if (obstacle !== null) return { isSaved: false, message: `${file} was not written: ${obstacle}` };
+  if (obstacle !== null) return { isSaved: false, message: `The baseline ${file} was not written: ${obstacle}` };
   // Derived results are left out: a later version may derive them differently.
   await writeWhole(file, `${JSON.stringify(campaignSchema.parse(result), null, 2)}\n`);
   const { counted, done } = result.counts;
@@ -67,7 +67,7 @@ function findObstacle(file: string, { state, counts, analysis, comparison }: Cam
     return `a baseline needs passed and measured rounds, but ${counts.counted === 0 ? 'nothing was measured' : 'not every round passed'}`;
   // A change that is still in doubt would otherwise become the standard, step by step.
   if (comparison && comparison.outcome !== 'none' && isSameFile(file, comparison.baseline))
-    return 'the campaign did not pass its comparison with that file. To accept the change, save it without --baseline';
+    return 'the campaign did not pass its comparison with that file (to accept the change, save it without --baseline)';
   return null;
 }
 

@@ -34,6 +34,7 @@ export interface SeriesResult {
   harnessVersion: string;
   verdict: CampaignResult['verdict'];
   headline: string;
+  details: string;
   /** `directory` is relative to that of the series. */
   campaigns: (CampaignResult & { directory: string })[];
 }
@@ -112,7 +113,7 @@ export async function writeSeries({ path, members }: Series): Promise<SeriesResu
     schemaVersion: 1,
     harnessVersion: packageVersion(),
     verdict: WORST_FIRST.find((verdict) => campaigns.some((one) => one.verdict === verdict)) ?? 'inconclusive',
-    headline: describeSeries(campaigns),
+    ...describeSeries(campaigns),
     campaigns,
   };
   const page = drawSeriesPage(result);

@@ -74,7 +74,10 @@ describe.each(RELEASES)('what %s stored', (release) => {
   it('a campaign gives its result again', async () => {
     const before = storedJson(release, 'campaign.json') as CampaignResult;
     const now = analyse(await readCampaign(storedPath(release, 'campaign.json')));
-    expect(now).toMatchObject({ verdict: 'pass', counts: before.counts, headline: before.headline });
+    expect(now).toMatchObject({ verdict: 'pass', counts: before.counts });
+    // The wording may change, but not the figures.
+    for (const figure of before.headline.match(/[\d.]+ m?s\b/g) ?? [])
+      expect(`${now.headline} ${now.details}`).toContain(figure);
     expect(fieldsLost(before, now)).toEqual([]);
   });
 

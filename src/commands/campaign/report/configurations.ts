@@ -26,6 +26,12 @@ export function formatTimers(cell: Cell): string {
   return `${ttlMs / 1000} / ${loopWaitMs / 1000} / ${formatBound(retryTimeoutMs)}`;
 }
 
+/** "ttl 30 s, loop_wait 10 s, retry_timeout 10 s". */
+export function describeTimers(cell: Cell): string {
+  const { ttlMs, loopWaitMs, retryTimeoutMs } = findTimers(cell);
+  return `ttl ${ttlMs / 1000} s, loop_wait ${loopWaitMs / 1000} s, retry_timeout ${retryTimeoutMs / 1000} s`;
+}
+
 /** The HA loop of compose/profiles/fast.yaml. */
 const FOR_TESTS = { loopWaitMs: 1000, retryTimeoutMs: 3000 };
 
@@ -40,7 +46,7 @@ export function warnOfShortTimers({ cells, projectOptions }: Pick<Campaign, 'cel
     short.length === cells.length
       ? 'These figures are'
       : `The figures of ${short.map(({ name }) => name).join(', ')} are`;
-  return `${which} for short test timers (loop_wait 1 s, retry_timeout 3 s), which are too tight for production. For Patroni's defaults, use the profile production.`;
+  return `${which} for short test timers (loop_wait 1 s, retry_timeout 3 s), which are too tight for production. For Patroni's defaults, add --profile production.`;
 }
 
 /** The writes that the built-in load lost, and those of each service or driver that lost any. */

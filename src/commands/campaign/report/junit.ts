@@ -36,7 +36,7 @@ export function renderCampaignJUnit(results: readonly CampaignResult[]): string 
   ].join('\n');
 }
 
-function listCases({ verdict, headline, comparison, cells }: CampaignResult): Case[] {
+function listCases({ verdict, headline, details, comparison, cells }: CampaignResult): Case[] {
   const comparisons = (comparison?.cells ?? []).map(({ cell, outcome, sentence }) => ({
     name: `${cell} baseline`.trim(),
     outcome: OUTCOMES[outcome],
@@ -51,5 +51,9 @@ function listCases({ verdict, headline, comparison, cells }: CampaignResult): Ca
       body: `write outage ${formatRoundOutages(round)}, seed ${round.seed}, report in ${round.directory}`,
     })),
   );
-  return [{ name: 'campaign', outcome: OUTCOMES[verdict], message: headline, body: '' }, ...comparisons, ...rounds];
+  return [
+    { name: 'campaign', outcome: OUTCOMES[verdict], message: headline, body: details },
+    ...comparisons,
+    ...rounds,
+  ];
 }

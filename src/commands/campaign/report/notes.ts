@@ -18,8 +18,10 @@ export function describeMethod(campaigns: readonly CampaignResult[]): string {
 export function listCaveats({ counts, schedule, effects }: CampaignResult): string[] {
   const { replaced, confirmations } = counts;
   const repeats = [
-    replaced > 0 && `Load on the machine disturbed ${formatCount(replaced, 'round')}, which ran again.`,
-    confirmations > 0 && `${formatCount(confirmations, 'further round')} checked the result of busy rounds.`,
+    replaced > 0 &&
+      `Load on the machine disturbed ${formatCount(replaced, 'round')}, so ${replaced === 1 ? 'it was' : 'they were'} run again.`,
+    confirmations > 0 &&
+      `${formatCount(confirmations, 'further round')} checked whether the busy machine had caused a bad result.`,
   ].filter((text) => text !== false);
   const unbalanced =
     'This campaign began with an earlier release, which may have run one setting after the other. A change in the ' +

@@ -1,4 +1,4 @@
-import { formatStamp } from '../../../core/harness-version.js';
+import { formatDuration } from '../../../core/units.js';
 import { PHASES } from '../../../verdict/judge/run-result.js';
 import { conditionsSection } from '../../../verdict/report/conditions.js';
 import {
@@ -11,19 +11,18 @@ import {
   type Card,
   type Document,
 } from '../../../verdict/report/document/model.js';
+import { duration, formatCount, range, VERDICT_LABELS } from '../../../verdict/report/format.js';
 import {
-  duration,
-  formatCount,
-  formatProfile,
-  formatVersions,
-  range,
-  VERDICT_LABELS,
-} from '../../../verdict/report/format.js';
-import { MEASURES, type CampaignResult, type CellComparison, type Measure } from '../campaign.js';
+  MEASURES,
+  type Attempt,
+  type CampaignResult,
+  type CellComparison,
+  type Measure,
+  type Round,
+} from '../campaign.js';
 import {
   describeCause,
   formatBounds,
-  formatCounts,
   formatDifference,
   formatInterval,
   formatP,
@@ -31,16 +30,19 @@ import {
   MEASURE_LABELS,
 } from '../format-measures.js';
 import { asCounted } from '../hosts.js';
+import { findOutageLimitMs, foldLimits } from '../limits.js';
+import { listOtherAttempts } from '../repeats.js';
 import { chooseMain } from '../measures.js';
-import { conditionsOfRounds } from '../round.js';
+import { conditionsOfRounds, isBusy, wasJudged } from '../round.js';
 import { describeShortfall, supportsP95 } from '../sample-size.js';
 import { excludesZero } from '../stats/quantile.js';
 import type { Shift } from '../stats/shift.js';
 import { clientTable } from './clients.js';
 import { commandOf } from './command.js';
 import { describeCampaignData } from './data.js';
-import { tabulateConfigurations, warnOfShortTimers } from './configurations.js';
-import { describeMethod, listCaveats } from './notes.js';
+import { describeHead, formatDate } from './head.js';
+import { tabulateConfigurations } from './configurations.js';
+import { describeMethod } from './notes.js';
 import { campaignRoutes } from './routes.js';
 import { drawLegend, STRIP_STYLE, stripPlot } from './strip.js';
 import { differencesSection } from '../../../verdict/report/differences.js';
@@ -52,10 +54,7 @@ const STYLE = `${STRIP_STYLE}li{margin:0 0 6px}
 /** report.html and report.md. `scenario` is the scenario's argument on the command line. */
 export function campaignPage(all: CampaignResult, scenario = all.scenario): Document {
   const result = asCounted(all);
-  const { verdict, counts, versions, seed, cores, state, hosts } = result;
-  const programs = versions ? formatVersions(versions) : 'versions unknown';
-  const startedAt = result.startedAt.replace('T', ' ').replace(/(\.\d+)?Z$/, ' UTC');
-  const unfinished = `${state === 'running' ? 'Still running' : 'Interrupted'}: this page shows the rounds finished so far.`;
+  const { verdict, counts, hosts } = result;
   const main = chooseMain(result.cells);
   const outage = stripPlot(result, main);
   return {
@@ -63,19 +62,15 @@ export function campaignPage(all: CampaignResult, scenario = all.scenario): Docu
     verdict: { label: VERDICT_LABELS[verdict], tone: verdict },
     subject: [strong(result.scenario), ' ', soft(result.title)],
     headline: result.headline,
-    notes: [
-      state !== 'complete' && { text: unfinished, tone: 'inconclusive' },
-      [warnOfShortTimers(result), ...listCaveats(result)].map((text) => ({ text, tone: 'inconclusive' })),
-    ],
+    notes: describeHead(result),
     blocks: [
-      result.cells.length === 1 && { cards: cards(result) },
-      tabulateConfigurations(result),
+      result.cells.length === 1 ? { cards: cards(result) } : tabulateConfigurations(result),
       differencesSection(result),
       { id: 'comparison', title: 'Against the baseline', blocks: comparisonOf(result) },
       {
         id: 'outage',
         title: main === 'harmlessCut' ? 'Longest harmless cut' : 'Write outage',
-        blocks: outage ? [outage, drawLegend(result)] : counts.busy === 0 && soft('No round measured one.'),
+        blocks: outage ? [outage, drawLegend(result)] : soft('No round measured one.'),
       },
       { id: 'effects', title: 'Effect of each setting', blocks: effectsOf(result) },
       { id: 'clients', title: 'Clients', blocks: clientTable(result) },
@@ -86,36 +81,53 @@ export function campaignPage(all: CampaignResult, scenario = all.scenario): Docu
       { id: 'distributions', title: 'In numbers', blocks: [distributions(result), soft(describeShortfall(result))] },
       conditionsSection({ conditions: conditionsOfRounds(result) }),
       { id: 'rounds', title: 'Rounds', foldedIn: ['markdown'], blocks: rounds(result) },
-      {
-        id: 'repeat',
-        title: 'To repeat it',
-        blocks: [
-          { code: [commandOf(result, scenario)] },
-          soft(
-            [programs, formatProfile(result), `seed ${seed}`, `${cores} cores`, startedAt, ...formatStamp(result)].join(
-              ' · ',
-            ),
-          ),
-        ],
-      },
+      { id: 'repeat', title: 'To repeat it', blocks: { code: [commandOf(result, scenario)] } },
     ],
     style: STYLE,
   };
 }
 
-function cards({ counts, analysis }: CampaignResult): Card[] {
-  const tone = counts.fail + counts.error > 0 ? 'fail' : undefined;
-  const passed: Card = { name: 'rounds', value: `${counts.pass} of ${counts.asked}`, note: formatCounts(counts), tone };
+/** The tiles of a campaign with one configuration. A tile whose limit was missed is red. */
+function cards({ counts, analysis, cells }: CampaignResult): Card[] {
+  const limits = foldLimits(cells);
+  const findLimit = (name: string) => limits.find((limit) => limit.name === name);
+  const toneOf = (name: string) => (findLimit(name)?.verdict === 'fail' ? 'fail' : undefined);
+  const passed: Card = {
+    name: 'rounds passed',
+    value: `${counts.pass} of ${counts.asked}`,
+    note: counts.busy > 0 ? `${counts.busy} on a busy machine` : '',
+    tone: counts.fail + counts.error > 0 ? 'fail' : undefined,
+  };
+  const judged = cells.flatMap((cell) => cell.rounds).filter(wasJudged);
+  const lostByClients = judged
+    .flatMap(({ clients = [] }) => clients.map(({ lost }) => lost ?? 0))
+    .reduce((a, b) => a + b, 0);
+  const lostLimit = findLimit('lost-writes');
+  const lost: Card = {
+    name: 'lost writes, all rounds',
+    value:
+      judged.length === 0 ? 'unknown' : String(judged.reduce((sum, { lostWrites }) => sum + lostWrites, lostByClients)),
+    note: [lostByClients > 0 && `${lostByClients} of them by clients`, lostLimit && `limit: ${lostLimit.expected}`]
+      .filter(Boolean)
+      .join('; '),
+    tone: toneOf('lost-writes'),
+  };
   const outage = analysis[0]?.distributions.find(({ measure }) => measure === 'writeOutage');
-  if (!outage) return [passed];
+  if (!outage) return [lost, passed];
   const { n, p50Ms, p50Interval, p95Ms, p95Interval, maxMs, predicted } = outage;
   const note = p50Interval.low === null ? `of ${formatCount(n, 'round')}` : `95 % CI ${formatBounds(p50Interval)}`;
+  const limitMs = findOutageLimitMs(cells);
+  const bound =
+    limitMs === undefined
+      ? `predicted ${range(predicted?.minMs, predicted?.maxMs)}`
+      : `limit: ${formatDuration(limitMs)}`;
   return [
     { name: 'median write outage', value: duration(p50Ms), note },
     ...(supportsP95(outage)
       ? [{ name: '95th percentile', value: duration(p95Ms), note: `95 % CI ${formatBounds(p95Interval)}` }]
       : []),
-    { name: 'longest', value: duration(maxMs), note: `predicted ${range(predicted?.minMs, predicted?.maxMs)}` },
+    { name: 'longest write outage', value: duration(maxMs), note: bound, tone: toneOf('write-outage') },
+    lost,
     passed,
   ];
 }
@@ -165,7 +177,7 @@ function effectsOf(result: CampaignResult): Block {
 function comparisonOf(result: CampaignResult): Block {
   const { comparison, analysis } = result;
   if (!comparison) return false;
-  const { cells, warnings, baseline, baselineStartedAt, maxRegression, outcome } = comparison;
+  const { cells, baseline, baselineStartedAt, maxRegression, outcome } = comparison;
   const rows = cells.flatMap(({ cell, ...compared }) =>
     listChanges(compared).map(({ measure, estimate, interval, p }) => {
       const now = analysis.find((one) => one.cell === cell)?.distributions.find((one) => one.measure === measure);
@@ -175,8 +187,8 @@ function comparisonOf(result: CampaignResult): Block {
   );
   const tone = ({ regression: 'fail', none: 'pass', inconclusive: 'inconclusive' } as const)[outcome];
   const note =
-    `Baseline ${baseline} of ${baselineStartedAt}; allowed: ${maxRegression}. All outages of a round and its ` +
-    `lost writes decide; the phases show where a change comes from. ${describeMethod([result])} p is two-sided.`;
+    `The baseline is ${baseline}, measured on ${formatDate(baselineStartedAt)}. The allowed increase is ${maxRegression}. ` +
+    `The total outage and the lost writes decide the verdict. The phases only show where a change comes from. ${describeMethod([result])} p is two-sided.`;
   return [
     cells.map(({ sentence }) => strong(sentence, tone)),
     {
@@ -184,7 +196,6 @@ function comparisonOf(result: CampaignResult): Block {
         clients.map(({ sentence }) => `${cell && `${cell}: `}${sentence}`),
       ),
     },
-    warnings.map((text) => ({ text: `Note: ${text}.`, tone: 'inconclusive' })),
     { columns: ['settings', 'of', ...numbers('median now', 'difference', '95 % CI', 'p')], cells: rows },
     small(note),
   ];
@@ -205,26 +216,34 @@ function distributions({ analysis }: CampaignResult): Block {
       range(d.predicted?.minMs, d.predicted?.maxMs),
     ]),
   );
-  const measured = numbers('rounds', 'least', 'p50', '95 % CI', 'p95', '95 % CI', 'most', 'predicted');
+  const measured = numbers('rounds', 'min', 'median', '95 % CI', 'p95', '95 % CI', 'max', 'predicted');
   return { columns: ['settings', '', ...measured], cells };
+}
+
+/** A round, or another run with its seed. */
+function describeRun(run: Attempt, { replaced = [], confirmations = [] }: Round): { round: Attempt; label: string } {
+  const role = replaced.includes(run) ? ', replaced' : confirmations.includes(run) ? ', repeat' : '';
+  return { round: run, label: `${run.round}${role}` };
 }
 
 function rounds(result: CampaignResult): Block {
   const cells = result.cells.flatMap(({ name, rounds: all }) =>
-    all.map((round) => [
-      result.cells.length > 1 && name,
-      // A relative link leads nowhere in a pull request.
-      { text: String(round.round), href: `${round.directory}/report.html`, markdownHref: null },
-      verdictMark(round.verdict),
-      round.harmlessCut !== undefined && duration(round.harmlessCut.longestMs),
-      formatRoundOutages(round),
-      round.isMachineBusy === true && strong('busy', 'inconclusive'),
-      `${round.leader.before ?? '–'} → ${round.leader.after ?? '–'}`,
-      `${Math.round(round.loopShare * 100)} %`,
-      duration(round.sinceLoopMs),
-      String(round.seed),
-      describeCause(round),
-    ]),
+    all
+      .flatMap((round) => [round, ...listOtherAttempts(round)].map((run) => describeRun(run, round)))
+      .map(({ round, label }) => [
+        result.cells.length > 1 && name,
+        // A relative link leads nowhere in a pull request.
+        { text: label, href: `${round.directory}/report.html`, markdownHref: null },
+        verdictMark(round.verdict),
+        round.harmlessCut !== undefined && duration(round.harmlessCut.longestMs),
+        formatRoundOutages(round),
+        isBusy(round) && strong('busy', 'inconclusive'),
+        `${round.leader.before ?? '–'} → ${round.leader.after ?? '–'}`,
+        `${Math.round(round.loopShare * 100)} %`,
+        duration(round.sinceLoopMs),
+        String(round.seed),
+        describeCause(round),
+      ]),
   );
   const injection = numbers('share of loop_wait', 'after the last HA cycle', 'seed');
   const columns = [

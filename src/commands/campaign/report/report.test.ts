@@ -49,7 +49,7 @@ describe('the page of a campaign', () => {
   });
 
   it('lists the round that does not count, as text', () => {
-    expect(html).toContain('not in the distributions: &lt;script&gt;alert(1)&lt;/script&gt;');
+    expect(html).toContain('left out of the statistics: &lt;script&gt;alert(1)&lt;/script&gt;');
     expect(html).not.toContain('<script');
     expect(html).not.toMatch(/(src|href)="https?:/);
   });
@@ -70,8 +70,33 @@ describe('the page of a campaign', () => {
   });
 
   it('says what is not there yet', () => {
-    expect(toHtml(campaignPage(cut))).toContain('Interrupted: this page shows the rounds finished so far.');
+    expect(toHtml(campaignPage(cut))).toContain('Interrupted: these are the rounds finished so far.');
     expect(toHtml(campaignPage(empty))).toContain('No round measured one.');
+  });
+});
+
+describe('the first screen', () => {
+  const judged = (ms: number, index: number) => {
+    const limit = (name: string, isMet: boolean, expected: string, measured: string) =>
+      ({ check: name, name, verdict: isMet ? 'pass' : 'fail', expected, measured }) as const;
+    const limits = [limit('lost-writes', true, '0', '0'), limit('write-outage', ms < 30_000, '<= 30s', `${ms} ms`)];
+    return roundByHand(index + 1, ms, { limits, outageLimitMs: 30_000, verdict: ms < 30_000 ? 'pass' : 'fail' });
+  };
+  const make = (...outagesMs: number[]) => analyse(campaignByHand([cellByHand(outagesMs.map(judged))]));
+
+  it('has one sentence, the date, the timers, and the missed limit with its worst round first', () => {
+    const result = make(31_000, 34_000, 22_000);
+    expect(result.headline).toBe('Writes were down for up to 34.0 s, above the limit of 30.0 s in 2 of 3 rounds.');
+    const page = campaignPage(result);
+    for (const text of [toHtml(page), renderCampaignSummary(result, { width: 200, color: false, directory: 'd' })])
+      expect(text).toMatch(
+        /2026-01-01 00:00 UTC.*ttl 20 s.*write-outage.*34000 ms in the worst round.*Missed in 2 of 3.*lost-writes/s,
+      );
+    expect(toHtml(page)).toMatch(/class="card fail"><span>longest.*limit: 30.*<line class="limit"/s);
+  });
+
+  it('names a limit that was met', () => {
+    expect(make(22_000, 23_000).headline).toMatch(/at most 23\.0 s, within the limit of 30\.0 s\.$/);
   });
 });
 
@@ -87,9 +112,9 @@ describe('the summary on a terminal', () => {
 
   it('has the numbers, a chart, a mark for each round, and what to type next', () => {
     expect(text(plain)).toMatch(/write outage +22\.\d s +22\.\d s – 2\d\.\d s/);
-    expect(text(plain)).toMatch(/write outage of 12 rounds in order of length, s\n +2\d\.\d+┤/);
+    expect(text(plain)).toMatch(/write outage of each round, in seconds\n +2\d\.\d+┤/);
     expect(text(plain)).toContain('✓✓✓✓✓✓✓✓✓✓✓✓?');
-    expect(text(plain)).toContain('round 13: inconclusive, not in the distributions.');
+    expect(text(plain)).toContain('round 13: inconclusive, left out of the statistics.');
     expect(text(plain)).not.toContain('go on');
     expect(text(plain)).not.toMatch(/\u001b/);
   });
@@ -98,7 +123,7 @@ describe('the summary on a terminal', () => {
 describe('the comment on a pull request', () => {
   it('has verdict, numbers and the command', () => {
     const text = toMarkdown(campaignPage(compared));
-    expect(text).toMatch(/^## ❌ FAIL: Median write outage: .*\n\n\*\*leader-kill\*\*/);
+    expect(text).toMatch(/^## ❌ FAIL: Regression: writes were down .*\n\n\*\*leader-kill\*\*/);
     expect(text).toMatch(/\| write outage \| 12 \| 2\d\.\d s \|/);
     expect(text).toContain(
       '\npatroni-chaos campaign leader-kill --profile fast --runs 12 --seed 42 --baseline reports/baseline.json\n',

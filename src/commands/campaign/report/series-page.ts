@@ -8,12 +8,15 @@ import {
   verdictMark,
   type Block,
   type Document,
+  type Limit,
   type Table,
 } from '../../../verdict/report/document/model.js';
-import { duration, formatVersions, VERDICT_LABELS } from '../../../verdict/report/format.js';
+import { duration, formatProfile, formatVersions, VERDICT_LABELS } from '../../../verdict/report/format.js';
 import type { CampaignResult, Effect } from '../campaign.js';
 import { describeChange, formatChange, MEASURE_LABELS, hasFurtherOutages } from '../format-measures.js';
 import { asCounted } from '../hosts.js';
+import { foldLimits, listBaselineLimits } from '../limits.js';
+import { formatDate } from './head.js';
 import { chooseMain } from '../measures.js';
 import { conditionsOfRounds } from '../round.js';
 import type { SeriesResult } from '../series.js';
@@ -30,7 +33,7 @@ import { drawLegend, STRIP_STYLE, stripPlot } from './strip.js';
 type Member = SeriesResult['campaigns'][number];
 
 /** The answer: what each other configuration changes in which failure, or else the range of the outages. */
-export function describeSeries(campaigns: readonly CampaignResult[]): string {
+export function describeSeries(campaigns: readonly CampaignResult[]): Pick<SeriesResult, 'headline' | 'details'> {
   const effects = campaigns.flatMap(({ scenario, effects: all }) => all.map((effect) => ({ ...effect, scenario })));
   const answers = [...grouped(effects, ({ setting, to }) => `${setting} ${to}`).values()].map(describeEffects);
   const regressed = campaigns.filter(({ comparison }) => comparison?.outcome === 'regression');
@@ -38,11 +41,14 @@ export function describeSeries(campaigns: readonly CampaignResult[]): string {
     one.verdict === 'inconclusive' && one.effects.some(({ isDifferent }) => isDifferent === null);
   const open = campaigns.filter((one) => one.verdict !== 'pass' && !regressed.includes(one) && !lacksRounds(one));
   const name = (some: readonly CampaignResult[]): string => formatList(some.map(({ scenario }) => scenario));
-  return [
-    ...(regressed.length > 0 ? [`Regression in ${name(regressed)}.`] : []),
+  const [headline = '', ...details] = [
+    ...(regressed.length > 0 ? [`There is a regression in ${name(regressed)}.`] : []),
+    ...(open.length > 0
+      ? [`${open.length === 1 ? 'The campaign' : 'The campaigns'} of ${name(open)} did not pass.`]
+      : []),
     ...(answers.length > 0 ? answers : [describeRange(campaigns)]),
-    ...(open.length > 0 ? [`Not passed: ${name(open)}.`] : []),
-  ].join(' ');
+  ];
+  return { headline, details: details.join(' ') };
 }
 
 function describeEffects(effects: readonly (Effect & { scenario: string })[]): string {
@@ -73,12 +79,12 @@ function describeRange(campaigns: readonly CampaignResult[]): string {
   const ends = new Set(
     [medians[0], medians.at(-1)].flatMap((one) => (one ? `${duration(one.p50Ms)} in ${one.scenario}` : [])),
   );
-  if (ends.size === 0) return 'No usable timings.';
-  return `Median write outage: ${ends.size > 1 ? 'from ' : ''}${[...ends].join(' to ')}.`;
+  if (ends.size === 0) return 'No round measured a write outage.';
+  return `Writes were down for ${[...ends].join(' and ')}, in the median.`;
 }
 
 /** One page, with failures as rows and configurations as columns. */
-export function drawSeriesPage({ verdict, headline, campaigns: all }: SeriesResult): Document {
+export function drawSeriesPage({ verdict, headline, details, campaigns: all }: SeriesResult): Document {
   const campaigns = all.map((one): Member => ({ ...one, ...asCounted(one) }));
   const warnings = new Set(campaigns.flatMap((one) => [warnOfShortTimers(one), ...listCaveats(one)]));
   const versions = new Set(campaigns.flatMap(({ versions: one }) => (one ? formatVersions(one) : [])));
@@ -92,7 +98,14 @@ export function drawSeriesPage({ verdict, headline, campaigns: all }: SeriesResu
     verdict: { label: VERDICT_LABELS[verdict], tone: verdict },
     subject: soft(`Timing report of ${campaigns.length} failures`),
     headline,
-    notes: [...warnings].map((text): Block => ({ text, tone: 'inconclusive' })),
+    notes: [
+      soft(
+        [formatDate(campaigns[0]?.startedAt ?? ''), ...new Set(campaigns.map(formatProfile)), ...versions].join(' · '),
+      ),
+      { limits: campaigns.flatMap(listMainLimits) },
+      details,
+      [...warnings].map((text): Block => ({ text, tone: 'inconclusive' })),
+    ],
     blocks: [
       { only: ['html', 'markdown'], blocks: tabulateSeries(campaigns, true) },
       // A terminal would cut off the last configurations.
@@ -113,10 +126,18 @@ export function drawSeriesPage({ verdict, headline, campaigns: all }: SeriesResu
         blocks: { list: campaigns.map((one) => [verdictMark(one.verdict), ' ', link(one), ' ', one.headline]) },
       },
       { only: ['html', 'markdown'], blocks: conditionsSection({ conditions: conditionsOfRounds(joined) }) },
-      soft([...versions].join('; ')),
     ],
     style: `${STRIP_STYLE}li{margin:0 0 6px}`,
   };
+}
+
+/** Whatever was not met, the comparison with the baseline, and the limit on the outage. */
+function listMainLimits({ scenario, cells, comparison }: Member): Limit[] {
+  const limits = foldLimits(cells).filter(({ verdict, check }) => verdict !== 'pass' || check === 'write-outage');
+  return [...listBaselineLimits(comparison), ...limits].map((limit) => ({
+    ...limit,
+    name: `${scenario}: ${limit.name}`,
+  }));
 }
 
 function link({ scenario, directory }: Member): Block & { text: string } {

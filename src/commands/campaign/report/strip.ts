@@ -2,6 +2,8 @@ import { markup, NOTHING, type Markup } from '../../../verdict/report/html/escap
 import { percent, strip, tickLabels } from '../../../verdict/report/svg/lane.js';
 import { ticksOf } from '../../../verdict/report/shape/window.js';
 import { duration, formatCount, range, VERDICT_LABELS } from '../../../verdict/report/format.js';
+import { formatDuration } from '../../../core/units.js';
+import { findOutageLimitMs } from '../limits.js';
 import { measured } from '../measures.js';
 import type { CampaignResult, Distribution, Measure, Round } from '../campaign.js';
 import { formatBounds, MEASURE_LABELS } from '../format-measures.js';
@@ -12,6 +14,8 @@ import { countsForRoutes, type RouteDistribution } from '../route-analysis.js';
 /** One row of a strip plot: the rounds of one cell, or of one route. */
 interface Row extends Partial<Pick<Distribution, 'predicted'>> {
   p95Ms?: number | null;
+  /** The upper limit of every round. */
+  limitMs?: number | undefined;
   name: string;
   /** Below its name. */
   note?: string;
@@ -39,7 +43,7 @@ export const STRIP_STYLE = `
 .strips{margin:0 0 6px}.strips + h3{margin-top:16px}
 .strips .row{display:grid;align-items:center;column-gap:14px;grid-template-columns:190px 1fr 190px;margin:2px 0}
 .dot{fill:var(--accent);fill-opacity:.75;stroke:var(--panel)}.dot.fail{fill:var(--bad)}
-circle.dot.busy{fill:none;stroke:var(--soft);stroke-width:1.5}.key.dot.busy{background:none;border:1.5px solid var(--soft)}
+circle.dot.busy{fill:none;stroke:var(--soft);stroke-width:1.5}circle.dot.busy.fail{stroke:var(--bad)}.key.dot.busy{background:none;border:1.5px solid var(--soft)}
 a:focus .dot,.dot:hover{fill-opacity:1;stroke:var(--ink);stroke-width:1.5}
 rect.ci{fill:var(--good);fill-opacity:.22}line.median{stroke:var(--good);stroke-width:2}
 line.p95{stroke:var(--ink);stroke-width:1.5;stroke-dasharray:4 3}
@@ -69,7 +73,9 @@ export function stripPlot({ cells, analysis }: Plotted, measure: Measure): Marku
     const note = `${formatCount(n, 'round')}, at most ${duration(maxMs)}`;
     const bounds = p50Interval.low === null ? [] : [formatBounds(p50Interval)];
     const remarks = [...bounds, outside > 0 ? `${expected}, ${outside} outside` : expected];
-    return [{ ...distribution, p95Ms, name: name || MEASURE_LABELS[measure], note, dots, remarks, label }];
+    const limitMs = measure === 'writeOutage' ? findOutageLimitMs([{ rounds }]) : undefined;
+    if (limitMs !== undefined) remarks.push(`limit ${formatDuration(limitMs)}`);
+    return [{ ...distribution, limitMs, p95Ms, name: name || MEASURE_LABELS[measure], note, dots, remarks, label }];
   });
   return plot(rows, measure);
 }
@@ -110,6 +116,7 @@ export function drawLegend({ cells, analysis }: Plotted): Markup {
   const items = [
     item('dot', 'a round, linked to its report'),
     cells.some(({ rounds }) => rounds.some(isBusy)) ? item('dot busy', 'a round on a busy machine') : NOTHING,
+    findOutageLimitMs(cells) === undefined ? NOTHING : item('limit', 'limit'),
     item('predicted', 'predicted from the effective settings'),
     item('median', hasInterval ? 'median and its 95 % confidence interval' : 'median'),
     all.some(supportsP95) ? item('p95', '95th percentile') : NOTHING,
@@ -125,7 +132,10 @@ const WIDEST = 4;
 
 /** The range of all measured and predicted values, with a margin on both sides. Never empty. */
 function axisOf(rows: readonly Row[]): Axis {
-  const values = rows.flatMap(({ dots }) => dots.map(({ ms }) => ms));
+  const values = rows.flatMap(({ dots, limitMs }) => [
+    ...dots.map(({ ms }) => ms),
+    ...(limitMs === undefined ? [] : [limitMs]),
+  ]);
   const [low, high] = [Math.min(...values), Math.max(...values)];
   const most = WIDEST * Math.max(high - low, high * 0.02, 5);
   const bounds = rows.flatMap(({ predicted }) => [predicted?.minMs ?? low, predicted?.maxMs ?? high]);
@@ -151,6 +161,7 @@ y2="${HEIGHT - inset}"><title>${title} ${duration(ms)}</title></line>`;
       ? NOTHING
       : markup`<rect class="ci" x="${x(low)}%" width="${Math.max(0.2, x(high) - x(low))}%" y="4" height="${HEIGHT - 8}">
 <title>95 % confidence interval of the median: ${duration(low)} – ${duration(high)}</title></rect>`,
+    line('limit', 'limit', 0, row.limitMs),
     line('p95', '95th percentile', 4, p95Ms),
     line('median', 'median', 2, p50Ms),
     ...dots.map(({ round, ms }) => dot(round, ms, axis)),

@@ -1,15 +1,7 @@
 import asciichart from 'asciichart';
-import { formatStamp } from '../../../core/harness-version.js';
 import { excludesZero, sorted } from '../stats/quantile.js';
-import {
-  duration,
-  formatCount,
-  range,
-  VERDICT_LABELS,
-  formatProfile,
-  formatVersions,
-} from '../../../verdict/report/format.js';
-import { soft, strong, type Block } from '../../../verdict/report/document/model.js';
+import { duration, range, VERDICT_LABELS } from '../../../verdict/report/format.js';
+import { partsOf, soft, strong, type Block } from '../../../verdict/report/document/model.js';
 import { joinGroups, toLines, type Screen } from '../../../verdict/report/document/terminal.js';
 import {
   cell,
@@ -23,13 +15,14 @@ import {
 import type { Colors } from '../../../verdict/report/terminal/text.js';
 import { chooseMain, valuesOf } from '../measures.js';
 import type { CampaignResult, Cell, Distribution } from '../campaign.js';
-import { asCounted, machineTimeOf } from '../hosts.js';
+import { asCounted } from '../hosts.js';
 import { formatBounds, MEASURE_LABELS } from '../format-measures.js';
 import type { RouteDistribution } from '../route-analysis.js';
 import { CAMPAIGN_ROUTE_COLUMNS, campaignRouteRows } from './routes.js';
 import { clientTable } from './clients.js';
-import { tabulateConfigurations, warnOfShortTimers } from './configurations.js';
-import { describeMethod, listCaveats } from './notes.js';
+import { describeHead } from './head.js';
+import { describeAllLosses, tabulateConfigurations } from './configurations.js';
+import { describeMethod } from './notes.js';
 import { isBusy } from '../round.js';
 import { describeShortfall, supportsP95 } from '../sample-size.js';
 import { describeCampaignData } from './data.js';
@@ -53,8 +46,9 @@ export function renderCampaignSummary(all: CampaignResult, options: SummaryOptio
   );
   const shortfall = describeShortfall(result);
   return joinGroups([
-    lines(head(result)),
-    lines(tabulateConfigurations(result)),
+    lines(strong(`${VERDICT_LABELS[result.verdict]} ${result.scenario}: ${result.headline}`, result.verdict)),
+    ...partsOf(describeHead(result), 'terminal').map((part) => lines(part)),
+    lines(result.cells.length > 1 && tabulateConfigurations(result)),
     lines([
       {
         list: [
@@ -73,23 +67,15 @@ export function renderCampaignSummary(all: CampaignResult, options: SummaryOptio
     ...result.analysis.map(({ cell: name, routes = [] }) => routeLines(name, routes, width, c)),
     lines(clientTable(result)),
     lines(describeCampaignData(result)),
-    roundLines(result, width, c),
+    [
+      ...roundLines(result, width, c),
+      ...result.cells.flatMap((one) =>
+        result.cells.length > 1 ? [] : labelled('lost writes', describeAllLosses(one), width, c.dim),
+      ),
+    ],
     differenceLines(result, options),
     copied('report', `${options.directory.replace(/\/+$/, '')}/report.html`, width, c),
   ]);
-}
-
-function head(result: CampaignResult): Block {
-  const { verdict, scenario, headline, versions, seed, comparison, state } = result;
-  const programs = versions ? formatVersions(versions) : 'versions unknown';
-  const cost = formatCount(Math.ceil(machineTimeOf(result.cells) / 60_000), 'machine minute');
-  return [
-    strong(`${VERDICT_LABELS[verdict]} ${scenario} ${headline}`, verdict),
-    state === 'interrupted' && { text: 'Interrupted: these are the rounds finished so far.', tone: 'inconclusive' },
-    comparison?.warnings.map((text) => ({ text: `Note: ${text}.`, tone: 'inconclusive' })),
-    [warnOfShortTimers(result), ...listCaveats(result)].map((text) => ({ text, tone: 'inconclusive' })),
-    soft([`seed ${seed}`, formatProfile(result), programs, cost, ...formatStamp(result)].join(' · ')),
-  ];
 }
 
 function distributionTable({ name }: Cell, distributions: readonly Distribution[]): Block {
@@ -98,7 +84,7 @@ function distributionTable({ name }: Cell, distributions: readonly Distribution[
     const numbers = [duration(d.p50Ms), bounds, supportsP95(d) && duration(d.p95Ms), duration(d.maxMs)];
     return [MEASURE_LABELS[d.measure], ...numbers, range(d.predicted?.minMs, d.predicted?.maxMs)];
   });
-  return cells.length > 0 && [strong(name), { columns: ['', 'p50', '95 % CI', 'p95', 'max', 'predicted'], cells }];
+  return cells.length > 0 && [strong(name), { columns: ['', 'median', '95 % CI', 'p95', 'max', 'predicted'], cells }];
 }
 
 /** Columns of the table of routes, from a wide terminal to a narrow one. The page has all of them. */
@@ -155,13 +141,15 @@ function chartLines(values: readonly number[], width: number, c: Colors): string
   const ends = `shortest${' '.repeat(Math.max(1, room - 'shortest'.length - 'longest'.length))}longest`;
   return [
     '',
-    c.dim(clip(`  write outage of ${values.length} rounds in order of length, s`, width)),
+    c.dim(clip(`  write outage of each round, in seconds`, width)),
     ...plot.split('\n').map((text) => c.cyan(text.trimEnd())),
     c.dim(`${' '.repeat(LABEL)}${ends}`),
   ];
 }
 
-/** One mark per round, a line for the busy ones, and one for each round that did not pass. */
+const MOST_LISTED = 3;
+
+/** One mark per round, and a line for each of the first rounds that did not pass, the failed ones first. */
 function roundLines({ cells }: CampaignResult, width: number, c: Colors): string[] {
   const mark = {
     pass: c.green('✓'),
@@ -175,17 +163,22 @@ function roundLines({ cells }: CampaignResult, width: number, c: Colors): string
     const marks = rounds
       .map((round) => (round.verdict === 'pass' && isBusy(round) ? c.yellow('~') : mark[round.verdict]))
       .join('');
-    const listed = rounds.filter(({ verdict, leftOut }) => verdict !== 'pass' || leftOut !== null);
-    const busy = rounds.filter(isBusy).map(({ round }) => round);
-    const busyText = `~ on a busy machine: ${busy.length === 1 ? 'round' : 'rounds'} ${busy.join(', ')}`;
+    const listed = rounds
+      .filter(({ verdict, leftOut }) => verdict !== 'pass' || leftOut !== null)
+      .sort((a, b) => Number(b.verdict === 'fail') - Number(a.verdict === 'fail'));
+    const hasBusy = rounds.some((round) => round.verdict === 'pass' && isBusy(round));
+    const busyText = '~ passed on a busy machine';
     return [
       `  ${c.dim(cell('rounds', LABEL_WIDTH))}${marks}${name === '' ? '' : `  ${c.dim(name)}`}`,
-      ...(busy.length > 0 ? paragraph(busyText, width, 2 + LABEL_WIDTH) : []),
-      ...listed.flatMap((round) => {
-        const left = round.leftOut === null ? '' : ', not in the distributions';
+      ...(hasBusy ? paragraph(busyText, width, 2 + LABEL_WIDTH) : []),
+      ...listed.slice(0, MOST_LISTED).flatMap((round) => {
+        const left = round.leftOut === null ? '' : ', left out of the statistics';
         const why = round.cause ?? round.leftOut ?? '';
         return paragraph(`round ${round.round}: ${round.verdict}${left}. ${why}`, width, 2 + LABEL_WIDTH);
       }),
+      ...(listed.length > MOST_LISTED
+        ? paragraph(`The report lists ${listed.length - MOST_LISTED} more.`, width, 2 + LABEL_WIDTH)
+        : []),
     ];
   });
 }

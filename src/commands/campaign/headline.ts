@@ -1,0 +1,162 @@
+import { firstLine } from '../../core/errors.js';
+import { formatDuration } from '../../core/units.js';
+import { describeRepeats } from '../../run/jobs/repeats.js';
+import { formatList } from '../../verdict/judge/checks/check.js';
+import { duration, formatCount } from '../../verdict/report/format.js';
+import type { CampaignResult, Cell } from './campaign.js';
+import { listClientNames, viewClientLosses, viewClientOutages } from './client-comparison.js';
+import { NO_CUT } from './comparable-rounds.js';
+import { describeExtraOutages } from './extra-outages.js';
+import { formatCounts, hasFurtherOutages, listMedians } from './format-measures.js';
+import { findOutageLimitMs, foldLimits } from './limits.js';
+import { describeLosses } from './lost-writes.js';
+import { valuesOf } from './measures.js';
+import { describeRoutesDown } from './route-analysis.js';
+import { describeLoad, findSettledLoad } from './settled-load.js';
+import { quantile } from './stats/quantile.js';
+
+/** Its cells have the reasons for which rounds are left out. */
+type Result = Omit<CampaignResult, 'headline' | 'details'>;
+
+/** The one sentence that explains the verdict, and the others that a reader needs. */
+export function summarizeCampaign(result: Result): Pick<CampaignResult, 'headline' | 'details'> {
+  const { verdict, counts, comparison, analysis, cells, error, baselineNotSaved } = result;
+  const compared = comparison?.cells.find(({ outcome }) => outcome === comparison.outcome)?.summary;
+  const neverBack = counts.neverBack > 0 && `Writes never came back in ${formatCount(counts.neverBack, 'round')}.`;
+  const [routesDown] = describeRoutesDown(analysis);
+  const notSaved = baselineNotSaved !== undefined && `${baselineNotSaved}.`;
+  const uncompared = describeUncompared(result);
+  const [outage, clients] = [describeOutage(result), cells.flatMap(describeClients)];
+  const { sentence: missed, isPredictionOnly } = describeMiss(result);
+  const regression = comparison?.outcome === 'regression' && compared;
+  const ended = error ?? cells.flatMap(({ rounds }) => rounds).find((round) => round.verdict === 'error')?.cause;
+  const leading = {
+    error: [`The campaign had an error: ${firstLine(ended ?? '').replace(/\.?$/, '.')}`],
+    fail: [neverBack, isPredictionOnly && regression, missed, regression],
+    inconclusive: [
+      notSaved,
+      uncompared,
+      comparison?.outcome === 'inconclusive' && compared,
+      describeOpenRounds(result),
+    ],
+    pass: [routesDown, compared, cells.length === 1 && clients[0]],
+  }[verdict];
+  const headline = leading.find(Boolean) || outage;
+  const load = findSettledLoad(result);
+  const details = [
+    neverBack,
+    routesDown,
+    notSaved,
+    uncompared,
+    ...clients,
+    outage,
+    ...describeFurtherOutages(result),
+    ...cells.flatMap(describeExtraOutages),
+    `${formatCounts(counts)}.`,
+    load !== undefined && `The load was ${describeLoad(load)}.`,
+    ...describeRepeats(cells.flatMap(({ rounds }) => rounds)),
+  ];
+  return { headline, details: details.filter((text) => text && text !== headline).join(' ') };
+}
+
+/** Why rounds failed. `isPredictionOnly`: they missed nothing but the outage that the settings predict. */
+function describeMiss({ cells, counts }: Result): { sentence: string | false; isPredictionOnly: boolean } {
+  const missed = foldLimits(cells).filter(({ verdict }) => verdict === 'fail');
+  const limitMs = findOutageLimitMs(cells);
+  // Lost writes and split-brain matter more than a late failover.
+  const limit = missed.find(({ check }) => check !== 'write-outage') ?? missed[0];
+  if (!limit)
+    return {
+      sentence: counts.fail > 0 && `${counts.fail} of ${formatCount(counts.done, 'round')} failed.`,
+      isPredictionOnly: false,
+    };
+  const { check, cell, expected, worst } = limit;
+  const rounds = `${limit.rounds} of ${formatCount(limit.of, 'round')}${cell && ` with ${cell}`}`;
+  const failed = cells.find(({ name }) => name === cell)?.rounds.filter(({ verdict }) => verdict === 'fail') ?? [];
+  const longestMs = Math.max(...failed.map(({ writeOutageMs }) => writeOutageMs ?? 0));
+  const sentence =
+    check === 'write-outage' && limitMs !== undefined && longestMs > limitMs
+      ? `Writes were down for up to ${duration(longestMs)}, above the limit of ${formatDuration(limitMs)} in ${rounds}.`
+      : `The check ${check} failed in ${rounds}: expected ${expected}, measured ${worst}.`;
+  return { sentence, isPredictionOnly: check === 'write-outage' && limitMs === undefined };
+}
+
+function describeOpenRounds({ counts: { asked, done, inconclusive }, state }: Result): string | false {
+  if (state === 'running') return false;
+  if (done < asked || state === 'interrupted')
+    return `The campaign stopped early, after ${done} of ${formatCount(asked, 'round')}.`;
+  return inconclusive > 0 && `${inconclusive} of ${formatCount(asked, 'round')} could not be decided.`;
+}
+
+function describeUncompared({ analysis, effects }: Result): string | false {
+  if (effects.every(({ isDifferent }) => isDifferent !== null)) return false;
+  const empty = analysis.filter(({ counts }) => counts.counted === 0).map(({ cell }) => cell);
+  const isSome = empty.length > 0 && empty.length < analysis.length;
+  const why = isSome ? `no round of ${formatList(empty)} counts` : 'it needs more rounds';
+  return `The comparison has no answer: ${why}.`;
+}
+
+/** The service or driver with the longest outage, and any that lost writes. The table of clients has all. */
+function describeClients(cell: Cell): string[] {
+  const clients = listClientNames({ cells: [cell] }).map((name) => {
+    const outages = valuesOf(viewClientOutages(cell, name), 'writeOutage');
+    const lossy = viewClientLosses(cell, name);
+    const lost = lossy.rounds.some(({ lostWrites }) => lostWrites > 0)
+      ? `, and lost writes (${describeLosses(lossy)})`
+      : '';
+    const stuck = cell.rounds.filter((round) =>
+      round.clients?.some((one) => one.name === name && one.state !== 'recovered' && one.state !== 'unknown'),
+    ).length;
+    const medianMs = stuck > 0 ? Number.MAX_VALUE : (quantile(outages, 0.5) ?? -1);
+    const outage =
+      stuck > 0
+        ? `did not recover in ${stuck} of ${formatCount(cell.rounds.length, 'round')}`
+        : `was down for ${duration(medianMs)} in the median and ${duration(Math.max(...outages))} at most`;
+    return { medianMs, lost, text: `${cell.name ? `With ${cell.name}, the` : 'The'} client ${name} ${outage}${lost}.` };
+  });
+  return clients
+    .filter(({ medianMs }) => medianMs >= 0)
+    .sort((a, b) => b.medianMs - a.medianMs)
+    .filter(({ lost }, index) => index === 0 || lost !== '')
+    .map(({ text }) => text);
+}
+
+function describeFurtherOutages({ analysis }: Result): string[] {
+  if (!hasFurtherOutages(analysis)) return [];
+  const medians = listMedians(analysis, 'downtime');
+  const ends = new Set([Math.min(...medians), Math.max(...medians)].map((ms) => duration(ms)));
+  return [`Rounds had further outages: ${[...ends].join(' to ')} in all.`];
+}
+
+/** The median of the only cell, or the range of the medians. Cells are ranked only if a setting made a difference. */
+function describeOutage({ analysis, effects, cells, verdict }: Result): string {
+  const outages = analysis.flatMap(({ cell, distributions }) => {
+    const outage = distributions.find(({ measure }) => measure === 'writeOutage' || measure === 'harmlessCut');
+    return outage ? [{ cell, outage }] : [];
+  });
+  const ordered = outages.toSorted((a, b) => a.outage.p50Ms - b.outage.p50Ms);
+  const [best, worst] = [ordered[0], ordered.at(-1)];
+  if (!best || !worst) {
+    const lacksCuts = cells.some(({ rounds }) => rounds.some(({ leftOut }) => leftOut === NO_CUT));
+    return `No round measured a ${lacksCuts ? 'harmless cut' : 'write outage'}.`;
+  }
+  const { measure, p50Ms, minMs, maxMs, n } = best.outage;
+  const isCut = measure === 'harmlessCut';
+  if (ordered.length === analysis.length && ordered.every(({ outage }) => outage.maxMs === 0))
+    return isCut ? 'No cut was harmless.' : 'Writes were never down.';
+  const what = isCut ? 'The longest harmless cut was' : 'Writes were down for';
+  if (analysis.length === 1) {
+    const limitMs = findOutageLimitMs(cells);
+    const isWithin = verdict === 'pass' && limitMs !== undefined && maxMs <= limitMs;
+    const extreme = isCut ? `at least ${duration(minMs)}` : `at most ${duration(maxMs)}`;
+    const spread = n > 1 ? ` in the median of ${n} rounds, and ${extreme}` : '';
+    return `${what} ${duration(p50Ms)}${spread}${isWithin ? `, within the limit of ${formatDuration(limitMs)}` : ''}.`;
+  }
+  const describe = ({ cell, outage }: typeof best) => `${duration(outage.p50Ms)} with ${cell}`;
+  if (best === worst) return `${what} ${describe(best)}, in the median.`;
+  if (effects.some(({ isDifferent }) => isDifferent))
+    return `${what} ${describe(best)} and ${describe(worst)}, in the median.`;
+  const medians = [...new Set([best, worst].map(({ outage }) => duration(outage.p50Ms)))].join(' to ');
+  const isCompared = effects.length > 0 && effects.every(({ isDifferent }) => isDifferent === false);
+  return `${what} ${medians} in the median${isCompared ? ', and no difference between the settings was found' : ''}.`;
+}
