@@ -53,24 +53,21 @@ export function makeReporter(options: CampaignCommandOptions, { campaign, cells 
       openScreen(noPlan([scenario, cell.name, `round ${plan.round}/${runs}`].filter(Boolean).join(' ')), false),
     roundEnds: (cell, round) => log(progress.add(describeRound(cell, round), round)),
     repeatsBegin: (repeats) => {
-      for (const [purpose, some] of grouped(repeats, (one) => one.purpose)) {
+      for (const [reason, some] of grouped(repeats, explainRepeat)) {
         const names = some.map(
           ({ cell, round }) => `${round.round}${cells.length > 1 ? ` (${cells[cell]?.name})` : ''}`,
         );
-        log(
-          fitMessage(`Repeating ${some.length === 1 ? 'round' : 'rounds'} ${formatList(names)} ${PURPOSES[purpose]}.`),
-        );
+        log(fitMessage(`Repeating ${some.length === 1 ? 'round' : 'rounds'} ${formatList(names)}${reason}`));
       }
     },
     repeatEnds: (cell, result) => log(progressLine('repeat', describeRound(cell, result))),
   };
 }
 
-const PURPOSES: Record<Repeat['purpose'], string> = {
-  replace: 'because load on the machine disturbed the measurement',
-  miss: 'to see whether the busy machine caused its result',
-  regression: 'to see whether the busy machine caused the regression',
-};
+function explainRepeat({ purpose, round }: Repeat): string {
+  if (purpose === 'replace') return `, which the busy machine disturbed: ${round.leftOut}`;
+  return ` to see whether the busy machine caused the ${purpose === 'miss' ? 'result' : 'regression'}.`;
+}
 
 function describeRound(cell: string, round: Round): { name: string; outcome: string; cause: string | null } {
   const { verdict, harmlessCut, leftOut, doubts = [] } = round;

@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -10,10 +10,15 @@ import { analyse } from './analyse.js';
 import { compareWithBaseline } from './baseline.js';
 import { campaignSchema, type Campaign, type Round } from './campaign.js';
 import { checkCampaign } from './check-campaign.js';
+import { mergeCampaigns } from './merge.js';
+import { packRun } from './queue/run-files.js';
+import { spreadCampaign } from './queue/spread-campaign.js';
+import type { Collect } from './queue/spread.js';
 import { DEFAULT_MAX_REGRESSION } from './regression.js';
 import { addRepeat } from './repeats.js';
 import { roundOf } from './round.js';
 import { recordCampaign, type CampaignOptions } from './run-campaign.js';
+import { alternateRounds, planRound } from './schedule.js';
 import { campaignByHand, cellByHand, roundByHand, roundsAround } from './testing/example.js';
 
 const BUSY = { isMachineBusy: true };
@@ -172,6 +177,47 @@ describe('a regression', () => {
       ).verdict,
     ).toBe('inconclusive');
   });
+});
+
+it('has workers repeat a round with its seed, and keeps the repeats in a merge', async () => {
+  const out = mkdtempSync(join(tmpdir(), 'workers-'));
+  const checked = await checkCampaign('leader-kill', { out, json: false, runs: 3, seed: 42, matrix: ['ttl=20,30'] });
+  for (const [index, cell] of checked.campaign.cells.entries())
+    cell.rounds = [1, 2, 3].map((round) => roundByHand(round, 22_500, index === 1 && round === 3 ? MISS : {}));
+  const store = await checked.openStore();
+  for (const round of [1, 2, 3]) store.roundDirectory(1, '', round);
+  const files = await packRun(mkdtempSync(join(tmpdir(), 'run-')));
+  const taken: [number, number][] = [];
+  const collect: Collect = async (spread) => {
+    for (const { campaign, take } of spread)
+      for (const { cell, round } of alternateRounds(campaign)) {
+        const plan = planRound(campaign, round);
+        taken.push([cell, plan.seed]);
+        await take({ campaign: '', cell, worker: 'w', files, round: roundByHand(round, 40_000, { ...MISS, ...plan }) });
+      }
+  };
+  const reporter = { repeatsBegin: () => undefined, repeatEnds: () => undefined };
+  const options = {
+    ...checked,
+    store,
+    argument: '',
+    signal: new AbortController().signal,
+    compare: () => null,
+    reporter,
+  };
+  const { result } = await spreadCampaign(options as unknown as CampaignOptions, collect);
+  expect([result.verdict, taken]).toEqual([
+    'fail',
+    [
+      [1, 44],
+      [1, 44],
+    ],
+  ]);
+
+  const merged = await mergeCampaigns([store.path, store.path], join(out, 'merged'));
+  const repeats = merged.campaign.cells[1]?.rounds[2]?.confirmations?.map(({ directory }) => directory) ?? [];
+  expect(repeats).toEqual(['rounds/2-ttl=30/03-repeat-1', 'rounds/2-ttl=30/03-repeat-2']);
+  expect(repeats.every((directory) => existsSync(merged.store.file(directory)))).toBe(true);
 });
 
 describe('the verdict agrees with the exit code', () => {
