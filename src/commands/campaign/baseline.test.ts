@@ -16,7 +16,7 @@ describe('the comparison with a baseline', () => {
     expect(comparison.outcome).toBe('none');
     expect(comparison.warnings).toEqual([]);
     expect(comparison.cells[0]?.sentence).toMatch(
-      /^No regression: any change of the write outage is within the 2\.\d+ s that are allowed \(95 % CI /,
+      /^No regression: any change of the write outage against the baseline is within the 2\.\d+ s that are allowed \(95 % CI /,
     );
     expect(comparison.cells[0]?.sentence).toMatch(/allowed \(95 % CI .*, 12 rounds against 12, p = 0\.\d+\)\.$/);
     expect(analyse(around(22_700, 12, 2), comparison).verdict).toBe('pass');

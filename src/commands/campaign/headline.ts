@@ -8,7 +8,7 @@ import { listClientNames, viewClientLosses, viewClientOutages } from './client-c
 import { NO_CUT } from './comparable-rounds.js';
 import { describeExtraOutages } from './extra-outages.js';
 import { formatCounts, hasFurtherOutages, listMedians } from './format-measures.js';
-import { findOutageLimitMs, foldLimits } from './limits.js';
+import { findOutageLimitMs, foldLimits, type CampaignLimit } from './limits.js';
 import { describeLosses } from './lost-writes.js';
 import { valuesOf } from './measures.js';
 import { describeRoutesDown } from './route-analysis.js';
@@ -63,22 +63,22 @@ export function summarizeCampaign(result: Result): Pick<CampaignResult, 'headlin
 function describeMiss({ cells, counts }: Result): { sentence: string | false; isPredictionOnly: boolean } {
   const missed = foldLimits(cells).filter(({ verdict }) => verdict === 'fail');
   const limitMs = findOutageLimitMs(cells);
-  // Lost writes and split-brain matter more than a late failover.
-  const limit = missed.find(({ check }) => check !== 'write-outage') ?? missed[0];
-  if (!limit)
-    return {
-      sentence: counts.fail > 0 && `${counts.fail} of ${formatCount(counts.done, 'round')} failed.`,
-      isPredictionOnly: false,
-    };
-  const { check, cell, expected, worst } = limit;
-  const rounds = `${limit.rounds} of ${formatCount(limit.of, 'round')}${cell && ` with ${cell}`}`;
-  const failed = cells.find(({ name }) => name === cell)?.rounds.filter(({ verdict }) => verdict === 'fail') ?? [];
-  const longestMs = Math.max(...failed.map(({ writeOutageMs }) => writeOutageMs ?? 0));
-  const sentence =
-    check === 'write-outage' && limitMs !== undefined && longestMs > limitMs
-      ? `Writes were down for up to ${duration(longestMs)}, above the limit of ${formatDuration(limitMs)} in ${rounds}.`
-      : `The check ${check} failed in ${rounds}: expected ${expected}, measured ${worst}.`;
-  return { sentence, isPredictionOnly: check === 'write-outage' && limitMs === undefined };
+  const describe = ({ check, cell, expected, worst, rounds, of }: CampaignLimit): string => {
+    const where = `in ${rounds} of ${formatCount(of, 'round')}${cell && ` with ${cell}`}`;
+    const own = cells.find(({ name }) => name === cell)?.rounds.filter(({ verdict }) => verdict === 'fail') ?? [];
+    const longestMs = Math.max(...own.map(({ writeOutageMs }) => writeOutageMs ?? 0));
+    if (check === 'write-outage' && limitMs !== undefined && longestMs > limitMs)
+      return `writes were down for up to ${duration(longestMs)}, above the limit of ${formatDuration(limitMs)} ${where}`;
+    if (check === 'lost-writes') return `more writes were lost than allowed ${where}`;
+    return `the check ${check} failed ${where} (expected ${expected}, measured ${worst})`;
+  };
+  const [outage, other] = [true, false].map((is) => missed.find(({ check }) => (check === 'write-outage') === is));
+  const clauses = [outage, other].flatMap((limit) => (limit ? describe(limit) : []));
+  const text = clauses.join(', and ') || `${counts.fail} of ${formatCount(counts.done, 'round')} failed`;
+  return {
+    sentence: counts.fail > 0 && `${text.charAt(0).toUpperCase()}${text.slice(1)}.`,
+    isPredictionOnly: outage !== undefined && other === undefined && limitMs === undefined,
+  };
 }
 
 function describeOpenRounds({ counts: { asked, done, inconclusive }, state }: Result): string | false {

@@ -4,7 +4,7 @@ import type { Limit } from '../../verdict/report/document/model.js';
 import { formatCount } from '../../verdict/report/format.js';
 import type { Cell, Comparison, ComparisonOutcome, Round, RoundLimit } from './campaign.js';
 import { formatDifference, formatInterval, MEASURE_LABELS } from './format-measures.js';
-import { wasJudged } from './round.js';
+import { COURSE_CHECKS, wasJudged } from './round.js';
 import type { Shift } from './stats/shift.js';
 
 /** A limit of a campaign holds for every round. The judge has decided each one, so nothing is compared here. */
@@ -28,7 +28,8 @@ export function foldLimits(cells: readonly Cell[]): CampaignLimit[] {
         (['fail', 'inconclusive'] as const).find((one) => results.some((r) => r.verdict === one)) ?? 'pass';
       const deciding = results.filter((one) => one.verdict === verdict);
       const [shown] = deciding.toSorted((a, b) => (rank(b, b.round) ?? 0) - (rank(a, a.round) ?? 0));
-      if (!shown) return [];
+      // Which node led, and on which timeline, differs from round to round.
+      if (!shown || (verdict === 'pass' && COURSE_CHECKS.includes(shown.check))) return [];
       const { check, expected, measured: worst, round } = shown;
       const of = rounds.filter(wasJudged).length;
       const isRanked = rank(shown, round) !== undefined;

@@ -17,7 +17,7 @@ import type { RoundPlan } from './schedule.js';
 /** Why a round is left out whose outage has no end. Its other routes may have come back. */
 export const NO_END = 'the write outage did not end, or could not be measured';
 /** If one of these is undecided, the run may have taken another course, such as a second failover. */
-const COURSE_CHECKS = ['leader', 'timeline'];
+export const COURSE_CHECKS = ['leader', 'timeline'];
 
 /**
  * Why the times of a run do not enter a distribution; null if they do. Those of a failed run do, since a long outage is
