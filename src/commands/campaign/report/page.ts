@@ -31,7 +31,6 @@ import {
 } from '../format-measures.js';
 import { asCounted } from '../hosts.js';
 import { findOutageLimitMs, foldLimits } from '../limits.js';
-import { listOtherAttempts } from '../repeats.js';
 import { chooseMain } from '../measures.js';
 import { conditionsOfRounds, isBusy, wasJudged } from '../round.js';
 import { describeShortfall, supportsP95 } from '../sample-size.js';
@@ -48,7 +47,7 @@ import { drawLegend, STRIP_STYLE, stripPlot } from './strip.js';
 import { differencesSection } from '../../../verdict/report/differences.js';
 
 const STYLE = `${STRIP_STYLE}li{margin:0 0 6px}
-#rounds th,#rounds td:not(:last-child){overflow-wrap:normal;white-space:nowrap}#rounds th{white-space:normal}
+#rounds th,#rounds td{overflow-wrap:normal;white-space:nowrap}#rounds th{white-space:normal}
 `;
 
 /** report.html and report.md. `scenario` is the scenario's argument on the command line. */
@@ -220,30 +219,30 @@ function distributions({ analysis }: CampaignResult): Block {
   return { columns: ['settings', '', ...measured], cells };
 }
 
-/** A round, or another run with its seed. */
-function describeRun(run: Attempt, { replaced = [], confirmations = [] }: Round): { round: Attempt; label: string } {
-  const role = replaced.includes(run) ? ', replaced' : confirmations.includes(run) ? ', repeat' : '';
-  return { round: run, label: `${run.round}${role}` };
+/** Each round, followed by the other runs with its seed. */
+function listRuns(all: readonly Round[]): { round: Attempt; label: string }[] {
+  return all.flatMap(({ replaced = [], confirmations = [], ...round }) => [
+    { round, label: String(round.round) },
+    ...replaced.map((run) => ({ round: run, label: `${round.round}, replaced` })),
+    ...confirmations.map((run) => ({ round: run, label: `${round.round}, repeat` })),
+  ]);
 }
 
 function rounds(result: CampaignResult): Block {
   const cells = result.cells.flatMap(({ name, rounds: all }) =>
-    all
-      .flatMap((round) => [round, ...listOtherAttempts(round)].map((run) => describeRun(run, round)))
-      .map(({ round, label }) => [
-        result.cells.length > 1 && name,
-        // A relative link leads nowhere in a pull request.
-        { text: label, href: `${round.directory}/report.html`, markdownHref: null },
-        verdictMark(round.verdict),
-        round.harmlessCut !== undefined && duration(round.harmlessCut.longestMs),
-        formatRoundOutages(round),
-        isBusy(round) && strong('busy', 'inconclusive'),
-        `${round.leader.before ?? '–'} → ${round.leader.after ?? '–'}`,
-        `${Math.round(round.loopShare * 100)} %`,
-        duration(round.sinceLoopMs),
-        String(round.seed),
-        describeCause(round),
-      ]),
+    listRuns(all).map(({ round, label }) => [
+      result.cells.length > 1 && name,
+      // A relative link leads nowhere in a pull request.
+      { text: label, href: `${round.directory}/report.html`, markdownHref: null },
+      verdictMark(round.verdict),
+      round.harmlessCut !== undefined && duration(round.harmlessCut.longestMs),
+      formatRoundOutages(round),
+      isBusy(round) && strong('busy', 'inconclusive'),
+      `${round.leader.before ?? '–'} → ${round.leader.after ?? '–'}`,
+      `${Math.round(round.loopShare * 100)} %`,
+      duration(round.sinceLoopMs),
+      String(round.seed),
+    ]),
   );
   const injection = numbers('share of loop_wait', 'after the last HA cycle', 'seed');
   const columns = [
@@ -254,7 +253,12 @@ function rounds(result: CampaignResult): Block {
     'machine',
     'leader',
     ...injection,
-    '',
   ];
-  return cells.length === 0 ? soft('None was made.') : { columns, cells };
+  // Below the table, since a column of sentences would be too narrow on paper.
+  const causes = result.cells.flatMap(({ name, rounds: all }) =>
+    listRuns(all)
+      .filter(({ round }) => describeCause(round) !== '')
+      .map(({ round, label }) => ({ text: [strong(`${name} round ${label}:`.trim()), ' ', describeCause(round)] })),
+  );
+  return cells.length === 0 ? soft('None was made.') : [{ columns, cells }, { list: causes }];
 }

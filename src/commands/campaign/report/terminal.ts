@@ -173,7 +173,11 @@ function roundLines({ cells }: CampaignResult, width: number, c: Colors): string
       ...(hasBusy ? paragraph(busyText, width, 2 + LABEL_WIDTH) : []),
       ...listed.slice(0, MOST_LISTED).flatMap((round) => {
         const left = round.leftOut === null ? '' : ', left out of the statistics';
-        const why = (round.verdict === 'inconclusive' ? round.doubts?.find(({ miss }) => miss)?.miss : null) ?? round.cause ?? round.leftOut ?? '';
+        const why =
+          (round.verdict === 'inconclusive' ? round.doubts?.find(({ miss }) => miss)?.miss : null) ??
+          round.cause ??
+          round.leftOut ??
+          '';
         return paragraph(`round ${round.round}: ${round.verdict}${left}. ${why}`, width, 2 + LABEL_WIDTH);
       }),
       ...(listed.length > MOST_LISTED
