@@ -24,7 +24,7 @@ export interface ListedStandbys extends Base {
 }
 
 /** WAL positions, WAL files and numbers of several digits. A digit of a member's name, or an exit code, is none. */
-const VARYING = /\b[\dA-F]+\/[\dA-F]+\b|\b[\dA-F]{24}\b|(?<![\w.-])\d+\.?\d+(?![\w-]|\.\d)/g;
+const VARYING = /\b[\dA-F]+\/[\dA-F]+\b|\b[\dA-F]{24}\b|(?:(?<![\w.-])|(?<=[a-z]\.))\d+\.?\d+(?![\w-]|\.\d)/g;
 
 /** Returns what the repeats of a decision share. */
 export function fingerprintDecision(message: string): string {

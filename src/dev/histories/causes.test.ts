@@ -45,7 +45,7 @@ describe('a failed run', () => {
     ['leader-kill', SHORT, 'leader-silent', /before the key expires \(ttl 20 s\)/, /no `ttl` below 20 s/],
     ['leader-network-loss', SHORT, 'leader-cut-off', /demoted itself/, /no `ttl` below/],
     ['causes/no-candidate', {}, 'key-free', /had the tag nofailover/, /may become the leader/],
-    ['causes/postgres-stopped-by-hand', {}, 'not-running', /started PostgreSQL again/, /`primary_start_timeout`/],
+    ['causes/postgres-stopped-by-hand', {}, 'not-running', /was stopped or starting/, /`primary_start_timeout`/],
     ['switchover', SHORT, 'not-running', /PostgreSQL was stopped/, /shuts the old leader down/],
     ['causes/restart-without-downtime', {}, 'not-running', /was restarted/, /^A restart .* does not switch over/],
     [
@@ -61,7 +61,7 @@ describe('a failed run', () => {
       'causes/postgres-port-rejected',
       {},
       'connection-fails',
-      /kept renewing the leader key.*passed the check of HAProxy.*patroni1 logged 7 times.*Connection refused/,
+      /kept renewing the leader key.*passed the check of HAProxy/,
       /^Open PostgreSQL's port/,
     ],
   ] as const)('names the first broken link of %s', ([file, change, kind, cause, remedy]) => {
@@ -164,8 +164,9 @@ describe('a failed run', () => {
     const file = 'causes/switchover-no-good-candidate';
     expect(replay(file).remedy).toMatch(/^Open the port of Patroni's REST API[^.]*\.$/);
     const edit = mapEvents((event) => (event.kind === 'member' ? { ...event, reachable: false } : event));
-    const { cause, remedy } = replay(file, { edit });
-    expect(cause).toMatch(/412.*patroni3 logged.*Request failed to patroni1.*Connection refused/);
+    const { cause, remedy, decisions } = replay(file, { edit });
+    expect(cause).toContain('412');
+    expect(JSON.stringify(decisions?.excerpt)).toMatch(/patroni3.*Request failed to patroni1.*Connection refused/);
     expect(remedy).toBeUndefined();
   });
 
@@ -180,8 +181,8 @@ describe('a failed run', () => {
 
   it('takes no evidence from before the first step', () => {
     const edit = mapEvents((event) => (event.kind === 'log-error' ? { ...event, t: 1 } : event));
-    const { cause, remedy } = replay('causes/switchover-no-good-candidate', { edit });
-    expect(cause).not.toContain('logged');
+    const { decisions, remedy } = replay('causes/switchover-no-good-candidate', { edit });
+    expect(decisions?.excerpt?.nodes.flatMap(({ quotes }) => quotes)).toEqual([]);
     expect(remedy).toBeUndefined();
   });
 
@@ -211,10 +212,10 @@ describe('a failed run', () => {
     expect(remedy).toMatch(/^Promote a node only[^.]*\.$/);
   });
 
-  it('does not repeat the length of the outage on the screen', () => {
+  it('names the missed limit before the broken link', () => {
     const { kept, ...result } = replay('causes/check-port-blocked');
     const summary = renderBriefSummary(result, kept, { width: 80, color: false, runDir: 'run', reproduce: 'again' });
-    expect(summary).toContain('Cause: The first broken link');
+    expect(summary).toMatch(/Cause: [^\n]*less than 3.00 s.\sThe first broken link/);
   });
 
   it('blames no link that was not observed', () => {
@@ -227,6 +228,62 @@ describe('a failed run', () => {
     const summary = renderBriefSummary(result, kept, { width: 80, color: false, runDir: 'run', reproduce: 'again' });
     expect(summary.replaceAll(/\s+/g, ' ')).toContain(`Remedy: ${result.remedy}`);
     expect(renderMarkdown(result, kept)).toContain('port on the leader');
+  });
+});
+
+describe('an incident from a public report', () => {
+  const saturated = (events: HistoryEvent[]) =>
+    events.map((event) => (event.kind === 'machine' ? { ...event, idleShare: 0, cpuStalledShare: 0.95 } : event));
+  const onScreen = ({ kept, ...result }: ReturnType<typeof replay>) =>
+    renderBriefSummary(result, kept, { width: 80, color: false, runDir: 'run', reproduce: 'again' }).replaceAll(
+      /\s+/g,
+      ' ',
+    );
+
+  it('blames the sync key for a wrong winner under any load, and no expiry of the leader key', () => {
+    const file = 'causes/priority-after-standby-returns';
+    const { verdict, cause } = replay(file, { edit: saturated });
+    expect(verdict).toBe('fail');
+    expect(cause).toMatch(
+      /expects patroni2. patroni3 was the only synchronous standby, so patroni2 could not win[^.]*\.$/,
+    );
+    const { causes } = replay(file, SHORT);
+    expect(causes?.map(({ check }) => check)).toEqual(['leader', 'write-outage']);
+    expect(causes?.[1]?.explanation).not.toContain('expires');
+  });
+
+  it('leaves a wrong winner undecided on a busy machine if no rule chose it', () => {
+    const edit = (events: HistoryEvent[]) =>
+      saturated(events).filter((one) => one.kind !== 'dcs-key' || one.key !== 'sync');
+    expect(replay('causes/priority-after-standby-returns', { edit }).verdict).toBe('inconclusive');
+  });
+
+  it('names the tag of the only synchronous standby under any load, and asks for no second node', () => {
+    const { verdict, cause, remedy } = replay('causes/nofailover-sync-left', { edit: saturated });
+    expect(verdict).toBe('fail');
+    expect(cause).toContain('the only synchronous standby, patroni3, had the tag nofailover');
+    expect(remedy).toMatch(
+      /^Remove the tag `nofailover`[^.]*\. Bring the old leader back\. `patronictl failover`[^.]*\.$/,
+    );
+  });
+
+  it('shows a leader that promotes itself again and again, and its empty sync key', () => {
+    const screen = onScreen(replay('causes/sync-leader-disk-full'));
+    expect(screen).toContain('The sync key named no standby for 59.4 s');
+    expect(screen).toContain('promoted self to leader because I had the session lock (16 times');
+    expect(screen).not.toContain('single-user');
+  });
+
+  it('names the source of a stale copy, and neither the same reinit nor a bug', () => {
+    const file = 'causes/reinit-from-stale-replica';
+    const { cause, remedy, knownBugs } = replay(file, { edit: saturated });
+    expect(cause).toMatch(/patroni3 was copied from patroni2.*clonefrom/);
+    expect(remedy).toMatch(/^Patroni copies a node from a replica with the tag `clonefrom`/);
+    expect(remedy).not.toContain('brings the node back');
+    expect(knownBugs?.flatMap(({ mayExplain }) => mayExplain)).toEqual([]);
+    const untagged = (events: HistoryEvent[]) =>
+      saturated(events).map((event) => (event.kind === 'member' ? { ...event, tags: {} } : event));
+    expect(replay(file, { edit: untagged }).remedy).not.toContain('reinit');
   });
 });
 

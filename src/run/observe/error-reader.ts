@@ -57,7 +57,10 @@ export class ErrorReader {
   private isInTraceback = false;
   private output: { text: string; t: number } | undefined;
 
-  constructor(private readonly onError: (error: ReadError) => void) {}
+  constructor(
+    private readonly onError: (error: ReadError) => void,
+    private readonly members: readonly string[] = [],
+  ) {}
 
   read(whole: string, at: LogPosition): void {
     const line = whole.slice(0, LONGEST_LINE);
@@ -143,7 +146,7 @@ export class ErrorReader {
     if (NOISE.some((pattern) => pattern.test(parts.join(': ')))) return;
     const message = parts
       .filter(Boolean)
-      .map((part) => formatMessage(part))
+      .map((part) => formatMessage(part, this.members))
       .join(': ');
     const tag = tagOf(message);
     if (message !== '') this.onError({ ...at, program, message, ...(tag && { tag }), ...(isWarning && { isWarning }) });

@@ -87,7 +87,7 @@ it.each([
   "Error communicating with DCS: EtcdConnectionFailed('No more machines in the cluster')",
   "get_cluster: patroni.utils.RetryFailedError: 'Exceeded retry deadline'",
   "Request failed: ProtocolError('Connection aborted.', ConnectionResetError(104, 'Connection reset by peer'))",
-  "cycle: patroni.exceptions.PostgresConnectionException: 'Too many retry attempts'",
+  `cycle: patroni.exceptions.PostgresConnectionException: "'Too many retry attempts'"`,
   "<Unavailable error: 'etcdserver: no leader', code: 14>",
 ])('keeps the harmless text of %s', (message) => {
   expect(record([`${PATRONI}ERROR: ${message}`])).toMatchObject([{ message }]);

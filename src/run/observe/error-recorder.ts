@@ -12,10 +12,13 @@ export class ErrorRecorder {
   private readonly batch = new Map<string, ReadError & { count: number }>();
   private batchBeganMs = -Infinity;
 
-  constructor(private readonly record: RecordEvent) {}
+  constructor(
+    private readonly record: RecordEvent,
+    private readonly members: readonly string[] = [],
+  ) {}
 
   read(line: string, at: LogPosition): void {
-    const reader = this.readers.get(at.source) ?? new ErrorReader((error) => this.count(error));
+    const reader = this.readers.get(at.source) ?? new ErrorReader((error) => this.count(error), this.members);
     this.readers.set(at.source, reader);
     reader.read(line, at);
   }

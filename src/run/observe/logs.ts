@@ -78,7 +78,7 @@ export class LogObserver implements Observer {
 
   constructor(private readonly options: LogOptions) {
     const { node, logsDir, clock } = options;
-    this.errors = new ErrorRecorder(options.record);
+    this.errors = new ErrorRecorder(options.record, options.members);
     this.decisions = new DecisionRecorder(options.record, options.members ?? []);
     this.file = createWriteStream(join(logsDir, `${node.name}.log`));
     this.file.on('error', (error) => this.gap(clock.now(), `cannot write the log file: ${messageOf(error)}`));

@@ -20,7 +20,7 @@ const BEFORE_VALUE =
   /(_(?:command|conninfo)"?:? (?=")|connection string syntax: |command was: |near token |\s-[pP] ?(?=\S)).*/s;
 /** The exceptions of the network, a DCS and Patroni. Their text is their own, while a KeyError quotes a user's value. */
 const OF_NETWORK =
-  /\b(?:(?:New)?Connect|ReadTimeout|Timeout|Protocol|Remote|SSL|Retry|Etcd|Consul|ZooKeeper|K8s|Kubernetes|PostgresConnection|PatroniFatal|Watchdog|DCS)\w*(?:\(|: )(?:\d+, )?/;
+  /\b(?:(?:New)?Connect|ReadTimeout|Timeout|Protocol|Remote|SSL|Retry|Etcd|Consul|ZooKeeper|K8s|Kubernetes|PostgresConnection|PatroniFatal|Watchdog|DCS)\w*(?:\(|: )(?:\d+, )?"?/;
 /** The quotes that stay: a host, an apostrophe, a plain path or value, a slot, an answer of etcd, and such an exception. */
 const HARMLESS_QUOTES = [
   /(?<=host=)'[\w.-]*'/.source,

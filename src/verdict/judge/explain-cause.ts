@@ -1,39 +1,59 @@
 import type { Analysis } from './analysis.js';
-import { diagnose, NO_DIAGNOSIS } from './cause/diagnose.js';
+import { diagnose, NO_DIAGNOSIS, type Diagnosis } from './cause/diagnose.js';
 import { formatRemedies } from './cause/remedy.js';
-import { expectedOut } from './checks/convergence.js';
+import { sentence } from './checks/check.js';
+import { hasTag } from './checks/index.js';
 import type { BugOfRun } from './cluster/known-bugs.js';
 import { orElse } from './or-else.js';
-import { lacksStandby, NO_STANDBY } from './outage/no-standby.js';
-import { quoteErrors } from './rejoin/quote-errors.js';
 import type { Check, RunResult } from './run-result.js';
 import { tellingCheck } from './verdict.js';
-import { sentence } from './checks/check.js';
-import { writeOutage } from './checks/write-outage.js';
 
-export interface Explanation extends Pick<RunResult, 'brokenLinks' | 'remedy'> {
-  /** They follow the reason of the check. */
-  sentences: string[];
+/** A missed expectation, with what the history proves about it. */
+export interface Cause {
+  check: string;
+  /** What the check found. */
+  finding: string;
+  /** Why; absent where nothing is proven. */
+  explanation?: string;
+  remedy?: string;
 }
 
-/** What the check of a failed run has not said: the broken link, errors, strict mode and bugs; and the remedy. */
+export type Explanation = Pick<RunResult, 'brokenLinks' | 'causes'>;
+
+/** Explains the most telling failure, and an outage that was too long for another reason. */
 export function explainCause(analysis: Analysis, checks: readonly Check[], bugs: readonly BugOfRun[]): Explanation {
-  const failed = tellingCheck('fail', checks);
-  if (!failed) return { sentences: [] };
-  const { evidence } = failed;
-  const excused = lacksStandby(analysis) ? null : expectedOut(analysis);
-  const proven = bugs.filter(({ isShown, mayExplain }) => isShown && mayExplain.includes(failed.name));
-  const { links, sentences, remedies } = orElse(() => diagnose(analysis, checks), NO_DIAGNOSIS);
-  // An audit has the fixes of its rules, and a known bug has its own remedy.
-  const hasRemedy = remedies.length > 0 && !analysis.scenario.expect.drill && proven.length === 0;
+  const failed = checks.filter(({ verdict }) => verdict === 'fail');
+  const names = failed.map(({ name }) => name);
+  const diagnoseCheck = (check: Check | undefined): (Diagnosis & { check: Check })[] =>
+    check ? [{ check, ...orElse(() => diagnose(analysis, check, names), NO_DIAGNOSIS) }] : [];
+  const all = diagnoseCheck(tellingCheck('fail', failed));
+  const [first] = all;
+  if (!first) return {};
+  if (!first.isOfOutage) {
+    const ofOutage = failed.filter((check) => check !== first.check && hasTag(check.name, 'write-outage'));
+    all.push(...diagnoseCheck(tellingCheck('fail', ofOutage)));
+  }
+  const causes = all.map(({ check, sentences, remedies }): Cause => {
+    const proven = bugs.filter(({ isShown, mayExplain }) => isShown && mayExplain.includes(check.name));
+    const explanation = [...sentences, ...proven.map(({ id }) => `That is the known bug ${id}.`)].join(' ');
+    // An audit has the fixes of its rules, and a known bug has its own remedy.
+    const hasRemedy = remedies.length > 0 && !analysis.scenario.expect.drill && proven.length === 0;
+    return {
+      check: check.name,
+      finding: sentence(check.reason ?? check.name, analysis.facts.patroniNodes),
+      ...(explanation !== '' && { explanation }),
+      ...(hasRemedy && { remedy: formatRemedies(remedies) }),
+    };
+  });
+  const links = all.flatMap((one) => one.links);
+  return { causes, ...(links.length > 0 && { brokenLinks: links }) };
+}
+
+/** The causes as two texts, for JUnit and indexes. `opening` has the first finding, and any doubt about it. */
+export function joinCauses(opening: string, causes: readonly Cause[]): { cause: string; remedy: string } {
+  const parts = causes.flatMap(({ finding, explanation }, index) => [index > 0 && finding, explanation]);
   return {
-    sentences: [
-      ...sentences,
-      ...quoteErrors(analysis.nodeErrors.filter(({ node, event }) => node !== excused && !evidence.includes(event))),
-      ...(lacksStandby(analysis) && failed.name !== writeOutage.name ? [sentence(NO_STANDBY)] : []),
-      ...proven.map(({ id }) => `That is the known bug ${id}.`),
-    ],
-    ...(links.length > 0 && { brokenLinks: links }),
-    ...(hasRemedy && { remedy: formatRemedies(remedies) }),
+    cause: [opening, ...parts].filter(Boolean).join(' '),
+    remedy: causes.flatMap(({ remedy }) => remedy ?? []).join(' '),
   };
 }

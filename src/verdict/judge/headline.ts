@@ -174,13 +174,15 @@ function describeLossLimit(analysis: Analysis, checks: readonly Check[]): string
 function listDetails(analysis: Analysis, verdict: Verdict, checks: readonly Check[]): string {
   const { facts } = analysis;
   const held = longest(analysis.heldShutdowns);
+  // The reason of that check has them.
+  const holdups = findCheck(checks, 'leader')?.verdict === 'fail' ? '' : describeHoldups(analysis.holdups, facts);
   const stalled = analysis.hungPools.find(({ pool, stall }) => pool === 'writer' && stall);
   const hung = analysis.unanswered?.text;
   const happened = [
     describeServices(analysis.clients),
     describeHarmlessCut(analysis.harmlessCut),
     stalled?.text,
-    analysis.holdups.length > 0 && `Meanwhile ${describeHoldups(analysis.holdups, facts)}.`,
+    holdups !== '' && `Meanwhile ${holdups}.`,
     held && describeHeldShutdown(held),
     describeSlowWork(analysis),
     describeClients(analysis.clients),

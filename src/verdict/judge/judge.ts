@@ -35,11 +35,12 @@ import { describeUnsupportedPair } from '../../cluster/components/patroni/versio
 import { idleUnitOf } from './cluster/supervisor.js';
 import { orElse } from './or-else.js';
 import { failoverResult, intervalOf, timingsOf } from './timings.js';
-import { explainCause, type Explanation } from './explain-cause.js';
+import { collectDecisions } from './decisions/decisions.js';
+import { explainCause, joinCauses, type Explanation } from './explain-cause.js';
 import { detectAttach, formatServiceOptions } from '../../scenario/clients/service/options.js';
 import { pickWorse } from './objectives.js';
 
-const UNEXPLAINED: Explanation = { sentences: [] };
+const UNEXPLAINED: Explanation = {};
 const UNKNOWN_LEADER = { before: null, after: null, timelineBefore: null, timelineAfter: null };
 
 /**
@@ -69,9 +70,10 @@ export function judge(written: Scenario, events: readonly HistoryEvent[], harnes
   const restart = orElse(() => findRestartNote(analysis), undefined);
   const cause = causeOf(verdict, deciding, aborted);
   const failures = verdict === 'inconclusive' ? listDoubtedFailures(checks) : deciding;
-  const { sentences, remedy, ...diagnosed } = aborted
-    ? UNEXPLAINED
-    : orElse(() => explainCause(analysis, failures, knownBugs), UNEXPLAINED);
+  const explained = aborted ? UNEXPLAINED : orElse(() => explainCause(analysis, failures, knownBugs), UNEXPLAINED);
+  const { cause: wholeCause, remedy } = joinCauses(cause ?? '', explained.causes ?? []);
+  const missed = verdict === 'pass' ? [] : listMissed(checks);
+  const decisions = orElse(() => collectDecisions(analysis, missed), undefined);
   return {
     schemaVersion: 1,
     ...(harnessVersion !== undefined && stampVersion(harnessVersion, events.slice(0, 1))),
@@ -89,8 +91,8 @@ export function judge(written: Scenario, events: readonly HistoryEvent[], harnes
     verdict,
     ...orElse(() => summarizeRun(analysis, verdict, checks), { headline: 'The run could not be summarized.' }),
     ...(outageLimitMs !== undefined && { limitsMs: { writeOutage: outageLimitMs } }),
-    cause: cause && [cause, ...sentences].join(' '),
-    ...diagnosed,
+    cause: cause && wholeCause,
+    ...explained,
     ...(remedy && { remedy: verdict === 'fail' ? remedy : `If an idle machine shows the same: ${remedy}` }),
     interrupted: facts.aborted?.reason === 'interrupted',
     ...(scenario.testExpects && { isApplicationTest: true }),
@@ -110,6 +112,7 @@ export function judge(written: Scenario, events: readonly HistoryEvent[], harnes
     ...orElse(() => (analysis.unanswered ? { unanswered: analysis.unanswered } : {}), {}),
     ...orElse(() => (analysis.holdups.length > 0 ? { holdups: [...analysis.holdups] } : {}), {}),
     ...(analysis.nodeErrors.length > 0 && { nodeErrors: [...analysis.nodeErrors] }),
+    ...(decisions && { decisions }),
     knownBugs,
     ...(unsupportedVersions && { unsupportedVersions }),
     ...(restart && { restart }),
@@ -147,6 +150,12 @@ export function judge(written: Scenario, events: readonly HistoryEvent[], harnes
     ...orElse<Pick<RunResult, 'evidence'>>(() => ({ evidence: countEvidenceOf(analysis) }), {}),
     harness: harnessOf(analysis),
   };
+}
+
+/** The failed checks, or else those whose failure is in doubt. */
+function listMissed(checks: readonly Check[]): Check[] {
+  const failed = checks.filter(({ verdict }) => verdict === 'fail');
+  return failed.length > 0 ? failed : checks.filter(({ found }) => found?.verdict === 'fail');
 }
 
 function routeIn({ config }: Facts): Pick<RunResult, 'route'> {

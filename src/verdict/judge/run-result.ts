@@ -15,6 +15,8 @@ import type { Adaptation } from '../../scenario/file/schema.js';
 import type { Holding } from './routes/two-holders.js';
 import type { NodeError } from './rejoin/node-errors.js';
 import type { BrokenLink } from './cause/broken-links.js';
+import type { Decisions } from './decisions/decisions.js';
+import type { Cause } from './explain-cause.js';
 import type { Holdup } from './failover/holdups.js';
 import type { HarmKind } from '../hazards/harms.js';
 import type { DrillSummary } from './drill/summary.js';
@@ -374,6 +376,10 @@ export interface RunResult extends PackagesOfRun, VersionStamp {
   hungSessions?: HungPool[];
   /** Of a run that failed for an outage: the link that broke first, and then the one that cost most time. */
   brokenLinks?: BrokenLink[];
+  /** `cause` and `remedy` in parts: one for each missed expectation that has a cause of its own. */
+  causes?: Cause[];
+  /** Absent where no log was followed. */
+  decisions?: Decisions;
   /** What to do about the cause of a failed run. Absent where no rule or hazard has an answer. */
   remedy?: string;
   /** What kept each node from leading in the worst outage. Absent after a failover that took its usual course. */

@@ -7,6 +7,7 @@ import { listCards } from './cards.js';
 import { clientsSection } from './clients.js';
 import { conditionsSection } from './conditions.js';
 import { dataSection } from './data.js';
+import { decisionsExcerpt, decisionsSection } from './decisions.js';
 import { differencesSection } from './differences.js';
 import { toHtml } from './document/html.js';
 import { toMarkdown } from './document/markdown.js';
@@ -39,6 +40,9 @@ export interface RunDocumentOptions {
 export interface RunDocument extends Document {
   /** The first screen, in groups that a terminal sets apart. */
   notes: readonly Block[];
+  /** Two of those groups, which the brief summary treats apart. */
+  causes: Block;
+  excerpt: Block;
   blocks: readonly Block[];
 }
 
@@ -82,7 +86,7 @@ export function describeRun(
     verdict: { label: VERDICT_LABELS[verdict], tone: verdict },
     subject: [strong(scenario), ' ', soft(reference === null ? title : `${title} (${reference})`)],
     headline: describeTest(result) ?? result.headline,
-    notes: describeAnswer(run),
+    ...describeAnswer(run),
     blocks: [
       isMeasured && !isAboutApplication(result) && { cards: listCards(result) },
       soft(describeContext(result)),
@@ -97,16 +101,19 @@ function endedBeforeFirstStep({ faults, steps = [] }: RunResult, events: readonl
 }
 
 /** What stands below the headline: the limits, why one was missed, and what else happened. */
-function describeAnswer({ result, shown }: Run): Block[] {
-  const { verdict, cause, remedy, hazard, details = '', act, testErrors = [] } = result;
+function describeAnswer({ result, shown }: Run): Pick<RunDocument, 'notes' | 'causes' | 'excerpt'> {
+  const { verdict, hazard, details = '', act, testErrors = [] } = result;
   const isTest = describeTest(result) !== null;
-  return [
+  const causes = listCauses(result, isTest).map(({ cause, remedy }): Block => [
+    cause !== null && { ...labelled('Cause:', coded(cause)), style: 'callout', tone: verdict },
+    remedy !== undefined && labelled('Remedy:', coded(remedy)),
+  ]);
+  const excerpt = [decisionsExcerpt(result)];
+  const notes: Block[] = [
     { only: ['html', 'markdown'], blocks: testErrors.map((error) => ({ code: formatTestError(error) })) },
     limitsBlock(result, shown),
-    [
-      cause !== null && !isTest && { ...labelled('Cause:', coded(cause)), style: 'callout', tone: verdict },
-      remedy !== undefined && labelled('Remedy:', coded(remedy)),
-    ],
+    causes,
+    excerpt,
     [
       isTest ? labelled('The cluster meanwhile:', `${result.headline} ${details}`) : details,
       [result.restart?.text, result.unsupportedVersions].map((text) => text && { text, tone: 'inconclusive' }),
@@ -115,6 +122,16 @@ function describeAnswer({ result, shown }: Run): Block[] {
       act && !result.isApplicationTest ? labelled('On call:', coded(act)) : false,
     ],
   ];
+  return { notes, causes, excerpt };
+}
+
+/** Each remedy follows its own cause. A test's failed assertion is the headline already. */
+function listCauses({ verdict, causes, ...whole }: RunResult, isTest: boolean): Pick<RunResult, 'cause' | 'remedy'>[] {
+  if (verdict !== 'fail' || !causes) return [{ ...whole, ...(isTest && { cause: null }) }];
+  return causes.map(({ check, finding, explanation = '', ...rest }) => ({
+    ...rest,
+    cause: isTest && check === 'assertions' ? null : `${finding} ${explanation}`.trim(),
+  }));
 }
 
 function labelled(label: string, text: Text): Span {
@@ -144,12 +161,13 @@ function listSections(run: Run): Block[] {
     title: 'What happened',
     blocks: new Markup(() => story(result, events, beside)),
   };
+  const decisions = decisionsSection(result, beside);
   const [settings, evidence] = [settingsSection(result), evidenceSection(result, shown)];
   if (!run.isMeasured)
     return [
       faults,
       differencesSection(result),
-      result.writes.attempted > 0 && course,
+      result.writes.attempted > 0 && [decisions, course],
       Object.keys(result.settings).length > 0 && settings,
       filesSection(beside),
       evidence,
@@ -164,6 +182,7 @@ function listSections(run: Run): Block[] {
       dataSection(result),
       routesSection(result),
       timelineSection(run),
+      decisions,
       stepsSection(result),
       { id: 'operations', title: 'Every operation', blocks: new Markup(() => operations(result, events)) },
       conditionsSection(result),
@@ -177,7 +196,7 @@ function listSections(run: Run): Block[] {
       filesSection(beside),
       evidence,
     ];
-  const folded = [checks, ...figures, course, conditionsSection(result), settings, evidence];
+  const folded = [checks, ...figures, decisions, course, conditionsSection(result), settings, evidence];
   return [
     clientsSection(result, events),
     faults,

@@ -32,11 +32,19 @@ export function renderSummary(result: RunResult, events: readonly HistoryEvent[]
   ]);
 }
 
+interface Room {
+  room: number;
+  last: string[] | undefined;
+}
+
 const BRIEF_LINES = 40;
 /** The sections that the brief summary has if they fit, those that matter most first. */
 const BRIEF_SECTIONS = ['adapted', 'way', 'routes', 'anatomy', 'data'];
 
-/** The summary that fits one screen. It ends with the answer and the report, which thus never scroll away. */
+/**
+ * The summary that fits one screen. It ends with the answer and the report, which thus never scroll away. The nodes'
+ * decisions stand above that screen, since any of their lines can be the deciding one.
+ */
 export function renderBriefSummary(
   result: RunResult,
   events: readonly HistoryEvent[],
@@ -56,16 +64,19 @@ export function renderBriefSummary(
   // Never cut: the user has to act on each.
   const differences = sectionLines('differences');
   let room = BRIEF_LINES - next.length - countLines([differences]);
-  const essential = [sectionLines('clients'), ...answerLines(result, document, screen)];
-  const [clients = [], ...answer] = cutToFit(essential, room, screen);
-  room -= countLines([clients, ...answer]);
+  const notes = document.notes.filter((group) => group !== document.excerpt);
+  const excerpt = toLines(document.excerpt, screen);
+  const essential = [sectionLines('clients'), ...answerLines(result, { ...document, notes }, screen)];
+  const causes = essential[2 + notes.indexOf(document.causes)];
+  const [clients = [], ...answer] = cutToFit(essential, { room, last: causes }, screen);
+  room -= countLines([excerpt, clients, ...answer]);
   const chart = hasOnlyCause(result) ? [] : chartLines(events, result, { ...screen, isSmall: true }, c);
   const extras = [...BRIEF_SECTIONS.map(sectionLines), chart].filter((lines) => {
     const fits = lines.length < room;
     if (fits) room -= countLines([lines]);
     return fits;
   });
-  return joinGroups([...extras.toReversed(), clients, differences, ...answer, next]);
+  return joinGroups([...extras.toReversed(), excerpt, clients, differences, ...answer, next]);
 }
 
 /** With the empty line after each group. */
@@ -73,13 +84,18 @@ function countLines(groups: readonly string[][]): number {
   return groups.reduce((sum, { length }) => sum + (length === 0 ? 0 : length + 1), 0);
 }
 
-/** Cuts the longest groups until all fit into `room` lines. Each keeps at least three. */
-function cutToFit(groups: readonly string[][], room: number, { width, color }: Screen): string[][] {
-  let most = Math.max(...groups.map(({ length }) => length));
-  while (most > 3 && countLines(groups.map((lines) => lines.slice(0, most))) > room) most--;
+/** Cuts the longest groups until all fit into `room` lines, and `last` only after all others. Each keeps a few lines. */
+function cutToFit(groups: readonly string[][], { room, last }: Room, { width, color }: Screen): string[][] {
+  const longest = Math.max(...groups.map(({ length }) => length));
+  let [most, mostOfLast] = [longest, longest];
+  const findMost = (lines: string[]): number => (lines === last ? mostOfLast : most);
+  const isTooLong = (): boolean => countLines(groups.map((lines) => lines.slice(0, findMost(lines)))) > room;
+  while (most > 5 && isTooLong()) most--;
+  while (mostOfLast > 3 && isTooLong()) most = Math.min(most, --mostOfLast);
   return groups.map((lines) => {
-    const more = colorsFor(color).dim(clip(`  … ${lines.length - most + 1} more lines with --verbose`, width));
-    return lines.length <= most ? lines : [...lines.slice(0, most - 1), more];
+    const kept = findMost(lines) - 1;
+    const more = colorsFor(color).dim(clip(`  … ${lines.length - kept} more lines with --verbose`, width));
+    return lines.length <= kept + 1 ? lines : [...lines.slice(0, kept), more];
   });
 }
 

@@ -59,7 +59,8 @@ export type BugSign =
   | 'demoted-with-majority'
   | 'no-leader-in-new-etcd'
   | 'dotted-setting-lost'
-  | 'replica-answers-without-stream'
+  | 'died-after-base-backup'
+  | 'shutdown-held'
   | 'data-unusable'
   | 'rewind-ruled-out-early'
   | 'second-node-let-in'
@@ -91,7 +92,7 @@ export interface KnownBug {
    * patroni stop on leader", "kill on replica", "wipe on etcd".
    */
   faults: readonly RegExp[];
-  /** A run without this sign has failed for another reason. */
+  /** A run without this sign has failed for another reason. A bug without any explains no failed check. */
   sign?: BugSign;
   /** Nothing else leaves its sign. */
   isSignProof?: true;

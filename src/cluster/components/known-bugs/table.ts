@@ -86,7 +86,7 @@ export const KNOWN_BUGS: readonly KnownBug[] = [
     command: 'explore --suite bookworm --for 60min --seed 2',
     fails: ['convergence', 'rejoin', 'stale-reads'],
     faults: [BASE_BACKUP],
-    sign: 'replica-answers-without-stream',
+    sign: 'died-after-base-backup',
   },
   {
     id: 'dotted-setting-lost',
@@ -255,6 +255,7 @@ export const KNOWN_BUGS: readonly KnownBug[] = [
     record: { presentIn: 'bullseye', absentIn: 'trixie' },
     fails: ['write-outage'],
     faults: [/^(pause|partition) on replica/, /^(operation switchover|stop) on leader/],
+    sign: 'shutdown-held',
   },
   {
     id: 'sync-patroni-restart',

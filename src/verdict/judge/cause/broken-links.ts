@@ -26,6 +26,8 @@ export function findBrokenLinks(analysis: Analysis, outage: Interval): BrokenLin
   if (breaks.length < MOMENTS / 2) return [];
   const links = [...grouped(breaks, findLink)]
     .filter(([, same]) => same.length >= LEAST_SHARE * MOMENTS)
+    // A link that breaks for a moment at the start, and again at the end, belongs to the end.
+    .sort(([, a], [, b]) => breaks.indexOf(a[a.length >> 1] as Break) - breaks.indexOf(b[b.length >> 1] as Break))
     .map(([link, same]): BrokenLink => ({ link, ...findTypical(same), ms: Math.round(same.length * stepMs) }));
   const [first] = links;
   const [longest] = links.toSorted((a, b) => b.ms - a.ms);

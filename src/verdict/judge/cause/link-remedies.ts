@@ -1,19 +1,22 @@
+import { recordedDcs } from '../../../cluster/components/dcs-models.js';
 import { HOLDUP_LINES } from '../../../history/holdup-lines.js';
 import { routeOf } from '../../../history/route.js';
 import { isAllOfDcs } from '../../../scenario/faults/kinds/partition.js';
+import { faultOf } from '../../../scenario/faults/registry.js';
 import { ENOUGH_RETRY_TIMEOUT_S } from '../../hazards/promises.js';
 import { upperBound } from '../checks/write-outage.js';
-import { configurationOfRun } from '../cluster/configuration.js';
+import { findBar } from '../cluster/sync-key.js';
 import { hitsDcsLeader, type Injection } from '../events/injections.js';
 import { mayStopService } from '../events/observation.js';
 import { LEAST_TTL_MS } from '../failover/dominant-phase.js';
 import type { Holdup } from '../failover/holdups.js';
 import { durationOf } from '../outage/outage.js';
 import type { LinkInRun } from './describe-link.js';
+import { listTaggedStandbys } from './election.js';
 import { findRestart, HANG_MS, isWithin } from './links.js';
 import { failsOnNewSetting, REVERT_SETTING } from './node-remedies.js';
 import { findRefusal, listLogged } from './quotes.js';
-import type { Remedy } from './remedy.js';
+import { listTried, type Remedy } from './remedy.js';
 
 interface LinkRemedy extends Remedy<LinkInRun> {
   /** What it lets the leader do, beside shortening the outage. */
@@ -22,10 +25,15 @@ interface LinkRemedy extends Remedy<LinkInRun> {
 
 export const LINK_REMEDIES: readonly LinkRemedy[] = [
   {
-    text: 'Patroni promotes no node without its DCS. Bring members of the DCS back first. Run at least three, placed so that no single failure takes a majority.',
+    text: 'Patroni promotes no node without its DCS. Bring members of the DCS back first, and place them so that no single failure takes a majority.',
     rule: 'dcs-on-one-host',
     leader: ['stays', 'changes'],
     when: ({ kind }) => kind === 'no-quorum',
+  },
+  {
+    text: 'That needs at least three members.',
+    leader: ['stays', 'changes'],
+    when: ({ kind, analysis }) => kind === 'no-quorum' && recordedDcs(analysis.facts.start?.nodes).members < 3,
   },
   {
     text: 'With `failsafe_mode`, a leader that reaches all members goes on without the DCS.',
@@ -72,7 +80,12 @@ export const LINK_REMEDIES: readonly LinkRemedy[] = [
     text: 'Keep a second node running that may become the leader: without the tag `nofailover`, and with a `failover_priority` above 0.',
     rule: 'no-successor',
     leader: ['changes'],
-    when: (link) => barsCandidate(link, 'nofailover'),
+    when: (link) => barsCandidate(link, 'nofailover') && !hasHoldup(link, ...BY_RULE),
+  },
+  {
+    text: 'Remove the tag `nofailover` from the synchronous standby.',
+    leader: ['changes'],
+    when: ({ kind, analysis, outage }) => kind === 'key-free' && listTaggedStandbys(analysis, outage).length > 0,
   },
   {
     text: 'With `watchdog.mode: required`, a node leads only if Patroni can open the device. Provide it, or use the mode `automatic`.',
@@ -81,19 +94,33 @@ export const LINK_REMEDIES: readonly LinkRemedy[] = [
     when: (link) => barsCandidate(link, 'watchdog'),
   },
   {
-    text: 'Patroni promotes no replica that would lose more than `maximum_lag_on_failover`. Bring the old leader back, or accept the loss with `patronictl failover`.',
+    text: 'Patroni promotes no replica that would lose more than `maximum_lag_on_failover`.',
     scenario: 'async-lag-limit',
     leader: ['changes'],
     when: (link) => barsCandidate(link, 'lag'),
   },
   {
-    text: 'Patroni promotes only a synchronous standby. Bring the old leader back, or accept a loss with `patronictl failover`.',
+    text: 'Patroni promotes only a synchronous standby.',
     scenario: 'sync-leader-and-standby-kill',
     leader: ['changes'],
-    when: (link) => {
-      const kinds = listHoldupsOfReplicas(link);
-      return kinds.includes('silent') && (kinds.includes('not-synchronous') || kinds.includes('no-quorum'));
-    },
+    when: (link) => hasHoldup(link, 'silent') && hasHoldup(link, 'not-synchronous', 'no-quorum'),
+  },
+  {
+    text: 'Bring the old leader back.',
+    leader: ['changes'],
+    when: (link) =>
+      hasHoldup(link, ...BY_RULE) &&
+      link.analysis.holdups.some(({ node, kind }) => node === link.leader && kind === 'silent') &&
+      !hasLostItsData(link),
+  },
+  {
+    text: '`patronictl failover` promotes a replica all the same, and loses the writes that it lacks.',
+    leader: ['changes'],
+    // A leader that still runs with its data is the better way back.
+    when: (link) =>
+      hasHoldup(link, ...BY_RULE) &&
+      link.analysis.holdups.some(({ node, kind }) => node === link.leader && ['silent', 'empty-data'].includes(kind)) &&
+      listTried(link.analysis, 'failover').every(({ t }) => t < link.outage.fromMs),
   },
   {
     text: 'A restart of the leader ends all its sessions, and `patronictl restart` does not switch over first. Let clients retry, or hold their sessions with PAUSE in a pooler.',
@@ -181,6 +208,8 @@ export const LINK_REMEDIES: readonly LinkRemedy[] = [
 
 /** Patroni tries the failsafe mode just before it logs this, and nowhere else (ha.py, _handle_dcs_error). */
 const WITHOUT_DCS = /self because DCS is not accessible/;
+/** A replica with one of these runs, and Patroni passes it over so that no write is lost. */
+const BY_RULE = ['lag', 'timeline', 'not-synchronous', 'no-quorum'] as const;
 /** About what it takes to stop or give up a leader in order, and to serve again. */
 const HANDOVER_MS = 5000;
 
@@ -238,6 +267,14 @@ function listHoldupsOfReplicas({ link, leader, analysis: { holdups } }: LinkInRu
   return link === 'leader-key' ? holdups.filter(({ node }) => node !== leader).map(({ kind }) => kind) : [];
 }
 
+function hasHoldup(link: LinkInRun, ...kinds: Holdup['kind'][]): boolean {
+  return listHoldupsOfReplicas(link).some((kind) => kinds.includes(kind));
+}
+
+function hasLostItsData({ analysis, leader }: LinkInRun): boolean {
+  return analysis.injections.some(({ node, step }) => node === leader && step && faultOf(step).erasesData);
+}
+
 /** In synchronous mode, it does not help to mend a replica while the synchronous standby is down. */
 function barsCandidate(link: LinkInRun, kind: Holdup['kind']): boolean {
   const kinds = listHoldupsOfReplicas(link);
@@ -259,10 +296,10 @@ function measurePromotionMs({ leader, outage, analysis: { facts } }: LinkInRun):
 }
 
 function hadCandidate({ outage, analysis }: LinkInRun): boolean {
-  const candidates = configurationOfRun(analysis)?.nodes.filter(({ tags }) => !tags.nofailover) ?? [];
-  const probes = candidates.map(({ name }) =>
-    analysis.facts.probesByNode.get(name)?.findLast(({ t }) => t < outage.fromMs - HANG_MS),
-  );
+  const middleMs = (outage.fromMs + outage.toMs) / 2;
+  const probes = analysis.facts.patroniNodes
+    .filter((node) => !findBar(analysis, node, middleMs))
+    .map((node) => analysis.facts.probesByNode.get(node)?.findLast(({ t }) => t < outage.fromMs - HANG_MS));
   return probes.some((probe) => probe?.walReceiver === 'streaming');
 }
 

@@ -108,10 +108,20 @@ export class Chain {
     if (!this.isSilent(leader, ms) || this.isShuttingDown(leader, ms)) return undefined;
     const backMs = members.find(({ node, reachable, t }) => node === leader && reachable && t > ms)?.t ?? Infinity;
     const keyChange = leaderKeys.find(({ t }) => t > ms);
+    // A Patroni that is stopped in order stops answering first, and then gives its key up.
+    if (keyChange && keyChange.t < backMs && keyChange.t < this.findEarliestExpiryMs(leader, ms)) return undefined;
     const hasExpired = keyChange !== undefined && keyChange.t < backMs;
     // A Patroni that misses our polls may still renew its key, and one that is back in time has cost nothing by it.
     if (!hasExpired && (state.serves || !this.isDown(leader, ms))) return undefined;
     return { kind: 'leader-silent', leader, event: keyChange?.id };
+  }
+
+  /** The key of a leader that is silent at that moment was renewed about one cycle before its last answer. */
+  private findEarliestExpiryMs(leader: string, ms: number): number {
+    const { members, config } = this.facts;
+    const { t = 0, unc = 0 } = members.findLast((one) => one.node === leader && one.t - one.unc <= ms) ?? {};
+    const { ttlMs = 0, loopWaitMs = 0 } = config?.patroni ?? {};
+    return t - unc + (ttlMs - loopWaitMs) / 2;
   }
 
   private checkPostgres(leader: string, ms: number): Break | 'serves' | undefined {

@@ -2,9 +2,11 @@ import { isTruthy, scalarText, sectionOf } from '../../../cluster/components/pat
 import type { LogLine, LogTag } from '../../../history/events.js';
 import { singleSteps } from '../../../scenario/file/steps.js';
 import type { Analysis } from '../analysis.js';
+import { formatList } from '../checks/check.js';
 import { configurationOfRun } from '../cluster/configuration.js';
+import { findTags } from '../cluster/sync-key.js';
 import { obstacleOf, REPAIRED } from '../rejoin/stuck-node.js';
-import type { Remedy } from './remedy.js';
+import { listTried, type Remedy } from './remedy.js';
 
 /** A node that does not follow the leader at the end. */
 interface AbsentNode {
@@ -35,7 +37,13 @@ export const NODE_REMEDIES: readonly Remedy<AbsentNode>[] = [
       obstacle !== undefined &&
       obstacle !== 'slot-missing' &&
       analysis.ledger.truth?.inRecovery === false &&
-      !findError(analysis, node).startsWith('pg_basebackup'),
+      !findError(analysis, node).startsWith('pg_basebackup') &&
+      !wasReinitialized(analysis, node) &&
+      listStaleSources(analysis, node).length === 0,
+  },
+  {
+    text: 'Patroni copies a node from a replica with the tag `clonefrom`, even if that is stale. Remove the tag from the stale replicas and reload Patroni there, so that `patronictl reinit` copies from the leader.',
+    when: ({ analysis, node, obstacle }) => obstacle !== undefined && listStaleSources(analysis, node).length > 0,
   },
   {
     text: 'With `remove_data_directory_on_rewind_failure`, Patroni makes a new copy by itself after a failed rewind.',
@@ -67,17 +75,49 @@ export const NODE_REMEDIES: readonly Remedy<AbsentNode>[] = [
 ];
 
 export function chooseNodeRemedies(analysis: Analysis): Remedy[] {
-  const { facts, nodeErrors, rejoin } = analysis;
+  const { facts } = analysis;
   const sinceMs = facts.firstFaultMs ?? 0;
-  const nodes = nodeErrors.filter(({ failedTo }) => failedTo === 'stream').map(({ node }) => node);
-  if (rejoin.node !== null && rejoin.obstacle) nodes.push(rejoin.node);
-  return nodes.flatMap((node) => {
+  return listAbsent(analysis).flatMap((node) => {
     const logs = facts.logs.filter((log) => log.node === node && log.t >= sinceMs);
     const evidence = obstacleOf(facts, node, sinceMs)?.evidence ?? [];
     const repair = logs.findLast(({ tag }) => tag === 'rewind-failed' || REPAIRED.includes(tag))?.tag;
     const obstacle = repair === 'rewind-failed' ? repair : logs.findLast(({ id }) => evidence.includes(id))?.tag;
     return NODE_REMEDIES.filter(({ when }) => when({ analysis, node, logs, obstacle }));
   });
+}
+
+function listAbsent({ nodeErrors, rejoin }: Analysis): string[] {
+  const nodes = nodeErrors.filter(({ failedTo }) => failedTo === 'stream').map(({ node }) => node);
+  return [...new Set(rejoin.node !== null && rejoin.obstacle ? [...nodes, rejoin.node] : nodes)];
+}
+
+/** The other absent nodes from which Patroni may copy this one (dcs/__init__.py, get_clone_member). */
+function listStaleSources(analysis: Analysis, node: string): string[] {
+  const isSource = (other: string): boolean =>
+    /^true$/i.test(scalarText(findTags(analysis, other, Infinity)['clonefrom']));
+  return listAbsent(analysis).filter((other) => other !== node && isSource(other));
+}
+
+/** Names the source of each absent node whose last copy came from another absent one. */
+export function explainStaleCopies(analysis: Analysis): string[] {
+  const { decisions, firstFaultMs } = analysis.facts;
+  const copies = listAbsent(analysis).flatMap((node) => {
+    const copy = decisions.findLast((one) => one.node === node && one.message.startsWith('bootstrapped from '));
+    const source = listStaleSources(analysis, node).find((other) => copy?.message.endsWith(`replica '${other}'`));
+    // A source that streamed after the copy was sound at the time.
+    const probes = analysis.facts.probesByNode.get(source ?? '')?.filter(({ t }) => t > (copy?.t ?? 0)) ?? [];
+    const wasSound = probes.filter(({ walReceiver }) => walReceiver === 'streaming').length > probes.length / 10;
+    return copy && source && copy.t > (firstFaultMs ?? 0) && !wasSound ? [`${node} was copied from ${source}`] : [];
+  });
+  if (copies.length === 0) return [];
+  return [`${formatList(copies)}: Patroni prefers a replica with the tag clonefrom, although it did not stream.`];
+}
+
+/** Whether the run has tried a reinit of the node, and has done nothing to it since. */
+function wasReinitialized(analysis: Analysis, node: string): boolean {
+  const last = listTried(analysis, 'reinit').filter((one) => (one.node ?? node) === node);
+  const hitMs = analysis.injections.findLast((one) => one.node === node)?.beganMs ?? 0;
+  return last.some(({ t }) => t >= hitMs);
 }
 
 /** Whether the node's lasting error has the name or the quoted value of a parameter that a step has set. */

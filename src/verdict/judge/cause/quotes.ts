@@ -1,13 +1,10 @@
 import { fingerprintError, type LogError } from '../../../history/log-error.js';
 import type { Analysis } from '../analysis.js';
 import type { Facts } from '../events/facts.js';
-import { findMostFrequent, grouped } from '../events/grouped.js';
+import { findMostFrequent } from '../events/grouped.js';
 import { durationOf } from '../outage/outage.js';
-import { LACKS_PRIMARY } from '../rejoin/node-errors.js';
 import type { Interval } from '../run-result.js';
 import { HANG_MS, isErrorOfRunningServer, isWithin } from './links.js';
-
-const MOST_QUOTES = 2;
 
 /** The errors and warnings of that time. What a node logged before the first step too explains nothing. */
 export function listLogged({ logErrors, load, firstFaultMs }: Facts, time: Interval): LogError[] {
@@ -17,34 +14,6 @@ export function listLogged({ logErrors, load, firstFaultMs }: Facts, time: Inter
   );
   const since = { fromMs: Math.max(steady.toMs, time.fromMs - HANG_MS), toMs: time.toMs };
   return logErrors.filter((error) => isWithin(error, since) && !routine.has(fingerprintError(error.message)));
-}
-
-/** Quotes the leader's first lines of that time, or else what another node repeated. A node's lasting error has its own quote. */
-export function quoteLogs(
-  { facts, nodeErrors, leadership }: Analysis,
-  time: Interval,
-  leader: string | null,
-): string[] {
-  const quoted = new Set(nodeErrors.map(({ message }) => fingerprintError(message)));
-  const hasStopped = facts.logs.some(
-    (log) => isWithin(log, time) && (log.tag === 'promoting' || log.tag === 'shutdown'),
-  );
-  const isOfAnyFailover = (message: string): boolean =>
-    LACKS_PRIMARY.test(message) || message.startsWith(`Request failed to ${leadership.before}:`);
-  const all = listLogged(facts, time).filter(
-    ({ message }) => !quoted.has(fingerprintError(message)) && !(hasStopped && isOfAnyFailover(message)),
-  );
-  const own = all.filter(({ node }) => node === leader);
-  const errors = own.filter(({ isWarning }) => !isWarning);
-  const ofOthers = findMostFrequent(all, ({ node, message }) => `${node} ${fingerprintError(message)}`);
-  const telling = [errors, own].find((some) => some.length > 0) ?? (ofOthers.length > 1 ? ofOthers : []);
-  return [...grouped(telling, ({ message }) => fingerprintError(message)).values()]
-    .slice(0, MOST_QUOTES)
-    .map((same) => {
-      const [{ node, message, lineNumber }] = same as [LogError];
-      const count = same.reduce((sum, error) => sum + error.count, 0);
-      return `${node} logged${count > 1 ? ` ${count} times` : ''}: “${message}” (logs/${node}.log:${lineNumber}).`;
-    });
 }
 
 /** The error with which a server or a pooler answered the load for a good part of the outage. */

@@ -1,3 +1,4 @@
+import type { Analysis } from '../analysis.js';
 import { formatList } from '../checks/check.js';
 
 /** What to do about a cause, and where the manual has its preconditions and its cost. There is no default one. */
@@ -16,9 +17,18 @@ export interface Remedy<Evidence = never> {
 export function formatRemedies(remedies: readonly Remedy[]): string {
   const texts = new Set(remedies.map(({ text }) => text));
   const sources = remedies.flatMap(({ rule, hazard, scenario }) => [
-    ...(rule === undefined ? [] : [`the rule \`${rule}\``]),
+    ...(rule === undefined ? [] : [`docs/reference/rules.md#${rule}`]),
     ...(hazard === undefined ? [] : [`docs/reference/findings.md#${hazard}`]),
     ...(scenario === undefined ? [] : [`the scenario \`${scenario}\``]),
   ]);
   return [...texts, ...(sources.length > 0 ? [`See ${formatList([...new Set(sources)])}.`] : [])].join(' ');
+}
+
+/** When the run carried out an operation of patronictl, by a fault or by a command. A command's `node` is unknown. */
+export function listTried({ injections, facts }: Analysis, operation: string): { t: number; node?: string }[] {
+  const command = new RegExp(`\\bpatronictl\\b.* ${operation}\\b`);
+  return [
+    ...injections.filter((one) => one.operation === operation).map(({ beganMs, node }) => ({ t: beganMs, node })),
+    ...facts.steps.filter(({ stage, label }) => stage === 'began' && command.test(label)).map(({ t }) => ({ t })),
+  ];
 }

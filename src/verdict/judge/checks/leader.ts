@@ -62,12 +62,12 @@ function isConfirmedByRead({ scenario, ledger: { truth } }: Analysis): boolean {
 function describeLeader(analysis: Analysis): string {
   const { leadership, failovers, facts, holdups } = analysis;
   const { before, after, change } = leadership;
-  const why = `${waitedInVain(facts, 'failover')}${holdups.length > 0 ? `: ${describeHoldups(holdups, facts)}` : ''}`;
+  const why = [waitedInVain(facts, 'failover'), ...[describeHoldups(holdups, facts)].filter(Boolean)].join(': ');
   const unpromoted = describeUnpromoted(analysis);
   if (unpromoted !== null) return `${unpromoted}${why}.`;
   if (after === null) return `No node took over from ${lastLeader(failovers, before)}${why}.`;
   if (after !== before) return `${after} took over from ${before ?? 'the leader'}.`;
   return change
     ? `${change.holder ?? 'Another node'} was the leader for a while, and ${after} is the leader again.`
-    : `${after} is still the leader${why}.`;
+    : `${leadership.taken ? `No other node took over from ${after}` : `${after} is still the leader`}${why}.`;
 }

@@ -41,11 +41,19 @@ export const BUG_SIGNS: Readonly<Record<BugSign, (analysis: Analysis, own: reado
     finalReads.some(({ settings = {} }) =>
       Object.entries(settings).some(([name, value]) => name.includes('.') && value === '' && config?.free?.[name]),
     ),
-  'replica-answers-without-stream': ({ facts }) =>
-    [...facts.probesByNode.values()].some((probes) => {
-      const last = probes.at(-1);
-      return last?.inRecovery === true && last.walReceiver !== 'streaming';
+  'died-after-base-backup': ({ facts, injections }, copies) =>
+    copies.some(({ node, beganMs }) => {
+      const last = facts.probesByNode.get(node)?.at(-1);
+      const copiedMs = facts.logs.find(
+        (log) => log.node === node && log.t > beganMs && log.tag === 'basebackup-done',
+      )?.t;
+      const hasDied = injections.some((one) => one.node === node && !one.operation && one.beganMs > beganMs);
+      const hasCrashed = facts.containers.some(
+        (one) => one.node === node && one.action === 'die' && one.t > (copiedMs ?? Infinity),
+      );
+      return (hasDied || hasCrashed) && last?.inRecovery === true && last.walReceiver !== 'streaming';
     }),
+  'shutdown-held': ({ heldShutdowns }) => heldShutdowns.length > 0,
   'data-unusable': ({ facts }) =>
     facts.logs.some(({ tag, t }) => tag === 'data-unusable' && t >= (facts.firstFaultMs ?? 0)),
   'rewind-ruled-out-early': ({ facts }, own) =>

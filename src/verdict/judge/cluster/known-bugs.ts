@@ -34,7 +34,7 @@ export function knownBugsOf(analysis: Analysis, checks: readonly Check[]): BugOf
     const own = bug.faults.map((pattern) => faults.filter((one) => pattern.test(formatFault(one, analysis))));
     const hadFaults = own.every((some) => some.length > 0);
     const isExposed = !bug.exposedBy || (setup !== null && bug.exposedBy.holds(setup) === true);
-    const fits = hadFaults && isExposed && (!bug.sign || BUG_SIGNS[bug.sign](analysis, own.flat()));
+    const fits = hadFaults && isExposed && bug.sign !== undefined && BUG_SIGNS[bug.sign](analysis, own.flat());
     return {
       id: bug.id,
       text: `${describeBug(found)}.`,

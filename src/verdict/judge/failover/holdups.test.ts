@@ -48,10 +48,8 @@ describe('where no node takes over', () => {
     [['INFO: Promotion cancelled because the pre-promote script failed'], 'failed in the pre_promote script'],
     [['INFO: PAUSE: no action. I am (patroni2)'], 'did nothing in pause mode'],
     [['INFO: failed to start postgres', 'INFO: Still starting up as a standby.'], 'failed to start PostgreSQL'],
-    [[NOT_HEALTHIEST], 'did not count as the healthiest node'],
   ])('%j is the cause', (lines, predicate) => {
-    const { details, cause } = judged(saying(leaderless(), ['patroni2', 'patroni3'], lines));
-    expect(details).toContain(`Meanwhile patroni2 and patroni3 ${predicate}`);
+    const { cause } = judged(saying(leaderless(), ['patroni2', 'patroni3'], lines));
     expect(cause).toContain(`No node took over from patroni1: patroni2 and patroni3 ${predicate}`);
   });
 
@@ -101,11 +99,9 @@ describe('where the leader stays', () => {
   it('its own lines tell why no replica could take over', () => {
     const lines = ['patroni2', 'patroni3'].map((name) => `INFO: Member ${name} exceeds maximum replication lag`);
     const recovers = 'INFO: doing crash recovery in a single user mode';
-    const { details, checks } = judged(saying(stays(), ['patroni1'], [...lines, recovers], AT.killed + 900));
-    const why =
-      'patroni2 and patroni3 exceeded the allowed lag (maximum_lag_on_failover), and patroni1 ran crash recovery in ' +
-      'single-user mode';
-    expect(details).toContain(`Meanwhile ${why}.`);
+    const { cause, checks } = judged(saying(stays(), ['patroni1'], [...lines, recovers], AT.killed + 900));
+    const why = 'patroni2 and patroni3 exceeded the allowed lag (maximum_lag_on_failover)';
+    expect(cause).toContain(`${why}.`);
     expect(checks.find(({ name }) => name === 'write-outage')?.reason).toContain(why);
   });
 
@@ -118,8 +114,8 @@ describe('where the leader stays', () => {
       builder.add({ kind: 'member', ...SEEN, t: AT.killed + 1000, node, reachable: false });
       builder.add({ kind: 'member', ...SEEN, t: AT.killed + 13_000, node, reachable: true });
     }
-    const { details, timings } = judged(builder);
-    expect(details).toContain('Meanwhile no Patroni answered for 12.0 s.');
+    const { cause, timings } = judged(builder);
+    expect(cause).toContain('no Patroni answered for 12.0 s.');
     expect(timings.dominant?.sentence).toContain(
       'until the old leader, patroni1, took its key again: no Patroni answered for 12.0 s.',
     );

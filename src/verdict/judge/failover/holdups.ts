@@ -3,6 +3,7 @@ import type { LogLine, LogTag } from '../../../history/events.js';
 import { HOLDUP_LINES, readHoldupLine, type HoldupLine } from '../../../history/holdup-lines.js';
 import type { Analysis } from '../analysis.js';
 import { formatList } from '../checks/check.js';
+import { isLeftOutOfSyncKey } from '../cluster/sync-key.js';
 import type { Facts } from '../events/facts.js';
 import { grouped } from '../events/grouped.js';
 import { durationOf, longest } from '../outage/outage.js';
@@ -28,8 +29,8 @@ const BY_TAG = ['data-unusable', 'data-damaged', 'dcs-error'] as const satisfies
 type Kind = HoldupLine['kind'] | (typeof BY_TAG)[number] | 'not-synchronous' | 'silent';
 const RANKS: readonly string[] = ['data-unusable', 'data-damaged', ...Object.keys(HOLDUP_LINES), 'dcs-error'];
 
-/** Each fits one node and several. */
-const PREDICATES: Readonly<Record<Exclude<Kind, 'silent'>, string>> = {
+/** Each fits one node and several. The other kinds are passing steps, or name no reason: their quotes say as much. */
+const PREDICATES: Readonly<Partial<Record<Kind, string>>> = {
   'data-unusable': 'had a data directory that is incomplete or belongs to another cluster',
   'data-damaged': 'had damaged data',
   'empty-data': 'waited with an empty data directory for a leader to bootstrap from',
@@ -46,11 +47,7 @@ const PREDICATES: Readonly<Record<Exclude<Kind, 'silent'>, string>> = {
   priority: 'had a lower failover_priority than OTHER',
   'no-quorum': 'found too few standbys for the quorum',
   'start-failed': 'failed to start PostgreSQL',
-  'single-user': 'ran crash recovery in single-user mode',
-  restarted: 'started PostgreSQL again',
-  starting: 'waited for PostgreSQL to start',
   'not-synchronous': 'had no place among the synchronous standbys',
-  'not-healthiest': 'did not count as the healthiest node',
   'dcs-error': 'got errors from the DCS',
 };
 
@@ -120,20 +117,11 @@ function readHoldup(log: LogLine, facts: Facts): { log: LogLine; holdup: Holdup;
   const node = line?.about ?? log.node;
   const holdup: Holdup = {
     node,
-    kind: kind === 'not-healthiest' && isAsynchronous(facts, log) ? 'not-synchronous' : kind,
+    kind: kind === 'not-healthiest' && isLeftOutOfSyncKey(facts, node, log.t) ? 'not-synchronous' : kind,
     ...(line?.other !== undefined && { other: line.other }),
     event: log.id,
   };
   return { log, holdup, rank: RANKS.indexOf(kind) };
-}
-
-/** Patroni logs no reason for a node that the key `sync` leaves out. In quorum mode such a node may still be elected. */
-function isAsynchronous({ dcsKeys }: Facts, { node, t }: LogLine): boolean {
-  const value = dcsKeys.findLast((key) => key.key === 'sync' && key.t <= t)?.value ?? '';
-  const names = [...value.matchAll(/"(?:leader|sync_standby)": ?"([^"]*)"/g)].flatMap(([, list = '']) =>
-    list.split(','),
-  );
-  return names.length > 0 && !names.includes(node) && !/"quorum": ?[1-9]/.test(value);
 }
 
 /** Whether every member said in the end that its data directory is empty, and none has answered a query since. */
@@ -148,7 +136,8 @@ export function hasLostAllData({ patroniNodes, logs, probesByNode, acks }: Facts
 
 /** One clause for each kind: "patroni2 and patroni3 exceeded …, and patroni1 ran …"; empty without any. */
 export function describeHoldups(holdups: readonly Holdup[], facts: Facts): string {
-  const groups = [...grouped(holdups, ({ kind, other }) => `${kind} ${other}`).values()];
+  const proven = holdups.filter(({ kind }) => kind === 'silent' || kind in PREDICATES);
+  const groups = [...grouped(proven, ({ kind, other }) => `${kind} ${other}`).values()];
   const clauses = groups.sort((a, b) => b.length - a.length).map((same) => describeSame(same, facts));
   return clauses.length < 2 ? (clauses[0] ?? '') : `${clauses.slice(0, -1).join(', ')}, and ${clauses.at(-1)}`;
 }
@@ -165,7 +154,7 @@ function describeSame(same: readonly Holdup[], { patroniNodes, dcsKeys }: Facts)
   }
   const isKnown = isAll && kind === 'empty-data' && dcsKeys.findLast(({ key }) => key === 'initialize')?.op === 'put';
   const why = isKnown ? ', since the DCS still knows the cluster' : '';
-  return `${isAll ? 'every node' : nodes} ${PREDICATES[kind].replace('OTHER', () => other)}${why}`;
+  return `${isAll ? 'every node' : nodes} ${PREDICATES[kind]?.replace('OTHER', () => other)}${why}`;
 }
 
 /** The parts of a time in which the latest event fits, each with the id of its first event. */

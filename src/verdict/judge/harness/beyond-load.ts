@@ -1,8 +1,10 @@
-import { readTags } from '../../../cluster/components/patroni/tags.js';
 import { readHoldupLine } from '../../../history/holdup-lines.js';
 import { traitsOf } from '../../../scenario/faults/registry.js';
 import type { Analysis } from '../analysis.js';
 import { findBrokenLinks } from '../cause/broken-links.js';
+import { explainWrongWinner } from '../cause/election.js';
+import { listTried } from '../cause/remedy.js';
+import { findBar } from '../cluster/sync-key.js';
 import type { Holdup } from '../failover/holdups.js';
 import type { Facts } from '../events/facts.js';
 import { vainWaits } from '../events/waits.js';
@@ -99,15 +101,18 @@ export function isFirmlyRefused({ node, beganMs, effective }: Injection, { facts
 /** These follow from settings alone. */
 const BY_SETTING: readonly Holdup['kind'][] = ['nofailover', 'paused', 'watchdog'];
 
-/** Whether a setting kept the node from leading. */
-export function isBarred({ holdups, scenario }: Analysis, name: string): boolean {
-  const kinds = readTags(scenario.stack.tags?.[name]).nosync ? [...BY_SETTING, 'not-synchronous'] : BY_SETTING;
-  return holdups.some(({ node, kind }) => node === name && kinds.includes(kind));
+/** Whether a setting, a tag or the sync key kept the node from leading at that time. */
+export function isBarred(analysis: Analysis, name: string, ms: number): boolean {
+  const bar = findBar(analysis, name, ms);
+  // A manual failover may promote a node that the sync key leaves out.
+  const isByRule = bar === 'nofailover' || (bar === 'sync-key' && listTried(analysis, 'failover').length === 0);
+  return isByRule || analysis.holdups.some(({ node, kind }) => node === name && BY_SETTING.includes(kind));
 }
 
-/** Whether the leader would have stayed on any machine, or would have changed although it had to stay. */
+/** Whether the leader would have stayed on any machine, changed although it had to stay, or gone to the same winner. */
 export function isLeaderBeyondLoad(analysis: Analysis, mustStay: boolean): boolean {
-  return mustStay ? analysis.failovers.some(isForced) : hasKeptLeading(analysis) || isElectionRuledOut(analysis);
+  if (mustStay) return analysis.failovers.some(isForced);
+  return hasKeptLeading(analysis) || isElectionRuledOut(analysis) || explainWrongWinner(analysis) !== undefined;
 }
 
 /** Whether no machine could have held an election: the DCS had lost its quorum, or no other node may lead. */
@@ -117,8 +122,9 @@ function isElectionRuledOut(analysis: Analysis): boolean {
   if (!wait || leadership.change !== null) return false;
   const others = facts.patroniNodes.filter((node) => node !== leadership.before);
   const [first] = findBrokenLinks(analysis, { fromMs: wait.fromMs, toMs: wait.t });
+  const late = [(wait.fromMs + wait.t) / 2, wait.t];
   return (
-    others.every((node) => isBarred(analysis, node)) ||
+    others.every((node) => late.every((ms) => isBarred(analysis, node, ms))) ||
     (first?.kind === 'no-quorum' && 2 * first.ms > wait.t - wait.fromMs)
   );
 }

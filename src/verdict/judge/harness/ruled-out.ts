@@ -78,7 +78,7 @@ function isByFault(
     case 'leader-silent':
       return stops.some(({ node, beganMs }) => node === leader && ms < beganMs + ttlMs - loopWaitMs);
     case 'key-free':
-      return patroniNodes.every((node) => isOff(node) || isBarred(analysis, node));
+      return patroniNodes.every((node) => isOff(node) || isBarred(analysis, node, ms));
     case 'not-answering':
       return isOff(leader) || faults.some(({ effective }) => effective?.id === event);
     case 'commits-hang':

@@ -23,7 +23,8 @@ it('quotes the error of a node that does not stream, once, with count and place'
       '(logs/patroni3.log:27, from /var/log/pg.log).',
   );
   expect(nodeErrors).toMatchObject([{ node: 'patroni3', failedTo: 'stream', message: 'no luck', count: 8, line: 27 }]);
-  expect(judge(replicaStop({ timeline: '+1' }), events).cause).toContain('“no luck”');
+  // It does not explain another expectation.
+  expect(judge(replicaStop({ timeline: '+1' }), events).cause).not.toContain('“no luck”');
 });
 
 it.each([

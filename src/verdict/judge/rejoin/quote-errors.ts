@@ -2,7 +2,7 @@ import { fingerprintError } from '../../../history/log-error.js';
 import { grouped } from '../events/grouped.js';
 import type { NodeError } from './node-errors.js';
 
-const FAILURES = { stream: 'does not stream', lead: 'did not become the primary' } as const;
+const FAILURES = { stream: 'does not stream', lead: 'did not serve as the primary' } as const;
 
 /** Quotes each error once, with its count and place on each node. */
 export function quoteErrors(errors: readonly NodeError[]): string[] {

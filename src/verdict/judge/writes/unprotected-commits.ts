@@ -1,6 +1,6 @@
 import { formatDuration } from '../../../core/units.js';
-import type { DcsKey } from '../../../history/events.js';
 import { plural } from '../checks/check.js';
+import { listSyncKeys, type SyncKey } from '../cluster/sync-key.js';
 import type { Facts } from '../events/facts.js';
 import { totalOf } from '../outage/outage.js';
 import type { Interval } from '../run-result.js';
@@ -45,8 +45,9 @@ function periodsOf(facts: Facts): (Interval & { count: number })[] | undefined {
   });
 }
 
-function withoutStandby({ dcsKeys }: Facts): Interval[] | undefined {
-  const changes = dcsKeys.filter(({ key }) => key === 'sync');
+function withoutStandby(facts: Facts): Interval[] | undefined {
+  const { dcsKeys } = facts;
+  const changes = listSyncKeys(facts);
   // No key names no standby, provided that the DCS was seen at all.
   if (changes.length === 0)
     return dcsKeys.some(({ key }) => key === 'config') ? [{ fromMs: 0, toMs: Infinity }] : undefined;
@@ -57,11 +58,6 @@ function withoutStandby({ dcsKeys }: Facts): Interval[] | undefined {
 }
 
 /** Whether the key names a leader and no standby. Without a leader, the mode is off. */
-function isAlone(change: DcsKey | undefined): boolean {
-  try {
-    const state = JSON.parse(change?.value ?? '{}') as { leader?: string | null; sync_standby?: string | null };
-    return (state.leader ?? '') !== '' && (state.sync_standby ?? '') === '';
-  } catch {
-    return false;
-  }
+function isAlone(key: SyncKey | undefined): boolean {
+  return key !== undefined && key.leader !== null && key.standbys.length === 0;
 }
