@@ -77,11 +77,12 @@ function buildScript(page: string): string {
   return `set -ev\n${checked}`;
 }
 
-/** A busy machine can add a short second outage to a headline. */
+/** A busy machine is named in a headline, and can add a short second outage to it. */
 function withoutFigures(output: string): string {
   return stripVTControlCharacters(output)
     .replace(/\d+(\.\d+)?( m?s\b)?/g, 'N')
     .replace(/\s+/g, ' ')
-    .replaceAll('; N outages, N in all', '')
+    .replaceAll('N times, for up to N and N in all', 'for N')
+    .replaceAll(', on a busy machine', '')
     .trim();
 }

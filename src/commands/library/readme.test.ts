@@ -34,12 +34,12 @@ describe('the examples of the manual', () => {
   it('compile, and would not with a mistake in them', async () => {
     const examples = readmeExamples();
     expect(examples.map(({ name }) => name)).toEqual([
+      'failover.test.ts',
       'application.test.ts',
       'twin.ts',
-      'failover.test.ts',
       'failover.ts',
     ]);
-    const text = (examples[1]?.text ?? '').replace("target: 'leader'", 'targets: 1');
+    const text = (examples[2]?.text ?? '').replace("target: 'leader'", 'targets: 1');
     const mistakes = await mistakesIn([...examples, readSampleApplication(), { name: 'wrong.ts', text }]);
     expect(mistakes.filter((line) => !line.startsWith('wrong.ts('))).toEqual([]);
     expect(mistakes).not.toEqual([]);
