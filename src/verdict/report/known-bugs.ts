@@ -3,21 +3,21 @@ import type { BugOfRun } from '../judge/cluster/known-bugs.js';
 import type { RunResult } from '../judge/run-result.js';
 import { coded, type Section } from './document/model.js';
 
-type Result = Pick<RunResult, 'knownBugs' | 'unanswered'>;
+type Result = Pick<RunResult, 'knownBugs'>;
 
 function isTelling({ isShown, mayExplain }: BugOfRun): boolean {
   return isShown || mayExplain.length > 0;
 }
 
 /** The bugs that the run has shown, or that may explain its failure; a paragraph each. */
-export function tellingBugs({ knownBugs = [], unanswered }: Result): string[] {
-  return knownBugs.filter(isTelling).map(({ id, isShown, mayExplain, text, remedy }) => {
-    // The run's details have named that bug.
-    if (id === unanswered?.bug) return remedy;
-    return isShown
-      ? `${text} ${remedy}`
-      : `${text} It fits the faults and the failure of ${formatList(mayExplain)}, which is not proof. ${remedy}`;
-  });
+export function tellingBugs({ knownBugs = [] }: Result): string[] {
+  return knownBugs
+    .filter(isTelling)
+    .map(({ isShown, mayExplain, text, remedy }) =>
+      isShown
+        ? `${text} ${remedy}`
+        : `${text} It fits the faults and the failure of ${formatList(mayExplain)}, which is not proof. ${remedy}`,
+    );
 }
 
 export function otherBugsSection({ knownBugs = [] }: Result): Section {

@@ -157,7 +157,8 @@ height:8px}
 .stack td[data-l]::before{content:attr(data-l) " ";color:var(--soft)}
 .log td{display:inline;padding:0 6px 0 0}.log tr{display:block;padding:3px 0}}
 @media print{:root{color-scheme:light}body{background:#fff}main{max-width:none;padding:0}section{border:0;padding:8px 0}
-.card,.cards,.row,.waterfall,.lanes,.limits,tr,svg,h2,h3{break-inside:avoid}.legend{break-before:avoid}
+.card,.cards,.row,.waterfall,.lanes,.keep,tr,svg,h2,h3{break-inside:avoid}.legend{break-before:avoid}
+.limits :is(td,th):nth-child(4){display:none}.waterfall .row{grid-template-columns:170px 1fr 120px;column-gap:8px}
 td,th{overflow-wrap:break-word}.cards{grid-template-columns:repeat(3,1fr)}h2,h3{break-after:avoid}
 *{print-color-adjust:exact;-webkit-print-color-adjust:exact}}
 `;
