@@ -188,9 +188,9 @@ const expectSchema = z.strictObject(
       )
       .optional()
       .describe(
-        'How, and how soon, the old leader must stream again. A method alone, such as `rewind`, is short for `{ ' +
-          'means: rewind }`. With `never`, the node must stay out while the cluster recovers without it. With `any`, ' +
-          'the node may come back or stay out.',
+        'How, and how soon, the old leader must stream again. `rejoin: rewind` is short for `rejoin: { means: ' +
+          'rewind }`, and likewise for the other methods. With `never`, the node must stay out while the cluster ' +
+          'recovers without it. With `any`, the node may come back or stay out.',
       ),
   },
   { error: ({ code }) => (code === 'invalid_type' ? EXPECT : undefined) },
