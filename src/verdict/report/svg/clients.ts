@@ -12,12 +12,11 @@ import { windowOver } from './routes.js';
 
 /** Every client on one axis, for all the time that they were watched: outages, failed requests and lost writes. */
 export function clientsPicture({ clients = [], faults }: RunResult, events: readonly HistoryEvent[]): Markup {
-  const measured = clients.filter(({ state }) => state !== 'broken');
   const writes = grouped(
     events.filter((event) => event.kind === 'client-write'),
     ({ client }) => client,
   );
-  const watched = measured.flatMap((client) => {
+  const watched = clients.flatMap((client) => {
     const own = writes.get(client.name) ?? [];
     const [first, last] = [own[0], own.at(-1)];
     if (!first || !last) return [];
