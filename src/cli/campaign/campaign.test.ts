@@ -126,9 +126,7 @@ describe('campaign', () => {
       counts: { pass: 12 },
       state: 'complete',
     });
-    expect((await run(undefined, { resume })).stdout).toMatch(
-      /^\nPASS {1,2}leader-kill {1,2}Median write outage: 22\.\d s/,
-    );
+    expect((await run(undefined, { resume })).stdout).toMatch(/^\nPASS leader-kill: Writes were down for 22\.\d s/);
   });
 
   it.each([

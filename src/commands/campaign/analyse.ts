@@ -23,7 +23,7 @@ import {
 export function analyse(
   campaign: Campaign,
   comparison: Comparison | null = null,
-  ending: Pick<CampaignResult, 'error' | 'baselineNotSaved'> = {},
+  ending: Pick<CampaignResult, 'stoppedBy' | 'baselineNotSaved'> = {},
 ): CampaignResult {
   const known = markIncomparableRounds(campaign);
   const hosts = compareHosts(known);
@@ -54,7 +54,7 @@ export function analyse(
       campaign.cells.flatMap(({ rounds }) => rounds),
     ),
     versions: commonVersions(campaign),
-    verdict: ending.error === undefined ? verdictOf(counts, comparison, lacksAnswer) : ('error' as const),
+    verdict: ending.stoppedBy === undefined ? verdictOf(counts, comparison, lacksAnswer) : ('error' as const),
     counts,
     analysis,
     effects,

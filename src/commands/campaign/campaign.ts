@@ -364,8 +364,8 @@ export interface CampaignResult extends Campaign {
   /** Where several hosts ran the rounds. */
   hosts: HostComparison[];
   comparison: Comparison | null;
-  /** The error that ended it early. */
-  error?: string;
+  /** The error that ended it early. Scripts take a key `error` for the sign of a command without a result. */
+  stoppedBy?: string;
   /** Why the file of --save-baseline was not written. */
   baselineNotSaved?: string;
 }

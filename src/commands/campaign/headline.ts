@@ -20,7 +20,7 @@ type Result = Omit<CampaignResult, 'headline' | 'details'>;
 
 /** The one sentence that explains the verdict, and the others that a reader needs. */
 export function summarizeCampaign(result: Result): Pick<CampaignResult, 'headline' | 'details'> {
-  const { verdict, counts, comparison, analysis, cells, error, baselineNotSaved } = result;
+  const { verdict, counts, comparison, analysis, cells, stoppedBy, baselineNotSaved } = result;
   const compared = comparison?.cells.find(({ outcome }) => outcome === comparison.outcome)?.summary;
   const neverBack = counts.neverBack > 0 && `Writes never came back in ${formatCount(counts.neverBack, 'round')}.`;
   const [routesDown] = describeRoutesDown(analysis);
@@ -29,7 +29,7 @@ export function summarizeCampaign(result: Result): Pick<CampaignResult, 'headlin
   const [outage, clients] = [describeOutage(result), cells.flatMap(describeClients)];
   const { sentence: missed, isPredictionOnly } = describeMiss(result);
   const regression = comparison?.outcome === 'regression' && compared;
-  const ended = error ?? cells.flatMap(({ rounds }) => rounds).find((round) => round.verdict === 'error')?.cause;
+  const ended = stoppedBy ?? cells.flatMap(({ rounds }) => rounds).find((round) => round.verdict === 'error')?.cause;
   const leading = {
     error: [`The campaign had an error: ${firstLine(ended ?? '').replace(/\.?$/, '.')}`],
     fail: [neverBack, isPredictionOnly && regression, missed, regression],

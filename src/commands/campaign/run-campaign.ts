@@ -97,7 +97,7 @@ export async function recordCampaign(options: CampaignOptions, runner?: RoundRun
 }
 
 /** The error that decides the exit code, and therefore the verdict. Ctrl-C is none. */
-export function describeEnding(failure: ChaosError | null): Pick<CampaignResult, 'error'> {
+export function describeEnding(failure: ChaosError | null): Pick<CampaignResult, 'stoppedBy'> {
   const isError = failure?.exitCode === ExitCode.environment || failure?.exitCode === ExitCode.usage;
-  return isError ? { error: failure.message } : {};
+  return isError ? { stoppedBy: failure.message } : {};
 }
