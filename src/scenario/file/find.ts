@@ -1,5 +1,6 @@
 import { access, readdir } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
+import { distance } from 'fastest-levenshtein';
 import { UsageError } from '../../core/errors.js';
 import { scenariosDirectory } from '../../core/paths.js';
 import { TRACK_RECORD } from './bug.js';
@@ -49,7 +50,7 @@ async function suggestInstead(typed: string, names: readonly string[]): Promise<
   if (!typed.includes('/') && !YAML.test(typed))
     return same ? `: did you mean ${same}?` : suggestScenarios(typed, names);
   const [file] = same ? [same] : nearest(basename(typed), files);
-  const other = names.includes(stem) && !same ? stem : file && join(folder, file);
+  const other = file ? join(folder, file) : names.find((name) => distance(name, stem) <= 1);
   return `: there is no such file${other ? `; did you mean ${other}?` : ''}`;
 }
 

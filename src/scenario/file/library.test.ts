@@ -73,7 +73,7 @@ describe('findScenario', () => {
 
   it.each([
     ['leader-kil', ': did you mean leader-kill?'],
-    ['somewhere/stedy.yaml', ': did you mean steady?'],
+    ['somewhere/stedy.yaml', ': there is no such file; did you mean steady?'],
     ['quorum', ': did you mean quorum-commit-leader-kill?'],
     ['gremlin', ''],
   ])('refuses %s', async (name, near) => {
