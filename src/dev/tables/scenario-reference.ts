@@ -71,7 +71,9 @@ export function referenceTables(schema: unknown): ReferenceTables {
     const values = [valuesOf(property), ...parts].filter(Boolean).join('<br>');
     return [`\`${name}\``, property.description ?? '', values, defaultOf(property) || withoutDefault];
   });
-  const settings = Object.entries(properties['stack']?.properties?.['settings']?.properties ?? {});
+  const spellings = Object.entries(properties['stack']?.properties?.['settings']?.properties ?? {});
+  // The text explains the spelling with underscores once.
+  const settings = spellings.filter(([name]) => !name.includes('_'));
   return {
     faults: markdownTable(['fault', 'what it does', 'parameters'], faultRows),
     expectations: markdownTable(['expectation', 'meaning', 'values', 'default'], expectationRows),
