@@ -54,8 +54,8 @@ th.n{text-align:right}td.w{white-space:nowrap}.keep td:first-child{overflow-wrap
 b.check{white-space:nowrap}.limits small{display:block;font-size:13px}
 header .limits{background:var(--panel);border:1px solid var(--line);border-radius:10px;padding:6px 16px 2px;margin:12px 0}
 .limits td{padding-block:4px}@media (min-width:721px){.limits td:first-child{width:1%;padding-right:24px}
-.limits td:nth-child(2){width:36%}.limits td:nth-child(4){text-align:right;font-size:12.5px;white-space:nowrap;width:1%}}
-header .legend{margin:-6px 0 10px}main>p>.soft{font-size:13px}.legend+table,table+p{margin-top:10px}
+.limits td:nth-child(2){width:30%}.limits td:nth-child(4){text-align:right;font-size:12.5px;white-space:nowrap;width:1%}}
+header dd p{margin:0}header .rows{margin-bottom:10px}header .legend{margin:-6px 0 10px}main>p>.soft{font-size:13px}.legend+table,table+p{margin-top:10px}
 #routes{overflow-x:auto}#routes table{font-size:13px}#routes :is(td,th){padding-right:8px;overflow-wrap:normal}
 #routes td:first-child{white-space:nowrap}
 tr:has(:target){background:var(--warn-bg)}
