@@ -309,10 +309,12 @@ it('each remedy and diagnosis names what exists', async () => {
   const anchors = [...findings.matchAll(/^### (.*)/gm)].map(([, title = '']) =>
     title.toLowerCase().replaceAll(' ', '-'),
   );
+  const rules = readFileSync(join(packageRoot(), 'docs/reference/rules.md'), 'utf8');
   const scenarios = await scenarioNames();
   const wrong = [...HARM_REMEDIES, ...LINK_REMEDIES, ...NODE_REMEDIES].filter(
     ({ rule, hazard, scenario }) =>
       (rule !== undefined && !PROBLEMS.some(({ name }) => name === rule)) ||
+      (rule !== undefined && !rules.includes(`<a id="${rule}">`)) ||
       (hazard !== undefined && !anchors.includes(hazard)) ||
       (scenario !== undefined && !scenarios.includes(scenario)),
   );

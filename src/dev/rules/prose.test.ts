@@ -41,10 +41,11 @@ function brokenManualPaths(path: string, text: string): string[] {
   return paths.filter((link) => !leadsSomewhere('.', link)).map((link) => `${path}: ${link}`);
 }
 
-/** The anchors that a page's headings get: lower case, without punctuation, hyphens for spaces. */
+/** A page's explicit anchors, and those that its headings get: lower case, without punctuation, hyphens for spaces. */
 function anchorsOf(text: string): string[] {
   const headings = [...withoutFences(text).matchAll(/^#+ (.*)$/gm)].map(([, heading = '']) => heading.toLowerCase());
-  return headings.map((heading) => heading.replace(/[^\p{L}\p{N}_\- ]/gu, '').replaceAll(' ', '-'));
+  const explicit = [...text.matchAll(/<a id="([^"]+)">/g)].map(([, id = '']) => id);
+  return [...headings.map((heading) => heading.replace(/[^\p{L}\p{N}_\- ]/gu, '').replaceAll(' ', '-')), ...explicit];
 }
 
 /** TypeScript, Markdown and YAML files, and paths below compose/, that a text names and that do not exist. */
