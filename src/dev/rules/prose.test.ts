@@ -67,6 +67,7 @@ const FOR_EXAMPLE = [
   'accepted.yaml',
   'audit-answers.yaml',
   'my.yaml',
+  'mine.yaml',
   'file.yaml',
   'failover.ts',
   'failover.test.ts',
