@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { findBridgeObstacle } from '../../cluster/components/vip/bridge-access.js';
 import type { Engine } from '../../infra/docker/engine.js';
-import { tryStackNetwork } from '../../infra/docker/trial-network.js';
+import { tryStackNetwork } from '../../infra/setup/trial-network.js';
 import { tryOne, type TriedEngine } from '../../scenario/faults/capabilities.js';
 import type { Trial } from '../../scenario/faults/trial.js';
 import { findImages, wantedTargets } from '../../infra/images/images.js';

@@ -8,7 +8,7 @@ import { timeout } from '../../core/timeouts.js';
 import { within } from '../../core/wait.js';
 import { forceRemove } from '../../infra/docker/force-remove.js';
 import { archiveOf } from '../../infra/images/archive.js';
-import { relayPorts } from '../../infra/docker/relay.js';
+import { relayPorts } from '../../infra/setup/relay.js';
 import { requireDocker } from '../../infra/remote/docker.js';
 import { accessOf } from '../../scenario/clients/access.js';
 import { createOptionsOf, describeExit, type ContainerPlan } from '../../scenario/clients/container.js';

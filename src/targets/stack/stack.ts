@@ -7,7 +7,7 @@ import { seededRandom } from '../../core/random.js';
 import { composeUp } from './compose.js';
 import { discover } from './discover.js';
 import type { Engine } from '../../infra/docker/engine.js';
-import { relayPorts } from '../../infra/docker/relay.js';
+import { relayPorts } from '../../infra/setup/relay.js';
 import type { StackImages } from '../../infra/images/images.js';
 import { stackImages } from '../../infra/setup/stack-images.js';
 import { passThroughConfig } from '../../cluster/topology/pass-through-settings.js';

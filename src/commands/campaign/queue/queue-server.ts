@@ -12,7 +12,7 @@ import {
   RUN_LABEL,
   runLabelOf,
 } from '../../../infra/docker/labels.js';
-import { relayPorts } from '../../../infra/docker/relay.js';
+import { relayPorts } from '../../../infra/setup/relay.js';
 import { ensureImages } from '../../../infra/images/images.js';
 import { parseQueueUrl, type QueueAddress } from './address.js';
 import { RoundQueue } from './round-queue.js';

@@ -2,12 +2,12 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { messageOf, NotPossibleError } from '../../core/errors.js';
 import { retry, within } from '../../core/wait.js';
-import type { Engine } from './engine.js';
-import { statusOf } from './engine-errors.js';
-import { runCommand } from './exec.js';
-import { newRunOwner, PROJECT, PROJECT_LABEL, RUN_LABEL, runLabelOf } from './labels.js';
+import type { Engine } from '../docker/engine.js';
+import { statusOf } from '../docker/engine-errors.js';
+import { runCommand } from '../docker/exec.js';
+import { newRunOwner, PROJECT, PROJECT_LABEL, RUN_LABEL, runLabelOf } from '../docker/labels.js';
 import { relayPorts } from './relay.js';
-import { listResources, removeRuns } from './sweep.js';
+import { listResources, removeRuns } from '../docker/sweep.js';
 
 const NUMBER = 7070;
 const PORT = `${NUMBER}/tcp`;

@@ -1,7 +1,7 @@
 import { ensureImages } from '../images/images.js';
-import type { Engine } from './engine.js';
-import { forceRemove } from './force-remove.js';
-import { PROJECT, PROJECT_LABEL, ROLE_LABEL, RUN_LABEL } from './labels.js';
+import type { Engine } from '../docker/engine.js';
+import { forceRemove } from '../docker/force-remove.js';
+import { PROJECT, PROJECT_LABEL, ROLE_LABEL, RUN_LABEL } from '../docker/labels.js';
 
 const START = 'printf %s "$RELAY_CONFIG" > /tmp/relay.cfg && exec haproxy -f /tmp/relay.cfg';
 
