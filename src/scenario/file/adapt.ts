@@ -281,7 +281,7 @@ function byRejoin({ scenario }: Case): void {
 function byPatroniRestart(found: Case): void {
   const { scenario, faults, own, dcs } = found;
   const [step] = faults;
-  if (faults.length > 1 || step?.fault !== 'process' || step.process !== 'patroni' || step.signal !== 'kill') return;
+  if (faults.length > 1 || !step || traitsOf(step).killsOnce !== 'patroni') return;
   const units = Object.values(scenario.stack.layout?.nodes ?? {}).flatMap(({ unit }) => unit ?? []);
   const down = units.filter((unit) => !Number.isFinite(downtimeMs(unit)));
   if (down.length === 0 && units.every(sparesPostgres)) return;
@@ -301,7 +301,7 @@ function byPatroniRestart(found: Case): void {
 /** If nothing restarts the only proxy, the heal stands for a person, and its time says nothing of the cluster. */
 function byProxyRestart({ scenario, faults, services }: Case): void {
   const [step] = faults;
-  if (faults.length > 1 || step?.fault !== 'kill') return;
+  if (faults.length > 1 || !step || traitsOf(step).killsOnce !== 'container') return;
   const name = PROXY_NAMES.find((role) => services.some((one) => one.name === step.target && one.role === role));
   const proxy = name && scenario.stack.layout?.proxies?.[name];
   if (!proxy || proxy.isRestarted || proxy.count > 1) return;

@@ -24,6 +24,7 @@ export const kill = defineFault({
     exclusiveKey: null,
     answer: null,
     killsPatroni: true,
+    killsOnce: 'container',
     failureMode: () => 'gone',
   }),
   effect: (step) => ({ kind: 'power-off', ...step }),

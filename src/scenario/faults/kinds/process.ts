@@ -70,6 +70,7 @@ export const processFault = defineFault({
     exclusiveKey: step.process,
     answer: null,
     killsPatroni: step.process === 'patroni' && (step.signal === 'kill' || step.signal === 'keep-down'),
+    killsOnce: step.signal === 'kill' ? step.process : undefined,
     hazard: HAZARDS[`${step.process} ${step.signal}`],
     failureMode: (settings) => failureModeOf(step, settings),
   }),

@@ -1,6 +1,7 @@
 import { PROXY_NAMES } from '../../../cluster/components/router-models.js';
 import { programTitle } from '../../../cluster/components/process-models.js';
 import { downtimeMs } from '../../../cluster/topology/twin/unit.js';
+import { traitsOf } from '../../../scenario/faults/registry.js';
 import type { Analysis } from '../analysis.js';
 import type { Injection } from '../events/injections.js';
 import { isLeftToSupervisor } from './supervisor.js';
@@ -37,9 +38,10 @@ function describePatroniRestart(injection: Injection, { scenario }: Analysis): R
 
 function describeProxyRestart(injection: Injection, { scenario, facts }: Analysis): RestartNote | undefined {
   const { step, node } = injection;
-  const isProcessKill = step?.fault === 'process' && step.signal === 'kill';
+  const killsOnce = step ? traitsOf(step).killsOnce : undefined;
+  const isProcessKill = killsOnce !== 'container';
   const role = facts.start?.nodes.find(({ name }) => name === node)?.role;
-  const killed = isProcessKill ? step.process : step?.fault === 'kill' && role;
+  const killed = isProcessKill ? killsOnce : role;
   const proxy = PROXY_NAMES.find((name) => name === killed);
   if (!proxy) return undefined;
   const isRestarted = scenario.stack.layout?.proxies?.[proxy]?.isRestarted;
