@@ -5,7 +5,7 @@ export function addConfigOptions(command: Command): Command {
   return command
     .addOption(
       new Option('--config <path>', 'your patroni.yml, a folder with your files, or a stack file; repeatable')
-        .argParser((path, before: string[] = []) => [...before, path])
+        .argParser((path, before: string[] | undefined) => [...(before ?? []), path])
         .conflicts('stack'),
     )
     .option('--stack <file>', 'the other name of --config')

@@ -80,7 +80,7 @@ export const writtenSettingsSchema = settingOverridesSchema.extend(patroniShape)
     if (other !== value) context.addIssue({ code: 'custom', path: [label], message });
     settings[name] = value;
   }
-  return settings as SettingOverrides;
+  return settings;
 });
 
 /** The keys of a scenario's `stack` that hold pass-through settings. */

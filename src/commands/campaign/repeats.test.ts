@@ -45,13 +45,14 @@ async function finish(campaign: Campaign, answer: (index: number) => Partial<Rou
   } as unknown as CampaignOptions;
   const { result } = await recordCampaign(options, {
     runRounds: () => Promise.resolve(),
-    runRepeats: async (repeats) => {
+    runRepeats: (repeats) => {
       for (const repeat of repeats) {
         const { round } = repeat.round;
         if (repeated.length > 100) throw new Error('it does not end');
         addRepeat(campaign, repeat, roundByHand(round, 22_500, answer(repeated.length)));
         repeated.push(round);
       }
+      return Promise.resolve();
     },
   });
   return { ...result, repeated };
@@ -69,7 +70,7 @@ describe('a run on a busy machine', () => {
     expect(assess(leaderKill(), { writeOutage: `< ${limitMs}ms` })).toMatchObject({
       verdict: 'inconclusive',
       leftOut: null,
-      doubts: [{ check: 'write-outage', miss: expect.stringContaining('were down for') }],
+      doubts: [{ check: 'write-outage', miss: expect.stringContaining('were down for') as string }],
     });
   });
 });

@@ -17,7 +17,7 @@ export interface Repeat {
 const CONFIRMATIONS = 2;
 
 /** How many disturbed runs of one configuration are replaced. */
-export function countAllowedReplacements(runs: number): number {
+function countAllowedReplacements(runs: number): number {
   return Math.max(3, Math.ceil(runs / 2));
 }
 

@@ -52,7 +52,8 @@ export function runCampaign(options: CampaignOptions, executor: LocalExecutor): 
       if (failure && !(failure instanceof BaselineError)) throw failure;
       addRepeat(campaign, job.repeat, round);
       await store.write(analyse(campaign));
-      return reporter.repeatEnds(job.cell.name, round);
+      reporter.repeatEnds(job.cell.name, round);
+      return;
     }
     campaign.cells[job.cell.index]?.rounds.push(round);
     await store.write(analyse(campaign));

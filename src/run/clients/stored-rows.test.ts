@@ -16,10 +16,11 @@ it.each([
   [45_200, 45_000],
 ])('waits for a row that arrives after %i ms, and reports the delay %s', async (arrivesMs, lateMs) => {
   vi.useFakeTimers({ now: 0 });
-  const read = (ids: readonly number[]) => Promise.resolve({ present: Date.now() < arrivesMs ? [] : [...ids] });
-  const rows = new StoredRows({ now: () => Date.now() }, read);
+  const now = () => vi.getMockedSystemTime()?.getTime() ?? 0;
+  const read = (ids: readonly number[]) => Promise.resolve({ present: now() < arrivesMs ? [] : [...ids] });
+  const rows = new StoredRows({ now }, read);
   rows.expect(7);
-  const ended = rows.follow((isMissing) => !isMissing, new AbortController().signal).then(() => Date.now());
+  const ended = rows.follow((isMissing) => !isMissing, new AbortController().signal).then(now);
   await vi.advanceTimersByTimeAsync(60_000);
   expect(await ended).toBeGreaterThanOrEqual(arrivesMs);
   expect(rows.lateMs).toBe(lateMs);

@@ -106,7 +106,7 @@ export const convergence = defineCheck({
 });
 
 /** The node of `rejoin: never` or `any`, unless it came back. A second primary is never excused. */
-export function expectedOut({ scenario, facts, rejoin: { node, streaming, leads } }: Analysis): string | null {
+function expectedOut({ scenario, facts, rejoin: { node, streaming, leads } }: Analysis): string | null {
   if (typeof scenario.expect.rejoin !== 'string' || node === null || streaming || leads) return null;
   return finalReadOf(facts, node)?.inRecovery === false ? null : node;
 }

@@ -4,7 +4,7 @@ import { encodePath, isArray, partsOf, plainText, strong, verdictMark } from './
 import type { Block, Document, Part, Text } from './model.js';
 
 /** Symbol of a verdict. */
-export const SIGN: Readonly<Record<Verdict, string>> = {
+const SIGN: Readonly<Record<Verdict, string>> = {
   pass: '✅',
   fail: '❌',
   inconclusive: '❔',
