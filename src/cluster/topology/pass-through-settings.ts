@@ -69,19 +69,21 @@ const patroniShape = Object.fromEntries(
 ) as unknown as PatroniShape;
 
 /** `settings` as a user writes them: Patroni's may have Patroni's spelling, such as `loop_wait`. The result has ours. */
-export const writtenSettingsSchema = settingOverridesSchema.extend(patroniShape).transform((written, context) => {
-  const settings: Record<string, unknown> = { ...written };
-  for (const [name] of RESPELLED) {
-    const label = settingLabel(name);
-    const { [label]: value, [name]: other = value } = settings;
-    Reflect.deleteProperty(settings, label);
-    if (value === undefined) continue;
-    const message = `expected ${JSON.stringify(other)}, which ${name} has`;
-    if (other !== value) context.addIssue({ code: 'custom', path: [label], message });
-    settings[name] = value;
-  }
-  return settings;
-});
+export const writtenSettingsSchema = settingOverridesSchema
+  .extend(patroniShape)
+  .transform((written, context): SettingOverrides => {
+    const settings: Record<string, unknown> = { ...written };
+    for (const [name] of RESPELLED) {
+      const label = settingLabel(name);
+      const { [label]: value, [name]: other = value } = settings;
+      Reflect.deleteProperty(settings, label);
+      if (value === undefined) continue;
+      const message = `expected ${JSON.stringify(other)}, which ${name} has`;
+      if (other !== value) context.addIssue({ code: 'custom', path: [label], message });
+      settings[name] = value;
+    }
+    return settings;
+  });
 
 /** The keys of a scenario's `stack` that hold pass-through settings. */
 export interface WrittenPassThrough {
