@@ -77,6 +77,7 @@ describe('a failed run', () => {
       /could not open file/,
       /`patronictl reinit`.*`remove_data_directory_on_rewind_failure`.*`wal_keep_size`/,
     ],
+    ['foreign-data', /system ID mismatch/, /^Patroni exits on the data of another cluster[^`]*$/],
     ['tablespace-in-data-directory', /File exists/, /empty directory for each tablespace/],
     ['huge-pages-missing', /could not map anonymous shared memory.*or huge pages/, /Take it back/],
   ] as const)('gives the remedy for the node that stays out in %s', ([name, cause, remedy]) => {

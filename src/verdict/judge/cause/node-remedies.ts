@@ -20,6 +20,9 @@ interface AbsentNode {
 /** What pg_rewind says when the WAL since the last common checkpoint is gone. */
 const LACKS_WAL = /could not (?:open file .*pg_wal|find previous WAL record|restore file)/;
 
+/** Patroni exits after this line (ha.py, _run_cycle). */
+const OF_OTHER_CLUSTER = 'system ID mismatch';
+
 export const REVERT_SETTING = {
   text: 'The error names a setting that was changed. Take it back with `patronictl edit-config` before another node restarts with it.',
 };
@@ -38,8 +41,14 @@ export const NODE_REMEDIES: readonly Remedy<AbsentNode>[] = [
       obstacle !== 'slot-missing' &&
       analysis.ledger.truth?.inRecovery === false &&
       !findError(analysis, node).startsWith('pg_basebackup') &&
+      !findError(analysis, node).includes(OF_OTHER_CLUSTER) &&
       !wasReinitialized(analysis, node) &&
       listStaleSources(analysis, node).length === 0,
+  },
+  {
+    text: 'Patroni exits on the data of another cluster, so it cannot be asked for a reinit. If the leader has the data that you want, move this data directory aside and start Patroni, which then makes a new copy.',
+    when: ({ analysis, node }) =>
+      findError(analysis, node).includes(OF_OTHER_CLUSTER) && analysis.ledger.truth?.inRecovery === false,
   },
   {
     text: 'Patroni copies a node from a replica with the tag `clonefrom`, even if that is stale. Remove the tag from the stale replicas and reload Patroni there, so that `patronictl reinit` copies from the leader.',
