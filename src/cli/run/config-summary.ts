@@ -1,4 +1,5 @@
 import { findDcs } from '../../cluster/components/dcs-models.js';
+import { modelOf } from '../../cluster/components/router-models.js';
 import { membersAt } from '../../cluster/components/sites.js';
 import { isHarmless, migrateChange, type Difference } from '../../cluster/topology/changes.js';
 import type { ResolvedStack } from '../../cluster/topology/resolve-stack.js';
@@ -50,7 +51,7 @@ function describeShape({ routes }: Scenario['stack'], { topology, settings }: Re
   const parts = [
     plural(membersAt(topology.services).length, 'Patroni node'),
     dcs && plural(dcs.members, `${dcs.model.title} member`),
-    route === 'libpq' ? 'no proxy' : route,
+    modelOf(route ?? '')?.isDirect ? 'no proxy' : route,
     `ttl ${settings.ttl} s`,
     `${settings.synchronousMode ? 'sync' : 'async'} replication`,
   ];
