@@ -2,7 +2,7 @@
 name: loaded-postmaster-kill
 title: PostgreSQL crashes with WAL to replay
 act: >
-  Wait for the crash recovery, and do not restart it. If it is too long, lower max_wal_size or set
+  Wait for the crash recovery, and do not restart PostgreSQL. If recovery takes too long, lower max_wal_size or set
   primary_start_timeout to 0.
 description: >
   As postmaster-kill, with data and under load. Patroni keeps the leader key while PostgreSQL replays all WAL since its

@@ -2,7 +2,7 @@
 name: consul-switchover-sync
 title: Planned switchovers on Consul, synchronous
 act: >
-  Nothing: it is planned. If clients met a read-only leader for loop_wait, upgrade Patroni to 3.2.2 or later.
+  Nothing: it is planned. If the new leader stayed read-only for loop_wait seconds, upgrade Patroni to 3.2.2 or later.
 description: >
   Three switchovers in synchronous mode. Patroni 3.2.0 and 3.2.1 on Consul gave the new leader its key and then postponed
   its promotion for a loop_wait (10 s here), since the /sync key had changed meanwhile: GET /leader answered 200 on a

@@ -2,8 +2,8 @@
 name: leader-etcd-cut-failsafe-switchover
 title: A switchover after the leader was without etcd for long, failsafe mode on
 act: >
-  If Patroni refuses the switchover, check whether `patronictl list` shows the leader. If not, pause Patroni,
-  restart it there, and resume: without the pause PostgreSQL stops with it.
+  If Patroni refuses the switchover, check whether `patronictl list` shows the leader. If not, pause the cluster,
+  restart the leader's Patroni, and resume: without the pause, PostgreSQL stops too.
 description: >
   The leader is cut off from etcd for 90 s, several times the ttl, and goes on in failsafe mode. Its keys are gone then.
   After the cut they have to come back, which a switchover needs.

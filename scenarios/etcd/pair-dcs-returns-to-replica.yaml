@@ -2,7 +2,7 @@
 name: pair-dcs-returns-to-replica
 title: The DCS returns for the only replica first
 act: >
-  Repair the network between the old leader and the DCS, and check that it streams again (`patronictl list`).
+  Repair the network between the old leader and the DCS, and check that the node streams again (`patronictl list`).
 description: >
   Both nodes of a cluster of two lose the DCS, and the leader demotes itself. The replica reaches the DCS again after 10
   s, and has to take over when the leader key expires.

@@ -2,7 +2,8 @@
 name: leader-short-cuts
 title: The leader loses its network, for longer and longer
 act: >
-  If your network has longer gaps than the longest harmless cut, raise retry_timeout, and ttl with it.
+  The report shows the longest cut that caused no demotion. If your network's outages last longer, raise retry_timeout,
+  and raise ttl accordingly.
 description: >
   Short timers shorten a failover, and make a needless one more likely. This scenario measures that price. It cuts the
   leader off just before an HA cycle, heals the cut, and repeats it for longer until Patroni demotes the leader. The

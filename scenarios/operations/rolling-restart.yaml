@@ -2,7 +2,7 @@
 name: rolling-restart
 title: PostgreSQL restarted everywhere
 act: >
-  Nothing: it is planned. Restart the replicas first, wait until they stream (`patronictl list`), and the leader
+  Nothing: it is planned. Restart the replicas first, wait until they stream (`patronictl list`), and restart the leader
   last: its restart interrupts writes for seconds.
 description: >
   POST /restart to the replicas, then to the leader: no failover and a short outage.

@@ -2,8 +2,8 @@
 name: postmaster-cannot-restart
 title: PostgreSQL crashes on the leader and cannot start again
 act: >
-  Nothing while it fails over. After the failover, repair PostgreSQL's installation on the old leader, and check that it
-  streams again (`patronictl list`).
+  Nothing while it fails over. After the failover, repair PostgreSQL's installation on the old leader, and check that
+  the node streams again (`patronictl list`).
 description: >
   The postmaster is killed and its binary is gone, as after a broken upgrade. Patroni cannot restart it: it has to
   release the leader key, and a replica takes over.

@@ -2,8 +2,8 @@
 name: watchdog-missing
 title: The replicas require a watchdog and have no device
 act: >
-  Load the watchdog's module on a replica, and let Patroni's user write to the device. The sign is
-  `Watchdog device is not usable` in the log.
+  Load the watchdog's module on a replica, and let Patroni's user write to the device. The symptom is `Watchdog device
+  is not usable` in the log.
 description: >
   With mode required, replicas without a device stream as usual. When the leader stops, none of them takes the free
   key. After 15 s they get their devices back, and one takes over without a restart.

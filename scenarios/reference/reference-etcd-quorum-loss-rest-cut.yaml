@@ -2,8 +2,8 @@
 name: reference-etcd-quorum-loss-rest-cut
 title: etcd loses its quorum, failsafe mode without REST between the nodes
 act: >
-  Restore etcd's quorum. Then let every node reach port 8008 of every other one: failsafe mode needs it, and no alarm
-  says so before etcd is lost.
+  Restore etcd's quorum. Then let every node reach port 8008 of every other one: failsafe mode needs that port, and
+  nothing warns you until etcd is lost.
 description: >
   As reference-etcd-quorum-loss-failsafe, with a firewall between the nodes that passes PostgreSQL and not the REST
   API. Nothing shows it while etcd is healthy. Without etcd, the leader asks the replica in vain and has to demote

@@ -2,8 +2,8 @@
 name: reference-haproxy-down
 title: HAProxy is down, and the virtual IP stays with it
 act: >
-  Start HAProxy, or stop keepalived beside it. Then make keepalived's `weight` larger than the difference between the
-  hosts' priorities.
+  Start HAProxy, or stop keepalived on the same host. Then make keepalived's `weight` larger than the difference between
+  the hosts' priorities.
 description: >
   Two HAProxies share a virtual IP through keepalived. HAProxy is killed and stays down, and keepalived beside it
   keeps running. The process check has a weight of 2, and the priorities differ by 10, so the virtual IP never

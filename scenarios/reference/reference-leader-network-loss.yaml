@@ -3,7 +3,7 @@ name: reference-leader-network-loss
 title: The leader of two loses its network, strictly synchronous
 act: >
   Bring the old leader's network back, or switch synchronous_mode_strict off (`patronictl edit-config`): the new leader
-  takes no commit without a standby, and it has none.
+  has no standby, so it cannot complete commits.
 description: >
   The leader of two nodes is cut off. The replica promotes, and HAProxy sends writes there. With synchronous_mode_strict
   it may acknowledge none, since its only standby is the node that was lost (docs/reference/findings.md#strict-mode).

@@ -2,8 +2,8 @@
 name: reference-pgbouncer-both-hosts
 title: PgBouncer with both hosts in one entry
 act: >
-  Give each PgBouncer the PostgreSQL of its own host, `host=127.0.0.1`: HAProxy chooses the node, and PgBouncer must not
-  choose another.
+  Point each PgBouncer only at the PostgreSQL on its own host (`host=127.0.0.1`). HAProxy chooses the node, and
+  PgBouncer must not choose another.
 description: >
   PgBouncer's entry names both nodes: `* = host=NODE1,NODE2 port=5432`. PgBouncer takes the hosts in turn, so that of
   the sessions that HAProxy sends to the leader's PgBouncer every second one ends at the replica, which refuses writes

@@ -2,8 +2,8 @@
 name: reference-replica-network-loss-replica-check
 title: The replica of two loses its network, readers may not use the leader
 act: >
-  Repair the replica's network, or let readers use the leader until then (port 5000, or `/health` as HAProxy's check of
-  port 5001): no other node may serve them.
+  Repair the replica's network. Until then no node serves readers, unless you let them use the leader: through port
+  5000, or by making `/health` HAProxy's check for port 5001.
 description: >
   As reference-replica-network-loss, with `/replica` as HAProxy's check of port 5001: it refuses the leader. The
   only replica is unreachable, so readers have no server for as long as that lasts. synchronous_mode_strict is off,

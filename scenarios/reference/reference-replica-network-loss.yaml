@@ -3,7 +3,7 @@ name: reference-replica-network-loss
 title: The replica of two loses its network, strictly synchronous
 act: >
   Repair the replica's network at once, or switch synchronous_mode_strict off (`patronictl edit-config`): commits wait
-  for the only standby. Its reads move to the leader by themselves.
+  for the only standby. Reads move to the leader by themselves.
 description: >
   The only replica is cut off. The check of port 5001 is `/health`, so that its readers move to the leader once HAProxy
   has marked the replica down. With synchronous_mode_strict and one standby, writes have to wait until that standby is

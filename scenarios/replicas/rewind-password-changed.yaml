@@ -2,8 +2,8 @@
 name: rewind-password-changed
 title: The rewind user's password was changed
 act: >
-  Make the role's password and `authentication.rewind` of every patroni.yml agree. The old leader then rewinds by
-  itself.
+  Make sure that `authentication.rewind` in every patroni.yml matches the rewind user's password in PostgreSQL. The old
+  leader then rewinds by itself.
 description: >
   The password changes in PostgreSQL and not in patroni.yml. Nothing uses it until the leader dies and returns. That
   node stays out until the scenario puts the password back.

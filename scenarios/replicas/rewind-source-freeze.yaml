@@ -2,8 +2,8 @@
 name: rewind-source-freeze
 title: The source of a rewind freezes
 act: >
-  Alert on a pg_rewind that makes no progress. Stop that node's Patroni, move its data directory aside, and start
-  Patroni, which then clones the leader.
+  Alert on a pg_rewind that makes no progress. Stop Patroni on the rewinding node, move its data directory aside, and
+  start Patroni, which then clones the leader.
 description: >
   The old leader returns and begins its rewind, and then the new leader freezes. The third node takes over, but
   pg_rewind goes on waiting for the frozen one. The scenario ends with the remedy, a new copy.

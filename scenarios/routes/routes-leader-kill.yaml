@@ -2,7 +2,7 @@
 name: routes-leader-kill
 title: The leader dies, seen on every route at once
 act: >
-  Nothing while it fails over. If the difference between the routes matters, give applications the list of all nodes
+  Nothing while it fails over. If the longer outage through HAProxy matters, give applications the list of all nodes
   with `target_session_attrs=read-write`, or shorten the checks of HAProxy.
 description: >
   As leader-kill, but clients reach the leader on two routes at the same time: through HAProxy, and with the list of

@@ -2,8 +2,8 @@
 name: vip-haproxy-down
 title: HAProxy is down, and the virtual IP stays with it
 act: >
-  Start HAProxy, or stop keepalived beside it. Then make keepalived's `weight` larger than the difference between the
-  hosts' priorities.
+  Start HAProxy, or stop keepalived on the same host. Then make keepalived's `weight` larger than the difference between
+  the hosts' priorities.
 description: >
   HAProxy is killed and stays down, and keepalived beside it keeps running. A successful process check adds 2 to
   priorities of 100 and 90: without it the host still has 100, and the other one 92. So the virtual IP never moves,

@@ -2,8 +2,8 @@
 name: vip-holder-cut
 title: Two hosts have the virtual IP
 act: >
-  Find the network partition between the two hosts. Clients are served meanwhile, each by the host whose ARP answer
-  it received last.
+  Find the network partition between the two hosts. Meanwhile, each client is served by the host whose ARP answer it
+  received last.
 description: >
   The network between the two keepalived is cut, and both go on: each misses the other's advertisements, and holds
   the virtual IP. VRRP has no quorum. The impact is small here, since both HAProxies route to the same leader:

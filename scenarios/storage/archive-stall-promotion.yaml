@@ -2,7 +2,7 @@
 name: archive-stall-promotion
 title: restore_command hangs during a promotion
 act: >
-  Repair the repository, or end each hanging restore_command on the new leader. The sign is a leader whose
+  Repair the repository, or end each hanging restore_command on the new leader. The symptom is a leader whose
   `pg_is_in_recovery()` stays true.
 description: >
   PostgreSQL asks the archive for more WAL and for timeline histories before it leaves recovery. The repository hangs

@@ -2,7 +2,7 @@
 name: blue-green-upgrade
 title: PostgreSQL 15 is replaced by 17 with logical replication
 act: >
-  Beforehand, give every table a primary key, and alter none until the switch. There is no rollback: the old cluster
+  Beforehand, give every table a primary key, and alter no table until the switch. There is no rollback: the old cluster
   lacks what the new one has written.
 description: >
   A replica leaves the cluster and becomes a new one, which subscribes to all tables. When it has caught up, the

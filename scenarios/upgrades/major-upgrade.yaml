@@ -3,7 +3,7 @@ name: major-upgrade
 title: PostgreSQL 15 is upgraded to 17 with pg_upgrade
 act: >
   Follow Patroni's guide: stop the replicas first, then the leader. Copy patroni.dynamic.json into the upgraded data
-  before you remove the cluster's keys from the DCS, or its settings are lost.
+  before you remove the cluster's keys from the DCS, or Patroni's settings are lost.
 description: >
   Every node is stopped, pg_upgrade takes over the leader's data, and the replicas are cloned again. The cluster has
   a new system identifier, so its keys in the DCS are removed in between.

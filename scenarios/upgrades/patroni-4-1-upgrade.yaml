@@ -2,7 +2,7 @@
 name: patroni-4-1-upgrade
 title: Patroni 4.0 is upgraded to 4.1, the replicas first
 act: >
-  Upgrade the replicas, switch over, then upgrade the old leader. Between the steps wait until all stream
+  Upgrade the replicas, switch over, then upgrade the old leader. Between the steps wait until all replicas stream
   (`patronictl list`).
 description: >
   Both replicas get the new Patroni at the same time, while the leader still runs the old one. A planned switchover

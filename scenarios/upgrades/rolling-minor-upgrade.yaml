@@ -2,8 +2,8 @@
 name: rolling-minor-upgrade
 title: Every container is replaced by one of a newer image, PostgreSQL 15 with its security updates
 act: >
-  Replace the replicas first, then switch over, then replace the old leader. Between the steps wait until all stream
-  (`patronictl list`).
+  Replace the replicas first, then switch over, then replace the old leader. Between the steps wait until all replicas
+  stream (`patronictl list`).
 description: >
   The replicas are replaced on the same volumes, a planned switchover makes one of them the leader, and then the old
   leader is replaced. The newer image has what Debian's security archive has for the same major version. Where that is

@@ -3,7 +3,7 @@ name: rolling-patroni-upgrade
 title: Patroni 3 is upgraded to 4, the replicas first
 act: >
   Upgrade to Patroni 4 only from 3.1 or later. Upgrade the replicas, switch over, then upgrade the old leader; between
-  the steps wait until all stream (`patronictl list`).
+  the steps wait until all replicas stream (`patronictl list`).
 description: >
   Both replicas get the new Patroni at the same time, while the leader still runs the old one. A planned switchover
   makes one of them the leader, and then the old leader is upgraded. PostgreSQL stays at its version.
