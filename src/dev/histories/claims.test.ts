@@ -62,7 +62,7 @@ function claimsOf({ headline, details = '', timings, checks, rejoin, act, leader
         .replace(/, on a busy machine| \(on a busy machine\)|, but the check \S+ is undecided/g, '')
         .replace(/, then (patroni\d)/g, ', $1 took over')
         // The prose groups the nodes by their holdups, so these are compared as data.
-        .replace(/Meanwhile .*?\. (?=[A-Z]|patroni)/, '')
+        .replace(/Meanwhile .*?\. (?=[A-Z]|patroni|db\d)/, '')
         .split(/[.;](?: |$)/),
     )
     .filter((sentence) => !/unknown|says nothing certain/.test(sentence))
