@@ -300,6 +300,13 @@ it.for([
   expect(result.remedy ?? '').toMatch(remedy);
 });
 
+it('giving way to the winner ends an election, and is not why the key was free', () => {
+  const { verdict, cause, details } = replay('causes/permissions-everywhere');
+  expect(verdict).toBe('fail');
+  expect(cause).toMatch(/no node held it\. .*has invalid permissions/);
+  expect(`${cause} ${details}`).not.toContain('less WAL');
+});
+
 it('a run that passes has neither a link nor a remedy', () => {
   const { verdict, brokenLinks, remedy } = replay('leader-kill', { edit: (events) => events });
   expect([verdict, brokenLinks, remedy]).toEqual(['pass', undefined, undefined]);

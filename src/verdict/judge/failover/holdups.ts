@@ -92,8 +92,14 @@ export function holdupsOfElection(
 /** For each node: that its Patroni was silent for most of the time, or else what was last said of it. */
 function holdupsIn(facts: Facts, time: Interval): Holdup[] {
   const logs = facts.logs.filter((log) => isWithin(log, time));
-  const said = logs.flatMap((log) => readHoldup(log, facts) ?? []);
   const cycleMs = (facts.config?.patroni.loopWaitMs ?? 0) + CYCLE_WORK_MS;
+  // To give way to a member that then takes the key ends an election. It does not say why the key was free until then.
+  const isWonSoon = (other: string | undefined, log: LogLine): boolean =>
+    other !== undefined &&
+    facts.leaderKeys.some(({ op, holder, t }) => op === 'put' && holder === other && t >= log.t && t < log.t + cycleMs);
+  const said = logs
+    .flatMap((log) => readHoldup(log, facts) ?? [])
+    .filter(({ holdup, log }) => !isWonSoon(holdup.other, log));
   return facts.patroniNodes.flatMap((node): Holdup[] => {
     const own = said.filter(({ holdup }) => holdup.node === node);
     const states = facts.members.filter((member) => member.node === node);
