@@ -27,8 +27,9 @@ export async function findReachFromContainer(
   own: readonly OwnAddress[] = Object.values(networkInterfaces()).flatMap((addresses = []) => addresses),
 ): Promise<Reach | undefined> {
   const sibling = { isLocal: false, isSibling: true, bindAddress: '127.0.0.1' };
-  const containers = await docker.listContainers();
-  const endpoints = containers.flatMap(({ NetworkSettings }) => Object.values(NetworkSettings.Networks));
+  // An engine that lists a container without its networks must not count as one that does not answer.
+  const containers: Partial<Docker.ContainerInfo>[] = await docker.listContainers();
+  const endpoints = containers.flatMap(({ NetworkSettings }) => Object.values(NetworkSettings?.Networks ?? {}));
   for (const { IPAddress, IPPrefixLen, MacAddress, Gateway, NetworkID } of endpoints) {
     // The host name proves nothing: GitLab and Jenkins set their own.
     if (Gateway === '' || !own.some(({ address, mac }) => address === IPAddress && mac === MacAddress)) continue;
