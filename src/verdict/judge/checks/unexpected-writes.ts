@@ -14,8 +14,12 @@ export const unexpectedWrites = defineCheck({
     if (!ledger.truth) return inconclusive('0', '–', leaderUnread(analysis));
     const rejected = ledger.rejectedButPresent.length;
     const describe = () =>
-      `${plural(rejected, 'rejected write is', 'rejected writes are')} there all the same, and the leader has ` +
-      `${plural(ledger.neverAttempted, 'row')} that the load never wrote`;
+      [
+        rejected > 0 && `${plural(rejected, 'rejected write is', 'rejected writes are')} there all the same`,
+        ledger.neverAttempted > 0 && `the leader has ${plural(ledger.neverAttempted, 'row')} that the load never wrote`,
+      ]
+        .filter(Boolean)
+        .join(', and ');
     return judgeCount(exactly(0), { count: ledger.counts.unexpected, noun: 'unexpected write' }, describe, [
       ledger.truth.id,
       ...firstIds(ledger.rejectedButPresent),
