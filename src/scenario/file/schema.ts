@@ -82,7 +82,7 @@ const expectSchema = z.strictObject(
     staleReads: staleReadsSchema
       .optional()
       .describe(
-        'A count limits the reads that missed a write acknowledged more than 1 s earlier. A time, such as "< 5s", ' +
+        'A read is stale if it misses a write acknowledged over 1 s earlier. Give a count to limit such reads. A time, such as "< 5s", ' +
           'limits how far behind the worst read was.',
       ),
     lostWrites: z
