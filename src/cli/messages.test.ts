@@ -63,7 +63,7 @@ describe('a file of another kind', () => {
   it.each([
     ['a scenario, got a patroni.yml', parseScenario, PATRONI, "import 'my files' -o stack.yaml"],
     ['a scenario, got a haproxy.cfg', parseScenario, 'global\nlisten rw\n', "audit 'my files' --static"],
-    ['a scenario, got a stack file', parseScenario, 'topology: haproxy\n', "--stack 'my files/a'"],
+    ['a scenario, got a stack file', parseScenario, 'topology: haproxy\n', "--config 'my files/a'"],
     ['a stack file, got a patroni.yml', parseStack, PATRONI, "import 'my files' -o stack.yaml"],
     ['a stack file, got a scenario', parseStack, SCENARIO, "run 'my files/a'"],
   ])('is named: expected %s', async (message, parse, text, command) => {

@@ -48,7 +48,7 @@ describe('list', () => {
     expect(scenarios.find(({ name }) => name === 'leader-kill')).toMatchObject({
       title: 'The leader dies',
       drill: 'host-dies',
-      tags: ['leader', 'failover', 'acceptance'],
+      tags: ['leader', 'failover', 'acceptance', 'application'],
       reference: "Patroni's docs/replication_modes.rst",
       act: expect.stringMatching(/^Nothing while it fails over\./) as string,
       stack: { topology: 'haproxy', profile: 'fast' },

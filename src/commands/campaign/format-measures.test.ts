@@ -6,9 +6,9 @@ it('tells why a failed round is left out, and not only why it failed', () => {
   const failed = { verdict: 'fail', cause: '3 writes were lost.' } as const;
   expect(describeCause({ ...failed, leftOut: null })).toBe('3 writes were lost.');
   expect(describeCause({ ...failed, leftOut: 'b differs' })).toBe(
-    '3 writes were lost. Not in the distributions: b differs',
+    '3 writes were lost. Left out of the statistics: b differs',
   );
-  expect(describeCause({ verdict: 'pass', cause: null, leftOut: 'b differs' })).toMatch(/^not in .*: b differs$/);
+  expect(describeCause({ verdict: 'pass', cause: null, leftOut: 'b differs' })).toMatch(/^left out of .*: b differs$/i);
 });
 
 it('tells all write outages of a round, as the report of its run does', () => {

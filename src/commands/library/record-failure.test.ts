@@ -36,7 +36,7 @@ it('a failed assertion comes first on the page, before the timeline, and is a fa
   const page = read('report.html');
   expect(page).toContain('<h1>The test failed: expected [ &lt;b&gt;7&lt;/b&gt; ] to equal []</h1>');
   expect(page).toContain('- []\n+ [ 7 ]');
-  expect(/<section id="(\w+)"/.exec(page)?.[1]).toBe('timeline');
+  expect(page.indexOf('- []\n+ [ 7 ]')).toBeLessThan(page.indexOf('<section id="'));
   expect(read('junit.xml')).toMatch(/<testsuites [^>]*failures="1".*<failure [^>]*>charge\.test\.ts:23/s);
   expect(read('report.md')).toMatch(/FAIL.*- \[\]\n\+ \[ 7 \].*The cluster meanwhile/s);
 });

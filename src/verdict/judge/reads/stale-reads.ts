@@ -34,7 +34,7 @@ export function staleReadsOf(facts: Facts, lost: readonly Write[]): StaleReads {
   return found;
 }
 
-/** "Clients got 212 stale reads, up to 38.0 s behind on patroni3". */
+/** "The load got 212 stale reads, up to 38.0 s behind on patroni3". */
 export function describeStaleReads({ reads, worstMs, worstNode }: StaleReads): string {
   const behind = `up to ${formatDuration(worstMs ?? 0)} behind${worstNode === undefined ? '' : ` on ${worstNode}`}`;
   return reads.length === 0 ? `Reads were ${behind}` : `The load got ${plural(reads.length, 'stale read')}, ${behind}`;

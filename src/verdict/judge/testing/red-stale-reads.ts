@@ -12,7 +12,7 @@ export const STALE_READS: RedCase[] = [
     what: 'stale reads, and none was allowed',
     ...ofStuckReplica('none'),
     verdict: 'fail',
-    reason: /^Clients got 190 stale reads, up to 24\.9 s behind on patroni3\.$/,
+    reason: /^The load got 190 stale reads, up to 24\.9 s behind on patroni3\.$/,
   },
   { what: 'more than the scenario allows', ...ofStuckReplica('< 190'), verdict: 'fail' },
   { what: 'as many as the scenario allows', ...ofStuckReplica(190), verdict: 'pass' },

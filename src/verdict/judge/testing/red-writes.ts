@@ -230,7 +230,7 @@ export const WRITES: Record<string, RedCase[]> = {
       what: 'a row that was never sent',
       history: () => kill({ ledger: (builder) => builder.strangeRow(3, 99_999) }),
       verdict: 'fail',
-      reason: /1 row that no client wrote/,
+      reason: /1 row that the load never wrote/,
     },
     { what: 'the leader could not be read', history: () => noRead('patroni2')(kill()), verdict: 'inconclusive' },
   ],
