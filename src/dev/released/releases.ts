@@ -11,6 +11,7 @@ export const RELEASES: readonly string[] = [
   'b14b2d8e',
   '9d1bcd09',
   '16183615',
+  '4a6b0fd6',
 ];
 
 export function storedPath(release: string, file: string): string {
