@@ -66,7 +66,7 @@ export function formatOutageCells({ state, outageMs, excessMs, outlastedFault }:
 }
 
 /** Explains the signs that the table has. */
-function clientFootnotes({ clients = [] }: RunResult): string[] {
+export function clientFootnotes({ clients = [] }: Pick<RunResult, 'clients'>): string[] {
   const isCut = clients.some(({ state, outlastedFault }) => state === 'recovered' && outlastedFault);
   return [
     ...(clients.some(({ state }) => state === 'not-recovered') ? ['“>”: had not recovered when the run ended'] : []),

@@ -1,7 +1,7 @@
 import type { ClientOutcome } from '../judge/routes/clients.js';
 import type { RunResult, Verdict } from '../judge/run-result.js';
-import { formatOutageCells } from './clients.js';
-import { numbers, verdictMark, type Block, type Section } from './document/model.js';
+import { clientFootnotes, formatOutageCells } from './clients.js';
+import { numbers, small, verdictMark, type Block, type Section } from './document/model.js';
 import { count, formatOutage } from './format.js';
 
 /** For each service of several runs: a table with a row for each scenario. `link` names the scenario. */
@@ -21,7 +21,8 @@ export function listServiceChecklists<Run extends { result: RunResult }>(
       ];
     });
     const columns = ['', 'scenario', ...numbers('service down', 'cluster down', 'errors', 'lost')];
-    return { id: `service-${index + 1}`, title: `The service ${name}`, blocks: { columns, cells } };
+    const notes = clientFootnotes({ clients: services.filter((service) => service.name === name) }).map(small);
+    return { id: `service-${index + 1}`, title: `The service ${name}`, blocks: [{ columns, cells }, notes] };
   });
 }
 

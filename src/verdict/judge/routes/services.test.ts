@@ -221,6 +221,7 @@ it('gives each service a row for each run, with its own verdict', () => {
   const tables = listServiceChecklists([{ result: failed }, { result: passed }]);
   const [dead, sound] = tables.map((table) => toLines(table, { width: 80, color: false }).join('\n'));
   expect(dead).toMatch(/The service dead.*FAIL +leader-kill +> 3\d.*PASS +switchover +21\.2 s +21\.1 s/s);
+  expect([dead, sound].map((text) => text?.includes('“>”: had not recovered'))).toEqual([true, false]);
   expect(sound).toMatch(/The service sound.*PASS +leader-kill.*PASS +switchover/s);
 });
 
