@@ -80,7 +80,7 @@ it('fails services that keep a dead connection, exit, lose or double writes, and
     /keeps-connection had not recovered after .*HTTP 500: Error for Bearer \*\*\*: .*not queryable/,
   );
   expect(reason).toMatch(/exits ended with exit code 1/);
-  expect(reason).toMatch(/swallows-errors has lost: [1-9]/);
+  expect(reason).toMatch(/swallows-errors acknowledged [1-9].* never stored/);
   expect(reason).toMatch(/doubles has doubled: [1-9]/);
   expect(reason).not.toMatch(/service (mended|image|no-database)/);
   const files = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
