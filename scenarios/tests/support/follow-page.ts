@@ -82,7 +82,7 @@ function withoutFigures(output: string): string {
   return stripVTControlCharacters(output)
     .replace(/\d+(\.\d+)?( m?s\b)?/g, 'N')
     .replace(/\s+/g, ' ')
-    .replaceAll('N times, for up to N and N in all', 'for N')
+    .replaceAll(' in the longest of N outages and for N in all', '')
     .replaceAll(', on a busy machine', '')
     .trim();
 }

@@ -245,7 +245,7 @@ function describeOutage({ outage: { all, failures }, clients }: Analysis): strin
     return `${writes} paused for at most ${length} without an error`;
   if (count === 1) return `${writes} were ${downAtEnd ? 'still down after' : 'down for'} ${length}`;
   const end = downAtEnd ? ', were still down at the end' : '';
-  return `${writes} were down ${count} times, for up to ${length} and ${formatDuration(totalMs)} in all${end}`;
+  return `${writes} were down for ${length} in the longest of ${count} outages and for ${formatDuration(totalMs)} in all${end}`;
 }
 
 function describeReadOutage({ facts, readOutage }: Analysis): string {

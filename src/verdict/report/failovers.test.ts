@@ -49,7 +49,7 @@ describe('a run of two failovers', () => {
   it('tells of its outages alike everywhere', () => {
     const phrase = '21.1 s; 2 outages, 42.1 s in all';
     for (const text of [html, markdown, terminal, junit, json])
-      expect(text.replace(/\s+/g, ' ')).toContain('down 2 times, for up to 21.1 s and 42.1 s in all');
+      expect(text.replace(/\s+/g, ' ')).toContain('down for 21.1 s in the longest of 2 outages and for 42.1 s in all');
     expect(junit).toContain(`<property name="write-outages" value="${phrase}"/>`);
     expect(markdown).toMatch(
       /longest write outage: \*\*21\.1 s\*\* – the cluster itself .*; 2 outages, 42\.1 s in all/,
@@ -85,7 +85,8 @@ describe('writes that were still down when the load ended', () => {
   const { result, html, terminal } = reportsOf(builder);
 
   it('are told so by the headline, and marked so, not as back', () => {
-    const phrase = 'Writes were down 2 times, for up to 33.0 s and 54.1 s in all, were still down at the end';
+    const phrase =
+      'Writes were down for 33.0 s in the longest of 2 outages and for 54.1 s in all, were still down at the end';
     expect(result.headline).toContain(phrase);
     const marks = marksOf(result).filter(({ label }) => label.startsWith('writes'));
     expect(marks.map(({ label, atMs }) => [label, atMs])).toEqual([
