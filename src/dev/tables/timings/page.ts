@@ -41,7 +41,7 @@ export function tabulateTimings(results: Results): Record<string, string> {
       ['timers', TIMERS_TITLE, 'outage', 'range', 'Pigsty calculates', ...cut],
       TIMERS.map((timers) => describeTimers(timers, results)),
     ),
-    versions: `The programs are ${first?.versions ? formatVersions(first.versions) : 'unknown'}, on ${first?.cores} cores.`,
+    versions: `The figures were measured with ${first?.versions ? formatVersions(first.versions) : 'unknown'}, on ${first?.cores} cores.`,
   };
 }
 
