@@ -2,8 +2,8 @@
 name: backend-kill
 title: A PostgreSQL process is killed on the leader
 act: >
-  Nothing: PostgreSQL recovers by itself within seconds. Afterwards look for the cause, first the OOM killer in
-  `dmesg`.
+  Nothing: PostgreSQL recovers by itself within seconds. After PostgreSQL has recovered, find out what killed the
+  process, starting with the OOM killer's messages in `dmesg`.
 description: >
   The walwriter is killed, as by the kernel's OOM killer. PostgreSQL ends all sessions, recovers and takes writes again;
   Patroni must not fail over.

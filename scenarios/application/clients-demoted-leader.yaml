@@ -3,7 +3,7 @@ name: clients-demoted-leader
 title: Pools keep their connections to the demoted leader
 act: >
   End the application's sessions on the old leader. Then set `targetServerType=primary` or
-  `target_session_attrs=read-write`, even behind HAProxy.
+  `target_session_attrs=read-write` in the application's connection string, even if it connects through HAProxy.
 description: >
   After a switchover the old leader is back as a replica before HAProxy has marked it down. Pools fill up with read-only
   connections, which pass their health checks. Without `shutdown-sessions`, nothing ends them.

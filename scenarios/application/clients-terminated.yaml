@@ -2,7 +2,7 @@
 name: clients-terminated
 title: All sessions of the leader are ended
 act: >
-  Nothing for the cluster: it is healthy. Find out what ended the sessions, and let applications reconnect with
+  Nothing for the cluster: it is healthy. Find out what ended the sessions, and make your applications reconnect with
   back-off.
 description: >
   pg_terminate_backend for every client session of the leader at once, as an admin or a failing pooler does. Patroni's

@@ -2,7 +2,8 @@
 name: commit-answer-lost
 title: A commit succeeds, and its answer is lost
 act: >
-  Nothing for the cluster: it is healthy. Give each write a unique key, since a blind retry would apply the write twice.
+  Nothing for the cluster: it is healthy. Give each write a unique key; otherwise a client that retries after the lost
+  answer applies the write twice.
 description: >
   Sessions of the leader end between a commit and its answer, as when a proxy or the network fails at that moment. The
   client cannot tell whether its write was made. The final read finds it.

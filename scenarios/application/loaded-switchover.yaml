@@ -2,7 +2,7 @@
 name: loaded-switchover
 title: A switchover with data and under load
 act: >
-  Nothing: it is planned. Check first that the candidate has replayed its WAL.
+  Nothing: it is planned. Before the switchover, check that the candidate has replayed the WAL that it has received.
 description: >
   As switchover, with data and under load. Patroni asks for a checkpoint while PostgreSQL still serves, so the shutdown
   checkpoint has little to write. The switchover begins later, but its outage hardly grows.

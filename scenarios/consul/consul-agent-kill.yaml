@@ -2,8 +2,8 @@
 name: consul-agent-kill
 title: The leader's Consul agent is killed
 act: >
-  Nothing: its supervisor starts the agent again. Check that the agent has a supervisor, because without one PostgreSQL
-  is demoted within retry_timeout.
+  Nothing: its supervisor starts the agent again. Check that a supervisor, such as systemd, restarts the agent;
+  otherwise Patroni demotes the leader within retry_timeout.
 description: >
   The agent on the leader's host is killed (SIGKILL) and restarted by its supervisor. The servers hold its sessions,
   which survive. Patroni retries for retry_timeout, 9 s here, so the leader has to go on without a failed write.

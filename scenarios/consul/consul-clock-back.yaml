@@ -2,8 +2,8 @@
 name: consul-clock-back
 title: The leader's clock is set back, with Consul
 act: >
-  Stop PostgreSQL on the leader, then restart its Patroni; otherwise a replica may promote beside it. Let NTP slew
-  the clock, and set up a watchdog.
+  Stop the leader's PostgreSQL, then restart its Patroni; otherwise a replica may become a second primary. Make NTP slew
+  the clock instead of stepping it, and set up a watchdog.
 description: >
   The leader's wall clock jumps back by 5 min. Patroni plans its next HA cycle by that clock, and sleeps for as
   long. The key expires, and HAProxy takes the leader out. No replica takes over, since the REST API still shows a

@@ -2,8 +2,8 @@
 name: consul-leader-kill
 title: The leader dies in a cluster on Consul
 act: >
-  Nothing while it fails over. Afterwards check that the old leader streams again (`patronictl list`), and that its
-  Consul agent is back (`consul members`).
+  Nothing while it fails over. After the failover, check that the old leader streams again (`patronictl list`), and that
+  its Consul agent is back (`consul members`).
 description: >
   As leader-kill, with three Consul servers in the place of etcd and an agent beside each Patroni. The leader's
   container is killed (SIGKILL), its agent with it. Nothing releases the leader key: Consul ends the leader's session

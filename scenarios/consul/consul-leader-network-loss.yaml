@@ -2,8 +2,8 @@
 name: consul-leader-network-loss
 title: The leader and its Consul agent lose their network
 act: >
-  Nothing while it fails over. If the failover takes less than ttl − loop_wait, suspect health checks (`consul.checks`),
-  or a Consul server on the database host.
+  Nothing while it fails over. If failover took less than ttl − loop_wait, suspect that health checks (`consul.checks`)
+  or a Consul server on the database host ended Patroni's session early.
 description: >
   As leader-network-loss, in a cluster on Consul. Consul's members soon declare the agent failed, but the session
   has no health check (`checks: []`), so it lives for its ttl and the leader has the time to demote itself. With a

@@ -2,8 +2,8 @@
 name: consul-quorum-loss
 title: Consul loses its quorum
 act: >
-  Start a lost Consul server with its data. PostgreSQL needs nothing: it is read-only until then, and a node becomes
-  the primary again by itself.
+  Restart one of the failed Consul servers with its existing data. Leave PostgreSQL alone: it is read-only until Consul
+  has a quorum, and then Patroni promotes a node by itself.
 description: >
   Two of three Consul servers are killed. The third answers no consistent read, so the leader has to demote itself:
   no node takes writes, reads go on, and when Consul is back a node has to become the primary again without losing

@@ -2,8 +2,8 @@
 name: consul-server-network-loss
 title: The leader loses its network, and its agent is a Consul server
 act: >
-  Prevent autopilot from removing a failed server: `consul operator autopilot set-config -min-quorum=3` for three
-  servers. Until then, stop PostgreSQL on a leader that is cut off.
+  Stop Consul's autopilot from removing failed servers: with three servers, run `consul operator autopilot set-config
+  -min-quorum=3`. Until you have done so, stop PostgreSQL on any leader that is cut off.
 description: >
   Three hosts each run Patroni and a Consul server, which is that Patroni's agent. Autopilot removes the cut-off server
   within about 20 s, and Consul deletes the sessions of its node, with the leader key. The old leader is still retrying.

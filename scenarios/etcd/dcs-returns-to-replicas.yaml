@@ -1,8 +1,9 @@
 # yaml-language-server: $schema=../schema.json
 name: dcs-returns-to-replicas
-title: The DCS returns for the replicas first
+title: After a DCS outage, the replicas reach the DCS before the leader
 act: >
-  Repair the network between the old leader and the DCS, and check that the node streams again (`patronictl list`).
+  Repair the network between the old leader and the DCS, and check that the old leader streams again (`patronictl
+  list`).
 description: >
   All nodes lose the DCS, and the leader demotes itself. The replicas reach the DCS again after 10 s, and one of them
   has to take over when the leader key expires.

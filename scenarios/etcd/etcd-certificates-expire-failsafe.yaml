@@ -2,8 +2,8 @@
 name: etcd-certificates-expire-failsafe
 title: etcd's certificates expire, failsafe mode on
 act: >
-  Renew the certificates soon. Until then do not restart any Patroni: the leader stays primary only while every
-  member answers its REST API.
+  Renew etcd's certificates soon. Until then, do not restart any Patroni: in failsafe mode, the leader stays primary
+  only while it reaches the REST API of every other Patroni.
 description: >
   The remedy for etcd-certificates-expire. No Patroni can connect to the restarted etcd, but the leader reaches all
   members over TLS and goes on. Their certificates must not expire at the same time.

@@ -1,9 +1,9 @@
 # yaml-language-server: $schema=../schema.json
 name: etcd-certificates-expire
-title: etcd's certificates expire, and it restarts later
+title: etcd's certificates expire, and etcd restarts later
 act: >
-  Renew the certificates; etcd needs no restart for that. Until then restart neither etcd nor Patroni: only open
-  connections still work.
+  Renew etcd's certificates; etcd loads them without a restart. Until then, restart neither etcd nor Patroni, because
+  only the connections that are already open still work.
 description: >
   The certificates that etcd presents to clients expire. For longer than ttl nothing happens, since Patroni keeps
   its connections. After a rolling restart of etcd no Patroni can connect, and no node takes writes until the

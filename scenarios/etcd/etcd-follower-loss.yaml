@@ -2,8 +2,8 @@
 name: etcd-follower-loss
 title: An etcd follower dies
 act: >
-  Nothing at once. Bring the etcd member back soon, since etcd loses its quorum if another member fails, and check
-  `etcdctl endpoint health --cluster`.
+  Nothing at once. Bring the dead etcd member back soon, because etcd loses its quorum if another member fails; then
+  check `etcdctl endpoint health --cluster`.
 description: >
   One etcd follower is killed. Neither the cluster nor its clients may notice.
 reference: etcd needs only a majority

@@ -2,7 +2,8 @@
 name: etcd-no-leader-failsafe
 title: Every etcd member answers that it has no leader, failsafe mode on
 act: >
-  Repair the network between the members of etcd. Until then do not stop or restart any Patroni member.
+  Repair the network between the members of etcd. Until then, do not stop or restart any Patroni: the PostgreSQL leader
+  stays primary only while it reaches every other Patroni.
 description: >
   The etcd members are cut off from each other, but Patroni reaches all of them. They answer with errors
   ("etcdserver: no leader") where a dead member refuses connections. Failsafe mode has to treat both as a DCS

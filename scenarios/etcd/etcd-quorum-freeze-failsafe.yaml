@@ -2,8 +2,8 @@
 name: etcd-quorum-freeze-failsafe
 title: A majority of etcd is frozen, failsafe mode on
 act: >
-  Bring a majority of etcd back. Until then do not stop or restart any Patroni: the leader stays primary only while
-  every member answers.
+  Bring a majority of etcd's members back. Until then, do not stop or restart any Patroni: the leader stays primary only
+  while it reaches every other Patroni.
 description: >
   As etcd-quorum-loss-failsafe, but the members hang instead of refusing connections.
 reference: patroni#3403, patroni#3572

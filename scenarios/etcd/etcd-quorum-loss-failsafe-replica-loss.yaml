@@ -2,8 +2,8 @@
 name: etcd-quorum-loss-failsafe-replica-loss
 title: etcd loses its quorum, then a replica dies, failsafe mode on
 act: >
-  Restore etcd's quorum: only then can a node become the primary again. Failsafe mode needs every Patroni, so do not
-  stop or restart any.
+  Restore etcd's quorum: only then can a node become the primary again. Do not stop or restart any Patroni, because
+  failsafe mode works only while all of them answer.
 description: >
   With failsafe_mode the leader stays primary only while every member answers: when a replica dies as well, it has
   to demote itself.

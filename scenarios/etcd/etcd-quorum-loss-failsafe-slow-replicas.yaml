@@ -2,8 +2,8 @@
 name: etcd-quorum-loss-failsafe-slow-replicas
 title: etcd loses its quorum, failsafe mode on, but the replicas answer late
 act: >
-  Bring a majority of etcd back. PostgreSQL needs nothing: it is read-only until then, and one node becomes the
-  primary again by itself.
+  Bring a majority of etcd's members back. Leave PostgreSQL alone: it is read-only until etcd has a quorum, and then
+  Patroni promotes a node by itself.
 description: >
   As etcd-quorum-loss-failsafe, with replicas that need 2.2 s for an answer. All members are alive, but Patroni waits for
   2 s only, and the leader demotes itself.

@@ -2,8 +2,8 @@
 name: etcd-quorum-loss-failsafe
 title: etcd loses its quorum, failsafe mode on
 act: >
-  Restore etcd's quorum soon. Until then do not stop or restart any Patroni: the leader stays primary only while every
-  member answers.
+  Restore etcd's quorum soon. Until then, do not stop or restart any Patroni: the leader stays primary only while it
+  reaches every other Patroni.
 description: >
   As etcd-quorum-loss with failsafe_mode: the leader hears from all members and goes on. Observed for 30 s.
 reference: Patroni's features/dcs_failsafe_mode.feature

@@ -2,8 +2,8 @@
 name: etcd-quorum-loss
 title: etcd loses its quorum
 act: >
-  Restore etcd's quorum: start a lost member, or rebuild etcd with a new `initial-cluster-token` if none comes back.
-  PostgreSQL needs nothing: Patroni promotes a node by itself.
+  Restore etcd's quorum: restart a failed member or, if none comes back, rebuild etcd with a new
+  `initial-cluster-token`. Leave PostgreSQL alone: once etcd works, Patroni promotes a node by itself.
 description: >
   Two of three etcd members are killed. The leader cannot renew its key and has to demote itself: no node takes
   writes, reads go on, and when etcd is back the same node has to become the primary again without losing writes.

@@ -2,8 +2,8 @@
 name: leader-and-etcd-leader-kill
 title: The leader and the etcd leader die together
 act: >
-  Nothing while it fails over, some seconds after ttl. After the failover, bring the etcd member back first, and check
-  that the old leader streams again (`patronictl list`).
+  Nothing while it fails over, some seconds after ttl. After the failover, first bring the etcd member back, then check
+  that the old PostgreSQL leader streams again (`patronictl list`).
 description: >
   The host that ran both is lost. The new etcd leader renews all leases when it takes over. So ttl counts from the
   election there, not from the last renewal.

@@ -1,9 +1,9 @@
 # yaml-language-server: $schema=../schema.json
 name: leader-etcd-cut-failsafe-switchover
-title: A switchover after the leader was without etcd for long, failsafe mode on
+title: A switchover after the leader was long cut off from etcd, in failsafe mode
 act: >
-  If Patroni refuses the switchover, check whether `patronictl list` shows the leader. If not, pause the cluster,
-  restart the leader's Patroni, and resume: without the pause, PostgreSQL stops too.
+  If Patroni refuses the switchover and `patronictl list` lacks the leader, pause the cluster, restart the leader's
+  Patroni, and resume. Without the pause, restarting Patroni would stop PostgreSQL too.
 description: >
   The leader is cut off from etcd for 90 s, several times the ttl, and goes on in failsafe mode. Its keys are gone then.
   After the cut they have to come back, which a switchover needs.

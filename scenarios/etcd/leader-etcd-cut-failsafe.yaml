@@ -2,8 +2,8 @@
 name: leader-etcd-cut-failsafe
 title: The leader loses etcd, failsafe mode on
 act: >
-  Repair the network between the leader and etcd. Until then do not stop or restart any Patroni: the leader stays
-  primary only while every member answers.
+  Repair the network between the leader and etcd. Until then, do not stop or restart any Patroni: the leader stays
+  primary only while it reaches every other Patroni.
 description: >
   As leader-etcd-cut with failsafe_mode: all members still answer each other, so the leader stays primary and no
   replica races for the key. Observed for 40 s, twice the ttl.

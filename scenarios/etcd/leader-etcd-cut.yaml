@@ -3,7 +3,7 @@ name: leader-etcd-cut
 title: The leader loses etcd
 act: >
   Nothing while it fails over. After the failover, repair the network between the old leader and etcd, and check that
-  the node streams again (`patronictl list`).
+  the old leader streams again (`patronictl list`).
 description: >
   The leader is cut off from etcd only; clients and replicas still reach it. Without failsafe mode it has to
   demote itself before its key expires, and a replica is promoted.

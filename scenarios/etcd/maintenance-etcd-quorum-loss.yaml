@@ -2,8 +2,8 @@
 name: maintenance-etcd-quorum-loss
 title: etcd loses its quorum in maintenance mode
 act: >
-  Restore etcd's quorum. Until then, let applications connect to the leader's own port: PostgreSQL is still writable,
-  but the proxy has no server to route to.
+  Restore etcd's quorum. Until then, connect applications directly to PostgreSQL on the leader: it is still writable,
+  but the proxy has marked it down.
 description: >
   Maintenance mode is on, and two of three etcd members are killed for 45 s. PostgreSQL stays a writable primary, as
   maintenance mode promises. But Patroni answers 503 on /primary once ttl has passed since it last renewed its key, so

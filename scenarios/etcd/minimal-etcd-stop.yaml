@@ -2,8 +2,8 @@
 name: minimal-etcd-stop
 title: The only etcd is shut down
 act: >
-  Start etcd again with its data. PostgreSQL needs nothing: both nodes are read-only until then, and one becomes the
-  primary again by itself.
+  Start etcd again with its existing data. Leave PostgreSQL alone: both nodes are read-only until etcd is back, and then
+  Patroni promotes one by itself.
 description: >
   The smallest cluster has one etcd, so any restart of it is a loss of the DCS. The leader cannot renew its key and
   has to demote itself when its requests have failed for retry_timeout: no node takes writes, reads go on. etcd

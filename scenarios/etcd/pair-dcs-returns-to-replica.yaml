@@ -1,8 +1,9 @@
 # yaml-language-server: $schema=../schema.json
 name: pair-dcs-returns-to-replica
-title: The DCS returns for the only replica first
+title: After a DCS outage, the only replica reaches the DCS before the leader
 act: >
-  Repair the network between the old leader and the DCS, and check that the node streams again (`patronictl list`).
+  Repair the network between the old leader and the DCS, and check that the old leader streams again (`patronictl
+  list`).
 description: >
   Both nodes of a cluster of two lose the DCS, and the leader demotes itself. The replica reaches the DCS again after 10
   s, and has to take over when the leader key expires.

@@ -2,7 +2,8 @@
 name: pair-replica-dcs-cut
 title: The only replica loses the DCS
 act: >
-  Repair the network to the DCS soon: until then, no replica can take over.
+  Repair the network between the replica and the DCS soon: until then, the replica cannot be promoted if the leader
+  fails.
 description: >
   In a cluster of two, the replica is cut off from the DCS for longer than ttl. It must not promote itself, and writers
   must not notice.

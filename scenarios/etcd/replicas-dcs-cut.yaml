@@ -2,7 +2,7 @@
 name: replicas-dcs-cut
 title: Only the replicas lose the DCS
 act: >
-  Repair the network to the DCS soon: until then, no replica can take over.
+  Repair the network between the replicas and the DCS soon: until then, no replica can be promoted if the leader fails.
 description: >
   The replicas are cut off from the DCS for longer than ttl, so their member keys expire. The leader keeps its key, and
   writers must not notice.

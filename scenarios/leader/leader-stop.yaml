@@ -2,8 +2,8 @@
 name: leader-stop
 title: The leader is shut down
 act: >
-  Nothing: a clean stop releases the leader key. Start the node when its maintenance is done, and check that it
-  streams (`patronictl list`).
+  Nothing: a clean stop releases the leader key. When your maintenance is done, start the old leader, and check that it
+  streams as a replica (`patronictl list`).
 description: >
   The leader's container is stopped gracefully (SIGTERM), as for maintenance: PostgreSQL shuts down, its last WAL
   reaches a replica, and Patroni releases the leader key. So no replica waits for the ttl, nothing is lost, and the old

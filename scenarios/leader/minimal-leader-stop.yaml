@@ -2,8 +2,8 @@
 name: minimal-leader-stop
 title: The leader of two nodes without a proxy is shut down
 act: >
-  Nothing: the replica takes over and clients find it. Start the node after its maintenance, since the cluster has one
-  copy of the data until it streams (`patronictl list`).
+  Nothing: the replica takes over and clients find it. Start the old leader after its maintenance: until it streams
+  (`patronictl list`), only one node has the current data.
 description: >
   The smallest cluster: one etcd, two nodes, no proxy. Clients have the list of both nodes and ask for a session
   that takes writes (libpq, `target_session_attrs=read-write`). The leader's container is stopped gracefully;

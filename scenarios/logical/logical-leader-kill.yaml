@@ -1,9 +1,9 @@
 # yaml-language-server: $schema=../schema.json
 name: logical-leader-kill
-title: The leader dies, and a logical subscriber follows the next one
+title: The leader dies, and a logical subscriber follows the new leader
 act: >
-  Nothing while it fails over. Afterwards check that the subscriber replicates (`pg_stat_subscription` there has a
-  pid), and compare its newest rows with those of the leader.
+  Nothing while it fails over. After the failover, check that the subscriber replicates (its `pg_stat_subscription`
+  shows a pid), and compare its newest rows with the new leader's.
 description: >
   As leader-kill, with a logical subscriber that follows the leader through HAProxy. Its slot is permanent: Patroni
   copies it to the replicas and advances it there about every loop_wait. The slot of the new leader is a little

@@ -2,7 +2,8 @@
 name: logical-switchover
 title: A planned switchover with a logical subscriber
 act: >
-  Nothing: it is planned. Afterwards check that the subscriber replicates (`pg_stat_subscription` there has a pid).
+  Nothing: it is planned. After the switchover, check that the subscriber replicates: its `pg_stat_subscription` should
+  show a pid.
 description: >
   As switchover, with a logical subscriber that follows the leader through HAProxy, and a permanent slot. The
   subscriber has to follow the new leader without a missed or duplicated row.

@@ -1,9 +1,9 @@
 # yaml-language-server: $schema=../schema.json
 name: dns-outage-patroni-restart
-title: Patroni restarts where no name resolves
+title: Patroni restarts on the leader while DNS is down
 act: >
-  Repair the resolver of the old leader, or stop its PostgreSQL, at once: it still takes writes, and they will be
-  lost. Set up a watchdog (`watchdog.mode: required`).
+  Immediately repair DNS on the old leader, or stop its PostgreSQL: that node still takes writes, which will be lost.
+  Set up a watchdog (`watchdog.mode: required`).
 description: >
   No name resolves in the leader's container, and Patroni is killed there. Its supervisor restarts it, but it has to
   resolve etcd's name again and cannot: it waits. The key expires, a replica is promoted, and PostgreSQL, which runs

@@ -2,8 +2,8 @@
 name: leader-replicas-cut
 title: The leader loses its replicas
 act: >
-  Repair the network: writes go on, but no replica has them. Check the lag in bytes: `patronictl list` may say
-  `streaming` throughout.
+  Repair the network: the leader still takes writes, but no replica receives them. Check the replicas' lag in bytes,
+  because `patronictl list` may show `streaming` even during the cut.
 description: >
   The leader is cut off from both replicas, and reaches etcd and its clients. No failover, and with asynchronous
   replication no failed write. Observed for 25 s, longer than the ttl.

@@ -2,8 +2,8 @@
 name: minimal-leader-network-loss
 title: The leader of two nodes without a proxy loses its network
 act: >
-  Nothing while it fails over. Bring the old leader's network back soon: until it streams again (`patronictl list`), the
-  cluster has one copy of the data.
+  Nothing while it fails over. Restore the old leader's network soon: until that node streams again (`patronictl list`),
+  only the new leader has the current data.
 description: >
   Leadership follows the DCS where the network is broken, so that there is no split-brain. The leader is cut off from
   etcd and from the other node. It has to demote itself before the replica takes writes, which is checked by writing to

@@ -2,8 +2,8 @@
 name: replica-network-loss
 title: A replica loses its network
 act: >
-  Nothing at once: its reads move to any other replica. Repair the replica's network, and check the lag in bytes:
-  `patronictl list` may say `streaming` throughout.
+  Nothing at once: its reads move to any other replica. Repair the replica's network, and check its lag in bytes:
+  `patronictl list` may show `streaming` even during the cut.
 description: >
   One replica is cut off from the network. No failover, no failed write; its reads move to the other replica, and
   it streams again once the network is back.

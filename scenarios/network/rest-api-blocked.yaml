@@ -2,8 +2,8 @@
 name: rest-api-blocked
 title: The leader's REST API is blocked
 act: >
-  Open port 8008 of the leader again: the database is healthy and keeps its leader key. Until then let
-  applications connect to the leader's own port.
+  Unblock the leader's port 8008, which the proxy's health check needs; the leader is healthy and keeps its key. Until
+  then, connect applications directly to PostgreSQL on the leader.
 description: >
   A firewall rule blocks port 8008 of the leader and nothing else. Patroni keeps the key, so no replica takes over,
   yet HAProxy finds no leader: a full write outage on a healthy database.

@@ -1,8 +1,9 @@
 # yaml-language-server: $schema=../schema.json
 name: duplicate-node-name
-title: A second node with a name that is taken
+title: A second node starts with the name of an existing node
 act: >
-  Nothing on the cluster: Patroni refuses the second node. Stop the second node and give it a `name` of its own.
+  Nothing on the cluster: Patroni refuses the second node. Stop the second node, and give it a unique `name` in its
+  patroni.yml.
 description: >
   A second container starts with a replica's name and configuration and an empty disk. Patroni must refuse to run it;
   the cluster must not notice.

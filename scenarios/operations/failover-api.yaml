@@ -2,8 +2,8 @@
 name: failover-api
 title: A manual failover through the REST API
 act: >
-  Nothing: it is planned. Afterwards check that the old leader streams (`patronictl list`); while the leader is
-  healthy, prefer a switchover.
+  Nothing: it is planned. Afterwards check that the old leader streams (`patronictl list`); if the leader is healthy,
+  prefer a switchover to a manual failover.
 description: >
   POST /failover with a candidate, while the leader is healthy: as a switchover.
 reference: Patroni's docs/rest_api.rst

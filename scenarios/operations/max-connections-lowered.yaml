@@ -2,7 +2,8 @@
 name: max-connections-lowered
 title: max_connections is lowered, and a replica restarts first
 act: >
-  To lower max_connections, restart the leader first. A replica that restarted earlier needs a second restart.
+  After lowering max_connections, restart the leader before the replicas. A replica that restarted before the leader
+  keeps the old value, and needs a second restart.
 description: >
   PostgreSQL does not start a replica with fewer connections than its primary has. Patroni avoids that: it starts the
   replica with the old value from pg_controldata. The new one applies only after the leader has restarted.

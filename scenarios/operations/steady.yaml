@@ -2,7 +2,7 @@
 name: steady
 title: Nothing happens
 act: >
-  Nothing. If this run does not pass, trust no other run on this machine until it does.
+  Nothing. This run injects no fault, so if it does not pass, trust no other result from the same machine until it does.
 description: >
   No fault at all. It must show no outage, no lost write and no change of the leader: a machine that shows outages
   without a fault cannot measure those of a fault. Run it first on a machine whose numbers you want to trust.

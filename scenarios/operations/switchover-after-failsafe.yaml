@@ -2,8 +2,8 @@
 name: switchover-after-failsafe
 title: A switchover just after failsafe mode
 act: >
-  After etcd is back, wait ttl seconds before you switch over or restart the leader. If the switchover has already
-  begun, wait: a replica takes over by itself.
+  After etcd is back, wait ttl seconds before you switch over or restart the leader. If you have already begun the
+  switchover, just wait: a replica takes over by itself.
 description: >
   The leader is cut off from etcd for 40 s and goes on in failsafe mode. As soon as it has its key again, a
   switchover begins. The replicas still follow it, since it told them to less than ttl ago, so the cluster has no

@@ -2,7 +2,8 @@
 name: switchover-replicas-frozen
 title: A switchover is requested while both replicas are frozen
 act: >
-  Bring the replicas back first, and retry the switchover. The leader goes on serving meanwhile.
+  Bring the replicas back, then retry the switchover. Patroni has refused the first request, so the leader keeps serving
+  clients meanwhile.
 description: >
   Both replicas are frozen, and their keys are still in etcd. Patroni asks them, gets no answer, and refuses before it
   stops the leader.

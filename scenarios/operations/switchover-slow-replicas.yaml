@@ -2,7 +2,8 @@
 name: switchover-slow-replicas
 title: A switchover is reported as failed, and happens later
 act: >
-  Do not repeat the request: wait and check (`patronictl list`). Next time switch over only when the lag is small.
+  Do not repeat the switchover request: wait, and watch `patronictl list` for the new leader. Next time, switch over
+  only when the replication lag is small.
 description: >
   The replicas are behind and have a slow link, so the switchover takes long. Patroni's REST API answers after 20 s
   that the status is unknown, and goes on.

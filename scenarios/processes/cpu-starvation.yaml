@@ -2,8 +2,8 @@
 name: cpu-starvation
 title: The leader gets next to no CPU
 act: >
-  Free the leader's CPU, or stop that node so a replica takes over: Patroni often does not fail over. Alert on a
-  flapping server in the proxy.
+  Give the leader more CPU, or stop it so that a replica takes over: Patroni often does not fail over by itself. Alert
+  when the proxy's health check flaps.
 description: >
   The leader's container may use 3 % of one core for 40 s, longer than the ttl: a noisy neighbour on an overbooked
   host. As a rule it goes on renewing its leader key, so no replica takes over. Now and then it is too slow for

@@ -2,8 +2,8 @@
 name: patroni-freeze
 title: Patroni freezes on the leader
 act: >
-  Stop the old leader's PostgreSQL or host at once: it still takes writes that will be lost. Copy its data directory if
-  they matter; set up a watchdog (`watchdog.mode: required`).
+  Immediately stop the old leader's PostgreSQL or host: it still takes writes that will be lost. If those writes matter,
+  copy its data directory; set up a watchdog (`watchdog.mode: required`).
 description: >
   SIGSTOP of Patroni on the leader, PostgreSQL left alone, no watchdog: the key expires, a replica is promoted, and
   the old primary still takes writes. The planted scenario frozen-patroni expects no stale write, and has to fail.

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../schema.json
 name: postmaster-kill-immediate-failover
-title: PostgreSQL crashes and Patroni may not wait for it
+title: PostgreSQL crashes, and Patroni is set to fail over at once
 act: >
   Nothing while it fails over. Afterwards look for the cause of the crash in PostgreSQL's log, and check that the
   old leader streams again (`patronictl list`).

@@ -2,8 +2,8 @@
 name: postmaster-kill
 title: PostgreSQL crashes on the leader
 act: >
-  Nothing: Patroni starts PostgreSQL again in place. Afterwards look for the cause in PostgreSQL's log and in
-  `dmesg`.
+  Nothing: Patroni starts PostgreSQL again in place. After PostgreSQL has restarted, look for the cause of the crash in
+  PostgreSQL's log and in `dmesg`.
 description: >
   SIGKILL of the postmaster. Patroni starts PostgreSQL again in place (primary_start_timeout 300): the same node
   stays the leader on the same timeline, and nothing is lost.

@@ -1,9 +1,9 @@
 # yaml-language-server: $schema=../schema.json
 name: watchdog-missing
-title: The replicas require a watchdog and have no device
+title: The replicas require a watchdog, but have no watchdog device
 act: >
-  Load the watchdog's module on a replica, and let Patroni's user write to the device. The symptom is `Watchdog device
-  is not usable` in the log.
+  On a replica, load the watchdog's kernel module, and let Patroni's user write to the device. Until then, Patroni
+  refuses to promote and logs `Watchdog device is not usable`.
 description: >
   With mode required, replicas without a device stream as usual. When the leader stops, none of them takes the free
   key. After 15 s they get their devices back, and one takes over without a restart.

@@ -2,8 +2,8 @@
 name: watchdog-patroni-freeze
 title: Patroni freezes on a leader that has a watchdog
 act: >
-  Nothing: the watchdog resets the node before a replica takes over. Check that the node streams after its boot
-  (`patronictl list`).
+  Nothing: the watchdog resets the node before a replica takes over. After the watchdog has rebooted the old leader,
+  check that it streams (`patronictl list`).
 description: >
   The remedy for patroni-freeze. The frozen Patroni no longer feeds the emulated device, which kills PostgreSQL
   safety_margin seconds before the leader key expires. No write is stale.

@@ -2,8 +2,8 @@
 name: reference-etcd-quorum-loss-failsafe
 title: etcd loses its quorum, two nodes with failsafe mode
 act: >
-  Restore etcd's quorum soon. Until then do not stop or restart any Patroni: the leader stays primary only while the
-  replica answers it.
+  Restore etcd's quorum soon. Until then, do not stop or restart any Patroni: the leader stays primary only while it
+  reaches the replica's Patroni.
 description: >
   Two of three etcd members die. failsafe_mode is in the DCS, and the leader reaches the replica's REST API. It keeps
   taking writes (docs/reference/findings.md#inactive-failsafe).

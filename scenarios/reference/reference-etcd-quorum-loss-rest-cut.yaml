@@ -1,9 +1,9 @@
 # yaml-language-server: $schema=../schema.json
 name: reference-etcd-quorum-loss-rest-cut
-title: etcd loses its quorum, failsafe mode without REST between the nodes
+title: etcd loses its quorum, and a blocked REST API defeats failsafe mode
 act: >
-  Restore etcd's quorum. Then let every node reach port 8008 of every other one: failsafe mode needs that port, and
-  nothing warns you until etcd is lost.
+  Restore etcd's quorum. Then open port 8008 between all Patroni nodes: failsafe mode needs that port, and you get no
+  warning that it is blocked until etcd fails.
 description: >
   As reference-etcd-quorum-loss-failsafe, with a firewall between the nodes that passes PostgreSQL and not the REST
   API. Nothing shows it while etcd is healthy. Without etcd, the leader asks the replica in vain and has to demote

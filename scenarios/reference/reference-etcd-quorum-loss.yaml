@@ -2,8 +2,8 @@
 name: reference-etcd-quorum-loss
 title: etcd loses its quorum, two nodes
 act: >
-  Restore etcd's quorum: start a lost member. PostgreSQL needs nothing: it is read-only until then, and a node
-  becomes the primary again by itself.
+  Restore etcd's quorum by restarting a failed member. Leave PostgreSQL alone: it is read-only until etcd has a quorum,
+  and then Patroni promotes a node by itself.
 description: >
   A second etcd member is lost, HAProxy has no leader, reads go on, and both nodes refuse writes; with etcd back the
   same node becomes the primary again. That takes a cluster without failsafe_mode in force

@@ -1,9 +1,9 @@
 # yaml-language-server: $schema=../schema.json
 name: reference-haproxy-down
-title: HAProxy is down, and the virtual IP stays with it
+title: HAProxy is down, and the virtual IP stays on its host
 act: >
-  Start HAProxy, or stop keepalived on the same host. Then make keepalived's `weight` larger than the difference between
-  the hosts' priorities.
+  Start HAProxy, or stop keepalived on that HAProxy's host so that the virtual IP moves. Then make the `weight` of
+  keepalived's HAProxy check exceed the difference between the hosts' priorities.
 description: >
   Two HAProxies share a virtual IP through keepalived. HAProxy is killed and stays down, and keepalived beside it
   keeps running. The process check has a weight of 2, and the priorities differ by 10, so the virtual IP never

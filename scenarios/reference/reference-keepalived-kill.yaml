@@ -2,7 +2,8 @@
 name: reference-keepalived-kill
 title: keepalived dies beside the proxy with the virtual IP
 act: >
-  Nothing: the other keepalived takes over the virtual IP. Start keepalived again; the virtual IP then moves back.
+  Nothing: the other keepalived takes over the virtual IP. Start keepalived again; the virtual IP then moves back to
+  that host.
 description: >
   Two HAProxies share a virtual IP through keepalived. SIGKILL of keepalived on the host with the virtual IP, and it
   stays down; HAProxy there goes on. keepalived's child process ends with it, removes the virtual IP and notifies

@@ -1,9 +1,9 @@
 # yaml-language-server: $schema=../schema.json
 name: reference-leader-network-loss-not-strict
-title: The leader of two loses its network
+title: The leader of two nodes loses its network, without strict mode
 act: >
-  Nothing while it fails over. Bring the old leader's network back soon: until it streams again, the cluster has one copy
-  of the data and commits without a standby.
+  Nothing while it fails over. Restore the old leader's network soon: until it streams again, the new leader commits
+  without a standby, and has the only current data.
 description: >
   The leader of two nodes is cut off, without synchronous_mode_strict. The replica takes writes on the next timeline.
   With its network back, the old leader follows, by pg_rewind where it has WAL that the new leader has not.

@@ -1,9 +1,9 @@
 # yaml-language-server: $schema=../schema.json
 name: reference-leader-network-loss
-title: The leader of two loses its network, strictly synchronous
+title: The leader of two nodes loses its network, in strict synchronous mode
 act: >
-  Bring the old leader's network back, or switch synchronous_mode_strict off (`patronictl edit-config`): the new leader
-  has no standby, so it cannot complete commits.
+  Restore the old leader's network, or turn synchronous_mode_strict off (`patronictl edit-config`). Until you do either,
+  the new leader has no standby, so it cannot complete commits.
 description: >
   The leader of two nodes is cut off. The replica promotes, and HAProxy sends writes there. With synchronous_mode_strict
   it may acknowledge none, since its only standby is the node that was lost (docs/reference/findings.md#strict-mode).

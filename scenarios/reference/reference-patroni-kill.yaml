@@ -2,7 +2,8 @@
 name: reference-patroni-kill
 title: Patroni dies and is restarted, two nodes
 act: >
-  Nothing: its supervisor starts Patroni again, and PostgreSQL goes on. Afterwards look in Patroni's log for the cause.
+  Nothing: its supervisor starts Patroni again, and PostgreSQL goes on. After Patroni has restarted, look in its log to
+  find out why it died.
 description: >
   SIGKILL of Patroni on the leader; its supervisor starts it again at once, as systemd does. PostgreSQL goes on, and
   the same node stays the leader on the same timeline. Clients notice all the same where HAProxy marks the leader

@@ -2,7 +2,8 @@
 name: reference-pgbouncer-freeze
 title: PgBouncer freezes on the leader
 act: >
-  Restart PgBouncer on the leader, or switch over to the other node. Let HAProxy check PgBouncer's port as well.
+  Restart PgBouncer on the leader, or switch over to the other node. Make HAProxy check PgBouncer's port in addition to
+  Patroni's REST API.
 description: >
   PgBouncer on the leader's host freezes; PostgreSQL and Patroni are healthy. HAProxy's check asks Patroni on port
   8008, which says that this node is the leader, and so sends every session to a pooler that does not answer.

@@ -2,8 +2,8 @@
 name: reference-pgbouncer-kill
 title: PgBouncer dies on the leader, two nodes
 act: >
-  Nothing: its supervisor starts PgBouncer again, and clients reconnect. Check that PgBouncer's unit has
-  `Restart=on-failure`.
+  Nothing: its supervisor starts PgBouncer again, and clients reconnect. Check that PgBouncer's systemd unit has
+  `Restart=on-failure`, so that PgBouncer is restarted automatically.
 description: >
   Each database host has a PgBouncer. That of the leader gets SIGKILL. HAProxy's check asks Patroni, not PgBouncer, so
   it goes on sending clients there: they are refused until PgBouncer is back.

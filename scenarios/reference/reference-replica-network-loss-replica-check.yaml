@@ -1,9 +1,9 @@
 # yaml-language-server: $schema=../schema.json
 name: reference-replica-network-loss-replica-check
-title: The replica of two loses its network, readers may not use the leader
+title: The only replica loses its network, and reads cannot use the leader
 act: >
-  Repair the replica's network. Until then no node serves readers, unless you let them use the leader: through port
-  5000, or by making `/health` HAProxy's check for port 5001.
+  Repair the replica's network. Until then, reads fail unless you send them to the leader: use the read-write port 5000,
+  or make HAProxy check `/health` on the read-only port 5001.
 description: >
   As reference-replica-network-loss, with `/replica` as HAProxy's check of port 5001: it refuses the leader. The
   only replica is unreachable, so readers have no server for as long as that lasts. synchronous_mode_strict is off,

@@ -1,9 +1,9 @@
 # yaml-language-server: $schema=../schema.json
 name: reference-replica-network-loss
-title: The replica of two loses its network, strictly synchronous
+title: The only replica loses its network, in strict synchronous mode
 act: >
-  Repair the replica's network at once, or switch synchronous_mode_strict off (`patronictl edit-config`): commits wait
-  for the only standby. Reads move to the leader by themselves.
+  Repair the replica's network at once, or turn synchronous_mode_strict off (`patronictl edit-config`), because commits
+  are waiting for this only standby. HAProxy moves reads to the leader by itself.
 description: >
   The only replica is cut off. The check of port 5001 is `/health`, so that its readers move to the leader once HAProxy
   has marked the replica down. With synchronous_mode_strict and one standby, writes have to wait until that standby is

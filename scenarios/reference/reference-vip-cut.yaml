@@ -1,8 +1,9 @@
 # yaml-language-server: $schema=../schema.json
 name: reference-vip-cut
-title: The proxies lose each other, and both have the virtual IP
+title: The proxies are cut off from each other, and both hold the virtual IP
 act: >
-  Repair the network between the proxies. Both route to the same leader meanwhile, so leave the database alone.
+  Repair the network between the two proxies. Leave the database alone: although both proxies hold the virtual IP, they
+  route to the same leader.
 description: >
   The second proxy no longer receives the first one's VRRP advertisements, and takes the virtual IP as well. Clients
   reach the host whose ARP announcement came last, and both proxies route to Patroni's leader: nothing may be lost

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../schema.json
 name: cascade
-title: A replica dies from which another one streams
+title: A replica dies while another replica streams from it
 act: >
   Nothing at once: the other replica turns to the leader when the dead node's member key expires. Restart the dead
   replica, and check that both replicas stream (`patronictl list`).

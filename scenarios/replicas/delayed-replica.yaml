@@ -2,7 +2,8 @@
 name: delayed-replica
 title: One replica is an hour behind on purpose
 act: >
-  Tag a delayed replica with noloadbalance, nofailover and nosync, and reload its Patroni.
+  Give the delayed replica the tags noloadbalance, nofailover and nosync, and reload its Patroni. The tags keep it from
+  serving reads, being promoted, or becoming the synchronous standby.
 description: >
   One node has recovery_min_apply_delay. It serves old rows through the proxy until it gets its tags. With them the
   proxy drops it, Patroni refuses it as a candidate, and a switchover goes to the other replica.

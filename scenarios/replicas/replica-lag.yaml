@@ -2,8 +2,8 @@
 name: replica-lag
 title: A replica receives WAL and does not replay it
 act: >
-  Stop routing reads to the replica (tag `noloadbalance`, or `/replica?lag=` in the proxy's check) until it has caught
-  up. Find out why its replay has stalled.
+  Until the replica catches up, route no reads to it: tag it `noloadbalance`, or make the proxy check `/replica?lag=`
+  with a limit. Find out why its WAL replay has stalled.
 description: >
   WAL replay stalls on one replica for 20 s while it streams on. Writes and the leader must not be affected. Reads
   there return old data, and HAProxy's check does not see it.

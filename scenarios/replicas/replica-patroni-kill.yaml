@@ -2,7 +2,8 @@
 name: replica-patroni-kill
 title: Patroni dies on a replica
 act: >
-  Nothing: its supervisor starts Patroni again, and PostgreSQL goes on. Afterwards look in Patroni's log for the cause.
+  Nothing: its supervisor starts Patroni again, and PostgreSQL goes on. After Patroni has restarted, look in its log to
+  find out why it died.
 description: >
   SIGKILL of Patroni on a replica. Its supervisor starts it again, and writers must not notice.
 reference: Pigsty's HA drills, case 4B

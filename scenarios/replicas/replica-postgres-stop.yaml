@@ -2,7 +2,8 @@
 name: replica-postgres-stop
 title: PostgreSQL is stopped by hand on a replica
 act: >
-  Nothing: Patroni starts PostgreSQL again. To keep PostgreSQL down, stop Patroni, or run `patronictl pause` first.
+  Nothing: Patroni starts PostgreSQL again. If you want PostgreSQL to stay down, stop Patroni instead, or run
+  `patronictl pause` before you stop PostgreSQL.
 description: >
   An administrator runs pg_ctl stop on a replica. Patroni has to start PostgreSQL again, and writers must not notice.
 reference: Pigsty's HA drills, case 3B

@@ -2,7 +2,8 @@
 name: replica-postmaster-kill
 title: PostgreSQL crashes on a replica
 act: >
-  Nothing: Patroni starts PostgreSQL again. Afterwards look for the cause in PostgreSQL's log and in `dmesg`.
+  Nothing: Patroni starts PostgreSQL again. After PostgreSQL has restarted, look for the cause of the crash in
+  PostgreSQL's log and in `dmesg`.
 description: >
   SIGKILL of a replica's postmaster. Writers must not notice, and the replica has to stream again without a new copy.
 reference: Pigsty's HA drills, case 2B

@@ -1,9 +1,9 @@
 # yaml-language-server: $schema=../schema.json
 name: rewind-source-freeze
-title: The source of a rewind freezes
+title: The new leader freezes while the old leader rewinds from it
 act: >
-  Alert on a pg_rewind that makes no progress. Stop Patroni on the rewinding node, move its data directory aside, and
-  start Patroni, which then clones the leader.
+  Stop Patroni on the node whose pg_rewind hangs, move its data directory aside, and start Patroni, which then clones
+  the leader. Alert on any pg_rewind that makes no progress.
 description: >
   The old leader returns and begins its rewind, and then the new leader freezes. The third node takes over, but
   pg_rewind goes on waiting for the frozen one. The scenario ends with the remedy, a new copy.

@@ -2,7 +2,8 @@
 name: wal-removed
 title: A replica comes back after its WAL was removed
 act: >
-  Reinitialize the replica (`patronictl reinit`). The symptom is `has already been removed` in its log, every 5 s.
+  Reinitialize the replica (`patronictl reinit`). You can recognize this failure by `has already been removed`, which
+  the replica logs every 5 s.
 description: >
   Without replication slots the leader removes WAL that a stopped replica still needs. After its start the replica
   logs "started streaming" and fails at once, again and again. Patroni reports it as running, so HAProxy sends it

@@ -2,8 +2,8 @@
 name: pgbouncer-kill
 title: PgBouncer dies on the leader
 act: >
-  Nothing: its supervisor starts PgBouncer again, and clients reconnect. Check that PgBouncer's unit has
-  `Restart=on-failure`.
+  Nothing: its supervisor starts PgBouncer again, and clients reconnect. Check that PgBouncer's systemd unit has
+  `Restart=on-failure`, so that PgBouncer is restarted automatically.
 description: >
   SIGKILL of the PgBouncer beside the leader. HAProxy's check asks Patroni, not PgBouncer, so it goes on sending clients
   there: they are refused until PgBouncer is back. The unit of Debian 12 has no Restart=, so there it stays down, while

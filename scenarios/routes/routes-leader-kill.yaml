@@ -1,9 +1,9 @@
 # yaml-language-server: $schema=../schema.json
 name: routes-leader-kill
-title: The leader dies, seen on every route at once
+title: The leader dies, with clients both on HAProxy and on a host list
 act: >
-  Nothing while it fails over. If the longer outage through HAProxy matters, give applications the list of all nodes
-  with `target_session_attrs=read-write`, or shorten the checks of HAProxy.
+  Nothing while it fails over. Clients that bypass HAProxy recover sooner, so if that matters, list all nodes in their
+  connection string with `target_session_attrs=read-write`, or speed up HAProxy's checks.
 description: >
   As leader-kill, but clients reach the leader on two routes at the same time: through HAProxy, and with the list of
   all nodes as libpq has it. All of them see the same failover on the same clock, so their outages can be compared

@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../schema.json
 name: vip-haproxy-down-weight
-title: HAProxy is down, and the virtual IP leaves it
+title: HAProxy is down, and the virtual IP moves to the other host
 act: >
-  Nothing while the virtual IP moves. Start HAProxy again; the virtual IP then goes back.
+  Nothing while the virtual IP moves. Start HAProxy again; the virtual IP then moves back to that HAProxy's host.
 description: >
   As vip-haproxy-down, with a weight of 20: a host without HAProxy has priority 100, and the other one 110. The
   outage is that of one interval of the check, and of the time in which the other host waits for an advertisement

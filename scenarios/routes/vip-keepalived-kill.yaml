@@ -2,7 +2,8 @@
 name: vip-keepalived-kill
 title: keepalived dies beside the HAProxy that has the virtual IP
 act: >
-  Nothing: the other keepalived takes over the virtual IP. Start keepalived again; the virtual IP then moves back.
+  Nothing: the other keepalived takes over the virtual IP. Start keepalived again; the virtual IP then moves back to
+  that host.
 description: >
   SIGKILL of keepalived, which stays down; HAProxy goes on. Its child process ends with it, removes the virtual IP
   and notifies the other host (priority 0), which waits for its skew only (docs/reference/findings.md#keepalived-weight).

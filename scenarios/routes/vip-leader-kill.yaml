@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../schema.json
 name: vip-leader-kill
-title: The leader dies, seen on the routes with a virtual IP
+title: The leader dies, with clients on several kinds of virtual IP
 act: >
   Nothing while it fails over: clients at a virtual IP of the leader itself are reset and connect again.
 description: >

@@ -2,8 +2,8 @@
 name: standby-leader-switchover
 title: Switchover within a standby cluster
 act: >
-  Nothing: the timeline stays, since no node is promoted. If Patroni answers 503, the standby leader's log has the
-  reason.
+  Nothing: the timeline stays, since no node is promoted. If Patroni answers the switchover request with HTTP 503, look
+  for the reason in the standby leader's log.
 description: >
   The standby leader switches over to its replica, which then streams from the first site. Writes must not notice.
   The report behind this scenario got "503, Switchover failed".

@@ -2,7 +2,7 @@
 name: archive-gap-always
 title: The replicas archive what the lost leader could not
 act: >
-  Nothing: the archive is complete. Find out why the old leader could not reach the repository.
+  Nothing: the archive is complete. Find out why the old leader could not write to the WAL archive.
 description: >
   The remedy for archive-gap. With archive_mode always each replica archives the segments that it receives.
   pgBackRest needs archive-mode-check=n for that.

@@ -2,7 +2,8 @@
 name: archive-gap
 title: The leader is lost with WAL that it could not archive
 act: >
-  Take a backup now: no restore gets past the gap. Alert on failed_count in pg_stat_archiver.
+  Take a backup now: older backups cannot be restored past the WAL that is missing from the archive. Alert on
+  failed_count in pg_stat_archiver.
 description: >
   archive_command fails for one segment, and then the leader dies with its disk. The replicas have that segment, but
   do not archive it. The cluster recovers and archives again. A restore ends at the gap without an error.

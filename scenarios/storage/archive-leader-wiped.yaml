@@ -2,7 +2,7 @@
 name: archive-leader-wiped
 title: The leader is lost, and rebuilt from the archive
 act: >
-  Nothing: a replica takes over, and pgBackRest rebuilds the node. Check that the new leader archives
+  Nothing: a replica takes over, and pgBackRest rebuilds the node. Check that the new leader archives its WAL
   (`pgbackrest check`).
 description: >
   The leader dies with its disk. Patroni makes its replacement from the backup, without a copy of the new leader. A

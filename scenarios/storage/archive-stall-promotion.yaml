@@ -2,8 +2,8 @@
 name: archive-stall-promotion
 title: restore_command hangs during a promotion
 act: >
-  Repair the repository, or end each hanging restore_command on the new leader. The symptom is a leader whose
-  `pg_is_in_recovery()` stays true.
+  Repair the WAL archive, or end each hanging restore_command on the new leader. You can recognize this failure by
+  `pg_is_in_recovery()` staying true on the new leader.
 description: >
   PostgreSQL asks the archive for more WAL and for timeline histories before it leaves recovery. The repository hangs
   for 30 s after the leader has stopped. A replica takes the key and stays read-only, and Patroni reports no error.

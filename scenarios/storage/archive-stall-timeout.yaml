@@ -2,8 +2,8 @@
 name: archive-stall-timeout
 title: The archive hangs during a switchover, and its commands have a timeout
 act: >
-  Repair the repository before pg_wal fills up, and then take a backup. The cluster recovers even while the repository
-  hangs.
+  Repair the WAL archive before pg_wal fills up, and then take a backup. Because archive_command and restore_command
+  time out, the switchover finishes even while the archive hangs.
 description: >
   The remedy for archive-stall-shutdown and archive-stall-promotion. Both commands run under `timeout`. The shutdown
   and the promotion end while the repository still hangs, after one timeout for each call. The old leader gives up

@@ -2,7 +2,8 @@
 name: disk-stall-fenced
 title: The leader's disk hangs, and the node is powered off
 act: >
-  Have your monitoring power the leader off when test writes fail. Writes are back one ttl later.
+  Make your monitoring send test writes, and power the leader off when they fail. A replica takes writes about ttl
+  seconds after the power-off.
 description: >
   The remedy for disk-stall: 5 s into the stall the leader loses power, as by a fencing agent. Its key expires, and the
   synchronous standby takes over with every acknowledged write.

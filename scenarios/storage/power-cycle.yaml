@@ -2,8 +2,8 @@
 name: power-cycle
 title: The whole cluster loses power
 act: >
-  Start etcd first, then the database nodes: they find their leader by themselves. Check `patronictl list` before
-  you let applications in.
+  Start etcd first, then the database nodes, which elect a leader by themselves. Check `patronictl list` before you let
+  applications connect.
 description: >
   All nodes are killed, etcd last, and started again after 5 s: the same data, one leader, no acknowledged write
   lost.

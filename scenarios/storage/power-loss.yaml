@@ -1,8 +1,9 @@
 # yaml-language-server: $schema=../schema.json
 name: power-loss
-title: All nodes lose power and what they had not synced
+title: All nodes lose power, and with it all data not yet synced to disk
 act: >
-  Start the nodes. With fsync and synchronous mode, every acknowledged write is on two disks.
+  Start the nodes. If fsync and synchronous mode were on, no acknowledged write is lost, because each is on the disks of
+  two nodes.
 description: >
   PostgreSQL and etcd lose power together, and their disks drop all that was not synced. No acknowledged write is lost.
   power-loss-fsync-off is the same run without fsync.

@@ -2,7 +2,8 @@
 name: all-standbys-kill
 title: Every standby dies
 act: >
-  Bring a standby back at once. Until then the leader has the only copy of the data or, in strict mode, takes no writes.
+  Bring a standby back at once. Until then, new writes exist only on the leader; with synchronous_mode_strict, the
+  leader completes no writes at all.
 description: >
   Both standbys are killed. With asynchronous replication the leader goes on; with synchronous replication it goes
   on when Patroni has taken them out of synchronous_standby_names, and in strict mode not before one is back. It

@@ -1,9 +1,9 @@
 # yaml-language-server: $schema=../schema.json
 name: cancelled-commit
-title: A commit whose wait for the standby is cancelled is lost
+title: A commit is lost after its wait for the standby was cancelled
 act: >
-  Look for `canceling wait for synchronous replication` in the old leader's log. Those commits may be gone, although
-  their clients saw a success.
+  Look for `canceling wait for synchronous replication` in the old leader's log. Each commit with that warning may have
+  been lost, although its client was told that it succeeded.
 description: >
   The leader is cut off from its replicas, so an INSERT waits for the synchronous standby. pg_cancel_backend ends the
   wait: the INSERT returns as a success with a warning, and its row is visible. After the failover the row is gone, in

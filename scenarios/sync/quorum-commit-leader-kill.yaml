@@ -2,7 +2,7 @@
 name: quorum-commit-leader-kill
 title: The leader dies while commits wait for a quorum
 act: >
-  Nothing while it fails over. Start the host again and check that its node streams (`patronictl list`).
+  Nothing while it fails over. Start the old leader's host again, and check that the node streams (`patronictl list`).
 description: >
   As leader-kill with synchronous_mode quorum (Patroni 4.0 and later): a commit waits for any one of the two
   replicas, and only a replica that has all of it may be promoted. No acknowledged write may be lost.

@@ -2,8 +2,8 @@
 name: standbys-back-before-leader
 title: The standbys die, then the leader; the standbys come back first
 act: >
-  Bring the last leader back first: no other node has its last writes. If a standby was already promoted, those writes
-  are lost.
+  Bring back the most recent leader before the standbys, because no other node has its last writes. If a standby has
+  already been promoted, those writes are lost.
 description: >
   Both standbys are killed, and ten seconds later the leader. The standbys are started again, the leader is not, for
   40 s. With asynchronous replication one of them is promoted, without what the leader had acknowledged alone. In

@@ -2,8 +2,8 @@
 name: sync-standby-loss
 title: The synchronous standby dies
 act: >
-  Nothing at once: Patroni picks another synchronous standby, and commits go on. Bring the dead standby back soon, since
-  another failure would leave the leader without a standby.
+  Nothing at once: Patroni picks another synchronous standby, and commits go on. Bring the dead standby back soon: if
+  the remaining standby fails too, the leader has none.
 description: >
   With synchronous_mode writes wait for the standby that died until Patroni picks another. No failover, no loss.
 reference: Patroni's docs/replication_modes.rst

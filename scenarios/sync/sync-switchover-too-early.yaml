@@ -2,7 +2,8 @@
 name: sync-switchover-too-early
 title: A switchover is requested just after the synchronous standby died
 act: >
-  Wait until `patronictl list` shows a synchronous standby again, then retry. The leader is untouched.
+  Wait until `patronictl list` shows a synchronous standby again, then retry the switchover. Patroni refused the first
+  request without stopping the leader.
 description: >
   etcd still names the dead standby as the only node that may be promoted. Patroni has to refuse the switchover
   outright, without stopping the leader first. Writes wait until Patroni picks another synchronous standby.

@@ -2,8 +2,8 @@
 name: blue-green-upgrade
 title: PostgreSQL 15 is replaced by 17 with logical replication
 act: >
-  Beforehand, give every table a primary key, and alter no table until the switch. There is no rollback: the old cluster
-  lacks what the new one has written.
+  Before upgrading, give every table a primary key, and alter no table until clients use the new cluster. You cannot
+  roll back afterwards: the old cluster lacks the newer writes.
 description: >
   A replica leaves the cluster and becomes a new one, which subscribes to all tables. When it has caught up, the
   clients of the old leader are shut out, the last rows and the sequences follow, and the new cluster takes the old

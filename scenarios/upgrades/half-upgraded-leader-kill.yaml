@@ -2,8 +2,8 @@
 name: half-upgraded-leader-kill
 title: The leader dies in the middle of an upgrade
 act: >
-  Nothing during the outage: an upgraded replica takes over. After the failover, go on with the upgrade; if Patroni is
-  older than 3.1, upgrade to 3.1 first.
+  Nothing during the outage: an upgraded replica takes over. After the failover, continue upgrading; Patroni older than
+  3.1 must be upgraded to 3.1 before you go to 4.
 description: >
   The replicas have the new Patroni, and the leader still has the old one, when the leader's host dies.
 reference: Patroni's docs/releases.rst (4.0.0)

@@ -2,8 +2,8 @@
 name: major-upgrade
 title: PostgreSQL 15 is upgraded to 17 with pg_upgrade
 act: >
-  Follow Patroni's guide: stop the replicas first, then the leader. Copy patroni.dynamic.json into the upgraded data
-  before you remove the cluster's keys from the DCS, or Patroni's settings are lost.
+  Follow Patroni's upgrade guide: stop the replicas, then the leader. Copy patroni.dynamic.json into the new data
+  directory before removing the cluster's DCS keys; otherwise Patroni's dynamic configuration is lost.
 description: >
   Every node is stopped, pg_upgrade takes over the leader's data, and the replicas are cloned again. The cluster has
   a new system identifier, so its keys in the DCS are removed in between.

@@ -2,8 +2,8 @@
 name: zookeeper-leader-kill
 title: The leader dies in a cluster on ZooKeeper
 act: >
-  Nothing while it fails over. Start the old leader soon: with two nodes the cluster has one copy of the data until
-  it streams again (`patronictl list`).
+  Nothing while it fails over. Start the old leader soon: until it streams again (`patronictl list`), only one of the
+  two nodes has the current data.
 description: >
   Two nodes with synchronous_mode on three ZooKeeper servers. The leader's container is killed (SIGKILL). Its key is
   an ephemeral node: ZooKeeper deletes it with the session, whose timeout is ttl, at its next tick. No acknowledged

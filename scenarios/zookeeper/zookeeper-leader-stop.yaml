@@ -2,8 +2,8 @@
 name: zookeeper-leader-stop
 title: The leader of two nodes on ZooKeeper is shut down
 act: >
-  Nothing: the replica takes over. Start the node after its maintenance, since the cluster has one copy of the data
-  until it streams (`patronictl list`).
+  Nothing: the replica takes over. Start the old leader after its maintenance: until it streams (`patronictl list`),
+  only one node has the current data.
 description: >
   Two nodes with synchronous_mode, ZooKeeper, and HAProxy with one endpoint, port 5432. The leader's container is
   stopped gracefully. Patroni closes its session, and ZooKeeper deletes the leader key with it; the replica is

@@ -2,8 +2,8 @@
 name: zookeeper-quorum-loss
 title: ZooKeeper loses its quorum
 act: >
-  Start a lost ZooKeeper server with its data. PostgreSQL needs nothing: it is read-only until then, and a node
-  becomes the primary again by itself.
+  Restart one of the failed ZooKeeper servers with its existing data. Leave PostgreSQL alone: it is read-only until
+  ZooKeeper has a quorum, and then Patroni promotes a node by itself.
 description: >
   Two of three ZooKeeper servers are killed. The third closes all connections, so the leader cannot read the
   cluster's keys and has to demote itself: no node takes writes, reads go on, and when ZooKeeper is back a node has

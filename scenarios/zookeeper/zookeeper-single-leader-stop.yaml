@@ -2,8 +2,8 @@
 name: zookeeper-single-leader-stop
 title: The leader of two nodes on one ZooKeeper is shut down
 act: >
-  Nothing: the replica takes over. Start the node after its maintenance, since the cluster has one copy of the data
-  until it streams (`patronictl list`).
+  Nothing: the replica takes over. Start the old leader after its maintenance: until it streams (`patronictl list`),
+  only one node has the current data.
 description: >
   Rows are inserted through HAProxy's port 5432, and an INSERT on the replica is refused. The leader's container is
   stopped; HAProxy marks the other node UP, which is no longer in recovery, takes inserts and has every row written

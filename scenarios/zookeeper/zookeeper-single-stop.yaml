@@ -2,8 +2,8 @@
 name: zookeeper-single-stop
 title: The only ZooKeeper is shut down
 act: >
-  Start ZooKeeper again with its data. PostgreSQL needs nothing: both nodes are read-only until then, and one
-  becomes the primary again by itself.
+  Start ZooKeeper again with its existing data. Leave PostgreSQL alone: both nodes are read-only until ZooKeeper is
+  back, and then Patroni promotes one by itself.
 description: >
   The cluster has one ZooKeeper, so any restart of it is a loss of the DCS. The leader cannot read the cluster's
   keys and has to demote itself: no node takes writes, reads go on. ZooKeeper comes back with its data, and a node

@@ -100,7 +100,8 @@ export function headline(entries: readonly Entry[], results: Results): string {
     isShown(results[name]?.[bug.presentIn], results[name]?.[bug.absentIn]),
   );
   return (
-    `${shown.length} of ${entries.length} bugs are shown. A bug counts as shown if at least ${ENOUGH_RUNS} runs gave a ` +
-    'clear result on the release with the bug, all of those runs failed, and no run failed on the release without the bug.'
+    `${shown.length} of ${entries.length} bugs are shown. A bug counts as shown if its scenario failed in every ` +
+    'run on the release with the bug, and in no run on the release without it. Only runs with a clear result count, ' +
+    `and the release with the bug needs at least ${ENOUGH_RUNS} of them.`
   );
 }
