@@ -25,8 +25,9 @@ export const DCS_SETTINGS = {
     z
       .enum(['serfHealth', ''])
       .describe(
-        "A Consul health check that ends Patroni's session, and so deletes the leader key, when the Consul agent " +
-          "seems dead. If the value is empty, as by Patroni's default, the session lasts for ttl.",
+        "Patroni's consul.checks. With `serfHealth`, Consul ends Patroni's session, and so deletes the leader " +
+          "key, as soon as the node's Consul agent seems dead. With an empty value, which is Patroni's default, " +
+          'the session ends only when ttl expires.',
       ),
     { unit: 'text', defaultValue: '' },
   ),
@@ -43,7 +44,10 @@ export const DCS_SETTINGS = {
     'cleanup_dead_servers',
     z
       .boolean()
-      .describe("Whether Consul's autopilot removes a failed server, which ends the sessions of that server's node."),
+      .describe(
+        "Whether Consul's autopilot removes a failed Consul server from the cluster. The removal ends all " +
+          "Consul sessions that belong to that server's node.",
+      ),
     { unit: 'toggle', defaultValue: true },
   ),
 } as const satisfies Record<string, Setting>;

@@ -88,8 +88,8 @@ export const SETTINGS = {
   retryTimeout: patroni(
     'retry_timeout',
     seconds(3, 'retry_timeout').describe(
-      "Patroni's retry_timeout, in seconds (at least 3): how long it retries DCS and PostgreSQL operations. " +
-        'loop_wait + 2 × retry_timeout must not exceed ttl.',
+      "Patroni's retry_timeout, in seconds (at least 3): how long Patroni retries DCS and PostgreSQL " +
+        'operations. loop_wait + 2 × retry_timeout must not exceed ttl.',
     ),
     { unit: 's', defaultValue: 10, floor: 3, historyKey: 'retryTimeoutMs' },
   ),
@@ -101,8 +101,8 @@ export const SETTINGS = {
   maximumLagOnSyncnode: patroni(
     'maximum_lag_on_syncnode',
     walSize(-1).describe(
-      "Patroni's maximum_lag_on_syncnode, such as 1MB. A synchronous standby that lags more is replaced, unless " +
-        'the value is -1.',
+      "Patroni's maximum_lag_on_syncnode, such as 1MB. If a synchronous standby lags by more than this, " +
+        'Patroni chooses another synchronous standby. The value -1 turns this off.',
     ),
     { unit: 'bytes', defaultValue: -1, historyKey: 'maximumLagOnSyncnodeBytes' },
   ),
@@ -145,7 +145,8 @@ export const SETTINGS = {
   failsafeMode: patroni(
     'failsafe_mode',
     toggle.describe(
-      "Patroni's failsafe_mode: a leader that has lost the DCS keeps running while all members answer it.",
+      "Patroni's failsafe_mode: a leader that cannot reach the DCS stays the primary as long as it can reach " +
+        'all other Patroni members.',
     ),
     {
       unit: 'toggle',
@@ -206,21 +207,29 @@ export const SETTINGS = {
     checks.describe("HAProxy's rise for the read-write port: how many successful checks mark a server up."),
     { unit: 'count', historyKey: 'rwRise', reportLabel: CHECK_OF.rw },
   ),
-  haproxyRoRise: haproxy('rise', checks.describe("HAProxy's rise for the read-only port."), {
-    unit: 'count',
-    historyKey: 'roRise',
-    reportLabel: CHECK_OF.ro,
-  }),
+  haproxyRoRise: haproxy(
+    'rise',
+    checks.describe("HAProxy's rise for the read-only port: how many successful checks mark a server up."),
+    {
+      unit: 'count',
+      historyKey: 'roRise',
+      reportLabel: CHECK_OF.ro,
+    },
+  ),
   haproxyTimeoutCheck: haproxy(
     'timeout check',
     haproxyTime.describe("HAProxy's timeout check: how long the answer to a check may take."),
     { unit: 'haproxy-time', historyKey: 'timeoutCheckMs', reportLabel: TIMEOUTS },
   ),
-  haproxyTimeoutConnect: haproxy('timeout connect', haproxyTime.describe("HAProxy's timeout connect."), {
-    unit: 'haproxy-time',
-    historyKey: 'timeoutConnectMs',
-    reportLabel: TIMEOUTS,
-  }),
+  haproxyTimeoutConnect: haproxy(
+    'timeout connect',
+    haproxyTime.describe("HAProxy's timeout connect: how long HAProxy waits for a connection to a server."),
+    {
+      unit: 'haproxy-time',
+      historyKey: 'timeoutConnectMs',
+      reportLabel: TIMEOUTS,
+    },
+  ),
   haproxyTimeoutClient: haproxy(
     'timeout client',
     haproxyTime.describe("HAProxy's timeout client: how long a client may be idle."),
@@ -240,13 +249,18 @@ export const SETTINGS = {
     'on-marked-down',
     z
       .enum(['shutdown-sessions', ''])
-      .describe("HAProxy's on-marked-down. If it is empty, sessions stay open to a server that is marked down."),
+      .describe(
+        "HAProxy's on-marked-down. If the value is empty, HAProxy does not close the open sessions of a server " +
+          'that it marks down.',
+      ),
     { unit: 'text', historyKey: 'onMarkedDown', reportLabel: 'HAProxy on-marked-down' },
   ),
   haproxyWorkaround: haproxy(
     'filter',
     toggle.describe(
-      'Adds a filter that avoids the frozen connections of HAProxy 2.8 to 3.1. Set false to see that bug.',
+      'Works around a bug of HAProxy 2.8 to 3.1, in which a client that is connecting when its server is ' +
+        'marked down never gets an answer. The workaround adds a filter to haproxy.cfg. Set false to reproduce ' +
+        'the bug.',
     ),
     { unit: 'toggle', defaultValue: true, historyKey: 'hasWorkaround', reportLabel: 'HAProxy workaround' },
   ),
@@ -258,8 +272,8 @@ export const SETTINGS = {
       .enum(['permanent', 'failover', 'guarded', 'unprotected'])
       .describe(
         "How the logical subscriber's slot survives a failover. `permanent` uses a permanent slot of Patroni. " +
-          "`failover` uses PostgreSQL's sync_replication_slots, and `guarded` adds synchronized_standby_slots. With " +
-          '`unprotected`, the slot is lost.',
+          "`failover` uses PostgreSQL's sync_replication_slots. `guarded` is like `failover`, but also sets " +
+          'synchronized_standby_slots. With `unprotected`, the slot is lost in a failover.',
       ),
     takesEffect: 'never',
     unit: 'text',

@@ -7,7 +7,10 @@ import type { Injection } from './fault.js';
 export const wholeHost = z
   .boolean()
   .optional()
-  .describe("Also hits the other programs on the target's host, as stack.layout or your own cluster places them.");
+  .describe(
+    "With `true`, the fault also hits the other programs on the target's host, such as an etcd member. In " +
+      'a test cluster, stack.layout says which programs share a host.',
+  );
 
 /** The part of a step that says how far it reaches. */
 interface Reach {

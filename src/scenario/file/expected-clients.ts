@@ -26,6 +26,7 @@ export const expectedClientsSchema = z
       .partial(),
   )
   .describe(
-    'Limits for each of your clients, by its name. Limits under `all` apply to every client that does not set ' +
-      'its own.',
+    'Limits for the database drivers and applications that you add to the run as clients. Give a map from ' +
+      "each client's name to its limits. The limits under the name `all` apply to every client for which you " +
+      'give none.',
   );

@@ -26,7 +26,8 @@ export const expectedDrillSchema = z
   })
   .partial()
   .describe(
-    'Further checks, which `audit` and `drill` write into their scenarios. With this key, a run also fails if ' +
-      'no cluster forms, or if a check had failed before the run was aborted. Write outages in quick succession ' +
-      'are added up.',
+    'Further checks, which the commands `audit` and `drill` put into the scenarios that they generate. If ' +
+      'this key is present, a run also fails if the cluster never forms. An aborted run fails too if one of ' +
+      'its checks had already failed. Write outages that follow each other closely are added up and judged ' +
+      'as one.',
   );

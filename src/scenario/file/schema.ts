@@ -35,9 +35,13 @@ const rejoinSchema = z.strictObject({
     })
     .default('any')
     .describe('The rejoin method. `restart` means that neither pg_rewind nor a base backup was needed.'),
-  within: durationOr('60s', 'The longest time from the heal until the node streams again.'),
+  within: durationOr(
+    '60s',
+    'The longest allowed time from the end of the fault (the heal) until the node streams again.',
+  ),
   notBefore: duration(
-    'The node must stay out for at least this long after the heal. Use this to demonstrate a hazard.',
+    'The node must not rejoin earlier than this long after the heal. Use this key in a scenario that is ' +
+      'meant to show a slow rejoin.',
   ).optional(),
 });
 
@@ -54,48 +58,56 @@ const staleReadsSchema = z.union(
 const TIMELINE = ['+1', 'same', 'any'] as const;
 
 /** `ifAbsent` tells the manual what holds without a key that has no default value. */
-const SAME_ROWS = 'all 0, if the test cluster has one';
+const describeSameRows = (part: string) => `0 for each count, if the test cluster has ${part}`;
 
 const EXPECT = 'expected a map with at least leader and writeOutage: { leader: any, writeOutage: any }';
 
 const expectSchema = z.strictObject(
   {
-    leader: z.enum(['changes', 'stays', 'any']).describe('Whether another node is the leader at the end.'),
+    leader: z
+      .enum(['changes', 'stays', 'any'])
+      .describe(
+        'With `changes`, the run must end with a different leader than it began with. With `stays`, the leader ' +
+          'must not change. `any` allows both.',
+      ),
     winner: z.string().optional().describe('The node that must be the leader at the end, such as patroni3.'),
     writeOutage: lengthOr(['predicted', 'promised', 'none', 'any']).describe(
-      'How long writes may be down, such as "< 30s". `predicted` means within the range that the settings predict ' +
-        'for a fault on the leader. `promised` means no longer than the settings allow for the nodes that were hit. ' +
-        '`none` means that no write may fail. `any` allows any length, but writes must come back.',
+      'How long writes are allowed to be down, such as "< 30s". With `predicted`, the outage must lie in the ' +
+        "range that patroni-chaos calculates from the cluster's settings for a fault on the leader. With " +
+        '`promised`, the outage must not exceed an upper limit that depends on those settings and on which ' +
+        'nodes the faults hit. With `none`, every write must succeed. `any` allows an outage of any length, ' +
+        'but writes must work again in the end.',
     ),
     failedWrites: countSchema
       .optional()
       .describe(
-        'How many writes of the load may fail after the first fault. Set 0 if clients may wait, but must not see an ' +
-          'error.',
+        'How many writes are allowed to fail after the first fault. Set 0 if it is acceptable that clients ' +
+          'wait, but not that they get an error.',
       ),
     readOutage: lengthOr(['none', 'any'])
       .prefault('any')
       .describe(
-        'How long reads on the read-only port may be down, such as "< 5s". `none` allows no read outage. ' +
-          '`any` allows any length, but reads must come back.',
+        'How long reads on the read-only port are allowed to be down, such as "< 5s". `none` allows no read ' +
+          'outage. `any` allows any length, but reads must come back.',
       ),
     staleReads: staleReadsSchema
       .optional()
       .describe(
-        'A read is stale if it misses a write acknowledged over 1 s earlier. Give a count to limit such reads. A time, such as "< 5s", ' +
-          'limits how far behind the worst read was.',
+        'A read is stale if it does not see a write that was acknowledged more than 1 s earlier. If you give a ' +
+          'count, it applies to the number of stale reads. If you give a time, such as "< 5s", it limits how far ' +
+          'the stalest read lagged behind the writes.',
       ),
     lostWrites: z
       .union(
         [
           countSchema,
           z.strictObject({
-            sync: countSchema.prefault(0),
+            sync: countSchema.prefault(0).describe('The count that applies if the cluster runs in synchronous mode.'),
             async: boundedSchema
               .prefault('bounded')
               .describe(
-                '`bounded` allows what asynchronous replication may lose: maximum_lag_on_failover plus the WAL of the last ' +
-                  'ttl seconds.',
+                'The count that applies if the cluster replicates asynchronously. Instead of a count, `bounded` ' +
+                  'limits the lost WAL to maximum_lag_on_failover plus the WAL that was written in the last ttl seconds.',
               ),
           }),
         ],
@@ -103,64 +115,85 @@ const expectSchema = z.strictObject(
       )
       .prefault(0)
       .describe(
-        'How many acknowledged writes may be missing at the end. Give one limit, or one for each replication mode.',
+        'How many acknowledged writes are allowed to be missing at the end. If you leave `lostWrites` out, any ' +
+          'lost write fails the run, even with asynchronous replication. Give one count, such as 0 or "< 10", or ' +
+          'give a map with the keys `sync` and `async`. The defaults of `sync` and `async` apply only if you ' +
+          'give such a map.',
       ),
     staleWrites: countSchema
       .prefault(0)
       .describe(
-        'How many writes a second primary may acknowledge: an old leader after a newer timeline has taken writes, or a ' +
-          'replica that was promoted without the leader key. Any such stale write proves a split-brain.',
+        'How many stale writes are allowed. A write is stale if a second primary acknowledged it, which proves ' +
+          'a split-brain. A second primary is an old leader that accepts writes after a newer timeline has done ' +
+          'so, or a replica that was promoted without the leader key.',
       ),
     routedStaleWrites: countSchema.optional().meta({
-      description: 'How many stale writes the load may make while its route leads to two primaries.',
+      description:
+        'Like `staleWrites`, but counts only the writes that reached a second primary by the path that clients ' +
+        "use, such as HAProxy's read-write port.",
       ifAbsent: '`0`',
     }),
-    misroutes: countSchema.prefault(0).describe('How many write sessions may be routed to a read-only node.'),
+    misroutes: countSchema
+      .prefault(0)
+      .describe('How many sessions that were opened for writing are allowed to end up on a read-only node.'),
     readsOnPrimary: countSchema
       .prefault(0)
       .describe(
-        "How many reads may reach the primary although the route's health check allows only replicas. Reads just " +
-          'after a promotion do not count. An upper limit also ignores sessions that were already open then.',
+        'How many reads are allowed to reach the primary through a port whose health check accepts only ' +
+          'replicas. Reads just after a promotion are not counted, because the proxy needs time to notice it. If ' +
+          'your value allows 0 such reads, later reads on sessions that were already open by then are not ' +
+          'counted either.',
       ),
     twoHolders: lengthOr(['any'])
       .prefault('< 1s')
       .describe(
-        'How long two nodes may hold the same virtual IP, such as "< 1s". Write "> 5s" to demonstrate that hazard.',
+        'How long two nodes are allowed to hold the same virtual IP at once, such as "< 1s". If your scenario ' +
+          'is meant to show that two nodes hold the address, give a lower limit, such as "> 5s".',
       ),
     timeline: z
       // YAML reads an unquoted +1 as the number 1.
       .union([z.enum(TIMELINE), z.literal(1).transform(() => '+1' as const)], { error: `expected "+1", same or any` })
       .default('any')
       .describe(
-        'The timeline at the end, compared with the timeline at the start. If you expect several failovers, write ' +
-          '`any`.',
+        "How PostgreSQL's timeline must change during the run: `+1` for exactly one promotion, or `same` for " +
+          'none. If you expect several failovers, write `any`.',
       ),
     subscriber: z
       .strictObject({
         missed: countSchema.prefault(0).describe('Rows that the final leader has and the subscriber lacks.'),
-        doubled: countSchema.prefault(0).describe('Rows that the subscriber has more often than the final leader.'),
-        ahead: countSchema.prefault(0).describe('Rows that the subscriber has and the cluster lost.'),
+        doubled: countSchema
+          .prefault(0)
+          .describe('Rows of which the subscriber has more copies than the final leader.'),
+        ahead: countSchema.prefault(0).describe('Rows that the subscriber has, but that the cluster has lost.'),
       })
       .optional()
       .meta({
-        description: "How the logical subscriber's rows may differ from the leader's at the end.",
-        ifAbsent: SAME_ROWS,
+        description:
+          'By how many rows the logical replication subscriber is allowed to differ from the leader at the end.',
+        ifAbsent: describeSameRows('a subscriber'),
       }),
     archive: z
       .strictObject({
         missed: countSchema.prefault(0).describe('Rows that the final leader has and the restored server lacks.'),
-        ahead: countSchema.prefault(0).describe('Rows that the restored server has and the cluster lost.'),
+        ahead: countSchema.prefault(0).describe('Rows that the restored server has, but that the cluster has lost.'),
       })
       .optional()
       .meta({
-        description: 'How a server that is restored from the WAL archive at the end may differ from the leader.',
-        ifAbsent: SAME_ROWS,
+        description:
+          'At the end of a run, patroni-chaos restores a server from the WAL archive. This key says by how many ' +
+          'rows that server is allowed to differ from the leader.',
+        ifAbsent: describeSameRows('an archive'),
       }),
-    knownHazards: z.enum(['fail', 'pass']).optional().meta({
-      description:
-        'With `pass`, a check that fails only because of a known hazard counts as passed, and names the hazard.',
-      ifAbsent: '`fail`',
-    }),
+    knownHazards: z
+      .enum(['fail', 'pass'])
+      .optional()
+      .meta({
+        description:
+          'A hazard is a known weakness, such as a split-brain without a watchdog. With `pass`, a check that ' +
+          'would fail only because of such a hazard passes, and the report names the hazard. With `fail`, the ' +
+          'check fails.',
+        ifAbsent: '`fail`',
+      }),
     watchdogResets: countSchema.optional().describe('How many times the emulated watchdog must reset a node.'),
     clients: expectedClientsSchema.optional(),
     drill: expectedDrillSchema.optional(),
@@ -168,9 +201,9 @@ const expectSchema = z.strictObject(
       .enum(['everywhere', 'replicas'])
       .optional()
       .describe(
-        'With `everywhere`, every node must begin to refuse writes with SQLSTATE 25006, and keep refusing them ' +
-          'until the first heal. With `replicas`, every replica must refuse writes before the first fault and at the ' +
-          'end.',
+        'With `everywhere`, every node must become read-only, so that it refuses writes with SQLSTATE 25006. ' +
+          'Each node must then stay read-only until the first fault is healed. With `replicas`, every replica ' +
+          'must refuse writes before the first fault and at the end.',
       ),
     bootstrap: z
       .literal('clean')
@@ -188,9 +221,10 @@ const expectSchema = z.strictObject(
       )
       .optional()
       .describe(
-        'How, and how soon, the old leader must stream again. `rejoin: rewind` is short for `rejoin: { means: ' +
-          'rewind }`, and likewise for the other methods. With `never`, the node must stay out while the cluster ' +
-          'recovers without it. With `any`, the node may come back or stay out.',
+        'By which method, and how soon, the old leader must rejoin the cluster as a streaming replica. ' +
+          '`rejoin: rewind` is short for `rejoin: { means: rewind }`, and likewise for the other methods. With ' +
+          '`never`, the node must not rejoin, and the cluster must recover without it. With `any`, the run can ' +
+          'pass whether or not the node rejoins.',
       ),
   },
   { error: ({ code }) => (code === 'invalid_type' ? EXPECT : undefined) },

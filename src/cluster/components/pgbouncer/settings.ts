@@ -23,7 +23,10 @@ export const PGBOUNCER_SETTINGS = {
     'pool_mode',
     z
       .enum(['session', 'transaction', 'statement'])
-      .describe("PgBouncer's pool_mode: a client keeps its server connection for a session, transaction or statement."),
+      .describe(
+        "PgBouncer's pool_mode: whether a client keeps its server connection for a whole session, for one " +
+          'transaction or for one statement.',
+      ),
     { unit: 'text', defaultValue: 'session', historyKey: 'poolMode', reportLabel: 'PgBouncer pool_mode' },
   ),
   pgbouncerServerConnectTimeout: pgbouncer(
@@ -36,7 +39,8 @@ export const PGBOUNCER_SETTINGS = {
   pgbouncerServerLoginRetry: pgbouncer(
     'server_login_retry',
     seconds.describe(
-      "PgBouncer's server_login_retry, in seconds: how long it refuses clients after a failed server login.",
+      "PgBouncer's server_login_retry, in seconds: how long PgBouncer refuses clients after it has failed to " +
+        'log in to the server.',
     ),
     { unit: 's', defaultValue: 15, historyKey: 'serverLoginRetryMs', reportLabel: TIMES },
   ),

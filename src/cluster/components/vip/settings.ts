@@ -41,7 +41,10 @@ export const VIP_SETTINGS = {
       .int({ error: 'expected points of priority: 2' })
       .min(1)
       .max(100)
-      .describe("keepalived's weight: what a running HAProxy adds to its host's priority, which is 100 or 90."),
+      .describe(
+        "keepalived's weight: the amount that keepalived adds to a host's priority while HAProxy runs on that " +
+          'host. The two hosts have the base priorities 100 and 90.',
+      ),
     { routers: OF_PROXIES, unit: 'count', defaultValue: 2, historyKey: 'weight', reportLabel: KEEPALIVED },
   ),
   keepalivedAnswersHigher: vip(
@@ -49,8 +52,9 @@ export const VIP_SETTINGS = {
     z
       .boolean({ error: 'expected true or false' })
       .describe(
-        "keepalived's higher_prio_send_advert: a host that gives up the virtual IP tells the other host, which then " +
-          'sends a gratuitous ARP again.',
+        "keepalived's higher_prio_send_advert. With true, a host that gives up the virtual IP to a host with a " +
+          'higher priority first sends one more advertisement. The host that keeps the address then repeats its ' +
+          'gratuitous ARP.',
       ),
     {
       routers: OF_PROXIES,

@@ -20,8 +20,8 @@ export const archiveOutage = defineFault({
       .enum(['stall', 'fail'])
       .default('stall')
       .describe(
-        'With `stall`, pgBackRest hangs until the heal, as with a lost NFS server. With `fail`, it is denied ' +
-          'access.',
+        'With `stall`, pgBackRest hangs until the heal, as with a lost NFS server. With `fail`, pgBackRest is ' +
+          'denied access to the repository.',
       ),
   }),
   ...FILE_FAULT,

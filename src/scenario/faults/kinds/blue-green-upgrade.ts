@@ -13,8 +13,9 @@ import type { FaultContext, Injection, Proof } from '../fault.js';
 export const blueGreenUpgrade = defineFault({
   name: 'blue-green-upgrade',
   description:
-    'Turns a replica into a new cluster with the PostgreSQL of stack.postgresqlUpgrade. That cluster catches up ' +
-    'by logical replication and takes over the clients. The other nodes are then cloned from it.',
+    'Turns a replica into a new cluster, which runs the PostgreSQL version that you name in ' +
+    'stack.postgresqlUpgrade. The new cluster catches up by logical replication, and the clients are ' +
+    'switched to it. The other nodes are then cloned from the new cluster.',
   ...CLUSTER_UPGRADE,
   traits: () => clusterUpgradeTraits(true),
   problems: (step, situation) => [

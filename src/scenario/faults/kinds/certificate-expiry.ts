@@ -18,8 +18,8 @@ const RELOADS_SINCE = '2.1.0';
 export const certificateExpiry = defineFault({
   name: 'certificate-expiry',
   description:
-    "Makes the target's certificates expire, so that new connections fail. Open connections continue. The heal " +
-    'renews the certificates.',
+    "Makes the target's certificates expire, so that new connections fail. Open connections continue. When " +
+    'the fault is healed, the certificates are renewed.',
   parameters: z.strictObject({
     certificate: z
       .enum(['all', ...TLS_PARTS])

@@ -22,7 +22,9 @@ export function jumpFrom(text: string): Duration | null {
 
 export const clockJump = defineFault({
   name: 'clock-jump',
-  description: 'Moves the wall clock of Patroni and PostgreSQL. The heal corrects the clock and restarts Patroni.',
+  description:
+    'Moves the wall clock of Patroni and PostgreSQL. When the fault is healed, the clock is corrected and ' +
+    'Patroni is restarted.',
   parameters: z.strictObject({
     by: parsed(jumpFrom, 'expected whole seconds from 1s to 3650d, forward or back: +30s, -5min, +2h, -1d').describe(
       'How far the clock jumps: +2h is forward, and -5min is back.',

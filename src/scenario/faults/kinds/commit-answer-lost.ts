@@ -18,7 +18,11 @@ export const commitAnswerLost = defineFault({
   name: 'commit-answer-lost',
   description: 'Lets the next commit succeed, but ends its session before the client gets the answer.',
   parameters: z.strictObject({
-    commits: z.int().min(1).default(1).describe('At least this many commits lose their answer.'),
+    commits: z
+      .int()
+      .min(1)
+      .default(1)
+      .describe('The minimum number of commits whose answer must be kept from the client.'),
     table: z
       .string()
       .min(1)

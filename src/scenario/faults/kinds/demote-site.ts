@@ -21,12 +21,17 @@ const DATA_DIRECTORY = '/var/lib/postgresql/data';
 
 export const demoteSite = defineFault({
   name: 'demote-site',
-  description: 'Turns a site into a standby cluster of the other site. If the site is down, only its DCS is started.',
+  description:
+    'Turns one of two Patroni clusters (sites) into a standby cluster of the other. If the target site is ' +
+    "down, the step starts only that site's DCS, to change the configuration there.",
   parameters: z.strictObject({
     rebuild: z
       .boolean()
       .default(false)
-      .describe('If the site is down, also removes its data, so that it is cloned from the other site.'),
+      .describe(
+        'With `true`, a target site that is down also loses its data, so that its nodes are cloned from the ' +
+          'other site.',
+      ),
   }),
   ...SITE_OPERATION,
   erasesData: true,

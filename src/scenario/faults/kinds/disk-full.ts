@@ -15,7 +15,9 @@ const FILLER = 'patroni-chaos-filler';
 
 export const diskFull = defineFault({
   name: 'disk-full',
-  description: "Fills the target's data volume completely. This fault needs stack.settings.dataDisk.",
+  description:
+    "Fills the target's data volume completely. The scenario must give that volume a fixed size with " +
+    'stack.settings.dataDisk.',
   parameters: z.strictObject({}),
   targets: ['patroni'],
   peers: [],

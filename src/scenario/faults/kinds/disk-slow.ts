@@ -31,7 +31,10 @@ export const diskSlow = defineFault({
       .min(2)
       .max(100_000)
       .default(DEFAULT_IOPS)
-      .describe('The writes allowed per second. Reads have the same limit.'),
+      .describe(
+        'How many write operations the disk allows per second. The disk allows the same number of read ' +
+          'operations.',
+      ),
   }),
   needs: [{ name: 'disk-slow', how: { run: (engine) => withTrialDisk(engine, throttle) } }],
   stallsDisk: true,

@@ -25,8 +25,8 @@ export const duplicate = defineFault({
       .enum(['refused', 'admitted', 'any'])
       .default('refused')
       .describe(
-        'What Patroni must do with the second node to pass the check `answers`. Patroni before 3.0.4 admits the ' +
-          'node.',
+        'Whether you expect Patroni to refuse or to admit the second node. If Patroni does the opposite, the ' +
+          'check `answers` fails. Patroni before 3.0.4 admits the node.',
       ),
   }),
   targets: ['patroni'],

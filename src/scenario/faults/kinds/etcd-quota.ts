@@ -11,7 +11,8 @@ const NO_QUOTA = 'expected an etcd that the run gave a small quota (stack.etcdQu
 export const etcdQuota = defineFault({
   name: 'etcd-quota',
   description:
-    'Fills etcd up to its quota through the target. All etcd members then refuse writes, with the alarm ' + 'NOSPACE.',
+    "Writes data to the target etcd member until etcd's storage quota is full. All etcd members then " +
+    'refuse writes, with the alarm NOSPACE.',
   parameters: z.strictObject({}),
   targets: ['etcd'],
   peers: [],

@@ -4,7 +4,9 @@ import { wholeHost } from '../whole-host.js';
 
 export const kill = defineFault({
   name: 'kill',
-  description: 'Kills the container with SIGKILL. The node is gone at once, but data that it had not flushed survives.',
+  description:
+    'Kills the container with SIGKILL. The node stops at once. Unlike in a power loss, data that the node ' +
+    'had written but not yet synced to disk survives.',
   parameters: z.strictObject({ wholeHost }),
   targets: 'any',
   peers: [],

@@ -36,7 +36,9 @@ interface Delay {
 
 export const latency = defineFault({
   name: 'latency',
-  description: 'Delays TCP traffic between the target and the other nodes. Open sessions are reset.',
+  description:
+    'Delays TCP traffic between the target and the other nodes. TCP connections that are already open when ' +
+    'the fault begins are reset.',
   parameters: z.strictObject({
     delay: duration('The delay in one direction, such as 50ms.'),
     jitter: durationOr('0ms', 'A random time between 0 and this value is added to the delay.'),

@@ -13,8 +13,8 @@ import type { FaultContext, Injection, Proof } from '../fault.js';
 export const majorUpgrade = defineFault({
   name: 'major-upgrade',
   description:
-    'Upgrades all nodes to the PostgreSQL of stack.postgresqlUpgrade. It runs pg_upgrade on the leader, and ' +
-    'then clones the replicas again.',
+    'Upgrades all nodes to the PostgreSQL version that you name in stack.postgresqlUpgrade. The fault runs ' +
+    'pg_upgrade on the leader, and then clones the replicas again.',
   ...CLUSTER_UPGRADE,
   traits: () => clusterUpgradeTraits(false),
   problems: clusterUpgradeProblems,

@@ -6,7 +6,8 @@ import { PROGRAMS, setAside } from '../set-aside.js';
 export const missingProgram = defineFault({
   name: 'missing-program',
   description:
-    "Keeps one of PostgreSQL's programs from starting, as after a broken upgrade. Running processes continue.",
+    "Keeps one of PostgreSQL's programs from starting, as after a broken upgrade. Processes of that " +
+    'program that are already running are not affected.',
   parameters: z.strictObject({ program: z.enum(PROGRAMS) }),
   ...FILE_FAULT,
   needs: [],

@@ -47,15 +47,18 @@ export const operation = defineFault({
     operation: z
       .enum(OPERATIONS)
       .describe(
-        "`switchover` and `failover` move the primary role away from the target. `restart` restarts the target's " +
-          'PostgreSQL, `reinit` gives the target a new base backup, and `reload` rereads its configuration. ' +
-          '`maintenance` is `patronictl pause`, and lasts until the heal.',
+        '`switchover` and `failover` move the primary role away from the target. `restart` restarts the ' +
+          "target's PostgreSQL, `reinit` gives the target a new base backup, and `reload` makes the target's " +
+          'Patroni reread its configuration. `maintenance` is `patronictl pause`, and lasts until the heal.',
       ),
     candidate: targetSchema.optional().describe('The node that should become the leader in a switchover or failover.'),
     answer: z
       .enum(['accepted', 'refused', 'any'])
       .default('accepted')
-      .describe('What Patroni must answer to pass the check `answers`. HTTP status 412 and 503 count as `refused`.'),
+      .describe(
+        'Whether you expect Patroni to accept or to refuse the request. If Patroni does the opposite, the ' +
+          'check `answers` fails. HTTP status 412 and 503 count as `refused`.',
+      ),
   }),
   targets: ['patroni'],
   peers: ['candidate'],

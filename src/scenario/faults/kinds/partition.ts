@@ -9,7 +9,9 @@ const port = z.int().min(1).max(65535);
 
 export const partition = defineFault({
   name: 'partition',
-  description: 'Cuts the network between the target and the other nodes. patroni-chaos can still observe the target.',
+  description:
+    'Cuts the network between the target and the other nodes. The connections through which patroni-chaos ' +
+    'observes the target are not cut.',
   parameters: z.strictObject({
     from: peersSchema
       .default(EVERYONE)
@@ -22,7 +24,10 @@ export const partition = defineFault({
     ports: z
       .union([z.array(port).max(15), port.transform((one) => [one])], { error: 'expected a port or a list of ports' })
       .default([])
-      .describe('Blocks only TCP to or from these ports of the container. By default, all traffic is blocked.'),
+      .describe(
+        'If you list ports, only TCP traffic to or from these ports of the target is blocked. By default, all ' +
+          'traffic is blocked.',
+      ),
     wholeHost,
   }),
   targets: 'any',

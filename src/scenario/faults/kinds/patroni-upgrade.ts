@@ -5,7 +5,9 @@ import { execute } from '../../../infra/remote/remote.js';
 
 export const patroniUpgrade = defineFault({
   name: 'patroni-upgrade',
-  description: 'Installs the Patroni release of stack.patroniUpgrade and restarts Patroni, as a package upgrade does.',
+  description:
+    'Installs the Patroni release that you name in stack.patroniUpgrade, and restarts Patroni, as a ' +
+    'package upgrade does.',
   ...RESTART,
   targets: ['patroni'],
   breaks: 'operation',

@@ -5,8 +5,8 @@ import { wholeHost } from '../whole-host.js';
 export const pause = defineFault({
   name: 'pause',
   description:
-    'Freezes every process of the container, as a stalled hypervisor does. For `patronictl pause`, use the ' +
-    'operation `maintenance`.',
+    'Freezes every process of the container, as a stalled hypervisor does. This fault is not `patronictl ' +
+    'pause`; for that, use the fault `operation` with `operation: maintenance`.',
   parameters: z.strictObject({ wholeHost }),
   targets: 'any',
   peers: [],

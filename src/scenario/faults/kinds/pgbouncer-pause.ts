@@ -13,7 +13,8 @@ const RESUME = ['s6-svc', '-2', '/run/service/pgbouncer'];
 export const pgbouncerPause = defineFault({
   name: 'pgbouncer-pause',
   description:
-    'Sends PAUSE to a PgBouncer, as before a planned switchover, so that its clients wait. The heal sends ' + 'RESUME.',
+    'Sends PAUSE to a PgBouncer, as before a planned switchover, so that its clients wait. When the fault ' +
+    'is healed, PgBouncer gets RESUME.',
   parameters: z.strictObject({}),
   targets: ['pgbouncer'],
   peers: [],

@@ -30,16 +30,17 @@ export const processFault = defineFault({
     process: z
       .enum(PROCESS_NAMES)
       .describe(
-        `The signal goes to the oldest process of that name, but \`stop\` hits all processes of ${processesThat('isServedByChildren')}. ` +
-          '`postmaster` is the main process of PostgreSQL, `session` is a backend that serves the load, and ' +
-          '`consul-agent` runs beside Patroni.',
+        'The process that gets the signal. If several processes have that name, only the oldest gets it. ' +
+          `As an exception, the signal \`stop\` goes to all processes of ${processesThat('isServedByChildren')}. ` +
+          '`postmaster` is the main process of PostgreSQL. `session` is a backend that serves one of the test ' +
+          'sessions of patroni-chaos. `consul-agent` is the Consul agent on a Patroni node.',
       ),
     signal: z
       .enum(SIGNALS)
       .describe(
         '`kill` sends SIGKILL, and a supervisor restarts the process. `terminate` sends SIGTERM. `stop` sends SIGSTOP, ' +
-          'and the heal resumes the process. `keep-down` sends SIGKILL and prevents a restart until the heal; ' +
-          `it works for ${processesThat('canBeKeptDown')}.`,
+          'and the process is resumed when the fault is healed. `keep-down` sends SIGKILL, and prevents a restart ' +
+          `until the fault is healed. \`keep-down\` works only for ${processesThat('canBeKeptDown')}.`,
       ),
   }),
   targets: 'any',

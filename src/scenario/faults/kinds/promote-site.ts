@@ -4,7 +4,9 @@ import { headOf, setRole, SITE_OPERATION, siteOperation, siteOperationTraits } f
 
 export const promoteSite = defineFault({
   name: 'promote-site',
-  description: 'Promotes a standby cluster by removing its setting standby_cluster. The other site is not fenced.',
+  description:
+    'Promotes a standby cluster by removing its setting standby_cluster. The old primary cluster is not ' +
+    'fenced, so it can still accept writes.',
   parameters: z.strictObject({}),
   ...SITE_OPERATION,
   traits: () => siteOperationTraits('primary'),
