@@ -107,7 +107,8 @@ const expectSchema = z.strictObject(
               .prefault('bounded')
               .describe(
                 'The count that applies if the cluster replicates asynchronously. Instead of a count, `bounded` ' +
-                  'limits the lost WAL to maximum_lag_on_failover plus the WAL that was written in the last ttl seconds.',
+                  'limits the lost WAL to maximum_lag_on_failover plus the WAL that was written in the last ttl ' +
+                  'seconds.',
               ),
           }),
         ],
