@@ -130,8 +130,8 @@ const expectSchema = z.strictObject(
       ),
     routedStaleWrites: countSchema.optional().meta({
       description:
-        'Like `staleWrites`, but counts only the writes that reached a second primary by the path that clients ' +
-        "use, such as HAProxy's read-write port.",
+        "Like `staleWrites`, but only for the path that clients use, such as HAProxy's read-write port. A stale " +
+        'write counts only if that path was sending writes to both primaries at the time.',
       ifAbsent: '`0`',
     }),
     misroutes: countSchema
@@ -141,9 +141,9 @@ const expectSchema = z.strictObject(
       .prefault(0)
       .describe(
         'How many reads are allowed to reach the primary through a port whose health check accepts only ' +
-          'replicas. Reads just after a promotion are not counted, because the proxy needs time to notice it. If ' +
-          'your value allows 0 such reads, later reads on sessions that were already open by then are not ' +
-          'counted either.',
+          'replicas. Reads just after a promotion are not counted, because the proxy needs time to notice it. Nor ' +
+          'are later reads on sessions that the proxy had opened before it noticed, unless you expect at least ' +
+          'one read on the primary.',
       ),
     twoHolders: lengthOr(['any'])
       .prefault('< 1s')
