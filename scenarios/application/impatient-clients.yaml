@@ -2,8 +2,8 @@
 name: impatient-clients
 title: Impatient clients meet a frozen synchronous standby
 act: >
-  Nothing for the cluster: Patroni replaces the standby after about ttl. Make the clients back off before their
-  abandoned sessions reach max_connections, and take the frozen standby down.
+  Nothing for the cluster: Patroni replaces the standby after about ttl. Take the frozen standby down, and raise the
+  clients' timeout above ttl, or their abandoned sessions can exhaust max_connections.
 description: >
   Forty writers give up a commit after 2 s and reconnect at once. PostgreSQL does not notice: each abandoned session
   keeps waiting for the standby, so the sessions pile up at the leader and all end together.

@@ -2,7 +2,7 @@
 name: cpu-starvation
 title: The leader gets next to no CPU
 act: >
-  Give the leader more CPU, or stop it so that a replica takes over: Patroni often does not fail over by itself. Alert
+  Give the leader more CPU, or stop that node so a replica takes over: Patroni often does not fail over by itself. Alert
   when the proxy's health check flaps.
 description: >
   The leader's container may use 3 % of one core for 40 s, longer than the ttl: a noisy neighbour on an overbooked

@@ -2,8 +2,8 @@
 name: all-replicas-lost
 title: Both replicas die
 act: >
-  Bring a replica back at once, and meanwhile leave the leader alone: it has the only copy of the data. Until then, send
-  reads to the proxy's read-write port.
+  Bring a replica back at once. Until then, send reads to the proxy's read-write port, and leave the leader alone: it
+  has the only copy of the data.
 description: >
   With asynchronous replication the leader goes on alone; there is nothing left to fail over to. The read-only
   port has no server until a replica is back.

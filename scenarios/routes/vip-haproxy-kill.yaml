@@ -2,8 +2,8 @@
 name: vip-haproxy-kill
 title: The HAProxy that has the virtual IP dies
 act: >
-  Nothing: the virtual IP moves, and clients connect again. Bring the dead HAProxy back; the virtual IP then returns to
-  its host, which ends every open session.
+  Nothing: the virtual IP moves, and clients connect again. Bring the dead HAProxy back; the virtual IP then moves back,
+  and that move ends every open session.
 description: >
   The host with HAProxy and keepalived is killed (SIGKILL of its container). The other keepalived receives no
   advertisement for 3 × advert_int + skew and takes the virtual IP. Clients are on the stack's network and learn of

@@ -2,8 +2,8 @@
 name: power-loss
 title: All nodes lose power, and with it all data not yet synced to disk
 act: >
-  Start the nodes. If fsync and synchronous mode were on, no acknowledged write is lost, because each is on the disks of
-  two nodes.
+  Start the nodes. If fsync was on and commits waited for a synchronous standby, no acknowledged write is lost: each is
+  on the disks of two nodes.
 description: >
   PostgreSQL and etcd lose power together, and their disks drop all that was not synced. No acknowledged write is lost.
   power-loss-fsync-off is the same run without fsync.
