@@ -18,13 +18,14 @@ import { chooseStep, listQuestions } from './findings/next-steps.js';
 import { listNextSteps } from './findings/objectives.js';
 import { outcomeOf } from './findings/outcomes.js';
 import { drillTrials, type Plan, type Trial } from './plan/plan.js';
-import { needsSecondRun } from './twin/repeats.js';
+import { isMisplaced } from '../history/placement.js';
+import { statusOf } from './findings/diagnose.js';
 import { describeUntried } from '../verdict/report/placement.js';
 import { headlineOf } from './report/headline.js';
 import { describeRehearsal } from './report/runbook.js';
 import { describeDrill, formatDrillState } from './report/words.js';
 import type { AuditRequest } from './input/request.js';
-import type { AuditResult, UntestedPart } from './result.js';
+import type { AuditResult, UntestedPart, Measure } from './result.js';
 import { changedTrial, keyWith, prepareChanged, prepareRehearsal, type Change } from './runbook/change.js';
 import { jobOf, runStage, type StageContext, type StageListener, type Task } from './twin/stage.js';
 import type { AuditStore } from './twin/store.js';
@@ -274,4 +275,21 @@ function subjectOf(request: AuditRequest): string {
   ].flatMap((path) => path ?? []);
   const sources = [...namesOfPlace(request), url ?? [], files.map((path) => basename(path))].flat();
   return sources.length === 0 ? DEFAULT_SUBJECT : [...new Set(sources)].join(', ');
+}
+
+/** Whether chance or a busy machine may have decided a drill's run, although the judge has its verdict. */
+function needsSecondRun(
+  { placement, checks, timings }: RunResult,
+  { before, now, spreadMs }: { before: readonly Measure[]; now: readonly Measure[]; spreadMs: number },
+): boolean {
+  // keepalived's priorities give the same answer each time. An election of the DCS may not.
+  if (placement?.roles.some((one) => one.role === 'dcsLeader' && isMisplaced(one))) return true;
+  // A failure of another check hides these from the run's verdict.
+  if (checks.some(({ failedOnBusyMachine }) => failedOnBusyMachine)) return true;
+  const rejectsFix = (harm: Measure): boolean =>
+    now
+      .filter(({ kind, lastsUntilHeal }) => kind === harm.kind && !lastsUntilHeal)
+      .some((after) => ['no-help', 'within-spread'].includes(statusOf(harm, after, spreadMs)));
+  const isDistorted = timings.isMachineBusy === true || timings.loweredWritesPerSecond !== undefined;
+  return isDistorted && before.some((one) => one.isHarm && one.unit === 'ms' && rejectsFix(one));
 }

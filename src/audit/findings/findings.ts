@@ -7,7 +7,7 @@ import { grouped } from '../../verdict/judge/events/grouped.js';
 import { bySeverity, type Warning } from '../rules/rule.js';
 import { byGravity, diagnose, unexplained, type Diagnosis } from './diagnose.js';
 import { drillNamed } from '../drills/registry.js';
-import { CORRECT_LINE, ignoredLines } from './ignored-lines.js';
+import { occurred } from './readings.js';
 import type { Input } from '../../deployment/input/input.js';
 import { harmsOf, observationsOf, type Endings } from './outcomes.js';
 import type { CombinedFixes } from '../patch/combine-fixes.js';
@@ -30,6 +30,8 @@ const TIMEOUTS =
   'Give your applications `connect_timeout`, `tcp_user_timeout` and keepalives, or what their driver has instead.';
 const PROXY_START =
   'HAProxy counts every server as up until its first check. Set `init-state down` (HAProxy 3.1), or let applications retry on SQLSTATE 25006. See "HAProxy start" in docs/reference/findings.md.';
+
+const CORRECT_LINE = "Correct the line or remove it. The twin's release may differ from yours, so check your own log.";
 
 /** Puts together what the rules say, what the drills measured, and what the fixes did. */
 export function conclude(
@@ -209,4 +211,22 @@ function advise({ kind, sign, check, drill, run }: Observation, endings: Endings
     return result?.clients?.find(({ name }) => name === client)?.cause?.remedy;
   const why = result?.route && modelOf(result.route.router)?.whyHangs;
   return why && (kind === 'hang' || kind === 'unanswered') ? `${sentence(why)} ${TIMEOUTS}` : undefined;
+}
+
+/** What the twin's programs have said that they go on without. It misses no objective: the drills show what follows. */
+function ignoredLines({ drills, standard }: Plan, endings: Endings): Finding[] {
+  const [all = []] = drills.flatMap(({ name }) => {
+    const ending = endings.get(name);
+    return (ending && 'runs' in ending ? ending.runs : []).flatMap(({ run, result }) => {
+      const observations = result.ignoredLines?.map(({ text, ...where }): Observation => {
+        const reading = occurred('failed-check', true, 'is ignored', withUsersNames(text, standard.configuration));
+        const when = `${where.setting?.split('.')[1] ?? 'A program'} ignores a line`;
+        return { ...reading, ...where, isHarm: true, drill: name, when, run };
+      });
+      return observations ? [observations] : [];
+    });
+  });
+  return [...grouped(all, ({ logLine }) => logLine).values()].flatMap(([harm, ...others]) =>
+    harm ? { harm, others, advice: CORRECT_LINE, isUnreachable: false } : [],
+  );
 }

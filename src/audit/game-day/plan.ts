@@ -10,16 +10,16 @@ import { requireFit } from '../../targets/shared/use-project.js';
 import { promisesOf, type Configuration } from '../../verdict/hazards/promises.js';
 import { configurationOf } from '../../deployment/input/configuration.js';
 import { warningsOf } from '../plan/configuration.js';
-import { prepareDrill, type Standard } from '../twin/drill-job.js';
-import { absentDrills, closingDrill } from '../drills/registry.js';
-import type { Drill } from '../drills/define-drill.js';
+import { prepareDrill } from '../twin/drill-job.js';
+import { absentDrills, closingDrill, DRILLS, waysOn } from '../drills/registry.js';
+import type { Drill, Standard, RealCluster } from '../drills/define-drill.js';
 import { entranceOf } from '../../deployment/input/entrance.js';
 import type { Input, Stack } from '../../deployment/input/input.js';
 import { chooseDrills, type Plan } from '../plan/plan.js';
 import type { AuditRequest } from '../input/request.js';
 import type { DrillRecord } from '../result.js';
 import { assumeConsent, findNeighbours } from '../../targets/shared/consent.js';
-import { drillsOfDcs, realDrills, withFailsafeOver } from './drills.js';
+import { seconds } from '../drills/parts.js';
 import { entranceOn, findSharedProxy, obstacleAtEntrance } from './entrance.js';
 import { forecastOf, mildestFirst, predictStuckMembers, type Forecast } from './forecast.js';
 import { planRound, type Round } from './round.js';
@@ -149,6 +149,38 @@ export async function planDrills(
     drills: withFailsafeOver(inOrder, standard),
     leftOut: firstWays.filter(({ name }) => !inOrder.some((one) => one.name === name)),
   };
+}
+
+/** The drills that apply to a user's cluster, each with the ways to do it, and the names of those that need a twin. */
+export function realDrills(cluster: RealCluster): { ways: [Drill, ...Drill[]][]; twinOnly: string[] } {
+  const all = DRILLS.map((kind) => ({ name: kind.name, ways: waysOn(kind, cluster) }));
+  return {
+    ways: all.flatMap(({ ways }): [Drill, ...Drill[]][] => {
+      const [first, ...others] = ways === 'twin-only' ? [] : ways;
+      return first ? [[first, ...others]] : [];
+    }),
+    twinOnly: all.flatMap(({ name, ways }) => (ways === 'twin-only' ? name : [])),
+  };
+}
+
+/** The names of the drills that would also apply if the members of the DCS were within reach. */
+function drillsOfDcs(cluster: RealCluster): string[] {
+  const namesOn = (one: RealCluster): string[] => realDrills(one).ways.map(([{ name }]) => name);
+  const without = namesOn(cluster);
+  const all = namesOn({ ...cluster, configuration: { ...cluster.configuration, dcsMembers: 3 } });
+  return all.filter((name) => !without.includes(name));
+}
+
+/** After failsafe mode the replicas take part in no election for ttl, which the next drill would count as an outage. */
+function withFailsafeOver(drills: readonly Drill[], { configuration: { patroni } }: Standard): Drill[] {
+  const hitsDcs = (drill: Drill | undefined): boolean =>
+    drill?.situations.some((one) => one === 'dcs-gone' || one === 'dcs-member-gone' || one === 'dcs-stalls') === true;
+  return drills.map((drill, index) => {
+    const next = drills[index + 1];
+    if (!patroni.failsafeMode || !hitsDcs(drill) || hitsDcs(next) || next?.situations.includes('standby-gone'))
+      return drill;
+    return { ...drill, steps: [...drill.steps, { wait: seconds(patroni.ttlMs) }] };
+  });
 }
 
 /** The settings of the DCS, which only its files tell. etcd's defaults are what the import assumes without them. */

@@ -16,13 +16,13 @@ import { grouped } from '../../verdict/judge/events/grouped.js';
 import { describeSubjects } from '../plan/assumptions.js';
 import { formatCluster } from '../cluster/describe.js';
 import { drawCluster } from '../cluster/draw.js';
-import type { AuditResult, Finding, Observation, Remark } from '../result.js';
+import type { AuditResult, Finding, Observation, Remark, DrillOutcome } from '../result.js';
 import { describeNext } from '../plan/untested.js';
 import { describeCaveats } from './caveats.js';
 import { CHART_STYLE } from './drill-chart.js';
-import { leftOutSection, overviewSection, tableSection } from './drill-table.js';
+import { leftOutSection, overviewSection, tableSection, byReason } from './drill-table.js';
 import { filesSection } from './files.js';
-import { placementSection } from './placements.js';
+import { describePlacement, describeUntried } from '../../verdict/report/placement.js';
 import { questionBlocks } from './questions.js';
 import { recordSections } from './record.js';
 import { describeRehearsal, runbookSection } from './runbook.js';
@@ -210,4 +210,18 @@ function apartSection({ findings }: AuditResult): Section {
   const apart = findings.filter(({ standsApart }) => standsApart);
   const list = apart.map(({ harm, advice = '' }) => coded(`${describeObservation(harm)}. ${advice}`));
   return { id: 'apart', title: 'What no configuration survives (not part of the verdict)', blocks: { list } };
+}
+
+/** Where the DCS's leader and the virtual IP were in each drill; after the runbook only where that differs. */
+function placementSection({ drills, runbook }: Pick<AuditResult, 'drills' | 'runbook'>): Section {
+  const before = drills.flatMap(describeCase);
+  const after = (runbook?.repeated ?? [])
+    .flatMap(describeCase)
+    .filter((one) => !before.some(({ name, reason }) => name === one.name && reason === one.reason))
+    .map(({ name, reason }) => ({ name: `${name} after the runbook`, reason }));
+  return { id: 'placements', title: 'Placements that were tried', blocks: { list: byReason([...before, ...after]) } };
+}
+
+function describeCase({ name, placement }: DrillOutcome): { name: string; reason: string }[] {
+  return placement ? [{ name, reason: [describePlacement(placement), ...describeUntried(placement)].join(' ') }] : [];
 }

@@ -1,10 +1,9 @@
 import { formatDuration } from '../../core/units.js';
 import { grouped } from '../../verdict/judge/events/grouped.js';
 import { blocksToMarkdown } from '../../verdict/report/document/markdown.js';
-import { coded, strong, type Block, type Row, type Section } from '../../verdict/report/document/model.js';
-import type { AuditResult, Runbook, RunbookFix, RunbookStep } from '../result.js';
+import { coded, strong, type Block, type Row, type Section, type Span } from '../../verdict/report/document/model.js';
+import type { AuditResult, Runbook, RunbookFix, RunbookStep, ObjectiveOutcome } from '../result.js';
 import type { RehearsalOutcome } from '../runbook/rehearsal.js';
-import { comparisonOf } from './comparison.js';
 import {
   codedRows,
   describeAudit,
@@ -14,6 +13,13 @@ import {
   qualify,
   sentence,
   termsOf,
+  describeDrill,
+  describeState,
+  DRILL_TONES,
+  formatDrillState,
+  linkToRuns,
+  nameOfObjective,
+  OBJECTIVE_STATES,
 } from './words.js';
 import { RUNBOOK_SCRIPT } from '../rehearsal/script/site.js';
 
@@ -151,4 +157,38 @@ function noteOf({ state, outageMs = 0 }: RunbookStep, { run }: Runbook): string 
   if (state === 'failed') return 'This step failed on the twin.';
   if (state === 'not-tried' && run !== null) return 'Not tried.';
   return outageMs > 0 ? `On the twin, writes were down for ${formatDuration(outageMs)}.` : '';
+}
+
+/** Each objective before and after a runbook that was rehearsed, and the drills that ran again for it. */
+function comparisonOf({ objectives, runbook }: AuditResult): Block {
+  const compared = objectives.flatMap(({ after, ...now }) => (after ? { name: nameOfObjective(now), now, after } : []));
+  const cells = compared.map(({ name, now, after }) => [name, formatState(now), formatState(after)]);
+  const rows = compared.map(({ name, now, after }): Row => [
+    name,
+    { text: ['now ', formatState({ ...now, reason: undefined }), '; after it ', formatState(after)] },
+  ]);
+  const drills = (runbook?.repeated ?? []).map((drill) => [
+    linkToRuns(drill),
+    { text: formatDrillState(drill.state), tone: DRILL_TONES[drill.state] ?? 'inconclusive' },
+    describeDrill(drill),
+  ]);
+  return [
+    {
+      only: ['html', 'markdown'],
+      blocks: { columns: [{ title: 'objective', whole: true }, 'now', 'after the runbook'], cells },
+    },
+    // A terminal cuts a wide table off.
+    { only: ['terminal'], blocks: { rows } },
+    {
+      title: `The drills that ran again (${drills.length})`,
+      foldedIn: ['html', 'markdown', 'terminal'],
+      blocks: { columns: [{ title: 'drill', whole: true }, { title: '', whole: true }, 'measured'], cells: drills },
+    },
+  ];
+}
+
+function formatState(objective: NonNullable<ObjectiveOutcome['after']>): Span {
+  const { label, tone } = OBJECTIVE_STATES[objective.state];
+  const note = describeState(objective);
+  return { text: [{ text: label, tone }, note && `${objective.except === undefined ? ':' : ''} ${note}`] };
 }

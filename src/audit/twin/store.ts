@@ -7,7 +7,7 @@ import { writeWhole } from '../../commands/campaign/store.js';
 import { packageVersion } from '../../core/paths.js';
 import { wallNow } from '../../core/clock.js';
 import { encodeLossless } from '../../core/user-text.js';
-import { UsageError } from '../../core/errors.js';
+import { UsageError, ChaosError } from '../../core/errors.js';
 import type { RunResult } from '../../verdict/judge/run-result.js';
 import { toHtml } from '../../verdict/report/document/html.js';
 import { toMarkdown } from '../../verdict/report/document/markdown.js';
@@ -19,7 +19,10 @@ import { auditPage } from '../report/page.js';
 import { renderRunbook, renderScript } from '../report/runbook.js';
 import type { AuditRequest, AuditCommand } from '../input/request.js';
 import type { AuditResult, Measure } from '../result.js';
-import { readRun } from './stored-runs.js';
+import { readHistory } from '../../history/read.js';
+import { writeScenario } from '../../run/output/write-file.js';
+import { loadScenarioFile } from '../../scenario/file/load.js';
+import { parseResult } from '../../verdict/report/run-index/parse.js';
 import { DRIFT_FILE, DRIFT_SCRIPT } from '../rehearsal/script/drift-step.js';
 import { RUNBOOK_PATCH, RUNBOOK_SCRIPT } from '../rehearsal/script/site.js';
 
@@ -181,4 +184,34 @@ function comparable(text: string): object {
 
 function formatHeader(): string {
   return `# Stored by patroni-chaos ${packageVersion()}\n`;
+}
+
+/**
+ * The result of a stored run; undefined if it left nothing to judge. Two kinds are judged from their history first, and
+ * get new reports: one that was killed, and one of a release that held its drills to less than `expect`.
+ */
+async function readRun(directory: string, expect: Scenario['expect']): Promise<RunResult | undefined> {
+  const file = (name: string): string => join(directory, name);
+  const parsed = existsSync(file('run.json')) ? parseResult(readFileSync(file('run.json'), 'utf8')) : undefined;
+  const stored = parsed && 'result' in parsed ? parsed.result : undefined;
+  if (stored && (stored.drill?.excused || !expect.drill)) return stored;
+  if (!existsSync(file('history.ndjson')) || !existsSync(file('scenario.yaml'))) return stored;
+  // Loaded here, since `audit --static` has no run to judge.
+  const { judge } = await import('../../verdict/judge/judge.js');
+  const { writeReports } = await import('../../run/output/reports.js');
+  try {
+    const events = await readHistory(file('history.ndjson'));
+    const scenario = { ...(await loadScenarioFile(file('scenario.yaml'), { hasRun: true })).scenario, expect };
+    const result = {
+      ...judge(scenario, events, packageVersion()),
+      ...(stored && { seed: stored.seed, startedAt: stored.startedAt }),
+    };
+    await writeScenario({ file }, scenario);
+    await writeReports({ file }, result, events);
+    return result;
+  } catch (error) {
+    // A kill can come before the first whole line of either file.
+    if (error instanceof ChaosError && error.code !== 'REPORT_WRITE') return stored;
+    throw error;
+  }
 }

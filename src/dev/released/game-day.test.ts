@@ -12,7 +12,7 @@ import { chooseDrills, standardOf } from '../../audit/plan/plan.js';
 import { readRequest } from '../../audit/input/request.js';
 import type { AuditResult } from '../../audit/result.js';
 import { AuditStore } from '../../audit/twin/store.js';
-import { realDrills } from '../../audit/game-day/drills.js';
+import { realDrills } from '../../audit/game-day/plan.js';
 import { findLast } from '../../audit/game-day/record.js';
 import { loadStackFile } from '../../scenario/file/stack-file.js';
 import { storedJson, storedPath } from './releases.js';
