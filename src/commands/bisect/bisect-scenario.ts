@@ -9,8 +9,8 @@ import { withLocalExecutor } from '../../run/jobs/local.js';
 import { prepareJob, type JobChoices } from '../../run/jobs/prepare.js';
 import { describeRepeats } from '../../run/jobs/repeats.js';
 import { runImageNeeds } from '../../run/stack/image-needs.js';
-import { bisect, type Bisection, type RunCommit } from './bisect.js';
-import { formatBisection } from './format.js';
+import { bisect, type Bisection, type RunCommit, type Tested } from './bisect.js';
+import { formatTally } from './sequential.js';
 import { GitSearch } from './git-search.js';
 import { parseRequest } from '../request/request.js';
 import { resolveChoices } from '../request/choices.js';
@@ -54,4 +54,30 @@ export async function bisectScenario(
     await writeWhole(file, text);
     return { bisection, text, file };
   });
+}
+
+/** The result of a bisection as text: the commit, the rate on both sides, and each tested commit in order. */
+function formatBisection({ found, isFix, tested, sides, log }: Bisection): string {
+  const [only] = found;
+  const did = isFix ? 'fixed it' : 'introduced it';
+  const head =
+    found.length === 1 && only
+      ? [`This commit ${did}:`, `  ${only.subject}`, `  ${only.commit}`]
+      : [`One of these ${found.length} commits ${did}:`, ...found.map(({ subject }) => `  ${subject}`)];
+  return [
+    ...head,
+    '',
+    `With the bug ${formatTally(sides.bad)}, without it ${formatTally(sides.good)}.`,
+    '',
+    'Tested, in this order:',
+    ...tested.map(testedLine),
+    '',
+    'For `git bisect replay`:',
+    log,
+    '',
+  ].join('\n');
+}
+
+function testedLine({ subject, tally, verdict }: Tested): string {
+  return `  ${(verdict ?? 'skipped').padEnd(8)}${formatTally(tally).padEnd(22)}${subject}`;
 }

@@ -7,7 +7,7 @@ import { loadProfile } from '../../cluster/topology/profile.js';
 import { loadTopology } from '../../cluster/topology/topology.js';
 import { SETTING_ROWS } from '../../cluster/components/settings-table.js';
 import { formatBytes } from '../../core/units.js';
-import { parseMatrixValue } from '../request/matrix-value.js';
+import { parseMatrixValue } from '../request/matrix-option.js';
 import { alignCells, matrixAsText, matrixFromText, parseMatrix, planCells } from './matrix.js';
 
 let context: StackContext;

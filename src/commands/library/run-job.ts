@@ -9,7 +9,12 @@ import { prepareEngine } from '../../run/stack/prepare-engine.js';
 import type { Scenario } from '../../scenario/file/schema.js';
 import type { Request } from '../request/request.js';
 import { reserveSlot } from './cluster-slot.js';
-import { makeReady } from './make-ready.js';
+import { stateDirectory } from '../../core/paths.js';
+import { connectEngine } from '../../infra/docker/engine.js';
+import { readHost } from '../../infra/setup/host.js';
+import { withLock } from '../../core/machine-lock.js';
+import { setupSteps } from '../../infra/setup/setup.js';
+import { firstError, StepFlow, type StepLogger } from '../../infra/setup/setup-flow.js';
 import type { RunScenarioOptions } from './options.js';
 import type { RunOutcome } from './outcome.js';
 import { startReaper } from './reaper.js';
@@ -22,6 +27,13 @@ export type CallOptions = Pick<RunScenarioOptions, 'out' | 'seed' | 'signal' | '
 
 /** Makes a job. On a user's cluster it is called again with that cluster's stack. */
 export type JobFactory = (place: Pick<Job, 'out' | 'seed'>, userStack?: Scenario['stack']) => Promise<Job>;
+
+interface ReadyOptions {
+  /** Whether to allow installing packages and starting an engine. Images are pulled and built in any case. */
+  install: boolean;
+  log: (line: string) => void;
+  signal: AbortSignal;
+}
 
 const ignore = (): void => undefined;
 
@@ -63,4 +75,23 @@ export async function runJob(
     for (const dismiss of reapers) dismiss();
     await Promise.resolve(shared ? undefined : executor?.close()).finally(release);
   }
+}
+
+/**
+ * Makes sure that the engine and the images are there.
+ * @throws EnvironmentError for the first thing that is missing and may not or cannot be installed, with a hint.
+ */
+async function makeReady({ install, log, signal }: ReadyOptions): Promise<void> {
+  // Set-up would start an installed engine. A test suite that did not ask for that gets an error instead.
+  if (!install) await connectEngine();
+  const host = readHost();
+  const steps = setupSteps({ ...host, mayInstall: install && host.mayInstall }, stateDirectory(), signal);
+  const loggerOf = (name: string): StepLogger => ({
+    info: (line) => log(`${name}: ${line}`),
+    debug: (line) => log(line),
+  });
+  const onWait = () => log('another set-up is running; waiting for it');
+  const results = await withLock('setup', onWait, () => new StepFlow(steps, { dry: false }).runAll(loggerOf));
+  const failed = firstError(results);
+  if (failed) throw failed;
 }

@@ -8,7 +8,8 @@ import { checkScenario, type StackContext } from '../../scenario/file/check.js';
 import { loadProfile } from '../../cluster/topology/profile.js';
 import { resolveStack } from '../../cluster/topology/resolve-stack.js';
 import { topologyOf } from '../../cluster/topology/topology.js';
-import { awaitRouted } from './await-routed.js';
+import { timeout } from '../../core/timeouts.js';
+import { waitFor, WaitTimeout, type Seen } from '../../core/wait.js';
 import { clusterScenario } from './cluster-scenario.js';
 import type { ClusterOptions, TestCluster } from './cluster.js';
 import { connectionStringsOf } from './connection-strings.js';
@@ -160,4 +161,19 @@ function requireReached(events: HistoryEvent[]): HistoryEvent[] {
   if (!missed) return events;
   const message = `waited ${formatDuration(missed.t - missed.fromMs)} for "${missed.what}", last saw: ${missed.saw}`;
   throw new EnvironmentError(message, { code: 'WAIT_TIMEOUT' });
+}
+
+/**
+ * Waits until no proxy sends new sessions to the old leader. HAProxy takes the new one in before it drops the old one,
+ * so a test's next query could reach either. A proxy that keeps the old leader is the test's to find, and no error here.
+ */
+export async function awaitRouted({ view, signal }: Pick<RunState, 'view' | 'signal'>): Promise<void> {
+  const what = 'the proxies to drop the old leader';
+  const look = (): Seen<undefined> =>
+    view.isRoutedToOldLeader ? { done: false, saw: 'it is up' } : { done: true, value: undefined };
+  try {
+    await waitFor(look, { what, timeoutMs: timeout('proxiesReady'), intervalMs: 50, signal });
+  } catch (error) {
+    if (!(error instanceof WaitTimeout)) throw error;
+  }
 }

@@ -1,4 +1,6 @@
 import { EventEmitter, on } from 'node:events';
+import { stringify } from 'yaml';
+import { z } from 'zod';
 import { Duration } from '../../core/duration.js';
 import { UsageError } from '../../core/errors.js';
 import { requireCapabilities } from '../../scenario/faults/capabilities.js';
@@ -6,11 +8,15 @@ import { COMMIT_LOOP, type CommitLoop } from '../../scenario/faults/commits/lose
 import type { HistoryEvent } from '../../history/events.js';
 import type { RunState } from '../../run/run-state.js';
 import { writeScenario } from '../../run/output/write-file.js';
-import type { StackContext } from '../../scenario/file/check.js';
-import type { Step } from '../../scenario/file/schema.js';
+import { type StackContext, checkScenario, type Issue } from '../../scenario/file/check.js';
+import { type Step, scenarioSchema, type Scenario } from '../../scenario/file/schema.js';
 import { isFault, singleSteps } from '../../scenario/file/steps.js';
 import type { StepInput } from './cluster.js';
-import { issuesOfNext, nextStep } from './next-step.js';
+import { explain } from '../../core/yaml/explain.js';
+import { YamlSource } from '../../core/yaml/source.js';
+import { versionIssues } from '../../scenario/file/checks/versions.js';
+import { withImpliedAddOns } from '../../scenario/file/implied-add-ons.js';
+import { stepVariant } from '../../scenario/file/step-variant.js';
 
 interface Request {
   /** Called when it is the request's turn. Null: there is nothing to do. */
@@ -20,6 +26,8 @@ interface Request {
 }
 
 const waitOf = (seconds: number): Step => ({ wait: new Duration(seconds * 1000, `${seconds}s`) });
+
+const schema = z.object({ steps: scenarioSchema.shape.steps });
 
 /** Hands the caller's steps to a run, and stores each in the run's scenario before it begins. */
 export class StepQueue implements AsyncIterable<Step> {
@@ -113,4 +121,39 @@ export class StepQueue implements AsyncIterable<Step> {
       this.emitter.emit('request', { prepare, resolve, reject } satisfies Request);
     }).finally(() => (this.open -= 1));
   }
+}
+
+/** Parses a step, and checks it as the next one of a running scenario. @throws UsageError `STEP_INVALID` */
+function nextStep(input: StepInput, scenario: Scenario, context: StackContext): Step {
+  const source = new YamlSource('step', stringify({ steps: [input] }));
+  const { data, error } = schema.safeParse(source.value);
+  const step = data?.steps[0];
+  const problems = step
+    ? issuesOfNext(step, scenario, context)
+    : explain(error?.issues ?? [], source, { schema, variantOf: stepVariant });
+  if (step && problems.length === 0) return step;
+  const lines = problems.map(({ message }) => `${JSON.stringify(input)}: ${message}`);
+  throw new UsageError(lines.join('\n'), { code: 'STEP_INVALID' });
+}
+
+/** Why a step cannot come next. Expectations are left out, since later steps may still meet them. */
+function issuesOfNext(step: Step, scenario: Scenario, context: StackContext): Issue[] {
+  const longer = { ...scenario, steps: [...scenario.steps, step] };
+  const missing = missingAddOns(longer);
+  if (missing.length > 0) return missing;
+  const issues = [...checkScenario(longer, context), ...versionIssues(longer, context, true)];
+  return issues.filter(({ path }) => path[0] !== 'expect');
+}
+
+/**
+ * A scenario gets the add-ons of its faults by itself. A stack that is already up cannot. Without `dynamicDefaults`
+ * most changes work all the same, and `configure` names those that do not.
+ */
+function missingAddOns(scenario: Scenario): Issue[] {
+  return Object.entries(withImpliedAddOns(scenario))
+    .filter(([key]) => !(key in scenario.stack) && key !== 'dynamicDefaults')
+    .map(([key, value]) => ({
+      path: ['stack', key],
+      message: `expected a cluster that was started with ${key}: ${JSON.stringify(value)} in its stack, got none`,
+    }));
 }

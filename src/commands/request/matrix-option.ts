@@ -1,11 +1,11 @@
-import { SETTINGS } from '../../cluster/components/settings-table.js';
+import { SETTINGS, HAPROXY_TIME, type Setting } from '../../cluster/components/settings-table.js';
 import { SETTING_NAMES, settingLabel, settingsSchema, type SettingName } from '../../cluster/components/settings.js';
 import { describeOrigins, parseOrigin, PROGRAMS } from '../../cluster/topology/origins.js';
 import { REPLICATION_MODES } from '../../cluster/topology/replication-modes.js';
 import { UsageError } from '../../core/errors.js';
 import { didYouMean } from '../../core/nearest.js';
 import type { Choices } from '../../scenario/file/to-run.js';
-import { parseMatrixValue, type MatrixValue } from './matrix-value.js';
+import { parseDuration } from '../../core/units.js';
 
 /** The programs whose releases `--matrix` compares. */
 export const MATRIX_PROGRAMS = ['patroni', 'postgresql'] as const;
@@ -16,6 +16,16 @@ type WholeName = (typeof WHOLE_NAMES)[number];
 
 /** A value for each of those that a matrix has. */
 export type Configuration = Partial<Record<WholeName, MatrixValue>>;
+
+type MatrixValue = string | number | boolean;
+
+/** The words that reports print in place of a value. */
+const WORDS: readonly { unit: Setting['unit']; word: string; value: MatrixValue }[] = [
+  { unit: 'toggle', word: 'on', value: true },
+  { unit: 'toggle', word: 'off', value: false },
+  { unit: 'bytes', word: 'off', value: -1 },
+  { unit: 'text', word: 'none', value: '' },
+];
 
 export function isWhole({ name }: { name: string }): boolean {
   return WHOLE_NAMES.some((one) => one === name);
@@ -119,4 +129,30 @@ function parseWhole(name: WholeName, texts: string[], addProblem: (problem: stri
   if (new Set(texts).size < texts.length)
     addProblem(`${name}=${texts.join(',')}: expected different values, got one twice`);
   return { name, values: texts, labels: texts };
+}
+
+/** Reads a value as scenario files write it or as reports print it. Its label names it, and reads as the same value. */
+export function parseMatrixValue(text: string, unit: Setting['unit']): { value: MatrixValue; label: string } {
+  const word = unit === 'toggle' ? text.replace(/^yes$/i, 'on').replace(/^no$/i, 'off') : text;
+  const known = WORDS.find((one) => one.unit === unit && one.word === word.toLowerCase());
+  if (known) return { value: known.value, label: known.word };
+  const value = parseTime(text, unit) ?? parseLiteral(text);
+  return { value, label: String(value) };
+}
+
+/** Converts "0.5 s" to the setting's own notation; null if the text or the setting is no time. */
+function parseTime(text: string, unit: Setting['unit']): MatrixValue | null {
+  const parsedMs = parseDuration(text);
+  if (parsedMs === null) return null;
+  // 1.001 × 1000 is no whole number in floating point.
+  const ms = Number(parsedMs.toFixed(6));
+  if (unit === 's') return ms / 1000;
+  if (unit === 'ms') return ms;
+  if (unit !== 'haproxy-time' || HAPROXY_TIME.test(text)) return null;
+  return ms % 1000 === 0 ? `${ms / 1000}s` : `${ms}ms`;
+}
+
+function parseLiteral(text: string): MatrixValue {
+  if (/^(true|false)$/i.test(text)) return /^t/i.test(text);
+  return /^-?\d+(\.\d+)?$/.test(text) ? Number(text) : text;
 }

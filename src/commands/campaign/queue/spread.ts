@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { Cleanup } from '../../../core/cleanup.js';
-import { connectEngine } from '../../../infra/docker/engine.js';
-import { parseQueueUrl, type QueueAddress } from './address.js';
+import { connectEngine, type Engine } from '../../../infra/docker/engine.js';
+import { parseQueueUrl, type QueueAddress, urlForSwarm } from './address.js';
 import { buildId } from './build-id.js';
 import { collectRounds, type Spread } from './collect.js';
 import { abandonedRuns, removeAbandoned } from './coordinators.js';
@@ -12,7 +12,11 @@ import { RoundQueue } from './round-queue.js';
 import { formatCount } from '../../../verdict/report/format.js';
 import { provideImages, type ImageNeeds } from '../../../infra/setup/stack-images.js';
 import { sweep } from '../../../run/stack/prepare-engine.js';
-import { startInSwarm } from './spread-swarm.js';
+import { EnvironmentError } from '../../../core/errors.js';
+import { imageName } from '../../../infra/images/build-context.js';
+import { ensureWorkerImage } from '../../../infra/images/swarm-images.js';
+import { startSwarmWorkers } from './swarm-workers.js';
+import { passwordFor } from '../../../core/libpq/connection.js';
 import type { SpreadOptions } from '../../request/parts.js';
 
 export interface SpreadContext {
@@ -24,6 +28,13 @@ export interface SpreadContext {
 
 /** Has the missing rounds of campaigns run, and takes their results. @throws as collectRounds */
 export type Collect = (spread: readonly Spread[]) => Promise<void>;
+
+interface SwarmStart extends SpreadContext {
+  /** The queue, if it was given. */
+  given: QueueAddress | null;
+  flags: readonly string[];
+  cleanup: Cleanup;
+}
 
 /**
  * Calls `use` with workers that wait for rounds, and ends those that it started afterwards.
@@ -92,4 +103,29 @@ async function openShared(
   const removed = await removeAbandoned(queue, () => abandonedRuns(address), { signal });
   if (removed > 0) log(`removed from the queue what a killed command had left: ${formatCount(removed, 'run')}`);
   return queue;
+}
+
+/**
+ * Starts workers on all nodes of the Swarm that the engine manages, and a queue that they reach if none was given.
+ * @throws EnvironmentError `NO_SWARM`, or as startQueueServer and startSwarmWorkers
+ */
+async function startInSwarm(engine: Engine, { needs, given, flags, cleanup, signal, log }: SwarmStart) {
+  const host = swarmAddressOf(engine);
+  const { ready, tag } = await provideImages(engine, needs, { log, signal });
+  const worker = await ensureWorkerImage(engine, { log, signal });
+  const address = given ?? (await startQueueServer(engine, cleanup, signal, { host, bindAddress: host }));
+  const images = [worker, ...ready.map((target) => imageName(target, tag))];
+  const queue = { url: urlForSwarm(address), password: passwordFor(address.connection, address.connection.hosts[0]) };
+  return { address, checkWorkers: await startSwarmWorkers(engine, { images, queue, flags }, cleanup, log) };
+}
+
+function swarmAddressOf({ swarmAddress, url, product, isRootless }: Engine): string {
+  if (swarmAddress !== null) return swarmAddress;
+  throw new EnvironmentError(`the engine at ${url} manages no Swarm`, {
+    code: 'NO_SWARM',
+    hint:
+      product === 'Podman' || isRootless
+        ? 'A Swarm needs Docker as root. Set DOCKER_HOST to a manager, or use --workers without --swarm.'
+        : 'Run "docker swarm init" there, or set DOCKER_HOST to a manager. To try it here: patroni-chaos swarm',
+  });
 }

@@ -1,11 +1,11 @@
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
-import type { HostFacts } from '../campaign.js';
+import type { HostFacts, Campaign, Round } from '../campaign.js';
 import { planStored } from '../plan.js';
 import { roundFrom, roundJob, type RoundContext } from '../round-job.js';
 import { CampaignStore } from '../store.js';
-import { asChaosError, messageOf } from '../../../core/errors.js';
+import { asChaosError, messageOf, BaselineError, NotPossibleError, type ChaosError } from '../../../core/errors.js';
 import { timeout } from '../../../core/timeouts.js';
 import { sleep, waitFor } from '../../../core/wait.js';
 import type { Engine } from '../../../infra/docker/engine.js';
@@ -18,7 +18,7 @@ import { loadScenarioFile } from '../../../scenario/file/load.js';
 import { provideImages } from '../../../infra/setup/stack-images.js';
 import { runImageNeeds } from '../../../run/stack/image-needs.js';
 import { isForOneHost, type QueueAddress } from './address.js';
-import { afterNoResult, afterRound, errorsInARow, isOfOneRound, type AfterRound } from './after-round.js';
+import { countsForRoutes } from '../route-analysis.js';
 import { holdRound } from './hold.js';
 import { measureHost } from './measure-host.js';
 import type { RoundQueue, Task } from './round-queue.js';
@@ -47,6 +47,10 @@ const IDLE_STACK_MS = 10_000;
 const RESTART_MS = 180_000;
 /** Rounds in a row that could not be run: this host is not able to. */
 const MOST_ERRORS = 3;
+/** A round that could not begin is offered to other workers this often. */
+const MOST_RETURNS = 2;
+/** After a round that could not be run or measured here, so that hosts which can get the next ones. */
+const REST_MS = 30_000;
 /** A job that must not share a stack says so in its scenario. */
 const SHARING = { reuseStacks: true };
 
@@ -56,6 +60,17 @@ interface Joined extends RoundContext, StoredCampaign {
   images: StackImages;
   /** What this host has measured of itself; absent before, and where there is nothing to compare. */
   hostFacts?: HostFacts | undefined;
+}
+
+/** What a worker does after a round. */
+interface AfterRound {
+  /** The error that the round ended with. */
+  failure: ChaosError | null;
+  /** Another worker runs it: this host may be the cause. */
+  isGivenBack: boolean;
+  /** It counts among the errors after which a worker ends. */
+  isOfHost: boolean;
+  restMs: number;
 }
 
 /**
@@ -217,4 +232,36 @@ async function send(what: () => Promise<void>, signal: AbortSignal): Promise<voi
     return { done: true as const, value: undefined };
   };
   await waitFor(attempt, { what: 'the queue', timeoutMs: timeout('queueBack'), intervalMs: LOOK_MS, signal });
+}
+
+/** Whether an error says nothing of the next round: a scenario that is skipped or inconclusive. */
+function isOfOneRound(failure: ChaosError): boolean {
+  return failure instanceof NotPossibleError || failure instanceof BaselineError;
+}
+
+/** What follows from a round that was run to its end, or to an error. Either is its result. */
+export function afterRound(
+  failure: ChaosError | null,
+  round: Pick<Round, 'leftOut'>,
+  { runs }: Pick<Campaign, 'runs'>,
+): AfterRound {
+  // Single jobs differ in their scenarios: the error of one says nothing of the next.
+  const isOfHost = runs > 1 && failure !== null && !isOfOneRound(failure);
+  const isUnmeasured = runs > 1 && !countsForRoutes(round);
+  return { failure, isGivenBack: false, isOfHost, restMs: isUnmeasured ? REST_MS : 0 };
+}
+
+/**
+ * What follows from an error that left no result, as where no image was built. A round that is not given back has failed
+ * for all workers: `isOwn`, that this one has given it back before, proves nothing about others.
+ */
+export function afterNoResult(failure: ChaosError, { retries }: Pick<Task, 'retries'>, isOwn: boolean): AfterRound {
+  const isGivenBack = retries < MOST_RETURNS || isOwn;
+  return { failure, isGivenBack, isOfHost: !isOfOneRound(failure), restMs: REST_MS };
+}
+
+/** The errors of this host in a row, after another round. That of a single job neither counts nor resets them. */
+export function errorsInARow(before: number, { failure, isOfHost }: Pick<AfterRound, 'failure' | 'isOfHost'>): number {
+  if (isOfHost) return before + 1;
+  return failure === null || isOfOneRound(failure) ? 0 : before;
 }

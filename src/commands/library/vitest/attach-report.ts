@@ -1,8 +1,8 @@
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import type { TestContext } from 'vitest';
-import { withLinksInto } from '../attachment.js';
 import type { RunOutcome } from '../outcome.js';
 
 /** Gives a test the verdict as an annotation, and the page as an attachment. */
@@ -21,4 +21,10 @@ export async function attachReport(
   } finally {
     await rm(own, { recursive: true, force: true });
   }
+}
+
+/** A report for use outside its folder: links to the files beside it become links to those files' full paths. */
+export function withLinksInto(directory: string, page: string): string {
+  const target = pathToFileURL(`${resolve(directory)}/`).href;
+  return page.replace(/href="(?!#|[a-z]+:)([^"]+)"/g, (_all, path: string) => `href="${target}${path}"`);
 }

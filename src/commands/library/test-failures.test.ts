@@ -1,6 +1,6 @@
 import { EventEmitter } from 'node:events';
 import { expect, it, vi } from 'vitest';
-import { watchUncaught } from './uncaught-errors.js';
+import { watchUncaught } from './test-failures.js';
 
 it("sees each rejection until it is stopped, and the runner's listener stays the only one", async () => {
   const [source, report, counts] = [new EventEmitter(), vi.fn(), new Set<number>()];

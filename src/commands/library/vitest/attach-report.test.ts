@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { withLinksInto } from './attachment.js';
+import { withLinksInto } from './attach-report.js';
 
 it('points links at the files beside the report, and leaves those in the page and to other sites', () => {
   const page =
