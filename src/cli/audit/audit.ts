@@ -12,7 +12,7 @@ import { isSpread } from '../../commands/campaign/queue/spread-options.js';
 import { resumeCommand } from '../../commands/campaign/resume.js';
 import { wallNow } from '../../core/clock.js';
 import { shownPath } from '../../core/shown-path.js';
-import { readCapacity } from '../../infra/docker/capacity.js';
+import { readCapacity, countStacks, type Capacity } from '../../infra/docker/capacity.js';
 import { withDataChoices } from '../../scenario/file/data-files.js';
 import { withDumpNeeds } from '../../scenario/file/dumps/dump-needs.js';
 import { hasData } from '../../scenario/file/data.js';
@@ -22,7 +22,7 @@ import type { CommandResult } from '../scenarios/list.js';
 import { log } from '../run/run-progress.js';
 import { addAnswers } from '../../deployment/input/answers.js';
 import { type AuditCommandOptions, requestOf } from './request.js';
-import { twinsAtOnce } from './twins-at-once.js';
+import { wayOf } from '../../cluster/topology/programs/way.js';
 import { printFileList } from './file-list.js';
 import { checkOutputs, listenerOf, endAudit } from './output.js';
 import { findSubstitutes } from '../../deployment/input/substitutes.js';
@@ -92,4 +92,13 @@ async function storeFor(
     store: await AuditStore.create(basename(parent) === 'audit' ? dirname(parent) : out, { ...request, startedAt }),
     startedAt,
   };
+}
+
+/**
+ * How many twins the engine carries. One that waits for its key to expire needs little of a core. With TLS and
+ * several proxies it needs most of one, since each health check is a handshake.
+ */
+export function twinsAtOnce(stack: Pick<Stack, 'tls' | 'programs'>, capacity: Capacity): number {
+  const isHeavy = Boolean(stack.tls) && wayOf(stack).proxies.length > 1;
+  return countStacks(capacity, (cores) => (isHeavy ? cores : cores + 1));
 }

@@ -1,8 +1,8 @@
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import { SOURCE_FILES } from '../options/options.js';
 import { addSshOptions } from '../options/ssh-options.js';
 import { addKubeOptions } from '../options/kube-options.js';
-import { addFactOptions } from './fact-options.js';
+import { parseExtraVars, parseNodes, parseWatchdog } from '../../deployment/input/parse-facts.js';
 
 const OTHER_SOURCES = [...SOURCE_FILES, 'stack', 'compose'];
 
@@ -15,4 +15,20 @@ export function addHostSources(command: Command): Command {
   );
   command.options.find((option) => option.name() === 'ssh')?.conflicts(OTHER_SOURCES);
   return addKubeOptions(command, 'read what is in force in these pods, and change nothing there', OTHER_SOURCES);
+}
+
+/** `conflicts` are the sources that take no files. */
+function addFactOptions(command: Command, conflicts: readonly string[]): Command {
+  const option = (flags: string, description: string): Option =>
+    new Option(flags, description).conflicts([...conflicts]);
+  return command
+    .addOption(option('--nodes <n>', 'the number of nodes, where the files do not tell').argParser(parseNodes))
+    .addOption(
+      option('--watchdog <present|absent>', 'whether Patroni can open a watchdog device').argParser(parseWatchdog),
+    )
+    .addOption(
+      option('--extra-vars <name=value>', 'a variable or fact of Ansible; it is stored, so give no secret').argParser(
+        parseExtraVars,
+      ),
+    );
 }

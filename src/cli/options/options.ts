@@ -3,7 +3,7 @@ import { parseDuration } from '../../core/units.js';
 import { REPLICATION_MODES } from '../../cluster/topology/replication-modes.js';
 import { PATRONI_SOURCE_OPTION, SUITE_OPTION, VERSIONS_OPTION } from './package-options.js';
 import { addDataOptions } from './data-options.js';
-import { viaOption } from './via-option.js';
+import { parseVia } from '../../cluster/components/via.js';
 import { NOT_ON_PROJECTS } from '../../commands/request/parts.js';
 import { addConfigOptions } from './config-options.js';
 
@@ -198,4 +198,17 @@ export function lengthOrZero(refusal: string): (text: string) => number {
     if (ms === null) throw new InvalidArgumentError(refusal);
     return ms;
   };
+}
+
+/** Its value is the texts as they were given: that for writes, then that for reads. */
+function viaOption(): Option {
+  return new Option(
+    '--via <host:port>',
+    'the endpoint that your applications connect to, or its URL with their user; ' +
+      "give a second one for reads (with configuration files: a port or a listener's name)",
+  ).argParser((text: string, before: readonly string[] | undefined) => {
+    if (!parseVia(text)) throw new InvalidArgumentError("Expected HOST:PORT, a port, or a listener's name.");
+    if (before?.length === 2) throw new InvalidArgumentError('Expected it at most twice: for writes, then for reads.');
+    return [...(before ?? []), text];
+  });
 }

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { listCommand, type CommandResult, type ListOptions } from './list.js';
-import type { ListedTopology } from './list-topologies.js';
+import { listCommand, type CommandResult, type ListOptions, type ListedTopology } from './list.js';
 import { loadScenarios, scenarioFiles } from '../../scenario/file/find.js';
 import { SCENARIO_BY_DRILL } from '../../scenario/file/suggest.js';
 
