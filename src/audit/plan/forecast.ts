@@ -91,13 +91,14 @@ export function addForecast(objective: ObjectiveOutcome, plan: Plan): ObjectiveO
   const { name } = objective;
   const risks = listRisksTo(name, plan);
   const certain = risks.filter(({ isCertain }) => isCertain);
-  const restsOnService = name === 'rto' && Object.values(plan.input.stack.layout?.nodes ?? {}).some(({ pod }) => pod);
-  const isOpen = risks.length > 0 || restsOnService || isOpenWithoutDrills(objective);
+  const restsOnKubeService =
+    name === 'rto' && Object.values(plan.input.stack.layout?.nodes ?? {}).some(({ pod }) => pod);
+  const isOpen = risks.length > 0 || restsOnKubeService || isOpenWithoutDrills(objective);
   const forecast: ObjectiveForecast = {
     state: certain.length > 0 ? 'missed' : isOpen ? 'unknown' : 'met',
     rules: [...new Set((certain.length > 0 ? certain : risks).map(({ warning }) => warning.about))],
     drills: [...new Set(certain.flatMap(({ drill }) => drill ?? []))],
-    ...(restsOnService && { reason: 'a Service ends no session with a pod that has fallen silent' }),
+    ...(restsOnKubeService && { reason: 'a Service ends no session with a pod that has fallen silent' }),
   };
   return { ...objective, forecast };
 }

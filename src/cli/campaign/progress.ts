@@ -13,7 +13,7 @@ import { duration, formatCount, roughly } from '../../verdict/report/format.js';
 import { noPlan } from '../../verdict/report/live.js';
 import { fitMessage } from '../messages.js';
 import { Progress, progressLine } from '../progress.js';
-import { log, notifyOfChanges } from '../run/run-progress.js';
+import { log, logConfigSummaries } from '../run/run-progress.js';
 import { openScreen } from '../run/screen.js';
 
 /** Says how long the missing rounds will take. Workers of a queue come and go, so for them it gives machine time. */
@@ -46,7 +46,7 @@ export function makeReporter(options: CampaignCommandOptions, { campaign, cells 
   const progress = new Progress(runs * cells.length, options, done);
   const each = formatCount(runs, 'round');
   const all = cells.length > 1 ? `${cells.length} combinations of settings, ${each} each` : each;
-  notifyOfChanges(cells);
+  logConfigSummaries(cells);
   log(`${scenario}: ${title}, ${all}${done > 0 ? `, ${done} of them made before` : ''}`);
   return {
     openView: ({ cell, plan }) =>

@@ -58,7 +58,7 @@ export interface UpCommandOptions extends WrittenPackages, Pick<StackOptions, 'c
 }
 
 /**
- * Brings up a stack and leaves it running; prints how to reach it. A port that only one service has is published under
+ * Brings up a stack and leaves it running; prints how to reach it. A port that only one node has is published under
  * its own number where that is free.
  */
 export async function upCommand(options: UpCommandOptions): Promise<CommandResult> {
@@ -168,7 +168,7 @@ export async function downCommand(options: { all: boolean }): Promise<CommandRes
   // Read before any journal is forgotten: a second process that cleans up has to wait for late resources too.
   const killed = runsKilledInBringUp(engine.place).filter((run) => reasonToLeave(run, options) === null);
   // First: workers take their stacks down.
-  const services = await sweepServices(engine, options);
+  const swarmServices = await sweepServices(engine, options);
   const inUse = (await listResources(engine.docker))
     .map(({ run }) => run)
     .filter((run) => listStackUsers(run).length > 0);
@@ -184,7 +184,7 @@ export async function downCommand(options: { all: boolean }): Promise<CommandRes
     const counts = `${containers.length} containers, ${networks.length} networks, ${volumes.length} volumes`;
     return `removed ${run.slice(0, 8)}: ${counts}`;
   });
-  const workers = services === 0 ? [] : ['removed the workers of a campaign from the Swarm'];
+  const workers = swarmServices === 0 ? [] : ['removed the workers of a campaign from the Swarm'];
   const lines = [...restored, ...workers, ...described];
   for (const left of await listResources(engine.docker)) {
     const obstacle = inUse.includes(left.run)

@@ -19,16 +19,16 @@ export function summarizeConfig(
   details: string,
   width = measureStderr(),
 ): string {
-  const changes = (stack.changes ?? []).filter(({ routine }) => !routine).map(migrateChange);
+  const differences = (stack.changes ?? []).filter(({ routine }) => !routine).map(migrateChange);
   const list = (label: string, items: readonly string[]): string[] => fitList(`  ${label}: `, items, width);
   const locate = ({ was, at }: Difference): string => (/:\d+$/.test(at) ? `${was} (${at})` : was);
   if (stack.project)
     return [
       `This run does not consider some of your configuration (see ${details}):`,
-      ...list('Lines', changes.map(locate)),
+      ...list('Lines', differences.map(locate)),
     ].join('\n');
   // What can change a result comes first.
-  const sorted = changes.toSorted((a, b) => Number(isHarmless(a)) - Number(isHarmless(b)));
+  const sorted = differences.toSorted((a, b) => Number(isHarmless(a)) - Number(isHarmless(b)));
   const isAssumed = ({ at, kind }: Difference): boolean => at === 'not known' || kind === 'assumed';
   const assumed = sorted.filter(isAssumed).map(({ was }) => was);
   const settings = userOptions?.set ? ` with ${userOptions.set.join(', ')}` : '';

@@ -45,7 +45,7 @@ export function progressOf(jobs: readonly Job[], options: SpreadOptions, verbose
 }
 
 /** Says once for each configuration of the user's what is tested, and what was assumed. */
-export function notifyOfChanges(jobs: readonly Pick<Job, 'scenario' | 'topology' | 'settings'>[]): void {
+export function logConfigSummaries(jobs: readonly Pick<Job, 'scenario' | 'topology' | 'settings'>[]): void {
   const own = jobs.filter(({ scenario }) => scenario.stack.changes?.some(({ routine }) => !routine));
   const byFile = new Map(own.toReversed().map((job) => [job.scenario.stack.file, job]));
   for (const job of [...byFile.values()].toReversed()) log(summarizeConfig(job.scenario, job, 'the report'));

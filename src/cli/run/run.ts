@@ -15,7 +15,7 @@ import { endWith } from '../ending.js';
 import { interruptible } from '../interrupt.js';
 import { exitCodeOf } from '../exit-code.js';
 import type { CommandResult } from '../scenarios/list.js';
-import { log, notifyOfChanges, progressOf } from './run-progress.js';
+import { log, logConfigSummaries, progressOf } from './run-progress.js';
 import { terminalWidth } from './screen.js';
 import { summaryOptions } from './summary-options.js';
 import { fitMessage } from '../messages.js';
@@ -87,7 +87,7 @@ async function runSelected(
     // Nothing resumes a run, and the command that repeats it has to work as it is printed.
     if (userStack?.project && request.target) userStack.project.options = request.target.options;
     const jobs = userStack ? await prepareJobs(selection, { ...choices, userStack }, log) : checked;
-    notifyOfChanges(jobs);
+    logConfigSummaries(jobs);
     const progress = progressOf(jobs, request.execution, options.verbose);
     await executor.runAll(jobs, {
       ...progress,
