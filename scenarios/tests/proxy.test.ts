@@ -5,7 +5,7 @@ import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { connectEngine } from '../../src/infra/docker/engine.js';
 import { ensureImages } from '../../src/infra/images/images.js';
 import { MIRROR_VARIABLE } from '../../src/infra/images/mirror.js';
-import { DEFAULT_SUITE } from '../../src/infra/images/packages.js';
+import { DEFAULT_SUITE } from '../../src/core/packages.js';
 import { baseImageName } from '../../src/infra/setup/base-image.js';
 import type { RunResult } from '../../src/verdict/judge/run-result.js';
 import { REPORTS, startCli } from './support/cli.js';

@@ -10,7 +10,7 @@ import {
   POSTGRESQL_IN,
   SUITES,
   type Suite,
-} from '../infra/images/packages.js';
+} from '../core/packages.js';
 import type { MemberIdentity } from '../cluster/components/patroni/discover.js';
 import type { Substitutes } from '../cluster/source/source.js';
 import type { Change, Difference } from '../cluster/topology/changes.js';

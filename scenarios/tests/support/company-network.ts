@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { connectEngine, type Engine } from '../../../src/infra/docker/engine.js';
 import { runHelper } from '../../../src/infra/docker/helper-container.js';
 import { newRunOwner, runLabelOf } from '../../../src/infra/docker/labels.js';
-import { DEFAULT_SUITE } from '../../../src/infra/images/packages.js';
+import { DEFAULT_SUITE } from '../../../src/core/packages.js';
 import { baseImageName } from '../../../src/infra/setup/base-image.js';
 import { createNetwork } from '../../../src/targets/stack/network.js';
 import { removeStack } from '../../../src/targets/stack/stack.js';

@@ -1,5 +1,5 @@
 import type { Bug } from '../../../src/dev/tables/track-record/record.js';
-import { SUITES, type Suite } from '../../../src/infra/images/packages.js';
+import { SUITES, type Suite } from '../../../src/core/packages.js';
 import { loadScenarios } from '../../../src/scenario/file/find.js';
 import { ofShard } from './suite.js';
 

@@ -11,7 +11,7 @@ import type { HttpEndpoint } from '../../core/http.js';
 import { shellQuoted, formatFlags } from '../../core/shell.js';
 import { connectEngine, type Engine } from '../../infra/docker/engine.js';
 import { ensureImages } from '../../infra/images/images.js';
-import type { Packages } from '../../infra/images/packages.js';
+import type { Packages } from '../../core/packages.js';
 import { stackImages } from '../../infra/setup/stack-images.js';
 import { checkHaproxy } from '../../deployment/sources/check-haproxy.js';
 import { findSources } from '../../deployment/sources/folder/find-sources.js';

@@ -1,6 +1,6 @@
 import { InvalidArgumentError, Option } from 'commander';
 import { oneOf } from '../../core/nearest.js';
-import { SUITES, type Packages } from '../../infra/images/packages.js';
+import { SUITES, type Packages } from '../../core/packages.js';
 import { describeOrigins, parseOrigin, PROGRAMS, resolveBinaries } from '../../cluster/topology/origins.js';
 import { parseRunning } from '../../deployment/input/parse-facts.js';
 

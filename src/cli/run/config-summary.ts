@@ -4,7 +4,7 @@ import { membersAt } from '../../cluster/components/sites.js';
 import { isHarmless, migrateChange, type Difference } from '../../cluster/topology/changes.js';
 import type { ResolvedStack } from '../../cluster/topology/resolve-stack.js';
 import { plural } from '../../core/units.js';
-import { findPatroniRelease, findPostgresqlMajor } from '../../infra/images/packages.js';
+import { findPatroniRelease, findPostgresqlMajor } from '../../core/packages.js';
 import type { Scenario } from '../../scenario/file/schema.js';
 import { clip } from '../../verdict/report/terminal/text.js';
 import { measureStderr } from '../messages.js';

@@ -10,7 +10,7 @@ import { parseStack } from '../../scenario/file/stack-file.js';
 import { topologyOf } from '../../cluster/topology/topology.js';
 import type { CommandResult } from './list.js';
 import { fitMessage } from '../messages.js';
-import { findOrigin, findPatroniRelease, findPostgresqlMajor, isRelease } from '../../infra/images/packages.js';
+import { findOrigin, findPatroniRelease, findPostgresqlMajor, isRelease } from '../../core/packages.js';
 import type { StackOptions } from '../../commands/request/parts.js';
 import { resolveChoices } from '../../commands/request/choices.js';
 import { loadToRun, type Choices } from '../../scenario/file/to-run.js';

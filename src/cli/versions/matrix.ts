@@ -6,7 +6,7 @@ import { runMatrix, type MatrixOptions } from '../../commands/campaign/suite-mat
 import { UsageError } from '../../core/errors.js';
 import { didYouMean } from '../../core/nearest.js';
 import { shownPath } from '../../core/shown-path.js';
-import { SUITES, type Suite } from '../../infra/images/packages.js';
+import { SUITES, type Suite } from '../../core/packages.js';
 import { matrixJson } from '../../verdict/report/suite-matrix/matrix.js';
 import { renderMatrixText } from '../../verdict/report/suite-matrix/terminal.js';
 import type { Job } from '../../run/jobs/job.js';

@@ -1,8 +1,11 @@
 import type { NodeRole } from './cluster.js';
 import type { DcsQuota } from './dcs.js';
-import { DCS_MODELS, isDcs } from './dcs-models.js';
+import { fillQuota, freeQuota } from './etcd/quota.js';
+
+/** Apart from dcs-registry.ts, so that an undo does not load the client library of every DCS. */
+const QUOTAS: Partial<Record<NodeRole, DcsQuota>> = { etcd: { fill: fillQuota, free: freeQuota } };
 
 /** Undefined for a role that is no DCS with a quota. */
 export function quotaOf(role: NodeRole | undefined): DcsQuota | undefined {
-  return role !== undefined && isDcs(role) ? DCS_MODELS[role].quota : undefined;
+  return role === undefined ? undefined : QUOTAS[role];
 }

@@ -87,14 +87,12 @@ export interface DcsModel {
   listConfigPaths?: (args: readonly string[]) => string[];
   /** Absent: our clients and stacks have neither TLS nor a login for it. */
   tls?: DcsTls;
-  /** Absent: it has no limit of its size. */
-  quota?: DcsQuota;
+  /** The variable of a member for the limit of its size, in bytes. Absent: it has no such limit. */
+  quotaVariable?: string;
 }
 
 /** How a DCS is taken to the limit of its size, and back. Both throw unless a write proves it. */
 export interface DcsQuota {
-  /** The variable of a member for the limit, in bytes. */
-  variable: string;
   fill: (node: StackNode, megabytes: number) => Promise<void>;
   free: (members: readonly StackNode[]) => Promise<void>;
 }

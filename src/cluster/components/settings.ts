@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { UsageError } from '../../core/errors.js';
-import type { Packages } from '../../infra/images/packages.js';
+import type { Packages } from '../../core/packages.js';
 import { SETTING_ROWS, SETTINGS, variableOf, type Setting, type SettingName } from './settings-table.js';
 
 type Shape = { [Name in SettingName]: (typeof SETTINGS)[Name]['schema'] };

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { stringify } from 'yaml';
 import { expect, it } from 'vitest';
-import { formatPackages, packagesOfRun } from '../../infra/images/packages.js';
+import { formatPackages, packagesOfRun } from '../../core/packages.js';
 import { scenarioFrom } from '../../scenario/file/load.js';
 import { parseStack } from '../../scenario/file/stack-file.js';
 import { defineOriginSchema, parseOrigin } from './origins.js';

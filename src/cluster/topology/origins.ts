@@ -14,7 +14,7 @@ import {
   type Origin,
   type Packages,
   type Suite,
-} from '../../infra/images/packages.js';
+} from '../../core/packages.js';
 import { DCS_MODELS, DCS_NAMES } from '../components/dcs-models.js';
 
 const IN_EVERY_SUITE: readonly string[] = [

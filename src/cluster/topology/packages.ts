@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { findPatroniRelease, DEFAULT_SUITE, SUITES, type Packages, type Suite } from '../../infra/images/packages.js';
+import { findPatroniRelease, DEFAULT_SUITE, SUITES, type Packages, type Suite } from '../../core/packages.js';
 import { passThroughOf, type WrittenPassThrough } from './pass-through-settings.js';
 import type { OtherSettings } from '../components/settings.js';
 import { defineOriginSchema, PROGRAMS } from './origins.js';

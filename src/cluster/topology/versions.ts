@@ -8,7 +8,7 @@ import {
   DEFAULT_SUITE,
   POSTGRESQL_IN,
   type Packages,
-} from '../../infra/images/packages.js';
+} from '../../core/packages.js';
 import { SETTING_ROWS, type SettingName } from '../components/settings-table.js';
 import type { SettingOverrides, StackSettings } from '../components/settings.js';
 import { usesSetting, type Topology } from './topology.js';

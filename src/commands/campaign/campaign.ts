@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { SUITES } from '../../infra/images/packages.js';
+import { SUITES } from '../../core/packages.js';
 import { packagesShape } from '../../cluster/topology/packages.js';
 import { REPLICATION_MODES } from '../../cluster/topology/replication-modes.js';
 import { PHASES, type PhaseName } from '../../verdict/judge/run-result.js';

@@ -1,7 +1,7 @@
 import { availableParallelism, hostname } from 'node:os';
 import { wallNow } from '../../core/clock.js';
 import type { Scenario } from '../../scenario/file/schema.js';
-import { packagesOfRun } from '../../infra/images/packages.js';
+import { packagesOfRun } from '../../core/packages.js';
 import { listPassThrough } from '../../cluster/topology/pass-through-settings.js';
 import type { StackSettings } from '../../cluster/components/settings.js';
 import { matrixAsText, type Dimension, type PlannedCell } from './matrix.js';

@@ -2,7 +2,7 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { packageVersion } from '../../core/paths.js';
 import { asChaosError, type ChaosError } from '../../core/errors.js';
-import type { Suite } from '../../infra/images/packages.js';
+import type { Suite } from '../../core/packages.js';
 import { toHtml } from '../../verdict/report/document/html.js';
 import { toMarkdown } from '../../verdict/report/document/markdown.js';
 import { matrixPage } from '../../verdict/report/suite-matrix/page.js';

@@ -1,6 +1,6 @@
 import type { ReplicationMode } from '../../cluster/topology/replication-modes.js';
 import type { HistoryEvent } from '../../history/events.js';
-import type { Packages, Suite } from '../../infra/images/packages.js';
+import type { Packages, Suite } from '../../core/packages.js';
 
 type OneOrMore = string | readonly string[] | undefined;
 

@@ -4,7 +4,7 @@ import { packagesShape } from '../../cluster/topology/packages.js';
 import { REPLICATION_MODES } from '../../cluster/topology/replication-modes.js';
 import { UsageError } from '../../core/errors.js';
 import { nearest } from '../../core/nearest.js';
-import { SUITES } from '../../infra/images/packages.js';
+import { SUITES } from '../../core/packages.js';
 import { nameTarget } from '../../targets/name-target.js';
 import { namesPlace } from '../../targets/place.js';
 import {

@@ -13,7 +13,7 @@ import { shownPath } from '../../core/shown-path.js';
 import type { ImportedStack } from '../sources/import-stack.js';
 import { pathsInStack } from './edit-stack.js';
 import { labelOf, type Input, findDeployment } from './input.js';
-import { findPatroniRelease } from '../../infra/images/packages.js';
+import { findPatroniRelease } from '../../core/packages.js';
 
 /** Where the user has a setting, or the nearest line that could have it: "patroni.yml:12". */
 export function placeOf(input: Input, named: Setting | Edit): string | null {

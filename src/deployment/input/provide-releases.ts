@@ -1,6 +1,6 @@
 import { EnvironmentError, messageOf } from '../../core/errors.js';
 import { connectEngine } from '../../infra/docker/engine.js';
-import type { Packages } from '../../infra/images/packages.js';
+import type { Packages } from '../../core/packages.js';
 
 /** Fetches the releases of a twin. Without an engine, that is left to its first run. @throws as fetchReleases */
 export async function provideReleases(packages: Packages, log: (line: string) => void): Promise<void> {

@@ -1,7 +1,7 @@
 import type { Substitutes } from '../../cluster/source/source.js';
 import { extensionProblem } from '../../cluster/topology/versions.js';
 import { ChaosError } from '../../core/errors.js';
-import { RELEASE_SOURCES, findOrigin, isRelease, type Packages } from '../../infra/images/packages.js';
+import { RELEASE_SOURCES, findOrigin, isRelease, type Packages } from '../../core/packages.js';
 import { withDataChoices } from '../../scenario/file/data-files.js';
 import { withDumpNeeds } from '../../scenario/file/dumps/dump-needs.js';
 import type { Chosen } from '../../scenario/file/load.js';

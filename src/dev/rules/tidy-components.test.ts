@@ -32,6 +32,7 @@ const LISTS = [
   'cluster/components/consumer-models.ts',
   'cluster/components/consumers.ts',
   'cluster/components/dcs-models.ts',
+  'cluster/components/dcs-quota.ts',
   'cluster/components/dcs-registry.ts',
   'cluster/components/process-models.ts',
   'cluster/components/settings-table.ts',

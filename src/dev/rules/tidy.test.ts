@@ -4,7 +4,7 @@ import { join, posix } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { packageRoot } from '../../core/paths.js';
 import { FAULTS } from '../../scenario/faults/registry.js';
-import { importsOf } from './imports.js';
+import { importsOf, type Import } from './imports.js';
 import { isExempt, sourceFiles, type SourceFile } from './sources.js';
 
 /** The folders of src/ with their parts. Each imports only those before it, types included, so there is no cycle. */
@@ -34,9 +34,30 @@ const ORDER = Object.entries({
 /** A stored runbook is a scenario, so `run` loads its code for such a scenario alone. */
 const ON_DEMAND = 'run/steps/change.ts imports audit/rehearsal/rehearse';
 
-/** Folders that only compute: they must be able to run where there is neither a database nor an engine. */
-const PURE = ['verdict/hazards', 'verdict/judge', 'verdict/report', 'audit/rules'];
-const DRIVERS = ['pg', 'dockerode', 'testcontainers', 'etcd3'];
+/** The packages that the judge and the reports may load. Any other one counts as a driver. */
+const HARMLESS_PACKAGES = [
+  ...['zod', 'yaml', 'asciichart', 'picocolors', 'fastest-levenshtein'],
+  ...['node:crypto', 'node:fs', 'node:os', 'node:path', 'node:url', 'node:util'],
+];
+
+/** Our own code that acts on a cluster, even where it is given its connection and imports none. */
+const ACTING_FILES = [
+  /^(infra|targets|run)\//,
+  /^scenario\/workload\//,
+  /^scenario\/faults\/(inject\/|undo\/|commits\/|injector$|prepare$)/,
+  /^scenario\/steps\/actions$/,
+  /^cluster\/components\/[\w-]+\/(client|observer|router|dcs|consumer)$/,
+];
+
+function isDriver({ of, isLocal, names }: Import): boolean {
+  if (isLocal) return ACTING_FILES.some((pattern) => pattern.test(of));
+  // `isIP` only looks at a text.
+  if (of === 'node:net') return names?.join() !== 'isIP';
+  return !HARMLESS_PACKAGES.includes(of);
+}
+
+/** The audit's rules read a user's files with more of our code, but need neither a database nor an engine. */
+const isClientLibrary = ({ of }: Import) => ['pg', 'dockerode', 'testcontainers', 'etcd3'].includes(of);
 
 const MAY_PRINT = ['cli', 'verdict/report', 'dev'];
 /** Written in pieces, so that this file does not contain what it looks for. */
@@ -69,23 +90,24 @@ function wrongArrows(files: readonly SourceFile[]): string[] {
     });
 }
 
-/** "judge/judge.ts needs pg" for each database or engine driver that a pure folder reaches, however far down. */
-function driversReached(files: readonly SourceFile[]): string[] {
-  const imports = new Map(
-    files.map((file) => [file.path.replace(/\.ts$/, ''), importsOf(file).filter(({ isType }) => !isType)]),
-  );
-  const reach = (path: string, seen: Set<string>): string[] => {
-    if (seen.has(path)) return [];
-    seen.add(path);
-    return (imports.get(path) ?? []).flatMap(({ of, isLocal }) => (isLocal ? reach(of, seen) : [of]));
-  };
-  return files
-    .filter((file) => PURE.includes(folderOf(file.path)) && !isExempt(file))
-    .flatMap(({ path }) =>
-      DRIVERS.filter((driver) => reach(path.replace(/\.ts$/, ''), new Set()).includes(driver)).map(
-        (driver) => `${path} needs ${driver}`,
-      ),
-    );
+/**
+ * "verdict/judge/a > core/b > pg" for each forbidden import that a folder reaches, with the shortest chain to it.
+ * An `import()` counts like any other import of a value.
+ */
+function driversReached(files: readonly SourceFile[], folder: string, isForbidden = isDriver): string[] {
+  const byName = new Map(files.filter((file) => !isExempt(file)).map((file) => [file.path.replace(/\.ts$/, ''), file]));
+  const chains = new Map([...byName.keys()].filter((name) => name.startsWith(folder)).map((name) => [name, name]));
+  if (chains.size === 0) throw new Error(`no file in ${folder}`);
+  const found: string[] = [];
+  for (const [name, chain] of chains) {
+    const file = byName.get(name);
+    for (const one of file ? importsOf(file) : []) {
+      if (one.isType) continue;
+      if (isForbidden(one)) found.push(`${chain} > ${one.of}`);
+      else if (one.isLocal && !chains.has(one.of)) chains.set(one.of, `${chain} > ${one.of}`);
+    }
+  }
+  return found;
 }
 
 /** The files that are loaded at once with these, themselves included. */
@@ -100,8 +122,8 @@ function listLoaded(files: readonly SourceFile[], entries: readonly string[]): s
   return [...loaded];
 }
 
-/** Where a fault's name may be asked for: its own file. */
-const FAULT_KINDS = 'scenario/faults/kinds/';
+/** Where a fault's name may be asked for: its own files. */
+const FAULT_FILES = /^scenario\/faults\/(kinds|inject)\//;
 
 /**
  * "judge/rejoin/rejoin.ts: fault === 'kill'" for each place that asks which fault it has instead of asking the fault: a
@@ -121,7 +143,7 @@ function asksForFaults(files: readonly SourceFile[], names: readonly string[]): 
   ];
   const pattern = new RegExp(asking.join('|'), 'g');
   return files
-    .filter((file) => !isExempt(file) && !file.path.startsWith(FAULT_KINDS))
+    .filter((file) => !isExempt(file) && !FAULT_FILES.test(file.path))
     .flatMap(({ path, text }) => [...text.matchAll(pattern)].map(([found]) => `${path}: ${found}`));
 }
 
@@ -162,7 +184,10 @@ describe('src/', () => {
     const loaded = listLoaded(sources, ['index', 'vitest']);
     expect(loaded.filter((path) => path === 'run/run' || path === 'targets/stack/stack')).toEqual([]);
   });
-  it('judges and reports without a database or an engine', () => expect(driversReached(sources)).toEqual([]));
+  it('judges and reports without a driver', () => expect(driversReached(sources, 'verdict/')).toEqual([]));
+  it('applies the rules of the audit without a database or an engine', () => {
+    expect(driversReached(sources, 'audit/rules/', isClientLibrary)).toEqual([]);
+  });
   it('prints only where a person reads', () => expect(printing(sources)).toEqual([]));
   it('asks a target what it can do, and not which one it is', () => expect(asksForTargets(sources)).toEqual([]));
   it('asks a fault what it does, and not which one it is', () => {
@@ -225,14 +250,25 @@ describe('these rules', () => {
     expect(listLoaded(files, ['run/a'])).toEqual(['run/a', 'run/b', 'audit/e']);
   });
 
-  it('see a driver behind another file, and not behind a type', () => {
+  it.each([
+    ["import pg from 'pg';", 'pg'],
+    ["const { execa } = await import('execa');", 'execa'],
+    ["export { spawn } from 'node:child_process';", 'node:child_process'],
+    ["import { connect, isIP } from 'node:net';", 'node:net'],
+    ["import * as isIP from 'node:net';", 'node:net'],
+    ["import { type Engine } from '../infra/docker/engine.js';", 'infra/docker/engine'],
+    ["import '../scenario/faults/inject/cpu.js';", 'scenario/faults/inject/cpu'],
+    ["import '../cluster/components/etcd/observer.js';", 'cluster/components/etcd/observer'],
+    ["import type { Client } from 'pg';", null],
+    ["import { isIP, type Socket } from 'node:net';", null],
+    ["import '../cluster/components/etcd/model.js';", null],
+  ])('see whether a driver is behind other files: %s', (line, driver) => {
     const files = [
-      file('verdict/judge/a.ts', "import { b } from '../../targets/stack/b.js';"),
-      file('verdict/judge/c.ts', "import type { b } from '../../targets/stack/b.js';"),
-      file('targets/stack/b.ts', "import './d.js';"),
-      file('targets/stack/d.ts', "import pg from 'pg';"),
+      file('verdict/judge/a.ts', "import { b } from '../../core/b.js';"),
+      file('core/b.ts', "import './c.js';"),
+      file('core/c.ts', "import './b.js';", line),
     ];
-    expect(driversReached(files)).toEqual(['verdict/judge/a.ts needs pg']);
+    expect(driversReached(files, 'verdict/')).toEqual(driver ? [`verdict/judge/a > core/b > core/c > ${driver}`] : []);
   });
 
   it('see which code asks for the name of a fault, outside its file and tests', () => {

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { DEFAULT_SUITE, SUITES } from '../../infra/images/packages.js';
+import { DEFAULT_SUITE, SUITES } from '../../core/packages.js';
 import { tellingRuns } from '../../run/output/find-runs.js';
 import { fileOfScenario, loadScenarios } from '../../scenario/file/find.js';
 import { markdownTable, tableRows } from './readme-sections.js';

@@ -3,7 +3,7 @@ import { readFileSync, statSync } from 'node:fs';
 import { Cache } from '../../core/cache.js';
 import { messageOf, UsageError } from '../../core/errors.js';
 import type { ImageTarget } from './build-context.js';
-import { isBinary, type Packages } from './packages.js';
+import { isBinary, type Packages } from '../../core/packages.js';
 import { readVersionScript, type ImagePart } from './parts.js';
 
 /** The programs that are one file: the images that have each, and how its answer to `--version` begins. */

@@ -2,7 +2,8 @@ import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { composeDirectory } from '../../core/paths.js';
-import { DEFAULT_SUITE } from './packages.js';
+import { DEFAULT_SUITE, isSuite, findOrigin, type Suite, type Program, type Packages } from '../../core/packages.js';
+import { stageOf } from './extra-packages.js';
 
 /** An image of a stack: the name of its stage in compose/Dockerfile. */
 export type ImageTarget = string;
@@ -81,4 +82,32 @@ export function imageName(target: ImageTarget, tag: string): string {
 /** The names of the images that set-up provides. */
 export function imageNames(tag: string): ImageNames {
   return Object.fromEntries(USUAL_TARGETS.map((target) => [target, imageName(target, tag)])) as ImageNames;
+}
+
+/** The program that decides from which suite an image is built, where the image does not have that program's name. */
+const PROGRAM_OF: Readonly<Record<ImageTarget, Program>> = {
+  'haproxy-keepalived': 'haproxy',
+};
+
+/** Whether an image has Patroni in it. PostgreSQL decides the suite of such an image: Patroni is only Python. */
+export function hasPatroni(target: ImageTarget): boolean {
+  return stageOf(target) === 'patroni' || target.startsWith('patroni-');
+}
+
+export function hasPostgresql(target: ImageTarget): boolean {
+  return hasPatroni(target) || stageOf(target) === 'subscriber';
+}
+
+/** The suite that an image of the stack is built from. */
+export function suiteOfImage(packages: Packages, target: ImageTarget): Suite {
+  // Old programs run on a newer Debian, but not the other way round.
+  const { postgresqlUpgrade } = packages;
+  if (hasPostgresql(target)) return isSuite(postgresqlUpgrade) ? postgresqlUpgrade : suiteOf(packages, 'postgresql');
+  return suiteOf(packages, PROGRAM_OF[stageOf(target)] ?? stageOf(target));
+}
+
+/** The suite that a program comes from, or on which it runs if it is not Debian's. */
+function suiteOf(packages: Packages, program: Program): Suite {
+  const origin = findOrigin(packages, program);
+  return isSuite(origin) ? origin : packages.suite;
 }

@@ -1,6 +1,6 @@
 import { nearest, oneOf } from '../../core/nearest.js';
 import { EXTENSION_TABLE } from './extension-table.js';
-import { POSTGRESQL_IN, SUITES, type Suite } from './packages.js';
+import { POSTGRESQL_IN, SUITES, type Suite } from '../../core/packages.js';
 
 interface Extension {
   /** Without `postgresql-N-`; null for an extension that every node has. */

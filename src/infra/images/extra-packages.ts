@@ -23,14 +23,6 @@ function aptName(packageName: string): string {
   return LANGUAGES.includes(name) ? `postgresql-${name}-${version}` : `postgresql-${version}-${name}`;
 }
 
-/** The name of an image of ours, with these packages too. */
-export function withDebianPackages(image: string, packages: readonly string[]): string {
-  return image.replace(/^[^:]+/, (name) => {
-    const [stage = '', ...present] = name.split('.');
-    return [stage, ...new Set([...present, ...packages].sort())].join('.');
-  });
-}
-
 /** The stage of the Dockerfile that an image is made from. */
 export function stageOf(target: ImageTarget): string {
   return target.replace(/\..*/, '');

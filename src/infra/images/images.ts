@@ -15,7 +15,7 @@ import {
 } from './build-context.js';
 import { withPackageStages } from './extra-packages.js';
 import { contextOnDebian } from './mirror.js';
-import { DEFAULT_SUITE, type Suite } from './packages.js';
+import { DEFAULT_SUITE, type Suite } from '../../core/packages.js';
 import { buildInOrder, forSuite, sliceForTarget } from './stages.js';
 import type { Engine } from '../docker/engine.js';
 import { found } from '../docker/engine-errors.js';

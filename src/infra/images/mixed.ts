@@ -1,8 +1,17 @@
 import { createHash } from 'node:crypto';
 import { buildImage } from './build.js';
-import { contentHash, imageName, imageNames, tagOf, type ImageTarget } from './build-context.js';
+import {
+  contentHash,
+  imageName,
+  imageNames,
+  tagOf,
+  hasPostgresql,
+  hasPatroni,
+  suiteOfImage,
+  type ImageTarget,
+} from './build-context.js';
 import { ensureImages, hasImage, wantedTargets, type ImageOptions, type StackImages } from './images.js';
-import { hasPostgresql, hasPatroni, suiteOfImage, type Packages } from './packages.js';
+import type { Packages } from '../../core/packages.js';
 import {
   readVersionScript,
   VERSION_SCRIPTS,

@@ -7,10 +7,10 @@ import {
   findPostgresqlMajor,
   isSuite,
   POSTGRESQL_IN,
-  suiteOfImage,
   type Packages,
   type Suite,
-} from './packages.js';
+} from '../../core/packages.js';
+import { suiteOfImage } from './build-context.js';
 import {
   addFetchedPostgresql,
   installFetchedPatroni,

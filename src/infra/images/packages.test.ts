@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { formatPackages, packagesOfRun, suiteOfImage, suitesOf, type Packages } from './packages.js';
+import { formatPackages, packagesOfRun, suitesOf, type Packages } from '../../core/packages.js';
+import { suiteOfImage } from './build-context.js';
 
 const mixed: Packages = { suite: 'bookworm', versions: { patroni: 'forky', etcd: 'trixie' } };
 

@@ -5,7 +5,7 @@ import { buildImage } from './build.js';
 import { imageName, tagOf } from './build-context.js';
 import { ensureImages, hasImage, type ImageOptions } from './images.js';
 import { trustedAuthorities } from './mirror.js';
-import { RELEASE_SOURCES, DEFAULT_SUITE } from './packages.js';
+import { RELEASE_SOURCES, DEFAULT_SUITE } from '../../core/packages.js';
 import { readVersionScript, withParts } from './parts.js';
 import { CONDA_VARIABLE, findCondaMirror, findPypiMirror, PYPI_VARIABLE } from './release-mirrors.js';
 

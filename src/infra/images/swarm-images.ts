@@ -4,7 +4,7 @@ import { buildImage } from './build.js';
 import { imageName, tagOf } from './build-context.js';
 import { ensureImages, hasImage, type ImageOptions } from './images.js';
 import { packInstalled } from './installed-package.js';
-import { DEFAULT_SUITE } from './packages.js';
+import { DEFAULT_SUITE } from '../../core/packages.js';
 import { withParts, type ImagePart } from './parts.js';
 
 type Progress = Pick<ImageOptions, 'log' | 'signal'>;

@@ -9,7 +9,7 @@ import { findProgram } from '../../core/programs.js';
 import { withTemporaryFolder } from '../../core/temporary-folder.js';
 import { timeout } from '../../core/timeouts.js';
 import { namedMirror } from '../images/mirror.js';
-import type { Suite } from '../images/packages.js';
+import type { Suite } from '../../core/packages.js';
 import { aptProxy } from '../images/proxies.js';
 import type { Host } from './host.js';
 import { installPackages } from './packages.js';

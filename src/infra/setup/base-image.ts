@@ -3,7 +3,7 @@ import { EnvironmentError } from '../../core/errors.js';
 import { IMAGE_LABEL } from '../images/build-context.js';
 import type { Engine } from '../docker/engine.js';
 import { diskFullError, describeError } from '../docker/engine-errors.js';
-import { DEFAULT_SUITE, type Suite } from '../images/packages.js';
+import { DEFAULT_SUITE, type Suite } from '../../core/packages.js';
 import type { Host } from './host.js';
 import { hasImage } from '../images/images.js';
 import { makeBaseArchive } from './base-archive.js';

@@ -9,7 +9,7 @@ import { resolveEndpoint } from '../docker/endpoint.js';
 import { connectEngine, type Engine } from '../docker/engine.js';
 import type { Host } from './host.js';
 import { ensureImages, findImages, hasImage } from '../images/images.js';
-import { DEFAULT_SUITE } from '../images/packages.js';
+import { DEFAULT_SUITE } from '../../core/packages.js';
 import { candidateVersions, installPackages, obstacle, updateLists } from './packages.js';
 import { missingBesidePodman, usesPodman } from './podman.js';
 import { findProgram } from '../../core/programs.js';

@@ -2,7 +2,7 @@ import { withLock } from '../../core/machine-lock.js';
 import type { Engine } from '../docker/engine.js';
 import { ensureImages, hasImage, wantedTargets, type ImageOptions, type StackImages } from '../images/images.js';
 import { ensurePackages } from '../images/mixed.js';
-import { suitesOf, type Packages } from '../images/packages.js';
+import { suitesOf, type Packages } from '../../core/packages.js';
 import { baseImageName, ensureBaseImage } from './base-image.js';
 import { readHost } from './host.js';
 import { listPatroniParts, listPostgresqlParts } from '../images/node-parts.js';

@@ -5,7 +5,7 @@ import { EnvironmentError } from '../../core/errors.js';
 import { GB, MB, parseSize } from '../../core/size.js';
 import { formatDuration } from '../../core/units.js';
 import { sleep } from '../../core/wait.js';
-import { DEFAULT_SUITE } from '../../infra/images/packages.js';
+import { DEFAULT_SUITE } from '../../core/packages.js';
 import { formatBytes } from '../../verdict/judge/events/lsn.js';
 import { parseScript, type DataKeys } from '../../scenario/file/data.js';
 import { withoutApplyDelay } from '../config/apply-delay.js';

@@ -8,7 +8,7 @@ import {
   POSTGRESQL_IN,
   SUITES,
   type Packages,
-} from '../../infra/images/packages.js';
+} from '../../core/packages.js';
 import { describeNewerDump, describeSuite } from '../../scenario/file/dumps/dump-needs.js';
 import { scanDump, type DumpScan } from '../../scenario/file/dumps/scan-dump.js';
 import type { SqlAdapter } from './adapt-sql.js';

@@ -1,6 +1,6 @@
 import { UsageError } from '../../core/errors.js';
 import { freshSeed } from '../../core/random.js';
-import { packagesOfRun } from '../../infra/images/packages.js';
+import { packagesOfRun } from '../../core/packages.js';
 import { findScenario } from '../../scenario/file/find.js';
 import { loadStackFile } from '../../scenario/file/stack-file.js';
 import { loadToRun, type Choices } from '../../scenario/file/to-run.js';

@@ -1,4 +1,4 @@
-import { formatPackages, type PackagesOfRun } from '../../infra/images/packages.js';
+import { formatPackages, type PackagesOfRun } from '../../core/packages.js';
 import { shellQuoted } from '../../core/shell.js';
 import type { RunResult } from '../../verdict/judge/run-result.js';
 import { scenarioArgument } from '../../scenario/file/argument.js';

@@ -5,7 +5,7 @@ import { NotPossibleError } from '../../core/errors.js';
 import { post } from '../../core/http.js';
 import { timeout } from '../../core/timeouts.js';
 import { retry, waitFor, type Seen } from '../../core/wait.js';
-import { outcomeOf } from '../../scenario/faults/kinds/operation.js';
+import { outcomeOf } from '../../scenario/faults/inject/operation.js';
 import { delayedMembers, withoutApplyDelay } from '../config/apply-delay.js';
 import { awaitWhole } from '../steps/conditions.js';
 import { switchOver } from '../steps/switch-over.js';

@@ -11,7 +11,7 @@ import { mostSwitchovers, wayToLead, type Candidates } from '../../cluster/compo
 import { post } from '../../core/http.js';
 import { timeout } from '../../core/timeouts.js';
 import { waitFor, WaitTimeout, type Seen } from '../../core/wait.js';
-import { outcomeOf } from '../../scenario/faults/kinds/operation.js';
+import { outcomeOf } from '../../scenario/faults/inject/operation.js';
 
 export interface SwitchContext {
   cluster: Cluster;

@@ -3,7 +3,7 @@ import { restOf } from '../../cluster/components/patroni/client.js';
 import { post } from '../../core/http.js';
 import { timeout } from '../../core/timeouts.js';
 import { waitFor, WaitTimeout, type Seen } from '../../core/wait.js';
-import { outcomeOf } from '../../scenario/faults/kinds/operation.js';
+import { outcomeOf } from '../../scenario/faults/inject/operation.js';
 import type { HistoryEvent } from '../../history/events.js';
 import type { ActionContext, LeadOutcome } from '../../scenario/steps/actions.js';
 import { layoutSchema } from '../../cluster/topology/layout.js';

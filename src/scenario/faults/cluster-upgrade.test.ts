@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { TargetSituation } from './define-fault.js';
-import { clusterUpgradeProblems } from './cluster-upgrade.js';
+import { clusterUpgradeProblems } from './families.js';
 import { blueGreenUpgrade } from './kinds/blue-green-upgrade.js';
 
 it('an upgrade of the cluster needs a release to go to, and the leader', () => {

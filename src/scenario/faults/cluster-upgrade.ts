@@ -1,55 +1,10 @@
-import { z } from 'zod';
 import { waitFor } from '../../core/wait.js';
 import { timeout } from '../../core/timeouts.js';
 import { isLeader, patroniStatus } from '../../cluster/components/patroni/client.js';
 import { execute } from '../../infra/docker/exec.js';
 import type { StackNode } from '../../cluster/components/cluster.js';
 import { containerOf } from '../../infra/remote/docker.js';
-import type { FaultTraits, ParameterProblem, TargetSituation } from './define-fault.js';
 import type { FaultContext, Injection } from './fault.js';
-
-/** What all faults have in common that replace PostgreSQL on every node, and leave a new cluster behind. */
-export const CLUSTER_UPGRADE = {
-  parameters: z.strictObject({}),
-  targets: ['patroni'] as const,
-  peers: [],
-  needs: [],
-  waitsForStop: true,
-  returnsFrom: 'injection' as const,
-  erasesData: true as const,
-  breaks: 'operation' as const,
-};
-
-/** Their traits. */
-export function clusterUpgradeTraits(canMoveLeader: boolean): FaultTraits {
-  return {
-    container: 'runs',
-    nodeSilent: true,
-    takesNodeAway: true,
-    canMoveLeader,
-    healable: false,
-    undoneInRunningNode: false,
-    stackable: false,
-    exclusiveKey: null,
-    answer: null,
-    failureMode: () => null,
-  };
-}
-
-/** What a step lacks that upgrades the PostgreSQL of a cluster. */
-export function clusterUpgradeProblems(
-  { target }: { target: string },
-  { settings: { packages } }: TargetSituation,
-): ParameterProblem[] {
-  return [
-    ...(packages?.postgresqlUpgrade === undefined
-      ? [{ key: 'fault', message: 'expected stack.postgresqlUpgrade, the release to upgrade to, got none' }]
-      : []),
-    ...(target === 'leader'
-      ? []
-      : [{ key: 'target', message: `expected leader, whose data are upgraded, got ${target}` }]),
-  ];
-}
 
 /** One step of an upgrade script (compose/upgrade) in a node. Returns its output. */
 export async function upgradeStep(

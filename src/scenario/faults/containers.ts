@@ -1,12 +1,10 @@
 import type { ContainerInspectInfo } from 'dockerode';
-import { z } from 'zod';
 import { NotPossibleError } from '../../core/errors.js';
 import { timeout } from '../../core/timeouts.js';
 import { waitFor } from '../../core/wait.js';
 import type { StackNode } from '../../cluster/components/cluster.js';
-import { durationOr, type Duration } from '../../core/duration.js';
+import type { Duration } from '../../core/duration.js';
 import { containerOf } from '../../infra/remote/docker.js';
-import type { FaultTraits } from './define-fault.js';
 import type { FaultContext, Injection } from './fault.js';
 import { whileNotUp } from './lapse.js';
 import { ARCHIVE_MOUNT } from '../../cluster/topology/add-ons/archive.js';
@@ -32,31 +30,6 @@ export function killContainer(node: StackNode, context: FaultContext): Injection
     },
   };
 }
-
-const RESTARTED: FaultTraits = {
-  container: 'restarted',
-  nodeSilent: true,
-  takesNodeAway: true,
-  canMoveLeader: true,
-  healable: false,
-  undoneInRunningNode: false,
-  stackable: true,
-  exclusiveKey: null,
-  answer: null,
-  failureMode: () => 'graceful',
-};
-
-/** What all faults have in common that restart the container of their target. */
-export const RESTART = {
-  parameters: z.strictObject({
-    grace: durationOr('60s', 'How long the stop may take before the container is killed.'),
-  }),
-  peers: [],
-  needs: [],
-  waitsForStop: true,
-  returnsFrom: 'heal' as const,
-  traits: () => RESTARTED,
-};
 
 /** Graceful stop and start in one request, as after an update of the host. In force from the request on. */
 export function restartContainer(node: StackNode, grace: Duration, context: FaultContext): Injection {

@@ -1,10 +1,9 @@
 import { z } from 'zod';
 import type { FaultOutcome } from '../../history/events.js';
 import type { StackSettings } from '../../cluster/components/settings.js';
-import type { Cluster, NodeRole, StackNode } from '../../cluster/components/cluster.js';
+import type { Cluster, NodeRole } from '../../cluster/components/cluster.js';
 import type { AddOnValues } from '../../cluster/topology/add-ons/registry.js';
 import type { FailureMode, FailureSettings } from './failure-mode.js';
-import type { FaultContext, Injection } from './fault.js';
 import { targetSchema } from './target-schema.js';
 import type { Trial } from './trial.js';
 import type { Effect } from './effect.js';
@@ -85,8 +84,8 @@ export interface Variant<Parameters> {
   baseBackup?: 'begins' | 'slows';
 }
 
-/** A fault as its file in kinds/ defines it. It has either an `effect` or `prepare`. */
-export interface FaultDefinition<Name extends string, Shape extends z.ZodRawShape, Step extends object> {
+/** A fault as its file in kinds/ defines it. Without an `effect`, it needs code of its own in inject/. */
+export interface FaultDefinition<Name extends string, Shape extends z.ZodRawShape, Step extends object, Does = Effect> {
   /** The value of `fault:` in a scenario. */
   name: Name;
   /** One sentence. Editors show it. */
@@ -119,10 +118,8 @@ export interface FaultDefinition<Name extends string, Shape extends z.ZodRawShap
   /** Checks that the schema cannot express, such as parameters that contradict each other. */
   problems?(step: Step, situation: TargetSituation): ParameterProblem[];
   /** What it does to each node. The run's target turns that into an action, so the fault is possible on all targets. */
-  effect?(step: Step): Effect;
-  /** For what no effect describes: the injections of a step, one for each node. Does not touch the nodes yet. */
-  prepare?(nodes: readonly StackNode[], step: Step, context: FaultContext): Injection[] | Promise<Injection[]>;
-  /** Says that `prepare` needs no container. Returns why a target without an engine still refuses the step, or null. */
+  effect?(step: Step): Does;
+  /** Says that its code needs no container. Returns why a target without an engine still refuses the step, or null. */
   withoutEngine?(step: Step): string | null;
 }
 
@@ -134,17 +131,18 @@ type StepSchema<Name extends string, Shape extends z.ZodRawShape> = z.ZodObject<
   z.core.$strict
 >;
 
-/** A definition with the schema of its whole step. */
-export type Fault<Name extends string, Shape extends z.ZodRawShape> = FaultDefinition<
+/** A definition with the schema of its whole step. `Does` is its effect, or `never` if it has none. */
+export type Fault<Name extends string, Shape extends z.ZodRawShape, Does> = FaultDefinition<
   Name,
   Shape,
-  z.output<StepSchema<Name, Shape>>
+  z.output<StepSchema<Name, Shape>>,
+  Does
 > & { step: StepSchema<Name, Shape> };
 
 /** Defines a fault. It takes part in scenarios, runs and judging once registry.ts lists it. */
-export function defineFault<const Name extends string, Shape extends z.ZodRawShape>(
-  definition: FaultDefinition<Name, Shape, z.output<StepSchema<Name, Shape>>>,
-): Fault<Name, Shape> {
+export function defineFault<const Name extends string, Shape extends z.ZodRawShape, Does extends Effect = never>(
+  definition: FaultDefinition<Name, Shape, z.output<StepSchema<Name, Shape>>, Does>,
+): Fault<Name, Shape, NoInfer<Does>> {
   const common: CommonShape<Name> = {
     fault: z.literal(definition.name).describe(definition.description),
     target: targetSchema,

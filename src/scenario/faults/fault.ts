@@ -8,6 +8,7 @@ import type { Dcs } from '../../cluster/components/dcs.js';
 import type { EffectTarget } from './effect.js';
 import type { Lapse } from './lapse.js';
 import type { StoredUndo } from './undo/define-undo.js';
+import type { FaultName, FaultParameters } from './registry.js';
 
 export type { UndoRecord } from './undo/registry.js';
 
@@ -18,7 +19,7 @@ export interface RunContext extends Remotes {
   signal: AbortSignal;
   /** The run tests its caller's application, so a fault that hits a client has to hit that one. */
   hasApplication?: boolean;
-  /** Opens a session on a Patroni node. A fault cannot import the driver, since the judge reads faults. */
+  /** Opens a session on a Patroni node. */
   connect?: ((node: string, database?: string) => SuperuserSession) | undefined;
 }
 
@@ -32,7 +33,7 @@ export interface FaultContext extends RunContext {
   target: EffectTarget;
   /** Returns the nodes that a target stands for now. */
   resolve: (target: string) => Promise<StackNode[]>;
-  /** Returns the client of the DCS. A fault cannot import it: the judge reads faults, and loads no driver. */
+  /** Returns the client of the DCS. */
   dcs?: () => Dcs;
   /** Returns a name for rules and containers that is unique within the run. */
   newTag: () => string;
@@ -58,6 +59,13 @@ export interface Return {
   isBack: boolean;
   text: string;
 }
+
+/** The injections of a step whose fault has no effect, one for each node. Does not touch the nodes yet. */
+export type Prepare<Name extends FaultName> = (
+  nodes: readonly StackNode[],
+  step: Extract<FaultParameters, { fault: Name }>,
+  context: FaultContext,
+) => Injection[] | Promise<Injection[]>;
 
 /** One fault on one node. The injector drives its stages. */
 export interface Injection<Undo extends StoredUndo = UndoRecord> {

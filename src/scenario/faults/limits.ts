@@ -8,7 +8,7 @@ import type { StackNode } from '../../cluster/components/cluster.js';
 import { containerOf } from '../../infra/remote/docker.js';
 import type { FaultContext, Injection } from './fault.js';
 import { timed } from './timing.js';
-import type { Trial } from './trial.js';
+import type { RunTrial } from './trial.js';
 import type { ContainerLimits } from './undo/lift-limits.js';
 
 /** CPU and memory usage of a container as the engine reports it (GET /containers/(id)/stats). */
@@ -73,7 +73,7 @@ const SHOWN_WITHIN_MS = 3000;
  * Sets limits on a container of its own, and looks for them in its usage, as the fault does. What an engine says of its
  * kernel is not enough: a rootless one has only the controllers that were delegated to its user.
  */
-export function limitTrial(limits: ContainerLimits, isShown: (usage: Usage) => boolean): Trial['how'] {
+export function limitTrial(limits: ContainerLimits, isShown: (usage: Usage) => boolean): RunTrial {
   const refused = (what: string, cause: unknown): Error =>
     new NotPossibleError(`the engine ${what}; it may lack that cgroup controller`, { cause });
   const setAndLook = async (container: Container): Promise<void> => {
@@ -88,8 +88,6 @@ export function limitTrial(limits: ContainerLimits, isShown: (usage: Usage) => b
       throw refused('does not show the limit in force', cause);
     });
   };
-  return {
-    run: ({ docker }, image) =>
-      withContainer(docker, { image, runId: runLabelOf(newRunOwner(false)) }, RESTLESS, setAndLook),
-  };
+  return ({ docker }, image) =>
+    withContainer(docker, { image, runId: runLabelOf(newRunOwner(false)) }, RESTLESS, setAndLook);
 }

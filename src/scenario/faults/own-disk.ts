@@ -1,12 +1,9 @@
 import type Docker from 'dockerode';
-import { DCS_NAMES } from '../../cluster/components/dcs-models.js';
 import { EnvironmentError } from '../../core/errors.js';
 import { timeout } from '../../core/timeouts.js';
 import { DISK_PROGRAM, diskOf, keeperOf } from '../../infra/docker/disk-keeper.js';
 import { execute, runCommand, type CommandOptions } from '../../infra/docker/exec.js';
 import { containerOf } from '../../infra/remote/docker.js';
-import type { FaultTraits } from './define-fault.js';
-import { notPredicted } from './failure-mode.js';
 import type { StackNode } from '../../cluster/components/cluster.js';
 import type { FaultContext } from './fault.js';
 
@@ -22,30 +19,6 @@ export function placeOf(node: StackNode, context: FaultContext): [Docker, DiskPl
   const { docker, containerId } = containerOf(context, node);
   return [docker, { runId: context.cluster.runId, node: node.name, containerId }];
 }
-
-/** What all faults have in common that act on a node's own disk. */
-export const ON_OWN_DISK = {
-  targets: ['patroni', ...DCS_NAMES] as const,
-  peers: [],
-  addOns: { disks: true },
-  waitsForStop: false,
-  returnsFrom: 'heal' as const,
-  breaks: 'target' as const,
-};
-
-/** The traits of a fault that makes its node wait for the disk. */
-export const WAITS_FOR_DISK: FaultTraits = {
-  container: 'runs',
-  nodeSilent: true,
-  takesNodeAway: false,
-  canMoveLeader: true,
-  healable: true,
-  undoneInRunningNode: false,
-  stackable: false,
-  exclusiveKey: 'disk',
-  answer: null,
-  failureMode: notPredicted,
-};
 
 /**
  * Runs a command of compose/tools/disk on the disk of a node; returns its output.

@@ -6,9 +6,10 @@ import { faultOf, type FaultParameters } from './registry.js';
 import { EVERYONE } from './target-schema.js';
 import type { StoredUndo } from './undo/define-undo.js';
 import { nodesHit } from './whole-host.js';
+import { findPrepare } from './inject/registry.js';
 
 /**
- * What a step does to a node, for the plan and for the run. Null: the fault's own `prepare` does it.
+ * What a step does to a node, for the plan and for the run. Null: the fault's own code in inject/ does it.
  * @throws NotPossibleError for a fault that cannot be done on this target.
  */
 export function actionOf<Own extends Action>(
@@ -46,7 +47,7 @@ export async function prepareFault(
   for (const node of nodesHit(nodes, step as object, cluster)) {
     if (injections.some(({ alsoHits }) => alsoHits?.includes(node))) continue;
     const action = actionOf(node, step, { nodes: cluster.nodes, runId: cluster.runId, tag: newTag(), peers }, target);
-    if (!action) return (await faultOf(step).prepare?.(targets, step, context)) ?? [];
+    if (!action) return findPrepare(step.fault)(targets, step, context);
     injections.push(await action.prepare(context));
   }
   return injections;

@@ -5,29 +5,11 @@ import { PROCESS_MODELS, type ProcessName } from '../../cluster/components/proce
 import type { StackNode } from '../../cluster/components/cluster.js';
 import { runScript } from '../../infra/remote/remotes.js';
 import { SIGKILLED } from './containers.js';
-import type { TargetSituation } from './define-fault.js';
 import type { FaultContext, Injection, Proof } from './fault.js';
 import { insideNode } from './lapse.js';
 import { NOTHING_TO_HIT } from './optional.js';
 import { momentOfStamp } from './timing.js';
-
-/** What to do about a process that no signal reaches. */
-export const WHOLE_CONTAINER = 'the faults kill, stop and pause hit the whole container';
-
-/**
- * Whether a signal would go to the first process of a container, which the kernel spares from SIGKILL and SIGSTOP that
- * come from inside. In our images that is each program without a supervisor. Only the injection can tell in a project
- * that is not ours, and where one topology has the program both with a supervisor and without.
- */
-export function hitsFirstProcess(
-  process: ProcessName,
-  signal: Signal | 'keep-down',
-  { supervisor, proxySupervisor = {} }: TargetSituation['topology'],
-): boolean {
-  const { roles, isServedByChildren } = PROCESS_MODELS[process];
-  if (!supervisor || (signal === 'stop' && isServedByChildren)) return false;
-  return !roles.includes('patroni') && !(process in proxySupervisor);
-}
+import { WHOLE_CONTAINER } from './kinds/process.js';
 
 export type Signal = 'kill' | 'terminate' | 'stop';
 const SIGNALS: Readonly<Record<Signal, string>> = { kill: 'KILL', terminate: 'TERM', stop: 'STOP' };

@@ -2,43 +2,11 @@ import type { StackNode } from '../../cluster/components/cluster.js';
 import { isDcs } from '../../cluster/components/dcs-models.js';
 import type { DcsKey } from '../../cluster/components/dcs.js';
 import { readDynamicConfig } from '../../cluster/components/patroni/dynamic-config.js';
-import { isSite, roleConfig, SITES } from '../../cluster/components/sites.js';
-import { oneOf } from '../../core/nearest.js';
+import { roleConfig } from '../../cluster/components/sites.js';
 import { timeout } from '../../core/timeouts.js';
 import { firstSuccess, waitFor } from '../../core/wait.js';
-import type { FaultTraits, ParameterProblem } from './define-fault.js';
-import { notPredicted } from './failure-mode.js';
 import type { FaultContext, Injection, Proof } from './fault.js';
-
-type Role = NonNullable<FaultTraits['siteBecomes']>;
-
-/** What the promotion and the demotion of a site have in common. */
-export const SITE_OPERATION = {
-  targets: 'any' as const,
-  peers: [],
-  needs: [],
-  waitsForStop: true,
-  returnsFrom: 'injection' as const,
-  breaks: 'operation' as const,
-  problems: ({ target }: { target: string }): ParameterProblem[] =>
-    isSite(target) ? [] : [{ key: 'target', message: `expected ${oneOf([...SITES])}, got ${target}` }],
-};
-
-export function siteOperationTraits(siteBecomes: Role): FaultTraits {
-  return {
-    siteBecomes,
-    container: 'runs',
-    nodeSilent: false,
-    takesNodeAway: false,
-    canMoveLeader: true,
-    healable: false,
-    undoneInRunningNode: false,
-    stackable: true,
-    exclusiveKey: null,
-    answer: null,
-    failureMode: notPredicted,
-  };
-}
+import type { Role } from './families.js';
 
 /** One injection for a whole site, recorded for `node`. Like a switchover, it is not undone. */
 export function siteOperation(node: StackNode | undefined, inject: Injection['inject']): Injection[] {

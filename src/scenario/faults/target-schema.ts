@@ -35,3 +35,11 @@ export const EVERYONE = 'everyone';
 export const peersSchema = z.union([z.literal(EVERYONE), ...targetSchema.options], {
   error: `${EXPECTED}; or ${EVERYONE}`,
 });
+
+export const wholeHost = z
+  .boolean()
+  .optional()
+  .describe(
+    "With `true`, the fault also hits the other programs on the target's host, such as an etcd member. In " +
+      'a test cluster, stack.layout says which programs share a host.',
+  );

@@ -11,8 +11,13 @@ export interface Trial<Step extends object = object> {
 
 /** Applies the fault itself, to containers that it makes and removes. */
 interface TrialRun {
-  run(engine: Engine, toolsImage: string): Promise<void>;
+  run: RunTrial | TrialName;
 }
+
+/** A fault's definition only names its trial. inject/registry.ts has the code. */
+export type TrialName = 'cpu' | 'disk-slow' | 'disk-stall' | 'memory' | 'power-loss';
+
+export type RunTrial = (engine: Engine, toolsImage: string) => Promise<void>;
 
 /**
  * Does what the fault does, in a helper container with its own network namespace. `doctor` runs all scripts in one

@@ -1,16 +1,7 @@
-import { z } from 'zod';
 import type { Cluster, StackNode } from '../../cluster/components/cluster.js';
 import { hostOf } from '../../cluster/components/shared-hosts.js';
 import { isSameRef } from '../../infra/remote/remote.js';
 import type { Injection } from './fault.js';
-
-export const wholeHost = z
-  .boolean()
-  .optional()
-  .describe(
-    "With `true`, the fault also hits the other programs on the target's host, such as an etcd member. In " +
-      'a test cluster, stack.layout says which programs share a host.',
-  );
 
 /** The part of a step that says how far it reaches. */
 interface Reach {

@@ -1,5 +1,6 @@
 import { z } from 'zod';
-import { scenarioSchema, type Scenario, type ScenarioInput } from './schema.js';
+import type { Scenario, ScenarioInput } from './schema.js';
+import { expectSchema } from './expect-schema.js';
 
 /** Expectations as a file has them. Undefined takes one out. */
 export type Expectations = { [Key in keyof ScenarioInput['expect']]?: ScenarioInput['expect'][Key] | undefined };
@@ -15,7 +16,7 @@ export function noteAdaptation(scenario: Scenario, why: string, changes: readonl
 /** Gives a scenario other expectations, and notes those that differ. */
 export function expectInstead(scenario: Scenario, why: string, wanted: Expectations): void {
   const before = asWritten(scenario.expect);
-  scenario.expect = scenarioSchema.shape.expect.parse(asWritten({ ...before, ...wanted }));
+  scenario.expect = expectSchema.parse(asWritten({ ...before, ...wanted }));
   const after = asWritten(scenario.expect);
   const changes = Object.keys(wanted).flatMap((key) => {
     const [was, now] = [format(before[key]), format(after[key])];

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { SUITES } from '../../infra/images/packages.js';
+import { SUITES } from '../../core/packages.js';
 import { KNOWN_BUGS } from '../../cluster/components/known-bugs/table.js';
 
 /** Tag of the scenarios that reproduce a published bug. They are no part of the catalogue. */

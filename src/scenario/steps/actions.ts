@@ -10,6 +10,10 @@ import type { RecordEvent } from '../../history/events.js';
 import type { LeadProblem, StepStage } from '../../history/step-stage.js';
 import type { Surge, SurgeSize } from '../workload/surge.js';
 import { allOf, type ActionTraits } from './define-step.js';
+import type { CommandStep } from './command-step.js';
+import type { ConfigureStep } from './kinds/configure.js';
+import { runOnNode, type Commands } from './run-command.js';
+import { runConfigure } from './run-configure.js';
 
 const LABEL_LENGTH = 70;
 
@@ -47,6 +51,8 @@ export interface Action extends ActionContext {
   journal: (node: StackNode, data: UndoData) => Journaled;
   /** From now on the step's id stands for this node. */
   found: (node: StackNode) => void;
+  runCommand: (step: CommandStep, commands: Commands, node: StackNode) => Promise<void>;
+  configure: (step: ConfigureStep) => Promise<void>;
 }
 
 /** A step that has begun. */
@@ -88,7 +94,7 @@ export class Actions {
     if (traits.findsNode) this.injector.remember(traits.id, []);
     if (traits.effect !== 'none') await this.injector.awaitFirst();
     if (traits.effect === 'change') this.injector.excuse(nodes);
-    return {
+    const action: Action = {
       ...this.context,
       nodes,
       sinceMs,
@@ -96,7 +102,10 @@ export class Actions {
         this.begin({ ...traits, label }, { ...step, ...(node ? { node: node.name } : {}) }),
       journal: (node, data) => this.open(node, data),
       found: (node) => this.injector.remember(traits.id, [node]),
+      runCommand: (written, commands, node) => runOnNode(written, commands, node, action),
+      configure: (written) => runConfigure(written, action),
     };
+    return action;
   }
 
   /**

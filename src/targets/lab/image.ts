@@ -6,7 +6,7 @@ import { contentHash, contextFiles, imageName, tagOf } from '../../infra/images/
 import { buildImage } from '../../infra/images/build.js';
 import { hasImage } from '../../infra/images/images.js';
 import { contextOnDebian } from '../../infra/images/mirror.js';
-import { DEFAULT_SUITE } from '../../infra/images/packages.js';
+import { DEFAULT_SUITE } from '../../core/packages.js';
 import { DEFAULT_SHAPE } from './shapes.js';
 
 export interface LabProgress {

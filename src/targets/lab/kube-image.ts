@@ -11,7 +11,7 @@ import { contentHash, contextFiles, imageName, tagOf } from '../../infra/images/
 import { buildImage } from '../../infra/images/build.js';
 import { ensureImages, hasImage } from '../../infra/images/images.js';
 import { contextOnDebian } from '../../infra/images/mirror.js';
-import { DEFAULT_SUITE } from '../../infra/images/packages.js';
+import { DEFAULT_SUITE } from '../../core/packages.js';
 import type { LabProgress } from './image.js';
 
 const VERSION = '1.34';

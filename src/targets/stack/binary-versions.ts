@@ -3,7 +3,7 @@ import { timeout } from '../../core/timeouts.js';
 import type { Engine } from '../../infra/docker/engine.js';
 import { runCommand } from '../../infra/docker/exec.js';
 import { listBinaries } from '../../infra/images/binaries.js';
-import type { Packages } from '../../infra/images/packages.js';
+import type { Packages } from '../../core/packages.js';
 import { containerIdOf } from '../../infra/remote/docker.js';
 
 /** The versions of a stack, with those of the user's binaries that have no API to ask, such as vip-manager. */

@@ -6,7 +6,7 @@ import { POSTGRESQL_PROCESSES } from '../../cluster/components/patroni/processes
 import { returnOf } from './comes-back.js';
 import { valueAt } from '../../cluster/components/patroni/node-config.js';
 import { keepPatroniDown, keepProxyDown } from './keep-down.js';
-import { setAside } from '../../scenario/faults/set-aside.js';
+import { setAside } from '../../scenario/faults/inject/missing-program.js';
 
 type Signalled = EffectOf<'signal'>;
 

@@ -1,7 +1,7 @@
 import { stampVersion } from '../../core/harness-version.js';
 import { copyOf } from './writes/consumers.js';
 import type { HistoryEvent } from '../../history/events.js';
-import { packagesOfRun } from '../../infra/images/packages.js';
+import { packagesOfRun } from '../../core/packages.js';
 import type { Scenario } from '../../scenario/file/schema.js';
 import { adviceOf } from './advice.js';
 import { analyse, type Analysis } from './analysis.js';

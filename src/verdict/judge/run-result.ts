@@ -2,7 +2,7 @@ import type { VersionStamp } from '../../core/harness-version.js';
 import type { Condition } from './cluster/conditions.js';
 import type { DurationRange } from '../../core/units.js';
 import type { RunStart } from '../../history/events.js';
-import type { PackagesOfRun } from '../../infra/images/packages.js';
+import type { PackagesOfRun } from '../../core/packages.js';
 import type { RouteOutcome } from './routes/route-types.js';
 import type { SitePromotion } from './failover/sites.js';
 import type { DataResult } from './rejoin/data.js';

@@ -1,7 +1,6 @@
 import { formatBound } from '../../../core/units.js';
 import type { DcsModel } from '../dcs.js';
 import { etcdTls } from './tls.js';
-import { fillQuota, freeQuota } from './quota.js';
 
 /** etcd looks for expired leases every 500 ms (server/lease/lessor.go, runLoop). */
 const EXPIRY_SCAN_MS = 500;
@@ -35,7 +34,7 @@ export const etcdModel: DcsModel = {
   },
   errors: /Failed to get list of machines|Request to server .* failed|not a primary lessor/,
   tls: etcdTls,
-  quota: { variable: 'ETCD_QUOTA_BACKEND_BYTES', fill: fillQuota, free: freeQuota },
+  quotaVariable: 'ETCD_QUOTA_BACKEND_BYTES',
   timing: {
     expiry: ({ ttlMs }, dcs) => {
       const ms = dcs?.lacksLeases ? ttlMs : leaseMs(ttlMs, dcs?.electionMs);

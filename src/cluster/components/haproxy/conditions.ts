@@ -1,4 +1,4 @@
-import { DEFAULT_SUITE, HAPROXY_IN } from '../../../infra/images/packages.js';
+import { DEFAULT_SUITE, HAPROXY_IN } from '../../../core/packages.js';
 import { isSince } from '../patroni/versions.js';
 
 /** The conditions of `.if` and `.elif` (HAProxy's configuration manual, 2.4). */

@@ -1,5 +1,5 @@
 import type { EffectiveConfig } from '../../../history/events.js';
-import type { Suite } from '../../../infra/images/packages.js';
+import type { Suite } from '../../../core/packages.js';
 import { isSince } from '../patroni/versions.js';
 
 export const PROGRAM_TITLES = {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { HAPROXY_IN } from '../../../infra/images/packages.js';
+import { HAPROXY_IN } from '../../../core/packages.js';
 import { PATRONI_IN } from '../patroni/versions.js';
 import { fixAfter, presenceIn } from './bug.js';
 import { KNOWN_BUGS } from './table.js';

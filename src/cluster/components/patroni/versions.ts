@@ -1,4 +1,4 @@
-export { PATRONI_IN } from '../../../infra/images/packages.js';
+export { PATRONI_IN } from '../../../core/packages.js';
 
 /** `localeCompare` with options would make one at each call. */
 const BY_NUMBERS = new Intl.Collator('en', { numeric: true });

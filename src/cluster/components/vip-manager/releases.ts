@@ -1,4 +1,4 @@
-import type { Suite } from '../../../infra/images/packages.js';
+import type { Suite } from '../../../core/packages.js';
 import { DCS_MODELS } from '../dcs-models.js';
 import { isSince } from '../patroni/versions.js';
 

@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import { stringify } from 'yaml';
 import { targetsIn } from '../../../infra/images/composed.js';
 import { withPackageStages } from '../../../infra/images/extra-packages.js';
-import { hasPatroni, suiteOfImage } from '../../../infra/images/packages.js';
+import { hasPatroni, suiteOfImage } from '../../../infra/images/build-context.js';
 import { readCompose } from '../compose-services.js';
 import { loadTopology } from '../topology.js';
 import { changeNodes } from './add-on.js';

@@ -1,6 +1,6 @@
 import type { z } from 'zod';
 import type { Topology } from '../../components/topology-schema.js';
-import { withDebianPackages } from '../../../infra/images/extra-packages.js';
+import { withDebianPackages } from '../../../core/packages.js';
 import { joined, type ComposeService } from '../compose-services.js';
 
 /** A stack as an add-on finds it: with its number of nodes, its proxies, and the add-ons before it. */

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { changeNodes, defineAddOn } from './add-on.js';
-import { quotaOf } from '../../components/dcs-quota.js';
+import type { NodeRole } from '../../components/cluster.js';
+import { DCS_MODELS, isDcs } from '../../components/dcs-models.js';
 
 const error = 'expected a number of megabytes from 4 to 64';
 
@@ -11,13 +12,19 @@ export const etcdQuotaMegabytes = defineAddOn({
     .max(64, { error })
     .meta({ deprecated: true, description: 'Write etcdQuota.' }),
   problem: ({ name, services }) =>
-    services.some(({ role }) => quotaOf(role)) ? null : `expected a topology with etcd for a quota, got ${name}`,
+    services.some(({ role }) => findQuotaVariable(role))
+      ? null
+      : `expected a topology with etcd for a quota, got ${name}`,
   apply: (plan, megabytes) => {
-    const member = plan.topology.services.find(({ role }) => quotaOf(role));
-    const quota = quotaOf(member?.role);
-    if (!member || !quota) return plan;
-    const environment = { [quota.variable]: String(megabytes * 2 ** 20) };
+    const member = plan.topology.services.find(({ role }) => findQuotaVariable(role));
+    const variable = member && findQuotaVariable(member.role);
+    if (!member || !variable) return plan;
+    const environment = { [variable]: String(megabytes * 2 ** 20) };
     const topology = { ...plan.topology, etcdQuotaMegabytes: megabytes };
     return changeNodes({ ...plan, topology }, member.role, () => ({ service: { environment } }));
   },
 });
+
+function findQuotaVariable(role: NodeRole): string | undefined {
+  return isDcs(role) ? DCS_MODELS[role].quotaVariable : undefined;
+}

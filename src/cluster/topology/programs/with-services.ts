@@ -1,4 +1,4 @@
-import { withDebianPackages } from '../../../infra/images/extra-packages.js';
+import { withDebianPackages } from '../../../core/packages.js';
 import type { StackPlan } from '../add-ons/add-on.js';
 import { joined, type ComposeService } from '../compose-services.js';
 import { escaped } from '../custom-haproxy.js';

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { composeDirectory } from '../../../core/paths.js';
 import { isolationCommand, NETWORK_CAPABILITIES, NO_FORWARDING } from '../../../infra/docker/isolation.js';
-import { withDebianPackages } from '../../../infra/images/extra-packages.js';
+import { withDebianPackages } from '../../../core/packages.js';
 import { sliceForTarget } from '../../../infra/images/stages.js';
 import type { StackPlan } from '../add-ons/add-on.js';
 import type { ComposeService } from '../compose-services.js';

@@ -1,7 +1,7 @@
 import { UsageError } from '../../../core/errors.js';
 import { dataFilesOf, type DataKeys } from '../../../scenario/file/data.js';
 import { listBinaries } from '../../../infra/images/binaries.js';
-import type { Packages } from '../../../infra/images/packages.js';
+import type { Packages } from '../../../core/packages.js';
 import type { SpreadOptions } from '../../request/parts.js';
 
 export function isSpread({ workers, swarm = false, queue }: SpreadOptions): boolean {

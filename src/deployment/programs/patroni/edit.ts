@@ -15,7 +15,7 @@ import { sectionOf, type Mapping } from '../../../cluster/components/patroni/val
 import { PATRONI_IN, withNamesOf } from '../../../cluster/components/patroni/versions.js';
 import { holdsDynamicConfig } from './file.js';
 import { classifyFile } from '../../../cluster/components/patroni/source/node-section.js';
-import { findPatroniRelease } from '../../../infra/images/packages.js';
+import { findPatroniRelease } from '../../../core/packages.js';
 
 /** A value that an edit sets in one configuration. A list goes before the items that are there. */
 export interface Assignment {

@@ -1,4 +1,4 @@
-import { findPostgresqlMajor, findPatroniRelease } from '../../../infra/images/packages.js';
+import { findPostgresqlMajor, findPatroniRelease } from '../../../core/packages.js';
 import { NODES_OPTION } from '../../../cluster/source/facts.js';
 import type { StackSource } from '../../from-stack.js';
 import type { HostFacts, NodeFacts } from '../../../cluster/source/host-facts.js';

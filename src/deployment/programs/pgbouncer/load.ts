@@ -1,4 +1,4 @@
-import type { Suite } from '../../../infra/images/packages.js';
+import type { Suite } from '../../../core/packages.js';
 import { LOOPBACK } from '../../../cluster/source/addresses.js';
 import { openDeployedFiles } from '../../file-system.js';
 import type { StackSource } from '../../from-stack.js';

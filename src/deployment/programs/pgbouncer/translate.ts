@@ -1,5 +1,5 @@
 import { UsageError } from '../../../core/errors.js';
-import { DEFAULT_SUITE, type Suite } from '../../../infra/images/packages.js';
+import { DEFAULT_SUITE, type Suite } from '../../../core/packages.js';
 import { placeholderIn } from '../../../cluster/source/placeholders.js';
 import type { ProgramKind } from '../../program-kind.js';
 import type { Program } from '../../../cluster/topology/programs/program.js';

@@ -1,5 +1,5 @@
 import { PASSWORD_STAND_IN, TWIN_PATHS } from '../../../cluster/components/pgbouncer/twin-paths.js';
-import type { Suite } from '../../../infra/images/packages.js';
+import type { Suite } from '../../../core/packages.js';
 import { isSince } from '../../../cluster/components/patroni/versions.js';
 import { findSetting, isSpoiled } from './validate.js';
 import type { Fate } from './addresses.js';

@@ -4,7 +4,7 @@ import { asksAgent, FIRST_RELEASE, twinRelease } from '../../../cluster/componen
 import type { Outcome, VipContext } from '../vip/context.js';
 import type { ParsedVipManager } from './parse.js';
 import { findDcsSection } from './resolve.js';
-import type { Suite } from '../../../infra/images/packages.js';
+import type { Suite } from '../../../core/packages.js';
 
 /** Where the twin's vip-manager behaves otherwise than the user's. Source: checker/ of 1.0.2, 3.0.0 and 5.0.0. */
 

@@ -20,7 +20,7 @@ import { parseVipManager, type ParsedVipManager } from '../vip-manager/parse.js'
 import { chooseRelease } from '../vip-manager/releases.js';
 import { note, type VipContext } from './context.js';
 import { numberAddresses } from './number-addresses.js';
-import { findPatroniRelease } from '../../../infra/images/packages.js';
+import { findPatroniRelease } from '../../../core/packages.js';
 
 export interface ParsedVirtualIp {
   keepalived: ParsedKeepalived[];

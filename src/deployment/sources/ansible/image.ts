@@ -6,7 +6,7 @@ import { contentHash, contextFiles, imageName, tagOf } from '../../../infra/imag
 import { buildImage } from '../../../infra/images/build.js';
 import { hasImage } from '../../../infra/images/images.js';
 import { contextOnDebian } from '../../../infra/images/mirror.js';
-import { DEFAULT_SUITE } from '../../../infra/images/packages.js';
+import { DEFAULT_SUITE } from '../../../core/packages.js';
 import { ensureBaseImage } from '../../../infra/setup/base-image.js';
 import { readHost } from '../../../infra/setup/host.js';
 

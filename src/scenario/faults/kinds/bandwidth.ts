@@ -1,11 +1,8 @@
 import { z } from 'zod';
-import { KB, MB, parseRate, sizeProblems, sizeSchema } from '../../../core/size.js';
+import { KB, MB, sizeProblems, sizeSchema } from '../../../core/size.js';
 import { defineFault } from '../define-fault.js';
 import { notPredicted } from '../failure-mode.js';
-import { filterPackets } from '../packet-filter.js';
-import { EVERYONE } from '../target-schema.js';
 import { TRIAL_RULE } from '../trial.js';
-import { injectionsOn } from '../whole-host.js';
 
 const TRIAL_LIMIT = '-m hashlimit --hashlimit-above 8kb/s --hashlimit-burst 256kb --hashlimit-name trial';
 
@@ -40,9 +37,4 @@ export const bandwidth = defineFault({
     failureMode: notPredicted,
   }),
   problems: (step) => sizeProblems(step, 'rate', 'kilobytesPerSecond', '200kB/s'),
-  prepare: (nodes, { rate = '', kilobytesPerSecond: former = 0 }, context) => {
-    const kilobytesPerSecond = Math.round((parseRate(rate) ?? former * KB) / KB);
-    const parameters = { direction: 'both', action: 'drop', kilobytesPerSecond } as const;
-    return injectionsOn(nodes, {}, context.cluster, (node) => filterPackets(node, EVERYONE, parameters, context));
-  },
 });

@@ -1,17 +1,11 @@
 import { z } from 'zod';
-import type { StackNode } from '../../../cluster/components/cluster.js';
 import { DCS_MODELS, DCS_NAMES } from '../../../cluster/components/dcs-models.js';
 import { isSince } from '../../../cluster/components/patroni/versions.js';
 import { roleOfPart, TLS_PARTS, type TlsPart } from '../../../cluster/components/tls.js';
-import { retry } from '../../../core/wait.js';
-import { findPatroniRelease } from '../../../infra/images/packages.js';
+import { findPatroniRelease } from '../../../core/packages.js';
 import { defineFault } from '../define-fault.js';
 import { notPredicted } from '../failure-mode.js';
-import type { FaultContext, Injection, Proof } from '../fault.js';
-import { momentBetweenStamps } from '../timing.js';
-import { execute } from '../../../infra/remote/remote.js';
 
-const SERVE = '/opt/tls/serve';
 /** The first Patroni that reloads the certificate of its REST API (docs/releases.rst). */
 const RELOADS_SINCE = '2.1.0';
 
@@ -69,30 +63,8 @@ export const certificateExpiry = defineFault({
       },
     ];
   },
-  prepare: (nodes, { certificate }, context) =>
-    nodes.map((node) => expire(node, chosen(certificate, node.role, context.cluster.topology.tls), context)),
 });
 
-function chosen(certificate: TlsPart | 'all', role: string, parts: readonly TlsPart[] = []): TlsPart[] {
+export function chosen(certificate: TlsPart | 'all', role: string, parts: readonly TlsPart[] = []): TlsPart[] {
   return parts.filter((part) => roleOfPart(part) === role && (certificate === 'all' || certificate === part));
-}
-
-/** Has the servers reload certificates that have just ended. The proof is a handshake that fails for this reason. */
-function expire(node: StackNode, parts: readonly TlsPart[], context: FaultContext): Injection {
-  const serve = async (): Promise<Proof> => {
-    const output = await execute(context.remoteOf(node.ref), [SERVE, 'expired', ...parts]);
-    const found = (part: TlsPart): string =>
-      output.includes(`${part} expired`)
-        ? `${part}: "certificate has expired"`
-        : `${part} is down, and starts with the expired file`;
-    return { ...(await momentBetweenStamps(output, node, context)), text: parts.map(found).join('; ') };
-  };
-  const command = [SERVE, 'valid', ...parts];
-  return {
-    node,
-    undo: { undo: 'execute', ref: node.ref, node: node.name, command, proof: 'renewed and reloaded' },
-    inject: serve,
-    // A new container has no certificates yet.
-    again: () => retry(`the certificates of ${node.name}`, serve),
-  };
 }

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { defineFault } from '../define-fault.js';
-import { wholeHost } from '../whole-host.js';
+import { wholeHost } from '../target-schema.js';
 
 export const kill = defineFault({
   name: 'kill',

@@ -1,7 +1,10 @@
 import { z } from 'zod';
 import { defineFault } from '../define-fault.js';
-import { FILE_FAULT, fileFaultTraits } from '../file-fault.js';
-import { PROGRAMS, setAside } from '../set-aside.js';
+import { FILE_FAULT, fileFaultTraits } from '../families.js';
+
+/** PostgreSQL programs that a fault can set aside. */
+const PROGRAMS = ['pg_rewind', 'pg_basebackup', 'postgres'] as const;
+export type ProgramName = (typeof PROGRAMS)[number];
 
 export const missingProgram = defineFault({
   name: 'missing-program',
@@ -13,5 +16,4 @@ export const missingProgram = defineFault({
   needs: [],
   variants: [{ with: { program: 'postgres' } }, { with: { program: 'pg_rewind' } }],
   traits: ({ program }) => fileFaultTraits(program),
-  prepare: (nodes, { program }, context) => nodes.map((node) => setAside(node, program, context)),
 });

@@ -1,10 +1,7 @@
 import { z } from 'zod';
 import { defineFault } from '../define-fault.js';
 import { notPredicted } from '../failure-mode.js';
-import { filterPackets } from '../packet-filter.js';
-import { EVERYONE } from '../target-schema.js';
 import { TRIAL_RULE } from '../trial.js';
-import { injectionsOn } from '../whole-host.js';
 
 export const packetLoss = defineFault({
   name: 'packet-loss',
@@ -42,8 +39,4 @@ export const packetLoss = defineFault({
     answer: null,
     failureMode: notPredicted,
   }),
-  prepare: (nodes, { percent }, context) => {
-    const parameters = { direction: 'both', action: 'drop', percent } as const;
-    return injectionsOn(nodes, {}, context.cluster, (node) => filterPackets(node, EVERYONE, parameters, context));
-  },
 });

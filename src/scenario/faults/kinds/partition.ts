@@ -1,9 +1,8 @@
 import { z } from 'zod';
 import { defineFault } from '../define-fault.js';
 import { isSelector, PART_OF_ROLE, roleNamed } from '../selectors.js';
-import { EVERYONE, peersSchema } from '../target-schema.js';
+import { EVERYONE, peersSchema, wholeHost } from '../target-schema.js';
 import { TRIAL_RULE } from '../trial.js';
-import { wholeHost } from '../whole-host.js';
 
 const port = z.int().min(1).max(65535);
 

@@ -1,7 +1,5 @@
-import { RESTART, restartContainer } from '../containers.js';
+import { RESTART } from '../families.js';
 import { defineFault } from '../define-fault.js';
-import type { FaultContext, Injection } from '../fault.js';
-import { execute } from '../../../infra/remote/remote.js';
 
 export const patroniUpgrade = defineFault({
   name: 'patroni-upgrade',
@@ -15,18 +13,4 @@ export const patroniUpgrade = defineFault({
     settings.packages?.patroniUpgrade === undefined
       ? [{ key: 'fault', message: 'expected stack.patroniUpgrade, the release to upgrade to, got none' }]
       : [],
-  prepare: (nodes, { grace }, context) =>
-    nodes.map((node) => upgradePatroni(restartContainer(node, grace, context), context)),
 });
-
-/** Installs the other Patroni while the old one runs, then restarts the container. The heal leaves it there. */
-function upgradePatroni(restart: Injection, { remoteOf }: FaultContext): Injection {
-  return {
-    ...restart,
-    inject: async () => {
-      const output = await execute(remoteOf(restart.node.ref), ['/opt/upgrade/patroni']);
-      const proof = await restart.inject();
-      return { ...proof, text: `Patroni ${output.trim()}, ${proof.text}` };
-    },
-  };
-}

@@ -1,14 +1,6 @@
 import { z } from 'zod';
-import type { StackNode } from '../../../cluster/components/cluster.js';
 import { defineFault } from '../define-fault.js';
 import { notPredicted } from '../failure-mode.js';
-import type { FaultContext, Injection } from '../fault.js';
-import { momentOfStamp, printedNumber } from '../timing.js';
-import { execute } from '../../../infra/remote/remote.js';
-
-const PAUSE = ['/opt/pgbouncer/pause'];
-/** SIGUSR2 is RESUME (PgBouncer's documentation, "Signals"). */
-const RESUME = ['s6-svc', '-2', '/run/service/pgbouncer'];
 
 export const pgbouncerPause = defineFault({
   name: 'pgbouncer-pause',
@@ -47,19 +39,4 @@ export const pgbouncerPause = defineFault({
               `${pgbouncerPoolMode}: PAUSE waits until each session has ended`,
           },
         ],
-  prepare: (nodes, _step, context) => nodes.map((node) => pausePooler(node, context)),
 });
-
-/** PAUSE closes each server connection once it is given back. The proof is that none is left. */
-function pausePooler(node: StackNode, context: FaultContext): Injection {
-  return {
-    node,
-    undo: { undo: 'execute', ref: node.ref, node: node.name, command: RESUME, proof: 'RESUME' },
-    inject: async () => {
-      const output = await execute(context.remoteOf(node.ref), PAUSE);
-      const closed = printedNumber(output, 'closed');
-      const text = `PAUSE: ${closed} server connections closed, none is left`;
-      return { ...(await momentOfStamp(output, 'done', node, context)), text };
-    },
-  };
-}

@@ -1,9 +1,9 @@
 import { z } from 'zod';
 import { PROCESS_MODELS, PROCESS_NAMES, type ProcessName } from '../../../cluster/components/process-models.js';
 import { oneOf } from '../../../core/nearest.js';
-import { defineFault, type ParameterProblem } from '../define-fault.js';
+import { defineFault, type ParameterProblem, type TargetSituation } from '../define-fault.js';
 import type { FailureMode, FailureSettings } from '../failure-mode.js';
-import { hitsFirstProcess, WHOLE_CONTAINER } from '../signal-process.js';
+import type { Signal } from '../signal-process.js';
 
 const SIGNALS = ['kill', 'stop', 'terminate', 'keep-down'] as const;
 
@@ -109,4 +109,22 @@ function failureModeOf({ process, signal }: Signalled, { primaryStartTimeoutMs }
   if (process !== 'postmaster' || (signal !== 'kill' && signal !== 'keep-down')) return null;
   if (primaryStartTimeoutMs === 0) return 'crash-failover';
   return signal === 'kill' ? 'crash-in-place' : 'crash-unstartable';
+}
+
+/** What to do about a process that no signal reaches. */
+export const WHOLE_CONTAINER = 'the faults kill, stop and pause hit the whole container';
+
+/**
+ * Whether a signal would go to the first process of a container, which the kernel spares from SIGKILL and SIGSTOP that
+ * come from inside. In our images that is each program without a supervisor. Only the injection can tell in a project
+ * that is not ours, and where one topology has the program both with a supervisor and without.
+ */
+function hitsFirstProcess(
+  process: ProcessName,
+  signal: Signal | 'keep-down',
+  { supervisor, proxySupervisor = {} }: TargetSituation['topology'],
+): boolean {
+  const { roles, isServedByChildren } = PROCESS_MODELS[process];
+  if (!supervisor || (signal === 'stop' && isServedByChildren)) return false;
+  return !roles.includes('patroni') && !(process in proxySupervisor);
 }

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { defineFault } from '../define-fault.js';
-import { headOf, setRole, SITE_OPERATION, siteOperation, siteOperationTraits } from '../site-role.js';
+import { SITE_OPERATION, siteOperationTraits } from '../families.js';
 
 export const promoteSite = defineFault({
   name: 'promote-site',
@@ -10,6 +10,4 @@ export const promoteSite = defineFault({
   parameters: z.strictObject({}),
   ...SITE_OPERATION,
   traits: () => siteOperationTraits('primary'),
-  prepare: async (nodes, _step, context) =>
-    siteOperation(await headOf(nodes, context), () => setRole(nodes, 'primary', context)),
 });

@@ -1,4 +1,4 @@
-import { RESTART } from '../containers.js';
+import { RESTART } from '../families.js';
 import { defineFault } from '../define-fault.js';
 
 export const restart = defineFault({

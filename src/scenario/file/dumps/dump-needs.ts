@@ -16,7 +16,7 @@ import {
   SUITES,
   type Packages,
   type Suite,
-} from '../../../infra/images/packages.js';
+} from '../../../core/packages.js';
 import { packagesOf, type WrittenPackages } from '../../../cluster/topology/packages.js';
 import type { WrittenPassThrough } from '../../../cluster/topology/pass-through-settings.js';
 import { extensionProblem } from '../../../cluster/topology/versions.js';

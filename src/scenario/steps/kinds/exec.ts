@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { NodeCommand } from '../../faults/node-command.js';
-import { commandShape, commandTraits, runOnNode } from '../command-step.js';
+import { commandShape, commandTraits } from '../command-step.js';
 import { allOf, defineStep } from '../define-step.js';
 import { expectedOutcomeSchema } from '../expected-outcome.js';
 import { textSchema } from '../fields.js';
@@ -35,7 +35,7 @@ export const exec = defineStep({
       command: commandOf(step.exec),
       undo: step.undo === undefined ? null : { command: commandOf(step.undo) },
     };
-    await allOf(action.nodes.map((node) => runOnNode(step, commands, node, action)));
+    await allOf(action.nodes.map((node) => action.runCommand(step, commands, node)));
     await runner.hold(step.hold);
   },
 });

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { patroniNodes } from '../../../cluster/components/cluster.js';
-import { commandShape, commandTraits, runOnNode } from '../command-step.js';
+import { commandShape, commandTraits } from '../command-step.js';
 import { allOf, defineStep } from '../define-step.js';
 import { expectedOutcomeSchema } from '../expected-outcome.js';
 import { textSchema } from '../fields.js';
@@ -45,7 +45,7 @@ export const sql = defineStep({
       command: { ...session, sql: step.sql },
       undo: step.undo === undefined ? null : { command: { ...session, sql: step.undo }, members },
     };
-    await allOf(action.nodes.map((node) => runOnNode(step, commands, node, action)));
+    await allOf(action.nodes.map((node) => action.runCommand(step, commands, node)));
     await runner.hold(step.hold);
   },
 });

@@ -1,7 +1,7 @@
 import { isDcs, recordedDcs } from '../../../cluster/components/dcs-models.js';
 import { readTags } from '../../../cluster/components/patroni/tags.js';
 import { isTruthy, parseBoolean, scalarText, sectionOf } from '../../../cluster/components/patroni/values.js';
-import { findPostgresqlMajor } from '../../../infra/images/packages.js';
+import { findPostgresqlMajor } from '../../../core/packages.js';
 import type { Scenario } from '../../../scenario/file/schema.js';
 import { usesWatchdog } from '../../../cluster/topology/twin/unit.js';
 import type { Analysis } from '../analysis.js';

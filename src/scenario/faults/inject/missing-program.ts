@@ -1,12 +1,12 @@
-import type { StackNode } from '../../cluster/components/cluster.js';
-import { execute } from '../../infra/remote/remote.js';
-import { whileTrue } from './lapse.js';
-import type { FaultContext, Injection } from './fault.js';
-import { timed } from './timing.js';
+import type { Prepare, FaultContext, Injection } from '../fault.js';
+import type { StackNode } from '../../../cluster/components/cluster.js';
+import { execute } from '../../../infra/remote/remote.js';
+import { whileTrue } from '../lapse.js';
+import { timed } from '../timing.js';
+import type { ProgramName } from '../kinds/missing-program.js';
 
-/** PostgreSQL programs that a fault can set aside. */
-export const PROGRAMS = ['pg_rewind', 'pg_basebackup', 'postgres'] as const;
-export type ProgramName = (typeof PROGRAMS)[number];
+export const prepareMissingProgram: Prepare<'missing-program'> = (nodes, { program }, context) =>
+  nodes.map((node) => setAside(node, program, context));
 
 /** Renames a program of PostgreSQL, so that it cannot be started. A running process is not affected. */
 export function setAside(node: StackNode, program: ProgramName, context: FaultContext): Injection {

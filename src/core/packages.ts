@@ -1,6 +1,4 @@
-import { shellQuoted } from '../../core/shell.js';
-import type { ImageTarget } from './build-context.js';
-import { stageOf } from './extra-packages.js';
+import { shellQuoted } from './shell.js';
 
 /** The Debian releases whose packages can make the images of a stack, oldest first. */
 export const SUITES = ['bullseye', 'bookworm', 'trixie', 'forky'] as const;
@@ -31,7 +29,7 @@ export const HAPROXY_IN: Readonly<Record<Suite, string>> = {
 };
 
 /** A program that may come from elsewhere than the rest of the stack: one of PROGRAMS (topology/origins.ts). */
-type Program = string;
+export type Program = string;
 
 /** Where a program comes from: the name of a suite, the number of a release, or the path of the user's binary. */
 export type Origin = string;
@@ -64,34 +62,6 @@ export interface Packages {
   postgresqlUpgrade?: Origin | undefined;
   /** Whether there is a newer image of each node, with PostgreSQL's security updates, for the fault `minor-upgrade`. */
   minorUpgrade?: boolean | undefined;
-}
-
-/** The program that decides from which suite an image is built, where the image does not have that program's name. */
-const PROGRAM_OF: Readonly<Record<ImageTarget, Program>> = {
-  'haproxy-keepalived': 'haproxy',
-};
-
-/** Whether an image has Patroni in it. PostgreSQL decides the suite of such an image: Patroni is only Python. */
-export function hasPatroni(target: ImageTarget): boolean {
-  return stageOf(target) === 'patroni' || target.startsWith('patroni-');
-}
-
-export function hasPostgresql(target: ImageTarget): boolean {
-  return hasPatroni(target) || stageOf(target) === 'subscriber';
-}
-
-/** The suite that an image of the stack is built from. */
-export function suiteOfImage(packages: Packages, target: ImageTarget): Suite {
-  // Old programs run on a newer Debian, but not the other way round.
-  const { postgresqlUpgrade } = packages;
-  if (hasPostgresql(target)) return isSuite(postgresqlUpgrade) ? postgresqlUpgrade : suiteOf(packages, 'postgresql');
-  return suiteOf(packages, PROGRAM_OF[stageOf(target)] ?? stageOf(target));
-}
-
-/** The suite that a program comes from, or on which it runs if it is not Debian's. */
-function suiteOf(packages: Packages, program: Program): Suite {
-  const origin = findOrigin(packages, program);
-  return isSuite(origin) ? origin : packages.suite;
 }
 
 export function findOrigin({ suite, versions = {} }: Packages, program: Program): Origin {
@@ -151,4 +121,12 @@ export function formatPackages({ suite, suites, origins, patroniSource }: Packag
     others.length === 0 ? '' : ` --versions ${shellQuoted(others.join(','))}`,
     patroniSource === undefined ? '' : ` --patroni-source ${shellQuoted(patroniSource)}`,
   ].join('');
+}
+
+/** The name of an image of ours, with these packages too. */
+export function withDebianPackages(image: string, packages: readonly string[]): string {
+  return image.replace(/^[^:]+/, (name) => {
+    const [stage = '', ...present] = name.split('.');
+    return [stage, ...new Set([...present, ...packages].sort())].join('.');
+  });
 }
