@@ -4,7 +4,8 @@ import type { HistoryEvent, MachinePressure } from '../../history/events.js';
 import { backendPort } from '../../history/route.js';
 import { withoutTimestamp } from './shape/event-filter.js';
 import { duration } from './format.js';
-import { describeDataEvent } from './data-events.js';
+import type { DataEvent } from '../../history/data.js';
+import { formatBytes } from '../judge/events/lsn.js';
 import { describeStep } from '../../history/step-stage.js';
 import { describeClientEvent } from './clients.js';
 import { describePlacement } from './placement.js';
@@ -205,4 +206,17 @@ function answer(event: Answered, ok: string): string {
 /** " through libpq" for a write on a route beside that of the load. */
 function by({ route }: { route?: string }): string {
   return route === undefined ? '' : ` through ${route}`;
+}
+
+function describeDataEvent(event: DataEvent): string {
+  switch (event.kind) {
+    case 'data-progress':
+      return event.text;
+    case 'database':
+      return `${event.node} holds ${formatBytes(event.bytes)}, its last checkpoint began at ${event.redoLsn}`;
+    case 'background':
+      return `pgbench on ${event.node}${event.ended === undefined ? `: ${event.perSecond}/s` : ` ended: ${event.ended}`}`;
+    case 'recovery-log':
+      return withoutTimestamp(event.line);
+  }
 }

@@ -1,7 +1,6 @@
 import { formatStamp } from '../../core/harness-version.js';
 import type { HistoryEvent } from '../../history/events.js';
 import type { RunResult } from '../judge/run-result.js';
-import { adaptedSection } from './adapted.js';
 import { faultsSection, isAboutApplication, omitNotes, OWN_FIGURES } from './application.js';
 import { listCards } from './cards.js';
 import { clientsSection } from './clients.js';
@@ -11,10 +10,19 @@ import { decisionsExcerpt, decisionsSection } from './decisions.js';
 import { differencesSection } from './differences.js';
 import { toHtml } from './document/html.js';
 import { toMarkdown } from './document/markdown.js';
-import { coded, onPage, soft, strong } from './document/model.js';
+import { coded, onPage, soft, strong, numbers } from './document/model.js';
 import type { Block, Document, Section, Span, Text } from './document/model.js';
 import { collectEvidence, evidenceSection, type Shown } from './evidence.js';
-import { duration, formatProfile, formatVersions, hasOnlyCause, omitUnproven, VERDICT_LABELS } from './format.js';
+import {
+  duration,
+  formatProfile,
+  formatVersions,
+  hasOnlyCause,
+  omitUnproven,
+  VERDICT_LABELS,
+  CHECK_MARK,
+  moment,
+} from './format.js';
 import { Markup } from './html/escape.js';
 import { operations } from './html/operations.js';
 import { story } from './html/story.js';
@@ -24,7 +32,8 @@ import { checksSection, limitsBlock } from './limits.js';
 import { milestonesSection, phasesSection } from './phases.js';
 import { routesSection } from './routes.js';
 import { settingsSection } from './settings.js';
-import { stepsSection } from './steps.js';
+import { describeStep } from '../../history/step-stage.js';
+import type { StepSummary } from '../judge/events/step-summaries.js';
 import { timeline } from './svg/timeline.js';
 import { chartLines } from './terminal/chart.js';
 import { describeTest, formatTestError } from './test-errors.js';
@@ -244,4 +253,31 @@ function filesSection(beside: readonly string[]): Section {
   const logs = beside.filter((name) => name.startsWith('logs/'));
   if (logs.length > 0) list.push({ text: [logs.map(link), soft('the log of each node')] });
   return { id: 'files', title: 'Files beside this page', blocks: onPage({ list }) };
+}
+
+/** How the scenario was fitted to the user's cluster. */
+function adaptedSection({ adapted = [] }: RunResult): Section {
+  const list = adapted.map(({ what, why }) => `${why}: ${what}.`);
+  return { id: 'adapted', title: 'Adapted to your cluster', blocks: { list } };
+}
+
+/** A row for each step that is no fault, and each of its nodes. */
+function stepRows({ steps = [] }: RunResult): string[][] {
+  return steps.map((step) => [
+    moment(step.beganAtMs),
+    describeStep(step),
+    step.endedAtMs === null ? '–' : duration(step.endedAtMs - step.beganAtMs),
+    describeOutcome(step),
+  ]);
+}
+
+function describeOutcome({ outcome, undone, missed }: StepSummary): string {
+  const mark = CHECK_MARK[missed === null ? (outcome === null ? 'inconclusive' : 'pass') : 'fail'];
+  const parts = [outcome ?? 'not ended', undone, missed === null ? null : `expected ${missed}`];
+  return `${mark} ${parts.filter((part) => part !== null).join('; ')}`;
+}
+
+function stepsSection(result: RunResult): Section {
+  const columns = [...numbers('at'), 'step', ...numbers('took'), 'outcome'];
+  return { id: 'steps', title: 'Steps', foldedIn: ['markdown'], blocks: { columns, cells: stepRows(result) } };
 }

@@ -68,7 +68,7 @@ export interface CheckDefinition<Name extends string = string> {
   failureSummary?: string;
   /**
    * Whether a machine that cannot keep up may cause what the check finds; its failure is then inconclusive
-   * (load-doubt.ts). False where a failure is proof under any load: lost, stale, misrouted, duplicated or
+   * (doubts.ts). False where a failure is proof under any load: lost, stale, misrouted, duplicated or
    * unexpected writes. A function where that depends on what was found.
    */
   machineCanExplain: boolean | ((analysis: Analysis) => boolean);

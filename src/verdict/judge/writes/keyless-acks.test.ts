@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { staleStretches } from '../../report/shape/stale.js';
+import { staleStretches } from '../../report/shape/lanes.js';
 import { judge } from '../judge.js';
 import { scenario } from '../testing/cases.js';
 import { history, type HistoryBuilder } from '../testing/history.js';

@@ -1,7 +1,7 @@
 import { CHECK_MARK } from '../format.js';
 import { escapeHtml, Markup, markup, NOTHING } from '../html/escape.js';
 import { table } from '../html/parts.js';
-import { shell } from '../html/shell.js';
+import { STYLE } from '../html/style.js';
 import { encodePath, isArray, partsOf } from './model.js';
 import type { Block, Document, Limit, Part, Span, Text } from './model.js';
 
@@ -101,4 +101,16 @@ function inline(text: Text): Markup {
   const [tag, className] = style ? ELEMENTS[style] : ['span'];
   const classes = [className, tone].filter(Boolean).join(' ');
   return markup`<${tag}${classes && markup` class="${classes}"`}>${content}</${tag}>`;
+}
+
+/** A whole page. Its policy allows neither network nor scripts. `style` is our own CSS, in addition to the base style. */
+function shell(title: string, body: Markup, style = ''): string {
+  return markup`<!doctype html>
+<html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">
+<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
+<title>${title} – patroni-chaos</title><style>${new Markup(STYLE + style)}</style></head>
+<body><main>
+${body}
+</main></body></html>
+`.text;
 }

@@ -4,7 +4,8 @@ import type { Interval } from '../../judge/run-result.js';
 import { backendPort, isProxyOf, routeOf } from '../../../history/route.js';
 import { byTime } from './event-filter.js';
 import { bounded, closeSegments, extend, type Lane, type OpenLane, type Segment } from './segments.js';
-import { staleStretches } from './stale.js';
+import { indexFacts } from '../../judge/events/facts.js';
+import { acknowledgedBy, splitBrainOf } from '../../judge/writes/split-brain.js';
 import type { StepStage } from '../../../history/step-stage.js';
 import { describeFault } from '../../judge/describe-fault.js';
 
@@ -34,6 +35,9 @@ const DRAWN: ReadonlySet<HistoryEvent['kind']> = new Set([
   'proxy-server',
 ]);
 const isDrawn = (event: HistoryEvent) => DRAWN.has(event.kind);
+
+/** Stale writes closer than this are drawn as one stretch. */
+const JOIN_MS = 1000;
 
 /** Builds the lanes over `window` in one pass; the number of segments per lane is bounded. */
 export function lanesOf(events: readonly HistoryEvent[], window: Interval): Lanes {
@@ -149,4 +153,27 @@ function foldProbe(lane: OpenLane, event: Probe): void {
   lane.timeline = isCutOff && last?.state === 'replica' ? lane.timeline : event.timeline;
   const timeline = lane.timeline === undefined ? '' : ` TL ${lane.timeline}`;
   extend(lane, event.t, { state, label: `${state}${timeline}${isCutOff ? ', no stream' : ''}` });
+}
+
+/** When each node acknowledged stale writes. */
+export function staleStretches(events: readonly HistoryEvent[], window: Interval): Map<string, Segment[]> {
+  const byNode = new Map<string, Segment[]>();
+  // The rates of the load have no bearing on which writes are stale.
+  const facts = indexFacts(events, { writesPerSecond: 0, readsPerSecond: 0 });
+  for (const ack of splitBrainOf(facts).all.stale) {
+    const node = acknowledgedBy(ack) ?? 'unknown node';
+    const stretches = byNode.get(node) ?? [];
+    byNode.set(node, stretches);
+    const last = stretches.at(-1);
+    if (last && ack.startMs - last.toMs < JOIN_MS) last.toMs = Math.max(last.toMs, ack.t);
+    else
+      stretches.push({
+        fromMs: ack.startMs,
+        toMs: ack.t,
+        state: 'stale',
+        label: 'acknowledged stale writes',
+        detail: `timeline ${ack.timeline}`,
+      });
+  }
+  return new Map([...byNode].map(([node, segments]) => [node, bounded({ name: node, segments }, window).segments]));
 }
