@@ -1,20 +1,19 @@
 import { packageVersion } from '../core/paths.js';
 import { clockFrom, newClockOrigin, wallNow, type Clock, type ClockOrigin } from '../core/clock.js';
-import { asChaosError, type ChaosError } from '../core/errors.js';
+import { asChaosError, type ChaosError, BaselineError, InterruptedError, NotPossibleError } from '../core/errors.js';
 import { Cleanup } from '../core/cleanup.js';
 import { sleep } from '../core/wait.js';
 import type { Cluster } from '../cluster/components/cluster.js';
 import { requireRoutesInReach } from '../cluster/components/vip/bridge-access.js';
 import { requireCapabilities } from '../scenario/faults/capabilities.js';
 import { PollRate } from '../history/poll-rate.js';
-import type { HistoryEvent, RecordEvent, RunPhase } from '../history/events.js';
+import type { HistoryEvent, RecordEvent, RunPhase, Aborted } from '../history/events.js';
 import { Recorder } from '../history/recorder.js';
 import type { RunResult } from '../verdict/judge/run-result.js';
 import { isFault, singleSteps } from '../scenario/file/steps.js';
 import { engineAnswers } from '../infra/docker/engine.js';
 import { requireVersions } from '../cluster/topology/versions.js';
 import { remotesOf } from '../infra/remote/remotes.js';
-import { abortReason } from './abort-reason.js';
 import { withoutApplyDelay } from './config/apply-delay.js';
 import { awaitCaughtUp, awaitCondition, recovery } from './steps/conditions.js';
 import { observeMachine } from './observe/machine.js';
@@ -235,4 +234,11 @@ class Run implements RunState {
     const offset = loopOffsetMs === undefined ? {} : { loopOffsetMs };
     this.record({ kind: 'phase', ...stamp(this, 'runner'), phase, ...offset });
   }
+}
+
+/** Maps the error that broke off a run to the reason in its history. */
+function abortReason(failure: ChaosError): Aborted['reason'] {
+  if (failure instanceof InterruptedError) return 'interrupted';
+  if (failure instanceof BaselineError) return 'inconclusive';
+  return failure instanceof NotPossibleError ? 'skipped' : 'error';
 }

@@ -2,8 +2,13 @@ import { seededRandom } from '../../core/random.js';
 import type { AcceptedConnections } from '../../core/accepted-connections.js';
 import { poolModesIn } from '../../cluster/components/router-models.js';
 import { Injector } from '../../scenario/faults/injector.js';
-import type { Workload } from '../../scenario/workload/workload.js';
-import { startLoads } from './loads.js';
+import { type Workload, startWorkload } from '../../scenario/workload/workload.js';
+import { ClientContainer } from '../../scenario/clients/container.js';
+import { routeEventOf } from '../../scenario/clients/events.js';
+import type { Cluster } from '../../cluster/components/cluster.js';
+import { containerClientRoutes } from '../../cluster/components/routers.js';
+import type { WorkloadConfig } from '../../scenario/workload/protocol.js';
+import { clientError, startClient } from './start-client.js';
 import { recordBootstrap } from '../stack/bootstrap.js';
 import { effectiveConfig } from '../config/effective.js';
 import { confirmPassThrough } from '../config/pass-through-settings.js';
@@ -17,6 +22,10 @@ import { CONTAINERS } from '../../targets/stack/effects.js';
 import { openSuperuserSession } from './superuser-session.js';
 import { hasService } from '../../scenario/clients/service/options.js';
 import { makePatient } from './outlast-rto.js';
+
+/** Writers of the n-th route with a client count from here on, this far apart; the workload thread's stay below. */
+const FIRST_WRITER = 100_000;
+const WRITERS_APART = 1000;
 
 /** Records the configuration in force, and starts the observers, the load and the injector. */
 export async function observeAndLoad(run: RunState, stack: ReadyStack) {
@@ -88,4 +97,29 @@ function awaitLoadBaseline(run: RunState): Promise<void> {
     now: () => clock.now(),
     signal,
   });
+}
+
+/** Starts the workload thread, and the loads of routes whose client is a program in a container. */
+async function startLoads(config: WorkloadConfig, run: RunState, cluster: Cluster): Promise<Workload> {
+  const clients: ClientContainer[] = [];
+  for (const route of containerClientRoutes(cluster, run.options.scenario.stack.routes)) {
+    const { name } = route;
+    const writer = FIRST_WRITER + clients.length * WRITERS_APART;
+    const container = new ClientContainer(run, {
+      onRequest: (request) => run.record(routeEventOf(request, name, writer)),
+      onProblem: (problem, lastLines) => run.crash(clientError(name, problem, lastLines)),
+    });
+    const client = { name, driver: route.route.client, settings: {} };
+    await startClient(run, container, { client, cluster, route, writer });
+    clients.push(container);
+  }
+  const workload = startWorkload(config, run.record, run.crash, run.pollRate);
+  return {
+    drain: async () => {
+      await Promise.all([workload.drain(), ...clients.map((client) => client.stop())]);
+    },
+    reportAccepted: (report) => workload.reportAccepted(report),
+    setRates: (rates) => workload.setRates(rates),
+    kill: () => workload.kill(),
+  };
 }
