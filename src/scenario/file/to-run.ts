@@ -1,5 +1,9 @@
 import { pinPatroniSource } from '../../infra/images/patroni-source.js';
-import { onRoutes } from './on-routes.js';
+import { ROUTE_LOAD } from '../../core/connection-bounds.js';
+import { UsageError } from '../../core/errors.js';
+import { loadTopology, topologyOf } from '../../cluster/topology/topology.js';
+import { routeIssues } from './checks/routes.js';
+import { loadProfile } from '../../cluster/topology/profile.js';
 import { builtInLike, loadScenarioFile, scenarioFrom, type Chosen } from './load.js';
 import type { Scenario, ScenarioInput } from './schema.js';
 import { applySettings, loadStackFile } from './stack-file.js';
@@ -21,6 +25,9 @@ export interface Choices extends Chosen {
   /** Refuse a scenario that the chosen versions cannot run, instead of skipping it. */
   checksVersions?: boolean;
 }
+
+/** What `--routes` says for every route of the topology. */
+const ALL_ROUTES = 'all';
 
 /**
  * Reads a scenario, from a file or an object, in order to run it, with these choices.
@@ -50,4 +57,21 @@ export async function loadToRun(
 /** Replaces a ref of Patroni's source by its commit, so that the run can be repeated. @throws as pinPatroniSource */
 export async function pinSource({ stack }: Scenario): Promise<void> {
   if (stack.patroniSource !== undefined) stack.patroniSource = await pinPatroniSource(stack.patroniSource);
+}
+
+/**
+ * The scenario on these routes, as `--routes` names them: `all`, or a list with commas. The load becomes as small as
+ * that of the other routes: all of them are to be measured alike.
+ * @throws UsageError `ROUTES` for a route that neither the topology nor the larger one has.
+ */
+export async function onRoutes(scenario: Scenario, written: string): Promise<Scenario> {
+  const named = await topologyOf({ ...scenario.stack, routes: undefined });
+  const larger = named.withRoutes === undefined ? named : await loadTopology(named.withRoutes);
+  const routes = written === ALL_ROUTES ? Object.keys(larger.routes) : written.split(',').map((name) => name.trim());
+  const { writesPerSecond, sessions: writers, readsPerSecond, readers } = ROUTE_LOAD;
+  const load = { ...scenario.load, writesPerSecond, writers, readsPerSecond, readers };
+  const changed = { ...scenario, load, adaptiveLoad: false, stack: { ...scenario.stack, routes } };
+  const issues = routeIssues(changed, { topology: larger, profile: await loadProfile(scenario.stack.profile) });
+  if (issues.length === 0) return changed;
+  throw new UsageError(issues.map(({ message }) => `--routes: ${message}`).join('\n'), { code: 'ROUTES' });
 }

@@ -4,7 +4,7 @@ import { sleep } from '../../../core/wait.js';
 import { FakeGate } from '../testing/fake-gate.js';
 import { shortenStatement, writesTo, type Commit } from './commit.js';
 import { CommitLoop } from './lose-each.js';
-import { loseNext } from './lose-next.js';
+import { loseNext } from '../inject/commit-answer-lost.js';
 
 const AIM = { commits: 1, hasApplication: true, waitMs: 1000 };
 let gate: FakeGate;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { scenarioFrom } from './load.js';
-import { onRoutes } from './on-routes.js';
+import { onRoutes } from './to-run.js';
 
 const { scenario } = await scenarioFrom({
   name: 'nothing',
