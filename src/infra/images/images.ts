@@ -2,7 +2,6 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { composeDirectory } from '../../core/paths.js';
 import { buildImage } from './build.js';
-import { targetsIn } from './composed.js';
 import {
   contentHash,
   contextFiles,
@@ -13,10 +12,10 @@ import {
   type ImageNames,
   type ImageTarget,
 } from './build-context.js';
-import { withPackageStages } from './extra-packages.js';
+import { withPackageStages, stageOf } from './extra-packages.js';
 import { contextOnDebian } from './mirror.js';
 import { DEFAULT_SUITE, type Suite } from '../../core/packages.js';
-import { buildInOrder, forSuite, sliceForTarget } from './stages.js';
+import { buildInOrder, forSuite, sliceForTarget, stageNames } from './stages.js';
 import type { Engine } from '../docker/engine.js';
 import { found } from '../docker/engine-errors.js';
 
@@ -100,4 +99,12 @@ export function wantedTargets({ composeFiles = [], composeDir, targets }: ImageO
 /** Whether the engine has an image of that name. */
 export async function hasImage(engine: Engine, name: string): Promise<boolean> {
   return (await found(engine.docker.getImage(name).inspect())) !== null;
+}
+
+/** The images of ours that compose files name, in the order of their stages. */
+export function targetsIn(composeFiles: readonly string[], composeDir: string = composeDirectory()): ImageTarget[] {
+  const text = composeFiles.map((file) => readFileSync(file, 'utf8')).join('\n');
+  const stages = stageNames(readFileSync(join(composeDir, 'Dockerfile'), 'utf8'));
+  const named = [...new Set(text.match(/(?<=image: patroni-chaos\/)[a-z0-9.-]+(?=:)/g))];
+  return stages.flatMap((stage) => named.filter((target) => stageOf(target) === stage));
 }

@@ -3,7 +3,10 @@ import type { DcsInForce } from '../../../history/effective-config.js';
 import type { DcsModel } from '../dcs.js';
 import type { ProcessModel } from '../process-model.js';
 import { listValues } from './command-line.js';
-import { readInForce } from './in-force.js';
+import { valueAt } from '../patroni/node-config.js';
+import type { SettingOverrides, StackSettings } from '../settings.js';
+import { namesBeside } from '../shared-hosts.js';
+import type { Topology } from '../topology-schema.js';
 import { formatServiceName } from './service.js';
 
 /** Assumed for the Raft entry that ends an expired session, and for the server's timer on a busy machine. */
@@ -16,6 +19,9 @@ export const DEFAULT_RAFT_MULTIPLIER = 5;
 
 /** Patroni sleeps through the last second of a cycle, without a query that waits for the leader key (watch). */
 const UNWATCHED_MS = 1000;
+
+/** Autopilot removes only a minority of the servers. */
+const FEWEST_FOR_REMOVAL = 3;
 
 /**
  * A server waits for 1 to 2 time-outs before it stands for election. The other one refuses it its vote while it has
@@ -87,3 +93,24 @@ export const consulModel: DcsModel = {
 
 /** The agent beside Patroni, which asks it. The servers of Consul are nodes of their own. */
 export const CONSUL_AGENT_PROCESS: ProcessModel = { pgrep: consulModel.pgrep, roles: ['patroni'] };
+
+/** As `dcsInForce`, for a stack with Consul. */
+function readInForce(
+  settings: StackSettings,
+  { services, twin }: Topology,
+  users: SettingOverrides | undefined,
+): DcsInForce {
+  const { consulChecks: sessionCheck } = settings;
+  const { consulRaftMultiplier: raftMultiplier } = users ?? settings;
+  const servers = services.filter(({ role }) => role === 'consul').map(({ name }) => name);
+  const asksServer = (name: string): boolean =>
+    (!twin || valueAt(twin.layout, ['nodes', name, 'agentIsServer']) === true) &&
+    namesBeside(services, name).some((one) => servers.includes(one));
+  const agentIsServer = services.some(({ name, role }) => role === 'patroni' && asksServer(name));
+  const cleansUp = (twin ? settings : users)?.consulCleanupDeadServers === true && servers.length >= FEWEST_FOR_REMOVAL;
+  return {
+    ...(sessionCheck !== '' && { sessionCheck }),
+    ...(agentIsServer && { agentIsServer, ...(cleansUp && { removesServers: true }) }),
+    ...(raftMultiplier === undefined ? { isUnread: true } : raftMultiplier > 1 && { raftMultiplier }),
+  };
+}

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { stringify } from 'yaml';
-import { targetsIn } from '../../../infra/images/composed.js';
+import { targetsIn } from '../../../infra/images/images.js';
 import { withPackageStages } from '../../../infra/images/extra-packages.js';
 import { hasPatroni, suiteOfImage } from '../../../infra/images/build-context.js';
 import { readCompose } from '../compose-services.js';

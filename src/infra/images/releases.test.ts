@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { findCondaMirror, findPypiMirror } from './release-mirrors.js';
+import { findCondaMirror, findPypiMirror } from './releases.js';
 
 const MIRROR = 'https://mirror.example.com';
 
