@@ -1,17 +1,17 @@
-import type { Change } from '../../cluster/topology/changes.js';
+import type { Change as StackChange } from '../../cluster/topology/changes.js';
 import { formatCount } from './format.js';
 
-type Changes = readonly Change[];
+type Differences = readonly StackChange[];
 
 /** The differences that can change a result, by what became of them, in the order of the first of each kind. */
-export function groupedChanges(all: Changes): { why: string; lines: Changes }[] {
+export function groupedChanges(all: Differences): { why: string; lines: Differences }[] {
   const changes = all.filter(({ routine }) => !routine);
   const reasons = [...new Set(changes.map(({ why }) => why))];
   return reasons.map((why) => ({ why, lines: changes.filter((change) => change.why === why) }));
 }
 
 /** One line for all other differences; empty without any. */
-export function formatRoutineChanges(changes: Changes): string {
+export function formatRoutineChanges(changes: Differences): string {
   const count = changes.filter(({ routine }) => routine).length;
   return count === 0
     ? ''
@@ -22,7 +22,7 @@ export function formatRoutineChanges(changes: Changes): string {
  * "23 differences from your configuration"; empty: there is none. A compose project that is not ours keeps all of its
  * configuration: there a run only does not consider some of it.
  */
-export function countChanges(changes: Changes = [], isUntouched = false): string {
+export function countChanges(changes: Differences = [], isUntouched = false): string {
   if (changes.length === 0) return '';
   if (isUntouched) return `${formatCount(changes.length, 'line')} of your configuration not considered`;
   return `${formatCount(changes.length, 'difference')} from your configuration`;
