@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { findDcsMembers } from './compose/dcs-members.js';
 import { parseMap } from './shared/map-option.js';
 import { findMembers } from './compose/members.js';
-import { container, ENGINE } from './compose/testing/project.js';
+import { container, ENGINE, hostOf } from './compose/testing/project.js';
 import { usualPorts } from './compose/usual-ports.js';
 import { nameTarget } from './name-target.js';
 import { TARGETS } from './registry.js';
@@ -15,7 +15,7 @@ it('waits for a mapped member that does not run', async () => {
 });
 
 it('does not go on without a mapped member of the DCS', async () => {
-  const running = [{ container: container('kv'), programs: new Map() }];
+  const running = [hostOf(container('kv'))];
   const search = { map: parseMap(['etcd=kv']), cluster: { scope: 'demo' }, usual };
   await expect(findDcsMembers(ENGINE, running, search)).rejects.toThrow('in --map etcd=kv, got none');
 });

@@ -4,7 +4,7 @@ import { loadEndpoints } from '../../cluster/components/routers.js';
 import { parseMap } from '../shared/map-option.js';
 import { readVia } from '../shared/via.js';
 import { runningHaproxy } from './haproxy-file.js';
-import type { Place } from './proxy.js';
+import type { Place } from './place.js';
 import { routesAmong } from './routes.js';
 import { members, portTo, SALT, SUPERUSER, type Behaviour } from './testing/postgres.js';
 
@@ -48,7 +48,7 @@ async function find({ cfg, holder, via = [], map = [], behind = {} }: Setup) {
     return {
       ...{ service, ip, ref: { via: 'docker', id: service }, addresses: holder?.includes(service) ? [ip, VIP] : [ip] },
       virtualIps: holder === undefined ? [] : [VIP],
-      programs: new Map(cfg ? (['haproxy', 'pgbouncer'] as const).map((name) => [name, '']) : []),
+      programs: new Set(cfg ? (['haproxy', 'pgbouncer'] as const) : []),
       ports: (_usual, ofHaproxy) => [...ofHaproxy],
       reach: open,
       readHaproxy: () => Promise.resolve(lines ? runningHaproxy(lines, {}) : null),

@@ -8,7 +8,8 @@ import { timeout } from '../../core/timeouts.js';
 import { within } from '../../core/wait.js';
 import { isSameRef } from '../../infra/remote/remote.js';
 import { formatMapping, mayBeAddress, namesRoute, type Mapping } from '../shared/map-option.js';
-import type { Place, RouteSearch } from './proxy.js';
+import type { Place } from './place.js';
+import type { RouteSearch } from './proxy.js';
 
 const ALL_INTERFACES = ['', '*', '0.0.0.0', '::'];
 
@@ -84,7 +85,7 @@ function placeAt(address: string, carriers: readonly Place[], { reach, known }: 
     service: address,
     ref: holder?.ref ?? { via: 'none', id: address },
     ip: address,
-    programs: holder?.programs ?? new Map(),
+    programs: holder?.programs ?? new Set(),
     address: { carriers, holder },
     ports: (usual, ofHaproxy) => {
       if (ofHaproxy.length > 0) return [...ofHaproxy];

@@ -5,7 +5,8 @@ import type { Engine } from '../../infra/docker/engine.js';
 import type { StackNode } from '../../cluster/components/cluster.js';
 import { addressOf } from './containers.js';
 import { formatMapping, type Mapping } from '../shared/map-option.js';
-import type { ContainerPrograms } from './members.js';
+import { runs } from '../inspect/running.js';
+import type { ContainerHost } from './hosts.js';
 import { reachOf } from './reach.js';
 import type { UsualPort } from './usual-ports.js';
 import { listKeys, otherUsers } from '../shared/dcs-users.js';
@@ -26,23 +27,22 @@ interface DcsSearch {
  */
 export async function findDcsMembers(
   engine: Engine,
-  running: readonly ContainerPrograms[],
+  running: readonly ContainerHost[],
   { map, cluster, usual, token }: DcsSearch,
 ): Promise<StackNode[]> {
   const found = await Promise.all(
     DCS_NAMES.map(async (role) => {
       const mapped = map.filter(({ what }) => what === role);
-      const nodes = running.flatMap(({ container, programs }) => {
+      const nodes = running.flatMap((host) => {
+        const { container } = host;
         const own = mapped.find(({ service }) => service === container.service);
-        if (mapped.length > 0 ? !own : !programs.has(role)) return [];
+        if (mapped.length > 0 ? !own : !runs(host, role)) return [];
         const reached = reachOf(container, own?.port ?? usual(role, 'client'), engine);
         if (!reached) return [];
         const client = { ...reached, ...(token && DCS[role].model.hasTokens && { authorization: `Bearer ${token}` }) };
         const ip = addressOf(container);
-        const name = programs.has('patroni') ? `${container.service}-${role}` : container.service;
-        return [
-          { name, role, ref: { via: 'docker' as const, id: container.id }, ip, ports: new Map([['client', client]]) },
-        ];
+        const name = runs(host, 'patroni') ? `${container.service}-${role}` : container.service;
+        return [{ name, role, ref: host.ref, ip, ports: new Map([['client', client]]) }];
       });
       const reads = nodes.map((node) => DCS[role].read(node, cluster, 2000).catch(() => []));
       const holdsKeys = (await Promise.all(reads)).some((keys) => keys.some(({ key }) => key === 'leader'));
@@ -65,7 +65,7 @@ export async function findDcsMembers(
 export async function usersOfDcs(
   [node]: readonly StackNode[],
   cluster: KeyPlace,
-  running: readonly ContainerPrograms[],
+  running: readonly ContainerHost[],
 ): Promise<DcsUsers | undefined> {
   const role = DCS_NAMES.find((name) => name === node?.role);
   if (node && role) {
@@ -73,6 +73,6 @@ export async function usersOfDcs(
     return { names: otherUsers(keys, cluster), ...(reason !== undefined && { unlisted: { dcs: role, reason } }) };
   }
   // A fault on a member's container also hits a DCS in it that has not let us in.
-  const dcs = DCS_NAMES.find((name) => running.some(({ programs }) => programs.has('patroni') && programs.has(name)));
+  const dcs = DCS_NAMES.find((name) => running.some((host) => runs(host, 'patroni') && runs(host, name)));
   return dcs && { names: [], unlisted: { dcs, reason: 'its keys could not be read' }, isBesideMembers: true };
 }

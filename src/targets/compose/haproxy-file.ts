@@ -1,4 +1,3 @@
-import { posix } from 'node:path';
 import { sectionsOf, type ConfigSection } from '../../cluster/components/haproxy/config-file.js';
 import {
   boundPorts,
@@ -9,17 +8,15 @@ import {
   type WriteAndReadListeners,
 } from '../../cluster/components/haproxy/listeners.js';
 import { withVariables } from '../../cluster/components/haproxy/variables.js';
-import type { Engine } from '../../infra/docker/engine.js';
-import { execute } from '../../infra/docker/exec.js';
 import { haproxySettings } from '../../cluster/topology/custom-haproxy.js';
 import type { Change } from '../../cluster/topology/changes.js';
 import type { SettingOverrides } from '../../cluster/components/settings.js';
 import { chooseListeners, isPooled } from '../../cluster/components/haproxy/source/choice.js';
-import { environmentOf } from './containers.js';
 import { ignoredOfHaproxy } from './ignored.js';
-import type { ContainerPrograms } from './members.js';
-import { readIn } from './member-settings.js';
+import { seenBy, type Host } from '../inspect/connect.js';
+import { pathFor, readLines } from '../inspect/host-files.js';
 import { configPathsIn } from '../inspect/running.js';
+import type { HostProgram } from '../inspect/survey.js';
 
 /** The lines of all files of a running HAProxy, with the values of their variables. */
 export interface RunningHaproxy {
@@ -46,25 +43,17 @@ export function runningHaproxy(
   return { text, places: lines.map(({ at }) => at), sections: sectionsOf(text) };
 }
 
-const LIST_FOLDER = 'for file in "$1"/*.cfg; do [ ! -f "$file" ] || echo "$file"; done; [ -d "$1" ]';
-
-/** Reads the files that the command line of a container's HAProxy names; null: one of them cannot be read. */
-export async function readHaproxy(
-  { docker }: Pick<Engine, 'docker'>,
-  { container, programs }: ContainerPrograms,
-): Promise<RunningHaproxy | null> {
-  const { haproxy = '' } = Object.fromEntries(programs);
-  const lines = [];
-  for (const named of configPathsIn(haproxy.trim().split(' '))) {
-    const path = posix.resolve(container.inspected.Config.WorkingDir || '/', named);
-    const listed = await execute(docker, container.id, ['sh', '-c', LIST_FOLDER, 'sh', path]).catch(() => path);
-    for (const file of listed.split('\n').filter(Boolean).toSorted()) {
-      const written = await readIn(docker, container, file);
-      if (written === undefined) return null;
-      lines.push(...written.split('\n').map((text, index) => ({ text, at: `${file}:${index + 1}` })));
-    }
-  }
-  return lines.length === 0 ? null : runningHaproxy(lines, environmentOf(container));
+/** Reads the files that the command line of an HAProxy names; null: it names none. @throws Unread */
+export async function readHaproxy(host: Host, program: HostProgram): Promise<RunningHaproxy | null> {
+  const read = configPathsIn(program.argv).map((path) =>
+    readLines(seenBy(host, program), { path: pathFor(program, path), endings: ['.cfg'] }),
+  );
+  const lines = (await Promise.all(read)).flat().map(({ text, file, number }) => {
+    // In a Compose project, a file goes by its path alone.
+    const path = host.ref.via === 'docker' ? file.ownPath : file.path;
+    return { text, at: `${path}:${number}` };
+  });
+  return lines.length === 0 ? null : runningHaproxy(lines, program.environment);
 }
 
 /**

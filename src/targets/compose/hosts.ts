@@ -3,13 +3,20 @@ import type { Engine } from '../../infra/docker/engine.js';
 import type { Remote } from '../../infra/remote/remote.js';
 import { remotesOf } from '../../infra/remote/remotes.js';
 import type { Host } from '../inspect/connect.js';
-import { surveyHost, type HostSurvey } from '../inspect/survey.js';
+import { programNamed, surveyHost, type HostProgram, type HostSurvey } from '../inspect/survey.js';
 import { addressOf, environmentOf, namesOf, type ProjectContainer } from './containers.js';
-import { programsOf } from './programs.js';
 import { reachOf } from './reach.js';
 
+/** A running container of a project, read as a host is. */
+export interface ContainerHost extends Host {
+  container: ProjectContainer;
+}
+
+/** The pid of a program that is known only from the engine's list. */
+export const UNKNOWN_PID = 0;
+
 /** Returns running containers as hosts, each with its programs. Only reads. */
-export function openContainers(engine: Engine, containers: readonly ProjectContainer[]): Promise<Host[]> {
+export function openContainers(engine: Engine, containers: readonly ProjectContainer[]): Promise<ContainerHost[]> {
   return Promise.all(containers.map((container) => openContainer(engine, container, containers)));
 }
 
@@ -17,13 +24,13 @@ async function openContainer(
   engine: Engine,
   container: ProjectContainer,
   all: readonly ProjectContainer[],
-): Promise<Host> {
+): Promise<ContainerHost> {
   const { id, service, inspected } = container;
   const ref = { via: 'docker', id } as const;
-  // As the container's own user, since root without capabilities cannot read that user's files.
-  const remote = runAs(remotesOf(engine, { runId: '' }).remoteOf(ref), '');
-  const inside = await surveyContainer(remote).catch(() => undefined);
-  const survey = inside?.programs.length ? inside : await askEngine(engine, container);
+  const asRoot = remotesOf(engine, { runId: '' }).remoteOf(ref);
+  const survey = await findPrograms(runAs(asRoot, ''), container, await listCommands(engine, id), all);
+  // Root without capabilities cannot read the files of the container's own user, nor that user those of `sudo`.
+  const remote = runAs(asRoot, survey.programs.some(({ user }) => user === 'root') ? 'root' : '');
   const owner = all.find((one) => inspected.HostConfig.NetworkMode === `container:${one.id}`) ?? container;
   const reach: Host['reach'] = ({ port }) => {
     const found = reachOf(owner, port, engine);
@@ -35,6 +42,7 @@ async function openContainer(
   const names = namesOf(owner).filter((name) => name !== '' && name !== owner.service);
   return {
     ...survey,
+    container,
     name: isScaled ? owner.inspected.Name.replace(/^\//, '') : owner.service,
     addresses: [...new Set([...survey.addresses, ...names])],
     ref,
@@ -42,6 +50,70 @@ async function openContainer(
     login: { isRoot: true, serverAddress: addressOf(owner), serverPort: 0, clientAddress: '', bootId: id },
     reach,
     tunnel: reach,
+  };
+}
+
+/** The command lines of a container's own processes, as the engine lists them; undefined where its host has no `ps`. */
+async function listCommands({ docker }: Engine, id: string): Promise<string[] | undefined> {
+  const listing = docker.getContainer(id).top({ ps_args: '-eo pid,args' }) as Promise<{ Processes?: string[][] }>;
+  const listed = await listing.catch(() => undefined);
+  return listed?.Processes?.map((columns) => joinWords(columns).replace(/^\d+ /, ''));
+}
+
+/**
+ * Surveys a container as any host, unless the engine lists no program of a cluster there. The engine's list supplies
+ * what the survey cannot see, as in an image without a shell.
+ */
+async function findPrograms(
+  remote: Remote,
+  container: ProjectContainer,
+  commands: readonly string[] | undefined,
+  all: readonly ProjectContainer[],
+): Promise<HostSurvey & Pick<Host, 'lacksShell'>> {
+  const mayHavePrograms = commands?.some((command) => programNamed(command.split(' '))) ?? true;
+  const inside = mayHavePrograms ? await surveyContainer(remote).catch(() => undefined) : undefined;
+  const survey = inside?.programs.length ? inside : undefined;
+  const programs = (survey?.programs ?? [])
+    .filter(({ argv }) => !commands || !sharesPids(container, all) || commands.includes(joinWords(argv)))
+    .map((program) => fillHidden(program, container));
+  for (const command of commands ?? []) {
+    const argv = command.split(' ');
+    const name = programNamed(argv);
+    // A postmaster matters only for its data directory, which the list does not have.
+    if (name !== undefined && name !== 'postmaster' && !programs.some((one) => one.name === name))
+      programs.push(assumeProgram(container, name, argv));
+  }
+  return { addresses: [], listeners: [], ...survey, programs, lacksShell: !survey && !inside?.nested };
+}
+
+/** Whether the processes of other containers, or those of the engine's machine, can be seen in it. */
+function sharesPids({ id, inspected }: ProjectContainer, all: readonly ProjectContainer[]): boolean {
+  return !!inspected.HostConfig.PidMode || all.some((one) => one.inspected.HostConfig.PidMode === `container:${id}`);
+}
+
+function joinWords(words: readonly string[]): string {
+  return words.join(' ').trim().replaceAll(/\s+/g, ' ');
+}
+
+/** A process that has dropped its privileges, as HAProxy does, hides its variables and its directory. */
+function fillHidden(program: HostProgram, container: ProjectContainer): HostProgram {
+  if (program.executable !== '' || program.name === 'postmaster') return program;
+  return { ...program, environment: environmentOf(container), directory: container.inspected.Config.WorkingDir };
+}
+
+/** A program that cannot be looked into is taken to have the user, the variables and the directory of its container. */
+export function assumeProgram(container: ProjectContainer, name: HostProgram['name'], argv: string[]): HostProgram {
+  const { Config, State } = container.inspected;
+  return {
+    name,
+    pid: UNKNOWN_PID,
+    user: Config.User,
+    argv,
+    environment: environmentOf(container),
+    directory: Config.WorkingDir,
+    executable: '',
+    startedAtMs: Date.parse(State.StartedAt),
+    listens: [],
   };
 }
 
@@ -59,25 +131,8 @@ async function surveyContainer(remote: Remote): Promise<HostSurvey> {
   const survey = await surveyHost(remote);
   const programs = survey.programs.map(async (program) => {
     if (program.executable !== '') return program;
-    const own = await surveyHost(runAs(remote, program.user));
-    return own.programs.find(({ pid }) => pid === program.pid) ?? program;
+    const own = await surveyHost(runAs(remote, program.user)).catch(() => undefined);
+    return own?.programs.find(({ pid }) => pid === program.pid) ?? program;
   });
   return { ...survey, programs: await Promise.all(programs) };
-}
-
-/** For an image without a shell, such as etcd's. The variables are those of the container, not of the process. */
-async function askEngine({ docker }: Engine, container: ProjectContainer): Promise<HostSurvey> {
-  const { Config, State } = container.inspected;
-  const programs = [...(await programsOf(docker, container.id))].map(([name, command]) => ({
-    name,
-    pid: 0,
-    user: Config.User,
-    argv: command.split(' '),
-    environment: environmentOf(container),
-    directory: Config.WorkingDir,
-    executable: '',
-    startedAtMs: Date.parse(State.StartedAt),
-    listens: [],
-  }));
-  return { addresses: [], programs, listeners: [] };
 }

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
+import type { HostFile } from '../../cluster/source/host-facts.js';
 import { failedServices, ignoredOfHaproxy, ignoredOfMembers, ignoredOfPatroni, ignoredServices } from './ignored.js';
-import { container } from './testing/project.js';
+import { container, hostOf } from './testing/project.js';
 
 const CFG = `global
     maxconn 100
@@ -48,9 +49,9 @@ it('does not count the lines about the process and its log', () => {
 });
 
 it('lists services that are no part of the cluster, and PgBouncer, whose file is not read', () => {
-  const db = { container: container('db'), programs: new Map([['pgbouncer', 'pgbouncer /p.ini']] as const) };
-  const client = { container: container('client'), programs: new Map() };
-  const lb = { container: container('lb'), programs: new Map() };
+  const db = hostOf(container('db'), 'pgbouncer');
+  const client = hostOf(container('client'));
+  const lb = hostOf(container('lb'));
   expect(
     ignoredServices([db, client, lb], [{ ref: { via: 'docker', id: 'db' } }, { ref: { via: 'docker', id: 'lb' } }]),
   ).toMatchObject([
@@ -79,12 +80,13 @@ postgresql:
 `;
 
 it("lists the lines of the members' own files that a run does not consider, without their values", () => {
-  const env = ['PATRONI_SUPERUSER_PASSWORD=secret', 'PATRONI_ETCD3_HOSTS=etcd:2379', 'PATRONI_LOG_LEVEL=INFO'];
-  const file = (text: string) => ({ file: { path: '/patroni.yml', text } });
+  const names = ['PATRONI_SUPERUSER_PASSWORD', 'PATRONI_ETCD3_HOSTS', 'PATRONI_LOG_LEVEL'];
+  const env = names.map((name) => ({ name, value: 'secret', file: '', line: 1 }));
+  const files = (text: string) => [{ ownPath: '/patroni.yml', text } as HostFile];
   const members = [
-    { container: container('db-a'), settings: file(PATRONI_YML) },
-    { container: container('db-b', { env }), settings: file(`${PATRONI_YML}tags: { nosync: true }`) },
-    { container: container('db-c'), settings: { file: undefined } },
+    { container: container('db-a'), env: [], files: files(PATRONI_YML) },
+    { container: container('db-b'), env, files: files(`${PATRONI_YML}tags: { nosync: true }`) },
+    { container: container('db-c'), env: [], files: [] },
   ];
   expect(ignoredOfMembers(members).map(({ at, was }) => `${at} ${was}`)).toEqual([
     'db-a, db-b /patroni.yml:2 consul.checks',

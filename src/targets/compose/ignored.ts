@@ -5,9 +5,10 @@ import { tryPyYaml } from '../../cluster/components/patroni/pyyaml.js';
 import type { Change } from '../../cluster/topology/changes.js';
 import { isMapping } from '../../cluster/topology/pass-through-settings.js';
 import type { NodeRef } from '../../infra/remote/remote.js';
-import { environmentOf, hasFailed, type ProjectContainer } from './containers.js';
-import type { MemberSettings } from './member-settings.js';
-import type { ContainerPrograms } from './members.js';
+import type { Patroni } from '../inspect/patroni.js';
+import { runs } from '../inspect/running.js';
+import { hasFailed, type ProjectContainer } from './containers.js';
+import type { ContainerHost } from './hosts.js';
 
 /** What of the user's own configuration a run does not consider. All of it stays in force. */
 
@@ -100,9 +101,10 @@ export function ignoredOfPatroni(keys: readonly string[]): Change[] {
  * Services that are no part of the cluster, and poolers, whose settings are not asked for. Without their commands,
  * which may hold a secret.
  */
-export function ignoredServices(services: readonly ContainerPrograms[], nodes: readonly { ref: NodeRef }[]): Change[] {
-  return services.flatMap(({ container: { id, service, inspected }, programs }) => {
-    const pooler = POOLER_NAMES.find((name) => programs.has(name));
+export function ignoredServices(hosts: readonly ContainerHost[], nodes: readonly { ref: NodeRef }[]): Change[] {
+  return hosts.flatMap((host) => {
+    const { id, service, inspected } = host.container;
+    const pooler = POOLER_NAMES.find((name) => runs(host, name));
     if (pooler !== undefined) return [{ at: service, was: PROXY_MODELS[pooler].title, why: NOT_READ }];
     const isPart = nodes.some(({ ref }) => ref.id === id);
     return isPart ? [] : [{ at: service, was: inspected.Config.Image, why: NO_PART }];
@@ -116,10 +118,9 @@ export function failedServices(containers: readonly ProjectContainer[]): Change[
     .map(({ service, inspected }) => ({ at: service, was: `exit code ${inspected.State.ExitCode}`, why: FAILED }));
 }
 
-/** A member, with its own file where that can be read. */
-interface MemberFile {
+/** A member, with its variables and those of its files that can be read. */
+interface MemberConfig extends Pick<Patroni, 'files' | 'env'> {
   container: ProjectContainer;
-  settings: Pick<MemberSettings, 'file'>;
 }
 
 /**
@@ -136,7 +137,7 @@ const VARIABLE = 'PATRONI_';
  * The settings in the members' own files and variables that a run does not consider: the REST API does not tell them.
  * Only their names: a value may hold a secret. What several members have in the same line is listed once.
  */
-export function ignoredOfMembers(members: readonly MemberFile[]): Change[] {
+export function ignoredOfMembers(members: readonly MemberConfig[]): Change[] {
   const all = members.flatMap((member) => ignoredOfMember(member));
   const alike = (one: MemberLine) => all.filter(({ place, was }) => place === one.place && was === one.was);
   const listed = all.filter((line) => alike(line)[0] === line);
@@ -153,21 +154,22 @@ interface MemberLine {
   was: string;
 }
 
-function ignoredOfMember({ container, settings: { file } }: MemberFile): MemberLine[] {
-  const { service } = container;
-  const variables = Object.keys(environmentOf(container))
-    .filter((name) => name.startsWith(VARIABLE))
+function ignoredOfMember({ container: { service }, files, env }: MemberConfig): MemberLine[] {
+  const variables = env
+    .map(({ name }) => name)
     .filter((name) => !KNOWN_OF_MEMBER.test(name.slice(VARIABLE.length).toLowerCase()))
     .map((was) => ({ service, place: '', was }));
-  if (file === undefined) return [{ service, place: '', was: 'patroni.yml' }, ...variables];
-  const source = tryPyYaml(file.text);
-  const lines = keysIn(source?.value)
-    .filter((path) => !KNOWN_OF_MEMBER.test(path.join('.')))
-    .map((path) => ({
-      service,
-      place: ` ${file.path}:${source?.at(path).line ?? 1}`,
-      was: path.join('.') || 'patroni.yml',
-    }));
+  if (files.length === 0) return [{ service, place: '', was: 'patroni.yml' }, ...variables];
+  const lines = files.flatMap(({ ownPath, text }) => {
+    const source = tryPyYaml(text);
+    return keysIn(source?.value)
+      .filter((path) => !KNOWN_OF_MEMBER.test(path.join('.')))
+      .map((path) => ({
+        service,
+        place: ` ${ownPath}:${source?.at(path).line ?? 1}`,
+        was: path.join('.') || 'patroni.yml',
+      }));
+  });
   return [...lines, ...variables];
 }
 

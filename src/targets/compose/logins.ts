@@ -2,12 +2,17 @@ import type pg from 'pg';
 import { EnvironmentError, messageOf } from '../../core/errors.js';
 import type { Endpoint } from '../../core/http.js';
 import { queryOnce } from '../../core/postgres.js';
-import type { Login, MemberSettings } from './member-settings.js';
 import type { StackNode } from '../../cluster/components/cluster.js';
 import { requirePassword } from '../../core/libpq/client.js';
 import { passwordFor } from '../../core/libpq/connection.js';
 import type { LibpqParameters } from '../../core/libpq/keywords.js';
 import { tlsAttempts } from '../shared/dsn.js';
+
+/** A login; the password is absent where the server asks for none. */
+export interface Login {
+  user: string;
+  password: string | undefined;
+}
 
 /** A login with its database. */
 export interface Access extends Login {
@@ -51,11 +56,11 @@ export async function askPostgres(endpoint: Endpoint, access: Access): Promise<A
 
 /** The first login that a member lets in as a superuser: the probes need one. @throws EnvironmentError `LOGIN` */
 export async function findAccess(
-  members: readonly { node: StackNode; settings: Pick<MemberSettings, 'superusers'> }[],
+  members: readonly { node: StackNode; superusers: readonly Login[] }[],
   given: LibpqParameters = {},
 ): Promise<Access> {
   const { user, dbname: database = 'postgres' } = given;
-  const known: Login[] = members.flatMap(({ settings }) => settings.superusers);
+  const known: Login[] = members.flatMap(({ superusers }) => superusers);
   const [member] = members;
   const port = member?.node.ports.get('postgres');
   const own = user && port ? [{ user, password: passwordFor({ user, database, parameters: given }, port) }] : [];

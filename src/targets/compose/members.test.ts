@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { parseMap } from '../shared/map-option.js';
-import { deadMembers, findMembers, type ContainerPrograms } from './members.js';
-import { container, ENGINE, patroni } from './testing/project.js';
+import type { ContainerHost } from './hosts.js';
+import { deadMembers, findMembers } from './members.js';
+import { container, ENGINE, hostOf, patroni } from './testing/project.js';
 import { usualPorts } from './usual-ports.js';
 
 const usual = await usualPorts();
@@ -12,31 +13,31 @@ async function member(
   service: string,
   answer: Parameters<typeof patroni>[0],
   env: string[] = [],
-): Promise<ContainerPrograms> {
+): Promise<ContainerHost> {
   const ports = { [REST]: await patroni(answer), [POSTGRES]: 1 };
-  return { container: container(service, { ports, env }), programs: new Map([['patroni', 'patroni']]) };
+  return hostOf(container(service, { ports, env }), 'patroni');
 }
 
-const find = (running: readonly ContainerPrograms[], map: string[] = []) =>
+const find = (running: readonly ContainerHost[], map: string[] = []) =>
   findMembers(ENGINE, running, { map: parseMap(map), usual });
 
 describe('the members of a project', () => {
   it('are the containers that run Patroni, by the names that they have there', async () => {
-    const web: ContainerPrograms = { container: container('web'), programs: new Map() };
+    const web = hostOf(container('web'));
     const env = ['PATRONI_SUPERUSER_PASSWORD=secret', 'PATRONI_RESTAPI_USERNAME=admin', 'PATRONI_RESTAPI_PASSWORD=x'];
     const { members, silent } = await find([web, await member('db-a', { name: 'node1' }, env)]);
     expect(silent).toEqual([]);
     expect(members).toMatchObject([
       { scope: 'demo', node: { name: 'node1', role: 'patroni', ref: { via: 'docker', id: 'db-a' } } },
     ]);
-    expect(members[0]?.settings.superusers[0]).toEqual({ user: 'postgres', password: 'secret' });
+    expect(members[0]?.superusers[0]).toEqual({ user: 'postgres', password: 'secret' });
     expect(members[0]?.node.ports.get('rest')?.authorization).toBe(`Basic ${btoa('admin:x')}`);
   });
 
   it('may still be silent', async () => {
-    const starting = { container: container('db-b', { ports: { [REST]: 1 } }), programs: new Map([['patroni', '']]) };
+    const starting = hostOf(container('db-b', { ports: { [REST]: 1 } }), 'patroni');
     const silent = [expect.stringMatching(/^db-b \(.*ECONNREFUSED/)];
-    expect(await find([starting as ContainerPrograms])).toEqual({ members: [], silent });
+    expect(await find([starting])).toEqual({ members: [], silent });
   });
 
   it('are those that --map names, whatever runs in others', async () => {

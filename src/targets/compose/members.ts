@@ -1,14 +1,19 @@
 import { z } from 'zod';
 import { patroniMembers } from '../../cluster/components/patroni/client.js';
+import { memberName } from '../../cluster/components/patroni/node-config.js';
 import { isSince } from '../../cluster/components/patroni/versions.js';
 import { EnvironmentError, messageOf, UsageError } from '../../core/errors.js';
-import { getOnce } from '../../core/http.js';
+import { getOnce, type HttpTls } from '../../core/http.js';
 import type { Engine } from '../../infra/docker/engine.js';
 import type { PublishedPort, StackNode } from '../../cluster/components/cluster.js';
 import { addressOf, type ProjectContainer } from './containers.js';
 import type { Mapping } from '../shared/map-option.js';
-import { readMemberSettings, type Login, type MemberSettings } from './member-settings.js';
-import { programsIn, type Programs } from './programs.js';
+import { portIn, readRestTls, restLoginOf, type Patroni } from '../inspect/patroni.js';
+import { runs } from '../inspect/running.js';
+import { programNamed } from '../inspect/survey.js';
+import type { ContainerHost } from './hosts.js';
+import type { Login } from './logins.js';
+import { listSuperusers, readMemberConfig } from './member-config.js';
 import { reachOf } from './reach.js';
 import type { UsualPort } from './usual-ports.js';
 import { parseAnswer } from '../../core/json.js';
@@ -19,16 +24,11 @@ const ONE_OFF = 'com.docker.compose.oneoff';
 /** The oldest Patroni that the harness has measured. */
 const OLDEST_PATRONI = '2.0';
 
-/** A container of the project, and what runs in it. */
-export interface ContainerPrograms {
-  container: ProjectContainer;
-  programs: Programs;
-}
-
 /** A member of the cluster. */
-export interface Member {
+export interface Member extends Patroni {
   container: ProjectContainer;
-  settings: MemberSettings;
+  /** Logins to try, the likeliest first. */
+  superusers: Login[];
   scope: string;
   system: string | undefined;
   node: StackNode;
@@ -46,12 +46,12 @@ const statusSchema = z.object({
  */
 export async function findMembers(
   engine: Engine,
-  running: readonly ContainerPrograms[],
+  running: readonly ContainerHost[],
   { map, usual }: { map: readonly Mapping[]; usual: UsualPort },
 ): Promise<{ members: Member[]; silent: string[] }> {
   const mapped = map.filter(({ what }) => what === 'patroni');
-  const asked = running.filter(({ container, programs }) =>
-    mapped.length > 0 ? mapped.some(({ service }) => service === container.service) : programs.has('patroni'),
+  const asked = running.filter((host) =>
+    mapped.length > 0 ? mapped.some(({ service }) => service === host.container.service) : runs(host, 'patroni'),
   );
   const stopped = mapped.filter(({ service }) => !running.some(({ container }) => container.service === service));
   const silent = stopped.map(({ service }) => `${service} (it does not run)`);
@@ -95,17 +95,18 @@ export function deadMembers(
 
 /** An option such as `--validate-config` makes a job of Patroni. */
 function isDaemon(command: string): boolean {
-  return programsIn([command]).has('patroni') && !command.includes(' --');
+  return programNamed(command.split(' ')) === 'patroni' && !command.includes(' --');
 }
 
 async function identify(
   engine: Engine,
-  { container, programs }: ContainerPrograms,
+  host: ContainerHost,
   { port, usual }: { port: number | undefined; usual: UsualPort },
 ): Promise<Member> {
-  const settings = await readMemberSettings(engine.docker, container, programs.get('patroni'));
-  const rest = reached(engine, container, port ?? settings.restPort ?? usual('patroni', 'rest'));
-  const { answer, endpoint } = await askStatus(rest);
+  const { container } = host;
+  const patroni = await readMemberConfig(host);
+  const rest = reached(engine, container, port ?? portIn(patroni, 'restapi') ?? usual('patroni', 'rest'));
+  const { answer, endpoint } = await askStatus(rest, await readRestTls(patroni).catch(() => undefined));
   const { version, scope, name: told } = answer.patroni;
   if (!isSince(version, OLDEST_PATRONI)) {
     throw new EnvironmentError(`${container.service} has Patroni ${version}; ${OLDEST_PATRONI} is the oldest known`, {
@@ -113,24 +114,30 @@ async function identify(
       hint: 'Its REST API lacks what a run has to ask. Try it with a newer Patroni.',
     });
   }
-  const { rest: login } = settings;
-  const ports = new Map([['rest', { ...endpoint, ...(login ? { authorization: basic(login) } : {}) }]]);
+  const ports = new Map<string, PublishedPort>([['rest', { ...endpoint, ...restLoginOf(patroni) }]]);
   const ip = addressOf(container);
   const node: StackNode = { name: told ?? '', role: 'patroni', ref: { via: 'docker', id: container.id }, ip, ports };
   const listed = await patroniMembers(node, ANSWER_MS);
-  const own = listed.find(({ name }) => name === (told ?? settings.name ?? container.inspected.Config.Hostname));
+  const ownName = told ?? memberName(patroni.values) ?? container.inspected.Config.Hostname;
+  const own = listed.find(({ name }) => name === ownName);
   if (!own) throw new Error('the cluster does not list it yet');
   ports.set('postgres', reached(engine, container, own.port ?? usual('patroni', 'postgres')));
-  return { container, settings, scope, system: answer.database_system_identifier, node: { ...node, name: own.name } };
+  const superusers = await listSuperusers(host, patroni);
+  const system = answer.database_system_identifier;
+  return { ...patroni, container, superusers, scope, system, node: { ...node, name: own.name } };
 }
 
-/** With TLS where plain HTTP gets no answer. Certificates of test clusters are seldom signed by a known authority. */
-async function askStatus(rest: PublishedPort) {
+/**
+ * With the TLS of its configuration, or else without, or else with any, since the configuration may not have been read.
+ * Certificates of test clusters are seldom signed by a known authority.
+ */
+async function askStatus(rest: PublishedPort, tls: HttpTls | undefined) {
   const ask = async (endpoint: PublishedPort) => {
     const { body } = await getOnce(endpoint, '/patroni', ANSWER_MS);
     return { answer: statusSchema.parse(parseAnswer(body, 'the REST API')), endpoint };
   };
-  return ask(rest).catch(() => ask({ ...rest, tls: { rejectUnauthorized: false } }));
+  const asConfigured = tls ? ask({ ...rest, tls }).catch(() => ask(rest)) : ask(rest);
+  return asConfigured.catch(() => ask({ ...rest, tls: { rejectUnauthorized: false } }));
 }
 
 /** @throws EnvironmentError `PORT_UNREACHABLE` */
@@ -141,10 +148,6 @@ function reached(engine: Pick<Engine, 'host'>, container: ProjectContainer, port
     code: 'PORT_UNREACHABLE',
     hint: 'Publish it. Unpublished ports can be reached only from the Linux host of an engine that runs as root.',
   });
-}
-
-function basic({ user, password = '' }: Login): string {
-  return `Basic ${Buffer.from(`${user}:${password}`).toString('base64')}`;
 }
 
 function refuseTwoClusters(members: readonly Member[]): void {

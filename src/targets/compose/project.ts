@@ -12,13 +12,18 @@ import type { Logins } from './load-login.js';
 import { findAccess, type Access } from './logins.js';
 import { failedServices, ignoredOfMembers, ignoredServices, unreadyProxy } from './ignored.js';
 import { refuseUnknownServices } from '../shared/map-option.js';
-import { deadMembers, findMembers, type ContainerPrograms, type Member } from './members.js';
+import { deadMembers, findMembers, type Member } from './members.js';
 import { networkOf } from './network.js';
-import { programsOf, withRunningPrograms } from './programs.js';
-import { findRoutes, type FoundRoutes } from './routes.js';
+import { openContainers, UNKNOWN_PID, type ContainerHost } from './hosts.js';
+import { findRoutes } from './places.js';
+import { inspectProgram } from '../inspect/inspect.js';
+import { dcsOf } from '../inspect/dcs.js';
+import { dataDirectoryOf, settingOf } from '../inspect/patroni.js';
+import { programOfNode, programsNamed, runningOf } from '../inspect/running.js';
+import type { FoundRoutes } from './routes.js';
 import { settingsInForce } from './settings-in-force.js';
 import { usualPorts, type UsualPort } from './usual-ports.js';
-import { isSameRef } from '../../infra/remote/remote.js';
+import { isSameRef, type RemoteOf } from '../../infra/remote/remote.js';
 import { ROUTE_NOT_READY, awaitProxies } from '../shared/open.js';
 import type { GivenAccess, FoundProject } from '../shared/target.js';
 import { identify } from '../shared/identity.js';
@@ -27,7 +32,6 @@ import { pollersOf } from '../shared/pollers.js';
 import { remotesOf } from '../../infra/remote/remotes.js';
 import { IN_PROJECT } from './effects.js';
 import { refuseModeOf } from '../../cluster/state/kinds/mode.js';
-import type { Remote } from '../../infra/remote/remote.js';
 
 export interface ProjectOptions extends Omit<GivenAccess, 'consent'>, Partial<Pick<GivenAccess, 'consent'>> {
   file: ComposeFile;
@@ -81,12 +85,9 @@ async function lookOnce(
   const { file, name, map, login } = options;
   refuseUnknownServices(map, Object.keys(file.services));
   const containers = await containersOf(engine, name);
-  const running = await Promise.all(
-    containers
-      .filter(({ inspected }) => inspected.State.Running)
-      .map(async (container): Promise<ContainerPrograms> => {
-        return { container, programs: await programsOf(engine.docker, container.id) };
-      }),
+  const running = await openContainers(
+    engine,
+    containers.filter(({ inspected }) => inspected.State.Running),
   );
   const { members, silent } = await findMembers(engine, running, { map, usual });
   if (!mayAppear && members.length + silent.length === 0) throw noPatroni(name, containers);
@@ -95,8 +96,14 @@ async function lookOnce(
   const lacks = await lackOf(members, [...silent, ...deadMembers(containers, members, map)]);
   if (!first || lacks !== null) return { done: false, saw: lacks ?? 'no container that runs Patroni' };
   const access = await findAccess(members, login);
-  const keys = { scope: first.scope, namespace: first.settings.namespace };
-  const dcs = await findDcsMembers(engine, running, { map, cluster: keys, usual, token: first.settings.dcsToken });
+  const keys = { scope: first.scope, namespace: settingOf(first, 'namespace') || undefined };
+  const [section] = dcsOf(first);
+  const dcs = await findDcsMembers(engine, running, {
+    map,
+    cluster: keys,
+    usual,
+    token: settingOf(first, section, 'token'),
+  });
   const known = [...members.map(({ node }) => node), ...dcs];
   const {
     nodes: proxies,
@@ -104,18 +111,20 @@ async function lookOnce(
     logins,
     ...ofRoutes
   } = await findRoutes(engine, running, { ...options, access, known });
-  const nodes = await withRunningPrograms([...known, ...proxies], engine);
-  const { settings, ignored } = await settingsInForce(first.node);
   const { remoteOf } = remotesOf(engine, { runId: '' });
+  const nodes = await withRunningPrograms([...known, ...proxies], { hosts: running, members }, remoteOf);
+  const { settings, ignored } = await settingsInForce(first.node);
   const value = {
     ...keys,
     ...ofRoutes,
-    patroniFiles: Object.fromEntries(members.map((one) => [one.node.name, one.settings.file?.path])),
+    patroniFiles: Object.fromEntries(
+      members.map(({ node, files }) => [node.name, files.length === 1 ? files[0]?.ownPath : undefined]),
+    ),
     nodes,
     containers,
     target: { ...IN_PROJECT, consent: options.consent ?? [] },
     dnsName: findBypassedName(
-      members.flatMap((one) => one.settings.values ?? []),
+      members.map(({ values }) => values),
       map,
     ),
     dcsUsers: await usersOfDcs(dcs, keys, running),
@@ -130,13 +139,7 @@ async function lookOnce(
     ],
     ...credentialsOf(logins),
     ...pollersOf({ nodes, routes }, ({ ref }) => remoteOf(ref)),
-    // As the container's own user, since root without capabilities cannot become Patroni's.
-    patroniRemotes: new Map<string, Pick<Remote, 'exec'>>(
-      members.map(({ node }) => [
-        node.name,
-        { exec: (argv, given) => remoteOf(node.ref).exec(argv, { ...given, user: '' }) },
-      ]),
-    ),
+    patroniRemotes: new Map(members.map(({ node, host }) => [node.name, host.remote])),
     network: await networkOf(engine, members),
     description: {
       ...describeProject({ ...options, file: file.path }, { nodes, routes }, logins.load, logins.superuser.user),
@@ -145,6 +148,28 @@ async function lookOnce(
     lines: nodes.map((node) => lineOf(node, containers)),
   };
   return { done: true, value };
+}
+
+/** The nodes, each with the way in which its program runs if it has a systemd unit or shares its container. */
+function withRunningPrograms(
+  nodes: readonly StackNode[],
+  { hosts, members }: { hosts: readonly ContainerHost[]; members: readonly Member[] },
+  remoteOf: RemoteOf,
+): Promise<StackNode[]> {
+  const inspected = nodes.map(async (node) => {
+    const host = hosts.find(({ ref }) => isSameRef(ref, node.ref));
+    const programs = host?.programs.filter(({ pid }) => pid !== UNKNOWN_PID) ?? [];
+    const program = programOfNode(node, programs);
+    const isShared = nodes.some((other) => other !== node && isSameRef(other.ref, node.ref));
+    if (!program || (program.unit === undefined && !isShared)) return node;
+    const member = members.find((one) => one.node === node);
+    // PostgreSQL may have started after the survey.
+    const dataDirectory =
+      member && (programsNamed({ programs }, 'postmaster')[0]?.directory || dataDirectoryOf(member));
+    const running = runningOf(program, dataDirectory);
+    return { ...node, program: await inspectProgram(remoteOf(node.ref), { program, running, node }) };
+  });
+  return Promise.all(inspected);
 }
 
 function noPatroni(project: string, containers: readonly ProjectContainer[]): UsageError {

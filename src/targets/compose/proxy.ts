@@ -3,13 +3,13 @@ import { boundPorts, listenersOf } from '../../cluster/components/haproxy/listen
 import { POOLER_NAMES, PROXY_MODELS, PROXY_NAMES, type ProxyName } from '../../cluster/components/router-models.js';
 import { EnvironmentError, UsageError } from '../../core/errors.js';
 import type { Endpoint } from '../../core/http.js';
-import { isSameRef, type NodeRef, type Remote } from '../../infra/remote/remote.js';
+import { isSameRef } from '../../infra/remote/remote.js';
 import { isBoundAt } from './addresses.js';
 import { haproxyFileOf, type HaproxyFile, type RunningHaproxy } from './haproxy-file.js';
 import { foreignRoute, type Entry, type Failure, type LoadLogin } from './load-login.js';
 import type { Access } from './logins.js';
 import { formatMapping, type Mapping } from '../shared/map-option.js';
-import type { Programs } from './programs.js';
+import type { Place } from './place.js';
 import { portsOfOthers, type ClusterSigns, type OtherPorts } from './shared-haproxy.js';
 import { ROUTE_NOT_READY } from '../shared/open.js';
 import type { GivenAccess } from '../shared/target.js';
@@ -25,26 +25,6 @@ export interface RouteSearch extends Pick<GivenAccess, 'map' | 'app' | 'login'> 
   signs: ClusterSigns;
   /** The way to an address that is no place's own; from this machine if absent. `holder` has it now. */
   reach?: (to: Endpoint, holder: Place | undefined) => Promise<PublishedPort | null>;
-}
-
-/** A container or a host, which may have a proxy; or an address that is no such place's own. */
-export interface Place {
-  service: string;
-  ref: NodeRef;
-  ip: string;
-  /** All that it has now. */
-  addresses?: readonly string[];
-  /** Those that its programs may give it. */
-  virtualIps?: readonly string[];
-  /** Of an address: the places that may have it, and the one that has it now. */
-  address?: { carriers: readonly Place[]; holder: Place | undefined };
-  programs: Programs;
-  /** The ports to try, given the usual ones of proxies and those of its HAProxy. */
-  ports(usual: readonly number[], ofHaproxy: readonly number[]): number[];
-  reach(port: number): Promise<PublishedPort | null>;
-  readHaproxy(): Promise<RunningHaproxy | null>;
-  /** Runs a command where its HAProxy runs. Absent where none does. */
-  execAtHaproxy?: Remote['exec'] | undefined;
 }
 
 /** A place that leads to the primary, or one that is named for reads only. */
@@ -202,7 +182,7 @@ export function otherPortsIn(
 }
 
 /** Where HAProxy and a pooler share a host, a port that HAProxy's file lacks is the pooler's. */
-function programAt(port: number, programs: Programs, haproxy: RunningHaproxy | null): Proxy['program'] {
+function programAt(port: number, programs: Place['programs'], haproxy: RunningHaproxy | null): Proxy['program'] {
   const isOf = (name: ProxyName): boolean =>
     haproxy ? !haproxy.sections.flatMap(boundPorts).includes(port) : PROXY_MODELS[name].usualPorts.includes(port);
   return [...POOLER_NAMES.filter(isOf), ...PROXY_NAMES].find((name) => programs.has(name)) ?? 'proxy';

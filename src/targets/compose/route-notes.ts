@@ -4,7 +4,8 @@ import type { Change } from '../../cluster/topology/changes.js';
 import { formatEndpoint } from '../../core/route-endpoint.js';
 import { refusingPort, unusedProxy } from './ignored.js';
 import type { Entry, LoadLogin, Logins } from './load-login.js';
-import type { Place, Proxy, Search } from './proxy.js';
+import type { Place } from './place.js';
+import type { Proxy, Search } from './proxy.js';
 
 /** "db1:6432" */
 export function formatPort({ service }: Place, { container }: PublishedPort): string {

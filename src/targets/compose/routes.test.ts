@@ -5,10 +5,10 @@ import { members, portTo, SUPERUSER as ACCESS } from './testing/postgres.js';
 import type { ProjectContainer } from './containers.js';
 import { runningHaproxy } from './haproxy-file.js';
 import { parseMap } from '../shared/map-option.js';
-import type { ContainerPrograms } from './members.js';
-import type { Place } from './proxy.js';
-import { findRoutes, routesAmong } from './routes.js';
-import { container, ENGINE } from './testing/project.js';
+import type { Place } from './place.js';
+import { findRoutes } from './places.js';
+import { routesAmong } from './routes.js';
+import { container, ENGINE, hostOf } from './testing/project.js';
 
 /** A service that leads to a primary or a replica. */
 async function proxyTo(service: string, leadsTo: 'primary' | 'replica') {
@@ -18,7 +18,7 @@ async function proxyTo(service: string, leadsTo: 'primary' | 'replica') {
 
 /** Where the load goes on the first route that is found. */
 async function endpointsOf(containers: readonly ProjectContainer[], map: readonly string[]) {
-  const running = containers.map((one): ContainerPrograms => ({ container: one, programs: new Map() }));
+  const running = containers.map((one) => hostOf(one));
   const { nodes, routes } = await findRoutes(ENGINE, running, {
     map: parseMap(map),
     access: ACCESS,
@@ -47,18 +47,18 @@ it.each(['write', 'read'])('waits for the service that is named for %s', async (
 
 it('says that the file of an HAProxy could not be read', async () => {
   const { container: lb } = await proxyTo('lb', 'primary');
-  const running: ContainerPrograms[] = [{ container: lb, programs: new Map([['haproxy', 'haproxy']]) }];
+  const running = [hostOf(lb, 'haproxy')];
   const { ignored } = await findRoutes(ENGINE, running, { map: [], access: ACCESS, known: await members() });
   expect(ignored).toEqual([{ at: 'lb', was: 'HAProxy', why: 'in force, but its file is not read' }]);
 });
 
 it('names a proxy that leads nowhere yet, but no pooler beside a replica and no other service', async () => {
   const { container: ready } = await proxyTo('ready', 'primary');
-  const running: ContainerPrograms[] = [
-    { container: ready, programs: new Map([['haproxy', 'haproxy']]) },
-    { container: container('late'), programs: new Map([['haproxy', 'haproxy']]) },
-    { container: container('db2'), programs: new Map([['pgbouncer', 'pgbouncer']]) },
-    { container: container('web'), programs: new Map() },
+  const running = [
+    hostOf(ready, 'haproxy'),
+    hostOf(container('late'), 'haproxy'),
+    hostOf(container('db2'), 'pgbouncer'),
+    hostOf(container('web')),
   ];
   const known = await members();
   const unreadyWith = async (map: string[]) =>
@@ -93,7 +93,7 @@ async function onHosts(hosts: Record<string, HostSetup>, map: string[] = [], log
     const lines = cfg?.split('\n').map((text, index) => ({ text, at: `h.cfg:${index + 1}` }));
     return {
       ...{ service, ref: { via: 'docker', id: service }, ip: '' },
-      programs: new Map([...(cfg ? [['haproxy', ''] as const] : []), ...(pooler ? [['pgbouncer', ''] as const] : [])]),
+      programs: new Set([...(cfg ? ['haproxy' as const] : []), ...(pooler ? ['pgbouncer' as const] : [])]),
       ports: (_usual, ofHaproxy) => (ofHaproxy.length > 0 ? [...ofHaproxy] : Object.keys(ports).map(Number)),
       reach: async (container) => {
         const server = ports[container];

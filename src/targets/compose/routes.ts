@@ -1,32 +1,17 @@
 import { POOLER_NAMES, PROXY_NAMES } from '../../cluster/components/router-models.js';
-import type { Engine } from '../../infra/docker/engine.js';
 import type { StackNode, UsersWay } from '../../cluster/components/cluster.js';
 import type { TopologyRoute } from '../../cluster/components/topology-routes.js';
 import type { Change } from '../../cluster/topology/changes.js';
 import type { SettingOverrides } from '../../cluster/components/settings.js';
 import { EnvironmentError } from '../../core/errors.js';
-import { runCommand } from '../../infra/docker/exec.js';
 import { isSameRef } from '../../infra/remote/remote.js';
 import { findAddresses, virtualIpsOf } from './addresses.js';
-import { addressOf, namesOf } from './containers.js';
-import { readHaproxy } from './haproxy-file.js';
 import { unreadHaproxy } from './ignored.js';
 import { aliasOf, LoadLogin, type Logins } from './load-login.js';
 import { formatMapping } from '../shared/map-option.js';
-import type { ContainerPrograms } from './members.js';
-import { virtualIpsIn } from './programs.js';
-import {
-  isBeside,
-  nodeName,
-  otherPortsIn,
-  searchIn,
-  type Place,
-  type Proxy,
-  type RouteSearch,
-  type Search,
-} from './proxy.js';
+import type { Place } from './place.js';
+import { isBeside, nodeName, otherPortsIn, searchIn, type Proxy, type RouteSearch, type Search } from './proxy.js';
 import { slotReader, type ReadSlots } from './proxy-slots.js';
-import { portsOf, reachOf } from './reach.js';
 import { describeChoice, formatPort, formatPorts } from './route-notes.js';
 import { servesOthers } from './shared-haproxy.js';
 import { ROUTE_NOT_READY } from '../shared/open.js';
@@ -55,36 +40,6 @@ export interface FoundRoutes {
   slotReaders: ReadSlots[];
   logins: Logins;
   way: UsersWay;
-}
-
-/** As `routesAmong`, for containers. */
-export async function findRoutes(
-  engine: Engine,
-  running: readonly ContainerPrograms[],
-  search: Omit<RouteSearch, 'signs'>,
-): Promise<FoundRoutes> {
-  const places = running.map(async ({ container, programs }): Promise<Place> => ({
-    ...(await virtualIpsIn(engine, container.id, programs)),
-    service: container.service,
-    ref: { via: 'docker', id: container.id },
-    ip: addressOf(container),
-    programs,
-    ports: (usual, ofHaproxy) => portsOf(container, [...usual, ...ofHaproxy]),
-    reach: (port) => Promise.resolve(reachOf(container, port, engine)),
-    readHaproxy: () => readHaproxy(engine, { container, programs }),
-    execAtHaproxy: programs.has('haproxy')
-      ? (argv, options) => runCommand(engine.docker, container.id, argv, options)
-      : undefined,
-  }));
-  const names = membersIn(search).flatMap(({ name, ref }) => [
-    name,
-    ...running.flatMap(({ container }) => (container.id === ref.id ? namesOf(container) : [])),
-  ]);
-  // A proxy may reach the members by their published ports.
-  return routesAmong(await Promise.all(places), {
-    ...search,
-    signs: { names, foreignPorts: [], hasAllAddresses: false },
-  });
 }
 
 /**

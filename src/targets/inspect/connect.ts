@@ -27,6 +27,8 @@ export interface Host extends HostSurvey {
   login: Login;
   /** ssh connects straight to its own address, so this machine is on its network or has a route there. */
   isNear?: boolean;
+  /** A container whose image cannot run our scripts. It may still have `cat`. */
+  lacksShell?: boolean;
   /** Where this machine reaches a port of the host: directly if `answers` says that it can, else through a tunnel. */
   reach: (listener: Listener, answers?: (at: Endpoint) => Promise<boolean>) => Promise<PublishedPort>;
   /** A tunnel to an address as the host reaches it, such as its own loopback. */

@@ -62,29 +62,23 @@ export function addReason(subject: string, reason: string, { reasons }: Notes): 
 
 /** A file, or those of a directory in the order of their names. @throws Unread */
 export async function readFiles(host: Host, { path, endings = [], isOptional }: Include): Promise<HostFile[]> {
+  if (host.lacksShell) return [toHostFile(host, path, await ask(host, ['cat', '--', path]), 0)];
   const script = isOptional ? `[ -e "$1" ] || exit 0${SHOW_FILES}` : SHOW_FILES;
   const rows = (await ask(host, ['sh', '-c', script, 'sh', path, ...endings])).split('\n').filter(Boolean);
   const files = rows.map((row): HostFile => {
     const [modified, name = '', content = ''] = row.split(' ');
     const [ownPath, bytes] = [Buffer.from(name, 'base64').toString(), Buffer.from(content, 'base64')];
     if (!ownPath.startsWith(path)) throw new Unread(`${host.name}: its answer for ${path} was not understood`);
-    const label = `${host.label ?? host.name}:${ownPath}`;
-    if (bytes.length > MOST_BYTES) throw new Unread(`${label} is larger than 1 MiB`);
-    const text = bytes
-      .toString()
-      .replace(/^\ufeff/, '')
-      .replaceAll('\r\n', '\n');
-    return {
-      path: label,
-      label,
-      ownPath,
-      text,
-      host: accessTo(host),
-      modifiedS: Number(modified),
-      isEnclosed: host.label !== undefined,
-    };
+    return toHostFile(host, ownPath, bytes.toString(), Number(modified));
   });
   return files.toSorted((a, b) => (a.path < b.path ? -1 : 1));
+}
+
+function toHostFile(host: Host, ownPath: string, content: string, modifiedS: number): HostFile {
+  const label = `${host.label ?? host.name}:${ownPath}`;
+  if (Buffer.byteLength(content) > MOST_BYTES) throw new Unread(`${label} is larger than 1 MiB`);
+  const text = content.replace(/^\ufeff/, '').replaceAll('\r\n', '\n');
+  return { path: label, label, ownPath, text, host: accessTo(host), modifiedS, isEnclosed: host.label !== undefined };
 }
 
 /**

@@ -1,6 +1,7 @@
 import { USUAL_PORTS } from '../../cluster/components/usual-ports.js';
 import { valueAt } from '../../cluster/components/patroni/node-config.js';
 import { scalarText, type Mapping } from '../../cluster/components/patroni/values.js';
+import type { HttpTls } from '../../core/http.js';
 import { seenBy, type Host } from './connect.js';
 import type { HostProgram } from './survey.js';
 import type { EnvEntry } from '../../cluster/source/env-file.js';
@@ -35,10 +36,46 @@ export async function readPatroni(machine: Host, program: HostProgram): Promise<
   const named = program.argv.slice(scriptAt(program) + 1).find((word) => !word.startsWith('-'));
   const path = named ? pathFor(program, named) : undefined;
   const files = path === undefined ? [] : await readFiles(host, { path, endings: ['.yml', '.yaml'] });
-  const env = Object.entries(program.environment)
+  const env = listVariables(host, program);
+  return { host, program, path, files, env, values: nodeSection({ files, env }, new Findings()).values };
+}
+
+/** The variables of a Patroni that are part of its configuration. */
+export function listVariables(host: Host, { environment }: HostProgram): EnvEntry[] {
+  return Object.entries(environment)
     .filter(([name]) => name.startsWith('PATRONI_'))
     .map(([name, value]) => ({ name, value, file: environmentOf(host.name, 'Patroni'), line: 1 }));
-  return { host, program, path, files, env, values: nodeSection({ files, env }, new Findings()).values };
+}
+
+/** A value of a Patroni's configuration as text; empty where it is not set. */
+export function settingOf({ values }: Patroni, ...path: string[]): string {
+  return scalarText(valueAt(values, path));
+}
+
+export function superuserOf(patroni: Patroni): { user: string; password: string | undefined } {
+  const get = (key: string): string => settingOf(patroni, 'postgresql', 'authentication', 'superuser', key);
+  return { user: get('username') || 'postgres', password: get('password') || undefined };
+}
+
+/** The login that its REST API asks of clients that change something, if any. */
+export function restLoginOf(patroni: Patroni): { authorization?: string } {
+  const [user, password] = ['username', 'password'].map((key) => settingOf(patroni, 'restapi', 'authentication', key));
+  return user ? { authorization: `Basic ${Buffer.from(`${user}:${password}`).toString('base64')}` } : {};
+}
+
+/** Undefined where its REST API has no TLS. @throws Unread */
+export async function readRestTls(patroni: Patroni): Promise<HttpTls | undefined> {
+  if (settingOf(patroni, 'restapi', 'certfile') === '') return undefined;
+  if (settingOf(patroni, 'restapi', 'verify_client') === '') return tlsOf(patroni, '', '');
+  const section = settingOf(patroni, 'ctl', 'certfile') === '' ? 'restapi' : 'ctl';
+  return tlsOf(patroni, settingOf(patroni, section, 'certfile'), settingOf(patroni, section, 'keyfile'));
+}
+
+/** A client certificate that Patroni's configuration names. It stays in memory. Servers are not verified. */
+export async function tlsOf(patroni: Patroni, cert: string, key: string): Promise<HttpTls> {
+  const read = async (path: string): Promise<string> =>
+    (await readFiles(patroni.host, { path: pathFor(patroni.program, path) }))[0]?.text ?? '';
+  return { rejectUnauthorized: false, ...(cert !== '' && { cert: await read(cert), key: await read(key || cert) }) };
 }
 
 /** Undefined for a Patroni that is packed into one binary. */

@@ -18,6 +18,10 @@ export function programsNamed({ programs }: Pick<HostSurvey, 'programs'>, kind: 
   return programs.filter(({ name }) => name === kind);
 }
 
+export function runs({ programs }: Pick<HostSurvey, 'programs'>, kind: ProcessName): boolean {
+  return programs.some(({ name }) => name === kind);
+}
+
 /** The program of a node's host that has its ports, or else the one of its role: HAProxy may hide its ports. */
 export function programOfNode(node: StackNode, programs: readonly HostProgram[]): HostProgram | undefined {
   const ports = [...node.ports.values()].map(({ container }) => container);

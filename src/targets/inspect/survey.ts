@@ -140,13 +140,14 @@ export function parseSurvey(output: string): HostSurvey {
   };
 }
 
-export const VIP_MANAGER = /^(\S*\/)?vip-manager( |$)/;
+const VIP_MANAGER = /^(\S*\/)?vip-manager( |$)/;
 
 function decoded(base64: string): string {
   return Buffer.from(base64, 'base64').toString();
 }
 
-function programNamed(argv: readonly string[]): ProgramName | undefined {
+/** The program of a cluster that has this command line, if any. */
+export function programNamed(argv: readonly string[]): ProgramName | undefined {
   if (VIP_MANAGER.test(argv[0] ?? '')) return 'vip-manager';
   if (/^(\S*\/)?(edb-)?post(gres|master)$/.test(argv[0] ?? '')) return 'postmaster';
   return PROCESS_NAMES.find((name) => PROCESS_MODELS[name].command?.test(argv.join(' ')));

@@ -59,7 +59,7 @@ it.each([
 
 it("asks consent for a DCS in a member's container that has not let us in, and none for one in another", async () => {
   const consentsFor = async (...containers: string[][]) => {
-    const running = containers.map((names) => ({ programs: new Map(names.map((name) => [name, name])) }));
+    const running = containers.map((names) => ({ programs: names.map((name) => ({ name })) }));
     return listConsents(await usersOfDcs([], CLUSTER, running as never), { hitsDcs: false, disconnects: ['db1'] });
   };
   expect(await consentsFor(['patroni', 'etcd'])).toEqual(['etcd']);

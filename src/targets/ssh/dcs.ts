@@ -8,9 +8,8 @@ import { timeout } from '../../core/timeouts.js';
 import type { Host } from '../inspect/connect.js';
 import type { HostProgram } from '../inspect/survey.js';
 import { readDcsMembers } from '../inspect/dcs.js';
-import type { Patroni } from '../inspect/patroni.js';
+import { settingOf, tlsOf, type Patroni } from '../inspect/patroni.js';
 import { isLocal, parseEndpoints, type Endpoint } from '../../cluster/source/addresses.js';
-import { settingOf, tlsOf } from './members.js';
 import { listKeys, otherUsers } from '../shared/dcs-users.js';
 
 /** The DCS of a cluster on hosts. */

@@ -11,7 +11,7 @@ import { inspectPrograms, type FoundProgram } from '../inspect/inspect.js';
 import { programOfNode, runningOf } from '../inspect/running.js';
 import { movesVirtualIps } from '../inspect/virtual-ips.js';
 import { signsOf } from '../inspect/signs.js';
-import { dataDirectoryOf, postmasterOf, type Patroni } from '../inspect/patroni.js';
+import { dataDirectoryOf, postmasterOf, settingOf, type Patroni } from '../inspect/patroni.js';
 import { execute } from '../../infra/remote/remote.js';
 import { sshRemote } from '../../infra/remote/ssh/remote.js';
 import { unreadyProxy } from '../compose/ignored.js';
@@ -23,10 +23,10 @@ import { routesAmong } from '../compose/routes.js';
 import { settingsInForce } from '../compose/settings-in-force.js';
 import { usualPorts } from '../compose/usual-ports.js';
 import { findDcs, type HostDcs } from './dcs.js';
-import { chooseScope, logIn, membersOf, patronisOn, requireAllOf, settingOf, type HostMember } from './members.js';
+import { chooseScope, logIn, membersOf, patronisOn, requireAllOf, type HostMember } from './members.js';
 import { blameForwarding, describeForwarding } from './forwarding.js';
 import { gatewayThrough } from './gateway.js';
-import { placeOf, safestFirst, wayToAddresses } from './places.js';
+import { placeOfHost, safestFirst, wayToAddresses } from './places.js';
 import type { DrillHost } from './hosts.js';
 import type { FoundProject, GivenAccess } from '../shared/target.js';
 import { identify } from '../shared/identity.js';
@@ -91,7 +91,7 @@ async function findAmong(hosts: readonly Host[], named: NamedHosts): Promise<Fou
     routes,
     logins,
     ...ofRoutes
-  } = await routesAmong(await Promise.all(hosts.map(placeOf)), { ...named, access, known, signs, reach });
+  } = await routesAmong(await Promise.all(hosts.map(placeOfHost)), { ...named, access, known, signs, reach });
   const nodes: StackNode[] = [...known, ...proxies.map((node) => withProgram(node, hosts))];
   for (const { name, program } of nodes) refuseObstacle(name, program);
   const { settings, ignored } = await settingsInForce(first.node);

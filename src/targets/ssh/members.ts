@@ -2,14 +2,20 @@ import type { PublishedPort, StackNode } from '../../cluster/components/cluster.
 import { restOf } from '../../cluster/components/patroni/client.js';
 import { listMembers } from '../../cluster/components/patroni/discover.js';
 import { memberName, valueAt } from '../../cluster/components/patroni/node-config.js';
-import { scalarText } from '../../cluster/components/patroni/values.js';
 import { EnvironmentError, messageOf, NotPossibleError, UsageError } from '../../core/errors.js';
-import { getOnce, type Endpoint, type HttpTls } from '../../core/http.js';
+import { getOnce, type Endpoint } from '../../core/http.js';
 import type { LibpqParameters } from '../../core/libpq/keywords.js';
 import type { Host } from '../inspect/connect.js';
 import type { Listener } from '../inspect/survey.js';
-import { pathFor, readFiles } from '../inspect/host-files.js';
-import { portIn, readPatroni, type Patroni } from '../inspect/patroni.js';
+import {
+  portIn,
+  readPatroni,
+  readRestTls,
+  restLoginOf,
+  settingOf,
+  superuserOf,
+  type Patroni,
+} from '../inspect/patroni.js';
 import { askPostgres, findAccess, type Access } from '../compose/logins.js';
 import type { UsualPort } from '../compose/usual-ports.js';
 import { refuseModeOf } from '../../cluster/state/kinds/mode.js';
@@ -19,11 +25,6 @@ const DIRECT_MS = 2000;
 /** A member of the cluster on a named host. */
 export interface HostMember extends Patroni {
   node: StackNode;
-}
-
-/** A value of a Patroni's configuration as text; empty where it is not set. */
-export function settingOf({ values }: Patroni, ...path: string[]): string {
-  return scalarText(valueAt(values, path));
 }
 
 /** Every Patroni on these hosts, of whichever cluster. @throws EnvironmentError `PATRONI_UNREAD` */
@@ -56,32 +57,22 @@ export function listenerAt({ listeners, login }: Host, port: number): Listener |
   return own.find(({ address }) => address === '*' || address === login.serverAddress) ?? own[0];
 }
 
-/** A client certificate that Patroni's configuration names. It stays in memory. Servers are not verified. */
-export async function tlsOf(patroni: Patroni, cert: string, key: string): Promise<HttpTls> {
-  const read = async (path: string): Promise<string> =>
-    (await readFiles(patroni.host, { path: pathFor(patroni.program, path) }))[0]?.text ?? '';
-  return { rejectUnauthorized: false, ...(cert !== '' && { cert: await read(cert), key: await read(key || cert) }) };
-}
-
 async function reachRest(patroni: Patroni, usual: UsualPort): Promise<PublishedPort> {
   const { host } = patroni;
-  const get = (...path: string[]): string => settingOf(patroni, 'restapi', ...path);
   const port = portIn(patroni, 'restapi') ?? usual('patroni', 'rest');
   const listener = listenerAt(host, port) ?? { address: '*', port };
   // An allowlist is more likely to admit the host itself than this machine.
   const isListed = ['allowlist', 'allowlist_include_members'].some((key) => valueAt(patroni.values, ['restapi', key]));
   const own = { port, address: listener.address === '*' ? host.login.serverAddress || '*' : listener.address };
-  const from = settingOf(patroni, 'ctl', 'certfile') === '' ? 'restapi' : 'ctl';
-  const files = ['certfile', 'keyfile'].map((key) => (get('verify_client') ? settingOf(patroni, from, key) : ''));
-  const login = `${get('authentication', 'username')}:${get('authentication', 'password')}`;
-  const secure = get('certfile') !== '' && { tls: await tlsOf(patroni, files[0] ?? '', files[1] ?? '') };
+  const tls = await readRestTls(patroni);
+  const secure = tls && { tls };
   // Patroni logs a traceback for a connection that ends before its TLS handshake.
   const answers = (at: Endpoint): Promise<boolean> =>
     getOnce({ ...at, ...secure }, '/liveness', DIRECT_MS).then(Boolean, () => false);
   return {
     ...(await (isListed ? host.tunnel(own) : host.reach(listener, answers))),
     ...secure,
-    ...(!login.startsWith(':') && { authorization: `Basic ${Buffer.from(login).toString('base64')}` }),
+    ...restLoginOf(patroni),
   };
 }
 
@@ -127,8 +118,6 @@ export async function logIn(members: readonly HostMember[], given: LibpqParamete
     const { host, node } = member;
     const port = portIn(member, 'postgresql') ?? 0;
     const listener = listenerAt(host, port) ?? { address: '*', port };
-    const login = (key: string): string => settingOf(member, 'postgresql', 'authentication', 'superuser', key);
-    const superusers = [{ user: login('username') || 'postgres', password: login('password') || undefined }];
     // At the same port of another address, the host may have another server than an enclosed one.
     const isOwn = (address: string): boolean =>
       !member.program.enclosure ||
@@ -145,7 +134,7 @@ export async function logIn(members: readonly HostMember[], given: LibpqParamete
         const postgres = await way();
         const own = { ...node, ports: new Map([...node.ports, ['postgres', postgres]]) };
         if (access) await askPostgres(postgres, access);
-        else access = await findAccess([{ node: own, settings: { superusers } }], given);
+        else access = await findAccess([{ node: own, superusers: [superuserOf(member)] }], given);
         member.node = own;
         break;
       } catch (error) {

@@ -1,28 +1,17 @@
 import { isDcs } from '../../cluster/components/dcs-models.js';
 import { isLeader, patroniStatus } from '../../cluster/components/patroni/client.js';
 import { ownAddresses } from '../../cluster/components/vip/bridge-access.js';
-import { runningHaproxy, type RunningHaproxy } from '../compose/haproxy-file.js';
-import type { Place, RouteSearch } from '../compose/proxy.js';
-import { pathFor, readLines } from '../inspect/host-files.js';
-import { accepts, seenBy, type Host } from '../inspect/connect.js';
-import { configPathsIn, programsNamed } from '../inspect/running.js';
-import { findVirtualIps } from '../inspect/virtual-ips.js';
+import { placeOf, type Place } from '../compose/place.js';
+import type { RouteSearch } from '../compose/proxy.js';
+import { accepts, type Host } from '../inspect/connect.js';
+import { programsNamed } from '../inspect/running.js';
 import type { Gateway } from './gateway.js';
 import { listenerAt, type HostMember } from './members.js';
 
 /** A host as the search for routes knows it. Only ports of its proxies are tried: others may belong to anything. */
-export async function placeOf(host: Host): Promise<Place> {
+export function placeOfHost(host: Host): Promise<Place> {
   const proxies = host.programs.filter(({ name }) => name !== 'patroni' && name !== 'postmaster' && !isDcs(name));
-  const virtualIps = await Promise.all(proxies.map((program) => findVirtualIps(seenBy(host, program).remote, program)));
-  const [first] = programsNamed(host, 'haproxy');
-  let haproxy: Promise<RunningHaproxy | null> | undefined;
-  return {
-    service: host.name,
-    ref: host.ref,
-    ip: host.login.serverAddress,
-    addresses: host.addresses,
-    virtualIps: virtualIps.flatMap((some = []) => some),
-    programs: new Map(host.programs.map(({ name, argv }) => [name, argv.join(' ')])),
+  return placeOf(host, {
     ports: (_usual, ofHaproxy) =>
       ofHaproxy.length > 0 ? [...ofHaproxy] : proxies.flatMap(({ listens }) => listens.map(({ port }) => port)),
     reach: async (port) => {
@@ -32,9 +21,7 @@ export async function placeOf(host: Host): Promise<Place> {
       const listener = enclosed ?? listenerAt(host, port);
       return listener ? host.reach(listener) : null;
     },
-    readHaproxy: () => (haproxy ??= haproxyOn(host).catch(() => null)),
-    execAtHaproxy: first && ((argv, options) => seenBy(host, first).remote.exec(argv, options)),
-  };
+  });
 }
 
 /** The hosts by how seldom a fault hits them: those without a member, those of the replicas, that of the leader. */
@@ -59,17 +46,4 @@ export function wayToAddresses(hosts: readonly Host[], gateway: Gateway): NonNul
     if (isNear && !isOnHost && (await accepts(to))) return { ...to, container: to.port };
     return gateway.open(to, hosts);
   };
-}
-
-async function haproxyOn(host: Host): Promise<RunningHaproxy | null> {
-  const [program] = programsNamed(host, 'haproxy');
-  const paths = configPathsIn(program?.argv ?? []);
-  if (!program || paths[0] === undefined) return null;
-  const read = paths.map((path) =>
-    readLines(seenBy(host, program), { path: pathFor(program, path), endings: ['.cfg'] }),
-  );
-  const lines = (await Promise.all(read))
-    .flat()
-    .map(({ text, file, number }) => ({ text, at: `${file.path}:${number}` }));
-  return runningHaproxy(lines, program.environment);
 }

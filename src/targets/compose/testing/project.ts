@@ -2,8 +2,10 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { ContainerInspectInfo } from 'dockerode';
 import { onTestFinished } from 'vitest';
+import type { ProgramName } from '../../../cluster/components/host.js';
 import type { Engine } from '../../../infra/docker/engine.js';
 import type { ProjectContainer } from '../containers.js';
+import { assumeProgram, type ContainerHost } from '../hosts.js';
 
 interface Differs {
   /** Published ports by their number in the container. */
@@ -40,11 +42,18 @@ export function container(service: string, differs: Differs = {}): ProjectContai
   return { id: service, service, inspected: inspected as unknown as ContainerInspectInfo };
 }
 
-/** An engine on this machine that refuses to read a file in a container. */
-export const ENGINE = {
-  host: '127.0.0.1',
-  docker: { getContainer: () => ({ exec: () => Promise.reject(new Error('no cat')) }) },
-} as unknown as Engine;
+/** A container in which these programs run, and no command. */
+export function hostOf(one: ProjectContainer, ...names: ProgramName[]): ContainerHost {
+  const host = {
+    ...{ container: one, name: one.service, ref: { via: 'docker', id: one.id }, addresses: [], login: {} },
+    programs: names.map((name) => assumeProgram(one, name, [name])),
+    remote: { exec: () => Promise.reject(new Error('no command runs there')) },
+  };
+  return host as unknown as ContainerHost;
+}
+
+/** An engine on this machine. */
+export const ENGINE = { host: '127.0.0.1' } as Engine;
 
 interface RestAnswer {
   name: string;
