@@ -3,7 +3,7 @@ import { findDcsMembers } from './compose/dcs-members.js';
 import { parseMap } from './shared/map-option.js';
 import { findMembers } from './compose/members.js';
 import { container, ENGINE, hostOf } from './compose/testing/project.js';
-import { usualPorts } from './compose/usual-ports.js';
+import { usualPorts } from './find/usual-ports.js';
 import { nameTarget } from './name-target.js';
 import { TARGETS } from './registry.js';
 

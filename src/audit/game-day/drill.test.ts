@@ -9,7 +9,7 @@ import type { StackNode } from '../../cluster/components/cluster.js';
 import type { SettingOverrides } from '../../cluster/components/settings.js';
 import { EnvironmentError, InterruptedError } from '../../core/errors.js';
 import type { Executor } from '../../run/jobs/job.js';
-import { describeProject } from '../../targets/compose/project.js';
+import { describeProject } from '../../targets/find/describe.js';
 import { onPods } from '../../targets/kube/effects.js';
 import type { FoundProject } from '../../targets/shared/target.js';
 import { onHosts } from '../../targets/ssh/effects.js';

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { StackNode } from '../../cluster/components/cluster.js';
 import type { StateReading } from '../../cluster/state/reading.js';
 import { configurationOf, readingOf, serverOf } from '../../cluster/state/testing/reading.js';
-import { describeProject } from '../../targets/compose/project.js';
+import { describeProject } from '../../targets/find/describe.js';
 import type { FoundProject } from '../../targets/shared/target.js';
 import { onHosts } from '../../targets/ssh/effects.js';
 import type { DrillHost } from '../../targets/ssh/hosts.js';

@@ -10,7 +10,7 @@ import type { RunResult } from '../../verdict/judge/run-result.js';
 import { kubeProgramsFolder } from '../../targets/lab/kube-image.js';
 import type { KubeLab } from '../../targets/lab/kube-lab.js';
 import type { Lab } from '../../targets/lab/lab.js';
-import { usualPorts } from '../../targets/compose/usual-ports.js';
+import { usualPorts } from '../../targets/find/usual-ports.js';
 
 const MAIN = join(packageRoot(), 'dist', 'cli', 'main.js');
 

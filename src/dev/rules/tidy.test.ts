@@ -15,7 +15,7 @@ const ORDER = Object.entries({
   cluster: ['components', 'topology', 'state', 'source'],
   scenario: ['workload', 'clients', 'faults', 'steps', 'file'],
   targets: [
-    ...['stack', 'inspect', 'scripts', 'shared', 'compose', 'lab', 'ssh', 'containers', 'kube'],
+    ...['stack', 'inspect', 'scripts', 'shared', 'find', 'compose', 'lab', 'ssh', 'containers', 'kube'],
     ...['registry.ts', 'place.ts', 'name-target.ts', 'restore-projects.ts', 'left.ts'],
   ],
   verdict: ['hazards', 'judge', 'report'],

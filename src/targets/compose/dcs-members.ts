@@ -8,7 +8,7 @@ import { formatMapping, type Mapping } from '../shared/map-option.js';
 import { runs } from '../inspect/running.js';
 import type { ContainerHost } from './hosts.js';
 import { reachOf } from './reach.js';
-import type { UsualPort } from './usual-ports.js';
+import type { UsualPort } from '../find/usual-ports.js';
 import { listKeys, otherUsers } from '../shared/dcs-users.js';
 import type { DcsUsers } from '../../cluster/state/reading.js';
 

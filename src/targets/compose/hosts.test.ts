@@ -7,9 +7,9 @@ import { openContainers } from './hosts.js';
 import { findMembers } from './members.js';
 import { findRoutes } from './places.js';
 import { engineWith, type Inside } from './testing/engine.js';
-import { members, portTo, SUPERUSER } from './testing/postgres.js';
+import { members, portTo, SUPERUSER } from '../find/testing/postgres.js';
 import { container, patroni } from './testing/project.js';
-import { usualPorts } from './usual-ports.js';
+import { usualPorts } from '../find/usual-ports.js';
 
 const usual = await usualPorts();
 

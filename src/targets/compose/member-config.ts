@@ -5,7 +5,7 @@ import { listVariables, readPatroni, superuserOf, type Patroni } from '../inspec
 import { programsNamed } from '../inspect/running.js';
 import { environmentOf } from './containers.js';
 import { assumeProgram, type ContainerHost } from './hosts.js';
-import type { Login } from './logins.js';
+import type { Login } from '../find/logins.js';
 
 /** The variables in which popular images take the superuser's name and password. */
 const SUPERUSER_VARIABLES = [

@@ -3,7 +3,7 @@ import { parseMap } from '../shared/map-option.js';
 import type { ContainerHost } from './hosts.js';
 import { deadMembers, findMembers } from './members.js';
 import { container, ENGINE, hostOf, patroni } from './testing/project.js';
-import { usualPorts } from './usual-ports.js';
+import { usualPorts } from '../find/usual-ports.js';
 
 const usual = await usualPorts();
 const REST = usual('patroni', 'rest');

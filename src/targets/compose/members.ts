@@ -12,10 +12,10 @@ import { portIn, readRestTls, restLoginOf, type Patroni } from '../inspect/patro
 import { runs } from '../inspect/running.js';
 import { programNamed } from '../inspect/survey.js';
 import type { ContainerHost } from './hosts.js';
-import type { Login } from './logins.js';
+import type { Login } from '../find/logins.js';
 import { listSuperusers, readMemberConfig } from './member-config.js';
 import { reachOf } from './reach.js';
-import type { UsualPort } from './usual-ports.js';
+import type { UsualPort } from '../find/usual-ports.js';
 import { parseAnswer } from '../../core/json.js';
 
 const ANSWER_MS = 2000;

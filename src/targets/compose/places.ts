@@ -4,10 +4,10 @@ import { isSameRef } from '../../infra/remote/remote.js';
 import { movesVirtualIps } from '../inspect/virtual-ips.js';
 import { addressOf, namesOf } from './containers.js';
 import type { ContainerHost } from './hosts.js';
-import { placeOf, type Place } from './place.js';
-import type { RouteSearch } from './proxy.js';
+import { placeOf, type Place } from '../find/place.js';
+import type { RouteSearch } from '../find/proxy.js';
 import { portsOf, reachOf } from './reach.js';
-import { routesAmong, type FoundRoutes } from './routes.js';
+import { routesAmong, type FoundRoutes } from '../find/routes.js';
 
 /** As `routesAmong`, for containers. */
 export async function findRoutes(

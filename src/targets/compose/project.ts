@@ -2,15 +2,14 @@ import type { Engine } from '../../infra/docker/engine.js';
 import { ChaosError, UsageError } from '../../core/errors.js';
 import { timeout } from '../../core/timeouts.js';
 import { waitFor, type Seen } from '../../core/wait.js';
-import { isLeader, isStreaming, patroniCluster, patroniStatus } from '../../cluster/components/patroni/client.js';
+import { patroniCluster } from '../../cluster/components/patroni/client.js';
 import type { StackNode } from '../../cluster/components/cluster.js';
-import type { ProjectDescription } from '../../cluster/topology/project.js';
 import type { ComposeFile } from '../../infra/docker/compose-file.js';
 import { containersOf, type ProjectContainer } from './containers.js';
 import { findDcsMembers, usersOfDcs } from './dcs-members.js';
-import type { Logins } from './load-login.js';
-import { findAccess, type Access } from './logins.js';
-import { failedServices, ignoredOfMembers, ignoredServices, unreadyProxy } from './ignored.js';
+import { findAccess } from '../find/logins.js';
+import { failedServices, ignoredOfMembers, ignoredServices } from './ignored.js';
+import { unreadyProxy } from '../find/ignored.js';
 import { refuseUnknownServices } from '../shared/map-option.js';
 import { deadMembers, findMembers, type Member } from './members.js';
 import { networkOf } from './network.js';
@@ -20,9 +19,8 @@ import { inspectProgram } from '../inspect/inspect.js';
 import { dcsOf } from '../inspect/dcs.js';
 import { dataDirectoryOf, settingOf } from '../inspect/patroni.js';
 import { programOfNode, programsNamed, runningOf } from '../inspect/running.js';
-import type { FoundRoutes } from './routes.js';
-import { settingsInForce } from './settings-in-force.js';
-import { usualPorts, type UsualPort } from './usual-ports.js';
+import { settingsInForce } from '../find/settings-in-force.js';
+import { usualPorts, type UsualPort } from '../find/usual-ports.js';
 import { isSameRef, type RemoteOf } from '../../infra/remote/remote.js';
 import { ROUTE_NOT_READY, awaitProxies } from '../shared/open.js';
 import type { GivenAccess, FoundProject } from '../shared/target.js';
@@ -32,6 +30,8 @@ import { pollersOf } from '../shared/pollers.js';
 import { remotesOf } from '../../infra/remote/remotes.js';
 import { IN_PROJECT } from './effects.js';
 import { refuseModeOf } from '../../cluster/state/kinds/mode.js';
+import { lackOf } from '../find/health.js';
+import { describeProject, credentialsOf } from '../find/describe.js';
 
 export interface ProjectOptions extends Omit<GivenAccess, 'consent'>, Partial<Pick<GivenAccess, 'consent'>> {
   file: ComposeFile;
@@ -194,61 +194,6 @@ function lineOf({ name, role, ref }: StackNode, containers: readonly ProjectCont
 async function refuseMode(scope: string, members: readonly Pick<Member, 'node'>[]): Promise<void> {
   const listed = await Promise.any(members.map(({ node }) => patroniCluster(node))).catch(() => undefined);
   if (listed) refuseModeOf(scope, listed.pause === true, listed.members);
-}
-
-/** What the cluster lacks to be whole; null: nothing. */
-export async function lackOf(
-  members: readonly Pick<Member, 'node'>[],
-  silent: readonly string[],
-): Promise<string | null> {
-  if (silent.length > 0) return `no answer of Patroni in ${silent.join(', ')}`;
-  const seen = await Promise.all(members.map(async ({ node }) => ({ node, status: await patroniStatus(node) })));
-  const leader = seen.find(({ status }) => isLeader(status));
-  const well = seen.filter(({ node, status }) => isLeader(status) || isStreaming(node.name, status, leader?.status));
-  if (leader && well.length === seen.length) return null;
-  return seen
-    .map(({ node, status }) => `${node.name} ${status.role}/${status.replication_state ?? status.state}`)
-    .join(', ');
-}
-
-/** What a scenario's `stack.project` says of these nodes and routes. */
-export function describeProject(
-  { file, name, options }: Pick<ProjectDescription, 'file' | 'name' | 'options'>,
-  { nodes, routes }: Pick<FoundRoutes, 'nodes' | 'routes'>,
-  { user, database }: Access,
-  superuser = user,
-): ProjectDescription {
-  const end = (targetSessionAttrs: 'any' | 'read-write', loadBalanceHosts: 'disable' | 'random') => {
-    return { port: 'postgres', targetSessionAttrs, loadBalanceHosts };
-  };
-  const toMembers = { router: 'libpq' as const, write: end('read-write', 'disable'), read: end('any', 'random') };
-  return {
-    name,
-    file,
-    options,
-    user,
-    ...(superuser !== user && { superuser }),
-    database,
-    services: nodes.map(({ name: node, role, ports, ref }) => ({
-      name: node,
-      ...sharedHost(nodes.filter((other) => isSameRef(other.ref, ref))),
-      role: role as ProjectDescription['services'][number]['role'],
-      ports: Object.fromEntries([...ports].map(([key, { container }]) => [key, container])),
-    })),
-    routes: { ...routes, libpq: toMembers },
-  };
-}
-
-export function credentialsOf({ superuser, load }: Logins): Pick<FoundProject, 'credentials' | 'needsTls'> {
-  return {
-    credentials: { superuser: superuser.password ?? '', replication: '', rewind: '', app: load.password ?? '' },
-    needsTls: superuser.needsTls,
-  };
-}
-
-/** A container with several programs is a host, named after the first of them: its member, if it has one. */
-function sharedHost([first, second]: readonly StackNode[]): { host?: string } {
-  return first && second ? { host: first.name } : {};
 }
 
 /** How long a project may take that has just been started. */

@@ -1,7 +1,7 @@
 import type { PublishedPort } from '../../cluster/components/cluster.js';
 import { EnvironmentError, messageOf } from '../../core/errors.js';
 import { retry } from '../../core/wait.js';
-import type { Entrance, Entry, Failure, LoadLogin, Logins } from '../compose/load-login.js';
+import type { Entrance, Entry, Failure, LoadLogin, Logins } from '../find/load-login.js';
 import type { Host } from '../inspect/connect.js';
 import { formatMapping } from '../shared/map-option.js';
 import type { ServicePort } from './services.js';

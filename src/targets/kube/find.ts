@@ -17,12 +17,12 @@ import { hasLabels, type Labels, type List } from '../../infra/remote/kube/pod.j
 import { pythonCommand } from '../../infra/remote/kube/relay.js';
 import { tunnelTo } from '../../infra/remote/kube/tunnel.js';
 import { execute } from '../../infra/remote/remote.js';
-import { LoadLogin } from '../compose/load-login.js';
-import { credentialsOf, describeProject, lackOf } from '../compose/project.js';
-import { settingsInForce } from '../compose/settings-in-force.js';
-import { usualPorts } from '../compose/usual-ports.js';
-import { unhealthy, unlessSilent } from '../ssh/find.js';
-import { logIn, membersOf, requireAllOf } from '../ssh/members.js';
+import { LoadLogin } from '../find/load-login.js';
+import { credentialsOf, describeProject } from '../find/describe.js';
+import { lackOf, unhealthy, unlessSilent } from '../find/health.js';
+import { settingsInForce } from '../find/settings-in-force.js';
+import { usualPorts } from '../find/usual-ports.js';
+import { logIn, membersOf, requireAllOf } from '../find/members.js';
 import { clientPodOf, refuseOtherDrill } from './client-pod.js';
 import { surveyPods } from './obstacles.js';
 import { findRoute, nodeWithoutPod } from './route.js';

@@ -5,7 +5,7 @@ import { refOf } from '../../infra/remote/kube/kubectl.js';
 import { findScenario } from '../../scenario/file/find.js';
 import { loadScenarioFile } from '../../scenario/file/load.js';
 import { scenarioSchema } from '../../scenario/file/schema.js';
-import { describeProject } from '../compose/project.js';
+import { describeProject } from '../find/describe.js';
 import { planOf } from '../shared/plan.js';
 import { onPods } from './effects.js';
 

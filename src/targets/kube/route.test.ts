@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Pod } from '../../infra/remote/kube/pod.js';
-import { LoadLogin } from '../compose/load-login.js';
-import { members, portTo, SUPERUSER, type Behaviour } from '../compose/testing/postgres.js';
+import { LoadLogin } from '../find/load-login.js';
+import { members, portTo, SUPERUSER, type Behaviour } from '../find/testing/postgres.js';
 import { readVia } from '../shared/via.js';
 import { findRoute } from './route.js';
 import type { Service } from './services.js';

@@ -1,8 +1,8 @@
 import type { PublishedPort, StackNode } from '../../cluster/components/cluster.js';
 import type { TopologyRoute } from '../../cluster/components/topology-routes.js';
 import type { KubeAccess } from '../../infra/remote/kube/kubectl.js';
-import { aliasOf, type Entry, type LoadLogin, type Logins } from '../compose/load-login.js';
-import { describeLogin } from '../compose/route-notes.js';
+import { aliasOf, type Entry, type LoadLogin, type Logins } from '../find/load-login.js';
+import { describeLogin } from '../find/route-notes.js';
 import type { Host } from '../inspect/connect.js';
 import type { GivenAccess } from '../shared/target.js';
 import { enterFromMembers, requireOwnService } from './check-services.js';

@@ -14,16 +14,17 @@ import { signsOf } from '../inspect/signs.js';
 import { dataDirectoryOf, postmasterOf, settingOf, type Patroni } from '../inspect/patroni.js';
 import { execute } from '../../infra/remote/remote.js';
 import { sshRemote } from '../../infra/remote/ssh/remote.js';
-import { unreadyProxy } from '../compose/ignored.js';
+import { unreadyProxy } from '../find/ignored.js';
 import { refuseUnknownServices } from '../shared/map-option.js';
 import { pollersOf } from '../shared/pollers.js';
 import { findBypassedName } from '../shared/via.js';
-import { credentialsOf, describeProject, lackOf } from '../compose/project.js';
-import { routesAmong } from '../compose/routes.js';
-import { settingsInForce } from '../compose/settings-in-force.js';
-import { usualPorts } from '../compose/usual-ports.js';
+import { credentialsOf, describeProject } from '../find/describe.js';
+import { lackOf, unlessSilent, unhealthy } from '../find/health.js';
+import { routesAmong } from '../find/routes.js';
+import { settingsInForce } from '../find/settings-in-force.js';
+import { usualPorts } from '../find/usual-ports.js';
 import { findDcs, type HostDcs } from './dcs.js';
-import { chooseScope, logIn, membersOf, patronisOn, requireAllOf, type HostMember } from './members.js';
+import { chooseScope, logIn, membersOf, patronisOn, requireAllOf, type HostMember } from '../find/members.js';
 import { blameForwarding, describeForwarding } from './forwarding.js';
 import { gatewayThrough } from './gateway.js';
 import { placeOfHost, safestFirst, wayToAddresses } from './places.js';
@@ -141,19 +142,6 @@ async function findAmong(hosts: readonly Host[], named: NamedHosts): Promise<Fou
     whyNoDcs: dcs.whyNoMembers,
     target: { ...onHosts({ hosts: drillHosts, dcsAddresses: dcs.addresses, gateway }, consent), whyAsked },
   };
-}
-
-/** What it is if no member answers; any other error is thrown on. */
-export function unlessSilent(error: unknown): string {
-  if (error instanceof AggregateError) return `no Patroni answers: ${messageOf(error.errors[0])}`;
-  throw error;
-}
-
-export function unhealthy(scope: string, lacks: string): EnvironmentError {
-  return new EnvironmentError(`expected ${scope} to have one leader and all replicas streaming, got ${lacks}`, {
-    code: 'CLUSTER_UNHEALTHY',
-    hint: 'A run begins with a healthy cluster: see `patronictl list` there.',
-  });
 }
 
 async function refuseOtherDrill({ name, remote }: Host): Promise<void> {

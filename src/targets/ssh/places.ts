@@ -1,12 +1,12 @@
 import { isDcs } from '../../cluster/components/dcs-models.js';
 import { isLeader, patroniStatus } from '../../cluster/components/patroni/client.js';
 import { ownAddresses } from '../../cluster/components/vip/bridge-access.js';
-import { placeOf, type Place } from '../compose/place.js';
-import type { RouteSearch } from '../compose/proxy.js';
+import { placeOf, type Place } from '../find/place.js';
+import type { RouteSearch } from '../find/proxy.js';
 import { accepts, type Host } from '../inspect/connect.js';
 import { programsNamed } from '../inspect/running.js';
 import type { Gateway } from './gateway.js';
-import { listenerAt, type HostMember } from './members.js';
+import { listenerAt, type HostMember } from '../find/members.js';
 
 /** A host as the search for routes knows it. Only ports of its proxies are tried: others may belong to anything. */
 export function placeOfHost(host: Host): Promise<Place> {

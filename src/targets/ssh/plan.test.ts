@@ -6,7 +6,7 @@ import type { Host } from '../inspect/connect.js';
 import type { Patroni } from '../inspect/patroni.js';
 import { findScenario } from '../../scenario/file/find.js';
 import { loadScenarioFile } from '../../scenario/file/load.js';
-import { describeProject } from '../compose/project.js';
+import { describeProject } from '../find/describe.js';
 import { otherUsers, resolveCitusGroups, withPresentNames } from '../shared/dcs-users.js';
 import { findDcs } from './dcs.js';
 import { dryRunOf, formatDryRun } from '../shared/dry-run.js';

@@ -7,7 +7,7 @@ import { planOf } from '../shared/plan.js';
 import { findOnHosts } from './find.js';
 import type { DrillHost } from './hosts.js';
 import { leaseHosts } from './lease.js';
-import { chooseScope, requireAllOf } from './members.js';
+import { chooseScope, requireAllOf } from '../find/members.js';
 import { buildScenario, buildStaging, serveStaging } from './testing/staging.js';
 
 const signal = (process: string, sent: string) => ({ fault: 'process', target: 'leader', process, signal: sent });

@@ -6,8 +6,8 @@ import { awaitWalReport, type WalReport } from '../../../cluster/state/lasting-t
 import { readState, type MemberAccess, type SqlSession } from '../../../cluster/state/read.js';
 import { WAL_PARTS } from '../../../cluster/state/wal-troubles.js';
 import { Client } from '../../../core/libpq/client.js';
-import { configOf } from '../../../targets/compose/logins.js';
-import { logIn, type HostMember } from '../../../targets/ssh/members.js';
+import { configOf } from '../../../targets/find/logins.js';
+import { logIn, type HostMember } from '../../../targets/find/members.js';
 import { postmasterOf, type Patroni } from '../../../targets/inspect/patroni.js';
 import { readDsn } from '../../../targets/shared/dsn.js';
 

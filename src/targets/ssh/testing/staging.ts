@@ -4,7 +4,7 @@ import { createServer as createTcpServer, type AddressInfo, type Server } from '
 import { onTestFinished } from 'vitest';
 import type { StackNode } from '../../../cluster/components/cluster.js';
 import { scenarioSchema, type Scenario } from '../../../scenario/file/schema.js';
-import { describeProject } from '../../compose/project.js';
+import { describeProject } from '../../find/describe.js';
 import type { FoundProject } from '../../shared/target.js';
 import { onHosts } from '../effects.js';
 import type { DrillHost } from '../hosts.js';

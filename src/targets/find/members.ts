@@ -16,8 +16,8 @@ import {
   superuserOf,
   type Patroni,
 } from '../inspect/patroni.js';
-import { askPostgres, findAccess, type Access } from '../compose/logins.js';
-import type { UsualPort } from '../compose/usual-ports.js';
+import { askPostgres, findAccess, type Access } from './logins.js';
+import type { UsualPort } from './usual-ports.js';
 import { refuseModeOf } from '../../cluster/state/kinds/mode.js';
 
 const DIRECT_MS = 2000;

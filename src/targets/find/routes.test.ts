@@ -2,13 +2,13 @@ import { describe, expect, it } from 'vitest';
 import { loadEndpoints } from '../../cluster/components/routers.js';
 import type { Cluster } from '../../cluster/components/cluster.js';
 import { members, portTo, SUPERUSER as ACCESS } from './testing/postgres.js';
-import type { ProjectContainer } from './containers.js';
+import type { ProjectContainer } from '../compose/containers.js';
 import { runningHaproxy } from './haproxy-file.js';
 import { parseMap } from '../shared/map-option.js';
 import type { Place } from './place.js';
-import { findRoutes } from './places.js';
+import { findRoutes } from '../compose/places.js';
 import { routesAmong } from './routes.js';
-import { container, ENGINE, hostOf } from './testing/project.js';
+import { container, ENGINE, hostOf } from '../compose/testing/project.js';
 
 /** A service that leads to a primary or a replica. */
 async function proxyTo(service: string, leadsTo: 'primary' | 'replica') {
