@@ -5,7 +5,7 @@ import { threeNodes } from '../../sources/testing/three-nodes.js';
 import { keysOf } from '../../file-forms.js';
 import { openDeployedFiles } from '../../file-system.js';
 import type { Launch } from '../../../cluster/source/source.js';
-import { isEtcdFile } from './detect.js';
+import { isEtcdFile } from './kind.js';
 
 const LIST = [1, 2, 3].map((n) => `e${n}=http://192.0.2.2${n}:2380`).join();
 

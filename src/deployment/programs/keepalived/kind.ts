@@ -1,7 +1,7 @@
-import type { ProgramKind } from '../../program-kind.js';
+import type { ProgramKind, Sample } from '../../program-kind.js';
 import { translateVirtualIp } from '../vip/translate.js';
-import { isKeepalivedFile } from './detect.js';
 import { collectKeepalived } from './parse.js';
+import { KEEPALIVED, hasForm } from '../../file-forms.js';
 
 export const KEEPALIVED_KIND: ProgramKind = {
   name: 'keepalived',
@@ -9,3 +9,7 @@ export const KEEPALIVED_KIND: ProgramKind = {
   collect: collectKeepalived,
   translate: translateVirtualIp,
 };
+
+function isKeepalivedFile({ name, text }: Sample): boolean {
+  return /^[ \t]*(@\S+\s+)?vrrp_instance\s/m.test(text) && hasForm(KEEPALIVED, name, text);
+}

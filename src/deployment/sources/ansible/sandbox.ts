@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream';
 import { EnvironmentError, messageOf } from '../../../core/errors.js';
 import { timeout } from '../../../core/timeouts.js';
-import { connectEngine } from '../../../infra/docker/engine.js';
+import { connectEngine, type Engine } from '../../../infra/docker/engine.js';
 import { execute, runCommand } from '../../../infra/docker/exec.js';
 import { forceRemove } from '../../../infra/docker/force-remove.js';
 import {
@@ -14,10 +14,19 @@ import {
 } from '../../../infra/docker/labels.js';
 import type Docker from 'dockerode';
 import { COPY_ROOT, RENDERER_ROOT, locateInCopy, locateOriginal, packCopy } from './copy.js';
-import { ensureAnsibleImage } from './image.js';
 import { answerSchema, INVALID, type RenderRequest, type Rendering } from './rendering.js';
 import { parseAnswer } from '../../../core/json.js';
 import { compareVariants } from './variants.js';
+import { join } from 'node:path';
+import { withLock } from '../../../core/machine-lock.js';
+import { composeDirectory } from '../../../core/paths.js';
+import { contentHash, contextFiles, imageName, tagOf } from '../../../infra/images/build-context.js';
+import { buildImage } from '../../../infra/images/build.js';
+import { hasImage } from '../../../infra/images/images.js';
+import { contextOnDebian } from '../../../infra/images/mirror.js';
+import { DEFAULT_SUITE } from '../../../core/packages.js';
+import { ensureBaseImage } from '../../../infra/setup/base-image.js';
+import { readHost } from '../../../infra/setup/host.js';
 
 const MEMORY_BYTES = 1024 ** 3;
 const MOST_PROCESSES = 32;
@@ -107,4 +116,19 @@ export async function render({ docker, id, roots }: Sandbox, request: RenderRequ
     ...INVALID,
     hint: `Name one playbook after the folder, ${OTHER_WAYS}`,
   });
+}
+
+/** Returns the name of the image with ansible-core, and builds it if it is missing. @throws as buildImage */
+async function ensureAnsibleImage(engine: Engine, log: (line: string) => void): Promise<string> {
+  const folder = join(composeDirectory(), 'ansible');
+  const name = imageName('ansible', tagOf(contentHash(folder)));
+  const build = async (): Promise<void> => {
+    if (await hasImage(engine, name)) return;
+    await ensureBaseImage(engine, readHost(), { info: log });
+    const context = await contextOnDebian({ folder, paths: contextFiles(folder) });
+    await buildImage(engine, { target: 'ansible', name, context, suite: DEFAULT_SUITE, log });
+  };
+  if (!(await hasImage(engine, name)))
+    await withLock('ansible-image', () => log('another process builds the image of Ansible; waiting for it'), build);
+  return name;
 }

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { parseConsulFile } from './config-file.js';
+import { parseConsulFile } from './load.js';
 
 it.each([
   'performance { raft_multiplier = 2 }',
