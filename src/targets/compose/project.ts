@@ -1,9 +1,9 @@
 import type { Engine } from '../../infra/docker/engine.js';
-import { ChaosError, UsageError } from '../../core/errors.js';
+import { ChaosError, UsageError, EnvironmentError } from '../../core/errors.js';
 import { timeout } from '../../core/timeouts.js';
 import { waitFor, type Seen } from '../../core/wait.js';
 import { patroniCluster } from '../../cluster/components/patroni/client.js';
-import type { StackNode } from '../../cluster/components/cluster.js';
+import type { StackNode, StackNetwork } from '../../cluster/components/cluster.js';
 import type { ComposeFile } from '../../infra/docker/compose-file.js';
 import { containersOf, type ProjectContainer } from './containers.js';
 import { findDcsMembers, usersOfDcs } from './dcs-members.js';
@@ -12,7 +12,6 @@ import { failedServices, ignoredOfMembers, ignoredServices } from './ignored.js'
 import { unreadyProxy } from '../find/ignored.js';
 import { refuseUnknownServices } from '../shared/map-option.js';
 import { deadMembers, findMembers, type Member } from './members.js';
-import { networkOf } from './network.js';
 import { openContainers, UNKNOWN_PID, type ContainerHost } from './hosts.js';
 import { findRoutes } from './places.js';
 import { inspectProgram } from '../inspect/inspect.js';
@@ -32,6 +31,7 @@ import { IN_PROJECT } from './effects.js';
 import { refuseModeOf } from '../../cluster/state/kinds/mode.js';
 import { lackOf } from '../find/health.js';
 import { describeProject, credentialsOf } from '../find/describe.js';
+import { readNetwork } from '../stack/discover.js';
 
 export interface ProjectOptions extends Omit<GivenAccess, 'consent'>, Partial<Pick<GivenAccess, 'consent'>> {
   file: ComposeFile;
@@ -199,4 +199,24 @@ async function refuseMode(scope: string, members: readonly Pick<Member, 'node'>[
 /** How long a project may take that has just been started. */
 export function startTimeoutMs(): number {
   return timeout('firstLeader') + timeout('replicasStreaming');
+}
+
+/**
+ * The first network that all members share, with the names of the others.
+ * @throws EnvironmentError `NETWORK_MISSING`
+ */
+async function networkOf({ docker }: Engine, members: readonly Member[]): Promise<StackNetwork> {
+  const [first, ...rest] = members.map(({ container }) => Object.values(container.inspected.NetworkSettings.Networks));
+  const shared = (first ?? []).filter(({ NetworkID }) =>
+    rest.every((networks) => networks.some((own) => own.NetworkID === NetworkID)),
+  );
+  const inspected = shared.map(async ({ NetworkID, Gateway }) =>
+    readNetwork(await docker.getNetwork(NetworkID).inspect(), Gateway),
+  );
+  const [found, ...others] = (await Promise.all(inspected)).filter((network) => network !== null);
+  if (found) return { ...found, others: others.map(({ name }) => name) };
+  throw new EnvironmentError('the members share no network with an IPv4 subnet and a gateway', {
+    code: 'NETWORK_MISSING',
+    hint: 'Projects with network_mode: host are not supported.',
+  });
 }

@@ -9,11 +9,10 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Remote } from '../../infra/remote/remote.js';
 import { isAnswering } from './answer.js';
 import type { HostProgram } from './survey.js';
-import { withStopFacts } from './units.js';
+import { withStopFacts, findWatchdog } from './inspect.js';
 import { keepalivedIps } from '../../cluster/components/keepalived/config-file.js';
 import { linesOf, statementsOf } from '../../cluster/components/keepalived/statements.js';
 import { findVirtualIps } from './virtual-ips.js';
-import { findWatchdog } from './watchdog.js';
 import { simulateTime } from '../../core/testing/simulate-time.js';
 
 /** A folder that stands for a host. Its `bin` comes first on the PATH. */

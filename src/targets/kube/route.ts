@@ -1,12 +1,14 @@
 import type { PublishedPort, StackNode } from '../../cluster/components/cluster.js';
 import type { TopologyRoute } from '../../cluster/components/topology-routes.js';
 import type { KubeAccess } from '../../infra/remote/kube/kubectl.js';
-import { aliasOf, type Entry, type LoadLogin, type Logins } from '../find/load-login.js';
+import { aliasOf, type Entry, type LoadLogin, type Logins, type Entrance, type Failure } from '../find/load-login.js';
 import { describeLogin } from '../find/route-notes.js';
 import type { Host } from '../inspect/connect.js';
 import type { GivenAccess } from '../shared/target.js';
-import { enterFromMembers, requireOwnService } from './check-services.js';
-import { chooseServices, entrancesOf, poolerBehind, type Routing, type Service } from './services.js';
+import { chooseServices, entrancesOf, poolerBehind, type Routing, type Service, type ServicePort } from './services.js';
+import { EnvironmentError, messageOf } from '../../core/errors.js';
+import { retry } from '../../core/wait.js';
+import { formatMapping } from '../shared/map-option.js';
 
 /** The way of the load on Kubernetes. */
 interface ServiceRoute {
@@ -80,4 +82,58 @@ export async function findRoute(services: readonly Service[], search: Search): P
       for (const one of ends) await requireOwnService(one, { login, logins }, signal);
     },
   };
+}
+
+/**
+ * Logs in through a Service from the members' pods, which changes nothing. Undefined if none of them gets an answer: a
+ * NetworkPolicy may admit only clients there.
+ * @throws as LoadLogin.errorOf, if it refuses the login or leads to another cluster.
+ */
+async function enterFromMembers(
+  service: ServicePort,
+  login: LoadLogin,
+  members: readonly Pick<Host, 'tunnel'>[],
+  database?: string,
+): Promise<Entry | undefined> {
+  const at = entranceOf(service, database);
+  const tried = await Promise.all(members.map(async ({ tunnel }) => login.enter(await tunnel(service), at)));
+  const failures = tried.filter((one) => 'kind' in one);
+  const entry = tried.find((one) => 'backend' in one);
+  const failure = failures.find(({ kind }) => (entry ? kind === 'foreign' : kind !== 'silent'));
+  if (failure) throw errorAt(service, failure, login);
+  return entry;
+}
+
+/**
+ * Logs in through a Service from the pod of the load, before anything is written, and notes on `port` whether it has TLS.
+ * @throws EnvironmentError `LOGIN`; UsageError `MAP`
+ */
+async function requireOwnService(
+  { port, ...service }: Omit<ServicePort, 'port'> & { port: PublishedPort },
+  { login, logins }: { login: LoadLogin; logins: Logins },
+  signal?: AbortSignal,
+): Promise<void> {
+  const own = { ...service, port: port.container };
+  const enter = async (): Promise<Entry | Failure> => {
+    const entry = await login.enter(port, entranceOf(own, logins.load.database));
+    if ('kind' in entry && entry.kind === 'silent') throw new Error(entry.reason);
+    return entry;
+  };
+  const entry = await retry('a session', enter, signal).catch((cause: unknown) => {
+    signal?.throwIfAborted();
+    throw new EnvironmentError(`cannot log in through ${own.name}:${own.port}: ${messageOf(cause)}`, {
+      code: 'LOGIN',
+      hint: 'A NetworkPolicy has to admit pods with the label app.kubernetes.io/name=patroni-chaos.',
+    });
+  });
+  if ('kind' in entry) throw errorAt(own, entry, login);
+  port.needsTls = entry.access.needsTls;
+}
+
+function entranceOf({ name: host, port, isKnown, given }: ServicePort, database: string | undefined): Entrance {
+  return { host, port, isKnown, database: given?.database ?? database };
+}
+
+function errorAt({ name: host, port, given }: ServicePort, failure: Failure, login: LoadLogin): Error {
+  return login.errorOf(failure, { host, port }, given ? formatMapping(given) : `the Service ${host}`);
 }

@@ -6,21 +6,27 @@ import type { OpenRemote } from '../../infra/remote/remotes.js';
 import { sshRemote } from '../../infra/remote/ssh/remote.js';
 import { hostScript, titlesOf } from '../scripts/host-script.js';
 import { bootHost } from '../scripts/boot-host.js';
-import { type DrillHosts, hostOfNode } from './hosts.js';
+import { hostOfNode, type DrillHosts, type DrillHost } from './hosts.js';
 import type { FoundTarget } from '../shared/target.js';
-import { type HostAction, notOnHosts } from '../scripts/action.js';
+import { notOnHosts, type HostAction } from '../scripts/action.js';
 import { LEASE_S, RENEW_EVERY_MS, leaseScript, releaseScript } from '../scripts/guard.js';
-import { withSideEffects, describeVirtualIps } from './side-effects.js';
 import { refuseSshAtVirtualIp } from './virtual-ip.js';
 import { PROXY_MODELS } from '../../cluster/components/router-models.js';
 import { leaseHosts, watchGateway } from './lease.js';
 import type { StackNode } from '../../cluster/components/cluster.js';
-import { hitsProgramAlone, onProgram } from '../scripts/effects.js';
-import { killHost, reboot, cutHost, cutOf } from './power.js';
+import { hitsProgramAlone, onProgram, withDependants } from '../scripts/effects.js';
+import { killHost, reboot, cutHost, cutOf, requireStartAtBoot } from './power.js';
 import { EVERYONE } from '../../scenario/faults/target-schema.js';
 import { nodesBeside } from '../../scenario/faults/whole-host.js';
 import { singleSteps, isHealOf } from '../../scenario/file/steps.js';
 import { isSameRef } from '../../infra/remote/remote.js';
+import { isDcs } from '../../cluster/components/dcs-models.js';
+import type { RunningProgram } from '../../cluster/components/host.js';
+import { MAY_RESET } from '../../scenario/faults/proofs.js';
+
+const WITHDRAWS =
+  'the host gives up its virtual IPs until the heal: connections to them end, and they can move some seconds sooner ' +
+  'than after a real failure';
 
 export const remoteOfHost: OpenRemote = (ref) => (ref.via === 'ssh' ? sshRemote(ref) : undefined);
 export const UNDO_ON_HOSTS = [hostScript, bootHost];
@@ -116,4 +122,48 @@ function refuseEarlyReturn(plan: readonly Planned[], { steps }: Scenario): void 
     if (healed.some((fault) => fault.action?.hits?.some(({ virtualIps }) => virtualIps) && isCutOff(fault)))
       throw notOnHosts(`the heal in step ${index + 1} could give a virtual IP to a host that is still cut off`);
   }
+}
+
+/**
+ * Completes an action by what it can do beyond its node, and by whom that can hurt.
+ * @throws NotPossibleError where a watchdog could reset a host that would not come back, or a unit would be lost.
+ */
+function withSideEffects(given: HostAction, host: DrillHost, drill: DrillHosts): HostAction & { hurts: string[] } {
+  const action = withDependants(given, host.programs);
+  const { hits = [], alsoStops = [], isWholeHost } = action;
+  const lost = alsoStops.find((name) => hits.some(({ transientDependants }) => transientDependants?.includes(name)));
+  if (lost !== undefined)
+    throw notOnHosts(`the transient unit ${lost} on ${host.name} would stop too, and could not be started again`);
+  // Patroni feeds its watchdog only after it has renewed the leader key, and disarms it only in an orderly shutdown.
+  const losesDcs = !isWholeHost && hits.some(({ name }) => isDcs(name));
+  const starved = losesDcs ? drill.hosts : hits.some(hasWatchdog) && !action.boots ? [host] : [];
+  const reset = starved.filter(({ programs }) => programs.some(hasWatchdog));
+  for (const one of reset) requireStartAtBoot(one, `Patroni's watchdog may reset ${one.name}, and `);
+  const resets = reset.map(({ name }) => name);
+  const notes = [
+    ...(resets.length > 0 ? [`${MAY_RESET} ${resets.join(', ')}`] : []),
+    ...(action.notes ?? []),
+    ...describeVirtualIps(drill),
+    ...(action.withdraws ? [WITHDRAWS] : []),
+  ];
+  const { onHost, inDcs } = host.others;
+  const hurts = [
+    ...[...(isWholeHost ? [host] : []), ...reset].flatMap(({ others }) => [...others.onHost, ...others.inDcs]),
+    ...hits.flatMap(({ name }) => (isDcs(name) ? inDcs : name === 'patroni' ? [] : onHost)),
+    ...alsoStops.filter((name) => !host.programs.some(({ unit }) => unit === name)),
+  ];
+  return { ...action, resets, notes, hurts };
+}
+
+/** Any fault may move them: they follow the leader, or checks of which we know nothing. Empty if there are none. */
+function describeVirtualIps(drill: DrillHosts): string[] {
+  const movers = drill.hosts.flatMap(({ programs }) => programs.filter(({ virtualIps }) => virtualIps));
+  return [...new Set(movers.map(({ name }) => name))].map((name) => {
+    const addresses = new Set(movers.flatMap((one) => (one.name === name && one.virtualIps) || []));
+    return `${name} may move the virtual IP ${[...addresses].join(', ')}`.trim();
+  });
+}
+
+function hasWatchdog({ watchdog }: RunningProgram): boolean {
+  return watchdog !== undefined;
 }

@@ -4,21 +4,33 @@ import { retry, sleep, waitFor, type Seen, type WaitOptions } from '../../core/w
 import { consumerOf, consumersOf } from '../../cluster/components/consumers.js';
 import { isDcs } from '../../cluster/components/dcs-models.js';
 import { dcsNodes, dcsOf } from '../../cluster/components/dcs-registry.js';
-import { isLeader, isStreaming, patroniStatus, type PatroniStatus } from '../../cluster/components/patroni/client.js';
+import {
+  isLeader,
+  isStreaming,
+  patroniStatus,
+  wakePatroni,
+  type PatroniStatus,
+} from '../../cluster/components/patroni/client.js';
 import { awaitPoolerUpstream } from '../../cluster/components/pgbouncer/upstream.js';
 import { loadEndpoints, routerPrograms, settleRouters } from '../../cluster/components/routers.js';
 import type { RouteEndpoint } from '../../core/route-endpoint.js';
 import { lastLogLines } from '../../infra/docker/container-log.js';
 import type { Engine } from '../../infra/docker/engine.js';
-import { patroniNodes, type Cluster, type StackNode } from '../../cluster/components/cluster.js';
+import { patroniNodes, endpointOf, type Cluster, type StackNode } from '../../cluster/components/cluster.js';
 import { containerIdOf } from '../../infra/remote/docker.js';
-import { wakeNowAndThen, type Wake } from './wake.js';
 import { awaitNoCluster, noClusterOf, type Member } from './no-cluster.js';
 import { DcsLooks } from './no-dcs.js';
 import { Refusals } from './refusals.js';
 import { wayPatienceMs } from './no-way.js';
 import { awaitReachable } from './unreachable.js';
 import { runAsApplication, WRITE } from './as-application.js';
+import { queryOnce } from '../../core/postgres.js';
+import { observerTls } from '../../cluster/components/tls.js';
+
+const EVERY_MS = 500;
+
+/** Makes the leader start its next HA cycle, and these replicas ask for WAL again. Never throws. */
+type Wake = (leader: StackNode, replicas: readonly StackNode[]) => Promise<void>;
 
 /** When bring-up reached each stage, in ms since it began. */
 export interface ReadyTimes {
@@ -245,4 +257,24 @@ async function isReady(
   }
   if (isDcs(node.role)) await dcsOf(cluster).read(node, cluster, 1000);
   return (await consumerOf(node)?.consumer.ready(node, cluster))?.done ?? true;
+}
+
+/**
+ * Shortens two waits of a bring-up, and does so at most every EVERY_MS. A leader creates the slots of new members only
+ * in its HA cycle. A replica that asked before that waits for wal_retrieve_retry_interval (5 s), or until a reload.
+ */
+function wakeNowAndThen(cluster: Pick<Cluster, 'topology' | 'credentials' | 'needsTls'>): Wake {
+  const { user } = cluster.topology.accounts.superuser;
+  const login = { user, database: 'postgres', password: cluster.credentials.superuser };
+  const limits = { connectionTimeoutMillis: 1000, query_timeout: 1000 };
+  const reload = (node: StackNode) => {
+    const { host, port } = endpointOf(node, 'postgres');
+    return queryOnce({ host, port, ssl: observerTls(cluster), ...login, ...limits }, 'SELECT pg_reload_conf()');
+  };
+  let lastMs = Number.NEGATIVE_INFINITY;
+  return async (leader, replicas) => {
+    if (performance.now() - lastMs < EVERY_MS) return;
+    lastMs = performance.now();
+    await Promise.allSettled([wakePatroni(leader), ...replicas.map(reload)]);
+  };
 }

@@ -17,10 +17,8 @@ import { awaitReady, type ReadyTimes } from './ready.js';
 import { settingsToEnvironment, type StackSettings } from '../../cluster/components/settings.js';
 import { listResources, removeRuns } from '../../infra/docker/sweep.js';
 import type { Topology } from '../../cluster/topology/topology.js';
-import { patroniNodes, type Cluster, type Credentials } from '../../cluster/components/cluster.js';
+import { patroniNodes, type Cluster, type Credentials, type StackNetwork } from '../../cluster/components/cluster.js';
 import { newTlsSecrets, tlsVariables, withTls } from './tls.js';
-import { provideDisks } from './disks.js';
-import { composeLabels, fixedAddresses, STACK_NETWORK } from './fixed-addresses.js';
 import { createNetwork } from './network.js';
 import { noClusterOf } from './no-cluster.js';
 import { adoptDcsPort } from './no-dcs.js';
@@ -30,6 +28,14 @@ import { pauseCluster } from './pause.js';
 import { adoptRestLogin, twinVariables } from './twin-environment.js';
 import { layoutSchema } from '../../cluster/topology/layout.js';
 import { addBinaryVersions } from './binary-versions.js';
+import { KEEPER_TARGET, makeDisks } from '../../infra/docker/disk-keeper.js';
+import { imageName } from '../../infra/images/build-context.js';
+import { DEVICES_VARIABLE } from '../../cluster/topology/add-ons/disks.js';
+import { readCompose, type ComposeService } from '../../cluster/topology/compose-services.js';
+import { addressOf, interpolate, networkVariables } from '../../cluster/topology/twin/variables.js';
+
+/** The name of the network in every compose file of a stack. */
+const STACK_NETWORK = 'cluster';
 
 export interface StackOptions {
   engine: Engine;
@@ -207,4 +213,37 @@ async function portVariables(
   const wanted = published.map(({ container }) => (preferred.includes(container) ? container : null));
   const ports = await choosePorts(wanted, local, random);
   return Object.fromEntries(published.map(({ env }, index) => [env, String(ports[index])]));
+}
+
+/** Makes the disks of a topology that has any; returns the variables for its compose file. @throws as makeDisks */
+async function provideDisks(
+  { engine, topology }: { engine: Engine; topology: Topology },
+  imageTag: string,
+  runId: string,
+): Promise<Record<string, string>> {
+  if (!topology.disks) return {};
+  const image = imageName(KEEPER_TARGET, imageTag);
+  return { [DEVICES_VARIABLE]: await makeDisks(engine.docker, { image, runId, nodes: topology.disks }) };
+}
+
+/**
+ * What pins each service to the address that it has in a twin. A host keeps its address when it restarts, and the
+ * cluster relies on that: after a cut, only a reset from there frees the replication slot of a killed replica. Podman would give a
+ * restarted container a new address, and Docker the lowest free one, which may be that of a node that is down.
+ */
+function fixedAddresses(topology: Topology, network: StackNetwork): Record<string, ComposeService> {
+  const { services } = readCompose(topology.composeFile);
+  const variables = networkVariables(topology, network);
+  const pinned = topology.services
+    .filter(({ name }) => services[name]?.['networks'] !== undefined)
+    .map(({ name }): [string, ComposeService] => [
+      name,
+      { networks: { [STACK_NETWORK]: { ipv4_address: interpolate(addressOf(name), variables) } } },
+    ]);
+  return Object.fromEntries(pinned);
+}
+
+/** The labels by which Compose takes an existing network for the one that it would have made. */
+function composeLabels(project: string): Record<string, string> {
+  return { 'com.docker.compose.project': project, 'com.docker.compose.network': STACK_NETWORK };
 }
