@@ -73,9 +73,10 @@ async function findPrograms(
   const mayHavePrograms = commands?.some((command) => programNamed(command.split(' '))) ?? true;
   const inside = mayHavePrograms ? await surveyContainer(remote).catch(() => undefined) : undefined;
   const survey = inside?.programs.length ? inside : undefined;
-  const programs = (survey?.programs ?? [])
-    .filter(({ argv }) => !commands || !sharesPids(container, all) || commands.includes(joinWords(argv)))
-    .map((program) => fillHidden(program, container));
+  let own = survey?.programs ?? [];
+  // With shared pids, the survey also sees the programs of other containers. The engine does not list those.
+  if (commands && sharesPids(container, all)) own = own.filter(({ argv }) => commands.includes(joinWords(argv)));
+  const programs = own.map((program) => fillHidden(program, container));
   for (const command of commands ?? []) {
     const argv = command.split(' ');
     const name = programNamed(argv);

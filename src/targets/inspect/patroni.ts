@@ -101,5 +101,5 @@ export function postmasterOf(patroni: Patroni): HostProgram | undefined {
 }
 
 export function dataDirectoryOf(patroni: Patroni): string {
-  return postmasterOf(patroni)?.directory || scalarText(valueAt(patroni.values, ['postgresql', 'data_dir']));
+  return postmasterOf(patroni)?.directory || settingOf(patroni, 'postgresql', 'data_dir');
 }

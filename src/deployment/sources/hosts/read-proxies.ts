@@ -7,7 +7,7 @@ import { isLocal, parseHost } from '../../../cluster/source/addresses.js';
 import { openDeployedFiles } from '../../file-system.js';
 import { environmentOf, type HostLine, type Notes, type ProxyFacts } from '../../../cluster/source/host-facts.js';
 import type { Host } from '../../../targets/inspect/connect.js';
-import { configPathsIn } from '../../../targets/inspect/running.js';
+import { configPathsIn, runs } from '../../../targets/inspect/running.js';
 import type { HostProgram } from '../../../targets/inspect/survey.js';
 import { accessTo, ask, noteChanged, pathFor, readLines, Unread } from '../../../targets/inspect/host-files.js';
 import type { Signs } from '../../../targets/inspect/signs.js';
@@ -29,7 +29,7 @@ export async function readHaproxy(host: Host, program: HostProgram, signs: Signs
   const isNear = ({ name, host: address }: Server): boolean =>
     signs.names.includes(name) ||
     signs.names.includes(address) ||
-    (isLocal(parseHost(address) ?? address) && hasPatroni(host));
+    (isLocal(parseHost(address) ?? address) && runs(host, 'patroni'));
   const isForeign = ({ port, checkPort }: Server): boolean => signs.foreignPorts.includes(Number(checkPort ?? port));
   const servers = sections.map((section) => serversOf(section, sections));
   // It may know the nodes by other names.
@@ -61,8 +61,4 @@ export async function readHaproxy(host: Host, program: HostProgram, signs: Signs
   const release = /version (\d+\.\d+\.\d+)/.exec(output)?.[1];
   const launch = { program: 'haproxy', files, env, release, fileSystem: openDeployedFiles([]) } as const;
   return { ...launch, host: { ...accessTo(host), addresses: host.addresses }, unit, executable, paths };
-}
-
-function hasPatroni({ programs }: Host): boolean {
-  return programs.some(({ name }) => name === 'patroni');
 }
