@@ -269,7 +269,7 @@ export function program(finish: (result: CommandResult) => void): Command {
 
 const HATEST_CODES = {
   0: 'no acknowledged write is missing, even after outages',
-  1: 'writes are lost, duplicated or unexpected, or two nodes took writes',
+  1: 'commits are missing, the table has extra rows, or two nodes took writes',
   2: 'undetermined',
   3: 'the table is not ours or cannot be created',
   64: 'bad usage',
