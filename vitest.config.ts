@@ -37,7 +37,7 @@ const EXCLUSIVE = tests(
 );
 const WITHOUT_ENGINE = tests('suite');
 /** `test:audit` runs the unit tests of these folders, and `npm test` all others. */
-const AUDIT_FOLDERS = ['src/deployment/', 'src/audit/', 'src/cli/audit/'];
+const AUDIT_FOLDERS = ['src/deployment/', 'src/rules/', 'src/audit/', 'src/cli/audit/'];
 const AUDIT_TESTS = AUDIT_FOLDERS.map((folder) => `${folder}**/*.test.ts`);
 const isOfAudit = (file: string): boolean => AUDIT_FOLDERS.some((folder) => file.startsWith(folder));
 const LEFT_OUT = SUITE === 'quick' ? AUDIT_TESTS : [];

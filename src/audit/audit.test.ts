@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { CheckVerdict } from '../verdict/judge/run-result.js';
-import type { Objectives } from './rules/rule.js';
+import type { Objectives } from '../rules/rule.js';
 import type { Executor } from '../run/jobs/job.js';
 import { Audit } from './audit.js';
 import { readInput } from '../deployment/input/input.js';

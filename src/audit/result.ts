@@ -1,18 +1,17 @@
+import type { Questions, UntestedPart, ObjectiveName, Untested } from '../rules/weigh/standard.js';
 import type { VersionStamp } from '../core/harness-version.js';
 import type { Assumption, NextStep } from '../cluster/source/origin.js';
 import type { Severity } from '../deployment/fix.js';
-import type { Change } from '../cluster/topology/changes.js';
 import type { Difference } from '../history/cluster-state.js';
 import type { RunStart } from '../history/events.js';
 import type { Sign } from '../history/no-cluster.js';
 import type { Placement } from '../history/placement.js';
-import type { ScriptStep } from './rehearsal/script/shell.js';
+import type { ScriptStep } from '../run/rehearsal/script/shell.js';
 import type { FileList } from '../deployment/sources/folder/file-list.js';
 import type { DrillSummary } from '../verdict/judge/drill/summary.js';
 import type { CancelledCounts, Verdict } from '../verdict/judge/run-result.js';
 import type { HarmKind } from '../verdict/hazards/harms.js';
 import type { ClusterPicture } from './cluster/describe.js';
-import type { ObjectiveName, Untested } from './drills/define-drill.js';
 
 /** The result of an audit: the contract of audit.json. Paths of runs are relative to its directory. */
 
@@ -173,29 +172,6 @@ export interface ObjectiveOutcome extends NextStep {
   withoutStandby?: number;
   /** The same objective on the twin after the runbook; absent unless that was rehearsed. */
   after?: Pick<ObjectiveOutcome, 'state' | 'reason' | 'ruledOutBy' | 'worst' | 'except' | 'withoutStandby'>;
-}
-
-/** A difference between the cluster and its twin that leaves objectives undecided, unless the user accepts it. */
-export interface UntestedPart extends NextStep, Pick<Untested, 'kind'>, Pick<Change, 'overrules' | 'changesSettings'> {
-  /** Its name for `--accept`. Several lines can share one. */
-  name: string;
-  at: string;
-  was: string;
-  why: string;
-  affects: Untested['part'];
-  /** The reason with which the user has accepted it. */
-  accepted?: string | undefined;
-}
-
-/** All that would decide the open objectives. */
-export interface Questions {
-  /** The file of answers; absent for a source that takes none. */
-  file?: string | undefined;
-  /** Lines for that file. Capitals, and words with a bar between them, stand for the true values. */
-  lines: string[];
-  /** In place of `lines`, for a source that takes no file. */
-  options?: string[];
-  commands: { command: string; breaksCluster: boolean }[];
 }
 
 export interface DrillOutcome {

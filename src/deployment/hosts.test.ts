@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { openDeployedFiles } from './file-system.js';
+import { openDeployedFiles } from '../cluster/source/file-system.js';
 import { Hosts } from './hosts.js';
 import { readMachine } from './machines.js';
 import { Network } from './network.js';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { pick, seededRandom } from '../core/random.js';
 import { parseVariables } from '../cluster/source/env-file.js';
-import { openDeployedFiles } from './file-system.js';
+import { openDeployedFiles } from '../cluster/source/file-system.js';
 import { parseUnit, readEnvironmentFiles, readUnitCommand } from './systemd-unit.js';
 
 it('reads the command of a unit with its drop-in and its file of variables', async () => {

@@ -3,10 +3,10 @@ import { NO_HTTP_CHECK } from '../../cluster/components/haproxy/health-check.js'
 import { useOf, type Listener } from '../../cluster/components/haproxy/listeners.js';
 import { usedDcsSection } from '../../cluster/components/patroni/node-config.js';
 import { programsOnHostOf, CLOSED_PORT, type Address, type NodeLayout } from '../../cluster/topology/layout.js';
-import type { Warning } from '../rules/rule.js';
-import { assumptionsOf } from '../plan/assumptions.js';
+import type { Warning } from '../../rules/rule.js';
+import { assumptionsOf } from '../../rules/weigh/assumptions.js';
 import { findDeployment, labelOf, type Input } from '../../deployment/input/input.js';
-import { listDifferences } from '../plan/untested.js';
+import { listDifferences } from '../../rules/weigh/untested.js';
 import { addressEntries, hopsOf, poolerEntries, type Entry, type Hop } from './way.js';
 
 /** `isOdd` marks what differs from a sound cluster. Whether it does harm is for the rules and drills to say. */

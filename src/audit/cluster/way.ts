@@ -4,7 +4,7 @@ import type { Placed } from '../../cluster/topology/programs/way.js';
 import { ADDRESS_STAND_IN } from '../../cluster/topology/programs/stand-ins.js';
 import { plural } from '../../core/units.js';
 import { formatList } from '../../deployment/describe.js';
-import type { Warning } from '../rules/rule.js';
+import type { Warning } from '../../rules/rule.js';
 import { TITLES, VIRTUAL_IP } from '../../deployment/hop.js';
 import { listRouters, tracksOf } from '../../deployment/programs/keepalived/vrrp.js';
 import { findDeployment, labelOf, type Input } from '../../deployment/input/input.js';

@@ -1,49 +1,11 @@
-import type { NextStep } from '../../cluster/source/origin.js';
-import type { ClusterPart, Difference } from '../../cluster/topology/changes.js';
+import type { ObjectiveName, Standard } from '../../rules/weigh/standard.js';
 import type { ScenarioInput } from '../../scenario/file/schema.js';
-import type { Configuration, ConsumerSlot, Promises } from '../../verdict/hazards/promises.js';
-import type { Objectives, Situation, Warning } from '../rules/rule.js';
+import type { ConsumerSlot } from '../../verdict/hazards/promises.js';
+import type { Situation } from '../../rules/rule.js';
 import type { HarmKind } from '../../verdict/hazards/harms.js';
 import type { Stack } from '../../deployment/input/input.js';
 
 export type Steps = NonNullable<ScenarioInput['steps']>;
-export type ObjectiveName = 'rto' | 'rpo' | 'one-primary' | 'integrity';
-
-/** A part of the user's cluster that the twin lacks, or has one of ours for. */
-/** What the files say of an objective with each value of an unknown. */
-export interface Alternatives {
-  /** The option that tells the value. */
-  option: string;
-  objective: ObjectiveName;
-  /** Undefined where no value misses the objective. */
-  text: string | undefined;
-}
-
-export interface Untested extends NextStep {
-  part: ClusterPart;
-  kind: Difference['kind'];
-  /** The objectives that the files miss with no possible value of its unknown. Only drills need that value. */
-  agreed?: readonly ObjectiveName[];
-  /** The names with which the user may accept it. Absent if it visibly changes a setting. */
-  acceptable?: readonly string[] | undefined;
-  /** In sentences. */
-  reason: string;
-}
-
-/** What a drill is fitted to, and judged by. */
-export interface Standard {
-  configuration: Configuration;
-  promises: Promises;
-  objectives: Objectives;
-  /** Only of a twin. */
-  untested?: readonly Untested[];
-  /** Only of a twin: the objectives whose result depends on an unknown with few values. */
-  alternatives?: readonly Alternatives[];
-  /** Only of a twin: a harm decides nothing if the warning that explains it rests on an assumption. */
-  warnings?: readonly Warning[];
-  /** Why the twin runs without the user's virtual IP. */
-  whyNoAddress?: string | undefined;
-}
 
 /** What a user's cluster is, beside its settings. */
 export interface RealCluster extends Standard {

@@ -1,4 +1,5 @@
-import type { DrillKind, Standard } from './define-drill.js';
+import type { DrillKind } from './define-drill.js';
+import type { Standard } from '../../rules/weigh/standard.js';
 import { FAILOVER, failover, hasReplica, HEAL, KILL_LEADER } from './parts.js';
 
 /** The leader gets ahead of its replicas for no longer than wal_sender_timeout. */

@@ -1,5 +1,6 @@
 import { USUAL_PORTS } from '../../cluster/components/usual-ports.js';
-import type { DrillKind, Standard, Steps } from './define-drill.js';
+import type { DrillKind, Steps } from './define-drill.js';
+import type { Standard } from '../../rules/weigh/standard.js';
 import { HEAL, leadTo } from './parts.js';
 
 export const everyNodeLeads: DrillKind = {

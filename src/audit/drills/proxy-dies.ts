@@ -1,5 +1,6 @@
 import { PROXY_MODELS } from '../../cluster/components/router-models.js';
-import type { Course, DrillKind, Standard } from './define-drill.js';
+import type { Course, DrillKind } from './define-drill.js';
+import type { Standard } from '../../rules/weigh/standard.js';
 import { atHolder, boundByHeal, whySingle } from './parts.js';
 
 export const proxyDies: DrillKind = {

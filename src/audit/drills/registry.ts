@@ -1,7 +1,8 @@
 import { consumerFollows } from './consumer-follows.js';
 import { dcsLost } from './dcs-lost.js';
 import { dcsMemberLost } from './dcs-member-lost.js';
-import { fitted, type Drill, type DrillKind, type RealCluster, type Standard } from './define-drill.js';
+import { fitted, type Drill, type DrillKind, type RealCluster } from './define-drill.js';
+import type { Standard } from '../../rules/weigh/standard.js';
 import { diskStalls } from './disk-stalls.js';
 import { divergedLeaderReturns } from './diverged-leader-returns.js';
 import { everyNodeLeads } from './every-node-leads.js';

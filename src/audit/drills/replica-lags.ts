@@ -1,4 +1,4 @@
-import { LAG_LIMIT_MB } from '../rules/kinds/no-lag-limit.js';
+import { LAG_LIMIT_MB } from '../../rules/kinds/no-lag-limit.js';
 import type { DrillKind, Steps } from './define-drill.js';
 import { HEAL, seconds } from './parts.js';
 

@@ -1,9 +1,9 @@
-import type { Situation, Symptom, Warning } from '../rules/rule.js';
+import type { Symptom, Warning } from '../../rules/rule.js';
 import { HARMS } from '../../verdict/hazards/harms.js';
-import { describeAssumption } from '../plan/assumptions.js';
+import { describeAssumption } from '../../rules/weigh/assumptions.js';
 import { drillNamed } from '../drills/registry.js';
 import type { FixStatus, Measure, Observation } from '../result.js';
-import type { Drill } from '../drills/define-drill.js';
+import { showsIn } from '../../rules/weigh/failure.js';
 
 /** A rule's warning with the harms that it explains. Its fix is tried against the first. */
 export interface Diagnosis {
@@ -59,18 +59,6 @@ function causesOf(harm: Harm, warnings: readonly Warning[]): Warning[] {
 /** Whether a mistake fits the log line, the setting or the sign of a harm. */
 export function fitsEvidence({ logged, sign }: Warning, harm: Measure): boolean {
   return (sign !== undefined && sign === harm.sign) || (logged?.test([harm.logLine, harm.setting].join('\n')) ?? false);
-}
-
-/** Whether a drill brings about a situation in which the symptom can show. */
-export function showsIn({ situations }: Pick<Drill, 'situations'>, { when, unless }: Symptom): boolean {
-  const isIn = (situation: Situation): boolean => situations.includes(situation);
-  return (when?.some(isIn) ?? true) && !unless?.some(isIn);
-}
-
-/** Whether the promises say that a drill shows the symptom: by its rule, or since the cluster does not survive it. */
-export function isExpectedIn(drill: Drill, symptom: Symptom): boolean {
-  const staysDown = !drill.isSurvived && symptom.lastsUntilHeal === true && symptom.when !== undefined;
-  return showsIn(drill, symptom) && !drill.forces?.includes(symptom.harm) && (symptom.isExpected ?? staysDown);
 }
 
 function isLike(harm: Harm, symptom: Symptom): boolean {

@@ -4,7 +4,7 @@ import { changing, type Edit } from '../../cluster/source/edit.js';
 import { listTexts, type Fix } from '../../deployment/fix.js';
 import { formatList } from '../../verdict/judge/checks/check.js';
 import { grouped } from '../../verdict/judge/events/grouped.js';
-import { bySeverity, type Warning } from '../rules/rule.js';
+import { bySeverity, type Warning } from '../../rules/rule.js';
 import { byGravity, diagnose, unexplained, type Diagnosis } from './diagnose.js';
 import { drillNamed } from '../drills/registry.js';
 import { occurred } from './readings.js';

@@ -1,5 +1,5 @@
 import type { RunResult } from '../../verdict/judge/run-result.js';
-import type { Warning } from '../rules/rule.js';
+import type { Warning } from '../../rules/rule.js';
 import { CHANGE_FAILED } from '../../run/steps/change.js';
 import { byGravity, diagnose, type Diagnosis } from './diagnose.js';
 import type { Drill } from '../drills/define-drill.js';

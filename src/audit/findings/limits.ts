@@ -3,13 +3,13 @@ import { formatBound } from '../../core/units.js';
 import { grouped } from '../../verdict/judge/events/grouped.js';
 import { groupedChanges } from '../../verdict/report/changes.js';
 import { formatList } from '../../deployment/describe.js';
-import { describeSubjects, isAssumption } from '../plan/assumptions.js';
-import type { Standard } from '../drills/define-drill.js';
+import { describeSubjects, isAssumption } from '../../rules/weigh/assumptions.js';
+import type { Standard } from '../../rules/weigh/standard.js';
 import { absentDrills } from '../drills/registry.js';
 import { limitsOfReleases, limitsOfTables } from '../plan/known-bugs.js';
 import { resultsOf, type Endings } from './outcomes.js';
 import type { Plan } from '../plan/plan.js';
-import { listDifferences } from '../plan/untested.js';
+import { listDifferences } from '../../rules/weigh/untested.js';
 
 /** Conditions of a run that move none of an audit's results. */
 const IMMATERIAL = ['quick-bootstrap', 'reused-stack', 'cheap-logins', 'raised-priority', 'quick-copies'];

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Input } from '../../deployment/input/input.js';
-import { chooseStep, listQuestions } from './next-steps.js';
+import { chooseStep, listQuestions } from '../../rules/weigh/next-steps.js';
 
 type Doubt = Parameters<typeof chooseStep>[0] & { acceptable?: string[] };
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { assert, describe, expect, it } from 'vitest';
 import type { Change } from '../../cluster/topology/changes.js';
 import type { RunResult } from '../../verdict/judge/run-result.js';
-import type { Objectives, Warning } from '../rules/rule.js';
+import type { Objectives, Warning } from '../../rules/rule.js';
 import { prepareDrill } from '../twin/drill-job.js';
 import { readInput, type Input } from '../../deployment/input/input.js';
 import { objectivesOf } from './objectives.js';

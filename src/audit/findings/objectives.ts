@@ -1,17 +1,19 @@
 import type { NextStep } from '../../cluster/source/origin.js';
 import { assumedBeyondRto } from '../../verdict/hazards/promises.js';
 import { formatBound, plural } from '../../core/units.js';
-import { describeAssumption } from '../plan/assumptions.js';
+import { describeAssumption } from '../../rules/weigh/assumptions.js';
 import { byGravity } from './diagnose.js';
-import type { Drill, ObjectiveName, Untested } from '../drills/define-drill.js';
-import { isDeciding } from '../drills/registry.js';
-import { listFailingWarnings, wouldFail } from '../plan/forecast.js';
-import { chooseStep } from './next-steps.js';
+import type { Drill } from '../drills/define-drill.js';
+import type { ObjectiveName, Untested } from '../../rules/weigh/standard.js';
+import { isDeciding, twinDrills } from '../drills/registry.js';
+import { listFailingWarnings } from '../plan/forecast.js';
+import { wouldFail, HARMS_OF, OBJECTIVES } from '../../rules/weigh/failure.js';
+import { chooseStep } from '../../rules/weigh/next-steps.js';
 import { cancelledIn, observationsOf } from './outcomes.js';
 import type { Plan } from '../plan/plan.js';
 import type { DrillOutcome, Measure, ObjectiveOutcome } from '../result.js';
-import { HARMS_OF, isUnsettled, OBJECTIVES } from './stakes.js';
-import { AFFECTED, findUntested, isOpenWithoutDrills } from '../plan/untested.js';
+import { isUnsettled } from './stakes.js';
+import { AFFECTED, findUntested, isOpenWithoutDrills } from '../../rules/weigh/untested.js';
 
 /** Without a limit, the RTO is listed only where an outage without an end misses it, or may have. */
 function isListed({ name, limit, state, worst, doubtedBy, alternatives }: ObjectiveOutcome): boolean {
@@ -89,7 +91,7 @@ function listDoubts(name: ObjectiveName, { warnings, standard }: Plan, drills: r
   );
   const ofWarnings = warnings.flatMap((warning): Untested[] => {
     const { about, rulesOut, restsOn, accepted } = warning;
-    if (!restsOn || !(hasRun ? rulesOut === name : wouldFail(warning, name, standard))) return [];
+    if (!restsOn || !(hasRun ? rulesOut === name : wouldFail(warning, name, standard, twinDrills(standard)))) return [];
     // Some warnings ask only whether applications use what they are about.
     if (accepted !== undefined && restsOn.option === `--accept ${about}=REASON`) return [];
     const { option, command, breaksCluster } = restsOn;

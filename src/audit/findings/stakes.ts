@@ -1,26 +1,18 @@
+import { HARMS_OF, OBJECTIVES, isExpectedIn } from '../../rules/weigh/failure.js';
 import { FROZEN_CONNECTIONS } from '../../cluster/components/known-bugs/table.js';
 import type { Assumption } from '../../cluster/source/origin.js';
 import type { RunResult } from '../../verdict/judge/run-result.js';
-import { PROBLEMS } from '../rules/registry.js';
+import { PROBLEMS } from '../../rules/registry.js';
 import type { HarmKind } from '../../verdict/hazards/harms.js';
-import type { Drill, ObjectiveName, Standard, Untested } from '../drills/define-drill.js';
-import { describeAssumption } from '../plan/assumptions.js';
-import { findCause, isExpectedIn } from './diagnose.js';
-import { AFFECTED } from '../plan/untested.js';
+import type { Drill } from '../drills/define-drill.js';
+import type { ObjectiveName, Standard, Untested } from '../../rules/weigh/standard.js';
+import { describeAssumption } from '../../rules/weigh/assumptions.js';
+import { findCause } from './diagnose.js';
+import { AFFECTED } from '../../rules/weigh/untested.js';
 import { isBugOfTwin } from '../plan/known-bugs.js';
 import type { Measure } from '../result.js';
-import type { Warning } from '../rules/rule.js';
+import type { Warning } from '../../rules/rule.js';
 import { findCheck, type CheckName } from '../../verdict/judge/checks/index.js';
-
-/** The harms that each objective is about. */
-export const HARMS_OF: Readonly<Record<ObjectiveName, readonly HarmKind[]>> = {
-  rto: ['outage', 'hang', 'unanswered', 'misroutes', 'no-route'],
-  rpo: ['loss'],
-  'one-primary': ['split-brain'],
-  integrity: ['no-cluster', 'no-lead', 'stuck', 'failed-check'],
-};
-
-export const OBJECTIVES = Object.keys(HARMS_OF) as ObjectiveName[];
 
 /** The harms that only `--rto` limits, or no objective at all. No other harm leaves the objectives met. */
 const TOLERABLE: readonly HarmKind[] = ['outage', 'hang', 'unanswered', 'read-outage', 'failover', 'stale-reads'];

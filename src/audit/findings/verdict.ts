@@ -1,7 +1,7 @@
 import { isDeciding } from '../drills/registry.js';
 import { allDrills, type AuditResult } from '../result.js';
 import { isUnsettled } from './stakes.js';
-import { isOpenWithoutDrills } from '../plan/untested.js';
+import { isOpenWithoutDrills } from '../../rules/weigh/untested.js';
 
 export type Judged = Pick<
   AuditResult,

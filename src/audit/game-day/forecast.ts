@@ -7,10 +7,10 @@ import type { Standard } from '../twin/drill-job.js';
 import type { Drill } from '../drills/define-drill.js';
 import type { Stack } from '../../deployment/input/input.js';
 import type { Plan } from '../plan/plan.js';
-import type { Situation, Warning } from '../rules/rule.js';
+import type { Situation, Warning } from '../../rules/rule.js';
 import type { Stake } from '../../cluster/state/kind.js';
 import { REINIT, STAYS_OUT } from '../../cluster/state/kinds/rebuild.js';
-import { noRewind } from '../rules/kinds/no-rewind.js';
+import { noRewind } from '../../rules/kinds/no-rewind.js';
 
 /** What the settings say of a drill, before it runs. */
 export interface Forecast {

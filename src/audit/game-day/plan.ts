@@ -9,10 +9,11 @@ import { stackOfProject, type FoundProject } from '../../targets/shared/target.j
 import { requireFit } from '../../targets/shared/use-project.js';
 import { promisesOf, type Configuration } from '../../verdict/hazards/promises.js';
 import { configurationOf } from '../../deployment/input/configuration.js';
-import { warningsOf } from '../plan/configuration.js';
+import { warningsOf } from '../../rules/weigh/configuration.js';
 import { prepareDrill } from '../twin/drill-job.js';
 import { absentDrills, closingDrill, DRILLS, waysOn } from '../drills/registry.js';
-import type { Drill, Standard, RealCluster } from '../drills/define-drill.js';
+import type { Drill, RealCluster } from '../drills/define-drill.js';
+import type { Standard } from '../../rules/weigh/standard.js';
 import { entranceOf } from '../../deployment/input/entrance.js';
 import type { Input, Stack } from '../../deployment/input/input.js';
 import { chooseDrills, type Plan } from '../plan/plan.js';

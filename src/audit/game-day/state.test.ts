@@ -11,7 +11,7 @@ import { planDrills } from './plan.js';
 import { lackingNames } from '../../targets/shared/stakes.js';
 import { toLines } from '../../verdict/report/document/terminal.js';
 import { predictStuckMembers } from './forecast.js';
-import { STAYS_OUT } from '../rules/rule.js';
+import { STAYS_OUT } from '../../rules/rule.js';
 
 /** The plan for three hosts, each with a member and etcd. */
 async function planFor(state: StateReading, consent: string[] = [], drills?: string): Promise<ShownPlan> {

@@ -2,7 +2,7 @@ import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { readAcceptances } from './acceptance.js';
+import { readAcceptances } from '../../rules/weigh/acceptances.js';
 import { codedRows, remedyRows } from '../report/words.js';
 
 function fileWith(text: string): string[] {

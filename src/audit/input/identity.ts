@@ -1,6 +1,6 @@
 import { memberName, valueAt } from '../../cluster/components/patroni/node-config.js';
 import { parseInteger } from '../../cluster/components/patroni/values.js';
-import { UNKNOWN_SCOPE, type Identity } from '../rehearsal/script/site.js';
+import { UNKNOWN_SCOPE, type Identity } from '../../run/rehearsal/script/site.js';
 import { decidedText } from '../../cluster/source/addresses.js';
 import type { Input } from '../../deployment/input/input.js';
 

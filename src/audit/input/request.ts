@@ -4,9 +4,9 @@ import { z } from 'zod';
 import type { Substitutes } from '../../cluster/source/source.js';
 import { UsageError } from '../../core/errors.js';
 import { resumeCommand, resumeRequest } from '../../commands/campaign/resume.js';
-import type { Objectives } from '../rules/rule.js';
+import type { Objectives } from '../../rules/rule.js';
 import type { RequestOptions } from '../../commands/request/request.js';
-import type { Acceptances } from './acceptance.js';
+import type { Acceptances } from '../../rules/weigh/acceptances.js';
 
 /** What an audit is of, and what it is judged by. It is stored as it is, so it has no login. */
 export interface AuditRequest extends RequestOptions, Objectives {

@@ -2,8 +2,8 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Edit } from '../../cluster/source/edit.js';
 import type { Fix } from '../../deployment/fix.js';
 import { UsageError } from '../../core/errors.js';
-import type { Objectives, Warning } from '../rules/rule.js';
-import { warningsOf } from '../plan/configuration.js';
+import type { Objectives, Warning } from '../../rules/rule.js';
+import { warningsOf } from '../../rules/weigh/configuration.js';
 import { editInput } from '../../deployment/input/edit-input.js';
 import type { Input, Stack } from '../../deployment/input/input.js';
 

@@ -3,10 +3,10 @@ import type { Edit } from '../../cluster/source/edit.js';
 import { pathsInStack } from '../../deployment/input/edit-stack.js';
 import type { Input } from '../../deployment/input/input.js';
 import { findOldPath, spellPath } from '../../deployment/programs/patroni/edit.js';
-import { withGroup } from '../rehearsal/script/machines.js';
-import { UNKNOWN_SCOPE, type Identity } from '../rehearsal/script/site.js';
-import { printLines, words } from '../rehearsal/script/shell.js';
-import { HBA_KEY, PRINT_VALUES, setArgument, valueLine, type Overwrite } from '../rehearsal/script/values.js';
+import { withGroup } from '../../run/rehearsal/script/machines.js';
+import { UNKNOWN_SCOPE, type Identity } from '../../run/rehearsal/script/site.js';
+import { printLines, words } from '../../run/rehearsal/script/shell.js';
+import { HBA_KEY, PRINT_VALUES, setArgument, valueLine, type Overwrite } from '../../run/rehearsal/script/values.js';
 
 export function isOfDynamicHba({ stack }: Input, edit: Edit): boolean {
   return edit.of === 'hba' && stack.layout?.nodes[edit.nodes[0] ?? '']?.postgres?.hbaFrom === 'dynamic';

@@ -1,6 +1,6 @@
 import type { Edit } from '../../cluster/source/edit.js';
 import { isSafeAlone, type Fix } from '../../deployment/fix.js';
-import type { Warning } from '../rules/rule.js';
+import type { Warning } from '../../rules/rule.js';
 import type { Plan } from '../plan/plan.js';
 import { combineFixes, listAdded, type CombinedFixes } from './combine-fixes.js';
 import { editFiles } from './file-edits.js';

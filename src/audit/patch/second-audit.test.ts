@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, assert, expect, it } from 'vitest';
-import { warningsOf } from '../plan/configuration.js';
+import { warningsOf } from '../../rules/weigh/configuration.js';
 import { readInput } from '../../deployment/input/input.js';
 import { Knowledge } from '../findings/knowledge.js';
 import { planAudit } from '../plan/plan.js';

@@ -9,7 +9,7 @@ import { objectivesOf, undecidedBy } from '../findings/objectives.js';
 import { planAudit } from './plan.js';
 import { changedTrial, planChange, prepareChanged } from '../runbook/change.js';
 import { OBJECTIVES, replace, writeCluster } from '../testing/sample.js';
-import { assumedWayOf } from './untested.js';
+import { assumedWayOf } from './assumed-way.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'entrance-'));
 afterAll(() => rmSync(directory, { recursive: true }));

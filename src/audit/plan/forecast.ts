@@ -1,12 +1,12 @@
 import { needsStandby } from '../../verdict/hazards/promises.js';
-import { isExpectedIn, showsIn } from '../findings/diagnose.js';
-import type { Drill, ObjectiveName, Standard } from '../drills/define-drill.js';
-import { twinDrills } from '../drills/registry.js';
+import { isExpectedIn, showsIn, HARMS_OF, OBJECTIVES } from '../../rules/weigh/failure.js';
+import type { Drill } from '../drills/define-drill.js';
+import type { ObjectiveName } from '../../rules/weigh/standard.js';
 import type { Plan } from './plan.js';
 import type { ObjectiveForecast, ObjectiveOutcome } from '../result.js';
-import type { Warning } from '../rules/rule.js';
-import { findDoubt, HARMS_OF, OBJECTIVES } from '../findings/stakes.js';
-import { isOpenWithoutDrills } from './untested.js';
+import type { Warning } from '../../rules/rule.js';
+import { findDoubt } from '../findings/stakes.js';
+import { isOpenWithoutDrills } from '../../rules/weigh/untested.js';
 
 /** What the drills will show, by the promises of the configuration and the symptoms of its warnings. */
 
@@ -54,15 +54,6 @@ function listRisksIn(drill: Drill, warning: Warning, { standard }: Plan): Risk[]
 export function forecastMisses(warning: Warning, plan: Plan): ObjectiveName[] {
   const certain = listRisks(warning, plan).filter(({ isCertain }) => isCertain);
   return OBJECTIVES.filter((name) => certain.some(({ objective }) => objective === name));
-}
-
-/** Whether a warning would fail `--static` by this objective, if all that the audit assumes were true. */
-export function wouldFail(warning: Warning, objective: ObjectiveName, standard: Standard): boolean {
-  const { rulesOut, isGuess, accepted, symptoms = [] } = warning;
-  if (rulesOut === objective) return true;
-  if (objective !== 'rto' || standard.objectives.rtoMs === undefined || isGuess || accepted !== undefined) return false;
-  const outages = symptoms.filter(({ harm }) => HARMS_OF.rto.includes(harm));
-  return twinDrills(standard).some((drill) => outages.some((symptom) => isExpectedIn(drill, symptom)));
 }
 
 /** The lower, the more a warning decides: it rules an objective out, misses the RTO or another one, or leaves one open. */

@@ -8,7 +8,7 @@ import {
 import { findBugs, releasesOf } from '../../cluster/components/known-bugs/find.js';
 import type { Configuration } from '../../verdict/hazards/promises.js';
 import type { RunResult } from '../../verdict/judge/run-result.js';
-import { notesOnBugs } from '../rules/kinds/known-bugs.js';
+import { notesOnBugs } from '../../rules/kinds/known-bugs.js';
 
 type Run = Pick<RunResult, 'knownBugs' | 'projectOptions'>;
 

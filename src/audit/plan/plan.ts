@@ -1,16 +1,14 @@
 import { suggestDrills } from '../../scenario/file/suggest.js';
 import { UsageError } from '../../core/errors.js';
-import { promisesOf } from '../../verdict/hazards/promises.js';
-import type { Objectives, Warning } from '../rules/rule.js';
+import type { Objectives, Warning } from '../../rules/rule.js';
 import { matching } from '../../scenario/file/select.js';
-import { configurationOf } from '../../deployment/input/configuration.js';
-import { warningsOf } from './configuration.js';
-import type { Drill, Standard } from '../drills/define-drill.js';
+import { standardOf, warningsOf } from '../../rules/weigh/configuration.js';
+import type { Drill } from '../drills/define-drill.js';
+import type { Standard } from '../../rules/weigh/standard.js';
 import { DRILLS, twinDrills } from '../drills/registry.js';
-import { markAgreed, weighUnknowns } from './few-values.js';
+import { markAgreed, weighUnknowns } from '../../rules/weigh/few-values.js';
 import type { Input, Stack } from '../../deployment/input/input.js';
-import { explainUntested } from './untested.js';
-import { PROBLEMS } from '../rules/registry.js';
+import { PROBLEMS } from '../../rules/registry.js';
 import { didYouMean } from '../../core/nearest.js';
 
 /** All that is known before the first drill. */
@@ -46,7 +44,12 @@ export interface Trial {
 export async function planAudit(input: Input, objectives: Objectives, only?: string): Promise<Plan> {
   const standard = await standardOf(input, objectives);
   const chosen = chooseDrills(twinDrills(standard), only);
-  const { warnings, alternatives } = await weighUnknowns(input, objectives, await warningsOf(input, objectives));
+  const { warnings, alternatives } = await weighUnknowns(
+    input,
+    objectives,
+    await warningsOf(input, objectives),
+    twinDrills,
+  );
   const untested = markAgreed(standard.untested ?? [], alternatives);
   return { input, standard: { ...standard, untested, alternatives, warnings }, warnings, ...chosen };
 }
@@ -77,12 +80,6 @@ export function chooseDrills(fitting: readonly Drill[], only: string | undefined
 function noDrill(pattern: string, names: readonly string[]): UsageError {
   const message = `expected --drills with names of drills, got ${pattern}${suggestDrills(pattern, names)}`;
   return new UsageError(message, { hint: `There are: ${names.join(', ')}.` });
-}
-
-export async function standardOf(input: Input, objectives: Objectives): Promise<Standard> {
-  const configuration = await configurationOf(input);
-  const ofTwin = { untested: explainUntested(input, objectives), whyNoAddress: input.whyNoAddress };
-  return { configuration, promises: promisesOf(configuration), objectives, ...ofTwin };
 }
 
 export function drillTrials(plan: Plan, drills = plan.drills): Trial[] {

@@ -1,6 +1,7 @@
 import { formatCount } from '../../verdict/report/format.js';
 import { cancelledIn, observationsOf } from '../findings/outcomes.js';
-import { allDrills, type UntestedPart } from '../result.js';
+import { allDrills } from '../result.js';
+import type { UntestedPart } from '../../rules/weigh/standard.js';
 import type { Judged } from '../findings/verdict.js';
 import { describeFiles } from './files.js';
 

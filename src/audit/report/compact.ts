@@ -4,7 +4,7 @@ import { toLines, type Screen } from '../../verdict/report/document/terminal.js'
 import { formatCount } from '../../verdict/report/format.js';
 import { colorsFor, columns, oneLine } from '../../verdict/report/terminal/text.js';
 import { formatList } from '../../deployment/describe.js';
-import { SEVERITY_TITLES } from '../rules/rule.js';
+import { SEVERITY_TITLES } from '../../rules/rule.js';
 import type { AuditResult, Finding, FixStatus, ObjectiveOutcome, Remark } from '../result.js';
 import { lacksSource } from '../findings/verdict.js';
 import {

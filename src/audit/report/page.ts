@@ -11,13 +11,13 @@ import {
 } from '../../verdict/report/document/model.js';
 import { formatCount } from '../../verdict/report/format.js';
 import { markup, NOTHING } from '../../verdict/report/html/escape.js';
-import { SEVERITY_TITLES } from '../rules/rule.js';
+import { SEVERITY_TITLES } from '../../rules/rule.js';
 import { grouped } from '../../verdict/judge/events/grouped.js';
-import { describeSubjects } from '../plan/assumptions.js';
+import { describeSubjects } from '../../rules/weigh/assumptions.js';
 import { formatCluster } from '../cluster/describe.js';
 import { drawCluster } from '../cluster/draw.js';
 import type { AuditResult, Finding, Observation, Remark, DrillOutcome } from '../result.js';
-import { describeNext } from '../plan/untested.js';
+import { describeNext } from '../../rules/weigh/untested.js';
 import { describeCaveats } from './caveats.js';
 import { CHART_STYLE } from './drill-chart.js';
 import { leftOutSection, overviewSection, tableSection, byReason } from './drill-table.js';

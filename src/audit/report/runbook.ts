@@ -21,7 +21,7 @@ import {
   nameOfObjective,
   OBJECTIVE_STATES,
 } from './words.js';
-import { RUNBOOK_SCRIPT } from '../rehearsal/script/site.js';
+import { RUNBOOK_SCRIPT } from '../../run/rehearsal/script/site.js';
 
 const STATUS = {
   rehearsed: { label: 'rehearsed', tone: 'pass' },

@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url';
 import type { Severity } from '../../deployment/fix.js';
 import { packageVersion } from '../../core/paths.js';
 import { grouped } from '../../verdict/judge/events/grouped.js';
-import { SEVERITY_TITLES } from '../rules/rule.js';
+import { SEVERITY_TITLES } from '../../rules/rule.js';
 import { remedyRows, rowsOf, sentence } from './words.js';
 import type { AuditResult, Finding, Remark } from '../result.js';
 

@@ -1,6 +1,6 @@
 import { formatStamp } from '../../core/harness-version.js';
-import { describeAssumption } from '../plan/assumptions.js';
-import { isOpenWithoutDrills } from '../plan/untested.js';
+import { describeAssumption } from '../../rules/weigh/assumptions.js';
+import { isOpenWithoutDrills } from '../../rules/weigh/untested.js';
 import type { Verdict } from '../../verdict/judge/run-result.js';
 import { coded, plainText, type Card, type Span } from '../../verdict/report/document/model.js';
 import { count, duration, formatVersions, VERDICT_LABELS } from '../../verdict/report/format.js';
@@ -18,7 +18,7 @@ import {
   type TriedFix,
 } from '../result.js';
 import { formatList } from '../../deployment/describe.js';
-import { SEVERITY_TITLES } from '../rules/rule.js';
+import { SEVERITY_TITLES } from '../../rules/rule.js';
 import { describeBreak } from '../runbook/regressions.js';
 import type { AuditCommand } from '../input/request.js';
 import { lacksSource } from '../findings/verdict.js';

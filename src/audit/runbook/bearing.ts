@@ -1,5 +1,5 @@
 import type { Edit } from '../../cluster/source/edit.js';
-import type { Situation, Warning } from '../rules/rule.js';
+import type { Situation, Warning } from '../../rules/rule.js';
 import { drillNamed } from '../drills/registry.js';
 
 const OF_DCS: readonly Situation[] = ['dcs-gone', 'dcs-member-gone', 'dcs-stalls', 'network-blip'];

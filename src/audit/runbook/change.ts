@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { Warning } from '../rules/rule.js';
+import type { Warning } from '../../rules/rule.js';
 import { scenarioSchema } from '../../scenario/file/schema.js';
 import type { Operation } from '../../scenario/steps/operations.js';
 import { resolveStack } from '../../cluster/topology/resolve-stack.js';
@@ -8,7 +8,8 @@ import type { Drill } from '../drills/define-drill.js';
 import { twinDrills } from '../drills/registry.js';
 import { combineFixes, type CombinedFixes, type Restrictions } from '../patch/combine-fixes.js';
 import { editInput } from '../../deployment/input/edit-input.js';
-import { standardOf, type Plan, type Trial } from '../plan/plan.js';
+import type { Plan, Trial } from '../plan/plan.js';
+import { standardOf } from '../../rules/weigh/configuration.js';
 import { selectSafePart, type SafePart } from '../patch/safe-alone.js';
 import { listUnverified } from './unverified.js';
 import { operationsFor } from './order.js';

@@ -3,10 +3,10 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, assert, beforeEach, describe, expect, it } from 'vitest';
-import { DRIFT_FILE } from '../rehearsal/script/drift-step.js';
-import { writeScript } from '../rehearsal/script/script.js';
-import { RUNBOOK_PATCH, type Site } from '../rehearsal/script/site.js';
-import { prepareTwinSite } from '../rehearsal/twin-site.js';
+import { DRIFT_FILE } from '../../run/rehearsal/script/drift-step.js';
+import { writeScript } from '../../run/rehearsal/script/script.js';
+import { RUNBOOK_PATCH, type Site } from '../../run/rehearsal/script/site.js';
+import { prepareTwinSite } from '../../run/rehearsal/twin-site.js';
 import { readInput } from '../../deployment/input/input.js';
 import { editFiles } from '../patch/file-edits.js';
 import { remediesFor } from '../patch/remedies.js';

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { ComposeSite } from '../rehearsal/script/site.js';
+import type { ComposeSite } from '../../run/rehearsal/script/site.js';
 import type { Input } from '../../deployment/input/input.js';
 import type { Leftover } from '../patch/file-edits.js';
 

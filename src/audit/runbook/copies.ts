@@ -1,9 +1,9 @@
 import { basename, dirname, resolve } from 'node:path';
 import type { HaproxyText } from '../../deployment/programs/haproxy/files.js';
 import { classifyFile } from '../../cluster/components/patroni/source/node-section.js';
-import { asRoot } from '../rehearsal/script/compose-steps.js';
-import { copyToHost, type Replacement } from '../rehearsal/script/replacements.js';
-import { PROXY } from '../rehearsal/script/shell.js';
+import { asRoot } from '../../run/rehearsal/script/compose-steps.js';
+import { copyToHost, type Replacement } from '../../run/rehearsal/script/replacements.js';
+import { PROXY } from '../../run/rehearsal/script/shell.js';
 import { labelOf, type Input } from '../../deployment/input/input.js';
 import { filesOf } from '../patch/node-files.js';
 import { realPathOf, type PatchedFiles } from '../patch/patched-files.js';

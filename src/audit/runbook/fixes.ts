@@ -1,8 +1,8 @@
 import { remarkOf } from '../findings/findings.js';
 import { rankByNeed } from '../plan/forecast.js';
 import type { Plan } from '../plan/plan.js';
-import type { Site } from '../rehearsal/script/site.js';
-import { TIMERS } from '../rehearsal/script/values.js';
+import type { Site } from '../../run/rehearsal/script/site.js';
+import { TIMERS } from '../../run/rehearsal/script/values.js';
 import type { Finding, RunbookFix } from '../result.js';
 import type { Change } from './change.js';
 import { byHandOf } from './on-pods.js';

@@ -1,4 +1,4 @@
-import type { FilePart } from '../rehearsal/script/site.js';
+import type { FilePart } from '../../run/rehearsal/script/site.js';
 import type { Side } from '../../scenario/steps/operations.js';
 import { grouped } from '../../verdict/judge/events/grouped.js';
 import { formatList } from '../../deployment/describe.js';

@@ -3,7 +3,7 @@ import type { Operation, Side } from '../../scenario/steps/operations.js';
 import { enactmentOf, type Enactment } from '../patch/enactment.js';
 import { overwritesOf } from '../patch/live-values.js';
 import type { Plan } from '../plan/plan.js';
-import { HBA_KEY, setArgument, TIMERS } from '../rehearsal/script/values.js';
+import { HBA_KEY, setArgument, TIMERS } from '../../run/rehearsal/script/values.js';
 import { findRestAccess } from './users-site.js';
 
 type Enacted = Enactment & { edit: Edit };

@@ -5,10 +5,10 @@ import { formatList } from '../../deployment/describe.js';
 import { describeChanges } from '../findings/findings.js';
 import { enactmentOf, type Enactment } from '../patch/enactment.js';
 import type { Plan } from '../plan/plan.js';
-import { controlOf, type Machine } from '../rehearsal/script/machines.js';
-import { HERE, words } from '../rehearsal/script/shell.js';
-import { RUNBOOK_SCRIPT, type Site } from '../rehearsal/script/site.js';
-import { unitLines } from '../rehearsal/script/unit-steps.js';
+import { controlOf, type Machine } from '../../run/rehearsal/script/machines.js';
+import { HERE, words } from '../../run/rehearsal/script/shell.js';
+import { RUNBOOK_SCRIPT, type Site } from '../../run/rehearsal/script/site.js';
+import { unitLines } from '../../run/rehearsal/script/unit-steps.js';
 import type { PlainStep } from '../result.js';
 import { operationsFor } from './order.js';
 

@@ -1,5 +1,5 @@
-import { HERE } from '../rehearsal/script/shell.js';
-import type { Site } from '../rehearsal/script/site.js';
+import { HERE } from '../../run/rehearsal/script/shell.js';
+import type { Site } from '../../run/rehearsal/script/site.js';
 import { formatList } from '../../deployment/describe.js';
 import type { Edit } from '../../cluster/source/edit.js';
 import type { Input } from '../../deployment/input/input.js';

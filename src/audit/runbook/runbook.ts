@@ -1,8 +1,8 @@
 import { dirname, join } from 'node:path';
 import type { Edit } from '../../cluster/source/edit.js';
 import type { RunResult } from '../../verdict/judge/run-result.js';
-import { writeScript } from '../rehearsal/script/script.js';
-import { RUNBOOK_PATCH } from '../rehearsal/script/site.js';
+import { writeScript } from '../../run/rehearsal/script/script.js';
+import { RUNBOOK_PATCH } from '../../run/rehearsal/script/site.js';
 import { remarkOf } from '../findings/findings.js';
 import { editFiles } from '../patch/file-edits.js';
 import { remediesFor } from '../patch/remedies.js';

@@ -4,7 +4,7 @@ import { readlinkSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { assert, expect, onTestFinished } from 'vitest';
-import { RUNBOOK_PATCH } from '../rehearsal/script/site.js';
+import { RUNBOOK_PATCH } from '../../run/rehearsal/script/site.js';
 import { readInput, type InputOptions } from '../../deployment/input/input.js';
 import { planAudit, type Plan } from '../plan/plan.js';
 import type { AuditResult } from '../result.js';

@@ -13,7 +13,7 @@ import { renderTerminal } from '../report/terminal.js';
 import type { AuditResult } from '../result.js';
 import type { AuditStore } from '../twin/store.js';
 import { OBJECTIVES, writeCluster, type Variation } from './sample.js';
-import { PROBLEMS } from '../rules/registry.js';
+import { PROBLEMS } from '../../rules/registry.js';
 
 /** `audit --static` of a variation of the sample, which stores nothing. */
 export async function auditStatically(

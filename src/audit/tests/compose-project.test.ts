@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { composeVersionOfCommand } from '../../infra/setup/compose-plugin.js';
 import { writeTree } from '../../deployment/sources/testing/write-tree.js';
-import { warningsOf } from '../plan/configuration.js';
+import { warningsOf } from '../../rules/weigh/configuration.js';
 import { readInput } from '../../deployment/input/input.js';
 import { planAudit } from '../plan/plan.js';
 import { composeProject, OWN_REWIND } from '../testing/compose-project.js';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { CHECKS } from '../../verdict/judge/checks/index.js';
-import type { Objectives } from '../rules/rule.js';
+import type { Objectives } from '../../rules/rule.js';
 import type { RunResult } from '../../verdict/judge/run-result.js';
 import { prepareDrill } from '../twin/drill-job.js';
 import { closingDrill, DRILLS, waysOn } from '../drills/registry.js';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Running } from '../../cluster/components/known-bugs/bug.js';
 import { describeCluster } from '../cluster/describe.js';
-import { warningsOf } from '../plan/configuration.js';
+import { warningsOf } from '../../rules/weigh/configuration.js';
 import { diagnose } from '../findings/diagnose.js';
 import { prepareDrill } from '../twin/drill-job.js';
 import { readInput } from '../../deployment/input/input.js';

@@ -1,7 +1,7 @@
 import { assert, describe, expect, it } from 'vitest';
 import { wayOf } from '../../cluster/topology/programs/way.js';
 import type { Edit } from '../../cluster/source/edit.js';
-import { warningsOf } from '../plan/configuration.js';
+import { warningsOf } from '../../rules/weigh/configuration.js';
 import { combineFixes } from '../patch/combine-fixes.js';
 import { editFiles } from '../patch/file-edits.js';
 import { describeEdit } from '../../deployment/input/places.js';

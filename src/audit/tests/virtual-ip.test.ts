@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
-import { openDeployedFiles } from '../../deployment/file-system.js';
+import { openDeployedFiles } from '../../cluster/source/file-system.js';
 import type { Launch, SourceHost } from '../../cluster/source/source.js';
 import { isHarmless, migrateChange, type Change } from '../../cluster/topology/changes.js';
 import { importSource } from '../../deployment/sources/import-stack.js';
 import { parseImported } from '../../deployment/sources/parse-imported.js';
 import type { Replacement } from '../../deployment/sources/testing/three-nodes.js';
-import { warningsOf } from '../plan/configuration.js';
+import { warningsOf } from '../../rules/weigh/configuration.js';
 import type { Input, InputOptions } from '../../deployment/input/input.js';
 import { placeOf } from '../../deployment/input/places.js';
 import { auditFiles, edit, makeFix } from '../testing/make-fix.js';

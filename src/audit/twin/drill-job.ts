@@ -7,12 +7,13 @@ import { pinSource } from '../../scenario/file/to-run.js';
 import { resolveStack } from '../../cluster/topology/resolve-stack.js';
 import { usesWatchdog } from '../../cluster/topology/twin/unit.js';
 import { withConsumer } from '../../deployment/input/consumer-stack.js';
-import type { Drill, Standard } from '../drills/define-drill.js';
+import type { Drill } from '../drills/define-drill.js';
+import type { Standard } from '../../rules/weigh/standard.js';
 import { LOAD } from '../../deployment/input/bounds.js';
 import { holdMs, seconds } from '../drills/parts.js';
 import { expectationsOf } from './expectations.js';
 import type { Stack } from '../../deployment/input/input.js';
-import { withoutAddress } from './without-address.js';
+import { withoutAddress } from '../../deployment/input/without-address.js';
 
 export type { Standard };
 

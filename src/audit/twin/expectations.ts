@@ -1,6 +1,7 @@
 import { FROZEN_CONNECTIONS } from '../../cluster/components/known-bugs/table.js';
 import type { ScenarioInput } from '../../scenario/file/schema.js';
-import type { Demand, Drill, Standard } from '../drills/define-drill.js';
+import type { Demand, Drill } from '../drills/define-drill.js';
+import type { Standard } from '../../rules/weigh/standard.js';
 import { LOAD } from '../../deployment/input/bounds.js';
 import type { Stack } from '../../deployment/input/input.js';
 import { isBugOfTwin } from '../plan/known-bugs.js';

@@ -23,8 +23,8 @@ import { readHistory } from '../../history/read.js';
 import { writeScenario } from '../../run/output/write-file.js';
 import { loadScenarioFile } from '../../scenario/file/load.js';
 import { parseResult } from '../../verdict/report/run-index/parse.js';
-import { DRIFT_FILE, DRIFT_SCRIPT } from '../rehearsal/script/drift-step.js';
-import { RUNBOOK_PATCH, RUNBOOK_SCRIPT } from '../rehearsal/script/site.js';
+import { DRIFT_FILE, DRIFT_SCRIPT } from '../../run/rehearsal/script/drift-step.js';
+import { RUNBOOK_PATCH, RUNBOOK_SCRIPT } from '../../run/rehearsal/script/site.js';
 
 /** A run in the directory of an audit. */
 export interface KeptRun {

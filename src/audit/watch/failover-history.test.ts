@@ -5,7 +5,7 @@ import { judge } from '../../verdict/judge/judge.js';
 import { scenarioSchema } from '../../scenario/file/schema.js';
 import { failoverHistory } from './failover-history.js';
 import { failuresOf } from './failures.js';
-import { PATRONI } from '../rules/testing/cluster.js';
+import { PATRONI } from '../../rules/testing/cluster.js';
 import { tellRun } from '../../verdict/judge/testing/tell-run.js';
 
 /** The session has been running for this long. */

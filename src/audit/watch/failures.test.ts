@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { NewEvent } from '../../history/events.js';
 import { failuresOf } from './failures.js';
-import { PATRONI } from '../rules/testing/cluster.js';
+import { PATRONI } from '../../rules/testing/cluster.js';
 
 const key = (t: number, holder?: string): NewEvent => ({
   kind: 'leader-key',

@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { recordedDcs } from '../../cluster/components/dcs-models.js';
 import { UNKNOWN_ROUTER } from '../../cluster/components/router-models.js';
 import type { EffectiveConfig } from '../../history/events.js';
-import type { ClusterState } from '../rules/cluster-state.js';
+import type { ClusterState } from '../../rules/cluster-state.js';
 import { describeForecast } from './forecast.js';
-import { cluster, member, PATRONI } from '../rules/testing/cluster.js';
+import { cluster, member, PATRONI } from '../../rules/testing/cluster.js';
 
 function forecast(state: ClusterState): string {
   const route = { name: 'app', router: UNKNOWN_ROUTER, write: 'proxy:1', read: 'proxy:1' };

@@ -3,9 +3,9 @@ import { formatBound } from '../../core/units.js';
 import type { EffectiveConfig } from '../../history/events.js';
 import { formatBytes } from '../../verdict/judge/events/lsn.js';
 import { predict } from '../../verdict/judge/failover/predictions.js';
-import { isBehindInReplay, leaderOf, type ClusterState, type MemberState } from '../rules/cluster-state.js';
-import { confirmersOf } from '../rules/confirmers.js';
-import { candidatesOf, type Candidate } from '../rules/eligibility.js';
+import { isBehindInReplay, leaderOf, type ClusterState, type MemberState } from '../../rules/cluster-state.js';
+import { confirmersOf } from '../../rules/confirmers.js';
+import { candidatesOf, type Candidate } from '../../rules/eligibility.js';
 
 /** What the bounds follow from besides Patroni's settings: how clients reach the cluster, and its DCS. */
 export interface Surroundings {

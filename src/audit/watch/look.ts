@@ -10,7 +10,7 @@ import { EnvironmentError, messageOf } from '../../core/errors.js';
 import { firstSuccess, retry } from '../../core/wait.js';
 import { patroniInForce } from '../../run/config/in-force.js';
 import type { StackNode } from '../../cluster/components/cluster.js';
-import { asStored, type ClusterState, type MemberState } from '../rules/cluster-state.js';
+import { asStored, type ClusterState, type MemberState } from '../../rules/cluster-state.js';
 import { dcsUnseenMs } from './dcs-contact.js';
 import type { MemberProbe } from './member-probe.js';
 

@@ -5,7 +5,7 @@ import type { StateReading } from '../../cluster/state/reading.js';
 import type { SeenTroubles } from '../../cluster/state/lasting-troubles.js';
 import { WAL_PARTS } from '../../cluster/state/wal-troubles.js';
 import { NO_PROGRESS } from '../../scenario/workload/session.js';
-import type { ClusterState, MemberState } from '../rules/cluster-state.js';
+import type { ClusterState, MemberState } from '../../rules/cluster-state.js';
 import { openerFor } from '../../commands/hatest/connect.js';
 import type { HatestSettings } from '../../commands/hatest/hatest-settings.js';
 

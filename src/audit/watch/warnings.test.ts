@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { cluster as withDefaults, member, PATRONI as DEFAULTS } from '../rules/testing/cluster.js';
+import { cluster as withDefaults, member, PATRONI as DEFAULTS } from '../../rules/testing/cluster.js';
 import { clocksOf, warningsOf, type RouteState } from './warnings.js';
 
 const PATRONI = { ...DEFAULTS, failsafeMode: true };

@@ -1,15 +1,15 @@
 import type { Configuration } from '../../verdict/hazards/promises.js';
-import { leaderOf, tagsOf, type ClusterState } from '../rules/cluster-state.js';
-import { describeClock } from '../rules/kinds/members.js';
-import { applyRules } from '../rules/registry.js';
-import type { RouteState, Warning } from '../rules/rule.js';
+import { leaderOf, tagsOf, type ClusterState } from '../../rules/cluster-state.js';
+import { describeClock } from '../../rules/kinds/members.js';
+import { applyRules } from '../../rules/registry.js';
+import type { RouteState, Warning } from '../../rules/rule.js';
 import type { Running } from '../../cluster/components/known-bugs/bug.js';
 import { statedReleases } from '../../cluster/components/known-bugs/find.js';
 import type { WalTrouble } from '../../cluster/state/wal-troubles.js';
 import { usesEtcd } from '../../verdict/judge/cluster/software.js';
-import { notesOnBugs } from '../rules/kinds/known-bugs.js';
+import { notesOnBugs } from '../../rules/kinds/known-bugs.js';
 
-export type { RouteState, Warning } from '../rules/rule.js';
+export type { RouteState, Warning } from '../../rules/rule.js';
 
 /** What the command line tells. */
 interface Stated {

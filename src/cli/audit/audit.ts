@@ -1,13 +1,13 @@
 import { basename, dirname, join } from 'node:path';
-import { readAcceptances } from '../../audit/input/acceptance.js';
-import { listUntestedParts } from '../../audit/plan/untested.js';
+import { readAcceptances } from '../../rules/weigh/acceptances.js';
+import { listUntestedParts } from '../../rules/weigh/untested.js';
 import { Audit } from '../../audit/audit.js';
 import { readInput, type Stack } from '../../deployment/input/input.js';
 import { chooseFixes, planAudit } from '../../audit/plan/plan.js';
 import { type AuditRequest } from '../../audit/input/request.js';
 import { AuditStore } from '../../audit/twin/store.js';
 import type { Substitutes } from '../../cluster/source/source.js';
-import { fittedToEngine } from '../../audit/twin/without-address.js';
+import { fittedToEngine } from '../../deployment/input/without-address.js';
 import { isSpread } from '../../commands/campaign/queue/spread-options.js';
 import { resumeCommand } from '../../commands/campaign/resume.js';
 import { wallNow } from '../../core/clock.js';

@@ -6,7 +6,7 @@ import { freshSeed } from '../../core/random.js';
 import { addProjectSource, namesPlace, pinPlace, refuseIdleOptions } from '../../targets/place.js';
 import { wallNow } from '../../core/clock.js';
 import { UsageError } from '../../core/errors.js';
-import { type AcceptOptions, readAcceptances } from '../../audit/input/acceptance.js';
+import { type AcceptOptions, readAcceptances } from '../../rules/weigh/acceptances.js';
 
 export interface AuditCommandOptions
   extends Omit<AuditRequest, 'accepted' | 'seed' | 'startedAt'>, AcceptOptions, OutputOptions {

@@ -2,7 +2,7 @@ import type { Running } from '../../cluster/components/known-bugs/bug.js';
 import { discoverCluster } from '../../cluster/components/patroni/discover.js';
 import { readEnvFile } from '../../cluster/source/env-file.js';
 import { applyFacts, type Facts } from '../../cluster/source/facts.js';
-import { openLocalFiles } from '../file-system.js';
+import { openLocalFiles } from '../../cluster/source/file-system.js';
 import { type HostFacts } from '../../cluster/source/host-facts.js';
 import type { LooseFiles } from '../program-kind.js';
 import { PROGRAM_KINDS } from '../registry.js';

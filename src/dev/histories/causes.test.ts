@@ -16,7 +16,7 @@ import { scenario as usualScenario } from '../../verdict/judge/testing/cases.js'
 import { RED_CASES } from '../../verdict/judge/testing/red-cases.js';
 import { renderMarkdown } from '../../verdict/report/run-document.js';
 import { renderBriefSummary } from '../../verdict/report/summary.js';
-import { PROBLEMS } from '../../audit/rules/registry.js';
+import { PROBLEMS } from '../../rules/registry.js';
 
 interface Change {
   expect?: Partial<ScenarioInput['expect']>;

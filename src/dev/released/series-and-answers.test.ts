@@ -2,7 +2,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { readAcceptances } from '../../audit/input/acceptance.js';
+import { readAcceptances } from '../../rules/weigh/acceptances.js';
 import { addAnswers } from '../../deployment/input/answers.js';
 import { resumeSeries, writeSeries, type SeriesResult } from '../../commands/campaign/series.js';
 import { parseRequest } from '../../commands/request/request.js';

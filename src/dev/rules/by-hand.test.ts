@@ -59,7 +59,7 @@ function findUnmade(files: readonly SourceFile[]): string[] {
   return files
     .filter(
       (file) =>
-        !isExempt(file) && (/[bB]yHand\(|quickerElection:/.test(file.text) || file.path.startsWith('audit/rules/way/')),
+        !isExempt(file) && (/[bB]yHand\(|quickerElection:/.test(file.text) || file.path.startsWith('rules/way/')),
     )
     .flatMap((file) =>
       findRemedies(file)

@@ -21,7 +21,7 @@ function asksForDrills(files: readonly SourceFile[]): string[] {
   ];
   const pattern = new RegExp(asking.join('|'), 'g');
   return files
-    .filter((file) => !isExempt(file) && /^(audit(?!\/(?:watch|rehearsal)\/)|cli\/audit|verdict)\//.test(file.path))
+    .filter((file) => !isExempt(file) && /^(audit(?!\/watch\/)|rules|cli\/audit|verdict)\//.test(file.path))
     .flatMap(({ path, text }) =>
       [...text.matchAll(pattern)].flatMap(([found]) =>
         path === `${HOME}${found.slice(1, -1)}.ts` ? [] : `${path}: ${found}`,
@@ -48,7 +48,7 @@ it('this rule sees each way of asking', () => {
     "const hitsDcs = drill?.name.includes('dcs');",
     "drill.startsWith('patroni-')",
   ];
-  expect(asksForDrills(asking.map((text) => ({ path: 'audit/rules/a.ts', text })))).toHaveLength(asking.length);
+  expect(asksForDrills(asking.map((text) => ({ path: 'rules/a.ts', text })))).toHaveLength(asking.length);
   expect(asksForDrills([{ path: `${HOME}host-dies.ts`, text: "name: 'host-dies', other: 'dcs-lost'" }])).toEqual([
     `${HOME}host-dies.ts: 'dcs-lost'`,
   ]);

@@ -22,17 +22,15 @@ const ORDER = Object.entries({
   run: [],
   // The empty name stands for all that lies in no other part.
   deployment: ['', 'sources', 'input'],
+  rules: ['', 'weigh'],
   commands: ['request', 'campaign', 'bisect', 'library', 'hatest', 'explore'],
   'index.ts': [],
   'vitest.ts': [],
   // The harness ends here.
-  audit: ['rules', 'rehearsal', 'watch', '', 'game-day'],
+  audit: ['watch', '', 'game-day'],
   cli: [],
   dev: [],
 }).flatMap(([folder, parts]) => (parts.length === 0 ? folder : parts.map((part) => posix.join(folder, part))));
-
-/** A stored runbook is a scenario, so `run` loads its code for such a scenario alone. */
-const ON_DEMAND = 'run/steps/change.ts imports audit/rehearsal/rehearse';
 
 /** The packages that the judge and the reports may load. Any other one counts as a driver. */
 const HARMLESS_PACKAGES = [
@@ -56,7 +54,7 @@ function isDriver({ of, isLocal, names }: Import): boolean {
   return !HARMLESS_PACKAGES.includes(of);
 }
 
-/** The audit's rules read a user's files with more of our code, but need neither a database nor an engine. */
+/** The rules read a user's files with more of our code, but need neither a database nor an engine. */
 const isClientLibrary = ({ of }: Import) => ['pg', 'dockerode', 'testcontainers', 'etcd3'].includes(of);
 
 const MAY_PRINT = ['cli', 'verdict/report', 'dev'];
@@ -174,7 +172,7 @@ const root = packageRoot();
 const sources = sourceFiles();
 
 describe('src/', () => {
-  it('imports only from earlier folders', () => expect(wrongArrows(sources)).toEqual([ON_DEMAND]));
+  it('imports only from earlier folders', () => expect(wrongArrows(sources)).toEqual([]));
   it('loads no file of the audit with the harness', () => {
     const harness = ['index', 'vitest', 'run/run', 'commands/campaign/run-campaign'];
     expect(harness.filter((path) => !sources.some((file) => file.path === `${path}.ts`))).toEqual([]);
@@ -185,8 +183,8 @@ describe('src/', () => {
     expect(loaded.filter((path) => path === 'run/run' || path === 'targets/stack/stack')).toEqual([]);
   });
   it('judges and reports without a driver', () => expect(driversReached(sources, 'verdict/')).toEqual([]));
-  it('applies the rules of the audit without a database or an engine', () => {
-    expect(driversReached(sources, 'audit/rules/', isClientLibrary)).toEqual([]);
+  it('applies the rules without a database or an engine', () => {
+    expect(driversReached(sources, 'rules/registry', isClientLibrary)).toEqual([]);
   });
   it('prints only where a person reads', () => expect(printing(sources)).toEqual([]));
   it('asks a target what it can do, and not which one it is', () => expect(asksForTargets(sources)).toEqual([]));

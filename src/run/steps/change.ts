@@ -46,8 +46,8 @@ export async function operationsOf(run: RunState, cluster: Cluster): Promise<Bou
   const { options } = run;
   const { change } = options.scenario;
   if (!change || options.project) throw new UsageError('expected a scenario with a `change`, on a stack of its own');
-  // A stored runbook is a scenario that `run` takes. Only such a scenario loads the audit's code for it.
-  const { prepareOperations } = await import('../../audit/rehearsal/rehearse.js');
+  // A stored runbook is a scenario that `run` takes. Only such a scenario loads the code for it.
+  const { prepareOperations } = await import('../rehearsal/rehearse.js');
   return prepareOperations(run, cluster, change);
 }
 

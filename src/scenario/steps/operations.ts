@@ -1,6 +1,6 @@
 import { z } from 'zod';
 
-/** What an administrator does to a running cluster. audit/rehearsal/script turns these into shell text. */
+/** What an administrator does to a running cluster. run/rehearsal/script turns these into shell text. */
 
 const side = z.enum(['before', 'after']).describe('One of the two stacks of the change.');
 const nodes = z.array(z.string()).min(1);

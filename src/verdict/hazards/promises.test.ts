@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { readTags } from '../../cluster/components/patroni/tags.js';
-import { PATRONI } from '../../audit/rules/testing/cluster.js';
+import { PATRONI } from '../../rules/testing/cluster.js';
 import { promisesOf, type Configuration, type Promises } from './promises.js';
 
 const SYNC = { ...PATRONI, synchronousMode: true };

@@ -3,7 +3,7 @@ import { importWithDefaults } from '../../sources/import-stack.js';
 import { withSources } from '../../sources/testing/import-texts.js';
 import { threeNodes } from '../../sources/testing/three-nodes.js';
 import { keysOf } from '../../file-forms.js';
-import { openDeployedFiles } from '../../file-system.js';
+import { openDeployedFiles } from '../../../cluster/source/file-system.js';
 import type { Launch } from '../../../cluster/source/source.js';
 import { isEtcdFile } from './kind.js';
 

@@ -2,7 +2,7 @@ import type { StackSource } from '../../from-stack.js';
 import type { Loading } from '../../load.js';
 import { isSameHost } from '../../../cluster/source/addresses.js';
 import type { Instance } from '../../deployment.js';
-import { openDeployedFiles } from '../../file-system.js';
+import { openDeployedFiles } from '../../../cluster/source/file-system.js';
 import type { Findings } from '../../../cluster/source/section.js';
 import type { StandIns } from '../../stand-ins.js';
 import { EtcdMember, timersOf } from '../../../cluster/topology/programs/etcd/member.js';

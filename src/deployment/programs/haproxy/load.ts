@@ -3,7 +3,7 @@ import { isIP } from 'node:net';
 import { LOOPBACK } from '../../../cluster/source/addresses.js';
 import type { Instance } from '../../deployment.js';
 import type { Setting } from '../../../cluster/source/edit.js';
-import { openDeployedFiles } from '../../file-system.js';
+import { openDeployedFiles } from '../../../cluster/source/file-system.js';
 import type { StackSource } from '../../from-stack.js';
 import type { Loading } from '../../load.js';
 import type { Sourced } from '../../../cluster/source/origin.js';

@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import { UsageError } from '../../../core/errors.js';
 import { readUserTextOrLatin1, type FileLine } from '../../../core/user-text.js';
 import { envFilesOfHosts, variablesOf } from '../../../cluster/source/env-file.js';
-import { expandIncludes, type IncludedLine } from '../../includes.js';
+import { expandIncludes, type IncludedLine } from '../../../cluster/source/includes.js';
 import { fillIn, type Variables } from '../../../cluster/source/placeholders.js';
 import type { LooseFiles } from '../../program-kind.js';
 import type { FileSystem, Launch, SourceFile } from '../../../cluster/source/source.js';

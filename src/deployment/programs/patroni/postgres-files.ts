@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import { UsageError } from '../../../core/errors.js';
 import { decidedText } from '../../../cluster/source/addresses.js';
-import { expandIncludes, type IncludedLine } from '../../includes.js';
+import { expandIncludes, type IncludedLine } from '../../../cluster/source/includes.js';
 import { Section, type Findings, type Place } from '../../../cluster/source/section.js';
 import type { FileSystem, Launch, SourceFile } from '../../../cluster/source/source.js';
 import { acceptedParameters } from '../../../cluster/components/patroni/parameters.js';

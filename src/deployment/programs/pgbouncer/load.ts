@@ -1,6 +1,6 @@
 import type { Suite } from '../../../core/packages.js';
 import { LOOPBACK } from '../../../cluster/source/addresses.js';
-import { openDeployedFiles } from '../../file-system.js';
+import { openDeployedFiles } from '../../../cluster/source/file-system.js';
 import type { StackSource } from '../../from-stack.js';
 import type { Loading } from '../../load.js';
 import type { Findings } from '../../../cluster/source/section.js';

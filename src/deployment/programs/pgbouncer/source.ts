@@ -2,7 +2,7 @@ import { basename, resolve } from 'node:path';
 import { UsageError } from '../../../core/errors.js';
 import { readUserTextOrLatin1, type FileLine } from '../../../core/user-text.js';
 import { findHostEnv, variablesOf } from '../../../cluster/source/env-file.js';
-import { expandIncludes } from '../../includes.js';
+import { expandIncludes } from '../../../cluster/source/includes.js';
 import type { SourceLine } from '../../../cluster/source/origin.js';
 import { fillIn } from '../../../cluster/source/placeholders.js';
 import type { LooseFiles } from '../../program-kind.js';

@@ -1,5 +1,5 @@
 import type { Instance } from '../../deployment.js';
-import { openDeployedFiles } from '../../file-system.js';
+import { openDeployedFiles } from '../../../cluster/source/file-system.js';
 import type { StackSource } from '../../from-stack.js';
 import { VIRTUAL_IP } from '../../hop.js';
 import type { Hosts } from '../../hosts.js';

@@ -4,7 +4,7 @@ import { sectionOf } from '../../../cluster/components/patroni/values.js';
 import { maskPlaceholders } from '../../../cluster/source/placeholders.js';
 import { parseVariables } from '../../../cluster/source/env-file.js';
 import { keysOf, withoutComments } from '../../file-forms.js';
-import { openDeployedFiles } from '../../file-system.js';
+import { openDeployedFiles } from '../../../cluster/source/file-system.js';
 import { PROGRAM_KINDS, detectProgram } from '../../registry.js';
 import type { Launch, SourceFile, SourceHost } from '../../../cluster/source/source.js';
 import { findMissingRestart, parseUnit, readUnitCommand } from '../../systemd-unit.js';

@@ -1,5 +1,5 @@
 import { join, posix } from 'node:path';
-import { compileGlob } from '../../includes.js';
+import { compileGlob } from '../../../cluster/source/includes.js';
 import type { FileSystem, SourceFile } from '../../../cluster/source/source.js';
 import { readUserTextOrLatin1 } from '../../../core/user-text.js';
 import { isFile } from '../folder/walk.js';

@@ -1,6 +1,6 @@
 import { basename, dirname, join, posix } from 'node:path';
 import type { EnvEntry } from '../../../cluster/source/env-file.js';
-import { compileGlob } from '../../includes.js';
+import { compileGlob } from '../../../cluster/source/includes.js';
 import { readUserTextOrLatin1, type FileLine } from '../../../core/user-text.js';
 import { isFile } from '../folder/walk.js';
 import type { Boundary } from './boundary.js';

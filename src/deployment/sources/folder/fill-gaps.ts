@@ -3,7 +3,7 @@ import { basename, resolve } from 'node:path';
 import { collectPatroni } from '../../programs/patroni/collect.js';
 import { identityOf } from '../../programs/patroni/directory.js';
 import { classifyFile } from '../../../cluster/components/patroni/source/node-section.js';
-import { openLocalFiles } from '../../file-system.js';
+import { openLocalFiles } from '../../../cluster/source/file-system.js';
 import { placeholderIn } from '../../../cluster/source/placeholders.js';
 import { Findings } from '../../../cluster/source/section.js';
 import { splitLines, type Launch, type SourceFile } from '../../../cluster/source/source.js';

@@ -1,7 +1,7 @@
 import { realpathSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
 import { groupHaproxyFiles, servesDatabase } from '../../programs/haproxy/collect.js';
-import { openLocalFiles } from '../../file-system.js';
+import { openLocalFiles } from '../../../cluster/source/file-system.js';
 import { PATRONI_FILE, renderingHint } from '../../../cluster/source/foreign-files.js';
 import { refuseStatements } from '../../../cluster/source/placeholders.js';
 import type { Launch } from '../../../cluster/source/source.js';

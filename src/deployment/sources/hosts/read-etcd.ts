@@ -3,7 +3,7 @@ import { UsageError } from '../../../core/errors.js';
 import type { Host } from '../../../targets/inspect/connect.js';
 import type { HostProgram } from '../../../targets/inspect/survey.js';
 import { PROGRAM_KINDS } from '../../registry.js';
-import { openDeployedFiles } from '../../file-system.js';
+import { openDeployedFiles } from '../../../cluster/source/file-system.js';
 import type { Launch, SourceFile } from '../../../cluster/source/source.js';
 import { parseEndpoints } from '../../../cluster/source/addresses.js';
 import { environmentOf, type Notes } from '../../../cluster/source/host-facts.js';

@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import { valueAt } from '../../../cluster/components/patroni/node-config.js';
 import { scalarText, sectionOf } from '../../../cluster/components/patroni/values.js';
-import { openDeployedFiles } from '../../file-system.js';
+import { openDeployedFiles } from '../../../cluster/source/file-system.js';
 import type { SourceFile } from '../../../cluster/source/source.js';
 import { Findings } from '../../../cluster/source/section.js';
 import type { NodeFacts, Notes } from '../../../cluster/source/host-facts.js';

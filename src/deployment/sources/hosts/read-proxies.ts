@@ -4,7 +4,7 @@ import { serversOf, type Server } from '../../../cluster/components/haproxy/serv
 import { withVariables } from '../../../cluster/components/haproxy/variables.js';
 import { USUAL_PORTS } from '../../../cluster/components/usual-ports.js';
 import { isLocal, parseHost } from '../../../cluster/source/addresses.js';
-import { openDeployedFiles } from '../../file-system.js';
+import { openDeployedFiles } from '../../../cluster/source/file-system.js';
 import { environmentOf, type HostLine, type Notes, type ProxyFacts } from '../../../cluster/source/host-facts.js';
 import type { Host } from '../../../targets/inspect/connect.js';
 import { configPathsIn, runs } from '../../../targets/inspect/running.js';

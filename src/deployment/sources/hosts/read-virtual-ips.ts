@@ -2,7 +2,7 @@ import { LONGEST_SCRIPT, parseKeepalived } from '../../programs/keepalived/parse
 import { findOption, hostIdsIn, statementsOf } from '../../../cluster/components/keepalived/statements.js';
 import { scalarText } from '../../../cluster/components/patroni/values.js';
 import { readVipManager } from '../../../cluster/components/vip-manager/config-file.js';
-import { openDeployedFiles } from '../../file-system.js';
+import { openDeployedFiles } from '../../../cluster/source/file-system.js';
 import type { Launch, SourceFile, SourceHost } from '../../../cluster/source/source.js';
 import type { FileLine } from '../../../core/user-text.js';
 import type { Host } from '../../../targets/inspect/connect.js';

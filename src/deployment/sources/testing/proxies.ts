@@ -3,7 +3,7 @@ import { rewriteHaproxy } from '../../programs/haproxy/file.js';
 import { type PlannedProxy, planProxy } from '../../programs/haproxy/proxies.js';
 import { parseHaproxyFiles } from '../../programs/haproxy/source.js';
 import { parsePgbouncerLaunch } from '../../programs/pgbouncer/source.js';
-import { openDeployedFiles } from '../../file-system.js';
+import { openDeployedFiles } from '../../../cluster/source/file-system.js';
 import { Members } from '../../members.js';
 import { Network } from '../../network.js';
 import { loadTopology } from '../../../cluster/topology/topology.js';

@@ -1,0 +1,223 @@
+import { formatList, formatNodes } from '../../deployment/describe.js';
+import { byHand, setByHand, setUnit, type Edit } from '../../cluster/source/edit.js';
+import { WATCHDOG_OPTION } from '../../cluster/source/facts.js';
+import { inLayout, type FileNode, type Files } from '../../deployment/files.js';
+import { caveat, requirement, type Fix } from '../../deployment/fix.js';
+import type { Unit } from '../../cluster/topology/layout.js';
+import { downtimeMs, sparesPostgres, usesWatchdog } from '../../cluster/topology/twin/unit.js';
+import { formatBound } from '../../core/units.js';
+import { inAnyDrill, fileRule } from '../rule.js';
+
+type Supervised = FileNode & { unit: Unit };
+
+/** From its start until Patroni renews the leader key, with room for a busy host. */
+const START_MS = 5000;
+/** That of Patroni's own unit (extras/startup-scripts/patroni.service), and Kubernetes' default. */
+export const USUAL_STOP_MS = 30_000;
+
+export const NO_DEVICE = { subject: 'the watchdog device', assumed: 'the hosts have none', option: WATCHDOG_OPTION };
+const NO_OTHER_MANAGER = caveat(
+  'No configuration management would remove the drop-in. Otherwise make the change there.',
+);
+
+function withUnit({ nodes }: Files, isWanted: (node: Supervised) => boolean): Supervised[] {
+  return nodes.filter((node): node is Supervised => node.unit !== undefined).filter(isWanted);
+}
+
+/** "patroni.service on db1 and db2" */
+function formatUnits({ names }: Files, nodes: readonly FileNode[]): string {
+  return `${formatList(nodes.map(({ name }) => names[`${name}.unit`] ?? "Patroni's unit"))} on ${formatNodes(nodes)}`;
+}
+
+/** The key can expire ttl − loop_wait after the kill. A watchdog is in time only with a margin above loop_wait. */
+const noRestart = fileRule('unit-no-restart', (files, { configuration: { patroni, isStandbyCluster }, promises }) => {
+  const { ttlMs, loopWaitMs } = patroni;
+  const isFenced = ({ watchdog }: FileNode, marginMs: number): boolean =>
+    !!watchdog &&
+    usesWatchdog(watchdog) === true &&
+    (watchdog.safetyMargin === -1 ? ttlMs / 2 : watchdog.safetyMargin * 1000) > marginMs;
+  const isLate = (ms: number): boolean => ms + START_MS > ttlMs - loopWaitMs && ms > 1000;
+  const nodes = withUnit(
+    files,
+    (node) => node.mayLead && sparesPostgres(node.unit) && isLate(downtimeMs(node.unit)) && !isFenced(node, loopWaitMs),
+  );
+  const [first] = nodes;
+  if (!first || isStandbyCluster || files.nodes.filter(({ mayLead }) => mayLead).length < 2) return undefined;
+  const staysDown = ({ unit }: Supervised): boolean => !Number.isFinite(downtimeMs(unit));
+  const settings = nodes.map((node) =>
+    staysDown(node) ? `Restart=${node.unit.restart}` : `RestartSec=${formatBound(node.unit.restartDelayMs)}`,
+  );
+  const isUnfenced = nodes.some((node) => !isFenced(node, -1));
+  const knowsWatchdog = nodes.some((node) => !node.watchdog || usesWatchdog(node.watchdog) !== undefined);
+  const rulesOut = isUnfenced && !promises.keepsWrites && nodes.some(staysDown);
+  const harm = promises.keepsWrites ? 'and the old one serves stale reads' : 'and writes to the old one are lost';
+  return {
+    title: 'A killed Patroni leaves PostgreSQL running',
+    severity: promises.keepsWrites ? 'outage' : 'data-loss',
+    text: `${formatUnits(files, nodes)} has ${formatList(settings)} and leaves PostgreSQL running: when the leader's Patroni crashes or is killed, a replica is promoted beside it. ${isUnfenced ? 'Without a watchdog there are' : 'Until the watchdog fires there can be'} two primaries, ${harm}`,
+    cause: inLayout(first, staysDown(first) ? 'unit.restart' : 'unit.restartDelayMs'),
+    symptoms: (['split-brain', 'loss'] as const).map((kind) => ({
+      harm: kind,
+      when: ['patroni-dies'],
+      ...(promises.keepsWrites && { isExpected: false }),
+    })),
+    rulesOut: rulesOut ? 'one-primary' : undefined,
+    restsOn: rulesOut && !knowsWatchdog ? NO_DEVICE : undefined,
+    fix: {
+      edits: nodes.flatMap((node) => [
+        ...(staysDown(node) ? [setUnit(node, 'Restart', 'on-failure')] : []),
+        ...(isLate(node.unit.restartDelayMs) ? [setUnit(node, 'RestartSec', 1)] : []),
+      ]),
+      preconditions: [caveat('Nothing relies on a crashed Patroni staying down, such as an alert.'), NO_OTHER_MANAGER],
+      cost: 'A crash of Patroni shows only in the journal. Against one that hangs, or cannot start again, only a watchdog helps.',
+    },
+  };
+});
+
+const otherNotEnabled = fileRule('program-not-enabled', ({ deployment }) => {
+  const { disabledUnits = [] } = deployment.patroni;
+  if (!disabledUnits[0]) return undefined;
+  const units = [...new Set(disabledUnits.map(({ unit }) => unit))].map((unit) => ({
+    unit,
+    hosts: formatList(disabledUnits.flatMap((one) => (one.unit === unit ? one.host : []))),
+  }));
+  return {
+    title: 'A program of the cluster does not start at boot',
+    severity: disabledUnits.some(({ isNeeded }) => isNeeded) ? 'outage' : 'advice',
+    text: `${units.map(({ unit, hosts }) => `${unit} on ${hosts} is not enabled`).join('; ')}: after a reboot, such a program stays down until a person starts it`,
+    fix: {
+      edits: units.map(({ unit, hosts }) => byHand(`run \`systemctl enable ${unit}\` on ${hosts}`)),
+      preconditions: [requirement('You do not keep it off on purpose, and no cluster manager or script starts it.')],
+      cost: 'Nothing restarts now. The program starts with its host.',
+    },
+  };
+});
+
+const notEnabled = fileRule('unit-not-enabled', (files) => {
+  const nodes = withUnit(files, ({ unit }) => unit.startsAtBoot === false);
+  if (!nodes[0]) return undefined;
+  const isOfAll = files.nodes.every((node) => !node.mayLead || nodes.some(({ name }) => name === node.name));
+  const harm = isOfAll
+    ? 'after one loss of power the entire cluster stays down'
+    : 'after a reboot the node stays out of the cluster';
+  return {
+    title: 'Patroni does not start at boot',
+    severity: isOfAll ? 'outage' : 'advice',
+    text: `${formatUnits(files, nodes)} is not enabled: ${harm} until a person starts Patroni`,
+    cause: inLayout(nodes[0], 'unit.startsAtBoot'),
+    fix: {
+      edits: nodes.map((node) => setUnit(node, 'enabled', true)),
+      preconditions: [caveat('You do not keep it off on purpose, to look at a host before it rejoins.')],
+      isTrade: true,
+      cost: 'A former leader rejoins by itself, and a rewind then discards the writes that only it has.',
+    },
+  };
+});
+
+/** `mixed` gets no warning: it signals Patroni alone, and kills only a PostgreSQL that Patroni has left behind. */
+const killsPostgres = fileRule('unit-kill-mode', (files, { promises }) => {
+  const nodes = withUnit(files, ({ unit }) => unit.killMode === 'control-group');
+  if (!nodes[0]) return undefined;
+  // Without a watchdog, nothing else would end a PostgreSQL that has lost its Patroni.
+  const isFenced = nodes.every(({ watchdog }) => watchdog && usesWatchdog(watchdog));
+  return {
+    title: "systemd signals PostgreSQL's processes itself",
+    severity: promises.keepsWrites ? 'outage' : 'data-loss',
+    text: `${formatUnits(files, nodes)} has KillMode=control-group: systemd signals all of PostgreSQL's processes whenever Patroni stops or crashes, also in a paused cluster, so the WAL senders can end before the last WAL is sent`,
+    cause: inLayout(nodes[0], 'unit.killMode'),
+    symptoms: isFenced ? [{ harm: 'outage', when: ['patroni-dies'] }] : [],
+    fix: {
+      edits: nodes.map((node) => setUnit(node, 'KillMode', isFenced ? 'process' : 'mixed')),
+      preconditions: [NO_OTHER_MANAGER],
+      cost: isFenced
+        ? 'PostgreSQL outlives a Patroni that cannot start again, and then only the watchdog fences it.'
+        : 'Unless the node gets a watchdog too, it has `mixed`: systemd still kills a PostgreSQL that Patroni leaves running.',
+    },
+  };
+});
+
+const shortStop = fileRule('unit-stop-timeout', (files) => {
+  const nodes = withUnit(files, ({ unit }) => (unit.stopTimeoutMs ?? USUAL_STOP_MS) < USUAL_STOP_MS);
+  if (!nodes[0]) return undefined;
+  const limits = formatList(nodes.map(({ unit }) => formatBound(unit.stopTimeoutMs ?? 0)));
+  return {
+    title: 'Patroni gets too little time to stop',
+    severity: 'outage',
+    text: `${formatUnits(files, nodes)} gives Patroni ${limits} to stop: if the last checkpoint takes longer, Patroni is killed before it gives up the leader key, and the failover waits for ttl`,
+    cause: inLayout(nodes[0], 'unit.stopTimeoutMs'),
+    fix: {
+      edits: nodes.map((node) => setUnit(node, 'TimeoutStopSec', 90)),
+      preconditions: [caveat('A checkpoint of your leader takes less than 90 s.'), NO_OTHER_MANAGER],
+      cost: 'A stop or a reboot can take up to 90 s.',
+    },
+  };
+});
+
+/** Nodes on which no command can make a watchdog device. */
+export function withoutDriver(nodes: readonly FileNode[]): Edit[] {
+  const lacking = nodes.filter(({ watchdog }) => watchdog?.device === 'no-driver');
+  if (lacking.length === 0) return [];
+  const where = formatNodes(lacking);
+  return [byHand(`give ${where} a watchdog device (softdog cannot be loaded there), then audit again`)];
+}
+
+/** Whether a node runs in a container that is given no watchdog device. */
+export function isWithoutPassedDevice({ watchdog }: FileNode): boolean {
+  return watchdog?.device === 'not-passed';
+}
+
+function stopRequiring(nodes: readonly FileNode[]): Fix {
+  return {
+    edits: [setByHand({ 'watchdog.mode': 'automatic' }, `on ${formatNodes(nodes)}, and restart Patroni there`)],
+    preconditions: [
+      requirement('You do not start the containers with `devices` or `privileged` from a file that was not audited.'),
+    ],
+    cost: 'Nothing fences a leader whose Patroni hangs. A device from `devices` would, but it resets the entire Docker host.',
+  };
+}
+
+/** "on db1 the device is missing" */
+export function describeDevices({ names }: Files, nodes: readonly FileNode[]): string {
+  const denied = nodes.filter(({ watchdog }) => watchdog?.device === 'denied');
+  const enclosed = nodes.filter(isWithoutPassedDevice);
+  const missing = nodes.filter((node) => !denied.includes(node) && !enclosed.includes(node));
+  const owner = names[`${denied[0]?.name}.watchdog`];
+  return formatList([
+    ...(missing.length > 0 ? [`there is no device on ${formatNodes(missing)}`] : []),
+    ...(enclosed.length > 0 ? [`Compose passes no device to ${formatNodes(enclosed)}`] : []),
+    ...(denied.length > 0
+      ? [`Patroni's user cannot open the device on ${formatNodes(denied)}${owner ? ` (${owner})` : ''}`]
+      : []),
+  ]);
+}
+
+/** In the other modes Patroni leads without it, which `no-watchdog` reports. */
+const noDevice = fileRule('watchdog-device', (files) => {
+  const able = files.nodes.filter(({ mayLead }) => mayLead);
+  const nodes = able.filter(({ watchdog }) => watchdog?.mode === 'required' && !usesWatchdog(watchdog));
+  if (!nodes[0]) return undefined;
+  const manual = withoutDriver(nodes);
+  const enclosed = nodes.filter(isWithoutPassedDevice);
+  return {
+    title: 'The required watchdog cannot be used',
+    severity: 'no-failover',
+    text: `the watchdog is required, but ${describeDevices(files, nodes)}: Patroni does not let such a node become the leader`,
+    cause: inLayout(nodes[0], 'watchdog'),
+    logged: /nodes\.\w+\.watchdog/,
+    symptoms: [...inAnyDrill('no-lead', 'no-cluster'), { harm: 'outage', when: ['leader-gone'], lastsUntilHeal: true }],
+    rulesOut: able.length - nodes.length < 2 ? 'rto' : undefined,
+    fix:
+      enclosed.length > 0
+        ? stopRequiring(enclosed)
+        : {
+            edits: manual.length > 0 ? manual : nodes.map((node) => setUnit(node, 'device', 'usable')),
+            preconditions: [
+              caveat("No other program uses the device, such as systemd's RuntimeWatchdogSec."),
+              NO_OTHER_MANAGER,
+            ],
+            cost: 'Once the node is the leader, its host is reset if Patroni hangs.',
+          },
+  };
+});
+
+export const UNIT_RULES = [noRestart, noDevice, killsPostgres, shortStop, notEnabled, otherNotEnabled];

@@ -1,0 +1,37 @@
+import type { Edit } from '../cluster/source/edit.js';
+import type { Subject } from './rule.js';
+
+/** In seconds. */
+export interface Timers {
+  ttl: number;
+  loop_wait: number;
+  retry_timeout: number;
+}
+
+/** Patroni asks for two retry_timeouts within ttl. A leader can need a third (docs/reference/findings.md#late-demotion). */
+export const RETRIES_IN_TTL = 3;
+/** No fix makes Patroni ask the DCS more often. */
+export const LEAST_LOOP_S = 2;
+
+export function timersOf({ ttlMs, loopWaitMs, retryTimeoutMs }: NonNullable<Subject['stored']>['storedTimes']): Timers {
+  return { ttl: ttlMs / 1000, loop_wait: loopWaitMs / 1000, retry_timeout: retryTimeoutMs / 1000 };
+}
+
+/** Makes room for the retries: first by a shorter loop_wait, then by a longer ttl. */
+export function withMargin({ ttl, loop_wait: loop, retry_timeout: retry }: Timers): Timers {
+  const fitting = Math.min(loop, Math.max(LEAST_LOOP_S, ttl - RETRIES_IN_TTL * retry));
+  return { ttl: Math.max(ttl, fitting + RETRIES_IN_TTL * retry), loop_wait: fitting, retry_timeout: retry };
+}
+
+/** Sets each timer that is stored, or run, with another value. */
+export function setTimers({ stored, configuration: { patroni } }: Subject, timers: Timers): Edit[] {
+  const [run, written] = [timersOf(patroni), timersOf(stored?.storedTimes ?? patroni)];
+  return (['ttl', 'loop_wait', 'retry_timeout'] as const)
+    .filter((key) => run[key] !== timers[key] || written[key] !== timers[key])
+    .map((key) => ({
+      of: 'dynamic',
+      path: [key],
+      value: timers[key],
+      ...(written[key] === timers[key] && { isRestated: true }),
+    }));
+}

@@ -1,0 +1,101 @@
+import { USUAL_PORTS } from '../../cluster/components/usual-ports.js';
+import type { HbaRule } from '../../cluster/topology/layout.js';
+import { formatNodes, nameOf } from '../../deployment/describe.js';
+import { covers, inLayout, type FileNode, type Files } from '../../deployment/files.js';
+import { describeHba, refusalOf, type Connection } from '../hba.js';
+import { listenOnAll } from '../kinds/addresses.js';
+import {
+  describeAddress,
+  describeHost,
+  nodeOn,
+  VIRTUAL_IP,
+  type Call,
+  type Flaw,
+  type Listener,
+} from '../../deployment/hop.js';
+
+type Login = Pick<Connection, 'user' | 'database' | 'from' | 'hasTls'>;
+
+/** A node's PostgreSQL: it commits if it leads, listens at that address, and admits the caller. */
+export function postgresListener(files: Files, node: FileNode): Listener {
+  const take: Listener['take'] = (call, { leader }) => {
+    if (leader.name !== node.name) return [{ end: 'replica', host: node.name, program: 'postgres' }];
+    return [notListening(files, node, call) ?? notAdmitting(files, node, call) ?? []].flat();
+  };
+  return { program: 'postgres', host: node.name, ports: [USUAL_PORTS.postgres], setting: undefined, take };
+}
+
+/** A node that does not listen on its own address has a warning already. */
+function notListening(files: Files, node: FileNode, { to }: Call): Flaw | undefined {
+  const listens = node.postgres?.listens ?? ['all'];
+  if (![VIRTUAL_IP, 'loopback'].includes(to) || covers(files, listens, to) || !covers(files, listens, node.name))
+    return undefined;
+  const address = to === 'loopback' ? 'the loopback, to which PgBouncer connects' : describeAddress(files);
+  return {
+    rule: 'postgres-listen',
+    fact: `PostgreSQL does not listen on ${address}`,
+    setting: inLayout(node, 'postgres.listens'),
+    remedy: listenOnAll(files, [node], 'postgres'),
+  };
+}
+
+/**
+ * No file names the applications' account. So a leader must admit some account from the last hop, and each one that
+ * another leader admits. Where that hop has no known address, each network of a line stands for it.
+ */
+function notAdmitting(files: Files, node: FileNode, { to, from, hasTls }: Call): Flaw | undefined {
+  const leaders = files.nodes.filter(
+    ({ mayLead, postgres }) => mayLead && postgres?.hba?.every(({ method }) => method !== 'invalid'),
+  );
+  const rules = leaders.flatMap(({ postgres }) => postgres?.hba ?? []);
+  const hop = /^(loopback|socket)$/.test(to) ? to : from && nodeOn(files, from)?.name;
+  const networks = ['all', ...rules.flatMap((rule) => rule.from ?? []).filter((one) => one.startsWith('nobody'))];
+  const sources = hop ? [hop] : [...new Set(networks)];
+  const logins = loginsIn(rules, sources, hasTls);
+  const admits = (one: FileNode, login: Login): boolean => !refusalOf(files, { ...login, to: one });
+  const ofOthers = (login: Login): FileNode[] => leaders.filter((one) => admits(one, login));
+  const lacking = logins.find((one) => one.user !== 'postgres' && !admits(node, one) && ofOthers(one).length > 0);
+  if (lacking)
+    return {
+      rule: 'hba-application',
+      remedy: `copy the lines for applications from ${formatNodes(ofOthers(lacking))} to ${describeHba(node)} on ${node.label}, above any line that refuses them, and reload`,
+      fact: `pg_hba does not admit ${describeLogin(files, lacking)}, although it does on ${formatNodes(ofOthers(lacking))}`,
+      setting: refusalOf(files, { ...lacking, to: node }),
+      effect: {
+        title: 'pg_hba differs among nodes that can become the leader',
+        harm: 'such a client cannot log in after a failover',
+      },
+      mayWork: true,
+    };
+  // `peer` admits PgBouncer only as the account of its own system user.
+  const isByPeer = hop === 'socket' && node.postgres?.hba?.some(({ method }) => method === 'peer');
+  const [first, ...others] = logins.filter(({ user }) => !(isByPeer && user === 'postgres'));
+  if (!hop || !first || [first, ...others].some((login) => admits(node, login))) return undefined;
+  const how = hasTls === undefined || hop === 'socket' ? '' : ` ${hasTls ? 'with' : 'without'} TLS`;
+  const type = hop === 'socket' ? 'local' : hasTls ? 'hostssl' : 'host';
+  return {
+    rule: 'hba-application',
+    remedy: `admit the applications from ${nodeOn(files, hop) ? 'each host of the proxy' : describeSource(files, hop)} by a \`${type}\` line with a password, at the top of ${describeHba(node)} on each node that can become the leader, and reload`,
+    fact: `pg_hba admits no application from ${describeSource(files, hop)}${how}, where the last proxy's connections come from`,
+    setting: refusalOf(files, { ...first, to: node }),
+    mayWork: isByPeer || node.postgres?.hbaFrom === 'bootstrap',
+  };
+}
+
+/** Those that the lines name, without Patroni's own for replication and rewind. `all` stands for any other account. */
+function loginsIn(rules: readonly HbaRule[], sources: readonly string[], hasTls: boolean | undefined): Login[] {
+  const users = new Set(['all', ...rules.flatMap((rule) => rule.users)]);
+  return [...users]
+    .filter((user) => !['replicator', 'rewinder'].includes(user))
+    .flatMap((user) =>
+      sources.flatMap((from) => (['other', 'postgres'] as const).map((database) => ({ user, database, from, hasTls }))),
+    );
+}
+
+function describeLogin(files: Files, { user, from }: Login): string {
+  return `${user === 'all' ? 'every account' : nameOf(files, user)} from ${describeSource(files, from)}`;
+}
+
+function describeSource(files: Files, from: string): string {
+  return { all: 'everywhere', loopback: 'the loopback', socket: 'the socket' }[from] ?? describeHost(files, from);
+}

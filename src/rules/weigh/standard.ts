@@ -1,0 +1,65 @@
+import type { NextStep } from '../../cluster/source/origin.js';
+import type { Change, ClusterPart, Difference } from '../../cluster/topology/changes.js';
+import type { Configuration, Promises } from '../../verdict/hazards/promises.js';
+import type { Objectives, Warning } from '../rule.js';
+
+export type ObjectiveName = 'rto' | 'rpo' | 'one-primary' | 'integrity';
+
+/** What the files say of an objective with each value of an unknown. */
+export interface Alternatives {
+  /** The option that tells the value. */
+  option: string;
+  objective: ObjectiveName;
+  /** Undefined where no value misses the objective. */
+  text: string | undefined;
+}
+
+/** A part of the user's cluster that the twin lacks, or has one of ours for. */
+export interface Untested extends NextStep {
+  part: ClusterPart;
+  kind: Difference['kind'];
+  /** The objectives that the files miss with no possible value of its unknown. Only drills need that value. */
+  agreed?: readonly ObjectiveName[];
+  /** The names with which the user may accept it. Absent if it visibly changes a setting. */
+  acceptable?: readonly string[] | undefined;
+  /** In sentences. */
+  reason: string;
+}
+
+/** What a drill is fitted to, and judged by. */
+export interface Standard {
+  configuration: Configuration;
+  promises: Promises;
+  objectives: Objectives;
+  /** Only of a twin. */
+  untested?: readonly Untested[];
+  /** Only of a twin: the objectives whose result depends on an unknown with few values. */
+  alternatives?: readonly Alternatives[];
+  /** Only of a twin: a harm decides nothing if the warning that explains it rests on an assumption. */
+  warnings?: readonly Warning[];
+  /** Why the twin runs without the user's virtual IP. */
+  whyNoAddress?: string | undefined;
+}
+
+/** A difference between the cluster and its twin that leaves objectives undecided, unless the user accepts it. */
+export interface UntestedPart extends NextStep, Pick<Untested, 'kind'>, Pick<Change, 'overrules' | 'changesSettings'> {
+  /** Its name for `--accept`. Several lines can share one. */
+  name: string;
+  at: string;
+  was: string;
+  why: string;
+  affects: Untested['part'];
+  /** The reason with which the user has accepted it. */
+  accepted?: string | undefined;
+}
+
+/** All that would decide the open objectives. */
+export interface Questions {
+  /** The file of answers; absent for a source that takes none. */
+  file?: string | undefined;
+  /** Lines for that file. Capitals, and words with a bar between them, stand for the true values. */
+  lines: string[];
+  /** In place of `lines`, for a source that takes no file. */
+  options?: string[];
+  commands: { command: string; breaksCluster: boolean }[];
+}

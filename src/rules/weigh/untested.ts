@@ -1,0 +1,180 @@
+import type { Assumption, NextStep } from '../../cluster/source/origin.js';
+import { DRILL_OPTION } from '../../cluster/source/facts.js';
+import { requirement } from '../../deployment/fix.js';
+import { grouped } from '../../verdict/judge/events/grouped.js';
+import { placeOf } from '../../deployment/input/places.js';
+import { isHarmless, migrateChange, type ClusterPart, type Difference } from '../../cluster/topology/changes.js';
+import type { Objectives, Warning } from '../rule.js';
+import { describeAssumption, describeSubjects } from './assumptions.js';
+import type { ObjectiveName, Untested, UntestedPart } from './standard.js';
+import type { Input } from '../../deployment/input/input.js';
+import { chooseStep, describeStep, findVariableOption } from './next-steps.js';
+import { dependsOnVariables, sharesConfiguration } from './scope.js';
+import { addressLeftOut } from '../../deployment/input/without-address.js';
+
+/** What an audit does not run as the user has it. An objective is met only on what was run. */
+
+/** The client path decides which node gets the writes, but not whether the nodes form one cluster. */
+export const AFFECTED: Readonly<Record<ClusterPart, readonly ObjectiveName[]>> = {
+  way: ['rto', 'rpo', 'one-primary'],
+  reads: ['integrity'],
+  dcs: ['rto', 'rpo', 'one-primary', 'integrity'],
+  settings: ['rpo'],
+  promotion: ['rto', 'integrity'],
+  rejoin: ['integrity'],
+  cluster: ['rto', 'rpo', 'one-primary', 'integrity'],
+};
+
+const DEFAULTS: Assumption = {
+  subject: 'the dynamic configuration',
+  assumed: "Patroni's defaults",
+  option: '--show-config FILE',
+};
+
+const NO_SETTINGS: Untested = {
+  part: 'settings',
+  kind: 'assumed',
+  option: DEFAULTS.option,
+  reason: 'The files have no dynamic configuration, so whether commits wait for a standby is unknown.',
+};
+
+/** A reason names at most this many parts. The page lists all. */
+const MOST_NAMED = 3;
+
+/** Returns the twin's differences in the user's own words: those of `stack` have masked addresses. */
+export function listDifferences({ stack, imported }: Input): Difference[] {
+  return ((imported?.stack ?? stack).changes ?? []).map(migrateChange);
+}
+
+/** Returns the differences that are not harmless, also the accepted ones. */
+export function listUntestedParts(input: Input): UntestedPart[] {
+  const { stack, whyNoAddress, accepted = {} } = input;
+  if (stack.project) return [];
+  const ofEngine = whyNoAddress === undefined ? [] : [migrateChange(addressLeftOut(whyNoAddress))];
+  return [...listDifferences(input), ...ofEngine]
+    .filter((one) => !isHarmless(one))
+    .map((difference) => {
+      const { at, was, why, kind, overrules, changesSettings, affects = 'cluster', name: words = was } = difference;
+      const option = findVariableOption(difference, input.imported?.source) ?? difference.option;
+      // A name must be one word of a shell, and a key of YAML.
+      const name =
+        words
+          .match(/[\p{L}\p{N}_./-]+/gu)
+          ?.join('-')
+          .replace(/^-+/, '') || affects;
+      return {
+        name,
+        at,
+        was,
+        why,
+        kind,
+        affects,
+        option,
+        overrules,
+        changesSettings,
+        accepted: Object.hasOwn(accepted, name) ? accepted[name] : undefined,
+      };
+    });
+}
+
+export function listOpenParts(input: Input): UntestedPart[] {
+  return listUntestedParts(input).filter(({ accepted }) => accepted === undefined);
+}
+
+/** Returns the reasons for which objectives stay undecided, unread configuration first. */
+export function explainUntested(input: Input, objectives: Objectives): Untested[] {
+  const groups = grouped(listOpenParts(input), ({ affects, kind, option }) => [affects, LABELS[kind], option].join());
+  const all = [...groups.values()].flatMap((same) =>
+    same[0] ? explainParts(same[0], same, chooseStep(same[0], input, objectives)) : [],
+  );
+  const rank = ({ part, kind }: Untested): number =>
+    kind === 'unread' ? 0 : isOpenWithoutDrills({ untested: part, untestedKind: kind }) ? 1 : 2;
+  if (lacksDynamicConfig(input) && objectives.rpoMs !== undefined)
+    all.unshift({ ...NO_SETTINGS, ...chooseStep(NO_SETTINGS, input, objectives) });
+  return all.toSorted((a, b) => rank(a) - rank(b));
+}
+
+const LABELS: Readonly<Partial<Record<Difference['kind'], string>>> = { assumed: 'Assumed', unread: 'Not read' };
+
+function explainParts(first: UntestedPart, same: readonly UntestedPart[], step: NextStep): Untested {
+  const { affects, kind } = first;
+  const subjects = [...grouped(same, (one) => one.was).values()].map(describeSubjects);
+  const more = subjects.length > MOST_NAMED ? ` and ${subjects.length - MOST_NAMED} more` : '';
+  const reason = `${LABELS[kind] ?? 'Not tested'}: ${subjects.slice(0, MOST_NAMED).join(', ')}${more}.`;
+  const acceptable = same.some(({ changesSettings }) => changesSettings) ? undefined : same.map(({ name }) => name);
+  return { part: affects, kind, ...step, acceptable, reason };
+}
+
+/** Says what settles a part, and what accepting it would mean. */
+export function describeNext({ name, kind, changesSettings }: UntestedPart, step: NextStep): string {
+  const meaning = kind === 'assumed' ? 'the assumption to be true' : 'it to do nothing';
+  const accepting = ` \`--accept ${name}=REASON\` takes ${meaning}.`;
+  const orFile = step.command && step.option?.includes(' FILE') ? `, or give \`${step.option}\`` : '';
+  return `${describeStep(step)}${orFile}.${changesSettings ? '' : accepting}`;
+}
+
+/** Without any file, Patroni's defaults are what is audited, so nothing is lacking. */
+function lacksDynamicConfig({ imported, stack }: Input): boolean {
+  const { patroni, nodes, haproxy } = imported?.deployment ?? {};
+  return !stack.project && patroni?.dynamic?.keys.length === 0 && (!!nodes?.files.size || !!haproxy?.instances[0]);
+}
+
+/** Returns the first part that keeps an objective from being met. */
+export function findUntested(objective: ObjectiveName, untested: readonly Untested[] = []): Untested | undefined {
+  return untested.find(({ part }) => AFFECTED[part].includes(objective));
+}
+
+/** Whether `--static` leaves an objective undecided. The rules read the DCS's files whichever DCS the twin would run. */
+export function isOpenWithoutDrills({
+  untested,
+  untestedKind,
+}: {
+  untested?: Untested['part'];
+  untestedKind?: Untested['kind'];
+}): boolean {
+  return untested !== undefined && (untested !== 'dcs' || untestedKind === 'assumed' || untestedKind === 'unread');
+}
+
+/** Marks a warning that missing or unread configuration may overrule. Its assumption becomes a precondition of its fix. */
+export function markAssumed(input: Input, warning: Warning, objectives: Objectives): Warning {
+  const { cause, fix } = warning;
+  const blamed = cause ?? fix?.edits[0];
+  if (lacksDynamicConfig(input) && blamed?.of === 'dynamic' && placeOf(input, blamed) === null)
+    return { ...warning, isGuess: true, rulesOut: undefined, restsOn: DEFAULTS };
+  const unread =
+    listOpenParts(input).find((part) => mayOverrule(part, warning, input)) ?? findHiddenVariables(input, warning);
+  const assumption =
+    warning.restsOn ??
+    (unread && { subject: `the effect of ${describeSubjects([unread])}`, assumed: 'none', option: unread.option });
+  if (!assumption) return warning;
+  const step = chooseStep(
+    { option: assumption.option, kind: warning.restsOn ? 'assumed' : 'unread' },
+    input,
+    objectives,
+  );
+  const ofAcceptance = `--accept ${unread?.name}=REASON`;
+  const restsOn = {
+    ...assumption,
+    ...step,
+    option: step.option ?? (step.breaksCluster ? DRILL_OPTION : (step.command ?? ofAcceptance)),
+  };
+  return {
+    ...warning,
+    restsOn,
+    fix: fix && { ...fix, preconditions: [...fix.preconditions, requirement(describeAssumption(restsOn))] },
+  };
+}
+
+/** A cluster that runs has working addresses and logins. If its files lack them, its unread variables may have them. */
+function findHiddenVariables(input: Input, warning: Warning): Difference | undefined {
+  if (!dependsOnVariables(warning)) return undefined;
+  const isOpen = ({ name = '' }: Difference): boolean => !Object.hasOwn(input.accepted ?? {}, name);
+  return listDifferences(input).find((one) => one.kind === 'premise' && one.overrules !== undefined && isOpen(one));
+}
+
+function mayOverrule(part: UntestedPart, warning: Warning, { imported }: Input): boolean {
+  const { kind, affects } = part;
+  const { rulesOut } = warning;
+  const isAffected = affects === 'cluster' || (rulesOut !== undefined && AFFECTED[affects].includes(rulesOut));
+  return kind === 'unread' && isAffected && sharesConfiguration(part, warning, imported?.source);
+}
