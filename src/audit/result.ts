@@ -59,6 +59,8 @@ export interface Measure {
   bug?: string | undefined;
   /** Of an `outage`: the shorter ones of the same run. Absent where there was none. */
   further?: { count: number; totalMs: number } | undefined;
+  /** Of an `outage`: its length with the part of a check's interval that the run happened not to use. */
+  worstMs?: number | undefined;
   /** Of a `split-brain`: how many of its writes came by the applications' way. Absent where that is not known. */
   routed?: number | undefined;
   /** Of a time: the machine was busy meanwhile, which may have lengthened it. */

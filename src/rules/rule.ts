@@ -55,6 +55,7 @@ export type Situation =
   | 'each-node-leads'
   | 'divergence'
   | 'standby-gone'
+  | 'standby-silent'
   | 'replica-behind'
   | 'consumer-moves'
   | 'proxy-lost'
@@ -132,6 +133,10 @@ export interface Warning {
   whyNoFix?: string | undefined;
   /** An objective that the settings alone rule out. It is missed also where the user has given it no limit. */
   rulesOut?: 'rto' | 'rpo' | 'one-primary' | undefined;
+  /** The only situations in which it rules that out; by default those of its symptoms, or all if it has none. */
+  rulesOutIn?: readonly Situation[] | undefined;
+  /** It rules the RTO out by our model of a failure that a run can measure at its worst. That measurement then decides. */
+  isEstimate?: boolean | undefined;
   /** The longest outage that it foretells. */
   outageMs?: number;
   /** It can cause an outage beyond the RTO that no drill shows, so the forecast has the RTO at risk. */

@@ -22,6 +22,7 @@ import { createRunDirectory, type RunDirectory } from './output/directory.js';
 import { readAllLedgers } from './load/final-read.js';
 import { awaitLoopPhase, followHaLoop } from './steps/ha-cycle.js';
 import { requireFit } from '../targets/shared/use-project.js';
+import { requirePremise } from '../scenario/file/premise.js';
 import { hasUsersProxy } from '../scenario/file/users-proxy.js';
 import { awaitReads, awaitRoutes, safeRoutes } from './load/route-proof.js';
 import { awaitFirstWrite, runSteadyPhase } from './load/steady.js';
@@ -42,7 +43,8 @@ import { protectState } from './state/protect.js';
 import { listLastingParameters } from './steps/change.js';
 import { followNewLeaders } from './state/new-leaders.js';
 import { awaitPreemption } from './steps/await-preemption.js';
-import { outlastRto } from './load/outlast-rto.js';
+import { outlastOutage, outlastRto } from './load/outlast-rto.js';
+import { createAimer } from './steps/aim.js';
 
 export interface RunOutcome {
   result: RunResult;
@@ -143,6 +145,7 @@ class Run implements RunState {
   /** The flow of every run. */
   private async phases(): Promise<void> {
     const { scenario, settings, engine, images, project } = this.options;
+    requirePremise(scenario);
     requireVersions(this.options);
     requireServicesAllowed(scenario, this.options);
     await requireFit(scenario);
@@ -203,6 +206,8 @@ class Run implements RunState {
         loop: followHaLoop(loop),
         awaitRecovered: awaitSettled,
         outlastRto: () => outlastRto(scenario, { ...context, view: this.view }),
+        aimer: createAimer(this.options, { ...loop, view: this.view }),
+        outlastOutage: () => outlastOutage(scenario, { ...context, view: this.view, loop: followHaLoop(loop) }),
         readNewLeader,
       },
     );

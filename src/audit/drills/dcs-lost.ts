@@ -1,5 +1,6 @@
 import type { DrillKind } from './define-drill.js';
 import { killedWhileDown } from './parts.js';
+import { survives } from '../../rules/weigh/failure.js';
 
 export const dcsLost: DrillKind = {
   name: 'dcs-lost',
@@ -13,7 +14,7 @@ export const dcsLost: DrillKind = {
   // The same steps run after the runbook, which may turn failsafe mode on.
   course: (standard) =>
     standard.configuration.dcsMembers
-      ? { steps: killedWhileDown('all-dcs', standard, true), isSurvived: standard.promises.writesWithoutDcs }
+      ? { steps: killedWhileDown('all-dcs', standard, true), isSurvived: survives('dcs-gone', standard) }
       : undefined,
   onCluster: (twin, cluster) => [
     { ...twin, steps: killedWhileDown('all-dcs', cluster, cluster.configuration.patroni.failsafeMode) },

@@ -1,5 +1,6 @@
 import type { DrillKind } from './define-drill.js';
-import { findLatePhase, killedWhileDown } from './parts.js';
+import { killedWhileDown } from './parts.js';
+import { survives } from '../../rules/weigh/failure.js';
 
 export const dcsMemberLost: DrillKind = {
   name: 'dcs-member-lost',
@@ -13,7 +14,7 @@ export const dcsMemberLost: DrillKind = {
   course: (standard) => {
     const { configuration, promises } = standard;
     if ((configuration.dcsMembers ?? 0) < 2) return undefined;
-    const isSurvived = promises.writesWithoutDcs || promises.dcsSurvivesMember === true;
+    const isSurvived = survives('dcs-member-gone', standard);
     // A leader whose agent is that member demotes itself.
     const canDemote = configuration.dcsInForce?.agentIsServer && !promises.writesWithoutDcs;
     return {
@@ -22,8 +23,6 @@ export const dcsMemberLost: DrillKind = {
       }),
       steps: killedWhileDown('dcs-leader', standard),
       isSurvived,
-      // The leader's next cycle falls into the election.
-      loopShare: findLatePhase(standard),
       // Its Patroni may know only the member on its own host.
       placement: { target: 'leader', dcsLeader: 'same-host' },
     };

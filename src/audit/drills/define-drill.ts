@@ -3,7 +3,6 @@ import type { ScenarioInput } from '../../scenario/file/schema.js';
 import type { ConsumerSlot } from '../../verdict/hazards/promises.js';
 import type { Situation } from '../../rules/rule.js';
 import type { HarmKind } from '../../verdict/hazards/harms.js';
-import type { Stack } from '../../deployment/input/input.js';
 
 export type Steps = NonNullable<ScenarioInput['steps']>;
 
@@ -28,8 +27,6 @@ export interface Course extends Pick<ScenarioInput, 'load' | 'recoveryTimeout' |
   demands?: readonly Demand[];
   /** Whether the configuration promises that writes come back while the fault lasts. */
   isSurvived: boolean;
-  /** Where in the leader's HA loop the fault does most harm; absent where that makes no difference. */
-  loopShare?: number;
   /** The harms that the steps force on purpose. The run expects them, and the page shows them. */
   forces?: readonly HarmKind[];
   /** What the settings foretell beyond what follows from the steps. */
@@ -78,8 +75,6 @@ export interface DrillKind {
    * the twin. `twin-only`: the plan lists it as left out. None: another drill covers it there.
    */
   onCluster?: (twin: Course, cluster: RealCluster) => Course[] | 'twin-only';
-  /** How much harm it does with this node as a twin's first leader. The worst one leads, where they differ. */
-  weakness?: (node: string, stack: Stack, standard: Standard) => number;
 }
 
 /** A drill, made to fit a cluster. */

@@ -1,5 +1,6 @@
 import type { DrillKind } from './define-drill.js';
-import { HEAL, holdMs, seconds } from './parts.js';
+import { HEAL, seconds } from './parts.js';
+import { holdMs } from '../../rules/question/durations.js';
 
 export const diskStalls: DrillKind = {
   name: 'disk-stalls',

@@ -1,5 +1,6 @@
 import type { DrillKind } from './define-drill.js';
-import { atHolder, boundByHeal, whySingle, placeWithDcsLeader } from './parts.js';
+import { atHolder, boundByHeal, whySingle } from './parts.js';
+import { placeWithDcsLeader } from '../../rules/question/worst-placement.js';
 
 const KILL_HOLDER = { fault: 'kill', target: 'vip-holder', wholeHost: true } as const;
 
@@ -26,7 +27,6 @@ export const holderDies: DrillKind = {
     return {
       ...course,
       demands: [...holderDies.demands, 'old-leader-returns'],
-      loopShare: 0,
       forecast: failsOver && writesWithoutNode ? forecast : { ...forecast, outageMs: Infinity },
     };
   },

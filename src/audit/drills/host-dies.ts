@@ -1,5 +1,6 @@
 import type { DrillKind } from './define-drill.js';
-import { FAILOVER, failover, HEAL, KILL_LEADER, placeWithDcsLeader } from './parts.js';
+import { FAILOVER, failover, HEAL, KILL_LEADER } from './parts.js';
+import { placeWithDcsLeader } from '../../rules/question/worst-placement.js';
 
 export const hostDies: DrillKind = {
   ...FAILOVER,

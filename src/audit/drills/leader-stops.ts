@@ -1,5 +1,6 @@
 import type { DrillKind } from './define-drill.js';
 import { FAILOVER, hasReplica, HEAL } from './parts.js';
+import { survives } from '../../rules/weigh/failure.js';
 
 const STOP = { fault: 'stop', target: 'leader', hold: 'until-failover' } as const;
 
@@ -14,5 +15,5 @@ export const leaderStops: DrillKind = {
   demands: [...FAILOVER.demands, 'loses-nothing'],
   isOnlyReal: true,
   course: (standard) =>
-    hasReplica(standard) ? { steps: [STOP, HEAL], isSurvived: !standard.promises.leaderWithoutSuccessor } : undefined,
+    hasReplica(standard) ? { steps: [STOP, HEAL], isSurvived: survives('handover', standard) } : undefined,
 };

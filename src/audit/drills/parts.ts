@@ -1,15 +1,9 @@
 import { PROXY_MODELS } from '../../cluster/components/router-models.js';
-import { usesWatchdog } from '../../cluster/topology/twin/unit.js';
-import { DEMOTED_WITHIN_MS } from '../../scenario/file/adapt.js';
-import type { Configuration } from '../../verdict/hazards/promises.js';
-import type { Objectives } from '../../rules/rule.js';
-import type { Stack } from '../../deployment/input/input.js';
+import { DEMOTED_WITHIN_MS } from '../../scenario/file/worst-case.js';
 import type { Course, DrillKind, Steps } from './define-drill.js';
 import type { Standard } from '../../rules/weigh/standard.js';
-import { programsOnHostOf } from '../../cluster/topology/layout.js';
-import type { Position } from '../../history/placement.js';
-import type { WantedPlacement } from '../../scenario/file/placement.js';
-import { beyondRtoMs } from '../../verdict/judge/objectives.js';
+import { survives } from '../../rules/weigh/failure.js';
+import { beyondObjectiveMs, holdMs } from '../../rules/question/durations.js';
 
 /** What several drills are made of. */
 
@@ -22,43 +16,13 @@ export function hasReplica({ configuration }: Standard): boolean {
   return configuration.nodes.length > 1;
 }
 
-export function beyondObjectiveMs({ rtoMs }: Objectives): number {
-  return beyondRtoMs(rtoMs);
-}
-
-/** Whatever Patroni does about a fault, it has done by then. An outage begins within ttl, and outlasts the objective. */
-export function holdMs({ patroni }: Configuration, objectives: Objectives): number {
-  return patroni.ttlMs + Math.max(patroni.loopWaitMs, beyondObjectiveMs(objectives));
-}
-
 /** What the drills have in common in which the leader goes for good. */
 export const FAILOVER = {
   demands: ['takeover', 'writes-return', 'old-leader-returns'],
-  weakness: (node, { layout }) => programsOnHostOf(node, layout).length,
 } as const satisfies Partial<DrillKind>;
 
-/** The fault comes right after the leader has renewed its key, when the wait for its expiry is longest. */
-export function failover({ promises }: Standard, steps: Steps): Course {
-  return { steps, isSurvived: !promises.leaderWithoutSuccessor && promises.writesWithoutNode, loopShare: 0 };
-}
-
-/**
- * The worst case of a host's loss: it also has the DCS's leader, whose successor lets every lease begin anew. The virtual
- * IP is placed only where any of the nodes' hosts can have it.
- */
-export function placeWithDcsLeader(
-  target: WantedPlacement['target'],
-  virtualIp: Position,
-  { configuration: { entrance } }: Standard,
-): WantedPlacement {
-  const isFree = entrance?.address === 'shared' && entrance.count > 1 && entrance.isBesideNodes;
-  return { target, dcsLeader: 'same-host', ...(isFree && { virtualIp }) };
-}
-
-/** 0 for a node with a watchdog, 2 for one without, and 1 where the files do not tell. */
-export function lackOfFencing(node: string, { layout }: Stack): number {
-  const watchdog = layout?.nodes[node]?.watchdog;
-  return [true, undefined, false].indexOf(watchdog && usesWatchdog(watchdog));
+export function failover(standard: Standard, steps: Steps): Course {
+  return { steps, isSurvived: survives('leader-gone', standard) };
 }
 
 /**
@@ -75,14 +39,9 @@ export function killedWhileDown(target: string, { configuration, objectives }: S
   ];
 }
 
-/** The phase of the leader's HA loop just before its next cycle. */
-export function findLatePhase({ configuration: { patroni } }: Standard): number {
-  return Math.max(0, 1 - 1500 / patroni.loopWaitMs);
-}
-
-/** A fault of a few seconds. It begins just before the leader's next cycle, which it would miss otherwise. */
-export function brief(standard: Standard, fault: Steps[number]): Course {
-  return { steps: [fault, HEAL, { wait: '5s' }], isSurvived: true, loopShare: findLatePhase(standard) };
+/** A fault of a few seconds. */
+export function brief(fault: Steps[number]): Course {
+  return { steps: [fault, HEAL, { wait: '5s' }], isSurvived: true };
 }
 
 /** Hands the lead to a node, and waits for a whole cluster. */

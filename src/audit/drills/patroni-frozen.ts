@@ -1,5 +1,5 @@
 import type { DrillKind } from './define-drill.js';
-import { FAILOVER, failover, hasReplica, HEAL, lackOfFencing } from './parts.js';
+import { FAILOVER, failover, hasReplica, HEAL } from './parts.js';
 
 const FREEZE = { fault: 'process', target: 'leader', process: 'patroni', signal: 'stop' } as const;
 
@@ -16,5 +16,4 @@ export const patroniFrozen: DrillKind = {
     hasReplica(standard)
       ? failover(standard, [{ ...FREEZE, hold: 'until-failover' }, { wait: '5s' }, HEAL])
       : undefined,
-  weakness: lackOfFencing,
 };

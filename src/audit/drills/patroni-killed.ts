@@ -1,6 +1,5 @@
-import { downtimeMs, sparesPostgres } from '../../cluster/topology/twin/unit.js';
 import type { DrillKind } from './define-drill.js';
-import { failover, hasReplica, HEAL, lackOfFencing, seconds } from './parts.js';
+import { failover, hasReplica, HEAL, seconds } from './parts.js';
 
 /** The unit decides whether a failover follows. The heal starts Patroni, as an administrator would. */
 export const patroniKilled: DrillKind = {
@@ -21,10 +20,5 @@ export const patroniKilled: DrillKind = {
       // The unit may leave Patroni down until its key has expired.
       forecast: { outageMs: failoverMs, canLoseWrites: !standard.promises.keepsWrites },
     };
-  },
-  weakness: (node, stack, { configuration: { patroni } }) => {
-    const unit = stack.layout?.nodes[node]?.unit;
-    if (!unit) return 0;
-    return sparesPostgres(unit) ? (1 + lackOfFencing(node, stack)) * Math.min(downtimeMs(unit), patroni.ttlMs) : 1000;
   },
 };

@@ -12,6 +12,5 @@ export const postgresqlCrashes: DrillKind = {
   course: () => ({
     steps: [{ fault: 'process', target: 'leader', process: 'postmaster', signal: 'kill', hold: 'until-recovered' }],
     isSurvived: true,
-    loopShare: 0,
   }),
 };

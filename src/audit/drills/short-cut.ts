@@ -1,5 +1,6 @@
 import type { DrillKind } from './define-drill.js';
-import { brief, placeWithDcsLeader } from './parts.js';
+import { brief } from './parts.js';
+import { placeWithDcsLeader } from '../../rules/question/worst-placement.js';
 
 const CUT_MS = 3000;
 
@@ -13,7 +14,7 @@ export const shortCut: DrillKind = {
   neededBy: [],
   demands: ['leader-stays'],
   course: (standard) => ({
-    ...brief(standard, { fault: 'partition', target: 'leader', hold: `${CUT_MS / 1000}s` }),
+    ...brief({ fault: 'partition', target: 'leader', hold: `${CUT_MS / 1000}s` }),
     // A drill takes the virtual IP from a host that it cuts off, which a real cut this short may not do.
     placement: placeWithDcsLeader('leader', 'other-host', standard),
     // TCP doubles its wait after each lost packet, so a client notices the end of a cut late.

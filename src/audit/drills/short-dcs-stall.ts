@@ -11,5 +11,5 @@ export const shortDcsStall: DrillKind = {
   neededBy: [],
   demands: ['leader-stays'],
   course: (standard) =>
-    standard.configuration.dcsMembers ? brief(standard, { fault: 'pause', target: 'all-dcs', hold: '5s' }) : undefined,
+    standard.configuration.dcsMembers ? brief({ fault: 'pause', target: 'all-dcs', hold: '5s' }) : undefined,
 };

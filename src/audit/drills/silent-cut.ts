@@ -1,7 +1,9 @@
 import { HANG_MS } from '../../verdict/judge/drill/hang.js';
 import type { DrillKind } from './define-drill.js';
 import { LOAD } from '../../deployment/input/bounds.js';
-import { beyondObjectiveMs, FAILOVER, failover, hasReplica, HEAL, seconds, placeWithDcsLeader } from './parts.js';
+import { FAILOVER, failover, hasReplica, HEAL, seconds } from './parts.js';
+import { beyondObjectiveMs } from '../../rules/question/durations.js';
+import { placeWithDcsLeader } from '../../rules/question/worst-placement.js';
 
 export const silentCut: DrillKind = {
   ...FAILOVER,

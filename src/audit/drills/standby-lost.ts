@@ -1,5 +1,7 @@
 import type { DrillKind } from './define-drill.js';
-import { hasReplica, killedWhileDown, placeWithDcsLeader } from './parts.js';
+import { hasReplica, killedWhileDown } from './parts.js';
+import { placeWithDcsLeader } from '../../rules/question/worst-placement.js';
+import { survives } from '../../rules/weigh/failure.js';
 
 export const standbyLost: DrillKind = {
   name: 'standby-lost',
@@ -16,9 +18,8 @@ export const standbyLost: DrillKind = {
     return {
       steps: killedWhileDown('commit-standby', standard),
       placement: placeWithDcsLeader('commit-standby', 'other-host', standard),
-      isSurvived: promises.writesWithoutNode,
+      isSurvived: survives('standby-gone', standard),
       // Commits wait until Patroni has named another standby.
-      ...(promises.keepsWrites && { loopShare: 0 }),
       forecast: { outageMs: promises.keepsWrites ? (configuration.standbyLostMs ?? Infinity) : 0 },
     };
   },

@@ -1,5 +1,6 @@
 import type { DrillKind } from './define-drill.js';
 import { hasReplica } from './parts.js';
+import { survives } from '../../rules/weigh/failure.js';
 
 const SWITCHOVER = { fault: 'operation', operation: 'switchover', target: 'leader', hold: 'until-failover' } as const;
 
@@ -13,5 +14,5 @@ export const switchover: DrillKind = {
   neededBy: ['rto'],
   demands: ['takeover', 'loses-nothing'],
   course: (standard) =>
-    hasReplica(standard) ? { steps: [SWITCHOVER], isSurvived: !standard.promises.leaderWithoutSuccessor } : undefined,
+    hasReplica(standard) ? { steps: [SWITCHOVER], isSurvived: survives('handover', standard) } : undefined,
 };

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { modelOf } from '../../cluster/components/router-models.js';
-import { changing, type Edit } from '../../cluster/source/edit.js';
+import { changing } from '../../cluster/source/edit.js';
 import { listTexts, type Fix } from '../../deployment/fix.js';
 import { formatList } from '../../verdict/judge/checks/check.js';
 import { grouped } from '../../verdict/judge/events/grouped.js';
@@ -8,10 +8,9 @@ import { bySeverity, type Warning } from '../../rules/rule.js';
 import { byGravity, diagnose, unexplained, type Diagnosis } from './diagnose.js';
 import { drillNamed } from '../drills/registry.js';
 import { occurred } from './readings.js';
-import type { Input } from '../../deployment/input/input.js';
 import { harmsOf, observationsOf, type Endings } from './outcomes.js';
 import type { CombinedFixes } from '../patch/combine-fixes.js';
-import { describeEdit, nameSetting, placeOf } from '../../deployment/input/places.js';
+import { describeChanges, nameSetting, placeOf } from '../../deployment/input/places.js';
 import type { Plan } from '../plan/plan.js';
 import { sentence } from '../report/words.js';
 import type { AuditResult, DrillOutcome, Finding, Observation, Remark, TriedFix } from '../result.js';
@@ -161,16 +160,6 @@ export function remarkOf(warning: Warning, plan: Plan): Remark {
     fix: fix && untried(fix),
     whyNoFix,
   };
-}
-
-/** One change for each setting, with all nodes that get it: "X on db1 and db2". */
-export function describeChanges(input: Input, edits: readonly Edit[]): string[] {
-  const nodeOf = (edit: Edit): string | undefined => ('node' in edit ? edit.node : undefined);
-  const alike = grouped(edits, (edit) => describeEdit(input, edit, nodeOf(edit) === undefined ? undefined : []));
-  return [...alike.values()].flatMap((same) => {
-    const nodes = same.flatMap((edit) => nodeOf(edit) ?? []);
-    return same[0] ? describeEdit(input, same[0], nodes.length > 0 ? nodes : undefined) : [];
-  });
 }
 
 /** A moment of misrouting misses no objective, but applications see errors. */

@@ -13,7 +13,8 @@ import { cancelledIn, observationsOf } from './outcomes.js';
 import type { Plan } from '../plan/plan.js';
 import type { DrillOutcome, Measure, ObjectiveOutcome } from '../result.js';
 import { isUnsettled } from './stakes.js';
-import { AFFECTED, findUntested, isOpenWithoutDrills } from '../../rules/weigh/untested.js';
+import { findUntested, isOpenWithoutDrills, leavesOpen } from '../../rules/weigh/untested.js';
+import type { Situation, Warning } from '../../rules/rule.js';
 
 /** Without a limit, the RTO is listed only where an outage without an end misses it, or may have. */
 function isListed({ name, limit, state, worst, doubtedBy, alternatives }: ObjectiveOutcome): boolean {
@@ -55,7 +56,7 @@ function decide(plan: Plan, drills: readonly DrillOutcome[], isStatic = false): 
     const limitMs = limits[name];
     const seen = counting.filter(({ kind, value, isHarm }) => HARMS_OF[name].includes(kind) && (value > 0 || isHarm));
     const [worst = null] = seen.toSorted(seen.some(({ misses }) => misses) ? byMiss : byLength);
-    const ruling = plan.warnings.filter(({ rulesOut }) => rulesOut === name);
+    const ruling = plan.warnings.filter((warning) => isRuling(warning, name, plan, drills));
     const failing = isStatic && limitMs !== undefined ? listFailingWarnings(name, plan) : [];
     const ruledOutBy = [...new Set([...ruling.flatMap(({ about, restsOn }) => (restsOn ? [] : about)), ...failing])];
     const limit = limitMs === undefined ? null : limitMs === 0 ? '0' : formatBound(limitMs);
@@ -77,21 +78,44 @@ function decide(plan: Plan, drills: readonly DrillOutcome[], isStatic = false): 
       seen.filter(isUnsettled).map(({ drill, text }) => `In ${drill}, ${text}.`)[0] ??
       missingDrills(name, plan, drills) ??
       (name === 'rto' ? unshownOutage(plan, drills) : undefined) ??
-      beyondDrills(name, plan);
+      beyondDrills(name, plan, findOutageMs(drills));
     if (reason !== undefined) return { name, limit, worst, state: 'unknown', reason };
     return { name, limit, worst, state: 'met', ...(name === 'rpo' && unprotectedCommits(plan, drills)) };
   });
 }
 
-/** Returns what keeps an objective undecided: unread configuration, warnings' assumptions, then other parts. */
-function listDoubts(name: ObjectiveName, { warnings, standard }: Plan, drills: readonly DrillOutcome[]): Untested[] {
-  const hasRun = drills.some(({ run }) => run !== null);
-  const parts = (standard.untested ?? []).filter(
-    ({ part, agreed = [] }) => AFFECTED[part].includes(name) && (hasRun || !agreed.includes(name)),
+/** Whether a warning rules the objective out. An estimate of our model yields to drills that measured its worst case. */
+function isRuling(warning: Warning, name: ObjectiveName, plan: Plan, outcomes: readonly DrillOutcome[]): boolean {
+  const { rulesOut, rulesOutIn = [], isEstimate } = warning;
+  if (rulesOut !== name) return false;
+  const isMeasured = (situation: Situation): boolean =>
+    plan.drills.some(
+      ({ name: drill, situations }) => situations.includes(situation) && findOutageMs(outcomes, drill) > 0,
+    );
+  // Only a dead host has the leader of the DCS with it.
+  return !isEstimate || ![...rulesOutIn, 'host-lost' as const].every(isMeasured);
+}
+
+/** Returns the longest outage that the drills, or one of them, have measured beyond doubt. */
+function findOutageMs(outcomes: readonly DrillOutcome[], drill?: string): number {
+  const measured = observationsOf(outcomes).filter(
+    (one) => one.kind === 'outage' && one.doubt === undefined && !one.isForced && (drill ?? one.drill) === one.drill,
   );
+  return Math.max(0, ...measured.map(({ value, worstMs = value }) => worstMs));
+}
+
+/** Returns what keeps an objective undecided: unread configuration, warnings' assumptions, then other parts. */
+function listDoubts(name: ObjectiveName, plan: Plan, drills: readonly DrillOutcome[]): Untested[] {
+  const { warnings, standard } = plan;
+  const hasRun = drills.some(({ run }) => run !== null);
+  const parts = (standard.untested ?? []).filter((part) => leavesOpen(part, name, hasRun));
   const ofWarnings = warnings.flatMap((warning): Untested[] => {
-    const { about, rulesOut, restsOn, accepted } = warning;
-    if (!restsOn || !(hasRun ? rulesOut === name : wouldFail(warning, name, standard, twinDrills(standard)))) return [];
+    const { about, restsOn, accepted } = warning;
+    if (
+      !restsOn ||
+      !(hasRun ? isRuling(warning, name, plan, drills) : wouldFail(warning, name, standard, twinDrills(standard)))
+    )
+      return [];
     // Some warnings ask only whether applications use what they are about.
     if (accepted !== undefined && restsOn.option === `--accept ${about}=REASON`) return [];
     const { option, command, breaksCluster } = restsOn;
@@ -201,6 +225,7 @@ export function undecidedBy(plan: Plan): { name: ObjectiveName; reason: string }
 function beyondDrills(
   name: ObjectiveName,
   { standard: { configuration, promises, objectives }, unmeasured = [], pollers = [], dnsName }: Plan,
+  measuredMs = 0,
 ): string | undefined {
   if (name === 'rto' && pollers.length > 0)
     return `The load bypasses the proxy at ${pollers.join(', ')}, which applications may use. Name their endpoint with --via.`;
@@ -210,7 +235,7 @@ function beyondDrills(
     return `The load does not ask Consul's DNS for ${dnsName}, as applications may. Name their endpoint with --via.`;
   if (name === 'rto' && !configuration.dcsMembers)
     return 'No drill can stop the DCS, since not all its members are in the project or on the named hosts, or let us in.';
-  if (name === 'rto') return assumedBeyondRto(configuration, objectives.rtoMs);
+  if (name === 'rto') return assumedBeyondRto(configuration, objectives.rtoMs, measuredMs);
   if (name === 'rpo' && objectives.rpoMs !== undefined && !promises.keepsWrites)
     return 'Asynchronous replication limits a loss in bytes of WAL. How many seconds that is depends on your load.';
   return undefined;

@@ -66,7 +66,7 @@ export function misroutes(
 /** Outages that add less than this to a harmless one are listed as further ones. */
 const HICCUPS_MS = 1000;
 
-export function outage({ timings: { writeOutages }, rejoin, drill }: RunResult, isHarm: boolean): Reading {
+export function outage({ timings: { writeOutages, worstCase }, rejoin, drill }: RunResult, isHarm: boolean): Reading {
   if (!writeOutages) return occurred('outage', false, 'unknown', 'it is unknown for how long writes were down');
   const { count, longestMs, totalMs } = writeOutages;
   const { downtime, lastsUntilHeal = false, unended } = drill ?? {};
@@ -82,8 +82,12 @@ export function outage({ timings: { writeOutages }, rejoin, drill }: RunResult, 
     const short = `at least ${reading.short}`;
     return { ...reading, short, text: `writes were down for ${short}, until the run was aborted` };
   }
-  if (unended !== 'for-good')
-    return outages > 1 ? { ...reading, text: `${reading.text}, in ${outages} outages` } : reading;
+  if (unended !== 'for-good') {
+    const text = outages > 1 ? `${reading.text}, in ${outages} outages` : reading.text;
+    if (!worstCase || lastsUntilHeal) return { ...reading, text };
+    const atWorst = `${formatDuration(worstCase.outageMs)} with the worst timing of ${worstCase.of}`;
+    return { ...reading, text: `${text} (${atWorst})`, worstMs: worstCase.outageMs };
+  }
   if (!rejoin.lacksStandby) return { ...reading, short: 'indefinitely', text: 'writes never came back' };
   const text = `writes never came back: ${NO_STANDBY}`;
   return { ...reading, short: 'indefinitely, without a standby', text, follows: 'stuck' };

@@ -8,7 +8,7 @@ import type { Drill } from '../drills/define-drill.js';
 import type { ObjectiveName, Standard, Untested } from '../../rules/weigh/standard.js';
 import { describeAssumption } from '../../rules/weigh/assumptions.js';
 import { findCause } from './diagnose.js';
-import { AFFECTED } from '../../rules/weigh/untested.js';
+import { mayCause } from '../../rules/weigh/may-cause.js';
 import { isBugOfTwin } from '../plan/known-bugs.js';
 import type { Measure } from '../result.js';
 import type { Warning } from '../../rules/rule.js';
@@ -56,7 +56,10 @@ export function findDoubt(harm: Harm, cause: Warning | undefined, run: PlannedRu
     cause !== undefined &&
     !cause.restsOn &&
     (cause.rulesOut === harm.misses || (isExpected && part === 'cluster'));
-  return run.untested?.find((part) => !isWeighed(part) && mayCause(part, harm, run))?.reason ?? cause?.restsOn;
+  const circumstances = { ...run, failure: run.drill, missesWithAnyWay: missesWithAnyWay(run) };
+  return (
+    run.untested?.find((part) => !isWeighed(part) && mayCause(part, harm, circumstances))?.reason ?? cause?.restsOn
+  );
 }
 
 /** Without a limit, the RTO asks only that writes have a way to the leader, that a failover comes, and that they return. */
@@ -73,27 +76,6 @@ function objectiveOf(
     findCheck(result.checks, check)?.verdict === 'fail' && !result.drill?.excused?.includes(check);
   const isEndless = unended === 'for-good' || hasFailed('routes') || hasFailed('takeover');
   return kind === 'outage' && (isEndless || (lastsUntilHeal && drill.isBasic)) ? name : undefined;
-}
-
-/** Whether the harm may come from what the twin has in the place of that part. */
-function mayCause(untested: Untested, { kind, sign, follows, check, misses }: Harm, run: PlannedRun): boolean {
-  const [{ drill }, { part }] = [run, untested];
-  // Without failsafe mode, a leader demotes itself whichever DCS it has lost.
-  const isDemoted = drill.situations.includes('dcs-gone') && !run.configuration.patroni.failsafeMode;
-  if (part === 'dcs' && kind === 'outage' && isDemoted) return false;
-  if (untested.kind === 'unread' && part !== 'way' && misses && AFFECTED[part].includes(misses)) return true;
-  if (part === 'cluster') return kind === 'no-cluster';
-  if (part === 'settings') return kind === 'loss';
-  // A script that runs before a promotion may fence the old primary.
-  if (part === 'promotion') return kind === 'no-lead' || (follows ?? kind) === 'split-brain';
-  if (part === 'rejoin') return (follows ?? kind) === 'stuck' || check === 'convergence';
-  if (part === 'reads') return kind === 'stale-reads' || (check ?? kind) === 'read-outage';
-  if (kind === 'failed-check') return part === 'way' && check === 'read-outage';
-  if (part === 'dcs') return kind !== 'no-cluster' && drill.situations.some((one) => one.startsWith('dcs-'));
-  if (kind === 'loss') return follows === 'split-brain';
-  if (kind === 'read-outage') return true;
-  if (kind === 'no-cluster') return sign === 'no-way-in';
-  return HARMS_OF.rto.includes(kind) && !(kind === 'outage' && (follows === 'stuck' || missesWithAnyWay(run)));
 }
 
 /** Whether the cluster itself had no leader to write to for too long. */

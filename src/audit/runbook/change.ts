@@ -91,7 +91,6 @@ export function changedTrial(change: Change, drill: Drill): Trial {
       ...drill,
       isSurvived: now?.isSurvived ?? true,
       ...(now?.forecast && { forecast: now.forecast }),
-      ...(now?.loopShare !== undefined && { loopShare: now.loopShare }),
     },
     standard,
     stack,
@@ -106,13 +105,12 @@ export async function prepareChanged(
   additions: Additions,
 ): Promise<Runnable> {
   const before = (await prepareDrill(drill, plan.input.stack, plan.standard, additions)).scenario.stack;
-  const { scenario, loopShare } = await prepareDrill(drill, stack, standard, additions);
+  const { scenario } = await prepareDrill(drill, stack, standard, additions);
   // The fault has to hit the node at which it did harm.
   const after = { ...scenario.stack, firstLeader: before.firstLeader };
   const variant = chooseVariant(plan.input, editFiles(plan.input, edits).files);
   return {
     scenario: { ...scenario, stack: after, change: { before, after, operations, variant } },
-    loopShare,
     ...(await resolveStack(after)),
   };
 }

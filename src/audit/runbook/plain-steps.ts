@@ -2,7 +2,7 @@ import { changing, type Edit } from '../../cluster/source/edit.js';
 import { patronictlArguments, type Operation } from '../../scenario/steps/operations.js';
 import { grouped } from '../../verdict/judge/events/grouped.js';
 import { formatList } from '../../deployment/describe.js';
-import { describeChanges } from '../findings/findings.js';
+import { describeChanges } from '../../deployment/input/places.js';
 import { enactmentOf, type Enactment } from '../patch/enactment.js';
 import type { Plan } from '../plan/plan.js';
 import { controlOf, type Machine } from '../../run/rehearsal/script/machines.js';

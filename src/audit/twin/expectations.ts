@@ -5,7 +5,7 @@ import type { Standard } from '../../rules/weigh/standard.js';
 import { LOAD } from '../../deployment/input/bounds.js';
 import type { Stack } from '../../deployment/input/input.js';
 import { isBugOfTwin } from '../plan/known-bugs.js';
-import { limitLoss, limitOutage } from '../../verdict/judge/objectives.js';
+import { limitLoss, limitOutage } from '../../verdict/judge/limits/objectives.js';
 
 type Expectations = ScenarioInput['expect'];
 
@@ -37,6 +37,7 @@ export function expectationsOf(drill: Drill, standard: Standard, { project }: St
     // `any` gives a node up after a minute, and a recovery with data can take longer.
     ...(returns && { rejoin: withData && promises.rejoins !== false && isSurvived ? { within: '10min' } : 'any' }),
     drill: {
+      ...(rtoMs !== undefined && !forces.includes('outage') && { isRto: true }),
       ...(demands(drill, 'takeover') && { takeover: true }),
       ...(demands(drill, 'writes-return') && { writesReturn: forces.includes('outage') ? 'any' : true }),
       ...(returns && { oldLeaderReturns: true }),

@@ -66,7 +66,17 @@ export async function upCommand(options: UpCommandOptions): Promise<CommandResul
   const pinned = patroniSource === undefined ? {} : { patroniSource: await pinPatroniSource(patroniSource) };
   const { json: _json, ...asked } = options;
   const choices = await resolveChoices(asked, { log: notify });
-  const { stack: _name, userStack, settings: set, userOptions, data, extension, locale, ...chosen } = choices;
+  const {
+    stack: _name,
+    userStack,
+    settings: set,
+    userOptions,
+    consultRules: _consultRules,
+    data,
+    extension,
+    locale,
+    ...chosen
+  } = choices;
   const own = userStack ?? (await stackFrom({}, ''));
   if (chosen.replication) own.settings = withoutReplication(own.settings);
   const given = Object.fromEntries(Object.entries({ ...chosen, ...pinned }).filter(([, value]) => value !== undefined));

@@ -52,6 +52,11 @@ export interface RouterModel {
   routing: (config: EffectiveConfig) => Bound;
   /** How soon after the leader key was taken it may send writes there. */
   leastRoutingMs: (config: EffectiveConfig) => number;
+  /**
+   * Of a router that polls its servers: the pause between two checks of one that is down, and the time from its first
+   * good answer until it gets writes.
+   */
+  polling?: (config: EffectiveConfig) => { title: string; intervalMs: number; confirmMs: number } | undefined;
   /** How long it sends writes to a leader whose REST API is silent or refuses connections. */
   untilGivenUp: (config: EffectiveConfig, rest: 'silent' | 'refused') => DurationRange;
   /**

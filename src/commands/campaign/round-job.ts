@@ -41,8 +41,10 @@ export function roundJob(
   const values = Object.entries(chosen).map(([setting, value]) => shellQuoted(`${settingLabel(setting)}=${value}`));
   const matrix = name === '' ? '' : ` --matrix ${values.join(' ')}`;
   const alternates = campaign.schedule === 'balanced' && cells.length > 1;
+  // A limit has to hold at the worst moment too, which the spread of the other rounds may miss.
+  const isAimed = scenario.isWorstCase === true && round === 1 && campaign.runs > 1;
   return {
-    plan,
+    plan: isAimed ? { ...plan, loopShare: 0 } : plan,
     cell: { index, name },
     scenario,
     topology,
@@ -50,10 +52,10 @@ export function roundJob(
     // A group of its own keeps the round's place in the order, and gives it a stack that starts with its settings.
     ...(alternates && { stackGroup: `${name} round ${round}` }),
     seed: plan.seed,
-    loopShare: plan.loopShare,
+    loopShare: isAimed ? undefined : plan.loopShare,
     isRepeatedByCaller: true,
     findSettledLoad: () => findSettledLoad(campaign),
-    reproduce: `patroni-chaos campaign ${argument}${formatSharedChoices(campaign)} --runs 1 --seed ${plan.seed}${matrix}`,
+    reproduce: `patroni-chaos campaign ${argument}${formatSharedChoices(campaign)} --runs ${isAimed ? 2 : 1} --seed ${plan.seed}${matrix}`,
     out: store.path,
     createDirectory: (isRepeat) => store.roundDirectory(index + 1, name, round, isRepeat ? 'inconclusive' : undefined),
   };

@@ -109,7 +109,7 @@ describe('--set', () => {
 
   it('fits a built-in scenario to the setting', async () => {
     const { scenario } = await prepare({ set: ['failsafe_mode=Yes'] }, 'etcd-quorum-loss');
-    expect(scenario.expect.leader).toBe('stays');
+    expect(scenario.departures?.map(({ kind }) => kind)).toEqual(['leader', 'pause']);
   });
 });
 

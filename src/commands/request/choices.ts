@@ -2,13 +2,14 @@ import { existsSync, statSync } from 'node:fs';
 import { settingLabel, type SettingOverrides } from '../../cluster/components/settings.js';
 import { UsageError } from '../../core/errors.js';
 import type { Scenario } from '../../scenario/file/schema.js';
-import { loadStackFile } from '../../scenario/file/stack-file.js';
+import { readStackInput } from '../../scenario/file/stack-file.js';
 import type { Choices } from '../../scenario/file/to-run.js';
 import type { UserOptions } from '../../scenario/file/user-options.js';
 import { applyConfiguration, isWhole, parseSet } from './matrix-option.js';
 import type { StackOptions } from './parts.js';
 import type { Provide } from '../../deployment/input/substitutes.js';
 import { loadTopology } from '../../cluster/topology/topology.js';
+import type { Input } from '../../deployment/input/input.js';
 
 interface ResolveOptions {
   log?: ((line: string) => void) | undefined;
@@ -49,6 +50,8 @@ export async function resolveChoices(
   };
   return {
     ...choices,
+    consultRules:
+      own || !choices.consultRules ? (scenario) => consultRules(scenario, own, userOptions) : choices.consultRules,
     ...(own && { stack: own.stack.file, userStack: own.stack }),
     ...(settings.length > 0 && {
       settings: Object.fromEntries(settings.map(({ name, values }) => [name, values[0]])) as SettingOverrides,
@@ -57,12 +60,22 @@ export async function resolveChoices(
   };
 }
 
+/** The rules say nothing about our own test cluster, so they are loaded only for the user's. */
+async function consultRules(scenario: Scenario, own: Input | undefined, userOptions: UserOptions): Promise<void> {
+  const { stack, filesSay } = scenario;
+  // The file of an earlier run has their word already, with the lines of files that are not read again.
+  const isAskedAnew = filesSay !== undefined && Object.keys(userOptions).length > 0;
+  if (!own && !stack.project && !isAskedAnew) return;
+  const { applyRules } = await import('../../rules/question/apply-rules.js');
+  await applyRules(scenario, own);
+}
+
 /** A single file is first tried as a stack file, which takes none of the readers of a cluster's files. */
 async function readStack(
   paths: readonly string[],
   chosen: Choices,
   { log = () => undefined }: ResolveOptions,
-): Promise<{ stack: Scenario['stack']; isImported: boolean }> {
+): Promise<Input & { isImported: boolean }> {
   const missing = paths.find((one) => !existsSync(one));
   if (missing !== undefined)
     throw new UsageError(`expected your configuration as a file or a folder, got ${missing}, which is not there`, {
@@ -72,7 +85,7 @@ async function readStack(
   let asStackFile: UsageError | undefined;
   if (paths.length === 1 && !statSync(path).isDirectory()) {
     try {
-      return { stack: await loadStackFile(path), isImported: false };
+      return { ...(await readStackInput(path)), isImported: false };
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
       asStackFile = error;
@@ -81,7 +94,7 @@ async function readStack(
   const { readConfig } = await import('../../deployment/input/read-config.js');
   const { provideReleases } = await import('../../deployment/input/provide-releases.js');
   const provide: Provide = (packages) => provideReleases(packages, log);
-  return { stack: await readConfig(paths, { chosen, provide, log }, asStackFile), isImported: true };
+  return { ...(await readConfig(paths, { chosen, provide, log }, asStackFile)), isImported: true };
 }
 
 function refuseBoth(one: string, other: string): never {

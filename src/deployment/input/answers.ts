@@ -13,7 +13,7 @@ import { readYaml } from '../../core/yaml/read.js';
 
 /** The facts in the file of answers. Each is an option, written as `--nodes: 3` or `--running etcd: 3.5.16`. */
 
-const ANSWERS_FILE = 'audit-answers.yaml';
+export const ANSWERS_FILE = 'audit-answers.yaml';
 
 type Facts = Omit<SourceOptions, 'paths' | 'url'>;
 type Options = SourceOptions &
@@ -74,6 +74,11 @@ function mergeFacts<Later extends Facts>(earlier: Facts, later: Later): Later {
     ...(earlier.running && { running: { ...earlier.running, ...later.running } }),
     ...(earlier.extraVars && { extraVars: { ...earlier.extraVars, ...later.extraVars } }),
   };
+}
+
+/** Whether the file of answers takes that option. */
+export function isAnswerable(flag: string): boolean {
+  return flag in FACTS;
 }
 
 /** Whether a key in the file of answers states a fact. No warning or part has such a name. */

@@ -42,6 +42,7 @@ export type StackOptions = Omit<
   | 'topology'
   | 'settings'
   | 'userOptions'
+  | 'consultRules'
 > & {
   /** The cluster's files and folders, or a stack file. `stack` is its other name, for one path. */
   config?: readonly string[] | undefined;

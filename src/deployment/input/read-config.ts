@@ -5,12 +5,12 @@ import { shellQuoted } from '../../core/shell.js';
 import { readUserText } from '../../core/user-text.js';
 import type { Chosen } from '../../scenario/file/load.js';
 import { hasKeysOf } from '../../scenario/file/other-file.js';
-import { loadStackFile } from '../../scenario/file/stack-file.js';
+import { readStackInput } from '../../scenario/file/stack-file.js';
 import { findSources } from '../sources/folder/find-sources.js';
 import { applySubstitutes, importStack, type ImportedStack, type Sources } from '../sources/import-stack.js';
 import { parseImported } from '../sources/parse-imported.js';
 import { addAnswers } from './answers.js';
-import type { Stack } from './input.js';
+import type { Input, Stack } from './input.js';
 import { findSubstitutes, type Provide } from './substitutes.js';
 
 interface ReadOptions {
@@ -40,19 +40,17 @@ export async function readConfig(
   paths: readonly string[],
   options: ReadOptions,
   asStackFile?: UsageError,
-): Promise<Stack> {
+): Promise<Input> {
   const given = await addAnswers({ paths }, options.log);
   const { sources } = await findSources(given).catch(async (error: unknown) => {
     throw asStackFile && (await looksLikeOurs(paths[0] ?? '')) ? asStackFile : pointToImport(error, paths);
   });
-  if (sources.stack !== undefined) return loadStackFile(sources.stack);
-  const { stack } = await importCluster({ ...given, ...sources }, options).catch((error: unknown) => {
+  if (sources.stack !== undefined) return readStackInput(sources.stack);
+  const { imported, stack } = await importCluster({ ...given, ...sources }, options).catch((error: unknown) => {
     throw pointToImport(error, paths);
   });
-  return {
-    ...stack,
-    file: paths.map((path) => (/^[./]+$/.test(path) ? `${basename(resolve(path))}/` : path)).join(', '),
-  };
+  const file = paths.map((path) => (/^[./]+$/.test(path) ? `${basename(resolve(path))}/` : path)).join(', ');
+  return { stack: { ...stack, file }, imported, running: imported.running, answersFile: given.answersFile };
 }
 
 async function looksLikeOurs(path: string): Promise<boolean> {

@@ -22,7 +22,7 @@ const ORDER = Object.entries({
   run: [],
   // The empty name stands for all that lies in no other part.
   deployment: ['', 'sources', 'input'],
-  rules: ['', 'weigh'],
+  rules: ['', 'weigh', 'question'],
   commands: ['request', 'campaign', 'bisect', 'library', 'hatest', 'explore'],
   'index.ts': [],
   'vitest.ts': [],

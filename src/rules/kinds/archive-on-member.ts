@@ -42,6 +42,7 @@ export const archiveOnMember = walkRule<LostArchive>('archive-on-member', {
       text: `the WAL archive lies on ${formatNodes(breaks.map(({ host }) => host))}, and fails with that member: ${[...new Set(harms)].join('; ')}${stopsSuccessor ? ', and such a replica cannot take over' : ''}`,
       cause: inLayout(worst.node, `archive.${worst.use}`),
       rulesOut: stopsSuccessor && 'rto',
+      rulesOutIn: ['leader-gone'],
       fix: {
         edits: [byHand(`move the archive to a host or an object store outside the cluster${guard}`)],
         preconditions: [

@@ -9,7 +9,7 @@ import { caveat, requirement, type Fix } from '../../deployment/fix.js';
 import type { EtcdMember } from '../../cluster/topology/programs/etcd/member.js';
 import { formatBound } from '../../core/units.js';
 import { ENOUGH_RETRY_TIMEOUT_S, type Configuration } from '../../verdict/hazards/promises.js';
-import { rule, type Found, type Subject } from '../rule.js';
+import { rule, type Found, type Situation, type Subject } from '../rule.js';
 import { LEAST_LOOP_S, RETRIES_IN_TTL, setTimers, timersOf, withMargin } from '../timers.js';
 import { FAILSAFE_PRECONDITION } from './no-failsafe.js';
 import { missesLeaders } from './way.js';
@@ -94,25 +94,35 @@ function electionTimeoutOf(files: Subject['files']): Found['cause'] {
   return slowest?.isWhole ? slowest.placeOf('election-timeout') : undefined;
 }
 
-/** The longest outage that the settings surely allow, with nothing that is assumed or only taken for a slow machine. */
+/** The longest outage that the settings surely allow for a dead leader, with nothing that is assumed or only taken for a slow machine. */
 function certainMs(configuration: Configuration): number {
-  const {
-    patroni,
-    leaseMs = patroni.ttlMs,
-    dcsLeaderMs = 0,
-    leaderDropMs = 0,
-    standbyLostMs = 0,
-    assumed,
-  } = configuration;
+  const { patroni, leaseMs = patroni.ttlMs, dcsLeaderMs = 0, assumed } = configuration;
   const expiresMs = leaseMs + LEAST_OF_DCS * Math.max(0, dcsLeaderMs - (assumed?.ms ?? 0));
-  return Math.max(
-    // The leader dies just after it has renewed its key, and its successor just misses a check.
-    expiresMs + ELECTION_S * 1000 + risingMs(configuration) + (configuration.address?.followMs ?? 0),
-    configuration.address?.leaveMs ?? 0,
-    configuration.proxy ? leaderDropMs : 0,
-    // The standby's key expires just after a cycle of the leader.
-    Math.min(standbyLostMs - (assumed?.ms ?? 0), leaseMs + patroni.loopWaitMs),
-  );
+  // The leader dies just after it has renewed its key, and its successor just misses a check.
+  const takenOverMs = expiresMs + ELECTION_S * 1000 + risingMs(configuration) + (configuration.address?.followMs ?? 0);
+  return Math.max(takenOverMs, findLeavingMs(configuration));
+}
+
+/** The longest that the route takes to give up a silent leader. */
+function findLeavingMs({ address, proxy, leaderDropMs = 0 }: Configuration): number {
+  return Math.max(address?.leaveMs ?? 0, proxy ? leaderDropMs : 0);
+}
+
+/** Says in which failures the timers rule the RTO out, and whether a run can tell better. */
+function weighTimers(
+  configuration: Configuration,
+  rtoMs: number,
+): Pick<Found, 'rulesOut' | 'rulesOutIn' | 'isEstimate'> {
+  const { patroni, leaseMs = patroni.ttlMs, standbyLostMs = 0, assumed, address } = configuration;
+  // The standby's key expires just after a cycle of the leader.
+  const ofStandbyMs = Math.min(standbyLostMs - (assumed?.ms ?? 0), leaseMs + patroni.loopWaitMs);
+  const rulesOutIn: Situation[] = [];
+  if (certainMs(configuration) > rtoMs) rulesOutIn.push('leader-gone');
+  if (ofStandbyMs > rtoMs) rulesOutIn.push('standby-silent');
+  if (rulesOutIn.length === 0) return {};
+  // No fault can be aimed at the checks that drop a server or move a virtual IP.
+  const isEstimate = findLeavingMs(configuration) <= rtoMs && !address?.followMs;
+  return { rulesOut: 'rto', rulesOutIn, isEstimate };
 }
 
 function ofDrills(subject: Subject): Found | undefined {
@@ -161,7 +171,7 @@ function ofDrills(subject: Subject): Found | undefined {
         upToMs: standbyLostMs && standbyLostMs + spreadMs,
       },
     ],
-    rulesOut: certainMs(configuration) > rtoMs ? 'rto' : undefined,
+    ...weighTimers(configuration, rtoMs),
     reads: configuration.proxy && Math.max(risingMs(configuration), leaderDropMs) > rtoMs ? ['haproxy'] : undefined,
     outageMs: worstMs,
     isUnreachable,

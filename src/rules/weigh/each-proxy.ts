@@ -40,7 +40,9 @@ export async function judgeEachProxy(
       group[0],
     );
     const hosts = group.map(({ host }) => host.value);
-    for (const same of groupBy(warnings, ({ about, of, title }) => [about, of, title]))
+    // The load measures only the first proxy.
+    const own = group === groups[0] ? warnings : warnings.map((warning) => ({ ...warning, isEstimate: undefined }));
+    for (const same of groupBy(own, ({ about, of, title }) => [about, of, title]))
       found.push(...same.map((warning, index) => ({ index, warning: limitToHosts(warning, hosts) })));
   }
   return groupBy(found, ({ index, warning: { about, of, title } }) => [about, of, title, index])

@@ -9,6 +9,8 @@ export interface Failure {
   isSurvived: boolean;
   /** The harms that the steps force on purpose. */
   forces?: readonly HarmKind[];
+  /** The user asks about this failure alone. An audit also answers for those that none of its drills tries. */
+  isOnlyOne?: true;
 }
 
 /** Returns the failures that are asked about, for a cluster with that standard. */
@@ -44,8 +46,35 @@ export function wouldFail(
   failures: readonly Failure[],
 ): boolean {
   const { rulesOut, isGuess, accepted, symptoms = [] } = warning;
-  if (rulesOut === objective) return true;
+  if (rulesOut === objective && failures.some((one) => !one.isOnlyOne || isRuledOutIn(warning, one))) return true;
   if (objective !== 'rto' || standard.objectives.rtoMs === undefined || isGuess || accepted !== undefined) return false;
   const outages = symptoms.filter(({ harm }) => HARMS_OF.rto.includes(harm));
   return failures.some((failure) => outages.some((symptom) => isExpectedIn(failure, symptom)));
+}
+
+/** Whether what a warning rules out is ruled out in this failure. Asynchronous replication loses nothing in a switchover. */
+export function isRuledOutIn({ rulesOut, rulesOutIn, symptoms = [] }: Warning, failure: Failure): boolean {
+  if (rulesOut === undefined) return false;
+  if (rulesOutIn) return rulesOutIn.some((situation) => failure.situations.includes(situation));
+  const own = symptoms.filter(({ harm }) => HARMS_OF[rulesOut].includes(harm));
+  const telling = own.length > 0 ? own : symptoms;
+  return telling.length === 0 || telling.some((symptom) => showsIn(failure, symptom));
+}
+
+/** Whether the configuration promises that writes come back while a situation lasts. */
+export function survives(situation: Situation, { promises }: Standard): boolean {
+  switch (situation) {
+    case 'leader-gone':
+      return !promises.leaderWithoutSuccessor && promises.writesWithoutNode;
+    case 'handover':
+      return !promises.leaderWithoutSuccessor;
+    case 'standby-gone':
+      return promises.writesWithoutNode;
+    case 'dcs-gone':
+      return promises.writesWithoutDcs;
+    case 'dcs-member-gone':
+      return promises.writesWithoutDcs || promises.dcsSurvivesMember === true;
+    default:
+      return situation !== 'disk-hangs';
+  }
 }

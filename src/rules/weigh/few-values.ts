@@ -64,10 +64,10 @@ const UNKNOWNS: readonly Unknown[] = [
     listValues: (source) => {
       // Beside a project of one node, other hosts may run more than copies of that node.
       if (source.differences.some(({ option }) => option === NODES_OPTION)) return [];
-      return [1, 2, 3, 4].map((nodes) => ({ value: `${nodes}`, source: applyFacts(source, { nodes }) }));
+      // Nobody asks how a cluster of one node fails over.
+      return [2, 3, 4].map((nodes) => ({ value: `${nodes}`, source: applyFacts(source, { nodes }) }));
     },
-    describe: (values) =>
-      `with ${formatAnyOf(values.map((value) => (value === '4' ? 'more' : value)))} ${values.join() === '1' ? 'node' : 'nodes'}`,
+    describe: (values) => `with ${formatAnyOf(values.map((value) => (value === '4' ? 'more' : value)))} nodes`,
   },
   defineRelease('etcd', 'etcd', ['3.3.27', '3.4.37', '3.5.16', '3.6.4']),
   defineRelease('patroni', 'Patroni', ['2.1.7', '3.3.8', '4.0.7']),

@@ -1,5 +1,5 @@
 import type { Assumption, NextStep } from '../../cluster/source/origin.js';
-import { DRILL_OPTION } from '../../cluster/source/facts.js';
+import { DRILL_OPTION, NODES_OPTION } from '../../cluster/source/facts.js';
 import { requirement } from '../../deployment/fix.js';
 import { grouped } from '../../verdict/judge/events/grouped.js';
 import { placeOf } from '../../deployment/input/places.js';
@@ -119,9 +119,18 @@ function lacksDynamicConfig({ imported, stack }: Input): boolean {
   return !stack.project && patroni?.dynamic?.keys.length === 0 && (!!nodes?.files.size || !!haproxy?.instances[0]);
 }
 
+/**
+ * Whether a part keeps an objective from being met. Where the files meet it with every value of an unknown, a run still
+ * needs the true value, since it ran with only one. The number of nodes is the exception: the rules know all that it changes.
+ */
+export function leavesOpen({ part, option, agreed = [] }: Untested, objective: ObjectiveName, hasRun = true): boolean {
+  if (!AFFECTED[part].includes(objective)) return false;
+  return !agreed.includes(objective) || (hasRun && option !== NODES_OPTION);
+}
+
 /** Returns the first part that keeps an objective from being met. */
 export function findUntested(objective: ObjectiveName, untested: readonly Untested[] = []): Untested | undefined {
-  return untested.find(({ part }) => AFFECTED[part].includes(objective));
+  return untested.find((part) => leavesOpen(part, objective));
 }
 
 /** Whether `--static` leaves an objective undecided. The rules read the DCS's files whichever DCS the twin would run. */

@@ -1,8 +1,9 @@
 import { Duration } from '../../core/duration.js';
 import { sleep } from '../../core/wait.js';
 import type { Scenario } from '../../scenario/file/schema.js';
-import { beyondRtoMs } from '../../verdict/judge/objectives.js';
+import { beyondRtoMs } from '../../verdict/judge/limits/objectives.js';
 import type { StepContext } from '../steps/run-steps.js';
+import { DEMOTED_WITHIN_MS, findReactionMs } from '../../scenario/file/worst-case.js';
 
 /** A hang can miss `--rto` only if nothing of ours ends it earlier: neither the load's timeout, nor the heal. */
 
@@ -28,4 +29,20 @@ export async function outlastRto(
   const hasWritten = (writer: number): boolean => (view.lastWriteOf.get(writer) ?? 0) > failedOverMs;
   const areAllBack = (): boolean => !clients && [...Array(load.writers).keys()].every(hasWritten);
   while (clock.now() < endMs && !areAllBack()) await sleep(100, signal);
+}
+
+/**
+ * In a worst case, lets a fault last while writes are down: until Patroni has acted, and the RTO is over. An earlier heal
+ * would end the outage in the cluster's place. A real cluster is broken for no longer than its plan says, and the steps
+ * of a drill wait by themselves.
+ */
+export async function outlastOutage(
+  { isWorstCase, userOptions, stack, departures = [] }: Scenario,
+  { view, clock, signal, loop }: Pick<StepContext, 'view' | 'clock' | 'signal' | 'loop'>,
+): Promise<void> {
+  const rtoMs = userOptions?.rtoMs;
+  if (!isWorstCase || rtoMs === undefined || stack.project || departures.some(({ kind }) => kind === 'restart')) return;
+  const beganMs = clock.now();
+  const endMs = view.lastFaultAt + Math.max(beyondRtoMs(rtoMs), findReactionMs(loop) + DEMOTED_WITHIN_MS);
+  while (clock.now() < endMs && (view.lastWrite?.t ?? 0) <= beganMs) await sleep(100, signal);
 }

@@ -16,6 +16,9 @@ import type { HaLoop } from './lengthen-fault.js';
  */
 export const HA_CYCLE = /no action\. +I am (?:\(\S+\), )?the leader with the lock/i;
 
+/** The same line of a replica, which has just renewed its member key. */
+const REPLICA_CYCLE = /no action\. +I am (?:\(\S+\), )?a secondary/i;
+
 const STATUS_EVERY_MS = 200;
 
 export interface HaCycleContext {
@@ -50,15 +53,31 @@ export async function awaitLoopPhase(
   if (share === undefined) return undefined;
   if (leader === null)
     throw new EnvironmentError('there is no leader at the end of the steady time', { code: 'STACK_UNFIT' });
-  const { cluster, clock, signal } = context;
-  const endedMs = await endOfHaCycle(nodeOf(cluster, leader), context).catch((error: unknown) => {
-    // A user's Patroni may show its cycles in neither way. The phase is that of chance then.
-    if (!cluster.isUserProject || signal.aborted) throw error;
-    return clock.now();
-  });
+  const { clock, signal } = context;
+  const endedMs = (await awaitCycleEnd(leader, context)) ?? clock.now();
   const offsetMs = Math.round(share * context.loopWaitMs);
   await sleep(Math.max(0, endedMs + offsetMs - clock.now()), signal);
   return offsetMs;
+}
+
+/**
+ * Waits for the end of a node's next HA cycle, and returns its time. Returns undefined if none has ended after `mostMs`,
+ * or if a user's Patroni does not show its cycles.
+ * @throws EnvironmentError as endOfHaCycle on stacks of ours, unless `mostMs` is given.
+ */
+export async function awaitCycleEnd(
+  node: string,
+  context: HaCycleContext,
+  mostMs?: number,
+): Promise<number | undefined> {
+  const { cluster, signal } = context;
+  const until = mostMs === undefined ? signal : AbortSignal.any([signal, AbortSignal.timeout(Math.ceil(mostMs))]);
+  try {
+    return await endOfHaCycle(nodeOf(cluster, node), { ...context, signal: until }, 0, [HA_CYCLE, REPLICA_CYCLE]);
+  } catch (error) {
+    if (signal.aborted || (mostMs === undefined && !cluster.isUserProject)) throw error;
+    return undefined;
+  }
 }
 
 /**
@@ -66,7 +85,13 @@ export async function awaitLoopPhase(
  * time stamp.
  * @throws EnvironmentError `TIMEOUT` when none ends, Error when the log ends before.
  */
-async function endOfHaCycle(leader: StackNode, context: HaCycleContext, heldUpMs = 0): Promise<number> {
+async function endOfHaCycle(
+  leader: StackNode,
+  context: HaCycleContext,
+  heldUpMs = 0,
+  lines = [HA_CYCLE],
+): Promise<number> {
+  const isEnd = (text: string): boolean => lines.some((line) => line.test(text));
   const { remoteOf, clock, loopWaitMs, signal } = context;
   const remote = remoteOf(leader.ref);
   const { offset } = await remote.clock();
@@ -76,15 +101,14 @@ async function endOfHaCycle(leader: StackNode, context: HaCycleContext, heldUpMs
   const inSource = (source: LogSource): Promise<number> =>
     new Promise((resolve, reject) => {
       const onLine = ({ wallMs, text }: LogLine): void => {
-        if (HA_CYCLE.test(text)) resolve(clock.fromWall(wallMs - offset));
+        if (isEnd(text)) resolve(clock.fromWall(wallMs - offset));
       };
       const following = followLog(remote, source, { sinceWallMs: hostNow(), hostNow, signal: until, onLine });
       void following.then(() => reject(until.reason as Error));
     });
   const cycle = async (follow: NonNullable<Remote['logs']>) => {
-    const lines = await follow(hostNow(), until);
-    for await (const { wallMs, text } of lines) {
-      if (HA_CYCLE.test(text)) return clock.fromWall(wallMs - offset);
+    for await (const { wallMs, text } of await follow(hostNow(), until)) {
+      if (isEnd(text)) return clock.fromWall(wallMs - offset);
     }
     signal.throwIfAborted();
     throw new Error(`the log of ${leader.name} ended`);

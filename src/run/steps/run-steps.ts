@@ -1,11 +1,14 @@
 import { sleep } from '../../core/wait.js';
+import type { StackNode } from '../../cluster/components/cluster.js';
 import type { Injector } from '../../scenario/faults/injector.js';
 import type { Scenario, Step } from '../../scenario/file/schema.js';
 import { singleSteps, waitsForFailover, type SingleStep } from '../../scenario/file/steps.js';
+import { isLasting } from '../../scenario/file/worst-case.js';
 import type { Action, Actions } from '../../scenario/steps/actions.js';
 import type { StepRunner } from '../../scenario/steps/define-step.js';
 import type { Hold } from '../../scenario/steps/fields.js';
 import { kindOf } from '../../scenario/steps/registry.js';
+import type { Aimer } from './aim.js';
 import { awaitCondition, failedOver, type ConditionContext } from './conditions.js';
 import { lengthenFault, type HaLoop } from './lengthen-fault.js';
 import type { ClusterView } from '../observe/view.js';
@@ -19,6 +22,10 @@ export interface StepContext extends ConditionContext {
   awaitRecovered: () => Promise<boolean>;
   /** With `--rto`: waits after a failover while sessions may still hang. */
   outlastRto?: (() => Promise<void>) | undefined;
+  /** In a worst case: waits for the worst moment of a fault. */
+  aimer?: Aimer | undefined;
+  /** In a worst case with `--rto`: waits before a heal, while writes are down and may still return by themselves. */
+  outlastOutage?: (() => Promise<void>) | undefined;
   /** Of a user's cluster: reads its state if the leader is new, and returns whether further steps may run. */
   readNewLeader?: (() => Promise<boolean>) | undefined;
 }
@@ -46,16 +53,25 @@ async function runSteps(steps: Steps, context: StepContext): Promise<void> {
   let last = now(context);
   let changedMs = last.atMs;
   let wasAwaited = false;
+  let hasLastingFault = false;
+  const outlastOutage = async (): Promise<void> => {
+    if (hasLastingFault && context.injector.hasLastingFault) await context.outlastOutage?.();
+    hasLastingFault = false;
+  };
   const rest = { isSkipped: false };
   const runner: Omit<StepRunner, 'action'> = {
     inject: async (step) => {
       const before = now(context);
       [last, changedMs] = [before, before.atMs];
       if (step.repeat) return lengthenFault(step, numbers.get(step), context);
-      const heldFromMs = await context.injector.inject(step, numbers.get(step));
+      hasLastingFault ||= isLasting(step);
+      const awaitMoment = async (targets: readonly StackNode[]): Promise<void> =>
+        context.aimer?.awaitMoment(step, targets);
+      const heldFromMs = await context.injector.inject(step, numbers.get(step), awaitMoment);
       await hold(step.hold, { ...before, heldFromMs }, context);
     },
-    heal: (what) => {
+    heal: async (what) => {
+      await outlastOutage();
       changedMs = context.clock.now();
       return context.actions.heal(what);
     },
@@ -86,6 +102,7 @@ async function runSteps(steps: Steps, context: StepContext): Promise<void> {
     const { faults, hold: held } = kind.traits(step);
     wasAwaited = waitsForFailover(step) || held?.until === 'until-recovered' || (wasAwaited && !faults);
   }
+  await outlastOutage();
 }
 
 /** A write counts only if it was acknowledged after the wait began. */

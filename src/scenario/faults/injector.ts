@@ -109,11 +109,16 @@ export class Injector {
   }
 
   /**
-   * Injects on all nodes of the target at the same time. `number` is that of the step.
+   * Injects on all nodes of the target at the same time. `number` is that of the step. `awaitMoment` is called
+   * with those nodes when all is prepared, and the injection follows at once.
    * @returns when its hold has begun, if that was before now.
    * @throws the first failure, once all injections are over.
    */
-  async inject(step: InjectedStep, number?: number): Promise<number | undefined> {
+  async inject(
+    step: InjectedStep,
+    number?: number,
+    awaitMoment?: (targets: readonly StackNode[]) => Promise<void>,
+  ): Promise<number | undefined> {
     const prepared = await this.prepare(step).catch((error: unknown) => {
       if (!step.optional || !(error instanceof EnvironmentError) || error.code !== 'TARGET_NOT_FOUND') throw error;
       this.remember(step.id, []);
@@ -123,6 +128,7 @@ export class Injector {
     const hitsSeveral = ('wholeHost' in step && step.wholeHost === true) || targetsIn(step.target).length > 1;
     const hit = prepared.filter(({ alsoHits }) => hitsSeveral || alsoHits).flatMap(nodesOf);
     const leaders = await dcsLeadersAmong(hit, this.context.cluster);
+    if (prepared.length > 0) await awaitMoment?.(prepared.map(({ node }) => node));
     const begin = (injection: Injection) =>
       this.untilArmed((onArmed) => this.begin(step, injection, { stepNumber: number, dcsLeaders: leaders, onArmed }));
     const results = await Promise.allSettled(prepared.map(begin));

@@ -84,6 +84,11 @@ export function isSelector(target: string): target is Selector {
   return (SELECTORS as readonly string[]).includes(target);
 }
 
+/** Returns the part of the cluster that a target belongs to; undefined for the name of a node. */
+export function findPart(target: string): (typeof PART_OF_ROLE)[Selector] | undefined {
+  return isSelector(target) ? PART_OF_ROLE[target] : undefined;
+}
+
 const STEP = 'step ';
 
 /** How histories and resolved scenarios write the target `{ step: slow }`, the node of an earlier step: `step slow`. */

@@ -1,80 +1,53 @@
 import { readFileSync } from 'node:fs';
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { loadProfile } from '../../cluster/topology/profile.js';
 import { topologyOfProject, type ProjectDescription } from '../../cluster/topology/project.js';
-import { adaptToCluster } from './adapt.js';
+import { adaptToConfiguration } from './adapt.js';
 import { checkScenario } from './check.js';
 import { findScenario, loadScenarios } from './find.js';
 import { parseScenario } from './load.js';
+import { requirePremise } from './premise.js';
 import { scenarioSchema, type Scenario } from './schema.js';
+import { listFaults } from './steps.js';
 import { onUsersCluster, usersStack, type Shape } from './testing/users-cluster.js';
+import { loadToRun, type Choices } from './to-run.js';
 
 const FAILSAFE: Shape = { settings: { failsafeMode: true } };
-const SYNC: Shape = { settings: { synchronousMode: true } };
-const BY_MODE = { sync: 0, async: 'bounded' };
 
-function written({ steps, expect: expected, after }: Scenario): object {
-  const holds = steps.flatMap((step) => ('hold' in step ? step.hold : []));
-  return JSON.parse(JSON.stringify({ readOnly: null, ...expected, holds, after })) as object;
-}
-
-it.each<[string, Shape, object]>([
-  [
-    'etcd-quorum-loss',
-    FAILSAFE,
-    { leader: 'stays', writeOutage: '< 5s', timeline: 'same', readOnly: null, after: '30s' },
-  ],
-  ['etcd-quorum-loss', {}, { writeOutage: 'any', readOnly: 'everywhere', lostWrites: 0, holds: ['49s'], after: '1s' }],
-  ['etcd-quorum-loss', { settings: { ttl: 20, loopWait: 1, retryTimeout: 3 } }, { holds: ['30s'] }],
-  ['etcd-quorum-loss-failsafe', {}, { leader: 'any', timeline: 'any', readOnly: 'everywhere' }],
-  ['etcd-quorum-loss-failsafe', FAILSAFE, { writeOutage: '< 5s', holds: ['49s'] }],
-  ['etcd-leader-loss', {}, { leader: 'stays', writeOutage: 'none', holds: ['15s'] }],
-  ['etcd-leader-loss', { dcsMembers: 1 }, { readOnly: 'everywhere', holds: ['48s'] }],
-  ['leader-etcd-cut', FAILSAFE, { leader: 'stays', holds: ['48s'] }],
-  ['leader-etcd-cut-failsafe', {}, { leader: 'changes', writeOutage: 'predicted', lostWrites: BY_MODE }],
-  ['leader-etcd-cut-failsafe-switchover', {}, { writeOutage: 'promised', timeline: 'any' }],
-  ['leader-stop', FAILSAFE, { leader: 'changes', lostWrites: 0, rejoin: { means: 'any' }, after: '1s' }],
-  ['rewind-off', {}, { rejoin: { means: 'any' } }],
-  ['postmaster-kill', { settings: { primaryStartTimeout: 0 } }, { leader: 'changes', timeline: '+1' }],
-  ['postmaster-kill-immediate-failover', {}, { leader: 'stays', lostWrites: 0, holds: ['48s'] }],
-  ['sync-leader-kill', {}, { lostWrites: BY_MODE }],
-  ['sync-switchover', {}, { lostWrites: 0 }],
-  ['planted/async-loss', {}, { lostWrites: 0 }],
-  ['replica-kill', {}, { writeOutage: 'none' }],
-  ['replica-kill', SYNC, { writeOutage: 'promised' }],
-  ['replica-kill', { sharesHosts: true }, { writeOutage: 'promised', leader: 'stays' }],
-  ['leader-replicas-cut', SYNC, { writeOutage: 'any', leader: 'stays' }],
-  ['all-replicas-lost', { sharesHosts: true }, { writeOutage: 'any', readOutage: 'any', timeline: 'any' }],
-  ['async-lag-limit', {}, { leader: 'any', writeOutage: 'any', lostWrites: BY_MODE }],
-  ['patroni-freeze', {}, { staleWrites: 0 }],
-  ['cpu-starvation', {}, { staleWrites: 0 }],
-  ['patroni-freeze', { isCompose: true }, { staleWrites: '>= 1' }],
-  ['patroni-freeze', { ...SYNC, isCompose: true }, { staleWrites: 0 }],
-])('%s on %j expects %j', async (name, shape, expected) => {
-  expect(written(await onUsersCluster(name, shape))).toMatchObject(expected);
+const listHolds = ({ steps }: Scenario): string[] => listFaults(steps).map(({ hold }) => String(hold));
+const load = async (name: string, choices: Choices) => loadToRun(await findScenario(name), choices);
+const configure = (stack: object): Choices => ({
+  userStack: scenarioSchema.shape.stack.parse({ ...stack, file: 'patroni.yml' }),
 });
 
-it('says what was adapted and why, and drops advice for another course', async () => {
-  const { adapted, act } = await onUsersCluster('etcd-quorum-loss', FAILSAFE);
-  expect(act).toBeUndefined();
-  expect(adapted).toContainEqual({
-    why: 'failsafe_mode is on, so the leader has to go on without the DCS',
-    what: 'writeOutage is < 5s instead of > 10s; timeline is same instead of any; readOnly is unchecked instead of everywhere',
-  });
+it.each<[string, Shape, string[], string]>([
+  ['etcd-quorum-loss', FAILSAFE, ['49s'], '30s'],
+  ['etcd-quorum-loss', {}, ['49s'], '1s'],
+  ['etcd-quorum-loss', { settings: { ttl: 20, loopWait: 1, retryTimeout: 3 } }, ['30s'], '1s'],
+  ['etcd-leader-loss', {}, ['15s'], '1s'],
+  ['etcd-leader-loss', { dcsMembers: 1 }, ['48s'], '1s'],
+  ['etcd-leader-freeze', { dcsMembers: 1 }, ['2s'], '1s'],
+  ['leader-etcd-cut', FAILSAFE, ['48s'], '30s'],
+  ['leader-stop', FAILSAFE, ['until-failover'], '1s'],
+  ['postmaster-kill-immediate-failover', {}, ['48s'], '1s'],
+])('%s on %j holds for %j, and goes on for %s', async (name, shape, holds, after) => {
+  const scenario = await onUsersCluster(name, shape);
+  expect([listHolds(scenario), String(scenario.after)]).toEqual([holds, after]);
 });
 
-it("leaves the expectations of a user's file as written, unless they are those of the built-in one", async () => {
+it("leaves a user's file as written, unless it is the built-in one", async () => {
   const builtIn = parse(readFileSync(await findScenario('etcd-quorum-loss'), 'utf8')) as { expect: object };
-  const load = async (change: object): Promise<Scenario> =>
+  const read = async (change: object): Promise<Scenario> =>
     (await parseScenario(stringify({ ...builtIn, ...change }), 'my.yaml', { userStack: usersStack(FAILSAFE) }))
       .scenario;
-  for (const change of [{ name: 'mine' }, { expect: { ...builtIn.expect, lostWrites: '< 2' }, isBuiltIn: true }]) {
-    const own = await load(change);
-    expect(written(own)).toMatchObject({ writeOutage: '> 10s', readOnly: 'everywhere', holds: ['30s'] });
-    expect([own.adapted, own.isBuiltIn]).toEqual([undefined, undefined]);
+  const edited = { expect: { ...builtIn.expect, lostWrites: '< 2' }, isBuiltIn: true };
+  for (const change of [{ name: 'mine' }, edited, { ...edited, departures: [], isWorstCase: true }]) {
+    const own = await read(change);
+    expect(listHolds(own)).toEqual(['30s']);
+    expect([own.adapted, own.isBuiltIn, own.isWorstCase]).toEqual([undefined, undefined, undefined]);
   }
-  expect(written(await load({ load: { writesPerSecond: 20 } }))).toMatchObject({ writeOutage: '< 5s' });
+  expect((await read({ load: { writesPerSecond: 20 } })).isBuiltIn).toBe(true);
 });
 
 it('makes no built-in scenario unfit for the cluster, and each can be read again', { timeout: 120_000 }, async () => {
@@ -86,11 +59,68 @@ it('makes no built-in scenario unfit for the cluster, and each can be read again
     for (const stack of stacks) {
       const project = stack.project as ProjectDescription;
       const scenario = { ...copyOf(original), stack };
-      await adaptToCluster(scenario, project, original);
+      await adaptToConfiguration(scenario, original);
       const context = { topology: topologyOfProject(project), profile };
       const issues = (one: Scenario) => checkScenario(one, context).map(({ path }) => path.join());
       expect(issues({ ...original, stack }), file).toEqual(expect.arrayContaining(issues(scenario)));
-      expect(copyOf(scenario).expect, file).toEqual(scenario.expect);
+      expect(copyOf(scenario).departures, file).toEqual(scenario.departures);
+      expect(scenario.expect, file).toEqual(original.expect);
     }
   }
+});
+
+describe('the premise', () => {
+  it.each<[string, object, string]>([
+    ['sync-leader-kill', {}, 'synchronous_mode: true'],
+    ['strict-leader-kill', { replication: 'sync' }, 'synchronous_mode_strict: true'],
+    ['quorum-commit-leader-kill', { replication: 'sync' }, 'synchronous_mode: "quorum"'],
+    ['etcd-quorum-loss-failsafe', {}, 'failsafe_mode: true'],
+    ['postmaster-kill-immediate-failover', {}, 'primary_start_timeout: 0'],
+    ['consul-leader-kill', {}, 'consul'],
+    ['rewind-off', {}, 'postgresql.use_pg_rewind: false'],
+    ['pair-replica-dcs-cut', {}, '2 nodes'],
+  ])('of %s is missing in %j', async (name, stack, missing) => {
+    const scenario = await load(name, configure(stack));
+    expect(() => requirePremise(scenario)).toThrow(`a cluster with ${missing}, which your configuration does not have`);
+  });
+
+  it.each<[string, Choices]>([
+    ['sync-leader-kill', configure({ replication: 'quorum' })],
+    ['etcd-leader-loss', configure({ profile: 'production' })],
+    ['leader-network-loss-production', configure({})],
+    ['sync-leader-kill', { settings: { synchronousMode: false } }],
+    ['clients-demoted-leader', { ...configure({}), app: 'true', appUrl: 'http://127.0.0.1:8000/' }],
+  ])('of %s is no reason to skip it with %j', async (name, choices) => {
+    expect((await load(name, choices)).missingPremise).toBeUndefined();
+  });
+
+  it('of no scenario of the acceptance test is missing with default settings', async () => {
+    const all = (await loadScenarios()).filter(({ scenario }) => scenario.tags.includes('acceptance'));
+    const fitted = await Promise.all(all.map(({ file }) => loadToRun(file, configure({ profile: 'production' }))));
+    expect(fitted.filter(({ missingPremise }) => missingPremise).map(({ name }) => name)).toEqual([]);
+  });
+});
+
+describe('a dead leader', () => {
+  const sharing = configure({ layout: { sharedHosts: [['patroni1', 'dcs1']] } });
+  const limit = { userOptions: { rtoMs: 30_000 } };
+
+  it('takes its host along if a limit is given', async () => {
+    const { steps, isWorstCase } = await load('leader-kill', { ...sharing, ...limit });
+    expect([steps[0], isWorstCase]).toEqual([expect.objectContaining({ wholeHost: true }), true]);
+  });
+
+  it.each<[string, Choices]>([
+    ['without a limit', sharing],
+    ['on a real cluster', { userStack: usersStack({ sharesHosts: true }), ...limit }],
+  ])('is hit as written %s', async (_when, choices) => {
+    expect((await load('leader-kill', choices)).steps).toEqual((await load('leader-kill', {})).steps);
+  });
+
+  it("is hit as written in the user's own scenario", async () => {
+    const steps = [{ fault: 'kill', target: 'leader', hold: 'until-failover' }] as const;
+    const input = { name: 'mine', steps: [...steps], expect: { leader: 'any', writeOutage: 'any' } } as const;
+    const own = await loadToRun({ ...input, steps: [...steps] }, { ...sharing, ...limit });
+    expect([own.steps, own.isWorstCase]).toEqual([steps, undefined]);
+  });
 });

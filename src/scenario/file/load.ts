@@ -23,7 +23,7 @@ import { dataIssues, splitDataChoices, withDataChoices, withDataPaths, type Data
 import { hasService, resolveFolders, type ServiceOptions } from '../clients/service/options.js';
 import { chooseClients } from './chosen-clients.js';
 import { fileOfScenario } from './files.js';
-import { adaptToCluster } from './adapt.js';
+import { adaptToConfiguration } from './adapt.js';
 import { refuseOtherFile } from './other-file.js';
 import { isVersionPath, mergeVersions, resolveBinaries } from '../../cluster/topology/origins.js';
 import { settingLabel } from '../../cluster/components/settings.js';
@@ -35,6 +35,8 @@ export interface LoadedScenario {
   file: string;
   /** The original text. */
   source: string;
+  /** The built-in scenario that it is. It is looked for only with `isToRun`, a stack or clients. */
+  builtIn?: Scenario | undefined;
 }
 
 interface LoadOptions extends Chosen {
@@ -44,6 +46,8 @@ interface LoadOptions extends Chosen {
   checksVersions?: boolean;
   /** It belongs to a run that is over, and was checked before that. `watch` has one that would not pass. */
   hasRun?: boolean;
+  /** It is about to run with the user's settings or limits. */
+  isToRun?: boolean;
 }
 
 /** What a command chooses in the place of the scenario, by the keys of its `stack`. */
@@ -76,6 +80,7 @@ export async function parseScenario(text: string, file: string, options: LoadOpt
   const {
     checksVersions = false,
     hasRun = false,
+    isToRun = false,
     userStack,
     awaitsCluster,
     clients,
@@ -114,13 +119,15 @@ export async function parseScenario(text: string, file: string, options: LoadOpt
   if (await hasBuiltInLimit(scenario, file)) scenario.hasBuiltInLimit = true;
   const writtenStack = scenario.stack;
   if (userStack) scenario.stack = inPlaceOf(scenario.stack, userStack, source);
-  const builtIn = (userStack ?? clients ?? appUrl) === undefined ? undefined : await builtInLike(scenario);
-  if (userStack?.project) await adaptToCluster(scenario, userStack.project, builtIn);
+  const isChosen = isToRun || (userStack ?? clients ?? appUrl) !== undefined;
+  const builtIn = isChosen ? await builtInLike(scenario) : undefined;
+  if (isChosen) await forgetEarlierRun(scenario, userStack !== undefined);
   if (userStack && chosen.replication) scenario.stack.settings = withoutReplication(scenario.stack.settings);
   Object.assign(scenario.stack, Object.fromEntries(given), mergeVersions(scenario.stack, chosen));
   scenario.stack = withDataChoices(scenario.stack, dataChoices);
   await chooseClients(scenario, clients, { app, appUrl });
   if (builtIn && hasService(scenario.clients)) spareLoad(scenario);
+  if (builtIn && userStack?.project) await adaptToConfiguration(scenario, builtIn);
   scenario.stack = withImpliedAddOns(scenario);
   if (!hasRun && !scenario.stack.project)
     scenario.stack = await withDumpNeeds(
@@ -132,7 +139,7 @@ export async function parseScenario(text: string, file: string, options: LoadOpt
     ? findWrongNodes(scenario, writtenStack, source)
     : problemsOnStack(scenario, source, checksVersions, awaitsCluster));
   if (problems.length > 0) throw refusal(file, problems, INVALID);
-  return { scenario, file, source: text };
+  return { scenario, file, source: text, builtIn };
 }
 
 /**
@@ -169,11 +176,28 @@ function spareLoad({ expect }: Scenario): void {
 }
 
 /** The built-in scenario with that name, if it has the same steps and expectations: the user has not written those. */
-export async function builtInLike({ name, steps, expect }: Scenario): Promise<Scenario | undefined> {
+async function builtInLike({ name, steps, expect }: Scenario): Promise<Scenario | undefined> {
   const file = fileOfScenario(name);
   if (file === undefined) return undefined;
   const { scenario } = await loadScenarioFile(file, { hasRun: true });
   return isDeepStrictEqual([scenario.steps, scenario.expect], [steps, expect]) ? scenario : undefined;
+}
+
+/**
+ * The file of an earlier run says how its built-in scenario was fitted. That no longer holds on another stack, nor for
+ * expectations that the user has edited since.
+ */
+async function forgetEarlierRun(scenario: Scenario, hasOtherStack: boolean): Promise<void> {
+  const isFitted = scenario.departures !== undefined || scenario.isWorstCase === true;
+  const file = isFitted && !scenario.expect.drill ? fileOfScenario(scenario.name) : undefined;
+  const original = file === undefined ? undefined : await loadScenarioFile(file, { hasRun: true });
+  const isUnedited = isDeepStrictEqual(original?.scenario.expect, scenario.expect);
+  if (hasOtherStack) delete scenario.missingPremise;
+  if (isUnedited || (!isFitted && !hasOtherStack)) return;
+  delete scenario.isBuiltIn;
+  delete scenario.departures;
+  delete scenario.adapted;
+  if (!scenario.expect.drill) delete scenario.isWorstCase;
 }
 
 /**

@@ -16,11 +16,14 @@ import { clientsSchema } from '../clients/schema.js';
 import { placementSchema } from './placement.js';
 import { userOptionsSchema } from './user-options.js';
 import { expectSchema } from './expect-schema.js';
+import { builtInShape } from './built-in-schema.js';
+import { filesSaySchema } from './files-say.js';
 
 /** The form of a scenario file. `scenarios/schema.json` is generated from it, for editors. */
 
 /** The topology of a scenario that names none. */
 export const DEFAULT_TOPOLOGY = 'haproxy';
+export const DEFAULT_PROFILE = 'fast';
 
 const plainSchema = z.strictObject({
   name: z
@@ -47,7 +50,7 @@ const plainSchema = z.strictObject({
     .strictObject({
       topology: z.string().default(DEFAULT_TOPOLOGY).describe('A topology of compose/topologies/.'),
       ...packagesShape,
-      profile: z.string().default('fast').describe('A profile of compose/profiles/.'),
+      profile: z.string().default(DEFAULT_PROFILE).describe('A profile of compose/profiles/.'),
       replication: z
         .enum(REPLICATION_MODES)
         .optional()
@@ -142,23 +145,8 @@ const plainSchema = z.strictObject({
     .optional()
     .meta({ readOnly: true })
     .describe("It is an application's test, which gave these keys of `expect`: written by the library."),
-  isBuiltIn: z
-    .literal(true)
-    .optional()
-    .meta({ readOnly: true })
-    .describe(
-      "Its expectations were written for our stack, and it runs on the user's cluster: written by the harness.",
-    ),
-  hasBuiltInLimit: z
-    .literal(true)
-    .optional()
-    .meta({ readOnly: true })
-    .describe("Its limit on `writeOutage` is that of the built-in scenario, not the user's: written by the harness."),
-  adapted: z
-    .array(z.strictObject({ what: z.string(), why: z.string() }))
-    .optional()
-    .meta({ readOnly: true })
-    .describe("How it was fitted to the user's cluster: written by the harness, for `replay`."),
+  ...builtInShape,
+  filesSay: filesSaySchema,
 });
 
 // By way of unknown, the JSON schema does not spell out a stack three times.

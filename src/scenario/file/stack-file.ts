@@ -24,7 +24,15 @@ const NOWHERE: Places = { at: () => START, atKey: () => START, get: () => undefi
  * @throws UsageError `STACK_INVALID` with all problems, one `file:line:column: expected …, got …` a line.
  */
 export async function loadStackFile(path: string): Promise<Scenario['stack']> {
-  return { ...(await parseStack(await readUserText(path, 'a stack file'), path)), file: path };
+  return (await readStackInput(path)).stack;
+}
+
+/** As `loadStackFile`, and also returns the text, in which the rules find their lines. */
+export async function readStackInput(
+  path: string,
+): Promise<{ stack: Scenario['stack']; stackFile: { path: string; text: string } }> {
+  const text = await readUserText(path, 'a stack file');
+  return { stack: { ...(await parseStack(text, path)), file: path }, stackFile: { path, text } };
 }
 
 /** Parses and checks the text of a stack file. `file` is only its name in messages. @throws as loadStackFile */

@@ -40,6 +40,12 @@ export function isFault(numbered: NumberedStep): numbered is NumberedFault {
   return 'fault' in numbered.step;
 }
 
+export function listFaults(steps: Scenario['steps']): FaultStep[] {
+  return singleSteps(steps)
+    .filter(isFault)
+    .map(({ step }) => step);
+}
+
 /** Whether a step waits until another node is the leader. */
 export function waitsForFailover(step: Step): boolean {
   return singleSteps([step]).some((single) => stepTraits(single.step).hold?.until === 'until-failover');

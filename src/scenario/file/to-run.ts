@@ -1,13 +1,15 @@
+import { isDeepStrictEqual } from 'node:util';
 import { pinPatroniSource } from '../../infra/images/patroni-source.js';
 import { ROUTE_LOAD } from '../../core/connection-bounds.js';
 import { UsageError } from '../../core/errors.js';
 import { loadTopology, topologyOf } from '../../cluster/topology/topology.js';
 import { routeIssues } from './checks/routes.js';
 import { loadProfile } from '../../cluster/topology/profile.js';
-import { builtInLike, loadScenarioFile, scenarioFrom, type Chosen } from './load.js';
+import { loadScenarioFile, scenarioFrom, type Chosen } from './load.js';
 import type { Scenario, ScenarioInput } from './schema.js';
 import { applySettings, loadStackFile } from './stack-file.js';
-import { adaptToStackFile } from './adapt.js';
+import { adaptToConfiguration, readSettings } from './adapt.js';
+import { makeWorstCase } from './worst-case.js';
 import type { SettingOverrides } from '../../cluster/components/settings.js';
 import type { UserOptions } from './user-options.js';
 
@@ -24,6 +26,8 @@ export interface Choices extends Chosen {
   routes?: string | undefined;
   /** Refuse a scenario that the chosen versions cannot run, instead of skipping it. */
   checksVersions?: boolean;
+  /** Adds to the scenario what the rules know of its cluster and its failure (rules/question/apply-rules.ts). */
+  consultRules?: ((scenario: Scenario) => Promise<void>) | undefined;
 }
 
 /** What `--routes` says for every route of the topology. */
@@ -35,23 +39,31 @@ const ALL_ROUTES = 'all';
  */
 export async function loadToRun(
   source: string | ScenarioInput,
-  { profile, routes, stack, settings, userOptions, ...chosen }: Choices,
+  { profile, routes, stack, settings, userOptions, consultRules, ...chosen }: Choices,
 ): Promise<Scenario> {
   const userStack = chosen.userStack ?? (stack === undefined ? undefined : await loadStackFile(stack));
   // A run with versions that the command chose is skipped instead, so that its other runs go on.
   const checksVersions = chosen.suite === undefined && chosen.versions === undefined;
-  const options = { checksVersions, ...chosen, userStack };
-  const { scenario } = await (typeof source === 'string'
+  const options = { checksVersions, ...chosen, userStack, isToRun: true };
+  const { scenario, builtIn } = await (typeof source === 'string'
     ? loadScenarioFile(source, options)
     : scenarioFrom(source, options));
   if (profile !== undefined) scenario.stack.profile = profile;
   if (settings) scenario.stack = await applySettings(scenario, settings, options.checksVersions);
-  const builtIn = (stack ?? settings) !== undefined && (await builtInLike(scenario));
-  if (builtIn) await adaptToStackFile(scenario, builtIn);
   if (userOptions) scenario.userOptions = { ...scenario.userOptions, ...userOptions };
+  const { rtoMs, rpoMs } = scenario.userOptions ?? {};
+  if (builtIn && (rtoMs ?? rpoMs) !== undefined) makeWorstCase(scenario);
+  // A scenario for a running cluster was adapted when it was read.
+  if (builtIn && !scenario.stack.project && (userStack || (await hasOtherSettings(scenario, builtIn))))
+    await adaptToConfiguration(scenario, builtIn);
+  if (!chosen.awaitsCluster) await consultRules?.(scenario);
   await pinSource(scenario);
   // The routes of a user's cluster are known only with its stack.
   return routes === undefined || chosen.awaitsCluster ? scenario : onRoutes(scenario, routes);
+}
+
+async function hasOtherSettings(scenario: Scenario, builtIn: Scenario): Promise<boolean> {
+  return !isDeepStrictEqual(await readSettings(scenario), await readSettings(builtIn));
 }
 
 /** Replaces a ref of Patroni's source by its commit, so that the run can be repeated. @throws as pinPatroniSource */

@@ -156,11 +156,15 @@ export function promisesOf(configuration: Configuration): Promises {
   };
 }
 
-/** Why an RTO that a twin's drills have met is still open: with the timers that are assumed, it can be missed. */
-export function assumedBeyondRto(configuration: Configuration, rtoMs = Infinity): string | undefined {
+/**
+ * Why an RTO that a twin has met is still open: with the timers that are assumed, it can be missed. `measuredMs` is the
+ * twin's worst outage. Before that is known, our model's bound stands for it.
+ */
+export function assumedBeyondRto(configuration: Configuration, rtoMs = Infinity, measuredMs = 0): string | undefined {
   const { assumed, failoverMs = 0, standbyLostMs = 0 } = configuration;
-  const worstMs = Math.max(failoverMs, standbyLostMs);
-  if (!assumed?.isTwin || worstMs <= rtoMs) return undefined;
+  if (!assumed?.isTwin) return undefined;
+  const worstMs = measuredMs > 0 ? measuredMs + assumed.ms : Math.max(failoverMs, standbyLostMs);
+  if (worstMs <= rtoMs) return undefined;
   return `An outage can last ${Math.ceil(worstMs / 1000)} s if ${assumed.text}. The twin's DCS is quicker, so no drill shows that.`;
 }
 

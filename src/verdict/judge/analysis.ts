@@ -41,20 +41,19 @@ import { ownProxyOf } from './routes/own-proxy.js';
 import { cancelledCommitsOf } from './writes/cancelled-commits.js';
 import { heldShutdownsOf, type HeldShutdown } from './failover/held-shutdown.js';
 import { holdupsOf, type Holdup } from './failover/holdups.js';
-import { adaptToRun } from './cluster/adapt-to-run.js';
 import { orElse } from './or-else.js';
 import { measureHarmlessCut } from './failover/harmless-cut.js';
 import type { CancelledCounts, HarmlessCut } from './run-result.js';
 import { findNodeErrors, type NodeError } from './rejoin/node-errors.js';
 import { findNodesWithoutRewind } from './cluster/configuration.js';
-import { applyObjectives } from './objectives.js';
+import { applyLimits, applyWithoutOptions, type LimitsInForce } from './limits/apply-limits.js';
+import { listLimits, listWritten } from './limits/list-limits.js';
 
 /**
  * What the judge concludes from a history. Each part is computed once, when it is first asked for. A part that crashes
  * throws into the check that asked, so the other checks stand.
  */
-export interface Analysis {
-  readonly scenario: Scenario;
+export interface Analysis extends Readonly<LimitsInForce> {
   readonly facts: Facts;
   readonly injections: readonly Injection[];
   readonly leadership: Leadership;
@@ -92,16 +91,17 @@ export interface Analysis {
 export function analyse(written: Scenario, events: readonly HistoryEvent[]): Analysis {
   const facts = indexFacts(events, written.load);
   facts.nodesWithoutRewind = findNodesWithoutRewind(written.stack, facts.patroniNodes);
-  const adapted = orElse(() => adaptToRun(written, facts), written);
-  const scenario = applyObjectives(adapted, 1000 / facts.writePacingMs);
+  const list = orElse(() => listLimits(written, facts), null) ?? listWritten(written);
+  const { scenario, limits } = applyLimits(written, list);
   const predictOf = (of: Facts, leadership: Leadership, milestones: Milestones) =>
     predictionsOf({ facts: of, injections: analysis.injections, milestones }, leadership);
   const analysis: Analysis = lazily<Analysis>({
     scenario: () => scenario,
-    withoutObjectives: () =>
-      scenario === adapted
-        ? null
-        : (Object.create(analysis, { scenario: { value: { ...adapted, userOptions: undefined } } }) as Analysis),
+    limits: () => limits,
+    withoutObjectives: () => {
+      const own = applyWithoutOptions(written, list);
+      return own && (Object.create(analysis, Object.getOwnPropertyDescriptors(own)) as Analysis);
+    },
     facts: () => facts,
     injections: () => causesOf(facts, scenario),
     leadership: ({ injections }) => leadershipOf(facts, injections),

@@ -8,6 +8,7 @@ import { couldNotKeepUp, isBusyFor } from './harness/machine.js';
 import { isCutShort } from './outage/downtime.js';
 import type { Check, Doubt, Interval } from './run-result.js';
 import { findDefinition } from './checks/index.js';
+import { listTwinDoubts } from './cluster/files-say.js';
 
 /** What a busy machine has delayed may show this much later. */
 const AFTERMATH_MS = 5000;
@@ -15,7 +16,8 @@ const AFTERMATH_MS = 5000;
 /** All that speaks against taking a finding for the cluster's own doing. verdict.ts weighs it. */
 export function listDoubts(definition: CheckDefinition, finding: Finding, analysis: Analysis): Doubt[] {
   const { machineCanExplain: canExplain } = definition;
-  const own = [...(finding.doubts ?? []), ...findUnseen(definition, finding, analysis)];
+  const ofTwin = listTwinDoubts(definition.name, finding, analysis);
+  const own = [...(finding.doubts ?? []), ...findUnseen(definition, finding, analysis), ...ofTwin];
   if (finding.verdict === 'pass' && own.length === 0) return [];
   const isOpenToLoad = typeof canExplain === 'function' ? canExplain(analysis) : canExplain;
 

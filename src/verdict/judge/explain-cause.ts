@@ -7,6 +7,9 @@ import type { BugOfRun } from './cluster/known-bugs.js';
 import { orElse } from './or-else.js';
 import type { Check, RunResult } from './run-result.js';
 import { tellingCheck } from './verdict.js';
+import type { FileWarning } from '../../scenario/file/files-say.js';
+import { findRuling } from './checks/configuration.js';
+import { describeMistake, findMistake } from './cluster/files-say.js';
 
 /** A missed expectation, with what the history proves about it. */
 export interface Cause {
@@ -46,7 +49,22 @@ export function explainCause(analysis: Analysis, checks: readonly Check[], bugs:
     };
   });
   const links = all.flatMap((one) => one.links);
-  return { causes, ...(links.length > 0 && { brokenLinks: links }) };
+  return { causes: addMistakes(causes, names, analysis), ...(links.length > 0 && { brokenLinks: links }) };
+}
+
+/** Names the user's line for each cause that a rule knows. Its fix takes the place of our general remedy. */
+function addMistakes(causes: readonly Cause[], failed: readonly string[], analysis: Analysis): Cause[] {
+  const ruling = failed.includes('configuration') ? findRuling(analysis) : undefined;
+  const named = new Set<FileWarning>();
+  const all = causes.map((cause): Cause => {
+    const mistake = cause.check === 'configuration' ? ruling : findMistake(cause.check, analysis);
+    if (!mistake || named.has(mistake)) return cause;
+    named.add(mistake);
+    const explanation = [cause.explanation, describeMistake(mistake)].filter(Boolean).join(' ');
+    return { ...cause, ...(cause.check !== 'configuration' && { explanation }), remedy: mistake.remedy };
+  });
+  if (!ruling || named.has(ruling)) return all;
+  return [...all, { check: 'configuration', finding: describeMistake(ruling), remedy: ruling.remedy }];
 }
 
 /** The causes as two texts, for JUnit and indexes. `opening` has the first finding, and any doubt about it. */

@@ -33,6 +33,8 @@ import { describeHeldShutdown } from './failover/held-shutdown.js';
 import { describeHarmlessCut } from './failover/harmless-cut.js';
 import { describeHoldups } from './failover/holdups.js';
 import { describeCancelled } from './writes/cancelled-commits.js';
+import { findUnendedOutage } from './outage/endless.js';
+import { findWorstOutage } from './outage/unaimed.js';
 
 /** A healthy replica can be a few seconds behind while it turns to a new leader. */
 const BADLY_STALE_MS = 5000;
@@ -98,11 +100,16 @@ function describeResult(
     return ['No write was acknowledged in the whole run.', describeCancelled(analysis.cancelled)];
   const outages = analysis.outage.all;
   const isBusy = !isMachineNamed && outages.length > 0 && wasTimedWhileBusy(analysis.machine, outages);
-  const remarks = [describeOutageLimit(analysis, checks), isBusy && 'on a busy machine'].filter(Boolean);
+  const remarks = [
+    describeWorstOutage(analysis),
+    describeOutageLimit(analysis, checks),
+    isBusy && 'on a busy machine',
+  ].filter(Boolean);
   const clauses = [
     splitBrain.all.witness && 'two nodes took writes (split-brain)',
     describeWorstClient(analysis),
-    describeOutage(analysis) + (remarks.length === 0 ? '' : ` (${remarks.join(', ')})`),
+    describeEndlessOutage(analysis) ??
+      describeOutage(analysis) + (remarks.length === 0 ? '' : ` (${remarks.join(', ')})`),
     analysis.hungPools.some(({ pool, stall }) => pool === 'writer' && stall) && 'open sessions hung',
     describeLoss(analysis) + describeLossLimit(analysis, checks),
   ].filter((clause) => typeof clause === 'string');
@@ -117,6 +124,7 @@ function addOpenCheck(measured: string, analysis: Analysis, verdict: Verdict, ch
   if (verdict !== 'fail' && verdict !== 'inconclusive') return measured;
   if (verdict === 'inconclusive') {
     const undecided = tellingCheck(verdict, checks);
+    if (undecided?.name === 'configuration') return `${measured}, but the run cannot vouch for your cluster`;
     return undecided ? `${measured}, but the check “${undecided.name}” is undecided` : measured;
   }
   const isServiceDown = clients.some(
@@ -131,6 +139,10 @@ function addOpenCheck(measured: string, analysis: Analysis, verdict: Verdict, ch
     checks.filter((check) => !isTold(check)),
   );
   if (!failed) return measured;
+  if (failed.name === 'configuration') {
+    const isOnlyFailure = checks.every((check) => check === failed || check.verdict !== 'fail');
+    return isOnlyFailure ? `${failed.measured}; in this run, ${measured}` : measured;
+  }
   const limit = failed.limits?.find((one) => one.verdict === 'fail') ?? failed;
   if (checks.some((check) => check.verdict === 'fail' && isTold(check)))
     return `${measured}; the check “${limit.name}” failed too`;
@@ -150,6 +162,17 @@ function describeWorstClient({ clients }: Analysis): string | null {
   const length = outageMs === 0 ? 'was never down' : `was down for ${formatDuration(outageMs)}`;
   const what = state === 'recovered' ? length : state === 'broken' ? describeClient(worst) : 'did not recover';
   return `the ${worst.service ? 'service' : 'client'} ${worst.name} ${what}`;
+}
+
+function describeEndlessOutage(analysis: Analysis): string | undefined {
+  const unended = analysis.outage.neverEnded ? null : findUnendedOutage(analysis);
+  if (!unended?.isEndless) return undefined;
+  return `writes stayed down until the fault was healed after ${formatDuration(unended.healMs - unended.outage.fromMs)} (an endless outage)`;
+}
+
+function describeWorstOutage(analysis: Analysis): string {
+  const worst = findWorstOutage(analysis);
+  return worst ? `${formatDuration(worst.measuredMs + worst.unusedMs)} with the worst timing of ${worst.of}` : '';
 }
 
 function describeOutageLimit(analysis: Analysis, checks: readonly Check[]): string {

@@ -38,7 +38,7 @@ import { failoverResult, intervalOf, timingsOf } from './timings.js';
 import { collectDecisions } from './decisions/decisions.js';
 import { explainCause, joinCauses, type Explanation } from './explain-cause.js';
 import { detectAttach, formatServiceOptions } from '../../scenario/clients/service/options.js';
-import { pickWorse } from './objectives.js';
+import { pickWorse } from './limits/objectives.js';
 
 const UNEXPLAINED: Explanation = {};
 const UNKNOWN_LEADER = { before: null, after: null, timelineBefore: null, timelineAfter: null };

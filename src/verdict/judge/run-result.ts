@@ -87,6 +87,10 @@ export interface Timings {
   writeOutages?: OutageTotals | null;
   /** The longest that a write of the load waited, from the first fault on, however it ended. Absent in older runs. */
   longestWriteMs?: number;
+  /** With a limit: the longest outage plus the part of a check's interval that the run happened not to use. */
+  worstCase?: { outageMs: number; of: string };
+  /** With a limit: writes came back only because the fault was healed. */
+  isEndless?: true;
   /** A busy machine may have distorted these times. Absent in older runs, and where its load was not measured. */
   isMachineBusy?: boolean;
   /** The load under which these times were taken, if it was lower than the scenario's. */
@@ -220,8 +224,11 @@ export interface ConsumerCopy {
 
 /** Something other than the cluster that may have caused what a check found. */
 export interface Doubt {
-  /** `lapse`: a fault ended before its heal. `measurement`: an observer was blind, or the harness was late. */
-  kind: 'load' | 'measurement' | 'lapse' | 'interruption' | 'abort';
+  /**
+   * `lapse`: a fault ended before its heal. `measurement`: an observer was blind, or the harness was late.
+   * `configuration`: the test cluster lacks a part of the user's.
+   */
+  kind: 'load' | 'measurement' | 'lapse' | 'interruption' | 'abort' | 'configuration';
   reason: string;
   /** The most that it can have added to a time. Absent: it can explain all of the finding. */
   explainsMs?: number;

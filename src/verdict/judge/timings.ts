@@ -10,6 +10,8 @@ import { outageTotals } from './outage/outage-totals.js';
 import { durationOf, totalOf } from './outage/outage.js';
 import type { Failover, Interval, Timings } from './run-result.js';
 import { missedPromotion } from './failover/promotion.js';
+import { findUnendedOutage } from './outage/endless.js';
+import { findWorstOutage } from './outage/unaimed.js';
 
 const UNKNOWN_TIMINGS: Timings = {
   writeOutageMs: null,
@@ -28,7 +30,7 @@ const LISTED_OUTAGES = 20;
 
 /** The timings of run.json. A part that crashes is unknown, and leaves the others as they are. */
 export function timingsOf(analysis: Analysis): Timings {
-  const parts = [writeTimings, readTimings, phaseTimings, explanationOf];
+  const parts = [writeTimings, readTimings, phaseTimings, worstCaseTimings, explanationOf];
   return parts.reduce((all, part) => ({ ...all, ...orElse(() => part(analysis), {}) }), UNKNOWN_TIMINGS);
 }
 
@@ -50,6 +52,12 @@ function writeTimings({ outage, facts, machine }: Analysis): Partial<Timings> {
     ...(machine.measured && { isMachineBusy: wasTimedWhileBusy(machine, outage.all) }),
     ...(facts.loweredLoad && { loweredWritesPerSecond: facts.loweredLoad.writesPerSecond }),
   };
+}
+
+function worstCaseTimings(analysis: Analysis): Partial<Timings> {
+  if (findUnendedOutage(analysis)?.isEndless) return { isEndless: true };
+  const worst = findWorstOutage(analysis);
+  return worst ? { worstCase: { outageMs: worst.measuredMs + worst.unusedMs, of: worst.of } } : {};
 }
 
 function readTimings({ readOutage: { succeeded, neverEnded, main } }: Analysis): Partial<Timings> {

@@ -34,6 +34,7 @@ export const ADDRESS_MODEL: RouterModel = {
     minMs: config.haproxy ? HAPROXY_MODEL.untilGivenUp(config, rest).minMs : 0,
     maxMs: Number.POSITIVE_INFINITY,
   }),
+  polling: (config) => HAPROXY_MODEL.polling?.(config),
   untilDropped: (config, isFrozen) => HAPROXY_MODEL.untilDropped?.(config, isFrozen),
   noticeMs: (config) => (config.haproxy ? HAPROXY_MODEL.noticeMs(config) : PROXY_NOTICES_MS),
   attempt: (config, mode) => {

@@ -121,6 +121,8 @@ export const HAPROXY_MODEL: RouterModel = {
   endsSessions: true,
   routing,
   leastRoutingMs: (config) => (acceptsLeaderOnly(settingsIn(config).rwCheck) ? riseMs(config) : 0),
+  polling: (config) =>
+    config.haproxy && { title: 'HAProxy', intervalMs: config.haproxy.downinterMs, confirmMs: riseMs(config) },
   untilGivenUp,
   untilDropped,
   noticeMs,

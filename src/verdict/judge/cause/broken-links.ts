@@ -3,6 +3,7 @@ import { findMostFrequent, grouped } from '../events/grouped.js';
 import { durationOf } from '../outage/outage.js';
 import type { Interval } from '../run-result.js';
 import { Chain, LINKS, type Break, type Link } from './links.js';
+import { findUnendedOutage } from '../outage/endless.js';
 
 /** A link that kept writes down. */
 export interface BrokenLink extends Break {
@@ -16,8 +17,14 @@ const MOMENTS = 200;
 /** Observers see the start of an outage at slightly different times, so a link counts only from this share of it on. */
 const LEAST_SHARE = 0.1;
 
-/** The link that broke first in an outage, and after it the one that cost most time, if that is another. */
-export function findBrokenLinks(analysis: Analysis, outage: Interval): BrokenLink[] {
+/**
+ * The link that broke first in an outage, and after it the one that cost most time, if that is another. Of an endless
+ * outage, only the link that was still broken at the heal: mending any other would not have ended it.
+ */
+export function findBrokenLinks(analysis: Analysis, whole: Interval): BrokenLink[] {
+  const unended = findUnendedOutage(analysis);
+  const isEndless = unended?.isEndless === true && unended.outage.fromMs === whole.fromMs;
+  const outage = isEndless ? { fromMs: whole.fromMs, toMs: unended.healMs } : whole;
   const chain = new Chain(analysis, outage);
   const stepMs = durationOf(outage) / MOMENTS;
   const moments = Array.from({ length: MOMENTS }, (_, index) => outage.fromMs + (index + 0.5) * stepMs);
@@ -29,6 +36,7 @@ export function findBrokenLinks(analysis: Analysis, outage: Interval): BrokenLin
     // A link that breaks for a moment at the start, and again at the end, belongs to the end.
     .sort(([, a], [, b]) => breaks.indexOf(a[a.length >> 1] as Break) - breaks.indexOf(b[b.length >> 1] as Break))
     .map(([link, same]): BrokenLink => ({ link, ...findTypical(same), ms: Math.round(same.length * stepMs) }));
+  if (isEndless) return links.slice(-1);
   const [first] = links;
   const [longest] = links.toSorted((a, b) => b.ms - a.ms);
   return first && longest ? [...new Set([first, longest])] : [];

@@ -51,14 +51,13 @@ function judgePools(analysis: Analysis): Finding | null {
 
 /** The pool that came closest to the user's limit, or went furthest beyond it. */
 function findWorstPool(analysis: Analysis): { port: string; limit: Comparison; outage: PartialOutage } | undefined {
-  const { expect, isBuiltIn, hasBuiltInLimit, userOptions } = analysis.scenario;
-  const isOurs = isBuiltIn ?? hasBuiltInLimit;
-  if (isOurs && userOptions?.rtoMs === undefined) return undefined;
   const pools = [
-    { port: 'write', pool: 'writer', limit: expect.writeOutage },
-    { port: 'read', pool: 'reader', limit: isOurs ? 'any' : expect.readOutage },
+    { port: 'write', pool: 'writer', subject: 'writeOutage' },
+    { port: 'read', pool: 'reader', subject: 'readOutage' },
   ] as const;
-  const limited = pools.flatMap(({ port, pool, limit }) => {
+  const limited = pools.flatMap(({ port, pool, subject }) => {
+    const { bound: limit, origin } = analysis.limits[subject] ?? {};
+    if (origin !== 'user') return [];
     if (!(limit instanceof Comparison) || !limit.operator.startsWith('<')) return [];
     const outage = findPartialOutage(pool, analysis);
     return outage ? { port, limit, outage } : [];

@@ -6,6 +6,7 @@ import { bootstrap } from './bootstrap.js';
 import type { CheckDefinition, CheckTag } from './check.js';
 import { clients } from './clients.js';
 import { clusterForms } from './cluster-forms.js';
+import { configuration } from './configuration.js';
 import { hungSessions } from './hung-sessions.js';
 import { neverAnswered } from './never-answered.js';
 import { oldLeader } from './old-leader.js';
@@ -69,6 +70,7 @@ export const CHECKS = [
   rejoin,
   oldLeader,
   watchdogResets,
+  configuration,
   clusterForms,
   bootstrap,
   answers,

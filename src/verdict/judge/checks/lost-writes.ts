@@ -29,7 +29,7 @@ export const lostWrites = defineCheck({
   tags: ['ledger', 'replication-mode', 'limit', 'objective'],
   machineCanExplain: false,
   hazard: (analysis) => {
-    if (analysis.scenario.userOptions?.rpoMs !== undefined) return undefined;
+    if (analysis.limits.lostWrites?.isOption) return undefined;
     const expectation = expectedOf(analysis);
     const wantsLoss = expectation instanceof Comparison && !expectation.holds(0);
     return wantsLoss || beyondReplication(analysis, new Set(analysis.ledger.lost)) !== null
@@ -80,7 +80,7 @@ export function describeAllowedLoss(analysis: Analysis): string {
   const { ledger, clients, scenario, facts, injections } = analysis;
   if (ledger.lost.length === 0 && !clients.some(({ lost }) => lost)) return describeLuckyRpo(analysis);
   const expectation = expectedOf(analysis);
-  if (scenario.userOptions?.rpoMs !== undefined) return 'The loss is within your RPO.';
+  if (analysis.limits.lostWrites?.isOption) return 'The loss is within your RPO.';
   if (expectation instanceof Comparison && !expectation.holds(ledger.lost.length))
     return 'The loss is a known hazard, which fails the run without knownHazards: pass.';
   const why =
@@ -94,9 +94,9 @@ export function describeAllowedLoss(analysis: Analysis): string {
   return `${allowed} ${scenario.testExpects ? 'Give rpo: 0' : 'Give --rpo 0'} to fail on any loss.`;
 }
 
-/** An audit rules such an RPO out by the settings. A run can only tell what happened in it. */
-function describeLuckyRpo({ scenario, facts }: Analysis): string {
-  if (scenario.userOptions?.rpoMs === undefined || facts.config?.patroni.synchronousMode !== false) return '';
+/** On our own test cluster, and in a failure that loses no leader, a run tells only what happened in it. */
+function describeLuckyRpo({ limits, facts }: Analysis): string {
+  if (!limits.lostWrites?.isOption || facts.config?.patroni.synchronousMode !== false) return '';
   return 'This run met your RPO, but replication is asynchronous: another failover can lose writes.';
 }
 

@@ -12,8 +12,7 @@ export const neverAnswered = defineCheck({
   needs: { acknowledgedWrites: true },
   abortCanExplain: isCutShort,
   judge: (analysis) => {
-    const { expect, userOptions } = analysis.scenario;
-    const expectation = expect.drill?.hungSessions ?? userOptions?.rtoMs;
+    const expectation = analysis.scenario.expect.drill?.hungSessions ?? analysis.limits.writeOutage?.isOption;
     if (expectation === undefined) return null;
     const { text = '', evidence = [], tried = 0 } = analysis.unanswered ?? {};
     const { count } = neverAnsweredOf(analysis);

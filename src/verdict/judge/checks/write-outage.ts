@@ -21,6 +21,8 @@ import { defineCheck, fail, formatList, inconclusive, pass, plural, WITHIN_ERROR
 import { judgeDuration, type MeasuredDuration } from './durations.js';
 import { isTimedAgain } from '../harness/busy-timings.js';
 import { isRefusal, measureRuledOutMs } from '../harness/ruled-out.js';
+import { findUnendedOutage } from '../outage/endless.js';
+import { judgeWorstCase } from './worst-case.js';
 
 /** How long no write of the load was acknowledged: T1 → T8. */
 export const writeOutage = defineCheck({
@@ -31,6 +33,8 @@ export const writeOutage = defineCheck({
   machineCanExplain: (analysis) => !isOutageForetold(analysis) || isTimedAgain(analysis),
   during: (analysis) => [breachOf(analysis)?.outage ?? findJudgedDowntime(analysis) ?? analysis.outage.worst],
   endless: (analysis) => {
+    const unended = findUnendedOutage(analysis);
+    if (unended?.isEndless) return unended.outage;
     const downtime = findJudgedDowntime(analysis);
     if (downtime) return downtime.first ? null : downtime;
     if (analysis.outage.neverEnded) return analysis.outage.worst;
@@ -49,7 +53,7 @@ export const writeOutage = defineCheck({
   hazard: (analysis) => (analysis.outage.neverEnded ? undefined : breachOf(analysis)?.hazard),
   askedBy: ['writeOutage'],
   judge: (analysis) => ({
-    ...judgeOutage(analysis),
+    ...judgeWorstCase(analysis, judgeOutage(analysis)),
     ...(wasPromotedTooLate(analysis) && { isMissedOnAnyRoute: true }),
   }),
 });
@@ -242,10 +246,11 @@ export function upperBound({ scenario, predictions }: Analysis): number | null {
 }
 
 /** The least that the outage has to last; 0 if it cannot be too short. */
-export function findLowerBoundMs({ scenario, predictions }: Analysis): number {
+export function findLowerBoundMs({ scenario, limits, predictions }: Analysis): number {
   const { writeOutage: expectation } = scenario.expect;
   // On our own stack a shorter outage shows a wrong model. A user's cluster may have ways that the model does not know.
-  if (expectation === 'predicted') return scenario.isBuiltIn ? 0 : (predictions?.outage.minMs ?? 0);
+  if (expectation === 'predicted')
+    return limits.writeOutage?.origin === 'prediction' ? 0 : (predictions?.outage.minMs ?? 0);
   return typeof expectation !== 'string' && expectation.operator.startsWith('>') ? expectation.value : 0;
 }
 

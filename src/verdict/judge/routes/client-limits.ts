@@ -129,9 +129,10 @@ function judgeOutage(name: 'outage' | 'excess', client: ClientOutcome, limit?: C
 }
 
 /** A user's upper limit on the outage also holds for each single request, even if others were answered meanwhile. */
-function findHangLimit(outage: Comparison | 'any' | undefined, { scenario }: Analysis): Comparison | undefined {
-  const isUsers = scenario.userOptions?.rtoMs !== undefined || !(scenario.isBuiltIn ?? scenario.hasBuiltInLimit);
-  return isUsers && outage instanceof Comparison && outage.operator.startsWith('<') ? outage : undefined;
+function findHangLimit(outage: Comparison | 'any' | undefined, { limits }: Analysis): Comparison | undefined {
+  if (!(outage instanceof Comparison) || !outage.operator.startsWith('<')) return undefined;
+  const isUsers = outage.option !== undefined || (limits.clients?.origin === 'user' && !limits.clients.isOption);
+  return isUsers ? outage : undefined;
 }
 
 function judgeTime(name: string, ms: number, limit: Comparison | 'any' | undefined): ClientLimit | null {

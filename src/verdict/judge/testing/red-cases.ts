@@ -19,6 +19,7 @@ import { WATCHDOG_RESETS } from './red-watchdog.js';
 import { STEPS } from './red-steps.js';
 import { DRILLS } from './red-drills.js';
 import { CLIENTS } from './red-clients.js';
+import { CONFIGURATION } from './red-configuration.js';
 
 /** A history and what a check has to find in it. */
 export interface RedCase {
@@ -51,6 +52,7 @@ export const RED_CASES: Record<string, RedCase[]> = {
     },
   ],
   answers: ANSWERS,
+  configuration: CONFIGURATION,
   steps: STEPS,
   'nothing-left-behind': LEFTOVERS,
   'stale-reads': STALE_READS,

@@ -1,7 +1,8 @@
-import { Comparison } from '../../core/comparison.js';
-import type { Scenario } from '../../scenario/file/schema.js';
-import { formatObjective, type UserOptions } from '../../scenario/file/user-options.js';
-import type { Check } from './run-result.js';
+import { Comparison } from '../../../core/comparison.js';
+import type { Scenario } from '../../../scenario/file/schema.js';
+import { formatObjective, type UserOptions } from '../../../scenario/file/user-options.js';
+import type { Check } from '../run-result.js';
+import type { Expect, Limit } from './limit.js';
 
 /** `--rto` and `--rpo` as expectations, for the drills of an audit and for any other run. */
 
@@ -24,24 +25,24 @@ export function limitLoss(rpoMs: number, writesPerSecond: number): Comparison {
   return rpoMs === 0 ? new Comparison('=', 0, 0, '--rpo') : new Comparison('<=', count, `<= ${count}`, '--rpo');
 }
 
-/** The scenario with the user's limits in the place of its own. `writesPerSecond` is the rate that its load had. */
-export function applyObjectives(scenario: Scenario, writesPerSecond: number): Scenario {
-  const { rtoMs, rpoMs }: UserOptions = scenario.userOptions ?? {};
-  if ((rtoMs ?? rpoMs) === undefined) return scenario;
+/** Returns the limits of `--rto` and `--rpo`. `writesPerSecond` is the rate that the load had. */
+export function listOptionLimits(
+  { userOptions, isWorstCase }: Scenario,
+  writesPerSecond: number,
+  own: Expect['clients'],
+): Limit[] {
+  const { rtoMs, rpoMs }: UserOptions = userOptions ?? {};
+  if ((rtoMs ?? rpoMs) === undefined) return [];
   const outage = rtoMs === undefined ? undefined : limitOutage(rtoMs);
   const lost = rpoMs === undefined ? undefined : limitLoss(rpoMs, writesPerSecond);
-  const limits = { ...(outage && { outage }), ...(lost && { lost }) };
-  const clients = Object.entries({ all: {}, ...scenario.expect.clients }).map(
-    ([name, own]) => [name, { ...own, ...limits }] as const,
-  );
-  const expect: Scenario['expect'] = {
-    ...scenario.expect,
-    // A length could never be shown to be 0.
-    ...(outage && { writeOutage: rtoMs === 0 ? 'none' : outage }),
-    ...(lost && { lostWrites: lost }),
-    clients: Object.fromEntries(clients),
-  };
-  return { ...scenario, expect };
+  const ofClient = { ...(outage && { outage }), ...(lost && { lost }) };
+  const clients = Object.entries({ all: {}, ...own }).map(([name, one]) => [name, { ...one, ...ofClient }] as const);
+  const ofUser = { origin: 'user', isOption: true } as const;
+  const limits: Limit[] = [{ subject: 'clients', bound: Object.fromEntries(clients), ...ofUser }];
+  // A length could never be shown to be 0.
+  if (outage) limits.push({ subject: 'writeOutage', bound: rtoMs === 0 ? 'none' : outage, ...ofUser, isWorstCase });
+  if (lost) limits.push({ subject: 'lostWrites', bound: lost, ...ofUser });
+  return limits;
 }
 
 /** Of a check by the user's limits and the same by the scenario's own, the one that decides. */

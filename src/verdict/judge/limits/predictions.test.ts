@@ -4,7 +4,7 @@ import { ENDED_WITH_IT } from '../../../scenario/faults/proofs.js';
 import { onUsersCluster } from '../../../scenario/file/testing/users-cluster.js';
 import { renderMarkdown } from '../../report/run-document.js';
 import { judge } from '../judge.js';
-import { AT, frozenLeader, leaderKill, steady } from '../testing/cases.js';
+import { AT, frozenLeader, leaderKill } from '../testing/cases.js';
 import type { Check, RunResult } from '../run-result.js';
 import { tellRun } from '../testing/tell-run.js';
 
@@ -99,14 +99,10 @@ describe('patroni-kill', () => {
   });
 });
 
-it("a limit on an outage grows with the user's timers and route, but not for a fault on the DCS", async () => {
-  const limitOf = async (name: string, events: HistoryEvent[]) =>
-    checkOf(judge(await onUsersCluster(name, { settings: { failsafeMode: true } }), events), 'write-outage')?.expected;
-  const slow = leaderKill({ config: { patroni: { ttlMs: 60_000 } } }).events();
-  expect(await limitOf('sync-leader-kill', slow)).toBe('< 74s');
-  expect(await limitOf('patroni-kill', patroniKilled(leaderKill().events(), ''))).toBe('< 15s');
-  const ofDcs = steady((builder) =>
-    builder.fault({ fault: 'kill', target: 'etcd-majority', node: 'etcd1' }, { effective: 5000 }),
-  );
-  expect(await limitOf('etcd-quorum-loss', ofDcs.events())).toBe('< 5s');
+it("our figure for an outage gives way to what the user's timers and route explain", async () => {
+  const limitOf = async (ttlMs: number) => {
+    const events = leaderKill({ config: { patroni: { ttlMs } } }).events();
+    return checkOf(judge(await onUsersCluster('sync-leader-kill'), events), 'write-outage')?.expected;
+  };
+  expect([await limitOf(20_000), await limitOf(60_000)]).toEqual(['< 37s', '< 77s']);
 });

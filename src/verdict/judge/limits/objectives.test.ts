@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import type { ScenarioInput } from '../../scenario/file/schema.js';
-import { judge } from './judge.js';
-import { AT, leaderKill, scenario } from './testing/cases.js';
-import { checkOf } from './testing/check-of.js';
-import { withClient } from './testing/red-clients.js';
+import type { ScenarioInput } from '../../../scenario/file/schema.js';
+import { judge } from '../judge.js';
+import { AT, leaderKill, scenario } from '../testing/cases.js';
+import { checkOf } from '../testing/check-of.js';
+import { withClient } from '../testing/red-clients.js';
 
 type Expect = Partial<ScenarioInput['expect']>;
 

@@ -1,0 +1,134 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { parse, stringify } from 'yaml';
+import { resolveChoices } from '../../commands/request/choices.js';
+import { readInput, type Input } from '../../deployment/input/input.js';
+import { applyRules } from '../../rules/question/apply-rules.js';
+import type { Objectives } from '../../rules/rule.js';
+import { findScenario } from '../../scenario/file/find.js';
+import { scenarioSchema, type Scenario } from '../../scenario/file/schema.js';
+import { loadToRun } from '../../scenario/file/to-run.js';
+import { analyse } from '../../verdict/judge/analysis.js';
+import { configuration } from '../../verdict/judge/checks/configuration.js';
+import { judge } from '../../verdict/judge/judge.js';
+import { runCheck } from '../../verdict/judge/run-check.js';
+import { frozenLeader, leaderKill } from '../../verdict/judge/testing/cases.js';
+import { objectivesOf } from '../findings/objectives.js';
+import { planAudit } from '../plan/plan.js';
+import { CASES, type Case } from '../testing/cases.js';
+import { above, drop, OBJECTIVES, replace, writeCluster, type Variation } from '../testing/sample.js';
+
+/** A run in which all went well, so that only the files can stand against a pass. */
+const FLAWLESS = leaderKill().events();
+
+function createFolder(): string {
+  const folder = mkdtempSync(join(tmpdir(), 'same-answer-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  return folder;
+}
+
+async function askRun(name: string, input: Input, userOptions: Objectives): Promise<string | undefined> {
+  const scenario = await loadToRun(await findScenario(name), {
+    userStack: { ...input.stack, file: 'cluster' },
+    userOptions,
+    consultRules: (one) => applyRules(one, input),
+  });
+  return runCheck(configuration, analyse(scenario, FLAWLESS))?.verdict;
+}
+
+/** The audit fails these for another failure than a dead leader. The scenario is that failure. */
+const OF_OTHER_FAILURES: Readonly<Record<string, string>> = {
+  'allowlist-blocks-failsafe': 'etcd-quorum-loss',
+  'rest-password-differs': 'etcd-quorum-loss',
+  'etcd-env-one-member': 'leader-and-etcd-leader-kill',
+  'shutdown-nor-timeout': 'leader-network-loss',
+  'shutdown-only-first': 'leader-network-loss',
+};
+
+it.each(Object.entries<Case>(CASES))('%s gets the same answer from run as from the audit', async (name, variation) => {
+  const { objectives = OBJECTIVES } = variation;
+  const input = await readInput(writeCluster(createFolder(), variation));
+  const answers = objectivesOf(await planAudit(input, objectives), [], true);
+  const isMissed = answers.some(({ state }) => state === 'missed');
+  const isOpen = answers.some(({ untested }) => untested !== undefined);
+  const other = OF_OTHER_FAILURES[name];
+  const ofAudit = isMissed ? 'fail' : isOpen ? 'inconclusive' : 'pass';
+  expect(await askRun('leader-kill', input, objectives)).toBe(other ? 'pass' : ofAudit);
+  // The audit predicts a harm there, which a flawless history lacks.
+  if (other) expect([ofAudit, await askRun(other, input, objectives)]).toEqual(['fail', 'inconclusive']);
+});
+
+describe('run --config', () => {
+  const ASYNCHRONOUS: Variation = { change: drop('synchronous_mode') };
+  const PRE_PROMOTE: Variation = { change: above('data_dir', 'pre_promote: /bin/false') };
+  const LIMITS = { rtoMs: 45_000, rpoMs: 0 };
+
+  /** The scenario as a run stores it, and as `replay` reads it again. */
+  async function prepare(name: string, path: string, options: object = LIMITS): Promise<Scenario> {
+    const scenario = await loadToRun(await findScenario(name), await resolveChoices({ config: [path], ...options }));
+    return scenarioSchema.parse(parse(stringify(scenario)));
+  }
+
+  function write(variation: Variation): string {
+    const folder = createFolder();
+    writeCluster(folder, variation);
+    return folder;
+  }
+
+  it('fails --rpo 0 for a dead leader of an asynchronous cluster, with the line and the fix', async () => {
+    const { verdict, headline, cause, remedy } = judge(await prepare('leader-kill', write(ASYNCHRONOUS)), FLAWLESS);
+    expect(verdict).toBe('fail');
+    expect(headline).toMatch(/db1.yml:\d+ rules out an RPO of 0; in this run, writes were down for 21.1 s/);
+    expect(cause).toMatch(/db1.yml:\d+: replication is asynchronous/);
+    expect(remedy).toMatch(/`synchronous_mode: true`.* The cost: Each commit waits for a standby/);
+  });
+
+  it.each<[string, object]>([
+    ['switchover', LIMITS],
+    ['etcd-follower-loss', LIMITS],
+    ['leader-kill', { rtoMs: 45_000 }],
+    ['leader-kill', { ...LIMITS, set: ['synchronous_mode=true'] }],
+  ])('does not hold asynchronous replication against %s with %j', async (name, options) => {
+    const scenario = await prepare(name, write(ASYNCHRONOUS), options);
+    expect(runCheck(configuration, analyse(scenario, FLAWLESS))?.verdict).toBe('pass');
+  });
+
+  it('is undecided about a script that the twin leaves out, until the printed line is in the answers', async () => {
+    const folder = write(PRE_PROMOTE);
+    const { verdict, cause } = judge(await prepare('leader-kill', folder), FLAWLESS);
+    const answers = join(folder, 'audit-answers.yaml');
+    expect([verdict, cause]).toEqual([
+      'inconclusive',
+      expect.stringContaining(`${answers} the line \`pre_promote: REASON\``),
+    ]);
+    writeFileSync(answers, 'pre_promote: it only logs\n');
+    expect(judge(await prepare('leader-kill', folder), FLAWLESS).verdict).toBe('pass');
+  });
+
+  it('does not blame a split-brain on the user whose fencing script the twin lacks', async () => {
+    const findStale = async (variation: Variation) =>
+      judge(await prepare('patroni-freeze', write(variation)), frozenLeader().events()).checks.find(
+        ({ name }) => name === 'stale-writes',
+      )?.verdict;
+    expect([await findStale(PRE_PROMOTE), await findStale({})]).toEqual(['inconclusive', 'fail']);
+  });
+
+  it('asks for the number of nodes only where that decides', async () => {
+    const ask = async (variation: Variation) =>
+      judge(await prepare('leader-kill', join(write(variation), 'db1.yml')), FLAWLESS);
+    expect(await ask({})).toMatchObject({ verdict: 'inconclusive', cause: expect.stringContaining('`--nodes: N`') });
+    expect((await ask({ change: drop('synchronous_mode_strict') })).verdict).toBe('pass');
+  });
+
+  it("lets the measured worst case decide about the timers, and not our model's bound", async () => {
+    const folder = write({ change: replace('ttl: 20', 'ttl: 60') });
+    expect(judge(await prepare('leader-kill', folder), FLAWLESS).verdict).toBe('pass');
+    const { cause, remedy } = judge(await prepare('leader-kill', folder, { rtoMs: 15_000 }), FLAWLESS);
+    expect([cause, remedy]).toEqual([
+      expect.stringMatching(/db1.yml:\d+: with ttl 60 s/),
+      expect.stringContaining('`ttl: '),
+    ]);
+  });
+});

@@ -1,0 +1,58 @@
+import { existsSync } from 'node:fs';
+import { Duration } from '../../core/duration.js';
+import { ANSWERS_FILE } from '../../deployment/input/answers.js';
+import type { Input } from '../../deployment/input/input.js';
+import { findPart } from '../../scenario/faults/selectors.js';
+import type { WantedPlacement } from '../../scenario/file/placement.js';
+import type { Scenario } from '../../scenario/file/schema.js';
+import { listFaults } from '../../scenario/file/steps.js';
+import { hasSharedHosts } from '../../scenario/file/worst-case.js';
+import { readAcceptances } from '../weigh/acceptances.js';
+import { listUntestedParts } from '../weigh/untested.js';
+import { listFileDoubts } from './list-doubts.js';
+import { listFileWarnings } from './list-warnings.js';
+import { formQuestion, type Question } from './question.js';
+import { findFailoverWaitMs } from './durations.js';
+import { findWorstLeader, placeWithDcsLeader } from './worst-placement.js';
+
+/**
+ * Adds to a scenario what the rules know about the user's cluster: the warnings and doubts that concern its failure, and
+ * the worst placement of the roles. `read` is what was read of the user's files; the scenario's stack overrules it.
+ * @throws UsageError for a bad file of answers
+ */
+export async function applyRules(scenario: Scenario, read: Omit<Input, 'stack'> = {}): Promise<void> {
+  const input: Input = { ...read, stack: scenario.stack };
+  const answersFile = read.answersFile ?? ANSWERS_FILE;
+  const acceptFile = !input.stack.project && existsSync(answersFile) ? [answersFile] : [];
+  const parts = listUntestedParts(input).map(({ name }) => name);
+  const accepted = await readAcceptances({ acceptFile }, parts, true);
+  const question = await formQuestion(scenario, { ...input, answersFile, accepted });
+  scenario.filesSay = { warnings: listFileWarnings(question), doubts: listFileDoubts(question) };
+  // On a real cluster, each move would be one more switchover.
+  if (scenario.isWorstCase && !input.stack.project) arrangeWorstCase(question);
+}
+
+function arrangeWorstCase(question: Question): void {
+  const { scenario, failure, standard } = question;
+  const firstLeader = scenario.stack.firstLeader ?? findWorstLeader(failure, scenario.stack, standard);
+  if (firstLeader !== undefined) scenario.stack = { ...scenario.stack, firstLeader };
+  const placement = hasSharedHosts(scenario.stack) ? findWorstPlacement(question) : undefined;
+  if (placement) scenario.placement ??= placement;
+  const waitS = Math.ceil(findFailoverWaitMs(standard) / 1000);
+  scenario.failoverTimeout ??= new Duration(1000 * waitS, `${waitS}s`);
+}
+
+function findWorstPlacement({ scenario, failure, standard }: Question): WantedPlacement | undefined {
+  const { situations } = failure;
+  const faults = listFaults(scenario.steps);
+  // A scenario that hits the DCS's leader and another node means two hosts.
+  if (faults.some(({ target }) => findPart(target) === 'dcs'))
+    // The leader's Patroni may know only the member on its own host.
+    return faults.length === 1 ? { target: 'leader', dcsLeader: 'same-host' } : undefined;
+  if (!situations.includes('host-lost')) return undefined;
+  // Sessions that a virtual IP leaves behind are excused, which would hide a proxy that lets them hang.
+  if (situations.includes('leader-gone'))
+    return placeWithDcsLeader('leader', situations.includes('leader-silent') ? 'other-host' : 'same-host', standard);
+  const hitsStandby = faults.some(({ target }) => target === 'commit-standby' || target === 'sync-standby');
+  return hitsStandby ? placeWithDcsLeader('commit-standby', 'other-host', standard) : undefined;
+}

@@ -1,0 +1,89 @@
+import { traitsOf } from '../../scenario/faults/registry.js';
+import { findPart, isSelector, roleNamed } from '../../scenario/faults/selectors.js';
+import { losesDcs } from '../../scenario/file/departures.js';
+import type { FaultStep, Scenario } from '../../scenario/file/schema.js';
+import { listFaults, withStepTargets } from '../../scenario/file/steps.js';
+import { isLasting, silencesStandby } from '../../scenario/file/worst-case.js';
+import type { Situation } from '../rule.js';
+import { survives, type Failure } from '../weigh/failure.js';
+import type { Standard } from '../weigh/standard.js';
+
+/** Returns the steps of a scenario as the rules see them: in the same terms as the drills of an audit. */
+export function classifyFailure(scenario: Scenario, standard: Standard): Failure {
+  const faults = listFaults(withStepTargets(scenario).steps);
+  const found = new Set(faults.flatMap((step) => listSituations(step, scenario, standard)));
+  const cutsReplication = faults.some((step) => 'from' in step && step.from === 'leader');
+  if (cutsReplication && found.has('leader-gone')) found.add('divergence');
+  if (scenario.steps.some((step) => 'lead' in step)) found.add('handover');
+  if (found.has('host-lost') && hasDcsBesideNodes(scenario)) found.add('dcs-member-gone');
+  const situations = [...found];
+  // Failsafe mode keeps a leader without its DCS, but elects no new one.
+  const lacksElection =
+    found.has('leader-gone') && found.has('dcs-member-gone') && !standard.promises.dcsSurvivesMember;
+  const isSurvived = !lacksElection && situations.every((one) => survives(one, standard));
+  return { situations, isSurvived, isOnlyOne: true };
+}
+
+/** Whether the hosts that the steps take away have members of the DCS too. */
+function hasDcsBesideNodes({ stack, steps }: Scenario): boolean {
+  const hitsHosts = listFaults(steps).some((step) => 'wholeHost' in step && step.wholeHost === true);
+  const has = (programs: readonly string[], name: string): boolean => programs.some((one) => one.startsWith(name));
+  return hitsHosts && (stack.layout?.sharedHosts ?? []).some((host) => has(host, 'dcs') && has(host, 'patroni'));
+}
+
+function listSituations(step: FaultStep, scenario: Scenario, standard: Standard): Situation[] {
+  const { nodes, dcsMembers = 0 } = standard.configuration;
+  const part = findPart(step.target);
+  const { takesNodeAway } = traitsOf(step);
+  if (part === 'dcs') {
+    if (!isLasting(step)) return ['dcs-stalls'];
+    const isOneMember = isSelector(step.target) && ['dcs-leader', 'dcs-follower'].includes(roleNamed(step.target));
+    return [isOneMember && dcsMembers > 1 ? 'dcs-member-gone' : 'dcs-gone'];
+  }
+  if (part === 'proxy') return [takesNodeAway && step.target !== 'haproxy' ? 'holder-lost' : 'proxy-lost'];
+  if (part === 'replica' || part === 'sync-standby') return listOfReplica(step);
+  // A node that the user names is the leader in the worst case, unless the scenario expects the leader to stay.
+  const isNamedNode = nodes.some(({ name }) => name === step.target);
+  if (isNamedNode && scenario.expect.leader === 'stays') return listOfReplica(step);
+  return part === 'leader' || isNamedNode ? listOfLeader(step, scenario, standard) : [];
+}
+
+function listOfReplica(step: FaultStep): Situation[] {
+  if (!isLasting(step)) return [];
+  if (!traitsOf(step).takesNodeAway) return ['replica-behind'];
+  return ['standby-gone', 'host-lost', ...(silencesStandby(step) ? (['standby-silent'] as const) : [])];
+}
+
+function listOfLeader(step: FaultStep, scenario: Scenario, { configuration }: Standard): Situation[] {
+  const { failureMode, killsPatroni } = traitsOf(step);
+  const { hold } = step;
+  const outlastsKey = typeof hold === 'string' ? hold === 'until-failover' : hold.ms >= configuration.patroni.ttlMs;
+  const isGone = outlastsKey || scenario.expect.leader === 'changes';
+  switch (failureMode(configuration.patroni)) {
+    case 'gone':
+      return isGone ? ['leader-gone', 'host-lost'] : ['network-blip'];
+    case 'isolated':
+      return isGone ? ['leader-gone', 'leader-silent', 'host-lost'] : ['network-blip'];
+    case 'frozen':
+      return isGone ? ['leader-gone', 'patroni-hangs'] : [];
+    case 'orphaned':
+      return isGone ? ['leader-gone', 'patroni-dies'] : ['patroni-dies'];
+    case 'cut-from-dcs':
+      return isGone ? ['leader-gone'] : ['dcs-stalls'];
+    case 'graceful':
+    case 'switchover':
+      return ['handover'];
+    case 'crash-in-place':
+      return ['postgres-dies'];
+    case 'crash-failover':
+    case 'crash-unstartable':
+      return ['leader-gone', 'postgres-dies'];
+    case null:
+      break;
+  }
+  const mayFailOver = scenario.departures?.some(({ kind }) => kind === 'leader') === true;
+  if (killsPatroni) return mayFailOver ? ['leader-gone', 'patroni-dies'] : ['patroni-dies'];
+  // In failsafe mode, a leader outlasts the loss of its DCS.
+  if (losesDcs(step, configuration.dcsMembers ?? 0)) return ['dcs-gone'];
+  return hold === 'until-failover' ? ['leader-gone'] : [];
+}

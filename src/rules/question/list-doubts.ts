@@ -1,0 +1,101 @@
+import { DRILL_OPTION } from '../../cluster/source/facts.js';
+import type { ClusterPart } from '../../cluster/topology/changes.js';
+import { isAnswerable } from '../../deployment/input/answers.js';
+import type { FileDoubt } from '../../scenario/file/files-say.js';
+import { HARMS, type HarmKind } from '../../verdict/hazards/harms.js';
+import type { Situation } from '../rule.js';
+import { HARMS_OF, OBJECTIVES, wouldFail } from '../weigh/failure.js';
+import { mayCause } from '../weigh/may-cause.js';
+import { formatAnswer } from '../weigh/next-steps.js';
+import type { Untested } from '../weigh/standard.js';
+import { leavesOpen } from '../weigh/untested.js';
+import { findRuledOut, locate } from './list-warnings.js';
+import type { Question } from './question.js';
+
+/** Returns what the twin leaves out or assumes, as far as it can change the answer to the question. */
+export function listFileDoubts(question: Question): FileDoubt[] {
+  return [...listOfParts(question), ...listOfWarnings(question), ...listOfTimers(question)];
+}
+
+/** The situations in which each part is used. A part that is not listed is used in any failure. */
+const USED_IN: Readonly<Partial<Record<ClusterPart, readonly Situation[]>>> = {
+  settings: ['leader-gone', 'postgres-dies', 'patroni-dies'],
+  rejoin: ['leader-gone', 'handover', 'standby-gone', 'postgres-dies', 'patroni-dies'],
+  promotion: ['leader-gone', 'handover', 'standby-gone', 'postgres-dies', 'patroni-dies', 'dcs-gone', 'holder-lost'],
+};
+
+function isUsed({ part }: Untested, { failure, scenario }: Question): boolean {
+  if (part === 'reads') return scenario.expect.readOutage !== 'any' || scenario.expect.staleReads !== undefined;
+  return USED_IN[part]?.some((situation) => failure.situations.includes(situation)) ?? true;
+}
+
+function listOfParts(question: Question): FileDoubt[] {
+  const { standard, asked } = question;
+  return (standard.untested ?? []).flatMap((untested): FileDoubt[] => {
+    const affects = isUsed(untested, question) ? asked.filter((name) => leavesOpen(untested, name)) : [];
+    const causes = listHarms(untested, question);
+    if (affects.length + causes.length === 0) return [];
+    const alternatives = standard.alternatives?.find(
+      ({ option, objective }) => option === untested.option && affects.includes(objective),
+    );
+    const reason = [untested.reason, alternatives?.text].filter(Boolean).join(' ');
+    return [{ reason, step: describeAnswer(untested, question), affects, mayCause: causes }];
+  });
+}
+
+/** Returns the harms that may come from the twin's stand-in. `outage-of-route`: only if the cluster had a leader in time. */
+function listHarms(untested: Untested, { failure, standard: { configuration } }: Question): string[] {
+  const isCause = (kind: HarmKind, missesWithAnyWay: boolean): boolean => {
+    const misses = OBJECTIVES.find((name) => HARMS_OF[name].includes(kind));
+    return mayCause(untested, { kind, misses }, { failure, configuration, missesWithAnyWay });
+  };
+  const harms: string[] = HARMS.filter((kind) => isCause(kind, true));
+  const isOfRoute = failure.isSurvived && !harms.includes('outage') && isCause('outage', false);
+  return isOfRoute ? [...harms, 'outage-of-route'] : harms;
+}
+
+/** Returns the warnings that would decide the question if their assumptions were true. */
+function listOfWarnings(question: Question): FileDoubt[] {
+  const { warnings, standard, failure, asked } = question;
+  return warnings.flatMap((warning): FileDoubt[] => {
+    const { about, text, restsOn, accepted } = warning;
+    // Some warnings ask only whether applications use what they are about.
+    if (!restsOn || (accepted !== undefined && restsOn.option === `--accept ${about}=REASON`)) return [];
+    const weighed = { ...warning, rulesOut: findRuledOut(warning, question) };
+    const affects = asked.filter((name) => wouldFail(weighed, name, standard, [failure]));
+    if (affects.length === 0) return [];
+    const place = locate(warning, question) ?? 'Your configuration';
+    const reason = `${place} may rule this result out: ${text}. That assumes ${restsOn.subject}: ${restsOn.assumed}.`;
+    return [{ reason, step: describeAnswer(restsOn, question), affects, mayCause: [] }];
+  });
+}
+
+/** The twin's DCS is quicker than one whose timers no file tells. */
+function listOfTimers(question: Question): FileDoubt[] {
+  const { standard, failure } = question;
+  const { assumed } = standard.configuration;
+  const waitsForKey = failure.situations.some((one) => one === 'leader-gone' || one === 'standby-silent');
+  if (!assumed?.isTwin || !waitsForKey || standard.objectives.rtoMs === undefined) return [];
+  const reason = `The outage is ${Math.ceil(assumed.ms / 1000)} s longer if ${assumed.text}.`;
+  const step = 'Put the configuration of your DCS beside your other files, and give their folder to --config.';
+  return [{ reason, step, affects: ['rto'], addsMs: assumed.ms, mayCause: [] }];
+}
+
+/** Says what settles a doubt, in the form that `run` takes: a line of the file of answers. */
+function describeAnswer(
+  { option, acceptable = [] }: Pick<Untested, 'option' | 'acceptable'>,
+  { input }: Question,
+): string {
+  const add = `add to ${input.answersFile ?? 'audit-answers.yaml'}`;
+  const quote = (options: readonly string[]): string =>
+    options.map((one) => `\`${formatAnswer(one).replace(/ {2}#.*/, '')}\``).join(' and ');
+  const [flag = '', value = ''] = option === DRILL_OPTION ? [] : (option?.split(' ') ?? []);
+  if (isAnswerable(flag) && input.imported) return `To settle that, ${add} the line ${quote([`${flag} ${value}`])}.`;
+  if (isAnswerable(flag)) return `To settle that, write the stack file again with \`patroni-chaos import ${option}\`.`;
+  const accepting =
+    flag === '--accept' ? [`${flag} ${value}`] : [...new Set(acceptable)].map((name) => `--accept ${name}=REASON`);
+  const drill = '`patroni-chaos drill` can test it on your running cluster, which it breaks.';
+  if (accepting.length === 0) return `Only ${drill}`;
+  const lines = accepting.length === 1 ? 'the line' : 'the lines';
+  return `If that changes nothing in this failure, ${add} ${lines} ${quote(accepting)}. Otherwise, ${drill}`;
+}

@@ -1,0 +1,61 @@
+import { formatList } from '../../deployment/describe.js';
+import { listTexts } from '../../deployment/fix.js';
+import type { Input } from '../../deployment/input/input.js';
+import { describeChanges, placeOf } from '../../deployment/input/places.js';
+import type { FileWarning } from '../../scenario/file/files-say.js';
+import type { Warning } from '../rule.js';
+import { isRuledOutIn, showsIn, wouldFail } from '../weigh/failure.js';
+import type { Question } from './question.js';
+
+/** Returns the warnings that decide the question, or that can explain a harm of its failure. */
+export function listFileWarnings(question: Question): FileWarning[] {
+  const { input, warnings, failure, standard, asked } = question;
+  return warnings.flatMap((warning): FileWarning[] => {
+    const { about, text, sign, logged, isGuess, restsOn } = warning;
+    const rulesOut = restsOn ? undefined : findRuledOut(warning, question);
+    const symptoms = (warning.symptoms ?? [])
+      .filter((symptom) => showsIn(failure, symptom))
+      .map(({ harm, check, bug, lastsUntilHeal, upToMs }) => ({ harm, check, bug, lastsUntilHeal, upToMs }));
+    if (!rulesOut && symptoms.length === 0) return [];
+    const withoutRuling = { ...warning, rulesOut: undefined };
+    const isForecast = !restsOn && asked.includes('rto') && wouldFail(withoutRuling, 'rto', standard, [failure]);
+    return [
+      {
+        rule: about,
+        at: locate(warning, question),
+        text,
+        remedy: describeRemedy(warning, input),
+        rulesOut,
+        ...(isForecast && !rulesOut && { isForecast }),
+        symptoms: symptoms.map((one) => ({ ...one, upToMs: Number.isFinite(one.upToMs) ? one.upToMs : undefined })),
+        sign,
+        logged: logged && { source: logged.source, flags: logged.flags },
+        ...(isGuess && { isGuess }),
+      },
+    ];
+  });
+}
+
+/** Returns the objective that a warning rules out in this failure, if the user asks about it and no run can tell better. */
+export function findRuledOut(warning: Warning, { failure, asked, scenario }: Question): Warning['rulesOut'] {
+  const { rulesOut, isEstimate } = warning;
+  if (!rulesOut || !asked.includes(rulesOut) || !isRuledOutIn(warning, failure)) return undefined;
+  return isEstimate && scenario.isWorstCase ? undefined : rulesOut;
+}
+
+/** A setting of `--set` has no line. */
+export function locate({ cause, fix }: Warning, { input, scenario }: Question): string | undefined {
+  const blamed = cause ?? fix?.edits[0];
+  if (!blamed) return undefined;
+  const name = blamed.of === 'dynamic' ? blamed.path.join('.') : undefined;
+  const set = scenario.userOptions?.set?.find((one) => one.split('=')[0] === name);
+  return set === undefined ? (placeOf(input, blamed) ?? undefined) : `--set ${set}`;
+}
+
+/** A change is never shown without what it needs and what it costs. */
+function describeRemedy({ about, fix, whyNoFix = '' }: Warning, input: Input): string {
+  const source = `See docs/reference/rules.md#${about}.`;
+  if (!fix) return `${whyNoFix} ${source}`.trim();
+  const change = `Change this: ${formatList(describeChanges(input, fix.edits))}.`;
+  return `${change} First make sure: ${listTexts(fix.preconditions).join(' ')} The cost: ${fix.cost} ${source}`;
+}

@@ -1,0 +1,55 @@
+import { programsOnHostOf } from '../../cluster/topology/layout.js';
+import { downtimeMs, sparesPostgres, usesWatchdog } from '../../cluster/topology/twin/unit.js';
+import type { Stack } from '../../deployment/input/input.js';
+import type { Position } from '../../history/placement.js';
+import type { WantedPlacement } from '../../scenario/file/placement.js';
+import type { Failure } from '../weigh/failure.js';
+import type { Standard } from '../weigh/standard.js';
+
+/** Where the roles of a twin have to be, so that a failure does most harm. */
+
+/**
+ * The worst case of a host's loss: it also has the DCS's leader, whose successor lets every lease begin anew. The virtual
+ * IP is placed only where any of the nodes' hosts can have it.
+ */
+export function placeWithDcsLeader(
+  target: WantedPlacement['target'],
+  virtualIp: Position,
+  { configuration: { entrance } }: Standard,
+): WantedPlacement {
+  const isFree = entrance?.address === 'shared' && entrance.count > 1 && entrance.isBesideNodes;
+  return { target, dcsLeader: 'same-host', ...(isFree && { virtualIp }) };
+}
+
+/** 0 for a node with a watchdog, 2 for one without, and 1 where the files do not tell. */
+function lackOfFencing(node: string, { layout }: Stack): number {
+  const watchdog = layout?.nodes[node]?.watchdog;
+  return [true, undefined, false].indexOf(watchdog && usesWatchdog(watchdog));
+}
+
+/** How much harm the failure does if this node is the leader. */
+function measureWeakness(node: string, { situations }: Failure, stack: Stack, { configuration }: Standard): number {
+  if (situations.includes('patroni-hangs')) return lackOfFencing(node, stack);
+  if (situations.includes('patroni-dies')) {
+    const unit = stack.layout?.nodes[node]?.unit;
+    if (!unit) return 0;
+    if (!sparesPostgres(unit)) return 1000;
+    return (1 + lackOfFencing(node, stack)) * Math.min(downtimeMs(unit), configuration.patroni.ttlMs);
+  }
+  const losesLeader = situations.includes('leader-gone') && !situations.includes('holder-lost');
+  return losesLeader ? programsOnHostOf(node, stack.layout).length : 0;
+}
+
+/** Returns the node whose failure does most harm; undefined where they are all alike. */
+export function findWorstLeader(failure: Failure, stack: Stack, standard: Standard): string | undefined {
+  const candidates = standard.configuration.nodes.filter(({ tags }) => !tags.nofailover).map((node) => node.name);
+  const canLead = (node: string): boolean => {
+    const watchdog = stack.layout?.nodes[node]?.watchdog;
+    return watchdog?.mode !== 'required' || usesWatchdog(watchdog) === true;
+  };
+  if (failure.situations.includes('each-node-leads')) return candidates.find(canLead) ?? candidates[0];
+  const measure = (node: string): number => measureWeakness(node, failure, stack, standard);
+  const differ = new Set(candidates.map(measure)).size > 1;
+  const [weakest] = differ ? candidates.filter(canLead).toSorted((a, b) => measure(b) - measure(a)) : [];
+  return standard.promises.leaderWithoutSuccessor?.name ?? weakest ?? stack.firstLeader;
+}

@@ -1,0 +1,69 @@
+import type { StackNode } from '../../cluster/components/cluster.js';
+import { sleep } from '../../core/wait.js';
+import type { FaultStep } from '../../scenario/file/schema.js';
+import { findNextCycleMs } from '../../verdict/judge/failover/harmless-cut.js';
+import type { ClusterView } from '../observe/view.js';
+import { awaitCycleEnd, type HaCycleContext } from './ha-cycle.js';
+import { planAims, type Aim } from './plan-aims.js';
+import type { RunOptions } from '../run-state.js';
+
+/** A fault that aims at a cycle is asked for this long before it, since its injection takes time. */
+const BEFORE_CYCLE_MS = 1500;
+/** Brief faults begin this much earlier than they must, so that the fault after them is ready for its cycle. */
+const MARGIN_MS = 800;
+/** A cycle that is this late has been held up by an earlier fault, and may never end. */
+const HELD_UP_MS = 2000;
+
+type AimContext = HaCycleContext & { view: ClusterView };
+
+/** Returns undefined unless the scenario is a worst case. */
+export function createAimer({ scenario, settings, loopShare }: RunOptions, context: AimContext): Aimer | undefined {
+  if (!scenario.isWorstCase) return undefined;
+  const inForce = {
+    failsafeMode: settings.failsafeMode,
+    primaryStartTimeoutMs: 1000 * settings.primaryStartTimeout,
+    synchronousMode: settings.synchronousMode !== false,
+  };
+  return new Aimer(planAims(scenario.steps, inForce, loopShare !== undefined), context);
+}
+
+/** Lets the faults of a worst case wait for their moment. */
+export class Aimer {
+  private readonly waits = new Map<Aim, Promise<void>>();
+  /** When the cycle for which the last brief faults were timed is to end. */
+  private dueMs = 0;
+
+  constructor(
+    private readonly aims: ReadonlyMap<FaultStep, Aim>,
+    private readonly context: AimContext,
+  ) {}
+
+  /**
+   * Resolves at the fault's worst moment. `targets` are the nodes that it is about to hit.
+   * @throws as awaitCycleEnd, for the first fault of a run
+   */
+  async awaitMoment(step: FaultStep, targets: readonly StackNode[]): Promise<void> {
+    const aim = this.aims.get(step);
+    if (!aim) return;
+    const wait = this.waits.get(aim) ?? this.wait(aim, targets).finally(() => this.waits.delete(aim));
+    this.waits.set(aim, wait);
+    await wait;
+  }
+
+  private async wait({ moment, leadMs, isDue }: Aim, [target]: readonly StackNode[]): Promise<void> {
+    const { view, clock, signal, loopWaitMs } = this.context;
+    const node = moment === 'after-own-cycle' && !isDue && leadMs === 0 ? target?.name : view.leader;
+    if (!node) return;
+    if (isDue) {
+      const leftMs = this.dueMs - clock.now();
+      if (moment !== 'before-leader-cycle' && leftMs > 0) await awaitCycleEnd(node, this.context, leftMs + HELD_UP_MS);
+      return;
+    }
+    const endedMs = await awaitCycleEnd(node, this.context, view.lastFaultAt > 0 ? loopWaitMs + HELD_UP_MS : undefined);
+    const marginMs = leadMs > 0 ? MARGIN_MS : 0;
+    const aheadMs = leadMs + (moment === 'before-leader-cycle' ? BEFORE_CYCLE_MS : marginMs);
+    if (endedMs === undefined || aheadMs === 0) return;
+    this.dueMs = findNextCycleMs(endedMs, loopWaitMs, clock.now() + aheadMs);
+    await sleep(Math.max(0, this.dueMs - aheadMs - clock.now()), signal);
+  }
+}

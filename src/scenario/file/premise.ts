@@ -1,0 +1,73 @@
+import { isDeepStrictEqual } from 'node:util';
+import { settingLabel, SETTING_NAMES, type TableSettings } from '../../cluster/components/settings.js';
+import { SETTINGS, type Setting, type SettingName } from '../../cluster/components/settings-table.js';
+import { membersAt } from '../../cluster/components/sites.js';
+import { loadProfile } from '../../cluster/topology/profile.js';
+import { loadTopology, topologyOf, usesSetting } from '../../cluster/topology/topology.js';
+import { NotPossibleError } from '../../core/errors.js';
+import { hasService } from '../clients/service/options.js';
+import type { Case } from './departures.js';
+import { DEFAULT_PROFILE, DEFAULT_TOPOLOGY, type Scenario } from './schema.js';
+
+/** The premise of a built-in scenario is all that its stack has beyond the default one, except for timers. */
+
+/** The keys of a stack that hold configuration as Patroni and PostgreSQL spell it. */
+const SECTIONS = ['patroni', 'postgresql', 'local', 'tags'] as const;
+
+/** Returns why the user's cluster is not one that the scenario is about; undefined if it is. */
+export async function findMissingPremise(found: Case, builtIn: Scenario): Promise<string | undefined> {
+  const { stack, clients } = found.scenario;
+  // `--set` alone varies our own stack on purpose. A run with a service asks about the service, on any cluster.
+  if ((stack.file ?? stack.project) === undefined || hasService(clients)) return undefined;
+  const missing = [
+    ...(await listMissingPrograms(found, builtIn)),
+    ...(await listMissingSettings(found)),
+    // Only the settings of the table are read from a running cluster.
+    ...(stack.project ? [] : SECTIONS.flatMap((key) => listMissingValues(builtIn.stack[key], stack[key], []))),
+  ];
+  if (missing.length === 0) return undefined;
+  const yours = stack.project ? 'your cluster' : 'your configuration';
+  return `the scenario is about a cluster with ${missing.join(' and ')}, which ${yours} does not have`;
+}
+
+/** @throws NotPossibleError if the user's cluster lacks the scenario's premise. */
+export function requirePremise({ missingPremise }: Scenario): void {
+  if (missingPremise !== undefined) throw new NotPossibleError(missingPremise);
+}
+
+async function listMissingPrograms({ services }: Case, { stack }: Scenario): Promise<string[]> {
+  const [written, usual] = await Promise.all([topologyOf(stack), loadTopology(DEFAULT_TOPOLOGY)]);
+  const known = new Set<string>([...usual.services, ...services].map(({ role }) => role));
+  const missing: string[] = [...new Set(written.services.map(({ role }) => role))].filter((role) => !known.has(role));
+  if (stack.nodes !== undefined && stack.nodes !== membersAt(services).length) missing.push(`${stack.nodes} nodes`);
+  return missing;
+}
+
+async function listMissingSettings({ scenario: { stack }, own, written }: Case): Promise<string[]> {
+  const usual: Partial<TableSettings> = await loadProfile(DEFAULT_PROFILE);
+  const topology = await topologyOf(stack);
+  const isMissing = (name: SettingName): boolean => {
+    const setting: Setting = SETTINGS[name];
+    const wanted = written[name];
+    if (wanted === (usual[name] ?? setting.defaultValue) || isTuning(setting, wanted)) return false;
+    if (setting.component !== 'patroni' && (stack.project || !usesSetting(topology, name))) return false;
+    // Quorum commit is a synchronous mode too.
+    return wanted === true ? !own[name] : wanted !== own[name];
+  };
+  return SETTING_NAMES.filter(isMissing).map((name) => `${settingLabel(name)}: ${JSON.stringify(written[name])}`);
+}
+
+/** Timers and counts of checks only decide how soon things happen. A time of 0 turns something off. */
+function isTuning({ unit, component }: Setting, value: unknown): boolean {
+  if (unit === 'count') return component !== 'patroni';
+  return ['s', 'ms', 'haproxy-time'].includes(unit) && value !== 0;
+}
+
+function listMissingValues(wanted: unknown, own: unknown, path: readonly string[]): string[] {
+  if (wanted === undefined || wanted === null || isDeepStrictEqual(wanted, own)) return [];
+  if (typeof wanted !== 'object' || Array.isArray(wanted)) return [`${path.join('.')}: ${JSON.stringify(wanted)}`];
+  const section: object = typeof own === 'object' && own !== null ? own : {};
+  return Object.entries(wanted).flatMap(([key, value]) =>
+    listMissingValues(value, Reflect.get(section, key), [...path, key]),
+  );
+}

@@ -1,0 +1,85 @@
+import { Duration } from '../../core/duration.js';
+import type { FailureSettings } from '../faults/failure-mode.js';
+import { faultOf, traitsOf } from '../faults/registry.js';
+import { findPart } from '../faults/selectors.js';
+import type { FaultStep, Scenario, Step } from './schema.js';
+
+/** What the worst case of a fault is: for how long it lasts, when it strikes, and what it takes along. */
+
+/** A leader that has demoted itself needs this long to come up read-only, and to be seen so. */
+export const DEMOTED_WITHIN_MS = 8000;
+
+/** By then Patroni has done whatever it does about a fault: each key has expired, and the leader has looked again. */
+export function findReactionMs({ ttlMs, loopWaitMs }: { ttlMs: number; loopWaitMs: number }): number {
+  return ttlMs + loopWaitMs;
+}
+
+/** A fault with a shorter hold is meant to pass by itself, as a hiccup of the network or a reboot does. */
+export const BRIEF_BELOW_MS = 10_000;
+
+/** Whether the fault stands for one that stays until a person repairs it. */
+export function isLasting(step: FaultStep): boolean {
+  const { healable, killsOnce = 'container' } = traitsOf(step);
+  // A process that was killed once is left to its supervisor.
+  if (!healable || killsOnce !== 'container' || step.repeat !== undefined) return false;
+  return step.hold instanceof Duration ? step.hold.ms >= BRIEF_BELOW_MS : step.hold === 'until-failover';
+}
+
+/**
+ * A moment in an HA loop of Patroni. After a cycle, the node's key has its whole ttl left, and Patroni looks again
+ * only a whole loop_wait later. Before a cycle, the leader needs its DCS at once.
+ */
+export type Moment = 'after-leader-cycle' | 'after-own-cycle' | 'before-leader-cycle';
+
+/** Returns the moment at which the fault keeps writes down for longest; undefined where that makes no difference. */
+export function findWorstMoment(
+  step: FaultStep,
+  settings: FailureSettings & { synchronousMode: boolean },
+): Moment | undefined {
+  const traits = traitsOf(step);
+  const part = findPart(step.target);
+  if (step.repeat !== undefined) return undefined;
+  if (part === 'dcs') return traits.canMoveLeader ? 'before-leader-cycle' : undefined;
+  if (part === 'replica' || part === 'sync-standby') {
+    if (!settings.synchronousMode || !isLasting(step)) return undefined;
+    // The leader notices a silent standby when its key expires, and a closed connection in its own next cycle.
+    return silencesStandby(step) ? 'after-own-cycle' : 'after-leader-cycle';
+  }
+  // The host of the virtual IP may have the leader too.
+  if (part === 'proxy') return 'wholeHost' in step && step.wholeHost === true ? 'after-leader-cycle' : undefined;
+  if (part !== 'leader' || faultOf(step).breaks === 'operation') return undefined;
+  const mode = traits.failureMode(settings);
+  if (mode === 'graceful') return undefined;
+  if (mode === 'isolated' && !isLasting(step)) return 'before-leader-cycle';
+  const losesKey = mode !== null || traits.killsPatroni === true || step.hold === 'until-failover';
+  return losesKey ? 'after-leader-cycle' : undefined;
+}
+
+/** Whether a replica with that fault stops answering the leader, and leaves its connection open. */
+export function silencesStandby(step: FaultStep): boolean {
+  const { container, silencesReceiver = false } = traitsOf(step);
+  return container === 'frozen' || silencesReceiver;
+}
+
+/** Whether the fault is one of a node's whole host, although a twin gives each program a container of its own. */
+export function hitsHost(step: FaultStep): boolean {
+  const isOfNode = ['leader', 'replica', 'sync-standby'].includes(findPart(step.target) ?? '');
+  return isOfNode && traitsOf(step).takesNodeAway && 'wholeHost' in faultOf(step).parameters.shape;
+}
+
+/** Whether some programs of the twin stand for ones that share a host. A real host fails as a whole anyway. */
+export function hasSharedHosts({ layout, programs = [], project }: Scenario['stack']): boolean {
+  return !project && ((layout?.sharedHosts ?? []).length > 0 || programs.length > 0);
+}
+
+/** Makes the faults of a built-in scenario strike at their worst moment, and take their host's programs along. */
+export function makeWorstCase(scenario: Scenario): void {
+  scenario.isWorstCase = true;
+  if (!hasSharedHosts(scenario.stack)) return;
+  const spread = (fault: FaultStep): FaultStep =>
+    hitsHost(fault) ? ({ ...fault, wholeHost: true } as FaultStep) : fault;
+  scenario.steps = scenario.steps.map((step): Step => {
+    if ('parallel' in step) return { parallel: step.parallel.map(spread) };
+    return 'fault' in step ? spread(step) : step;
+  });
+}

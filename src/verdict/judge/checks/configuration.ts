@@ -1,0 +1,57 @@
+import type { FileDoubt, FileWarning } from '../../../scenario/file/files-say.js';
+import { formatObjective } from '../../../scenario/file/user-options.js';
+import type { Analysis } from '../analysis.js';
+import { describeMistake } from '../cluster/files-say.js';
+import { findWorstOutage } from '../outage/unaimed.js';
+import { findLongestDowntime } from '../outage/downtime.js';
+import { defineCheck, fail, inconclusive, pass, plural } from './check.js';
+
+const EXPECTED = 'nothing in it stands against this result';
+
+/** Whether the user's files rule out what the run has shown, or have a part that the test cluster could not run. */
+export const configuration = defineCheck({
+  name: 'configuration',
+  // What was measured comes first. Its cause then names the same line.
+  rank: 900,
+  machineCanExplain: false,
+  askedBy: [],
+  judge: (analysis) => {
+    const { filesSay } = analysis.scenario;
+    if (!filesSay) return null;
+    const ruling = findRuling(analysis);
+    if (ruling) {
+      const measured = `${ruling.at ?? 'your configuration'} rules out ${nameObjective(ruling, analysis)}`;
+      return fail(EXPECTED, measured, describeMistake(ruling), []);
+    }
+    const doubts = filesSay.doubts.filter((doubt) => canTurnPass(doubt, analysis));
+    if (doubts.length > 0) {
+      const reason = [...doubts.map((one) => one.reason), ...new Set(doubts.map(({ step }) => step))].join(' ');
+      return inconclusive(EXPECTED, plural(doubts.length, 'open question'), reason);
+    }
+    const unshown = filesSay.warnings.find(({ isForecast }) => isForecast);
+    if (!unshown) return pass(EXPECTED, 'nothing does');
+    const reason = `Your configuration predicts an outage that this run has not shown. ${describeMistake(unshown)}`;
+    return inconclusive(EXPECTED, 'an outage is predicted', reason);
+  },
+});
+
+/** Returns the warning by which the files miss a limit. A forecast counts once the run has shown its outage. */
+export function findRuling({ scenario, outage, injections }: Analysis): FileWarning | undefined {
+  const lastsUntilHeal = outage.all.some(({ fromMs, toMs }) =>
+    injections.some(({ healing }) => healing && fromMs < healing.t && toMs >= healing.t),
+  );
+  return scenario.filesSay?.warnings.find(({ rulesOut, isForecast }) => rulesOut ?? (isForecast && lastsUntilHeal));
+}
+
+function nameObjective({ rulesOut = 'rto' }: FileWarning, { scenario }: Analysis): string {
+  const { rtoMs, rpoMs = 0 } = scenario.userOptions ?? {};
+  if (rulesOut === 'rpo') return `an RPO of ${formatObjective(rpoMs)}`;
+  if (rulesOut !== 'rto') return 'that there is always one primary';
+  return rtoMs === undefined ? 'that writes always come back' : `an RTO of ${formatObjective(rtoMs)}`;
+}
+
+function canTurnPass({ affects, addsMs }: FileDoubt, analysis: Analysis): boolean {
+  if (addsMs === undefined) return affects.length > 0;
+  const outageMs = findWorstOutage(analysis)?.between.maxMs ?? findLongestDowntime(analysis)?.downMs ?? 0;
+  return outageMs + addsMs > (analysis.scenario.userOptions?.rtoMs ?? Infinity);
+}

@@ -1,0 +1,91 @@
+import type { FileWarning } from '../../../scenario/file/files-say.js';
+import type { HarmKind } from '../../hazards/harms.js';
+import type { Analysis } from '../analysis.js';
+import type { Finding } from '../checks/check.js';
+import type { CheckName } from '../checks/index.js';
+import { findUnendedOutage } from '../outage/endless.js';
+import { durationOf } from '../outage/outage.js';
+import type { Doubt } from '../run-result.js';
+
+/** Relates the failures of a run to what the rules have said about the user's files (`filesSay` of the scenario). */
+
+/** The harm that a failed check shows. That of any other check is a `failed-check`. */
+const HARM_BY_CHECK: Readonly<Partial<Record<CheckName, HarmKind>>> = {
+  'cluster-forms': 'no-cluster',
+  'stale-writes': 'split-brain',
+  'routed-split-brain': 'split-brain',
+  'lost-writes': 'loss',
+  misroutes: 'misroutes',
+  'write-outage': 'outage',
+  routes: 'outage',
+  'hung-sessions': 'hang',
+  'never-answered': 'unanswered',
+  'read-outage': 'read-outage',
+  rejoin: 'stuck',
+  convergence: 'stuck',
+};
+
+function findHarm(check: string, { scenario }: Analysis): HarmKind {
+  if (check === 'leader' || check === 'timeline') return scenario.expect.leader === 'stays' ? 'failover' : 'outage';
+  return HARM_BY_CHECK[check as CheckName] ?? 'failed-check';
+}
+
+/** Returns the parts of the test cluster that may have caused a failure which the user's cluster does not have. */
+export function listTwinDoubts(check: string, finding: Finding, analysis: Analysis): Doubt[] {
+  const { doubts = [] } = analysis.scenario.filesSay ?? {};
+  if (finding.verdict !== 'fail' || doubts.length === 0) return [];
+  const harm = findHarm(check, analysis);
+  // If the cluster itself had no leader for too long, no other route would have helped.
+  const isCause = (mayCause: readonly string[]): boolean =>
+    mayCause.includes(harm) || (mayCause.includes(`${harm}-of-route`) && !finding.isMissedOnAnyRoute);
+  return doubts
+    .filter(({ mayCause }) => isCause(mayCause))
+    .map(({ reason, step }) => ({ kind: 'configuration', reason: `${reason} ${step}`.replace(/\.$/, '') }));
+}
+
+/** Returns the mistake in the user's files that explains a failed check. A guess explains only what nothing else does. */
+export function findMistake(check: string, analysis: Analysis): FileWarning | undefined {
+  const { warnings = [] } = analysis.scenario.filesSay ?? {};
+  const harm = findHarm(check, analysis);
+  const fitting = warnings.filter(
+    (warning) =>
+      warning.symptoms.some((symptom) => fitsSymptom(symptom, { check, harm }, analysis)) &&
+      fitsEvidence(warning, harm, analysis),
+  );
+  const rank = ({ isGuess, rulesOut }: FileWarning): number => (isGuess ? 2 : rulesOut ? 0 : 1);
+  return fitting.toSorted((a, b) => rank(a) - rank(b))[0];
+}
+
+function fitsSymptom(
+  symptom: FileWarning['symptoms'][number],
+  { check, harm }: { check: string; harm: HarmKind },
+  analysis: Analysis,
+): boolean {
+  if (symptom.harm === 'failed-check') return symptom.check === check;
+  if (symptom.harm !== harm || symptom.bug !== undefined) return false;
+  if (harm !== 'outage') return true;
+  const { worst, neverEnded } = analysis.outage;
+  const healsMs = analysis.injections.flatMap(({ healing }) => healing?.t ?? []);
+  const spansHeal = worst !== null && healsMs.some((ms) => worst.fromMs < ms && worst.toMs >= ms);
+  const lasted = neverEnded || (findUnendedOutage(analysis)?.isEndless ?? spansHeal);
+  const lengthMs = worst ? durationOf(worst) : 0;
+  return (symptom.lastsUntilHeal ?? lasted) === lasted && lengthMs <= (symptom.upToMs ?? Infinity);
+}
+
+/** A node that does not start or return says why. Only a mistake that fits its words explains that. */
+function fitsEvidence({ sign, logged }: FileWarning, harm: HarmKind, { facts, nodeErrors }: Analysis): boolean {
+  const pattern = logged && new RegExp(logged.source, logged.flags);
+  if (harm === 'stuck') {
+    return !pattern || nodeErrors.length === 0 || nodeErrors.some(({ message }) => pattern.test(message));
+  }
+  if (harm !== 'no-cluster') return true;
+  return (facts.aborted?.noCluster?.problems ?? []).some((problem) => {
+    const words = [problem.logLine, problem.setting].filter(Boolean).join('\n');
+    return (sign !== undefined && sign === problem.sign) || words === '' || pattern?.test(words) === true;
+  });
+}
+
+/** "See db1.yml:7: etcd has two members, …" */
+export function describeMistake({ at, text }: FileWarning): string {
+  return `${at === undefined ? 'In your configuration,' : `See ${at}:`} ${text}.`;
+}
