@@ -13,10 +13,11 @@ export const SUITE = variables.PATRONI_CHAOS_SUITE;
 
 /** The test files that run on real stacks beside the scenarios. `test:all` runs every file. */
 export const FILES_BY_SUITE = {
-  quick: [],
+  quick: ['config-short'],
   audit: ['drill-short', 'audit-short'],
   catalogue: [],
   release: [
+    'config-short',
     'drill-short',
     'audit-short',
     'commands',

@@ -41,12 +41,20 @@ function describeHarness(result: RunResult): Block {
   ];
 }
 
+/** The notes of an import name the options of `import` and `audit`. */
+const ANSWERING =
+  'The options in this table are not those of `run`. Put the missing files into the folder that you give to `--config`, or write the option as a line of audit-answers.yaml there, such as `--nodes: 3`, `--running patroni: 4.0.4` or `--show-config: dynamic.yml`.';
+
 /** What differs from the user's own configuration. */
-function listDifferences({ changes = [], projectOptions }: RunResult): Section {
+function listDifferences({ changes = [], projectOptions, userOptions }: RunResult): Section {
   const cells = groupedChanges(changes).flatMap(({ lines }) => lines.map(({ at, was, why }) => [at, was, why]));
   return {
     title: countChanges(changes, projectOptions !== undefined),
     foldedIn: ['html', 'markdown', 'terminal'],
-    blocks: [{ columns: ['line', 'yours', 'here'], cells }, formatRoutineChanges(changes)],
+    blocks: [
+      { columns: ['line', 'yours', 'here'], cells },
+      formatRoutineChanges(changes),
+      userOptions?.config && ANSWERING,
+    ],
   };
 }
