@@ -82,7 +82,7 @@ describe('run --config', () => {
     expect(verdict).toBe('fail');
     expect(headline).toMatch(/db1.yml:\d+ rules out an RPO of 0; in this run, writes were down for 21.1 s/);
     expect(cause).toMatch(/db1.yml:\d+: replication is asynchronous/);
-    expect(remedy).toMatch(/`synchronous_mode: true`.* The cost: Each commit waits for a standby/);
+    expect(remedy).toMatch(/`synchronous_mode: true`.* What it costs: Each commit waits for a standby/);
   });
 
   it.each<[string, object]>([

@@ -3,14 +3,14 @@ import { findPart, isSelector, roleNamed } from '../../scenario/faults/selectors
 import { losesDcs } from '../../scenario/file/departures.js';
 import type { FaultStep, Scenario } from '../../scenario/file/schema.js';
 import { listFaults, withStepTargets } from '../../scenario/file/steps.js';
-import { isLasting, silencesStandby } from '../../scenario/file/worst-case.js';
+import { isLasting, listWithFullHolds, silencesStandby } from '../../scenario/file/worst-case.js';
 import type { Situation } from '../rule.js';
 import { survives, type Failure } from '../weigh/failure.js';
 import type { Standard } from '../weigh/standard.js';
 
 /** Returns the steps of a scenario as the rules see them: in the same terms as the drills of an audit. */
 export function classifyFailure(scenario: Scenario, standard: Standard): Failure {
-  const faults = listFaults(withStepTargets(scenario).steps);
+  const faults = listWithFullHolds(withStepTargets(scenario).steps);
   const found = new Set(faults.flatMap((step) => listSituations(step, scenario, standard)));
   const cutsReplication = faults.some((step) => 'from' in step && step.from === 'leader');
   if (cutsReplication && found.has('leader-gone')) found.add('divergence');
@@ -38,7 +38,8 @@ function listSituations(step: FaultStep, scenario: Scenario, standard: Standard)
   if (part === 'dcs') {
     if (!isLasting(step)) return ['dcs-stalls'];
     const isOneMember = isSelector(step.target) && ['dcs-leader', 'dcs-follower'].includes(roleNamed(step.target));
-    return [isOneMember && dcsMembers > 1 ? 'dcs-member-gone' : 'dcs-gone'];
+    if (!isOneMember) return ['dcs-gone'];
+    return dcsMembers > 1 ? ['dcs-member-gone'] : ['dcs-member-gone', 'dcs-gone'];
   }
   if (part === 'proxy') return [takesNodeAway && step.target !== 'haproxy' ? 'holder-lost' : 'proxy-lost'];
   if (part === 'replica' || part === 'sync-standby') return listOfReplica(step);

@@ -56,6 +56,6 @@ export function locate({ cause, fix }: Warning, { input, scenario }: Question): 
 function describeRemedy({ about, fix, whyNoFix = '' }: Warning, input: Input): string {
   const source = `See docs/reference/rules.md#${about}.`;
   if (!fix) return `${whyNoFix} ${source}`.trim();
-  const change = `Change this: ${formatList(describeChanges(input, fix.edits))}.`;
-  return `${change} First make sure: ${listTexts(fix.preconditions).join(' ')} The cost: ${fix.cost} ${source}`;
+  const change = `The fix: ${formatList(describeChanges(input, fix.edits))}.`;
+  return `${change} What it needs: ${listTexts(fix.preconditions).join(' ')} What it costs: ${fix.cost} ${source}`;
 }

@@ -21,7 +21,7 @@ export async function findMissingPremise(found: Case, builtIn: Scenario): Promis
   if ((stack.file ?? stack.project) === undefined || hasService(clients)) return undefined;
   const missing = [
     ...(await listMissingPrograms(found, builtIn)),
-    ...(await listMissingSettings(found)),
+    ...(await listMissingSettings(found, builtIn)),
     // Only the settings of the table are read from a running cluster.
     ...(stack.project ? [] : SECTIONS.flatMap((key) => listMissingValues(builtIn.stack[key], stack[key], []))),
   ];
@@ -43,14 +43,17 @@ async function listMissingPrograms({ services }: Case, { stack }: Scenario): Pro
   return missing;
 }
 
-async function listMissingSettings({ scenario: { stack }, own, written }: Case): Promise<string[]> {
+async function listMissingSettings({ scenario: { stack }, own, written }: Case, builtIn: Scenario): Promise<string[]> {
   const usual: Partial<TableSettings> = await loadProfile(DEFAULT_PROFILE);
+  const ofProfile: Partial<TableSettings> = await loadProfile(builtIn.stack.profile);
   const topology = await topologyOf(stack);
   const isMissing = (name: SettingName): boolean => {
     const setting: Setting = SETTINGS[name];
     const wanted = written[name];
     if (wanted === (usual[name] ?? setting.defaultValue) || isTuning(setting, wanted)) return false;
-    if (setting.component !== 'patroni' && (stack.project || !usesSetting(topology, name))) return false;
+    // A profile's way to set up the proxy is one of several, and no scenario is about it.
+    const isMootOutsidePatroni = stack.project || !usesSetting(topology, name) || wanted === ofProfile[name];
+    if (setting.component !== 'patroni' && isMootOutsidePatroni) return false;
     // Quorum commit is a synchronous mode too.
     return wanted === true ? !own[name] : wanted !== own[name];
   };

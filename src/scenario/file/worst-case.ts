@@ -2,7 +2,9 @@ import { Duration } from '../../core/duration.js';
 import type { FailureSettings } from '../faults/failure-mode.js';
 import { faultOf, traitsOf } from '../faults/registry.js';
 import { findPart } from '../faults/selectors.js';
+import { stepTraits } from '../steps/registry.js';
 import type { FaultStep, Scenario, Step } from './schema.js';
+import { isHealOf, singleSteps, waitsForFailover } from './steps.js';
 
 /** What the worst case of a fault is: for how long it lasts, when it strikes, and what it takes along. */
 
@@ -23,6 +25,25 @@ export function isLasting(step: FaultStep): boolean {
   // A process that was killed once is left to its supervisor.
   if (!healable || killsOnce !== 'container' || step.repeat !== undefined) return false;
   return step.hold instanceof Duration ? step.hold.ms >= BRIEF_BELOW_MS : step.hold === 'until-failover';
+}
+
+/** Returns the faults, each with all the time until its heal as its hold. A fault stays while later steps wait. */
+export function listWithFullHolds(steps: readonly Step[]): FaultStep[] {
+  return steps.flatMap((step, index) =>
+    (stepTraits(step).faults ?? []).map((fault): FaultStep => {
+      const later = steps.slice(index);
+      const healAt = later.findIndex((one) => isHealOf(one, fault.id));
+      const meanwhile = later.slice(0, healAt < 0 ? undefined : healAt);
+      if (meanwhile.some(waitsForFailover)) return { ...fault, hold: 'until-failover' };
+      const ms = meanwhile.reduce((sum, one) => sum + measureWaitMs(one), 0);
+      return fault.hold instanceof Duration ? { ...fault, hold: new Duration(ms, `${ms}ms`) } : fault;
+    }),
+  );
+}
+
+function measureWaitMs(step: Step): number {
+  const holds = singleSteps([step]).map((single) => stepTraits(single.step).hold?.until);
+  return Math.max(...holds.map((until) => (until instanceof Duration ? until.ms : 0)));
 }
 
 /**

@@ -10,6 +10,8 @@ export interface BrokenLink extends Break {
   link: Link;
   /** For about how long it was the first broken link. */
   ms: number;
+  /** It was still broken when we healed the fault of an endless outage. */
+  isUnmended?: true;
 }
 
 /** At how many moments of an outage the chain is followed. */
@@ -36,7 +38,7 @@ export function findBrokenLinks(analysis: Analysis, whole: Interval): BrokenLink
     // A link that breaks for a moment at the start, and again at the end, belongs to the end.
     .sort(([, a], [, b]) => breaks.indexOf(a[a.length >> 1] as Break) - breaks.indexOf(b[b.length >> 1] as Break))
     .map(([link, same]): BrokenLink => ({ link, ...findTypical(same), ms: Math.round(same.length * stepMs) }));
-  if (isEndless) return links.slice(-1);
+  if (isEndless) return links.slice(-1).map((link) => ({ ...link, isUnmended: true }));
   const [first] = links;
   const [longest] = links.toSorted((a, b) => b.ms - a.ms);
   return first && longest ? [...new Set([first, longest])] : [];

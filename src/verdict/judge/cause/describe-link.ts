@@ -66,6 +66,7 @@ const CLAUSES: Readonly<Record<BreakKind, (link: LinkInRun) => string>> = {
 /** One sentence for each link. */
 export function describeLinks(links: readonly LinkInRun[]): string[] {
   return links.map((link, index) => {
+    if (link.isUnmended) return `The link that stayed broken was ${TITLES[link.link]}: ${CLAUSES[link.kind](link)}.`;
     const subject = index === 0 ? 'The first broken link was' : 'Then it was';
     const length = durationOf(link.outage);
     const share =
