@@ -122,6 +122,12 @@ describe('run --config', () => {
     expect((await ask({ change: drop('synchronous_mode_strict') })).verdict).toBe('pass');
   });
 
+  it('names the line of the one file that is given for what all its copies share', async () => {
+    const path = join(write({ change: replace(/connect_address: [\d.]+/g, 'connect_address: 127.0.0.1') }), 'db1.yml');
+    const { filesSay } = await prepare('leader-kill', path);
+    expect(filesSay?.warnings.find(({ rule }) => rule === 'nodes-on-one-host')?.at).toMatch(/db1.yml:\d+$/);
+  });
+
   it("lets the measured worst case decide about the timers, and not our model's bound", async () => {
     const folder = write({ change: replace('ttl: 20', 'ttl: 60') });
     expect(judge(await prepare('leader-kill', folder), FLAWLESS).verdict).toBe('pass');

@@ -87,8 +87,12 @@ function inSources(input: Input, { deployment, legend }: ImportedStack, setting:
       return findLine(setting.node === undefined ? first : nodes.get(setting.node), setting.path);
     case 'dcs-members':
       return legend?.places['dcsNodes'] ?? findLine(first, [usedDcsSection(first?.values) ?? '', 'hosts']);
-    case 'layout':
-      return legend?.places[setting.path];
+    case 'layout': {
+      // A node without a file is a copy of the first.
+      const [firstName = ''] = nodes.keys();
+      const ofOriginal = setting.path.replace(/(?<=^nodes\.)[^.]+/, (node) => (nodes.has(node) ? node : firstName));
+      return legend?.places[setting.path] ?? legend?.places[ofOriginal];
+    }
     case 'proxy':
       return undefined;
   }
