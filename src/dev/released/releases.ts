@@ -12,6 +12,7 @@ export const RELEASES: readonly string[] = [
   '9d1bcd09',
   '16183615',
   '4a6b0fd6',
+  '0ee088fb',
 ];
 
 export function storedPath(release: string, file: string): string {

@@ -97,6 +97,19 @@ it('a run of 4a6b0fd6 with a service is judged as it was, although it has no pro
   expect(fieldsLost(before, now)).toEqual([]);
 });
 
+it('a run of 0ee088fb with --config, --rto and --rpo is judged as it was, and keeps those options', async () => {
+  const { run } = unpackRun('0ee088fb', 'limits');
+  expect((await rejudgeCommand(run)).exitCode).toBe(0);
+  const before = storedJson('0ee088fb', 'limits/run.json') as RunResult;
+  const now = JSON.parse(readFileSync(join(run, 'run.json'), 'utf8')) as RunResult;
+  expect(now).toMatchObject({
+    userOptions: { config: ['db1.yml'], rtoMs: 30_000, rpoMs: 0 },
+    writes: before.writes,
+    timings: { writeOutageMs: before.timings.writeOutageMs },
+  });
+  expect(fieldsLost(before, now)).toEqual([]);
+});
+
 it('the documents of 9d1bcd09 keep the version that recorded them', async () => {
   const { run } = unpackRun('9d1bcd09');
   await rejudgeCommand(run);
