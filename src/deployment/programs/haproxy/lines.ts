@@ -37,6 +37,12 @@ const NO_CA: Reason = {
   kind: 'added',
   affects: 'way',
 };
+const UNKNOWN_PORT: Reason = {
+  why: "assumed: its ports lead to the node's PostgreSQL and REST API, although no file of a node has them",
+  kind: 'assumed',
+  affects: 'way',
+  name: 'server-ports',
+};
 const UNKNOWN_PEER = leaveOut('no file describes the program that gets this header');
 
 /** The keyword of a line, without its values: these may be secrets or addresses. */
@@ -170,7 +176,11 @@ function serverLine({ number, words }: ConfigLine, tokens: readonly string[], co
   const slots: Reason = { why: `assumed: ${servers.length} of its slots have a node`, kind: 'premise' };
   return {
     lines: all.map(({ text }) => text),
-    changes: [{ was, ...(isTemplate ? slots : (servers[0]?.assumption ?? CONTAINER)) }, ...(all[0]?.changes ?? [])],
+    changes: [
+      { was, ...(isTemplate ? slots : (servers[0]?.assumption ?? CONTAINER)) },
+      ...(servers.some(({ hasUnknownPort }) => hasUnknownPort) ? [{ was, ...UNKNOWN_PORT }] : []),
+      ...(all[0]?.changes ?? []),
+    ],
   };
 }
 

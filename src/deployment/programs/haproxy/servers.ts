@@ -1,6 +1,7 @@
 import { isIP } from 'node:net';
 import { isLocal, LOOPBACK, parseHost } from '../../../cluster/source/addresses.js';
 import type { Network } from '../../network.js';
+import { comparePorts, findModel } from './server-ports.js';
 import type { Reason } from '../../../cluster/source/section.js';
 import type { Address } from '../../../cluster/topology/layout.js';
 import { USUAL_PORTS } from '../../../cluster/components/usual-ports.js';
@@ -21,6 +22,8 @@ export interface PlacedServer extends Server {
   /** Where `addr` sends its check, if that is another host. */
   checkHost?: string | undefined;
   hasNoPort?: boolean;
+  /** One of its ports differs from those in the nodes' files, and the files do not tell whether that is a mistake. */
+  hasUnknownPort?: boolean;
   assumption?: Reason | undefined;
 }
 
@@ -72,11 +75,12 @@ export function placeServers(
     const checkHost = checked !== server.host && checksNodes ? hostOf(checked, server.node) : node;
     const isAt = (host: string): boolean => network.at(host).includes(machine);
     const isGuess = node === server.node && machine.addresses.length > 0 && !isAt(server.host);
+    const reaches = isAt(server.host) ? network.serviceAt(machine, server.port, 'postgres') : undefined;
+    const checks = isAt(checked) ? network.serviceAt(machine, Number(server.checkPort), 'rest') : undefined;
     return {
       ...server,
       node,
-      reaches: isAt(server.host) ? network.serviceAt(machine, server.port, 'postgres') : undefined,
-      checks: isAt(checked) ? network.serviceAt(machine, Number(server.checkPort), 'rest') : undefined,
+      ...comparePorts({ ...server, reaches, checks }, servers, network),
       checkHost: checkHost === node ? undefined : checkHost,
       isGuess,
     };
@@ -85,7 +89,7 @@ export function placeServers(
     placed.filter(({ isGuess }) => isGuess),
     network,
   );
-  return placed.map(({ isGuess, ...server }, index) => {
+  return placed.map(({ isGuess, hasUnknownPort, ...server }, index) => {
     const earlier = placed.slice(0, index).filter(({ node }) => node === server.node).length;
     const twinName = earlier === 0 ? server.node : `${server.node}-${earlier + 1}`;
     // Compose gives a node all its names, so one that it knows besides them may well lead elsewhere.
@@ -100,10 +104,12 @@ export function placeServers(
       server.port === USUAL_PORTS.pgbouncer &&
       poolers.some(({ upstreamPorts }) => upstreamPorts.includes(USUAL_PORTS.postgres));
     if (server.reaches === undefined && isAstray) return { ...named, reaches: 'closed' };
-    if (server.reaches !== 'closed') return named;
+    const isNoNode = !server.node.startsWith('patroni');
+    if (server.reaches !== 'closed') return { ...named, hasUnknownPort: hasUnknownPort && !isNoNode };
     // The file of the PgBouncer beside that PostgreSQL has another port.
+    const model = findModel(server.node, network);
     const isKnown = poolers.some(({ upstreamPorts }) =>
-      upstreamPorts.some((port) => network.serviceAt(network.machine(server.node), port, 'postgres') === 'postgres'),
+      upstreamPorts.some((port) => network.serviceAt(model, port, 'postgres') === 'postgres'),
     );
     return !isKnown && mayBePooler(server, placed)
       ? {

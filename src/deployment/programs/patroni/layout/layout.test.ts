@@ -168,6 +168,15 @@ describe('HAProxy', () => {
       ['h', '1s', '1s port 8008'],
       ['db3', /8008/g, '8009'],
     ],
+    ['a wrong port, with one file', 'patroni3 patroni3:9 check port 8008', ['h', '13:5432', '13:5423'], ...ONE_FILE],
+    ['a wrong check port, with one file', 'patroni3 patroni3:5432 check port 9', ['h', /8008\n$/, '8080'], ...ONE_FILE],
+    [
+      'a wrong check port, with names',
+      'patroni3 patroni3:5432 check port 9',
+      ['h', NAMES[1], NAMES[2]],
+      ['h', /8008\n$/, '8080'],
+    ],
+    ["PostgreSQL's port in the check", 'patroni3 patroni3:5432 check port 5432', ['h', /8008\n$/, '5432'], ...ONE_FILE],
     ["another node's check", 'patroni3 patroni3:5432 addr patroni1 check port 8008', ['h', /\n$/, ' addr 192.0.2.11']],
     ['another network', SOUND, ['h', /192.0.2/g, '198.51.100']],
     ['names', SOUND, ['h', NAMES[1], NAMES[2]]],
@@ -179,6 +188,22 @@ describe('HAProxy', () => {
   ])('translates a server with %s', async (_name, expected, ...replacements) => {
     const { stack } = await twin(...replacements);
     expect([stack.nodes, stack.haproxy?.match(/(?<= server ).*(?= resolvers)/g)?.[2]]).toEqual([3, expected]);
+  });
+
+  it.each<[string, string[], ...Replacement[]]>([
+    ['the same ports', [], ...ONE_FILE],
+    ['a port that is known to be wrong', [], ['h', /8008\n$/, '8080'], ...ONE_FILE],
+    ['two ports of its own', ['h.cfg:8'], ['h', /5432 check port 8008\n$/, '5434 check port 8010'], ...ONE_FILE],
+    [
+      'other ports at other addresses',
+      ['h.cfg:6', 'h.cfg:7', 'h.cfg:8'],
+      ['h', /8008/g, '8080'],
+      ['h', /192.0.2/g, '198.51.100'],
+    ],
+  ])('doubts a server only where no file tells its ports: %s', async (_name, lines, ...replacements) => {
+    const { stack } = await twin(...replacements);
+    const doubts = stack.changes?.filter(({ name, kind }) => name === 'server-ports' && kind === 'assumed');
+    expect(doubts?.map(({ at }) => at)).toEqual(lines);
   });
 
   it.each<[Replacement, string, string]>([
