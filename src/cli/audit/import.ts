@@ -1,19 +1,10 @@
 import { writeFile } from 'node:fs/promises';
-import { basename } from 'node:path';
-import { rewriteHaproxy } from '../../deployment/programs/haproxy/file.js';
-import { shortPlace } from '../../deployment/programs/haproxy/files.js';
-import { findInstances } from '../../deployment/programs/haproxy/load.js';
 import { restEndpoint } from '../../cluster/components/patroni/rest.js';
-import { packagesOf } from '../../cluster/topology/packages.js';
 import type { PlaceOptions, SourceOptions } from '../../commands/request/parts.js';
 import { EnvironmentError, ExitCode, messageOf, UsageError } from '../../core/errors.js';
 import type { HttpEndpoint } from '../../core/http.js';
 import { shellQuoted, formatFlags } from '../../core/shell.js';
-import { connectEngine, type Engine } from '../../infra/docker/engine.js';
-import { ensureImages } from '../../infra/images/images.js';
-import type { Packages } from '../../core/packages.js';
-import { stackImages } from '../../infra/setup/stack-images.js';
-import { checkHaproxy } from '../../deployment/sources/check-haproxy.js';
+import { checkProxies } from '../../deployment/sources/check-proxies.js';
 import { findSources } from '../../deployment/sources/folder/find-sources.js';
 import { renderStack } from '../../deployment/sources/write-stack.js';
 import { readTarget } from '../../deployment/sources/hosts/read-target.js';
@@ -51,12 +42,7 @@ export async function importCommand(url: string | undefined, given: ImportComman
   );
   const summary = summarizeConfig({ stack }, await resolveStack(stack), 'the stack file');
   const text = renderStack(imported, commandOf(rest, options));
-  const proxies = findInstances(imported.deployment.haproxy).flatMap(({ config }) => config.placed ?? []);
-  for (const [own, proxy] of new Map(proxies.map((one) => [rewriteHaproxy(one).text, one]))) {
-    const file = proxy.source.files.map(({ path }) => basename(path)).join(', ');
-    const places = rewriteHaproxy(proxy).lineNumbers.map((line) => shortPlace(proxy.source, line));
-    await askHaproxy(own, { file, places }, packagesOf(stack));
-  }
+  await checkProxies(imported, stack, notify);
   if (options.output === undefined) {
     notify(summary);
     return { exitCode: ExitCode.pass, stdout: text };
@@ -73,25 +59,6 @@ export async function importCommand(url: string | undefined, given: ImportComman
     '',
   ];
   return { exitCode: ExitCode.pass, stdout: lines.join('\n') };
-}
-
-/** Without an engine the file is checked when its stack comes up. */
-async function askHaproxy(
-  text: string,
-  origin: { file: string; places: string[] },
-  packages: Packages | undefined,
-): Promise<void> {
-  let engine: Engine;
-  try {
-    engine = await connectEngine();
-  } catch (error) {
-    notify(`HAProxy has not checked ${origin.file}, since there is no Docker engine: ${messageOf(error)}`);
-    return;
-  }
-  const images = packages
-    ? await stackImages(engine, { composeFiles: [], packages }, { log: notify })
-    : await ensureImages(engine, { targets: ['haproxy'], log: notify });
-  await checkHaproxy(engine, images.names.haproxy, text, origin);
 }
 
 function commandOf(rest: HttpEndpoint | undefined, options: ImportCommandOptions): string {

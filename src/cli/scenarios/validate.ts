@@ -36,7 +36,13 @@ export async function validateCommand({
 }: ValidateOptions): Promise<CommandResult> {
   let exitCode: ExitCode = ExitCode.pass;
   const lines: string[] = [];
-  const choices = await resolveChoices(options, { log: printMessage });
+  const choices = await resolveChoices(options, {
+    log: printMessage,
+    check: async (imported, stack) => {
+      const { checkProxies } = await import('../../deployment/sources/check-proxies.js');
+      await checkProxies(imported, stack, printMessage);
+    },
+  });
   if (files.length === 0 && !choices.userStack)
     throw new UsageError('expected a scenario, a file or --config, got nothing', { code: 'NOTHING_TO_RUN' });
   for (const file of files.length > 0 ? files : [undefined]) {

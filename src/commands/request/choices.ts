@@ -7,11 +7,12 @@ import type { Choices } from '../../scenario/file/to-run.js';
 import type { UserOptions } from '../../scenario/file/user-options.js';
 import { applyConfiguration, isWhole, parseSet } from './matrix-option.js';
 import type { StackOptions } from './parts.js';
+import type { ReadOptions } from '../../deployment/input/read-config.js';
 import type { Provide } from '../../deployment/input/substitutes.js';
 import { loadTopology } from '../../cluster/topology/topology.js';
 import type { Input } from '../../deployment/input/input.js';
 
-interface ResolveOptions {
+interface ResolveOptions extends Pick<ReadOptions, 'check'> {
   log?: ((line: string) => void) | undefined;
 }
 
@@ -74,7 +75,7 @@ async function consultRules(scenario: Scenario, own: Input | undefined, userOpti
 async function readStack(
   paths: readonly string[],
   chosen: Choices,
-  { log = () => undefined }: ResolveOptions,
+  { log = () => undefined, check }: ResolveOptions,
 ): Promise<Input & { isImported: boolean }> {
   const missing = paths.find((one) => !existsSync(one));
   if (missing !== undefined)
@@ -94,7 +95,7 @@ async function readStack(
   const { readConfig } = await import('../../deployment/input/read-config.js');
   const { provideReleases } = await import('../../deployment/input/provide-releases.js');
   const provide: Provide = (packages) => provideReleases(packages, log);
-  return { ...(await readConfig(paths, { chosen, provide, log }, asStackFile)), isImported: true };
+  return { ...(await readConfig(paths, { chosen, provide, log, check }, asStackFile)), isImported: true };
 }
 
 function refuseBoth(one: string, other: string): never {

@@ -13,11 +13,13 @@ import { addAnswers } from './answers.js';
 import type { Input, Stack } from './input.js';
 import { findSubstitutes, type Provide } from './substitutes.js';
 
-interface ReadOptions {
+export interface ReadOptions {
   /** The command's other options, which may choose the releases. */
   chosen: Chosen;
   provide: Provide;
   log: (line: string) => void;
+  /** A further check of the import, which may refuse it. */
+  check?: ((imported: ImportedStack, stack: Stack) => Promise<void>) | undefined;
 }
 
 /** Imports a cluster, with the nearest releases where its own cannot be had. @throws as importStack and parseImported */
@@ -49,6 +51,7 @@ export async function readConfig(
   const { imported, stack } = await importCluster({ ...given, ...sources }, options).catch((error: unknown) => {
     throw pointToImport(error, paths);
   });
+  await options.check?.(imported, stack);
   const file = paths.map((path) => (/^[./]+$/.test(path) ? `${basename(resolve(path))}/` : path)).join(', ');
   return { stack: { ...stack, file }, imported, running: imported.running, answersFile: given.answersFile };
 }
