@@ -12,6 +12,7 @@ const TABLE = {
   doctor: 24_000,
   engineStart: 60_000,
   imageBuild: 900_000,
+  mirrorAnswer: 15_000,
   composeUp: 120_000,
   firstLeader: 90_000,
   replicasStreaming: 90_000,

@@ -17,6 +17,8 @@ export interface HelperOptions {
   processes?: boolean;
   /** Mounts that container's volumes at the same paths. */
   volumes?: boolean;
+  /** Gives it the network and the proxies of a build. */
+  outside?: { variables: Readonly<Record<string, string>>; needsHostNetwork: boolean };
 }
 
 /**
@@ -87,12 +89,15 @@ export async function withContainer<T>(
   work: (container: Docker.Container) => Promise<T>,
 ): Promise<T> {
   const other = `container:${options.containerId ?? ''}`;
+  const { outside } = options;
+  const ownNetwork = outside?.needsHostNetwork ? 'host' : 'default';
   const container = await docker.createContainer({
     Image: options.image,
     Entrypoint: [...command],
+    ...(outside && { Env: Object.entries(outside.variables).map(([name, value]) => `${name}=${value}`) }),
     Labels: { [PROJECT_LABEL]: PROJECT, [RUN_LABEL]: options.runId, [ROLE_LABEL]: 'helper' },
     HostConfig: {
-      NetworkMode: options.network ? other : 'none',
+      NetworkMode: outside ? ownNetwork : options.network ? other : 'none',
       ...(options.volumes ? { VolumesFrom: [options.containerId ?? ''] } : {}),
       ...(options.processes ? { PidMode: other } : {}),
       CapAdd: ['NET_ADMIN', 'NET_RAW', 'KILL', 'SYS_PTRACE'],

@@ -13,6 +13,7 @@ import { ensureImages, hasImage, type ImageOptions } from './images.js';
 import { trustedAuthorities, isPlainAddress } from './mirror.js';
 import { RELEASE_SOURCES, DEFAULT_SUITE } from '../../core/packages.js';
 import { readVersionScript, withParts } from './parts.js';
+import { requireDebianMirror } from './reach.js';
 import { timeout } from '../../core/timeouts.js';
 
 type Environment = Readonly<Record<string, string | undefined>>;
@@ -22,7 +23,8 @@ const CONDA_VARIABLE = 'PATRONI_CHAOS_CONDA_MIRROR';
 
 /**
  * Returns the name of an image that has this release in /fetched. It is fetched once, and serves every stack.
- * @throws UsageError `VERSION_REFUSED` for an unknown release; EnvironmentError as buildImage.
+ * @throws UsageError `VERSION_REFUSED` for an unknown release; EnvironmentError as buildImage and
+ *   requireDebianMirror.
  */
 export async function fetchRelease(
   engine: Engine,
@@ -54,6 +56,7 @@ export async function fetchRelease(
     },
   ]);
   log?.(`fetching ${program} ${release} from ${RELEASE_SOURCES[program]}`);
+  await requireDebianMirror(engine, names.patroni);
   try {
     await buildImage(engine, { target, name, context, suite: DEFAULT_SUITE, signal });
   } catch (cause) {

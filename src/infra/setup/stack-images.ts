@@ -1,8 +1,17 @@
 import { withLock } from '../../core/machine-lock.js';
 import type { Engine } from '../docker/engine.js';
-import { ensureImages, hasImage, wantedTargets, type ImageOptions, type StackImages } from '../images/images.js';
+import { suiteOfImage } from '../images/build-context.js';
+import { requireDebianMirror } from '../images/reach.js';
+import {
+  ensureImages,
+  findImages,
+  hasImage,
+  wantedTargets,
+  type ImageOptions,
+  type StackImages,
+} from '../images/images.js';
 import { ensurePackages } from '../images/mixed.js';
-import { suitesOf, type Packages } from '../../core/packages.js';
+import { DEFAULT_SUITE, suitesOf, type Packages, type Suite } from '../../core/packages.js';
 import { baseImageName, ensureBaseImage } from './base-image.js';
 import { readHost } from './host.js';
 import { listPatroniParts, listPostgresqlParts } from '../images/node-parts.js';
@@ -33,11 +42,27 @@ export async function stackImages(
   return ensurePackages(engine, packages, { composeFiles, ...progress });
 }
 
-/** Fetches the releases that these packages name, and builds no image with them yet. @throws as stackImages */
+/**
+ * Fetches the releases that these packages name, and builds no mixed image with them yet.
+ * @throws as stackImages and requireDebianMirror
+ */
 export async function fetchReleases(engine: Engine, packages: Packages, options: Progress): Promise<void> {
+  const suite = suiteOfImage(packages, 'patroni');
+  if (suite !== packages.suite) await ensureNodeOfSuite(engine, suite, options);
   await ensureBaseImages(engine, packages, options);
   await listPatroniParts({ engine, packages, options }, null);
   await listPostgresqlParts({ engine, packages, options });
+}
+
+/** Builds the image of a node with another suite's PostgreSQL, or fails soon where that cannot be downloaded. */
+async function ensureNodeOfSuite(engine: Engine, suite: Suite, options: Progress): Promise<void> {
+  const { missing } = await findImages(engine, { suite, targets: ['patroni'] });
+  if (missing.length === 0) return;
+  await ensureBaseImages(engine, { suite: DEFAULT_SUITE }, options);
+  const { names } = await ensureImages(engine, { ...options, targets: ['patroni'] });
+  await requireDebianMirror(engine, names.patroni);
+  await ensureBaseImages(engine, { suite }, options);
+  await ensureImages(engine, { ...options, suite, targets: ['patroni'] });
 }
 
 async function ensureBaseImages(engine: Engine, packages: Packages, progress: Progress): Promise<void> {
