@@ -1,6 +1,7 @@
 import { isSince, PATRONI_IN } from '../cluster/components/patroni/versions.js';
 import {
   findOrigin,
+  findPatroniRelease,
   findPostgresqlMajor,
   isSuite,
   type Origin,
@@ -13,11 +14,12 @@ import {
 } from '../core/packages.js';
 import type { MemberIdentity } from '../cluster/components/patroni/discover.js';
 import type { Substitutes } from '../cluster/source/source.js';
-import type { Change, Difference } from '../cluster/topology/changes.js';
+import { BIN_DIR_VERSION, type Change, type Difference } from '../cluster/topology/changes.js';
 import { branchOf, presenceIn, type Running } from '../cluster/components/known-bugs/bug.js';
 import { FROZEN_CONNECTIONS } from '../cluster/components/known-bugs/table.js';
 import { parseOrigin } from '../cluster/topology/origins.js';
 import { findPairProblem } from '../cluster/topology/versions.js';
+import type { BinDirVersion } from './programs/patroni/bin-dir.js';
 
 interface StackPackages {
   suite: Suite;
@@ -64,6 +66,37 @@ export function nearestPackages(told: Running, stated?: Running, substitutes: Su
   });
   const others = Object.entries(origins).filter(([, origin]) => origin !== suite);
   return { suite, ...(others.length > 0 && { versions: Object.fromEntries(others) }), changes };
+}
+
+type NearestPackages = ReturnType<typeof nearestPackages>;
+
+/**
+ * The packages with the PostgreSQL that `bin_dir` names, if the twin can have that. A path says nothing about the other
+ * programs, so those stay as they are.
+ */
+export function applyBinDirVersion(
+  packages: NearestPackages,
+  { major, at }: BinDirVersion,
+  substitute: Substitutes['postgresql'],
+): NearestPackages {
+  const release = substitute ? substitute.release : major;
+  const origin = release === undefined ? undefined : parseOrigin('postgresql', release);
+  const wanted = { ...packages, versions: { ...packages.versions, postgresql: origin ?? packages.suite } };
+  const pair = { patroni: findPatroniRelease(wanted), postgresql: String(findPostgresqlMajor(wanted)) };
+  const fits = findPairProblem(pair) === null;
+  const taken = fits && origin !== undefined && origin !== packages.suite ? wanted : packages;
+  const takenMajor = String(findPostgresqlMajor(taken));
+  const reason = substitute?.why ?? (fits ? 'it cannot be fetched' : `Patroni ${pair.patroni} cannot run it`);
+  const isKept = takenMajor === major;
+  const change: Difference = {
+    at,
+    was: `PostgreSQL ${major}`,
+    why: isKept ? 'kept: bin_dir names this version' : `changed: ${reason}, so the twin has PostgreSQL ${takenMajor}`,
+    kind: 'equivalent',
+    name: BIN_DIR_VERSION,
+    routine: isKept,
+  };
+  return { ...taken, changes: [...packages.changes, change] };
 }
 
 const COMPARED = [

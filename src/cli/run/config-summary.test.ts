@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { resolveStack } from '../../cluster/topology/resolve-stack.js';
 import { stackFrom } from '../../scenario/file/stack-file.js';
+import { BIN_DIR_VERSION } from '../../cluster/topology/changes.js';
 import { summarizeConfig } from './config-summary.js';
 
 it('takes five lines, and names first what can change a result', async () => {
@@ -25,4 +26,26 @@ it('takes five lines, and names first what can change a result', async () => {
     '  Assumed: number of nodes, hosts of the DCS, watchdog device, pg_hba and 1 more',
     '  Changed or left out: pre_promote (patroni.yml:9)',
   ]);
+});
+
+async function summarize(written: object): Promise<string[]> {
+  const stack = await stackFrom(written, '');
+  return summarizeConfig({ stack }, await resolveStack(stack), 'the report', 80).split('\n');
+}
+
+it.each([
+  ['on', ', sync replication'],
+  ['local', ', async despite sync mode'],
+  ['off', ', async despite sync mode'],
+])('with synchronous mode and synchronous_commit %s, says%s', async (value, ending) => {
+  const [, shape] = await summarize({ settings: { synchronousMode: true }, postgresql: { synchronous_commit: value } });
+  expect(shape).toBe(`  3 Patroni nodes, 3 etcd members, haproxy, ttl 20 s${ending}`);
+});
+
+it.each([
+  ['16', 'PostgreSQL 16 (db1.yml:9), Patroni 4.0.7'],
+  ['17', 'PostgreSQL 17, not PostgreSQL 16 (db1.yml:9), Patroni 4.0.7'],
+])('with PostgreSQL %s, names the version in bin_dir', async (postgresql, versions) => {
+  const changes = [{ at: 'db1.yml:9', was: 'PostgreSQL 16', why: '', kind: 'equivalent', name: BIN_DIR_VERSION }];
+  expect((await summarize({ versions: { postgresql }, changes })).slice(2)).toEqual([`  Versions: ${versions}`]);
 });

@@ -1,11 +1,12 @@
 import { findDcs } from '../../cluster/components/dcs-models.js';
 import { modelOf } from '../../cluster/components/router-models.js';
 import { membersAt } from '../../cluster/components/sites.js';
-import { isHarmless, migrateChange, type Difference } from '../../cluster/topology/changes.js';
+import { BIN_DIR_VERSION, isHarmless, migrateChange, type Difference } from '../../cluster/topology/changes.js';
 import type { ResolvedStack } from '../../cluster/topology/resolve-stack.js';
 import { plural } from '../../core/units.js';
 import { findPatroniRelease, findPostgresqlMajor } from '../../core/packages.js';
 import type { Scenario } from '../../scenario/file/schema.js';
+import { writtenIn } from '../../verdict/judge/cluster/configuration.js';
 import { clip } from '../../verdict/report/terminal/text.js';
 import { measureStderr } from '../messages.js';
 
@@ -19,7 +20,9 @@ export function summarizeConfig(
   details: string,
   width = measureStderr(),
 ): string {
-  const differences = (stack.changes ?? []).filter(({ routine }) => !routine).map(migrateChange);
+  const differences = (stack.changes ?? [])
+    .filter(({ routine, name }) => !routine && name !== BIN_DIR_VERSION)
+    .map(migrateChange);
   const list = (label: string, items: readonly string[]): string[] => fitList(`  ${label}: `, items, width);
   const locate = ({ was, at }: Difference): string => (/:\d+$/.test(at) ? `${was} (${at})` : was);
   if (stack.project)
@@ -45,23 +48,33 @@ export function summarizeConfig(
   ].join('\n');
 }
 
-function describeShape({ routes }: Scenario['stack'], { topology, settings }: ResolvedStack): string {
+function describeShape(stack: Scenario['stack'], { topology, settings }: ResolvedStack): string {
+  const nodes = membersAt(topology.services);
+  const { commitsWait } = writtenIn(stack, nodes, settings.ttl * 1000);
   const dcs = findDcs(topology.services);
-  const [route] = routes ?? Object.keys(topology.routes);
+  const [route] = stack.routes ?? Object.keys(topology.routes);
+  const withSyncMode = commitsWait ? 'sync replication' : 'async despite sync mode';
   const parts = [
-    plural(membersAt(topology.services).length, 'Patroni node'),
+    plural(nodes.length, 'Patroni node'),
     dcs && plural(dcs.members, `${dcs.model.title} member`),
     modelOf(route ?? '')?.isDirect ? 'no proxy' : route,
     `ttl ${settings.ttl} s`,
-    `${settings.synchronousMode ? 'sync' : 'async'} replication`,
+    settings.synchronousMode ? withSyncMode : 'async replication',
   ];
   return parts.filter(Boolean).join(', ');
 }
 
 function describeVersions(stack: Scenario['stack'], areUnknown: boolean): string {
   const patroni = stack.patroniSource === undefined ? findPatroniRelease(stack) : `from ${stack.patroniSource}`;
-  const isChosen = (stack.versions?.['patroni'] ?? stack.versions?.['postgresql'] ?? stack.patroniSource) !== undefined;
-  return `${areUnknown && !isChosen ? 'not given, using ' : ''}Patroni ${patroni} and PostgreSQL ${findPostgresqlMajor(stack)}`;
+  const postgresql = `PostgreSQL ${findPostgresqlMajor(stack)}`;
+  const isPatroniChosen = (stack.versions?.['patroni'] ?? stack.patroniSource) !== undefined;
+  const inBinDir = stack.changes?.find(({ name }) => name === BIN_DIR_VERSION);
+  if (inBinDir) {
+    if (inBinDir.was !== postgresql) return `${postgresql}, not ${inBinDir.was} (${inBinDir.at}), Patroni ${patroni}`;
+    return `${postgresql} (${inBinDir.at}), Patroni ${patroni}${areUnknown && !isPatroniChosen ? ' (assumed)' : ''}`;
+  }
+  const isChosen = isPatroniChosen || stack.versions?.['postgresql'] !== undefined;
+  return `${areUnknown && !isChosen ? 'not given, using ' : ''}Patroni ${patroni} and ${postgresql}`;
 }
 
 /** One line with as many items as fit, and the count of the others; none without items. */

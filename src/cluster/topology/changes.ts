@@ -70,6 +70,9 @@ export type ConfigurationName = (typeof CONFIGURATIONS)[number];
 /** A change with its kind. Only the stack files of earlier releases have changes without one. */
 export type Difference = Change & { kind: NonNullable<Change['kind']> };
 
+/** The name of the change that says which version of PostgreSQL the user's `bin_dir` names. */
+export const BIN_DIR_VERSION = 'version-in-bin-dir';
+
 /** Reports list these harmless kinds, since each may surprise the user. They only count the others. */
 const LISTED_KINDS: readonly Change['kind'][] = ['ignored', 'unused', 'premise'];
 

@@ -12,7 +12,7 @@ export async function provideReleases(packages: Packages, log: (line: string) =>
   // Loaded here, since `audit --static` builds nothing.
   const { fetchReleases } = await import('../../infra/setup/stack-images.js');
   await fetchReleases(engine, packages, { log }).catch((error: unknown) => {
-    log(`The twin takes the nearest release: ${messageOf(error)}`);
+    log(`The test cluster gets another version: ${messageOf(error)}`);
     throw error;
   });
 }

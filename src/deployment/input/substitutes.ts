@@ -1,5 +1,6 @@
 import type { Substitutes } from '../../cluster/source/source.js';
 import { extensionProblem } from '../../cluster/topology/versions.js';
+import { BIN_DIR_VERSION } from '../../cluster/topology/changes.js';
 import { ChaosError } from '../../core/errors.js';
 import { RELEASE_SOURCES, findOrigin, isRelease, type Packages } from '../../core/packages.js';
 import { withDataChoices } from '../../scenario/file/data-files.js';
@@ -21,11 +22,18 @@ export type Provide = (packages: Packages) => Promise<void>;
 export async function findSubstitutes(stack: Stack, chosen: Chosen, provide?: Provide): Promise<Substitutes> {
   const substitutes: Substitutes = {};
   for (const program of ['patroni', 'postgresql'] as const) {
-    const option = chosen.suite ?? chosen.versions?.[program] ?? (program === 'patroni' && chosen.patroniSource);
-    if (option || !isRelease(findOrigin(stack, program))) continue;
+    const origin = findOrigin(stack, program);
+    const option = chosen.versions?.[program] ?? chosen.suite;
+    const isFromBinDir = program === 'postgresql' && stack.changes?.some(({ name }) => name === BIN_DIR_VERSION);
+    if (isFromBinDir && option !== undefined && option !== origin)
+      substitutes[program] = { why: 'an option chooses the version', release: option };
+    if (option !== undefined || (program === 'patroni' && chosen.patroniSource)) continue;
+    const needsDownload = isFromBinDir ? origin !== stack.suite : isRelease(origin);
+    if (!needsDownload) continue;
     const lacking = program === 'postgresql' ? await findLackingFeature(stack, chosen) : undefined;
+    const build = isRelease(origin) ? "Debian's build" : 'another build';
     const found = lacking
-      ? { why: `the twin needs Debian's build for ${lacking}` }
+      ? { why: `the twin needs ${build} for ${lacking}` }
       : provide && (await tryRelease(program, stack, provide));
     if (found) substitutes[program] = found;
   }
@@ -35,8 +43,9 @@ export async function findSubstitutes(stack: Stack, chosen: Chosen, provide?: Pr
 /** An extension, or a compression that some builds of conda-forge lack. PostgreSQL would not start with it. */
 async function findLackingFeature(stack: Stack, chosen: Chosen): Promise<string | undefined> {
   const { extensions = [] } = await withDumpNeeds({ ...withDataChoices(stack, chosen), versions: undefined }, false);
-  const settings = JSON.stringify([stack.postgresql, stack.patroni, stack.layout]);
-  return extensions.find((name) => extensionProblem(name, stack) !== null) ?? /\b(?:lz4|zstd)\b/i.exec(settings)?.[0];
+  const extension = extensions.find((name) => extensionProblem(name, stack) !== null);
+  if (extension !== undefined || !isRelease(findOrigin(stack, 'postgresql'))) return extension;
+  return /\b(?:lz4|zstd)\b/i.exec(JSON.stringify([stack.postgresql, stack.patroni, stack.layout]))?.[0];
 }
 
 /** Undefined if the release can be had. */

@@ -11,7 +11,7 @@ import { Network } from '../../network.js';
 import type { TwinPart } from '../../program-kind.js';
 import { Findings, Section } from '../../../cluster/source/section.js';
 import type { Launch, Source } from '../../../cluster/source/source.js';
-import { readToldReleases, nearestPackages, runningOf } from '../../versions.js';
+import { applyBinDirVersion, readToldReleases, nearestPackages, runningOf } from '../../versions.js';
 import type { Layout } from '../../../cluster/topology/layout.js';
 import { loadTopology } from '../../../cluster/topology/topology.js';
 import type { Running } from '../../../cluster/components/known-bugs/bug.js';
@@ -20,6 +20,7 @@ import type { Topology } from '../../../cluster/components/topology-schema.js';
 import type { RunningCluster } from '../../../cluster/components/patroni/discover.js';
 import { bootstrapConfig, patched, memberName } from '../../../cluster/components/patroni/node-config.js';
 import { BY_ROLE_SINCE, isSince } from '../../../cluster/components/patroni/versions.js';
+import { findBinDirVersion } from './bin-dir.js';
 import { type TwinDcs, takeDcs } from './dcs.js';
 import { type PatroniFiles, parsePatroniFiles, refuseStrangers } from './file.js';
 import { takeLayout } from './layout/take-layout.js';
@@ -113,7 +114,12 @@ export async function placeNodes({
   const network = new Network(machines, parsed.haproxy.haproxy?.write.servers, parsed.virtualIp.addresses);
   const dcs = takeDcs(nodes, parsed, findings, refusesBroken);
   const topology = await loadTopology(dcs.topology);
-  const { changes: other, ...packages } = nearestPackages(readToldReleases(cluster), stated, source.substitutes);
+  const releases = runningOf(readToldReleases(cluster), stated);
+  const nearest = nearestPackages(readToldReleases(cluster), stated, source.substitutes);
+  const inBinDir = releases.postgresql === undefined ? findBinDirVersion(nodes) : undefined;
+  const { changes: other, ...packages } = inBinDir
+    ? applyBinDirVersion(nearest, inBinDir, source.substitutes?.postgresql)
+    : nearest;
   findings.changes.push(...other);
   return {
     members,
@@ -123,7 +129,7 @@ export async function placeNodes({
     dcs,
     topology,
     packages,
-    releases: runningOf(readToldReleases(cluster), stated),
+    releases,
   };
 }
 
@@ -279,7 +285,7 @@ function noteUnknown(
       PREMISE,
     );
   if (rest === undefined && running?.patroni === undefined && running?.postgresql === undefined)
-    findings.assume('versions', "yours behave as the twin's, which are Debian's; --running names yours", PREMISE);
+    findings.assume('versions', "yours behave as the twin's; --running names yours", PREMISE);
   return isGuess ? THREE_NODES : undefined;
 }
 
