@@ -17,13 +17,19 @@ export const everyNodeLeads: DrillKind = {
   course: (standard) => {
     const [first, ...others] = candidatesOf(standard);
     if (first === undefined || others.length === 0) return undefined;
-    const { rewind } = standard.configuration;
+    const { rewind, nodes, patroni } = standard.configuration;
+    const isForced = rewind !== 'off' && rewind !== 'no-hints';
     const steps = [...others, first].flatMap((node): Steps => [
-      ...(rewind === 'off' || rewind === 'no-hints' ? [] : forcedHandover(node)),
+      ...(isForced ? forcedHandover(node) : []),
       leadTo(node, standard),
     ]);
     // Its last step has waited for a whole cluster.
-    return { steps, isSurvived: false, forces: ['loss', 'outage', 'hang', 'unanswered'], recoveryTimeout: '15s' };
+    const course = { steps, recoveryTimeout: '15s' };
+    if (!isForced) return { ...course, isSurvived: true };
+    // A forced failover may pass over the synchronous standby, unless that is the only replica.
+    const hasEveryWrite = standard.promises.keepsWrites && patroni.synchronousModeStrict && nodes.length === 2;
+    const ofOutage = ['outage', 'hang', 'unanswered'] as const;
+    return { ...course, isSurvived: false, forces: hasEveryWrite ? ofOutage : ['loss', ...ofOutage] };
   },
   // Forced handovers would lose the writes of real applications. The round ends where the day began.
   onCluster: (twin, cluster) => {

@@ -5,6 +5,7 @@ import { assert, describe, expect, it } from 'vitest';
 import type { Change } from '../../cluster/topology/changes.js';
 import type { RunResult } from '../../verdict/judge/run-result.js';
 import type { Objectives, Warning } from '../../rules/rule.js';
+import { everyNodeLeads } from '../drills/every-node-leads.js';
 import { prepareDrill } from '../twin/drill-job.js';
 import { readInput, type Input } from '../../deployment/input/input.js';
 import { objectivesOf } from './objectives.js';
@@ -241,6 +242,24 @@ describe('every node leads', () => {
     expect(page.drills.slice(0, 1).map(describeDrill)).toEqual([
       expect.stringMatching(/; forced: 3 writes lost after the commit, writes were down for 50\.0 s$/),
     ]);
+  });
+
+  it('excuses neither without pg_rewind, since its handovers are then ordinary switchovers', async () => {
+    const patroni = { ...sound.stack.patroni, postgresql: { use_pg_rewind: false } };
+    const input = { ...sound, stack: { ...sound.stack, patroni } };
+    const { unmet } = await judged({ 'every-node-leads': { lost: 3, downMs: 50_000 } }, STRICT, input);
+    expect(unmet).toEqual(expect.arrayContaining(['rto missed', 'rpo missed']));
+  });
+
+  it('excuses no loss where the only replica has confirmed every write', async () => {
+    const plan = await planAudit(sound, STRICT);
+    const { configuration } = plan.standard;
+    const forcesWith = (count: number) =>
+      everyNodeLeads.course({
+        ...plan.standard,
+        configuration: { ...configuration, nodes: configuration.nodes.slice(0, count) },
+      })?.forces;
+    expect([forcesWith(2)?.includes('loss'), forcesWith(3)?.includes('loss')]).toEqual([false, true]);
   });
 });
 
