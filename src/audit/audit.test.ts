@@ -74,11 +74,12 @@ it('an accepted warning whose harm a drill shows still misses the objective, and
 });
 
 describe('a fix for an outage beyond the objective', () => {
-  // With loop_wait 10 s.
+  // The fault is aimed, so the spread is 1 s, although loop_wait is 10 s.
   it.for([
     { afterMs: 24_000, status: 'proven', isKept: true },
     { afterMs: 31_000, status: 'helps', isKept: true },
-    { afterMs: 36_000, status: 'within-spread', isKept: false },
+    { afterMs: 43_000, status: 'helps', isKept: true },
+    { afterMs: 44_500, status: 'within-spread', isKept: false },
     { afterMs: 46_000, status: 'no-help', isKept: false },
   ])('is $status from 45 s to $afterMs ms', async ({ afterMs, status, isKept }) => {
     const page = await audit('host-dies', { rtoMs: 30_000 }, { downMs: 45_000 }, { after: { downMs: afterMs } });
@@ -91,8 +92,34 @@ describe('a fix for an outage beyond the objective', () => {
   });
 
   it('is not claimed within the spread, even where it meets the objective', async () => {
-    const { findings } = await audit('host-dies', { rtoMs: 30_000 }, { downMs: 33_000 }, { after: { downMs: 29_000 } });
+    const { findings } = await audit('host-dies', { rtoMs: 30_000 }, { downMs: 30_400 }, { after: { downMs: 29_600 } });
     expect(findings[0]?.cause?.fix?.status).toBe('within-spread');
+  });
+
+  const TWO_DRILLS = 'host-dies,diverged-leader-returns';
+  const LIMITS = { rtoMs: 30_000, rpoMs: 0 };
+  const withDefaults = (name: string): Seen =>
+    name === 'host-dies' ? { downMs: 32_300 } : { downMs: 28_000, lost: 43 };
+
+  it('is kept with a gain of less than loop_wait, beside that for lost writes', async () => {
+    const page = await audit(TWO_DRILLS, LIMITS, withDefaults, { after: { downMs: 22_400 } });
+    expect(page.fixes).toEqual(expect.arrayContaining(['slow-failover', 'asynchronous']));
+  });
+
+  it.for([
+    { afterMs: 32_200, isKept: true },
+    { afterMs: 36_000, isKept: false },
+  ])('is not blamed for what a dead leader costs without it: $afterMs ms', async ({ afterMs, isKept }) => {
+    const after = (name: string): Seen => ({ downMs: name === 'host-dies' ? 32_300 : afterMs });
+    const accepted = { 'slow-failover': 'we keep the timers' };
+    const page = await audit(TWO_DRILLS, LIMITS, withDefaults, { after, accepted });
+    expect(page.fixes.includes('asynchronous')).toBe(isKept);
+  });
+
+  it('is not blamed for an outage that crosses the limit by chance', async () => {
+    const later = { after: { downMs: 30_300 }, accepted: { 'slow-failover': 'we keep the timers' } };
+    const page = await audit('diverged-leader-returns', LIMITS, { downMs: 29_700, lost: 43 }, later);
+    expect(page.fixes).toContain('asynchronous');
   });
 
   it('is not recommended where it does graver harm', async () => {
@@ -335,8 +362,8 @@ describe('a timing of a busy machine', () => {
   });
 
   it('that would reject a fix is taken again alone', async () => {
-    const afterMs = [29_000, 21_000];
-    const after = (): Seen => ({ downMs: afterMs.shift() ?? 29_000, ...busy });
+    const afterMs = [32_500, 21_000];
+    const after = (): Seen => ({ downMs: afterMs.shift() ?? 32_500, ...busy });
     const page = await audit('host-dies', { rtoMs: 30_000 }, { downMs: 33_000 }, { after });
     expect(page.batches.slice(1)).toEqual([['host-dies changed'], ['host-dies changed']]);
     expect(page.findings[0]?.cause?.fix?.status).toBe('proven');

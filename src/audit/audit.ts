@@ -11,6 +11,7 @@ import type { RunResult } from '../verdict/judge/run-result.js';
 import { isDoubt } from '../verdict/judge/verdict.js';
 import { describeCluster } from './cluster/describe.js';
 import type { Drill } from './drills/define-drill.js';
+import { findSpreadMs } from './drills/spread.js';
 import { expectationsOn, prepareDrill, type Runnable } from './twin/drill-job.js';
 import { Knowledge, NO_CLUSTER } from './findings/knowledge.js';
 import { limitsOf } from './findings/limits.js';
@@ -202,7 +203,7 @@ export class Audit {
         const isOpen = outcome.state === 'harm' ? wasDisturbed(result) : !['passed', 'skipped'].includes(outcome.state);
         const { name } = trial.drill;
         const before = trial.key === name ? [] : outcomeOf(trial.drill, endings.get(name)).measures;
-        const { spreadMs } = this.known.plan.standard.promises;
+        const spreadMs = findSpreadMs(trial.drill, this.known.plan.standard);
         const mayRepeat = !this.known.plan.usersStack && runs.filter((one) => !one.result.interrupted).length === 1;
         const isInDoubt = mayRepeat && needsSecondRun(result, { before, now: outcome.measures, spreadMs });
         const untried = result.placement ? describeUntried(result.placement).join(' ') : '';

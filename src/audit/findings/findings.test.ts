@@ -130,7 +130,11 @@ it.for([
 ])('where a node stays out with the line %s, the fix of its socket is %s', async ([logLine, status]) => {
   const before = harmsOf(drillsWith('.s.PGSQL.5432'));
   const diagnoses = diagnose(plan.warnings, before);
-  const known = { change: await planChange(plan, plan.warnings), before, whyNot: undefined, spreadMs: 0 };
+  const known = {
+    change: await planChange(plan, plan.warnings),
+    before: { observations: before, findSpreadMs: () => 0 },
+    whyNot: undefined,
+  };
   expect(diagnoses.map((one) => proofOf(one, { ...known, after: drillsWith(logLine) }).status)).toEqual([status]);
 });
 

@@ -3,6 +3,7 @@ import type { Warning } from '../../rules/rule.js';
 import { CHANGE_FAILED } from '../../run/steps/change.js';
 import { byGravity, diagnose, type Diagnosis } from './diagnose.js';
 import type { Drill } from '../drills/define-drill.js';
+import { findSpreadMs } from '../drills/spread.js';
 import { conclude } from './findings.js';
 import { compareObjectives, objectivesOf } from './objectives.js';
 import { drillOutcomes, harmsOf, observationsOf, outcomeOf, resultsOf, type Ending } from './outcomes.js';
@@ -11,7 +12,7 @@ import type { AuditResult, DrillOutcome, ObjectiveOutcome } from '../result.js';
 import { bearsOn } from '../runbook/bearing.js';
 import { changedTrial, keyWith, planChange, type Change } from '../runbook/change.js';
 import { proofOf, type Proof } from '../runbook/proof.js';
-import { describeBreak, regressionsOf, suspectsOf } from '../runbook/regressions.js';
+import { describeBreak, regressionsOf, suspectsOf, type Before } from '../runbook/regressions.js';
 import { judgeRehearsal, type RehearsalOutcome } from '../runbook/rehearsal.js';
 import { writeRunbook } from '../runbook/runbook.js';
 import { withUsersNames } from './users-names.js';
@@ -40,6 +41,15 @@ export class Knowledge {
 
   get drills(): DrillOutcome[] {
     return drillOutcomes(this.plan, this.endings);
+  }
+
+  private get before(): Before {
+    const { drills, standard } = this.plan;
+    const findDrill = (name: string): Drill | undefined => drills.find((one) => one.name === name);
+    return {
+      observations: observationsOf(this.drills),
+      findSpreadMs: (name) => findSpreadMs(findDrill(name), standard),
+    };
   }
 
   /** From a run that has got far enough to know them. */
@@ -106,7 +116,7 @@ export class Knowledge {
     }
     // One of those may be what has broken a drill, so the others get another round.
     if (this.rejected.size > size) return true;
-    const regressions = regressionsOf(observationsOf(this.drills), harmsOf(this.drillsAfter(change)));
+    const regressions = regressionsOf(this.before, harmsOf(this.drillsAfter(change)));
     const diagnoses = diagnose(this.plan.warnings, harmsOf(this.drills));
     for (const [rule, proof] of suspectsOf(change, diagnoses, regressions)) this.rejected.set(rule, proof);
     return this.rejected.size > size;
@@ -231,12 +241,10 @@ export class Knowledge {
   }
 
   private proofs(change: Change): [rule: string, Proof][] {
-    const before = observationsOf(this.drills);
     const diagnoses = diagnose(this.plan.warnings, harmsOf(this.drills));
     const { status, reason } = this.outcomeOf(change);
     const whyNot = status === 'failed' ? 'the runbook failed on the twin, so do not make this change yet' : reason;
-    const { spreadMs } = this.plan.standard.promises;
-    const comparison = { change, before, after: this.drillsAfter(change), whyNot, spreadMs };
+    const comparison = { change, before: this.before, after: this.drillsAfter(change), whyNot };
     const isOpen = ({ warning: { fix, about } }: Diagnosis): boolean => fix !== undefined && !this.rejected.has(about);
     return diagnoses.filter(isOpen).map((one) => [one.warning.about, proofOf(one, comparison)]);
   }

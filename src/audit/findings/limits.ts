@@ -34,8 +34,8 @@ export function limitsOf({ input, standard, leftOut, usersStack }: Plan, endings
   const runs = resultsOf(endings);
   const conditions = runs.flatMap((run) => run.conditions ?? []).filter(({ name }) => !IMMATERIAL.includes(name));
   const method =
-    `Each drill ran once, and the fixes were tried together. A gain within loop_wait, ${formatBound(standard.promises.spreadMs)}, ` +
-    'is not claimed.';
+    'Each drill ran once, and the fixes were tried together. A gain that is no larger than the difference between two ' +
+    'equal runs is not claimed.';
   const { objectives, configuration, promises } = standard;
   const mayCommitAlone =
     objectives.rpoMs !== undefined && promises.keepsWrites && !configuration.patroni.synchronousModeStrict;

@@ -1,8 +1,8 @@
 import { byGravity, fitsEvidence, statusOf, type Diagnosis } from '../findings/diagnose.js';
 import { observationsOf } from '../findings/outcomes.js';
-import type { DrillOutcome, Observation, TriedFix } from '../result.js';
+import type { DrillOutcome, TriedFix } from '../result.js';
 import type { Change } from './change.js';
-import { regressionsOf } from './regressions.js';
+import { regressionsOf, type Before } from './regressions.js';
 
 /** What the drills say of one fix. `sideEffects`: sentences for its cost. */
 export type Proof = Pick<TriedFix, 'status' | 'after' | 'whyNotTried' | 'breaks'> & { sideEffects?: string[] };
@@ -10,16 +10,15 @@ export type Proof = Pick<TriedFix, 'status' | 'after' | 'whyNotTried' | 'breaks'
 export interface Comparison {
   change: Change;
   /** What was measured before the change, and the drills after it. */
-  before: readonly Observation[];
+  before: Before;
   after: readonly DrillOutcome[];
   /** Why no drill has run after it. */
   whyNot: string | undefined;
-  spreadMs: number;
 }
 
 /** Compares the first harm of a diagnosis with the same drill on the changed twin. */
 export function proofOf({ warning, harms: [harm], rivals }: Diagnosis, comparison: Comparison): Proof {
-  const { change, before, whyNot, spreadMs } = comparison;
+  const { change, before, whyNot } = comparison;
   const notTried = (whyNotTried: string): Proof => ({ status: 'not-tried', whyNotTried });
   const why = change.leftOut.find((one) => one.warning.about === warning.about)?.why ?? whyNot;
   if (why !== undefined) return notTried(why);
@@ -30,7 +29,7 @@ export function proofOf({ warning, harms: [harm], rivals }: Diagnosis, compariso
   // A harm that the old mistake has kept the drill from measuring is not of the change.
   const added = regressionsOf(before, seen);
   const isWorse = added.some((one) => byGravity(one, harm) < 0);
-  const status = isWorse ? 'no-help' : statusOf(harm, after, spreadMs);
+  const status = isWorse ? 'no-help' : statusOf(harm, after, before.findSpreadMs(harm.drill));
   const unfixed = rivals.find((other) => !change.made.some(({ about }) => about === other.about));
   if (status === 'no-help' && !isWorse && unfixed)
     return notTried(`another cause of this finding remains (the rule ${unfixed.about})`);

@@ -1,16 +1,37 @@
+import { drillNamed } from '../drills/registry.js';
 import { byGravity, type Diagnosis } from '../findings/diagnose.js';
 import type { Observation } from '../result.js';
 import { bearsOn } from './bearing.js';
 import type { Change } from './change.js';
 import type { Proof } from './proof.js';
 
-/** The harms of a changed twin that the same drills had shown to be absent before, the worst first. */
-export function regressionsOf(before: readonly Observation[], after: readonly Observation[]): Observation[] {
-  return after
-    .filter(
-      (one) => one.isHarm && before.some((old) => !old.isHarm && old.drill === one.drill && old.kind === one.kind),
-    )
-    .toSorted(byGravity);
+/** What the drills have measured without the change. */
+export interface Before {
+  observations: readonly Observation[];
+  /** By how much two equal runs of that drill can differ. */
+  findSpreadMs: (drill: string) => number;
+}
+
+/** The harms of a changed twin that the drills had shown to be absent before, the worst first. */
+export function regressionsOf(before: Before, after: readonly Observation[]): Observation[] {
+  const wasAbsent = ({ drill, kind }: Observation): boolean =>
+    before.observations.some((old) => !old.isHarm && old.drill === drill && old.kind === kind);
+  return after.filter((one) => one.isHarm && wasAbsent(one) && !happenedBefore(one, before)).toSorted(byGravity);
+}
+
+/**
+ * Whether the unchanged twin was as badly off: in the same drill, just below the limit, or in the basic drill of the
+ * same failure. A dead leader costs ttl, whatever else a drill does to it.
+ */
+function happenedBefore(harm: Observation, { observations, findSpreadMs }: Before): boolean {
+  if (harm.lastsUntilHeal || (harm.unit !== 'ms' && harm.kind !== 'loss')) return false;
+  const [failure] = drillNamed(harm.drill).situations;
+  const toleranceMs = harm.unit === 'ms' ? findSpreadMs(harm.drill) : 0;
+  return observations.some((old) => {
+    const { isBasic, situations } = drillNamed(old.drill);
+    const isComparable = old.drill === harm.drill ? harm.unit === 'ms' : isBasic && situations[0] === failure;
+    return isComparable && old.kind === harm.kind && !old.lastsUntilHeal && harm.value <= old.value + toleranceMs;
+  });
 }
 
 /** Why a fix was taken out, as a clause. */
