@@ -1,10 +1,23 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { beforeEach, describe, expect, it } from 'vitest';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { withLock, acquireLock } from './machine-lock.js';
 
-describe('exclusively', () => {
-  beforeEach(({ skip }) => skip(process.platform !== 'linux', 'the lock is an abstract socket of Linux'));
+// Linux has the socket files of macOS too.
+describe.each([...new Set([process.platform, 'darwin'] as const)])('a lock on %s', (platform) => {
+  beforeEach(() => {
+    const folder = mkdtempSync(join(tmpdir(), 'lock-'));
+    const spy = vi.spyOn(process, 'platform', 'get').mockReturnValue(platform);
+    vi.stubEnv('TMPDIR', folder);
+    return () => {
+      spy.mockRestore();
+      vi.unstubAllEnvs();
+      rmSync(folder, { recursive: true });
+    };
+  });
 
   it('lets one work at a time and says when it waits', async () => {
     const trace: string[] = [];
@@ -53,23 +66,27 @@ describe('exclusively', () => {
     ).toBe(1);
   });
 
-  it('is free again as soon as its owner is killed', async () => {
+  it('goes to one waiter at a time as soon as its owner is killed', async () => {
     const name = `killed-${process.pid}`;
-    const address = `\\0patroni-chaos-${process.getuid?.() ?? 0}-${name}`;
-    const script = `require('net').createServer().listen('${address}', () => process.stdout.write('taken'))`;
-    const owner = spawn(process.execPath, ['-e', script], { stdio: ['ignore', 'pipe', 'inherit'] });
+    const script = `
+      const { acquireLock } = await import('${new URL('machine-lock.ts', import.meta.url).href}');
+      Object.defineProperty(process, 'platform', { value: '${platform}' });
+      await acquireLock('${name}', { onWait() {} });
+      process.stdout.write('taken');`;
+    const options = ['--import', 'tsx', '--input-type=module', '-e', script];
+    const owner = spawn(process.execPath, options, { stdio: ['ignore', 'pipe', 'inherit'] });
     await once(owner.stdout, 'data');
-    let waited = false;
-    const working = withLock(
-      name,
-      () => {
-        waited = true;
-        owner.kill('SIGKILL');
-      },
-      () => Promise.resolve('mine'),
-    );
-    expect(await working).toBe('mine');
-    expect(waited).toBe(true);
+    const trace: string[] = [];
+    const onWait = (): void => {
+      if (trace.push('waits') === 2) owner.kill('SIGKILL');
+    };
+    const work = async (): Promise<void> => {
+      trace.push('begins');
+      await new Promise((resolve) => setTimeout(resolve, 30));
+      trace.push('ends');
+    };
+    await Promise.all([withLock(name, onWait, work), withLock(name, onWait, work)]);
+    expect(trace).toEqual(['waits', 'waits', 'begins', 'ends', 'begins', 'ends']);
   });
 
   it('rejects with the reason of an abort while it waits', async () => {

@@ -5,7 +5,7 @@ import { reserveSlot } from './cluster-slot.js';
 const takeAsOtherWorker = (onWait = () => undefined) => acquireLock('test-cluster', { onWait });
 
 beforeEach(({ skip }) => {
-  skip(process.platform !== 'linux', 'the lock is an abstract socket of Linux');
+  skip(process.platform === 'win32', 'Windows has no user ids');
   vi.stubEnv('PATRONI_CHAOS_STACKS', '1');
   // Each user has a lock of their own, so real tests on this machine do not hold this one.
   vi.spyOn(process as { geteuid: () => number }, 'geteuid').mockReturnValue(-process.pid);

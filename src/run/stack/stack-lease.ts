@@ -18,7 +18,7 @@ export function listStackUsers(stackId: string): string[] {
 
 /**
  * Waits until the run with the label `user` is the only one on a kept stack, and returns the release. Each contender
- * writes its file before it looks for others, so two never both find none. Unlike acquireLock, this works on macOS.
+ * writes its file before it looks for others, so two never both find none.
  * @throws the signal's reason, or EnvironmentError `STACK_IN_USE` at the deadline
  */
 export async function leaseStack(
