@@ -1,5 +1,9 @@
-import { existsSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
+import os from 'node:os';
+import { join } from 'node:path';
 import { afterEach, describe, expect, it, vi } from 'vitest';
+import { withTemporaryFolder } from '../../core/temporary-folder.js';
 import { isKeptElsewhere, newRunOwner, ownerState, parseRunLabel, runLabelOf } from './labels.js';
 
 afterEach(() => void vi.unstubAllEnvs());
@@ -53,5 +57,25 @@ describe('the owner of a run, by its label', () => {
 
   it('of another host’s processes nothing is known', () => {
     expect(ownerState({ ...newRunOwner(false), host: '00000000' })).toBe('unknown');
+  });
+});
+
+it('a Mac knows its runs under a new host name, and those that it labelled by its name', async ({ onTestFinished }) => {
+  onTestFinished(() => {
+    vi.restoreAllMocks();
+    syncBuiltinESMExports();
+  });
+  vi.stubEnv('PATRONI_CHAOS_HOST', undefined);
+  const byName = newRunOwner(false);
+  await withTemporaryFolder((folder) => {
+    writeFileSync(join(folder, 'ioreg'), `#!/bin/sh\necho '  "IOPlatformUUID" = "0A1B-2C3D"'`, { mode: 0o755 });
+    vi.stubEnv('PATH', folder);
+    vi.spyOn(process, 'platform', 'get').mockReturnValue('darwin');
+    const owner = newRunOwner(false);
+    expect(ownerState(byName)).toBe('alive');
+    vi.spyOn(os, 'hostname').mockReturnValue('in-another-network');
+    syncBuiltinESMExports();
+    expect([ownerState(owner), ownerState(byName)]).toEqual(['alive', 'unknown']);
+    return Promise.resolve();
   });
 });

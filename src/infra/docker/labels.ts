@@ -2,6 +2,7 @@ import { createHash, randomBytes } from 'node:crypto';
 import { readlinkSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { UsageError } from '../../core/errors.js';
+import { identifyMachine } from '../../core/machine-identity.js';
 import { identify, isAlive } from '../../core/process-identity.js';
 
 /** All our containers, networks and volumes carry these labels; `down` and the sweep find them by these alone. */
@@ -95,7 +96,8 @@ export function parseRunLabel(label: string): RunOwner | null {
 
 /** `alive`: its process runs. `unknown`: it belongs to another host, whose processes are not visible here. */
 export function ownerState(owner: RunOwner): 'alive' | 'dead' | 'unknown' {
-  if (owner.host !== thisHost()) return 'unknown';
+  // Up to 0.12, a Mac was known by its name.
+  if (owner.host !== thisHost() && owner.host !== thisHost(hostname())) return 'unknown';
   return isAlive(owner) ? 'alive' : 'dead';
 }
 
@@ -103,8 +105,8 @@ export function ownerState(owner: RunOwner): 'alive' | 'dead' | 'unknown' {
  * Where the processes are that this one can see. A container with the host's name has others. Workers of a Swarm get
  * the variable, since the next one on a node has to see that the last one is dead.
  */
-function thisHost(): string {
-  const place = process.env['PATRONI_CHAOS_HOST'] ?? `${hostname()} ${processNamespace()}`;
+function thisHost(machine = identifyMachine()): string {
+  const place = process.env['PATRONI_CHAOS_HOST'] ?? `${machine} ${processNamespace()}`;
   return createHash('sha256').update(place).digest('hex').slice(0, 8);
 }
 
