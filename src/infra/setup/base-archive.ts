@@ -55,7 +55,10 @@ function withMmdebstrap(signal: AbortSignal | undefined, use: (program: string) 
     const unpacked = await unpackPackage('mmdebstrap', options).catch((cause: unknown) => {
       throw new EnvironmentError('the base image cannot be pulled, and building it needs mmdebstrap', {
         code: 'MMDEBSTRAP_MISSING',
-        hint: `On Debian or Ubuntu: apt-get install ${MMDEBSTRAP_PACKAGES.join(' ')}`,
+        hint:
+          process.platform === 'linux'
+            ? `If the registry needs a login, run \`docker login\`. Otherwise, on Debian or Ubuntu: apt-get install ${MMDEBSTRAP_PACKAGES.join(' ')}`
+            : 'If the registry needs a login, run `docker login`. Otherwise check the proxy settings of your engine.',
         cause,
       });
     });

@@ -3,6 +3,7 @@ import { EnvironmentError } from '../../core/errors.js';
 import { IMAGE_LABEL } from '../images/build-context.js';
 import type { Engine } from '../docker/engine.js';
 import { diskFullError, describeError } from '../docker/engine-errors.js';
+import { findRegistryLogin } from '../docker/registry-login.js';
 import { DEFAULT_SUITE, type Suite } from '../../core/packages.js';
 import type { Host } from './host.js';
 import { hasImage } from '../images/images.js';
@@ -58,13 +59,15 @@ export async function ensureBaseImage(
 }
 
 async function pull(engine: Engine, name: string, signal: AbortSignal | undefined): Promise<void> {
+  const { IndexServerAddress: registry } = (await engine.docker.info()) as { IndexServerAddress?: string };
+  const authconfig = registry ? await findRegistryLogin(registry) : undefined;
   const silence = new AbortController();
   const giveUp = () => silence.abort(new Error(`no answer for ${PULL_SILENCE_MS / 1000} s`));
   const timer = setTimeout(giveUp, PULL_SILENCE_MS);
   const abortSignal = signal ? AbortSignal.any([signal, silence.signal]) : silence.signal;
   const [fromImage, tag] = name.split(':');
   try {
-    const stream = await engine.docker.createImage({ fromImage, tag, abortSignal });
+    const stream = await engine.docker.createImage({ fromImage, tag, abortSignal, ...(authconfig && { authconfig }) });
     await followProgress(stream, () => timer.refresh());
   } catch (error) {
     throw silence.signal.aborted ? silence.signal.reason : error;
