@@ -1,0 +1,21 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+const TUTORIAL = { text: 'Tutorial', link: '/guides/tutorial' };
+
+/** Makes a group of each table in the manual's index, which has the guides first. */
+export function readSidebar(docs) {
+  const blocks = readFileSync(join(docs, 'README.md'), 'utf8').split('\n\n');
+  const groups = blocks
+    .filter((block) => block.startsWith('|'))
+    .map((table) => {
+      const subject = table.split('|')[1].trim();
+      const links = [...table.matchAll(/\[([^\]]+)\]\((\w[^)#]*)\.md\)/g)];
+      return {
+        text: subject.charAt(0).toUpperCase() + subject.slice(1),
+        collapsed: !links.some(([, , path]) => path.startsWith('guides/')),
+        items: links.map(([, text, path]) => ({ text, link: `/${path}` })),
+      };
+    });
+  return [TUTORIAL, ...groups];
+}
