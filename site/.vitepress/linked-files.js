@@ -14,7 +14,7 @@ export function linkToFiles(markdown, docs) {
       const target = resolve(dirname(env.path), decodeURIComponent(path));
       if (!existsSync(target)) throw new Error(`${env.path} has a dead link: ${path}`);
       if (target === join(docs, 'README.md')) link.attrSet('href', anchor ? `/#${anchor}` : '/');
-      if (target.startsWith(docs + sep) && target.endsWith('.md')) continue;
+      if (target.startsWith(`${docs}${sep}`) && target.endsWith('.md')) continue;
       const address = `/files/${relative(dirname(docs), target)
         .replaceAll(sep, '/')
         .replaceAll(/(^|\/)\./g, '$1')}`;
@@ -35,6 +35,8 @@ export function copyLinkedFiles(outDir) {
 
 /** A folder, such as a sample service, becomes one text. */
 function joinFiles(folder) {
-  const names = readdirSync(folder, { recursive: true }).filter((name) => statSync(join(folder, name)).isFile());
+  const names = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((name) =>
+    statSync(join(folder, name)).isFile(),
+  );
   return names.map((name) => `==> ${name} <==\n${readFileSync(join(folder, name), 'utf8')}`).join('\n');
 }

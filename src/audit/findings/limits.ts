@@ -1,5 +1,4 @@
 import { wayOf } from '../../cluster/topology/programs/way.js';
-import { formatBound } from '../../core/units.js';
 import { grouped } from '../../verdict/judge/events/grouped.js';
 import { groupedChanges } from '../../verdict/report/changes.js';
 import { formatList } from '../../deployment/describe.js';
