@@ -43,7 +43,7 @@ export async function confirmPassThrough(
   });
   const problems = (await Promise.all(each)).flat();
   if (problems.length === 0) return listPassThrough(free);
-  throw new UsageError(`settings of the scenario did not take effect:\n${problems.join('\n')}`, {
+  throw new UsageError(`settings of the scenario did not take effect: ${problems.join('\n')}`, {
     code: 'SETTINGS_NOT_IN_FORCE',
     hint: "Correct stack.patroni, stack.postgresql, stack.local or stack.tags; the nodes' logs show how Patroni read them.",
   });
