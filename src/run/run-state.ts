@@ -17,6 +17,8 @@ import type { ServiceConsent } from '../scenario/file/commands.js';
 
 export interface RunOptions extends ResolvedStack, UserProject, ServiceConsent {
   scenario: Scenario;
+  /** The file of the scenario, if it has one. */
+  file?: string | undefined;
   /** Absent in a run on hosts, as are the images. */
   engine?: Engine | undefined;
   images?: StackImages | undefined;

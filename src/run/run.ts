@@ -32,6 +32,7 @@ import { targetsOf } from './load/targets.js';
 import { ClusterView } from './observe/view.js';
 import { writeScenario } from './output/write-file.js';
 import { stamp, type RunState, type RunOptions } from './run-state.js';
+import { explainFailedStart, watchPreparation } from './stack/failed-start.js';
 import { obtainStack } from './stack/obtain-stack.js';
 import { observeAndLoad } from './load/observe-and-load.js';
 import { PARTS } from './parts/registry.js';
@@ -95,6 +96,8 @@ class Run implements RunState {
   readonly pollRate: PollRate;
   readonly view = new ClusterView();
   cluster: Cluster | undefined;
+  /** Aborted when the cluster is ready for the load, or the run has failed. */
+  private readonly started = new AbortController();
 
   constructor(
     readonly options: RunOptions,
@@ -121,7 +124,9 @@ class Run implements RunState {
       await this.phases();
     } catch (error) {
       const thrown = asChaosError(this.signal.aborted ? this.signal.reason : error);
-      failure = explainByMachine(thrown, this.recorder.events, this.clock.now());
+      this.started.abort();
+      const explained = await explainFailedStart(this, thrown, this.cluster).catch(() => thrown);
+      failure = explainByMachine(explained, this.recorder.events, this.clock.now());
       const reason = abortReason(failure);
       this.record({
         kind: 'aborted',
@@ -158,13 +163,16 @@ class Run implements RunState {
     for (const part of parts) await part.beforeStack?.();
 
     this.enter('bring-up');
-    const stack = await obtainStack(this);
+    const stack = await obtainStack(this, (running) => {
+      this.cluster = running.cluster;
+      watchPreparation(this, running, this.started.signal);
+    });
     const { cluster } = stack;
-    this.cluster = cluster;
     const targets = targetsOf(cluster, scenario.stack.routes);
     const remotes = remotesOf(engine, { ...cluster, isOwnStack: !project }, project?.target.remoteOf);
     const ready = { ...stack, targets, remotes };
     for (const part of parts) await part.stackReady?.(ready);
+    this.started.abort();
     const { injector, workload, loop } = await observeAndLoad(this, ready);
     const loaded = { ...ready, injector };
     const actions = startActions(this, loaded, readNewLeader);

@@ -14,7 +14,10 @@ import { socketFolder } from '../../infra/setup/trial-swarm.js';
 import { pinPatroniSource } from '../../infra/images/patroni-source.js';
 import { forgetLab } from '../../targets/lab/files.js';
 import { newRunOwner, reasonToLeave, runLabelOf } from '../../infra/docker/labels.js';
-import { bringUp, removeStack } from '../../targets/stack/stack.js';
+import { removeStack } from '../../targets/stack/stack.js';
+import { NoClusterError } from '../../targets/stack/no-cluster.js';
+import { locateProblems } from '../../run/stack/locate-problems.js';
+import { bringUpWatched } from '../../run/stack/start-stack.js';
 import { NETWORK_IN_USE } from '../../infra/docker/remove-network.js';
 import { hasOnlyNetworks, listResources, removeStacks } from '../../infra/docker/sweep.js';
 import { imageNeeds, resolveStack } from '../../cluster/topology/resolve-stack.js';
@@ -101,7 +104,7 @@ export async function upCommand(options: UpCommandOptions): Promise<CommandResul
   const runId = runLabelOf(newRunOwner(true));
   // For `down`, should this process be killed while the engine still creates containers.
   const journal = new Journal(runId, engine.place);
-  const { cluster, times } = await bringUp({
+  const { cluster, times } = await bringUpWatched({
     runId,
     engine,
     images,
@@ -112,7 +115,10 @@ export async function upCommand(options: UpCommandOptions): Promise<CommandResul
     seed: freshSeed(),
     signal,
   })
-    .catch(failWithoutBridge)
+    .catch(async (error: unknown) => {
+      if (error instanceof NoClusterError) throw await locateProblems(error, named);
+      return failWithoutBridge(error);
+    })
     .finally(() => journal.discard());
   let passwordFile: string;
   let tls: TlsFiles | undefined;

@@ -11,6 +11,7 @@ import { applySubstitutes, importStack, type ImportedStack, type Sources } from 
 import { parseImported } from '../sources/parse-imported.js';
 import { addAnswers } from './answers.js';
 import type { Input, Stack } from './input.js';
+import { listPlaces } from './list-places.js';
 import { findSubstitutes, type Provide } from './substitutes.js';
 
 export interface ReadOptions {
@@ -53,7 +54,8 @@ export async function readConfig(
   });
   await options.check?.(imported, stack);
   const file = paths.map((path) => (/^[./]+$/.test(path) ? `${basename(resolve(path))}/` : path)).join(', ');
-  return { stack: { ...stack, file }, imported, running: imported.running, answersFile: given.answersFile };
+  const places = listPlaces(imported, stack);
+  return { stack: { ...stack, file, places }, imported, running: imported.running, answersFile: given.answersFile };
 }
 
 async function looksLikeOurs(path: string): Promise<boolean> {

@@ -1,11 +1,27 @@
 import type Docker from 'dockerode';
 import { createInterface, type Interface } from 'node:readline';
 import { PassThrough, Readable, Writable } from 'node:stream';
+import type { LogLine } from '../remote/remote.js';
 
 /** The last lines of a container's log, without the engine's frame headers; empty when there is no log. */
 export async function lastLogLines(docker: Docker, containerId: string, count: number): Promise<string[]> {
   const raw = await docker.getContainer(containerId).logs({ stdout: true, stderr: true, tail: count });
   return demultiplex(raw).split('\n').filter(Boolean);
+}
+
+/** The lines of a container's log with the engine's time of each; all of them without `count`. */
+export async function readStampedLog(docker: Docker, containerId: string, count?: number): Promise<LogLine[]> {
+  const options = { stdout: true, stderr: true, timestamps: true, ...(count !== undefined && { tail: count }) };
+  const raw = await docker.getContainer(containerId).logs({ ...options, follow: false });
+  return parseStampedLines(demultiplex(raw));
+}
+
+/** The lines of a log that has the engine's time before each. */
+export function parseStampedLines(log: string): LogLine[] {
+  return log
+    .split('\n')
+    .filter((line) => STAMP.test(line))
+    .map((line) => ({ wallMs: wallMsOf(line), text: line.replace(STAMP, '').slice(1) }));
 }
 
 /** Strips the 8-byte frame headers of an attached stream without a TTY (Docker API, "Stream format"). */

@@ -114,8 +114,9 @@ export class LocalExecutor implements Executor {
     try {
       const onEvent = view ? { onEvent: view.event } : {};
       const outcome = await this.carryOut({ ...job, ...where, ...onEvent, directory, signal });
-      // In full, with the last log lines of a node that did not come up; the summary has only one sentence.
-      if (outcome.failure && !outcome.result.interrupted) view?.line(`error: ${outcome.failure.message}`);
+      // In full, with the last log lines of a node that did not come up; the summary has only the first line.
+      const isInSummary = outcome.result.interrupted || outcome.result.noCluster !== undefined;
+      if (outcome.failure && !isInSummary) view?.line(`error: ${outcome.failure.message}`);
       // The stack of `up` is only given back by this, so that other processes get their turn.
       if (attach || !servesNextRun(job, outcome)) await stacks?.replace();
       return { ...outcome, stack: this.stacks.number };

@@ -16,14 +16,21 @@ import { reconfigure } from '../config/reconfigure.js';
 import { eachSite } from '../../cluster/components/sites.js';
 import { stamp, type RunState } from '../run-state.js';
 
-/** Returns a shared stack, renewed if it was used, or a stack of its own, which is released last. */
-export async function obtainStack(run: RunState): Promise<RunningStack & { used: boolean }> {
+/**
+ * Returns a shared stack, renewed if it was used, or a stack of its own, which is released last. `onRunning` gets it
+ * before it is prepared for the load.
+ */
+export async function obtainStack(
+  run: RunState,
+  onRunning: (stack: RunningStack) => void,
+): Promise<RunningStack & { used: boolean }> {
   const { engine, stacks, scenario, settings, attach, liveSteps } = run.options;
-  const request = { ...(await requestOf(run.options)), signal: run.signal };
+  const request = { ...(await requestOf(run.options)), signal: run.signal, logsDir: run.directory.file('logs') };
   // A stack that lacks a node serves no further run, and this one cannot be replaced.
   if (attach && scenario.expect.rejoin === 'never') request.fresh = true;
   const hasOtherClients = attach === true || liveSteps !== undefined;
   const stack = stacks ? await stacks.get(request) : { ...(await startDedicatedStack(run, request)), used: false };
+  onRunning(stack);
   run.record({ ...runStartOf(run.options, stack, run.startedAt), ...stamp(run, 'runner') });
   if (!stack.used) await changeBeforeLoad(run, stack.cluster);
   const targets = targetsOf(stack.cluster, scenario.stack.routes);
@@ -37,11 +44,11 @@ export async function obtainStack(run: RunState): Promise<RunningStack & { used:
   return stack;
 }
 
-function startDedicatedStack(run: RunState, { topology, settings }: StackRequest): Promise<RunningStack> {
+function startDedicatedStack(run: RunState, { topology, settings, logsDir }: StackRequest): Promise<RunningStack> {
   const { engine, images, seed, keep, project, scenario } = run.options;
   const firstLeader = scenario.stack.project?.leader;
   const options = { engine, images, topology, settings, keep, seed, project, signal: run.signal, crash: run.crash };
-  return startStack({ ...options, firstLeader }, run.cleanup, (items) =>
+  return startStack({ ...options, firstLeader, logsDir }, run.cleanup, (items) =>
     run.record({ kind: 'leftovers', ...stamp(run, 'engine'), items }),
   );
 }

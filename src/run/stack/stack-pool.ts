@@ -17,6 +17,8 @@ export interface StackRequest {
   change?: string;
   /** Ends the bring-up, in the place of the pool's own signal. */
   signal?: AbortSignal;
+  /** The folder that gets the logs of a stack that does not come up. */
+  logsDir?: string;
 }
 
 export interface SharedStack extends RunningStack {

@@ -3,12 +3,13 @@ import { timeout } from '../../core/timeouts.js';
 import { within } from '../../core/wait.js';
 import { newRunOwner, runLabelOf } from '../../infra/docker/labels.js';
 import { Journal } from '../../scenario/faults/journal.js';
-import { bringUp, removeStack, type StackOptions } from '../../targets/stack/stack.js';
+import { bringUp, removeStack, type Stack, type StackOptions } from '../../targets/stack/stack.js';
 import type { Cluster } from '../../cluster/components/cluster.js';
 import { requireDocker } from '../../infra/remote/docker.js';
 import { orphansOnEngine } from '../../targets/stack/orphans.js';
 import { useProject } from '../../targets/shared/use-project.js';
 import type { FoundProject } from '../../targets/shared/target.js';
+import { awaitFailedStart } from './watch-start.js';
 
 /** Where a run has its stack, if not on one that it brings up. */
 export interface UserProject {
@@ -55,7 +56,16 @@ export async function startStack(
     journal.discard();
     removed(await orphansOnEngine(engine, runId));
   });
-  const { cluster } = await bringUp({ ...options, engine, images, runId });
+  const { cluster } = await bringUpWatched({ ...options, engine, images, runId });
   journal.stackIsUp(cluster.toolsImage);
   return { cluster, journal };
+}
+
+/** As `bringUp`, but it gives up as soon as a node has failed for good. */
+export function bringUpWatched(options: StackOptions): Promise<Stack> {
+  const { engine, settings } = options;
+  return bringUp({
+    ...options,
+    awaitFailure: (cluster, signal) => awaitFailedStart({ docker: engine.docker, cluster, settings }, signal),
+  });
 }

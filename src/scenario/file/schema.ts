@@ -71,6 +71,7 @@ const plainSchema = z.strictObject({
       changes: changesSchema.optional(),
       project: projectSchema.optional(),
       file: z.string().optional().describe('The files that all this comes from (`--config`).'),
+      places: z.record(z.string(), z.string()).optional().describe('The lines of those files that a report can name.'),
       routes: z
         .array(z.string(), { error: 'expected a list of routes: [haproxy, libpq]' })
         .min(1, 'expected at least one route')

@@ -6,7 +6,7 @@ import { RUN_LABEL } from '../../infra/docker/labels.js';
 import type { Topology } from '../../cluster/topology/topology.js';
 import type { Cluster, PublishedPort, StackNetwork, StackNode } from '../../cluster/components/cluster.js';
 
-const SERVICE_LABEL = 'com.docker.compose.service';
+export const SERVICE_LABEL = 'com.docker.compose.service';
 const EVERY_ADDRESS = ['', '0.0.0.0', '::'];
 
 /** The nodes of a run as the engine lists them, in the topology's order, and the network that they share. */

@@ -1,10 +1,11 @@
 import type Docker from 'dockerode';
 import type { Cluster, StackNode } from '../../cluster/components/cluster.js';
 import { isLeader, isStreaming, type PatroniStatus } from '../../cluster/components/patroni/client.js';
-import { EnvironmentError } from '../../core/errors.js';
+import type { StackSettings } from '../../cluster/components/settings.js';
+import { ChaosError, EnvironmentError, ExitCode } from '../../core/errors.js';
 import { sleep } from '../../core/wait.js';
 import { lastLogLines } from '../../infra/docker/container-log.js';
-import type { ClusterProblem, NoCluster } from '../../history/no-cluster.js';
+import { describeProblems, type ClusterProblem, type NoCluster } from '../../history/no-cluster.js';
 import { layoutSchema, type Layout } from '../../cluster/topology/layout.js';
 import { explainLog, withoutRewindChecks } from '../../cluster/topology/twin/log-causes.js';
 import { containerIdOf } from '../../infra/remote/docker.js';
@@ -13,17 +14,12 @@ import { wayChecks } from './no-way.js';
 import type { DcsLooks } from './no-dcs.js';
 import type { Refusals } from './refusals.js';
 
-/** The configuration of a twin forms no cluster that clients can use. */
-export class NoClusterError extends EnvironmentError {
+/** The user's configuration forms no cluster that clients can use: exit 1. */
+export class NoClusterError extends ChaosError {
   constructor(readonly noCluster: NoCluster) {
-    const summary = noCluster.problems.map(({ text }) => text).join('; ');
-    const details = noCluster.problems.flatMap(({ node, logLine, setting }) => [
-      ...(logLine === undefined ? [] : [`  ${node}: ${logLine}`]),
-      ...(setting === undefined ? [] : [`  setting: ${setting}`]),
-    ]);
-    super([`this configuration forms no working cluster: ${summary}`, ...new Set(details)].join('\n'), {
+    super(`this configuration forms no working cluster: ${describeProblems(noCluster.problems)}`, {
       code: 'NO_CLUSTER',
-      hint: '`patroni-chaos audit` names the line in your own files.',
+      exitCode: ExitCode.violated,
     });
   }
 }
@@ -32,6 +28,13 @@ export interface Member {
   node: StackNode;
   /** Its last answer; null when it does not answer. */
   status: PatroniStatus | null;
+}
+
+interface Looks {
+  seen: () => readonly Member[];
+  refusals: Refusals;
+  dcs: DcsLooks;
+  settings: StackSettings;
 }
 
 /** Patroni logs a failed login with a long traceback. */
@@ -44,12 +47,12 @@ const LOG_LINES = 300;
 export async function awaitNoCluster(
   docker: Docker,
   cluster: Omit<Cluster, 'versions'>,
-  { seen, refusals, dcs }: { seen: () => readonly Member[]; refusals: Refusals; dcs: DcsLooks },
+  { seen, refusals, dcs, settings }: Looks,
   signal: AbortSignal,
 ): Promise<NoClusterError> {
   const { layout: written, founders = [] } = cluster.topology.twin ?? {};
   const layout = layoutSchema.parse(written);
-  const routes = [...proxyChecks(docker, cluster), ...wayChecks(docker, cluster)];
+  const routes = [...proxyChecks(docker, cluster, settings), ...wayChecks(docker, cluster)];
   for (;;) {
     await sleep(LOOK_EVERY_MS, signal);
     const members = seen();

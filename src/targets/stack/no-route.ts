@@ -4,6 +4,7 @@ import { haproxyServers, type ServerRow } from '../../cluster/components/haproxy
 import { after, scopeOf, sectionsOf, type ConfigSection } from '../../cluster/components/haproxy/config-file.js';
 import { listenersOfStack, type Listener } from '../../cluster/components/haproxy/listeners.js';
 import { serversOf } from '../../cluster/components/haproxy/servers.js';
+import type { StackSettings } from '../../cluster/components/settings.js';
 import { haproxyTimeMs } from '../../cluster/components/settings-table.js';
 import { observerTlsAt } from '../../cluster/components/tls.js';
 import { layoutSchema } from '../../cluster/topology/layout.js';
@@ -12,6 +13,7 @@ import { queryOnce } from '../../core/postgres.js';
 import type { ClusterProblem } from '../../history/no-cluster.js';
 import { lastLogLines } from '../../infra/docker/container-log.js';
 import { containerIdOf } from '../../infra/remote/docker.js';
+import { describeCheck, predictSyncWaitMs } from './failed-check.js';
 import { variableOf } from './twin-environment.js';
 
 import type Docker from 'dockerode';
@@ -28,6 +30,7 @@ interface Port {
   sections: ConfigSection[];
   /** The name of its file in `ClusterProblem.setting`. */
   fileName: string;
+  settings: StackSettings;
 }
 
 export const LOOK_EVERY_MS = 1000;
@@ -37,7 +40,7 @@ const MARGIN_MS = 4000;
 const ANSWER_MS = 5000;
 
 /** The looks that show a user's HAProxy which does not start, or which leads no client to a sound cluster. */
-export function proxyChecks(docker: Docker, cluster: Twin): ProxyCheck[] {
+export function proxyChecks(docker: Docker, cluster: Twin, settings: StackSettings): ProxyCheck[] {
   const proxies = cluster.nodes.filter(({ ports }) => ports.has('stats'));
   const texts = proxies.map(({ name }) => variableOf(cluster, cluster.topology, name, 'CHAOS_OWN_HAPROXY_CFG'));
   return proxies.flatMap((proxy, index) => {
@@ -45,8 +48,8 @@ export function proxyChecks(docker: Docker, cluster: Twin): ProxyCheck[] {
     const fileName = texts[index] === texts[0] ? 'haproxy' : proxy.name;
     const { write, read } = listenersOfStack(sections) ?? {};
     if (!write || !read) return [];
-    const ports: Port[] = [{ proxy, sections, fileName, name: 'readWrite', listener: write }];
-    if (read.port !== write.port) ports.push({ proxy, sections, fileName, name: 'readOnly', listener: read });
+    const ports: Port[] = [{ proxy, sections, fileName, settings, name: 'readWrite', listener: write }];
+    if (read.port !== write.port) ports.push({ proxy, sections, fileName, settings, name: 'readOnly', listener: read });
     return [() => refusedFile(docker, proxy, fileName), ...ports.map((port) => deadEnd(docker, cluster, port))];
   });
 }
@@ -71,7 +74,8 @@ function deadEnd(docker: Docker, cluster: Twin, port: Port): ProxyCheck {
     ['inter', 'downinter'].map((key) => intervalMs(after(options, key))),
   );
   // Looks are counted, not timed: a stalled machine has made no checks either.
-  const needed = (2 * Math.max(0, ...intervals) + MARGIN_MS) / LOOK_EVERY_MS;
+  const patienceMs = 2 * Math.max(0, ...intervals) + MARGIN_MS + predictSyncWaitMs(listener.check, port.settings);
+  const needed = patienceMs / LOOK_EVERY_MS;
   let inARow = 0;
   let hasWorked = false;
   return async (leader, isWhole) => {
@@ -137,7 +141,7 @@ function httpModeOf({
 
 function explain(
   cluster: Twin,
-  { name, listener, sections, fileName }: Port,
+  { name, listener, sections, fileName, settings }: Port,
   leader: string,
   rows: readonly ServerRow[],
 ): Pick<ClusterProblem, 'text' | 'setting' | 'sign'> {
@@ -151,7 +155,7 @@ function explain(
     };
   if (name === 'readOnly')
     return {
-      text: `port ${port} of HAProxy leads to no node (${describeServers(rows)})`,
+      text: `port ${port} of HAProxy leads to no node with ${describeCheck(listener.check, settings)} (${describeServers(rows)})`,
       sign: 'read-dead-end',
       setting: `${fileName}:${back.number}`,
     };

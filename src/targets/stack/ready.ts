@@ -13,12 +13,14 @@ import {
 } from '../../cluster/components/patroni/client.js';
 import { awaitPoolerUpstream } from '../../cluster/components/pgbouncer/upstream.js';
 import { loadEndpoints, routerPrograms, settleRouters } from '../../cluster/components/routers.js';
+import type { StackSettings } from '../../cluster/components/settings.js';
 import type { RouteEndpoint } from '../../core/route-endpoint.js';
 import { lastLogLines } from '../../infra/docker/container-log.js';
 import type { Engine } from '../../infra/docker/engine.js';
 import { patroniNodes, endpointOf, type Cluster, type StackNode } from '../../cluster/components/cluster.js';
 import { containerIdOf } from '../../infra/remote/docker.js';
 import { awaitNoCluster, noClusterOf, type Member } from './no-cluster.js';
+import { FailedCheck } from './failed-check.js';
 import { DcsLooks } from './no-dcs.js';
 import { Refusals } from './refusals.js';
 import { wayPatienceMs } from './no-way.js';
@@ -42,10 +44,13 @@ export interface ReadyTimes {
   streamingMs: number;
 }
 
-interface ReadyOptions {
+export interface ReadyOptions {
   startedAt: number;
   composeMs: number;
+  settings: StackSettings;
   signal: AbortSignal;
+  /** Resolves with an error once it is certain that the cluster will not form. Its signal ends it. */
+  awaitFailure?: ((cluster: Unversioned, signal: AbortSignal) => Promise<Error>) | undefined;
 }
 
 type Unversioned = Omit<Cluster, 'versions'>;
@@ -62,7 +67,7 @@ const READ = 'SELECT 1';
 /**
  * Waits for a leader, the first acknowledged write and read of a client, and until all replicas stream, the
  * consumers of the topology follow, and the routers know the roles of the servers.
- * @throws NoClusterError for a twin whose configuration prevents that; as awaitReachable.
+ * @throws NoClusterError if the user's configuration prevents that; as awaitReachable and `awaitFailure`.
  */
 export async function awaitReady(
   engine: Engine,
@@ -70,6 +75,7 @@ export async function awaitReady(
   options: ReadyOptions,
 ): Promise<Pick<Cluster, 'versions' | 'ignoredLines'> & { times: ReadyTimes }> {
   const elapsed = () => performance.now() - options.startedAt;
+  const { settings } = options;
   const members = patroniNodes(cluster);
   const over = new AbortController();
   const signal = AbortSignal.any([options.signal, over.signal]);
@@ -81,7 +87,8 @@ export async function awaitReady(
   const dcs = new DcsLooks(engine.docker, cluster);
   if (members[0]) void awaitReachable(engine, members[0], signal).catch(end);
   if (cluster.topology.twin)
-    void awaitNoCluster(engine.docker, cluster, { ...watch, refusals, dcs }, signal).then(end, end);
+    void awaitNoCluster(engine.docker, cluster, { ...watch, refusals, dcs, settings }, signal).then(end, end);
+  void options.awaitFailure?.(cluster, signal).then(end, end);
   try {
     const leader = await waitFor(() => findLeader(watch.seen()), {
       what: 'a leader',
@@ -92,16 +99,23 @@ export async function awaitReady(
     });
     const leaderMs = elapsed();
     await awaitPoolerUpstream(cluster, { signal, onTimeout });
-    const through = (endpoint: RouteEndpoint, statement: string, what: string) =>
-      waitFor(() => once(cluster, endpoint, statement), {
-        what,
+    const through = (use: 'write' | 'read', statement: string) => {
+      const check = new FailedCheck(cluster, settings, use);
+      const explain = async (error: unknown): Promise<Seen<null>> => {
+        const problem = await check.look(listNotStreaming(watch.seen()).length === 1);
+        if (problem) end(noClusterOf([], [problem], refusals));
+        return { done: false, saw: messageOf(error) + check.describe() };
+      };
+      return waitFor(() => once(cluster, endpoints[use], statement).catch(explain), {
+        what: `the first ${use} through the route`,
         timeoutMs: firstWriteTimeoutMs(cluster),
         intervalMs: LOOK_EVERY_MS,
         signal,
         onTimeout,
       }).then(elapsed);
-    const firstWrite = through(endpoints.write, WRITE, 'the first write through the route');
-    const firstRead = through(endpoints.read, READ, 'the first read through the route');
+    };
+    const firstWrite = through('write', WRITE);
+    const firstRead = through('read', READ);
     // They may fail while the consumers are awaited; the errors are thrown below.
     void Promise.allSettled([firstWrite, firstRead]);
     const wake = wakeNowAndThen(cluster);
@@ -178,12 +192,17 @@ function findLeader(seen: Member[]): Seen<PatroniStatus> {
 
 async function allStreaming(seen: Member[], wake: Wake): Promise<Seen<null>> {
   const leader = leaderIn(seen);
-  const senders = seen.map(({ status }) => status);
-  const others = seen.filter(({ node, status }) => !status || !isStreaming(node.name, status, ...senders));
+  const others = listNotStreaming(seen);
   if (others.length === 1) return { done: true, value: null };
   const waiting = others.flatMap(({ node, status }) => (node !== leader && status?.state === 'running' ? [node] : []));
   if (leader) await wake(leader, waiting);
   return { done: false, saw: describe(seen) };
+}
+
+/** In a healthy cluster, that is the leader alone. */
+function listNotStreaming(seen: Member[]): Member[] {
+  const senders = seen.map(({ status }) => status);
+  return seen.filter(({ node, status }) => !status || !isStreaming(node.name, status, ...senders));
 }
 
 function leaderIn(seen: Member[]): StackNode | undefined {

@@ -13,7 +13,7 @@ import { stackImages } from '../../infra/setup/stack-images.js';
 import { passThroughConfig } from '../../cluster/topology/pass-through-settings.js';
 import { newRunOwner, runLabelOf } from '../../infra/docker/labels.js';
 import { choosePorts, unsharedPorts } from '../../cluster/topology/ports.js';
-import { awaitReady, type ReadyTimes } from './ready.js';
+import { awaitReady, type ReadyOptions, type ReadyTimes } from './ready.js';
 import { settingsToEnvironment, type StackSettings } from '../../cluster/components/settings.js';
 import { listResources, removeRuns } from '../../infra/docker/sweep.js';
 import type { Topology } from '../../cluster/topology/topology.js';
@@ -24,6 +24,7 @@ import { noClusterOf } from './no-cluster.js';
 import { adoptDcsPort } from './no-dcs.js';
 import { dcsNodes } from '../../cluster/components/dcs-registry.js';
 import { Refusals } from './refusals.js';
+import { saveLogs } from './save-logs.js';
 import { pauseCluster } from './pause.js';
 import { adoptRestLogin, twinVariables } from './twin-environment.js';
 import { layoutSchema } from '../../cluster/topology/layout.js';
@@ -37,7 +38,7 @@ import { addressOf, interpolate, networkVariables } from '../../cluster/topology
 /** The name of the network in every compose file of a stack. */
 const STACK_NETWORK = 'cluster';
 
-export interface StackOptions {
+export interface StackOptions extends Pick<ReadyOptions, 'awaitFailure'> {
   engine: Engine;
   /** Those that set-up provides, for the helpers of faults. */
   images: StackImages;
@@ -55,6 +56,8 @@ export interface StackOptions {
   signal: AbortSignal;
   /** The label of everything that belongs to the stack, for a caller that removes it; a new one by default. */
   runId?: string;
+  /** The folder that gets the logs of a stack that does not come up. */
+  logsDir?: string | undefined;
 }
 
 export interface Stack {
@@ -66,7 +69,7 @@ const PORT_ATTEMPTS = 3;
 
 /**
  * Brings up a topology and waits until it accepts a client's writes and every replica streams. On failure it
- * removes everything.
+ * saves the logs and removes everything.
  * @throws EnvironmentError with the last log lines of a node that did not come up.
  */
 export async function bringUp(options: StackOptions): Promise<Stack> {
@@ -80,6 +83,7 @@ export async function bringUp(options: StackOptions): Promise<Stack> {
     const needs = { composeFiles: composeFiles(options), packages: options.settings.packages };
     const { tag } = await stackImages(engine, needs, { signal: options.signal });
     const startedAt = performance.now();
+    const portTaken = (error: unknown) => error instanceof EnvironmentError && error.code === 'PORT_TAKEN';
     const start = async (attempt: number) => {
       const preferred = options.ownPortNumbers && attempt === 1 ? unsharedPorts(topology) : [];
       const ports = await portVariables(topology, preferred, engine.isLocal, random);
@@ -97,11 +101,11 @@ export async function bringUp(options: StackOptions): Promise<Stack> {
         await composeUp(engine, { files: composeFiles(options), added: addresses }, composeProject, environment);
       } catch (error) {
         const refusal = await refusalAtStart(engine, topology, runId).catch(() => undefined);
-        await removeStack(engine, runId);
+        // The next attempt needs the names. After any other error, the logs are saved first.
+        if (portTaken(error)) await removeStack(engine, runId);
         throw refusal ?? error;
       }
     };
-    const portTaken = (error: unknown) => error instanceof EnvironmentError && error.code === 'PORT_TAKEN';
     // Between our check and the start, another process may take a port; then retry with other ports.
     await pRetry(start, {
       retries: PORT_ATTEMPTS - 1,
@@ -125,7 +129,7 @@ export async function bringUp(options: StackOptions): Promise<Stack> {
     const versionless = secrets ? await withTls(engine, plain, secrets, options.signal) : plain;
     if (topology.twin) for (const node of patroniNodes(versionless)) adoptRestLogin(versionless, topology, node);
     for (const node of dcsNodes(versionless)) adoptDcsPort(versionless, node);
-    const { times, ...seen } = await awaitReady(engine, versionless, { startedAt, composeMs, signal: options.signal });
+    const { times, ...seen } = await awaitReady(engine, versionless, { ...options, startedAt, composeMs });
     // The proxy that started first may have the virtual IP only until another one preempts it.
     const settledAt =
       startedAt + composeMs + predictPreemptionMs(topology, options.settings, Object.keys(topology.routes));
@@ -136,6 +140,7 @@ export async function bringUp(options: StackOptions): Promise<Stack> {
     cluster.versions = await addBinaryVersions(engine, cluster, needs.packages);
     return { cluster, times };
   } catch (error) {
+    if (options.logsDir !== undefined) await saveLogs(engine.docker, runId, options.logsDir);
     await removeStack(engine, runId).catch(() => undefined);
     throw error;
   }

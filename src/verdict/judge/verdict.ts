@@ -20,13 +20,14 @@ export function canTurn({ explainsMs = Infinity }: Doubt, { excessMs = 0 }: Find
 }
 
 /**
- * The failures that fail a run although it was aborted: any in a drill or after the machine gave up, and else only the
- * user's own test. A failed clean-up must not hide the error that ended the run.
+ * The failures that fail a run although it was aborted: any in a drill, of a cluster that did not form, or after the
+ * machine gave up, and else only the user's own test.
+ * A failed clean-up must not hide the error that ended the run.
  */
 export function listStandingFailures({ facts: { aborted }, scenario }: Analysis, checks: readonly Check[]): Check[] {
   if (!aborted) return [];
   const failed = checks.filter(({ name, verdict }) => verdict === 'fail' && name !== 'nothing-left-behind');
-  if (scenario.expect.drill || aborted.reason === 'inconclusive') return failed;
+  if (scenario.expect.drill || aborted.noCluster || aborted.reason === 'inconclusive') return failed;
   return failed.filter(({ name }) => name === 'assertions');
 }
 

@@ -124,8 +124,8 @@ export function describeMeans({ means, hadDiverged }: RunResult['rejoin']): stri
 }
 
 /** Whether the run was interrupted or ended before its load, so that its report has no measurements to show. */
-export function hasOnlyCause({ checks, writes, cause, interrupted }: RunResult): boolean {
-  return interrupted || (cause !== null && checks.length === 0 && writes.attempted === 0);
+export function hasOnlyCause({ checks, writes, cause, interrupted, noCluster }: RunResult): boolean {
+  return interrupted || noCluster !== undefined || (cause !== null && checks.length === 0 && writes.attempted === 0);
 }
 
 /** A run that was cut short shows only the checks whose failure is proven. */

@@ -18,6 +18,8 @@ export function outcomeOf(
 
 /** Whether a run failed, in a check that the scenario's bug turns red if it names one; null: it could not tell. */
 export function hasFailed(result: Pick<RunResult, 'verdict' | 'checks'>, bug?: { fails: readonly string[] }) {
-  const outcome = outcomeOf(result, bug ?? { fails: result.checks.map(({ name }) => name) });
+  // A cluster that did not form was not put to the test.
+  const names = result.checks.map(({ name }) => name).filter((name) => name !== 'cluster-forms');
+  const outcome = outcomeOf(result, bug ?? { fails: names });
   return outcome === 'unclear' || outcome === 'onBusyMachine' ? null : outcome === 'reproduced';
 }
