@@ -25,7 +25,7 @@ import {
   seedNumber,
 } from './options/options.js';
 import { PATRONI_SOURCE_OPTION, SUITE_OPTION, VERSIONS_OPTION, RUNNING_OPTION } from './options/package-options.js';
-import type { RunCommandOptions } from './run/run.js';
+import { splitAttach, type RunFlags } from './run/attach-option.js';
 import type { UpCommandOptions } from './machine/stacks.js';
 import { addVersionCommands } from './versions/version-commands.js';
 import type { WatchCommandOptions } from './watch/watch-options.js';
@@ -83,7 +83,15 @@ export function program(finish: (result: CommandResult) => void): Command {
   addDrillOptions(addProjectOptions(addSpreadOptions(run, ['keep', 'bail', 'attach']), ['keep']))
     .option('--keep', 'leave the test cluster running, and print how to connect', false)
     .addOption(
-      new Option('--attach', 'break the test cluster that `up` left running, and leave it running').conflicts('keep'),
+      new Option('--attach [name]', 'break the test cluster that `up` left running, and leave it running').conflicts(
+        'keep',
+      ),
+    )
+    .addOption(
+      new Option(
+        '--events',
+        'with --attach: print a JSON line on stdout at each fault, the recovery and the end',
+      ).conflicts('json'),
     )
     .option('--reuse-stacks', 'scenarios with the same settings share a test cluster, one after another', false)
     .addOption(new Option('--bring-up-ahead', 'has no effect').default(false).hideHelp())
@@ -92,7 +100,8 @@ export function program(finish: (result: CommandResult) => void): Command {
     .option('--setup', 'prepare this machine first, as `setup` does', false)
     .addOption(JSON_OPTION)
     .action(
-      act(async (names: string[], options: RunCommandOptions & { setup: boolean }) => {
+      act(async (operands: string[], given: RunFlags) => {
+        const { names, options } = splitAttach(operands, given, cli.args);
         // Both at once: set-up mostly waits for other programs, and loading takes a second.
         const ready = options.setup ? (await import('./machine/setup.js')).setupCommand() : undefined;
         const [{ runCommand }] = await Promise.all([import('./run/run.js'), ready]);
@@ -153,6 +162,7 @@ export function program(finish: (result: CommandResult) => void): Command {
     );
   addConfigOptions(cli.command('up'))
     .description('start a test cluster and leave it running')
+    .option('--for <scenario>', 'the test cluster that this scenario needs, for `run --attach`')
     .option('--topology <name>', 'its DCS and proxy, from `list --topologies` (default: haproxy)')
     .option('--profile <name>', 'its timers: fast, production or reference (default: fast)')
     .addOption(replicationOption("profile's replication"))
@@ -182,9 +192,14 @@ export function program(finish: (result: CommandResult) => void): Command {
     );
   cli
     .command('down')
+    .argument('[name...]', 'only these test clusters, by the names that `up` has printed')
     .description('remove test clusters and labs that were left running, and what killed runs left behind')
     .option('--all', 'also remove those of other scopes, other hosts or unknown owners on this engine', false)
-    .action(act(async (options: { all: boolean }) => (await import('./machine/stacks.js')).downCommand(options)));
+    .action(
+      act(async (names: string[], options: { all: boolean }) =>
+        (await import('./machine/stacks.js')).downCommand(names, options),
+      ),
+    );
   cli
     .command('heal')
     .description('undo faults that earlier runs left active')

@@ -300,6 +300,11 @@ export interface HaCycle extends Base {
   node: string;
 }
 
+/** A fault waits for what it is to hit, such as the next commit. Its stage `effective` follows when it has. */
+interface FaultArmed extends Base, Pick<FaultStage, 'injection' | 'fault' | 'node'> {
+  kind: 'fault-armed';
+}
+
 /** The end of the history of a run that was broken off. */
 export interface Aborted extends Base {
   kind: 'aborted';
@@ -351,6 +356,7 @@ export type HistoryEvent =
   | DataEvent
   | Waited
   | HaCycle
+  | FaultArmed
   | Aborted
   | TestFailed
   | SessionLost;

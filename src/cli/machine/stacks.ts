@@ -14,18 +14,27 @@ import { socketFolder } from '../../infra/setup/trial-swarm.js';
 import { pinPatroniSource } from '../../infra/images/patroni-source.js';
 import { forgetLab } from '../../targets/lab/files.js';
 import { newRunOwner, reasonToLeave, runLabelOf } from '../../infra/docker/labels.js';
-import { removeStack } from '../../targets/stack/stack.js';
+import { composeProjectOf, removeStack } from '../../targets/stack/stack.js';
 import { NoClusterError } from '../../targets/stack/no-cluster.js';
 import { locateProblems } from '../../run/stack/locate-problems.js';
 import { bringUpWatched } from '../../run/stack/start-stack.js';
 import { NETWORK_IN_USE } from '../../infra/docker/remove-network.js';
-import { hasOnlyNetworks, listResources, removeStacks } from '../../infra/docker/sweep.js';
+import {
+  hasOnlyNetworks,
+  listResources,
+  removeRuns,
+  removeStacks,
+  type RunResources,
+} from '../../infra/docker/sweep.js';
 import { imageNeeds, resolveStack } from '../../cluster/topology/resolve-stack.js';
 import { targetsOf } from '../../run/load/targets.js';
 import type { WrittenPackages } from '../../cluster/topology/packages.js';
 import { refuseUnknownSettings, versionProblems } from '../../cluster/topology/versions.js';
 import type { ReplicationMode } from '../../cluster/topology/replication-modes.js';
-import { forgetKeptStack, storeKeptStack } from '../../run/stack/kept-stack.js';
+import { findScenario } from '../../scenario/file/find.js';
+import type { Scenario } from '../../scenario/file/schema.js';
+import { loadToRun } from '../../scenario/file/to-run.js';
+import { forgetKeptStack, listKeptStacks, storeKeptStack } from '../../run/stack/kept-stack.js';
 import { listStackUsers } from '../../run/stack/stack-lease.js';
 import { findLeader, listApplicationUrls, nameContainers, writePasswordFile } from './stack-access.js';
 import { describeRunningStack, formatStackOptions } from './up-text.js';
@@ -50,6 +59,8 @@ import { summarizeConfig } from '../run/config-summary.js';
 const notify = (text: string) => void process.stderr.write(`${text}\n`);
 
 export interface UpCommandOptions extends WrittenPackages, Pick<StackOptions, 'config' | 'stack' | 'set'> {
+  /** The name or file of a scenario. */
+  for?: string | undefined;
   topology?: string | undefined;
   data?: string[] | undefined;
   extension?: string[] | undefined;
@@ -65,30 +76,11 @@ export interface UpCommandOptions extends WrittenPackages, Pick<StackOptions, 'c
  * its own number where that is free.
  */
 export async function upCommand(options: UpCommandOptions): Promise<CommandResult> {
-  const { patroniSource } = options;
-  const pinned = patroniSource === undefined ? {} : { patroniSource: await pinPatroniSource(patroniSource) };
-  const { json: _json, ...asked } = options;
-  const choices = await resolveChoices(asked, { log: notify });
-  const {
-    stack: _name,
-    userStack,
-    settings: set,
-    userOptions,
-    consultRules: _consultRules,
-    data,
-    extension,
-    locale,
-    ...chosen
-  } = choices;
-  const own = userStack ?? (await stackFrom({}, ''));
-  if (chosen.replication) own.settings = withoutReplication(own.settings);
-  const given = Object.fromEntries(Object.entries({ ...chosen, ...pinned }).filter(([, value]) => value !== undefined));
-  const merged = withDataChoices({ ...own, ...given, ...mergeVersions(own, chosen) }, { data, extension, locale });
-  const named = await withDumpNeeds(set ? await applySettings(makeBareScenario(merged), set, true) : merged);
+  const { stack: named, userOptions } = await chooseStack(options);
   const { topology, settings } = await resolveStack(named);
   (await dumpNeedsOf(named)).warnings.forEach(notify);
   if (named.background) notify('left out: the background load, which lasts only as long as a run');
-  if (own.changes)
+  if (named.changes)
     notify(summarizeConfig({ stack: named, userOptions }, { topology, settings }, 'the output of `import`'));
   const [problem] = versionProblems({ settings, topology });
   if (problem) throw new UsageError(problem.message, { code: 'SETTINGS_REFUSED' });
@@ -101,6 +93,8 @@ export async function upCommand(options: UpCommandOptions): Promise<CommandResul
   }
   const images = await provideImages(engine, imageNeeds([{ topology, settings }]), { log: notify, signal });
   await sweep(engine, notify);
+  const others = (await listKeptStacks(engine)).map(composeProjectOf);
+  if (others.length > 0) notify(`also running: ${others.join(', ')}. Give --attach and down the name of one cluster.`);
   const runId = runLabelOf(newRunOwner(true));
   // For `down`, should this process be killed while the engine still creates containers.
   const journal = new Journal(runId, engine.place);
@@ -136,7 +130,7 @@ export async function upCommand(options: UpCommandOptions): Promise<CommandResul
         onProgress: notify,
       });
     }
-    if (own.firstLeader !== undefined) await makeLeader(cluster, own.firstLeader, signal);
+    if (named.firstLeader !== undefined) await makeLeader(cluster, named.firstLeader, signal);
     passwordFile = writePasswordFile(cluster);
     tls = writeTlsFiles(cluster, passwordFile);
     storeKeptStack(cluster, settings, formatStackOptions(options));
@@ -168,18 +162,74 @@ export async function upCommand(options: UpCommandOptions): Promise<CommandResul
   return { exitCode: ExitCode.pass, stdout: describeRunningStack(running) };
 }
 
+/** The stack of the scenario that `--for` names, or else that of the other options alone. */
+async function chooseStack({
+  json: _json,
+  for: scenario,
+  ...asked
+}: UpCommandOptions): Promise<Pick<Scenario, 'stack' | 'userOptions'>> {
+  const { patroniSource } = asked;
+  const pinned = patroniSource === undefined ? {} : { patroniSource: await pinPatroniSource(patroniSource) };
+  const choices = await resolveChoices(asked, { log: notify });
+  if (scenario !== undefined) return loadToRun(await findScenario(scenario), { ...choices, ...pinned });
+  const { stack: _name, consultRules: _consultRules, userStack, settings: set, userOptions, ...others } = choices;
+  const { data, extension, locale, ...chosen } = others;
+  const own = userStack ?? (await stackFrom({}, ''));
+  if (chosen.replication) own.settings = withoutReplication(own.settings);
+  const given = Object.fromEntries(Object.entries({ ...chosen, ...pinned }).filter(([, value]) => value !== undefined));
+  const merged = withDataChoices({ ...own, ...given, ...mergeVersions(own, chosen) }, { data, extension, locale });
+  const stack = await withDumpNeeds(set ? await applySettings(makeBareScenario(merged), set, true) : merged);
+  return { stack, userOptions };
+}
+
 /** A run is skipped without the bridge. `up` has nothing to skip, and exits with 3. */
 function failWithoutBridge(error: unknown): never {
   if (!(error instanceof NotPossibleError && error.code === 'NO_WAY_TO_BRIDGE')) throw error;
   throw new EnvironmentError(error.message, { code: error.code, hint: error.hint ?? '', cause: error });
 }
 
+/** Removes all of these stacks, or none. @throws EnvironmentError for one that is not there, or has to stay. */
+async function removeNamedStacks(
+  { docker }: Engine,
+  names: readonly string[],
+  options: { all: boolean },
+): Promise<CommandResult> {
+  const all = await listResources(docker);
+  const chosen = [...new Set(names)].map((name) => {
+    const stack = all.find(({ run }) => composeProjectOf(run) === name);
+    if (!stack) {
+      const running = all.map(({ run }) => composeProjectOf(run)).join(', ');
+      const hint = running === '' ? undefined : `These are running: ${running}.`;
+      throw new EnvironmentError(`there is no running stack ${name}`, { code: 'NO_RUNNING_STACK', hint });
+    }
+    const reason = listStackUsers(stack.run).length > 0 ? 'a run is attached to it' : reasonToLeave(stack.run, options);
+    if (reason !== null) throw new EnvironmentError(`${name} is left alone: ${reason}`, { code: 'STACK_IN_USE' });
+    return stack;
+  });
+  const removed = await removeRuns(docker, chosen);
+  for (const { run } of removed) forgetStack(run);
+  return { exitCode: ExitCode.pass, stdout: removed.map((stack) => `${describeRemoved(stack)}\n`).join('') };
+}
+
+function forgetStack(run: string): void {
+  forgetJournal(run);
+  forgetLab(run);
+  forgetKeptStack(run);
+  rmSync(socketFolder(run), { recursive: true, force: true });
+}
+
+function describeRemoved({ run, containers, networks, volumes }: RunResources): string {
+  const counts = `${containers.length} containers, ${networks.length} networks, ${volumes.length} volumes`;
+  return `removed ${run.slice(0, 8)}: ${counts}`;
+}
+
 /**
  * Removes our stacks, except those of living runs and those kept by another scope. `all` also removes the latter, and
- * stacks that another host or an unknown owner made.
+ * stacks that another host or an unknown owner made. With `names`, only those are removed.
  */
-export async function downCommand(options: { all: boolean }): Promise<CommandResult> {
+export async function downCommand(names: readonly string[], options: { all: boolean }): Promise<CommandResult> {
   const engine = await connectEngine();
+  if (names.length > 0) return removeNamedStacks(engine, names, options);
   const { lines: restored, isDone } = await restoreProjects(engine, () => false, options);
   // Read before any journal is forgotten: a second process that cleans up has to wait for late resources too.
   const killed = runsKilledInBringUp(engine.place).filter((run) => reasonToLeave(run, options) === null);
@@ -190,16 +240,8 @@ export async function downCommand(options: { all: boolean }): Promise<CommandRes
     .filter((run) => listStackUsers(run).length > 0);
   const removed = await removeStacks(engine.docker, options, [...runsToHeal(engine, options), ...inUse]);
   removed.push(...(await removeLateResources(engine.docker, killed)));
-  for (const { run } of removed) {
-    forgetJournal(run);
-    forgetLab(run);
-    forgetKeptStack(run);
-    rmSync(socketFolder(run), { recursive: true, force: true });
-  }
-  const described = removed.map(({ run, containers, networks, volumes }) => {
-    const counts = `${containers.length} containers, ${networks.length} networks, ${volumes.length} volumes`;
-    return `removed ${run.slice(0, 8)}: ${counts}`;
-  });
+  for (const { run } of removed) forgetStack(run);
+  const described = removed.map(describeRemoved);
   const workers = swarmServices === 0 ? [] : ['removed the workers of a campaign from the Swarm'];
   const lines = [...restored, ...workers, ...described];
   for (const left of await listResources(engine.docker)) {

@@ -2,7 +2,7 @@ import { isIPv6 } from 'node:net';
 import { patroniNodes, type Cluster, type StackNode } from '../../cluster/components/cluster.js';
 import { unsharedPorts } from '../../cluster/topology/ports.js';
 import { NotPossibleError } from '../../core/errors.js';
-import { formatFlags } from '../../core/shell.js';
+import { formatFlags, shellQuoted } from '../../core/shell.js';
 import { formatDuration } from '../../core/units.js';
 import { connectEngine } from '../../infra/docker/engine.js';
 import { targetsOf, type Targets } from '../../run/load/targets.js';
@@ -37,13 +37,13 @@ export function describeRunningStack(stack: RunningStack): string {
     ],
     [`It has TLS for ${tls?.servers.join(', ')}. Read it with`]: tls ? describeTls(cluster, tls) : [],
     'Break it from another terminal, with a scenario or with your tests': [
-      formatRun(stack.options),
+      formatRun(stack.options, cluster.composeProject),
       'PATRONI_CHAOS_ATTACH=1 npx vitest run',
     ],
     'Or kill the leader by hand, start it again, and list the members': container
       ? [`docker kill ${container}`, `docker start ${container}`, `docker exec ${container} patronictl list`]
       : [],
-    'Remove it, with its data': ['patroni-chaos down'],
+    'Remove it, with its data': [`patroni-chaos down ${cluster.composeProject}`],
   };
   return [
     `${cluster.composeProject} is up after ${formatDuration(upMs)}. ${leader ?? 'No node'} is the leader.`,
@@ -66,7 +66,7 @@ export async function describeKeptStack(cluster: Cluster): Promise<string> {
     'Connect with psql': psql === undefined ? [] : [login, psql],
     'Connect an application': psql === undefined ? [] : [listApplicationUrls(cluster).connectionString],
     "List the members, or read a node's log": [`docker exec ${container} patronictl list`, `docker logs ${container}`],
-    'Remove it, with its data': ['patroni-chaos down'],
+    'Remove it, with its data': [`patroni-chaos down ${cluster.composeProject}`],
   };
   const title = `The test cluster is still running. ${leader ?? 'No node'} is the leader.`;
   return ['', title, ...formatSections(commands), ''].join('\n');
@@ -96,18 +96,20 @@ function listContainers({ cluster: { nodes }, containers }: RunningStack): strin
 }
 
 /** `run` has all options of `up` but two. For those, the scenario itself has to name the stack. */
-function formatRun(options: UpCommandOptions): string {
+function formatRun(options: UpCommandOptions, name: string): string {
   const isUsual = (options.topology ?? DEFAULT_TOPOLOGY) === DEFAULT_TOPOLOGY && !options.tls;
-  const shared = formatStackOptions({ ...options, topology: undefined, tls: undefined });
-  return `patroni-chaos run ${isUsual ? 'leader-kill' : 'SCENARIO_FOR_THIS_STACK'} --attach ${shared}`.trimEnd();
+  const shared = formatStackOptions({ ...options, for: undefined, topology: undefined, tls: undefined });
+  const scenario = shellQuoted(options.for ?? (isUsual ? 'leader-kill' : 'SCENARIO_FOR_THIS_STACK'));
+  return `patroni-chaos run ${scenario} --attach ${name} ${shared}`.trimEnd();
 }
 
 /** The options of `up` that choose the stack, as a command line has them. */
-export function formatStackOptions(options: UpCommandOptions): string {
+export function formatStackOptions(options: Omit<UpCommandOptions, 'json'>): string {
   const { stack, topology, profile, replication, tls, suite, patroniSource, data, extension, locale } = options;
   const versions = Object.entries(options.versions ?? {}).map(([program, from]) => `${program}=${from}`);
   const packages = { suite, versions, patroniSource, extension, locale };
   return formatFlags({
+    for: options.for,
     config: options.config,
     stack,
     set: options.set,

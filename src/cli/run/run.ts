@@ -6,7 +6,10 @@ import { clip } from '../../verdict/report/terminal/text.js';
 import { summarizeWrites } from '../../verdict/report/format.js';
 import type { JobOutcome } from '../../run/jobs/job.js';
 import { writeOverview } from '../../run/jobs/overview.js';
-import { prepareJobs } from '../../run/jobs/prepare.js';
+import { OtherStackError } from '../../run/stack/attach-stack.js';
+import { fileOfScenario } from '../../scenario/file/files.js';
+import { adaptToCaller, addCallerEvents } from './caller-events.js';
+import { prepareJobs, type FileJob } from '../../run/jobs/prepare.js';
 import { describeRepeats } from '../../run/jobs/repeats.js';
 import type { RunOutcome } from '../../run/run.js';
 import { selectScenarios, type Selection } from '../../scenario/file/select.js';
@@ -29,6 +32,8 @@ export interface RunCommandOptions extends RequestOptions, Partial<Omit<Selectio
   /** JUnit file for all runs together. */
   junit?: string | undefined;
   verbose?: boolean;
+  /** Stdout gets a JSON line for each event that a test waits for, and stderr gets the summary. */
+  events?: boolean;
   json: boolean;
 }
 
@@ -46,6 +51,8 @@ export async function runCommand(names: readonly string[], options: RunCommandOp
   const { target, stack } = request;
   if (options.keep && options.reuseStacks)
     throw new UsageError('expected --keep without --reuse-stacks: which stack would be kept?');
+  if (options.events && !options.attach)
+    throw new UsageError('expected --events with --attach: your test needs the cluster of `patroni-chaos up`');
   if (options.bringUpAhead) log('--bring-up-ahead has no effect: a stack comes up when its run begins');
   const selected = await selectScenarios({ all: false, ...options, names });
   if (options.dryRun && target)
@@ -67,7 +74,10 @@ export async function runCommand(names: readonly string[], options: RunCommandOp
   const summary = () => [...summaries, ...verdictLines(done), ...services, ...index].join('\n');
   // A list where several were asked for, however many of them ran.
   const document = selected.length === 1 ? results[0] : results;
-  return endWith({ exitCode: exitCodeOf(done), failure: failure ?? null, document, summary }, options.json);
+  const ending = endWith({ exitCode: exitCodeOf(done), failure: failure ?? null, document, summary }, options.json);
+  if (!options.events) return ending;
+  process.stderr.write(ending.stdout);
+  return { ...ending, stdout: '' };
 }
 
 /** Adds the outcomes to `done` one by one. */
@@ -86,16 +96,18 @@ async function runSelected(
     const { userStack } = executor;
     // Nothing resumes a run, and the command that repeats it has to work as it is printed.
     if (userStack?.project && request.target) userStack.project.options = request.target.options;
-    const jobs = userStack ? await prepareJobs(selection, { ...choices, userStack }, log) : checked;
+    const prepared = userStack ? await prepareJobs(selection, { ...choices, userStack }, log) : checked;
+    const jobs = options.events ? prepared.map(adaptToCaller) : prepared;
     logConfigSummaries(jobs);
-    const progress = progressOf(jobs, request.execution, options.verbose);
+    const shown = progressOf(jobs, request.execution, options.verbose);
+    const progress = options.events ? addCallerEvents(shown) : shown;
     await executor.runAll(jobs, {
       ...progress,
       onEnd: async (job, outcome) => {
         await progress.onEnd(job, outcome);
         const { events, keptCluster, ...kept } = outcome;
         const summary = events && !options.json ? await summaryOf({ ...kept, events }, job.file, options) : '';
-        const access = keptCluster ? await describeAccess(keptCluster) : '';
+        const access = keptCluster ? await describeAccess(keptCluster) : await suggestUp(kept, job, options);
         if (options.json) process.stderr.write(access);
         done.push({ ...kept, summary: options.json ? '' : summary + access });
         await writeOverview(done, overview);
@@ -111,6 +123,20 @@ async function summaryOf(outcome: RunOutcome, file: string, { routes, verbose }:
   const render = verbose ? renderSummary : renderBriefSummary;
   const summary = render(result, events, await summaryOptions(result, directory, file, routes));
   return `${summary}${failure?.hint === undefined ? '' : `\n${fitMessage(failure.hint)}\n`}`;
+}
+
+/** The command that starts the cluster for a scenario that could not attach; empty after any other run. */
+async function suggestUp(
+  { failure }: JobOutcome,
+  { scenario, file }: FileJob,
+  options: RunCommandOptions,
+): Promise<string> {
+  if (!(failure instanceof OtherStackError)) return '';
+  const { formatStackOptions } = await import('../machine/up-text.js');
+  const needed = file === fileOfScenario(scenario.name) ? scenario.name : shownPath(file);
+  const { config, stack, set, profile, replication, suite, versions, patroniSource, data, extension, locale } = options;
+  const chosen = { config, stack, set, profile, replication, suite, versions, patroniSource, data, extension, locale };
+  return `\nThis command starts the cluster that it needs:\n  patroni-chaos up ${formatStackOptions({ ...chosen, for: needed })}\n`;
 }
 
 /** An engine that has gone away must not hide the verdict. */

@@ -24,6 +24,7 @@ it('copies the cluster, a valid scenario and the project into a new folder', asy
   ];
   names.push(...project.map((name) => join('failover-tests', name)));
   expect(stdout).toContain(join(folder, 'services', 'knex', 'shop.js'));
+  expect(stdout).toContain(join(folder, 'pytest', 'conftest.py'));
   expect(stdout.trim().split('\n').slice(0, names.length)).toEqual(names.map((name) => join(folder, name)));
   expect(await validateCommand({ files: [join(folder, 'scenario.yaml')] })).toMatchObject({ exitCode: 0 });
 });

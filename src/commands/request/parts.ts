@@ -55,7 +55,7 @@ export const SPREAD: Part<SpreadOptions> = all('again', 'workers', 'swarm', 'que
 
 export const EXECUTION: Part<Execution> = {
   ...SPREAD,
-  ...all('again', 'keep', 'attach', 'reuseStacks', 'bail', 'app'),
+  ...all('again', 'keep', 'attach', 'attachTo', 'reuseStacks', 'bail', 'app'),
 };
 
 /** The user's own cluster is as it is, and takes one run at a time. */

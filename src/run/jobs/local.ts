@@ -22,6 +22,8 @@ export interface LocalOptions extends ServiceConsent {
   reuseStacks?: boolean | undefined;
   /** Jobs run on the stack that `up` left running. */
   attach?: boolean | undefined;
+  /** The name of that stack. It is needed only if several are running. */
+  attachTo?: string | undefined;
   /** Leave the stack of each run running. */
   keep?: boolean | undefined;
   /** Stop after the first job that does not pass. */
@@ -129,10 +131,11 @@ export class LocalExecutor implements Executor {
 /** The pool of an executor with these options. */
 export function createPool(
   { engine, images, signal, log }: ReadyEngine & JobContext,
-  { attach }: LocalOptions,
+  { attach, attachTo }: LocalOptions,
 ): StackPool {
   const start = attach
-    ? (request: StartOptions & StackRequest, cleanup: Cleanup) => attachStack(request, cleanup, log)
+    ? (request: StartOptions & StackRequest, cleanup: Cleanup) =>
+        attachStack({ ...request, name: attachTo }, cleanup, log)
     : undefined;
   return new StackPool({ engine, images, signal }, log, start);
 }

@@ -72,7 +72,7 @@ export async function observeAndLoad(run: RunState, stack: ReadyStack) {
     target: run.options.project?.target ?? CONTAINERS,
     clock: run.clock,
     signal: run.signal,
-    hasApplication: run.options.liveSteps !== undefined || hasService(run.options.scenario.clients),
+    hasApplication: (run.options.liveSteps ?? scenario.testExpects) !== undefined || hasService(scenario.clients),
   };
   const resolve = {
     random: seededRandom(seed),

@@ -24,6 +24,9 @@ import type { RunningStack, StartOptions } from './start-stack.js';
 
 type Log = (line: string) => void;
 
+/** The running stack is not the one that a scenario needs. */
+export class OtherStackError extends NotPossibleError {}
+
 const START_AGAIN = '`patroni-chaos down` and `patroni-chaos up` give you a new one.';
 
 /**
@@ -32,13 +35,13 @@ const START_AGAIN = '`patroni-chaos down` and `patroni-chaos up` give you a new 
  * @throws NotPossibleError if the run needs another stack; EnvironmentError if there is none, or it is broken.
  */
 export async function attachStack(
-  request: StartOptions & StackRequest,
+  request: StartOptions & StackRequest & { name?: string | undefined },
   cleanup: Cleanup,
   log: Log,
 ): Promise<RunningStack> {
   const { topology, settings, signal } = request;
   const engine = requireDocker(request.engine, 'a running stack');
-  const kept = await findKeptStack(engine);
+  const kept = await findKeptStack(engine, request.name);
   requireSameStack(kept, request);
   const { runId } = kept.cluster;
   // A label of this process: `heal` takes the faults of a journal for left over once its process is dead.
@@ -122,7 +125,7 @@ export function requireSameStack(
   else if (hashTopology(topology) !== kept.topology.hash) differing.unshift('other nodes, programs or add-ons');
   if (differing.length === 0) return;
   const started = `patroni-chaos up ${kept.options}`.trimEnd();
-  throw new NotPossibleError(`it needs another stack than the running one: ${differing.slice(0, 3).join(', ')}`, {
+  throw new OtherStackError(`it needs another stack than the running one: ${differing.slice(0, 3).join(', ')}`, {
     hint: `That was started with \`${started}\`. Choose the same stack for both, or do not attach.`,
   });
 }

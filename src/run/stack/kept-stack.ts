@@ -49,26 +49,40 @@ export function forgetKeptStack(runId: string): void {
   for (const path of [locateKeptStack(runId), ...older]) rmSync(path, { recursive: true, force: true });
 }
 
-/** The stack that `up` left on this engine, in this scope. @throws EnvironmentError unless there is exactly one */
-export async function findKeptStack({ docker }: Pick<Engine, 'docker'>): Promise<KeptStack> {
-  const runIds = (await listResources(docker))
+/** The run labels of the stacks that `up` left on this engine, in this scope. */
+export async function listKeptStacks({ docker }: Pick<Engine, 'docker'>): Promise<string[]> {
+  return (await listResources(docker))
     .filter((resources) => !hasOnlyNetworks(resources))
     .map(({ run }) => run)
     .filter((run) => !isKeptElsewhere(parseRunLabel(run)) && existsSync(locateRecord(run)));
-  const [runId] = runIds;
-  if (runId === undefined) {
-    throw new EnvironmentError('there is no running stack to attach to', {
-      code: 'NO_RUNNING_STACK',
-      hint: 'Start one with `patroni-chaos up`, as the same user and with the same PATRONI_CHAOS_SCOPE.',
-    });
-  }
-  if (runIds.length > 1) {
-    throw new EnvironmentError(`expected one running stack, got ${runIds.map(composeProjectOf).join(' and ')}`, {
-      code: 'SEVERAL_RUNNING_STACKS',
-      hint: 'Give each its own PATRONI_CHAOS_SCOPE when you start it. `patroni-chaos down` removes them all.',
-    });
-  }
+}
+
+/** The kept stack with that name, or else the only one. @throws as chooseKeptStack */
+export async function findKeptStack(engine: Pick<Engine, 'docker'>, name?: string): Promise<KeptStack> {
+  const runId = chooseKeptStack(await listKeptStacks(engine), name);
   return JSON.parse(readFileSync(locateRecord(runId), 'utf8')) as KeptStack;
+}
+
+/** @throws EnvironmentError unless exactly one of these stacks fits */
+export function chooseKeptStack(runIds: readonly string[], name: string | undefined): string {
+  const names = runIds.map(composeProjectOf);
+  const [runId, ...others] = runIds.filter((one) => name === undefined || composeProjectOf(one) === name);
+  if (runId === undefined) {
+    throw new EnvironmentError(`there is no running stack ${name ?? 'to attach to'}`, {
+      code: 'NO_RUNNING_STACK',
+      hint:
+        names.length > 0
+          ? `These are running: ${names.join(', ')}.`
+          : 'Start one with `patroni-chaos up`, as the same user and with the same PATRONI_CHAOS_SCOPE.',
+    });
+  }
+  if (others.length > 0) {
+    throw new EnvironmentError(`expected one running stack, got ${names.join(' and ')}`, {
+      code: 'SEVERAL_RUNNING_STACKS',
+      hint: 'Name one with `run --attach NAME`, or remove the others with `patroni-chaos down NAME`.',
+    });
+  }
+  return runId;
 }
 
 /** Identifies the containers of a topology. It is the same in a global installation and in a project's own. */

@@ -340,7 +340,11 @@ export class Injector {
     try {
       const asked = 'grace' in step ? step.grace.ms : 0;
       const grace = injection.slowMs ?? (faultOf(step).waitsForStop ? Math.max(timeout('gracefulStop'), asked) : 0);
-      const armed = injection.arm?.().then(onArmed);
+      const armed = injection.arm?.().then(() => {
+        const armedOn = { injection: numbered[0]?.number ?? 0, fault: step.fault, node: injection.node.name };
+        record({ kind: 'fault-armed', t: clock.now(), unc: 0, src: `fault:${step.fault}`, ...armedOn });
+        onArmed();
+      });
       const work = armed ? armed.then(() => injection.inject()) : injection.inject();
       active.work = work;
       const proof = await within(work, `${step.fault} on ${injection.node.name}`, timeout('faultEffective') + grace);

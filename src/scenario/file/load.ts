@@ -171,7 +171,7 @@ function listComparisons(value: unknown): Comparison[] {
 }
 
 /** A fault that picks sessions picks those of a service, so no write of the load has to fail. */
-function spareLoad({ expect }: Scenario): void {
+export function spareLoad({ expect }: Scenario): void {
   if (expect.failedWrites instanceof Comparison && !expect.failedWrites.holds(0)) delete expect.failedWrites;
 }
 

@@ -134,6 +134,8 @@ export function describeEvent(event: HistoryEvent): string {
     case 'background':
     case 'recovery-log':
       return describeDataEvent(event);
+    case 'fault-armed':
+      return `${event.fault} is armed on ${event.node}`;
     case 'ha-cycle':
       return `${event.node} has renewed the leader key`;
     case 'waited':
