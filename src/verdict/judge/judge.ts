@@ -73,7 +73,7 @@ export function judge(written: Scenario, events: readonly HistoryEvent[], harnes
   const explained = aborted ? UNEXPLAINED : orElse(() => explainCause(analysis, failures, knownBugs), UNEXPLAINED);
   const { cause: wholeCause, remedy } = joinCauses(cause ?? '', explained.causes ?? []);
   const missed = verdict === 'pass' ? [] : listMissed(checks);
-  const decisions = orElse(() => collectDecisions(analysis, missed), undefined);
+  const decisions = orElse(() => collectDecisions(analysis, missed, `${wholeCause} ${remedy}`), undefined);
   return {
     schemaVersion: 1,
     ...(harnessVersion !== undefined && stampVersion(harnessVersion, events.slice(0, 1))),

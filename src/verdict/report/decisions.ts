@@ -1,8 +1,10 @@
 import type { NodeDecisions, Since } from '../judge/decisions/decisions.js';
+import type { FirstChange } from '../judge/decisions/first-change.js';
 import type { Quote } from '../judge/decisions/quotes.js';
 import { formatList, plural } from '../judge/checks/check.js';
 import { grouped } from '../judge/events/grouped.js';
 import type { Interval, RunResult } from '../judge/run-result.js';
+import { because } from './describe.js';
 import { soft, strong, type Block, type Row, type Section } from './document/model.js';
 
 const PLACES = { leader: 'leader', standby: 'standby', absent: 'not named', unknown: 'no standby' };
@@ -18,17 +20,25 @@ const MOST_CHANGES = 4;
 export function decisionsExcerpt({ decisions }: RunResult): Block {
   if (!decisions?.excerpt) return false;
   const { excerpt, nodes } = decisions;
-  const rows = nodes.map((one): Row => {
+  const rows = nodes.flatMap((one): Row[] => {
     const { quotes = [] } = excerpt.nodes.find(({ node }) => node === one.node) ?? {};
     const lines = quotes.map((quote) => ({
       text: [formatQuote(quote), ' ', soft(`(${formatCount(quote)}${formatSpan(quote)})`)],
     }));
-    return [
-      one.node,
-      [soft(describeNode(one, excerpt)), lines.length > 0 ? lines : soft('It logged nothing new in that time.')],
-    ];
+    const state = describeNode(one, excerpt);
+    return lines.length > 0 || state !== '' ? [[one.node, [soft(state), lines]]] : [];
   });
-  return [strong(`What the nodes logged, ${formatSpan(excerpt)} into the run`), { rows }, describeLackOfInfo(nodes)];
+  if (excerpt.change) rows.unshift(...describeServerDown(excerpt.change));
+  const title = rows.length > 0 ? 'What the nodes logged' : 'No node logged anything new';
+  return [strong(`${title}, ${formatSpan(excerpt)} into the run`), { rows }, describeLackOfInfo(nodes)];
+}
+
+function describeServerDown({ t, node, seenBy }: FirstChange): Row[] {
+  if (!seenBy) return [];
+  const use = seenBy.backend === 'postgres_rw' ? 'writes' : 'reads';
+  return [
+    [seenBy.proxy, { text: [`${node} is DOWN for ${use}${because(seenBy.detail)} `, soft(`(${seconds(t)} s)`)] }],
+  ];
 }
 
 /** What each node logged from the first step on. */

@@ -1,5 +1,6 @@
 import type { Check, RunResult } from '../judge/run-result.js';
 import { hasTag } from '../judge/checks/index.js';
+import { quoteErrors } from '../judge/rejoin/quote-errors.js';
 import { isDoubt, tellingCheck } from '../judge/verdict.js';
 import { describeTest } from './test-errors.js';
 import type { Block, Limit, Section } from './document/model.js';
@@ -21,33 +22,48 @@ export function listLimits({ checks, verdict }: RunResult): Check[] {
 /** Each limit beside its measurement. A test's failed assertion is the headline already. */
 export function limitsBlock(result: RunResult, shown: Shown): Block {
   const checks = listLimits(result).filter(({ name }) => name !== 'assertions');
-  const others = result.checks.filter((check) => check.name !== 'assertions' && !checks.includes(check));
+  const told = describeTest(result) === null ? result : { ...result, cause: null };
+  return [{ limits: toRows(checks, told, shown) }, countOthers(result, checks)];
+}
+
+/** As `limitsBlock`, for a failed run on a terminal: only the limits that were not met, and a count of the others. */
+export function missedLimitsBlock(result: RunResult, hasReasons: boolean): Block {
+  const missed = listLimits(result).filter(({ name, verdict }) => name !== 'assertions' && verdict !== 'pass');
+  const rows = toRows(missed, result, new Map()).map((row) => (hasReasons ? row : { ...row, reason: undefined }));
+  return [{ limits: rows }, countOthers(result, missed)];
+}
+
+function countOthers(result: RunResult, listed: readonly Check[]): Block {
+  const others = result.checks.filter((check) => check.name !== 'assertions' && !listed.includes(check));
   const undecided = others.filter(isDoubt).length;
   const passed = others.filter(({ verdict }) => verdict === 'pass').length;
   const counts = `Other checks: ${passed} passed${undecided === 0 ? '' : `, ${undecided} undecided`}.`;
-  return [
-    { limits: toRows(checks, describeTest(result) === null ? result.cause : null, shown) },
-    passed + undecided > 0 && { text: { text: counts, anchor: 'checks' }, style: 'small' },
-  ];
+  return passed + undecided > 0 && { text: { text: counts, anchor: 'checks' }, style: 'small' };
 }
 
 export function checksSection(result: RunResult, shown: Shown): Section {
   const limits = listLimits(result);
   const others = result.checks.filter((check) => !limits.includes(check));
-  const blocks = { limits: toRows(others, result.cause, shown) };
+  const blocks = { limits: toRows(others, result, shown) };
   return { id: 'checks', title: 'Other checks', foldedIn: ['markdown'], blocks };
 }
 
 /** A reason is given once: not again after the cause or an earlier row has it. */
-function toRows(checks: readonly Check[], cause: string | null, shown: Shown): Limit[] {
+function toRows(checks: readonly Check[], { cause, nodeErrors = [] }: RunResult, shown: Shown): Limit[] {
   const said = [cause ?? ''];
   const isSaid = (text: string): boolean => said.some((one) => one.toLowerCase().includes(text.toLowerCase()));
+  const quotes = nodeErrors.flatMap((error) => quoteErrors([error]));
+  const dropSaidQuotes = (text: string): string =>
+    quotes
+      .filter(isSaid)
+      .reduce((rest, quote) => rest.replace(quote, ''), text)
+      .trim();
   return checks.flatMap((check) => {
     const { name, verdict, expected, measured, evidence, found, doubts = [], limits = [] } = check;
     const isDoubtSaid = doubts.some((doubt) => isSaid(doubt.reason));
     const whole = found && isDoubtSaid ? found.reason : check.reason;
     const isNew = whole !== undefined && !isSaid(whole);
-    const reason = isNew ? `${whole === check.reason ? '' : 'Undecided. Found: '}${whole}` : undefined;
+    const reason = isNew ? `${whole === check.reason ? '' : 'Undecided. Found: '}${dropSaidQuotes(whole)}` : undefined;
     said.push(reason ?? '');
     const hasTable = verdict !== 'pass' && evidence.some((id) => shown.has(id));
     const links = hasTable ? { text: 'evidence', anchor: formatCheckAnchor(check) } : linkEvents(evidence, shown);

@@ -49,8 +49,9 @@ export interface RunDocumentOptions {
 export interface RunDocument extends Document {
   /** The first screen, in groups that a terminal sets apart. */
   notes: readonly Block[];
-  /** Two of those groups, which the brief summary treats apart. */
+  /** Three of those groups, which the brief summary treats apart. */
   causes: Block;
+  limits: Block;
   excerpt: Block;
   blocks: readonly Block[];
 }
@@ -109,8 +110,8 @@ function endedBeforeFirstStep({ faults, steps = [] }: RunResult, events: readonl
   return faults.length + steps.length === 0 && events.some(({ kind }) => kind === 'aborted');
 }
 
-/** What stands below the headline: the limits, why one was missed, and what else happened. */
-function describeAnswer({ result, shown }: Run): Pick<RunDocument, 'notes' | 'causes' | 'excerpt'> {
+/** What stands below the headline: why a limit was missed, the limits, and what else happened. */
+function describeAnswer({ result, shown }: Run): Pick<RunDocument, 'notes' | 'causes' | 'limits' | 'excerpt'> {
   const { verdict, hazard, details = '', act, testErrors = [] } = result;
   const isTest = describeTest(result) !== null;
   const causes = listCauses(result, isTest).map(({ cause, remedy }): Block => [
@@ -118,10 +119,11 @@ function describeAnswer({ result, shown }: Run): Pick<RunDocument, 'notes' | 'ca
     remedy !== undefined && labelled('Remedy:', coded(remedy)),
   ]);
   const excerpt = [decisionsExcerpt(result)];
+  const limits = limitsBlock(result, shown);
   const notes: Block[] = [
     { only: ['html', 'markdown'], blocks: testErrors.map((error) => ({ code: formatTestError(error) })) },
-    limitsBlock(result, shown),
     causes,
+    limits,
     excerpt,
     [
       isTest ? labelled('The cluster meanwhile:', `${result.headline} ${details}`) : details,
@@ -131,7 +133,7 @@ function describeAnswer({ result, shown }: Run): Pick<RunDocument, 'notes' | 'ca
       act && !result.isApplicationTest ? labelled('On call:', coded(act)) : false,
     ],
   ];
-  return { notes, causes, excerpt };
+  return { notes, causes, limits, excerpt };
 }
 
 /** Each remedy follows its own cause. A test's failed assertion is the headline already. */

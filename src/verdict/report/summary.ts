@@ -1,16 +1,17 @@
 import type { HistoryEvent } from '../../history/events.js';
 import type { RunResult } from '../judge/run-result.js';
-import { partsOf } from './document/model.js';
+import { partsOf, type Block } from './document/model.js';
 import { joinGroups, toLines, type Screen } from './document/terminal.js';
 import { hasOnlyCause, VERDICT_LABELS } from './format.js';
+import { missedLimitsBlock } from './limits.js';
 import { describeRun, type RunDocument } from './run-document.js';
 import { chartLines } from './terminal/chart.js';
 import { painter } from './terminal/checks.js';
-import { clip, colorsFor, columns, LABEL_WIDTH, labelled, oneLine, paragraph, wrap } from './terminal/text.js';
+import { clip, colorsFor, columns, LABEL_WIDTH, labelled, oneLine, wrap } from './terminal/text.js';
 import type { Colors } from './terminal/text.js';
 
 export interface SummaryOptions {
-  /** Width of the terminal; no line is wider. */
+  /** Width of the terminal; only a path or a command is wider. */
   width: number;
   color: boolean;
   /** The run directory as the reader would type it. */
@@ -37,7 +38,9 @@ interface Room {
   last: string[] | undefined;
 }
 
+/** The most lines of the brief summary without its excerpt, and the number that a failed run aims at with it. */
 const BRIEF_LINES = 40;
+const FAILED_LINES = 35;
 /** The sections that the brief summary has if they fit, those that matter most first. */
 const BRIEF_SECTIONS = ['adapted', 'way', 'routes', 'anatomy', 'data'];
 
@@ -64,12 +67,20 @@ export function renderBriefSummary(
   // Never cut: the user has to act on each.
   const differences = sectionLines('differences');
   let room = BRIEF_LINES - next.length - countLines([differences]);
-  const notes = document.notes.filter((group) => group !== document.excerpt);
   const excerpt = toLines(document.excerpt, screen);
-  const essential = [sectionLines('clients'), ...answerLines(result, { ...document, notes }, screen)];
-  const causes = essential[2 + notes.indexOf(document.causes)];
-  const [clients = [], ...answer] = cutToFit(essential, { room, last: causes }, screen);
-  room -= countLines([excerpt, clients, ...answer]);
+  const fit = (limits: Block): string[][] => {
+    const notes = document.notes.filter((group) => group !== document.excerpt);
+    const shown = notes.map((group) => (group === document.limits ? limits : group));
+    const essential = [sectionLines('clients'), ...answerLines(result, { ...document, notes: shown }, screen)];
+    return cutToFit(essential, { room, last: essential[2 + notes.indexOf(document.causes)] }, screen);
+  };
+  const isFailed = result.verdict === 'fail';
+  const spare = (result.verdict === 'pass' ? room : room - (BRIEF_LINES - FAILED_LINES)) - countLines([excerpt]);
+  let groups = fit(isFailed ? missedLimitsBlock(result, true) : document.limits);
+  // The cause explains the failure that decides. The report has the reasons of the others.
+  if (isFailed && countLines(groups) > spare) groups = fit(missedLimitsBlock(result, false));
+  const [clients = [], ...answer] = groups;
+  room = spare - countLines(groups);
   const chart = hasOnlyCause(result) ? [] : chartLines(events, result, { ...screen, isSmall: true }, c);
   const extras = [...BRIEF_SECTIONS.map(sectionLines), chart].filter((lines) => {
     const fits = lines.length < room;
@@ -114,7 +125,7 @@ function nextLines(result: RunResult, options: SummaryOptions, width: number, c:
   const directory = oneLine(runDir).replace(/\/+$/, '');
   // The user's own project stays anyway.
   const isKept = result.verdict === 'pass' || result.interrupted || result.projectOptions !== undefined;
-  const keep = isKept || result.needsAttach ? '' : ' --keep';
+  const keep = isKept || result.needsAttach || result.noCluster ? '' : ' --keep';
   const paths = [pathLines('run', directory, width, c), pathLines('report', `${directory}/report.html`, width, c)];
   // The same command would be skipped again.
   if (result.verdict === 'skipped') return [...paths, [], []];
@@ -125,10 +136,10 @@ function nextLines(result: RunResult, options: SummaryOptions, width: number, c:
   ];
 }
 
-/** Text to be copied is broken only if it is wider than the terminal. */
+/** Text to be copied stays on one line. A terminal wraps it so that it can still be copied, and a file needs no break. */
 function pathLines(label: string, text: string, width: number, c: Colors): string[] {
   if (columns(text) <= width - 2 - LABEL_WIDTH) return labelled(label, text, width, c.dim);
-  return [`  ${c.dim(label)}`, ...paragraph(text, width, columns(text) <= width - 2 ? 2 : 0)];
+  return [`  ${c.dim(label)}`, `${columns(text) <= width - 2 ? '  ' : ''}${oneLine(text)}`];
 }
 
 /** Breaks a command with backslashes if it is wider than the terminal but its words fit: it can still be pasted. */
@@ -137,7 +148,7 @@ function commandLines(label: string, text: string, width: number, c: Colors): st
   // Within quotes, a backslash would become part of the argument.
   const quoted = text.match(/(?:'[^']*'|\\')+/g) ?? [];
   const fits = text.split(' ').every((word) => columns(word) <= room);
-  const isBroken = columns(text) > room && (fits || quoted.length > 0);
+  const isBroken = columns(text) > room && fits;
   if (!isBroken) return pathLines(label, text, width, c);
   const lines = wrap(text, room, quoted);
   return [`  ${c.dim(label)}`, ...lines.map((line, index) => (index < lines.length - 1 ? `${line} \\` : line))];

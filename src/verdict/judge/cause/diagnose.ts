@@ -13,7 +13,7 @@ import { explainSyncKey, explainWrongWinner, hasWrongWinner } from './election.j
 import { HARM_REMEDIES } from './harm-remedies.js';
 import { LINK_REMEDIES } from './link-remedies.js';
 import { chooseNodeRemedies, explainStaleCopies } from './node-remedies.js';
-import { findRefusal } from './quotes.js';
+import { findRefusal, findRefusedCommand } from './quotes.js';
 import type { Remedy } from './remedy.js';
 
 /** Why a check failed, beyond what it has measured, and what to do about it. */
@@ -92,6 +92,10 @@ function diagnoseLeader(analysis: Analysis, check: Check, failed: readonly strin
   const { before } = leadership;
   const time = { fromMs: facts.firstFaultMs ?? facts.load.fromMs, toMs: facts.load.toMs };
   const diagnosis = diagnoseOutage(analysis, check, failed);
+  const refused = leadership.change === null ? findRefusedCommand(facts) : undefined;
+  // The check `steps` quotes an outcome that was not expected.
+  if (refused && refused.ended.missed === undefined)
+    return { ...diagnosis, sentences: [`patronictl answered “${refused.words}”.`, ...diagnosis.sentences] };
   const hasKept = before !== null && sawLeaderKey(analysis) && heldTheKey(facts.leaderKeys, before, time);
   if (!hasKept || diagnosis.links.some(({ link }) => link === 'dcs' || link === 'leader-key')) return diagnosis;
   const rule = `Patroni replaces no leader that keeps its key, as ${before} did.`;

@@ -1,14 +1,16 @@
 import { passedBy } from '../../../cluster/components/haproxy/health-check.js';
+import { isTruthy } from '../../../cluster/components/patroni/values.js';
 import type { Analysis } from '../analysis.js';
 import { isLostToFailover } from '../checks/lost-writes.js';
 import { configurationOfRun } from '../cluster/configuration.js';
 import { hazardOfLoss, hazardOfStaleWrites } from '../cluster/known-hazards.js';
+import { findTags } from '../cluster/sync-key.js';
 import { heldTheKey } from '../failover/leader.js';
 import { findPromotedWithoutKey } from '../failover/promotion.js';
 import { ASK_FOR_PRIMARY } from '../routes/client-cause.js';
 import { commitsWithoutStandby } from '../writes/unprotected-commits.js';
 import { HANG_MS } from './links.js';
-import { findRefusedStep, listLogged } from './quotes.js';
+import { findRefusedCommand, findRefusedStep, listLogged } from './quotes.js';
 import type { Remedy } from './remedy.js';
 import { CHECKS, hasTag, type CheckName } from '../checks/index.js';
 
@@ -76,6 +78,11 @@ export const HARM_REMEDIES: readonly (Remedy<Analysis> & { checks: readonly Chec
     when: isCandidateCutOff,
   },
   {
+    text: 'In synchronous mode, a switchover needs a synchronous standby. Remove the tag `nosync` from a replica, and wait until `patronictl list` shows it as one.',
+    checks: ['answers', 'steps', 'leader'],
+    when: lacksStandbyByTags,
+  },
+  {
     text: 'Let the port for writes check `/primary`, which only the leader passes.',
     rule: 'writes-to-replicas',
     checks: ['misroutes'],
@@ -107,6 +114,16 @@ function hadOnlyLeaderForReads({ facts, readOutage: { main } }: Analysis): boole
   const changes = facts.proxyServers.filter(({ backend, t }) => backend === 'postgres_ro' && t <= middleMs);
   const isAnyUp = [...new Map(changes.map(({ server, up }) => [server, up])).values()].includes(true);
   return changes.length > 0 && !isAnyUp && facts.acks.some(({ t }) => Math.abs(t - middleMs) < HANG_MS);
+}
+
+/** Whether Patroni refused a switchover for want of a synchronous standby, while every replica had the tag nosync. */
+function lacksStandbyByTags(analysis: Analysis): boolean {
+  const { facts, injections, leadership } = analysis;
+  const answers = [findRefusedCommand(facts)?.words, ...injections.map(({ effective }) => effective?.proof)];
+  const time = findRefusedStep(analysis);
+  if (!time || !answers.some((answer) => answer?.includes('sync_standby'))) return false;
+  const replicas = facts.patroniNodes.filter((node) => node !== leadership.before);
+  return replicas.every((node) => isTruthy(findTags(analysis, node, time.fromMs)['nosync']));
 }
 
 /** Whether the leader could not connect to a member that answered the harness. */

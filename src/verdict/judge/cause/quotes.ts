@@ -1,4 +1,5 @@
 import { fingerprintError, type LogError } from '../../../history/log-error.js';
+import type { StepStage } from '../../../history/step-stage.js';
 import type { Analysis } from '../analysis.js';
 import type { Facts } from '../events/facts.js';
 import { findMostFrequent } from '../events/grouped.js';
@@ -24,11 +25,24 @@ export function findRefusal({ unacknowledged }: Facts, outage: Interval): string
   return first && last && last.t - first.t > durationOf(outage) / 4 ? first.message : undefined;
 }
 
-/** The time of the first operation that Patroni refused, or of the first step that did not end as expected. */
-export function findRefusedStep({ injections, facts: { steps } }: Analysis): Interval | undefined {
+/** patronictl prints a refusal of the REST API, and still exits with 0 (ctl.py). */
+const REFUSAL = /\b(?:\w+ failed, details|Failed): .*/;
+
+/** The first step in which patronictl has printed a refusal, with its words. */
+export function findRefusedCommand({ steps }: Facts): { ended: StepStage; words: string } | undefined {
+  for (const ended of steps) {
+    const words = /\bpatronictl\b/.test(ended.label) ? REFUSAL.exec(ended.outcome ?? '')?.[0] : undefined;
+    if (words !== undefined) return { ended, words };
+  }
+  return undefined;
+}
+
+/** The time of the first operation or command that Patroni refused, or of the first step that did not end as expected. */
+export function findRefusedStep({ injections, facts }: Analysis): Interval | undefined {
+  const { steps } = facts;
   const refused = injections.find(({ effective }) => effective?.outcome === 'refused');
   if (refused?.effective) return { fromMs: refused.beganMs, toMs: refused.effective.t + HANG_MS };
-  const ended = steps.find(({ missed }) => missed !== undefined);
+  const ended = steps.find(({ missed }) => missed !== undefined) ?? findRefusedCommand(facts)?.ended;
   const began = steps.find(({ action }) => action === ended?.action);
   return began && ended && { fromMs: began.t, toMs: ended.t + HANG_MS };
 }

@@ -36,8 +36,9 @@ export interface Since<T> {
 const MOST_QUOTES = 120;
 const MOST_CHANGES = 200;
 
-/** `missed` are the checks that found a failure. Undefined if no log was followed, or the run never began. */
-export function collectDecisions(analysis: Analysis, missed: readonly Check[]): Decisions | undefined {
+/** `missed` are the checks that found a failure; the excerpt repeats no quote of `cause`.
+ * Undefined if no log was followed, or the run never began. */
+export function collectDecisions(analysis: Analysis, missed: readonly Check[], cause = ''): Decisions | undefined {
   const { facts } = analysis;
   if (neverBegan(facts) || facts.decisions.length + facts.noDecisions.length + facts.logErrors.length === 0) return;
   const time = { fromMs: facts.firstFaultMs ?? facts.load.fromMs, toMs: facts.endMs };
@@ -53,7 +54,7 @@ export function collectDecisions(analysis: Analysis, missed: readonly Check[]): 
       ...(lacksInfo && { lacksInfo }),
     };
   });
-  const excerpt = orElse(() => chooseExcerpt(analysis, missed), undefined);
+  const excerpt = orElse(() => chooseExcerpt(analysis, missed, cause), undefined);
   return { ...time, nodes, ...(excerpt && { excerpt }) };
 }
 

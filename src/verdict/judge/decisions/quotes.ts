@@ -14,6 +14,8 @@ export interface Quote extends Interval {
   count: number;
   /** The line of the last repeat in logs/NODE.log. */
   line: number;
+  /** A failed request to the DCS. Patroni words one outage in many ways, and for each member. */
+  isOfDcs?: true;
 }
 
 /** The decisions and errors of a node within a time, in order. Repeats are not yet folded. */
@@ -23,7 +25,8 @@ export function listQuotes({ decisions, logErrors }: Facts, node: string, { from
     const { message, count, t, lineNumber: line } = event;
     const quote = { message, count, line, fromMs: t, toMs: t };
     if (event.kind === 'decision') return { ...quote, level: 'info', program: 'patroni' };
-    return { ...quote, level: event.isWarning ? 'warning' : 'error', program: event.program };
+    const level = event.isWarning ? 'warning' : 'error';
+    return { ...quote, level, program: event.program, ...(event.tag === 'dcs-error' && { isOfDcs: true }) };
   });
   // Patroni passes a tool's error on at the level INFO, so the history has that line twice.
   const errors = new Set(quotes.filter(({ level }) => level !== 'info').map(fingerprintQuote));
@@ -36,9 +39,14 @@ export function fingerprintQuote({ message }: Pick<Quote, 'message'>): string {
   return fingerprintDecision(message);
 }
 
+/** What the lines that an excerpt shows as one have in common. */
+export function identifyRepeat(quote: Quote): string {
+  return quote.isOfDcs ? 'the DCS' : fingerprintQuote(quote);
+}
+
 /** Folds all repeats of each line into one quote. */
 export function foldAll(quotes: readonly Quote[]): Quote[] {
-  return [...grouped(quotes, fingerprintQuote).values()].map((same) => same.reduce(merge));
+  return [...grouped(quotes, identifyRepeat).values()].map((same) => same.reduce(merge));
 }
 
 /**
