@@ -35,8 +35,11 @@ export function whyPostgresEnds(facts: Facts, injection: Injection): string | un
   const unit = unitOf(injection);
   if (unit && !AFTER_KILL.test(unit.settings)) return undefined;
   const mode = /KillMode=(control-group|mixed)/.exec(unit?.settings ?? '')?.[0];
+  // A later fault on the node can end its container too.
+  const next = facts.faults.find((stage) => stage.node === node && stage.stage === 'journaled' && stage.t > beganMs);
+  const untilMs = Math.min(healing?.t ?? Infinity, next?.t ?? Infinity);
   const isDeath = (one: ContainerState): boolean =>
-    one.node === node && one.action === 'die' && one.t >= beganMs && one.t <= (healing?.t ?? Infinity);
+    one.node === node && one.action === 'die' && one.t >= beganMs && one.t <= untilMs;
   // Of a host, the end is no consequence of the kill.
   const hasEnded = effective?.proof?.includes(ENDED_WITH_IT) === true || (!unit && facts.containers.some(isDeath));
   if (!hasEnded) return unit && mode && `${unit.name} has ${mode}`;

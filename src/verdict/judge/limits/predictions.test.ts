@@ -38,6 +38,16 @@ describe('patroni-kill', () => {
     expect(renderMarkdown(result, events)).toContain('Patroni is the main process of the container of patroni1, so');
   });
 
+  it('does not take the death that a later fault causes for that of a main process', async () => {
+    const later = { kind: 'fault', fault: 'kill', injection: 2, stage: 'journaled', target: 'patroni1' } as const;
+    const events = failover(
+      'pid 7 gone',
+      { ...later, id: -2, t: DEATH.t - 50, unc: 0, src: '', node: 'patroni1' },
+      DEATH,
+    );
+    expect(renderMarkdown(judge(await onUsersCluster('patroni-kill'), events), events)).not.toContain('main process');
+  });
+
   it('takes a failover where the host has seen PostgreSQL end with Patroni', async () => {
     const events = failover('pid 7 gone; pg has the restart policy no; PostgreSQL has ended with it');
     expect(judge(await onUsersCluster('patroni-kill'), events).verdict).toBe('pass');
