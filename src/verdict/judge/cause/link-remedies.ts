@@ -256,7 +256,9 @@ function reachesAllMembers(link: LinkInRun): boolean {
 
 /** Whether a replica took over as soon as the key had expired. */
 function hasWaitedForExpiry(link: LinkInRun): boolean {
-  const { leadership, outage, holdups } = link.analysis;
+  const { leadership, outage, holdups, scenario } = link.analysis;
+  // A leader that should have stayed is not helped by a quicker failover.
+  if (scenario.expect.leader === 'stays') return false;
   const hasTakenOver = leadership.change !== null && !outage.neverEnded && holdups.length === 0;
   // A stop that was cut short would have given the key up.
   const hasDied = link.kind === 'leader-silent' && !hasLogged(link, /received fast shutdown/);
