@@ -14,6 +14,7 @@ import { HARM_REMEDIES } from './harm-remedies.js';
 import { LINK_REMEDIES } from './link-remedies.js';
 import { chooseNodeRemedies, explainStaleCopies } from './node-remedies.js';
 import { findRefusal, findRefusedCommand } from './quotes.js';
+import { explainStalePromotion } from './stale-promotion.js';
 import type { Remedy } from './remedy.js';
 
 /** Why a check failed, beyond what it has measured, and what to do about it. */
@@ -34,6 +35,7 @@ type Diagnose = (analysis: Analysis, check: Check, failed: readonly string[]) =>
 export const DIAGNOSES: Readonly<Partial<Record<CheckName, Diagnose>>> = {
   timeline: diagnoseOutage,
   leader: diagnoseLeader,
+  'lost-writes': (analysis) => ({ ...NO_DIAGNOSIS, sentences: explainStalePromotion(analysis) }),
   rejoin: diagnoseAbsence,
   'old-leader': diagnoseAbsence,
   convergence: diagnoseAbsence,

@@ -8,9 +8,10 @@ import { findTags } from '../cluster/sync-key.js';
 import { heldTheKey } from '../failover/leader.js';
 import { findPromotedWithoutKey } from '../failover/promotion.js';
 import { ASK_FOR_PRIMARY } from '../routes/client-cause.js';
-import { commitsWithoutStandby } from '../writes/unprotected-commits.js';
+import { hasUnprotectedCommit } from '../writes/unprotected-commits.js';
 import { HANG_MS } from './links.js';
 import { findRefusedCommand, findRefusedStep, listLogged } from './quotes.js';
+import { findStalePromotion } from './stale-promotion.js';
 import type { Remedy } from './remedy.js';
 import { CHECKS, hasTag, type CheckName } from '../checks/index.js';
 
@@ -46,6 +47,12 @@ export const HARM_REMEDIES: readonly (Remedy<Analysis> & { checks: readonly Chec
       facts.config?.patroni.synchronousMode === false && change !== null && splitBrain.all.nodes.includes(before ?? ''),
   },
   {
+    text: 'With `check_timeline: true`, Patroni promotes no node from an older timeline. The cluster then has no leader until a node of the newest timeline is back.',
+    checks: ['lost-writes'],
+    when: (analysis) =>
+      findStalePromotion(analysis) !== undefined && !isTruthy(analysis.scenario.stack.patroni?.['check_timeline']),
+  },
+  {
     text: 'With asynchronous replication, a failover loses the writes that no replica has yet. `synchronous_mode` prevents that, and makes each commit wait for a standby.',
     rule: 'asynchronous',
     checks: ['lost-writes'],
@@ -70,7 +77,7 @@ export const HARM_REMEDIES: readonly (Remedy<Analysis> & { checks: readonly Chec
     when: (analysis) =>
       isLostToFailover(analysis) &&
       !analysis.facts.config?.patroni.synchronousModeStrict &&
-      Boolean(commitsWithoutStandby(analysis.facts)),
+      hasUnprotectedCommit(analysis.facts, analysis.ledger.lost),
   },
   {
     text: "Open the port of Patroni's REST API between the nodes: the candidate was running, and the leader could not connect to it.",

@@ -35,3 +35,15 @@ it('counts none while Patroni changes from one standby to another', () => {
 it('has no number in strict mode, or without sight of the DCS', () => {
   expect([counted([[500, null]], true), counted([])]).toEqual([undefined, undefined]);
 });
+
+it.for([
+  ['at the time of the loss', 500, true],
+  ['only after the failover', 35_000, false],
+] as const)('advises strict mode for a leader without a standby %s', ([, t, isAdvised]) => {
+  const builder = leaderKill({ lost: 1, config: { patroni: { synchronousMode: true } } });
+  const sync = (standby: string | null) => JSON.stringify({ leader: 'patroni1', sync_standby: standby });
+  const key = { kind: 'dcs-key', unc: 0, src: 'etcd-watch', key: 'sync', op: 'put' } as const;
+  builder.add({ ...key, t: 400, value: sync('patroni2') }).add({ ...key, t, value: sync(null) });
+  const { verdict, remedy = '' } = judge(scenario(), builder.events());
+  expect([verdict, remedy.includes('synchronous_mode_strict')]).toEqual(['fail', isAdvised]);
+});

@@ -22,6 +22,12 @@ export function commitsWithoutStandby(facts: Facts): number | undefined {
   return periodsOf(facts)?.reduce((sum, { count }) => sum + count, 0);
 }
 
+/** Whether one of these writes is such a commit. */
+export function hasUnprotectedCommit(facts: Facts, writes: readonly { t: number }[]): boolean {
+  const periods = periodsOf(facts) ?? [];
+  return periods.some(({ count, fromMs, toMs }) => count > 0 && writes.some(({ t }) => t >= fromMs && t <= toMs));
+}
+
 /** A warning about those commits; empty if there are only those of the cycles in which a new leader names its standby. */
 export function describeUnprotectedCommits(facts: Facts): string {
   const { config, acks } = facts;
