@@ -126,7 +126,9 @@ function notBack(
   node: string,
 ): Finding {
   const healed = injections.flatMap((injection) => (injection.healed?.t === healedMs ? injection.healed.id : []));
-  return fail(expected, 'not back', `${node} was healed and never streamed again${describeObstacle(obstacle)}.`, [
+  const wasReinitialized = injections.findLast((injection) => injection.node === node)?.operation === 'reinit';
+  const what = wasReinitialized ? 'reinitialized' : 'healed';
+  return fail(expected, 'not back', `${node} was ${what} and never streamed again${describeObstacle(obstacle)}.`, [
     ...healed,
     ...evidence,
   ]);
