@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { maskSecrets } from './mask-secrets.js';
+import { formatMessage, maskSecrets } from './mask-secrets.js';
 
 const STAMP = '2026-03-01 10:00:00.123 UTC';
 
@@ -40,4 +40,9 @@ it.each([
   "[ALERT]    (312) : proxy 'writes' has no server available!",
 ])('keeps %s', (line) => {
   expect(maskSecrets(line)).toBe(line);
+});
+
+it('keeps the star that stands for any standby', () => {
+  const message = "Assigning synchronous standby status to ['*']";
+  expect(formatMessage(message)).toBe(message);
 });

@@ -21,11 +21,12 @@ const BEFORE_VALUE =
 /** The exceptions of the network, a DCS and Patroni. Their text is their own, while a KeyError quotes a user's value. */
 const OF_NETWORK =
   /\b(?:(?:New)?Connect|ReadTimeout|Timeout|Protocol|Remote|SSL|Retry|Etcd|Consul|ZooKeeper|K8s|Kubernetes|PostgresConnection|PatroniFatal|Watchdog|DCS)\w*(?:\(|: )(?:\d+, )?"?/;
-/** The quotes that stay: a host, an apostrophe, a plain path or value, a slot, an answer of etcd, and such an exception. */
+/** The quotes that stay: a host, an apostrophe, '*', a plain path or value, a slot, an answer of etcd, and such an exception. */
 const HARMLESS_QUOTES = [
   /(?<=host=)'[\w.-]*'/.source,
   `(?<=${OF_NETWORK.source})'[^']*'`,
   /'[st]\b/.source,
+  /'\*'/.source,
   /'\/[\w./-]*'/.source,
   /(?<=(?:from|to) )'(?:\d+[a-zA-Z]{0,3}|on|off)'/.source,
   /(?<=slot )'\w+'/.source,
