@@ -1,4 +1,4 @@
-import { mkdtempSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -36,7 +36,7 @@ describe('a bad environment', () => {
     expect(await leftBy(child.pid)).toEqual([]);
   });
 
-  it('a node that never comes up: exit 3 with its last log lines, and nothing is left', async () => {
+  it('a node that never comes up: exit 3 with its error and its log, and nothing is left', async () => {
     // etcd refuses an election timeout above 50 s and exits.
     const file = join(mkdtempSync(join(tmpdir(), 'patroni-chaos-test-')), 'broken-etcd.yaml');
     const settings = 'stack: { settings: { etcdElectionMs: 60000 } }';
@@ -44,13 +44,14 @@ describe('a bad environment', () => {
       file,
       `name: broken-etcd\ntitle: etcd cannot start\n${settings}\nexpect: { leader: stays, writeOutage: none }\n`,
     );
-    const patience = { PATRONI_CHAOS_TIMEOUT_FACTOR: '0.2' };
-    const child = startCli(['run', file, '--out', REPORTS], patience);
+    const child = startCli(['run', file, '--out', REPORTS]);
     const { exitCode, stderr } = await child;
     expect(exitCode, stderr).toBe(3);
-    expect(stderr).toMatch(/error: waited 18 s for a leader, last saw: /);
-    expect(stderr).toMatch(/etcd1 exited with code \d+; its last log lines:/);
+    expect(stderr).toMatch(/error: etcd\d exited with code \d+, after it logged/);
     expect(stderr).toContain('election-timeout');
+    expect(readFileSync(join(REPORTS, 'broken-etcd', 'latest', 'logs', 'etcd1.log'), 'utf8')).toContain(
+      'election-timeout',
+    );
     expect(await leftBy(child.pid)).toEqual([]);
   });
 

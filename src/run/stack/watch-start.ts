@@ -23,6 +23,8 @@ import {
 
 const LOOK_EVERY_MS = 2000;
 const LOG_LINES = 5000;
+/** A program may log its shutdown after the error that has caused it. */
+const LAST_LINES = 12;
 /** A twin's own checks look every second, and know the user's line of a program that has ended. They go first. */
 const LOOKS_AT_ENDED_CONTAINER = 3;
 
@@ -77,7 +79,8 @@ class StartWatch {
     const looks = State.Status === 'exited' ? (this.endedLooks.get(node) ?? 0) + 1 : 0;
     this.endedLooks.set(node, looks);
     if (looks < LOOKS_AT_ENDED_CONTAINER) return undefined;
-    const [line] = await lastLogLines(docker, containerIdOf(node), 1);
+    const lines = await lastLogLines(docker, containerIdOf(node), LAST_LINES);
+    const line = lines.findLast((one) => /error|fatal|alert|panic/i.test(one)) ?? lines.at(-1);
     const quote = line === undefined ? '' : `, after it logged “${wordsOf(line)}”`;
     return new EnvironmentError(`${node.name} exited with code ${State.ExitCode}${quote}`, { code: 'START_FAILED' });
   }
@@ -114,7 +117,7 @@ class StartWatch {
       readStartErrors(lines, members).find(({ tag }) => tag !== 'slot-missing'),
     );
     const loopWaitMs = settings.loopWait * 1000;
-    const reason = chooseReason(errors);
+    const reason = chooseReason(errors.filter(({ tag }) => tag !== 'slot-missing'));
     if (!reason || !(await this.hasPatroniFailed(node))) return chooseReason(listLastingErrors(errors, loopWaitMs));
     if (reason.program !== 'patroni') return reason;
     // A unit without a restart leaves Patroni down, so its error never repeats.

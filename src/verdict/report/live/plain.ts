@@ -90,7 +90,8 @@ function lineOf(event: HistoryEvent): [string, string] | null {
     case 'leftovers':
       return event.items.length > 0 ? ['left', describeEvent(event)] : null;
     case 'aborted':
-      return ['aborted', describeEvent(event)];
+      // The result quotes the problems of a cluster that did not form.
+      return ['aborted', event.noCluster ? 'the cluster does not form' : describeEvent(event)];
     default:
       return null;
   }
