@@ -2,6 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { packageRoot } from '../../core/paths.js';
 import { samplesCommand } from './samples.js';
 import { validateCommand } from './validate.js';
 
@@ -41,4 +42,9 @@ it('refuses a file as the folder', async () => {
   const file = join(empty(), 'file');
   writeFileSync(file, '');
   await expect(samplesCommand(file)).rejects.toMatchObject({ exitCode: 64 });
+});
+
+it.each(['conftest.py', 'test_orders.py'])('the manual shows %s as it is', (name) => {
+  const read = (path: string) => readFileSync(join(packageRoot(), path), 'utf8');
+  expect(read('docs/guides/other-languages.md')).toContain(read(`compose/examples/pytest/${name}`));
 });

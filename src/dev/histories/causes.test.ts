@@ -152,6 +152,11 @@ describe('a failed run', () => {
     expect(replay('leader-kill', { expect: { writeOutage: '< 21s' }, edit }).remedy).toBeUndefined();
   });
 
+  it('says nothing of ttl where the leader should have stayed', () => {
+    const { remedy = '' } = replay('leader-network-loss', { expect: { leader: 'stays', writeOutage: 'none' } });
+    expect(remedy).not.toContain('ttl');
+  });
+
   it('quotes an error that it does not know, and stops', () => {
     const edit = mapEvents((event) =>
       event.kind === 'write' && event.code === '28000' ? { ...event, message: 'a new error' } : event,
@@ -273,6 +278,20 @@ describe('an incident from a public report', () => {
     expect(screen).toContain('The sync key named no standby for 59.4 s');
     expect(screen).toContain('promoted self to leader because I had the session lock (16 times');
     expect(screen).not.toContain('single-user');
+  });
+
+  it('quotes the refusal that patronictl has printed, and what led to it', () => {
+    const screen = onScreen(replay('causes/nosync-then-switchover'));
+    expect(screen).toMatch(/Assigning synchronous standby status to \[\].*received switchover request/);
+    expect(screen).toContain('patronictl answered “Switchover failed, details: 412, switchover is not possible');
+    expect(screen).toContain('Remove the tag nosync');
+    expect(screen).not.toContain('replaces no leader');
+  });
+
+  it('quotes the error of a node once, however many checks it fails', () => {
+    expect(onScreen(replay('causes/rewind-lacks-wal')).split('could not open file')).toHaveLength(2);
+    const { kept, ...result } = replay('causes/rewind-lacks-wal');
+    expect(renderMarkdown(result, kept).split('and logged once')).toHaveLength(2);
   });
 
   it('names the source of a stale copy, and neither the same reinit nor a bug', () => {

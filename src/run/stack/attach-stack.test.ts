@@ -5,7 +5,7 @@ import { resolveStack } from '../../cluster/topology/resolve-stack.js';
 import { newRunOwner, runLabelOf } from '../../infra/docker/labels.js';
 import { ownState } from '../../scenario/faults/testing/own-state.js';
 import { requireSameStack } from './attach-stack.js';
-import { hashTopology, locateKeptStack, type KeptStack } from './kept-stack.js';
+import { chooseKeptStack, hashTopology, locateKeptStack, type KeptStack } from './kept-stack.js';
 import { leaseStack, listStackUsers } from './stack-lease.js';
 
 ownState();
@@ -34,6 +34,13 @@ it.for([
 
 it('it is spared a scenario that needs a new stack', async () => {
   await expect(attach({}, true)).rejects.toThrow(/needs a new stack/);
+});
+
+it('of several stacks, the one with the given name is chosen', () => {
+  const running = ['aaaaaaaa-1', 'bbbbbbbb-2'];
+  expect(chooseKeptStack(running, 'patroni-chaos-bbbbbbbb')).toBe('bbbbbbbb-2');
+  expect(() => chooseKeptStack(running, undefined)).toThrow(/expected one running stack/);
+  expect(() => chooseKeptStack(['aaaaaaaa-1'], 'patroni-chaos-cccccccc')).toThrow(/no running stack patroni-chaos-c/);
 });
 
 it('one run at a time has it, and a killed run holds nobody up', async () => {

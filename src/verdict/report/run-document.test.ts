@@ -19,9 +19,9 @@ describe('a missed limit of 15 s in a run that lost a write too', () => {
     );
   });
 
-  it.each(FORMS)('stands beside its measurement, before the limits that were met: %o', (render) => {
+  it.each(FORMS)('has its cause below the headline, and stands beside its measurement: %o', (render) => {
     const text = render(result, events, SCREEN).replace(/\s+/g, ' ');
-    expect(text).toMatch(/over the limit.*?write-outage.*?15s.*?21\.1 s.*?lost-writes.*?stale-writes.*?Cause:/);
+    expect(text).toMatch(/over the limit.*?Cause:.*?Remedy:.*?write-outage.*?15s.*?21\.1 s.*?lost-writes/);
   });
 
   it('is on the tile and in the charts', () => {

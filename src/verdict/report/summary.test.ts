@@ -9,6 +9,9 @@ const runDir = 'reports/leader-kill/20251103T091422Z-42';
 const summary = (run: Example, width = 80, color = false) =>
   renderSummary(run.result, run.events, { width, color, runDir, reproduce });
 
+/** A path stays whole, so that it can be copied. */
+const findWidest = (lines: string[]) => Math.max(...lines.filter((line) => !line.startsWith(runDir)).map(columns));
+
 describe('the brief summary', () => {
   const brief = ({ result, events }: Example, width = 80) =>
     renderBriefSummary(result, events, { width, color: false, runDir, reproduce }).trimEnd();
@@ -17,9 +20,9 @@ describe('the brief summary', () => {
     expect(brief(exampleRun())).toMatch(/▲ kill.*detection.*\nPASS leader-kill.*✓ write-outage.*report\.html/s);
   });
 
-  test('lists the limits below the verdict, the missed ones first, and counts the other checks', () => {
+  test('has the cause below the verdict, then the limits that were not met, and counts the other checks', () => {
     const text = brief(failingRun());
-    expect(text).toMatch(/^FAIL .*✗ lost-writes.*\? read-outage.*✓ leader.*Other checks: \d+ passed/ms);
+    expect(text).toMatch(/^FAIL [^✗]*Cause: .*✗ lost-writes.*\? read-outage[^✓]*Other checks: \d+ passed/ms);
     expect(text).not.toContain('convergence');
   });
 
@@ -30,8 +33,8 @@ describe('the brief summary', () => {
     for (const run of [exampleRun(), failingRun(), abortedRun(), worst]) {
       const lines = brief(run, width).split('\n');
       expect(lines.length).toBeLessThanOrEqual(40);
-      expect(Math.max(...lines.map(columns))).toBeLessThanOrEqual(width);
-      expect(lines.join('')).toContain(`${runDir}/report.html`);
+      expect(findWidest(lines)).toBeLessThanOrEqual(width);
+      expect(lines.join('\n')).toContain(`${runDir}/report.html`);
     }
     expect(brief(worst, width)).toMatch(/^FAIL .*✗.*more lines/ms);
   });
@@ -77,10 +80,10 @@ describe('summary', () => {
     expect(renderSummary(result, events, options)).toContain(app);
   });
 
-  test.each([80, 72, 60, 40, 24, 200])('no line is wider than %i columns', (width) => {
+  test.each([80, 72, 60, 40, 24, 200])('no line but a path is wider than %i columns', (width) => {
     for (const run of [exampleRun(), failingRun(), abortedRun()]) {
       for (const color of [false, true]) {
-        const widest = Math.max(...summary(run, width, color).split('\n').map(columns));
+        const widest = findWidest(summary(run, width, color).split('\n'));
         expect(widest).toBeLessThanOrEqual(width);
       }
     }
