@@ -26,11 +26,23 @@ export function limitsBlock(result: RunResult, shown: Shown): Block {
   return [{ limits: toRows(checks, told, shown) }, countOthers(result, checks)];
 }
 
-/** As `limitsBlock`, for a failed run on a terminal: only the limits that were not met, and a count of the others. */
+/**
+ * As `limitsBlock`, for a failed run on a terminal: only the limits that were not met, and a count of the others.
+ * Without reasons, a row still quotes the error of a node.
+ */
 export function missedLimitsBlock(result: RunResult, hasReasons: boolean): Block {
   const missed = listLimits(result).filter(({ name, verdict }) => name !== 'assertions' && verdict !== 'pass');
-  const rows = toRows(missed, result, new Map()).map((row) => (hasReasons ? row : { ...row, reason: undefined }));
+  const quotes = listNodeQuotes(result);
+  const keepQuotes = ({ reason = '', ...row }: Limit): Limit => ({
+    ...row,
+    reason: quotes.filter((quote) => reason.includes(quote)).join(' ') || undefined,
+  });
+  const rows = toRows(missed, result, new Map()).map((row) => (hasReasons ? row : keepQuotes(row)));
   return [{ limits: rows }, countOthers(result, missed)];
+}
+
+function listNodeQuotes({ nodeErrors = [] }: RunResult): string[] {
+  return nodeErrors.flatMap((error) => quoteErrors([error]));
 }
 
 function countOthers(result: RunResult, listed: readonly Check[]): Block {
@@ -49,10 +61,10 @@ export function checksSection(result: RunResult, shown: Shown): Section {
 }
 
 /** A reason is given once: not again after the cause or an earlier row has it. */
-function toRows(checks: readonly Check[], { cause, nodeErrors = [] }: RunResult, shown: Shown): Limit[] {
-  const said = [cause ?? ''];
+function toRows(checks: readonly Check[], result: RunResult, shown: Shown): Limit[] {
+  const said = [result.cause ?? ''];
   const isSaid = (text: string): boolean => said.some((one) => one.toLowerCase().includes(text.toLowerCase()));
-  const quotes = nodeErrors.flatMap((error) => quoteErrors([error]));
+  const quotes = listNodeQuotes(result);
   const dropSaidQuotes = (text: string): string =>
     quotes
       .filter(isSaid)

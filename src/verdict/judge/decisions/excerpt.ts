@@ -74,7 +74,9 @@ export function chooseExcerpt(analysis: Analysis, missed: readonly Check[], caus
     .map((list) => list.filter((one) => isNew(one) && one.rank < RANKS.unchanged))
     .map((list) => list.map((one) => ({ ...one, quote: shorten(one.quote) })));
   // Every node that logged something new gets one quote. The others compete for the room, and a node's second one beats another's third.
-  const room = Math.min(MOST_ROOM, Math.max(LEAST_ROOM, SHARED_ROOM - cause.length));
+  // An error that is quoted elsewhere tells more than the lines around it.
+  const spare = quoted.length > 0 ? 0 : SHARED_ROOM - cause.length;
+  const room = Math.min(MOST_ROOM, Math.max(LEAST_ROOM, spare));
   const chosen = lists.flatMap((list) => list.slice(0, 1));
   const others = lists.flatMap((list) => list.slice(1, MOST_OF_NODE).map((one, place) => ({ ...one, place })));
   for (const candidate of others.sort((a, b) => a.rank - b.rank || a.place - b.place)) {
