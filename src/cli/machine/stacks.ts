@@ -63,8 +63,8 @@ export interface UpCommandOptions extends WrittenPackages, Pick<StackOptions, 'c
   for?: string | undefined;
   topology?: string | undefined;
   data?: string[] | undefined;
-  extension?: string[] | undefined;
-  locale?: string[] | undefined;
+  extension?: readonly string[] | undefined;
+  locale?: readonly string[] | undefined;
   profile?: string | undefined;
   replication?: ReplicationMode | undefined;
   tls?: boolean | undefined;

@@ -1,6 +1,8 @@
 import { expect, it } from 'vitest';
 import type { HistoryEvent } from '../../history/events.js';
 import { prepareJob } from '../../run/jobs/prepare.js';
+import { judge } from '../../verdict/judge/judge.js';
+import { steady } from '../../verdict/judge/testing/cases.js';
 import { splitAttach, type RunFlags } from './attach-option.js';
 import { adaptToCaller, addCallerEvents, type CallerEvent } from './caller-events.js';
 
@@ -30,6 +32,8 @@ it("lets the caller's commit lose its answer in the place of the load's, and onl
   const { scenario, isRepeatedByCaller } = adaptToCaller(job);
   expect([job.scenario.expect.failedWrites, scenario.expect.failedWrites].map(Boolean)).toEqual([true, false]);
   expect([scenario.testExpects?.includes('writeOutage'), isRepeatedByCaller]).toEqual([true, true]);
+  // Its report would say that the test had no error.
+  expect(judge(scenario, steady().events())).not.toHaveProperty('isApplicationTest');
 });
 
 it.for([

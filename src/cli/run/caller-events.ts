@@ -17,7 +17,7 @@ type Emit = (event: CallerEvent) => void;
 /** Makes a job the test of an application: its caller has sessions of its own, and times them by the run's events. */
 export function adaptToCaller(job: FileJob): FileJob {
   const expect = { ...job.scenario.expect };
-  const scenario = { ...job.scenario, expect, testExpects: Object.keys(expect) };
+  const scenario = { ...job.scenario, expect, hasCaller: true as const, testExpects: Object.keys(expect) };
   const losesAnswer = singleSteps(scenario.steps).some(
     ({ step }) => 'fault' in step && step.fault === 'commit-answer-lost',
   );

@@ -141,6 +141,7 @@ const plainSchema = z.strictObject({
     description: 'Lower the rates of `load` before the first fault if the machine cannot sustain them.',
     ifAbsent: '`true`, unless a rate is set or a count in `expect` depends on it',
   }),
+  hasCaller: z.literal(true).optional().describe('Set by `run --events`: that test does not tell the run how it ends.'),
   testExpects: z
     .array(z.string())
     .optional()

@@ -95,7 +95,7 @@ export function judge(written: Scenario, events: readonly HistoryEvent[], harnes
     ...explained,
     ...(remedy && { remedy: verdict === 'fail' ? remedy : `If an idle machine shows the same: ${remedy}` }),
     interrupted: facts.aborted?.reason === 'interrupted',
-    ...(scenario.testExpects && { isApplicationTest: true }),
+    ...(scenario.testExpects && !scenario.hasCaller && { isApplicationTest: true }),
     ...(facts.testFailed && { testErrors: facts.testFailed.errors }),
     ...(facts.aborted?.noCluster && { noCluster: facts.aborted.noCluster }),
     ...(ignoredLines && { ignoredLines }),

@@ -91,7 +91,7 @@ export function describeAllowedLoss(analysis: Analysis): string {
   const allowed = `${why}${isPreventable ? ', and synchronous_mode prevents it' : ''}.`;
   // `watch` has no expectations of the user's.
   if (injections.some(({ seenMode }) => seenMode !== null)) return allowed;
-  return `${allowed} ${scenario.testExpects ? 'Give rpo: 0' : 'Give --rpo 0'} to fail on any loss.`;
+  return `${allowed} ${scenario.testExpects && !scenario.hasCaller ? 'Give rpo: 0' : 'Give --rpo 0'} to fail on any loss.`;
 }
 
 /** On our own test cluster, and in a failure that loses no leader, a run tells only what happened in it. */
