@@ -71,7 +71,11 @@ const plainSchema = z.strictObject({
       changes: changesSchema.optional(),
       project: projectSchema.optional(),
       file: z.string().optional().describe('The files that all this comes from (`--config`).'),
-      places: z.record(z.string(), z.string()).optional().describe('The lines of those files that a report can name.'),
+      places: z
+        .record(z.string(), z.string())
+        .optional()
+        .meta({ readOnly: true })
+        .describe('The lines of those files that a report can name.'),
       routes: z
         .array(z.string(), { error: 'expected a list of routes: [haproxy, libpq]' })
         .min(1, 'expected at least one route')
@@ -141,7 +145,11 @@ const plainSchema = z.strictObject({
     description: 'Lower the rates of `load` before the first fault if the machine cannot sustain them.',
     ifAbsent: '`true`, unless a rate is set or a count in `expect` depends on it',
   }),
-  hasCaller: z.literal(true).optional().describe('Set by `run --events`: that test does not tell the run how it ends.'),
+  hasCaller: z
+    .literal(true)
+    .optional()
+    .meta({ readOnly: true })
+    .describe('Set by `run --events`: that test does not tell the run how it ends.'),
   testExpects: z
     .array(z.string())
     .optional()
