@@ -2,8 +2,8 @@ import { resolve } from 'node:path';
 import type { HistoryEvent } from '../../history/events.js';
 import type { FileJob } from '../../run/jobs/prepare.js';
 import type { Job, JobListener } from '../../run/jobs/job.js';
+import { fileOfScenario } from '../../scenario/file/files.js';
 import { spareLoad } from '../../scenario/file/load.js';
-import { singleSteps } from '../../scenario/file/steps.js';
 import { exitCodeOf } from '../exit-code.js';
 
 /** The lines of `run --events`. Their names and fields are a contract: docs/guides/other-languages.md. */
@@ -18,10 +18,7 @@ type Emit = (event: CallerEvent) => void;
 export function adaptToCaller(job: FileJob): FileJob {
   const expect = { ...job.scenario.expect };
   const scenario = { ...job.scenario, expect, hasCaller: true as const, testExpects: Object.keys(expect) };
-  const losesAnswer = singleSteps(scenario.steps).some(
-    ({ step }) => 'fault' in step && step.fault === 'commit-answer-lost',
-  );
-  if (losesAnswer) spareLoad(scenario);
+  if (job.file === fileOfScenario(scenario.name)) spareLoad(scenario);
   // A second run would break the cluster while the caller no longer expects it.
   return { ...job, scenario, isRepeatedByCaller: true };
 }

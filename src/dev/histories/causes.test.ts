@@ -288,6 +288,12 @@ describe('an incident from a public report', () => {
     expect(screen).not.toContain('replaces no leader');
   });
 
+  it('quotes a demotion with the warning before it, and not every error of etcd', () => {
+    const screen = onScreen(replay('causes/failsafe-site-cut'));
+    expect(screen).toMatch(/Request failed to patroni3: POST \S+failsafe.*demoting self because DCS is not accessible/);
+    expect(screen.split('ERROR:').length).toBeLessThanOrEqual(2);
+  });
+
   it('quotes the error of a node once, however many checks it fails', () => {
     expect(onScreen(replay('causes/rewind-lacks-wal')).split('could not open file')).toHaveLength(2);
     const { kept, ...result } = replay('causes/rewind-lacks-wal');

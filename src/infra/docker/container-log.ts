@@ -1,7 +1,11 @@
 import type Docker from 'dockerode';
 import { createInterface, type Interface } from 'node:readline';
 import { PassThrough, Readable, Writable } from 'node:stream';
-import type { LogLine } from '../remote/remote.js';
+
+interface StampedLine {
+  wallMs: number;
+  text: string;
+}
 
 /** The last lines of a container's log, without the engine's frame headers; empty when there is no log. */
 export async function lastLogLines(docker: Docker, containerId: string, count: number): Promise<string[]> {
@@ -10,14 +14,14 @@ export async function lastLogLines(docker: Docker, containerId: string, count: n
 }
 
 /** The lines of a container's log with the engine's time of each; all of them without `count`. */
-export async function readStampedLog(docker: Docker, containerId: string, count?: number): Promise<LogLine[]> {
+export async function readStampedLog(docker: Docker, containerId: string, count?: number): Promise<StampedLine[]> {
   const options = { stdout: true, stderr: true, timestamps: true, ...(count !== undefined && { tail: count }) };
   const raw = await docker.getContainer(containerId).logs({ ...options, follow: false });
   return parseStampedLines(demultiplex(raw));
 }
 
 /** The lines of a log that has the engine's time before each. */
-export function parseStampedLines(log: string): LogLine[] {
+export function parseStampedLines(log: string): StampedLine[] {
   return log
     .split('\n')
     .filter((line) => STAMP.test(line))

@@ -8,7 +8,9 @@ function judgePromotionFrom(own: number) {
   const state = { kind: 'member', t: AT.killed, unc: 0, src: 'rest', node: 'patroni2', reachable: true } as const;
   const builder = leaderKill({ lost: 3 }).add({ ...state, timeline: own });
   const raise = (event: HistoryEvent): HistoryEvent =>
-    event.kind === 'write' && event.timeline !== undefined ? { ...event, timeline: event.timeline + 1 } : event;
+    'timeline' in event && typeof event.timeline === 'number' && event.kind !== 'member'
+      ? { ...event, timeline: event.timeline + 1 }
+      : event;
   return judge(scenario({}, { lostWrites: 0 }), builder.events().map(raise));
 }
 
