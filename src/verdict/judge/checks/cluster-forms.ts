@@ -1,4 +1,5 @@
 import { describeProblems } from '../../../history/no-cluster.js';
+import { findMistake } from '../cluster/files-say.js';
 import { defineCheck, fail, formatList, inconclusive, pass } from './check.js';
 
 const EXPECTED = 'the nodes form one cluster';
@@ -9,14 +10,20 @@ export const clusterForms = defineCheck({
   rank: 20,
   tags: ['before-load'],
   machineCanExplain: false,
-  judge: ({ scenario, facts }) => {
+  judge: (analysis) => {
+    const { scenario, facts } = analysis;
     if (!scenario.expect.drill && !facts.aborted?.noCluster) return null;
     const { primaries, problems } = facts.aborted?.noCluster ?? {};
     if (!primaries || !problems)
       return facts.start ? pass(EXPECTED, 'they did') : inconclusive(EXPECTED, '–', 'no cluster was seen');
+    // The cause names the line of a rule's warning itself.
+    const ofRule = findMistake('cluster-forms', analysis)?.at;
+    const located = problems.map(({ at, ...problem }) =>
+      at === undefined || at === ofRule ? problem : { ...problem, at },
+    );
     const reasons = [
       ...(primaries.length > 1 ? [`${formatList(primaries)} were primaries at the same time.`] : []),
-      describeProblems(problems),
+      describeProblems(located),
     ];
     return fail(EXPECTED, 'they did not', reasons.join(' ').trim() || 'the nodes formed no cluster', []);
   },
