@@ -16,6 +16,10 @@ export interface ProgramsInForce {
     timeoutCheckMs: number;
     timeoutConnectMs: number;
     onMarkedDown: string;
+    /** `spread-checks` of a user's file: each pause between two checks varies by up to this much. */
+    spreadPercent?: number;
+    /** Whether a user's file sets `timeout check`. If it does not, `timeoutCheckMs` is `interMs`. */
+    hasTimeoutCheck?: boolean;
     /** Whether the stack kept it from freezing connections. Absent in older histories, and for a user's own proxy. */
     hasWorkaround?: boolean;
   };

@@ -131,7 +131,7 @@ interface DcsTiming {
    * How long a replica may sleep on after the leader key has gone, until its next HA cycle. `rule` is one term of a
    * sum; empty where the loss wakes it. `hasExpired`: the leader has not given the key up itself.
    */
-  notice(loopWaitMs: number, hasExpired: boolean): { maxMs: number; rule: string };
+  notice(loopWaitMs: number, hasExpired: boolean, patroniVersion?: string): { maxMs: number; rule: string };
   /** The longest time for which it has no leader after the last one died, in ms. Absent: too short to notice. */
   election?(dcs?: DcsInForce): number;
   /** How long after the loss of its leader the new one lets every lease begin anew, in ms at most. Absent: not known. */

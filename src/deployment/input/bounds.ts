@@ -35,7 +35,7 @@ const SENDER_TIMEOUT_MS = 60_000;
 
 /** What the judge's formulas give for a stack that has not run yet. */
 export function boundsOf(
-  { stack, keepalived }: { stack: Stack } & Pick<VirtualIpDeployment, 'keepalived'>,
+  { stack, keepalived, version }: { stack: Stack; version: string } & Pick<VirtualIpDeployment, 'keepalived'>,
   resolved: ResolvedStack,
   config: EffectiveConfig,
   commitsWait = true,
@@ -47,6 +47,7 @@ export function boundsOf(
     dcs: found ?? recordedDcs(),
     writePacingMs: 1000 / LOAD.writesPerSecond,
     mode: 'gone',
+    patroniVersion: version,
   } as const;
   const { timing } = alone.dcs.model;
   const hasDcsBeside = stack.layout?.sharedHosts?.some(

@@ -58,7 +58,7 @@ export async function configurationOf(input: Input): Promise<Configuration> {
             timeoutServerMs: haproxyTimeMs(settings.haproxyTimeoutServer),
           }
         : undefined,
-    ...boundsOf({ stack, keepalived }, resolved, config, written.commitsWait),
+    ...boundsOf({ stack, keepalived, version }, resolved, config, written.commitsWait),
     addressNeedsDcs: vipManager.some((one) => needsDcs(one.config)),
     entrance: entranceOf(input),
     // The death of a container's only program is the death of its host, which has a drill of its own.
@@ -74,7 +74,8 @@ export async function outageBoundMs(input: Input, mode: FailureMode): Promise<nu
   const resolved = await resolveStack(input.stack);
   const config = expectedConfig(input.stack, resolved, versionOf(input));
   const dcs = findDcs(resolved.topology.services) ?? recordedDcs();
-  return predict({ config, dcs, writePacingMs: 1000 / LOAD.writesPerSecond, mode }).outage.maxMs;
+  const patroniVersion = versionOf(input);
+  return predict({ config, dcs, writePacingMs: 1000 / LOAD.writesPerSecond, mode, patroniVersion }).outage.maxMs;
 }
 
 /** The configuration that a run of the stack will find in force. */
@@ -90,7 +91,7 @@ function expectedConfig(stack: Stack, { topology, settings }: ResolvedStack, ver
       topology,
       stack.project || !usesSetting(topology, 'etcdElectionMs') ? stack.settings : undefined,
     ),
-    ...programsInForce(settings, topology),
+    ...programsInForce(settings, topology, stack.haproxy),
   };
 }
 

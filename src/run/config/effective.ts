@@ -2,6 +2,7 @@ import { retry } from '../../core/wait.js';
 import type { ProgramsInForce } from '../../history/effective-config.js';
 import type { EffectiveConfig } from '../../history/events.js';
 import { findDcs } from '../../cluster/components/dcs-models.js';
+import { readCheckTiming } from '../../cluster/components/haproxy/file-settings.js';
 import { patroniConfig } from '../../cluster/components/patroni/client.js';
 import { loadRoute, recordsOf } from '../../cluster/components/routers.js';
 import type { Scenario } from '../../scenario/file/schema.js';
@@ -21,7 +22,7 @@ import { clientOf } from '../load/targets.js';
  */
 export async function effectiveConfig(
   cluster: Cluster,
-  { stack: { routes, project, settings: found }, load }: Pick<Scenario, 'stack' | 'load'>,
+  { stack: { routes, project, settings: found, haproxy }, load }: Pick<Scenario, 'stack' | 'load'>,
   settings: StackSettings,
 ): Promise<Omit<EffectiveConfig, 'kind' | 'id' | 't' | 'unc' | 'src'>> {
   const [member] = patroniNodes(cluster);
@@ -31,7 +32,7 @@ export async function effectiveConfig(
   // Only our own images have the workaround.
   const unset = project && { haproxyWorkaround: undefined };
   const inForceOn = ({ route }: Pick<ReturnType<typeof loadRoute>, 'route'>) =>
-    programsInForce({ ...settingsOnRoute(settings, route), ...unset }, cluster.topology);
+    programsInForce({ ...settingsOnRoute(settings, route), ...unset }, cluster.topology, haproxy);
   return {
     patroni: patroniInForce(config, cluster.versions.patroni),
     ...(cluster.pooler && { pooler: cluster.pooler }),
@@ -59,11 +60,13 @@ export function dcsInForce(
   return Object.keys(dcs).length === 0 ? {} : { dcs };
 }
 
-/** What the programs beside Patroni run with. */
-export function programsInForce(settings: SettingOverrides, topology: Topology): ProgramsInForce {
+/** What the programs beside Patroni run with. `proxyFile` is the text of a user's haproxy.cfg. */
+export function programsInForce(settings: SettingOverrides, topology: Topology, proxyFile?: string): ProgramsInForce {
   const inForce = SETTING_ROWS.filter(([name, row]) => row.historyKey !== undefined && usesSetting(topology, name));
   const components = new Set(inForce.map(([, { component }]) => component));
   const others = [...components].filter((component) => component !== 'patroni');
   const ask: Ask = (name) => (usesSetting(topology, name) ? settings[name] : undefined);
-  return Object.fromEntries(others.map((component) => [component, valuesInForce(component, ask)]));
+  const programs: ProgramsInForce = Object.fromEntries(others.map((one) => [one, valuesInForce(one, ask)]));
+  if (programs.haproxy && proxyFile !== undefined) Object.assign(programs.haproxy, readCheckTiming(proxyFile));
+  return programs;
 }

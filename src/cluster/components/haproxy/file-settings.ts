@@ -1,5 +1,5 @@
-import { after, scopeOf, valuesOf, type ConfigSection } from './config-file.js';
-import type { Listener } from './listeners.js';
+import { after, scopeOf, sectionsOf, valuesOf, type ConfigSection } from './config-file.js';
+import { listenersOfStack, type Listener } from './listeners.js';
 import { serversOf } from './servers.js';
 
 /** The settings of this file, by their names in the table of settings; HAProxy's defaults where it sets none. */
@@ -35,6 +35,17 @@ export function settingsIn(
   return Object.fromEntries(
     Object.entries(settings).filter((entry): entry is [string, string | number] => entry[1] !== undefined),
   );
+}
+
+/** What else a haproxy.cfg says about the timing of its checks. The table of settings has no row for it. */
+export function readCheckTiming(text: string): { spreadPercent?: number; hasTimeoutCheck?: boolean } {
+  const sections = sectionsOf(text);
+  const spreadPercent = Number(valuesOf(sections, 'spread-checks').at(-1)?.[0]);
+  const checked = listenersOfStack(sections)?.write.checked;
+  return {
+    ...(spreadPercent > 0 && { spreadPercent }),
+    ...(checked && { hasTimeoutCheck: valuesOf(scopeOf(checked, sections), 'timeout', 'check').length > 0 }),
+  };
 }
 
 /** A time with its unit; HAProxy takes a number without one for milliseconds. */

@@ -21,15 +21,28 @@ function settingsIn({ haproxy }: EffectiveConfig): HaproxyConfig {
 
 /** T6 → T7. At least 0: the check follows the lock, so HAProxy may see the new leader from T4 on. */
 function routing(config: EffectiveConfig): Bound {
-  const { downinterMs, fastinterMs, rwRise } = settingsIn(config);
+  const settings = settingsIn(config);
+  const { downinterMs, fastinterMs, rwRise } = settings;
   return {
     minMs: 0,
-    maxMs: downinterMs + riseMs(config) + CHECK_ANSWERS_MS,
+    maxMs: spreadPauses(settings, downinterMs + riseMs(config)).maxMs + CHECK_ANSWERS_MS,
     rule:
       `0 (HAProxy's check follows the lock, which comes before the promotion) … ` +
-      `downinter ${formatBound(downinterMs)} + (rise ${rwRise} − 1) × fastinter ${formatBound(fastinterMs)} + ` +
-      '1 s for the answers',
+      `downinter ${formatBound(downinterMs)} + (rise ${rwRise} − 1) × fastinter ${formatBound(fastinterMs)}` +
+      `${describeSpread(settings)} + 1 s for the answers`,
   };
+}
+
+type Spread = Pick<HaproxyConfig, 'spreadPercent'>;
+
+/** How long pauses between checks may really take, since `spread-checks` varies each at random (check.c). */
+function spreadPauses({ spreadPercent = 0 }: Spread, pausesMs: number): DurationRange {
+  const spreadMs = (pausesMs * spreadPercent) / 100;
+  return { minMs: pausesMs - spreadMs, maxMs: pausesMs + spreadMs };
+}
+
+function describeSpread({ spreadPercent }: Spread): string {
+  return spreadPercent === undefined ? '' : ` + ${spreadPercent} % of each pause for spread-checks`;
 }
 
 /** How long a server that was down takes from its first successful check to UP. */
@@ -38,15 +51,19 @@ function riseMs(config: EffectiveConfig): number {
   return Math.max(0, rwRise - 1) * fastinterMs;
 }
 
-type Checks = Pick<HaproxyConfig, 'interMs' | 'fastinterMs' | 'fall'>;
+type Checks = Pick<HaproxyConfig, 'interMs' | 'fastinterMs' | 'fall' | 'spreadPercent'>;
 
 /**
  * Until `fall` checks have failed, each after `checkMs`. The first may begin at once or after `inter`. A pause counts
  * from the end of the check before it.
  */
-export function fallingMs({ interMs, fastinterMs, fall }: Checks, checkMs: number): DurationRange {
-  const minMs = fall * checkMs + Math.max(0, fall - 1) * fastinterMs;
-  return { minMs, maxMs: interMs + minMs };
+export function fallingMs(checks: Checks, checkMs: number): DurationRange {
+  const { interMs, fastinterMs, fall } = checks;
+  const betweenMs = Math.max(0, fall - 1) * fastinterMs;
+  return {
+    minMs: fall * checkMs + spreadPauses(checks, betweenMs).minMs,
+    maxMs: fall * checkMs + spreadPauses(checks, interMs + betweenMs).maxMs,
+  };
 }
 
 /** How long HAProxy routes to a leader whose Patroni lets each check time out, or refuses it at once. */
@@ -57,14 +74,16 @@ function untilGivenUp(config: EffectiveConfig, rest: 'silent' | 'refused'): Dura
 
 /**
  * How long a check waits for a host that accepts no connection: `inter`, or `timeout connect` if that is shorter and
- * `timeout check` is set (tcpcheck.c, tcpcheck_eval_connect). An unset `timeout check` is recorded as `inter`.
+ * `timeout check` is set (tcpcheck.c, tcpcheck_eval_connect). Where the file was not read, a `timeout check` that
+ * equals `inter` is taken to be unset, which gives the longer time.
  */
 export function unansweredCheckMs({
   interMs,
   timeoutCheckMs,
   timeoutConnectMs,
-}: Pick<HaproxyConfig, 'interMs' | 'timeoutCheckMs' | 'timeoutConnectMs'>): number {
-  return timeoutCheckMs === interMs ? interMs : Math.min(interMs, timeoutConnectMs);
+  hasTimeoutCheck = timeoutCheckMs !== interMs,
+}: Pick<HaproxyConfig, 'interMs' | 'timeoutCheckMs' | 'timeoutConnectMs' | 'hasTimeoutCheck'>): number {
+  return hasTimeoutCheck ? Math.min(interMs, timeoutConnectMs) : interMs;
 }
 
 function untilDropped({ haproxy }: EffectiveConfig, isFrozen: boolean): Bound | undefined {
@@ -73,7 +92,7 @@ function untilDropped({ haproxy }: EffectiveConfig, isFrozen: boolean): Bound | 
   const checkMs = isFrozen ? timeoutCheckMs : unansweredCheckMs(haproxy);
   const rule =
     `inter ${formatBound(interMs)} + fall ${fall} × ${formatBound(checkMs)} for a check to time out + ` +
-    `(fall − 1) × fastinter ${formatBound(fastinterMs)}`;
+    `(fall − 1) × fastinter ${formatBound(fastinterMs)}${describeSpread(haproxy)}`;
   return { ...fallingMs(haproxy, checkMs), rule };
 }
 
@@ -81,8 +100,8 @@ function untilDropped({ haproxy }: EffectiveConfig, isFrozen: boolean): Bound | 
  * How long HAProxy may take to mark a server DOWN whose checks fail at once: `fall` checks, at most `inter` apart.
  */
 function noticeMs(config: EffectiveConfig): number {
-  const { fall, fastinterMs, interMs } = settingsIn(config);
-  return fall * Math.max(fastinterMs, interMs);
+  const settings = settingsIn(config);
+  return spreadPauses(settings, settings.fall * Math.max(settings.fastinterMs, settings.interMs)).maxMs;
 }
 
 function policyOf(check: string): RoutingPolicy {
@@ -120,9 +139,14 @@ export const HAPROXY_MODEL: RouterModel = {
   hasView: true,
   endsSessions: true,
   routing,
-  leastRoutingMs: (config) => (acceptsLeaderOnly(settingsIn(config).rwCheck) ? riseMs(config) : 0),
+  leastRoutingMs: (config) =>
+    acceptsLeaderOnly(settingsIn(config).rwCheck) ? spreadPauses(settingsIn(config), riseMs(config)).minMs : 0,
   polling: (config) =>
-    config.haproxy && { title: 'HAProxy', intervalMs: config.haproxy.downinterMs, confirmMs: riseMs(config) },
+    config.haproxy && {
+      title: 'HAProxy',
+      intervalMs: spreadPauses(config.haproxy, config.haproxy.downinterMs).maxMs,
+      confirmMs: spreadPauses(config.haproxy, riseMs(config)).maxMs,
+    },
   untilGivenUp,
   untilDropped,
   noticeMs,

@@ -1,5 +1,6 @@
 import { formatBound } from '../../../core/units.js';
 import type { DcsModel } from '../dcs.js';
+import { isSince } from '../patroni/versions.js';
 
 /** tickTime in the zoo_sample.cfg that ZooKeeper ships, and in our stack (compose/zookeeper/image/start). */
 const TICK_MS = 2000;
@@ -72,12 +73,11 @@ export const zookeeperModel: DcsModel = {
     },
     /**
      * Patroni watches the leader key since 3.2. In 3.0 and 3.1 a replica can miss that a leader has given it away: its
-     * watch on the folder ignores the folder's own events (cluster_watcher). No run with a loop_wait above 1 s has
-     * shown yet that a replica is woken, so the bound is a whole cycle.
+     * watch on the folder ignores the folder's own events (cluster_watcher).
      */
-    notice: (loopWaitMs) => ({
-      maxMs: loopWaitMs,
-      rule: `loop_wait ${formatBound(loopWaitMs)} (not measured: whether ZooKeeper wakes a replica)`,
-    }),
+    notice: (loopWaitMs, _hasExpired, patroniVersion) =>
+      patroniVersion === undefined || isSince(patroniVersion, '3.2')
+        ? { maxMs: 0, rule: '' }
+        : { maxMs: loopWaitMs, rule: `loop_wait ${formatBound(loopWaitMs)} (before 3.2 a replica may sleep on)` },
   },
 };

@@ -67,7 +67,7 @@ export function takeoverOf(input: PredictionInput): Takeover {
 function electionOf(input: PredictionInput): Bound {
   const { loopWaitMs } = input.config.patroni;
   const cycle = `loop_wait ${formatBound(loopWaitMs)}`;
-  const notice = input.dcs.model.timing.notice(loopWaitMs, !GIVES_KEY_AWAY.includes(input.mode));
+  const notice = input.dcs.model.timing.notice(loopWaitMs, !GIVES_KEY_AWAY.includes(input.mode), input.patroniVersion);
   const upTo = (ms: number, ...rules: string[]): Bound => ({
     minMs: 0,
     maxMs: notice.maxMs + ms + MEMBERS_ANSWER_MS,
@@ -130,13 +130,14 @@ function outlivesKey(input: PredictionInput): boolean {
   return model.timing.demotion(input.config.patroni, members).maxMs > leaseOf(input).minMs;
 }
 
+/** With quorum commit, Patroni promotes with standbys still required (ha.py, process_sync_replication_prepromote). */
 function clientOf({ config, mode, writePacingMs, members }: PredictionInput): Bound {
-  const { loopWaitMs, synchronousModeStrict } = config.patroni;
-  const waits = synchronousModeStrict && !awaitsOldLeader(config.patroni, members);
+  const { loopWaitMs, synchronousModeStrict, quorumCommit = false } = config.patroni;
+  const waits = (synchronousModeStrict || quorumCommit) && !awaitsOldLeader(config.patroni, members);
   const strictMs = waits ? loopWaitMs + STANDBY_RETRY_MS : 0;
   const strict =
-    `; synchronous_mode_strict: a write waits for a standby, loop_wait ${formatBound(loopWaitMs)} + ` +
-    '5 s (wal_retrieve_retry_interval)';
+    `; ${synchronousModeStrict ? 'synchronous_mode_strict' : 'quorum commit'}: a write waits for a standby, ` +
+    `loop_wait ${formatBound(loopWaitMs)} + 5 s (wal_retrieve_retry_interval)`;
   const { maxMs, rule } = routerModelOf(config).attempt(config, mode);
   const attempt = `one paced interval ${formatBound(writePacingMs)} + ${rule}`;
   return {

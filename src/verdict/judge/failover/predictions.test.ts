@@ -83,7 +83,7 @@ describe('the bounds of a failover', () => {
     // Measured on etcd, leader-network-loss-production: 2.1 s.
     expect(longest('isolated')).toBe(3_000);
     expect(longest('isolated', 'consul')).toBe(1_000 + 3_000);
-    expect(longest('isolated', 'zookeeper')).toBe(10_000 + 3_000);
+    expect(longest('isolated', 'zookeeper')).toBe(3_000);
     expect(longest('switchover')).toBe(1_000);
     // The old leader may give up 40 s after its last renewal, and its key expires after 30 s.
     expect(longest('cut-from-dcs')).toBe(11_000);
