@@ -11,6 +11,7 @@ import { compareExtraOutages } from './extra-outages.js';
 import { compareHosts, withoutOddHosts } from './hosts.js';
 import { settingLabel } from './matrix.js';
 import { allowedMs, findWorst, judgeShift, type MaxRegression } from './regression.js';
+import { deductLoadDelay } from './load-delay.js';
 import { compareLosses, describeLosses } from './lost-writes.js';
 import { chooseTotal, valuesOf } from './measures.js';
 import { hasNoTimings, isBusy, neverCameBack } from './round.js';
@@ -155,7 +156,10 @@ function ofComparableHosts(campaign: Campaign): Cell[] {
 /** The fewest pairs that give an interval by signed ranks. If their repeats show no regression, all are repeated. */
 const FIRST_CONFIRMATIONS = 6;
 
-/** Compares a cell. A regression that only busy rounds show has to show again in their repeats. */
+/**
+ * Compares a cell. A regression that only busy rounds show has to show again in their repeats. If it does not, the
+ * repeats clear only the time that load explains.
+ */
 function confirmRegression(after: Cell, before: Cell, max: MaxRegression, comparisons: number): CellComparison {
   const compare = (rounds: Round[]): CellComparison => compareCell({ ...after, rounds }, before, max, comparisons);
   const first = compare(after.rounds);
@@ -170,12 +174,15 @@ function confirmRegression(after: Cell, before: Cell, max: MaxRegression, compar
   if (lacking <= 0 && second.outcome === 'regression')
     return { ...first, sentence: `${first.sentence} The machine was busy, but ${further} confirmed the regression.` };
   const open = busy.filter(({ confirmations }) => !confirmations).map(({ round }) => round);
-  if (open.length === 0)
+  if (open.length === 0 && compare([...others, ...busy.map(deductLoadDelay)]).outcome === 'none')
     return {
       ...second,
       sentence: `${second.sentence} Busy rounds showed a regression, which ${further} did not confirm.`,
     };
-  const summary = 'Busy rounds show a regression, which further rounds have not confirmed.';
+  const summary =
+    open.length === 0
+      ? 'Busy rounds show a regression that load does not explain, but their repeats do not confirm it.'
+      : 'Busy rounds show a regression, which further rounds have not confirmed.';
   const roundsToConfirm = lacking > 0 ? open.slice(0, lacking) : open;
   return {
     ...first,

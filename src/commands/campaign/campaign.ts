@@ -111,8 +111,13 @@ const attemptSchema = z.object({
   isMachineBusy: z.boolean().optional(),
   /** The machine's load changed what happened, or kept it from being measured. Such a run is replaced. */
   isDisturbed: z.boolean().optional(),
-  /** The checks that a busy machine left undecided. `miss`: what a check found that would otherwise have failed. */
-  doubts: z.array(z.object({ check: z.string(), miss: z.string().optional() })).optional(),
+  /**
+   * The checks that a busy machine left undecided. `miss`: what a check found that would otherwise have failed.
+   * `excessMs`: by how much, if that is a time.
+   */
+  doubts: z
+    .array(z.object({ check: z.string(), miss: z.string().optional(), excessMs: z.number().optional() }))
+    .optional(),
   /** The limits at the top of its report. Absent in older campaigns. */
   limits: z.array(limitSchema).optional(),
   /** The upper limit on its write outage, if that is a time. */

@@ -1,5 +1,5 @@
 import { formatDuration } from '../../core/units.js';
-import type { Campaign, Cell, ClientComparison, ComparisonOutcome, Round } from './campaign.js';
+import type { Attempt, Campaign, Cell, ClientComparison, ComparisonOutcome, Round } from './campaign.js';
 import { formatChange } from './format-measures.js';
 import { compareLosses, describeLosses } from './lost-writes.js';
 import { listSamples, valuesOf } from './measures.js';
@@ -24,11 +24,14 @@ export function listClientNames({
 
 /** The rounds in which a client meets a condition, with its outage and its losses in the place of the cluster's. */
 function viewFromClient(cell: Cell, name: string, condition: (client: RoundClient) => boolean): Cell {
-  const rounds = cell.rounds.flatMap(({ writeOutages: _all, harmlessCut: _cut, ...round }) => {
-    const client = round.clients?.find((one) => one.name === name);
-    return client && condition(client)
-      ? { ...round, writeOutageMs: client.outageMs, lostWrites: client.lost ?? 0 }
-      : [];
+  const view = ({ writeOutages: _all, harmlessCut: _cut, ...attempt }: Attempt): Attempt[] => {
+    const client = attempt.clients?.find((one) => one.name === name);
+    if (!client || !condition(client)) return [];
+    return [{ ...attempt, writeOutageMs: client.outageMs, lostWrites: client.lost ?? 0 }];
+  };
+  const rounds = cell.rounds.flatMap((round) => {
+    const others = { replaced: round.replaced?.flatMap(view), confirmations: round.confirmations?.flatMap(view) };
+    return view(round).map((own): Round => ({ ...own, ...others }));
   });
   return { ...cell, rounds };
 }

@@ -9,6 +9,7 @@ import { NO_CUT } from './comparable-rounds.js';
 import { describeExtraOutages } from './extra-outages.js';
 import { formatCounts, hasFurtherOutages, listMedians } from './format-measures.js';
 import { findOutageLimitMs, foldLimits, type CampaignLimit } from './limits.js';
+import { describeBusyMisses } from './load-delay.js';
 import { describeLosses } from './lost-writes.js';
 import { valuesOf } from './measures.js';
 import { describeRoutesDown } from './route-analysis.js';
@@ -30,6 +31,7 @@ export function summarizeCampaign(result: Result): Pick<CampaignResult, 'headlin
   const { sentence: missed, isPredictionOnly } = describeMiss(result);
   const regression = comparison?.outcome === 'regression' && compared;
   const ended = stoppedBy ?? cells.flatMap(({ rounds }) => rounds).find((round) => round.verdict === 'error')?.cause;
+  const openMisses = cells.flatMap((cell) => describeBusyMisses(cell, 'inconclusive'));
   const leading = {
     error: [`The campaign had an error: ${firstLine(ended ?? '').replace(/\.?$/, '.')}`],
     fail: [neverBack, isPredictionOnly && regression, missed, regression],
@@ -37,7 +39,7 @@ export function summarizeCampaign(result: Result): Pick<CampaignResult, 'headlin
       notSaved,
       uncompared,
       comparison?.outcome === 'inconclusive' && compared,
-      describeOpenRounds(result),
+      describeOpenRounds(result, openMisses[0]),
     ],
     pass: [routesDown, compared, cells.length === 1 && clients[0]],
   }[verdict];
@@ -52,6 +54,8 @@ export function summarizeCampaign(result: Result): Pick<CampaignResult, 'headlin
     outage,
     ...describeFurtherOutages(result),
     ...cells.flatMap(describeExtraOutages),
+    ...openMisses,
+    ...cells.flatMap((cell) => describeBusyMisses(cell, 'pass')),
     `${formatCounts(counts)}.`,
     load !== undefined && `The load was ${describeLoad(load)}.`,
     ...describeRepeats(cells.flatMap(({ rounds }) => rounds)),
@@ -81,10 +85,11 @@ function describeMiss({ cells, counts }: Result): { sentence: string | false; is
   };
 }
 
-function describeOpenRounds({ counts: { asked, done, inconclusive }, state }: Result): string | false {
+function describeOpenRounds({ counts: { asked, done, inconclusive }, state }: Result, miss?: string): string | false {
   if (state === 'running') return false;
   if (done < asked || state === 'interrupted')
     return `The campaign stopped early, after ${done} of ${formatCount(asked, 'round')}.`;
+  if (miss !== undefined) return miss;
   return inconclusive > 0 && `${inconclusive} of ${formatCount(asked, 'round')} could not be decided.`;
 }
 

@@ -1,6 +1,6 @@
 import { describeSpeed } from '../../core/machine-speed.js';
 import { formatCount } from '../../verdict/report/format.js';
-import { listOtherAttempts } from './repeats.js';
+import { listOtherAttempts } from './load-delay.js';
 import { countsForRoutes } from './route-analysis.js';
 import { formatChange, formatInterval } from './format-measures.js';
 import { valuesOf } from './measures.js';

@@ -1,5 +1,6 @@
 import { formatCount } from '../../verdict/report/format.js';
 import type { Cell, ComparisonOutcome } from './campaign.js';
+import { listOtherAttempts } from './load-delay.js';
 import { wasJudged } from './round.js';
 import { isSignificantlyGreater } from './stats/rank-sum.js';
 
@@ -8,13 +9,20 @@ function listLosses({ rounds }: Pick<Cell, 'rounds'>): number[] {
   return rounds.filter(wasJudged).map(({ lostWrites }) => lostWrites);
 }
 
+/** Replaced runs and confirmations are in no statistics, but their lost writes are as real as any. */
+function findMostLostInRepeats({ rounds }: Pick<Cell, 'rounds'>): number {
+  return Math.max(0, ...rounds.flatMap(listOtherAttempts).map(({ lostWrites }) => lostWrites));
+}
+
 /** "none", or "12 in 3 of 10 rounds". */
 export function describeLosses(cell: Pick<Cell, 'rounds'>): string {
   const losses = listLosses(cell);
   const lossy = losses.filter((lost) => lost > 0);
   if (losses.length === 0) return 'unknown';
+  const most = findMostLostInRepeats(cell);
+  const other = most > Math.max(...losses) ? ` (and ${most} in a repeated run)` : '';
   const total = lossy.reduce((sum, lost) => sum + lost, 0);
-  return total === 0 ? 'none' : `${total} in ${lossy.length} of ${formatCount(losses.length, 'round')}`;
+  return (total === 0 ? 'none' : `${total} in ${lossy.length} of ${formatCount(losses.length, 'round')}`) + other;
 }
 
 /** By chance, an asynchronous failover loses the last write of each writer, and the default load has ten. */
@@ -28,5 +36,6 @@ export function compareLosses(before: Cell, after: Cell, comparisons: number): C
   const [old, now] = [listLosses(before), listLosses(after)];
   if (old.length === 0) return 'none';
   if (isSignificantlyGreater(now, old, comparisons)) return 'regression';
-  return Math.max(...now) > Math.max(LOST_BY_CHANCE, 2 * Math.max(...old)) ? 'inconclusive' : 'none';
+  const most = Math.max(...now, findMostLostInRepeats(after));
+  return most > Math.max(LOST_BY_CHANCE, 2 * Math.max(...old, findMostLostInRepeats(before))) ? 'inconclusive' : 'none';
 }

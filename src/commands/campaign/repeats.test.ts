@@ -26,7 +26,7 @@ const IDLE = { isMachineBusy: false };
 const MISS: Partial<Round> = {
   ...BUSY,
   verdict: 'inconclusive',
-  doubts: [{ check: 'write-outage', miss: 'Writes were down for too long.' }],
+  doubts: [{ check: 'write-outage', miss: 'Writes were down for too long.', excessMs: 1000 }],
 };
 const DISTURBED: Partial<Round> = { ...BUSY, verdict: 'inconclusive', leftOut: 'timeline', isDisturbed: true };
 
@@ -161,10 +161,19 @@ describe('a regression', () => {
   it.for([
     ['of idle rounds fails at once', (round: number) => round < 3 && BUSY, 32_500, 'fail', 0],
     ['of busy rounds fails after six repeats', () => BUSY, 32_500, 'fail', 6],
-    ['passes only when all repeats are sound', () => BUSY, 22_500, 'pass', 10],
+    ['stays open after sound repeats if load does not explain it', () => BUSY, 22_500, 'inconclusive', 10],
   ] as const)('%s', async ([, mark, writeOutageMs, verdict, repeats]) => {
     const result = await finish(make(32_500, mark), () => ({ ...BUSY, writeOutageMs }), baseline);
     expect([result.verdict, result.repeated.length]).toEqual([verdict, repeats]);
+  });
+
+  it('of a few seconds passes when all repeats are sound', async () => {
+    const result = await finish(
+      make(26_500, () => BUSY),
+      () => BUSY,
+      baseline,
+    );
+    expect([result.verdict, result.repeated.length]).toEqual(['pass', 10]);
   });
 
   it('stays open if load disturbs every repeat', async () => {

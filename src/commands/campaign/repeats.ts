@@ -1,5 +1,6 @@
 import type { Attempt, Campaign, Comparison, Round, RoundLimit } from './campaign.js';
 import { markIncomparableRounds } from './comparable-rounds.js';
+import { describeUnclearedMiss } from './load-delay.js';
 
 /**
  * The further runs that a busy machine makes necessary. A repeat has the seed of its round, so its fault comes at the
@@ -49,11 +50,6 @@ function needsConfirmation({ verdict, doubts, isDisturbed, confirmations = [] }:
   return verdict === 'inconclusive' && doubts !== undefined && !isDisturbed && confirmations.length < CONFIRMATIONS;
 }
 
-/** The other runs of a round: those that were replaced, and its confirmations. */
-export function listOtherAttempts({ replaced = [], confirmations = [] }: Round): Attempt[] {
-  return [...replaced, ...confirmations];
-}
-
 /** Stores the result of a repeat in its round. */
 export function addRepeat(campaign: Campaign, { cell, round: marked, purpose }: Repeat, result: Attempt): void {
   const rounds = campaign.cells[cell]?.rounds ?? [];
@@ -62,10 +58,19 @@ export function addRepeat(campaign: Campaign, { cell, round: marked, purpose }: 
   if (!round) throw new Error(`the campaign has no round ${marked.round}`);
   const { replaced = [], confirmations = [], ...first } = round;
   if (purpose === 'replace')
-    rounds[index] = { ...result, replaced: [...replaced, { ...first, leftOut: marked.leftOut }, ...confirmations] };
+    rounds[index] = keepMiss({
+      ...result,
+      replaced: [...replaced, { ...first, leftOut: marked.leftOut }, ...confirmations],
+    });
   else if (result.isDisturbed && result.verdict !== 'fail')
-    rounds[index] = { ...round, replaced: [...replaced, result] };
-  else rounds[index] = settle({ ...round, confirmations: [...confirmations, result] });
+    rounds[index] = keepMiss({ ...round, replaced: [...replaced, result] });
+  else rounds[index] = keepMiss(settle({ ...round, confirmations: [...confirmations, result] }));
+}
+
+/** A round does not pass while one of its runs has missed a limit by more than load explains. */
+function keepMiss(round: Round): Round {
+  const cause = describeUnclearedMiss(round);
+  return cause === undefined || round.verdict !== 'pass' ? round : { ...round, verdict: 'inconclusive', cause };
 }
 
 /** The round with the verdict that follows from its confirmations. If they disagree, it stays inconclusive. */
@@ -76,13 +81,12 @@ function settle(round: Round): Round {
     return { ...round, verdict: 'fail', cause: `Its repeat failed: ${failed.cause}`, limits: failed.limits };
   if (verdict !== 'inconclusive' || doubts.length === 0) return round;
   const passed = confirmations.filter((one) => one.verdict === 'pass');
-  if (passed.length >= CONFIRMATIONS || passed.some(({ isMachineBusy }) => !isMachineBusy))
-    return {
-      ...round,
-      verdict: 'pass',
-      cause: null,
-      limits: decideLimits(round, doubts, { verdict: 'pass', isRefuted: true }),
-    };
+  if (passed.length >= CONFIRMATIONS || passed.some(({ isMachineBusy }) => !isMachineBusy)) {
+    const uncleared = describeUnclearedMiss(round);
+    if (uncleared !== undefined) return { ...round, cause: uncleared };
+    const limits = decideLimits(round, doubts, { verdict: 'pass', isRefuted: true });
+    return { ...round, verdict: 'pass', cause: null, limits };
+  }
   const misses = (one: Attempt, name: string): boolean =>
     one.doubts?.some(({ check, miss }) => check === name && miss !== undefined) === true;
   const confirmed = doubts.find(

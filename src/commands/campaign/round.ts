@@ -52,16 +52,24 @@ function assessRun(result: RunResult, failure: ChaosError | null): Pick<Round, '
   const leftOut = failure && verdict !== 'fail' ? (cause ?? verdict) : leftOutBecause(result);
   const isExcused = isExcusedByMachine({ result, failure });
   const isOfLoad = isExcused || (timings.isMachineBusy === true && verdict !== 'error' && verdict !== 'skipped');
-  if (isOfLoad && leftOut !== null && leftOut !== NO_END) return { leftOut, isDisturbed: true };
-  if (!isExcused) return { leftOut };
+  const doubts = listLoadDoubts(checks);
+  if (isOfLoad && leftOut !== null && leftOut !== NO_END) {
+    // A change of the leader that load may have caused explains any miss.
+    const keepsMiss = doubts.some(({ miss }) => miss) && !doubts.some(({ check }) => COURSE_CHECKS.includes(check));
+    return { leftOut, isDisturbed: true, ...(keepsMiss && { doubts }) };
+  }
+  return isExcused ? { leftOut, doubts } : { leftOut };
+}
+
+function listLoadDoubts(checks: readonly Check[]): NonNullable<Round['doubts']> {
   const misses = listDoubtedFailures(checks);
-  const doubts = checks
+  return checks
     .filter((check) => isDoubt(check) && check.explainedByMachine)
-    .map(({ name }) => {
+    .map(({ name, excessMs }) => {
       const miss = misses.find((one) => one.name === name);
-      return { check: name, ...(miss && { miss: miss.reason ?? name }) };
+      if (!miss) return { check: name };
+      return { check: name, miss: miss.reason ?? name, ...(excessMs !== undefined && { excessMs }) };
     });
-  return { leftOut, doubts };
 }
 
 /** Whether writes were still down when the round ended. It has no length then, and is in no distribution. */

@@ -11,7 +11,7 @@ import { toMarkdown } from '../../verdict/report/document/markdown.js';
 import { asCounted } from './hosts.js';
 import { formatRoundsCsv } from './report/csv.js';
 import { campaignPage } from './report/page.js';
-import { listOtherAttempts } from './repeats.js';
+import { listOtherAttempts } from './load-delay.js';
 import { campaignSchema, type Campaign, type CampaignResult, type Round } from './campaign.js';
 
 const RECORD = 'campaign.json';

@@ -275,7 +275,8 @@ function judgeNone(analysis: Analysis, { lengthMs, between, text, evidence }: Me
   if (!worst && count === 0) return pass(expected, 'none');
   const failures = plural(count, 'failed write');
   const ids = [...evidence, ...first];
-  if (!worst) return fail(expected, failures, `${plural(count, 'write')} failed, without an outage`, ids);
+  if (!worst)
+    return { ...fail(expected, failures, `${plural(count, 'write')} failed, without an outage`, ids), excessMs: 0 };
   const measured = `${text}, ${failures}`;
   const failure = {
     ...fail(expected, measured, `writes were down for ${text} (${failures})`, ids),
