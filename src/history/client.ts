@@ -11,6 +11,10 @@ export interface ServiceRecord {
   checksData: boolean;
   /** How many good requests in a row prove that it has recovered. Absent in histories that ended without that proof. */
   proofRequests?: number;
+  /** Its key `cached`: the user expects it to answer without the database. */
+  isCached?: boolean | undefined;
+  /** Whether the cluster got statements while it answered its first requests. Absent if that is not known. */
+  usedDatabase?: boolean | undefined;
   /** Where the harness started it. Absent if it was already running. */
   runsOn?: 'machine' | 'container' | undefined;
   /** The node through which its route leads. Absent if it connects to the database nodes itself. */
@@ -80,7 +84,7 @@ export interface StatementError extends Base {
   message: string;
   /** The start of the statement, without values. Empty if the log is CSV or JSON. */
   statement: string;
-  /** With the repeats since the last such event. There is at most one event a second. */
+  /** With the repeats since the last such event. There is at most one event a second, or ten for a read-only node. */
   count: number;
 }
 

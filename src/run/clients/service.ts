@@ -17,13 +17,14 @@ import {
 } from '../../scenario/clients/service/request.js';
 import { createMask, type Mask } from '../../scenario/clients/service/secrets.js';
 import type { TimedRequest } from '../../verdict/judge/outage/find-outages.js';
-import { PROOF_REQUESTS } from '../../verdict/judge/outage/recovery.js';
+import { PROOF_REQUESTS, THROTTLED } from '../../verdict/judge/outage/recovery.js';
 import { oneLine } from '../../verdict/report/terminal/text.js';
 import type { Targets } from '../load/targets.js';
 import { write } from '../output/write-file.js';
 import type { ReadyStack } from '../parts/part.js';
 import { stamp, type RunState } from '../run-state.js';
 import { checkService } from './check-service.js';
+import { observeDatabaseUse } from './database-use.js';
 import type { ClientProgram, ProgramListener } from './program.js';
 import { startService } from './start-service.js';
 import { readStoredIds, StoredRows, type StoredIds } from './stored-rows.js';
@@ -54,6 +55,8 @@ export class Service implements ClientProgram {
   private hasExited = false;
   private lastAcknowledgedId = 0;
   private lastError = 'no answer';
+  private usedDatabase: boolean | undefined;
+  private wasThrottled = false;
 
   constructor(
     private readonly run: RunState,
@@ -71,6 +74,8 @@ export class Service implements ClientProgram {
       request: `${chooseMethod(client)} ${client.url}`,
       checksData: client.stored !== undefined,
       proofRequests: PROOF_REQUESTS,
+      isCached: client.cached,
+      usedDatabase: this.usedDatabase,
     };
     return { service: this.started ? { ...service, runsOn, proxy: route.service } : service };
   }
@@ -104,6 +109,8 @@ export class Service implements ClientProgram {
     });
     const problem = (await this.awaitFirstSuccess()) ?? (await this.awaitStored());
     if (problem !== undefined) this.fail(problem);
+    else if (client.stored === undefined && !client.cached)
+      this.usedDatabase = await observeDatabaseUse(Object.values(this.members), () => this.sendUnrecorded());
   }
 
   start(): void {
@@ -136,6 +143,7 @@ export class Service implements ClientProgram {
       this.log.lines.length > 0 && `The service's output is in the run's logs/client-${name}.log.`,
       this.mayMissDatabase() &&
         'DATABASE_URL names this machine, which a container of your own cannot reach as 127.0.0.1. Give the service as `image` in a file of clients, or start its container with `network_mode: host`.',
+      this.wasThrottled && 'It answered with HTTP 429: lower its key `rate`, or raise its rate limit for the test.',
       image !== undefined && "An image has to listen on 0.0.0.0, at the URL's port.",
       'docs/reference/services.md says what a service needs.',
     ];
@@ -205,11 +213,21 @@ export class Service implements ClientProgram {
     return message === undefined ? found : { message: this.mask(message) };
   }
 
+  private get intervalMs(): number {
+    const { rate } = this.client;
+    return rate ? 1000 / rate : CLIENT_LOAD.intervalMs;
+  }
+
+  /** Sends a request at the usual pace, and returns whether it succeeded. */
+  private async sendUnrecorded(): Promise<boolean> {
+    await sleep(this.intervalMs, this.run.signal);
+    return (await this.send(takeId())).outcome === 'ok';
+  }
+
   /** Unlike with setInterval, a late timer does not delay all further requests. */
   private sendAfter(lastDueMs: number): void {
-    const { rate } = this.client;
     const nowMs = this.run.clock.now();
-    const dueMs = Math.max(nowMs, lastDueMs + (rate ? 1000 / rate : CLIENT_LOAD.intervalMs));
+    const dueMs = Math.max(nowMs, lastDueMs + this.intervalMs);
     this.timer = setTimeout(() => {
       this.sendAndRecord();
       this.sendAfter(dueMs);
@@ -240,6 +258,7 @@ export class Service implements ClientProgram {
       mask,
     });
     if (answer.outcome === 'ok') this.lastAcknowledgedId = id;
+    if (answer.code === THROTTLED) this.wasThrottled = true;
     this.lastError = answer.message ?? this.lastError;
     return answer;
   }

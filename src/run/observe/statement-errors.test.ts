@@ -28,9 +28,12 @@ it('reads JSON, and leaves out the errors of the probes there too', () => {
   expect(record([line('INSERT INTO patroni_chaos.direct'), line('INSERT INTO t')])).toEqual([[READ_ONLY, '', 1]]);
 });
 
-it('records the first error at once, and counts the repeats of each second', () => {
-  const lines = Array.from({ length: 11 }, () => [logged('ERROR', READ_ONLY), logged('STATEMENT', 'INSERT')]).flat();
-  expect(record(lines, 100).map(([, , count]) => count)).toEqual([1, 5, 5]);
+it.each([
+  ['duplicate key value', [1, 5, 5]],
+  [READ_ONLY, Array(11).fill(1)],
+])('records the first “%s” at once, and counts quick repeats', (message, counts) => {
+  const lines = Array.from({ length: 11 }, () => [logged('ERROR', message), logged('STATEMENT', 'INSERT')]).flat();
+  expect(record(lines, 100).map(([, , count]) => count)).toEqual(counts);
 });
 
 it('never keeps a quoted value of a statement', () => {

@@ -1,5 +1,6 @@
 import type { RecordEvent } from '../../history/events.js';
 import { fingerprintError } from '../../history/log-error.js';
+import { READ_ONLY_ERROR } from '../../verdict/judge/outage/recovery.js';
 import type { LogPosition } from './error-reader.js';
 import { parseLogEntry } from './log-entry.js';
 import { formatMessage } from './mask-secrets.js';
@@ -9,6 +10,8 @@ const OF_HARNESS = /patroni_chaos|pgbench_/;
 /** The start of a statement, up to its first value. */
 const STATEMENT_START = /^[\w\s."]{0,60}/;
 const REPEAT_MS = 1000;
+/** A refused write counts as outage, so its time has to be known as well as that of a failed request. */
+const READ_ONLY_REPEAT_MS = 100;
 /** Limits the history of a node that logs ever new errors. */
 const MOST_KINDS = 200;
 
@@ -46,7 +49,7 @@ export class StatementErrorRecorder {
     if (!this.kinds.has(key) && this.kinds.size >= MOST_KINDS) return;
     this.kinds.set(key, kind);
     kind.unrecorded += 1;
-    if (open.at.t - kind.recordedMs < REPEAT_MS) return;
+    if (open.at.t - kind.recordedMs < (READ_ONLY_ERROR.test(message) ? READ_ONLY_REPEAT_MS : REPEAT_MS)) return;
     const { t, unc, src, node } = open.at;
     this.record({ kind: 'statement-error', t, unc, src, node, message, statement, count: kind.unrecorded });
     Object.assign(kind, { recordedMs: t, unrecorded: 0 });

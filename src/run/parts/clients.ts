@@ -2,7 +2,7 @@ import { UsageError } from '../../core/errors.js';
 import { FIRST_CLIENT_WRITER, type StatementError } from '../../history/client.js';
 import { clientsOf } from '../../scenario/clients/schema.js';
 import { clientRouteIssues } from '../../scenario/file/checks/clients.js';
-import { selectOwnErrors } from '../../verdict/judge/routes/statement-errors.js';
+import { attributeErrors } from '../../verdict/judge/routes/statement-errors.js';
 import { createDriver } from '../clients/driver.js';
 import { RunningClient } from '../clients/running-client.js';
 import { Service } from '../clients/service.js';
@@ -25,8 +25,11 @@ export const clients: RunPart = (run) => {
   const services = all.filter(({ client }) => client.url !== undefined);
   const listErrors = (one: RunningClient): StatementError[] => {
     if (!services.includes(one)) return [];
-    const requests = services.flatMap(({ writes }) => writes);
-    return selectOwnErrors(one.client.name, logged, requests);
+    const requests = new Map(services.map(({ client, writes }) => [client.name, writes]));
+    const context = { faultMs: findFaultMs(run), hasOtherPrograms: run.options.scenario.stack.project !== undefined };
+    const { own = [], shared = [] } = attributeErrors(logged, requests, context).get(one.client.name) ?? {};
+    // The judge needs to see whether those that may be its own come to an end.
+    return [...own, ...shared].sort((a, b) => a.t - b.t);
   };
   return {
     beforeStack: async () => {

@@ -5,16 +5,28 @@ import { UsageError } from '../../core/errors.js';
 import { didYouMean } from '../../core/nearest.js';
 import { readUserText } from '../../core/user-text.js';
 import { readYaml } from '../../core/yaml/read.js';
+import { listExpectationIssues } from './checks/clients.js';
+import { expectedClientsSchema } from './expected-clients.js';
 import type { Scenario } from './schema.js';
 import { resolveFolders, type ServiceOptions } from '../clients/service/options.js';
 import { findUrlProblem } from '../clients/service/schema.js';
 
 const code = 'CLIENTS';
-const fileSchema = z.strictObject({ clients: clientsSchema });
+const fileSchema = z
+  .strictObject({ clients: clientsSchema, expect: z.strictObject({ clients: expectedClientsSchema }).optional() })
+  .superRefine(({ clients, expect }, context) => {
+    for (const { path, message } of listExpectationIssues({ clients, expect: { clients: expect?.clients } }))
+      context.addIssue({ code: 'custom', path: [...path], message });
+  });
+
+interface ClientsFile {
+  clients: WrittenClients;
+  expect?: Pick<Scenario['expect'], 'clients'> | undefined;
+}
 
 /**
  * Replaces the clients of a scenario by those of `--clients` and `--url`, or else by those of its stack. What the
- * scenario expects of a client that it thereby loses is dropped.
+ * scenario expects of a client that it thereby loses is dropped, and what a file of clients expects is added.
  * @throws UsageError `CLIENTS` or `FILE_MISSING`
  */
 export async function chooseClients(
@@ -23,7 +35,8 @@ export async function chooseClients(
   service: ServiceOptions,
 ): Promise<void> {
   const { clients: ofStack, ...stack } = scenario.stack;
-  const clients = addService(option === undefined ? undefined : await readClients(option), service) ?? ofStack;
+  const chosen = option === undefined ? undefined : await readClients(option);
+  const clients = addService(chosen?.clients, service) ?? ofStack;
   if (clients === undefined) return;
   const namesIn = (written?: WrittenClients) => clientsOf(written).flatMap(({ name }) => ['all', name]);
   const [before, after] = [namesIn(scenario.clients), namesIn(clients)];
@@ -32,6 +45,10 @@ export async function chooseClients(
   scenario.expect.clients &&= Object.fromEntries(
     Object.entries(scenario.expect.clients).filter(([name]) => after.includes(name) || !before.includes(name)),
   );
+  for (const [name, limits] of Object.entries(chosen?.expect?.clients ?? {})) {
+    const expected = (scenario.expect.clients ??= {});
+    expected[name] = { ...expected[name], ...limits };
+  }
 }
 
 function addService(
@@ -52,16 +69,16 @@ function addService(
 }
 
 /** The clients that `--clients` names. @throws as chooseClients */
-export async function readClients(option: string): Promise<WrittenClients> {
+export async function readClients(option: string): Promise<ClientsFile> {
   if (/[./]/.test(option)) {
     const text = await readUserText(option, 'a file of clients');
-    const { clients } = readYaml(text, fileSchema, { file: option, code }).value;
-    resolveFolders(clients, dirname(option));
-    return clients;
+    const { value } = readYaml(text, fileSchema, { file: option, code });
+    resolveFolders(value.clients, dirname(option));
+    return value;
   }
   const words = option.split(',').map((word) => word.trim());
   const unknown = words.find((word) => !CLIENT_WORDS.includes(word));
-  if (unknown === undefined) return [...new Set(clientsOf(words).map(({ name }) => name))];
+  if (unknown === undefined) return { clients: [...new Set(clientsOf(words).map(({ name }) => name))] };
   const got = `${unknown || 'nothing'}${didYouMean(unknown, CLIENT_WORDS)}`;
   throw new UsageError(`--clients: expected ${CLIENT_WORDS.join(', ')} or a YAML file, got ${got}`, { code });
 }

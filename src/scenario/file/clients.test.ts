@@ -1,3 +1,6 @@
+import { mkdtempSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { stringify } from 'yaml';
 import { clientsOf } from '../clients/schema.js';
@@ -46,6 +49,17 @@ describe('the clients of a scenario', () => {
     expect(Object.keys(scenario.expect.clients ?? {})).toEqual(['all', 'psycopg-defaults']);
     await expect(load('all', '{ shop: {} }', { clients: 'all' })).rejects.toThrow(/2:22: expected a client of the run/);
     await expect(load('all', '{}', { clients: 'jdbc' })).rejects.toThrow(/--clients: expected all/);
+  });
+
+  it('get the limits of a file of clients, beside those of the scenario', async () => {
+    const file = join(mkdtempSync(join(tmpdir(), 'clients-')), 'shop.yaml');
+    const loadWith = (name: string) => {
+      writeFileSync(file, `clients: [pgjdbc-defaults]\nexpect: { clients: { ${name}: { excess: < 10s } } }`);
+      return load('all', '{ all: { errors: 0 } }', { clients: file });
+    };
+    const { errors, excess } = (await loadWith('all')).expect.clients?.['all'] ?? {};
+    expect([errors, excess].map(String)).toEqual(['0', '< 10s']);
+    await expect(loadWith('shop')).rejects.toThrow(/shop.yaml:2:\d+: expected a client of the run/);
   });
 
   it('are replaced by those of a stack file, if it has any', async () => {

@@ -123,6 +123,8 @@ function addOpenCheck(measured: string, analysis: Analysis, verdict: Verdict, ch
   const { splitBrain, clients } = analysis;
   if (verdict !== 'fail' && verdict !== 'inconclusive') return measured;
   if (verdict === 'inconclusive') {
+    const doubted = clients.find(({ service }) => service?.doubt);
+    if (doubted) return `${measured}, but the service ${doubted.name} ${doubted.service?.doubt?.text}`;
     const undecided = tellingCheck(verdict, checks);
     if (undecided?.name === 'configuration') return `${measured}, but the run cannot vouch for your cluster`;
     return undecided ? `${measured}, but the check “${undecided.name}” is undecided` : measured;
@@ -154,7 +156,7 @@ function addOpenCheck(measured: string, analysis: Analysis, verdict: Verdict, ch
 function describeWorstClient({ clients }: Analysis): string | null {
   // A service that never noticed the outage may not use this database.
   const known = clients.filter(
-    ({ state, service }) => state !== 'unknown' && !(state === 'recovered' && service?.unnoticed),
+    ({ state, service }) => state !== 'unknown' && !(state === 'recovered' && (service?.unnoticed || service?.doubt)),
   );
   const worst = known.find(({ service }) => service) ?? known[0];
   if (!worst) return null;

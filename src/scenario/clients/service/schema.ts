@@ -37,6 +37,7 @@ export const serviceSchema = z
     rate: z.number().min(1).max(50).describe('Requests a second; 5 by default.'),
     timeout: duration('How long a request waits for its answer; 30s by default.'),
     stored: z.string().min(1).describe('A query whose first column has the {id} of each stored write.'),
+    cached: z.boolean().describe('Its URL is meant to work without the database, as one that is served from a cache.'),
     database: z.string().min(1).describe('The database of that query; by default that of the load.'),
     env: z.record(z.string(), scalar).describe('Further variables of the service: { DB_HOST: "${PGHOST}" }.'),
     cwd: z.string().min(1).describe('Where its command starts; by default in the folder of this file.'),

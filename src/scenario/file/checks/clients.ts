@@ -7,7 +7,7 @@ import type { Issue, StackContext } from './issue.js';
 export function clientIssues(scenario: Scenario, context: StackContext): Issue[] {
   // Those of `--clients` have no place in the file, and `--compose` or `--routes` may still change their topology.
   const routes = scenario.clientsOption === undefined ? clientRouteIssues(scenario, context) : [];
-  return [...routes, ...expectationIssues(scenario)];
+  return [...routes, ...listExpectationIssues(scenario)];
 }
 
 export function clientRouteIssues(scenario: Scenario, { topology }: Pick<StackContext, 'topology'>): Issue[] {
@@ -24,7 +24,9 @@ export function clientRouteIssues(scenario: Scenario, { topology }: Pick<StackCo
   });
 }
 
-function expectationIssues(scenario: Scenario): Issue[] {
+export function listExpectationIssues(
+  scenario: Pick<Scenario, 'clients'> & { expect: Pick<Scenario['expect'], 'clients'> },
+): Issue[] {
   const clients = clientsOf(scenario.clients);
   const issues: Issue[] = [];
   const names = clients.length === 0 ? [] : ['all', ...clients.map(({ name }) => name)];

@@ -1,6 +1,6 @@
 import type { Analysis } from '../analysis.js';
 import { isCutShort } from '../outage/downtime.js';
-import { listClientLimits, mayBeOfOthers, type Miss } from '../routes/client-limits.js';
+import { listClientLimits, type Miss } from '../routes/client-limits.js';
 import { describeClient, type ClientOutcome } from '../routes/clients.js';
 import type { Check, Interval } from '../run-result.js';
 import { defineCheck, fail, inconclusive, leaderUnread, pass, type Finding } from './check.js';
@@ -15,7 +15,11 @@ export const clients = defineCheck({
   rank: 210,
   tags: ['limit', 'objective'],
   failureSummary: 'a driver failed',
-  machineCanExplain: (analysis) => !listFailures(analysis).some(({ isProof, client }) => isProof || client.cause?.bug),
+  machineCanExplain: (analysis) => {
+    const failures = listFailures(analysis);
+    if (failures.length === 0) return analysis.clients.every(({ service }) => !service?.doubt);
+    return !failures.some(({ isProof, client }) => isProof || client.cause?.bug);
+  },
   during: (analysis) =>
     listFailures(analysis).flatMap(({ client }) => [...client.outages, findUnendedTime(client, analysis)]),
   endless: (analysis) =>
@@ -39,13 +43,11 @@ function judgeClients(analysis: Analysis): Finding {
     const excessMs = Math.max(...failures.map((one) => one.excessMs ?? 0));
     return { ...fail(EXPECTED, measured, reason, evidence), harms, ...(excessMs > 0 && { excessMs }) };
   }
+  for (const { name, service } of all)
+    if (service?.doubt)
+      return inconclusive(EXPECTED, '–', `the service ${name} ${service.doubt.text}. ${service.doubt.remedy}`);
   const unknown = all.find(({ state }) => state === 'unknown');
   if (unknown) return inconclusive(EXPECTED, '–', `the client ${unknown.name} ${describeClient(unknown)}`);
-  const refusal = all.find((client) => mayBeOfOthers(client, analysis))?.service?.recovery?.refusal;
-  if (refusal) {
-    const reason = `${refusal.node} still refused writes with “${refusal.message}”, and its log does not say whether they were the service's or another application's`;
-    return inconclusive(EXPECTED, '–', reason, [refusal.event]);
-  }
   const unread = all.find(({ service }) => service?.unread !== undefined);
   if (unread)
     return inconclusive(EXPECTED, '–', `the stored ids of ${unread.name} are unknown: ${unread.service?.unread}`);

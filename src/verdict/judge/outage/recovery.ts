@@ -2,13 +2,19 @@ import type { StatementError } from '../../../history/client.js';
 import { fingerprintError } from '../../../history/log-error.js';
 import { CLIENT_LOAD } from '../../../scenario/clients/drivers.js';
 import { grouped } from '../events/grouped.js';
+import { lowerBound } from '../events/sorted.js';
 import type { Interval } from '../run-result.js';
 import { findOutages, groupOutages, type TimedRequest } from './find-outages.js';
+
+export interface ClientRequest extends TimedRequest {
+  /** Whether the service's `stored` query lists it. Absent if that is not known. */
+  isStored?: boolean | undefined;
+}
 
 /** What was seen of one client. The run asks while it watches, and the judge asks again afterwards. */
 export interface Watch {
   /** In any order. Those that end after `endMs` count as unanswered. */
-  requests: readonly TimedRequest[];
+  requests: readonly ClientRequest[];
   /** The errors that the database nodes logged for statements that may be this client's. */
   statementErrors: readonly StatementError[];
   faultMs: number;
@@ -46,6 +52,8 @@ export interface Recovery {
   after: RequestSummary;
   /** The repeats of the error with which the database refused statements during those requests. */
   refusals: StatementError[];
+  /** The refusals at any time that met a request which was answered with success. They count in `outages`. */
+  hiddenRefusals: StatementError[];
 }
 
 export const PROOF_REQUESTS = 100;
@@ -67,6 +75,10 @@ const NEIGHBOURS = 10;
 const LOG_DELAY_MS = 1000;
 /** An application may handle a new error, such as a unique violation. This many during the proof are a refusal. */
 const REPEATED_ERRORS = 10;
+/** An error that met no request is put down to one that began at most this long before it. */
+const REFUSED_WITHIN_MS = 1000;
+/** The code of a request that a service's rate limit has rejected. */
+export const THROTTLED = 'HTTP_429';
 export const READ_ONLY_ERROR: RegExp = /read-only transaction|during recovery/;
 
 /** Finds a client's outages, and whether its last requests prove that it has recovered. */
@@ -78,7 +90,9 @@ export function assessRecovery(watch: Watch): Recovery {
   const requests = listByStart(watch, Math.max(CUT_OFF_MS, 2 * measureSlowestMs(earlier)));
   const usualErrors = findUsualErrors(requests, earlier);
   const counted = requests.filter((request) => !usualErrors.has(request));
-  const outages = findClientOutages(counted, SILENT_INTERVALS * intervalMs, watch);
+  const hidden = findHiddenRefusals(counted, listRefusals(watch, -Infinity));
+  const truthful = counted.map((one): TimedRequest => (hidden.has(one) ? { ...one, outcome: 'rejected' } : one));
+  const outages = findClientOutages(truthful, SILENT_INTERVALS * intervalMs, watch);
 
   const watched = counted.filter(({ startMs }) => startMs >= healthyMs);
   const relapses = watched.filter((one, index) => !isSuccess(one) && isSuccess(watched[index + 1] ?? one)).length;
@@ -87,7 +101,7 @@ export function assessRecovery(watch: Watch): Recovery {
   const proofMs = Math.max(steadyMs, needed * intervalMs);
   const series = requests.filter(({ startMs }) => startMs >= healthyMs).slice(-Math.ceil(proofMs / intervalMs));
   const after = summarize(omitSlowlyAnswered(series, endMs));
-  const refusals = findRefusals(watch, series[0]?.startMs ?? healthyMs);
+  const refusals = findNewRefusals(watch, series[0]?.startMs ?? healthyMs);
   const lastFailureMs = watched.findLast((one) => !isSuccess(one))?.startMs ?? -Infinity;
   const goodSinceMs = Math.max(healthyMs, lastFailureMs, refusals.at(-1)?.t ?? -Infinity);
   const goodRequests = series.filter(({ startMs }) => startMs > lastFailureMs).length;
@@ -99,7 +113,16 @@ export function assessRecovery(watch: Watch): Recovery {
   else if (outages.at(-1)?.isOpen || goodRequests < needed || endMs - goodSinceMs < steadyMs) flaw = 'errors';
   else if (after.failed > countAllowedErrors(before, after.requests)) flaw = 'errors';
   else if (proofRequests && isSlower(after, before)) flaw = 'slow';
-  return { outages, flaw, goodSinceMs, proofMs, before, after, refusals };
+  return {
+    outages,
+    flaw,
+    goodSinceMs,
+    proofMs,
+    before,
+    after,
+    refusals,
+    hiddenRefusals: [...hidden.values()].flat().sort((a, b) => a.t - b.t),
+  };
 }
 
 /** The outages of a client that reach into the time from `faultMs` to `endMs`. Each failed request counts. */
@@ -122,8 +145,8 @@ function isSuccess({ outcome }: TimedRequest): boolean {
 }
 
 /** The requests as they stood at the end, without those that had been under way for less than `cutOffMs`. */
-function listByStart({ requests, endMs }: Watch, cutOffMs: number): TimedRequest[] {
-  const known = requests.flatMap((request): TimedRequest | [] => {
+function listByStart({ requests, endMs }: Watch, cutOffMs: number): ClientRequest[] {
+  const known = requests.flatMap((request): ClientRequest | [] => {
     const { startMs, t, outcome } = request;
     if (t <= endMs && outcome !== 'unanswered') return request;
     return endMs - startMs < cutOffMs ? [] : { startMs, t: endMs, outcome: 'unanswered' };
@@ -178,15 +201,55 @@ function findUsualErrors(requests: readonly TimedRequest[], earlier: readonly Ti
   return new Set(requests.filter((one, index) => isKnown(one) && countNear(index) <= allowed));
 }
 
-/** The repeats of an error since `sinceMs` that no node had logged before the fault, if it shows refused writes. */
-function findRefusals({ statementErrors, faultMs, endMs }: Watch, sinceMs: number): StatementError[] {
-  const identify = ({ message, statement }: StatementError): string => fingerprintError(`${message} ${statement}`);
-  const usual = new Set(statementErrors.filter(({ t }) => t <= faultMs).map(identify));
-  const recent = statementErrors.filter((one) => one.t >= sinceMs && one.t < endMs - LOG_DELAY_MS);
-  const unusual = recent.filter((one) => !usual.has(identify(one)));
-  const readOnly = unusual.filter(({ message }) => READ_ONLY_ERROR.test(message));
-  if (readOnly.length > 0) return readOnly;
-  return [...grouped(unusual, identify).values()].find((same) => countRepeats(same) >= REPEATED_ERRORS) ?? [];
+/** The errors since `sinceMs` that show refused writes: those of a read-only node, and any new one that came often. */
+function listRefusals(watch: Watch, sinceMs: number): StatementError[] {
+  const recent = watch.statementErrors.filter(({ t }) => t >= sinceMs && t < watch.endMs - LOG_DELAY_MS);
+  const others = omitUsualErrors(recent, watch).filter((error) => !isReadOnly(error));
+  const repeated = [...grouped(others, identifyError).values()].filter((same) => countRepeats(same) >= REPEATED_ERRORS);
+  return [...recent.filter(isReadOnly), ...repeated.flat()];
+}
+
+/** The repeats of one such error that no node had logged before the fault. */
+function findNewRefusals(watch: Watch, sinceMs: number): StatementError[] {
+  const refusals = omitUsualErrors(listRefusals(watch, sinceMs), watch);
+  if (refusals.some(isReadOnly)) return refusals.filter(isReadOnly);
+  return [...grouped(refusals, identifyError).values()][0] ?? [];
+}
+
+function omitUsualErrors(errors: readonly StatementError[], { statementErrors, faultMs }: Watch): StatementError[] {
+  const usual = new Set(statementErrors.filter(({ t }) => t <= faultMs).map(identifyError));
+  return errors.filter((error) => !usual.has(identifyError(error)));
+}
+
+function isReadOnly({ message }: StatementError): boolean {
+  return READ_ONLY_ERROR.test(message);
+}
+
+/** The requests that were answered with success although a statement was refused, each with its refusals. */
+function findHiddenRefusals(
+  byStart: readonly ClientRequest[],
+  refusals: readonly StatementError[],
+): Map<ClientRequest, StatementError[]> {
+  const hidden = new Map<ClientRequest, StatementError[]>();
+  for (const refusal of refusals) {
+    const { t, unc } = refusal;
+    const begun = byStart.slice(
+      0,
+      lowerBound(byStart, ({ startMs }) => startMs > t + unc),
+    );
+    const underWay = begun.filter((one) => one.t >= t - unc && one.outcome !== 'unanswered');
+    const latest = begun.slice(-1).filter(({ startMs }) => t - startMs < REFUSED_WITHIN_MS);
+    // A stored row shows that the service tried again, and succeeded.
+    const suspects = (underWay.length > 0 ? underWay : latest).filter(({ isStored }) => isStored !== true);
+    const [first] = suspects;
+    if (first && suspects.every(isSuccess)) hidden.set(first, [...(hidden.get(first) ?? []), refusal]);
+  }
+  return hidden;
+}
+
+/** Returns what the repeats of an error share. */
+export function identifyError({ message, statement }: StatementError): string {
+  return fingerprintError(`${message} ${statement}`);
 }
 
 export function countRepeats(errors: readonly StatementError[]): number {

@@ -53,12 +53,6 @@ export function listClientLimits(client: ClientOutcome, analysis: Analysis): Cli
   return limits.filter((limit) => limit !== null);
 }
 
-/** On a user's own cluster, the statements that a node refuses may be those of another application. */
-export function mayBeOfOthers({ service, unexplainedLoss }: ClientOutcome, { scenario }: Analysis): boolean {
-  const { refusal, after } = service?.recovery ?? {};
-  return scenario.stack.project !== undefined && refusal !== undefined && after?.failed === 0 && !unexplainedLoss;
-}
-
 function judgeRecovery(client: ClientOutcome, expected: Expected, analysis: Analysis): ClientLimit | null {
   const { state, service, lastLines = [], unexplainedLoss } = client;
   const name = 'recovery';
@@ -70,7 +64,7 @@ function judgeRecovery(client: ClientOutcome, expected: Expected, analysis: Anal
   }
   const mayHang = analysis.scenario.expect.drill?.hungSessions === 'any' && !staysDown(client);
   const { recovers = mayHang && !service?.recovery?.refusal ? 'any' : true } = expected;
-  if (recovers === 'any' || mayBeOfOthers(client, analysis)) return null;
+  if (recovers === 'any') return null;
   const hasRecovered = state === 'recovered';
   const limit = {
     name,

@@ -1,25 +1,33 @@
 import { NumberRanges } from '../../../core/number-ranges.js';
 import { formatDuration } from '../../../core/units.js';
 import { traitsOf } from '../../../scenario/faults/registry.js';
-import type { ClientEnd, ClientStart, ClientWrite } from '../../../history/client.js';
+import type { ClientEnd, ClientStart, ClientWrite, StatementError } from '../../../history/client.js';
 import type { Analysis } from '../analysis.js';
 import { formatList, plural } from '../checks/check.js';
 import { phaseStart } from '../events/facts.js';
 import { grouped } from '../events/grouped.js';
 import { totalOf } from '../outage/outage.js';
-import { assessRecovery, type ClientOutage, type Watch } from '../outage/recovery.js';
+import { assessRecovery, THROTTLED, type ClientOutage, type ClientRequest, type Watch } from '../outage/recovery.js';
 import type { Interval } from '../run-result.js';
 import { summarizeLosses, type UnexplainedLoss } from '../writes/client-losses.js';
 import { causeOfLag, findServiceCause, suspectOfLag, type ClientCause } from './client-cause.js';
-import { describeFlaw, describeUnnoticed, judgeService, summarizeRecovery, type ServiceOutcome } from './services.js';
-import { selectOwnErrors } from './statement-errors.js';
+import { listClientLimits } from './client-limits.js';
+import { doubtOwner, doubtRate } from './service-doubts.js';
+import {
+  describeFlaw,
+  describeUnnoticed,
+  describeUnusualOutage,
+  judgeService,
+  type ServiceOutcome,
+} from './services.js';
+import { attributeErrors, type ServiceErrors } from './statement-errors.js';
 
 /** What one client went through, from the first fault on. */
 export interface ClientOutcome extends Pick<ClientStart, 'route' | 'settings'> {
   name: string;
   /** The driver and its version, as the client named them. */
   driver: string | null;
-  /** `unknown`: it had not written before the fault, or the run was broken off. */
+  /** `unknown`: it had not written before the fault, the run was broken off, or its rate limit hides the rest. */
   state: 'recovered' | 'not-recovered' | 'broken' | 'unknown';
   outages: ClientOutage[];
   /** All of them together; a lower bound unless it has recovered. */
@@ -66,17 +74,64 @@ const WORST_FIRST: readonly ClientOutcome['state'][] = ['broken', 'not-recovered
 export function clientOutcomesOf(analysis: Analysis): ClientOutcome[] {
   const { starts, writes } = analysis.facts.clients;
   const byClient = grouped(writes, ({ client }) => client);
+  const requests = new Map(
+    starts.map(({ client }) => [client, markStored(client, byClient.get(client) ?? [], analysis)]),
+  );
+  const ofServices = new Map(
+    starts.flatMap(({ client, service }) => (service ? [[client, requests.get(client) ?? []]] : [])),
+  );
+  const context = { faultMs: findFaultMs(analysis), hasOtherPrograms: analysis.scenario.stack.project !== undefined };
+  const errors = attributeErrors(analysis.facts.clients.statementErrors, ofServices, context);
   return starts
-    .map((start) => outcomeOf(start, byClient.get(start.client) ?? [], analysis))
+    .map((start) => weighOutcome(start, requests.get(start.client) ?? [], errors.get(start.client), analysis))
     .sort((a, b) => WORST_FIRST.indexOf(a.state) - WORST_FIRST.indexOf(b.state) || b.outageMs - a.outageMs);
 }
 
-function outcomeOf(start: ClientStart, writes: ClientWrite[], analysis: Analysis): ClientOutcome {
+function markStored(client: string, writes: ClientWrite[], { facts }: Analysis): (ClientWrite & ClientRequest)[] {
+  const present = facts.clients.reads.find((read) => read.client === client)?.present;
+  if (!present) return writes;
+  const ids = new Set(present);
+  return writes.map((write) => ({ ...write, isStored: ids.has(write.seq) }));
+}
+
+/** A client's outcome, with a doubt if another reading of its evidence would turn it. */
+function weighOutcome(
+  start: ClientStart,
+  writes: ClientWrite[],
+  errors: ServiceErrors | undefined,
+  analysis: Analysis,
+): ClientOutcome {
+  const { own = [], shared = [] } = errors ?? {};
+  const measure = (requests: readonly ClientRequest[], statementErrors: StatementError[]): ClientOutcome =>
+    outcomeOf(start, writes, { requests, statementErrors }, analysis);
+  const isBad = (client: ClientOutcome): boolean => listClientLimits(client, analysis).some(({ miss }) => miss);
+  const seen = measure(writes, own);
+  const { service } = seen;
+  if (!service) return seen;
+  if (service.throttled !== undefined && (isBad(seen) || seen.state === 'not-recovered')) {
+    const admitted = writes.map((one) => (one.code === THROTTLED ? { ...one, outcome: 'ok' as const } : one));
+    const best = measure(admitted, own);
+    const doubt = doubtRate(service.throttled);
+    return isBad(best) ? best : { ...seen, state: 'unknown', service: { ...service, doubt } };
+  }
+  if (shared.length === 0 || isBad(seen)) return seen;
+  const worst = measure(
+    writes,
+    [...own, ...shared].sort((a, b) => a.t - b.t),
+  );
+  const doubt = doubtOwner(shared, analysis.scenario.stack.project !== undefined);
+  return isBad(worst) ? { ...seen, service: { ...service, doubt } } : seen;
+}
+
+/** What a client's times are measured from. */
+type Evidence = Pick<Watch, 'requests' | 'statementErrors'>;
+
+function outcomeOf(start: ClientStart, writes: ClientWrite[], evidence: Evidence, analysis: Analysis): ClientOutcome {
   const { facts, outage } = analysis;
   const { client: name, route, settings } = start;
   const ends = facts.clients.ends.filter(({ client }) => client === name);
   const broken = ends.find(({ problem }) => problem !== undefined);
-  const watch = buildWatch(start, writes, ends[0], analysis);
+  const watch = buildWatch(start, evidence, ends[0], analysis);
   const recovery = assessRecovery(watch);
   const { outages } = recovery;
   const acks = writes.filter(({ outcome }) => outcome === 'ok');
@@ -104,27 +159,32 @@ function outcomeOf(start: ClientStart, writes: ClientWrite[], analysis: Analysis
     ...(suspectedBug && { suspectedBug }),
     outlastedFault: outages.some((one) => outlastsFault(one, writes, analysis)),
     acknowledged: acks.length,
-    ...failuresOf(writes, { fromMs: watch.faultMs, toMs: watch.endMs }),
+    ...failuresOf(evidence.requests, { fromMs: watch.faultMs, toMs: watch.endMs }),
     ...(start.service ? { lost: null, doubled: null } : countDriverLosses(start, acks, analysis)),
     ...(broken ? { problem: broken.problem ?? '', lastLines: broken.lastLines ?? [] } : {}),
-    ...judgeService(start, writes, summarizeRecovery(recovery, watch), analysis),
+    ...judgeService(start, writes, { recovery, watch }, analysis),
     evidence: [(broken ?? ends[0] ?? start).id, ...(cause ? cause.evidence : [])],
   };
 }
 
-function buildWatch(start: ClientStart, writes: ClientWrite[], end: ClientEnd | undefined, analysis: Analysis): Watch {
+function findFaultMs({ facts }: Analysis): number {
+  return facts.firstFaultMs ?? phaseStart(facts.phases, 'faults') ?? facts.load.fromMs;
+}
+
+function buildWatch(
+  { service }: ClientStart,
+  evidence: Evidence,
+  end: ClientEnd | undefined,
+  analysis: Analysis,
+): Watch {
   const { facts, outage } = analysis;
-  const { client, service } = start;
-  const faultMs = facts.firstFaultMs ?? phaseStart(facts.phases, 'faults') ?? facts.load.fromMs;
+  const faultMs = findFaultMs(analysis);
   const endMs = end?.t ?? facts.load.toMs;
   // Older histories do not say when the cluster was healthy. Their drivers were stopped after RECONNECT_MS of success.
   const backMs = service ? Math.max(faultMs, outage.all.at(-1)?.toMs ?? 0) : Infinity;
   const healthyMs = end?.healthyMs ?? Math.min(backMs, endMs - RECONNECT_MS);
-  const services = new Set(facts.clients.starts.filter((one) => one.service).map((one) => one.client));
-  const ofServices = facts.clients.writes.filter((one) => services.has(one.client));
-  const logged = service ? facts.clients.statementErrors.filter(({ t }) => t <= endMs) : [];
-  const statementErrors = selectOwnErrors(client, logged, ofServices);
-  return { requests: writes, statementErrors, faultMs, healthyMs, endMs, proofRequests: service?.proofRequests };
+  const statementErrors = evidence.statementErrors.filter(({ t }) => t <= endMs);
+  return { ...evidence, statementErrors, faultMs, healthyMs, endMs, proofRequests: service?.proofRequests };
 }
 
 function countDriverLosses(
@@ -152,7 +212,7 @@ function outlastsFault({ fromMs, toMs }: Interval, writes: ClientWrite[], { inje
 
 type Failures = Pick<ClientOutcome, 'errors' | 'usualError' | 'longestHangMs' | 'inDoubt'>;
 
-function failuresOf(all: readonly ClientWrite[], { fromMs, toMs }: Interval): Failures {
+function failuresOf(all: readonly ClientRequest[], { fromMs, toMs }: Interval): Failures {
   const writes = all.filter(({ t, startMs }) => t >= fromMs && (t <= toMs || toMs - startMs >= HUNG_MS));
   const errors = writes.filter(({ outcome }) => outcome === 'rejected' || outcome === 'indeterminate');
   const kinds = grouped(errors, ({ code, message = '' }) => `${code} ${message.replace(/\d+/g, '')}`);
@@ -177,7 +237,7 @@ function without({ fromMs, toMs }: Interval, others: readonly Interval[]): Inter
 export function describeClient(client: ClientOutcome): string {
   const { state, outageMs, excessMs, outlastedFault, problem = '' } = client;
   if (state === 'broken') return problem;
-  if (state === 'unknown') return 'was not observed from before the fault to the end';
+  if (state === 'unknown') return client.service?.doubt?.text ?? 'was not observed from before the fault to the end';
   const flaw = client.service?.recovery && describeFlaw(client.service.recovery);
   if (state === 'not-recovered') return flaw ?? `had not recovered after ${formatDuration(outageMs)}`;
   if (outageMs === 0) return 'was never down';
@@ -203,11 +263,12 @@ export function describeClients(clients: readonly ClientOutcome[]): string {
 export function describeServices(clients: readonly ClientOutcome[]): string {
   const services = clients.filter(({ service, state }) => service && state !== 'unknown');
   const unnoticed = services.filter(({ service, state }) => service?.unnoticed && state === 'recovered');
-  const worst = services.find((one) => !unnoticed.includes(one));
+  const worst = services.find((one) => !unnoticed.includes(one) && one.service?.doubt?.kind !== 'unused');
   const sentences = [
     ...services.flatMap(({ service }) => service?.missedFault ?? []),
+    ...services.flatMap(describeUnusualOutage),
     ...services.flatMap(describeLateRows),
-    ...describeUnnoticed(unnoticed),
+    ...describeUnnoticed(unnoticed.filter(({ service }) => !service?.doubt && !service?.isCached)),
   ];
   // The cause tells of a service that has not recovered.
   if (worst?.state !== 'recovered') return sentences.join(' ');

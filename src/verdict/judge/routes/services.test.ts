@@ -63,12 +63,6 @@ it('fails a service with one dead connection among many, but not one that relaps
   expect(judgeShop((t) => isClusterUp(t) && t !== 33_000).verdict).toBe('pass');
 });
 
-it('points out a service that never noticed', () => {
-  expect(tellRun(judgeShop(() => true))).toMatch(
-    /^Writes to the cluster .*The service shop never noticed the outage: its URL may not use/,
-  );
-});
-
 it('allows the loss of asynchronous replication, but not writes that were only acknowledged', () => {
   const present = STORED.filter((id) => id !== AT.killed);
   expect(judgeShop(isClusterUp, { present })).toMatchObject({ verdict: 'pass', clients: [{ lost: 1, doubled: 0 }] });
@@ -213,6 +207,31 @@ it.each([
   ] as ScenarioInput['steps'];
   expect(judge(scenario({ steps }, ASYNC), cut).clients?.[0]?.service?.missedFault ?? '').toMatch(text);
   expect(judge(scenario({}, ASYNC), events).clients?.[0]?.service?.missedFault).toBeUndefined();
+});
+
+it.each([
+  [{ isCached: true }, () => ({}), 'pass'],
+  [{ usedDatabase: true }, () => ({}), 'inconclusive'],
+  [{ usedDatabase: false }, (t: number) => (t === 20_000 ? { t: 35_000 } : {}), 'inconclusive'],
+  [{ usedDatabase: false }, usual, 'pass'],
+])('judges whether a service with %j has shown that it uses the database', (service, answer, verdict) => {
+  expect(judgeWith(withServices({ shop: answer }, { service })).verdict).toBe(verdict);
+});
+
+it('blames neither of two services for errors that may be those of either, and passes neither', () => {
+  const slow = (t: number) => ({ ...usual(t), startMs: t - 250 });
+  const result = judgeWith(refuse(withServices({ one: slow, other: slow }, WITH_PROOF), -100));
+  expect([result.verdict, result.cause]).toEqual(['inconclusive', expect.stringContaining("another service's")]);
+});
+
+it('marks a service that was down for long on a healthy cluster, and fails it by a limit on that', () => {
+  const history = withServices(
+    { shop: (t: number) => (t > AT.killed && t < 42_000 ? FAILED : {}) },
+    { end: { healthyMs: 42_500 } },
+  );
+  const [table = false] = listServiceChecklists([{ result: judgeWith(history) }]);
+  expect(toLines(table, { width: 200, color: false }).join('\n')).toMatch(/PASS .* 32\.0 s !.*“!”: .* 10\.9 s while/s);
+  expect(judgeWith(history, { clients: { shop: { excess: '< 10s' } } }).verdict).toBe('fail');
 });
 
 it('gives each service a row for each run, with its own verdict', () => {

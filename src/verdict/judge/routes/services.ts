@@ -2,16 +2,21 @@ import { formatDuration, plural } from '../../../core/units.js';
 import type { ClientStart, ClientWrite, ServiceRecord } from '../../../history/client.js';
 import { faultOf } from '../../../scenario/faults/registry.js';
 import type { Analysis } from '../analysis.js';
-import { durationOf } from '../outage/outage.js';
-import { countRepeats, type Recovery, type RequestSummary, type Watch } from '../outage/recovery.js';
-import type { Interval } from '../run-result.js';
+import { countRepeats, THROTTLED, type Recovery, type RequestSummary, type Watch } from '../outage/recovery.js';
 import { summarizeLosses } from '../writes/client-losses.js';
 import type { ClientOutcome } from './clients.js';
+import { doubtUse, hasMissedOutage, TELLING_REQUESTS, type ServiceDoubt } from './service-doubts.js';
 
 /** What only a client has that is an HTTP service. */
 export interface ServiceOutcome extends ServiceRecord {
   /** It answered as usual while the cluster took no writes. */
   unnoticed: boolean;
+  /** Why the run cannot tell whether it would pass. */
+  doubt?: ServiceDoubt | undefined;
+  /** How many requests it rejected with HTTP 429. Absent if none. */
+  throttled?: number | undefined;
+  /** The statements that a node refused while the service answered with success. */
+  hiddenRefusals?: { node: string; count: number; fromMs: number; toMs: number } | undefined;
   /** How it did on the healthy cluster. */
   recovery?: ServiceRecovery;
   /** Why a fault of the network did not reach its connections, as a sentence. */
@@ -42,14 +47,12 @@ const SHOWN_IDS = 5;
 const LAST_MS = 10_000;
 const PROMPT_MS = 200;
 const SLOW_MS = 2000;
-/** Fewer requests during an outage may all have been lucky. */
-const TELLING_REQUESTS = 3;
 
 /** The fields of a service's outcome that differ from a driver's. Nothing for a driver. */
 export function judgeService(
   start: ClientStart,
   writes: ClientWrite[],
-  recovery: ServiceRecovery,
+  { recovery, watch }: { recovery: Recovery; watch: Watch },
   analysis: Analysis,
 ): Partial<ClientOutcome> {
   if (!start.service) return {};
@@ -59,7 +62,10 @@ export function judgeService(
   const service: ServiceOutcome = {
     ...start.service,
     unnoticed: hasMissedOutage(writes, analysis.outage.all),
-    recovery,
+    doubt: doubtUse(start.service, writes, analysis),
+    throttled: writes.filter(({ code }) => code === THROTTLED).length || undefined,
+    hiddenRefusals: summarizeHiddenRefusals(recovery),
+    recovery: summarizeRecovery(recovery, watch),
     missedFault: describeMissedFault(start, analysis),
     lastError: writes.findLast(({ message }) => message !== undefined)?.message,
     loggedError: end?.loggedError,
@@ -80,22 +86,18 @@ export function judgeService(
   return { ...unchecked, service: { ...service, ...data }, ...losses, doubled: duplicated.length };
 }
 
-export function summarizeRecovery({ flaw, before, after, refusals }: Recovery, watch: Watch): ServiceRecovery {
+function summarizeHiddenRefusals({ hiddenRefusals: all }: Recovery): ServiceOutcome['hiddenRefusals'] {
+  const [first, last] = [all[0], all.at(-1)];
+  return first && last && { node: last.node, count: countRepeats(all), fromMs: first.t, toMs: last.t };
+}
+
+function summarizeRecovery({ flaw, before, after, refusals }: Recovery, watch: Watch): ServiceRecovery {
   const summary = { flaw, before, after, watchedMs: Math.max(0, watch.endMs - watch.healthyMs) };
   const last = refusals.at(-1);
   if (!last) return summary;
   const { node, message, statement, id } = last;
   const count = countRepeats(refusals.filter((one) => one.node === node));
   return { ...summary, refusal: { node, message, statement, count, event: id } };
-}
-
-function hasMissedOutage(writes: readonly ClientWrite[], outages: readonly Interval[]): boolean {
-  const [longest] = outages.toSorted((a, b) => durationOf(b) - durationOf(a));
-  if (!longest) return false;
-  const during = writes.filter(({ startMs }) => startMs > longest.fromMs && startMs < longest.toMs);
-  const isUsual = ({ outcome, startMs, t }: ClientWrite): boolean =>
-    outcome === 'ok' && t - startMs < durationOf(longest) / 2;
-  return during.length >= TELLING_REQUESTS && during.every(isUsual);
 }
 
 /** Faults of the network spare this machine, so that the harness can still observe the node. */
@@ -181,4 +183,22 @@ export function describeUnnoticed(clients: readonly ClientOutcome[]): string[] {
     return service?.unnoticed ? `The service ${name} never noticed the outage${doubt}.` : [];
   });
   return [...new Set(sentences)];
+}
+
+/** Sentences on the parts of a service's outage that its own answers do not show, or that our requests caused. */
+export function describeUnusualOutage({ name, service }: ClientOutcome): string[] {
+  const { hiddenRefusals: refused, throttled } = service ?? {};
+  const sentences: string[] = [];
+  if (refused) {
+    const length = refused.toMs > refused.fromMs ? ` over ${formatDuration(refused.toMs - refused.fromMs)}` : '';
+    const what = `${plural(refused.count, 'write')} of the service ${name}${length}`;
+    sentences.push(
+      `The node ${refused.node} refused ${what}. The service answered with success, but that time counts as outage.`,
+    );
+  }
+  if (throttled !== undefined)
+    sentences.push(
+      `The service ${name} rejected ${plural(throttled, 'request')} with HTTP 429, which can lengthen its outage: lower its key \`rate\`.`,
+    );
+  return sentences;
 }

@@ -1,36 +1,91 @@
-import type { ClientWrite, StatementError } from '../../../history/client.js';
-import { fingerprintError } from '../../../history/log-error.js';
+import type { StatementError } from '../../../history/client.js';
 import { grouped } from '../events/grouped.js';
+import { lowerBound } from '../events/sorted.js';
+import { TIMEOUT } from '../outage/outage.js';
+import { countRepeats, identifyError, THROTTLED, type ClientRequest } from '../outage/recovery.js';
 
-type Request = Pick<ClientWrite, 'client' | 'startMs' | 't' | 'outcome'>;
-
-const COMPARED_ERRORS = 10;
-/** A line gets its time when the engine reads it. */
-const STAMP_DELAY_MS = 10;
-
-/**
- * The errors that may be those of one service. A node's log does not name the program behind a statement. So a kind of
- * error is another service's only if its last repeats came during that service's requests, and not during this one's.
- */
-export function selectOwnErrors(
-  service: string,
-  errors: readonly StatementError[],
-  requestsOfServices: readonly Request[],
-): StatementError[] {
-  if (errors.length === 0) return [];
-  const answered = requestsOfServices.filter(({ outcome }) => outcome !== 'unanswered');
-  const byService = grouped(answered, ({ client }) => client);
-  const kinds = grouped(errors, ({ message, statement }) => fingerprintError(`${message} ${statement}`));
-  const own = [...kinds.values()].filter((repeats) => {
-    const last = repeats.slice(-COMPARED_ERRORS);
-    const matches = (name: string): boolean => 2 * countDuring(last, byService.get(name) ?? []) > last.length;
-    return matches(service) || ![...byService.keys()].some(matches);
-  });
-  return own.flat().sort((a, b) => a.t - b.t);
+/** The errors in the nodes' logs that concern one service, in order of time. */
+export interface ServiceErrors {
+  own: StatementError[];
+  /** They may as well be those of another program. */
+  shared: StatementError[];
 }
 
-function countDuring(errors: readonly StatementError[], requests: readonly Request[]): number {
-  const isDuring = ({ t, unc }: StatementError): boolean =>
-    requests.some((request) => t >= request.startMs - unc && t <= request.t + unc + STAMP_DELAY_MS);
-  return errors.filter(isDuring).length;
+/** How strongly the requests that a service had under way speak for an error being its own. */
+const EVIDENCE = { none: 0, stored: 1, underWay: 2, failed: 3 } as const;
+
+/** An error is attributed together with this many repeats on each side, since one may meet any request by chance. */
+const NEIGHBOURS = 5;
+/** Evidence counts if this share of those repeats has it. Two services may send the same statement in turn. */
+const LEAST_SHARE = 1 / 3;
+/** A line gets its time when the engine reads it. */
+const STAMP_DELAY_MS = 10;
+/** A request that fails because of an error does so within this time. */
+const REPORTED_WITHIN_MS = 250;
+
+/**
+ * Attributes the logged errors to the services, by name. A node's log does not name the program behind a statement, so
+ * an error belongs to the service with the strongest evidence. `hasOtherPrograms`: the cluster serves others too, so
+ * errors that it had before the fault are taken to be theirs.
+ */
+export function attributeErrors(
+  errors: readonly StatementError[],
+  requestsByService: ReadonlyMap<string, readonly ClientRequest[]>,
+  { faultMs, hasOtherPrograms }: { faultMs: number; hasOtherPrograms: boolean },
+): Map<string, ServiceErrors> {
+  const services = [...requestsByService].map(([name, requests]) => {
+    const answered = requests.filter(({ outcome }) => outcome !== 'unanswered').sort((a, b) => a.t - b.t);
+    const longestMs = answered.reduce((most, { startMs, t }) => Math.max(most, t - startMs), 0);
+    const found: ServiceErrors = { own: [], shared: [] };
+    return { name, answered, longestMs, found };
+  });
+  for (const repeats of grouped(errors, identifyError).values()) {
+    if (hasOtherPrograms && repeats.some(({ t }) => t <= faultMs)) continue;
+    const evidence = services.map((service) => repeats.map((error) => weighEvidence(error, service)));
+    for (const [index, error] of repeats.entries()) {
+      const [from, to] = [Math.max(0, index - NEIGHBOURS), index + NEIGHBOURS + 1];
+      const weights = evidence.map((all) => findUsualWeight(all.slice(from, to)));
+      const strongest = Math.max(...weights);
+      const suspects = services.filter((_service, place) => weights[place] === strongest);
+      const isCertain = strongest === EVIDENCE.failed || (suspects.length === 1 && !hasOtherPrograms);
+      for (const { found } of suspects) found[isCertain ? 'own' : 'shared'].push(error);
+      if (strongest !== EVIDENCE.failed || areAllReported(repeats.slice(from, to), suspects)) continue;
+      for (const [place, { found }] of services.entries())
+        if (weights[place] === EVIDENCE.underWay) found.shared.push(error);
+    }
+  }
+  for (const { found } of services) for (const list of [found.own, found.shared]) list.sort((a, b) => a.t - b.t);
+  return new Map(services.map(({ name, found }) => [name, found]));
+}
+
+interface Requests {
+  /** In order of their end. */
+  answered: readonly ClientRequest[];
+  longestMs: number;
+}
+
+function weighEvidence({ t, unc }: StatementError, { answered, longestMs }: Requests): number {
+  const first = lowerBound(answered, (request) => request.t >= t - unc - STAMP_DELAY_MS);
+  const end = lowerBound(answered, (request) => request.t > t + unc + longestMs);
+  const underWay = answered.slice(first, end).filter(({ startMs }) => startMs <= t + unc);
+  if (underWay.some((request) => hasFailed(request) && request.t < t + REPORTED_WITHIN_MS)) return EVIDENCE.failed;
+  if (underWay.some(({ isStored }) => isStored !== true)) return EVIDENCE.underWay;
+  return underWay.length > 0 ? EVIDENCE.stored : EVIDENCE.none;
+}
+
+/** Whether the service reported an error, or its row is missing. */
+function hasFailed({ outcome, code, isStored }: ClientRequest): boolean {
+  return outcome === 'ok' ? isStored === false : code !== TIMEOUT && code !== THROTTLED;
+}
+
+function findUsualWeight(weights: readonly number[]): number {
+  const strongestFirst = weights.toSorted((a, b) => b - a);
+  return strongestFirst[Math.ceil(LEAST_SHARE * weights.length) - 1] ?? EVIDENCE.none;
+}
+
+/** Whether the failed requests of these services are about as many as the errors, so that none is left for others. */
+function areAllReported(errors: readonly StatementError[], services: readonly Requests[]): boolean {
+  const [fromMs, toMs] = [(errors[0]?.t ?? 0) - STAMP_DELAY_MS, (errors.at(-1)?.t ?? 0) + REPORTED_WITHIN_MS];
+  const during = services.flatMap(({ answered }) => answered.filter(({ t }) => t >= fromMs && t <= toMs));
+  return countRepeats(errors.slice(1)) <= 1.25 * during.filter(hasFailed).length;
 }
