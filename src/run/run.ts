@@ -25,7 +25,7 @@ import { requireFit } from '../targets/shared/use-project.js';
 import { requirePremise } from '../scenario/file/premise.js';
 import { hasUsersProxy } from '../scenario/file/users-proxy.js';
 import { awaitReads, awaitRoutes, safeRoutes } from './load/route-proof.js';
-import { awaitFirstWrite, runSteadyPhase } from './load/steady.js';
+import { awaitFirstRead, awaitFirstWrite, runSteadyPhase } from './load/steady.js';
 import { runRounds } from './steps/run-steps.js';
 import { followStuckNode } from './steps/stuck-node.js';
 import { targetsOf } from './load/targets.js';
@@ -188,6 +188,7 @@ class Run implements RunState {
     };
 
     await awaitFirstWrite(this.view, this.signal);
+    await awaitFirstRead(this);
     await awaitRoutes(scenario.stack.routes, this.view, 'firstWrite', context);
     for (const part of parts) await part.loadStarted?.(loaded);
     await runSteadyPhase(this, workload);

@@ -1,10 +1,11 @@
 import { BaselineError } from '../../core/errors.js';
 import { timeout } from '../../core/timeouts.js';
 import { formatDuration } from '../../core/units.js';
-import { sleep, waitFor } from '../../core/wait.js';
+import { sleep, waitFor, type Seen } from '../../core/wait.js';
 import type { HistoryEvent, Phase } from '../../history/events.js';
 import { isOfLoad } from '../../history/route.js';
 import { isRefusedByReplica } from '../../verdict/judge/routes/misroutes.js';
+import { wasAbandoned } from '../../verdict/judge/outage/outage.js';
 import type { Rates } from '../../scenario/workload/protocol.js';
 import type { Workload } from '../../scenario/workload/workload.js';
 import type { ClusterView } from '../observe/view.js';
@@ -75,6 +76,25 @@ export async function awaitFirstWrite(view: ClusterView, signal: AbortSignal): P
       ? { done: false as const, saw: 'no acknowledged write' }
       : { done: true as const, value: null };
   await waitFor(look, { what: 'the first write of the load', timeoutMs: timeout('firstWrite'), signal });
+}
+
+/**
+ * Waits for the first successful read of the load. Without one a replica is broken already, and a fault might promote it.
+ * @throws EnvironmentError with the error of the reads.
+ */
+export async function awaitFirstRead({ view, recorder, signal, options }: RunState): Promise<void> {
+  if (options.scenario.load.readsPerSecond === 0) return;
+  const look = (): Seen<null> => {
+    if (view.lastRead.any !== undefined) return { done: true, value: null };
+    const reads = recorder.events.filter((event) => event.kind === 'read').filter(isOfLoad);
+    return { done: false, saw: reads.findLast((read) => !wasAbandoned(read))?.message ?? 'no answer' };
+  };
+  await waitFor(look, {
+    what: 'the first read of the load',
+    timeoutMs: timeout('firstWrite'),
+    signal,
+    hint: 'No fault was injected. Repair the replicas, or the route for reads.',
+  });
 }
 
 /**

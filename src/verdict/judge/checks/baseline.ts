@@ -39,6 +39,9 @@ export const baseline = defineCheck({
       return inconclusive(expected, measured, 'the load before the first fault was too short to mean anything');
     if (share < LEAST_SHARE)
       return inconclusive(expected, measured, 'the load before the first fault was too light to mean anything');
+    const reads = facts.reads.filter(({ startMs }) => startMs < toMs);
+    if (reads.length > 0 && !reads.some(({ outcome, t }) => outcome === 'ok' && t <= toMs))
+      return inconclusive(expected, measured, 'no read succeeded before the first fault');
     if (leadership.before === null)
       return inconclusive(expected, measured, 'it is not known which node was the leader before the first fault');
     return pass(expected, `${measured}, ${leadership.before} led`);

@@ -31,7 +31,7 @@ export const readOutage = defineCheck({
     const { readOutage: expectation } = scenario.expect;
     const expected =
       expectation === 'any' && outage.neverEnded ? 'any, but reads must come back' : expectation.toString();
-    if (outage.succeeded === 0) return inconclusive(expected, '–', 'no read succeeded in the whole run');
+    if (outage.succeeded === 0 && !outage.neverEnded) return inconclusive(expected, '–', 'no read succeeded in the whole run');
     const { main, uncertaintyMs: error } = outage;
     const lengthMs = main ? durationOf(main) : 0;
     const text = main ? formatDuration(lengthMs) : 'none';
@@ -52,8 +52,10 @@ export const readOutage = defineCheck({
         'the run ended before reads could reach the replica that had just come back',
         evidence,
       );
-    if (outage.neverEnded)
-      return { ...fail(expected, `> ${text}`, 'reads never came back', evidence), harms: ['failed-check'] };
+    if (outage.neverEnded) {
+      const what = outage.succeeded === 0 ? 'no read succeeded in the whole run' : 'reads never came back';
+      return { ...fail(expected, `> ${text}`, what, evidence), harms: ['failed-check'] };
+    }
     if (expectation === 'any') return pass(expected, text, evidence);
     const reason = `reads on the read-only port were ${main ? `down for ${text}` : 'never down'}`;
     const minMs = outage.mayBeOurs ? 0 : Math.max(0, lengthMs - error);

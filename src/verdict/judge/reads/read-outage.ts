@@ -31,9 +31,8 @@ export function readOutageOf(facts: Facts): ReadOutage {
   const failures = facts.reads.filter((read) => read.outcome !== 'ok');
   const lastStartMs = facts.reads.reduce((last, read) => Math.max(last, read.startMs), 0);
   const endMs = lastDue(lastStartMs, facts.skippedReads, facts.load.toMs);
-  const all = findOutages(facts.reads, chooseThresholds(facts.readPacingMs), endMs).filter(
-    ({ toMs }) => toMs > sinceMs,
-  );
+  const later = findOutages(facts.reads, chooseThresholds(facts.readPacingMs), endMs);
+  const all = [...findFirstOutage(facts, endMs), ...later].filter(({ toMs }) => toMs > sinceMs);
   const unended = all.find((outage) => outage.first === null) ?? null;
   const main = unended ?? longest(all);
   const lateMs = main ? Math.max(lateAround(facts, main.fromMs), lateAround(facts, main.toMs)) : 0;
@@ -47,4 +46,13 @@ export function readOutageOf(facts: Facts): ReadOutage {
     hasFailures: failures.some((read) => read.t >= sinceMs && read.startMs <= facts.load.toMs && !wasAbandoned(read)),
     succeeded: facts.reads.length - failures.length,
   };
+}
+
+/** The time from the start of the load until the first successful read. Its `last` is the first attempt. */
+function findFirstOutage({ reads, load, readPacingMs }: Facts, endMs: number): Outage[] {
+  const attempt = reads.find((read) => !wasAbandoned(read));
+  if (!attempt) return [];
+  const first = reads.find(({ outcome }) => outcome === 'ok') ?? null;
+  const outage = { fromMs: Math.max(load.fromMs, attempt.startMs), toMs: first?.t ?? endMs, last: attempt, first };
+  return isOutage(durationOf(outage), attempt !== first, readPacingMs) ? [outage] : [];
 }
