@@ -14,6 +14,7 @@ import type { Interval } from '../run-result.js';
 import type { FailoverFacts } from '../failover/failovers.js';
 import type { Injection } from '../events/injections.js';
 import { explainsSilence } from '../events/silences.js';
+import { listForcedDemotions } from './forced-demotions.js';
 
 /** What a program says when it has given up on another one, or has found it not ready or not yet gone. */
 const OF_DELAY =
@@ -71,10 +72,12 @@ export function isForced({ leadership: { causedBy }, milestones: { T3 }, predict
 }
 
 /** When a leader lost its key, or demoted itself, although no fault forced it to. */
-export function listUnforcedLossesMs({ facts, failovers }: Analysis): number[] {
+export function listUnforcedLossesMs(analysis: Analysis): number[] {
+  const { facts, failovers } = analysis;
+  const byCuts = listForcedDemotions(analysis).map(({ event }) => event);
   const forced = failovers.filter(isForced).map(({ leadership }) => leadership.before);
   const demotions = facts.logs.filter(
-    ({ tag, t }) => tag === 'demoting' && t > facts.load.fromMs && t < facts.load.toMs,
+    ({ tag, t, id }) => tag === 'demoting' && t > facts.load.fromMs && t < facts.load.toMs && !byCuts.includes(id),
   );
   return [
     ...failovers.flatMap((one) => (isForced(one) ? [] : ((one.milestones.T3 ?? one.milestones.T4)?.atMs ?? []))),

@@ -7,6 +7,7 @@ import { Chain, type Break } from '../cause/links.js';
 import { durationOf, overlapMs } from '../outage/outage.js';
 import type { Interval } from '../run-result.js';
 import { hasKeptLeading, isBarred, isForced, listUnforcedLossesMs } from './beyond-load.js';
+import { listForcedDemotions } from './forced-demotions.js';
 import { listRestarts } from '../events/restarts.js';
 
 /** At how many moments of an outage its cause is looked up. */
@@ -44,7 +45,8 @@ export function measureRuledOutMs(analysis: Analysis): number {
   );
   const isRestarted = isStopped || analysis.predictions?.mode === 'crash-in-place';
   const restartMs = isRestarted && listUnforcedLossesMs(analysis).length === 0 ? 1 : 0;
-  return Math.max(ruledOutMs, restartMs, ...failoversMs);
+  const demotedMs = listForcedDemotions(analysis).map(({ downMs }) => Math.min(downMs, durationOf(worst)));
+  return Math.max(ruledOutMs, restartMs, ...failoversMs, ...demotedMs);
 }
 
 interface Moment {
