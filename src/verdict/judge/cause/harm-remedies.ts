@@ -7,6 +7,7 @@ import { hazardOfLoss, hazardOfStaleWrites } from '../cluster/known-hazards.js';
 import { findTags } from '../cluster/sync-key.js';
 import { heldTheKey } from '../failover/leader.js';
 import { findPromotedWithoutKey } from '../failover/promotion.js';
+import { findTwinTimeline } from '../rejoin/twin-timelines.js';
 import { ASK_FOR_PRIMARY } from '../routes/client-cause.js';
 import { hasUnprotectedCommit } from '../writes/unprotected-commits.js';
 import { HANG_MS } from './links.js';
@@ -101,6 +102,11 @@ export const HARM_REMEDIES: readonly (Remedy<Analysis> & { checks: readonly Chec
     rule: 'no-shutdown-sessions',
     checks: ['hung-sessions', 'write-outage'],
     when: ({ hungPools }) => hungPools.some(({ pool, isKeptByProxy }) => pool === 'writer' && isKeptByProxy),
+  },
+  {
+    text: "Save the rows that only such a replica has. Then `patronictl reinit` replaces its data with a copy of the leader's. `check_timeline` keeps a node that has missed a timeline from being promoted.",
+    checks: ['convergence'],
+    when: (analysis) => findTwinTimeline(analysis)?.isProven === true,
   },
   {
     text: ASK_FOR_PRIMARY,

@@ -6,8 +6,9 @@ import { hits } from '../events/injections.js';
 import { finalReadOf } from '../writes/ledger.js';
 import { countRows, RowDifference } from '../writes/row-difference.js';
 import { lastingObstacleOf } from '../rejoin/stuck-node.js';
+import { findTwinTimeline, type TwinTimeline } from '../rejoin/twin-timelines.js';
 import { waitedInVain } from '../events/waits.js';
-import { defineCheck, fail, inconclusive, leaderUnread, formatList, pass } from './check.js';
+import { defineCheck, fail, inconclusive, leaderUnread, formatList, pass, type Finding } from './check.js';
 import { isStuckUnderAnyLoad } from './rejoin.js';
 import { describeUnsynced } from '../writes/power-loss.js';
 
@@ -25,6 +26,7 @@ export const convergence = defineCheck({
   // A busy machine delays a member. It does not take its settings or its WAL away.
   machineCanExplain: (analysis) => {
     const { facts } = analysis;
+    if (findTwinTimeline(analysis)?.isProven) return false;
     if (isStuckUnderAnyLoad(analysis) && expectedOut(analysis) === null) return false;
     // With several faults, the node that stays out need not be the one of `rejoin`.
     const others = unlikeLeader(analysis).filter((node) => node !== analysis.rejoin.node);
@@ -38,6 +40,7 @@ export const convergence = defineCheck({
     const isWorse = (read: FinalRead): boolean =>
       (read.inRecovery === false && read.node !== ledger.truth?.node) ||
       lostSettings(read, settingsBefore(facts)) !== null;
+    if (findTwinTimeline(analysis)) return undefined;
     return facts.finalReads.some(isWorse) ? undefined : hazardOfAbsence(analysis, unlikeLeader(analysis));
   },
   quotes: ({ node, failedTo }, analysis) => failedTo === 'stream' && node !== expectedOut(analysis),
@@ -51,6 +54,8 @@ export const convergence = defineCheck({
     const { truth } = ledger;
     if (!truth) return inconclusive(EXPECTED, '–', leaderUnread(analysis));
     if (facts.patroniNodes.length === 0) return inconclusive(EXPECTED, '–', 'the members of the cluster are unknown');
+    const twin = findTwinTimeline(analysis);
+    if (twin?.isProven) return judgeTwinTimeline(twin);
     const rows = countRows(truth.present);
     const settings = settingsBefore(facts);
     const expected = truth.settings && settings ? `${EXPECTED}, same settings` : EXPECTED;
@@ -93,6 +98,7 @@ export const convergence = defineCheck({
         `All members hold the same rows, but the cluster did not become healthy${unwhole}.`,
         [truth.id],
       );
+    if (twin) return judgeTwinTimeline(twin);
     const count = `${members.length - unhealed.length} of ${facts.patroniNodes.length} members`;
     if (unhealed.length > 0)
       return inconclusive(
@@ -104,6 +110,17 @@ export const convergence = defineCheck({
     return pass(expected, `${count}, ${rows} rows, timeline ${truth.timeline ?? '?'}`, [truth.id]);
   },
 });
+
+/** Equal rows in the load's table do not show that two such histories are equal. */
+function judgeTwinTimeline({ timeline, promoted, followers, isProven, evidence }: TwinTimeline): Finding {
+  const [names, both] = [formatList(followers), `Both ${formatList(promoted)} were promoted to timeline ${timeline}`];
+  const measured = `two histories of timeline ${timeline}`;
+  if (!isProven)
+    return inconclusive(EXPECTED, measured, `${both}, and no log shows whether ${names} had a rewind`, evidence);
+  const follow = followers.length === 1 ? 'follows' : 'follow';
+  const reason = `${both}, and ${names} ${follow} the leader without a rewind, so any table may differ from the leader's.`;
+  return fail(EXPECTED, measured, reason, evidence);
+}
 
 /** The node of `rejoin: never` or `any`, unless it came back. A second primary is never excused. */
 function expectedOut({ scenario, facts, rejoin: { node, streaming, leads } }: Analysis): string | null {

@@ -1,6 +1,7 @@
 import type { StatementError } from '../../../history/client.js';
 import { grouped } from '../events/grouped.js';
 import { lowerBound } from '../events/sorted.js';
+import type { Interval } from '../run-result.js';
 import { TIMEOUT } from '../outage/outage.js';
 import { countRepeats, identifyError, THROTTLED, type ClientRequest } from '../outage/recovery.js';
 
@@ -18,6 +19,8 @@ const EVIDENCE = { none: 0, stored: 1, underWay: 2, failed: 3 } as const;
 const NEIGHBOURS = 5;
 /** Evidence counts if this share of those repeats has it. Two services may send the same statement in turn. */
 const LEAST_SHARE = 1 / 3;
+/** The count of an event may include errors from before the time that is compared. */
+const QUOTED_SHARE = 0.75;
 /** A line gets its time when the engine reads it. */
 const STAMP_DELAY_MS = 10;
 /** A request that fails because of an error does so within this time. */
@@ -49,7 +52,9 @@ export function attributeErrors(
       const suspects = services.filter((_service, place) => weights[place] === strongest);
       const isCertain = strongest === EVIDENCE.failed || (suspects.length === 1 && !hasOtherPrograms);
       for (const { found } of suspects) found[isCertain ? 'own' : 'shared'].push(error);
-      if (strongest !== EVIDENCE.failed || areAllReported(repeats.slice(from, to), suspects)) continue;
+      if (strongest !== EVIDENCE.failed) continue;
+      const time = { fromMs: repeats[from]?.t ?? error.t, toMs: (repeats[to] ?? repeats.at(-1) ?? error).t };
+      if (areAllQuoted(errors, error.message, time, suspects)) continue;
       for (const [place, { found }] of services.entries())
         if (weights[place] === EVIDENCE.underWay) found.shared.push(error);
     }
@@ -83,9 +88,20 @@ function findUsualWeight(weights: readonly number[]): number {
   return strongestFirst[Math.ceil(LEAST_SHARE * weights.length) - 1] ?? EVIDENCE.none;
 }
 
-/** Whether the failed requests of these services are about as many as the errors, so that none is left for others. */
-function areAllReported(errors: readonly StatementError[], services: readonly Requests[]): boolean {
-  const [fromMs, toMs] = [(errors[0]?.t ?? 0) - STAMP_DELAY_MS, (errors.at(-1)?.t ?? 0) + REPORTED_WITHIN_MS];
-  const during = services.flatMap(({ answered }) => answered.filter(({ t }) => t >= fromMs && t <= toMs));
-  return countRepeats(errors.slice(1)) <= 1.25 * during.filter(hasFailed).length;
+/**
+ * Whether these services quoted that message about as often as the nodes logged it, so that no error is left for
+ * another. A service may fail at the same moments for a reason of its own.
+ */
+function areAllQuoted(
+  errors: readonly StatementError[],
+  message: string,
+  time: Interval,
+  services: readonly Requests[],
+): boolean {
+  const isDuring = (t: number, slackMs: number): boolean => t >= time.fromMs - slackMs && t <= time.toMs + slackMs;
+  const logged = errors.filter((error) => error.message === message && isDuring(error.t, 0));
+  const quotes = services.flatMap(({ answered }) =>
+    answered.filter((request) => isDuring(request.t, REPORTED_WITHIN_MS) && request.message?.includes(message)),
+  );
+  return quotes.length >= QUOTED_SHARE * countRepeats(logged);
 }
