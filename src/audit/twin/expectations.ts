@@ -1,11 +1,11 @@
 import { FROZEN_CONNECTIONS } from '../../cluster/components/known-bugs/table.js';
 import type { ScenarioInput } from '../../scenario/file/schema.js';
+import { formatObjective } from '../../scenario/file/user-options.js';
 import type { Demand, Drill } from '../drills/define-drill.js';
 import type { Standard } from '../../rules/weigh/standard.js';
-import { LOAD } from '../../deployment/input/bounds.js';
 import type { Stack } from '../../deployment/input/input.js';
 import { isBugOfTwin } from '../plan/known-bugs.js';
-import { limitLoss, limitOutage } from '../../verdict/judge/limits/objectives.js';
+import { limitOutage } from '../../verdict/judge/limits/objectives.js';
 
 type Expectations = ScenarioInput['expect'];
 
@@ -20,7 +20,8 @@ export function demands(drill: Drill, demand: Demand): boolean {
 export function expectationsOf(drill: Drill, standard: Standard, { project }: Stack, withData: boolean): Expectations {
   const { configuration, promises, objectives } = standard;
   const { forces = [], isSurvived } = drill;
-  const { rtoMs } = objectives;
+  const { rtoMs, rpoMs } = objectives;
+  const mayLose = !forces.includes('loss') && !promises.keepsWrites;
   const foretoldMs = Math.max(configuration.failoverMs ?? Infinity, drill.forecast?.outageMs ?? 0);
   const limitMs = rtoMs ?? foretoldMs + promises.spreadMs;
   const [stays, returns] = [demands(drill, 'leader-stays'), demands(drill, 'old-leader-returns')];
@@ -38,6 +39,7 @@ export function expectationsOf(drill: Drill, standard: Standard, { project }: St
     ...(returns && { rejoin: withData && promises.rejoins !== false && isSurvived ? { within: '10min' } : 'any' }),
     drill: {
       ...(rtoMs !== undefined && !forces.includes('outage') && { isRto: true }),
+      ...(mayLose && rpoMs !== undefined && rpoMs > 0 && { rpo: formatObjective(rpoMs) }),
       ...(demands(drill, 'takeover') && { takeover: true }),
       ...(demands(drill, 'writes-return') && { writesReturn: forces.includes('outage') ? 'any' : true }),
       ...(returns && { oldLeaderReturns: true }),
@@ -53,7 +55,8 @@ export function expectationsOf(drill: Drill, standard: Standard, { project }: St
 function lossOf(drill: Drill, { promises, objectives: { rpoMs } }: Standard): Expectations['lostWrites'] & {} {
   if (drill.forces?.includes('loss')) return '>= 0';
   if (rpoMs === 0 || promises.keepsWrites) return 0;
-  if (rpoMs !== undefined) return limitLoss(rpoMs, LOAD.writesPerSecond).toString();
+  // `drill.rpo` limits it.
+  if (rpoMs !== undefined) return '>= 0';
   return demands(drill, 'loses-nothing') ? 0 : { sync: '>= 0', async: 'bounded' };
 }
 

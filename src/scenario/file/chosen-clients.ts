@@ -45,10 +45,7 @@ export async function chooseClients(
   scenario.expect.clients &&= Object.fromEntries(
     Object.entries(scenario.expect.clients).filter(([name]) => after.includes(name) || !before.includes(name)),
   );
-  for (const [name, limits] of Object.entries(chosen?.expect?.clients ?? {})) {
-    const expected = (scenario.expect.clients ??= {});
-    expected[name] = { ...expected[name], ...limits };
-  }
+  if (chosen?.expect) scenario.clientLimits = chosen.expect.clients;
 }
 
 function addService(

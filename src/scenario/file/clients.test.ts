@@ -51,14 +51,14 @@ describe('the clients of a scenario', () => {
     await expect(load('all', '{}', { clients: 'jdbc' })).rejects.toThrow(/--clients: expected all/);
   });
 
-  it('get the limits of a file of clients, beside those of the scenario', async () => {
+  it('get the limits of a file of clients, also in the copy of a run', async () => {
     const file = join(mkdtempSync(join(tmpdir(), 'clients-')), 'shop.yaml');
     const loadWith = (name: string) => {
       writeFileSync(file, `clients: [pgjdbc-defaults]\nexpect: { clients: { ${name}: { excess: < 10s } } }`);
-      return load('all', '{ all: { errors: 0 } }', { clients: file });
+      return load('all', '{}', { clients: file });
     };
-    const { errors, excess } = (await loadWith('all')).expect.clients?.['all'] ?? {};
-    expect([errors, excess].map(String)).toEqual(['0', '< 10s']);
+    const { scenario } = await parseScenario(stringify(await loadWith('all')), 'copy');
+    expect(String(scenario.clientLimits?.['all']?.excess)).toBe('< 10s');
     await expect(loadWith('shop')).rejects.toThrow(/shop.yaml:2:\d+: expected a client of the run/);
   });
 

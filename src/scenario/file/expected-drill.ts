@@ -20,6 +20,7 @@ export const expectedDrillSchema = z
       .union([z.literal('until-heal'), duration('The longest outage that the settings explain.')])
       .describe('The outage that the settings predict. A busy machine does not excuse one within it.'),
     isRto: z.boolean().describe("`writeOutage` is the user's RTO, which has to hold in the worst case."),
+    rpo: duration("The user's RPO, which takes the place of `lostWrites`."),
     repeatsIfBusy: z
       .boolean()
       .describe('A busy machine excuses that outage too, since the drill then runs again alone.'),

@@ -14,6 +14,7 @@ import { REPLICATION_MODES } from '../../cluster/topology/replication-modes.js';
 import { bugSchema } from './bug.js';
 import { clientsSchema } from '../clients/schema.js';
 import { placementSchema } from './placement.js';
+import { expectedClientsSchema } from './expected-clients.js';
 import { userOptionsSchema } from './user-options.js';
 import { expectSchema } from './expect-schema.js';
 import { builtInShape } from './built-in-schema.js';
@@ -124,6 +125,10 @@ const plainSchema = z.strictObject({
     .optional()
     .meta({ readOnly: true })
     .describe('What `--app` and `--url` said, for the command that repeats the run.'),
+  clientLimits: expectedClientsSchema
+    .optional()
+    .meta({ readOnly: true })
+    .describe('What `expect.clients` of the file of `--clients` said. It holds in addition to `expect`.'),
   userOptions: userOptionsSchema
     .optional()
     .meta({ readOnly: true })

@@ -160,8 +160,10 @@ function describeWorstClient({ clients }: Analysis): string | null {
   );
   const worst = known.find(({ service }) => service) ?? known[0];
   if (!worst) return null;
-  const { state, outageMs } = worst;
-  const length = outageMs === 0 ? 'was never down' : `was down for ${formatDuration(outageMs)}`;
+  const { state, outageMs, downtime } = worst;
+  const longestMs = downtime?.ms ?? outageMs;
+  const total = outageMs - longestMs < SHORT_PAUSE_MS ? '' : ` at once and for ${formatDuration(outageMs)} in all`;
+  const length = outageMs === 0 ? 'was never down' : `was down for ${formatDuration(longestMs)}${total}`;
   const what = state === 'recovered' ? length : state === 'broken' ? describeClient(worst) : 'did not recover';
   return `the ${worst.service ? 'service' : 'client'} ${worst.name} ${what}`;
 }

@@ -1,4 +1,7 @@
 import { formatDuration } from '../../../core/units.js';
+import type { Analysis } from '../analysis.js';
+import { measureEarlierOutageMs } from '../outage/earlier-outage.js';
+import { findUserLimitMs } from '../routes/route-limits.js';
 import { isRefusedByReplica } from '../routes/misroutes.js';
 import { lowerBound } from '../events/sorted.js';
 import { defineCheck, inconclusive, pass } from './check.js';
@@ -21,7 +24,8 @@ export const baseline = defineCheck({
   tags: ['measurement'],
   machineCanExplain: true,
   askedBy: [],
-  judge: ({ facts, leadership }) => {
+  judge: (analysis) => {
+    const { facts, leadership } = analysis;
     const { fromMs } = facts.load;
     const firstStart = facts.writes.find((write) => write.startMs >= fromMs)?.startMs;
     if (firstStart === undefined) return inconclusive(expectation(0), 'no write', 'there was no load at all');
@@ -35,6 +39,8 @@ export const baseline = defineCheck({
     const included = refused > 0 ? ` (including ${refused} refused by a replica)` : '';
     const measured = `${(Math.min(share, 1) * 100).toFixed(0)} % for ${formatDuration(lengthMs)}${included}`;
     const expected = expectation(refused);
+    const earlier = describeEarlierOutage(analysis);
+    if (earlier !== undefined) return inconclusive(expected, measured, earlier);
     if (lengthMs < LEAST_MS)
       return inconclusive(expected, measured, 'the load before the first fault was too short to mean anything');
     if (share < LEAST_SHARE)
@@ -47,3 +53,23 @@ export const baseline = defineCheck({
     return pass(expected, `${measured}, ${leadership.before} led`);
   },
 });
+
+/** No failure has caused such an outage, so it misses no limit. But a run with it does not show that the limit holds. */
+function describeEarlierOutage(analysis: Analysis): string | undefined {
+  const { firstFaultMs, load } = analysis.facts;
+  if (firstFaultMs === null) return undefined;
+  const routes = analysis.routes.length > 0 ? analysis.routes : [{ facts: analysis.facts, record: undefined }];
+  for (const { facts, record } of routes) {
+    const ports = [
+      { what: 'writes', requests: facts.writes, limitMs: findUserLimitMs(analysis, 'writeOutage') },
+      { what: 'reads', requests: facts.reads, limitMs: findUserLimitMs(analysis, 'readOutage') },
+    ];
+    for (const { what, requests, limitMs } of ports) {
+      if (limitMs === undefined) continue;
+      const downMs = measureEarlierOutageMs(requests, firstFaultMs, load.fromMs);
+      const subject = record ? `${what} on ${record.name}` : what;
+      if (downMs > limitMs) return `${subject} were down before the first fault already, for ${formatDuration(downMs)}`;
+    }
+  }
+  return undefined;
+}

@@ -48,6 +48,10 @@ function judgeClients(analysis: Analysis): Finding {
       return inconclusive(EXPECTED, '–', `the service ${name} ${service.doubt.text}. ${service.doubt.remedy}`);
   const unknown = all.find(({ state }) => state === 'unknown');
   if (unknown) return inconclusive(EXPECTED, '–', `the client ${unknown.name} ${describeClient(unknown)}`);
+  for (const client of all) {
+    const unclear = listClientLimits(client, analysis).find(({ miss }) => miss)?.miss;
+    if (unclear) return inconclusive(EXPECTED, '–', describeFailure({ ...unclear, client }));
+  }
   const unread = all.find(({ service }) => service?.unread !== undefined);
   if (unread)
     return inconclusive(EXPECTED, '–', `the stored ids of ${unread.name} are unknown: ${unread.service?.unread}`);
@@ -57,7 +61,7 @@ function judgeClients(analysis: Analysis): Finding {
 /** The gravest miss of each client that has one, with the most by which the client has missed any limit of time. */
 function listFailures(analysis: Analysis): Failure[] {
   return analysis.clients.flatMap((client) => {
-    const misses = listClientLimits(client, analysis).flatMap(({ miss }) => miss ?? []);
+    const misses = listClientLimits(client, analysis).flatMap(({ miss }) => (miss && !miss.isUnclear ? miss : []));
     const [gravest] = misses;
     if (!gravest) return [];
     const excessMs = gravest.excessMs === undefined ? 0 : Math.max(...misses.map((one) => one.excessMs ?? 0));
@@ -72,7 +76,7 @@ function listShownLimits(client: ClientOutcome, analysis: Analysis): NonNullable
     .map(({ name, expected, measured, miss }) => ({
       name: `${client.name} ${name}`,
       client: client.name,
-      verdict: miss ? 'fail' : 'pass',
+      verdict: miss ? (miss.isUnclear ? 'inconclusive' : 'fail') : 'pass',
       expected,
       measured,
     }));

@@ -19,6 +19,7 @@ import {
   type Finding,
 } from './check.js';
 import { sitePromotionsOf } from '../failover/sites.js';
+import { formatLossSpan, measureLossSpanMs } from '../writes/loss-span.js';
 import { describeUnsynced } from '../writes/power-loss.js';
 import { findPromotedWithoutKey } from '../failover/promotion.js';
 
@@ -53,6 +54,7 @@ export const lostWrites = defineCheck({
         firstIds(ledger.lost),
       );
     if (expectation === 'bounded') return judgeBounded(analysis, expected);
+    if (!expectation.isCount) return judgeSpan(analysis, expectation);
     return judgeCount(
       expectation,
       { count: ledger.lost.length, noun: 'lost write' },
@@ -61,6 +63,19 @@ export const lostWrites = defineCheck({
     );
   },
 });
+
+/** An RPO limits the span of what each route has lost in each failure. */
+function judgeSpan(analysis: Analysis, rpo: Comparison): Finding {
+  const { lost } = analysis.ledger;
+  const { acks } = analysis.facts.allWrites;
+  const spansMs = [...grouped(lost, ({ route }) => route ?? '')].map(([name, own]) =>
+    measureLossSpanMs(acks.filter(({ route }) => (route ?? '') === name), own, analysis),
+  );
+  const spanMs = Math.max(0, ...spansMs);
+  const measured = formatLossSpan(lost.length, spanMs);
+  if (rpo.holds(spanMs)) return pass(rpo.toString(), measured, firstIds(lost));
+  return fail(rpo.toString(), measured, describeLoss(analysis), firstIds(lost));
+}
 
 /** Whether a promoted standby cluster lacked all that was lost. No commit waits for one, and no setting bounds its lag. */
 function isLostWithSite(analysis: Analysis): boolean {
@@ -80,7 +95,7 @@ export function describeAllowedLoss(analysis: Analysis): string {
   const { ledger, clients, scenario, facts, injections } = analysis;
   if (ledger.lost.length === 0 && !clients.some(({ lost }) => lost)) return describeLuckyRpo(analysis);
   const expectation = expectedOf(analysis);
-  if (analysis.limits.lostWrites?.isOption) return 'The loss is within your RPO.';
+  if (expectation instanceof Comparison && expectation.option !== undefined) return 'The loss is within your RPO.';
   if (expectation instanceof Comparison && !expectation.holds(ledger.lost.length))
     return 'The loss is a known hazard, which fails the run without knownHazards: pass.';
   const why =

@@ -22,9 +22,9 @@ export interface Hang {
 /** Undefined without a driver, if the load gives its statements up: it then does not show how long they would hang. */
 export function longestHangOf(analysis: Analysis): Hang | undefined {
   const { scenario, facts, clients } = analysis;
-  const hangs = clients.map(({ name, outageMs, outlastedFault, state, suspectedBug }): Hang => {
+  const hangs = clients.map(({ name, outageMs, downtime, outlastedFault, state, suspectedBug }): Hang => {
     const lastsUntilHeal = !isCutShort(analysis) && (outlastedFault || state === 'not-recovered');
-    return { client: name, ms: outageMs, lastsUntilHeal, suspectedBug };
+    return { client: name, ms: downtime?.ms ?? outageMs, lastsUntilHeal, suspectedBug };
   });
   if (scenario.load.statementTimeout.ms >= PATIENT_MS) {
     const writes = facts.writes.filter((one) => one.t - one.startMs < HANG_MS || !strandedAtMs(one, facts));

@@ -6,7 +6,7 @@ import type { Adaptation, Scenario } from '../../../scenario/file/schema.js';
 import type { Facts } from '../events/facts.js';
 import { dropDemandedHarm, dropOurFigures } from './demonstrations.js';
 import type { Expect, Limit, Origin, Replacement, Subject } from './limit.js';
-import { listOptionLimits } from './objectives.js';
+import { limitLoss, listOptionLimits } from './objectives.js';
 import { followDeparture, listAllDepartures, predictOutage } from './predictions.js';
 
 /** All that a run is held to. */
@@ -24,8 +24,9 @@ const SUBJECTS = Object.keys(expectSchema.shape) as Subject[];
 export function listLimits(scenario: Scenario, facts: Facts): LimitList {
   const list = listWritten(scenario);
   for (const replacement of listReplacements(scenario, facts)) replace(list, replacement);
+  addClientLimits(list, scenario);
   const clients = list.limits.find(({ subject }) => subject === 'clients')?.bound as Expect['clients'];
-  const ofOptions = listOptionLimits(scenario, 1000 / facts.writePacingMs, clients);
+  const ofOptions = listOptionLimits(scenario, clients);
   list.limits.push(...ofOptions.filter(({ subject }) => subject === 'clients' || !judgesOnlyService(scenario)));
   return list;
 }
@@ -37,10 +38,20 @@ export function listWritten(scenario: Scenario): LimitList {
   if (isBuiltIn) origin = 'prediction';
   else if (hasBuiltInLimit || isAskedByLimit(scenario)) origin = 'demonstration';
   const limits = SUBJECTS.map((subject): Limit => {
+    if (subject === 'lostWrites' && expect.drill?.rpo) return { subject, bound: limitLoss(expect.drill.rpo.ms), origin };
     const limit = { subject, bound: expect[subject], origin };
     return subject === 'writeOutage' && expect.drill?.isRto ? { ...limit, isWorstCase: true } : limit;
   });
   return { limits, adapted: [], hasOtherCourse: false };
+}
+
+/** Those of a file of clients are the user's, so they hold on any cluster. */
+function addClientLimits({ limits }: LimitList, { clientLimits }: Scenario): void {
+  const limit = limits.find(({ subject }) => subject === 'clients');
+  if (!limit || !clientLimits) return;
+  const bound = { ...(limit.bound as Expect['clients']) };
+  for (const [name, own] of Object.entries(clientLimits)) bound[name] = { ...bound[name], ...own };
+  Object.assign(limit, { bound, origin: 'user' });
 }
 
 /** Whether the user gave a limit to a built-in scenario. A drill has its limits in `expect` already. */

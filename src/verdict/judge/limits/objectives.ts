@@ -19,22 +19,21 @@ export function beyondRtoMs(rtoMs: number | undefined): number {
   return rtoMs === undefined ? 0 : Math.min(rtoMs + 2000, LONGEST_HOLD_MS);
 }
 
-/** The limit that an RPO puts on lost writes: as many as the load makes in that time. */
-export function limitLoss(rpoMs: number, writesPerSecond: number): Comparison {
-  const count = Math.floor((rpoMs * writesPerSecond) / 1000);
-  return rpoMs === 0 ? new Comparison('=', 0, 0, '--rpo') : new Comparison('<=', count, `<= ${count}`, '--rpo');
+/** The limit that an RPO puts on lost writes: a span of time, or a count of 0. */
+export function limitLoss(rpoMs: number): Comparison {
+  if (rpoMs === 0) return new Comparison('=', 0, 0, '--rpo');
+  return new Comparison('<=', rpoMs, `<= ${formatObjective(rpoMs)}`, '--rpo');
 }
 
-/** Returns the limits of `--rto` and `--rpo`. `writesPerSecond` is the rate that the load had. */
+/** Returns the limits of `--rto` and `--rpo`. */
 export function listOptionLimits(
   { userOptions, isWorstCase }: Scenario,
-  writesPerSecond: number,
   own: Expect['clients'],
 ): Limit[] {
   const { rtoMs, rpoMs }: UserOptions = userOptions ?? {};
   if ((rtoMs ?? rpoMs) === undefined) return [];
   const outage = rtoMs === undefined ? undefined : limitOutage(rtoMs);
-  const lost = rpoMs === undefined ? undefined : limitLoss(rpoMs, writesPerSecond);
+  const lost = rpoMs === undefined ? undefined : limitLoss(rpoMs);
   const ofClient = { ...(outage && { outage }), ...(lost && { lost }) };
   const clients = Object.entries({ all: {}, ...own }).map(([name, one]) => [name, { ...one, ...ofClient }] as const);
   const ofUser = { origin: 'user', isOption: true } as const;

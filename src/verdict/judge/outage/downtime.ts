@@ -28,22 +28,27 @@ export function isCutShort({ facts }: Pick<Analysis, 'facts'>): boolean {
   return findCutOffMs(facts) < Infinity;
 }
 
-/** Null where writes were never down. */
-export function findLongestDowntime({ facts, outage, injections }: Analysis): Downtime | null {
+/** Groups the outages of a route or a client that are of one failure: they follow closely, with no step between. */
+export function groupByFailure<O extends Interval>(outages: readonly O[], { facts, injections }: Analysis): O[][] {
   const actionsMs = [
     ...injections.map(({ beganMs }) => beganMs),
     ...facts.steps.filter(({ stage }) => stage === 'began').map(({ t }) => t),
   ];
-  const continues = (group: readonly Outage<Write>[], next: Outage<Write>): boolean => {
+  return groupOutages(outages, (group, next) => {
     const backMs = Math.max(...group.map(({ toMs }) => toMs));
     const isSoon = next.fromMs - backMs < Math.min(RECOVERED_MS, Math.max(totalOf(group), durationOf(next)));
     const latestMs = Math.min(next.toMs, next.fromMs + STEP_AHEAD_MS);
     return isSoon && !actionsMs.some((ms) => ms > backMs - STEP_AHEAD_MS && ms < latestMs);
-  };
+  });
+}
+
+/** Null where writes were never down. */
+export function findLongestDowntime(analysis: Analysis): Downtime | null {
+  const { facts, outage } = analysis;
   const all = outage.all.flatMap((one) => clipAtCutOff(one, facts));
   const pauses = all.filter((one) => isSlowCommit(one, facts));
   const others = all.filter((one) => !pauses.includes(one));
-  const groups = [...groupOutages(others, continues), ...pauses.map((pause) => [pause])];
+  const groups = [...groupByFailure(others, analysis), ...pauses.map((pause) => [pause])];
   const [parts = []] = groups.toSorted((a, b) => totalOf(b) - totalOf(a));
   const [earliest, latest] = [parts[0], parts.at(-1)];
   if (!earliest || !latest) return null;

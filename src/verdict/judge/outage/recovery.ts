@@ -4,6 +4,7 @@ import { CLIENT_LOAD } from '../../../scenario/clients/drivers.js';
 import { grouped } from '../events/grouped.js';
 import { lowerBound } from '../events/sorted.js';
 import type { Interval } from '../run-result.js';
+import { measureEarlierOutageMs } from './earlier-outage.js';
 import { findOutages, groupOutages, type TimedRequest } from './find-outages.js';
 
 export interface ClientRequest extends TimedRequest {
@@ -41,6 +42,10 @@ export interface RequestSummary {
 
 export interface Recovery {
   outages: ClientOutage[];
+  /** The longest time without a success that is not in `outages`, since it came before the fault. */
+  earlierOutageMs: number;
+  /** The usual time between two of its requests. */
+  intervalMs: number;
   /** Why the client has not recovered; null if it has. */
   flaw: 'down' | 'errors' | 'slow' | 'refused' | null;
   /** Nothing has counted against the client since this time. */
@@ -91,8 +96,8 @@ export function assessRecovery(watch: Watch): Recovery {
   const usualErrors = findUsualErrors(requests, earlier);
   const counted = requests.filter((request) => !usualErrors.has(request));
   const hidden = findHiddenRefusals(counted, listRefusals(watch, -Infinity));
-  const truthful = counted.map((one): TimedRequest => (hidden.has(one) ? { ...one, outcome: 'rejected' } : one));
-  const outages = findClientOutages(truthful, SILENT_INTERVALS * intervalMs, watch);
+  const tellTruth = (one: ClientRequest): TimedRequest => (hidden.has(one) ? { ...one, outcome: 'rejected' } : one);
+  const outages = findClientOutages(counted.map(tellTruth), SILENT_INTERVALS * intervalMs, watch);
 
   const watched = counted.filter(({ startMs }) => startMs >= healthyMs);
   const relapses = watched.filter((one, index) => !isSuccess(one) && isSuccess(watched[index + 1] ?? one)).length;
@@ -113,16 +118,9 @@ export function assessRecovery(watch: Watch): Recovery {
   else if (outages.at(-1)?.isOpen || goodRequests < needed || endMs - goodSinceMs < steadyMs) flaw = 'errors';
   else if (after.failed > countAllowedErrors(before, after.requests)) flaw = 'errors';
   else if (proofRequests && isSlower(after, before)) flaw = 'slow';
-  return {
-    outages,
-    flaw,
-    goodSinceMs,
-    proofMs,
-    before,
-    after,
-    refusals,
-    hiddenRefusals: [...hidden.values()].flat().sort((a, b) => a.t - b.t),
-  };
+  const hiddenRefusals = [...hidden.values()].flat().sort((a, b) => a.t - b.t);
+  const earlierOutageMs = measureEarlierOutageMs(requests.map(tellTruth), faultMs);
+  return { outages, earlierOutageMs, intervalMs, flaw, goodSinceMs, proofMs, before, after, refusals, hiddenRefusals };
 }
 
 /** The outages of a client that reach into the time from `faultMs` to `endMs`. Each failed request counts. */

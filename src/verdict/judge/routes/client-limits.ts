@@ -3,9 +3,10 @@ import { formatDuration } from '../../../core/units.js';
 import type { Scenario } from '../../../scenario/file/schema.js';
 import type { HarmKind } from '../../hazards/harms.js';
 import type { Analysis } from '../analysis.js';
-import { formatList, plural } from '../checks/check.js';
+import { formatList, plural, WITHIN_ERROR } from '../checks/check.js';
 import { expectedOf as findExpectedLoss } from '../checks/lost-writes.js';
 import type { UnexplainedLoss } from '../writes/client-losses.js';
+import { formatLossSpan } from '../writes/loss-span.js';
 import { describeClient, type ClientOutcome } from './clients.js';
 import { isDownUnderAnyLoad, quoteLastErrors, staysDown } from './services.js';
 
@@ -25,9 +26,14 @@ export interface Miss {
   isProof: boolean;
   /** Absent where the client itself is broken. */
   harm?: HarmKind | undefined;
+  /** The run shows neither that it kept the limit, nor that it missed it. */
+  isUnclear?: boolean;
   /** By how much it missed a limit of time. */
   excessMs?: number;
 }
+
+/** A request that ends sooner has not hung, whatever the limit. */
+const LEAST_HANG_MS = 1000;
 
 type Expected = NonNullable<Scenario['expect']['clients']>[string];
 
@@ -41,10 +47,12 @@ export function listClientLimits(client: ClientOutcome, analysis: Analysis): Cli
   const doubled = judgeCount('doubled', client.doubled, expected.doubled ?? exactly(0), 'failed-check');
   // A crash or a node's refusal explains missing writes, so it comes first.
   const explainsLoss = state === 'broken' || (client.service?.recovery?.refusal && lost !== acknowledged);
+  const usersLimit = findUsersLimit(expected.outage, analysis);
   const limits = [
     ...(explainsLoss ? [recovery, loss, doubled] : [loss, doubled, recovery]),
     judgeOutage('outage', client, expected.outage),
-    judgeTime('longestHang', client.longestHangMs, findHangLimit(expected.outage, analysis)),
+    judgeHang(client, usersLimit),
+    judgeEarlierOutage(client, usersLimit),
     judgeOutage('excess', client, expected.excess),
     judgeTime('longestHang', client.longestHangMs, expected.longestHang),
     judgeCount('errors', client.errors, expected.errors, 'hang'),
@@ -94,13 +102,21 @@ function judgeLoss(client: ClientOutcome, expected: Expected, analysis: Analysis
   const ofLoad = findExpectedLoss(analysis);
   // Where the load may lose nothing, neither may a client.
   const usual = ofLoad instanceof Comparison && ofLoad.holds(0) ? ofLoad : 'any';
-  const byCount = judgeCount('lost', lost, expected.lost ?? usual, 'loss');
+  const limit = expected.lost ?? usual;
+  const byCount = limit === 'any' || limit.isCount ? judgeCount('lost', lost, limit, 'loss') : judgeLossSpan(client, limit);
   // A count in the scenario replaces the rule of replication. The span of --rpo does not.
   const isAllowed = expected.lost === 'any' || (expected.lost && expected.lost.option === undefined);
   if (!unexplainedLoss || isAllowed) return byCount;
   const quote = unexplainedLoss.afterwards > 0 ? quoteLastErrors(client) : '';
   const unexplained = failure(describeUnexplainedLoss(unexplainedLoss, analysis) + quote, 'loss');
   return byCount?.miss ? { ...unexplained, expected: byCount.expected } : unexplained;
+}
+
+function judgeLossSpan({ lost, lostSpanMs = 0 }: ClientOutcome, rpo: Comparison): ClientLimit | null {
+  if (lost === null) return null;
+  const limit = { name: 'lost', expected: rpo.toString(), measured: formatLossSpan(lost, lostSpanMs) };
+  if (rpo.holds(lostSpanMs)) return limit;
+  return { ...limit, miss: { text: describeMiss('lost', limit.measured, rpo), isProof: true, harm: 'loss' } };
 }
 
 function describeUnexplainedLoss(loss: UnexplainedLoss, { leadership }: Analysis): string {
@@ -117,13 +133,35 @@ function describeUnexplainedLoss(loss: UnexplainedLoss, { leadership }: Analysis
 
 /** An outage without an end keeps no upper limit. */
 function judgeOutage(name: 'outage' | 'excess', client: ClientOutcome, limit?: Comparison | 'any'): ClientLimit | null {
-  const judged = judgeTime(name, name === 'outage' ? client.outageMs : client.excessMs, limit);
+  const isRto = limit instanceof Comparison && limit.option !== undefined;
+  const judged = isRto ? judgeDowntime(client, limit) : judgeTime(name, name === 'outage' ? client.outageMs : client.excessMs, limit);
   if (!judged || client.state === 'recovered' || limit === 'any' || limit?.holds(Infinity)) return judged;
   return { ...judged, measured: `> ${judged.measured}`, miss: describeStayingDown(client, false) };
 }
 
+/** An RTO limits the outage of each failure. An `outage` that the scenario writes limits their sum. */
+function judgeDowntime({ downtime, outageMs }: ClientOutcome, rto: Comparison): ClientLimit | null {
+  const { ms, minMs } = downtime ?? { ms: outageMs, minMs: outageMs };
+  const judged = judgeTime('outage', ms, rto);
+  if (!judged?.miss || rto.value === 0 || !rto.holds(minMs)) return judged;
+  return { ...judged, miss: { text: `${judged.miss.text}, and ${WITHIN_ERROR}`, isProof: false, isUnclear: true } };
+}
+
 /** A user's upper limit on the outage also holds for each single request, even if others were answered meanwhile. */
-function findHangLimit(outage: Comparison | 'any' | undefined, { limits }: Analysis): Comparison | undefined {
+function judgeHang({ longestHangMs, service }: ClientOutcome, limit: Comparison | undefined): ClientLimit | null {
+  const usualMs = service?.recovery?.before.meanMs ?? 0;
+  return longestHangMs < usualMs + LEAST_HANG_MS ? null : judgeTime('longestHang', longestHangMs, limit);
+}
+
+/** No failure has caused such an outage, but a run with it does not show that the limit holds. */
+function judgeEarlierOutage({ earlierOutageMs }: ClientOutcome, limit: Comparison | undefined): ClientLimit | null {
+  if (earlierOutageMs === undefined || !limit || limit.holds(earlierOutageMs)) return null;
+  const measured = formatDuration(earlierOutageMs);
+  const miss = { text: `was down before the first fault already, for ${measured}`, isProof: false, isUnclear: true };
+  return { name: 'earlier outage', expected: limit.toString(), measured, miss };
+}
+
+function findUsersLimit(outage: Comparison | 'any' | undefined, { limits }: Analysis): Comparison | undefined {
   if (!(outage instanceof Comparison) || !outage.operator.startsWith('<')) return undefined;
   const isUsers = outage.option !== undefined || (limits.clients?.origin === 'user' && !limits.clients.isOption);
   return isUsers ? outage : undefined;

@@ -6,8 +6,9 @@ import type { Analysis } from '../analysis.js';
 import { formatList, plural } from '../checks/check.js';
 import { phaseStart } from '../events/facts.js';
 import { grouped } from '../events/grouped.js';
+import { groupByFailure } from '../outage/downtime.js';
 import { totalOf } from '../outage/outage.js';
-import { assessRecovery, THROTTLED, type ClientOutage, type ClientRequest, type Watch } from '../outage/recovery.js';
+import { assessRecovery, THROTTLED, type ClientOutage, type ClientRequest, type Recovery, type Watch } from '../outage/recovery.js';
 import type { Interval } from '../run-result.js';
 import { summarizeLosses, type UnexplainedLoss } from '../writes/client-losses.js';
 import { causeOfLag, findServiceCause, suspectOfLag, type ClientCause } from './client-cause.js';
@@ -32,6 +33,10 @@ export interface ClientOutcome extends Pick<ClientStart, 'route' | 'settings'> {
   outages: ClientOutage[];
   /** All of them together; a lower bound unless it has recovered. */
   outageMs: number;
+  /** Those of the failure that cost it most, which is what an RTO limits. Absent in older runs. */
+  downtime?: { ms: number; minMs: number };
+  /** For how long it had no success before the first fault. Absent if that was only a moment. */
+  earlierOutageMs?: number;
   /** The parts of its outages in which the harness's own load could write. */
   excess: Interval[];
   excessMs: number;
@@ -53,6 +58,8 @@ export interface ClientOutcome extends Pick<ClientStart, 'route' | 'settings'> {
   doubled: number | null;
   /** When its lost writes were acknowledged; an even sample if there are many. */
   lostAtMs?: number[];
+  /** The longest span of its acknowledgements that one failure has lost. */
+  lostSpanMs?: number;
   /** Those of its lost writes that replication cannot have lost. */
   unexplainedLoss?: UnexplainedLoss;
   /** How it broke, as the rest of a sentence. */
@@ -153,6 +160,8 @@ function outcomeOf(start: ClientStart, writes: ClientWrite[], evidence: Evidence
     state,
     outages,
     outageMs: totalOf(outages),
+    downtime: measureDowntime(recovery, analysis),
+    ...(recovery.earlierOutageMs > 0 && { earlierOutageMs: recovery.earlierOutageMs }),
     excess,
     excessMs: totalOf(excess),
     ...(cause && { cause }),
@@ -165,6 +174,13 @@ function outcomeOf(start: ClientStart, writes: ClientWrite[], evidence: Evidence
     ...judgeService(start, writes, { recovery, watch }, analysis),
     evidence: [(broken ?? ends[0] ?? start).id, ...(cause ? cause.evidence : [])],
   };
+}
+
+/** An outage is measured from one success to the next, so the true one may be shorter by an interval at each end. */
+function measureDowntime({ outages, intervalMs }: Recovery, analysis: Analysis): { ms: number; minMs: number } {
+  const [parts = []] = groupByFailure(outages, analysis).sort((a, b) => totalOf(b) - totalOf(a));
+  const ms = totalOf(parts);
+  return { ms, minMs: Math.max(0, ms - 2 * intervalMs * parts.length) };
 }
 
 function findFaultMs({ facts }: Analysis): number {
@@ -191,13 +207,13 @@ function countDriverLosses(
   { writer }: ClientStart,
   acks: ClientWrite[],
   analysis: Analysis,
-): Pick<ClientOutcome, 'lost' | 'doubled' | 'lostAtMs' | 'unexplainedLoss'> {
+): Pick<ClientOutcome, 'lost' | 'doubled' | 'lostAtMs' | 'lostSpanMs' | 'unexplainedLoss'> {
   const { truth } = analysis.ledger;
   if (!truth) return { lost: null, doubled: null };
   const rows = new NumberRanges(truth.present?.[writer]);
   const lost = acks.filter(({ seq, localOnly }) => !localOnly && !rows.has(seq));
   const doubled = (truth.duplicated ?? []).filter((row) => row.writer === writer).length;
-  return { ...summarizeLosses(lost, analysis), doubled };
+  return { ...summarizeLosses(acks, lost, analysis), doubled };
 }
 
 /** Whether a heal found the client still down, or hanging, although the cluster took writes. */
@@ -237,6 +253,8 @@ function without({ fromMs, toMs }: Interval, others: readonly Interval[]): Inter
 export function describeClient(client: ClientOutcome): string {
   const { state, outageMs, excessMs, outlastedFault, problem = '' } = client;
   if (state === 'broken') return problem;
+  if (state === 'unknown' && client.earlierOutageMs !== undefined && !client.service?.doubt)
+    return `was down before the first fault already, for ${formatDuration(client.earlierOutageMs)}`;
   if (state === 'unknown') return client.service?.doubt?.text ?? 'was not observed from before the fault to the end';
   const flaw = client.service?.recovery && describeFlaw(client.service.recovery);
   if (state === 'not-recovered') return flaw ?? `had not recovered after ${formatDuration(outageMs)}`;

@@ -6,7 +6,7 @@ import { toLines } from '../../report/document/terminal.js';
 import { listServiceChecklists } from '../../report/service-checklist.js';
 import { judge } from '../judge.js';
 import type { RunResult } from '../run-result.js';
-import { AT, leaderKill, scenario } from '../testing/cases.js';
+import { AT, leaderKill, scenario, steady, STEADY_SCENARIO } from '../testing/cases.js';
 import type { HistoryBuilder } from '../testing/history.js';
 import { tellRun } from '../testing/tell-run.js';
 
@@ -231,7 +231,8 @@ it('marks a service that was down for long on a healthy cluster, and fails it by
   );
   const [table = false] = listServiceChecklists([{ result: judgeWith(history) }]);
   expect(toLines(table, { width: 200, color: false }).join('\n')).toMatch(/PASS .* 32\.0 s !.*“!”: .* 10\.9 s while/s);
-  expect(judgeWith(history, { clients: { shop: { excess: '< 10s' } } }).verdict).toBe('fail');
+  const limited = { isBuiltIn: true, clientLimits: { all: { excess: '< 10s' } } };
+  expect(judgeWith(history, { clients: { all: { errors: 'any' } } }, limited).cause).toContain('excess: 10.9 s');
 });
 
 it('gives each service a row for each run, with its own verdict', () => {
@@ -242,6 +243,14 @@ it('gives each service a row for each run, with its own verdict', () => {
   expect(dead).toMatch(/The service dead.*FAIL +leader-kill +> 3\d.*PASS +switchover +21\.2 s +21\.1 s/s);
   expect([dead, sound].map((text) => text?.includes('“>”: had not recovered'))).toEqual([true, false]);
   expect(sound).toMatch(/The service sound.*PASS +leader-kill.*PASS +switchover/s);
+});
+
+it('passes --rto 0 with a service that answers every request', () => {
+  const history = steady().phase('faults', 10_000);
+  for (const event of withServices({ shop: () => ({}) }).events())
+    if ('client' in event && event.t < 20_000) history.add(event);
+  history.add({ kind: 'client-end', client: 'shop', t: 20_000, unc: 0, src: 'shop' });
+  expect(judge({ ...STEADY_SCENARIO, userOptions: { rtoMs: 0 } }, history.events()).verdict).toBe('pass');
 });
 
 it('does not let --rpo excuse a loss that replication does not explain', () => {

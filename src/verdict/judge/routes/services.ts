@@ -74,8 +74,9 @@ export function judgeService(
   if (!service.checksData) return unchecked;
   if (!read?.present) return { ...unchecked, service: { ...service, unread: read?.message ?? 'the run ended early' } };
   const present = new Set(read.present);
-  const lost = writes.filter(({ seq, outcome }) => outcome === 'ok' && !present.has(seq));
-  const losses = summarizeLosses(lost, analysis);
+  const acks = writes.filter(({ outcome }) => outcome === 'ok');
+  const lost = acks.filter(({ seq }) => !present.has(seq));
+  const losses = summarizeLosses(acks, lost, analysis);
   const { duplicated = [] } = read;
   const data = {
     lostIds: lost.slice(0, SHOWN_IDS).map(({ seq }) => seq),

@@ -3,6 +3,7 @@ import type { ClientWrite } from '../../../history/client.js';
 import type { Analysis } from '../analysis.js';
 import { expectedOf as findExpectedLoss } from '../checks/lost-writes.js';
 import type { Interval } from '../run-result.js';
+import { measureLossSpanMs } from './loss-span.js';
 
 /** A client's missing writes that a failover cannot have lost, by when they were acknowledged. */
 export interface UnexplainedLoss {
@@ -21,14 +22,16 @@ const MOST_TIMES = 300;
 
 /** The fields of a client's outcome about its acknowledged writes that are missing at the end. */
 export function summarizeLosses(
+  acks: readonly ClientWrite[],
   lost: readonly ClientWrite[],
   analysis: Analysis,
-): { lost: number; lostAtMs?: number[]; unexplainedLoss?: UnexplainedLoss } {
+): { lost: number; lostAtMs?: number[]; lostSpanMs?: number; unexplainedLoss?: UnexplainedLoss } {
   if (lost.length === 0) return { lost: 0 };
   const step = Math.ceil(lost.length / MOST_TIMES);
   const lostAtMs = lost.filter((_write, index) => index % step === 0).map(({ t }) => Math.round(t));
   const unexplainedLoss = findUnexplainedLoss(lost, analysis);
-  return { lost: lost.length, lostAtMs, ...(unexplainedLoss && { unexplainedLoss }) };
+  const lostSpanMs = measureLossSpanMs(acks, lost, analysis);
+  return { lost: lost.length, lostAtMs, lostSpanMs, ...(unexplainedLoss && { unexplainedLoss }) };
 }
 
 /** Null if replication can have lost all of `lost`. It loses only the last commits of a leader before a promotion. */
