@@ -1,4 +1,4 @@
-import { plural } from '../../../core/units.js';
+import { formatDuration, plural } from '../../../core/units.js';
 import type { ClientWrite, ServiceRecord, StatementError } from '../../../history/client.js';
 import type { Analysis } from '../analysis.js';
 import { durationOf, longest } from '../outage/outage.js';
@@ -71,7 +71,8 @@ export function doubtRate(throttled: number): ServiceDoubt {
 /** For errors that fail the service if they are its own. */
 export function doubtOwner(errors: readonly StatementError[], hasOtherPrograms: boolean): ServiceDoubt {
   const { node = 'a node', message = '' } = errors.at(-1) ?? {};
-  const refused = `${plural(countRepeats(errors), 'statement')} that ${node} refused with “${message}”`;
+  const length = formatDuration((errors.at(-1)?.t ?? 0) - (errors[0]?.t ?? 0));
+  const refused = `${plural(countRepeats(errors), 'statement')} that ${node} refused within ${length} with “${message}”`;
   return {
     kind: 'shared-errors',
     text: `may have sent ${refused}, but they may be another ${hasOtherPrograms ? 'application' : 'service'}'s`,
