@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { scenario } from '../testing/cases.js';
+import { AT, leaderKill, scenario } from '../testing/cases.js';
 import { checkOf } from '../testing/check-of.js';
 import { history } from '../testing/history.js';
 
@@ -27,4 +27,13 @@ it('counts writes that the route sent to a replica, and says so', () => {
 it('counts no write that the leader refused, or that failed for another reason', () => {
   expect(baselineWith('patroni1', '25006').verdict).toBe('inconclusive');
   expect(baselineWith('patroni2', '53300').verdict).toBe('inconclusive');
+});
+
+it.each([30_000, AT.drain])('reads that never worked until %i ms are an outage, and no baseline', (toMs) => {
+  const history = leaderKill()
+    .without(({ kind, t }) => kind === 'read' && t < toMs)
+    .failedReads({ from: AT.steady, to: toMs });
+  const expected = scenario({}, { readOutage: 'none' });
+  const verdicts = (['read-outage', 'baseline'] as const).map((name) => checkOf(name, expected, history).verdict);
+  expect(verdicts).toEqual(['fail', 'inconclusive']);
 });

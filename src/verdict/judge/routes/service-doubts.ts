@@ -36,14 +36,14 @@ export function doubtUse(
 ): ServiceDoubt | undefined {
   if (checksData || isCached) return undefined;
   // A service that is known to use the database may have been spared an outage of the load's route.
-  const outages = usedDatabase ? listTimesWithoutPrimary(analysis) : analysis.outage.all;
+  const isUnexplained = !usedDatabase || hasMissedOutage(writes, listTimesWithoutPrimary(analysis));
   const hasFailed = writes.some(
     ({ outcome, code }) => outcome !== 'ok' && outcome !== 'unanswered' && code !== THROTTLED,
   );
   const remedy =
     'Give it a URL that writes to the database, or a `stored` query. If the URL is meant to work without the ' +
     'database, set `cached: true` in a file of clients.';
-  if (hasMissedOutage(writes, outages))
+  if (isUnexplained && hasMissedOutage(writes, analysis.outage.all))
     return { kind: 'unused', text: 'answered as usual while the database took no writes', remedy };
   if (usedDatabase === false && !hasFailed)
     return { kind: 'unused', text: 'never showed any use of the database', remedy };

@@ -214,6 +214,7 @@ it.each([
   [{ usedDatabase: true }, () => ({}), 'inconclusive'],
   [{ usedDatabase: false }, (t: number) => (t === 20_000 ? { t: 35_000 } : {}), 'inconclusive'],
   [{ usedDatabase: false }, usual, 'pass'],
+  [{ usedDatabase: true }, (t: number) => (t === 30_800 ? FAILED : {}), 'pass'],
 ])('judges whether a service with %j has shown that it uses the database', (service, answer, verdict) => {
   expect(judgeWith(withServices({ shop: answer }, { service })).verdict).toBe(verdict);
 });
