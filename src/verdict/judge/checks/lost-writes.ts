@@ -69,7 +69,11 @@ function judgeSpan(analysis: Analysis, rpo: Comparison): Finding {
   const { lost } = analysis.ledger;
   const { acks } = analysis.facts.allWrites;
   const spansMs = [...grouped(lost, ({ route }) => route ?? '')].map(([name, own]) =>
-    measureLossSpanMs(acks.filter(({ route }) => (route ?? '') === name), own, analysis),
+    measureLossSpanMs(
+      acks.filter(({ route }) => (route ?? '') === name),
+      own,
+      analysis,
+    ),
   );
   const spanMs = Math.max(0, ...spansMs);
   const measured = formatLossSpan(lost.length, spanMs);

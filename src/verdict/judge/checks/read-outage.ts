@@ -31,7 +31,8 @@ export const readOutage = defineCheck({
     const { readOutage: expectation } = scenario.expect;
     const expected =
       expectation === 'any' && outage.neverEnded ? 'any, but reads must come back' : expectation.toString();
-    if (outage.succeeded === 0 && !outage.neverEnded) return inconclusive(expected, '–', 'no read succeeded in the whole run');
+    if (outage.succeeded === 0 && !outage.neverEnded)
+      return inconclusive(expected, '–', 'no read succeeded in the whole run');
     const { main, uncertaintyMs: error } = outage;
     const lengthMs = main ? durationOf(main) : 0;
     const text = main ? formatDuration(lengthMs) : 'none';

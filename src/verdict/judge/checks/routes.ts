@@ -13,7 +13,8 @@ export const routes = defineCheck({
   machineCanExplain: true,
   waitsFor: ['routes'],
   during: (analysis) => listMissed(analysis).flatMap(({ definition, view }) => definition.during?.(view) ?? []),
-  endless: (analysis) => listMissed(analysis).flatMap(({ definition, view }) => definition.endless?.(view) ?? [])[0] ?? null,
+  endless: (analysis) =>
+    listMissed(analysis).flatMap(({ definition, view }) => definition.endless?.(view) ?? [])[0] ?? null,
   isBeyondLoad: (analysis) => listMissed(analysis).some(({ definition, view }) => definition.isBeyondLoad?.(view)),
   askedBy: ['writeOutage', 'readOutage'],
   abortCanExplain: (analysis) => isCutShort(analysis) && listMissed(analysis).length === 0,
@@ -22,7 +23,12 @@ export const routes = defineCheck({
     const ofReturn = judgeReturn(analysis);
     const all = listRouteLimits(analysis);
     if (all.length === 0) return ofReturn;
-    const limits = all.map(({ name, finding: { verdict, expected, measured } }) => ({ name, verdict, expected, measured }));
+    const limits = all.map(({ name, finding: { verdict, expected, measured } }) => ({
+      name,
+      verdict,
+      expected,
+      measured,
+    }));
     const open = listMissed(analysis)[0] ?? all.find(({ finding }) => finding.verdict === 'inconclusive');
     const isWorse = open?.finding.verdict === 'fail' ? ofReturn.verdict !== 'fail' : ofReturn.verdict === 'pass';
     if (!open || !isWorse) return { ...ofReturn, limits };

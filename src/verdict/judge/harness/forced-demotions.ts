@@ -39,7 +39,8 @@ export function listForcedDemotions({ facts, injections }: Analysis): ForcedDemo
       .map((node) => ofDcs.find((fault) => separates(fault, leader, node, undefined)));
     if (config.patroni.failsafeMode) {
       const replicas = nodes.filter(({ role }) => role === 'patroni');
-      const hitsMember = (fault: Injection): boolean => replicas.some((one) => separates(fault, leader, one, REST_PORT));
+      const hitsMember = (fault: Injection): boolean =>
+        replicas.some((one) => separates(fault, leader, one, REST_PORT));
       lost.push(listFaults(askedMs, askedMs).find(hitsMember));
     }
     if (lost.length === 0 || lost.includes(undefined)) return [];

@@ -38,7 +38,8 @@ export function listWritten(scenario: Scenario): LimitList {
   if (isBuiltIn) origin = 'prediction';
   else if (hasBuiltInLimit || isAskedByLimit(scenario)) origin = 'demonstration';
   const limits = SUBJECTS.map((subject): Limit => {
-    if (subject === 'lostWrites' && expect.drill?.rpo) return { subject, bound: limitLoss(expect.drill.rpo.ms), origin };
+    if (subject === 'lostWrites' && expect.drill?.rpo)
+      return { subject, bound: limitLoss(expect.drill.rpo.ms), origin };
     const limit = { subject, bound: expect[subject], origin };
     return subject === 'writeOutage' && expect.drill?.isRto ? { ...limit, isWorstCase: true } : limit;
   });

@@ -26,10 +26,7 @@ export function limitLoss(rpoMs: number): Comparison {
 }
 
 /** Returns the limits of `--rto` and `--rpo`. */
-export function listOptionLimits(
-  { userOptions, isWorstCase }: Scenario,
-  own: Expect['clients'],
-): Limit[] {
+export function listOptionLimits({ userOptions, isWorstCase }: Scenario, own: Expect['clients']): Limit[] {
   const { rtoMs, rpoMs }: UserOptions = userOptions ?? {};
   if ((rtoMs ?? rpoMs) === undefined) return [];
   const outage = rtoMs === undefined ? undefined : limitOutage(rtoMs);

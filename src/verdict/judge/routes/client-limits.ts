@@ -103,7 +103,8 @@ function judgeLoss(client: ClientOutcome, expected: Expected, analysis: Analysis
   // Where the load may lose nothing, neither may a client.
   const usual = ofLoad instanceof Comparison && ofLoad.holds(0) ? ofLoad : 'any';
   const limit = expected.lost ?? usual;
-  const byCount = limit === 'any' || limit.isCount ? judgeCount('lost', lost, limit, 'loss') : judgeLossSpan(client, limit);
+  const byCount =
+    limit === 'any' || limit.isCount ? judgeCount('lost', lost, limit, 'loss') : judgeLossSpan(client, limit);
   // A count in the scenario replaces the rule of replication. The span of --rpo does not.
   const isAllowed = expected.lost === 'any' || (expected.lost && expected.lost.option === undefined);
   if (!unexplainedLoss || isAllowed) return byCount;
@@ -134,7 +135,9 @@ function describeUnexplainedLoss(loss: UnexplainedLoss, { leadership }: Analysis
 /** An outage without an end keeps no upper limit. */
 function judgeOutage(name: 'outage' | 'excess', client: ClientOutcome, limit?: Comparison | 'any'): ClientLimit | null {
   const isRto = limit instanceof Comparison && limit.option !== undefined;
-  const judged = isRto ? judgeDowntime(client, limit) : judgeTime(name, name === 'outage' ? client.outageMs : client.excessMs, limit);
+  const judged = isRto
+    ? judgeDowntime(client, limit)
+    : judgeTime(name, name === 'outage' ? client.outageMs : client.excessMs, limit);
   if (!judged || client.state === 'recovered' || limit === 'any' || limit?.holds(Infinity)) return judged;
   return { ...judged, measured: `> ${judged.measured}`, miss: describeStayingDown(client, false) };
 }

@@ -8,7 +8,14 @@ import { phaseStart } from '../events/facts.js';
 import { grouped } from '../events/grouped.js';
 import { groupByFailure } from '../outage/downtime.js';
 import { totalOf } from '../outage/outage.js';
-import { assessRecovery, THROTTLED, type ClientOutage, type ClientRequest, type Recovery, type Watch } from '../outage/recovery.js';
+import {
+  assessRecovery,
+  THROTTLED,
+  type ClientOutage,
+  type ClientRequest,
+  type Recovery,
+  type Watch,
+} from '../outage/recovery.js';
 import type { Interval } from '../run-result.js';
 import { summarizeLosses, type UnexplainedLoss } from '../writes/client-losses.js';
 import { causeOfLag, findServiceCause, suspectOfLag, type ClientCause } from './client-cause.js';

@@ -19,7 +19,9 @@ export function measureLossSpanMs(acks: readonly Ack[], lost: readonly Ack[], an
   // Two losses are of different failures if a write was kept after the first failure, and before the second loss.
   const areApart = (earlier: Ack, later: Ack): boolean => {
     const failureMs = Math.min(...failuresMs.filter((ms) => ms > earlier.t));
-    return failureMs < later.t && acks.some((ack) => ack.startMs > failureMs && ack.t < later.startMs && !isLost.has(ack));
+    return (
+      failureMs < later.t && acks.some((ack) => ack.startMs > failureMs && ack.t < later.startMs && !isLost.has(ack))
+    );
   };
   let longestMs = 0;
   let first: Ack | undefined;
