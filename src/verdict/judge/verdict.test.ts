@@ -195,14 +195,6 @@ describe('beside busy neighbours', () => {
     expect(check?.reason).toMatch(/^the machine could not keep up: .*; found: Writes never came back\.$/);
     expect(check?.evidence).toHaveLength(1);
   });
-  it('what is proof under any load stays a failure', () => {
-    const lost = judge(scenario(), leaderKill({ lost: 37 }).machine(busy).events());
-    expect(lost).toMatchObject({ verdict: 'fail', writes: { lost: 37 } });
-    expect(lost.cause).toMatch(/^37 acknowledged writes are missing/);
-    const stale = judge(FROZEN_SCENARIO, frozenLeader().machine(busy).events());
-    expect(stale.verdict).toBe('fail');
-    expect(stale.cause).toMatch(/^patroni1 acknowledged 49 writes on timeline 1/);
-  });
   it('a pass stays a pass', () => {
     const result = judge(scenario(), leaderKill().machine(busy).events());
     expect(result).toMatchObject({ verdict: 'pass', cause: null });

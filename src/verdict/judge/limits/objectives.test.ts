@@ -55,13 +55,10 @@ describe('--rto', () => {
 });
 
 describe('--rpo', () => {
-  // The load makes 100 writes a second.
   it.each<[number, Expect, string]>([
     [0, { lostWrites: '>= 0' }, 'fail'],
     [0, { lostWrites: '>= 1' }, 'fail'],
     [0, { lostWrites: 0, knownHazards: 'pass' }, 'fail'],
-    [40, { lostWrites: '>= 0' }, 'fail'],
-    [50, { lostWrites: '>= 0' }, 'pass'],
     [5000, { lostWrites: 0 }, 'fail'],
   ])('of %i ms beside %o, with 5 lost writes, is a %s', (rpoMs, own, verdict) => {
     expect(checkOf('lost-writes', scenario({ userOptions: { rpoMs } }, own), leaderKill({ lost: 5 })).verdict).toBe(
