@@ -6,7 +6,7 @@ import type { Attempt, Cell, Round } from './campaign.js';
  * The most that good repeats can blame on a busy machine. An outage consists mostly of timers, which load does not
  * stretch. A round that is further off may have met a race, and no seed brings a race back.
  */
-export const LOAD_DELAY_MS = 5000;
+const LOAD_DELAY_MS = 5000;
 
 /** The other runs of a round: those that were replaced, and its confirmations. */
 export function listOtherAttempts({ replaced = [], confirmations = [] }: Round): Attempt[] {

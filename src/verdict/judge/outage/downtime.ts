@@ -3,6 +3,7 @@ import type { Write } from '../../../history/events.js';
 import type { Analysis } from '../analysis.js';
 import { phaseStart, type Facts } from '../events/facts.js';
 import { lateAround } from '../harness/harness.js';
+import type { Interval } from '../run-result.js';
 import { groupOutages } from './find-outages.js';
 import { durationOf, SHORT_PAUSE_MS, totalOf, type Outage } from './outage.js';
 import { firstFailure, outageBounds } from './write-outage.js';
