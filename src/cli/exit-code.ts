@@ -1,4 +1,4 @@
-import { BaselineError, ExitCode, type ChaosError } from '../core/errors.js';
+import { ExitCode, type ChaosError } from '../core/errors.js';
 import type { RunResult } from '../verdict/judge/run-result.js';
 
 /** The exit code of one verdict. Apart from `run`, whose modules take a second to load: `replay` needs few of them. */
@@ -18,9 +18,9 @@ export function exitCodeOfVerdict({ verdict }: Pick<RunResult, 'verdict'>): Exit
 
 /** The worst outcome decides: an error of the harness, then a failed check, then inconclusive. */
 export function exitCodeOf(outcomes: readonly { result: RunResult; failure: ChaosError | null }[]): ExitCode {
-  // A run that a busy machine broke off may have proven a failure by then.
+  // A run that could not go on may have proven a failure by then.
   const codes = outcomes.map(({ result, failure }) =>
-    failure && !(failure instanceof BaselineError) ? failure.exitCode : exitCodeOfVerdict(result),
+    failure && failure.exitCode !== ExitCode.inconclusive ? failure.exitCode : exitCodeOfVerdict(result),
   );
   const order = [ExitCode.interrupted, ExitCode.usage, ExitCode.environment, ExitCode.violated, ExitCode.inconclusive];
   return order.find((code) => codes.includes(code)) ?? ExitCode.pass;

@@ -308,7 +308,7 @@ interface FaultArmed extends Base, Pick<FaultStage, 'injection' | 'fault' | 'nod
 /** The end of the history of a run that was broken off. */
 export interface Aborted extends Base {
   kind: 'aborted';
-  /** `inconclusive`: the machine did not carry the load, or was too busy to inject a fault in time. */
+  /** `inconclusive`: the machine did not carry the load, or the run could not go on after a fault. */
   reason: 'interrupted' | 'error' | 'skipped' | 'inconclusive';
   code: string;
   message: string;

@@ -127,7 +127,7 @@ class Run implements RunState {
       this.started.abort();
       const explained = await explainFailedStart(this, thrown, this.cluster).catch(() => thrown);
       failure = explainByMachine(explained, this.recorder.events, this.clock.now());
-      const reason = abortReason(failure);
+      const reason = abortReason(failure, this.recorder.events);
       this.record({
         kind: 'aborted',
         ...stamp(this, 'runner'),
@@ -251,8 +251,10 @@ class Run implements RunState {
 }
 
 /** Maps the error that broke off a run to the reason in its history. */
-function abortReason(failure: ChaosError): Aborted['reason'] {
+export function abortReason(failure: ChaosError, events: readonly Pick<HistoryEvent, 'kind'>[]): Aborted['reason'] {
   if (failure instanceof InterruptedError) return 'interrupted';
   if (failure instanceof BaselineError) return 'inconclusive';
-  return failure instanceof NotPossibleError ? 'skipped' : 'error';
+  if (!(failure instanceof NotPossibleError)) return 'error';
+  // "Skipped" would say that nothing was done to the cluster.
+  return events.some(({ kind }) => kind === 'fault') ? 'inconclusive' : 'skipped';
 }

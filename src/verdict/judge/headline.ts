@@ -61,6 +61,8 @@ export function summarizeRun(analysis: Analysis, verdict: Verdict, checks: reado
       splitBrain.all.witness && describeSplitBrain(analysis, checks),
       listFailedRegardless(checks),
     );
+  if (facts.aborted?.reason === 'inconclusive' && facts.aborted.code !== 'BASELINE_NOT_REACHED')
+    return summarize('The run was aborted after its faults had begun.', listFailedRegardless(checks));
   if (facts.aborted?.reason === 'inconclusive' && verdict === 'fail')
     return summarize('This machine could not keep up, and the run was aborted.', listFailedRegardless(checks));
   if (facts.aborted?.reason === 'inconclusive')

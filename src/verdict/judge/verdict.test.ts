@@ -242,6 +242,16 @@ describe('a load that the machine does not carry', () => {
   });
 });
 
+it('a run that has lost a host during its faults is inconclusive, and does not blame this machine', () => {
+  const base = { kind: 'aborted', t: AT.firstAck, unc: 0, src: 'runner', code: 'NOT_POSSIBLE_HERE' } as const;
+  const builder = leaderKill().add({ ...base, reason: 'inconclusive', message: 'db1 was unreachable for too long' });
+  expect(judge(scenario({}, { leader: 'stays' }), builder.events())).toMatchObject({
+    verdict: 'inconclusive',
+    headline: 'The run was aborted after its faults had begun.',
+    cause: expect.stringContaining('unreachable for too long') as string,
+  });
+});
+
 it('a run that was broken off during its faults does not say that none was injected', () => {
   const base = { kind: 'aborted', t: AT.firstAck, unc: 0, src: 'runner', code: 'BASELINE_NOT_REACHED' } as const;
   const builder = leaderKill().add({ ...base, reason: 'inconclusive', message: 'this machine could not keep up' });
