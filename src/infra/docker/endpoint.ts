@@ -104,8 +104,8 @@ export interface Reach {
   isLocal: boolean;
   /** This process runs in a container of the engine, beside the stack. */
   isSibling?: boolean;
-  /** The network of that container, if it reaches published ports only through `relayPorts`. */
-  jobSubnet?: string;
+  /** The address of that container, if it reaches published ports only through `relayPorts`. */
+  jobAddress?: string;
   host: string;
   bindAddress: string;
 }

@@ -25,7 +25,7 @@ it("goes through the gateway of the job's own network, and publishes on the loop
   expect(await findAmong([OTHER, JOB])).toMatchObject({
     host: '172.19.0.1',
     bindAddress: '127.0.0.1',
-    jobSubnet: '172.19.0.3/16',
+    jobAddress: '172.19.0.3',
   });
 });
 

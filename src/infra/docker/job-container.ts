@@ -30,14 +30,14 @@ export async function findReachFromContainer(
   // An engine that lists a container without its networks must not count as one that does not answer.
   const containers: Partial<Docker.ContainerInfo>[] = await docker.listContainers();
   const endpoints = containers.flatMap(({ NetworkSettings }) => Object.values(NetworkSettings?.Networks ?? {}));
-  for (const { IPAddress, IPPrefixLen, MacAddress, Gateway, NetworkID } of endpoints) {
+  for (const { IPAddress, MacAddress, Gateway, NetworkID } of endpoints) {
     // The host name proves nothing: GitLab and Jenkins set their own.
     if (Gateway === '' || !own.some(({ address, mac }) => address === IPAddress && mac === MacAddress)) continue;
     // Docker Desktop publishes on the user's computer, which has none of the addresses of its virtual machine.
     if (isDesktop) return { ...sibling, host: 'host.docker.internal' };
     // The gateway of a macvlan network is a router, not the engine's machine.
     const { Driver } = await docker.getNetwork(NetworkID).inspect();
-    if (Driver === 'bridge') return { ...sibling, host: Gateway, jobSubnet: `${IPAddress}/${IPPrefixLen}` };
+    if (Driver === 'bridge') return { ...sibling, host: Gateway, jobAddress: IPAddress };
   }
   return undefined;
 }

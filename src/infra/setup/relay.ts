@@ -8,7 +8,7 @@ const START = 'printf %s "$RELAY_CONFIG" > /tmp/relay.cfg && exec haproxy -f /tm
 /**
  * Lets a job in a container reach ports that the engine has published on the loopback of its machine. An HAProxy in that
  * machine's network passes them on. Publishing on the gateway instead would fail with `userland-proxy=false`, where
- * Docker drops all traffic between bridges, and could not turn other networks away.
+ * Docker drops all traffic between bridges, and could not turn other containers away.
  *
  * Returns what removes the relay, which also goes with the other resources of `runId`. Any other process needs none.
  */
@@ -17,13 +17,13 @@ export async function relayPorts(
   ports: readonly number[],
   runId: string,
 ): Promise<() => Promise<void>> {
-  const { docker, host, jobSubnet } = engine;
-  if (jobSubnet === undefined) return () => Promise.resolve();
+  const { docker, host, jobAddress } = engine;
+  if (jobAddress === undefined) return () => Promise.resolve();
   const { names } = await ensureImages(engine, { targets: ['haproxy'] });
   const container = await docker.createContainer({
     Image: names.haproxy,
     Entrypoint: ['sh', '-c', START],
-    Env: [`RELAY_CONFIG=${formatConfig(host, ports, jobSubnet)}`],
+    Env: [`RELAY_CONFIG=${formatConfig(host, ports, jobAddress)}`],
     Labels: { [PROJECT_LABEL]: PROJECT, [RUN_LABEL]: runId, [ROLE_LABEL]: 'relay' },
     HostConfig: { NetworkMode: 'host' },
   });
@@ -32,7 +32,7 @@ export async function relayPorts(
 }
 
 /** The relay neither retries nor gives up, so that clients see what the cluster does. */
-function formatConfig(gateway: string, ports: readonly number[], jobSubnet: string): string {
+function formatConfig(gateway: string, ports: readonly number[], jobAddress: string): string {
   // A server without a port gets the one that the client has connected to.
   return `global
   nbthread 1
@@ -40,7 +40,7 @@ function formatConfig(gateway: string, ports: readonly number[], jobSubnet: stri
 listen relay
   mode tcp
   bind ${ports.map((port) => `${gateway}:${port}`).join(',')}
-  tcp-request connection reject unless { src ${jobSubnet} }
+  tcp-request connection reject unless { src ${jobAddress} }
   retries 0
   timeout connect 24d
   timeout client 24d
