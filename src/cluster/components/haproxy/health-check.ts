@@ -42,9 +42,17 @@ export function checkIn(scope: readonly ConfigSection[]): string | undefined {
   const [method, uri = '/'] = option.length > 1 ? option : ['OPTIONS', ...option];
   const sent = valuesOf(scope, 'http-check', 'send').at(-1) ?? [];
   const path = (after(sent, 'uri') ?? after(sent, 'uri-lf') ?? uri).replace(/^(https?:\/\/[^/]*|[A-Z]*)\/?/, '/');
-  const request = `${after(sent, 'meth') ?? method} ${path}`;
+  const request = `${after(sent, 'meth') ?? method} ${dropUnreadParameters(path)}`;
   const expectations = scope.map((one) => valuesOf([one], 'http-check', 'expect')).findLast((all) => all.length > 0);
   return withExpectations(request, expectations ?? []);
+}
+
+/** Removes from each URI in a text the parameters that Patroni's api.py does not read. They may hold a token. */
+export function dropUnreadParameters(text: string): string {
+  return text.replaceAll(/\?([^\s"'\\]*)/g, (_all, query: string) => {
+    const read = query.split('&').filter((parameter) => /^(lag|mode|replication_state|tag_[^=]+)=/.test(parameter));
+    return read.length > 0 ? `?${read.join('&')}` : '';
+  });
 }
 
 function withExpectations(request: string, expectations: readonly string[][]): string {
@@ -67,7 +75,7 @@ function rawCheckIn(scope: readonly ConfigSection[]): string | undefined {
   const expectations = rules.filter(([rule]) => rule === 'expect').map((words) => words.with(0, REPLY));
   if (request === undefined || !expectations.every((words) => words.some((word) => /^!?r?string$/.test(word))))
     return undefined;
-  return withExpectations(request, expectations.length > 0 ? expectations : [[REPLY]]);
+  return withExpectations(dropUnreadParameters(request), expectations.length > 0 ? expectations : [[REPLY]]);
 }
 
 /** Whether a script, an agent or raw bytes may tell the role of a section's servers. A twin cannot have these. */

@@ -1,7 +1,7 @@
 import type { Reason } from '../../../cluster/source/section.js';
 import type { Difference } from '../../../cluster/topology/changes.js';
 import { tokensOf, type ConfigLine, type ConfigSection } from '../../../cluster/components/haproxy/config-file.js';
-import { checkOf } from '../../../cluster/components/haproxy/health-check.js';
+import { checkOf, dropUnreadParameters } from '../../../cluster/components/haproxy/health-check.js';
 import { backendNamed } from '../../../cluster/components/haproxy/servers.js';
 import { checkTlsOf, PLAIN, UNVERIFIED, VERIFIED } from '../../../cluster/components/haproxy/tls-checks.js';
 import type { ResolvedBind } from './binds.js';
@@ -82,13 +82,14 @@ function withAddresses(line: ConfigLine, context: LineContext): Rewritten {
     case 'option httpchk': {
       // Headers may follow the version.
       const kept = tokens.slice(0, /^HTTP\/1\.[01]$/.test(tokens[4] ?? '') ? 5 : 4);
-      return as(kept.join(' ').replace(/https?:\/\/[^/\s]*\/?/, '/'), SECRET);
+      return as(dropUnreadParameters(kept.join(' ')).replace(/https?:\/\/[^/\s]*\/?/, '/'), SECRET);
     }
     case 'tcp-check send':
     case 'tcp-check send-lf': {
       // The first carries the whole request, without its headers.
       const [start] = /^[A-Z]+ \/[\w/?=&.%+-]* HTTP\/1\.[01]/.exec(line.words[2] ?? '') ?? [];
-      return start ? as(`tcp-check send "${start}\\r\\n\\r\\n"`, SECRET) : { lines: [], changes: [{ was, ...SECRET }] };
+      if (start === undefined) return { lines: [], changes: [{ was, ...SECRET }] };
+      return as(`tcp-check send "${dropUnreadParameters(start)}\\r\\n\\r\\n"`, SECRET);
     }
     case 'tcp-check connect':
     case 'http-check connect': {
@@ -101,8 +102,17 @@ function withAddresses(line: ConfigLine, context: LineContext): Rewritten {
     }
     case 'default-server':
     case 'stick-table':
-    case 'http-check send':
-      return withOptions(was, tokens.slice(was.split(' ').length), context);
+      return withOptions(was, tokens.slice(1), context);
+    case 'http-check send': {
+      const { lines, changes } = withOptions(was, tokens.slice(2), context);
+      const kept = lines.map(dropUnreadParameters);
+      return { lines: kept, changes: kept[0] === lines[0] ? changes : [...changes, { was, ...SECRET }] };
+    }
+    // A path that is hard to guess often stands in for a login.
+    case 'stats uri':
+      return as('stats uri /', SECRET);
+    case 'monitor-uri':
+      return as('monitor-uri /monitor', SECRET);
     default:
       // splitByPort drops the conditions that it has decided.
       return { lines: [tokens.slice(0, line.words.length).join(' ')], changes: [] };

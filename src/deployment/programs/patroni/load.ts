@@ -26,6 +26,7 @@ import { type PatroniFiles, parsePatroniFiles, refuseStrangers } from './file.js
 import { takeLayout } from './layout/take-layout.js';
 import { assignNodes, nodeFinder } from './nodes.js';
 import { filled, takeSettings } from './settings.js';
+import { findAskedLabels } from './tags.js';
 import { takeTls } from './tls.js';
 import { PREMISE } from '../../../cluster/components/patroni/source/reasons.js';
 import { isTruthy, sectionOf, type Mapping } from '../../../cluster/components/patroni/values.js';
@@ -174,6 +175,7 @@ export function resolvePatroni(
     running: releases.patroni,
     readsRoles: isSince(releases.patroni ?? '0', BY_ROLE_SINCE),
     nodeOf: nodeFinder(members, names),
+    askedLabels: findAskedLabels(source),
   };
   const { maxRate, dynamic, ...taken } = takeSettings(
     {

@@ -27,6 +27,8 @@ export interface Twin {
   /** Patroni may copy a node anew by itself after a failover. */
   copiesAnew?: boolean;
   archive?: ImportedArchive | undefined;
+  /** The custom tags that a health check asks for. */
+  askedLabels?: readonly string[];
   /** The node for the name of a member or of its slot; null where no source names it. */
   nodeOf: (name: string, as?: 'slot' | 'standby') => string | null;
 }

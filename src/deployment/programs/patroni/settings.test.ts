@@ -246,10 +246,10 @@ it('takes each env file that fills in the name as one node', async () => {
 
 it.each([
   [
-    'etcd3:\n  hosts: [\n  "[::1]:1", # ]\n  b\n]\ntags: {\nzone: "a\nb" }',
-    { dcsNodes: 2, tags: { patroni1: { zone: 'a b' } } },
+    'etcd3:\n  hosts: [\n  "[::1]:1", # ]\n  b\n]\ntags: {\nclone_from: "a\nb" }',
+    { dcsNodes: 2, tags: { patroni1: { clone_from: 'a b' } } },
   ],
-  [`tags:\n  zone: 'a\n  b'\n  nosync: true`, { tags: { patroni1: { zone: 'a b', nosync: true } } }],
+  [`tags:\n  clone_from: 'a\n  b'\n  nosync: true`, { tags: { patroni1: { clone_from: 'a b', nosync: true } } }],
   [`scope: Paris\u00a0Nord\n${dcs('ttl: 44')}`, { patroni: { ttl: 44 } }],
   ['postgresql: { basebackup: { max-rate: 1.5M } }', { settings: { basebackupMaxRate: '1536kB/s' } }],
 ])('reads what Patroni reads: %j', async (text, expected) => {
