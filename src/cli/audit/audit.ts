@@ -35,7 +35,7 @@ export async function auditCommand(url: string | undefined, given: AuditCommandO
     given.resume === undefined ? await addAnswers(given, log) : given;
   const { request, kept } = await requestOf('audit', { ...options, url });
   // The name that `drill --compose` had before.
-  if (request.target) return (await import('./drill.js')).runDrills(request.target, kept, options, 'audit');
+  if (request.target) return (await import('./drill.js')).auditProject(request.target, kept, options);
   const { source, stack, execution } = request;
   const { rtoMs, rpoMs } = kept;
   const usesEngine = options.static !== true && execution.queue === undefined;

@@ -92,8 +92,25 @@ function offerCommand(intro: string, plan: DrillPlan): Block {
   return [variables.length > 0 && unset, intro, { code: [command] }];
 }
 
+/** `audit --compose`, which also takes a project's label as consent. */
+export async function auditProject(
+  target: NamedTarget,
+  kept: AuditRequest,
+  options: AuditCommandOptions,
+): Promise<CommandResult> {
+  const hasFlag = options.allowFaults === true || options.allowFaultsOn !== undefined;
+  if (!options.static)
+    log(
+      `Without --static, this audit uses no twin. It kills, freezes and cuts off your own containers of ${kept.compose}, ` +
+        'and writes can be lost. To only see the plan, use `drill --compose`.',
+    );
+  // `find` refuses a stopped project, which `runDrills` would start.
+  else if (!hasFlag) await target.find(new AbortController().signal);
+  return runDrills(target, kept, options, 'audit');
+}
+
 /** `command` is the name that it was called by, which its directory and files have. */
-export async function runDrills(
+async function runDrills(
   target: NamedTarget,
   kept: AuditRequest,
   options: AuditCommandOptions,
