@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { writeTree } from '../sources/testing/write-tree.js';
 import { addAnswers } from './answers.js';
 import { parseExtraVars } from './parse-facts.js';
@@ -29,4 +29,14 @@ it.each<[string, unknown]>([
 it('keeps the types in a map', async () => {
   const text = '--extra-vars seen: { exists: no }';
   expect(await readVariables(text)).toEqual({ seen: { exists: false } });
+});
+
+it('says that the usual file of answers is not read for hosts', async () => {
+  const before = process.cwd();
+  process.chdir(writeTree({ 'audit-answers.yaml': 'small-dcs: a sample' }));
+  onTestFinished(() => process.chdir(before));
+  const notify = vi.fn<(text: string) => void>();
+  await addAnswers({ ssh: ['db1'], acceptFile: ['audit-answers.yaml'] }, notify);
+  await addAnswers({ ssh: ['db1'] }, notify);
+  expect(notify.mock.calls).toEqual([[expect.stringContaining('add --accept-file audit-answers.yaml')]]);
 });

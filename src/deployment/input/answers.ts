@@ -56,7 +56,13 @@ export async function addAnswers<Given extends Options>(
   options: Given,
   notify: (text: string) => void,
 ): Promise<Given & { answersFile?: string }> {
-  if (namesPlace(options) || options.stack !== undefined) return options;
+  if (namesPlace(options) || options.stack !== undefined) {
+    if (!options.acceptFile && existsSync(ANSWERS_FILE))
+      notify(
+        `${ANSWERS_FILE} is not read for a running cluster or a stack file. To use its acceptances in an audit, add --accept-file ${ANSWERS_FILE}.`,
+      );
+    return options;
+  }
   const folder = options.paths?.find((path) => statSync(path, { throwIfNoEntry: false })?.isDirectory());
   const usual = join(folder ?? '.', ANSWERS_FILE);
   const files = options.acceptFile ?? (existsSync(usual) ? [usual] : []);
