@@ -61,7 +61,7 @@ const audit = (options: object) =>
 it('`audit --compose` says whose containers it breaks before it opens the project', async () => {
   const write = vi.spyOn(process.stderr, 'write');
   withExecutor.mockImplementation(() => Promise.resolve({ stdout: write.mock.calls.join() }));
-  expect((await audit({})).stdout).toContain('cuts off your own containers of shop.yml');
+  expect((await audit({})).stdout).toMatch(/cuts off your\s+own containers of shop.yml/);
 });
 
 it('`audit --compose --static` starts a stopped project only with --allow-faults', async () => {
