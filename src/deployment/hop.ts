@@ -57,6 +57,10 @@ export interface Flaw {
   remedy: string | Edit | Fix;
   /** In place of failing writes. */
   effect?: { title: string; harm: string; severity?: Severity };
+  /** Completes "clients of", where its rule's program is too vague. These are cut off even if it `mayWork` for others. */
+  route?: string;
+  /** It is on a host that this call does not pass. */
+  isOfOtherHost?: boolean;
   /** Writes may get through all the same, so it rules out no objective. */
   mayWork?: boolean;
   /** A script that we cannot read could make up for it at each change of the leader. */

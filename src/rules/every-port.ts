@@ -6,7 +6,7 @@ import type { Edit, Setting } from '../cluster/source/edit.js';
 import type { Files } from '../deployment/files.js';
 import { bothFixes } from '../deployment/fix.js';
 import { promisesOf } from '../verdict/hazards/promises.js';
-import { bySeverity, type Found, type Problem, type Subject } from './rule.js';
+import { bySeverity, mergeDeadRoutes, type Found, type Problem, type Subject } from './rule.js';
 
 /** Has a rule look at the ports that no drill uses too: at all, or at those of one use. It still gives one warning. */
 export function onEveryPort(problem: Problem, use?: ProxyPort['use']): Problem {
@@ -47,10 +47,11 @@ function withOnly(port: ProxyPort, subject: Subject): Subject {
 }
 
 /** No drill can show the mistake, and it rules out no objective. */
-function atSide({ title, severity, text, cause, fix, whyNoFix = '' }: Found, { side }: ProxyPort): Found {
+function atSide(found: Found, { side }: ProxyPort): Found {
+  const { title, severity, text, cause, deadRoutes, fix, whyNoFix = '' } = found;
   const placed = <T extends Setting | Edit>(one: T): T => (one.of === 'proxy' ? { ...one, side } : one);
   const remedy = fix ? { fix: { ...fix, edits: fix.edits.map(placed) } } : { whyNoFix };
-  return { title, severity, text, cause: cause && placed(cause), ...remedy };
+  return { title, severity, text, deadRoutes, cause: cause && placed(cause), ...remedy };
 }
 
 const PORT_LABELS = /port (for \w+ \(\d+\)|\d+)( and port for \w+ \(\d+\))?/;
@@ -72,5 +73,6 @@ function joined(first: Found, others: readonly Found[], files: Files): Found {
   const [gravest = first] = [first, ...others].toSorted(bySeverity);
   const text = [...factsByHarm].map(([harm, facts]) => facts.join('; ') + harm).join('; ');
   const fixes = [first, ...others].flatMap(({ fix }) => fix ?? []);
-  return { ...first, severity: gravest.severity, text, ...(fixes[0] && { fix: fixes.reduce(bothFixes) }) };
+  const deadRoutes = mergeDeadRoutes([first, ...others]);
+  return { ...first, severity: gravest.severity, text, deadRoutes, ...(fixes[0] && { fix: fixes.reduce(bothFixes) }) };
 }

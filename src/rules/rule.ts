@@ -1,7 +1,8 @@
 import type { Setting } from '../cluster/source/edit.js';
-import type { Files } from '../deployment/files.js';
+import type { FileNode, Files } from '../deployment/files.js';
 import { type Fix, SEVERITIES, type Severity } from '../deployment/fix.js';
 import type { Assumption } from '../cluster/source/origin.js';
+import type { DeadRoute } from '../cluster/state/reading.js';
 import type { WalTrouble } from '../cluster/state/wal-troubles.js';
 import type { ConfigurationName } from '../cluster/topology/changes.js';
 import type { Sign } from '../history/no-cluster.js';
@@ -122,6 +123,8 @@ export interface Warning {
   /** The setting to blame; by default the first that the fix changes. */
   cause?: Setting | undefined;
   symptoms?: readonly Symptom[];
+  /** The routes that it cuts off while certain members lead. Runs on a user's cluster need consent to promote those. */
+  deadRoutes?: readonly DeadRoute[] | undefined;
   /**
    * How the mistake reads in a harm's line of a log, or in the setting that the line points to. A harm that has a line or
    * a setting is explained only by a mistake that fits them, or that has its `sign`.
@@ -197,6 +200,21 @@ export const LASTING_OUTAGE: Symptom = {
 /** A replica cannot stream. Only in synchronous mode does that keep it from taking over, or stop commits. */
 export function cannotStream({ configuration: { patroni } }: Subject): Symptom[] {
   return [...inAnyDrill('no-cluster', 'no-lead'), ...STAYS_OUT, ...(patroni.synchronousMode ? [LASTING_OUTAGE] : [])];
+}
+
+/** The `deadRoutes` of a warning about one route. Nodes that cannot become the leader are left out. */
+export function deadUnder(route: string, nodes: readonly Pick<FileNode, 'label' | 'mayLead'>[]): DeadRoute[] {
+  const leaders = new Set(nodes.filter(({ mayLead }) => mayLead).map(({ label }) => label));
+  return leaders.size > 0 ? [{ route, leaders: [...leaders] }] : [];
+}
+
+/** The `deadRoutes` of a warning that is made of several. */
+export function mergeDeadRoutes(warnings: readonly Pick<Warning, 'deadRoutes'>[]): DeadRoute[] | undefined {
+  const leadersByRoute = new Map<string, Set<string>>();
+  for (const { route, leaders } of warnings.flatMap(({ deadRoutes = [] }) => deadRoutes))
+    leadersByRoute.set(route, new Set([...(leadersByRoute.get(route) ?? []), ...leaders]));
+  const merged = [...leadersByRoute].map(([route, leaders]) => ({ route, leaders: [...leaders] }));
+  return merged.length > 0 ? merged : undefined;
 }
 
 /** A rule that needs the files, and has one warning at most. */

@@ -153,7 +153,8 @@ describe("Consul's DNS", () => {
 
   it('lacks the primary while a node leads that registers no service', async () => {
     const setup = { section, change: drop('register_service', 'db3.yml') };
-    const { text, severity, fix } = (await findWarning(setup, 'consul-service')) ?? {};
+    const { text, severity, fix, deadRoutes } = (await findWarning(setup, 'consul-service')) ?? {};
+    expect(deadRoutes).toEqual([{ route: 'primary.shop.service.consul', leaders: ['db3'] }]);
     expect([severity, text]).toEqual(['no-failover', expect.stringMatching(/primary\.shop\.service\.consul .* db3/)]);
     expect((await audit(setup, fix?.edits)).map(({ about }) => about)).not.toContain('consul-service');
   });

@@ -13,7 +13,26 @@ export interface StateReading {
   dcsUsers?: DcsUsers | undefined;
   /** Each HAProxy that leads to the cluster, where a target can tell. */
   proxies?: ProxySlots[] | undefined;
+  /** Only the rules can tell, which read the files. */
+  deadRoutes?: DeadRoutes | undefined;
   unread: Unread[];
+}
+
+/** A route whose clients are cut off while one of these members is the leader. */
+export interface DeadRoute {
+  /** Completes "clients of": "HAProxy's port 5433". */
+  route: string;
+  /** By the names that Patroni has for them. */
+  leaders: readonly string[];
+}
+
+export interface DeadRoutes {
+  /** Patroni's, for the command that moves the leader. */
+  scope: string;
+  /** Each with the rule that warns of it. */
+  routes: readonly (DeadRoute & { rule: string })[];
+  /** Why the run before this reading has not switched back to the first leader. */
+  whyNotRestored?: string | undefined;
 }
 
 /** Who else uses the DCS, by the names that consent to a fault on it. */

@@ -4,6 +4,7 @@ import { covers, inLayout, listenPortOf, type FileNode, type Files } from '../..
 import { requirement, type Fix } from '../../deployment/fix.js';
 import {
   cannotStream,
+  deadUnder,
   failing,
   inAnyDrill,
   LASTING_OUTAGE,
@@ -139,6 +140,8 @@ export function notListening(service: Service): Problem {
     if (!wrong[0]) return undefined;
     const path = `${service}.listens`;
     const where = formatList(wrong.map((node) => withPlace(files, node.label, inLayout(node, path))));
+    // A proxy sends nothing to a leader whose REST API it cannot reach.
+    const stopsClients = service === 'postgres' || files.ports.length > 0;
     return {
       title: `The ${title} of a node does not listen on its address`,
       severity: 'no-failover',
@@ -146,8 +149,10 @@ export function notListening(service: Service): Problem {
       cause: inLayout(wrong[0], path),
       logged: new RegExp(`\\.${path}`),
       symptoms: [...symptomsOf(service, subject), ...inAnyDrill('no-route'), LASTING_OUTAGE],
-      // A proxy sends nothing to a leader whose REST API it cannot reach.
-      ...((service === 'postgres' || files.ports.length > 0) && judgeUnreachable(files, subject, wrong)),
+      ...(stopsClients && judgeUnreachable(files, subject, wrong)),
+      deadRoutes: stopsClients
+        ? deadUnder(service === 'postgres' ? "the leader's own address" : 'HAProxy', wrong)
+        : undefined,
       fix: listenOnAll(files, wrong, service),
     };
   });

@@ -3,7 +3,7 @@ import { formatNodes } from '../../deployment/describe.js';
 import { byHand } from '../../cluster/source/edit.js';
 import { inLayout } from '../../deployment/files.js';
 import { caveat, requirement } from '../../deployment/fix.js';
-import { fileRule, type Found, type Problem, type Subject } from '../rule.js';
+import { deadUnder, fileRule, type Found, type Problem, type Subject } from '../rule.js';
 
 /** Gossip declares an agent dead no sooner: one probe of 1 s, and four more intervals of suspicion. */
 const SOONEST_LOSS_MS = 5000;
@@ -79,14 +79,16 @@ const missingService = fileRule('consul-service', ({ nodes }) => {
   const lacking = nodes.filter((node) => node.written && !registering.includes(node));
   if (!registering[0] || lacking.length === 0) return undefined;
   const leaders = lacking.filter(({ mayLead }) => mayLead);
+  const dnsName = findDnsName(registering[0].written) ?? '';
   const so =
     leaders.length > 0
-      ? `${findDnsName(registering[0].written)} has no address while ${formatNodes(leaders)} leads`
+      ? `${dnsName} has no address while ${formatNodes(leaders)} leads`
       : "Consul's DNS sends no reads there";
   return {
     title: "A node is missing from Consul's DNS",
     severity: leaders.length > 0 ? 'no-failover' : 'advice',
     text: `register_service is on for ${formatNodes(registering)}, but not for ${formatNodes(lacking)}: ${so}`,
+    deadRoutes: deadUnder(dnsName, leaders),
     fix: {
       edits: lacking.map(({ name }) => ({ of: 'node', node: name, path: ['consul', 'register_service'], value: true })),
       preconditions: [

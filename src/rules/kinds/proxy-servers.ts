@@ -6,7 +6,7 @@ import { byHand, type Edit } from '../../cluster/source/edit.js';
 import { listenPortOf, type FileNode, type Files } from '../../deployment/files.js';
 import { caveat, requirement, type Precondition } from '../../deployment/fix.js';
 import { CLOSED_PORT } from '../../cluster/topology/layout.js';
-import { inAnyDrill, LASTING_OUTAGE, type Problem, fileRule } from '../rule.js';
+import { deadUnder, inAnyDrill, LASTING_OUTAGE, type Problem, fileRule } from '../rule.js';
 
 function asksRest({ servers, restPort }: ProxyPort): boolean[] {
   return servers.map(({ check }) => check?.port === restPort);
@@ -63,6 +63,10 @@ export function wrongServers(use: ProxyPort['use']): Problem {
     ];
     const mayBeIntended = wrong.some(({ host, isDisabled }) => isDisabled || host.startsWith('nobody'));
     const isFatal = needsAll && unserved.length > 0;
+    // A server without a check is always up, so it serves its node as the leader.
+    const isAlwaysUp = ({ check, isDisabled, port: at }: ProxyServer): boolean =>
+      !check && !isDisabled && at !== CLOSED_PORT && String(at) !== port.restPort;
+    const unreached = unserved.filter(({ name }) => !wrong.some((one) => one.host === name && isAlwaysUp(one)));
     const ofWrites = isFatal ? [...inAnyDrill('misroutes'), LASTING_OUTAGE] : [];
     return {
       title: `HAProxy's servers for ${use}s do not match the nodes`,
@@ -72,6 +76,7 @@ export function wrongServers(use: ProxyPort['use']): Problem {
       sign: DEAD_END[use],
       symptoms: [...inAnyDrill('no-route', 'no-cluster'), ...ofWrites],
       rulesOut: isFatal ? 'rto' : undefined,
+      deadRoutes: needsAll ? deadUnder(`HAProxy's ${port.label}`, unreached) : undefined,
       reads: wrong.some((server) => isWrongForAnyNode(files, port, server)) ? ['haproxy'] : undefined,
       fix: {
         edits: (mended.length > 0 || mayAdd ? repair(files, port, { sound, wrong, unserved: mended }) : undefined) ?? [

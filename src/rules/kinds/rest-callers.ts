@@ -7,7 +7,7 @@ import { byHand } from '../../cluster/source/edit.js';
 import { inLayout, hasRestTls } from '../../deployment/files.js';
 import { requirement, type Fix } from '../../deployment/fix.js';
 import { onEveryPort } from '../every-port.js';
-import { inAnyDrill, type Found, type Problem } from '../rule.js';
+import { deadUnder, inAnyDrill, mergeDeadRoutes, type Found, type Problem } from '../rule.js';
 import { walkRule, type Member } from '../walk.js';
 
 /** Whether HAProxy and the other members get into a node's REST API. Its allowlist does not apply to health checks. */
@@ -16,6 +16,10 @@ interface RefusedCheck {
   node: Member;
   port: ProxyPort;
   server: ProxyServer;
+}
+
+function findDeadRoutes({ node, port }: RefusedCheck): Pick<Found, 'deadRoutes'> {
+  return { deadRoutes: port.use === 'write' ? deadUnder(`HAProxy's ${port.label}`, [node]) : [] };
 }
 
 function checkRule(
@@ -46,6 +50,7 @@ function checkRule(
         sign: DEAD_END[port.use],
         symptoms: inAnyDrill('no-cluster', 'no-route'),
         rulesOut: isOfWrites ? 'rto' : undefined,
+        deadRoutes: mergeDeadRoutes(refused.map(findDeadRoutes)),
         ...rest,
       };
     },

@@ -2,6 +2,7 @@ import { formatList, formatAnyOf } from '../../deployment/describe.js';
 import type { Files } from '../../deployment/files.js';
 import { type Fix, type Severity, bothFixes } from '../../deployment/fix.js';
 import {
+  describeAddress,
   describeHost,
   nodeOn,
   TITLES,
@@ -12,9 +13,11 @@ import {
 } from '../../deployment/hop.js';
 import {
   bySeverity,
+  deadUnder,
   failing,
   inAnyDrill,
   LASTING_OUTAGE,
+  mergeDeadRoutes,
   type Found,
   type Problem,
   type Situation,
@@ -138,9 +141,17 @@ function tell(files: Files, { flaws, breaks }: Mistake): Told {
     sign: isRefusal ? 'program-refuses' : 'no-way-in',
     logged:
       whole.length > 0 && isRefusal && setting?.of === 'line' ? new RegExp(`programs.${setting.program}`) : undefined,
+    deadRoutes: mergeDeadRoutes(whole.map((one) => findDeadRoutes(files, one))),
     rulesOut: isFatal && assumption === undefined ? 'rto' : undefined,
     fix: flaws.map(({ remedy }) => toFix(remedy)).reduce(bothFixes),
   };
+}
+
+function findDeadRoutes(files: Files, { flaw, moment }: Break): Pick<Found, 'deadRoutes'> {
+  const isHarmless = flaw.mayWork === true && flaw.route === undefined;
+  if (!moment || flaw.isOfOtherHost || isHarmless) return {};
+  const route = flaw.route ?? (flaw.rule === 'virtual-ip' ? describeAddress(files) : SUBJECTS[flaw.rule]);
+  return { deadRoutes: deadUnder(route, [moment.leader]) };
 }
 
 function describeFailure(files: Files, moments: readonly FailureCase[]): { predicate: string; harm: string } {
@@ -180,6 +191,7 @@ function joined({ harm: firstHarm, ...first }: Told, others: readonly Told[]): F
     ...first,
     text: sentences.join('; '),
     symptoms: [...symptoms.values()],
+    deadRoutes: mergeDeadRoutes(all),
     rulesOut: all.find(({ rulesOut }) => rulesOut)?.rulesOut,
     fix: all.map(({ fix }) => fix).reduce(bothFixes),
   };

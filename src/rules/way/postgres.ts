@@ -34,6 +34,7 @@ function notListening(files: Files, node: FileNode, { to }: Call): Flaw | undefi
   return {
     rule: 'postgres-listen',
     fact: `PostgreSQL does not listen on ${address}`,
+    route: to === 'loopback' ? 'PgBouncer' : address,
     setting: inLayout(node, 'postgres.listens'),
     remedy: listenOnAll(files, [node], 'postgres'),
   };
@@ -60,6 +61,7 @@ function notAdmitting(files: Files, node: FileNode, { to, from, hasTls }: Call):
       rule: 'hba-application',
       remedy: `copy the lines for applications from ${formatNodes(ofOthers(lacking))} to ${describeHba(node)} on ${node.label}, above any line that refuses them, and reload`,
       fact: `pg_hba does not admit ${describeLogin(files, lacking)}, although it does on ${formatNodes(ofOthers(lacking))}`,
+      route: `the login for ${describeLogin(files, lacking)}`,
       setting: refusalOf(files, { ...lacking, to: node }),
       effect: {
         title: 'pg_hba differs among nodes that can become the leader',
@@ -77,6 +79,7 @@ function notAdmitting(files: Files, node: FileNode, { to, from, hasTls }: Call):
     rule: 'hba-application',
     remedy: `admit the applications from ${nodeOn(files, hop) ? 'each host of the proxy' : describeSource(files, hop)} by a \`${type}\` line with a password, at the top of ${describeHba(node)} on each node that can become the leader, and reload`,
     fact: `pg_hba admits no application from ${describeSource(files, hop)}${how}, where the last proxy's connections come from`,
+    route: 'the proxy',
     setting: refusalOf(files, { ...first, to: node }),
     mayWork: isByPeer || node.postgres?.hbaFrom === 'bootstrap',
   };

@@ -4,7 +4,7 @@ import type { Edit, Setting } from '../../cluster/source/edit.js';
 import { bothFixes, type Fix } from '../../deployment/fix.js';
 import { haproxySettings } from '../../cluster/topology/custom-haproxy.js';
 import { PROBLEMS } from '../registry.js';
-import { bySeverity, type Warning } from '../rule.js';
+import { bySeverity, mergeDeadRoutes, type Warning } from '../rule.js';
 import type { Input, Stack } from '../../deployment/input/input.js';
 import { placeOf } from '../../deployment/input/places.js';
 
@@ -96,6 +96,7 @@ function mergeWarnings(input: Input, warnings: readonly Warning[], proxyCount: n
   return {
     ...worst,
     text: [worst.text, ...further].join('; '),
+    deadRoutes: mergeDeadRoutes([worst, ...others]),
     fix: fix && { ...fix, edits: mergeEdits(fix.edits, proxyCount) },
   };
 }

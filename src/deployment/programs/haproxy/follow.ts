@@ -129,7 +129,7 @@ function reachedAt(to: string, binds: readonly Bind[]): Bind[] {
 }
 
 /** Checks every proxy whose host can take the virtual IP, whichever has it now. */
-function checkVirtualIp({ files, all }: Hop, writePort: number | undefined): Flaw[] {
+function checkVirtualIp({ files, proxy, all }: Hop, writePort: number | undefined): Flaw[] {
   const holders = all.filter((one) => files.way.movers.some(({ host }) => isSameHost(host, one.host, files.layout)));
   const ports = { writes: writePort, reads: findUsualPort(holders, 'read') };
   return Object.entries(ports).flatMap(([use, port]) => {
@@ -148,7 +148,9 @@ function checkVirtualIp({ files, all }: Hop, writePort: number | undefined): Fla
     };
     return deaf.map((one) => {
       const [bind] = listBinds(one);
-      return { ...(bind ? blameAddress(files, bind) : blamePort(files, one, port)), effect, mayWork: use === 'reads' };
+      const flaw = bind ? blameAddress(files, bind) : blamePort(files, one, port);
+      const route = `the port for ${use} at ${describeAddress(files)}`;
+      return { ...flaw, effect, route, mayWork: use === 'reads', isOfOtherHost: one !== proxy };
     });
   });
 }
