@@ -48,6 +48,8 @@ const WITH_MOCKS = [
   'src/infra/setup/without-mmdebstrap.test.ts',
   'src/vitest.test.ts',
   'src/cli/audit/drill.test.ts',
+  'src/commands/request/dead-routes.test.ts',
+  'src/run/state/restore-routes.test.ts',
 ];
 /** These files divide their scenarios among the shards, or look for what the others left. */
 const IN_EACH_SHARD = tests('catalogue', 'release-images', 'published-bugs', 'exclusive');

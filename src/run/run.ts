@@ -154,7 +154,8 @@ class Run implements RunState {
     requireVersions(this.options);
     requireServicesAllowed(scenario, this.options);
     await requireFit(scenario);
-    const readNewLeader = project && followNewLeaders(this, project, await protectState(this, project));
+    const protection = project && (await protectState(this, project));
+    const readNewLeader = project && protection && followNewLeaders(this, project, protection.before);
     await requireFit(scenario, project);
     requireCommandsAllowed(scenario, this.options.allowCommands);
     if (engine && !project) requireRoutesInReach(engine, this.options.topology, scenario.stack.routes);
@@ -168,6 +169,7 @@ class Run implements RunState {
       watchPreparation(this, running, this.started.signal);
     });
     const { cluster } = stack;
+    protection?.restoreRoutesAtEnd(cluster);
     const targets = targetsOf(cluster, scenario.stack.routes);
     const remotes = remotesOf(engine, { ...cluster, isOwnStack: !project }, project?.target.remoteOf);
     const ready = { ...stack, targets, remotes };

@@ -3,6 +3,8 @@ import { ChaosError, EnvironmentError, ExitCode } from '../../core/errors.js';
 import { shownPath } from '../../core/shown-path.js';
 import type { Executor } from '../../run/jobs/job.js';
 import { isProxyFull } from '../../run/state/proxy-room.js';
+import { ROUTE_DOWN } from '../../run/state/log.js';
+import { describeCutOff } from '../../cluster/state/kinds/routes.js';
 import { Audit } from '../audit.js';
 import type { ClusterHost, ClusterPicture } from '../cluster/describe.js';
 import { resultsOf } from '../findings/outcomes.js';
@@ -67,7 +69,7 @@ export class ClusterDrills extends Audit {
 
   /**
    * Runs the drills that have no result, and hands the lead back. The executor waits for a whole cluster before each.
-   * @throws EnvironmentError `CLUSTER_BROKEN`, `ARCHIVE_FAILS` or `UNPREDICTED_HARM` with what to do; `write` then has
+   * @throws EnvironmentError `CLUSTER_BROKEN`, `ARCHIVE_FAILS`, `ROUTE_DOWN` or `UNPREDICTED_HARM` with what to do; `write` then has
    * what was measured.
    */
   async runOn(executor: Executor, listener: StageListener): Promise<void> {
@@ -95,8 +97,8 @@ export class ClusterDrills extends Audit {
       down = this.findServiceDown(latest);
       if (!context.isFutile()) await this.returnLead(context, down !== undefined);
     } catch (error) {
-      if (isProxyFull(error)) throw error;
-      if (!(error instanceof EnvironmentError) || error.code === 'PROJECT_IN_USE' || latest === undefined) throw error;
+      if (isProxyFull(error) || !(error instanceof EnvironmentError) || latest === undefined) throw error;
+      if (error.code === 'PROJECT_IN_USE' || error.code === ROUTE_DOWN) throw error;
       throw this.broken(latest, error.message, error);
     }
     const ofArchive = this.lastRunOf(latest)?.result.checks.find(({ name }) => name === 'archiving');
@@ -168,7 +170,8 @@ export class ClusterDrills extends Audit {
     const drills = { drills: result.drills.filter((one) => one !== closing), ...(closing && { closing }) };
     const own = { ...result, ...drills, record, limits, cluster: result.cluster && withoutGuesses(result.cluster) };
     const compared = last && compareWithLast(own, last, plan.standard.promises.spreadMs);
-    const headline = [headlineOf(own), ...describeUnnoticed(runs.flatMap(({ clients = [] }) => clients))].join(' ');
+    const unnoticed = describeUnnoticed(runs.flatMap(({ clients = [] }) => clients));
+    const headline = [describeCutOff(record.differences) ?? [], headlineOf(own), unnoticed].flat().join(' ');
     return { ...own, headline, record: { ...record, last: compared } };
   }
 

@@ -8,7 +8,10 @@ import type { Drill } from '../drills/define-drill.js';
 import type { Stack } from '../../deployment/input/input.js';
 import type { Plan } from '../plan/plan.js';
 import type { Situation, Warning } from '../../rules/rule.js';
-import type { Stake } from '../../cluster/state/kind.js';
+import { LONGEST_ARCHIVER_MS } from '../../cluster/state/await-archiver.js';
+import { primaryOf, type Stake } from '../../cluster/state/kind.js';
+import type { StateReading } from '../../cluster/state/reading.js';
+import { timeout } from '../../core/timeouts.js';
 import { REINIT, STAYS_OUT } from '../../cluster/state/kinds/rebuild.js';
 import { noRewind } from '../../rules/kinds/no-rewind.js';
 
@@ -19,6 +22,8 @@ export interface Forecast {
   canLoseWrites: boolean;
   /** How long the drill takes, roughly. */
   usualMs: number;
+  /** How long clients are cut off if it promotes a member under which their route is dead. */
+  cutOff?: { usualMs: number; mostMs: number } | 'until-you-switch';
 }
 
 /** Reading the cluster, a steady load, and the final read. */
@@ -57,6 +62,29 @@ export async function forecastOf(
     canLoseWrites: canLoseWrites || (isAbrupt && !promises.keepsWrites) || (mode === 'crash-in-place' && !commitsWait),
     usualMs: AROUND_MS + heldMs + movesMs + patroni.loopWaitMs * Math.max(1, turns),
   };
+}
+
+/**
+ * From a drill's first fault until the switchover back. If the load uses the dead route too, the drill's waits for its
+ * writes last until their deadlines.
+ */
+export async function forecastCutOff(
+  scenario: Scenario,
+  { usualMs }: Forecast,
+  { stack, state }: { stack: Stack; state: StateReading },
+): Promise<NonNullable<Forecast['cutOff']>> {
+  const recoveryMs = scenario.recoveryTimeout?.ms ?? timeout('recovered');
+  const failoverMs = scenario.failoverTimeout?.ms ?? timeout('failover');
+  let waitsMs = recoveryMs + timeout('stateSettled');
+  for (const { step } of singleSteps(scenario.steps)) {
+    const until = stepTraits(step).hold?.until;
+    if ('lead' in step) waitsMs += step.timeout.ms;
+    else if (until === 'until-failover') waitsMs += failoverMs;
+    else if (until === 'until-recovered') waitsMs += recoveryMs;
+  }
+  if (primaryOf(state)?.archiver?.mode !== 'off') waitsMs += LONGEST_ARCHIVER_MS;
+  const backMs = await outageBoundMs({ stack }, 'switchover');
+  return { usualMs: usualMs + backMs, mostMs: usualMs + backMs + waitsMs };
 }
 
 /** Whether a rule expects this drill to leave a second primary that acknowledges writes. */

@@ -83,7 +83,27 @@ export function shownPlanOf(plan: DrillPlan, given = plan.found.target.consent):
 
 const STATES = { open: 'the drills decide it', undecided: 'will be undecided', missed: 'is missed already' } as const;
 
-function describeOutage({ outageMs, movesVirtualIp }: ShownPlan['drills'][number]): string {
+function describeOutage(drill: ShownPlan['drills'][number]): string {
+  const served = describeServedOutage(drill);
+  if (drill.cutOff === 'until-you-switch') return `${served}; dead route until you switch`;
+  return drill.cutOff ? `${served}; dead route ≤ ${formatMinutes(drill.cutOff.mostMs)}` : served;
+}
+
+function formatMinutes(ms: number): string {
+  return `${Math.ceil(ms / 60_000)} min`;
+}
+
+function describeCutOff({ drills }: ShownPlan): string[] {
+  const usual = drills.flatMap(({ cutOff }) => (typeof cutOff === 'object' ? cutOff.usualMs : []));
+  if (usual.length === 0) return [];
+  return [
+    `dead route: one that is named under the cluster's state. A drill usually cuts it off for about ${roughly(Math.max(...usual))}, ` +
+      'and for longer if the load uses it too. If switching back is not safe, the drills stop, and it stays down until you ' +
+      'run the command that the verdict gives.',
+  ];
+}
+
+function describeServedOutage({ outageMs, movesVirtualIp }: ShownPlan['drills'][number]): string {
   if (outageMs === null) return 'until the heal';
   if (outageMs > 0) return `≤ ${formatBound(Math.ceil(outageMs / 1000) * 1000)}`;
   return movesVirtualIp ? 'if the IP moves' : 'none';
@@ -147,7 +167,15 @@ export function planBlocks(plan: ShownPlan): Block[] {
       columns: [{ title: 'drill', whole: true }, 'hits', 'outage', { title: 'writes', whole: true }],
       cells,
     },
-    { list: [...describeRisks(plan), ...way.map(sentence), ...describeHandovers(plan), ...notes] },
+    {
+      list: [
+        ...describeCutOff(plan),
+        ...describeRisks(plan),
+        ...way.map(sentence),
+        ...describeHandovers(plan),
+        ...notes,
+      ],
+    },
     { title: "The cluster's state", blocks: stakeBlocks(state, drills, leftOut) },
     { title: 'Left out', blocks: { list: byReason(leftOut) } },
     {

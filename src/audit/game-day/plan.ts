@@ -22,7 +22,7 @@ import type { DrillRecord } from '../result.js';
 import { assumeConsent, findNeighbours } from '../../targets/shared/consent.js';
 import { seconds } from '../drills/parts.js';
 import { entranceOn, findSharedProxy, obstacleAtEntrance } from './entrance.js';
-import { forecastOf, mildestFirst, predictStuckMembers, type Forecast } from './forecast.js';
+import { forecastCutOff, forecastOf, mildestFirst, predictStuckMembers, type Forecast } from './forecast.js';
 import { planRound, type Round } from './round.js';
 import { sentence } from '../report/words.js';
 import type { Stake } from '../../cluster/state/kind.js';
@@ -120,7 +120,7 @@ export async function planDrills(
   const stakes: DrillPlan['stakes'] = [];
   const input = read ?? { stack: usersStack };
   const warnings = await warningsOf(input, objectives);
-  const situation = { found, usersStack, standard, request, state, finished, warnings };
+  const situation = { found, usersStack, standard, request, state, finished, warnings, round };
   for (const each of ways.filter(([first]) => chosen.drills.includes(first))) {
     const tried = await firstPossible(each, situation);
     stakes.push(...tried.stakes.map((stake) => ({ ...stake, drill: each[0].name })));
@@ -220,7 +220,7 @@ async function configurationOfCluster(
   };
 }
 
-interface Situation extends Pick<DrillPlan, 'found' | 'usersStack' | 'state' | 'finished' | 'warnings'> {
+interface Situation extends Pick<DrillPlan, 'found' | 'usersStack' | 'state' | 'finished' | 'warnings' | 'round'> {
   standard: Standard;
   request: AuditRequest;
 }
@@ -228,7 +228,7 @@ interface Situation extends Pick<DrillPlan, 'found' | 'usersStack' | 'state' | '
 /** The first way to do a drill that passes the checks of a run, or else why the last does not, with the remedy. */
 async function firstPossible(
   ways: readonly Drill[],
-  { found, usersStack, standard, request, state, finished, warnings }: Situation,
+  { found, usersStack, standard, request, state, finished, warnings, round }: Situation,
 ): Promise<PlannedDrill | { reason: string; stakes: Stake[] }> {
   const { entrance } = standard.configuration;
   let unconsented: Stake[] | undefined;
@@ -259,8 +259,14 @@ async function firstPossible(
         continue;
       }
       const actions = planOf(scenario, found).flatMap(({ action }) => action ?? []);
+      const forecast = await forecastOf(drill, scenario, usersStack, standard);
+      if (state && stakes.some(({ cutsOff }) => cutsOff))
+        forecast.cutOff =
+          round.whyNoReturn === undefined
+            ? await forecastCutOff(scenario, forecast, { stack: usersStack, state })
+            : 'until-you-switch';
       return {
-        ...{ drill, scenario, stakes, forecast: await forecastOf(drill, scenario, usersStack, standard) },
+        ...{ drill, scenario, stakes, forecast },
         notes: [...new Set(actions.flatMap(({ notes = [] }) => notes))],
         movesVirtualIp: actions.some((action) => 'withdraws' in action),
       };

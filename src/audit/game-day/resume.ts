@@ -15,7 +15,7 @@ type Stakes = NonNullable<DrillRecord['state']>;
 
 const FILE = 'readings.json';
 /** For these kinds of state, one comparison of the start with the end says all. */
-const END_TO_END = ['leader', 'replicas', 'dcs', 'proxy', 'statistics', 'unread'];
+const END_TO_END = ['routes', 'leader', 'replicas', 'dcs', 'proxy', 'statistics', 'unread'];
 
 /** The readings with which the earlier commands began. A directory of an earlier release has none. */
 export function loadReadings(directory: string): StateReading[] {

@@ -118,3 +118,20 @@ it('asks for that consent too where a rule knows that a member stays out, but no
   ]);
   expect(predictStuckMembers([warning, { ...known, isGuess: true }])).toEqual([]);
 });
+
+it('asks for consent to promote a member under which a route is dead, and says for how long', async () => {
+  const routes = [{ route: 'primary.staging.service.consul', leaders: ['db3'], rule: 'consul-service' }];
+  const state = { ...readingOf(), deadRoutes: { scope: 'staging', routes } };
+  const refused = await planFor(state);
+  expect([refused.drills.map(({ name }) => name), lackingNames(refused.state)]).toEqual([
+    ['standby-lost', 'postgresql-crashes'],
+    ['route:db3'],
+  ]);
+
+  const plan = await planFor(state, ['staging', 'route:db3'], 'standby-lost,every-node-leads');
+  const text = planBlocks(plan)
+    .flatMap((block) => toLines(block, { width: 200, color: false }))
+    .join('\n');
+  expect(text).toMatch(/standby-lost .* none +kept\n.*every-node-leads .*; dead route ≤ \d+ min/);
+  expect(text).toContain('While db3 is the leader, clients of primary.staging.service.consul are cut off');
+});

@@ -49,7 +49,8 @@ export async function endAudit(
   const summary = (screen: SummaryScreen): string => renderTerminal(result, { ...screen, report, verbose });
   // A cluster that a drill has left broken is a verdict on it.
   const isVerdict =
-    ['CLUSTER_BROKEN', 'ARCHIVE_FAILS', 'UNPREDICTED_HARM'].includes(failure?.code ?? '') && result.verdict === 'fail';
+    ['CLUSTER_BROKEN', 'ARCHIVE_FAILS', 'UNPREDICTED_HARM', 'ROUTE_DOWN'].includes(failure?.code ?? '') &&
+    result.verdict === 'fail';
   const unaccepted = failOn === undefined || failure || result.verdict === 'error' ? [] : unacceptedIn(result, failOn);
   const exitCode = unaccepted.length > 0 ? ExitCode.violated : exitCodeOfVerdict(result);
   const why = ({ width }: { width: number }): string => {

@@ -5,7 +5,7 @@ import { failingArchive } from './wal-troubles.js';
 /** The archiver tries a file three times in a row. A failure this much later is a new attempt, and no passing trouble. */
 const SECOND_ATTEMPT_MS = 15_000;
 /** It makes that attempt after a minute at the latest (PGARCH_AUTOWAKE_INTERVAL). */
-const LONGEST_MS = 75_000;
+export const LONGEST_ARCHIVER_MS = 75_000;
 const POLL_MS = 1000;
 
 interface Time {
@@ -34,7 +34,7 @@ export async function awaitArchiver(
     const { server, archiver } = member;
     if (!server || !archiver) {
       const reason = unread.find((one) => one.member === member.name)?.reason ?? '';
-      if (askedMs >= LONGEST_MS) return { outcome: 'unread', reason };
+      if (askedMs >= LONGEST_ARCHIVER_MS) return { outcome: 'unread', reason };
       continue;
     }
     if (server.inRecovery) return undefined;
@@ -43,7 +43,7 @@ export async function awaitArchiver(
     const isWaiting = archiver.queue ? archiver.queue.files > 0 : trouble !== undefined;
     if (!isWaiting || archiver.archivedCount > (firstCount ??= archiver.archivedCount)) return { outcome: 'works' };
     const hasFailedAgain = askedMs - (archiver.lastFailedAgoMs ?? Infinity) >= SECOND_ATTEMPT_MS;
-    if (hasFailedAgain || askedMs >= LONGEST_MS)
+    if (hasFailedAgain || askedMs >= LONGEST_ARCHIVER_MS)
       return { outcome: 'fails', failedWal: trouble?.failedWal ?? null, waitingFiles: archiver.queue?.files };
   }
 }

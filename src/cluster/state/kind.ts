@@ -4,6 +4,8 @@ import type { MemberReading, PartName, ServerParts, StateReading } from './readi
 export interface Impact {
   /** The leader can step down, which restarts it as a standby, and another member can take over. */
   movesLead: boolean;
+  /** Set where no fault moves the lead, but only handovers to these members. */
+  handsOverTo?: readonly string[];
   /** That can happen while the replicas lack WAL of the leader: it is lost, and any member may be rewound. */
   rewinds: boolean;
   crashesLeader: boolean;
@@ -20,12 +22,14 @@ export interface Impact {
 
 /** Something of a cluster's state that a scenario can touch. */
 export interface Stake {
-  /** The name that consents to it. Absent where nothing is lost for good. */
+  /** The name that consents to it. Absent where nothing is lost for good, and no client is cut off. */
   consent?: string | undefined;
   /** What it is, and what would happen to it: sentences that are the same for every scenario. */
   text: string;
   /** Committed rows can be lost, whatever the replication mode. */
   losesRows?: true;
+  /** Clients are cut off for a time, and no data is lost. */
+  cutsOff?: true;
   /** It may end by itself within some HA cycles, so a run waits before it refuses. */
   mayPass?: boolean;
 }

@@ -7,6 +7,7 @@ import { preparedTransactions } from './kinds/prepared-transactions.js';
 import { proxy } from './kinds/proxy.js';
 import { receivers } from './kinds/receivers.js';
 import { replicas } from './kinds/replicas.js';
+import { routes } from './kinds/routes.js';
 import { schedules } from './kinds/schedules.js';
 import { settings } from './kinds/settings.js';
 import { slots } from './kinds/slots.js';
@@ -22,7 +23,21 @@ import { rebuild } from './kinds/rebuild.js';
 
 /** The only list of the kinds of state, in the order in which plans and reports name them. */
 const STATE_KINDS: readonly StateKind[] = [
-  ...[mode, leader, rebuild, archive, unlogged, slots, receivers, subscriptions, schedules, settings, drift, jobs],
+  ...[
+    mode,
+    routes,
+    leader,
+    rebuild,
+    archive,
+    unlogged,
+    slots,
+    receivers,
+    subscriptions,
+    schedules,
+    settings,
+    drift,
+    jobs,
+  ],
   ...[preparedTransactions, statistics, replicas, dcs, proxy, unread],
 ];
 

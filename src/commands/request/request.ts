@@ -2,6 +2,7 @@ import { nameTarget } from '../../targets/name-target.js';
 import type { NamedTarget, TargetOptions } from '../../targets/shared/target.js';
 import type { Execution, PlaceOptions, SourceOptions, StackOptions } from './parts.js';
 import { partOf, TARGET } from './parts.js';
+import { addDeadRoutes } from './dead-routes.js';
 import { sortOptions } from './sort-options.js';
 import { rowsFor } from '../../targets/registry.js';
 
@@ -26,5 +27,5 @@ export interface Request {
  */
 export function parseRequest(options: RequestOptions, use: 'read' | 'break' = 'break'): Request {
   const target = nameTarget(partOf(TARGET, options), use, rowsFor(options));
-  return sortOptions(options, target);
+  return sortOptions(options, target && addDeadRoutes(target, options));
 }

@@ -101,6 +101,8 @@ export class LocalExecutor implements Executor {
   ): Promise<LocalOutcome> {
     const { engine, images, signal } = this.context;
     signal.throwIfAborted();
+    const earlier = this.state.findCutOff();
+    if (earlier) throw earlier;
     const project = await this.context.project?.find();
     if (project) this.proxyRoom.require(await proxiesOf(project), job);
     const stacks = this.sharesStacks ? this.stacks : undefined;
@@ -121,7 +123,9 @@ export class LocalExecutor implements Executor {
       if (outcome.failure && !isInSummary) view?.line(`error: ${outcome.failure.message}`);
       // The stack of `up` is only given back by this, so that other processes get their turn.
       if (attach || !servesNextRun(job, outcome)) await stacks?.replace();
-      return { ...outcome, stack: this.stacks.number };
+      // A run that passes must not end with exit code 0 while clients are cut off.
+      const cutOff = outcome.result.verdict === 'fail' ? null : this.state.findCutOff();
+      return { ...outcome, failure: outcome.failure ?? cutOff, stack: this.stacks.number };
     } finally {
       view?.close();
     }

@@ -1,8 +1,12 @@
 import type { Stake } from '../../cluster/state/kind.js';
+import { describeCutOff } from '../../cluster/state/kinds/routes.js';
 import type { StateReading } from '../../cluster/state/reading.js';
 import { differencesOf } from '../../cluster/state/registry.js';
+import { EnvironmentError } from '../../core/errors.js';
 import type { Difference } from '../../history/cluster-state.js';
 import type { StateListener } from './protect.js';
+
+export const ROUTE_DOWN = 'ROUTE_DOWN';
 
 /** The state of a user's cluster over all runs of one command. */
 export class StateLog implements StateListener {
@@ -30,6 +34,12 @@ export class StateLog implements StateListener {
     return this.readings?.last;
   }
 
+  /** Returns the error that ends the command if its runs have left a route dead. */
+  findCutOff(): EnvironmentError | null {
+    const text = describeCutOff(this.differences);
+    return text === undefined ? null : new EnvironmentError(`${text} No further run begins.`, { code: ROUTE_DOWN });
+  }
+
   /** These are not logged again, since a plan has shown them. */
   markAnnounced(stakes: readonly Pick<Stake, 'text'>[]): void {
     for (const { text } of stakes) this.announced.add(text);
@@ -38,6 +48,10 @@ export class StateLog implements StateListener {
   onStakes(stakes: readonly Stake[]): void {
     for (const { text } of stakes) if (!this.announced.has(text)) this.log(text);
     this.markAnnounced(stakes);
+  }
+
+  onRestore(leader: string, first: string): void {
+    this.log(`Switching back to ${first}, since clients are cut off while ${leader} is the leader`);
   }
 
   onReadings(before: StateReading, after: StateReading): void {

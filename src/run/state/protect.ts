@@ -1,30 +1,38 @@
+import type { Cluster } from '../../cluster/components/cluster.js';
 import type { Stake } from '../../cluster/state/kind.js';
 import type { StateReading } from '../../cluster/state/reading.js';
 import { differencesOf, refuseState } from '../../cluster/state/registry.js';
 import { timeout } from '../../core/timeouts.js';
-import { sleep } from '../../core/wait.js';
 import { isLacking, stakesOf, whyNotConsented } from '../../targets/shared/stakes.js';
-import { stateOf } from '../../targets/shared/state.js';
 import type { FoundProject } from '../../targets/shared/target.js';
 import { stamp, type RunState } from '../run-state.js';
+import { readUntil } from './read-until.js';
+import { restoreRoutes } from './restore-routes.js';
 
 /** Hears of the state of a user's cluster, over all runs of a command. */
 export interface StateListener {
   readonly hasRun: boolean;
   /** Called before a run is allowed or refused. */
   onStakes: (stakes: readonly Stake[]) => void;
+  /** Called before a switchover that ends the outage of a route. */
+  onRestore: (leader: string, first: string) => void;
   /** Called at the end of a run that was allowed, however it has ended. */
   onReadings: (before: StateReading, after: StateReading) => void;
 }
 
-const AGAIN_MS = 2000;
+interface Protection {
+  /** The reading with which the run begins. */
+  before: StateReading;
+  /** Call it once the run has taken the cluster, so that it still has the lease when it switches back. */
+  restoreRoutesAtEnd: (cluster: Cluster) => void;
+}
 
 /**
  * Reads the state of a user's cluster anew for each run, since it may have changed during the one before. Reads it
- * again after all else of the run has ended. Returns the first reading.
+ * again after all else of the run has ended.
  * @throws NotPossibleError for a run that can cost something without consent; and as `refuseState`.
  */
-export async function protectState(run: RunState, project: FoundProject): Promise<StateReading> {
+export async function protectState(run: RunState, project: FoundProject): Promise<Protection> {
   const { clock, signal } = run;
   const { scenario, stateListener } = run.options;
   // Only what an earlier run has unsettled is waited for.
@@ -38,6 +46,7 @@ export async function protectState(run: RunState, project: FoundProject): Promis
   stateListener?.onStakes(stakes);
   const refusal = whyNotConsented(stakes, scenario, project);
   if (refusal) throw refusal;
+  let whyNotRestored: string | undefined;
   run.cleanup.add("the reading of the cluster's state", async () => {
     // After Ctrl-C, members may still be starting.
     const isWhole = (state: StateReading): boolean =>
@@ -46,22 +55,13 @@ export async function protectState(run: RunState, project: FoundProject): Promis
       differencesOf(before, state).every(({ kind }) => kind !== 'replicas');
     const hasBroken = run.recorder.events.some((event) => event.kind === 'phase' && event.phase === 'faults');
     const after = await readUntil(project, { clock, waitMs: hasBroken ? timeout('caughtUp') : 0 }, isWhole);
+    if (after.deadRoutes) after.deadRoutes = { ...after.deadRoutes, whyNotRestored };
     run.record({ kind: 'state-compared', ...stamp(run, 'runner'), differences: differencesOf(before, after) });
     stateListener?.onReadings(before, after);
   });
-  return before;
-}
-
-/** Returns the first reading that is final, or else the last one before the deadline. */
-async function readUntil(
-  project: FoundProject,
-  { clock, signal, waitMs }: Pick<RunState, 'clock'> & { signal?: AbortSignal; waitMs: number },
-  isFinal: (state: StateReading) => boolean,
-): Promise<StateReading> {
-  const deadlineMs = clock.now() + waitMs;
-  for (;;) {
-    const state = await stateOf(project);
-    if (isFinal(state) || clock.now() >= deadlineMs) return state;
-    await sleep(AGAIN_MS, signal);
-  }
+  const restoreRoutesAtEnd = (cluster: Cluster): void =>
+    run.cleanup.add('the switchover back', async () => {
+      whyNotRestored = await restoreRoutes(run, cluster, project, before);
+    });
+  return { before, restoreRoutesAtEnd };
 }

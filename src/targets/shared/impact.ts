@@ -47,6 +47,7 @@ export function impactOf(scenario: Scenario, cluster: PlannedCluster, situation:
   const restarting: Hit[] = ['restart', 'crash', 'replace'];
   return {
     movesLead,
+    ...(handsOver && !reaches.some((one) => one.movesLead) && { handsOverTo: leaders.flat() }),
     rewinds,
     crashesLeader: hit(false, 'crash').some((name) => movesLead || name === (situation.leader ?? name)),
     hitsDcs: reaches.some(({ hitsDcs }) => hitsDcs),

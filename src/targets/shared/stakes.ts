@@ -62,7 +62,9 @@ export function whyNotConsented(
   const others = lackingConsent(planOf(scenario, cluster), consent);
   const lacking = lackingNames(stakes, consent).filter((name) => !others.includes(name));
   if (lacking.length === 0) return undefined;
-  return new NotPossibleError(`it can cause permanent loss, and --allow-faults does not name ${lacking.join(', ')}`, {
+  const onlyCutsOff = stakes.every((stake) => stake.cutsOff || !isLacking(stake, consent));
+  const harm = onlyCutsOff ? 'cut off clients' : 'cause permanent loss';
+  return new NotPossibleError(`it can ${harm}, and --allow-faults does not name ${lacking.join(', ')}`, {
     code: 'NOT_ALLOWED',
     hint: `To accept that: ${consentOption(cluster, [...others, ...lacking])}`,
   });

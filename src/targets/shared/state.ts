@@ -13,7 +13,8 @@ import { stateDirectory } from '../../core/paths.js';
 
 /** Reads the state of a user's cluster as its superuser, on whichever target. Changes nothing there, and never throws. */
 export async function stateOf(found: FoundProject): Promise<StateReading> {
-  const { dcsUsers } = found;
+  const { dcsUsers, scope, deadRoutes: routes = [] } = found;
+  const deadRoutes = routes.length > 0 ? { scope, routes } : undefined;
   const members = patroniNodes(found).map((node) => reachMember(found, node));
   const drifts = [...(found.patroniRemotes ?? [])].map(
     async ([name, remote]) => [name, await askForDrift(remote, found.scope, name)] as const,
@@ -21,7 +22,7 @@ export async function stateOf(found: FoundProject): Promise<StateReading> {
   const [state, proxies] = await Promise.all([readState(await Promise.all(members)), proxiesOf(found)]);
   // Not among the reports, which are passed on: the copies can hold passwords.
   const copies = join(stateDirectory(), 'copies', encodeURIComponent(found.scope));
-  return addDrift({ ...state, dcsUsers, proxies }, new Map(await Promise.all(drifts)), copies);
+  return addDrift({ ...state, dcsUsers, proxies, deadRoutes }, new Map(await Promise.all(drifts)), copies);
 }
 
 /** As `stateOf`, for some parts of one member. */
@@ -60,7 +61,7 @@ export function proxiesOf({ slotReaders = [] }: FoundProject): Promise<ProxySlot
 }
 
 /** A tunnel ends with the host or pod that a fault has hit. Its old port may lead to anything by now. */
-async function reopened(port: PublishedPort): Promise<PublishedPort | undefined> {
+export async function reopened(port: PublishedPort): Promise<PublishedPort | undefined> {
   const way = await within(
     reached({ host: port.host, port: port.port, tunnel: port.tunnel }),
     'a tunnel',

@@ -16,7 +16,7 @@ import type { Cluster, StackNode } from '../../cluster/components/cluster.js';
 import type { ProjectDescription } from '../../cluster/topology/project.js';
 import type { SettingOverrides } from '../../cluster/components/settings.js';
 import type { PlannedFault } from './plan.js';
-import type { DcsUsers } from '../../cluster/state/reading.js';
+import type { DcsUsers, DeadRoutes } from '../../cluster/state/reading.js';
 
 /** Where a user's cluster runs. A target is one folder, and one row of `targets/registry.ts`. */
 export interface Target {
@@ -119,6 +119,8 @@ export interface FoundProject extends Pick<
   /** The primary's name in Consul's DNS, unless the user has named the applications' endpoint. */
   dnsName?: string | undefined;
   isProxyShared?: boolean;
+  /** What the rules say of its files. No target finds this: the command's request adds it. */
+  deadRoutes?: DeadRoutes['routes'] | undefined;
   /** Why no member of its DCS is among the nodes, with the remedy. */
   whyNoDcs?: string | undefined;
   dcsUsers?: DcsUsers | undefined;

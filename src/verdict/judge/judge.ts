@@ -33,6 +33,7 @@ import { knownBugsOf } from './cluster/known-bugs.js';
 import { findRestartNote } from './cluster/restarts.js';
 import { describeUnsupportedPair } from '../../cluster/components/patroni/versions.js';
 import { idleUnitOf } from './cluster/supervisor.js';
+import { describeCutOff } from '../../cluster/state/kinds/routes.js';
 import { orElse } from './or-else.js';
 import { failoverResult, intervalOf, timingsOf } from './timings.js';
 import { collectDecisions } from './decisions/decisions.js';
@@ -74,6 +75,10 @@ export function judge(written: Scenario, events: readonly HistoryEvent[], harnes
   const { cause: wholeCause, remedy } = joinCauses(cause ?? '', explained.causes ?? []);
   const missed = verdict === 'pass' ? [] : listMissed(checks);
   const decisions = orElse(() => collectDecisions(analysis, missed, `${wholeCause} ${remedy}`), undefined);
+  const summary = orElse(() => summarizeRun(analysis, verdict, checks), {
+    headline: 'The run could not be summarized.',
+  });
+  const cutOff = describeCutOff(compared?.differences);
   return {
     schemaVersion: 1,
     ...(harnessVersion !== undefined && stampVersion(harnessVersion, events.slice(0, 1))),
@@ -89,7 +94,8 @@ export function judge(written: Scenario, events: readonly HistoryEvent[], harnes
     ...(scenario.stack.replication === undefined ? {} : { replication: scenario.stack.replication }),
     ...packagesOfRun(scenario.stack),
     verdict,
-    ...orElse(() => summarizeRun(analysis, verdict, checks), { headline: 'The run could not be summarized.' }),
+    ...summary,
+    ...(cutOff !== undefined && { headline: `${cutOff} ${summary.headline}` }),
     ...(outageLimitMs !== undefined && { limitsMs: { writeOutage: outageLimitMs } }),
     cause: cause && wholeCause,
     ...explained,
