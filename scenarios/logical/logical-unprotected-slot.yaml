@@ -2,8 +2,8 @@
 name: logical-unprotected-slot
 title: A switchover loses the slot of a logical subscriber
 act: >
-  Stop the subscription, copy the missing rows from the leader to the subscriber, and subscribe again. Then make the
-  subscription's slot permanent (`slots` in Patroni's dynamic configuration).
+  Declare the slot under `slots` in Patroni first. Then drop the subscription, empty its tables, and subscribe again
+  with `create_slot = false`, which copies every row anew.
 description: >
   As logical-switchover, but the subscription created its own slot, and Patroni does not know it. The new leader has
   no such slot. The subscriber asks for it every 5 s in vain, and misses every row that the new leader takes. A new

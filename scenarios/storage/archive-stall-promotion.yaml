@@ -2,8 +2,8 @@
 name: archive-stall-promotion
 title: restore_command hangs during a promotion
 act: >
-  Repair the WAL archive, or end each hanging restore_command on the new leader. You can recognize this failure by
-  `pg_is_in_recovery()` staying true on the new leader.
+  Repair the WAL archive, and give restore_command a `timeout` for the next time. Do not kill the hanging
+  restore_command: that can shut the new leader down.
 description: >
   PostgreSQL asks the archive for more WAL and for timeline histories before it leaves recovery. The repository hangs
   for 30 s after the leader has stopped. A replica takes the key and stays read-only, and Patroni reports no error.
