@@ -1,4 +1,5 @@
 import type { Edit } from '../cluster/source/edit.js';
+import { RETRIES_IN_TTL } from '../verdict/hazards/promises.js';
 import type { Subject } from './rule.js';
 
 /** In seconds. */
@@ -8,8 +9,6 @@ export interface Timers {
   retry_timeout: number;
 }
 
-/** Patroni asks for two retry_timeouts within ttl. A leader can need a third (docs/reference/findings.md#late-demotion). */
-export const RETRIES_IN_TTL = 3;
 /** No fix makes Patroni ask the DCS more often. */
 export const LEAST_LOOP_S = 2;
 

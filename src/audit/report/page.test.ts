@@ -1,4 +1,7 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { composeDirectory } from '../../core/paths.js';
 import { SEVERITIES } from '../../deployment/fix.js';
 import type { AuditResult, Remark } from '../result.js';
 import { CASES } from '../testing/cases.js';
@@ -122,18 +125,35 @@ describe('a fix that a reader may make alone', () => {
 });
 
 it.for([
-  [[30, 10, 30], 'retry_timeout: 10'],
-  [[30, 10, 12], 'retry_timeout: 10'],
-  [[30, 20, 10], 'loop_wait: 10'],
-  [[30, 12, 10], 'loop_wait: 10'],
-  [[20, 10, 10], 'loop_wait: 2; retry_timeout: 9'],
-  [[30, 40, 40], 'loop_wait: 10; retry_timeout: 10'],
+  [[30, 10, 30], 'loop_wait: 3; retry_timeout: 9'],
+  [[30, 10, 12], 'loop_wait: 3; retry_timeout: 9'],
+  [[30, 20, 10], 'loop_wait: 3; retry_timeout: 9'],
+  [[60, 45, 10], 'loop_wait: 30'],
+  [[20, 10, 10], 'loop_wait: 2; retry_timeout: 6'],
+  [[30, 40, 40], 'loop_wait: 3; retry_timeout: 9'],
   [[10, 2, 4], 'ttl: 20'],
 ] as const)('the fix of the timers %j is %s', async ([[ttl, loop, retry], expected]) => {
   const { warnings } = await auditStatically({ change: timers(ttl, loop, retry), objectives: {} });
   expect(warnings.map(({ rule, fix }) => [rule, fix?.changes.join('; ').replaceAll('`', '')])).toEqual([
     ['timing', expected],
   ]);
+});
+
+it('without failsafe mode, the fix of the timers raises ttl rather than shorten retry_timeout below 9 s', async () => {
+  const { warnings } = await auditStatically({
+    change: all(timers(20, 10, 10), drop('failsafe_mode')),
+    objectives: {},
+  });
+  const { fix } = warnings.find(({ rule }) => rule === 'timing') ?? {};
+  expect(fix?.changes).toEqual(['`ttl: 29`', '`loop_wait: 2`', '`retry_timeout: 9`']);
+  expect(fix?.cost).toContain('A failover takes 9 s longer.');
+});
+
+it('the sample has the recommended timers for the quickest failover, and gets no warning', async () => {
+  const sample = readFileSync(join(composeDirectory(), 'examples/audit/db1.yml'), 'utf8');
+  expect(sample).toMatch(/ttl: 20\s+loop_wait: 2\s+retry_timeout: 6\n/);
+  const { warnings } = await auditStatically({ change: timers(20, 2, 6) });
+  expect(warnings).toEqual([]);
 });
 
 it('asks for one upgrade, to a release that has the fixes of all known bugs', async () => {

@@ -68,6 +68,8 @@ export function writeCluster(
   };
 }
 
+/** With a retry_timeout that is long enough without failsafe mode, so that a variation without it gets no second warning. */
 export function sampleText(file: string): string {
-  return readFileSync(new URL(`../../../compose/examples/audit/${file}`, import.meta.url), 'utf8');
+  const text = readFileSync(new URL(`../../../compose/examples/audit/${file}`, import.meta.url), 'utf8');
+  return text.replace('retry_timeout: 6', 'retry_timeout: 9');
 }

@@ -140,6 +140,8 @@ interface DcsTiming {
   assumed?: string;
   /** How a user shortens its elections, as an imperative. */
   quickerElection?: string;
+  /** The retry_timeout that outlasts the loss of its leader, if that is more than for etcd. */
+  enoughRetryTimeoutS?: number;
 }
 
 /** The folder of a cluster's keys, `service/demo`, without a `/` at either end. */

@@ -26,6 +26,7 @@ type Bounds = Pick<
   | 'leaderDropMs'
   | 'dcsElectionMs'
   | 'quickerElection'
+  | 'enoughRetryTimeoutS'
   | 'assumed'
   | 'address'
 >;
@@ -75,6 +76,7 @@ export function boundsOf(
     leaderDropMs: leaderDropOf(alone)?.maxMs,
     dcsElectionMs: found ? timing.election?.(config.dcs) : undefined,
     quickerElection: timing.quickerElection,
+    enoughRetryTimeoutS: timing.enoughRetryTimeoutS,
     assumed:
       assumedMs > 0 && timing.assumed ? { text: timing.assumed, ms: assumedMs, isTwin: !stack.project } : undefined,
   };

@@ -4,10 +4,10 @@ import { rule } from '../rule.js';
 import { setTimers, timersOf, withMargin } from '../timers.js';
 
 export const shortRetryTimeout = rule('short-retry-timeout', (subject) => {
-  const { patroni } = subject.configuration;
+  const { patroni, enoughRetryTimeoutS = ENOUGH_S } = subject.configuration;
   const old = timersOf(patroni);
   if (old.retry_timeout >= ENOUGH_S) return undefined;
-  const now = withMargin({ ...old, retry_timeout: ENOUGH_S });
+  const now = withMargin({ ...old, retry_timeout: enoughRetryTimeoutS });
   const longer = now.ttl > old.ttl ? ` A failover takes ${now.ttl - old.ttl} s longer.` : '';
   return {
     title: 'A short stall of the DCS can demote the leader',

@@ -8,9 +8,9 @@ import { byHand, setDynamic, setProxy, type Edit } from '../../cluster/source/ed
 import { caveat, requirement, type Fix } from '../../deployment/fix.js';
 import type { EtcdMember } from '../../cluster/topology/programs/etcd/member.js';
 import { formatBound } from '../../core/units.js';
-import { ENOUGH_RETRY_TIMEOUT_S, type Configuration } from '../../verdict/hazards/promises.js';
+import { ENOUGH_RETRY_TIMEOUT_S, RETRIES_IN_TTL, type Configuration } from '../../verdict/hazards/promises.js';
 import { rule, type Found, type Situation, type Subject } from '../rule.js';
-import { LEAST_LOOP_S, RETRIES_IN_TTL, setTimers, timersOf, withMargin } from '../timers.js';
+import { LEAST_LOOP_S, setTimers, timersOf, withMargin } from '../timers.js';
 import { FAILSAFE_PRECONDITION } from './no-failsafe.js';
 import { missesLeaders } from './way.js';
 

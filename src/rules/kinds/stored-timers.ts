@@ -1,38 +1,29 @@
 import { changing } from '../../cluster/source/edit.js';
 import { caveat, type Fix } from '../../deployment/fix.js';
 import type { ClusterState } from '../cluster-state.js';
-import { ENOUGH_RETRY_TIMEOUT_S } from '../../verdict/hazards/promises.js';
+import { ENOUGH_RETRY_TIMEOUT_S, RETRIES_IN_TTL } from '../../verdict/hazards/promises.js';
 import { rule, type Found } from '../rule.js';
-import { LEAST_LOOP_S, setTimers, timersOf, type Timers } from '../timers.js';
+import { LEAST_LOOP_S, setTimers, timersOf, withMargin, type Timers } from '../timers.js';
 
 const list = ({ ttlMs, loopWaitMs, retryTimeoutMs }: ClusterState['storedTimes']): string =>
   `ttl ${ttlMs / 1000} s, loop_wait ${loopWaitMs / 1000} s, retry_timeout ${retryTimeoutMs / 1000} s`;
 
 /**
- * Changes as little as makes the timers fit. `run` has Patroni's minimums. ttl stays, since it is the length of a failover.
- * Of the other two the larger one gives way, and both only where one alone would get too short.
+ * Makes the timers fit with the recommended margin. `run` has Patroni's minimums. ttl is the length of a failover, so it
+ * grows only where retry_timeout would otherwise fall below `leastRetry`.
  */
-function fitting(written: Timers, run: Timers): Timers {
+function fitTimers(written: Timers, run: Timers, leastRetry: number): Timers {
   const { ttl } = run;
-  const [loop, retry] = [
-    Math.max(written.loop_wait, run.loop_wait),
-    Math.max(written.retry_timeout, run.retry_timeout),
-  ];
-  const timers = (loopWait: number, retryTimeout: number): Timers => ({
-    ttl,
-    loop_wait: loopWait,
-    retry_timeout: retryTimeout,
-  });
-  if (loop + 2 * retry <= ttl) return timers(loop, retry);
-  const [mostLoop, mostRetry] = [ttl - 2 * retry, Math.floor((ttl - loop) / 2)];
-  const byLoop = mostLoop >= LEAST_LOOP_S ? timers(mostLoop, retry) : undefined;
-  const byRetry = mostRetry >= ENOUGH_RETRY_TIMEOUT_S ? timers(loop, mostRetry) : undefined;
-  const third = Math.min(retry, Math.max(ENOUGH_RETRY_TIMEOUT_S, Math.floor(ttl / 3)), Math.floor((ttl - 1) / 2));
-  return (loop > retry ? (byLoop ?? byRetry) : (byRetry ?? byLoop)) ?? timers(Math.min(loop, ttl - 2 * third), third);
+  const loop = Math.max(written.loop_wait, run.loop_wait);
+  const wantedRetry = Math.max(written.retry_timeout, run.retry_timeout);
+  const fittingRetry = Math.floor((ttl - Math.min(loop, LEAST_LOOP_S)) / RETRIES_IN_TTL);
+  const retry = Math.min(wantedRetry, Math.max(leastRetry, fittingRetry));
+  return withMargin({ ttl, loop_wait: loop, retry_timeout: retry });
 }
 
 function describeCost(run: Timers, now: Timers): string {
   const costs = [
+    now.ttl > run.ttl && `A failover takes ${now.ttl - run.ttl} s longer.`,
     now.retry_timeout < run.retry_timeout &&
       `A leader that cannot reach the DCS may demote itself after ${now.retry_timeout} s, instead of ${run.retry_timeout} s.`,
     now.loop_wait > run.loop_wait && `Patroni's loop, which now runs every ${run.loop_wait} s, gets slower.`,
@@ -45,16 +36,19 @@ function describeCost(run: Timers, now: Timers): string {
 export const storedTimers = rule('timing', (subject) => {
   const { stored } = subject;
   const { patroni, hasWatchdog, watchdogMarginMs = 0 } = subject.configuration;
+  const { dcsElectionMs = 0, enoughRetryTimeoutS = ENOUGH_RETRY_TIMEOUT_S } = subject.configuration;
   if (!stored) return undefined;
   const run = timersOf(patroni);
-  const fit = fitting(timersOf(stored.storedTimes), run);
+  // Only failsafe mode makes a short retry_timeout safe.
+  const leastRetry = Math.max(patroni.failsafeMode ? 0 : enoughRetryTimeoutS, Math.ceil(dcsElectionMs / 1000));
+  const fit = fitTimers(timersOf(stored.storedTimes), run, leastRetry);
   // A cycle of loop_wait + retry_timeout has to end before the watchdog fires.
   const mostLoop = fit.ttl - fit.retry_timeout - (hasWatchdog ? Math.ceil(watchdogMarginMs / 1000) : 0);
   const now = mostLoop >= LEAST_LOOP_S ? { ...fit, loop_wait: Math.min(fit.loop_wait, mostLoop) } : fit;
   const fix: Fix = {
     edits: setTimers(subject, now),
     preconditions: [caveat('Every node reaches the DCS, and you set the timers in one command.')],
-    isTrade: now.retry_timeout < run.retry_timeout || now.loop_wait > run.loop_wait,
+    isTrade: now.ttl > run.ttl || now.retry_timeout < run.retry_timeout || now.loop_wait > run.loop_wait,
     cost: describeCost(run, now),
   };
   const cause = changing(fix.edits).find((edit) => edit.of === 'dynamic');

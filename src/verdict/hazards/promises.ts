@@ -63,6 +63,8 @@ export interface Configuration {
   dcsElectionMs?: number | undefined;
   /** How the user shortens that, as an imperative. */
   quickerElection?: string | undefined;
+  /** The retry_timeout to recommend, if this DCS needs more than `ENOUGH_RETRY_TIMEOUT_S`. */
+  enoughRetryTimeoutS?: number | undefined;
   /** How long the leader key surely lives after its last renewal. The DCS may grant more or less than ttl. */
   leaseMs?: number | undefined;
   /** It tells what ends a session sooner than that. */
@@ -129,6 +131,8 @@ export interface Promises {
 
 /** Patroni divides it among the members of the DCS (docs/reference/findings.md#short-retry_timeout). */
 export const ENOUGH_RETRY_TIMEOUT_S = 9;
+/** Patroni asks for two retry_timeouts within ttl. A leader can need a third (docs/reference/timings.md#recommended-timers). */
+export const RETRIES_IN_TTL = 3;
 
 /** Sources: Patroni's docs/replication_modes.rst, dcs_failsafe_mode.rst, watchdog.rst and rest_api.rst. */
 export function promisesOf(configuration: Configuration): Promises {

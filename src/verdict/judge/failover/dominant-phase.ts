@@ -6,6 +6,7 @@ import { describeHeldShutdown, shutdownsOf, type HeldShutdown } from './held-shu
 import { describeHoldups, holdupsOfElection } from './holdups.js';
 import { longestPhase } from './phases.js';
 import type { FailureMode } from './predictions.js';
+import { RETRIES_IN_TTL } from '../../hazards/promises.js';
 import type { Analysis } from '../analysis.js';
 import { killedAfterMs } from '../events/injections.js';
 import { downWithin } from '../outage/write-outage.js';
@@ -166,9 +167,8 @@ function describeTtl(
     return `, which it did sooner than ttl ${ttlMs / 1000} s explains.`;
   const now = `: ttl ${ttlMs / 1000} s.`;
   if (ttlMs < DEFAULT_TTL_MS) return `${now} With ttl 30 s expect about ${(DEFAULT_TTL_MS - ttlMs) / 1000} s more.`;
-  // With a shorter one Patroni would change loop_wait and retry_timeout.
-  const leastMs = Math.max(LEAST_TTL_MS, loopWaitMs + 2 * retryTimeoutMs);
-  if (ttlMs <= leastMs) return `${now} It cannot be shorter with this loop_wait and retry_timeout.`;
+  const leastMs = Math.max(LEAST_TTL_MS, loopWaitMs + RETRIES_IN_TTL * retryTimeoutMs);
+  if (ttlMs <= leastMs) return `${now} A shorter ttl needs a shorter loop_wait or retry_timeout.`;
   const less = `expect about ${(ttlMs - leastMs) / 1000} s less`;
   return `${now} With ttl ${leastMs / 1000} s, the least for this loop_wait and retry_timeout, ${less}.`;
 }
