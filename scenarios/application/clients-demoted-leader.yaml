@@ -2,8 +2,8 @@
 name: clients-demoted-leader
 title: Pools keep their connections to the demoted leader
 act: >
-  End the application's sessions on the old leader. Then set `targetServerType=primary` or
-  `target_session_attrs=read-write` in the application's connection string, even if it connects through HAProxy.
+  Restart the applications whose writes fail with SQLSTATE 25006. Then use the recipe for your driver
+  (docs/reference/drivers.md#recommended-settings), even behind HAProxy.
 description: >
   After a switchover the old leader is back as a replica before HAProxy has marked it down. Pools fill up with read-only
   connections, which pass their health checks. Without `shutdown-sessions`, nothing ends them.

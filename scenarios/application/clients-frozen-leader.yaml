@@ -2,8 +2,8 @@
 name: clients-frozen-leader
 title: Pools hang on a frozen leader until HAProxy's timeout
 act: >
-  Restart the applications that hang. Then add `on-marked-down shutdown-sessions` to HAProxy, and give each driver a
-  query timeout.
+  Restart the applications that hang. Then use the recipe for your driver
+  (docs/reference/drivers.md#recommended-settings), and {do:shutdown-sessions}.
 description: >
   The leader is frozen for 70 s behind an HAProxy with `timeout server 60s` that keeps the sessions of a server that is
   down. Every connection of a pool waits for an answer, so none is opened to the new leader.

@@ -1,7 +1,9 @@
 # yaml-language-server: $schema=../schema.json
 name: clients-silent-cut
 title: Pools with a host list hang when the leader loses its network
-act: Restart the applications that hang. Then give each driver a query timeout, not only a connect timeout.
+act: >
+  Restart the applications that hang. Then use the recipe for your driver
+  (docs/reference/drivers.md#recommended-settings): a connect timeout alone is not enough.
 description: >
   The leader drops all packets for 45 s. No proxy ends the sessions, and the kernel retransmits their last packets
   for about 15 minutes. A full pool opens no new connection, so it never tries the other hosts.

@@ -2,8 +2,8 @@
 name: connections-used-up
 title: The application uses up max_connections
 act: >
-  Do not fail over: the application would use up the new leader's connections too. Shrink the pools, and give the
-  application's role a CONNECTION LIMIT well below max_connections.
+  Do not fail over: the application would use up the new leader's connections too. Shrink the pools, and
+  {do:connection-limit}.
 description: >
   A surge takes every unreserved connection slot of the leader. Patroni has its own sessions and sees nothing wrong,
   but the rewind user is locked out with the application. A second surge meets a limit on the application's role.

@@ -2,8 +2,9 @@
 name: impatient-clients
 title: Impatient clients meet a frozen synchronous standby
 act: >
-  Nothing for the cluster: Patroni replaces the standby after about ttl. Take the frozen standby down, and raise the
-  clients' timeout above ttl, or their abandoned sessions can exhaust max_connections.
+  Nothing for the cluster: Patroni replaces the standby after about ttl. Give clients the longer timeout for
+  synchronous mode (docs/reference/drivers.md#recommended-settings), or their abandoned sessions can exhaust
+  max_connections.
 description: >
   Forty writers give up a commit after 2 s and reconnect at once. PostgreSQL does not notice: each abandoned session
   keeps waiting for the standby, so the sessions pile up at the leader and all end together.

@@ -2,8 +2,7 @@
 name: loaded-leader-kill
 title: The leader dies with data and under load
 act: >
-  Nothing while it fails over. Give the old leader time to finish crash recovery and pg_rewind before you resort to
-  reinitializing it.
+  Nothing while it fails over. Give the old leader time to finish crash recovery and pg_rewind.
 description: >
   As leader-kill, with data and under load. The replicas replay their backlog while the key expires, so the outage
   hardly grows. The rejoin does: crash recovery, then pg_rewind, then the same WAL once more.

@@ -2,8 +2,8 @@
 name: loaded-postmaster-kill
 title: PostgreSQL crashes with WAL to replay
 act: >
-  Wait for crash recovery, and do not restart PostgreSQL. primary_start_timeout 0 fails over instead, but needs
-  pg_rewind, and can lose writes unless replication is synchronous.
+  Wait for crash recovery, and do not restart PostgreSQL. If recovery takes too long for you, {do:fail-over-on-crash}
+  afterwards.
 description: >
   As postmaster-kill, with data and under load. Patroni keeps the leader key while PostgreSQL replays all WAL since its
   last checkpoint, although two replicas are ready. The outage grows with that WAL.

@@ -2,8 +2,8 @@
 name: consul-agent-freeze
 title: The leader's Consul agent hangs
 act: >
-  Restart the Consul agent on the old leader's host. Patroni reaches Consul only through that agent, so run the agent
-  under a supervisor that checks its health.
+  Nothing while it fails over. Bring the old leader's Consul agent back: Patroni reaches Consul only through that
+  agent, so monitor it with `consul members`.
 description: >
   The agent on the leader's host is frozen (SIGSTOP), and stays so. Patroni has no other Consul endpoint, although
   three servers are healthy (patroni#1588). It must demote its PostgreSQL before the leader key expires and a

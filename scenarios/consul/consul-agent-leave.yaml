@@ -2,8 +2,8 @@
 name: consul-agent-leave
 title: The leader's Consul agent leaves the cluster
 act: >
-  If the PostgreSQL leader has changed, look for lost writes. To restart Consul agents safely, set `leave_on_terminate =
-  false` in their configuration, or run `patronictl pause` first.
+  If the PostgreSQL leader has changed, look for lost writes. An agent's restart must be over within retry_timeout, so
+  check your timers (docs/reference/timings.md#recommended-timers).
 description: >
   The agent on the leader's host is ended gracefully (SIGTERM), as by a package upgrade. A client agent leaves then, and
   Consul ends the sessions of its node at once, long before ttl, and the leader key with them. The replicas see that

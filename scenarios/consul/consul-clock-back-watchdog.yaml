@@ -2,8 +2,8 @@
 name: consul-clock-back-watchdog
 title: The clock is set back on a leader that has a watchdog
 act: >
-  Find out what made the clock jump, and make NTP adjust it gradually (slew) instead. The watchdog has reset the old
-  leader; check that it streams again (`patronictl list`).
+  Find out what made the clock jump. The watchdog has reset the old leader; check that it streams again (`patronictl
+  list`).
 description: >
   The remedy for consul-clock-back. The sleeping Patroni no longer feeds the emulated device, which counts on the
   monotonic clock and resets the node before the key expires.

@@ -2,8 +2,8 @@
 name: consul-clock-back
 title: The leader's clock is set back, with Consul
 act: >
-  Stop the leader's PostgreSQL, then restart its Patroni; otherwise a replica may become a second primary. Make NTP slew
-  the clock instead of stepping it, and set up a watchdog.
+  Find out what made the clock jump: Patroni's HA loop stands still for as long, and the leader key expires. To have
+  such a leader reset in time, {do:watchdog}.
 description: >
   The leader's wall clock jumps back by 5 min. Patroni plans its next HA cycle by that clock, and sleeps for as
   long. The key expires, and HAProxy takes the leader out. No replica takes over, since the REST API still shows a

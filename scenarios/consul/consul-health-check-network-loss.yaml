@@ -2,8 +2,8 @@
 name: consul-health-check-network-loss
 title: The leader loses its network, and Consul ends its session early
 act: >
-  Set `consul.checks` to an empty list (Patroni's default), unless faster failover is worth risking a split-brain. With
-  the checks, a replica can be promoted before the old leader demotes itself.
+  With `consul.checks`, a replica can be promoted before the old leader demotes itself. Unless a faster failover is
+  worth that risk, {do:consul-no-checks}.
 description: >
   As consul-leader-network-loss, with `checks: [serfHealth]`. Consul's other members declare the agent failed after
   some seconds, whatever the ttl, and Consul ends the session and deletes the leader key (patroni#2868). The

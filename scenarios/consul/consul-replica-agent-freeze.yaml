@@ -2,7 +2,7 @@
 name: consul-replica-agent-freeze
 title: A replica's Consul agent hangs
 act: >
-  Restart the Consul agent soon: while the agent hangs, its replica cannot be promoted if the leader fails.
+  Bring the Consul agent back soon: while it hangs, its replica cannot be promoted if the leader fails.
 description: >
   The agent on a replica's host is frozen for longer than ttl, so its member key expires. Writers must not notice.
 reference: Pigsty's HA drills, case 5B

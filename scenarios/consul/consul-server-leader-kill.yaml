@@ -3,7 +3,7 @@ name: consul-server-leader-kill
 title: Consul's leader dies
 act: >
   Nothing at once. Bring the dead Consul server back soon, because Consul loses its quorum if another fails; if the
-  PostgreSQL leader was demoted, raise retry_timeout and ttl (docs/reference/findings.md#dead-consul-server).
+  PostgreSQL leader was demoted, check your timers (docs/reference/timings.md#recommended-timers).
 description: >
   The leader of Consul's three servers is killed; the two others elect a new one, which restarts the timers of all
   sessions. PostgreSQL has to go on under the same leader without a failed write. The agent beside Patroni may send

@@ -2,8 +2,8 @@
 name: consul-server-network-loss
 title: The leader loses its network, and its agent is a Consul server
 act: >
-  Stop Consul's autopilot from removing failed servers: with three servers, run `consul operator autopilot set-config
-  -min-quorum=3`. Until you have done so, stop PostgreSQL on any leader that is cut off.
+  Look for writes that the cut-off leader took after the failover. Consul's autopilot ended its session early;
+  `patroni-chaos audit` prints the fix (`consul-autopilot`).
 description: >
   Three hosts each run Patroni and a Consul server, which is that Patroni's agent. Autopilot removes the cut-off server
   within about 20 s, and Consul deletes the sessions of its node, with the leader key. The old leader is still retrying.

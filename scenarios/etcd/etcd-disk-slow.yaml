@@ -2,7 +2,8 @@
 name: etcd-disk-slow
 title: The disks of etcd are slow
 act: >
-  Turn on failsafe_mode, give etcd disks of its own, and alert on etcd_disk_wal_fsync_duration_seconds.
+  Give etcd disks of its own, and alert on etcd_disk_wal_fsync_duration_seconds. To keep the leader through such a
+  stall, {do:failsafe-mode}.
 description: >
   Every member of etcd gets 2 disk operations a second for 25 s. All stay up, but answer too late: the leader demotes
   itself.

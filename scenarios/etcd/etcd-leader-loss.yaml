@@ -2,8 +2,8 @@
 name: etcd-leader-loss
 title: The etcd leader dies
 act: >
-  Bring the etcd member back soon: etcd loses its quorum if another member fails. If the PostgreSQL leader was demoted,
-  raise retry_timeout above etcd's election time, and raise ttl accordingly.
+  Bring the etcd member back soon: etcd loses its quorum if another member fails. If the PostgreSQL leader was
+  demoted, retry_timeout is probably below 9 s (docs/reference/timings.md#recommended-timers).
 description: >
   The leader of etcd is killed; the two others elect a new one. PostgreSQL has to go on under the same leader without a
   failed write. retry_timeout is 9 s here: the 3 s of the fast profile can be shorter than etcd's election, and then the

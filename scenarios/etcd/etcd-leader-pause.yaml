@@ -2,8 +2,8 @@
 name: etcd-leader-pause
 title: The etcd leader is frozen
 act: >
-  Restart the frozen member soon: etcd loses its quorum if another member fails. If the PostgreSQL leader was demoted,
-  raise retry_timeout above etcd's election time, and raise ttl accordingly.
+  Bring the frozen member back soon: etcd loses its quorum if another member fails. If the PostgreSQL leader was
+  demoted, retry_timeout is probably below 9 s (docs/reference/timings.md#recommended-timers).
 description: >
   As etcd-leader-loss, but the member keeps its connections and answers nothing: Patroni has to time out before it asks
   another one. The freeze is longer than ttl, so a leader that went on waiting for that member would lose its key.

@@ -2,8 +2,8 @@
 name: etcd-quorum-loss
 title: etcd loses its quorum
 act: >
-  Restore etcd's quorum: restart a failed member or, if none comes back, rebuild etcd with a new
-  `initial-cluster-token`. Leave PostgreSQL alone: once etcd works, Patroni promotes a node by itself.
+  Leave PostgreSQL alone: once etcd works, Patroni promotes a node by itself. Start a failed member of etcd or, if
+  none comes back, {do:rebuild-etcd}.
 description: >
   Two of three etcd members are killed. The leader cannot renew its key and has to demote itself: no node takes
   writes, reads go on, and when etcd is back the same node has to become the primary again without losing writes.

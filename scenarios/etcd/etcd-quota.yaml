@@ -2,8 +2,7 @@
 name: etcd-quota
 title: etcd reaches its quota, then the leader dies
 act: >
-  Compact etcd's history, defragment every member, then run `etcdctl alarm disarm`. To prevent a repeat, set etcd's
-  auto-compaction-retention, and alert on the size of etcd's database.
+  {Do:compact-etcd}. Afterwards alert on the size of etcd's database.
 description: >
   etcd refuses writes but renews leases, so clients notice nothing. After 10 s the leader is killed, and no replica can
   take its key. The failover comes when etcd has room again, 30 s later.

@@ -2,8 +2,8 @@
 name: etcd-wiped-lower-term
 title: etcd is lost with all its data after several leader elections
 act: >
-  Restart Patroni on every node: until then, Patroni rejects the rebuilt etcd, whose Raft term is lower than the old
-  etcd's. Next time, rebuild etcd with a new `initial-cluster-token`.
+  Patroni rejects the rebuilt etcd, whose Raft term is lower than the old etcd's. If it logs `Old known term`,
+  {do:restart-patroni}.
 description: >
   An etcd leader dies and comes back, as it does now and then; later all members lose their disks. The new cluster
   begins with a lower Raft term than Patroni remembers. Observed for 30 s, then Patroni is killed and restarted on

@@ -2,8 +2,7 @@
 name: etcd-wiped-new-token
 title: etcd is lost with all its data and comes back with another token
 act: >
-  Rebuild etcd with a new `initial-cluster-token`; Patroni then recreates its keys in etcd by itself. Afterwards check
-  that `patronictl show-config` shows the settings that you expect.
+  {Do:rebuild-etcd}. Afterwards check that `patronictl show-config` shows the settings that you expect.
 description: >
   As etcd-wiped-lower-term, but the rebuilt etcd has another initial-cluster-token, and so another cluster ID. Patroni
   remembers the Raft term of one cluster ID only: the lower term of the new cluster must not keep it out. Patroni is

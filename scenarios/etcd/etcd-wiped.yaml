@@ -2,8 +2,7 @@
 name: etcd-wiped
 title: etcd is lost with all its data
 act: >
-  Rebuild etcd with a new `initial-cluster-token`; Patroni then restores its dynamic configuration to etcd from
-  patroni.dynamic.json. Afterwards check `patronictl list` and `patronictl show-config`.
+  {Do:rebuild-etcd}. Afterwards check `patronictl list` and `patronictl show-config`.
 description: >
   All three etcd members die, their disks are emptied, and they come back as a new, empty cluster. Patroni has to
   rebuild what was there, the configuration from patroni.dynamic.json, and go on with the same data.

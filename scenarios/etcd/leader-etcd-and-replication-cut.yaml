@@ -2,8 +2,8 @@
 name: leader-etcd-and-replication-cut
 title: The leader loses its replicas, then etcd
 act: >
-  If the old leader's last writes matter, stop its Patroni and copy its data directory before the network returns,
-  because pg_rewind will discard those writes. Then repair the network.
+  If the old leader's last writes matter, {do:save-lost-writes} before you repair the network. Otherwise pg_rewind
+  discards those writes.
 description: >
   The replicas lose the leader's port 5432, and 3 s later the leader is cut off from etcd. It demotes itself while
   it is ahead of both replicas, and its REST API answers them. A replica is promoted nevertheless, and what only the

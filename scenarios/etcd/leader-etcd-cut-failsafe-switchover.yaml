@@ -2,8 +2,8 @@
 name: leader-etcd-cut-failsafe-switchover
 title: A switchover after the leader was long cut off from etcd, in failsafe mode
 act: >
-  If Patroni refuses the switchover and `patronictl list` lacks the leader, pause the cluster, restart the leader's
-  Patroni, and resume. Without the pause, restarting Patroni would stop PostgreSQL too.
+  Before you switch over, check that `patronictl list` shows the leader again. Patroni refuses the switchover while
+  the leader is missing there.
 description: >
   The leader is cut off from etcd for 90 s, several times the ttl, and goes on in failsafe mode. Its keys are gone then.
   After the cut they have to come back, which a switchover needs.

@@ -2,8 +2,8 @@
 name: leader-diverged
 title: The leader dies with WAL that no replica has
 act: >
-  If the old leader's last writes matter, copy its data directory before Patroni starts on that node, because pg_rewind
-  will discard those writes.
+  Nothing while it fails over. pg_rewind will discard the old leader's last writes, so if they matter,
+  {do:save-lost-writes}.
 description: >
   The replicas lose the leader for a second, and then it dies. So it cannot follow its successor without pg_rewind or a
   new copy. In leader-kill, chance decides that.

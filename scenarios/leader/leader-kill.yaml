@@ -2,8 +2,7 @@
 name: leader-kill
 title: The leader dies
 act: >
-  Nothing while it fails over. If the old leader does not stream after its crash recovery and pg_rewind have ended,
-  `patronictl reinit` rebuilds it, and erases any lost writes.
+  Nothing while it fails over. If the old leader does not stream again afterwards (`patronictl list`), {do:reinit}.
 description: >
   The leader's container is killed (SIGKILL), as in a power loss: the leader key is not released, so the replicas wait
   for its ttl to run out before one of them promotes. The writes that had not reached that replica are lost, within the

@@ -2,8 +2,8 @@
 name: leader-pause
 title: The leader's host is frozen
 act: >
-  Nothing while it fails over. Expect to lose a few writes that the old leader acknowledged just after its host resumed;
-  set up a watchdog (`watchdog.mode: required`).
+  Nothing while it fails over. Expect to lose a few writes that the old leader acknowledged just after its host
+  resumed; to prevent that, {do:synchronous-mode}.
 description: >
   The container of the leader is paused, as a stalled hypervisor does, and resumes after the failover. It must
   notice that it is no longer the leader; what it acknowledges until then is counted as stale

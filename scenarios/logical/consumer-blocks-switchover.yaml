@@ -3,7 +3,7 @@ name: consumer-blocks-switchover
 title: A frozen subscriber holds up a switchover
 act: >
   Before a switchover, check in `pg_stat_replication` that every logical replication client keeps up with the leader.
-  Disconnect any client that lags.
+  If one does not, {do:disconnect-consumer}.
 description: >
   The subscriber freezes, and the leader is switched over. PostgreSQL writes its shutdown checkpoint only when the
   subscriber's WAL sender has ended, and Patroni keeps the leader key until then. Writes are down for wal_sender_timeout,

@@ -2,8 +2,8 @@
 name: logical-leader-kill-failover-slot
 title: The leader dies, and PostgreSQL has copied the subscriber's slot
 act: >
-  Nothing while it fails over. After the failover, check that the subscriber replicates (its `pg_stat_subscription`
-  shows a pid), and compare its newest rows with the new leader's.
+  Nothing while it fails over. After the failover, check that `received_lsn` advances in the subscriber's
+  `pg_stat_subscription`, and compare its newest rows with the new leader's.
 description: >
   As logical-leader-kill, but PostgreSQL 17 copies the slot to the replicas, not Patroni: the subscription has
   `failover`, and the replicas have `sync_replication_slots` and `hot_standby_feedback` on. Patroni 4.0 writes the dbname

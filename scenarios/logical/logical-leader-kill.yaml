@@ -2,8 +2,8 @@
 name: logical-leader-kill
 title: The leader dies, and a logical subscriber follows the new leader
 act: >
-  Nothing while it fails over. After the failover, check that the subscriber replicates (its `pg_stat_subscription`
-  shows a pid), and compare its newest rows with the new leader's.
+  Nothing while it fails over. After the failover, check that `received_lsn` advances in the subscriber's
+  `pg_stat_subscription`, and compare its newest rows with the new leader's.
 description: >
   As leader-kill, with a logical subscriber that follows the leader through HAProxy. Its slot is permanent: Patroni
   copies it to the replicas and advances it there about every loop_wait. The slot of the new leader is a little

@@ -2,8 +2,8 @@
 name: logical-subscriber-ahead
 title: The leader dies, and its subscriber was ahead of the replicas
 act: >
-  Compare the subscriber's rows with the new leader's. On the subscriber, delete the extra rows and copy in the missing
-  ones, because replication will never repair either difference.
+  Compare the subscriber's rows with the new leader's, because replication never repairs a difference. If they differ,
+  {do:resubscribe}.
 description: >
   The replicas are cut off from the leader for 4 s, then the leader dies. The subscriber was not cut off, and has
   the rows of those 4 s; the cluster loses them, within what asynchronous replication allows. The subscriber then

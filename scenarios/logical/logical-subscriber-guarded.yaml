@@ -2,8 +2,7 @@
 name: logical-subscriber-guarded
 title: The leader dies, and its subscriber waited for the replicas
 act: >
-  Nothing for the rows. The subscriber stalls while any replica is down, so restore the old leader soon, or remove that
-  node's slot from the new leader's `synchronized_standby_slots`.
+  Nothing for the rows. The subscriber stalls while any replica is down, so bring the old leader back soon.
 description: >
   As logical-subscriber-ahead, with synchronized_standby_slots of PostgreSQL 17: a failover slot sends a row only once
   every replica has it. The subscriber gets nothing while the replicas are cut off, and has no row that the cluster

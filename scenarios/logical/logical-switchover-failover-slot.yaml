@@ -2,8 +2,8 @@
 name: logical-switchover-failover-slot
 title: A switchover, and PostgreSQL has copied the subscriber's slot
 act: >
-  Nothing: it is planned. After the switchover, check that the subscriber replicates: its `pg_stat_subscription` should
-  show a pid.
+  Nothing: it is planned. After the switchover, check that `received_lsn` advances in the subscriber's
+  `pg_stat_subscription`.
 description: >
   As logical-switchover, but PostgreSQL 17 copies the slot to the replicas (sync_replication_slots), not Patroni.
 reference: PostgreSQL 17 logical replication failover

@@ -2,8 +2,8 @@
 name: logical-switchover
 title: A planned switchover with a logical subscriber
 act: >
-  Nothing: it is planned. After the switchover, check that the subscriber replicates: its `pg_stat_subscription` should
-  show a pid.
+  Nothing: it is planned. After the switchover, check that `received_lsn` advances in the subscriber's
+  `pg_stat_subscription`.
 description: >
   As switchover, with a logical subscriber that follows the leader through HAProxy, and a permanent slot. The
   subscriber has to follow the new leader without a missed or duplicated row.

@@ -2,8 +2,7 @@
 name: logical-unprotected-slot
 title: A switchover loses the slot of a logical subscriber
 act: >
-  Declare the slot under `slots` in Patroni first. Then drop the subscription, empty its tables, and subscribe again
-  with `create_slot = false`, which copies every row anew.
+  The subscriber logs that its slot does not exist. To repair it, {do:resubscribe}.
 description: >
   As logical-switchover, but the subscription created its own slot, and Patroni does not know it. The new leader has
   no such slot. The subscriber asks for it every 5 s in vain, and misses every row that the new leader takes. A new

@@ -2,8 +2,7 @@
 name: dns-outage-patroni-restart
 title: Patroni restarts on the leader while DNS is down
 act: >
-  Immediately repair DNS on the old leader, or stop its PostgreSQL: that node still takes writes, which will be lost.
-  Set up a watchdog (`watchdog.mode: required`).
+  The old leader still takes writes, so {do:stop-old-primary} at once. Then repair DNS, and {do:watchdog}.
 description: >
   No name resolves in the leader's container, and Patroni is killed there. Its supervisor restarts it, but it has to
   resolve etcd's name again and cannot: it waits. The key expires, a replica is promoted, and PostgreSQL, which runs

@@ -3,7 +3,7 @@ name: leader-short-cuts
 title: The leader loses its network, for longer and longer
 act: >
   The run's report shows the longest network cut that the leader survived without being demoted. If your network's
-  outages last longer than that, raise retry_timeout, and raise ttl accordingly.
+  outages last longer, check your timers (docs/reference/timings.md#recommended-timers).
 description: >
   Short timers shorten a failover, and make a needless one more likely. This scenario measures that price. It cuts the
   leader off just before an HA cycle, heals the cut, and repeats it for longer until Patroni demotes the leader. The

@@ -2,8 +2,7 @@
 name: slow-network
 title: A slow network under synchronous replication
 act: >
-  Repair the slow link; Patroni does not fail over. If commits wait for a standby behind that link, tag the standby
-  `nosync`, so Patroni does not make it synchronous.
+  Repair the slow link; Patroni does not fail over. If commits wait for a standby behind that link, {do:tag-nosync}.
 description: >
   The leader's connections take 40 to 60 ms in each direction; then the link of the replica that commits do not wait
   for carries 8 kB a second. Commits wait for the network, and no replica may take over.

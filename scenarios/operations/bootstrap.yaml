@@ -2,8 +2,8 @@
 name: bootstrap
 title: A cluster is bootstrapped
 act: >
-  Check that `patronictl list` shows one leader and replicas that stream. If a member does not join, read its
-  Patroni log before you delete anything.
+  Check that `patronictl list` shows one leader and replicas that stream. If a member does not join, read its Patroni
+  log, and leave its data alone.
 description: >
   Three nodes start at once on empty disks: one of them bootstraps the cluster, the others clone it, and nothing
   else happens.

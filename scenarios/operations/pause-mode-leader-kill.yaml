@@ -2,8 +2,8 @@
 name: pause-mode-leader-kill
 title: The leader dies in pause mode
 act: >
-  End pause mode (`patronictl resume`), so that a replica takes over, or start PostgreSQL on the old leader by hand.
-  While paused, Patroni neither fails over nor starts PostgreSQL.
+  While paused, Patroni neither fails over nor starts PostgreSQL. If the leader's host is back,
+  {do:start-paused-leader}; otherwise {do:end-pause}.
 description: >
   Pause mode is on (maintenance) and the leader is killed: Patroni must not promote a replica. Observed for 50 s,
   much longer than the ttl, the last 15 s with the node back: in pause mode Patroni does not start its PostgreSQL

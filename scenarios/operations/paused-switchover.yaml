@@ -2,8 +2,8 @@
 name: paused-switchover
 title: A switchover in pause mode
 act: >
-  Name the new leader with `patronictl switchover --candidate`, and afterwards check that the old leader streams
-  (`patronictl list`). When your work is done, end pause mode with `patronictl resume`.
+  Nothing: it is planned. In pause mode you must name the candidate, and afterwards check that the old leader streams
+  (`patronictl list`).
 description: >
   Pause mode is on (maintenance), in which Patroni never fails over by itself. A switchover to a named candidate still
   takes place. It has to lose nothing, and the old leader follows the new one.

@@ -2,8 +2,8 @@
 name: memory-pressure
 title: The leader is short of memory
 act: >
-  Find what uses the memory, including the page cache, and raise the memory limit. If the OOM killer has killed
-  PostgreSQL (see `dmesg`), Patroni restarts PostgreSQL by itself.
+  Find what uses the memory, including the page cache. If the OOM killer has killed PostgreSQL (see `dmesg`), Patroni
+  restarts PostgreSQL by itself.
 description: >
   The leader's container may have 144 MB, its page cache included, for 20 s.
 reference: PostgreSQL documentation, Linux Memory Overcommit

@@ -2,8 +2,7 @@
 name: patroni-freeze
 title: Patroni freezes on the leader
 act: >
-  Immediately stop the old leader's PostgreSQL or host: it still takes writes that will be lost. If those writes matter,
-  copy its data directory; set up a watchdog (`watchdog.mode: required`).
+  The old leader still takes writes, so {do:stop-old-primary} at once. Afterwards {do:watchdog}.
 description: >
   SIGSTOP of Patroni on the leader, PostgreSQL left alone, no watchdog: the key expires, a replica is promoted, and
   the old primary still takes writes. The planted scenario frozen-patroni expects no stale write, and has to fail.

@@ -2,8 +2,7 @@
 name: patroni-kill-stays-down
 title: Patroni dies and stays down
 act: >
-  On the old leader, immediately start Patroni or stop PostgreSQL: that node still takes writes, which will be lost. Set
-  up a watchdog (`watchdog.mode: required`).
+  The old leader still takes writes, so start its Patroni at once, or {do:stop-old-primary}. Afterwards {do:watchdog}.
 description: >
   SIGKILL of Patroni on the leader, and it is not started again: PostgreSQL is an orphan that still takes writes. The
   key expires, a replica is promoted, and two nodes are writable until Patroni is back. HAProxy takes the node

@@ -2,8 +2,8 @@
 name: postmaster-freeze
 title: PostgreSQL freezes on the leader
 act: >
-  If a signal stopped the postmaster, resume it (`kill -CONT`); otherwise take the leader down, so that a replica takes
-  over. Patroni does not fail over by itself.
+  Patroni does not fail over by itself. If a signal stopped the postmaster, {do:resume-process}; otherwise
+  {do:power-off-leader}.
 description: >
   SIGSTOP of the postmaster and nothing else. Sessions that are open go on, new ones hang. Patroni sees a process
   that exists and keeps the leader key. Observed for 30 s.

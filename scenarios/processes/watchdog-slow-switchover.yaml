@@ -2,8 +2,8 @@
 name: watchdog-slow-switchover
 title: A switchover takes longer than the watchdog's timeout
 act: >
-  End the PostgreSQL backend that holds up the leader's shutdown. Do not wait for the watchdog to reset the node:
-  Patroni keeps feeding the watchdog, and keeps the leader key.
+  Do not wait for the watchdog: Patroni keeps feeding it, and keeps the leader key. Find the backend that holds up the
+  shutdown, and {do:resume-process}.
 description: >
   A frozen backend holds up PostgreSQL's shutdown for longer than ttl. Patroni demotes in a thread, and its HA loop
   goes on. So the node is not reset, and no replica takes over until the backend has ended.

@@ -2,8 +2,7 @@
 name: reference-haproxy-down
 title: HAProxy is down, and the virtual IP stays on its host
 act: >
-  Start HAProxy, or stop keepalived on that HAProxy's host so that the virtual IP moves. Then make the `weight` of
-  keepalived's HAProxy check exceed the difference between the hosts' priorities.
+  Start HAProxy again. So that the virtual IP leaves a dead HAProxy next time, {do:keepalived-weight}.
 description: >
   Two HAProxies share a virtual IP through keepalived. HAProxy is killed and stays down, and keepalived beside it
   keeps running. The process check has a weight of 2, and the priorities differ by 10, so the virtual IP never

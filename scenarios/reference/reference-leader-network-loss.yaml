@@ -2,8 +2,7 @@
 name: reference-leader-network-loss
 title: The leader of two nodes loses its network, in strict synchronous mode
 act: >
-  Restore the old leader's network, or turn synchronous_mode_strict off (`patronictl edit-config`). Until you do either,
-  the new leader has no standby, so it cannot complete commits.
+  The new leader has no standby, so it cannot complete commits. Restore the old leader's network, or {do:strict-off}.
 description: >
   The leader of two nodes is cut off. The replica promotes, and HAProxy sends writes there. With synchronous_mode_strict
   it may acknowledge none, since its only standby is the node that was lost (docs/reference/findings.md#strict-mode).

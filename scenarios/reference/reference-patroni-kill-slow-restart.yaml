@@ -2,8 +2,8 @@
 name: reference-patroni-kill-slow-restart
 title: Patroni dies and is restarted after 5 s, two nodes
 act: >
-  Nothing: Patroni comes back, and PostgreSQL goes on. Configure the supervisor to restart Patroni without delay
-  (`RestartSec` in systemd), so that HAProxy does not mark the leader down.
+  Nothing: Patroni comes back, and PostgreSQL goes on. HAProxy marks the leader down meanwhile, so check how long the
+  supervisor waits before a restart (`RestartSec` in systemd).
 description: >
   Patroni is killed on the leader, and its supervisor waits for 5 s. HAProxy's checks of port 8008 fail for longer than
   `fall 3` allows, so it ends the sessions of a healthy leader, and needs four good checks to take it again.

@@ -2,8 +2,8 @@
 name: reference-pgbouncer-both-hosts
 title: PgBouncer lists both nodes in one database entry
 act: >
-  Point each PgBouncer only at the PostgreSQL on its own host (`host=127.0.0.1`). Otherwise PgBouncer can forward a
-  session to the replica, although HAProxy sent it to the leader's host.
+  PgBouncer can forward a session to the replica, although HAProxy sent it to the leader's host.
+  {Do:pgbouncer-one-host}.
 description: >
   PgBouncer's entry names both nodes: `* = host=NODE1,NODE2 port=5432`. PgBouncer takes the hosts in turn, so that of
   the sessions that HAProxy sends to the leader's PgBouncer every second one ends at the replica, which refuses writes

@@ -2,8 +2,8 @@
 name: reference-pgbouncer-freeze
 title: PgBouncer freezes on the leader
 act: >
-  Restart PgBouncer on the leader, or switch over to the other node. Make HAProxy check PgBouncer's port in addition to
-  Patroni's REST API.
+  If a signal stopped PgBouncer, {do:resume-process}. Monitor PgBouncer with a real login and query: a frozen process
+  still passes a check of its port.
 description: >
   PgBouncer on the leader's host freezes; PostgreSQL and Patroni are healthy. HAProxy's check asks Patroni on port
   8008, which says that this node is the leader, and so sends every session to a pooler that does not answer.

@@ -2,8 +2,8 @@
 name: reference-replica-network-loss-replica-check
 title: The only replica loses its network, and reads cannot use the leader
 act: >
-  Repair the replica's network. Until then, reads fail unless you send them to the leader: use the read-write port 5000,
-  or make HAProxy check `/health` on the read-only port 5001.
+  Repair the replica's network. Until then, reads fail unless you send them to the read-write port 5000, or
+  {do:reads-on-leader}.
 description: >
   As reference-replica-network-loss, with `/replica` as HAProxy's check of port 5001: it refuses the leader. The
   only replica is unreachable, so readers have no server for as long as that lasts. synchronous_mode_strict is off,

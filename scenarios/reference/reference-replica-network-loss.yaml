@@ -2,8 +2,7 @@
 name: reference-replica-network-loss
 title: The only replica loses its network, in strict synchronous mode
 act: >
-  Commits are waiting for the replica, so repair its network at once, or turn synchronous_mode_strict off (`patronictl
-  edit-config`). If HAProxy's read-only port checks `/health`, reads move to the leader.
+  Commits are waiting for the replica, so repair its network at once, or {do:strict-off}.
 description: >
   The only replica is cut off. The check of port 5001 is `/health`, so that its readers move to the leader once HAProxy
   has marked the replica down. With synchronous_mode_strict and one standby, writes have to wait until that standby is

@@ -2,8 +2,7 @@
 name: async-lag-limit
 title: Every replica lags too much to take over
 act: >
-  Bring the old leader back: only it has the newest writes. If its host is lost for good, accept the loss and promote
-  a replica with `patronictl failover --candidate`.
+  Bring the old leader back: only it has the newest writes. If its host is lost for good, {do:force-failover}.
 description: >
   The replicas are cut off from the leader for 5 s, then the leader dies: they are further behind than
   maximum_lag_on_failover, so none may be promoted. Writes are down until the leader is back, and nothing is lost.

@@ -2,8 +2,7 @@
 name: delayed-replica
 title: One replica is an hour behind on purpose
 act: >
-  Give the delayed replica the tags noloadbalance, nofailover and nosync, and reload its Patroni. The tags keep it from
-  serving reads, being promoted, or becoming the synchronous standby.
+  A delayed replica passes the usual health check, and serves old rows. {Do:tag-lagging-replica}.
 description: >
   One node has recovery_min_apply_delay. It serves old rows through the proxy until it gets its tags. With them the
   proxy drops it, Patroni refuses it as a candidate, and a switchover goes to the other replica.

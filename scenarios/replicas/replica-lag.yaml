@@ -2,8 +2,7 @@
 name: replica-lag
 title: A replica receives WAL and does not replay it
 act: >
-  Until the replica catches up, route no reads to it: tag it `noloadbalance`, or make the proxy check `/replica?lag=`
-  with a limit. Find out why its WAL replay has stalled.
+  Find out why the replica's WAL replay has stalled. Until it catches up, {do:tag-lagging-replica}.
 description: >
   WAL replay stalls on one replica for 20 s while it streams on. Writes and the leader must not be affected. Reads
   there return old data, and HAProxy's check does not see it.

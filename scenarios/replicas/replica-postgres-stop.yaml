@@ -2,8 +2,7 @@
 name: replica-postgres-stop
 title: PostgreSQL is stopped by hand on a replica
 act: >
-  Nothing: Patroni starts PostgreSQL again. If you want PostgreSQL to stay down, stop Patroni instead, or run
-  `patronictl pause` before you stop PostgreSQL.
+  Nothing: Patroni starts PostgreSQL again. It does so whenever it runs and is not paused.
 description: >
   An administrator runs pg_ctl stop on a replica. Patroni has to start PostgreSQL again, and writers must not notice.
 reference: Pigsty's HA drills, case 3B

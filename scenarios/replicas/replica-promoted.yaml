@@ -2,8 +2,8 @@
 name: replica-promoted
 title: A replica is promoted by mistake
 act: >
-  Patroni demotes the promoted replica, and rewinds it if use_pg_rewind is on. Check that the replica streams again
-  (`patronictl list`), and reinitialize it if it does not (`patronictl reinit`).
+  Patroni demotes the promoted replica, and rewinds it if use_pg_rewind is on. If it does not stream again
+  (`patronictl list`), {do:reinit}.
 description: >
   An administrator runs pg_ctl promote on a replica. Patroni finds a primary without the leader key, and has to demote
   and rewind it. The leader goes on, and the route must send no write to that replica.

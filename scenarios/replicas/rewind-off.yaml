@@ -2,7 +2,7 @@
 name: rewind-off
 title: The old leader has diverged, and use_pg_rewind is off
 act: >
-  Reinitialize the old leader (`patronictl reinit`). Copy its data directory first if its last writes matter.
+  If the old leader's last writes matter, {do:save-lost-writes}. It does not come back by itself, so {do:reinit}.
 description: >
   The leader dies with writes that no replica has. use_pg_rewind is off, which is Patroni's default. The node starts as
   a replica on its old timeline and never follows the new leader. Patroni reports it as running, so HAProxy may send it

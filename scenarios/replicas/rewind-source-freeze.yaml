@@ -2,8 +2,7 @@
 name: rewind-source-freeze
 title: The new leader freezes while the old leader rewinds from it
 act: >
-  Stop Patroni on the node whose pg_rewind hangs, move its data directory aside, and start Patroni, which then clones
-  the leader. Alert on any pg_rewind that makes no progress.
+  Alert on any pg_rewind that makes no progress. If one hangs, {do:move-data-aside}.
 description: >
   The old leader returns and begins its rewind, and then the new leader freezes. The third node takes over, but
   pg_rewind goes on waiting for the frozen one. The scenario ends with the remedy, a new copy.

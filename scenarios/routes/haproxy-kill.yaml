@@ -2,8 +2,7 @@
 name: haproxy-kill
 title: The proxy dies
 act: >
-  Restart HAProxy or move its virtual IP to another proxy, and leave the database alone. If your only proxy could fail
-  again, add a second one.
+  Start HAProxy again, and leave the database alone. If it is your only proxy, add a second one.
 description: >
   HAProxy is killed and started again: the database is healthy, but unreachable. Nothing may fail over.
 reference: docs/reference/findings.md#haproxy-start

@@ -2,8 +2,7 @@
 name: haproxy-no-shutdown-sessions
 title: The proxy keeps sessions to a dead leader
 act: >
-  Restart applications whose sessions hang on the old leader. Then add `on-marked-down shutdown-sessions` to every
-  server line of HAProxy.
+  Restart applications whose sessions hang on the old leader. Then {do:shutdown-sessions}.
 description: >
   As leader-network-loss without on-marked-down shutdown-sessions: sessions stay pinned to the silent leader until
   the client gives up by itself. Our writers do so after their own timeout, so the outage stays near the usual one;

@@ -2,8 +2,7 @@
 name: pgbouncer-hosts
 title: PgBouncer with a list of all nodes sends writers to replicas
 act: >
-  Point PgBouncer at one host only, because it cannot tell which node is the primary. Use 127.0.0.1 if PgBouncer runs on
-  PostgreSQL's host, otherwise a proxy that follows the leader.
+  PgBouncer cannot tell which node is the primary. {Do:pgbouncer-one-host}.
 description: >
   No fault at all. One [databases] entry names all nodes. PgBouncer takes them in turn, so that two of three new
   server connections go to a replica, and a writer that gets one fails with SQLSTATE 25006.

@@ -2,8 +2,7 @@
 name: pgbouncer-pause-switchover
 title: A planned switchover while PgBouncer is paused
 act: >
-  Nothing: it is planned. Send `PAUSE` to PgBouncer, switch over, and send `RESUME` once HAProxy routes to the new
-  leader; keep transactions short and client timeouts long.
+  Nothing: it is planned. To spare clients any error, {do:pause-pgbouncer}.
 description: >
   PgBouncer in front of HAProxy, with transaction pools. PAUSE lets each transaction finish and closes the connections
   to the server; statements that come meanwhile wait. No client sees an error, only one slow statement. In session mode

@@ -2,8 +2,8 @@
 name: pgbouncer-postmaster-kill
 title: PostgreSQL crashes behind PgBouncer
 act: >
-  Nothing: PostgreSQL is back within seconds, and PgBouncer after server_login_retry. To make PgBouncer accept clients
-  before its server_login_retry has passed, restart it; `RECONNECT` on its console does not help.
+  Nothing: PostgreSQL is back within seconds, and PgBouncer after server_login_retry. `RECONNECT` on its console does
+  not shorten that wait.
 description: >
   As postmaster-kill, with a PgBouncer in front of each PostgreSQL and its default server_login_retry of 15 s.
   PgBouncer fails to connect once while PostgreSQL restarts, does not retry for 15 s, and refuses every client

@@ -2,8 +2,7 @@
 name: pgbouncer-switchover
 title: Clients stay on PgBouncer's read-only server after a switchover
 act: >
-  Restart PgBouncer on both the old and the new leader; PgBouncer's `RECONNECT` command is not enough, because it leaves
-  clients connected. Then put HAProxy in front of the PgBouncers.
+  {Do:restart-pgbouncer}. Then put HAProxy in front of the PgBouncers.
 description: >
   Clients with the list of all PgBouncers and target_session_attrs=read-write, transaction pools. PgBouncer keeps its
   clients when its server becomes a replica, and tells new ones in_hot_standby as its first server had it. So the old

@@ -2,8 +2,8 @@
 name: routes-leader-kill
 title: The leader dies, with clients both on HAProxy and on a host list
 act: >
-  Nothing while it fails over. To shorten the outage, speed up HAProxy's health checks, or bypass HAProxy with a
-  connection string that lists all nodes and has `target_session_attrs=read-write`.
+  Nothing while it fails over. Clients with a list of all nodes and `target_session_attrs=read-write` are back first,
+  because they wait for no health check.
 description: >
   As leader-kill, but clients reach the leader on two routes at the same time: through HAProxy, and with the list of
   all nodes as libpq has it. All of them see the same failover on the same clock, so their outages can be compared

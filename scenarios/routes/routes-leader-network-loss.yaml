@@ -2,8 +2,8 @@
 name: routes-leader-network-loss
 title: The leader is unreachable for over a minute, and clients have no timeout
 act: >
-  Restart applications whose sessions hang. Then set `tcp_user_timeout` in their connection strings, or put HAProxy with
-  `on-marked-down shutdown-sessions` in front of the cluster.
+  Restart applications whose sessions hang. Then use the recipe for your driver
+  (docs/reference/drivers.md#recommended-settings), and with HAProxy also {do:shutdown-sessions}.
 description: >
   The leader loses its network for 65 s, and the clients wait two minutes for an answer. New sessions reach the new
   leader on every route. The column "still hung" of the report shows which routes also end the old sessions.

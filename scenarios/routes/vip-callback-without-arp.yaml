@@ -2,8 +2,7 @@
 name: vip-callback-without-arp
 title: A callback moves the virtual IP without a gratuitous ARP
 act: >
-  On the new leader, send a gratuitous ARP with `arping -c 1 -A -I eth0 ADDRESS`, where ADDRESS is the virtual IP. Then
-  add that command to Patroni's callback.
+  Clients reach the new leader only when their ARP entry has expired. To prevent that wait, {do:announce-virtual-ip}.
 description: >
   As vip-callback-switchover, without the gratuitous ARP: a client goes on sending to the MAC of the old leader,
   which drops that, until its ARP cache entry expires and it asks again (docs/reference/findings.md#missing-arp).

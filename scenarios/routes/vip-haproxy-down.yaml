@@ -2,8 +2,7 @@
 name: vip-haproxy-down
 title: HAProxy is down, and the virtual IP stays on its host
 act: >
-  Start HAProxy, or stop keepalived on that HAProxy's host so that the virtual IP moves. Then make the `weight` of
-  keepalived's HAProxy check exceed the difference between the hosts' priorities.
+  Start HAProxy again. So that the virtual IP leaves a dead HAProxy next time, {do:keepalived-weight}.
 description: >
   HAProxy is killed and stays down, and keepalived beside it keeps running. A successful process check adds 2 to
   priorities of 100 and 90: without it the host still has 100, and the other one 92. So the virtual IP never moves,

@@ -2,8 +2,8 @@
 name: vip-manager-network-loss
 title: The old leader keeps vip-manager's virtual IP
 act: >
-  On the old leader, stop vip-manager, or remove the virtual IP with `ip address del ADDRESS dev eth0`, where ADDRESS is
-  the virtual IP.
+  Nothing at once: vip-manager gives the virtual IP up within seconds. Afterwards check with `ip address` that only
+  the new leader has it.
 description: >
   The leader loses its network; vip-manager there waits for an answer of Consul and meanwhile keeps the virtual IP,
   also after the network is back (vip-manager#266). A client that shares the network of the old leader stays with

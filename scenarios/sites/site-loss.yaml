@@ -2,8 +2,7 @@
 name: site-loss
 title: The first site is lost, and returns as a standby
 act: >
-  Fence the lost site, then promote the surviving site by removing its `standby_cluster` setting. Before any Patroni
-  starts at the lost site, add `standby_cluster` there; afterwards reinitialize that site's replicas.
+  {Do:promote-site}. When the lost site is back as a standby cluster and a replica there does not stream, {do:reinit}.
 description: >
   The link between the sites fails, and 3 s later the first site dies. The standby cluster is promoted without the
   writes of those seconds, even in synchronous mode. The first site gets `standby_cluster` while only its DCS runs,

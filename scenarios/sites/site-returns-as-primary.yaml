@@ -2,8 +2,7 @@
 name: site-returns-as-primary
 title: The lost site returns as a second primary
 act: >
-  Stop the returning site at once, and copy its data if its writes matter. Then rebuild it as a standby cluster of the
-  site that took over.
+  Both sites take writes, so act at once. {Do:rebuild-site}.
 description: >
   The first site dies, the second is promoted, and the first starts again unchanged. Each has its own leader key, so
   both pass HAProxy's check. Then the first site is stopped and rebuilt. site-loss shows the safe return.

@@ -2,8 +2,8 @@
 name: archive-stall-promotion
 title: restore_command hangs during a promotion
 act: >
-  Repair the WAL archive, and give restore_command a `timeout` for the next time. Do not kill the hanging
-  restore_command: that can shut the new leader down.
+  Repair the WAL archive, and do not kill the hanging restore_command: that can shut the new leader down. Afterwards
+  {do:archive-timeout}.
 description: >
   PostgreSQL asks the archive for more WAL and for timeline histories before it leaves recovery. The repository hangs
   for 30 s after the leader has stopped. A replica takes the key and stays read-only, and Patroni reports no error.

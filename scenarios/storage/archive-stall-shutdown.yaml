@@ -2,8 +2,8 @@
 name: archive-stall-shutdown
 title: archive_command hangs during a switchover
 act: >
-  Repair the WAL archive, or end the hanging archive_command on the old leader. Until then, the old leader cannot finish
-  its shutdown, so the cluster is one replica short.
+  Repair the WAL archive: until then, the old leader cannot finish its shutdown, so the cluster is one replica short.
+  Afterwards {do:archive-timeout}.
 description: >
   PostgreSQL does not exit before it has archived its last WAL. Patroni releases the leader key once the shutdown
   checkpoint has reached a replica, so writes go on. The old leader stays down until the repository answers.

@@ -2,8 +2,8 @@
 name: disk-full
 title: The leader's disk is full
 act: >
-  Enlarge the leader's volume, or drop an abandoned replication slot that retains WAL; never delete files in pg_wal.
-  Patroni does not fail over when the disk is full.
+  Enlarge the leader's volume, and never delete files in pg_wal. Patroni does not fail over while PostgreSQL keeps
+  running, but a full WAL disk can crash PostgreSQL.
 description: >
   Every node has a disk of its own of 384 MB; the leader's is filled to the last block for 30 s. Patroni looks at
   whether PostgreSQL runs and renews the leader key; it does not ask whether it can write.

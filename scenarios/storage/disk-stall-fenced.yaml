@@ -2,8 +2,7 @@
 name: disk-stall-fenced
 title: The leader's disk hangs, and the node is powered off
 act: >
-  Make your monitoring send test writes, and power the leader off when they fail. A replica takes writes about ttl
-  seconds after the power-off.
+  Make your monitoring send test writes. When they fail because the disk hangs, {do:power-off-leader}.
 description: >
   The remedy for disk-stall: 5 s into the stall the leader loses power, as by a fencing agent. Its key expires, and the
   synchronous standby takes over with every acknowledged write.

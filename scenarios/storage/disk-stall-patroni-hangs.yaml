@@ -2,8 +2,8 @@
 name: disk-stall-patroni-hangs
 title: Patroni itself hangs on the leader's disk
 act: >
-  If the leader key has expired but the replicas log "Primary is still alive", power the old leader off. Set up a
-  watchdog, which resets such a leader automatically.
+  If the leader key has expired but the replicas log "Primary is still alive", {do:power-off-leader}. Afterwards
+  {do:watchdog}.
 description: >
   The leader's disk hangs, and a changed parameter makes Patroni write postgresql.conf. Its HA loop hangs, and the key
   expires. Its REST API still answers as a primary, so no replica promotes.

@@ -2,8 +2,8 @@
 name: disk-stall
 title: The leader's disk hangs
 act: >
-  Power the leader off, so that a replica takes over. Patroni does not fail over by itself, so make your monitoring send
-  test writes and alert when they fail.
+  Patroni does not fail over by itself, so make your monitoring send test writes. When they fail because the disk
+  hangs, {do:power-off-leader}.
 description: >
   Every write to the leader's disk hangs. Patroni writes nothing there in a quiet cycle, so it renews the leader key
   and feeds the watchdog. Observed for 30 s, which is more than ttl.

@@ -2,8 +2,8 @@
 name: power-loss-fsync-off
 title: All nodes lose power, with fsync off
 act: >
-  Turn fsync on. If power was lost while fsync was off, restore from a backup: the data may be corrupt even if
-  PostgreSQL starts.
+  Do not trust the data: with fsync off, it may be corrupt even if PostgreSQL starts. Find your last backup from
+  before the power loss.
 description: >
   As power-loss, with fsync off on all nodes. The leader and its synchronous standby acknowledge writes that are only in
   memory, and lose them.

@@ -2,8 +2,8 @@
 name: commit-standby-freeze
 title: A standby is frozen
 act: >
-  Nothing at once: where commits wait for the frozen standby, Patroni picks another after about ttl. Once no commit is
-  waiting for the frozen standby, restart that node.
+  Nothing at once: where commits wait for the frozen standby, Patroni picks another after about ttl. If the node stays
+  frozen, {do:power-off-standby}.
 description: >
   A standby that commits wait for is frozen: it keeps its connection and confirms nothing. With asynchronous
   replication no commit waits for it, with a quorum any other standby does; with named standbys every commit waits

@@ -3,7 +3,7 @@ name: sync-leader-and-standby-kill
 title: The leader and its synchronous standby die together
 act: >
   Bring the old leader or its synchronous standby back: only they have every acknowledged write. As a last resort,
-  promote the third node (`patronictl failover --candidate`), which loses writes.
+  {do:force-failover}.
 description: >
   With synchronous_mode only the standby that died too has every acknowledged write. The third node must not be
   promoted, however long it takes: observed for 40 s, twice the ttl.

@@ -2,8 +2,8 @@
 name: sync-standby-freeze
 title: The synchronous standby is frozen
 act: >
-  Nothing at once: Patroni picks another standby after about ttl. Once commits stop hanging, restart the frozen node;
-  keep applications' timeouts above ttl, since commits hang about that long.
+  Nothing at once: Patroni picks another standby after about ttl, so clients need a longer timeout
+  (docs/reference/drivers.md#recommended-settings). If the node stays frozen, {do:power-off-standby}.
 description: >
   A frozen standby keeps its connection and confirms nothing, so every commit waits until its member key has expired
   and Patroni picks another synchronous standby. An application with a pool waits with it; nothing is lost and no

@@ -2,8 +2,7 @@
 name: sync-strict-no-standby
 title: No standby left, synchronous mode strict
 act: >
-  Bring a standby back: in strict mode, commits wait for one. If that takes too long, turn synchronous_mode_strict off
-  (`patronictl edit-config`), and accept that only the leader has new writes.
+  Bring a standby back: in strict mode, commits wait for one. If that takes too long, {do:strict-off}.
 description: >
   With synchronous_mode_strict and both replicas dead, writes block until a standby is back: nothing is
   acknowledged that only one node has.

@@ -2,8 +2,8 @@
 name: zookeeper-ensemble-leader-stop
 title: ZooKeeper's leader is shut down
 act: >
-  Nothing at once. Restart the ZooKeeper server soon, because ZooKeeper loses its quorum if another fails; if the
-  PostgreSQL leader was demoted, raise retry_timeout above ZooKeeper's election time.
+  Nothing at once. Start the ZooKeeper server again soon, because ZooKeeper loses its quorum if another fails; if the
+  PostgreSQL leader was demoted, check your timers (docs/reference/timings.md#recommended-timers).
 description: >
   The leader of ZooKeeper is shut down; the two others elect a new one, and close all connections meanwhile.
   Sessions survive it, with their timers restarted. PostgreSQL has to go on under the same leader without a failed

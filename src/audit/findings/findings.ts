@@ -26,9 +26,9 @@ interface Fixes extends Pick<CombinedFixes, 'made' | 'leftOut'> {
 }
 
 const TIMEOUTS =
-  'Give your applications `connect_timeout`, `tcp_user_timeout` and keepalives, or what their driver has instead.';
+  'Give your applications a timeout for connecting, and one for the answer to a statement. See docs/reference/drivers.md#recommended-settings.';
 const PROXY_START =
-  'HAProxy counts every server as up until its first check. Set `init-state down` (HAProxy 3.1), or let applications retry on SQLSTATE 25006. See "HAProxy start" in docs/reference/findings.md.';
+  'HAProxy counts every server as up until its first check. Let applications retry on SQLSTATE 25006. See "HAProxy start" in docs/reference/findings.md.';
 
 const CORRECT_LINE = "Correct the line or remove it. The twin's release may differ from yours, so check your own log.";
 

@@ -41,7 +41,7 @@ const SHORT = { expect: { writeOutage: '< 1s' } };
 describe('a failed run', () => {
   it.for([
     ['causes/two-of-three-hosts-off', {}, 'no-quorum', /2 of the 3 members of etcd were down/, /Bring members/],
-    ['hosts-etcd-quorum-loss', SHORT, 'no-quorum', /had no quorum/, /With `failsafe_mode`/],
+    ['hosts-etcd-quorum-loss', SHORT, 'no-quorum', /had no quorum/, /turn on `failsafe_mode`/],
     ['leader-kill', SHORT, 'leader-silent', /before the key expires \(ttl 20 s\)/, /no `ttl` below 20 s/],
     ['leader-network-loss', SHORT, 'leader-cut-off', /demoted itself/, /no `ttl` below/],
     ['causes/no-candidate', {}, 'key-free', /had the tag nofailover/, /may become the leader/],
@@ -75,11 +75,11 @@ describe('a failed run', () => {
     [
       'rewind-lacks-wal',
       /could not open file/,
-      /`patronictl reinit`.*`remove_data_directory_on_rewind_failure`.*`wal_keep_size`/,
+      /`patronictl reinit`.*`remove_data_directory_on_rewind_failure`.*`use_slots`/,
     ],
     ['foreign-data', /system ID mismatch/, /^Patroni exits on the data of another cluster[^`]*$/],
     ['tablespace-in-data-directory', /File exists/, /empty directory for each tablespace/],
-    ['huge-pages-missing', /could not map anonymous shared memory.*or huge pages/, /Take it back/],
+    ['huge-pages-missing', /could not map anonymous shared memory.*or huge pages/, /Take the change back/],
   ] as const)('gives the remedy for the node that stays out in %s', ([name, cause, remedy]) => {
     const result = replay(`causes/${name}`);
     expect(result.cause).toMatch(cause);
@@ -269,7 +269,7 @@ describe('an incident from a public report', () => {
     expect(verdict).toBe('fail');
     expect(cause).toContain('the only synchronous standby, patroni3, had the tag nofailover');
     expect(remedy).toMatch(
-      /^Remove the tag `nofailover`[^.]*\. Bring the old leader back\. `patronictl failover`[^.]*\.$/,
+      /^Remove the tag `nofailover`[^.]*\. Bring the old leader back\. As a last resort, .*even in synchronous mode\.$/,
     );
   });
 
@@ -305,7 +305,7 @@ describe('an incident from a public report', () => {
     const { cause, remedy, knownBugs } = replay(file, { edit: saturated });
     expect(cause).toMatch(/patroni3 was copied from patroni2.*clonefrom/);
     expect(remedy).toMatch(/^Patroni copies a node from a replica with the tag `clonefrom`/);
-    expect(remedy).not.toContain('brings the node back');
+    expect(remedy).not.toContain('Reinitialize');
     expect(knownBugs?.flatMap(({ mayExplain }) => mayExplain)).toEqual([]);
     const untagged = (events: HistoryEvent[]) =>
       saturated(events).map((event) => (event.kind === 'member' ? { ...event, tags: {} } : event));
@@ -314,7 +314,7 @@ describe('an incident from a public report', () => {
 });
 
 it.for([
-  ['stale-writes', 'a frozen leader', /^A watchdog resets.*`synchronous_mode`/],
+  ['stale-writes', 'a frozen leader', /^To reset a leader.* watchdog .*`synchronous_mode`/],
   ['lost-writes', 'lost before other writes of the same timeline', /^$/],
   ['misroutes', 'port 5000 accepts replicas', /check `\/primary`/],
   ['misroutes', 'a write session on a replica before it could have the key', /^$/],

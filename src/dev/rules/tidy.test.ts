@@ -12,7 +12,7 @@ const ORDER = Object.entries({
   core: [],
   history: [],
   infra: ['docker', 'remote', 'images', 'setup'],
-  cluster: ['components', 'topology', 'state', 'source'],
+  cluster: ['procedures', 'components', 'topology', 'state', 'source'],
   scenario: ['workload', 'clients', 'faults', 'steps', 'file'],
   targets: [
     ...['stack', 'inspect', 'scripts', 'shared', 'find', 'compose', 'lab', 'ssh', 'containers', 'kube'],

@@ -6,6 +6,7 @@ import { markdownTable, tableRows } from './readme-sections.js';
 import { referenceTables } from './scenario-reference.js';
 import { subjectIndex } from './subject-pages.js';
 import { knownBugsTable } from './known-bugs.js';
+import { listProcedures } from './procedure-table.js';
 import { TIMINGS_PAGE } from './timings/page.js';
 import { readSection } from './write-page.js';
 
@@ -18,6 +19,12 @@ export function derivedSections(): Record<string, Record<string, string>> {
       test: quoteExample('ts', 'failover-tests', 'failover.test.ts'),
       results: readmeResults(),
     },
+    'docs/reference/drivers.md': {
+      'node-postgres': quoteExample('js', 'drivers', 'db.mjs'),
+      psycopg: quoteExample('python', 'drivers', 'db.py'),
+      pgjdbc: quoteExample('java', 'drivers', 'Db.java'),
+    },
+    'docs/reference/procedures.md': { procedures: listProcedures() },
     'docs/reference/results.md': { subjects: subjectIndex() },
     'docs/reference/findings.md': { bugs: knownBugsTable() },
     'docs/reference/scenarios.md': { faults, expectations },

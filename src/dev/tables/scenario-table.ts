@@ -1,5 +1,6 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { parse } from 'yaml';
 import { scenariosDirectory } from '../../core/paths.js';
 import { formatDuration } from '../../core/units.js';
 import { findFault } from '../../scenario/faults/registry.js';
@@ -13,6 +14,7 @@ import { storedRows, subjectOf, writeSubject } from './subject-pages.js';
 import { writeSections } from './write-page.js';
 import { derivedSections } from './derived-sections.js';
 import { describeExpected } from './expected-cells.js';
+import { linkProcedures } from './procedure-table.js';
 import { scenarioLink } from './scenario-link.js';
 import { DO_NOTHING } from '../../verdict/judge/advice.js';
 
@@ -40,10 +42,12 @@ const MEANS: Readonly<Record<string, string>> = {
 
 /** The bugs of the track record have a table of their own. */
 const found = (await loadScenarios(scenariosDirectory())).filter(({ scenario }) => !scenario.bug);
-const measured = found.map(({ scenario }) => {
+const measured = found.map(({ scenario, source }) => {
   const { name, title, tags } = scenario;
   const planted = tags.includes('planted');
-  const act = 'act' in scenario && typeof scenario.act === 'string' ? scenario.act.trim().replace(/\s+/g, ' ') : '';
+  // As written, since the loaded scenario has its procedures spelled out.
+  const { act: written = '' } = parse(source) as { act?: string };
+  const act = linkProcedures(written.trim().replace(/\s+/g, ' '));
   return { name, title, planted, act, runs: newestFirst(join(out, name), planted ? 'fail' : 'pass') };
 });
 const before = storedRows();

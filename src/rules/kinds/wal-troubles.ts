@@ -1,3 +1,4 @@
+import { expandProcedures } from '../../cluster/procedures/expand.js';
 import { type WalTrouble, describeFailingArchive } from '../../cluster/state/wal-troubles.js';
 import { formatBytes } from '../../core/units.js';
 import { rule, type Found, type Problem, type Subject } from '../rule.js';
@@ -19,7 +20,9 @@ const replicaWithoutWal = troubleRule('replica-without-wal', 'replica', (trouble
   const { member, usesArchive, isStandbyLeader, isNofailover } = trouble;
   const title = 'A replica receives no WAL';
   const what = `${member} receives no WAL${usesArchive ? ' by streaming, at most whole files from the archive' : ''}`;
-  const whyNoFix = `The log of its PostgreSQL says why. If the WAL that it needs is gone, \`patronictl reinit\` replaces its data by a new copy.`;
+  const whyNoFix = expandProcedures(
+    'The log of its PostgreSQL says why. If the WAL that it needs is gone, {do:reinit}.',
+  );
   if (isStandbyLeader)
     return { title, severity: 'data-loss', text: `${what}: the standby cluster falls behind its source`, whyNoFix };
   if (isNofailover) return { title, severity: 'outage', text: `${what}: its readers get old rows`, whyNoFix };

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { basename, dirname, join, relative, sep } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { parse } from 'yaml';
 import { scenariosDirectory } from '../../core/paths.js';
 import { findScenario, isInCatalogue, loadScenarios, scenarioNames } from './find.js';
 import { jsonSchemaFile, scenarioJsonSchema } from './json-schema.js';
@@ -34,16 +35,15 @@ describe('the scenarios that come with the package', () => {
 
 const ofTheCatalogue = scenarios.filter(({ scenario }) => isInCatalogue(scenario));
 
-it.each(ofTheCatalogue)(
-  '$scenario.name says in at most two sentences and 30 words what on-call does',
-  ({ scenario: { act = '' } }) => {
-    const sentences = act.trim().split(/(?<=[.!?])\s/);
-    expect(act.trim()).toMatch(/^[A-Z].*\.$/);
-    expect(sentences.length).toBeLessThanOrEqual(2);
-    expect(act.trim().split(/\s+/).length).toBeLessThanOrEqual(30);
-    expect(act.length).toBeLessThanOrEqual(240);
-  },
-);
+it.each(ofTheCatalogue)('$scenario.name says in at most two sentences and 30 words what on-call does', ({ source }) => {
+  // As written, without the procedures that it refers to.
+  const { act = '' } = parse(source) as { act?: string };
+  const sentences = act.trim().split(/(?<=[.!?])\s/);
+  expect(act.trim()).toMatch(/^\{?[A-Z].*\.$/);
+  expect(sentences.length).toBeLessThanOrEqual(2);
+  expect(act.trim().split(/\s+/).length).toBeLessThanOrEqual(30);
+  expect(act.length).toBeLessThanOrEqual(240);
+});
 
 describe('scenarios/schema.json', () => {
   it('is fresh: npm run schema', () => {

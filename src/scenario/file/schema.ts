@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { duration, durationOr } from '../../core/duration.js';
 import { MB, parseSize, sizeSchema } from '../../core/size.js';
+import { expandProcedures } from '../../cluster/procedures/expand.js';
 import { operationSchema, variantSchema } from '../steps/operations.js';
 import { stepSchema } from '../steps/registry.js';
 import { passThroughShape, inOnePlace, writtenSettingsSchema } from '../../cluster/topology/pass-through-settings.js';
@@ -32,7 +33,11 @@ const plainSchema = z.strictObject({
     .regex(/^[a-z0-9]+(-[a-z0-9]+)*$/, 'expected lower-case words joined by hyphens: leader-kill')
     .describe('Lower-case words joined by hyphens; also the name of the run directory.'),
   title: z.string().default('').describe('One line, in plain words; by default the name.'),
-  act: z.string().optional().describe('What on-call does when this happens, in one or two sentences.'),
+  act: z
+    .string()
+    .transform(expandProcedures)
+    .optional()
+    .describe('What on-call does when this happens, in one or two sentences.'),
   description: z.string().optional().describe('What a reader has to know: why this fault, what is to be learnt.'),
   reference: z
     .string()

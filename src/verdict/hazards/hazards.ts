@@ -29,12 +29,12 @@ const UNAVOIDABLE: readonly [name: string, explains: Hazard['explains'], text: s
   [
     'rewind-impossible',
     STUCK,
-    'A node whose pg_rewind has failed stays out. remove_data_directory_on_rewind_failure prevents this.',
+    'A node whose pg_rewind has failed stays out. See docs/reference/findings.md#failed-rewind.',
   ],
   [
     'rewind-interrupted',
     STUCK,
-    'A node whose Patroni is stopped during pg_rewind may stay out. remove_data_directory_on_rewind_failure prevents this.',
+    'A node whose Patroni is stopped during pg_rewind may stay out. See docs/reference/findings.md#interrupted-rewind.',
   ],
   ['reinit-killed', STUCK, 'A node that is killed during its base backup stays out until it is reinitialised.'],
 ];

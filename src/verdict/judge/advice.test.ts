@@ -43,5 +43,5 @@ it('a pass with lost writes says why they are allowed, and how to forbid them', 
   expect(tellRun(judgeLoss(3, '< 9'))).toContain('The scenario allows the loss (< 9)');
   expect(tellRun(judgeLoss(0, '< 9'))).not.toContain('allows');
   expect(tellRun(judgeLoss(3, 0))).not.toContain('allows');
-  expect(judgeLoss(3, 0).remedy).toContain('`synchronous_mode` prevents that');
+  expect(judgeLoss(3, 0).remedy).toContain('To prevent that, turn on `synchronous_mode`.');
 });

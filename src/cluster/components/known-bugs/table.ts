@@ -1,3 +1,4 @@
+import { expandProcedures } from '../../procedures/expand.js';
 import { UNFREEZING_FILTER } from '../haproxy/freezing.js';
 import { hasChange, type KnownBug } from './bug.js';
 
@@ -82,7 +83,7 @@ export const KNOWN_BUGS: readonly KnownBug[] = [
     effect: 'a replica that dies right after its base backup never streams again, and serves old rows',
     releases: seenSince('3.0.2', '3.3.10', '4.0.9', '4.1.3'),
     upstream: [3576, 3577],
-    workaround: 'The fix needs PostgreSQL 15 or later. Rebuild such a replica with `patronictl reinit`.',
+    workaround: expandProcedures('The fix needs PostgreSQL 15 or later. If a replica is stuck, {do:reinit}.'),
     command: 'explore --suite bookworm --for 60min --seed 2',
     fails: ['convergence', 'rejoin', 'stale-reads'],
     faults: [BASE_BACKUP],
@@ -99,7 +100,7 @@ export const KNOWN_BUGS: readonly KnownBug[] = [
     fails: ['convergence'],
     faults: [/^process patroni (?!stop)/],
     sign: 'dotted-setting-lost',
-    workaround: 'Run `patronictl reload` after each restart of Patroni.',
+    workaround: expandProcedures('{Do:keep-custom-parameters}.'),
   },
   {
     id: 'duplicate-leader-name',
@@ -159,7 +160,7 @@ export const KNOWN_BUGS: readonly KnownBug[] = [
     fails: ['write-outage', 'convergence'],
     faults: [/^wipe on etcd/],
     sign: 'no-leader-in-new-etcd',
-    workaround: 'Rebuild etcd with another `initial-cluster-token`, or restart every Patroni.',
+    workaround: expandProcedures('If Patroni rejects a rebuilt etcd, {do:restart-patroni}.'),
   },
   {
     id: 'failsafe-not-triggered',
@@ -185,7 +186,7 @@ export const KNOWN_BUGS: readonly KnownBug[] = [
     faults: [/ on replica/],
     sign: 'rewind-ruled-out-early',
     isSignProof: true,
-    workaround: 'Until then, restart Patroni on such a replica, which then rewinds it.',
+    workaround: expandProcedures('Until then, if a replica is stuck, {do:reinit}.'),
   },
   {
     id: 'postmaster-kill-timeline',
@@ -232,7 +233,9 @@ export const KNOWN_BUGS: readonly KnownBug[] = [
     fails: ['lost-writes', 'stale-writes'],
     faults: [/^pause on leader/, /^kill/],
     sign: 'old-leader-took-key-back',
-    workaround: 'The fix has a gap, so reboot a host that was frozen for longer than ttl.',
+    workaround: expandProcedures(
+      'The fix has a gap. If a leader was frozen for longer than ttl, do not resume it, but {do:power-off-leader}.',
+    ),
   },
   {
     id: 'strict-leader-kill',

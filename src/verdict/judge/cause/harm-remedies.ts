@@ -28,20 +28,20 @@ export const HARM_REMEDIES: readonly (Remedy<Analysis> & { checks: readonly Chec
     when: (analysis) => findPromotedWithoutKey(analysis) !== null,
   },
   {
-    text: 'In maintenance mode Patroni demotes no node. `patronictl resume` ends it.',
+    text: 'In maintenance mode Patroni demotes no node. {Do:end-pause}.',
     rule: 'pause',
     checks: SPLIT_BRAIN,
     when: (analysis) => hazardOfStaleWrites(analysis) === 'maintenance-mode',
   },
   {
-    text: 'A watchdog resets a leader whose Patroni cannot demote it, if every node has the device.',
+    text: 'To reset a leader whose Patroni cannot demote it, {do:watchdog}.',
     rule: 'no-watchdog',
     checks: SPLIT_BRAIN,
     when: (analysis) =>
       NEED_WATCHDOG.includes(hazardOfStaleWrites(analysis) ?? '') && !configurationOfRun(analysis)?.hasWatchdog,
   },
   {
-    text: '`synchronous_mode` keeps an old leader from acknowledging writes, and makes each commit wait for a standby.',
+    text: 'To keep an old leader from acknowledging writes, {do:synchronous-mode}.',
     rule: 'asynchronous',
     checks: SPLIT_BRAIN,
     when: ({ facts, leadership: { before, change }, splitBrain }) =>
@@ -54,7 +54,7 @@ export const HARM_REMEDIES: readonly (Remedy<Analysis> & { checks: readonly Chec
       findStalePromotion(analysis) !== undefined && !isTruthy(analysis.scenario.stack.patroni?.['check_timeline']),
   },
   {
-    text: 'With asynchronous replication, a failover loses the writes that no replica has yet. `synchronous_mode` prevents that, and makes each commit wait for a standby.',
+    text: 'With asynchronous replication, a failover loses the writes that no replica has yet. To prevent that, {do:synchronous-mode}.',
     rule: 'asynchronous',
     checks: ['lost-writes'],
     when: (analysis) => isLostToFailover(analysis) && analysis.facts.config?.patroni.synchronousMode === false,
@@ -98,7 +98,7 @@ export const HARM_REMEDIES: readonly (Remedy<Analysis> & { checks: readonly Chec
       misroutes.writes.length > 0 && config?.haproxy !== undefined && passedBy(config.haproxy.rwCheck) !== 'leader',
   },
   {
-    text: "Set `on-marked-down shutdown-sessions` on the proxy's servers, so that no session stays with a node that has left.",
+    text: 'So that no session stays with a node that has left, {do:shutdown-sessions}.',
     rule: 'no-shutdown-sessions',
     checks: ['hung-sessions', 'write-outage'],
     when: ({ hungPools }) => hungPools.some(({ pool, isKeptByProxy }) => pool === 'writer' && isKeptByProxy),
@@ -114,7 +114,7 @@ export const HARM_REMEDIES: readonly (Remedy<Analysis> & { checks: readonly Chec
     when: ({ clients }) => clients.some(({ service, cause }) => service && cause?.kind === 'read-only'),
   },
   {
-    text: 'Let the port for reads check `/read-only`, so that the leader takes reads while no replica can.',
+    text: 'So that the leader takes reads while no replica can, {do:reads-on-leader}.',
     rule: 'single-read-replica',
     checks: ['read-outage'],
     when: hadOnlyLeaderForReads,

@@ -36,7 +36,7 @@ export const LINK_REMEDIES: readonly LinkRemedy[] = [
     when: ({ kind, analysis }) => kind === 'no-quorum' && recordedDcs(analysis.facts.start?.nodes).members < 3,
   },
   {
-    text: 'With `failsafe_mode`, a leader that reaches all members goes on without the DCS.',
+    text: 'So that a leader that reaches all members goes on without the DCS, {do:failsafe-mode}.',
     rule: 'no-failsafe',
     leader: ['stays'],
     when: (link) => hasLogged(link, WITHOUT_DCS) && link.patroni?.failsafeMode === false && reachesAllMembers(link),
@@ -48,7 +48,7 @@ export const LINK_REMEDIES: readonly LinkRemedy[] = [
     when: (link) => hasLogged(link, WITHOUT_DCS) && link.patroni?.failsafeMode === true && !reachesAllMembers(link),
   },
   {
-    text: 'A `retry_timeout` of 9 s or more outlasts an election in the DCS.',
+    text: 'A `retry_timeout` of 9 s outlasts an election in etcd or ZooKeeper, and Consul needs 12 s. Keep `ttl` at least `loop_wait` + 3 × `retry_timeout`.',
     rule: 'short-retry-timeout',
     leader: ['stays'],
     when: (link) =>
@@ -58,7 +58,7 @@ export const LINK_REMEDIES: readonly LinkRemedy[] = [
       listFaults(link).every((one) => hitsDcsLeader(one) && mayStopService(one)),
   },
   {
-    text: 'A shorter `ttl` shortens the wait, down to 20 s, and must stay at least `loop_wait` + 2 × `retry_timeout`.',
+    text: 'A shorter `ttl` shortens the wait, down to 20 s, and must stay at least `loop_wait` + 3 × `retry_timeout`.',
     rule: 'slow-failover',
     when: (link) =>
       hasWaitedForExpiry(link) &&
@@ -71,7 +71,7 @@ export const LINK_REMEDIES: readonly LinkRemedy[] = [
     when: (link) => hasWaitedForExpiry(link) && (findLimitMs(link) ?? Infinity) <= LEAST_TTL_MS,
   },
   {
-    text: 'In maintenance mode Patroni neither restarts, promotes nor demotes a node. `patronictl resume` ends it.',
+    text: 'In maintenance mode Patroni neither restarts, promotes nor demotes a node. {Do:end-pause}.',
     rule: 'pause',
     leader: ['stays', 'changes'],
     when: ({ analysis }) => analysis.holdups.some(({ kind }) => kind === 'paused'),
@@ -94,7 +94,7 @@ export const LINK_REMEDIES: readonly LinkRemedy[] = [
     when: (link) => barsCandidate(link, 'watchdog'),
   },
   {
-    text: 'Patroni promotes no replica that would lose more than `maximum_lag_on_failover`.',
+    text: "Patroni promotes no replica that is more than `maximum_lag_on_failover` behind the leader's last published position. A failover can also lose the writes of the last `ttl` seconds.",
     scenario: 'async-lag-limit',
     leader: ['changes'],
     when: (link) => barsCandidate(link, 'lag'),
@@ -114,7 +114,7 @@ export const LINK_REMEDIES: readonly LinkRemedy[] = [
       !hasLostItsData(link),
   },
   {
-    text: '`patronictl failover` promotes a replica all the same, and loses the writes that it lacks.',
+    text: 'As a last resort, {do:force-failover}.',
     leader: ['changes'],
     // A leader that still runs with its data is the better way back.
     when: (link) =>
@@ -123,7 +123,7 @@ export const LINK_REMEDIES: readonly LinkRemedy[] = [
       listTried(link.analysis, 'failover').every(({ t }) => t < link.outage.fromMs),
   },
   {
-    text: 'A restart of the leader ends all its sessions, and `patronictl restart` does not switch over first. Let clients retry, or hold their sessions with PAUSE in a pooler.',
+    text: 'A restart of the leader ends all its sessions, and `patronictl restart` does not switch over first. Let clients retry, or {do:pause-pgbouncer}.',
     scenario: 'pgbouncer-pause-switchover',
     when: (link) =>
       link.link === 'postgresql' &&
@@ -131,12 +131,12 @@ export const LINK_REMEDIES: readonly LinkRemedy[] = [
       findRestart(link.analysis.facts, link.leader, link.outage) !== undefined,
   },
   {
-    text: 'Patroni shuts the old leader down before it promotes another. Let clients retry, or hold their sessions with PAUSE in a pooler.',
+    text: 'Patroni shuts the old leader down before it promotes another. Let clients retry, or {do:pause-pgbouncer}.',
     scenario: 'pgbouncer-pause-switchover',
     when: (link) => isPlannedStop(link) && hasLogged(link, /Demoting self \(graceful\)/),
   },
   {
-    text: 'Patroni starts a stopped PostgreSQL again for up to `primary_start_timeout`, and keeps the key meanwhile. With 0 it fails over at once, which can lose writes unless replication is synchronous.',
+    text: 'Patroni starts a stopped PostgreSQL again for up to `primary_start_timeout`, and keeps the key meanwhile. To fail over at once, {do:fail-over-on-crash}.',
     rule: 'slow-crash-recovery',
     leader: ['changes'],
     when: (link) =>
@@ -149,13 +149,13 @@ export const LINK_REMEDIES: readonly LinkRemedy[] = [
   },
   { ...REVERT_SETTING, when: ({ analysis, leader }) => failsOnNewSetting(analysis, leader) },
   {
-    text: 'Patroni keeps the key until the shutdown is over. Before planned work, disconnect any consumer that lags in `pg_stat_replication`.',
+    text: 'Patroni keeps the key until the shutdown is over. Before planned work, {do:disconnect-consumer}.',
     hazard: 'held-shutdown',
     when: ({ kind, leader, analysis }) =>
       kind === 'shutting-down' && analysis.heldShutdowns.some(({ node }) => node === leader),
   },
   {
-    text: 'A node leaves recovery only when it has replayed its WAL and its `restore_command` has returned. Alert on the replay lag, and give that command a timeout.',
+    text: 'A node leaves recovery only when it has replayed its WAL and its `restore_command` has returned. Alert on the replay lag, and {do:archive-timeout}.',
     rule: 'replay-backlog',
     when: (link) => link.kind === 'in-recovery' && measurePromotionMs(link) > Math.max(HANDOVER_MS, link.ms / 2),
   },
@@ -165,7 +165,7 @@ export const LINK_REMEDIES: readonly LinkRemedy[] = [
     when: (link) => link.patroni?.synchronousModeStrict === true && findLostStandbys(link) === 'all',
   },
   {
-    text: 'Commits wait for a synchronous standby until Patroni names another, which `wal_sender_timeout` and `ttl` bound. With `synchronous_mode: quorum` (Patroni 4), they wait for no standby alone.',
+    text: 'Commits wait for a synchronous standby until Patroni names another, which `wal_sender_timeout` and `ttl` bound. So that they wait for no standby alone, {do:quorum-commit}.',
     scenario: 'sync-standby-freeze',
     when: (link) => !link.patroni?.quorumCommit && findLostStandbys(link) === 'some',
   },

@@ -24,7 +24,7 @@ const LACKS_WAL = /could not (?:open file .*pg_wal|find previous WAL record|rest
 const OF_OTHER_CLUSTER = 'system ID mismatch';
 
 export const REVERT_SETTING = {
-  text: 'The error names a setting that was changed. Take it back with `patronictl edit-config` before another node restarts with it.',
+  text: 'The error names a setting that was changed. {Do:revert-setting}.',
 };
 
 export const NODE_REMEDIES: readonly Remedy<AbsentNode>[] = [
@@ -39,7 +39,7 @@ export const NODE_REMEDIES: readonly Remedy<AbsentNode>[] = [
     when: ({ analysis, node }) => /exceeds "?max_wal_senders/.test(findError(analysis, node)),
   },
   {
-    text: '`patronictl reinit` brings the node back with a new copy of all data, and deletes its own.',
+    text: '{Do:reinit}.',
     when: ({ analysis, node, obstacle }) =>
       obstacle !== undefined &&
       obstacle !== 'slot-missing' &&
@@ -50,16 +50,16 @@ export const NODE_REMEDIES: readonly Remedy<AbsentNode>[] = [
       listStaleSources(analysis, node).length === 0,
   },
   {
-    text: 'Patroni exits on the data of another cluster, so it cannot be asked for a reinit. If the leader has the data that you want, move this data directory aside and start Patroni, which then makes a new copy.',
+    text: 'Patroni exits on the data of another cluster, so it cannot be asked for a reinit. {Do:move-data-aside}.',
     when: ({ analysis, node }) =>
       findError(analysis, node).includes(OF_OTHER_CLUSTER) && analysis.ledger.truth?.inRecovery === false,
   },
   {
-    text: 'Patroni copies a node from a replica with the tag `clonefrom`, even if that is stale. Remove the tag from the stale replicas and reload Patroni there, so that `patronictl reinit` copies from the leader.',
+    text: 'Patroni copies a node from a replica with the tag `clonefrom`, even if that is stale. {Do:untag-clonefrom}. Then {do:reinit}.',
     when: ({ analysis, node, obstacle }) => obstacle !== undefined && listStaleSources(analysis, node).length > 0,
   },
   {
-    text: 'With `remove_data_directory_on_rewind_failure`, Patroni makes a new copy by itself after a failed rewind.',
+    text: 'To have Patroni make a new copy by itself, {do:clone-after-failed-rewind}.',
     hazard: 'failed-rewind',
     when: ({ analysis: { scenario }, node, obstacle }) => {
       const settings: Record<string, unknown> = {
@@ -70,7 +70,7 @@ export const NODE_REMEDIES: readonly Remedy<AbsentNode>[] = [
     },
   },
   {
-    text: 'A higher `wal_keep_size` or a `restore_command` keeps the WAL that is missing.',
+    text: 'To keep the WAL that is missing next time, {do:keep-wal}.',
     hazard: 'removed-wal',
     when: ({ obstacle, logs }) => obstacle === 'wal-removed' || logs.some(({ line }) => LACKS_WAL.test(line)),
   },

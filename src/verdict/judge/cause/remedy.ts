@@ -1,8 +1,10 @@
+import { expandProcedures } from '../../../cluster/procedures/expand.js';
 import type { Analysis } from '../analysis.js';
 import { formatList } from '../checks/check.js';
 
 /** What to do about a cause, and where the manual has its preconditions and its cost. There is no default one. */
 export interface Remedy<Evidence = never> {
+  /** It refers to a procedure, such as `{do:reinit}`, for a step that is not the fix of a rule. */
   text: string;
   /** Whether the run shows, from its first step on, what this mends, in a state in which it could have helped. */
   when: (evidence: Evidence) => boolean;
@@ -21,7 +23,8 @@ export function formatRemedies(remedies: readonly Remedy[]): string {
     ...(hazard === undefined ? [] : [`docs/reference/findings.md#${hazard}`]),
     ...(scenario === undefined ? [] : [`the scenario \`${scenario}\``]),
   ]);
-  return [...texts, ...(sources.length > 0 ? [`See ${formatList([...new Set(sources)])}.`] : [])].join(' ');
+  const advice = expandProcedures([...texts].join(' '));
+  return [advice, ...(sources.length > 0 ? [`See ${formatList([...new Set(sources)])}.`] : [])].join(' ');
 }
 
 /** When the run carried out an operation of patronictl, by a fault or by a command. A command's `node` is unknown. */

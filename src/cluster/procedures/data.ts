@@ -1,0 +1,65 @@
+import type { Procedure } from './procedure.js';
+
+/** Procedures that erase, replace or rescue data. */
+export const DATA_PROCEDURES: Readonly<Record<string, Procedure>> = {
+  'save-lost-writes': {
+    action: "stop the old leader's Patroni and copy its data directory",
+    needs: 'Make the copy before pg_rewind or a reinit begins, and only once another node is the leader.',
+    costs: 'The copy needs as much space as the database, and you have to merge its rows by hand.',
+    tried: [{ trial: 'asynchronous', has: 'cp -a "$PGDATA"' }],
+  },
+  reinit: {
+    action: 'reinitialize the node with `patronictl reinit`',
+    needs: 'First wait until any crash recovery or pg_rewind has ended.',
+    costs: 'A reinit erases the data directory, which may have the only copy of lost writes, and copies all data anew.',
+    tried: [
+      { scenario: 'rewind-impossible', has: 'operation: reinit' },
+      { scenario: 'wal-removed', has: 'operation: reinit' },
+      { scenario: 'reinit-killed', has: 'operation: reinit' },
+      { scenario: 'site-loss', has: 'operation: reinit' },
+      { trial: 'force-failover-lagging', has: 'patronictl reinit' },
+    ],
+  },
+  'move-data-aside': {
+    action: 'stop Patroni on that node, move its data directory aside, and start Patroni',
+    needs: 'The leader must have the data that you want, and the disk needs room for a second copy.',
+    costs: 'The node is out until Patroni has copied all data.',
+    tried: [
+      { scenario: 'rewind-source-freeze', has: 'mv "$PGDATA"' },
+      { trial: 'move-foreign-data', has: 'mv "$PGDATA"' },
+    ],
+  },
+  resubscribe: {
+    action:
+      'disable the subscription, set its `slot_name` to `NONE`, drop it, empty its tables, and create it again with `create_slot = false`',
+    needs: "Its slot must first be declared under `slots` in Patroni's dynamic configuration, and exist on the leader.",
+    costs:
+      'This erases the rows that only the subscriber has. Its tables are incomplete until every row is copied again.',
+    tried: [{ trial: 'resubscribe', has: 'create_slot = false' }],
+  },
+  'rebuild-etcd': {
+    action: 'rebuild etcd with empty data directories and a new `initial-cluster-token`',
+    needs: 'Rebuild etcd only if no majority of its members can be started with their data.',
+    costs: 'The rebuild erases all keys, also those of other programs. Patroni writes its own again.',
+    tried: [{ scenario: 'etcd-wiped-new-token', has: 'token: new' }],
+  },
+  'compact-etcd': {
+    action: "compact etcd's history, defragment one member after the other, and run `etcdctl alarm disarm`",
+    needs: 'Every member must be running.',
+    costs: 'Compaction erases the old revisions of all keys, and a member does not answer while it is defragmented.',
+    tried: [{ scenario: 'etcd-quota', has: 'fault: etcd-quota' }],
+  },
+  'promote-site': {
+    action: 'promote the surviving site by removing its `standby_cluster` setting',
+    needs: 'First fence the lost site. No Patroni may start there until its DCS has a `standby_cluster` setting.',
+    costs: 'The promotion loses the writes that this site has not received, even in synchronous mode.',
+    tried: [{ scenario: 'site-loss', has: 'fault: promote-site' }],
+  },
+  'rebuild-site': {
+    action:
+      'stop the returning site, add `standby_cluster` to its DCS, and start its nodes with empty data directories',
+    needs: 'If its writes matter, copy the data directory of its leader first.',
+    costs: 'This erases all data of that site.',
+    tried: [{ scenario: 'site-returns-as-primary', has: 'rebuild: true' }],
+  },
+};

@@ -1,0 +1,114 @@
+import type { Procedure } from './procedure.js';
+
+/** Procedures that change a setting of Patroni or PostgreSQL. */
+export const SETTING_PROCEDURES: Readonly<Record<string, Procedure>> = {
+  'synchronous-mode': {
+    action: 'turn on `synchronous_mode`',
+    needs: 'Synchronous mode protects only commits with `synchronous_commit = on`.',
+    costs: 'Each commit then waits for a standby, and for about `ttl` if that standby hangs.',
+    tried: [
+      { scenario: 'sync-leader-kill', has: 'synchronousMode: true' },
+      { trial: 'synchronous', has: 'synchronousMode: true' },
+    ],
+  },
+  'strict-off': {
+    action: 'turn `synchronous_mode_strict` off with `patronictl edit-config`',
+    needs: 'Turn it on again once a standby streams.',
+    costs: 'Until then only the leader has the new writes, and they are lost if it fails.',
+    tried: [{ trial: 'strict-off', has: 'synchronous_mode_strict: false' }],
+  },
+  'quorum-commit': {
+    action: 'set `synchronous_mode: quorum`',
+    needs: 'Quorum commit needs Patroni 4 and at least two standbys.',
+    costs: 'A failover then needs answers from enough standbys to prove that one has every commit.',
+    tried: [{ trial: 'quorum-frozen-standby', has: 'synchronous_mode: quorum' }],
+  },
+  'failsafe-mode': {
+    action: 'turn on `failsafe_mode` with `patronictl edit-config`',
+    needs: 'Failsafe mode needs Patroni 3, and every node must reach the REST API of every other node.',
+    costs: 'For `ttl` after an outage of the DCS, a switchover takes as long as a failover.',
+    tried: [
+      { scenario: 'etcd-quorum-loss-failsafe', has: 'failsafeMode: true' },
+      { scenario: 'etcd-disk-slow-failsafe', has: 'failsafeMode: true' },
+    ],
+  },
+  watchdog: {
+    action: 'set up a watchdog (`watchdog.mode: required`)',
+    needs: 'Patroni must be able to open the device on every node, or that node is never promoted.',
+    costs: 'The watchdog resets the whole host. It does not help if the host itself is frozen.',
+    tried: [
+      { scenario: 'watchdog-patroni-freeze', has: 'watchdog: true' },
+      { scenario: 'disk-stall-watchdog', has: 'watchdog: true' },
+      { scenario: 'consul-clock-back-watchdog', has: 'watchdog: true' },
+    ],
+  },
+  'fail-over-on-crash': {
+    action: 'set `primary_start_timeout` to 0',
+    needs: 'That setting needs a working pg_rewind, and a replica that streams without lag.',
+    costs: 'Every crash then becomes a failover, which can lose writes unless replication is synchronous.',
+    tried: [{ scenario: 'postmaster-kill-immediate-failover', has: 'primaryStartTimeout: 0' }],
+  },
+  'clone-after-failed-rewind': {
+    action: 'turn on `remove_data_directory_on_rewind_failure`',
+    needs: 'Use that setting only if you will never need the writes that a failover has lost.',
+    costs: 'After any failed pg_rewind, Patroni then erases the data directory and copies all data anew.',
+    tried: [{ trial: 'asynchronous', has: 'remove_data_directory_on_rewind_failure: true' }],
+  },
+  'keep-wal': {
+    action: 'turn on `use_slots`',
+    needs: 'First set `max_slot_wal_keep_size` to what the disk can spare.',
+    costs:
+      "A slot keeps WAL on the leader's disk. Patroni drops it once its member has been away for `member_slots_ttl`, or for `ttl` before Patroni 4.",
+    tried: [{ rule: 'no-kept-wal' }],
+  },
+  'revert-setting': {
+    action: 'take the change back with `patronictl edit-config`',
+    needs: 'Do that before another node restarts with it.',
+    costs: 'A node that already runs with the new value keeps it until its next restart.',
+    tried: [{ trial: 'revert-setting', has: 'shared_preload_libraries=null' }],
+  },
+  'keep-custom-parameters': {
+    action: 'keep custom parameters in `postgresql.base.conf`',
+    needs: 'Edit that file on every node, and reload PostgreSQL.',
+    costs: 'Patroni does not keep the file the same on all nodes.',
+    tried: [{ trial: 'asynchronous', has: 'postgresql.base.conf' }],
+  },
+  'tag-nosync': {
+    action: 'tag that standby `nosync`, and reload its Patroni',
+    needs: 'Another standby must stream, or commits go unprotected, and stop in strict mode.',
+    costs: 'In synchronous mode, the tagged standby is no longer promoted.',
+    tried: [{ trial: 'synchronous', has: 'nosync: true' }],
+  },
+  'tag-lagging-replica': {
+    action: 'tag the replica `noloadbalance`, `nofailover` and `nosync`, and reload its Patroni',
+    needs: 'Another replica must be able to take reads, and to take over.',
+    costs: 'Until you remove the tags, this replica serves no reads, and is neither promoted nor synchronous.',
+    tried: [{ scenario: 'delayed-replica', has: 'noloadbalance: true' }],
+  },
+  'untag-clonefrom': {
+    action: 'remove the tag `clonefrom` from the stale replicas, and reload their Patroni',
+    needs: 'Remove the tag before you reinitialize a node.',
+    costs: 'New copies then put load on the leader.',
+    tried: [{ trial: 'asynchronous', has: 'clonefrom: true' }],
+  },
+  'connection-limit': {
+    action: "give the application's role a `CONNECTION LIMIT` well below `max_connections`",
+    needs: "The application's pools together must fit into that limit.",
+    costs: 'PostgreSQL refuses its sessions above the limit.',
+    tried: [{ scenario: 'connections-used-up', has: 'CONNECTION LIMIT' }],
+  },
+  'archive-timeout': {
+    action: 'wrap `archive_command` and `restore_command` in the program `timeout`',
+    needs: 'The limit must be well above the time that one WAL segment takes.',
+    costs: 'A timeout during a shutdown leaves a gap in the archive, unless `archive_mode` is `always`.',
+    tried: [{ scenario: 'archive-stall-timeout', has: 'commandTimeout' }],
+  },
+  'guard-subscriber': {
+    action:
+      "give the subscription a failover slot, and set each node's `synchronized_standby_slots` to the slots of the other nodes",
+    needs:
+      "Failover slots need PostgreSQL 17, `sync_replication_slots`, `hot_standby_feedback`, and an entry in Patroni's `ignore_slots`. Never list a node's own slot.",
+    costs: 'The subscriber then receives nothing while any replica is down.',
+    tried: [{ scenario: 'logical-subscriber-guarded', has: 'subscriberSlot: guarded' }],
+  },
+};
