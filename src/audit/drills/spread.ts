@@ -9,7 +9,7 @@ const OF_LEADER: readonly Situation[] = ['leader-gone', 'patroni-dies', 'postgre
 
 /** Returns by how much the outages of two equal runs of a drill can differ. */
 export function findSpreadMs(drill: Drill | undefined, { configuration, promises }: Standard): number {
-  if (drill?.loopShare === undefined || !drill.situations.some((one) => OF_LEADER.includes(one)))
+  if (!drill || !drill.situations.some((one) => OF_LEADER.includes(one)))
     return promises.spreadMs;
   // No fault is aimed at the proxy's checks, or at the random timeout of an election in the DCS.
   const { proxy, dcsLeaderMs = 0, dcsElectionMs = 0 } = configuration;
