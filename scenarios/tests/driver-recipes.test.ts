@@ -44,7 +44,7 @@ async function describeNodeService(name: string, recipe: string) {
   const cwd = mkdtempSync(join(tmpdir(), 'patroni-chaos-test-'));
   symlinkSync(join(packageRoot(), 'node_modules'), join(cwd, 'node_modules'));
   writeFileSync(join(cwd, 'db.mjs'), recipe);
-  writeFileSync(join(cwd, 'main.mjs'), readUser('main.mjs'));
+  writeFileSync(join(cwd, 'main.mjs'), readUser('main.mjs').replace('../../../../compose/examples/drivers/', './'));
   const PORT = await getPort();
   return { name, cwd, command: 'node main.mjs', env: { PORT }, url: `http://127.0.0.1:${PORT}/orders/{id}` };
 }

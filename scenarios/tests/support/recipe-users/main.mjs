@@ -1,6 +1,6 @@
 // A service that stores an order through the manual's recipe. It has no handler for uncaught errors.
 import { createServer } from 'node:http';
-import { transaction } from './db.mjs';
+import { transaction } from '../../../../compose/examples/drivers/db.mjs';
 
 await transaction((client) => client.query('CREATE TABLE IF NOT EXISTS orders (name text)'));
 createServer((request, response) => {
