@@ -118,7 +118,8 @@ describe('run --config', () => {
   it('asks for the number of nodes only where that decides', async () => {
     const ask = async (variation: Variation) =>
       judge(await prepare('leader-kill', join(write(variation), 'db1.yml')), FLAWLESS);
-    expect(await ask({})).toMatchObject({ verdict: 'inconclusive', cause: expect.stringContaining('`--nodes: N`') });
+    const { verdict, cause } = await ask({});
+    expect([verdict, cause]).toEqual(['inconclusive', expect.stringContaining('`--nodes: N`')]);
     expect((await ask({ change: drop('synchronous_mode_strict') })).verdict).toBe('pass');
   });
 

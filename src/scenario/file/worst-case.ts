@@ -83,7 +83,7 @@ export function silencesStandby(step: FaultStep): boolean {
 }
 
 /** Whether the fault is one of a node's whole host, although a twin gives each program a container of its own. */
-export function hitsHost(step: FaultStep): boolean {
+function hitsHost(step: FaultStep): boolean {
   const isOfNode = ['leader', 'replica', 'sync-standby'].includes(findPart(step.target) ?? '');
   return isOfNode && traitsOf(step).takesNodeAway && 'wholeHost' in faultOf(step).parameters.shape;
 }

@@ -92,7 +92,7 @@ describe('each built-in scenario', { timeout: 120_000 }, () => {
         ).toEqual([]);
         expect([limits.staleWrites.holds(1), limits.rejoin === 'never'], file).toEqual([false, false]);
       }
-      if (scenario.stack.versions ?? scenario.stack.suite) continue;
+      if (scenario.stack.versions) continue;
       const same = await loadToRun(file, { settings: { ttl: (await readSettings(scenario)).ttl } });
       expect([inForce(same).expect, same.steps], file).toEqual([scenario.expect, scenario.steps]);
     }
