@@ -7,6 +7,14 @@ export interface Difference {
   text: string;
 }
 
+/** The kind of the difference that names the routes which a run has left dead. */
+export const ROUTES_KIND = 'routes';
+
+/** Returns who is still cut off and how to end that, which every verdict begins with; undefined if nobody is. */
+export function describeCutOff(differences: readonly Difference[] = []): string | undefined {
+  return differences.find(({ kind }) => kind === ROUTES_KIND)?.text;
+}
+
 /** The state of a user's cluster was read again, after all else of the run had ended. */
 export interface StateCompared extends Base {
   kind: 'state-compared';

@@ -101,7 +101,7 @@ export async function auditProject(
   const hasFlag = options.allowFaults === true || options.allowFaultsOn !== undefined;
   if (!options.static)
     log(
-      `Without --static, this audit uses no twin. It kills, freezes and cuts off your own containers of ${kept.compose}, ` +
+      `Without --static, this audit uses no twin. It kills, freezes and cuts off your own containers of ${namesOfPlace(kept).join()}, ` +
         'and writes can be lost. To only see the plan, use `drill --compose`.',
     );
   // `find` refuses a stopped project, which `runDrills` would start.

@@ -27,7 +27,7 @@ it('gives every run the routes that are no guess, and reads the files once', asy
   expect(readInput.mock.calls).toMatchObject([[{ ssh: ['db1'], cluster: 'staging' }]]);
 });
 
-it('finds pods again after reading them', async () => {
+it('finds the cluster again after reading its files', async () => {
   const found = await addDeadRoutes(target, { kube: 'staging/orders' }).find(new AbortController().signal);
   expect(found.lines).toEqual(['look 2']);
 });

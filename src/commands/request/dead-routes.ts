@@ -1,6 +1,7 @@
 import { ChaosError, firstLine } from '../../core/errors.js';
+import { addProjectSource } from '../../targets/place.js';
 import type { FoundProject, NamedTarget, TargetOptions } from '../../targets/shared/target.js';
-import { partOf, PLACE } from './parts.js';
+import { partOf, PLACE, type SourceOptions } from './parts.js';
 
 type Routes = Pick<FoundProject, 'deadRoutes'> & { whyUnknown?: string };
 
@@ -8,12 +9,9 @@ type Routes = Pick<FoundProject, 'deadRoutes'> & { whyUnknown?: string };
 export function addDeadRoutes(target: NamedTarget, options: TargetOptions): NamedTarget {
   let routes: Routes | undefined;
   const findWithRoutes = async (find: () => Promise<FoundProject>): Promise<FoundProject> => {
-    let found = await find();
-    if (!routes) {
-      routes = await readRoutes(found.scope, options);
-      // Reading pods closes the tunnels to them.
-      if (options.kube !== undefined) found = await find();
-    }
+    routes ??= await readRoutes((await find()).scope, options);
+    // Found anew, since reading the files can close the tunnels to the members.
+    const found = await find();
     const { deadRoutes, whyUnknown = [] } = routes;
     return { ...found, deadRoutes, routeNotes: [found.routeNotes ?? [], whyUnknown].flat() };
   };
@@ -39,7 +37,8 @@ async function readRoutes(scope: string, options: TargetOptions): Promise<Routes
     import('../../deployment/input/input.js'),
     import('../../rules/weigh/configuration.js'),
   ]);
-  const place = { ...partOf(PLACE, options), via: undefined, runningProject: options.compose };
+  const { runningProject } = addProjectSource<TargetOptions & SourceOptions>(options);
+  const place = { ...partOf(PLACE, options), via: undefined, runningProject };
   try {
     const input = await readInput({ ...place, cluster: scope });
     const warnings = (await warningsOf(input, {})).filter(({ isGuess }) => !isGuess);

@@ -1,9 +1,8 @@
 import type { Stake } from '../../cluster/state/kind.js';
-import { describeCutOff } from '../../cluster/state/kinds/routes.js';
 import type { StateReading } from '../../cluster/state/reading.js';
 import { differencesOf } from '../../cluster/state/registry.js';
 import { EnvironmentError } from '../../core/errors.js';
-import type { Difference } from '../../history/cluster-state.js';
+import { describeCutOff, type Difference } from '../../history/cluster-state.js';
 import type { StateListener } from './protect.js';
 
 export const ROUTE_DOWN = 'ROUTE_DOWN';

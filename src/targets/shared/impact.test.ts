@@ -19,7 +19,7 @@ const CUT = { fault: 'partition', target: 'leader' };
 it.each<[string, object[], object]>([
   ['a wait', [{ wait: '1s' }], {}],
   ['a handover to the leader', [{ lead: 'db1' }], {}],
-  ['a handover to a replica', [{ lead: 'db2' }], HANDOVER],
+  ['a handover to a replica', [{ lead: 'db2' }], { ...HANDOVER, handsOverTo: ['db2'] }],
   ['a switchover', [operation('switchover', 'leader')], HANDOVER],
   ['a forced failover', [operation('failover', 'leader')], FAILOVER],
   ['a reload', [operation('reload', 'db2')], { reloads: ['db2'] }],
@@ -80,7 +80,7 @@ it('knows that a fault for replicas spares the leader', () => {
 
 it('counts the handover to the first leader', () => {
   const scenario = buildScenario([], { stack: { firstLeader: 'db3' } });
-  expect(impactOf(scenario, buildStaging(), SITUATION)).toEqual({ ...NOTHING, ...HANDOVER });
+  expect(impactOf(scenario, buildStaging(), SITUATION)).toEqual({ ...NOTHING, ...HANDOVER, handsOverTo: ['db3'] });
 });
 
 it.each([

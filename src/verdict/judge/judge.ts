@@ -33,7 +33,7 @@ import { knownBugsOf } from './cluster/known-bugs.js';
 import { findRestartNote } from './cluster/restarts.js';
 import { describeUnsupportedPair } from '../../cluster/components/patroni/versions.js';
 import { idleUnitOf } from './cluster/supervisor.js';
-import { describeCutOff } from '../../cluster/state/kinds/routes.js';
+import { describeCutOff } from '../../history/cluster-state.js';
 import { orElse } from './or-else.js';
 import { failoverResult, intervalOf, timingsOf } from './timings.js';
 import { collectDecisions } from './decisions/decisions.js';

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
+import { describeCutOff } from '../../../history/cluster-state.js';
 import type { Impact } from '../kind.js';
 import type { DcsState, StateReading } from '../reading.js';
 import { differencesOf, stakesIn } from '../registry.js';
 import { readingOf } from '../testing/reading.js';
-import { describeCutOff } from './routes.js';
 
 const STREAMS = { receiver: { status: 'streaming', silentMs: 0 } };
 const SYNCHRONOUS = { config: { synchronous_mode: true } };

@@ -1,5 +1,5 @@
 import { shellQuoted } from '../../../core/shell.js';
-import type { Difference } from '../../../history/cluster-state.js';
+import { ROUTES_KIND } from '../../../history/cluster-state.js';
 import { readDynamicConfig } from '../../components/patroni/dynamic-config.js';
 import { wayToLead } from '../../components/patroni/handover.js';
 import { readTags } from '../../components/patroni/tags.js';
@@ -8,11 +8,9 @@ import type { DcsState, DeadRoutes, StateReading } from '../reading.js';
 
 type WarnedRoute = DeadRoutes['routes'][number];
 
-const NAME = 'routes';
-
 /** The routes that the rules know to be dead under some leader, whether or not our load uses them. */
 export const routes: StateKind = {
-  name: NAME,
+  name: ROUTES_KIND,
   stakes: (state, impact) => listNewLeaders(state, impact).flatMap((member) => findStake(state, member)),
   compare: (before, after) => {
     const first = before.dcs?.leader;
@@ -35,11 +33,6 @@ export const routes: StateKind = {
 export function findLostRoutes({ dcs, deadRoutes }: StateReading, first: string): WarnedRoute[] {
   const leader = dcs?.leader ?? first;
   return (deadRoutes?.routes ?? []).filter(({ leaders }) => leaders.includes(leader) && !leaders.includes(first));
-}
-
-/** Returns who is still cut off and how to end that, which every verdict begins with; undefined if nobody is. */
-export function describeCutOff(differences: readonly Difference[] = []): string | undefined {
-  return differences.find(({ kind }) => kind === NAME)?.text;
 }
 
 /** Returns the members that a scenario can make the leader. */
