@@ -1,4 +1,3 @@
-import { formatList } from '../../deployment/describe.js';
 import { listTexts } from '../../deployment/fix.js';
 import type { Input } from '../../deployment/input/input.js';
 import { describeChanges, placeOf } from '../../deployment/input/places.js';
@@ -56,6 +55,6 @@ export function locate({ cause, fix }: Warning, { input, scenario }: Question): 
 function describeRemedy({ about, fix, whyNoFix = '' }: Warning, input: Input): string {
   const source = `See docs/reference/rules.md#${about}.`;
   if (!fix) return `${whyNoFix} ${source}`.trim();
-  const change = `The fix: ${formatList(describeChanges(input, fix.edits))}.`;
+  const change = `The fix: ${describeChanges(input, fix.edits).join('; ')}.`;
   return `${change} What it needs: ${listTexts(fix.preconditions).join(' ')} What it costs: ${fix.cost} ${source}`;
 }
