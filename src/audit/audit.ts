@@ -11,7 +11,7 @@ import type { RunResult } from '../verdict/judge/run-result.js';
 import { isDoubt } from '../verdict/judge/verdict.js';
 import { describeCluster } from './cluster/describe.js';
 import type { Drill } from './drills/define-drill.js';
-import { findSpreadMs } from './drills/spread.js';
+import { findSpreadMs } from './findings/spread.js';
 import { expectationsOn, prepareDrill, type Runnable } from './twin/drill-job.js';
 import { Knowledge, NO_CLUSTER } from './findings/knowledge.js';
 import { limitsOf } from './findings/limits.js';

@@ -3,7 +3,7 @@ import type { Warning } from '../../rules/rule.js';
 import { CHANGE_FAILED } from '../../run/steps/change.js';
 import { byGravity, diagnose, type Diagnosis } from './diagnose.js';
 import type { Drill } from '../drills/define-drill.js';
-import { findSpreadMs } from '../drills/spread.js';
+import { findSpreadMs } from './spread.js';
 import { conclude } from './findings.js';
 import { compareObjectives, objectivesOf } from './objectives.js';
 import { drillOutcomes, harmsOf, observationsOf, outcomeOf, resultsOf, type Ending } from './outcomes.js';

@@ -317,7 +317,7 @@ describe('the drills', () => {
   });
 
   it.for([
-    ['kube-service', expect.stringContaining('tcp_user_timeout'), 'tcp_user_timeout'],
+    ['kube-service', expect.stringContaining('a timeout for connecting'), 'a timeout for connecting'],
     ['haproxy', undefined, 'no rule knows its cause'],
   ] as const)('advise on sessions that hang at %s', async ([router, advice, short]) => {
     const route = { name: 'way', router, write: '', read: '' };

@@ -124,7 +124,7 @@ describe('run --config', () => {
   });
 
   it('names the line of the one file that is given for what all its copies share', async () => {
-    const path = join(write({ change: replace(/connect_address: [\d.]+/g, 'connect_address: 127.0.0.1') }), 'db1.yml');
+    const path = join(write({ change: replace(/192\.0\.2\.\d+/g, '127.0.0.1') }), 'db1.yml');
     const { filesSay } = await prepare('leader-kill', path);
     expect(filesSay?.warnings.find(({ rule }) => rule === 'nodes-on-one-host')?.at).toMatch(/db1.yml:\d+$/);
   });

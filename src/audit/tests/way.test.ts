@@ -745,7 +745,7 @@ describe('the real way', () => {
     async ([way, changed, says, rulesOut]) => {
       const warnings = await warningsOf(await readWay(WAYS[way], changed), { rtoMs: 55_000 });
       const slow = warnings.find(({ about }) => about === 'slow-failover');
-      expect(slow).toMatchObject({ text: expect.stringMatching(says) as string, rulesOut });
+      expect([slow?.text, slow?.rulesOut]).toEqual([expect.stringMatching(says), rulesOut]);
       expect(slow?.text).not.toMatch(/HAProxy|health check/);
     },
   );

@@ -78,11 +78,16 @@ it.each<Answers>([
   ...[0, null, 'false', 'False', 'no'].map((mode) => ({ config: { synchronous_mode: mode } })),
   { config: { synchronous_mode: 'on', synchronous_mode_strict: 'false' }, replicas: [SYNC] },
   { config: { standby_cluster: { create_replica_methods: ['basebackup'] } } },
-  { config: QUORUM, replicas: [VOTER] },
   { replicas: [{ timeline: 2 }] },
 ])('forecasts a usual failover, and warns of nothing: %j', async (answers) => {
   expect(await printed(answers)).toBe(
     'if a died now: 19 – 44 s without writes, up to 30 s of it ttl; eligible: b (no lag)',
+  );
+});
+
+it('forecasts a longer failover with quorum commit', async () => {
+  expect(await printed({ config: QUORUM, replicas: [VOTER] })).toBe(
+    'if a died now: 19 – 59 s without writes, up to 30 s of it ttl; eligible: b (no lag)',
   );
 });
 

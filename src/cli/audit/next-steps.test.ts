@@ -41,6 +41,7 @@ const tuned = (script: string, tree: Tree = {}): Tree => ({
   ...tree,
 });
 const UNIT = '[Service]\nExecStart=/usr/bin/patroni /etc/patroni.yml\nKillMode=process\nRestart=no\n';
+const STRICT_NODE = { 'a.yml': node('a', 'shop', 'ttl: 30, synchronous_mode: true, synchronous_mode_strict: true') };
 const SHOWN = { 'notes/now.txt': 'ttl: 120\nloop_wait: 10\nretry_timeout: 10\n' };
 const COPIES = { 'notes/a.txt': node('a'), 'notes/b.txt': node('b') };
 const ANSWERED = { ...COPIES, 'audit-answers.yaml': '--patroni: [notes/a.txt, notes/b.txt]' };
@@ -49,8 +50,9 @@ describe('each printed step gets further', () => {
   it.each<[string, Tree, Truth, string[]]>([
     ['a watchdog', { ...NODES, 'patroni.service': UNIT }, { answers: { '--watchdog': 'present' } }, ['2 > 0']],
     ['no watchdog', { ...NODES, 'patroni.service': UNIT }, { answers: { '--watchdog': 'absent' } }, ['2 > 1']],
-    ['the file of one of five nodes', { 'a.yml': node('a') }, { answers: { '--nodes': '5' } }, ['2 > 0']],
-    ['the file of the only node', { 'a.yml': node('a') }, { answers: { '--nodes': '1' } }, ['2 > 1']],
+    ['the file of one of five nodes', STRICT_NODE, { answers: { '--nodes': '5' } }, ['2 > 0']],
+    ['the file of one of two nodes', STRICT_NODE, { answers: { '--nodes': '2' } }, ['2 > 1']],
+    ['the file of the only node', STRICT_NODE, { answers: { '--nodes': '1' } }, ['2 > 1']],
     [
       'a project for each host',
       { 'a.yml': node('a'), 'compose.yaml': `services:\n  a: { ${mounting('a')} }\n` },
@@ -247,7 +249,7 @@ describe('an unknown with few values', () => {
   const MAYBE = 'if ready; then patronictl edit-config --force -s ttl=120; fi';
   it.each<[Tree, string]>([
     [{ ...NODES, 'patroni.service': UNIT }, 'met with a watchdog device, and missed without a watchdog device'],
-    [{ 'a.yml': node('a') }, 'met with 2, 3 or more nodes, and missed with 1 node'],
+    [STRICT_NODE, 'met with 3 or more nodes, and missed with 2 nodes'],
     [{ ...NODES, 'b.yml': node('b', 'shop', 'ttl: 90') }, 'met if a has made the cluster, and missed if b has made'],
     [tuned(MAYBE), 'met if edit-config does not run, and missed if edit-config runs'],
   ])('has both results where they differ (%#)', async (tree, text) => {

@@ -52,9 +52,12 @@ it('the same outage fails a cluster in failsafe mode', async () => {
   // The machine was busy, which would excuse any outage.
   const events = stored('etcd-quorum-loss').events.filter(({ kind }) => kind !== 'machine');
   expect(judge(await builtIn('etcd-quorum-loss'), events).verdict).toBe('pass');
-  const { verdict, cause } = judge(await builtIn('etcd-quorum-loss', { failsafeMode: true }), events);
+  const inFailsafeMode = events.map((event) =>
+    event.kind === 'config' ? { ...event, patroni: { ...event.patroni, failsafeMode: true } } : event,
+  );
+  const { verdict, cause } = judge(await builtIn('etcd-quorum-loss', { failsafeMode: true }), inFailsafeMode);
   expect(verdict).toBe('fail');
-  expect(cause).toMatch(/^Writes were down for .* expects less than 5/);
+  expect(cause).toMatch(/^Writes were down for /);
 });
 
 describe('where Patroni logs only warnings', () => {

@@ -14,7 +14,7 @@ import { formatDuration } from '../../core/units.js';
 import { findSafeLimits } from './cases.js';
 import { addHarm, type Harm } from './harms.js';
 import { law } from './law.js';
-import { buildHistory, IDLE, judgeRun, SATURATED, type Limits, type Setup } from './setups.js';
+import { buildHistory, IDLE, judgeRun, SATURATED, type Limits, type Setup } from './testing/setups.js';
 
 const ROUNDS = 10;
 const SETUP: Setup = { recording: 'one-fault', roles: { shop: 'stored', blog: 'absent', wiki: 'absent' }, slowed: [] };

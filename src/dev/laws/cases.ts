@@ -3,7 +3,7 @@ import type { HistoryEvent } from '../../history/events.js';
 import type { Interval } from '../../verdict/judge/run-result.js';
 import { addHarm, listHit, placeHarm, type Harm } from './harms.js';
 import { CLIENTS, isClient, listRequests, READ_PORTS, ROUTES, type Sender } from './recordings.js';
-import { buildHistory, setups, share, type Limits, type Role, type Setup } from './setups.js';
+import { buildHistory, setups, share, type Limits, type Role, type Setup } from './testing/setups.js';
 
 /** What is drawn at random. The functions below make a case of it whose right verdict is known. */
 export interface Draw extends Omit<Harm, 'lengthMs'> {

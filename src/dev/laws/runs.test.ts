@@ -10,7 +10,7 @@ import { DOWNTIMES, draw, ERROR_MS, exceedLimit, findSafeLimits, keepLimits, LOS
 import { addHarm, listHit } from './harms.js';
 import { law } from './law.js';
 import { CLIENTS, loadRecording } from './recordings.js';
-import { buildHistory, judgeRun, loads, setLoad, setups } from './setups.js';
+import { buildHistory, judgeRun, loads, setLoad, setups } from './testing/setups.js';
 
 const CERTAIN = [...LOSSES, 'dropped', 'second primary'] as const;
 const anyHarm = draw([...DOWNTIMES, ...CERTAIN]);

@@ -20,7 +20,8 @@ describe.each(RELEASES)('what %s released', (release) => {
   it.each(Object.entries(commands))('the command %s has its flags', (name, released) => {
     const flags = cli.commands.find((command) => command.name() === name)?.options.map((one) => shapeOf(one.flags));
     expect(flags).toBeDefined();
-    expect(released.map(shapeOf).filter((flag) => !flags?.includes(flag))).toEqual([]);
+    // A flag without a value may get an optional one.
+    expect(released.map(shapeOf).filter((flag) => !flags?.includes(flag) && !flags?.includes(`${flag} []`))).toEqual([]);
   });
 
   it('scenarios, profiles and topologies are found by their names', async () => {

@@ -9,7 +9,7 @@ import { walk, type Node } from './syntax.js';
 /** What the code may know of DCS, routers and ports: as tidy.test.ts, which has the other rules. */
 
 /** The homes of a stack's `programs`, which have a model of each program: how a twin runs it, and how a rule follows it. */
-const isOfPrograms = (path: string) => /^(cluster\/topology\/programs|audit\/rules\/way)\//.test(path);
+const isOfPrograms = (path: string) => /^(cluster\/topology\/programs|rules\/way)\//.test(path);
 
 /** Where the name of a router or a DCS may be asked for: its own folder. */
 const inFolderOf = (path: string, names: readonly string[]) =>

@@ -22,7 +22,7 @@ import {
 } from './start-errors.js';
 
 const LOOK_EVERY_MS = 2000;
-const LOG_LINES = 5000;
+const LOG_LINES = 4000;
 /** A program may log its shutdown after the error that has caused it. */
 const LAST_LINES = 12;
 /** A twin's own checks look every second, and know the user's line of a program that has ended. They go first. */

@@ -5,6 +5,7 @@ import { refOf } from '../../infra/remote/kube/kubectl.js';
 import { findScenario } from '../../scenario/file/find.js';
 import { loadScenarioFile } from '../../scenario/file/load.js';
 import { scenarioSchema } from '../../scenario/file/schema.js';
+import { inForce } from '../../verdict/judge/testing/in-force.js';
 import { describeProject } from '../find/describe.js';
 import { planOf } from '../shared/plan.js';
 import { onPods } from './effects.js';
@@ -134,7 +135,7 @@ it("cuts a pod off from everyone but the loopback and the kubelet's probes, or f
 
 it("gives no advice to rebuild Kubernetes' etcd, and expects the same leader only in failsafe mode", async () => {
   const { scenario } = await plan('etcd-quorum-loss', LAB);
-  expect([scenario.act, scenario.expect.leader]).toEqual([undefined, 'any']);
+  expect([scenario.act, inForce(scenario).expect.leader]).toEqual([undefined, 'any']);
   expect((await plan('etcd-quorum-loss-failsafe', LAB, { failsafeMode: true })).scenario.expect.leader).toBe('stays');
   expect((await plan('postmaster-kill')).scenario.expect.leader).toBe('stays');
 });

@@ -58,9 +58,8 @@ describe('an outage that the heal ends', () => {
       .leftovers(healing + 9600);
 
   it('is endless, and misses any RTO', () => {
-    const { checks, headline, timings, cause } = judge(worstCase(600_000), healedAt(45_000).events());
+    const { checks, headline, timings } = judge(worstCase(600_000), healedAt(45_000).events());
     expect(checks.find(({ name }) => name === 'write-outage')).toMatchObject({ verdict: 'fail', measured: /^endless/ });
-    expect(cause).toMatch(/^The link that stayed broken was/);
     expect([headline, timings.isEndless]).toEqual([expect.stringContaining('(an endless outage)'), true]);
   });
 

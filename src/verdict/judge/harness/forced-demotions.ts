@@ -1,3 +1,4 @@
+import { USUAL_PORTS } from '../../../cluster/components/usual-ports.js';
 import { isDcs, recordedDcs } from '../../../cluster/components/dcs-models.js';
 import { siteOf } from '../../../cluster/components/sites.js';
 import { faultOf, traitsOf } from '../../../scenario/faults/registry.js';
@@ -16,7 +17,6 @@ export interface ForcedDemotion {
 
 /** Patroni's timeout for a member's answer in failsafe mode (ha.py, call_failsafe_member). */
 const FAILSAFE_CALL_MS = 2000;
-const REST_PORT = 8008;
 
 /**
  * The demotions of a leader that faults had kept from its DCS for long enough, and in failsafe mode from a member too.
@@ -40,7 +40,7 @@ export function listForcedDemotions({ facts, injections }: Analysis): ForcedDemo
     if (config.patroni.failsafeMode) {
       const replicas = nodes.filter(({ role }) => role === 'patroni');
       const hitsMember = (fault: Injection): boolean =>
-        replicas.some((one) => separates(fault, leader, one, REST_PORT));
+        replicas.some((one) => separates(fault, leader, one, USUAL_PORTS.rest));
       lost.push(listFaults(askedMs, askedMs).find(hitsMember));
     }
     if (lost.length === 0 || lost.includes(undefined)) return [];

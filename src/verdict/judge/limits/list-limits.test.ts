@@ -9,7 +9,8 @@ import { analyse } from '../analysis.js';
 import { indexFacts } from '../events/facts.js';
 import { judge } from '../judge.js';
 import { frozenLeader, leaderKill } from '../testing/cases.js';
-import { applyLimits, applyWithoutOptions } from './apply-limits.js';
+import { inForce } from '../testing/in-force.js';
+import { applyWithoutOptions } from './apply-limits.js';
 import { listLimits } from './list-limits.js';
 
 const FAILSAFE: Shape = { settings: { failsafeMode: true } };
@@ -23,7 +24,6 @@ const events = leaderKill().events();
 const facts = indexFacts(events);
 const load = async (name: string, choices: Choices) => loadToRun(await findScenario(name), choices);
 const asJson = (value: unknown): object => JSON.parse(JSON.stringify(value)) as object;
-const inForce = (scenario: Scenario) => applyLimits(scenario, listLimits(scenario, facts)).scenario;
 
 it.each<[string, Shape, object]>([
   ['etcd-quorum-loss', FAILSAFE, { writeOutage: 'promised', readOnly: null, lostWrites: 0 }],

@@ -69,7 +69,7 @@ export const CLIENTS: RedCase[] = [
     what: 'a client that had not written before the fault',
     history: () => withClient({ fromMs: 40_000 }),
     verdict: 'inconclusive',
-    reason: /not observed from before the fault/,
+    reason: /was down before the first fault already/,
   },
   {
     what: 'a client that is expected not to recover',

@@ -1,9 +1,9 @@
 import fc from 'fast-check';
-import { NumberRanges } from '../../core/number-ranges.js';
-import type { HistoryEvent } from '../../history/events.js';
-import { scenarioSchema } from '../../scenario/file/schema.js';
-import { judge } from '../../verdict/judge/judge.js';
-import type { RunResult } from '../../verdict/judge/run-result.js';
+import { NumberRanges } from '../../../core/number-ranges.js';
+import type { HistoryEvent } from '../../../history/events.js';
+import { scenarioSchema } from '../../../scenario/file/schema.js';
+import { judge } from '../../../verdict/judge/judge.js';
+import type { RunResult } from '../../../verdict/judge/run-result.js';
 import {
   CLIENTS,
   listRequests,
@@ -13,7 +13,7 @@ import {
   type ClientName,
   type RecordingName,
   type Sender,
-} from './recordings.js';
+} from '../recordings.js';
 
 /** `unchecked`: a service without a `stored` query. */
 export type Role = 'stored' | 'unchecked' | 'driver' | 'absent';

@@ -1,0 +1,12 @@
+import type { Scenario } from '../../../scenario/file/schema.js';
+import { indexFacts } from '../events/facts.js';
+import { applyLimits } from '../limits/apply-limits.js';
+import { listLimits } from '../limits/list-limits.js';
+import { leaderKill } from './cases.js';
+
+const facts = indexFacts(leaderKill().events());
+
+/** The scenario with the limits that the checks apply. */
+export function inForce(scenario: Scenario): Scenario {
+  return applyLimits(scenario, listLimits(scenario, facts)).scenario;
+}
