@@ -36,6 +36,31 @@ describe("the unused part of HAProxy's interval", () => {
   });
 });
 
+it.each([
+  [30_000, 'pass'],
+  [15_000, 'fail'],
+])('counts the time for which a cut-off leader still took our writes towards an RTO of %i ms', (rtoMs, verdict) => {
+  const steps = [{ fault: 'partition', target: 'leader', hold: 'until-failover' }, { heal: 'all' }];
+  const [backMs, healing] = [AT.killed + 21_000, AT.killed + 23_000];
+  const cut = history()
+    .start()
+    .config()
+    .phase('steady', AT.steady)
+    .keyPut(500, 'patroni1')
+    .acks({ from: AT.steady + 10, to: AT.killed + 12_000 })
+    .fault(
+      { fault: 'partition', target: 'leader', node: 'patroni1' },
+      { injecting: AT.killed - 50, effective: AT.killed, healing, healed: healing + 500 },
+    )
+    .fails({ from: AT.killed + 12_005, to: backMs })
+    .keyDelete(AT.keyGone)
+    .keyPut(AT.keyTaken, 'patroni2')
+    .acks({ from: backMs, to: healing + 8000, node: 'patroni2', timeline: 2 })
+    .loopDelay({ from: 0, to: healing + 8000 })
+    .phase('drain', healing + 8000);
+  expect(checkOf('write-outage', worstCase(rtoMs, { steps } as Partial<ScenarioInput>), cut).verdict).toBe(verdict);
+});
+
 describe('an outage that the heal ends', () => {
   const fault = { fault: 'kill', target: 'leader', node: 'patroni1' };
   /** patroni2 is promoted, but acknowledges nothing until patroni1 is back. */

@@ -1,5 +1,6 @@
 import { routerModelOf } from '../../../cluster/components/router-models.js';
 import type { Write } from '../../../history/events.js';
+import { faultOf, traitsOf } from '../../../scenario/faults/registry.js';
 import { silencesStandby } from '../../../scenario/file/worst-case.js';
 import type { Analysis } from '../analysis.js';
 import { findLongestDowntime, boundDowntime } from './downtime.js';
@@ -33,7 +34,10 @@ export function findWorstOutage(analysis: Analysis): WorstOutage | null {
   const measured = outage.all.map((one) => ({ one, ms: durationOf(one), between: outageBounds(facts, one) }));
   if (downtime) measured.push({ one: downtime, ms: downtime.downMs, between: boundDowntime(facts, downtime) });
   const all = measured.map(({ one, ms, between }): WorstOutage => {
-    const { unusedMs, of } = measureRouterCheck(analysis, one) ?? measureLeaderLoop(analysis, one) ?? NONE;
+    const ofCheck = measureRouterCheck(analysis, one) ?? measureLeaderLoop(analysis, one) ?? NONE;
+    const ofCut = measureSparedLoad(analysis, one);
+    const unusedMs = ofCheck.unusedMs + ofCut.unusedMs;
+    const { of } = ofCut.unusedMs > ofCheck.unusedMs ? ofCut : ofCheck;
     return {
       measuredMs: ms,
       unusedMs,
@@ -46,6 +50,22 @@ export function findWorstOutage(analysis: Analysis): WorstOutage | null {
 }
 
 const NONE: Unused = { unusedMs: 0, of: '' };
+
+/** A cut spares the load's own way to the leader. A client that it hits is down from the cut on, not from the demotion. */
+function measureSparedLoad({ injections }: Analysis, { fromMs, toMs, last, first }: Outage<Write>): Unused {
+  const cut = injections.findLast(
+    ({ step, node, beganMs, healing }) =>
+      step !== null &&
+      faultOf(step).effect?.(step)?.kind === 'cut' &&
+      traitsOf(step).takesNodeAway &&
+      node === last.node &&
+      node !== first?.node &&
+      beganMs < fromMs &&
+      (healing?.t ?? Infinity) > toMs,
+  );
+  if (!cut?.effective) return NONE;
+  return { unusedMs: Math.max(0, fromMs - cut.effective.t), of: 'a cut that hits the clients too' };
+}
 
 /** A router that polls finds a node at its next check, which may have been just over when the node became ready. */
 function measureRouterCheck({ facts }: Analysis, { fromMs, toMs, first }: Outage<Write>): Unused | undefined {
