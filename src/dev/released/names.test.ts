@@ -21,7 +21,9 @@ describe.each(RELEASES)('what %s released', (release) => {
     const flags = cli.commands.find((command) => command.name() === name)?.options.map((one) => shapeOf(one.flags));
     expect(flags).toBeDefined();
     // A flag without a value may get an optional one.
-    expect(released.map(shapeOf).filter((flag) => !flags?.includes(flag) && !flags?.includes(`${flag} []`))).toEqual([]);
+    expect(released.map(shapeOf).filter((flag) => !flags?.includes(flag) && !flags?.includes(`${flag} []`))).toEqual(
+      [],
+    );
   });
 
   it('scenarios, profiles and topologies are found by their names', async () => {

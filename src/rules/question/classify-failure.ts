@@ -41,7 +41,8 @@ function listSituations(step: FaultStep, scenario: Scenario, standard: Standard)
     if (!isOneMember) return ['dcs-gone'];
     return dcsMembers > 1 ? ['dcs-member-gone'] : ['dcs-member-gone', 'dcs-gone'];
   }
-  if (part === 'proxy') return [takesNodeAway && ['vip-holder', 'vip-standby'].includes(step.target) ? 'holder-lost' : 'proxy-lost'];
+  if (part === 'proxy')
+    return [takesNodeAway && ['vip-holder', 'vip-standby'].includes(step.target) ? 'holder-lost' : 'proxy-lost'];
   if (part === 'replica' || part === 'sync-standby') return listOfReplica(step);
   // A node that the user names is the leader in the worst case, unless the scenario expects the leader to stay.
   const isNamedNode = nodes.some(({ name }) => name === step.target);

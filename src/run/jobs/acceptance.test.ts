@@ -25,11 +25,7 @@ it.each([
   ['replication: sync', 'replica-postgres-stop', { writeOutage: 'promised' }],
   ['profile: production', 'dcs-returns-to-replicas', { steps: [{}, {}, { wait: '39s' }, {}] }],
   ['profile: production', 'switchover', { rejoin: { means: 'any', within: '10min' } }],
-  [
-    'patroni: { postgresql: { use_pg_rewind: false } }',
-    'leader-network-loss',
-    { rejoin: { means: 'any' } },
-  ],
+  ['patroni: { postgresql: { use_pg_rewind: false } }', 'leader-network-loss', { rejoin: { means: 'any' } }],
   [withUnit('restart: no, killMode: mixed'), 'patroni-kill', { leader: 'any', steps: [{ hold: '29s' }] }],
   [withUnit('restart: always, killMode: mixed'), 'patroni-kill', { leader: 'any', steps: [{ hold: '15s' }] }],
   [withUnit('restart: always, killMode: process'), 'patroni-kill', { leader: 'stays', writeOutage: '< 52s' }],

@@ -91,8 +91,7 @@ function promiseOf(
     facts.leaderKeys.some(({ t, holder }) => t > beganMs && t < part.toMs && holder === node);
   const needed = ofPostgres.filter((hit) => patroni.synchronousMode || hasLed(hit));
   const outlastsDcs = promises.outlastsDcsElection || (promises.writesWithoutDcs && ofPostgres.length === 0);
-  if (needed.length + spared.length === 0 && (ofDcs.length === 0 || outlastsDcs))
-    return { limitMs: PAUSE_MS };
+  if (needed.length + spared.length === 0 && (ofDcs.length === 0 || outlastsDcs)) return { limitMs: PAUSE_MS };
   if (needed.some(({ node }) => node === promises.leaderWithoutSuccessor?.name)) return { limitMs: Infinity };
   const sick = needed.find((hit) => (hit.healed?.t ?? Infinity) > part.fromMs && !isSeenByPatroni(hit, configuration));
   if (!sick?.step) return { limitMs: failoverLimitMs(configuration), isOfFailover: true };
