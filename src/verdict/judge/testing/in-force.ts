@@ -4,9 +4,9 @@ import { applyLimits } from '../limits/apply-limits.js';
 import { listLimits } from '../limits/list-limits.js';
 import { leaderKill } from './cases.js';
 
-const facts = indexFacts(leaderKill().events());
+const events = leaderKill().events();
 
 /** The scenario with the limits that the checks apply. */
 export function inForce(scenario: Scenario): Scenario {
-  return applyLimits(scenario, listLimits(scenario, facts)).scenario;
+  return applyLimits(scenario, listLimits(scenario, indexFacts(events, scenario.load))).scenario;
 }
