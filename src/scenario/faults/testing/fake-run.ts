@@ -28,7 +28,9 @@ export function fakeRun(names: readonly string[] = NODES): FakeRun {
   const stages: FaultStage[] = [];
   const network = { name: 'net', subnet: '10.0.0.0/24', gateway: '10.0.0.1', hasIpv6: false };
   const context = contextOf(engine, network, names);
-  const record = (event: object) => void ('stage' in event && stages.push(event as FaultStage));
+  const record = (event: object): void => {
+    if ('stage' in event) stages.push(event as FaultStage);
+  };
   return {
     engine,
     stages,

@@ -56,7 +56,7 @@ function measureSparedLoad({ injections }: Analysis, { fromMs, toMs, last, first
   const cut = injections.findLast(
     ({ step, node, beganMs, healing }) =>
       step !== null &&
-      faultOf(step).effect?.(step)?.kind === 'cut' &&
+      faultOf(step).effect?.(step).kind === 'cut' &&
       traitsOf(step).takesNodeAway &&
       node === last.node &&
       node !== first?.node &&
