@@ -121,3 +121,19 @@ it('also when Ctrl-C stops the drills under that leader', async () => {
   await expect.poll(isServed, POLL).toBe(true);
   expect(await readOutageMs()).toBeLessThanOrEqual(plannedMs);
 });
+
+it('where switching back would leave a gap in the archive, the verdict begins with the route and its remedy', async () => {
+  const archive = `-p 'archive_mode="on"' -p 'archive_command=test $(uname -n) != ${others[1]}'`;
+  await patronictl(lab, `edit-config --force ${archive}`);
+  await expect.poll(async () => (await patronictl(lab, 'list')).match(/archive_mode/g)?.length, POLL).toBe(3);
+  await patronictl(lab, `restart ${lab.cluster} --force`);
+  await expect.poll(() => patronictl(lab, 'list'), POLL).not.toContain('archive_mode');
+  await expect.poll(() => troubleOf(lab), POLL).toEqual([]);
+
+  const { stdout, stderr } = await startDrill(lab, BOTH_DRILLS, consent);
+  const { state, headline } = JSON.parse(stdout) as AuditResult;
+  expect([state, await isServed()], stderr).toEqual(['incomplete', false]);
+  expect(headline).toMatch(new RegExp(`^Clients of HAProxy's port ${PORT} are still cut off.*gap in the archive`));
+  await patronictl(lab, `${/`patronictl (.*?)`/.exec(headline)?.[1]} --force`);
+  await expect.poll(isServed, POLL).toBe(true);
+});
