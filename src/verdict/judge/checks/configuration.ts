@@ -2,6 +2,7 @@ import type { FileDoubt, FileWarning } from '../../../scenario/file/files-say.js
 import { formatObjective } from '../../../scenario/file/user-options.js';
 import type { Analysis } from '../analysis.js';
 import { describeMistake } from '../cluster/files-say.js';
+import { spansHeal } from '../outage/endless.js';
 import { findWorstOutage } from '../outage/unaimed.js';
 import { findLongestDowntime } from '../outage/downtime.js';
 import { defineCheck, fail, inconclusive, pass, plural } from './check.js';
@@ -36,10 +37,9 @@ export const configuration = defineCheck({
 });
 
 /** Returns the warning by which the files miss a limit. A forecast counts once the run has shown its outage. */
-export function findRuling({ scenario, outage, injections }: Analysis): FileWarning | undefined {
-  const lastsUntilHeal = outage.all.some(({ fromMs, toMs }) =>
-    injections.some(({ healing }) => healing && fromMs < healing.t && toMs >= healing.t),
-  );
+export function findRuling(analysis: Analysis): FileWarning | undefined {
+  const { scenario, outage } = analysis;
+  const lastsUntilHeal = outage.all.some((one) => spansHeal(one, analysis));
   return scenario.filesSay?.warnings.find(({ rulesOut, isForecast }) => rulesOut ?? (isForecast && lastsUntilHeal));
 }
 

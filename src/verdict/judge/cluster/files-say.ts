@@ -3,7 +3,7 @@ import type { HarmKind } from '../../hazards/harms.js';
 import type { Analysis } from '../analysis.js';
 import type { Finding } from '../checks/check.js';
 import type { CheckName } from '../checks/index.js';
-import { findUnendedOutage } from '../outage/endless.js';
+import { findUnendedOutage, spansHeal } from '../outage/endless.js';
 import { durationOf } from '../outage/outage.js';
 import type { Doubt } from '../run-result.js';
 
@@ -65,9 +65,8 @@ function fitsSymptom(
   if (symptom.harm !== harm || symptom.bug !== undefined) return false;
   if (harm !== 'outage') return true;
   const { worst, neverEnded } = analysis.outage;
-  const healsMs = analysis.injections.flatMap(({ healing }) => healing?.t ?? []);
-  const spansHeal = worst !== null && healsMs.some((ms) => worst.fromMs < ms && worst.toMs >= ms);
-  const lasted = neverEnded || (findUnendedOutage(analysis)?.isEndless ?? spansHeal);
+  const endedAtHeal = worst !== null && spansHeal(worst, analysis);
+  const lasted = neverEnded || (findUnendedOutage(analysis)?.isEndless ?? endedAtHeal);
   const lengthMs = worst ? durationOf(worst) : 0;
   return (symptom.lastsUntilHeal ?? lasted) === lasted && lengthMs <= (symptom.upToMs ?? Infinity);
 }

@@ -29,3 +29,8 @@ export function findUnendedOutage({ limits, scenario, injections, outage, facts 
   });
   return all.find(({ isEndless }) => isEndless) ?? all[0] ?? null;
 }
+
+/** Whether the outage was going on when we began to heal some fault. */
+export function spansHeal({ fromMs, toMs }: Outage<Write>, { injections }: Analysis): boolean {
+  return injections.some(({ healing }) => healing !== null && fromMs < healing.t && toMs >= healing.t);
+}
