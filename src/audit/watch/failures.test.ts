@@ -46,6 +46,7 @@ describe('what happened to a leader that lost its key', () => {
     ['gone', [failed(10_100, 'ECONNRESET'), rest(10_400, false), key(38_000)]],
     ['graceful', [failed(10_100, '57P01'), rest(10_400, false), key(11_500)]],
     ['frozen', [rest(10_400, false), write(37_900), key(38_000)]],
+    ['frozen', [rest(10_400, false), failed(14_000, 'ECONNRESET'), direct(37_000), key(38_000), rest(38_900, true)]],
     ['isolated', [failed(12_000, 'TIMEOUT'), direct(20_000), key(38_000)]],
     ['switchover', [failed(10_100, '57P01'), key(11_500)]],
     ['switchover', [failed(10_100, '57P01'), key(20_100), unseen(20_110, 500)]],

@@ -215,8 +215,11 @@ function requestOf(events: readonly NewEvent[], { sinceMs, lostMs }: Term): Begi
 /** When its REST API fell silent before it lost the key, or within a poll of that; null: it went on answering. */
 function silenceOf(events: readonly NewEvent[], { leader, sinceMs, lostMs }: Term): Beginning | null {
   const own = events.filter((event) => event.kind === 'member' && event.node === leader) as Of<'member'>[];
-  const last = own.sort((a, b) => a.t - b.t).findLast(({ t }) => t > sinceMs && t <= lostMs + JITTER_MS);
-  return last && !last.reachable ? between(last.t - last.unc, last.t) : null;
+  const inTerm = own.filter(({ t }) => t > sinceMs && t <= lostMs + JITTER_MS).sort((a, b) => a.t - b.t);
+  const atLoss = inTerm.findLast(({ t }) => t <= lostMs);
+  // A Patroni that answers again just after it has lost the key was silent all the same.
+  const silence = [atLoss, inTerm.at(-1)].find((event) => event?.reachable === false);
+  return silence ? between(silence.t - silence.unc, silence.t) : null;
 }
 
 /** When the node last took a write before it lost the key. */
