@@ -24,6 +24,7 @@ interface Up {
 it('`setup` and `doctor` find the machine ready, and `list`, `samples` and `validate` give scenarios', async () => {
   await succeed(['setup', '--check']);
   expect(await succeedWithJson(['doctor'])).toMatchObject({ ready: true });
+  expect(await succeed(['doctor'])).toMatch(/\n\nREADY: .*$/);
   expect(await succeed(['list'])).toContain('leader-kill');
   const samples = join(mkdtempSync(join(tmpdir(), 'commands-')), 'samples');
   await succeed(['samples', samples]);

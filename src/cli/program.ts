@@ -119,6 +119,7 @@ export function program(finish: (result: CommandResult) => void): Command {
     .description('list the scenarios, beginning with the ten to try first')
     .argument('[word...]', 'only those with these words in their name, title or tags')
     .option('--tag <tag>', 'only those with this tag')
+    .option('--all', 'list every scenario, also on a terminal')
     .option('--topologies', 'list the topologies that they run on instead', false)
     .addOption(JSON_OPTION)
     .action(

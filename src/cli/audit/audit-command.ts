@@ -86,7 +86,9 @@ function addSharedOptions(command: Command): Command {
 
 export function addAuditCommand(cli: Command, act: Act): void {
   const audit = addOperands(addSharedOptions(cli.command('audit')))
-    .description('check your configuration: run drills on a twin of your cluster, and prove each fix there')
+    .description(
+      'check your configuration: try about a dozen failures on a copy of your cluster, and prove each fix there',
+    )
     .option('--static', 'only what the files show: takes seconds, and needs no Docker', false)
     .option('--with-fix <name>', 'also make the fix of this warning, which is only an option; repeatable', collect)
     .addOption(new Option('--stack <file>', 'your own stack, as `import` writes it').conflicts(SOURCES))
@@ -117,7 +119,7 @@ export function addAuditCommand(cli: Command, act: Act): void {
 
 export function addDrillCommand(cli: Command, act: Act): void {
   const drill = addSharedOptions(cli.command('drill')).description(
-    'run the drills on your own cluster, which breaks it; without --allow-faults, only print the plan',
+    'try the failures of `audit` on your own cluster, which breaks it; without --allow-faults, only print the plan',
   );
   drill
     .addOption(SERVICE_URL_OPTION)

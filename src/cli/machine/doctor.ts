@@ -70,7 +70,10 @@ export async function doctorCommand({ json = false, topology }: DoctorOptions = 
   const isImpossible =
     obstacle !== null || (topology !== undefined && topologies.some(({ canRun }) => canRun !== 'yes'));
   const exitCode = found.ready && !isImpossible ? ExitCode.pass : ExitCode.environment;
-  const text = () => (topology === undefined ? formatDiagnosis(found) : formatTopologies(found));
+  const text = () =>
+    topology === undefined
+      ? `${formatDiagnosis(found)}\n\n${formatVerdict(found, isImpossible)}`
+      : formatTopologies(found);
   return { exitCode, stdout: json ? formatJson(found) : `${text()}\n` };
 }
 
@@ -86,6 +89,14 @@ export function formatDiagnosis(found: Diagnosis): string {
   ]
     .join('\n')
     .trimEnd();
+}
+
+function formatVerdict({ ready, capabilities }: Diagnosis, isImpossible: boolean): string {
+  if (!ready) return 'NOT READY: run `patroni-chaos setup`, or mend what is marked under "Set-up".';
+  if (isImpossible) return 'NOT READY: no test cluster can run here. The reason is under "Topologies".';
+  const hasAllFaults = Object.values(capabilities).every((answer) => answer === 'yes');
+  const limit = hasAllFaults ? '' : ' A scenario is skipped if it needs a fault that is marked with ✗.';
+  return `READY: test clusters can run here.${limit}`;
 }
 
 /** The signal that ends the wait for the trials. */

@@ -35,23 +35,42 @@ const NEXT_COMMANDS = [
   '  patroni-chaos list --topologies   lists the clusters that they run on',
 ];
 
+/** In columns. Titles are cut only on a terminal. */
+interface Widths {
+  text: number;
+  titles: number;
+}
+
+/** One screen: the scenarios to try first, and how to find the others. */
+export function formatOverview(all: readonly ListedScenario[], widths: Widths): string {
+  const showAll = `  patroni-chaos list --all          lists all ${all.length} scenarios\n`;
+  return [formatFirst(all, widths), formatEnd(all, widths) + showAll].join('\n');
+}
+
 /** All scenarios, one on each line: those to try first, then the others by their folders. */
-export function formatCatalogue(all: readonly ListedScenario[], width: number): string {
-  const first = TRY_FIRST.flatMap((name) => all.filter((one) => one.name === name));
-  const others = all.filter((one) => !first.includes(one));
+export function formatCatalogue(all: readonly ListedScenario[], widths: Widths): string {
+  const others = all.filter(({ name }) => !TRY_FIRST.includes(name));
   const folders = [...new Set(others.map(({ file }) => dirname(file)))].toSorted();
   const groups = folders.map((folder) => {
     const own = others.filter(({ file }) => dirname(file) === folder);
-    return `${basename(folder)}:\n${formatTitles(own, width)}`;
+    return `${basename(folder)}:\n${formatTitles(own, widths.titles)}`;
   });
-  const tags = [...new Set(all.flatMap((one) => one.tags))].toSorted();
-  const end = ['Tags:', ...paragraph(tags.join(', '), width, 2), '', ...NEXT_COMMANDS, ''];
-  return [`Try these first:\n${formatTitles(first, width)}`, ...groups, ...formatDrills(all), ...end].join('\n');
+  return [formatFirst(all, widths), ...groups, ...formatDrills(all), formatEnd(all, widths)].join('\n');
 }
 
 /** The scenarios that a filter has found, and their names as drills. */
-export function formatMatches(scenarios: readonly ListedScenario[], width: number): string {
-  return [formatTitles(scenarios, width), ...formatDrills(scenarios)].join('\n');
+export function formatMatches(scenarios: readonly ListedScenario[], widths: Widths): string {
+  return [formatTitles(scenarios, widths.titles), ...formatDrills(scenarios)].join('\n');
+}
+
+function formatFirst(all: readonly ListedScenario[], widths: Widths): string {
+  const first = TRY_FIRST.flatMap((name) => all.filter((one) => one.name === name));
+  return `Try these first:\n${formatTitles(first, widths.titles)}`;
+}
+
+function formatEnd(all: readonly ListedScenario[], widths: Widths): string {
+  const tags = [...new Set(all.flatMap((one) => one.tags))].toSorted();
+  return ['Tags:', ...paragraph(tags.join(', '), widths.text, 2), '', ...NEXT_COMMANDS, ''].join('\n');
 }
 
 /** A paragraph with the scenarios that are drills too, or none. */

@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { listCommand, type CommandResult, type ListOptions, type ListedTopology } from './list.js';
 import { loadScenarios, scenarioFiles } from '../../scenario/file/find.js';
 import { SCENARIO_BY_DRILL } from '../../scenario/file/suggest.js';
@@ -7,14 +7,25 @@ const catalogue = loadScenarios();
 const list = (options?: ListOptions): Promise<CommandResult> => listCommand(options, catalogue);
 
 describe('list', () => {
-  it('begins with ten scenarios, and has one line of at most 80 columns for each', async () => {
+  it('begins with ten scenarios, and has one line with the whole title for each', async () => {
     const { exitCode, stdout } = await list();
     expect(exitCode).toBe(0);
     expect(stdout).toMatch(/^Try these first:\n {2}leader-kill +The leader dies\n( {2}.+\n){9}\n/);
     const names = [...scenarioFiles().keys()].map((name) => name.replace(/.*\//, ''));
     const [titles = ''] = stdout.split('\nThe same failure in ');
     expect(titles.match(/(?<=^ {2})\S+(?= {2})/gm)?.toSorted()).toEqual(names.toSorted());
-    expect(stdout).not.toMatch(/\u001B| \n|.{81}/);
+    expect(stdout).not.toMatch(/\u001B| \n|…/);
+  });
+
+  it('fits one screen of a terminal, unless it is asked for all', async () => {
+    const { isTTY, columns } = process.stdout;
+    onTestFinished(() => void Object.assign(process.stdout, { isTTY, columns }));
+    Object.assign(process.stdout, { isTTY: true, columns: 80 });
+    const [overview, all] = [(await list()).stdout, (await list({ all: true })).stdout];
+    expect(overview.split('\n').length).toBeLessThan(30);
+    expect(overview).toContain('list --all');
+    expect(all).toContain('zookeeper-leader-kill');
+    expect(overview + all).not.toMatch(/.{81}/);
   });
 
   it('filters by words of the name, the title or the tags, and by a tag', async () => {

@@ -7,7 +7,7 @@ import { wrap } from '../../verdict/report/terminal/text.js';
 import type { LoadedScenario } from '../../scenario/file/load.js';
 import { requireTag } from '../../scenario/file/select.js';
 import { terminalWidth } from '../run/screen.js';
-import { formatCatalogue, formatMatches } from './list-scenarios.js';
+import { formatCatalogue, formatMatches, formatOverview } from './list-scenarios.js';
 import { findDrill, suggestScenarios } from '../../scenario/file/suggest.js';
 
 /** Output and exit code of a command; main.ts prints it. */
@@ -24,6 +24,8 @@ export interface ListOptions {
   words?: readonly string[];
   tag?: string;
   topologies?: boolean;
+  /** On a terminal too, every scenario is listed. */
+  all?: boolean;
   json?: boolean;
 }
 
@@ -65,7 +67,11 @@ export async function listCommand(options: ListOptions = {}, catalogue = loadSce
     drill: findDrill(scenario.name) ?? null,
   }));
   if (json) return { exitCode: ExitCode.pass, stdout: formatJson(scenarios) };
-  return { exitCode: ExitCode.pass, stdout: (isFiltered ? formatMatches : formatCatalogue)(scenarios, width) };
+  const { isTTY } = process.stdout;
+  const widths = { text: width, titles: isTTY ? width : Infinity };
+  if (isFiltered) return { exitCode: ExitCode.pass, stdout: formatMatches(scenarios, widths) };
+  const format = isTTY && !options.all ? formatOverview : formatCatalogue;
+  return { exitCode: ExitCode.pass, stdout: format(scenarios, widths) };
 }
 
 function filterScenarios(all: readonly LoadedScenario[], { words = [], tag }: ListOptions): LoadedScenario[] {

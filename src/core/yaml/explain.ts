@@ -102,11 +102,15 @@ function enteredBranch(issue: z.core.$ZodIssueInvalidUnion, value: unknown): Iss
   );
 }
 
+/** A longer list of allowed values would hide the suggestion at its end. */
+const MOST_LISTED = 8;
+
 function sentence(issue: Issue, path: Path, value: unknown): string {
   const wanted = expectation(issue);
   if (value === undefined) return `expected the key ${String(path.at(-1) ?? '')}: ${wanted}, got none`;
   const near = typeof value === 'string' ? didYouMean(value, namesOf(issue)) : '';
-  return `expected ${wanted}, got ${shown(value)}${near}`;
+  const hidesSuggestion = near !== '' && namesOf(issue).length > MOST_LISTED;
+  return `expected ${hidesSuggestion ? 'a known value' : wanted}, got ${shown(value)}${near}`;
 }
 
 /** The text after "expected". A message of the schema that begins with "expected" is used as it is. */

@@ -63,6 +63,13 @@ describe('readYaml', () => {
     expect(read(text)).toEqual(messages);
   });
 
+  it('leaves a long list of values out where it has a suggestion', () => {
+    const digits = z.object({ digit: z.enum('zero one two three four five six seven eight nine'.split(' ')) });
+    const explain = (text: string) => () => readYaml(text, digits, { file: 'f.yaml', code: 'BAD' });
+    expect(explain('digit: sevn')).toThrow('expected a known value, got "sevn": did you mean seven?');
+    expect(explain('digit: hundred')).toThrow('expected zero, one, two');
+  });
+
   it('refuses an alias bomb', () => {
     const lines = ['a0: &a0 [x, x, x, x, x, x, x, x, x, x]'];
     for (let level = 1; level < 9; level++) {
