@@ -25,5 +25,5 @@ export function describeSubjects(lines: readonly Change[]): string {
 }
 
 export function describeAssumption(assumption: Assumption): string {
-  return `The audit has assumed ${assumption.subject}: ${assumption.assumed}. ${describeStep(assumption)}.`;
+  return `patroni-chaos has assumed ${assumption.subject}: ${assumption.assumed}. ${describeStep(assumption)}.`;
 }

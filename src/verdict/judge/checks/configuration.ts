@@ -7,7 +7,7 @@ import { findWorstOutage } from '../outage/unaimed.js';
 import { findLongestDowntime } from '../outage/downtime.js';
 import { defineCheck, fail, inconclusive, pass, plural } from './check.js';
 
-const EXPECTED = 'allows this result';
+const EXPECTED = 'no setting that rules out a pass';
 
 /** Whether the user's files rule out what the run has shown, or have a part that the test cluster could not run. */
 export const configuration = defineCheck({
@@ -30,7 +30,7 @@ export const configuration = defineCheck({
       return inconclusive(EXPECTED, plural(doubts.length, 'open question'), reason);
     }
     const unshown = filesSay.warnings.find(({ isForecast }) => isForecast);
-    if (!unshown) return pass(EXPECTED, 'it does');
+    if (!unshown) return pass(EXPECTED, 'none');
     const reason = `Your configuration predicts an outage that this run has not shown. ${describeMistake(unshown)}`;
     return inconclusive(EXPECTED, 'an outage is predicted', reason);
   },

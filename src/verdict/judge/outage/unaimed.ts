@@ -64,7 +64,7 @@ function measureSparedLoad({ injections }: Analysis, { fromMs, toMs, last, first
       (healing?.t ?? Infinity) > toMs,
   );
   if (!cut?.effective) return NONE;
-  return { unusedMs: Math.max(0, fromMs - cut.effective.t), of: 'a cut that hits the clients too' };
+  return { unusedMs: Math.max(0, fromMs - cut.effective.t), of: 'the cut, for clients that are cut off too' };
 }
 
 /** A router that polls finds a node at its next check, which may have been just over when the node became ready. */
