@@ -7,7 +7,7 @@ import { FILES_BY_SUITE, ofShard, STACKS, SUITE } from './scenarios/tests/suppor
 const tests = (...names: string[]) => names.map((name) => `scenarios/tests/${name}.test.ts`);
 const support = (...names: string[]) => names.map((name) => `scenarios/tests/support/${name}.ts`);
 
-const SELECTED = SUITE === 'all' ? null : tests(...FILES_BY_SUITE[SUITE]);
+const SELECTED = SUITE === 'all' || SUITE === 'groups' ? null : tests(...FILES_BY_SUITE[SUITE]);
 const EXCLUSIVE = tests(
   'published-bugs',
   'library',

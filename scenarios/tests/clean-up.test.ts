@@ -2,7 +2,6 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { readHistory } from '../../src/history/read.js';
-import { startCli } from './support/cli.js';
 import { lastStarted, startedUntil } from './support/interrupt.js';
 import { leftBy } from './support/engine.js';
 import { withReducedLoad } from './support/reduced-load.js';
@@ -21,18 +20,5 @@ describe('what a run leaves behind', () => {
     const events = await readHistory(join(run, 'history.ndjson'));
     expect(events.some((event) => event.kind === 'fault' && event.stage === 'healed')).toBe(true);
     expect(events.find((event) => event.kind === 'aborted')).toMatchObject({ reason: 'interrupted' });
-  });
-
-  it.each([
-    { moment: 'while the stack comes up', sign: /bring-up/, laterMs: 1500, then: 'down' },
-    { moment: 'under load', sign: /steady/, laterMs: 0, then: 'heal' },
-  ] as const)('kill -9 $moment leaves nothing after the next `$then`', async ({ sign, laterMs, then }) => {
-    const { child } = await startedUntil(sign, [withReducedLoad('leader-network-loss')]);
-    await new Promise((resolve) => setTimeout(resolve, laterMs));
-    child.kill('SIGKILL');
-    await child;
-    const next = await startCli([then]);
-    expect(next.exitCode, next.stdout + next.stderr).toBe(0);
-    expect(await leftBy(child.pid)).toEqual([]);
   });
 });

@@ -1,20 +1,43 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { program } from '../../src/cli/program.js';
 import { scenariosOf } from './support/catalogue.js';
 import { FILES_BY_SUITE, ofShard } from './support/suite.js';
+import { GROUPS, selectGroups } from './support/groups.js';
 
 it('gives each item to one shard', () => {
   expect(['1/3', '2/3', '3/3'].map((shard) => ofShard([1, 2, 3, 4], shard))).toEqual([[1, 4], [2], [3]]);
   expect(() => ofShard([1], 'one')).toThrow('expected a shard');
 });
 
-it('runs the default topology in test:catalogue, and the others too in test:all', { timeout: 60_000 }, async () => {
+it('runs the default topology in test:catalogue, and the others in test:groups', { timeout: 60_000 }, async () => {
   const catalogue = await scenariosOf('catalogue');
   expect(catalogue).toEqual(expect.arrayContaining(await scenariosOf('quick')));
   expect(await scenariosOf('release')).toEqual(catalogue);
   expect(catalogue).not.toContain('consul-leader-kill');
-  expect(await scenariosOf('all')).toEqual(expect.arrayContaining([...catalogue, 'consul-leader-kill']));
+  const others = await scenariosOf('groups');
+  expect(others).toContain('consul-leader-kill');
+  expect([...catalogue, ...others].toSorted()).toEqual((await scenariosOf('all')).toSorted());
+});
+
+it('has each file of real tests either in test:release or in one group', () => {
+  const files = readdirSync(new URL('.', import.meta.url)).filter((name) => name.endsWith('.test.ts'));
+  const listed = ['suite', ...FILES_BY_SUITE.release, ...Object.values(GROUPS).flatMap((group) => group.files)];
+  expect(listed.map((name) => `${name}.test.ts`).toSorted()).toEqual(files.toSorted());
+});
+
+it('names only code that exists in the groups', () => {
+  const paths = Object.values(GROUPS).flatMap(({ code }) => code);
+  expect(paths.filter((path) => !existsSync(new URL(`../../${path}`, import.meta.url)))).toEqual([]);
+});
+
+it.each([
+  ['src/audit/game-day/drill.ts', ['audits', 'drills']],
+  ['scenarios/tests/swarm.test.ts', ['campaigns']],
+  ['src/audit/audit.test.ts', []],
+  ['README.md', []],
+])('selects for a change of %s the groups %j', (path, groups) => {
+  expect(selectGroups([path])).toEqual(groups);
 });
 
 it('starts every command in test:release', () => {

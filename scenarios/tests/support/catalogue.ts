@@ -31,7 +31,8 @@ export async function scenariosOf(suite: typeof SUITE, only?: string, tag?: stri
   if (suite === 'all') return all;
   const loaded = await Promise.all(all.map(scenarioNamed));
   const topologies = await Promise.all(loaded.map((scenario) => topologyOf(scenario.stack)));
-  return all.filter((_name, index) => topologies[index]?.name === DEFAULT_TOPOLOGY);
+  const ofDefault = all.filter((_name, index) => topologies[index]?.name === DEFAULT_TOPOLOGY);
+  return suite === 'groups' ? all.filter((name) => !ofDefault.includes(name)) : ofDefault;
 }
 
 export async function scenarioNamed(name: string): Promise<Scenario> {

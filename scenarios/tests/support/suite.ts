@@ -3,15 +3,15 @@ import { z } from 'zod';
 
 const variables = z
   .object({
-    PATRONI_CHAOS_SUITE: z.enum(['quick', 'audit', 'catalogue', 'release', 'all']).default('all'),
+    PATRONI_CHAOS_SUITE: z.enum(['quick', 'audit', 'catalogue', 'release', 'groups', 'all']).default('all'),
     PATRONI_CHAOS_STACKS: z.coerce.number().int().positive().optional(),
   })
   .parse(process.env);
 
-/** Which command runs: `npm test`, `test:audit`, `test:catalogue`, `test:release` or `test:all`. */
+/** Which command runs: `npm test`, `test:audit`, `test:catalogue`, `test:release`, `test:groups` or `test:all`. */
 export const SUITE = variables.PATRONI_CHAOS_SUITE;
 
-/** The test files that run on real stacks beside the scenarios. `test:all` runs every file. */
+/** The test files that run on real stacks beside the scenarios. All other files are in groups.ts. */
 export const FILES_BY_SUITE = {
   quick: ['config-short'],
   audit: ['drill-short', 'audit-short'],
@@ -34,6 +34,18 @@ export const FILES_BY_SUITE = {
     'services',
     'running-stack',
     'ordinary-login',
+    'readme',
+    'pack',
+    // These protect the users' machines and clusters.
+    'hosts-safety',
+    'kube-safety',
+    'ansible-safety',
+    'cluster-state',
+    'dead-route',
+    'isolation',
+    'proxy',
+    'clean-up',
+    'kill-9',
   ],
 };
 
