@@ -28,7 +28,7 @@ const HARMS = {
   refused: (events, hit, _time, { victim }) =>
     changeRequests(refuseStatements(events, hit.filter(isSuccess), victim), hit, (one) => ({
       ...fail(one),
-      message: `HTTP 500: ${READ_ONLY}`,
+      ...(isSuccess(one) && { message: `HTTP 500: ${READ_ONLY}` }),
     })),
   /** A service answers with HTTP 429. */
   throttled: (events, hit) => removeRows(changeRequests(events, hit, throttle), hit),

@@ -6,7 +6,17 @@ import type { RunResult } from '../../verdict/judge/run-result.js';
 import { renderJUnit } from '../../verdict/report/junit.js';
 import { renderBriefSummary } from '../../verdict/report/summary.js';
 import { scenarioSchema } from '../../scenario/file/schema.js';
-import { DOWNTIMES, draw, ERROR_MS, exceedLimit, findSafeLimits, keepLimits, LOSSES, type Case } from './cases.js';
+import {
+  DOWNTIMES,
+  draw,
+  ERROR_MS,
+  exceedLimit,
+  findSafeLimits,
+  keepLimits,
+  LOSSES,
+  type Case,
+  type Draw,
+} from './cases.js';
 import { addHarm, listHit } from './harms.js';
 import { law } from './law.js';
 import { CLIENTS, loadRecording } from './recordings.js';
@@ -31,7 +41,14 @@ function listTimes(text: string): number[] {
 }
 
 describe('harm beyond a limit never passes, and the report gives its size', () => {
-  law('downtime', { of: draw(DOWNTIMES), count: 16 }, (drawn) => {
+  const beforeFault: Draw = {
+    kind: 'swallowed',
+    victim: 'blog',
+    setup: { recording: 'two-faults', roles: { shop: 'stored', blog: 'unchecked', wiki: 'driver' }, slowed: [] },
+    place: 0.005,
+    extraMs: 2,
+  };
+  law('downtime', { of: draw(DOWNTIMES), count: 16, examples: [beforeFault] }, (drawn) => {
     const one = exceedLimit(drawn);
     const result = judgeCase(one);
     const printed = printRun(result, one);
@@ -130,12 +147,19 @@ describe('a client is judged by evidence about that client', () => {
     const { setup, harmed, limits, harm } = exceedLimit(drawn);
     const both = addHarm(harmed, { ...harm, kind: other.kind, victim: other.victim });
     const { clients = [], checks } = judgeRun(setup, both, limits);
-    const missed = checks.flatMap((check) => check.limits ?? []).filter(({ verdict }) => verdict === 'fail');
+    const missed = checks.flatMap((check) => check.limits ?? []).filter(({ verdict }) => verdict !== 'pass');
     const doubted = clients.filter(({ service, state }) => service?.doubt ?? state === 'unknown');
     expect([...missed.map(({ client }) => client), ...doubted.map(({ name }) => name)]).toContain(harm.victim);
   });
 
-  law('our own request rate fails nobody', { of: draw(['throttled']), count: 4 }, (drawn) => {
+  const fromTheStart: Draw = {
+    kind: 'throttled',
+    victim: 'blog',
+    setup: { recording: 'two-faults', roles: { shop: 'absent', blog: 'stored', wiki: 'absent' }, slowed: [] },
+    place: 0,
+    extraMs: 0,
+  };
+  law('our own request rate fails nobody', { of: draw(['throttled']), count: 3, examples: [fromTheStart] }, (drawn) => {
     const one = exceedLimit(drawn);
     const result = judgeCase(one);
     expect(result.verdict, explain(result)).toBe('inconclusive');

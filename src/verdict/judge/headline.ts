@@ -126,7 +126,7 @@ function addOpenCheck(measured: string, analysis: Analysis, verdict: Verdict, ch
   if (verdict !== 'fail' && verdict !== 'inconclusive') return measured;
   if (verdict === 'inconclusive') {
     const doubted = clients.find(({ service }) => service?.doubt);
-    if (doubted) return `${measured}, but the service ${doubted.name} ${doubted.service?.doubt?.text}`;
+    if (doubted) return `${measured}, but the service ${doubted.name} is undecided: it ${doubted.service?.doubt?.text}`;
     const undecided = tellingCheck(verdict, checks);
     if (undecided?.name === 'configuration') return `${measured}, but the run cannot vouch for your cluster`;
     return undecided ? `${measured}, but the check “${undecided.name}” is undecided` : measured;

@@ -129,9 +129,11 @@ export function findClientOutages(
   silentMs: number,
   { faultMs, endMs }: Pick<Watch, 'faultMs' | 'endMs'>,
 ): ClientOutage[] {
-  const gaps = findOutages(requests, { failingMs: 0, silentMs }, endMs).filter(({ toMs }) => toMs > faultMs);
+  const gaps = findOutages(requests, { failingMs: 0, silentMs }, endMs);
   const groups = groupOutages(gaps, (group, next) => next.fromMs - (group.at(-1)?.toMs ?? 0) < STEADY_MS);
-  return groups.map((group) => {
+  // One success just before the fault does not end an outage that began earlier.
+  const reaching = groups.filter((group) => group.some(({ toMs }) => toMs > faultMs));
+  return reaching.map((group) => {
     const [fromMs, toMs] = [group[0]?.fromMs ?? 0, group.at(-1)?.toMs ?? 0];
     const isOpen = endMs - toMs < STEADY_MS;
     return { fromMs, toMs: isOpen ? endMs : toMs, isOpen };

@@ -122,11 +122,15 @@ function weighOutcome(
   const seen = measure(writes, own);
   const { service } = seen;
   if (!service) return seen;
-  if (service.throttled !== undefined && (isBad(seen) || seen.state === 'not-recovered')) {
-    const admitted = writes.map((one) => (one.code === THROTTLED ? { ...one, outcome: 'ok' as const } : one));
-    const best = measure(admitted, own);
-    const doubt = doubtRate(service.throttled);
-    return isBad(best) ? best : { ...seen, state: 'unknown', service: { ...service, doubt } };
+  if (service.throttled !== undefined) {
+    const best = measure(admitThrottled(writes, service), own);
+    const doubted: ClientOutcome = {
+      ...seen,
+      state: 'unknown',
+      service: { ...service, doubt: doubtRate(service.throttled) },
+    };
+    const mayMatter = isBad(seen) || seen.state === 'not-recovered' || seen.state !== best.state;
+    if (mayMatter) return isBad(best) ? best : doubted;
   }
   if (shared.length === 0 || isBad(seen)) return seen;
   const worst = measure(
@@ -135,6 +139,12 @@ function weighOutcome(
   );
   const doubt = doubtOwner(shared, analysis.scenario.stack.project !== undefined);
   return isBad(worst) ? { ...seen, service: { ...service, doubt } } : seen;
+}
+
+/** The requests as if the service had had no rate limit. A rejection is much quicker than a real answer. */
+function admitThrottled(writes: readonly ClientWrite[], { recovery }: ServiceOutcome): ClientWrite[] {
+  const usualMs = recovery?.before.meanMs ?? recovery?.after.meanMs ?? 0;
+  return writes.map((one) => (one.code === THROTTLED ? { ...one, outcome: 'ok', t: one.startMs + usualMs } : one));
 }
 
 /** What a client's times are measured from. */
@@ -150,7 +160,7 @@ function outcomeOf(start: ClientStart, writes: ClientWrite[], evidence: Evidence
   const { outages } = recovery;
   const acks = writes.filter(({ outcome }) => outcome === 'ok');
   const excess = outages.flatMap((one) => without(one, outage.all));
-  const isKnown = ends.length > 0 && acks.some(({ t }) => t <= watch.faultMs);
+  const isKnown = ends.length > 0 && evidence.requests.some(({ outcome, t }) => outcome === 'ok' && t <= watch.faultMs);
   const state = broken ? 'broken' : !isKnown ? 'unknown' : recovery.flaw ? 'not-recovered' : 'recovered';
   const isBehind =
     state === 'recovered' ? totalOf(excess) > STUCK_MS : state === 'not-recovered' && totalOf(excess) > RECONNECT_MS;
