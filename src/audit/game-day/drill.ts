@@ -24,6 +24,7 @@ import { compareAcross, loadReadings, mergePlans, storeReading } from './resume.
 import { REPAIR_ARCHIVE } from '../../verdict/judge/writes/archive.js';
 import { describeUnnoticed } from '../../verdict/judge/routes/services.js';
 import { hasTag } from '../../verdict/judge/checks/index.js';
+import { expandProcedures } from '../../cluster/procedures/expand.js';
 
 /** A harm after which a member is out of the cluster, or its data is in doubt. */
 const BREAKING = ['stuck', 'failed-check'];
@@ -224,7 +225,7 @@ export class ClusterDrills extends Audit {
       code: 'CLUSTER_BROKEN',
       hint:
         '`patroni-chaos heal` undoes what is left of our faults. Then see `patronictl list`, and the logs in ' +
-        `${report}. If a replica cannot follow, \`patronictl reinit ${cluster} MEMBER\` replaces its data by a new copy.`,
+        `${report}. ${expandProcedures('If a replica cannot follow, {do:reinit}.')}`,
       cause,
     });
   }

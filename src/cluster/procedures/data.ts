@@ -1,7 +1,7 @@
 import type { Procedure } from './procedure.js';
 
 /** Procedures that erase, replace or rescue data. */
-export const DATA_PROCEDURES: Readonly<Record<string, Procedure>> = {
+export const DATA_PROCEDURES = {
   'save-lost-writes': {
     action: "stop the old leader's Patroni and copy its data directory",
     needs: 'Make the copy before pg_rewind or a reinit begins, and only once another node is the leader.',
@@ -18,6 +18,7 @@ export const DATA_PROCEDURES: Readonly<Record<string, Procedure>> = {
       { scenario: 'reinit-killed', has: 'operation: reinit' },
       { scenario: 'site-loss', has: 'operation: reinit' },
       { trial: 'force-failover-lagging', has: 'patronictl reinit' },
+      { trial: 'twin-timeline', has: 'patronictl reinit' },
     ],
   },
   'move-data-aside': {
@@ -36,6 +37,13 @@ export const DATA_PROCEDURES: Readonly<Record<string, Procedure>> = {
     costs:
       'This erases the rows that only the subscriber has. Its tables are incomplete until every row is copied again.',
     tried: [{ trial: 'resubscribe', has: 'create_slot = false' }],
+  },
+  'drop-slot': {
+    action:
+      "take the slot out of Patroni's `slots`, or drop it with `pg_drop_replication_slot()` if it is not listed there",
+    needs: 'Its consumer must be gone for good.',
+    costs: 'The consumer can never resume from its position, and needs a new copy of the data.',
+    tried: [{ trial: 'drop-slot', has: 'pg_drop_replication_slot' }],
   },
   'rebuild-etcd': {
     action: 'rebuild etcd with empty data directories and a new `initial-cluster-token`',
@@ -62,4 +70,4 @@ export const DATA_PROCEDURES: Readonly<Record<string, Procedure>> = {
     costs: 'This erases all data of that site.',
     tried: [{ scenario: 'site-returns-as-primary', has: 'rebuild: true' }],
   },
-};
+} satisfies Record<string, Procedure>;

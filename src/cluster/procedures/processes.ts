@@ -1,7 +1,7 @@
 import type { Procedure } from './procedure.js';
 
 /** Procedures that stop, start or redirect a running program. */
-export const PROCESS_PROCEDURES: Readonly<Record<string, Procedure>> = {
+export const PROCESS_PROCEDURES = {
   switchover: {
     action: 'switch over to a healthy replica (`patronictl switchover --candidate`)',
     needs: 'The candidate must stream with little lag.',
@@ -66,8 +66,9 @@ export const PROCESS_PROCEDURES: Readonly<Record<string, Procedure>> = {
   },
   'end-pause': {
     action: 'end pause mode with `patronictl resume`',
-    needs: 'Before you resume, make sure that the maintenance is over.',
-    costs: 'If the leader is down, a replica can then take over, and the writes that it lacks are lost.',
+    needs: 'The maintenance must be over, and the only primary must be the leader in `patronictl list`.',
+    costs:
+      'Patroni then starts every PostgreSQL that is stopped, and demotes a primary without the leader key. If the leader is down, a replica can take over, and the writes that it lacks are lost.',
     tried: [{ scenario: 'pause-mode-leader-kill', has: 'operation: maintenance' }],
   },
   'disconnect-consumer': {
@@ -89,4 +90,4 @@ export const PROCESS_PROCEDURES: Readonly<Record<string, Procedure>> = {
     costs: 'The restart ends all sessions through these PgBouncers.',
     tried: [{ scenario: 'pgbouncer-switchover', has: 'process: pgbouncer' }],
   },
-};
+} satisfies Record<string, Procedure>;

@@ -4,7 +4,12 @@ import { PROCESS_PROCEDURES } from './processes.js';
 import { SETTING_PROCEDURES } from './settings.js';
 import { SURROUNDING_PROCEDURES } from './surroundings.js';
 
+const BY_NAME = { ...PROCESS_PROCEDURES, ...DATA_PROCEDURES, ...SETTING_PROCEDURES, ...SURROUNDING_PROCEDURES };
+
 /** Every procedure by its name, which is also its anchor in docs/reference/procedures.md. */
-export const PROCEDURES: ReadonlyMap<string, Procedure> = new Map(
-  Object.entries({ ...PROCESS_PROCEDURES, ...DATA_PROCEDURES, ...SETTING_PROCEDURES, ...SURROUNDING_PROCEDURES }),
-);
+export const PROCEDURES: ReadonlyMap<string, Procedure> = new Map(Object.entries(BY_NAME));
+
+/** For a rule whose fix is a procedure. The fix takes its needs and costs, and adds only what depends on the cluster. */
+export function getProcedure(name: keyof typeof BY_NAME): Procedure {
+  return BY_NAME[name];
+}

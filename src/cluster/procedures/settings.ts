@@ -1,15 +1,23 @@
 import type { Procedure } from './procedure.js';
 
 /** Procedures that change a setting of Patroni or PostgreSQL. */
-export const SETTING_PROCEDURES: Readonly<Record<string, Procedure>> = {
+export const SETTING_PROCEDURES = {
   'synchronous-mode': {
     action: 'turn on `synchronous_mode`',
-    needs: 'Synchronous mode protects only commits with `synchronous_commit = on`.',
-    costs: 'Each commit then waits for a standby, and for about `ttl` if that standby hangs.',
+    needs: 'A replica must stream without lag, and `synchronous_commit` must be `on`.',
+    costs:
+      'Each commit waits for a standby, and for about `ttl` if that standby hangs. Without strict mode, a leader that has no standby still commits alone.',
     tried: [
       { scenario: 'sync-leader-kill', has: 'synchronousMode: true' },
       { trial: 'synchronous', has: 'synchronousMode: true' },
     ],
+  },
+  'strict-on': {
+    action: 'turn on `synchronous_mode_strict`',
+    needs: 'Use strict mode only if a second copy of each write matters more to you than taking writes.',
+    costs:
+      'While no standby streams, no commit returns. After a failover, writes wait until a replica follows the new leader.',
+    tried: [{ rule: 'not-strict' }],
   },
   'strict-off': {
     action: 'turn `synchronous_mode_strict` off with `patronictl edit-config`',
@@ -25,7 +33,8 @@ export const SETTING_PROCEDURES: Readonly<Record<string, Procedure>> = {
   },
   'failsafe-mode': {
     action: 'turn on `failsafe_mode` with `patronictl edit-config`',
-    needs: 'Failsafe mode needs Patroni 3, and every node must reach the REST API of every other node.',
+    needs:
+      "Failsafe mode needs Patroni 3.0 or later, and every node must be able to call the others' REST API: with the same login, and from an address in any `restapi.allowlist`.",
     costs: 'For `ttl` after an outage of the DCS, a switchover takes as long as a failover.',
     tried: [
       { scenario: 'etcd-quorum-loss-failsafe', has: 'failsafeMode: true' },
@@ -34,8 +43,10 @@ export const SETTING_PROCEDURES: Readonly<Record<string, Procedure>> = {
   },
   watchdog: {
     action: 'set up a watchdog (`watchdog.mode: required`)',
-    needs: 'Patroni must be able to open the device on every node, or that node is never promoted.',
-    costs: 'The watchdog resets the whole host. It does not help if the host itself is frozen.',
+    needs:
+      'Each host needs a watchdog device that Patroni may write to, also after a boot. Restart each Patroni while the cluster is paused, since a reload can leave the cluster without a leader.',
+    costs:
+      'A host whose Patroni hangs is reset, unless the whole host is frozen. A node without a working device can no longer become the leader.',
     tried: [
       { scenario: 'watchdog-patroni-freeze', has: 'watchdog: true' },
       { scenario: 'disk-stall-watchdog', has: 'watchdog: true' },
@@ -44,8 +55,9 @@ export const SETTING_PROCEDURES: Readonly<Record<string, Procedure>> = {
   },
   'fail-over-on-crash': {
     action: 'set `primary_start_timeout` to 0',
-    needs: 'That setting needs a working pg_rewind, and a replica that streams without lag.',
-    costs: 'Every crash then becomes a failover, which can lose writes unless replication is synchronous.',
+    needs:
+      'A replica that can become the leader must stream without lag. pg_rewind must work, or the old leader may need a new copy of all data after each crash.',
+    costs: 'A crash of PostgreSQL becomes a failover, which can lose writes unless replication is synchronous.',
     tried: [{ scenario: 'postmaster-kill-immediate-failover', has: 'primaryStartTimeout: 0' }],
   },
   'clone-after-failed-rewind': {
@@ -56,10 +68,23 @@ export const SETTING_PROCEDURES: Readonly<Record<string, Procedure>> = {
   },
   'keep-wal': {
     action: 'turn on `use_slots`',
-    needs: 'First set `max_slot_wal_keep_size` to what the disk can spare.',
+    needs:
+      'First set `max_slot_wal_keep_size` to what the disk can spare. List each slot of your own under `slots` or `ignore_slots`, because Patroni drops the others.',
     costs:
-      "A slot keeps WAL on the leader's disk. Patroni drops it once its member has been away for `member_slots_ttl`, or for `ttl` before Patroni 4.",
+      "A slot keeps WAL on the leader's disk. Patroni drops it once its member has been away for `member_slots_ttl`, or for `ttl` before Patroni 4. Before PostgreSQL 13, the change restarts the replicas.",
     tried: [{ rule: 'no-kept-wal' }],
+  },
+  'check-timeline': {
+    action: 'turn on `check_timeline` with `patronictl edit-config`',
+    needs: 'Use that setting only if you would rather wait for a node than lose writes.',
+    costs: 'The cluster has no leader while only nodes of an older timeline run.',
+    tried: [{ trial: 'check-timeline', has: 'check_timeline=true' }],
+  },
+  'more-wal-senders': {
+    action: 'raise `max_wal_senders` with `patronictl edit-config`, and restart the replicas and then the leader',
+    needs: 'Allow two WAL senders for a base backup, beside one for each replica and each other client of the WAL.',
+    costs: "The leader's restart ends all its sessions, and stops writes for seconds.",
+    tried: [{ trial: 'more-wal-senders', has: 'max_wal_senders: 10' }],
   },
   'revert-setting': {
     action: 'take the change back with `patronictl edit-config`',
@@ -78,6 +103,18 @@ export const SETTING_PROCEDURES: Readonly<Record<string, Procedure>> = {
     needs: 'Another standby must stream, or commits go unprotected, and stop in strict mode.',
     costs: 'In synchronous mode, the tagged standby is no longer promoted.',
     tried: [{ trial: 'synchronous', has: 'nosync: true' }],
+  },
+  'untag-nosync': {
+    action: 'remove the tag `nosync` from a replica, and reload its Patroni',
+    needs: 'That replica must stream without lag, and its maintenance must be over.',
+    costs: 'Each commit then waits for that replica.',
+    tried: [{ trial: 'untag', has: 'nosync: null' }],
+  },
+  'untag-nofailover': {
+    action: 'remove the tag `nofailover` from the synchronous standby, and reload its Patroni',
+    needs: 'Your clients must be able to reach that node, and it must be able to carry their load.',
+    costs: 'If the cluster has no leader, that node is promoted at once.',
+    tried: [{ trial: 'untag', has: 'nofailover: null' }],
   },
   'tag-lagging-replica': {
     action: 'tag the replica `noloadbalance`, `nofailover` and `nosync`, and reload its Patroni',
@@ -111,4 +148,4 @@ export const SETTING_PROCEDURES: Readonly<Record<string, Procedure>> = {
     costs: 'The subscriber then receives nothing while any replica is down.',
     tried: [{ scenario: 'logical-subscriber-guarded', has: 'subscriberSlot: guarded' }],
   },
-};
+} satisfies Record<string, Procedure>;

@@ -1,22 +1,23 @@
 import type { Procedure } from './procedure.js';
 
 /** Procedures that change a setting of Consul, HAProxy, PgBouncer or a virtual IP. */
-export const SURROUNDING_PROCEDURES: Readonly<Record<string, Procedure>> = {
+export const SURROUNDING_PROCEDURES = {
   'consul-no-checks': {
     action: "set `consul.checks` to an empty list, which is Patroni's default",
     needs: 'The change needs a restart of each Patroni, so pause the cluster first.',
-    costs: 'A failover then waits for `ttl`.',
+    costs: 'A failover after the loss of a host then waits for `ttl`.',
     tried: [{ scenario: 'consul-leader-network-loss', has: 'topology: consul' }],
   },
   'shutdown-sessions': {
     action: "add `on-marked-down shutdown-sessions` to HAProxy's servers",
-    needs: 'With HAProxy 2.8 to 3.1, clients then need a connect timeout.',
+    needs:
+      'Your clients must connect again when a session ends. With HAProxy 2.8 to 3.1, they also need a connect timeout.',
     costs: 'HAProxy ends all sessions to a node whose check fails, even if only its Patroni is down.',
     tried: [{ scenario: 'clients-shutdown-sessions', has: 'haproxyOnMarkedDown: shutdown-sessions' }],
   },
   'reads-on-leader': {
     action: 'let the port for reads check `/read-only`',
-    needs: 'The leader must have capacity for reads.',
+    needs: 'The leader must have capacity for reads, and no application may rely on that port to refuse writes.',
     costs: 'The leader then takes its share of the reads at all times.',
     tried: [{ rule: 'single-read-replica' }],
   },
@@ -45,4 +46,4 @@ export const SURROUNDING_PROCEDURES: Readonly<Record<string, Procedure>> = {
     costs: 'A host then sends one more advertisement before it gives the virtual IP up.',
     tried: [{ scenario: 'vip-holder-cut', has: 'keepalivedAnswersHigher: true' }],
   },
-};
+} satisfies Record<string, Procedure>;

@@ -5,6 +5,10 @@ import { caveat, requirement, type Precondition } from '../../deployment/fix.js'
 import { plural } from '../../core/units.js';
 import { type Problem, type Subject, fileRule } from '../rule.js';
 import { countStandbys, STANDBY_NAMES } from './standby-names.js';
+import { getProcedure } from '../../cluster/procedures/registry.js';
+
+const SYNCHRONOUS_MODE = getProcedure('synchronous-mode');
+const STRICT_MODE = getProcedure('strict-on');
 
 /** Patroni ignores synchronous mode in a standby cluster (global_config.py). */
 export const asynchronous: Problem = {
@@ -45,15 +49,13 @@ export const asynchronous: Problem = {
       fix: {
         edits,
         preconditions: [
-          caveat('A replica streams without lag, and is near enough for every commit to wait for it.'),
+          caveat(SYNCHRONOUS_MODE.needs),
           ...(isStrict ? [requireTwoReplicas(files)] : []),
           // A node's own synchronous_commit is in force at its restart, and synchronous_mode only after edit-config.
           ...(hasNames && commitsWait === false ? [requirement(`The standbys in ${STANDBY_NAMES} stream.`)] : []),
         ],
         isTrade: true,
-        cost:
-          'Each commit waits for a standby. When that one fails, commits hang until Patroni has named another. ' +
-          'This covers one failure: without strict mode, a leader that has no standby commits alone.',
+        cost: SYNCHRONOUS_MODE.costs,
       },
     };
   },
@@ -91,12 +93,9 @@ export const notStrict = fileRule('not-strict', (files, { configuration, promise
     ...found,
     fix: {
       edits: [setDynamic('synchronous_mode_strict', true)],
-      preconditions: [
-        requireTwoReplicas(files),
-        caveat('A second copy of each write matters more to you than taking writes.'),
-      ],
+      preconditions: [requireTwoReplicas(files), caveat(STRICT_MODE.needs)],
       isTrade: true,
-      cost: 'While no standby streams, no commit returns. After a failover, writes wait until a replica follows the new leader.',
+      cost: STRICT_MODE.costs,
     },
   };
 });

@@ -4,6 +4,9 @@ import { byHand } from '../../cluster/source/edit.js';
 import { inLayout } from '../../deployment/files.js';
 import { caveat, requirement } from '../../deployment/fix.js';
 import { deadUnder, fileRule, type Found, type Problem, type Subject } from '../rule.js';
+import { getProcedure } from '../../cluster/procedures/registry.js';
+
+const NO_CHECKS = getProcedure('consul-no-checks');
 
 /** Gossip declares an agent dead no sooner: one probe of 1 s, and four more intervals of suspicion. */
 const SOONEST_LOSS_MS = 5000;
@@ -28,8 +31,6 @@ function describeEarlyLoss({
   };
 }
 
-const SLOWER = 'A failover after the loss of a host waits for ttl.';
-
 const autopilot: Problem = {
   name: 'consul-autopilot',
   warn: (subject) => {
@@ -51,7 +52,7 @@ const autopilot: Problem = {
           ),
         ],
         preconditions: [caveat(`Consul has ${dcsMembers} servers, and your token has \`operator:write\`.`)],
-        cost: `${SLOWER} A dead server is removed only once its replacement has joined.`,
+        cost: `${NO_CHECKS.costs} A dead server is removed only once its replacement has joined.`,
       },
     };
   },
@@ -67,9 +68,9 @@ const healthCheck = fileRule('consul-health-check', (_files, subject) => {
     text: `with the check ${check}, Consul ends Patroni's session as soon as its agent seems dead: ${so}`,
     cause: { of: 'node', path: ['consul', 'checks'] },
     fix: {
-      edits: [byHand('set `consul.checks: []` on each node, and restart each Patroni in a paused cluster')],
-      preconditions: [caveat('Your RTO allows a failover that waits for ttl.')],
-      cost: SLOWER,
+      edits: [byHand('set `consul.checks: []` on each node')],
+      preconditions: [caveat(NO_CHECKS.needs), caveat('Your RTO allows a failover that waits for ttl.')],
+      cost: NO_CHECKS.costs,
     },
   };
 });

@@ -101,6 +101,8 @@ const splitDcs = dcsRule('split-dcs', (walk, files) => {
     fix: byHandOnly(
       'keep the etcd that has the leader key; one at a time, stop each member outside its cluster, move its data directory aside, run `etcdctl member add`, and start it with the settings that this prints',
       `\`etcdctl member list\` differs between the members, and only one node is a primary. ${SNAPSHOT}`,
+      `${PAUSED} If the etcd that you keep has one member, it has no quorum from the first \`member add\` until the new member has started. ` +
+        'After ttl without a quorum, your proxy stops routing writes. etcd refuses the next `member add` for some seconds, so repeat that command.',
     ),
   };
 });

@@ -12,6 +12,9 @@ import {
 } from '../../deployment/files.js';
 import { caveat, requirement } from '../../deployment/fix.js';
 import { inAnyDrill, type Problem, fileRule } from '../rule.js';
+import { getProcedure } from '../../cluster/procedures/registry.js';
+
+const KEEP_WAL = getProcedure('keep-wal');
 
 /** With this much, the user has chosen wal_keep_size in place of slots. */
 const ENOUGH_WAL_MB = 1024;
@@ -64,12 +67,9 @@ const noKeptWal: Problem = {
       cause: { of: 'dynamic', path: ['postgresql', 'use_slots'] },
       fix: {
         edits: [edit],
-        preconditions: [
-          requirement('Each slot of your own is listed under `slots` or `ignore_slots`: Patroni drops the others.'),
-          caveat('The disk of pg_wal has room for max_slot_wal_keep_size.'),
-        ],
+        preconditions: [requirement(KEEP_WAL.needs)],
         isTrade: true,
-        cost: 'The leader keeps WAL for a replica that is down. Before PostgreSQL 13, the replicas restart.',
+        cost: KEEP_WAL.costs,
       },
     };
   }),

@@ -2,11 +2,12 @@ import { isSince } from '../../cluster/components/patroni/versions.js';
 import { setDynamic } from '../../cluster/source/edit.js';
 import { caveat, type Fix } from '../../deployment/fix.js';
 import { rule } from '../rule.js';
+import { getProcedure } from '../../cluster/procedures/registry.js';
+
+const FAILSAFE_MODE = getProcedure('failsafe-mode');
 
 /** Where the calls fail, the leader demotes itself as it does without failsafe mode. */
-export const FAILSAFE_PRECONDITION = caveat(
-  "Every node runs Patroni 3.0 or later, and may call the others' REST API: the same login, and its address in any restapi.allowlist.",
-);
+export const FAILSAFE_PRECONDITION = caveat(FAILSAFE_MODE.needs);
 
 export const noFailsafe = rule('no-failsafe', ({ configuration: { version, patroni, dcsInForce } }) => {
   if (patroni.failsafeMode) return undefined;
@@ -14,7 +15,7 @@ export const noFailsafe = rule('no-failsafe', ({ configuration: { version, patro
   const fix: Fix = {
     edits: [setDynamic('failsafe_mode', true)],
     preconditions: [FAILSAFE_PRECONDITION],
-    cost: 'A switchover just after an outage of the DCS takes up to ttl.',
+    cost: FAILSAFE_MODE.costs,
   };
   return {
     title: 'Writes stop while the DCS is down',

@@ -4,6 +4,9 @@ import { setProxy } from '../../cluster/source/edit.js';
 import { caveat } from '../../deployment/fix.js';
 import { rule } from '../rule.js';
 import { shutdownSessionsCaveats } from './frozen-connections.js';
+import { getProcedure } from '../../cluster/procedures/registry.js';
+
+const SHUTDOWN_SESSIONS = getProcedure('shutdown-sessions');
 
 export const noShutdownSessions = rule('no-shutdown-sessions', ({ configuration, promises, objectives, files }) => {
   if (!promises.sessionHangMs) return undefined;
@@ -31,12 +34,9 @@ export const noShutdownSessions = rule('no-shutdown-sessions', ({ configuration,
     ],
     fix: {
       edits: [setProxy('write', 'on-marked-down', 'shutdown-sessions')],
-      preconditions: [
-        caveat('Your clients connect again when a session ends.'),
-        ...shutdownSessionsCaveats(configuration),
-      ],
+      preconditions: [caveat(SHUTDOWN_SESSIONS.needs), ...shutdownSessionsCaveats(configuration)],
       isTrade: true,
-      cost: 'Whenever the health check fails, also while Patroni restarts, HAProxy ends all sessions of that node.',
+      cost: SHUTDOWN_SESSIONS.costs,
     },
   };
 });

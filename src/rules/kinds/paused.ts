@@ -1,6 +1,9 @@
 import { setDynamic } from '../../cluster/source/edit.js';
 import { requirement } from '../../deployment/fix.js';
 import { failing, inAnyDrill, LASTING_OUTAGE, STAYS_OUT, type Problem } from '../rule.js';
+import { getProcedure } from '../../cluster/procedures/registry.js';
+
+const END_PAUSE = getProcedure('end-pause');
 
 export const paused: Problem = {
   name: 'pause',
@@ -21,10 +24,8 @@ export const paused: Problem = {
       rulesOut: 'rto',
       fix: {
         edits: [setDynamic('pause', false)],
-        preconditions: [
-          requirement('The maintenance is over, and the only primary is the leader in `patronictl list`.'),
-        ],
-        cost: 'Patroni starts every PostgreSQL that is stopped, and demotes a primary that lacks the leader key.',
+        preconditions: [requirement(END_PAUSE.needs)],
+        cost: END_PAUSE.costs,
       },
     };
   },

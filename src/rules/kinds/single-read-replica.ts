@@ -2,6 +2,9 @@ import { passedBy } from '../../cluster/components/haproxy/health-check.js';
 import { setCheck } from '../../cluster/source/edit.js';
 import { requirement } from '../../deployment/fix.js';
 import { deadUnder, fileRule } from '../rule.js';
+import { getProcedure } from '../../cluster/procedures/registry.js';
+
+const READS_ON_LEADER = getProcedure('reads-on-leader');
 
 /** A port with one server, or for the synchronous standby, is meant for that node alone. */
 export const singleReadReplica = fileRule(
@@ -22,11 +25,9 @@ export const singleReadReplica = fileRule(
       symptoms: [{ harm: 'read-outage' }, { harm: 'failed-check', check: 'read-outage', isExpected: false }],
       fix: {
         edits: [setCheck('read', port.check, `/read-only${query}`, port.isSent)],
-        preconditions: [
-          requirement('The leader can carry the reads, and no application relies on this port to refuse writes.'),
-        ],
+        preconditions: [requirement(READS_ON_LEADER.needs)],
         cost:
-          'The leader gets a share of the reads at all times. To use it only as a backup, keep the check, and ' +
+          `${READS_ON_LEADER.costs} To use it only as a backup, keep the check, and ` +
           "send the port to the leader's backend with `use_backend` while `nbsrv` is 0.",
       },
     };

@@ -2,6 +2,9 @@ import { formatBound } from '../../core/units.js';
 import { setDynamic } from '../../cluster/source/edit.js';
 import { caveat, requirement } from '../../deployment/fix.js';
 import { rule } from '../rule.js';
+import { getProcedure } from '../../cluster/procedures/registry.js';
+
+const FAIL_OVER = getProcedure('fail-over-on-crash');
 
 /** patroni/patroni#3121: with a timeout of 0, `recover` in ha.py skips the plain start of a crashed primary. */
 const WITHOUT_SUCCESSOR =
@@ -13,7 +16,6 @@ export const slowCrashRecovery = rule('slow-crash-recovery', ({ configuration, p
   if (patroni.primaryStartTimeoutMs === 0) return undefined;
   // The worst case by Patroni's manual, under primary_start_timeout.
   const worstMs = patroni.primaryStartTimeoutMs + 2 * patroni.loopWaitMs;
-  const loss = promises.keepsWrites ? '' : ' A failover can lose acknowledged writes, which waiting does not.';
   return {
     title: 'A long crash recovery delays the failover',
     severity: 'outage',
@@ -27,15 +29,14 @@ export const slowCrashRecovery = rule('slow-crash-recovery', ({ configuration, p
     fix: {
       edits: [setDynamic('primary_start_timeout', 0)],
       preconditions: [
-        caveat('A replica that can become the leader streams without lag.'),
-        requirement('pg_rewind works. Otherwise the old leader may need a new copy of all data after each crash.'),
+        requirement(FAIL_OVER.needs),
         caveat('Before Patroni 3.0, you write master_start_timeout.'),
         ...(promises.keepsWrites
           ? []
           : [requirement('You would rather lose the last writes than wait for a crash recovery.')]),
       ],
       isTrade: true,
-      cost: `A crash of PostgreSQL becomes a failover. ${WITHOUT_SUCCESSOR}${loss}`,
+      cost: `${FAIL_OVER.costs} ${WITHOUT_SUCCESSOR}`,
     },
   };
 });

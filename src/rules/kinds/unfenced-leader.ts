@@ -7,6 +7,9 @@ import { formatBound } from '../../core/units.js';
 import type { Found, Problem, Subject } from '../rule.js';
 import { fenceInPods } from './pods.js';
 import { describeDevices, isWithoutPassedDevice, NO_DEVICE, withoutDriver } from './units.js';
+import { getProcedure } from '../../cluster/procedures/registry.js';
+
+const WATCHDOG = getProcedure('watchdog');
 
 /** A leader whose Patroni cannot demote it goes on as a primary beside its successor. */
 export const unfencedLeader: Problem = {
@@ -80,18 +83,9 @@ function requireWatchdog(lacking: readonly FileNode[], isForAll: boolean): Fix {
   const spared = lacking.filter(({ unit }) => unit && !sparesPostgres(unit));
   return {
     edits: manual.length > 0 ? manual : [...modes, ...spared.map((node) => setUnit(node, 'KillMode', 'process'))],
-    preconditions: [
-      {
-        text: 'Each host has a watchdog device that Patroni may write to, also after a boot (modprobe softdog, and chown).',
-        state: 'checked-by-steps',
-      },
-      {
-        text: 'You restart each Patroni while the cluster is paused. A reload instead can leave it without a leader.',
-        state: 'checked-by-steps',
-      },
-    ],
+    preconditions: [{ text: WATCHDOG.needs, state: 'checked-by-steps' }],
     isTrade: true,
-    cost: 'A host whose Patroni hangs is reset. A node without a working device can no longer become the leader.',
+    cost: WATCHDOG.costs,
   };
 }
 

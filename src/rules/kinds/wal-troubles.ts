@@ -45,7 +45,7 @@ const unusedSlot = troubleRule('unused-slot', 'slot', ({ member, slot, isOfMembe
   text: `the ${slot.type} slot ${slot.name} on ${member} holds ${formatBytes(slot.retainedBytes ?? 0)} of WAL, and nothing reads from it: the WAL grows until max_slot_wal_keep_size, or until the disk is full`,
   whyNoFix: isOfMember
     ? 'Patroni keeps it for a member: bring that member back, or take it out of the cluster.'
-    : "Start its consumer. If that is gone permanently, take the slot out of Patroni's `slots` or call pg_drop_replication_slot(); the consumer can then never resume from its position.",
+    : expandProcedures('Start its consumer, or {do:drop-slot}.'),
 }));
 
 const failingArchive = troubleRule('failing-archive', 'archive', (trouble) => {

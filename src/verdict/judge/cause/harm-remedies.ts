@@ -48,7 +48,7 @@ export const HARM_REMEDIES: readonly (Remedy<Analysis> & { checks: readonly Chec
       facts.config?.patroni.synchronousMode === false && change !== null && splitBrain.all.nodes.includes(before ?? ''),
   },
   {
-    text: 'With `check_timeline: true`, Patroni promotes no node from an older timeline. The cluster then has no leader until a node of the newest timeline is back.',
+    text: 'So that Patroni promotes no node from an older timeline, {do:check-timeline}.',
     checks: ['lost-writes'],
     when: (analysis) =>
       findStalePromotion(analysis) !== undefined && !isTruthy(analysis.scenario.stack.patroni?.['check_timeline']),
@@ -72,7 +72,7 @@ export const HARM_REMEDIES: readonly (Remedy<Analysis> & { checks: readonly Chec
     when: (analysis) => hazardOfLoss(analysis) !== undefined,
   },
   {
-    text: 'A leader without a standby commits alone. `synchronous_mode_strict` prevents that, and stops writes instead.',
+    text: 'A leader without a standby commits alone. To prevent that, {do:strict-on}.',
     rule: 'not-strict',
     checks: ['lost-writes'],
     when: (analysis) =>
@@ -86,7 +86,7 @@ export const HARM_REMEDIES: readonly (Remedy<Analysis> & { checks: readonly Chec
     when: isCandidateCutOff,
   },
   {
-    text: 'In synchronous mode, a switchover needs a synchronous standby. Remove the tag `nosync` from a replica, and wait until `patronictl list` shows it as one.',
+    text: 'In synchronous mode, a switchover needs a synchronous standby. {Do:untag-nosync}. Wait until `patronictl list` shows it as a synchronous standby.',
     checks: ['answers', 'steps', 'leader'],
     when: lacksStandbyByTags,
   },
@@ -104,7 +104,7 @@ export const HARM_REMEDIES: readonly (Remedy<Analysis> & { checks: readonly Chec
     when: ({ hungPools }) => hungPools.some(({ pool, isKeptByProxy }) => pool === 'writer' && isKeptByProxy),
   },
   {
-    text: "Save the rows that only such a replica has. Then `patronictl reinit` replaces its data with a copy of the leader's. `check_timeline` keeps a node that has missed a timeline from being promoted.",
+    text: 'Save the rows that only such a replica has, and then {do:reinit}. So that Patroni promotes no node from an older timeline, {do:check-timeline}.',
     checks: ['convergence'],
     when: (analysis) => findTwinTimeline(analysis)?.isProven === true,
   },

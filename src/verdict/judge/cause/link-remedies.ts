@@ -83,7 +83,7 @@ export const LINK_REMEDIES: readonly LinkRemedy[] = [
     when: (link) => barsCandidate(link, 'nofailover') && !hasHoldup(link, ...BY_RULE),
   },
   {
-    text: 'Remove the tag `nofailover` from the synchronous standby.',
+    text: '{Do:untag-nofailover}.',
     leader: ['changes'],
     when: ({ kind, analysis, outage }) => kind === 'key-free' && listTaggedStandbys(analysis, outage).length > 0,
   },

@@ -35,7 +35,7 @@ export const NODE_REMEDIES: readonly Remedy<AbsentNode>[] = [
       /pg_basebackup: .*(?:File exists|exists but is not empty)/.test(findError(analysis, node)),
   },
   {
-    text: 'Raise `max_wal_senders`, which needs a restart of each node. A base backup takes two WAL senders, beside one for each replica and each other client of the WAL.',
+    text: '{Do:more-wal-senders}.',
     when: ({ analysis, node }) => /exceeds "?max_wal_senders/.test(findError(analysis, node)),
   },
   {
