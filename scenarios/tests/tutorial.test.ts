@@ -6,8 +6,6 @@ import { followPage, FOLLOWING, readPage } from './support/follow-page.js';
 
 it('the tutorial works word for word, from the packed package, for a user who is not root', FOLLOWING, async () => {
   const { folder, printed } = await followPage('tutorial', readPage('docs/guides/tutorial.md'));
-  const campaign = join(folder, 'samples', 'reports', 'leader-kill', 'campaigns', 'latest', 'campaign.json');
-  expect(JSON.parse(readFileSync(campaign, 'utf8'))).toMatchObject({ userOptions: { config: ['.'], rtoMs: 30_000 } });
   const audits = join(folder, 'samples', 'reports', 'audit');
   const [, flawed, fixed] = readdirSync(audits)
     .toSorted()

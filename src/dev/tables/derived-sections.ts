@@ -14,11 +14,7 @@ import { readSection } from './write-page.js';
 export function derivedSections(): Record<string, Record<string, string>> {
   const { faults, expectations, settings } = referenceTables(JSON.parse(scenarioJsonSchema()));
   return {
-    'README.md': {
-      scenario: quoteExample('yaml', 'audit', 'scenario.yaml'),
-      test: quoteExample('ts', 'failover-tests', 'failover.test.ts'),
-      results: readmeResults(),
-    },
+    'README.md': { results: readmeResults() },
     'docs/reference/drivers.md': {
       'node-postgres': quoteExample('js', 'drivers', 'db.mjs'),
       psycopg: quoteExample('python', 'drivers', 'db.py'),

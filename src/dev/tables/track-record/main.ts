@@ -9,14 +9,14 @@ import { packageRoot, scenariosDirectory } from '../../../core/paths.js';
 import { outcomeOf } from '../../../verdict/judge/cluster/bug-outcome.js';
 import type { RunResult } from '../../../verdict/judge/run-result.js';
 import { loadScenarios } from '../../../scenario/file/find.js';
-import { resultsPage, writeSections } from '../write-page.js';
+import { writeSections } from '../write-page.js';
 import { addRuns, headline, recordTable, type Bug, type Measured, type Results } from './record.js';
 
-const PAGE = resultsPage('track-record');
+const PAGE = 'scenarios/track-record/README.md';
 
 /**
  * Runs the scenarios of scenarios/track-record on the Debian release that has the bug and on one that has not, and
- * writes docs/reference/results/track-record.md. Usage: `npm run track-record -- --anew` for the whole record, `npm run track-record
+ * writes its README.md. Usage: `npm run track-record -- --anew` for the whole record, `npm run track-record
  * -- reinit-stopped --runs 3` for three more runs of one bug, `npm run track-record -- --table` for only the table.
  */
 const OUT = join('reports', 'track-record');

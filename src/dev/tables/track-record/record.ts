@@ -53,7 +53,7 @@ export function recordTable(entries: readonly Entry[], results: Results): string
     const [present, absent] = [bug.presentIn, bug.absentIn].map((suite) => results[name]?.[suite]);
     return [
       (bug.numbers.length > 0 ? bug.numbers.map(issueLink) : commitLinks(name)).join(', '),
-      `[${title}](../../../scenarios/track-record/${name}.yaml)`,
+      `[${title}](${name}.yaml)`,
       `${bug.presentIn}: ${rateText(present)}`,
       `${bug.absentIn}: ${rateText(absent)}`,
       `\`${name}\``,
