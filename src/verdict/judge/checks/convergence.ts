@@ -11,6 +11,8 @@ import { waitedInVain } from '../events/waits.js';
 import { defineCheck, fail, inconclusive, leaderUnread, formatList, pass, type Finding } from './check.js';
 import { isStuckUnderAnyLoad } from './rejoin.js';
 import { describeUnsynced } from '../writes/power-loss.js';
+import { sectionOf } from '../../../cluster/components/patroni/values.js';
+import { singleSteps } from '../../../scenario/file/steps.js';
 
 const EXPECTED = 'all members: same rows, same timeline';
 
@@ -31,7 +33,7 @@ export const convergence = defineCheck({
     // With several faults, the node that stays out need not be the one of `rejoin`.
     const others = unlikeLeader(analysis).filter((node) => node !== analysis.rejoin.node);
     if (others.some((node) => lastingObstacleOf(facts, node))) return false;
-    return facts.finalReads.every((read) => lostSettings(read, settingsBefore(facts)) === null);
+    return facts.finalReads.every((read) => lostSettings(read, settingsBefore(analysis)) === null);
   },
   waitsFor: ['recovered', 'caught-up'],
   hazard: (analysis) => {
@@ -39,7 +41,7 @@ export const convergence = defineCheck({
     // That a node stays out explains neither a second primary nor lost settings.
     const isWorse = (read: FinalRead): boolean =>
       (read.inRecovery === false && read.node !== ledger.truth?.node) ||
-      lostSettings(read, settingsBefore(facts)) !== null;
+      lostSettings(read, settingsBefore(analysis)) !== null;
     if (findTwinTimeline(analysis)) return undefined;
     return facts.finalReads.some(isWorse) ? undefined : hazardOfAbsence(analysis, unlikeLeader(analysis));
   },
@@ -57,7 +59,7 @@ export const convergence = defineCheck({
     const twin = findTwinTimeline(analysis);
     if (twin?.isProven) return judgeTwinTimeline(twin);
     const rows = countRows(truth.present);
-    const settings = settingsBefore(facts);
+    const settings = settingsBefore(analysis);
     const expected = truth.settings && settings ? `${EXPECTED}, same settings` : EXPECTED;
     const wrong: { node: string; what: string; id: number }[] = [];
     const unhealed: string[] = [];
@@ -156,9 +158,14 @@ function difference(read: FinalRead, truth: FinalRead): string | null {
   return new RowDifference(read.present ?? {}, truth.present ?? {}).count > 0 ? 'has other rows than the leader' : null;
 }
 
-/** The scenario's settings. A major upgrade makes a new cluster, which may have others. */
-function settingsBefore({ config, newClustersMs }: Facts): Record<string, string> | undefined {
-  return newClustersMs.length === 0 ? config?.free : undefined;
+/** The scenario's settings, unless a step has changed them. A major upgrade makes a new cluster, which may have others. */
+function settingsBefore({ facts: { config, newClustersMs }, scenario }: Analysis): Record<string, string> | undefined {
+  if (newClustersMs.length > 0 || !config?.free) return undefined;
+  const changed = singleSteps(scenario.steps).flatMap(({ step }) => {
+    const patch: Record<string, unknown> = 'configure' in step && step.keep ? step.configure : {};
+    return Object.keys(sectionOf(sectionOf(patch['postgresql'])['parameters'])).map((name) => `postgresql.${name}`);
+  });
+  return Object.fromEntries(Object.entries(config.free).filter(([name]) => !changed.includes(name)));
 }
 
 /** The settings of before the faults that a member has lost, as the rest of a sentence; null: none. */

@@ -240,6 +240,18 @@ export const CLUSTER: Record<string, RedCase[]> = {
       history: () => settingLost().machine({ from: 20_000, to: 34_000 }),
       verdict: 'fail',
     },
+    {
+      what: 'a step has changed the setting for good',
+      scenario: scenario({
+        steps: [
+          { fault: 'kill', target: 'leader' },
+          { heal: 'all' },
+          { configure: { postgresql: { parameters: { 'myapp.tenant': 'red' } } }, keep: true },
+        ],
+      }),
+      history: () => settingLost(),
+      verdict: 'pass',
+    },
     { what: 'a member has other settings after a major upgrade', history: () => settingLost('7002'), verdict: 'pass' },
     {
       what: 'two primaries',
