@@ -100,11 +100,15 @@ export function keepLimits({ setup, extraMs, ...drawn }: Draw): Case {
   return { setup, harm, sound, harmed, limits };
 }
 
-/** Whether the harm fits into the history, and found something to spoil. */
+/**
+ * Whether the harm fits into the history, and found something to spoil. One that is over before the steady phase is
+ * part of the cluster's start, in which the run still waits for the proxy to let its servers in.
+ */
 function hasFullEffect(events: readonly HistoryEvent[], harm: Harm): boolean {
   const { fromMs, toMs } = placeHarm(events, harm);
+  const steadyMs = events.find((event) => event.kind === 'phase' && event.phase === 'steady')?.t ?? 0;
   const successes = listHit(events, harm).filter(({ outcome }) => outcome === 'ok');
-  return toMs - fromMs > harm.lengthMs - 1 && successes.length > 1;
+  return toMs - fromMs > harm.lengthMs - 1 && toMs > steadyMs && successes.length > 1;
 }
 
 /** Limits that the history keeps under any reasonable way to measure it. */
