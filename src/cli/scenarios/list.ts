@@ -93,7 +93,7 @@ function filterScenarios(all: readonly LoadedScenario[], { words = [], tag }: Li
   const among = tag === undefined ? '' : ` with the tag ${tag}`;
   throw new UsageError(`no scenario${among} matches ${words.join(' ')}${near}`, {
     code: 'SCENARIO_UNKNOWN',
-    hint: 'Run `patroni-chaos list` to see all scenarios.',
+    hint: 'Run `patroni-chaos list --all` to see all scenarios.',
   });
 }
 

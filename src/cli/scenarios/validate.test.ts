@@ -20,7 +20,7 @@ describe('validate', () => {
       stdout: [
         `${file}:2:9: expected a length of time with its unit: 500ms, 30s, 2min, got 5`,
         'expected the name of a scenario or the path of a .yaml file, got nope.yaml: there is no such file',
-        '  Run `patroni-chaos list` to see all scenarios.',
+        '  Run `patroni-chaos list --all` to see all scenarios.',
         'steady: ok, Nothing happens',
         '',
       ].join('\n'),

@@ -142,7 +142,7 @@ async function begin(
   if (name === undefined) {
     throw new UsageError('expected the name of a scenario, a file, or --resume DIR, got nothing', {
       code: 'NOTHING_TO_RUN',
-      hint: 'Run `patroni-chaos list` to see all scenarios. Put the name before --matrix.',
+      hint: 'Run `patroni-chaos list --all` to see all scenarios. Put the name before --matrix.',
     });
   }
   const file = await findScenario(name);

@@ -37,7 +37,7 @@ export async function findScenario(nameOrPath: string, directory = scenariosDire
   const more = await suggestInstead(nameOrPath, await scenarioNames(directory));
   throw new UsageError(`expected the name of a scenario or the path of a .yaml file, got ${nameOrPath}${more}`, {
     code: 'SCENARIO_UNKNOWN',
-    hint: 'Run `patroni-chaos list` to see all scenarios.',
+    hint: 'Run `patroni-chaos list --all` to see all scenarios.',
   });
 }
 

@@ -81,7 +81,7 @@ describe('findScenario', () => {
       code: 'SCENARIO_UNKNOWN',
       exitCode: 64,
       message: `expected the name of a scenario or the path of a .yaml file, got ${name}${near}`,
-      hint: 'Run `patroni-chaos list` to see all scenarios.',
+      hint: 'Run `patroni-chaos list --all` to see all scenarios.',
     });
   });
 });

@@ -31,7 +31,7 @@ export async function selectScenarios(
   if (chosen.length === 0) {
     throw new UsageError('expected the name of a scenario, a file, --tag, --only or --all, got nothing', {
       code: 'NOTHING_TO_RUN',
-      hint: 'Run `patroni-chaos list` to see all scenarios.',
+      hint: 'Run `patroni-chaos list --all` to see all scenarios.',
     });
   }
   return shard === undefined ? chosen : partOf(chosen, shard);
@@ -82,7 +82,7 @@ function noScenario(only: string, names: readonly string[]): UsageError {
     `expected --only with a pattern that a scenario's name matches, got ${only}${suggestScenarios(only, names)}`,
     {
       code: 'NOTHING_TO_RUN',
-      hint: 'Run `patroni-chaos list` to see all scenarios.',
+      hint: 'Run `patroni-chaos list --all` to see all scenarios.',
     },
   );
 }
