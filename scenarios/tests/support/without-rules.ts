@@ -6,7 +6,7 @@ import type { AuditResult } from '../../../src/audit/result.js';
 import { packageRoot } from '../../../src/core/paths.js';
 import { REPORTS, startCli } from './cli.js';
 
-const REGISTRY = pathToFileURL(join(packageRoot(), 'dist', 'audit', 'rules', 'registry.js'));
+const REGISTRY = pathToFileURL(join(packageRoot(), 'dist', 'rules', 'registry.js'));
 /** Runs before the command line. The hazards stay, since the judge needs them. */
 const RULES_OFF = `import { PROBLEMS } from '${REGISTRY.href}';\nfor (const problem of PROBLEMS) delete problem.warn;\n`;
 
