@@ -225,7 +225,8 @@ export class ClusterDrills extends Audit {
       code: 'CLUSTER_BROKEN',
       hint:
         '`patroni-chaos heal` undoes what is left of our faults. Then see `patronictl list`, and the logs in ' +
-        `${report}. ${expandProcedures('If a replica cannot follow, {do:reinit}.')}`,
+        `${report}. ${expandProcedures('If a replica cannot follow, {do:reinit}.')} ` +
+        `The command is \`patronictl reinit ${cluster} MEMBER\`.`,
       cause,
     });
   }

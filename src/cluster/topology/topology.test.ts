@@ -120,7 +120,9 @@ describe('topologies', () => {
     );
     await expect(readDescription('topology', directory, 'bad', topologySchema)).rejects.toMatchObject({
       code: 'TOPOLOGY_INVALID',
-      message: expect.stringMatching(/bad\.yaml:4:22: expected patroni, .+, got "etc": did you mean etcd\?/) as string,
+      message: expect.stringMatching(
+        /bad\.yaml:4:22: expected a known value, got "etc": did you mean etcd\?/,
+      ) as string,
     });
   });
 });

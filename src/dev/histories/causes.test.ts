@@ -269,7 +269,7 @@ describe('an incident from a public report', () => {
     expect(verdict).toBe('fail');
     expect(cause).toContain('the only synchronous standby, patroni3, had the tag nofailover');
     expect(remedy).toMatch(
-      /^Remove the tag `nofailover`[^.]*\. Bring the old leader back\. As a last resort, .*even in synchronous mode\.$/,
+      /^Remove the tag `nofailover` from the synchronous standby, .* promoted at once\. Bring the old leader back\. As a last resort, .*even in synchronous mode\.$/,
     );
   });
 

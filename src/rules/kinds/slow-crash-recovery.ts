@@ -16,6 +16,7 @@ export const slowCrashRecovery = rule('slow-crash-recovery', ({ configuration, p
   if (patroni.primaryStartTimeoutMs === 0) return undefined;
   // The worst case by Patroni's manual, under primary_start_timeout.
   const worstMs = patroni.primaryStartTimeoutMs + 2 * patroni.loopWaitMs;
+  const loss = promises.keepsWrites ? '' : ' In your cluster it can lose acknowledged writes, which waiting does not.';
   return {
     title: 'A long crash recovery delays the failover',
     severity: 'outage',
@@ -36,7 +37,7 @@ export const slowCrashRecovery = rule('slow-crash-recovery', ({ configuration, p
           : [requirement('You would rather lose the last writes than wait for a crash recovery.')]),
       ],
       isTrade: true,
-      cost: `${FAIL_OVER.costs} ${WITHOUT_SUCCESSOR}`,
+      cost: `${FAIL_OVER.costs}${loss} ${WITHOUT_SUCCESSOR}`,
     },
   };
 });

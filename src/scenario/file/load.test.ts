@@ -3,12 +3,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parse, stringify } from 'yaml';
 import { describe, expect, it } from 'vitest';
-import { PROCESS_NAMES } from '../../cluster/components/process-models.js';
 import { exactly } from '../../core/comparison.js';
 import { Duration } from '../../core/duration.js';
 import { messageOf } from '../../core/errors.js';
 import { oneOf } from '../../core/nearest.js';
-import { FAULTS } from '../faults/registry.js';
 import { listTopologies } from '../../cluster/topology/topology.js';
 import { loadScenarioFile, parseScenario, scenarioFrom } from './load.js';
 
@@ -145,10 +143,7 @@ expect:
   });
 
   it.each([
-    [
-      '{ fault: kil, target: leader }',
-      `12: expected ${oneOf(FAULTS.map(({ name }) => name))}, got "kil": did you mean kill?`,
-    ],
+    ['{ fault: kil, target: leader }', '12: expected a known value, got "kil": did you mean kill?'],
     [
       '{ fault: kill, target: leader, hold: 30 }',
       '40: expected a length of time with its unit: 500ms, 30s, 2min; or until-failover, until-recovered, got 30',
@@ -165,7 +160,7 @@ expect:
     ['{ fault: partition, target: leader, direction: up }', '50: expected both, in or out, got "up"'],
     [
       '{ fault: process, target: leader, process: patrony, signal: stop }',
-      `46: expected ${oneOf(PROCESS_NAMES)}, got "patrony": did you mean patroni?`,
+      '46: expected a known value, got "patrony": did you mean patroni?',
     ],
     ['{ heal: 1 }', '11: expected all or the id of one earlier step, got 1'],
     [
