@@ -3,6 +3,7 @@ import type { LogLine, LogTag } from '../../../history/events.js';
 import { singleSteps } from '../../../scenario/file/steps.js';
 import type { Analysis } from '../analysis.js';
 import { formatList } from '../checks/check.js';
+import { extractParameters } from '../cluster/changed-parameters.js';
 import { configurationOfRun } from '../cluster/configuration.js';
 import { findTags } from '../cluster/sync-key.js';
 import { obstacleOf, REPAIRED } from '../rejoin/stuck-node.js';
@@ -138,7 +139,7 @@ export function failsOnNewSetting(analysis: Analysis, node: string): boolean {
   const error = findError(analysis, node);
   const changes = singleSteps(analysis.scenario.steps).map(({ step }) => ('configure' in step ? step.configure : {}));
   return changes
-    .flatMap((change) => Object.entries(sectionOf(sectionOf(sectionOf(change)['postgresql'])['parameters'])))
+    .flatMap((change) => Object.entries(extractParameters(change)))
     .flatMap(([name, value]) => [name, name.replaceAll('_', ' '), `"${scalarText(value)}"`])
     .some((text) => error.includes(text));
 }

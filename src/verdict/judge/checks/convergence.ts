@@ -11,8 +11,7 @@ import { waitedInVain } from '../events/waits.js';
 import { defineCheck, fail, inconclusive, leaderUnread, formatList, pass, type Finding } from './check.js';
 import { isStuckUnderAnyLoad } from './rejoin.js';
 import { describeUnsynced } from '../writes/power-loss.js';
-import { sectionOf } from '../../../cluster/components/patroni/values.js';
-import { singleSteps } from '../../../scenario/file/steps.js';
+import { listChangedParameters } from '../cluster/changed-parameters.js';
 
 const EXPECTED = 'all members: same rows, same timeline';
 
@@ -159,12 +158,10 @@ function difference(read: FinalRead, truth: FinalRead): string | null {
 }
 
 /** The scenario's settings, unless a step has changed them. A major upgrade makes a new cluster, which may have others. */
-function settingsBefore({ facts: { config, newClustersMs }, scenario }: Analysis): Record<string, string> | undefined {
+function settingsBefore(analysis: Analysis): Record<string, string> | undefined {
+  const { config, newClustersMs } = analysis.facts;
   if (newClustersMs.length > 0 || !config?.free) return undefined;
-  const changed = singleSteps(scenario.steps).flatMap(({ step }) => {
-    const patch: Record<string, unknown> = 'configure' in step && step.keep ? step.configure : {};
-    return Object.keys(sectionOf(sectionOf(patch['postgresql'])['parameters'])).map((name) => `postgresql.${name}`);
-  });
+  const changed = listChangedParameters(analysis).map((name) => `postgresql.${name}`);
   return Object.fromEntries(Object.entries(config.free).filter(([name]) => !changed.includes(name)));
 }
 

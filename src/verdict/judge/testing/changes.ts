@@ -50,6 +50,20 @@ export function settingLost(systemAfter = '7001'): HistoryBuilder {
   return builder.add({ ...initialize, t: 500, value: '7001' }).add({ ...initialize, t: 20_000, value: systemAfter });
 }
 
+/** As `settingLost`, with a command from 30 s to 31 s, and the setting's values in the DCS. null deletes the key. */
+export function settingEdited(...edits: [t: number, value: string | null][]): HistoryBuilder {
+  const step = { kind: 'step', action: 1, step: 2, name: 'exec', label: 'patronictl', effect: 'change' } as const;
+  const builder = settingLost()
+    .add({ ...step, t: 30_000, unc: 0, src: 'runner', stage: 'began' })
+    .add({ ...step, t: 31_000, unc: 0, src: 'runner', stage: 'ended' });
+  for (const [t, tenant] of [[500, 'blue'] as const, ...edits]) {
+    const key = { kind: 'dcs-key', t, unc: 0, src: 'etcd-watch', key: 'config' } as const;
+    const value = JSON.stringify({ postgresql: { parameters: { 'myapp.tenant': tenant } } });
+    builder.add(tenant === null ? { ...key, op: 'delete' } : { ...key, op: 'put', value });
+  }
+  return builder;
+}
+
 export function duplicated(): HistoryBuilder {
   return spoilRead(leaderKill(), 'patroni2', { duplicated: [{ writer: 1, seq: 7, times: 2 }] });
 }

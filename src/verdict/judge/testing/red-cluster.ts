@@ -1,5 +1,5 @@
 import { AT, leaderKill, scenario, steady } from './cases.js';
-import { noFailover, seenOf, settingLost, spoilRead } from './changes.js';
+import { noFailover, seenOf, settingEdited, settingLost, spoilRead } from './changes.js';
 import { history } from './history.js';
 import { bootstrapped, noRead, secondRound } from './red-histories.js';
 import type { RedCase } from './red-cases.js';
@@ -238,6 +238,18 @@ export const CLUSTER: Record<string, RedCase[]> = {
     {
       what: 'a member has lost a setting on a busy machine',
       history: () => settingLost().machine({ from: 20_000, to: 34_000 }),
+      verdict: 'fail',
+    },
+    { what: 'a command has changed the setting', history: () => settingEdited([30_500, 'red']), verdict: 'pass' },
+    { what: 'the DCS lost the setting outside a step', history: () => settingEdited([35_000, '']), verdict: 'fail' },
+    {
+      what: 'a command has changed the setting, and set it back',
+      history: () => settingEdited([30_500, 'red'], [30_700, 'blue']),
+      verdict: 'fail',
+    },
+    {
+      what: 'a command has wiped the DCS, and the setting did not come back',
+      history: () => settingEdited([30_500, null], [30_700, '']),
       verdict: 'fail',
     },
     {
