@@ -3,12 +3,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
+import type { Diagnosis } from '../../src/cli/machine/doctor.js';
 import type { ExploreResult } from '../../src/commands/explore/result.js';
 import type { HatestSummary } from '../../src/commands/hatest/summary.js';
 import { post } from '../../src/core/http.js';
+import { parseRunLabel } from '../../src/infra/docker/labels.js';
 import type { RunResult } from '../../src/verdict/judge/run-result.js';
 import { down, REPORTS, said, startCli, succeed, succeedWithJson } from './support/cli.js';
-import { orphans } from './support/engine.js';
+import { orphans, runningNodes } from './support/engine.js';
 import { withReducedLoad } from './support/reduced-load.js';
 
 // The plain use of each command that has no short test of its own.
@@ -29,6 +31,18 @@ it('`setup` and `doctor` find the machine ready, and `list`, `samples` and `vali
   const samples = join(mkdtempSync(join(tmpdir(), 'commands-')), 'samples');
   await succeed(['samples', samples]);
   expect(await succeed(['validate', join(samples, 'scenario.yaml')])).toContain('scenario.yaml');
+});
+
+it('`doctor` does not call the cluster of a live run left over', async () => {
+  const running = startCli(['run', withReducedLoad('leader-kill'), '--out', OUT]);
+  try {
+    await expect.poll(() => runningNodes(running.pid), { timeout: 120_000 }).not.toEqual([]);
+    const { leftovers } = JSON.parse((await startCli(['doctor', '--json'])).stdout) as Diagnosis;
+    expect(leftovers.map(({ run }) => parseRunLabel(run)?.pid)).not.toContain(running.pid);
+  } finally {
+    running.kill('SIGINT');
+    await running;
+  }
 });
 
 it('`import` reads the stack of `up`, `hatest` and `watch` see its switchover, and `down` removes it', async ({

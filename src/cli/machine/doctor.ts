@@ -65,7 +65,7 @@ export async function doctorCommand({ json = false, topology }: DoctorOptions = 
   );
   if (engine && signal.aborted) await within(removeTrials(engine), 'the removal', REMOVAL_MS).catch(() => undefined);
   const topologies = each.map((one) => withObstacle(one, obstacle));
-  const leftovers = machine.leftovers.filter((resources) => !isOfTrial(resources));
+  const leftovers = machine.leftovers.filter((resources) => !isInUse(resources));
   const found: Diagnosis = { ...machine, leftovers, ...capabilities, topologies };
   const isImpossible =
     obstacle !== null || (topology !== undefined && topologies.some(({ canRun }) => canRun !== 'yes'));
@@ -108,9 +108,13 @@ function deadlineIn(ms: number): AbortSignal {
   return deadline.signal;
 }
 
-function isOfTrial({ run }: RunResources): boolean {
+function isInUse({ run }: RunResources): boolean {
   const owner = parseRunLabel(run);
-  return owner?.pid === process.pid && ownerState(owner) === 'alive';
+  return owner !== null && ownerState(owner) === 'alive';
+}
+
+function isOfTrial(resources: RunResources): boolean {
+  return parseRunLabel(resources.run)?.pid === process.pid && isInUse(resources);
 }
 
 async function removeTrials({ docker }: Engine): Promise<void> {
