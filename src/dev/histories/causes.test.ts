@@ -332,6 +332,27 @@ it('giving way to the winner ends an election, and is not why the key was free',
   expect(`${cause} ${details}`).not.toContain('less WAL');
 });
 
+describe('commits that stall for 0.37 s', () => {
+  const file = 'causes/short-disk-stall';
+
+  it('decide nothing if tasks waited for a disk for as long', () => {
+    expect(replay(file, { edit: (events) => events }).verdict).toBe('inconclusive');
+  });
+
+  it.for([
+    ['for less time than that', (share: number) => share / 2],
+    ['as much before the stall', () => 0.4],
+  ] as const)('fail if tasks waited for a disk %s', ([, change]) => {
+    const edit = (events: HistoryEvent[]) =>
+      events.map((one) => (one.kind === 'machine' ? { ...one, ioStalledShare: change(one.ioStalledShare ?? 0) } : one));
+    expect(replay(file, { edit }).verdict).toBe('fail');
+  });
+
+  it("are not blamed on the client's connection, since direct writes stalled too", () => {
+    expect(replay(file).brokenLinks).toMatchObject([{ kind: 'commits-hang' }]);
+  });
+});
+
 it('a run that passes has neither a link nor a remedy', () => {
   const { verdict, brokenLinks, remedy } = replay('leader-kill', { edit: (events) => events });
   expect([verdict, brokenLinks, remedy]).toEqual(['pass', undefined, undefined]);

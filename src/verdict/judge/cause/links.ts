@@ -14,7 +14,7 @@ import { mayStopService } from '../events/observation.js';
 import { lowerBound } from '../events/sorted.js';
 import { shutdownsOf } from '../failover/held-shutdown.js';
 import { holderAt } from '../failover/leader.js';
-import { TIMEOUT } from '../outage/outage.js';
+import { durationOf, TIMEOUT } from '../outage/outage.js';
 import type { Interval } from '../run-result.js';
 import { listRestarts } from '../events/restarts.js';
 
@@ -140,7 +140,9 @@ export class Chain {
     const write = this.findAttempt(ms, this.directWrites.get(leader));
     if (!write) return undefined;
     if (write.outcome !== 'ok') return classifyFailure(write, leader, 'commits-hang');
-    return write.t - write.startMs < HANG_MS ? 'serves' : { kind: 'commits-hang', leader, event: write.id };
+    // A short outage has no room for a longer hang.
+    const hangMs = Math.min(HANG_MS, durationOf(this.outage) / 2);
+    return write.t - write.startMs < hangMs ? 'serves' : { kind: 'commits-hang', leader, event: write.id };
   }
 
   private checkRoute(leader: string, ms: number): Break {

@@ -115,10 +115,13 @@ export function isSaturated(pressure: Pressure): boolean {
  * fault that makes its target wait for a disk: such a fault would excuse itself. CPU faults need no such rule, since
  * they leave the cores idle.
  */
-function diskTestOf({ machine, phases, load, faults }: Facts): (pressure: MachinePressure) => boolean {
+function diskTestOf(
+  { machine, phases, load, faults }: Facts,
+  minShare = DISK_WAITING_ABOVE,
+): (pressure: MachinePressure) => boolean {
   const steadyToMs = phaseStart(phases, 'faults') ?? 0;
   const steady = worstOf(machine.filter(({ t }) => t > load.fromMs && t <= steadyToMs).map(decidingPressure));
-  const leastShare = Math.max(DISK_WAITING_ABOVE, ABOVE_STEADY * (steady.ioStalledShare ?? Infinity));
+  const leastShare = Math.max(minShare, ABOVE_STEADY * (steady.ioStalledShare ?? Infinity));
   const untilMs = faults.find(({ fault }) => findFault(fault)?.stallsDisk)?.t ?? Infinity;
   return ({ t, ioStalledShare = 0 }) => t < untilMs && ioStalledShare >= leastShare;
 }
@@ -140,8 +143,12 @@ export function explainStall(facts: Facts, stall: Interval, isInDoubt: boolean):
   const waiting = around.filter(({ cpuStalledShare = 0 }) => cpuStalledShare >= WAITING_ABOVE);
   const waitedMs = waiting.reduce((sum, { cpuStalledShare = 0, periodMs }) => sum + cpuStalledShare * periodMs, 0);
   const hasWaited = waiting.length > 0 && waitedMs >= durationOf(stall);
-  if (hasWaited || around.some(isSaturated) || around.some(diskTestOf(facts)))
-    return 'tasks waited for a core or a disk';
+  // A disk that stalls for less than half a period saturates none.
+  const diskWaitedMs = around
+    .filter(diskTestOf(facts, 0))
+    .reduce((sum, { ioStalledShare = 0, periodMs }) => sum + ioStalledShare * periodMs, 0);
+  const hasWaitedForDisk = diskWaitedMs >= durationOf(stall) || around.some(diskTestOf(facts));
+  if (hasWaited || hasWaitedForDisk || around.some(isSaturated)) return 'tasks waited for a core or a disk';
   return around.some(isUnknown) ? "the engine's load was unknown" : null;
 }
 
