@@ -3,6 +3,7 @@ import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { shellQuoted } from '../../src/core/shell.js';
+import { sshRemote } from '../../src/infra/remote/ssh/remote.js';
 import type { RunResult } from '../../src/verdict/judge/run-result.js';
 import type { Lab } from '../../src/targets/lab/lab.js';
 import { said, startCli } from './support/cli.js';
@@ -37,6 +38,13 @@ async function hostHitBy(run: ReturnType<typeof startDrill>): Promise<string> {
   expect(lines).toContain(' effective');
   return /\((db\d)\S*\) effective/.exec(lines)?.[1] ?? '';
 }
+
+it('runs each command once, although sshd allows fewer sessions at a time', async () => {
+  const remote = sshRemote({ id: 'db1', config: lab.sshConfig });
+  const command = ['sh', '-c', 'echo ran >>/tmp/sessions; sleep 1'];
+  await Promise.all(Array.from({ length: 14 }, () => remote.exec(command)));
+  expect(await onHost(lab, 'db1', 'wc -l </tmp/sessions')).toBe('14');
+});
 
 describe('a drill is refused', () => {
   it('without the name of the cluster, and a dry run changes nothing', async () => {

@@ -1,6 +1,7 @@
 import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { PassThrough } from 'node:stream';
+import pRetry from 'p-retry';
 import type { ClockOffset } from '../../core/clock.js';
 import { EnvironmentError } from '../../core/errors.js';
 import { shellQuoted } from '../../core/shell.js';
@@ -34,6 +35,10 @@ const STARTED = 'patroni-chaos-started\n';
 export const LOST = 255;
 const KEPT_CHARACTERS = 4 * 1024 * 1024;
 const CLOCK_ROUNDS = 8;
+const SESSION_POLL_MS = 50;
+
+/** The node has too many of our sessions open. The command has not started, so it is safe to send it again. */
+export class NoFreeSession extends EnvironmentError {}
 
 let listener: ((host: string, argv: readonly string[]) => void) | undefined;
 
@@ -55,7 +60,7 @@ export function throughShell(shell: Shell): Pick<Remote, 'name' | 'exec' | 'cloc
       let result: CommandResult | undefined;
       try {
         const environment = { ...options.environment, [MARK]: mark };
-        result = await run(shell, commandLine(argv, { ...options, environment }), options);
+        result = await runInFreeSession(shell, commandLine(argv, { ...options, environment }), options);
         return result;
       } finally {
         const isCutShort = result?.exitCode === null || (result === undefined && options.signal?.aborted === true);
@@ -82,6 +87,18 @@ export function commandLine(argv: readonly string[], { user = 'root', environmen
     `code=$?; [ $code != ${LOST} ] || code=${LOST - 1}; exit $code`,
   ].join('\n');
   return `${script.replaceAll('\\', '\\\\').replaceAll('\n', '\\n')}\n`;
+}
+
+/** Waits for a free session, unless the command has an input, which the first attempt has used up. */
+function runInFreeSession(shell: Shell, line: string, options: CommandOptions): Promise<CommandResult> {
+  if (options.stdin) return run(shell, line, options);
+  return pRetry(() => run(shell, line, options), {
+    shouldRetry: ({ error }) => error instanceof NoFreeSession,
+    retries: Infinity,
+    factor: 1,
+    minTimeout: SESSION_POLL_MS,
+    maxRetryTime: timeout('answer'),
+  });
 }
 
 async function run(shell: Shell, line: string, options: CommandOptions): Promise<CommandResult> {
