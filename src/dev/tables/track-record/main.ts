@@ -6,11 +6,10 @@ import type { CampaignResult } from '../../../commands/campaign/campaign.js';
 import { wallNow } from '../../../core/clock.js';
 import { ExitCode, messageOf } from '../../../core/errors.js';
 import { packageRoot, scenariosDirectory } from '../../../core/paths.js';
-import { outcomeOf } from '../../../verdict/judge/cluster/bug-outcome.js';
 import type { RunResult } from '../../../verdict/judge/run-result.js';
 import { loadScenarios } from '../../../scenario/file/find.js';
 import { writeSections } from '../write-page.js';
-import { addRuns, headline, recordTable, type Bug, type Measured, type Results } from './record.js';
+import { addRuns, classifyRound, headline, recordTable, type Bug, type Measured, type Results } from './record.js';
 
 const PAGE = 'scenarios/track-record/README.md';
 
@@ -72,11 +71,14 @@ async function measure({ name, bug, suite }: { name: string; bug: Bug; suite: st
   const directory = join(out, name, 'campaigns', 'latest');
   const runs = campaign.cells
     .flatMap(({ rounds }) => rounds)
-    .map((round) => JSON.parse(readFileSync(join(directory, round.directory, 'run.json'), 'utf8')) as RunResult);
-  const outcomes = runs.map((result) => outcomeOf(result, bug));
+    .map((round) => ({
+      round,
+      result: JSON.parse(readFileSync(join(directory, round.directory, 'run.json'), 'utf8')) as RunResult,
+    }));
+  const outcomes = runs.map(({ round, result }) => classifyRound(round.verdict, result, bug));
   const many = (wanted: string) => outcomes.filter((outcome) => outcome === wanted).length;
   // A run whose stack did not come up has no versions. Stored without one, it would replace the runs of before.
-  const patroni = runs.map(({ versions }) => versions.patroni).find((version) => version !== '');
+  const patroni = runs.map(({ result }) => result.versions.patroni).find((version) => version !== '');
   if (patroni !== undefined) {
     store(name, suite, {
       reproduced: many('reproduced') + many('onBusyMachine'),

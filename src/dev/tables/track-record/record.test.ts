@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { addRuns, headline, isShown, recordTable, type Bug, type Measured } from './record.js';
+import type { Check } from '../../../verdict/judge/run-result.js';
+import { addRuns, classifyRound, headline, isShown, recordTable, type Bug, type Measured } from './record.js';
 
 const bug: Bug = { numbers: [2738, 2741], presentIn: 'bookworm', absentIn: 'trixie', fails: ['convergence'] };
 const entries = [{ name: 'strict', title: 'Writes never come back', bug }];
@@ -23,6 +24,12 @@ it('adds runs of the same version, and keeps the commit that reproduced the bug 
   });
   const other = measured({ patroni: '3.0.4' });
   expect(addRuns(before, other)).toBe(other);
+});
+
+it('does not count a failure on a busy machine as the bug if its repeats passed', () => {
+  const checks = [{ name: 'convergence', verdict: 'inconclusive', failedOnBusyMachine: true } as Check];
+  expect(classifyRound('pass', { verdict: 'inconclusive', checks }, bug)).toBe('unclear');
+  expect(classifyRound('inconclusive', { verdict: 'inconclusive', checks }, bug)).toBe('onBusyMachine');
 });
 
 it('has the rate on both releases', () => {

@@ -1,6 +1,8 @@
 import { referencesOf } from '../../../cluster/components/known-bugs/bug.js';
 import { KNOWN_BUGS } from '../../../cluster/components/known-bugs/table.js';
 import type { Scenario } from '../../../scenario/file/schema.js';
+import { outcomeOf } from '../../../verdict/judge/cluster/bug-outcome.js';
+import type { RunResult } from '../../../verdict/judge/run-result.js';
 import { markdownTable } from '../readme-sections.js';
 
 export type Bug = NonNullable<Scenario['bug']>;
@@ -23,6 +25,17 @@ export interface Measured {
 
 /** Scenario → Debian release → its runs. */
 export type Results = Readonly<Record<string, Readonly<Record<string, Measured>>>>;
+
+/** What a round of a campaign says about the bug. `run` is the round's first run, and `verdict` is the campaign's. */
+export function classifyRound(
+  verdict: RunResult['verdict'],
+  run: Pick<RunResult, 'verdict' | 'checks'>,
+  bug: Bug,
+): ReturnType<typeof outcomeOf> {
+  const outcome = outcomeOf(run, bug);
+  // The campaign passes such a round only if its repeats did not show the failure again.
+  return outcome === 'onBusyMachine' && verdict === 'pass' ? 'unclear' : outcome;
+}
 
 /** Adds runs to earlier ones of the same version. */
 export function addRuns(before: Measured | undefined, now: Measured): Measured {
