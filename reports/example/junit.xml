@@ -1,11 +1,11 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<testsuites name="patroni-chaos" tests="22" failures="0" errors="0" skipped="0" time="51.226">
-  <testsuite name="leader-kill" tests="22" failures="0" errors="0" skipped="0" time="51.226" timestamp="2027-01-03T14:02:24">
+<testsuites name="patroni-chaos" tests="22" failures="0" errors="0" skipped="0" time="48.523">
+  <testsuite name="leader-kill" tests="22" failures="0" errors="0" skipped="0" time="48.523" timestamp="2027-01-04T02:03:22">
     <properties>
       <property name="verdict" value="pass"/>
-      <property name="seed" value="163729"/>
+      <property name="seed" value="241629"/>
       <property name="profile" value="production"/>
-      <property name="write-outages" value="23.9 s"/>
+      <property name="write-outages" value="23.7 s"/>
       <property name="version.patroni" value="4.0.7"/>
       <property name="version.postgresql" value="17.12"/>
       <property name="version.etcd" value="3.5.16"/>
@@ -37,30 +37,30 @@
       <property name="setting.patroni2 tags.nosync" value="false"/>
       <property name="setting.patroni3 tags.nofailover" value="false"/>
       <property name="setting.patroni3 tags.nosync" value="false"/>
-      <property name="harnessVersion" value="0.12.0"/>
+      <property name="harnessVersion" value="0.13.0"/>
     </properties>
-    <testcase name="write-outage" classname="leader-kill" time="2.328"/>
-    <testcase name="never-answered" classname="leader-kill" time="2.328"/>
-    <testcase name="read-outage" classname="leader-kill" time="2.328"/>
-    <testcase name="lost-writes" classname="leader-kill" time="2.328"/>
-    <testcase name="stale-writes" classname="leader-kill" time="2.328"/>
-    <testcase name="routed-split-brain" classname="leader-kill" time="2.328"/>
-    <testcase name="misroutes" classname="leader-kill" time="2.328"/>
-    <testcase name="leader" classname="leader-kill" time="2.328"/>
-    <testcase name="timeline" classname="leader-kill" time="2.328"/>
-    <testcase name="rejoin" classname="leader-kill" time="2.328"/>
-    <testcase name="configuration" classname="leader-kill" time="2.328"/>
-    <testcase name="duplicated-writes" classname="leader-kill" time="2.328"/>
-    <testcase name="unexpected-writes" classname="leader-kill" time="2.328"/>
-    <testcase name="read-routing" classname="leader-kill" time="2.328"/>
-    <testcase name="convergence" classname="leader-kill" time="2.328"/>
-    <testcase name="nothing-left-behind" classname="leader-kill" time="2.328"/>
-    <testcase name="baseline" classname="leader-kill" time="2.328"/>
-    <testcase name="fault-effective" classname="leader-kill" time="2.328"/>
-    <testcase name="observation" classname="leader-kill" time="2.328"/>
-    <testcase name="harness-health" classname="leader-kill" time="2.328"/>
-    <testcase name="harness-load" classname="leader-kill" time="2.328"/>
-    <testcase name="machine" classname="leader-kill" time="2.328"/>
-    <system-out>Writes were down for 23.9 s (24.2 s with the worst timing of HAProxy&apos;s checks, within the limit of 30 s), and no acknowledged write was lost. Reads were down for 23.9 s. patroni2 took over; patroni1 came back by pg_rewind in 4.26 s. No two nodes took writes.</system-out>
+    <testcase name="write-outage" classname="leader-kill" time="2.206"/>
+    <testcase name="never-answered" classname="leader-kill" time="2.206"/>
+    <testcase name="read-outage" classname="leader-kill" time="2.206"/>
+    <testcase name="lost-writes" classname="leader-kill" time="2.206"/>
+    <testcase name="stale-writes" classname="leader-kill" time="2.206"/>
+    <testcase name="routed-split-brain" classname="leader-kill" time="2.206"/>
+    <testcase name="misroutes" classname="leader-kill" time="2.206"/>
+    <testcase name="leader" classname="leader-kill" time="2.206"/>
+    <testcase name="timeline" classname="leader-kill" time="2.206"/>
+    <testcase name="rejoin" classname="leader-kill" time="2.206"/>
+    <testcase name="configuration" classname="leader-kill" time="2.206"/>
+    <testcase name="duplicated-writes" classname="leader-kill" time="2.206"/>
+    <testcase name="unexpected-writes" classname="leader-kill" time="2.206"/>
+    <testcase name="read-routing" classname="leader-kill" time="2.206"/>
+    <testcase name="convergence" classname="leader-kill" time="2.206"/>
+    <testcase name="nothing-left-behind" classname="leader-kill" time="2.206"/>
+    <testcase name="baseline" classname="leader-kill" time="2.206"/>
+    <testcase name="fault-effective" classname="leader-kill" time="2.206"/>
+    <testcase name="observation" classname="leader-kill" time="2.206"/>
+    <testcase name="harness-health" classname="leader-kill" time="2.206"/>
+    <testcase name="harness-load" classname="leader-kill" time="2.206"/>
+    <testcase name="machine" classname="leader-kill" time="2.206"/>
+    <system-out>Writes were down for 23.7 s (24.0 s with the worst timing of HAProxy&apos;s checks, within the limit of 30 s), and no acknowledged write was lost. Reads were down for 23.7 s. patroni3 took over; patroni1 came back by pg_rewind in 3.04 s. No two nodes took writes.</system-out>
   </testsuite>
 </testsuites>
