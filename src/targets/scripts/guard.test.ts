@@ -10,7 +10,12 @@ import { skipUnlessLinux } from '../../core/testing/linux-only.js';
 /** A host whose guard lives in a temporary folder, and which has no systemd. Its uptime is a file. */
 function host() {
   const root = mkdtempSync(join(tmpdir(), 'guard-'));
-  onTestFinished(() => rmSync(root, { recursive: true, force: true }));
+  onTestFinished(() => {
+    // A guard that outlived its fake `cut` would read the real uptime, and write into the folder while it is removed.
+    const pidFile = join(root, 'guard', 'pid');
+    if (existsSync(pidFile)) process.kill(-Number(readFileSync(pidFile, 'utf8')), 'SIGKILL');
+    rmSync(root, { recursive: true, force: true });
+  });
   for (const name of ['bin', 'proc']) mkdirSync(join(root, name));
   writeFileSync(join(root, 'bin', 'systemd-run'), '#!/bin/sh\nexit 1\n', { mode: 0o755 });
   writeFileSync(join(root, 'bin', 'cut'), `#!/bin/sh\nexec /usr/bin/cut "$1" "$2" ${root}/"$3"\n`, { mode: 0o755 });
