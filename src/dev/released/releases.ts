@@ -13,6 +13,7 @@ export const RELEASES: readonly string[] = [
   '16183615',
   '4a6b0fd6',
   '0ee088fb',
+  '10c6b741',
 ];
 
 export function storedPath(release: string, file: string): string {

@@ -110,6 +110,16 @@ it('a run of 0ee088fb with --config, --rto and --rpo is judged as it was, and ke
   expect(fieldsLost(before, now)).toEqual([]);
 });
 
+it('a run of 10c6b741 keeps its worst case and the check of its files, without those files', async () => {
+  const { run } = unpackRun('10c6b741', 'limits');
+  expect((await rejudgeCommand(run)).exitCode).toBe(0);
+  const before = storedJson('10c6b741', 'limits/run.json') as RunResult;
+  const now = JSON.parse(readFileSync(join(run, 'run.json'), 'utf8')) as RunResult;
+  expect(now.timings.worstCase?.outageMs).toBeCloseTo(24_046, 0);
+  expect(now.checks.find(({ name }) => name === 'configuration')?.verdict).toBe('pass');
+  expect(fieldsLost(before, now)).toEqual([]);
+});
+
 it('the documents of 9d1bcd09 keep the version that recorded them', async () => {
   const { run } = unpackRun('9d1bcd09');
   await rejudgeCommand(run);
