@@ -6,7 +6,7 @@ import { Audit } from '../../src/audit/audit.js';
 import { readInput } from '../../src/deployment/input/input.js';
 import { planAudit } from '../../src/audit/plan/plan.js';
 import { AuditStore } from '../../src/audit/twin/store.js';
-import { writeCase } from '../../src/audit/testing/cases.js';
+import { writeCase } from '../../src/rules/testing/cases.js';
 import { REPORTS } from './support/cli.js';
 
 const TURNS = 'every-node-leads';

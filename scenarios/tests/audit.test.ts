@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'vitest';
 import type { AuditResult } from '../../src/audit/result.js';
-import { CASES } from '../../src/audit/testing/cases.js';
+import { CASES } from '../../src/rules/testing/cases.js';
 import { OBJECTIVES, PLANTS, SECRET } from '../../src/audit/testing/plants.js';
 import { compareForecasts, startAudit } from './support/audit.js';
 import { REPORTS, said, startCli } from './support/cli.js';

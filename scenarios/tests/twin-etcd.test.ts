@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { all, replace, type Change } from '../../src/audit/testing/sample.js';
+import { all, replace, type Change } from '../../src/rules/testing/sample.js';
 import { packageRoot } from '../../src/core/paths.js';
 import { auditWithoutRules } from './support/without-rules.js';
 

@@ -11,7 +11,7 @@ import { planAudit } from './plan/plan.js';
 import type { AuditResult } from './result.js';
 import { AuditStore } from './twin/store.js';
 import { carryOut, type Shown as Seen } from './testing/runs.js';
-import { all, drop, writeCluster, type Change } from './testing/sample.js';
+import { all, drop, writeCluster, type Change } from '../rules/testing/sample.js';
 import { chooseAllFixes } from './testing/static-audit.js';
 
 interface Later {

@@ -1,7 +1,7 @@
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { writeCluster, type Variation } from '../../../src/audit/testing/sample.js';
+import { writeCluster, type Variation } from '../../../src/rules/testing/sample.js';
 import { REPORTS, startCli } from './cli.js';
 import type { AuditResult } from '../../../src/audit/result.js';
 

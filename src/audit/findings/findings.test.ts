@@ -11,9 +11,9 @@ import { occurred } from './readings.js';
 import { rowsOf } from '../report/words.js';
 import { planChange } from '../runbook/change.js';
 import { proofOf } from '../runbook/proof.js';
-import { CASES } from '../testing/cases.js';
+import { CASES } from '../../rules/testing/cases.js';
 import { endingsOf, type Shown } from '../testing/runs.js';
-import { all, OBJECTIVES, writeCluster, type Change } from '../testing/sample.js';
+import { all, OBJECTIVES, writeCluster, type Change } from '../../rules/testing/sample.js';
 
 const change = all(
   CASES['hba-lacks-node'].change,

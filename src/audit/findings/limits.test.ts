@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import { readInput } from '../../deployment/input/input.js';
 import { limitsOf } from './limits.js';
 import { planAudit } from '../plan/plan.js';
-import { writeCase } from '../testing/cases.js';
+import { writeCase } from '../../rules/testing/cases.js';
 
 it.for([
   ['allowlist-of-members', /^Before Patroni 4\.0/],

@@ -11,7 +11,15 @@ import { withEdits } from '../../deployment/input/edit-stack.js';
 import { readInput, type InputOptions } from '../../deployment/input/input.js';
 import { placeOf } from '../../deployment/input/places.js';
 import { planAudit } from '../plan/plan.js';
-import { all, drop, OBJECTIVES, replace, sampleText, writeCluster, type Variation } from '../testing/sample.js';
+import {
+  all,
+  drop,
+  OBJECTIVES,
+  replace,
+  sampleText,
+  writeCluster,
+  type Variation,
+} from '../../rules/testing/sample.js';
 import { essenceOf, chooseAllFixes, writeStatically } from '../testing/static-audit.js';
 
 const root = mkdtempSync(join(tmpdir(), 'edit-input-'));

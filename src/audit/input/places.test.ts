@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { readInput } from '../../deployment/input/input.js';
 import { placeOf } from '../../deployment/input/places.js';
-import { above, drop, replace, writeCluster } from '../testing/sample.js';
+import { above, drop, replace, writeCluster } from '../../rules/testing/sample.js';
 
 const OLD = 'master_start_timeout: 300';
 

@@ -1,7 +1,7 @@
 import { assert, describe, expect, it } from 'vitest';
-import { CASES } from '../testing/cases.js';
+import { CASES } from '../../rules/testing/cases.js';
 import { auditSite, sample } from '../testing/mock-site.js';
-import { all, drop, replace, SECRET, type Change } from '../testing/sample.js';
+import { all, drop, replace, SECRET, type Change } from '../../rules/testing/sample.js';
 import { auditStatically, formsOf } from '../testing/static-audit.js';
 
 /** Beside each mistake there is one whose fix is always safe. */

@@ -7,7 +7,7 @@ import { warningsOf } from '../../rules/weigh/configuration.js';
 import { readInput } from '../../deployment/input/input.js';
 import { Knowledge } from '../findings/knowledge.js';
 import { planAudit } from '../plan/plan.js';
-import { above, all, drop, OBJECTIVES, replace, writeCluster, type Variation } from '../testing/sample.js';
+import { above, all, drop, OBJECTIVES, replace, writeCluster, type Variation } from '../../rules/testing/sample.js';
 import { chooseAllFixes, auditStatically, formsOf } from '../testing/static-audit.js';
 
 const root = mkdtempSync(join(tmpdir(), 'second-audit-'));

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { readInput, type InputOptions } from '../../deployment/input/input.js';
 import { chooseFixes, planAudit } from '../plan/plan.js';
 import { writeTree } from '../../deployment/sources/testing/write-tree.js';
-import { above, all, drop, replace, sampleText, writeCluster, type Variation } from '../testing/sample.js';
+import { above, all, drop, replace, sampleText, writeCluster, type Variation } from '../../rules/testing/sample.js';
 import { writeStatically } from '../testing/static-audit.js';
 
 const NO_WATCHDOG = replace('mode: required', "mode: 'off'");

@@ -11,7 +11,7 @@ import { warningsOf } from '../../rules/weigh/configuration.js';
 import { readInput, type Input, type InputOptions } from '../../deployment/input/input.js';
 import { combineFixes } from '../patch/combine-fixes.js';
 import { auditStatically, terminalOf } from '../testing/static-audit.js';
-import { above, all, drop, replace, writeCluster, type Change, type Variation } from '../testing/sample.js';
+import { above, all, drop, replace, writeCluster, type Change, type Variation } from '../../rules/testing/sample.js';
 
 const root = mkdtempSync(join(tmpdir(), 'bounds-'));
 afterAll(() => rmSync(root, { recursive: true }));

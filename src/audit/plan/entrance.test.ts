@@ -8,7 +8,7 @@ import { limitsOf } from '../findings/limits.js';
 import { objectivesOf, undecidedBy } from '../findings/objectives.js';
 import { planAudit } from './plan.js';
 import { changedTrial, planChange, prepareChanged } from '../runbook/change.js';
-import { OBJECTIVES, replace, writeCluster } from '../testing/sample.js';
+import { OBJECTIVES, replace, writeCluster } from '../../rules/testing/sample.js';
 import { assumedWayOf } from './assumed-way.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'entrance-'));

@@ -7,8 +7,8 @@ import { planAudit } from './plan.js';
 import { compactLists } from '../report/compact.js';
 import { renderJUnit } from '../report/junit.js';
 import { writeTree } from '../../deployment/sources/testing/write-tree.js';
-import { CASES } from '../testing/cases.js';
-import { above, all, drop, replace, writeCluster, type Change } from '../testing/sample.js';
+import { CASES } from '../../rules/testing/cases.js';
+import { above, all, drop, replace, writeCluster, type Change } from '../../rules/testing/sample.js';
 import { auditStatically, terminalOf } from '../testing/static-audit.js';
 
 const objectives = { rtoMs: 60_000 };

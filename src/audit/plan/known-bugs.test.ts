@@ -11,7 +11,7 @@ import { readInput } from '../../deployment/input/input.js';
 import { isBugOfTwin, limitsOfReleases } from './known-bugs.js';
 import { combineFixes } from '../patch/combine-fixes.js';
 import { AuditStore } from '../twin/store.js';
-import { writeCase } from '../testing/cases.js';
+import { writeCase } from '../../rules/testing/cases.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'known-bugs-'));
 afterAll(() => rmSync(directory, { recursive: true }));

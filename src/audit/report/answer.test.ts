@@ -12,7 +12,7 @@ import { drillOutcomes } from '../findings/outcomes.js';
 import { planAudit } from '../plan/plan.js';
 import type { AuditResult } from '../result.js';
 import { endingsOf, type Shown } from '../testing/runs.js';
-import { drop, OBJECTIVES, writeCluster } from '../testing/sample.js';
+import { drop, OBJECTIVES, writeCluster } from '../../rules/testing/sample.js';
 import { auditStatically, terminalOf } from '../testing/static-audit.js';
 import { verdictOf } from '../findings/verdict.js';
 import { describeCaveats } from './caveats.js';

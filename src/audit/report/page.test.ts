@@ -4,8 +4,8 @@ import { describe, expect, it } from 'vitest';
 import { composeDirectory } from '../../core/paths.js';
 import { SEVERITIES } from '../../deployment/fix.js';
 import type { AuditResult, Remark } from '../result.js';
-import { CASES } from '../testing/cases.js';
-import { above, all, drop, replace, type Change, type Variation } from '../testing/sample.js';
+import { CASES } from '../../rules/testing/cases.js';
+import { above, all, drop, replace, type Change, type Variation } from '../../rules/testing/sample.js';
 import { auditStatically, expectUsersPage, formsOf, terminalOf } from '../testing/static-audit.js';
 import { renderRunbook } from './runbook.js';
 

@@ -1,9 +1,9 @@
 import { chmodSync, readdirSync, readFileSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { assert, describe, expect, it } from 'vitest';
-import { CASES } from '../testing/cases.js';
+import { CASES } from '../../rules/testing/cases.js';
 import { auditSite, expectPasted, sample, snapshot, write, YML, type Files, type Site } from '../testing/mock-site.js';
-import { all, drop, replace, SECRET } from '../testing/sample.js';
+import { all, drop, replace, SECRET } from '../../rules/testing/sample.js';
 
 const NODES = ['db1', 'db2', 'db3'];
 const NO_WATCHDOG = replace('mode: required', 'mode: off');

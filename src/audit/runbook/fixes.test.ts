@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { renderRunbook, renderScript } from '../report/runbook.js';
-import { above, all, drop, replace, type Change } from '../testing/sample.js';
+import { above, all, drop, replace, type Change } from '../../rules/testing/sample.js';
 import { auditStatically } from '../testing/static-audit.js';
 
 const CTL = 'patronictl -c /etc/patroni/patroni.yml';

@@ -10,7 +10,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { readInput } from '../../deployment/input/input.js';
 import { Knowledge } from '../findings/knowledge.js';
 import { planAudit } from '../plan/plan.js';
-import { all, OBJECTIVES, replace, SECRET, writeCluster } from '../testing/sample.js';
+import { all, OBJECTIVES, replace, SECRET, writeCluster } from '../../rules/testing/sample.js';
 import { chooseAllFixes } from '../testing/static-audit.js';
 
 const root = mkdtempSync(join(tmpdir(), 'rest access-'));

@@ -8,8 +8,17 @@ import { readInput } from '../../deployment/input/input.js';
 import { Knowledge } from '../findings/knowledge.js';
 import { planAudit } from '../plan/plan.js';
 import type { RunbookStep } from '../result.js';
-import { CASES } from '../testing/cases.js';
-import { above, all, drop, OBJECTIVES, replace, SECRET, writeCluster, type Variation } from '../testing/sample.js';
+import { CASES } from '../../rules/testing/cases.js';
+import {
+  above,
+  all,
+  drop,
+  OBJECTIVES,
+  replace,
+  SECRET,
+  writeCluster,
+  type Variation,
+} from '../../rules/testing/sample.js';
 import { changedTrial, prepareChanged, prepareRehearsal } from './change.js';
 import { listLastingParameters } from '../../run/steps/change.js';
 import { chooseAllFixes } from '../testing/static-audit.js';

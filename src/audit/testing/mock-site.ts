@@ -10,7 +10,7 @@ import { planAudit, type Plan } from '../plan/plan.js';
 import type { AuditResult } from '../result.js';
 import { chooseAllFixes, writeStatically } from './static-audit.js';
 import { fileCommandsOf } from './paste.js';
-import { OBJECTIVES, SECRET, writeCluster, type Variation } from './sample.js';
+import { OBJECTIVES, SECRET, writeCluster, type Variation } from '../../rules/testing/sample.js';
 
 /** Audited files beside hosts that are folders, on which a runbook's commands for files can run. */
 

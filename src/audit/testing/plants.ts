@@ -1,7 +1,7 @@
 import type { HarmKind } from '../../verdict/hazards/harms.js';
-import { all, drop, readPort, replace, type Change, type Variation } from './sample.js';
+import { all, drop, readPort, replace, type Change, type Variation } from '../../rules/testing/sample.js';
 
-export { OBJECTIVES, SECRET, writeCluster } from './sample.js';
+export { OBJECTIVES, SECRET, writeCluster } from '../../rules/testing/sample.js';
 
 /** One mistake in a configuration that is sound otherwise, and the drill that shows it. */
 export interface Plant extends Variation {

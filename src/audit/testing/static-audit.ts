@@ -12,7 +12,7 @@ import { auditPage } from '../report/page.js';
 import { renderTerminal } from '../report/terminal.js';
 import type { AuditResult } from '../result.js';
 import type { AuditStore } from '../twin/store.js';
-import { OBJECTIVES, writeCluster, type Variation } from './sample.js';
+import { OBJECTIVES, writeCluster, type Variation } from '../../rules/testing/sample.js';
 import { PROBLEMS } from '../../rules/registry.js';
 
 /** `audit --static` of a variation of the sample, which stores nothing. */

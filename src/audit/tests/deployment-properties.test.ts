@@ -11,9 +11,9 @@ import { parseImported } from '../../deployment/sources/parse-imported.js';
 import { readInput, type Input } from '../../deployment/input/input.js';
 import { undecidedBy } from '../findings/objectives.js';
 import { planAudit } from '../plan/plan.js';
-import { program, sampleHosts } from '../testing/hosts.js';
-import { OBJECTIVES, sampleText } from '../testing/sample.js';
-import { WAYS, type Texts } from '../testing/ways.js';
+import { program, sampleHosts } from '../../rules/testing/hosts.js';
+import { OBJECTIVES, sampleText } from '../../rules/testing/sample.js';
+import { WAYS, type Texts } from '../../rules/testing/ways.js';
 
 const SEED = Number(process.env['PATRONI_CHAOS_SEED'] ?? 98);
 const HOSTS = ['db1', 'db2', 'db3'];

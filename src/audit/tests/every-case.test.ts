@@ -9,9 +9,9 @@ import type { Input } from '../../deployment/input/input.js';
 import { combineFixes } from '../patch/combine-fixes.js';
 import { describeEdit, placeOf } from '../../deployment/input/places.js';
 import type { Runbook } from '../result.js';
-import { CASES, type Case } from '../testing/cases.js';
+import { CASES, type Case } from '../../rules/testing/cases.js';
 import { auditSite, expectPasted, readSite, sample } from '../testing/mock-site.js';
-import { SECRET } from '../testing/sample.js';
+import { SECRET } from '../../rules/testing/sample.js';
 import { essenceOf, expectUsersPage } from '../testing/static-audit.js';
 
 function expectWarnings(one: Case, input: Input, warnings: Warning[]): void {

@@ -21,10 +21,10 @@ import { parseTimespan } from '../../core/systemd-timespan.js';
 import { Audit } from '../audit.js';
 import { planAudit } from '../plan/plan.js';
 import { AuditStore } from '../twin/store.js';
-import { program, sampleHosts, type HostsVariation } from '../testing/hosts.js';
+import { program, sampleHosts, type HostsVariation } from '../../rules/testing/hosts.js';
 import { fileCommandsOf } from '../testing/paste.js';
 import { chooseAllFixes } from '../testing/static-audit.js';
-import { all, drop, replace, SECRET } from '../testing/sample.js';
+import { all, drop, replace, SECRET } from '../../rules/testing/sample.js';
 
 import fc from 'fast-check';
 

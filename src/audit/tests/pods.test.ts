@@ -10,9 +10,9 @@ import { planAudit } from '../plan/plan.js';
 import { renderRunbook } from '../report/runbook.js';
 import { describeWorst, objectiveCards } from '../report/words.js';
 import { AuditStore } from '../twin/store.js';
-import { sampleHosts, type HostsVariation } from '../testing/hosts.js';
-import { expectFixed, type Step, type Steps } from '../testing/make-fix.js';
-import { drop, replace } from '../testing/sample.js';
+import { sampleHosts, type HostsVariation } from '../../rules/testing/hosts.js';
+import { expectFixed, type Step, type Steps } from '../../rules/testing/make-fix.js';
+import { drop, replace } from '../../rules/testing/sample.js';
 
 const budget = (selector: object, disruptionsAllowed: number): Budget => ({
   spec: { selector },

@@ -7,7 +7,16 @@ import type { Running } from '../../cluster/components/known-bugs/bug.js';
 import { readInput, type InputOptions } from '../../deployment/input/input.js';
 import { Knowledge } from '../findings/knowledge.js';
 import { planAudit } from '../plan/plan.js';
-import { above, all, drop, OBJECTIVES, replace, SECRET, writeCluster, type Change } from '../testing/sample.js';
+import {
+  above,
+  all,
+  drop,
+  OBJECTIVES,
+  replace,
+  SECRET,
+  writeCluster,
+  type Change,
+} from '../../rules/testing/sample.js';
 import { auditStatically } from '../testing/static-audit.js';
 
 /** Files whose meaning depends on a release, or on what they leave out. */

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { planAudit } from '../plan/plan.js';
-import { readWay, WAYS } from '../testing/ways.js';
+import { readWay, WAYS } from '../../rules/testing/ways.js';
 
 const UNIT = '[Service]\nExecStart=/usr/bin/patroni /etc/patroni.yml\nKillMode=process\nRestart=no\n';
 

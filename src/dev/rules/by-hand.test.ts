@@ -68,7 +68,7 @@ function findUnmade(files: readonly SourceFile[]): string[] {
     );
 }
 
-it('a test makes each fix by hand: see audit/testing/make-fix.ts', () => {
+it('a test makes each fix by hand: see rules/testing/make-fix.ts', () => {
   expect(findUnmade(sourceFiles())).toEqual([]);
 });
 

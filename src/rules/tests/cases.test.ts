@@ -4,19 +4,19 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
-import type { Objectives, Warning } from '../../rules/rule.js';
+import type { Objectives, Warning } from '../rule.js';
 import { configurationOf } from '../../deployment/input/configuration.js';
-import { warningsOf } from '../../rules/weigh/configuration.js';
+import { warningsOf } from '../weigh/configuration.js';
 import { readInput, type Input, type InputOptions } from '../../deployment/input/input.js';
-import { objectivesOf } from '../findings/objectives.js';
-import { combineFixes, type CombinedFixes } from '../patch/combine-fixes.js';
-import { overwritesOf } from '../patch/live-values.js';
-import { remediesFor } from '../patch/remedies.js';
+import { objectivesOf } from '../../audit/findings/objectives.js';
+import { combineFixes, type CombinedFixes } from '../../audit/patch/combine-fixes.js';
+import { overwritesOf } from '../../audit/patch/live-values.js';
+import { remediesFor } from '../../audit/patch/remedies.js';
 import { describeEdit, versionOf } from '../../deployment/input/places.js';
-import { planAudit } from '../plan/plan.js';
+import { planAudit } from '../../audit/plan/plan.js';
 import { CASES, type Case } from '../testing/cases.js';
-import { essenceOf } from '../testing/static-audit.js';
-import { PLANTS } from '../testing/plants.js';
+import { essenceOf } from '../../audit/testing/static-audit.js';
+import { PLANTS } from '../../audit/testing/plants.js';
 import {
   all,
   drop,

@@ -11,10 +11,10 @@ import type { Slot } from '../../cluster/state/reading.js';
 import { readHosts } from '../../deployment/sources/hosts/read-hosts.js';
 import { importWithDefaults, type Sources } from '../../deployment/sources/import-stack.js';
 import { parseImported } from '../../deployment/sources/parse-imported.js';
-import { warningsOf } from '../../rules/weigh/configuration.js';
+import { warningsOf } from '../weigh/configuration.js';
 import { sampleHosts, type HostsVariation } from '../testing/hosts.js';
 import { above, all, drop, OBJECTIVES, replace, sampleText, writeCluster, type Change } from '../testing/sample.js';
-import { listUntestedParts } from '../../rules/weigh/untested.js';
+import { listUntestedParts } from '../weigh/untested.js';
 
 /** Each warning, with ! if it rules an objective out and ? if it would by an assumption; then each untested part. */
 async function summarise(sources: Sources): Promise<string> {

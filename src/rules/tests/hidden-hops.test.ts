@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Replacement } from '../../deployment/sources/testing/three-nodes.js';
-import { warningsOf } from '../../rules/weigh/configuration.js';
+import { warningsOf } from '../weigh/configuration.js';
 import { readWay, WAYS } from '../testing/ways.js';
 
 const NO_HOLDER: Replacement = ['vip', '/service/shop/', '/service/other/'];

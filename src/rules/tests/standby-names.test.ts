@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { above, all, drop } from '../testing/sample.js';
-import { auditStatically } from '../testing/static-audit.js';
+import { auditStatically } from '../../audit/testing/static-audit.js';
 
 it.for([
   [2, '*', ['no-spare-standby']],

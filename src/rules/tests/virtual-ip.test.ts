@@ -5,7 +5,7 @@ import { isHarmless, migrateChange, type Change } from '../../cluster/topology/c
 import { importSource } from '../../deployment/sources/import-stack.js';
 import { parseImported } from '../../deployment/sources/parse-imported.js';
 import type { Replacement } from '../../deployment/sources/testing/three-nodes.js';
-import { warningsOf } from '../../rules/weigh/configuration.js';
+import { warningsOf } from '../weigh/configuration.js';
 import type { Input, InputOptions } from '../../deployment/input/input.js';
 import { placeOf } from '../../deployment/input/places.js';
 import { auditFiles, edit, makeFix } from '../testing/make-fix.js';

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
 import { writeTree, type Tree } from '../../deployment/sources/testing/write-tree.js';
-import { warningsOf } from '../../rules/weigh/configuration.js';
+import { warningsOf } from '../weigh/configuration.js';
 import { readInput, type Input } from '../../deployment/input/input.js';
 import { placeOf } from '../../deployment/input/places.js';
 import { OBJECTIVES, sampleText } from '../testing/sample.js';
-import { listUntestedParts } from '../../rules/weigh/untested.js';
+import { listUntestedParts } from '../weigh/untested.js';
 import { expectFixed } from '../testing/make-fix.js';
 
 const NODES = Object.fromEntries(['db1.yml', 'db2.yml', 'db3.yml'].map((name) => [name, sampleText(name)]));

@@ -3,12 +3,12 @@ import { readHosts } from '../../deployment/sources/hosts/read-hosts.js';
 import { importWithDefaults } from '../../deployment/sources/import-stack.js';
 import { parseImported } from '../../deployment/sources/parse-imported.js';
 import type { HostProgram } from '../../targets/inspect/survey.js';
-import type { MemberState } from '../../rules/cluster-state.js';
+import type { MemberState } from '../cluster-state.js';
 import type { Edit } from '../../cluster/source/edit.js';
-import type { Warning } from '../../rules/rule.js';
-import { cluster, member } from '../../rules/testing/cluster.js';
-import { warningsOf as watchWarnings } from '../watch/warnings.js';
-import { warningsOf } from '../../rules/weigh/configuration.js';
+import type { Warning } from '../rule.js';
+import { cluster, member } from '../testing/cluster.js';
+import { warningsOf as watchWarnings } from '../../audit/watch/warnings.js';
+import { warningsOf } from '../weigh/configuration.js';
 import { CASES } from '../testing/cases.js';
 import { program, sampleHosts, type HostsVariation } from '../testing/hosts.js';
 import {

@@ -9,14 +9,14 @@ import { readHosts } from '../../deployment/sources/hosts/read-hosts.js';
 import { importSource, importWithDefaults } from '../../deployment/sources/import-stack.js';
 import { parseImported } from '../../deployment/sources/parse-imported.js';
 import { renderStack } from '../../deployment/sources/write-stack.js';
-import { warningsOf } from '../../rules/weigh/configuration.js';
+import { warningsOf } from '../weigh/configuration.js';
 import { readInput, type Input } from '../../deployment/input/input.js';
-import { combineFixes } from '../patch/combine-fixes.js';
-import { editFiles } from '../patch/file-edits.js';
+import { combineFixes } from '../../audit/patch/combine-fixes.js';
+import { editFiles } from '../../audit/patch/file-edits.js';
 import { placeOf } from '../../deployment/input/places.js';
 import { sampleHosts } from '../testing/hosts.js';
 import { expectFixed, type Steps } from '../testing/make-fix.js';
-import { auditSite, expectPasted, sample, write } from '../testing/mock-site.js';
+import { auditSite, expectPasted, sample, write } from '../../audit/testing/mock-site.js';
 import { above, all, OBJECTIVES, readPort, replace, sampleText, writeCluster, type Change } from '../testing/sample.js';
 
 const SOUND = readPort('option httpchk GET /read-only?lag=16MB')(sampleText('haproxy.cfg'), 'haproxy.cfg');

@@ -6,12 +6,12 @@ import { readHosts } from '../../deployment/sources/hosts/read-hosts.js';
 import { importWithDefaults } from '../../deployment/sources/import-stack.js';
 import { parseImported } from '../../deployment/sources/parse-imported.js';
 import { configurationOf } from '../../deployment/input/configuration.js';
-import { warningsOf } from '../../rules/weigh/configuration.js';
-import { planAudit } from '../plan/plan.js';
+import { warningsOf } from '../weigh/configuration.js';
+import { planAudit } from '../../audit/plan/plan.js';
 import { program, sampleHosts } from '../testing/hosts.js';
 import { expectFixed } from '../testing/make-fix.js';
 import { all, drop, replace, type Change } from '../testing/sample.js';
-import { listOpenParts } from '../../rules/weigh/untested.js';
+import { listOpenParts } from '../weigh/untested.js';
 
 const TOKEN = 'token-of-the-agent';
 const SERVER = `server = true\nacl { tokens { agent = "${TOKEN}" } }\nperformance { raft_multiplier = 1 }\n`;

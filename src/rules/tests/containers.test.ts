@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { composeVersionOfCommand } from '../../infra/setup/compose-plugin.js';
 import { writeTree, type Tree } from '../../deployment/sources/testing/write-tree.js';
-import { warningsOf } from '../../rules/weigh/configuration.js';
+import { warningsOf } from '../weigh/configuration.js';
 import { readInput } from '../../deployment/input/input.js';
 import { all, OBJECTIVES, replace, type Change } from '../testing/sample.js';
-import type { Warning } from '../../rules/rule.js';
+import type { Warning } from '../rule.js';
 import { expectFixed } from '../testing/make-fix.js';
 
 const etcd = (name: string): string =>

@@ -1,4 +1,4 @@
-import type { Warning } from '../../rules/rule.js';
+import type { Warning } from '../rule.js';
 import { above, all, drop, readPort, replace, writeCluster, type ClusterFiles, type Variation } from './sample.js';
 
 /** A variation of the sample, and what the rules have to say of it. */

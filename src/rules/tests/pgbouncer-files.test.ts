@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { withSources } from '../../deployment/sources/testing/import-texts.js';
 import type { Replacement } from '../../deployment/sources/testing/three-nodes.js';
-import { warningsOf } from '../../rules/weigh/configuration.js';
+import { warningsOf } from '../weigh/configuration.js';
 import { readInput, type Input } from '../../deployment/input/input.js';
 import { placeOf } from '../../deployment/input/places.js';
 import { expectFixed, type Steps } from '../testing/make-fix.js';

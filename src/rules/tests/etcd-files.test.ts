@@ -7,7 +7,7 @@ import { seededRandom } from '../../core/random.js';
 import { withSources } from '../../deployment/sources/testing/import-texts.js';
 import { threeNodes, type Replacement } from '../../deployment/sources/testing/three-nodes.js';
 import { renderStack } from '../../deployment/sources/write-stack.js';
-import { warningsOf } from '../../rules/weigh/configuration.js';
+import { warningsOf } from '../weigh/configuration.js';
 import { readInput, type Input } from '../../deployment/input/input.js';
 import { placeOf } from '../../deployment/input/places.js';
 import { expectFixed, type Step, type Steps } from '../testing/make-fix.js';

@@ -5,9 +5,9 @@ import { dirname, join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { fileLineOf, joinedText } from '../../deployment/programs/haproxy/files.js';
-import { warningsOf } from '../../rules/weigh/configuration.js';
+import { warningsOf } from '../weigh/configuration.js';
 import { readInput } from '../../deployment/input/input.js';
-import { remediesFor } from '../patch/remedies.js';
+import { remediesFor } from '../../audit/patch/remedies.js';
 import { placeOf } from '../../deployment/input/places.js';
 import { writeCluster } from '../testing/sample.js';
 

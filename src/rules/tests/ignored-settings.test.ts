@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { assert, expect, it } from 'vitest';
 import { withSources } from '../../deployment/sources/testing/import-texts.js';
 import { threeNodes } from '../../deployment/sources/testing/three-nodes.js';
-import { warningsOf } from '../../rules/weigh/configuration.js';
+import { warningsOf } from '../weigh/configuration.js';
 import { readInput } from '../../deployment/input/input.js';
 import { placeOf } from '../../deployment/input/places.js';
 

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Objectives } from '../../rules/rule.js';
+import type { Objectives } from '../rule.js';
 
 /** Every password of the sample begins with it. */
 export const SECRET = 'sample-secret';

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { composeVersionOfCommand } from '../../infra/setup/compose-plugin.js';
 import { writeTree } from '../../deployment/sources/testing/write-tree.js';
-import { warningsOf } from '../../rules/weigh/configuration.js';
+import { warningsOf } from '../weigh/configuration.js';
 import { readInput } from '../../deployment/input/input.js';
-import { planAudit } from '../plan/plan.js';
+import { planAudit } from '../../audit/plan/plan.js';
 import { composeProject, OWN_REWIND } from '../testing/compose-project.js';
 import { expectFixed } from '../testing/make-fix.js';
 import { all, replace, type Change } from '../testing/sample.js';
-import { writeStatically } from '../testing/static-audit.js';
+import { writeStatically } from '../../audit/testing/static-audit.js';
 
 const REQUIRED = replace('scope: shop', '$&\nwatchdog:\n  mode: required');
 

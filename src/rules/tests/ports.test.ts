@@ -1,13 +1,13 @@
 import { assert, describe, expect, it } from 'vitest';
 import { wayOf } from '../../cluster/topology/programs/way.js';
 import type { Edit } from '../../cluster/source/edit.js';
-import { warningsOf } from '../../rules/weigh/configuration.js';
-import { combineFixes } from '../patch/combine-fixes.js';
-import { editFiles } from '../patch/file-edits.js';
+import { warningsOf } from '../weigh/configuration.js';
+import { combineFixes } from '../../audit/patch/combine-fixes.js';
+import { editFiles } from '../../audit/patch/file-edits.js';
 import { describeEdit } from '../../deployment/input/places.js';
 import { withSources } from '../../deployment/sources/testing/import-texts.js';
 import { threeNodes } from '../../deployment/sources/testing/three-nodes.js';
-import { describeCluster, formatCluster } from '../cluster/describe.js';
+import { describeCluster, formatCluster } from '../../audit/cluster/describe.js';
 import { readInput, type Input } from '../../deployment/input/input.js';
 
 const OPTIONS = 'default-server inter 2s on-marked-down shutdown-sessions';

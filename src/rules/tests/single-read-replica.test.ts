@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { all, drop, readPort, replace, type Change } from '../testing/sample.js';
-import { auditStatically } from '../testing/static-audit.js';
+import { auditStatically } from '../../audit/testing/static-audit.js';
 
 const REPLICAS = 'option httpchk GET /replica?lag=16MB';
 const BACKUPS = [1, 2].map((node) => `server lead${node} 192.0.2.1${node}:5432 backup track writes/db${node}`);

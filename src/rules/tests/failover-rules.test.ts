@@ -3,18 +3,18 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Running } from '../../cluster/components/known-bugs/bug.js';
-import { describeCluster } from '../cluster/describe.js';
-import { warningsOf } from '../../rules/weigh/configuration.js';
-import { diagnose } from '../findings/diagnose.js';
-import { prepareDrill } from '../twin/drill-job.js';
+import { describeCluster } from '../../audit/cluster/describe.js';
+import { warningsOf } from '../weigh/configuration.js';
+import { diagnose } from '../../audit/findings/diagnose.js';
+import { prepareDrill } from '../../audit/twin/drill-job.js';
 import { readInput } from '../../deployment/input/input.js';
-import { objectivesOf } from '../findings/objectives.js';
-import { drillOutcomes, harmsOf } from '../findings/outcomes.js';
-import { combineFixes } from '../patch/combine-fixes.js';
-import { remediesFor } from '../patch/remedies.js';
+import { objectivesOf } from '../../audit/findings/objectives.js';
+import { drillOutcomes, harmsOf } from '../../audit/findings/outcomes.js';
+import { combineFixes } from '../../audit/patch/combine-fixes.js';
+import { remediesFor } from '../../audit/patch/remedies.js';
 import { placeOf } from '../../deployment/input/places.js';
-import { planAudit } from '../plan/plan.js';
-import { endingsOf } from '../testing/runs.js';
+import { planAudit } from '../../audit/plan/plan.js';
+import { endingsOf } from '../../audit/testing/runs.js';
 import { above, all, drop, OBJECTIVES, readPort, replace, writeCluster, type Change } from '../testing/sample.js';
 
 async function audit(change: Change, running?: Running) {

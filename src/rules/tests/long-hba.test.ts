@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { above, all, type Change } from '../testing/sample.js';
-import { auditStatically } from '../testing/static-audit.js';
+import { auditStatically } from '../../audit/testing/static-audit.js';
 
 const admit = (index: number): string =>
   `- host shop${index} app${index} 10.${index >> 8}.${index % 256}.0/24 scram-sha-256`;

@@ -3,8 +3,8 @@ import { readHosts } from '../../deployment/sources/hosts/read-hosts.js';
 import { importWithDefaults } from '../../deployment/sources/import-stack.js';
 import { withSources } from '../../deployment/sources/testing/import-texts.js';
 import { threeNodes } from '../../deployment/sources/testing/three-nodes.js';
-import { describeCluster, formatCluster } from '../cluster/describe.js';
-import { warningsOf } from '../../rules/weigh/configuration.js';
+import { describeCluster, formatCluster } from '../../audit/cluster/describe.js';
+import { warningsOf } from '../weigh/configuration.js';
 import { readInput, type Input } from '../../deployment/input/input.js';
 import { program, sampleHosts } from '../testing/hosts.js';
 

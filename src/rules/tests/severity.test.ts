@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import type { Severity } from '../../deployment/fix.js';
-import { warningsOf } from '../../rules/weigh/configuration.js';
+import { warningsOf } from '../weigh/configuration.js';
 import { readInput } from '../../deployment/input/input.js';
 import { above, all, drop, replace, writeCluster, type Change } from '../testing/sample.js';
 
