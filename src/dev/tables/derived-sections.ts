@@ -23,7 +23,8 @@ export function derivedSections(): Record<string, Record<string, string>> {
     'docs/reference/procedures.md': { procedures: listProcedures() },
     'docs/reference/results.md': { subjects: subjectIndex() },
     'docs/reference/findings.md': { bugs: knownBugsTable() },
-    'docs/reference/scenarios.md': { faults, expectations },
+    'docs/reference/faults.md': { faults },
+    'docs/reference/expectations.md': { expectations },
     'docs/reference/stacks.md': { settings },
   };
 }

@@ -100,7 +100,7 @@ function partsOf({ properties = {}, anyOf = [] }: Property): string[] {
 function valuesOf({ enum: words, const: only, anyOf = [] }: Property): string {
   const all = [...(only === undefined ? [] : [only]), ...(words ?? []), ...anyOf.flatMap((one) => one.enum ?? [])];
   // The text lists the roles once.
-  if (all.includes('any-replica')) return 'a [target](#targets)';
+  if (all.includes('any-replica')) return 'a [target](steps.md#targets)';
   return all.map((word) => `\`${String(word)}\``).join(', ');
 }
 

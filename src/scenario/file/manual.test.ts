@@ -5,8 +5,10 @@ import { parse, stringify } from 'yaml';
 import { packageRoot } from '../../core/paths.js';
 import { parseScenario } from './load.js';
 
-const page = readFileSync(join(packageRoot(), 'docs/reference/scenarios.md'), 'utf8');
-const examples = [...page.matchAll(/```yaml\n(.*?)```/gs)].map(([, text = '']) => text);
+const pages = ['scenarios', 'steps', 'faults', 'expectations']
+  .map((name) => readFileSync(join(packageRoot(), 'docs/reference', `${name}.md`), 'utf8'))
+  .join('\n');
+const examples = [...pages.matchAll(/```yaml\n(.*?)```/gs)].map(([, text = '']) => text);
 const load = (more: object) =>
   parseScenario(stringify({ name: 'example', expect: { leader: 'any', writeOutage: 'any' }, ...more }), 'example.yaml');
 
