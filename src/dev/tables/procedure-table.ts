@@ -9,9 +9,3 @@ export function listProcedures(): string {
   });
   return items.join('\n');
 }
-
-/** For a page in docs/reference/results/: makes links of the procedures and the pages that an on-call text names. */
-export function linkProcedures(act: string): string {
-  const withPages = act.replaceAll(/docs\/reference\/([\w-]+\.md#([\w-]+))/g, '[$2](../$1)');
-  return replaceReferences(withPages, (action, name) => `[${action}](../procedures.md#${name})`);
-}

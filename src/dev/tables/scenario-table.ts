@@ -1,6 +1,5 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { parse } from 'yaml';
 import { scenariosDirectory } from '../../core/paths.js';
 import { formatDuration } from '../../core/units.js';
 import { findFault } from '../../scenario/faults/registry.js';
@@ -14,9 +13,7 @@ import { storedRows, subjectOf, writeSubject } from './subject-pages.js';
 import { writeSections } from './write-page.js';
 import { derivedSections } from './derived-sections.js';
 import { describeExpected } from './expected-cells.js';
-import { linkProcedures } from './procedure-table.js';
 import { scenarioLink } from './scenario-link.js';
-import { DO_NOTHING } from '../../verdict/judge/advice.js';
 
 /**
  * Writes the tables of scenarios in docs/reference/results/, and all derived sections. A scenario without a run keeps its row,
@@ -25,7 +22,7 @@ import { DO_NOTHING } from '../../verdict/judge/advice.js';
  */
 const out = process.argv[2] ?? 'reports/ci/catalogue';
 const DURATIONS = join(scenariosDirectory(), 'tests', 'support', 'durations.json');
-const HEAD = ['scenario', 'what happens', 'write outage', 'leader', 'then', 'what on-call does'];
+const HEAD = ['scenario', 'what happens', 'write outage', 'leader', 'then'];
 /** A scenario's duration is the median of this many runs: one in five may wait for a minute where the others do not. */
 const LAST_RUNS = 5;
 /** A replica that streams again faster than this had never stopped. */
@@ -42,22 +39,19 @@ const MEANS: Readonly<Record<string, string>> = {
 
 /** The bugs of the track record have a table of their own. */
 const found = (await loadScenarios(scenariosDirectory())).filter(({ scenario }) => !scenario.bug);
-const measured = found.map(({ scenario, source }) => {
+const measured = found.map(({ scenario }) => {
   const { name, title, tags } = scenario;
   const planted = tags.includes('planted');
-  // As written, since the loaded scenario has its procedures spelled out.
-  const { act: written = '' } = parse(source) as { act?: string };
-  const act = linkProcedures(written.trim().replace(/\s+/g, ' '));
-  return { name, title, planted, act, runs: newestFirst(join(out, name), planted ? 'fail' : 'pass') };
+  return { name, title, planted, runs: newestFirst(join(out, name), planted ? 'fail' : 'pass') };
 });
 const before = storedRows();
-const rows = measured.map(({ name, title, planted, act, runs: [result] }) => {
+const rows = measured.map(({ name, title, planted, runs: [result] }) => {
   const file = fileOfScenario(name) ?? name;
   const cells = result
     ? [outagesOf(result), leaderOf(result), findingsOf(result, planted)]
     : (before.get(name)?.slice(2, 5) ?? describeExpected(readFileSync(file, 'utf8')));
   const subject = subjectOf(file);
-  return { subject, cells: [scenarioLink(name), title, ...cells, act.replace(DO_NOTHING, '').trim()] };
+  return { subject, cells: [scenarioLink(name), title, ...cells] };
 });
 const durations = measured.flatMap(({ name, runs }) => {
   const lastMs = runs.slice(0, LAST_RUNS).map(({ durationMs }) => durationMs);

@@ -37,7 +37,7 @@ export function storedRows(): Map<string, string[]> {
 /** Writes a subject's table of scenarios. A new subject gets a page, with its folder's name as the title. */
 export async function writeSubject(subject: string, table: string): Promise<void> {
   const intro =
-    'Each row shows one run of a built-in scenario, and what to do if the same happens in production. ' +
+    'Each row shows one run of a built-in scenario. ' +
     '[Results](../results.md) explains the test conditions and the columns.';
   const empty = `# ${subject}\n\n${intro}\n\n<!-- begin: results -->\n<!-- end: results -->\n`;
   if (!hasPage(subject)) writeFileSync(join(packageRoot(), resultsPage(subject)), empty);

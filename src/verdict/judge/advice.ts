@@ -6,7 +6,7 @@ import { REPAIR_ARCHIVE } from './writes/archive.js';
 import { findCheck } from './checks/index.js';
 
 /** The first sentence of advice that begins by asking for nothing. */
-export const DO_NOTHING = /^nothing\b.*?(\.(?=\s)|$)/is;
+const DO_NOTHING = /^nothing\b.*?(\.(?=\s)|$)/is;
 
 /** The advice for on-call. A scenario's `act` is written for the course that it expects; null after any other. */
 export function adviceOf(analysis: Analysis, verdict: Verdict, checks: readonly Check[]): string | null {
