@@ -1,11 +1,14 @@
 import { replaceReferences } from '../../cluster/procedures/expand.js';
-import { PROCEDURES } from '../../cluster/procedures/registry.js';
+import { PROCEDURES_BY_SUBJECT } from '../../cluster/procedures/registry.js';
 
 /** The procedures for docs/reference/procedures.md, in the words of the reports. */
 export function listProcedures(): string {
-  const items = [...PROCEDURES].map(([name, { needs, costs }]) => {
-    const action = replaceReferences(`{Do:${name}}`, (text) => text);
-    return `- <a id="${name}"></a>**${action}.** ${needs} ${costs}`;
+  const sections = Object.entries(PROCEDURES_BY_SUBJECT).map(([subject, procedures]) => {
+    const items = Object.entries(procedures).map(([name, { needs, costs }]) => {
+      const action = replaceReferences(`{Do:${name}}`, (text) => text);
+      return `- <a id="${name}"></a>**${action}.** ${needs} ${costs}`;
+    });
+    return `## ${subject}\n\n${items.join('\n')}`;
   });
-  return items.join('\n');
+  return sections.join('\n\n');
 }
