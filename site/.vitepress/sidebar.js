@@ -1,12 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-const TUTORIAL = { text: 'Tutorial', link: '/guides/tutorial' };
-
 /** Makes a group of each table in the manual's index, which has the guides first. */
 export function readSidebar(docs) {
   const blocks = readFileSync(join(docs, 'README.md'), 'utf8').split('\n\n');
-  const groups = blocks
+  return blocks
     .filter((block) => block.startsWith('|'))
     .map((table) => {
       const subject = table.split('|')[1].trim();
@@ -17,5 +15,4 @@ export function readSidebar(docs) {
         items: links.map(([, text, path]) => ({ text, link: `/${path}` })),
       };
     });
-  return [TUTORIAL, ...groups];
 }
