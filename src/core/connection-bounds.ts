@@ -21,6 +21,8 @@ export const ROUTE_LOAD = {
   outageIntervalMs: 25,
   /** How often one session of each pool is replaced. With twelve routes, once a second made 24 new ones a second. */
   rotateEveryMs: 3000,
+  /** The sessions of the n-th such route count from n times this number on. The schema allows the load 100. */
+  numbersApart: 1000,
 };
 
 /** New sessions at one node within a second for one such load, while there is room in the limit of the whole run. */

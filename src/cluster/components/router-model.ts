@@ -15,6 +15,17 @@ export interface RoutingPolicy {
   replicasOnly: boolean;
 }
 
+/** The timers of a router that looks for the leader at intervals. */
+export interface Polling {
+  title: string;
+  /** The pause between two checks of a server that is down. */
+  intervalMs: number;
+  /** From its first good answer until it gets writes. */
+  confirmMs: number;
+  /** The pause of a pooler in front of the router, after a connection that has failed. */
+  retryMs?: number | undefined;
+}
+
 /** A setting that governs a phase, and the values worth comparing. */
 export interface SettingKnob {
   setting: string;
@@ -52,11 +63,8 @@ export interface RouterModel {
   routing: (config: EffectiveConfig) => Bound;
   /** How soon after the leader key was taken it may send writes there. */
   leastRoutingMs: (config: EffectiveConfig) => number;
-  /**
-   * Of a router that polls its servers: the pause between two checks of one that is down, and the time from its first
-   * good answer until it gets writes.
-   */
-  polling?: (config: EffectiveConfig) => { title: string; intervalMs: number; confirmMs: number } | undefined;
+  /** Absent, or undefined: it is told of a new leader, or nothing tells how it finds one. */
+  polling?: (config: EffectiveConfig) => Polling | undefined;
   /** How long it sends writes to a leader whose REST API is silent or refuses connections. */
   untilGivenUp: (config: EffectiveConfig, rest: 'silent' | 'refused') => DurationRange;
   /**

@@ -3,7 +3,7 @@ import { routeOf } from '../../../history/route.js';
 import { formatBound } from '../../../core/units.js';
 import type { Bound } from '../bound.js';
 import { HAPROXY_MODEL } from '../haproxy/model.js';
-import { withUsersPooler } from '../pgbouncer/model.js';
+import { addRetry, withUsersPooler } from '../pgbouncer/model.js';
 import type { RouterModel } from '../router-model.js';
 
 /**
@@ -34,7 +34,8 @@ export const ADDRESS_MODEL: RouterModel = {
     minMs: config.haproxy ? HAPROXY_MODEL.untilGivenUp(config, rest).minMs : 0,
     maxMs: Number.POSITIVE_INFINITY,
   }),
-  polling: (config) => HAPROXY_MODEL.polling?.(config),
+  polling: (config) =>
+    addRetry(HAPROXY_MODEL.polling?.(config), config.pooler?.isCentral ? config.pooler.loginRetryMs : undefined),
   untilDropped: (config, isFrozen) => HAPROXY_MODEL.untilDropped?.(config, isFrozen),
   noticeMs: (config) => (config.haproxy ? HAPROXY_MODEL.noticeMs(config) : PROXY_NOTICES_MS),
   attempt: (config, mode) => {

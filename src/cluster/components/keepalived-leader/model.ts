@@ -39,4 +39,9 @@ export const KEEPALIVED_LEADER_MODEL = leaderModel('keepalived on the leader', r
   leastRoutingMs: (config) => masterDownMs(vipMs(config, 'advertIntMs'), PRIORITY),
   untilGivenUp: (config) => ({ minMs: 0, maxMs: noticeMs(config) }),
   noticeMs,
+  polling: (config) => ({
+    title: 'keepalived',
+    intervalMs: vipMs(config, 'checkIntervalMs'),
+    confirmMs: masterDownMs(vipMs(config, 'advertIntMs'), PRIORITY),
+  }),
 });

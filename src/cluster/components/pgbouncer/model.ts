@@ -6,7 +6,7 @@ import { KEEPALIVED_MODEL } from '../keepalived/model.js';
 import { KEEPALIVED_LEADER_MODEL } from '../keepalived-leader/model.js';
 import { LIBPQ_MODEL } from '../libpq/model.js';
 import type { ProxyModel } from '../process-model.js';
-import type { RouterModel, RoutingPolicy, SettingKnob } from '../router-model.js';
+import type { Polling, RouterModel, RoutingPolicy, SettingKnob } from '../router-model.js';
 import { VIP_MANAGER_HAPROXY_MODEL, VIP_MANAGER_MODEL } from '../vip-manager/model.js';
 
 type PgbouncerConfig = NonNullable<EffectiveConfig['pgbouncer']>;
@@ -101,6 +101,11 @@ export const VIP_MANAGER_PGBOUNCER_MODEL = beforePgbouncer(VIP_MANAGER_MODEL);
 /** A client with the list of the PgBouncers. */
 export const LIBPQ_PGBOUNCER_MODEL = beforePgbouncer(LIBPQ_MODEL);
 
+/** The timers of a router with a PgBouncer in front of it. */
+export function addRetry(polling: Polling | undefined, retryMs: number | undefined): Polling | undefined {
+  return polling && { ...polling, retryMs };
+}
+
 const database = (name: string) => `database ${name}`;
 
 /** PgBouncer in front of HAProxy. HAProxy routes; a client's attempt has the pause after PgBouncer's last failure. */
@@ -109,6 +114,7 @@ export const PGBOUNCER_HAPROXY_MODEL: RouterModel = {
   title: 'PgBouncer before HAProxy',
   hasView: false,
   routedBy: (config) => settingsIn(config).host,
+  polling: (config) => addRetry(HAPROXY_MODEL.polling?.(config), settingsIn(config).serverLoginRetryMs),
   attempt: (config) => retry(settingsIn(config)),
   describeEndpoint: database,
   knobs: [...HAPROXY_MODEL.knobs, RETRY],
@@ -120,6 +126,7 @@ export const PGBOUNCER_ADDRESS_MODEL: RouterModel = {
   title: 'PgBouncer before a virtual IP',
   routing: (config) => moverOf(config).routing(config),
   leastRoutingMs: () => 0,
+  polling: (config) => addRetry(moverOf(config).polling?.(config), settingsIn(config).serverLoginRetryMs),
   untilGivenUp: (config, rest) => moverOf(config).untilGivenUp(config, rest),
   noticeMs: (config) => moverOf(config).noticeMs(config),
   attempt: (config) => retry(settingsIn(config)),

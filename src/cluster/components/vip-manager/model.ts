@@ -2,7 +2,7 @@ import type { EffectiveConfig } from '../../../history/events.js';
 import { formatBound } from '../../../core/units.js';
 import type { Bound } from '../bound.js';
 import { HAPROXY_MODEL } from '../haproxy/model.js';
-import type { RouterModel } from '../router-model.js';
+import type { Polling, RouterModel } from '../router-model.js';
 import { leaderModel, vipMs } from '../vip/leader-model.js';
 
 /** How long it waits for a change of the key, and takes to add the address (consul_leader_checker.go, 1.0.2). */
@@ -20,12 +20,17 @@ function routing(config: EffectiveConfig): Bound {
   };
 }
 
+function polling(config: EffectiveConfig): Polling {
+  return { title: 'vip-manager', intervalMs: vipMs(config, 'vipManagerIntervalMs'), confirmMs: 0 };
+}
+
 /** vip-manager on the PostgreSQL nodes: the one whose name is in the leader key has the address. */
 export const VIP_MANAGER_MODEL = leaderModel('vip-manager', routing, {
   leastRoutingMs: () => 0,
   // It asks the DCS, not Patroni: the address moves with the leader key.
   untilGivenUp: () => ({ minMs: Number.POSITIVE_INFINITY, maxMs: Number.POSITIVE_INFINITY }),
   noticeMs: (config) => vipMs(config, 'vipManagerIntervalMs') + LOOK_MS,
+  polling,
 });
 
 /** vip-manager beside an HAProxy on each node: the address and that host's HAProxy both have to follow the leader. */
@@ -35,6 +40,10 @@ export const VIP_MANAGER_HAPROXY_MODEL: RouterModel = {
   routing: (config) => {
     const [address, proxy] = [routing(config), HAPROXY_MODEL.routing(config)];
     return address.maxMs > proxy.maxMs ? address : proxy;
+  },
+  polling: (config) => {
+    const [address, proxy] = [polling(config), HAPROXY_MODEL.polling?.(config)];
+    return proxy && proxy.intervalMs + proxy.confirmMs >= address.intervalMs ? proxy : address;
   },
   describeEndpoint: (address) => `address ${address}`,
 };

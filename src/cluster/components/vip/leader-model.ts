@@ -17,7 +17,7 @@ export function vipMs({ vip }: EffectiveConfig, name: keyof VipSettings & `${str
 export function leaderModel(
   title: string,
   routing: RouterModel['routing'],
-  leaves: Pick<RouterModel, 'leastRoutingMs' | 'untilGivenUp' | 'noticeMs'>,
+  leaves: Pick<RouterModel, 'leastRoutingMs' | 'untilGivenUp' | 'noticeMs' | 'polling'>,
 ): RouterModel {
   const policy = { text: title, leaderOnly: true, replicasOnly: false };
   return {
