@@ -284,7 +284,7 @@ export interface Bootstrap extends Base {
 /** A wait of the runner for a state of the cluster, and whether it was reached. */
 export interface Waited extends Base {
   kind: 'waited';
-  /** `failover`, `recovered`, `routes`, `reads`, `caught-up`, `consumer-caught-up`. */
+  /** `failover`, `recovered`, `routes`, `reads`, `caught-up`, `consumer-caught-up`, `worst-moment`, `standby-ahead`. */
   what: string;
   fromMs: number;
   reached: boolean;
@@ -292,6 +292,8 @@ export interface Waited extends Base {
   saw: string;
   /** The node that was not waited for, since it stays out as the scenario expects. */
   without?: string;
+  /** The runner gave up before its deadline, since the run had already failed and nothing moved any more. */
+  isCutShort?: true;
 }
 
 /** The end of an HA cycle in which the leader has renewed its key. Only a fault that is repeated records it. */

@@ -1,6 +1,6 @@
 import { formatDuration } from '../../core/units.js';
-import { formatCount } from '../../verdict/report/format.js';
 import type { Attempt, Cell, Round } from './campaign.js';
+import { COURSE_CHECKS } from './round.js';
 
 /**
  * The most that good repeats can blame on a busy machine. An outage consists mostly of timers, which load does not
@@ -13,33 +13,41 @@ export function listOtherAttempts({ replaced = [], confirmations = [] }: Round):
   return [...replaced, ...confirmations];
 }
 
-/** The limits that any run of a round has missed on a busy machine. */
-function listMisses(round: Round): { miss: string; excessMs: number }[] {
-  // Load can cost a leader its key, and so a whole further failover.
-  const attempts = [round, ...listOtherAttempts(round)].filter(
-    ({ failovers = 0 }) => failovers <= (round.failovers ?? 0),
-  );
+/** The limits that these runs have missed on a busy machine. */
+function listMisses(attempts: readonly Attempt[]): { miss: string; excessMs: number }[] {
   const doubts = attempts.flatMap((attempt) => attempt.doubts ?? []);
   return doubts.flatMap(({ miss, excessMs = Infinity }) => (miss === undefined ? [] : { miss, excessMs }));
 }
 
 /** Why good repeats do not clear a round, as sentences; undefined if they do. */
 export function describeUnclearedMiss(round: Round): string | undefined {
-  const found = listMisses(round).find(({ excessMs }) => excessMs > LOAD_DELAY_MS);
+  // A stall that cost a leader its key explains a whole further failover.
+  const attempts = [round, ...listOtherAttempts(round)].filter(
+    ({ failovers = 0, isDisturbed, doubts = [] }) =>
+      failovers <= (round.failovers ?? 0) &&
+      !(isDisturbed && doubts.some(({ check }) => COURSE_CHECKS.includes(check))),
+  );
+  const found = listMisses(attempts).find(({ excessMs }) => excessMs > LOAD_DELAY_MS);
   return found && `${found.miss} The machine was busy, but a good repeat excuses at most ${LOAD_DELAY_MS / 1000} s.`;
 }
 
-/** Names the rounds that missed a limit on a busy machine and did not fail, with the worst miss. */
+/** Names each round that missed a limit on a busy machine and did not fail, with its worst miss, the worst first. */
 export function describeBusyMisses({ name, rounds }: Cell, verdict: 'pass' | 'inconclusive'): string[] {
-  const missed = rounds.filter((round) => round.verdict === verdict && listMisses(round).length > 0);
-  const misses = missed.flatMap((round) => listMisses(round).map((one) => ({ ...one, round: round.round })));
-  const [worst] = misses.sort((a, b) => Math.sign(b.excessMs - a.excessMs) || 0);
-  if (!worst) return [];
-  const subject = missed.length === 1 ? `Round ${worst.round}` : formatCount(missed.length, 'round');
+  const byExcess = (a: { excessMs: number }, b: { excessMs: number }): number =>
+    Math.sign(b.excessMs - a.excessMs) || 0;
+  const misses = rounds
+    .filter((round) => round.verdict === verdict)
+    .flatMap((round) => {
+      const all = listMisses([round, ...listOtherAttempts(round)]);
+      const [worst] = all.filter(({ excessMs }) => Number.isFinite(excessMs)).sort(byExcess);
+      return [worst ?? all[0]].flatMap((one) => (one ? { ...one, round: round.round } : []));
+    });
   const where = name === '' ? '' : ` with ${name}`;
-  const amount = Number.isFinite(worst.excessMs) ? ` by up to ${formatDuration(worst.excessMs)}` : '';
   const end = verdict === 'pass' ? 'but met it when repeated' : 'and could not be decided';
-  return [`${subject}${where} missed a limit${amount} on a busy machine, ${end}: ${worst.miss}`];
+  return misses.sort(byExcess).map(({ round, excessMs, miss }) => {
+    const amount = Number.isFinite(excessMs) ? ` by up to ${formatDuration(excessMs)}` : '';
+    return `Round ${round}${where} missed a limit${amount} on a busy machine, ${end}: ${miss}`;
+  });
 }
 
 /** A busy round without the time that its repeat can blame on load. Its lost writes and failed recoveries stay. */

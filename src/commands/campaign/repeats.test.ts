@@ -66,7 +66,7 @@ describe('a run on a busy machine', () => {
   };
 
   it('keeps its time if it misses a limit by little', () => {
-    const limitMs = (assess(leaderKill(), {}).writeOutageMs ?? 0) - 500;
+    const limitMs = (assess(leaderKill(), {}).writeOutageMs ?? 0) - 300;
     expect(assess(leaderKill(), { writeOutage: `< ${limitMs}ms` })).toMatchObject({
       verdict: 'inconclusive',
       leftOut: null,

@@ -54,9 +54,7 @@ function assessRun(result: RunResult, failure: ChaosError | null): Pick<Round, '
   const isOfLoad = isExcused || (timings.isMachineBusy === true && verdict !== 'error' && verdict !== 'skipped');
   const doubts = listLoadDoubts(checks);
   if (isOfLoad && leftOut !== null && leftOut !== NO_END) {
-    // A change of the leader that load may have caused explains any miss.
-    const keepsMiss = doubts.some(({ miss }) => miss) && !doubts.some(({ check }) => COURSE_CHECKS.includes(check));
-    return { leftOut, isDisturbed: true, ...(keepsMiss && { doubts }) };
+    return { leftOut, isDisturbed: true, ...(doubts.some(({ miss }) => miss) && { doubts }) };
   }
   return isExcused ? { leftOut, doubts } : { leftOut };
 }

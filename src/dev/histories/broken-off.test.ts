@@ -7,13 +7,9 @@ import { judge } from '../../verdict/judge/judge.js';
 
 const DRILL = { takeover: true, writesReturn: true, oldLeaderReturns: true, hungSessions: '<= 60s' };
 
-it.for([
-  ['switchover', 'fail'],
-  // Its machine was busy, which may explain a long outage.
-  ['hosts-leader-network-loss', 'inconclusive'],
-])(
+it.for(['switchover', 'hosts-leader-network-loss'])(
   'the real run %s passes as a drill, and a kill at any time fails it only for an outage beyond the limit',
-  ([name, ofLongOutage]) => {
+  (name) => {
     const text = gunzipSync(readFileSync(new URL(`${name}.json.gz`, import.meta.url))).toString();
     const { scenario, events } = JSON.parse(text) as { scenario: ScenarioInput; events: HistoryEvent[] };
     const judgeUntil = (ms: number, writeOutage = '<= 60s') =>
@@ -28,6 +24,6 @@ it.for([
       const killed = judgeUntil(ms);
       expect(killed.verdict, `${ms}: ${killed.cause}`).not.toBe('fail');
     }
-    expect(judgeUntil(toMs - 100, `<= ${Math.round((toMs - fromMs) / 4)}ms`).verdict).toBe(ofLongOutage);
+    expect(judgeUntil(toMs - 100, `<= ${Math.round((toMs - fromMs) / 4)}ms`).verdict).toBe('fail');
   },
 );

@@ -22,17 +22,24 @@ function replayBusy(name: string, writeOutage: string, edit: Edit = (event) => e
 }
 
 it.for([
-  ['hba-differs-on-new-leader', '< 15s', '< 21s'],
-  ['watchdog-gone-after-reboot', '< 15s', '< 30s'],
-  ['restart-without-downtime', 'none', '< 2s'],
-  ['check-port-blocked', '< 3s', '< 12s'],
-  ['frozen-postgres', '< 3s', '< 11s'],
-  ['strict-loses-standby', '< 3s', '< 15s'],
-  ['own-synchronous-names', '< 5s', '< 20s'],
-  ['only-nosync-left', '< 15s', '< 25s'],
-] as const)('%s misses %s on any machine, but may have missed %s by load', ([name, ...limits]) => {
-  const checks = limits.map((limit) => replayBusy(name, limit)[0].checks.find((one) => one.name === 'write-outage'));
-  expect(checks).toMatchObject([{ verdict: 'fail' }, { verdict: 'inconclusive', failedOnBusyMachine: true }]);
+  ['hba-differs-on-new-leader', '< 15s'],
+  ['watchdog-gone-after-reboot', '< 15s'],
+  ['restart-without-downtime', 'none'],
+  ['check-port-blocked', '< 12s'],
+  ['frozen-postgres', '< 11s'],
+  ['strict-loses-standby', '< 15s'],
+  ['own-synchronous-names', '< 20s'],
+  ['only-nosync-left', '< 15s'],
+] as const)('%s misses %s on a saturated machine', ([name, limit]) => {
+  expect(replayBusy(name, limit)[0].checks.find((one) => one.name === 'write-outage')?.verdict).toBe('fail');
+});
+
+it.for([
+  ['hba-differs-on-new-leader', '< 21s'],
+  ['restart-without-downtime', '< 2s'],
+] as const)('%s may have missed %s by the slower work of its failover or restart', ([name, limit]) => {
+  const check = replayBusy(name, limit)[0].checks.find((one) => one.name === 'write-outage');
+  expect(check).toMatchObject({ verdict: 'inconclusive', failedOnBusyMachine: true });
 });
 
 it('failsafe mode is no excuse while the replicas are down with the quorum', () => {
@@ -41,13 +48,8 @@ it('failsafe mode is no excuse while the replicas are down with the quorum', () 
   expect(replayBusy('two-hosts-reboot', '< 5s', withFailsafe)[0].verdict).toBe('fail');
 });
 
-it.for([
-  ['Connection refused', 'fail'],
-  ['Read timed out', 'inconclusive'],
-] as const)('a switchover that was refused after "%s" is: %s', ([error, verdict]) => {
-  const withError: Edit = (event) =>
-    event.kind === 'log-error' ? { ...event, message: event.message.replace('Connection refused', error) } : event;
-  expect(replayBusy('switchover-no-good-candidate', '< 15s', withError)[0].verdict).toBe(verdict);
+it('a refused switchover fails on a saturated machine', () => {
+  expect(replayBusy('switchover-no-good-candidate', '< 15s')[0].verdict).toBe('fail');
 });
 
 it('an inconclusive run shows its finding, its broken link and a remedy, on the screen and on its pages', () => {

@@ -258,10 +258,10 @@ describe('an incident from a public report', () => {
     expect(causes?.[1]?.explanation).not.toContain('expires');
   });
 
-  it('leaves a wrong winner undecided on a busy machine if no rule chose it', () => {
+  it('fails a wrong winner on a saturated machine, although no rule chose it', () => {
     const edit = (events: HistoryEvent[]) =>
       saturated(events).filter((one) => one.kind !== 'dcs-key' || one.key !== 'sync');
-    expect(replay('causes/priority-after-standby-returns', { edit }).verdict).toBe('inconclusive');
+    expect(replay('causes/priority-after-standby-returns', { edit }).verdict).toBe('fail');
   });
 
   it('names the tag of the only synchronous standby under any load, and asks for no second node', () => {
@@ -302,13 +302,16 @@ describe('an incident from a public report', () => {
 
   it('names the source of a stale copy, and neither the same reinit nor a bug', () => {
     const file = 'causes/reinit-from-stale-replica';
-    const { cause, remedy, knownBugs } = replay(file, { edit: saturated });
+    // The first reinit met a Patroni that was still starting, which is a failure of its own.
+    const accepted = (events: HistoryEvent[]) =>
+      events.map((one) => (one.kind === 'fault' && one.outcome ? { ...one, outcome: 'accepted' as const } : one));
+    const { cause, remedy, knownBugs } = replay(file, { edit: accepted });
     expect(cause).toMatch(/patroni3 was copied from patroni2.*clonefrom/);
     expect(remedy).toMatch(/^Patroni copies a node from a replica with the tag `clonefrom`/);
     expect(remedy).not.toContain('Reinitialize');
     expect(knownBugs?.flatMap(({ mayExplain }) => mayExplain)).toEqual([]);
     const untagged = (events: HistoryEvent[]) =>
-      saturated(events).map((event) => (event.kind === 'member' ? { ...event, tags: {} } : event));
+      accepted(events).map((event) => (event.kind === 'member' ? { ...event, tags: {} } : event));
     expect(replay(file, { edit: untagged }).remedy).not.toContain('reinit');
   });
 });

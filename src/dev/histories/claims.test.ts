@@ -140,7 +140,7 @@ it('empty data directories everywhere are the cause, and all writes are lost', (
   expect(tellRun(result)).toContain(
     'every node waited with an empty data directory for a leader to bootstrap from, since the DCS still knows the',
   );
-  expect([result.verdict, result.cause]).toEqual([
+  expect([result.verdict, result.causes?.[0]?.finding]).toEqual([
     'fail',
     '104 acknowledged writes are missing: every data directory is empty.',
   ]);

@@ -115,7 +115,8 @@ it('a run of 10c6b741 keeps its worst case and the check of its files, without t
   expect((await rejudgeCommand(run)).exitCode).toBe(0);
   const before = storedJson('10c6b741', 'limits/run.json') as RunResult;
   const now = JSON.parse(readFileSync(join(run, 'run.json'), 'utf8')) as RunResult;
-  expect(now.timings.worstCase?.outageMs).toBeCloseTo(24_046, 0);
+  // That release left out what the run had not used of the leader key's lifetime.
+  expect(now.timings.worstCase?.outageMs).toBeCloseTo(24_046 + 587, 0);
   expect(now.checks.find(({ name }) => name === 'configuration')?.verdict).toBe('pass');
   expect(fieldsLost(before, now)).toEqual([]);
 });

@@ -18,12 +18,10 @@ export const expectedDrillSchema = z
     ),
     foretoldOutage: z
       .union([z.literal('until-heal'), duration('The longest outage that the settings explain.')])
-      .describe('The outage that the settings predict. A busy machine does not excuse one within it.'),
+      .describe('With until-heal, the settings predict that writes stay down. A time has no effect.'),
     isRto: z.boolean().describe("`writeOutage` is the user's RTO, which has to hold in the worst case."),
     rpo: duration("The user's RPO, which takes the place of `lostWrites`."),
-    repeatsIfBusy: z
-      .boolean()
-      .describe('A busy machine excuses that outage too, since the drill then runs again alone.'),
+    repeatsIfBusy: z.boolean().describe('It has no effect. Stored drills have it.'),
     excusedBugs: z.array(z.string()).describe("Known bugs that only the twin has, and not the user's cluster."),
   })
   .partial()

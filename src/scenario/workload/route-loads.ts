@@ -5,9 +5,6 @@ import { readLoad, writeLoad, type Load, type LoadContext } from './load.js';
 import type { WorkloadConfig } from './protocol.js';
 import { ProxyReachability } from './proxy-reachability.js';
 
-/** Writers of the n-th extra route count from n times this number on. The schema allows 100 writers of the load. */
-const WRITERS_APART = 1000;
-
 /** The loads of the routes that stand beside that of the run, each with pools and writers of its own. */
 export function routeLoads(config: WorkloadConfig, context: LoadContext & { limit: ConnectionLimit }): Load[] {
   const {
@@ -23,7 +20,7 @@ export function routeLoads(config: WorkloadConfig, context: LoadContext & { limi
   const { backoff, seed = 0, routes = [] } = config;
   return routes.flatMap(({ name, readWrite, readOnly }, index) => {
     const place = index + 1;
-    const first = place * WRITERS_APART;
+    const first = place * ROUTE_LOAD.numbersApart;
     const shared = {
       seed: seed + place,
       outageIntervalMs,

@@ -80,7 +80,9 @@ export interface Configuration {
   leaderDropMs?: number | undefined;
   /** The judge's upper bound of the write outage when the leader's host dies. */
   failoverMs?: number | undefined;
-  /** The same bound without the wait for the proxy to drop the old leader. */
+  /** The worst case that a run would find for the same failure. Reports give this figure, and call it an estimate. */
+  estimateMs?: number | undefined;
+  /** The upper bound without the wait for the proxy to drop the old leader. */
   electedMs?: number | undefined;
   /** The part of it for the case that this host also has the leader of the DCS. */
   dcsLeaderMs?: number | undefined;
@@ -162,12 +164,12 @@ export function promisesOf(configuration: Configuration): Promises {
 
 /**
  * Why an RTO that a twin has met is still open: with the timers that are assumed, it can be missed. `measuredMs` is the
- * twin's worst outage. Before that is known, our model's bound stands for it.
+ * twin's worst outage. Before that is known, our estimate stands for it.
  */
 export function assumedBeyondRto(configuration: Configuration, rtoMs = Infinity, measuredMs = 0): string | undefined {
-  const { assumed, failoverMs = 0, standbyLostMs = 0 } = configuration;
+  const { assumed, failoverMs = 0, estimateMs = failoverMs, standbyLostMs = 0 } = configuration;
   if (!assumed?.isTwin) return undefined;
-  const worstMs = measuredMs > 0 ? measuredMs + assumed.ms : Math.max(failoverMs, standbyLostMs);
+  const worstMs = measuredMs > 0 ? measuredMs + assumed.ms : Math.max(estimateMs, standbyLostMs);
   if (worstMs <= rtoMs) return undefined;
   return `An outage can last ${Math.ceil(worstMs / 1000)} s if ${assumed.text}. The twin's DCS is quicker, so no drill shows that.`;
 }

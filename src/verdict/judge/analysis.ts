@@ -48,6 +48,7 @@ import { findNodeErrors, type NodeError } from './rejoin/node-errors.js';
 import { findNodesWithoutRewind } from './cluster/configuration.js';
 import { applyLimits, applyWithoutOptions, type LimitsInForce } from './limits/apply-limits.js';
 import { listLimits, listWritten } from './limits/list-limits.js';
+import { listRouteOutages, type RouteOutages } from './outage/route-records.js';
 
 /**
  * What the judge concludes from a history. Each part is computed once, when it is first asked for. A part that crashes
@@ -80,6 +81,8 @@ export interface Analysis extends Readonly<LimitsInForce> {
   readonly misroutes: Misroutes;
   /** With several routes: each of them. Empty otherwise. */
   readonly routes: readonly RouteFacts[];
+  /** What each failure has cost the writes on each route. The load's route is the first. */
+  readonly routeOutages: readonly [RouteOutages, ...RouteOutages[]];
   readonly rejoin: RejoinFacts;
   readonly blindness: readonly Blindness[];
   readonly harness: HarnessHealth;
@@ -139,6 +142,7 @@ export function analyse(written: Scenario, events: readonly HistoryEvent[]): Ana
       };
       return routesOf(facts, all.leadership, ofLoad, (of) => predictOf(of, all.leadership, all.milestones));
     },
+    routeOutages: listRouteOutages,
     blindness: ({ injections, rejoin }) => blindnessOf(facts, injections, rejoin, scenario.rounds),
     harness: ({ outage }) => harnessHealthOf(facts, outage),
     machine: () => machineHealthOf(facts, scenario.stack.background?.rate === 'max'),

@@ -5,7 +5,7 @@ import type { Scenario } from '../../scenario/file/schema.js';
 import { judge } from './judge.js';
 import { AT, leaderKill, scenario } from './testing/cases.js';
 import { checkOf } from './testing/check-of.js';
-import { history, type HistoryBuilder } from './testing/history.js';
+import { history } from './testing/history.js';
 import { RED_CASES } from './testing/red-cases.js';
 
 /** The keys of `expect` that an application's test would have had to write. */
@@ -70,47 +70,8 @@ describe('no load and no abort makes a pass', () => {
     const never = leaderKill()
       .without((event) => event.kind === 'write' && event.t >= AT.firstAck)
       .fails({ from: AT.firstAck, to: AT.drain })
-      .machine({ from: AT.killed, to: AT.drain });
+      .stall({ from: AT.up, to: AT.drain });
     const check = checkOf('write-outage', scenario({ testExpects: [] }, { writeOutage: 'any' }), never);
     expect([check.isNote, check.found]).toEqual([undefined, { verdict: 'fail', reason: 'Writes never came back.' }]);
-  });
-});
-
-describe('an outage of 21 s', () => {
-  it.each([
-    [4, 'fail'],
-    [10, 'inconclusive'],
-  ])('that is 9 s too long, after %i busy seconds, is: %s', (seconds, verdict) => {
-    const run = leaderKill({ config: { patroni: { ttlMs: 8_000 } } }).machine({
-      from: 15_000,
-      to: 15_000 + seconds * 1000,
-    });
-    expect(checkOf('write-outage', scenario({}, { writeOutage: '< 12s' }), run)).toMatchObject({
-      verdict,
-      doubts: [{ kind: 'load', explainsMs: seconds * 1000 }],
-    });
-  });
-
-  const freeze = (healing: number): HistoryBuilder =>
-    leaderKill()
-      .without(({ kind }) => kind === 'fault')
-      .fault(
-        { fault: 'pause', target: 'leader', node: 'patroni1' },
-        { injecting: 9950, effective: 10_000, healing, healed: healing + 100 },
-      );
-  const staying = scenario(
-    { steps: [{ fault: 'pause', target: 'leader', hold: '1s' }, { heal: 'all' }] },
-    { leader: 'stays', writeOutage: '< 5s', timeline: 'same' },
-  );
-
-  it.each([
-    ['load can have set off', 11_000, { from: AT.killed, to: AT.drain }, 'inconclusive'],
-    ['four busy seconds can have set off', 11_000, { from: 11_000, to: 15_000 }, 'inconclusive'],
-    ['came before the load', 11_000, { from: 33_000, to: AT.drain }, 'fail'],
-    ['the fault forced', AT.healing, { from: AT.killed, to: AT.drain }, 'fail'],
-  ])('by a failover that %s', (_what, healing, busy, verdict) => {
-    const result = judge(staying, freeze(healing).machine(busy).events());
-    const checks = result.checks.filter(({ name }) => name === 'leader' || name === 'write-outage');
-    expect([result, ...checks].map((one) => one.verdict)).toEqual([verdict, verdict, verdict]);
   });
 });

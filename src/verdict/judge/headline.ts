@@ -33,8 +33,8 @@ import { describeHeldShutdown } from './failover/held-shutdown.js';
 import { describeHarmlessCut } from './failover/harmless-cut.js';
 import { describeHoldups } from './failover/holdups.js';
 import { describeCancelled } from './writes/cancelled-commits.js';
-import { findUnendedOutage } from './outage/endless.js';
-import { findWorstOutage } from './outage/unaimed.js';
+import { findEndlessOutage } from './outage/endless.js';
+import { findWorstCase } from './outage/summaries.js';
 
 /** A healthy replica can be a few seconds behind while it turns to a new leader. */
 const BADLY_STALE_MS = 5000;
@@ -171,14 +171,14 @@ function describeWorstClient({ clients }: Analysis): string | null {
 }
 
 function describeEndlessOutage(analysis: Analysis): string | undefined {
-  const unended = analysis.outage.neverEnded ? null : findUnendedOutage(analysis);
-  if (!unended?.isEndless) return undefined;
-  return `writes stayed down until the fault was healed after ${formatDuration(unended.healMs - unended.outage.fromMs)} (an endless outage)`;
+  const unended = analysis.outage.neverEnded ? null : findEndlessOutage(analysis);
+  if (!unended) return undefined;
+  return `writes stayed down until the fault was healed after ${formatDuration(unended.healMs - unended.fromMs)} (an endless outage)`;
 }
 
 function describeWorstOutage(analysis: Analysis): string {
-  const worst = findWorstOutage(analysis);
-  return worst ? `${formatDuration(worst.measuredMs + worst.unusedMs)} with the worst timing of ${worst.of}` : '';
+  const worst = findWorstCase(analysis);
+  return worst ? `${formatDuration(worst.outageMs)} with the worst timing of ${worst.of}` : '';
 }
 
 function describeOutageLimit(analysis: Analysis, checks: readonly Check[]): string {

@@ -40,6 +40,8 @@ import { collectDecisions } from './decisions/decisions.js';
 import { explainCause, joinCauses, type Explanation } from './explain-cause.js';
 import { detectAttach, formatServiceOptions } from '../../scenario/clients/service/options.js';
 import { pickWorse } from './limits/objectives.js';
+import { listOutageSummaries } from './outage/summaries.js';
+import { listNotTested } from './not-tested.js';
 
 const UNEXPLAINED: Explanation = {};
 const UNKNOWN_LEADER = { before: null, after: null, timelineBefore: null, timelineAfter: null };
@@ -78,6 +80,7 @@ export function judge(written: Scenario, events: readonly HistoryEvent[], harnes
   const summary = orElse(() => summarizeRun(analysis, verdict, checks), {
     headline: 'The run could not be summarized.',
   });
+  const notTested = orElse(() => listNotTested(analysis), []);
   const cutOff = describeCutOff(compared?.differences);
   return {
     schemaVersion: 1,
@@ -139,6 +142,8 @@ export function judge(written: Scenario, events: readonly HistoryEvent[], harnes
     leader: orElse(() => leaderOf(analysis), UNKNOWN_LEADER),
     timings: timingsOf(analysis),
     failovers: orElse(() => analysis.failovers.map((one) => failoverResult(analysis, one)), []),
+    outages: orElse(() => listOutageSummaries(analysis), []),
+    ...(notTested.length > 0 && { notTested }),
     writes: orElse(() => writesOf(analysis), NO_WRITES),
     ...(facts.sites.length === 0 ? {} : { sitePromotions: orElse(() => sitePromotionsOf(analysis), []) }),
     reads: readCountsOf(facts),
@@ -254,6 +259,7 @@ function connectionsOf(analysis: Pick<Analysis, 'facts' | 'scenario'>): Pick<Run
 function machineOf({
   measured,
   spells,
+  stalls,
   doubtfulSpells,
   saturatedMs,
   unknownMs,
@@ -263,7 +269,16 @@ function machineOf({
   if (!measured) return {};
   const intervals = (list: typeof spells) => list.flatMap((spell) => intervalOf(spell) ?? []);
   const unknown = unknownMs > 0 && { unknownMs, doubtfulSpells: intervals(doubtfulSpells) };
-  return { machine: { measuredMs, saturatedMs, spells: intervals(spells), ...unknown, ...worst } };
+  return {
+    machine: {
+      measuredMs,
+      saturatedMs,
+      spells: intervals(spells),
+      ...(stalls.length > 0 && { stalls }),
+      ...unknown,
+      ...worst,
+    },
+  };
 }
 
 /** The default of a scenario's `after` (scenario/file/schema.ts). */

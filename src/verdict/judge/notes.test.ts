@@ -77,7 +77,7 @@ describe("an application's test", () => {
 
   it.each<[string, () => HistoryBuilder, Expect, string]>([
     ['lost writes', () => leaderKill({ lost: 5 }), {}, 'fail'],
-    ['an outage that is too long for its own limit', leaderKill, { writeOutage: '< 20s' }, 'inconclusive'],
+    ['an outage that is too long for its own limit', leaderKill, { writeOutage: '< 20.8s' }, 'inconclusive'],
     ['a limit that its ttl rules out', leaderKill, { writeOutage: '< 10s' }, 'fail'],
     ['a leader that could not be read', () => unread('patroni2'), {}, 'inconclusive'],
     ['no direct write', () => leaderKill().without(({ kind }) => kind === 'direct-write'), {}, 'inconclusive'],

@@ -45,7 +45,7 @@ function find(definition: CheckDefinition, analysis: Analysis, others: readonly 
 
 /** The check as run.json has it. */
 function describeDecision(decision: Decision, finding: Finding, doubts: Doubt[]): Omit<Check, 'name'> {
-  const { isShortfall: _isShortfall, isMereDelay: _isMereDelay, ...stored } = finding;
+  const { isShortfall: _shortfall, isMereDelay: _mere, isCertain: _certain, delay: _delay, ...stored } = finding;
   const check = { ...stored, ...(doubts.length > 0 && { doubts }) };
   if (decision === 'pass' || decision === 'fail') return check;
   const turning = doubts.filter((doubt) => canTurn(doubt, finding));

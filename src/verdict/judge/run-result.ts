@@ -26,6 +26,8 @@ import type { Difference } from '../../history/cluster-state.js';
 import type { TestError } from '../../history/test-failed.js';
 import type { Placement } from '../../history/placement.js';
 import type { UserOptions } from '../../scenario/file/user-options.js';
+import type { OutageSummary } from './outage/record.js';
+import type { NotTested } from './not-tested.js';
 
 /** The result of a run: the contract of run.json. Times in ms since the run began, lengths in ms. */
 
@@ -87,7 +89,7 @@ export interface Timings {
   writeOutages?: OutageTotals | null;
   /** The longest that a write of the load waited, from the first fault on, however it ended. Absent in older runs. */
   longestWriteMs?: number;
-  /** With a limit: the longest outage plus the part of a check's interval that the run happened not to use. */
+  /** With a limit: the longest outage plus the part of each timer that the run happened not to use. */
   worstCase?: { outageMs: number; of: string };
   /** With a limit: writes came back only because the fault was healed. */
   isEndless?: true;
@@ -430,6 +432,10 @@ export interface RunResult extends PackagesOfRun, VersionStamp {
    * All failovers since the first fault, in order of time; `timings` is about the main one. Absent in older runs.
    */
   failovers?: Failover[];
+  /** What each failure has cost each route, driver and service. Absent in older runs. */
+  outages?: OutageSummary[];
+  /** What else can go wrong in this failure, which this run has not met. Absent if nothing is known. */
+  notTested?: NotTested[];
   writes: WriteCounts;
   /** The copies of the ledger outside the cluster. Absent where the topology has none. */
   consumers?: ConsumerCopy[];
@@ -473,8 +479,10 @@ export interface RunResult extends PackagesOfRun, VersionStamp {
       measuredMs: number;
       /** The total of all saturated periods of about a second, however few in a row. */
       saturatedMs: number;
-      /** The spells that are long enough to explain a failure (judge/harness/machine.ts). */
+      /** The spells that are long enough to slow the cluster's work (judge/harness/machine.ts). */
       spells: Interval[];
+      /** When programs were seen to stand still (judge/harness/stalls.ts). Absent if they never were. */
+      stalls?: Interval[];
       /** The total of the periods in which the engine's load could not be read; absent without one. */
       unknownMs?: number;
       /** With `unknownMs`: the spells in which the machine was saturated or may have been. */

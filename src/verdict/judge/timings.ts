@@ -10,8 +10,8 @@ import { outageTotals } from './outage/outage-totals.js';
 import { durationOf, totalOf } from './outage/outage.js';
 import type { Failover, Interval, Timings } from './run-result.js';
 import { missedPromotion } from './failover/promotion.js';
-import { findUnendedOutage } from './outage/endless.js';
-import { findWorstOutage } from './outage/unaimed.js';
+import { findEndlessOutage } from './outage/endless.js';
+import { findWorstCase } from './outage/summaries.js';
 
 const UNKNOWN_TIMINGS: Timings = {
   writeOutageMs: null,
@@ -55,9 +55,9 @@ function writeTimings({ outage, facts, machine }: Analysis): Partial<Timings> {
 }
 
 function worstCaseTimings(analysis: Analysis): Partial<Timings> {
-  if (findUnendedOutage(analysis)?.isEndless) return { isEndless: true };
-  const worst = findWorstOutage(analysis);
-  return worst ? { worstCase: { outageMs: worst.measuredMs + worst.unusedMs, of: worst.of } } : {};
+  if (findEndlessOutage(analysis)) return { isEndless: true };
+  const worstCase = findWorstCase(analysis);
+  return worstCase ? { worstCase } : {};
 }
 
 function readTimings({ readOutage: { succeeded, neverEnded, main } }: Analysis): Partial<Timings> {

@@ -115,7 +115,7 @@ describe('beside busy neighbours', () => {
 
   const FOUND =
     'Found: Writes were down for 21.1 s (the cluster itself 21.10 s ± 14 ms), longer than the settings explain.';
-  const tooSlow = () => leaderKill({ config: { patroni: { ttlMs: 8_000 } } });
+  const tooSlow = () => leaderKill({ config: { patroni: { ttlMs: 12_000 } } });
   const found = (builder: HistoryBuilder) => judge(scenario(), builder.events());
   const writeOutage = (result: RunResult) => result.checks.find(({ name }) => name === 'write-outage');
 
@@ -189,7 +189,8 @@ describe('beside busy neighbours', () => {
     const quiet = writeOutage(found(never));
     expect(quiet).toMatchObject({ verdict: 'fail', reason: 'Writes never came back.' });
     const { expected, measured } = quiet ?? {};
-    const check = writeOutage(found(never.machine(busy)));
+    expect(writeOutage(found(never.machine(busy)))?.verdict).toBe('fail');
+    const check = writeOutage(found(never.stall({ from: AT.up, to: AT.drain })));
     expect(check).toMatchObject({ verdict: 'inconclusive', expected, measured, explainedByMachine: true });
     expect(check?.failedOnBusyMachine).toBe(true);
     expect(check?.reason).toMatch(/^the machine could not keep up: .*; found: Writes never came back\.$/);

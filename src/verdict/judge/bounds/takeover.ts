@@ -6,7 +6,7 @@ import { leaseOf } from './lease.js';
 import { awaitsOldLeader } from './strict-mode.js';
 
 /** For the members that answer, and for the put of the key. */
-const MEMBERS_ANSWER_MS = 1000;
+export const MEMBERS_ANSWER_MS = 1000;
 
 /** Patroni's timeout for a member's REST API when it asks which is ahead; hard-coded (ha.py, fetch_node_status). */
 const DEAD_PEER_MS = 2000;
@@ -130,11 +130,19 @@ function outlivesKey(input: PredictionInput): boolean {
   return model.timing.demotion(input.config.patroni, members).maxMs > leaseOf(input).minMs;
 }
 
-/** With quorum commit, Patroni promotes with standbys still required (ha.py, process_sync_replication_prepromote). */
-function clientOf({ config, mode, writePacingMs, members }: PredictionInput): Bound {
-  const { loopWaitMs, synchronousModeStrict, quorumCommit = false } = config.patroni;
-  const waits = (synchronousModeStrict || quorumCommit) && !awaitsOldLeader(config.patroni, members);
-  const strictMs = waits ? loopWaitMs + STANDBY_RETRY_MS : 0;
+/**
+ * How long the first commits on a new leader may wait for a standby. With quorum commit too, Patroni promotes with
+ * standbys still required (ha.py, process_sync_replication_prepromote).
+ */
+export function findStandbyWaitMs({ config: { patroni }, members }: PredictionInput): number {
+  const waits = (patroni.synchronousModeStrict || patroni.quorumCommit) && !awaitsOldLeader(patroni, members);
+  return waits ? patroni.loopWaitMs + STANDBY_RETRY_MS : 0;
+}
+
+function clientOf(input: PredictionInput): Bound {
+  const { config, mode, writePacingMs } = input;
+  const { loopWaitMs, synchronousModeStrict } = config.patroni;
+  const strictMs = findStandbyWaitMs(input);
   const strict =
     `; ${synchronousModeStrict ? 'synchronous_mode_strict' : 'quorum commit'}: a write waits for a standby, ` +
     `loop_wait ${formatBound(loopWaitMs)} + 5 s (wal_retrieve_retry_interval)`;

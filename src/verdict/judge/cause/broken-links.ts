@@ -3,7 +3,7 @@ import { findMostFrequent, grouped } from '../events/grouped.js';
 import { durationOf } from '../outage/outage.js';
 import type { Interval } from '../run-result.js';
 import { Chain, LINKS, type Break, type Link } from './links.js';
-import { findUnendedOutage } from '../outage/endless.js';
+import { findEndlessOutage } from '../outage/endless.js';
 
 /** A link that kept writes down. */
 export interface BrokenLink extends Break {
@@ -24,8 +24,8 @@ const LEAST_SHARE = 0.1;
  * outage, only the link that was still broken at the heal: mending any other would not have ended it.
  */
 export function findBrokenLinks(analysis: Analysis, whole: Interval): BrokenLink[] {
-  const unended = findUnendedOutage(analysis);
-  const isEndless = unended?.isEndless === true && unended.outage.fromMs === whole.fromMs;
+  const unended = findEndlessOutage(analysis);
+  const isEndless = unended !== undefined && whole.fromMs < unended.healMs && whole.toMs >= unended.healMs;
   const outage = isEndless ? { fromMs: whole.fromMs, toMs: unended.healMs } : whole;
   const chain = new Chain(analysis, outage);
   const stepMs = durationOf(outage) / MOMENTS;

@@ -3,18 +3,14 @@ import type { FaultOutcome } from '../../../history/events.js';
 import type { Injection } from '../events/injections.js';
 import { defineCheck, fail, inconclusive, pass } from './check.js';
 import { describeFault } from '../describe-fault.js';
-import { isFirmlyRefused } from '../harness/beyond-load.js';
 
 /** Whether Patroni answered an operation, or a duplicate node, as the fault expects. */
 export const answers = defineCheck({
   name: 'answers',
   rank: 140,
+  tags: ['ends-run'],
   failureSummary: 'Patroni did not carry out the operation',
   machineCanExplain: true,
-  isBeyondLoad: (analysis) =>
-    analysis.injections.some(
-      (one) => one.step && traitsOf(one.step).answer?.expected === 'accepted' && isFirmlyRefused(one, analysis),
-    ),
   judge: ({ injections }) => {
     const asked = injections.flatMap((injection) => {
       const answer = injection.step && traitsOf(injection.step).answer;

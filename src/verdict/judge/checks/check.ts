@@ -3,7 +3,8 @@ import type { Comparison } from '../../../core/comparison.js';
 import type { Analysis } from '../analysis.js';
 import { endedUnread } from '../events/facts.js';
 import type { Blindness, ObserverKind } from '../events/observation.js';
-import type { Check, Interval } from '../run-result.js';
+import type { Delay } from '../harness/load-doubt.js';
+import type { Check } from '../run-result.js';
 import type { NodeError } from '../rejoin/node-errors.js';
 import type { Scenario } from '../../../scenario/file/schema.js';
 
@@ -18,6 +19,10 @@ export interface Finding extends Omit<
   isShortfall?: boolean;
   /** It failed only since something came late. No other failure can be a note in an application's test. */
   isMereDelay?: boolean;
+  /** Timers or the fault make this failure certain on any machine. */
+  isCertain?: boolean;
+  /** Absent: load explains the failure only if a stall has made a timer of Patroni fire. */
+  delay?: Delay;
 }
 
 /** What other code may ask about a check, with `hasTag`, so that it keeps no list of names. */
@@ -50,6 +55,8 @@ export type CheckTag =
   | 'rehearsal'
   /** `--rto` or `--rpo` sets its limit. It then also runs with the scenario's own limit, so that neither is lost. */
   | 'objective'
+  /** A failure that it finds while the run goes on is final, so the run stops waiting once nothing moves. */
+  | 'ends-run'
   /** It makes no allowance for a harness that was late, so such a run is inconclusive. */
   | 'needs-punctual-harness';
 
@@ -67,20 +74,13 @@ export interface CheckDefinition<Name extends string = string> {
   /** Its failure as a clause for an audit's heading: "a node did not recover". */
   failureSummary?: string;
   /**
-   * Whether a machine that cannot keep up may cause what the check finds; its failure is then inconclusive
-   * (doubts.ts). False where a failure is proof under any load: lost, stale, misrouted, duplicated or
-   * unexpected writes. A function where that depends on what was found.
+   * Whether a machine that cannot keep up may cause what the check finds. harness/load-doubt.ts then looks for proof.
+   * False where a failure stands under any load: lost, stale, misrouted, duplicated or unexpected writes. A function
+   * where that depends on what was found.
    */
   machineCanExplain: boolean | ((analysis: Analysis) => boolean);
-  /**
-   * States that the runner waits for, and whose absence is a failure of this check. The machine explains one only if it
-   * was saturated for half of the wait: after a short spell the cluster had time enough.
-   */
+  /** States that the runner waits for, and whose absence is a failure of this check. */
   waitsFor?: readonly string[];
-  /** The times that the check is about. The machine explains as much as it was busy in or just before them. */
-  during?: (analysis: Analysis) => readonly (Interval | null)[];
-  /** An outage that never ended: the machine explains it only if it was busy for half of it. Null: it ended. */
-  endless?: (analysis: Analysis) => Interval | null;
   /** What it finds is no harm, so it shows nothing once a fault has ended early. Implied by `machineCanExplain`. */
   needsFaults?: true;
   /** Whether this failure may come only from the early end of an aborted run. Absent: it stands. */
@@ -98,8 +98,6 @@ export interface CheckDefinition<Name extends string = string> {
     /** Narrows `sight` to the blindness that can have turned this result. */
     matters?: (blind: Blindness, analysis: Analysis) => boolean;
   };
-  /** Whether this failure is proof under any load, though others of the check are not. */
-  isBeyondLoad?: (analysis: Analysis) => boolean;
   /** The known hazard that explains its failure, for `expect.knownHazards`. */
   hazard?: (analysis: Analysis) => string | undefined;
   /** Whether its failure quotes that error of a node. */

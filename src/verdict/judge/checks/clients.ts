@@ -4,6 +4,8 @@ import { listClientLimits, type Miss } from '../routes/client-limits.js';
 import { describeClient, type ClientOutcome } from '../routes/clients.js';
 import type { Check, Interval } from '../run-result.js';
 import { defineCheck, fail, inconclusive, leaderUnread, pass, type Finding } from './check.js';
+import { delayOfAbsence, type Delay } from '../harness/load-doubt.js';
+import { shareTimers } from '../outage/route-records.js';
 
 const EXPECTED = 'each client as expected';
 
@@ -20,10 +22,6 @@ export const clients = defineCheck({
     if (failures.length === 0) return analysis.clients.every(({ service }) => !service?.doubt);
     return !failures.some(({ isProof, client }) => isProof || client.cause?.bug);
   },
-  during: (analysis) =>
-    listFailures(analysis).flatMap(({ client }) => [...client.outages, findUnendedTime(client, analysis)]),
-  endless: (analysis) =>
-    listFailures(analysis).flatMap(({ client }) => findUnendedTime(client, analysis) ?? [])[0] ?? null,
   abortCanExplain: (analysis, { harms = [] }) => isCutShort(analysis) && harms.every((harm) => harm === 'hang'),
   judge: (analysis) => {
     if (analysis.clients.length === 0) return null;
@@ -41,7 +39,13 @@ function judgeClients(analysis: Analysis): Finding {
     const reason = failures.map(describeFailure).join('; ');
     const harms = [...new Set(failures.flatMap(({ harm }) => harm ?? []))];
     const excessMs = Math.max(...failures.map((one) => one.excessMs ?? 0));
-    return { ...fail(EXPECTED, measured, reason, evidence), harms, ...(excessMs > 0 && { excessMs }) };
+    // Load has to explain every miss, so the one that it explains least decides.
+    const [worst] = failures.toSorted((a, b) => (b.excessMs || Infinity) - (a.excessMs || Infinity) || 0);
+    const ofLoad = {
+      isCertain: failures.some(({ isCertain }) => isCertain),
+      ...(worst && { delay: findDelay(worst, analysis) }),
+    };
+    return { ...fail(EXPECTED, measured, reason, evidence), harms, ...ofLoad, ...(excessMs > 0 && { excessMs }) };
   }
   for (const { name, service } of all)
     if (service?.doubt)
@@ -85,6 +89,15 @@ function listShownLimits(client: ClientOutcome, analysis: Analysis): NonNullable
 function describeFailure({ client: { name, cause, service }, text, isProof }: Failure): string {
   if (service) return `the service ${name} ${text}`;
   return `the client ${name} ${text}${cause && !isProof ? `: ${cause.text}` : ''}`;
+}
+
+function findDelay({ client, delay, excessMs }: Failure, analysis: Analysis): Delay {
+  const unended = findUnendedTime(client, analysis);
+  // A service that only answers slowly shares the machine's cores with everything else.
+  if (unended)
+    return { ...delayOfAbsence([unended]), workMs: client.service?.recovery?.flaw === 'slow' ? Infinity : 0 };
+  if (!excessMs) return delayOfAbsence(client.outages);
+  return delay ?? { during: client.outages, workMs: shareTimers(client.outages, analysis.routeOutages[0]).workMs };
 }
 
 /** The time up to the end in which a client had not recovered. */

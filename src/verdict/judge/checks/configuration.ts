@@ -3,7 +3,7 @@ import { formatObjective } from '../../../scenario/file/user-options.js';
 import type { Analysis } from '../analysis.js';
 import { describeMistake } from '../cluster/files-say.js';
 import { spansHeal } from '../outage/endless.js';
-import { findWorstOutage } from '../outage/unaimed.js';
+import { findWorstCase } from '../outage/summaries.js';
 import { findLongestDowntime } from '../outage/downtime.js';
 import { defineCheck, fail, inconclusive, pass, plural } from './check.js';
 
@@ -52,6 +52,6 @@ function nameObjective({ rulesOut = 'rto' }: FileWarning, { scenario }: Analysis
 
 function canTurnPass({ affects, addsMs }: FileDoubt, analysis: Analysis): boolean {
   if (addsMs === undefined) return affects.length > 0;
-  const outageMs = findWorstOutage(analysis)?.between.maxMs ?? findLongestDowntime(analysis)?.downMs ?? 0;
+  const outageMs = findWorstCase(analysis)?.outageMs ?? findLongestDowntime(analysis)?.downMs ?? 0;
   return outageMs + addsMs > (analysis.scenario.userOptions?.rtoMs ?? Infinity);
 }

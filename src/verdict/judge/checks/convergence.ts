@@ -89,7 +89,13 @@ export const convergence = defineCheck({
       );
       const reads = wrong.flatMap(({ node }) => finalReadOf(facts, node) ?? []);
       const areBehind = reads.every(({ inRecovery, present }) => inRecovery && countRows(present) < rows);
-      return { ...finding, isMereDelay: areBehind && waitedInVain(facts, 'recovered') === '' };
+      if (!areBehind || waitedInVain(facts, 'recovered') !== '') return finding;
+      // The cluster had recovered, so only the replay of the last writes, or our read, was slow.
+      const delay = {
+        during: [{ fromMs: facts.firstFaultMs ?? facts.load.fromMs, toMs: facts.endMs }],
+        workMs: Infinity,
+      };
+      return { ...finding, isMereDelay: true, delay };
     }
     const unwhole = waitedInVain(facts, 'recovered');
     if (unwhole !== '' && unhealed.length === 0)

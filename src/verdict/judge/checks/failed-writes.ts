@@ -1,5 +1,5 @@
 import { defineCheck, inconclusive, judgeCount, plural } from './check.js';
-import { isRefusal } from '../harness/ruled-out.js';
+import { delayOfErrors, findFailingTime } from './no-outage.js';
 
 /** How many writes of clients failed from the first fault on: for what clients must not notice as an error. */
 export const failedWrites = defineCheck({
@@ -7,8 +7,6 @@ export const failedWrites = defineCheck({
   rank: 240,
   tags: ['write-outage', 'speed', 'needs-punctual-harness', 'limit'],
   machineCanExplain: true,
-  isBeyondLoad: ({ scenario: { expect }, facts }) =>
-    expect.failedWrites?.holds(0) === true && !expect.failedWrites.holds(1) && facts.unacknowledged.some(isRefusal),
   needs: { acknowledgedWrites: true },
   judge: ({ scenario, facts, outage }) => {
     const { failedWrites: wanted } = scenario.expect;
@@ -19,6 +17,12 @@ export const failedWrites = defineCheck({
     const said = failed
       ? `, the first one with ${failed.code ?? failed.outcome} ${failed.message ?? ''}`.trimEnd()
       : '';
-    return judgeCount(wanted, { count, noun: 'failed write' }, () => `${plural(count, 'write')} failed${said}`, first);
+    const finding = judgeCount(
+      wanted,
+      { count, noun: 'failed write' },
+      () => `${plural(count, 'write')} failed${said}`,
+      first,
+    );
+    return { ...finding, delay: delayOfErrors(findFailingTime({ facts, outage })) };
   },
 });

@@ -1,68 +1,78 @@
-import { Comparison } from '../../../core/comparison.js';
+import type { Comparison } from '../../../core/comparison.js';
 import { formatDuration } from '../../../core/units.js';
 import type { Analysis } from '../analysis.js';
-import { describeHang, HANG_MS, longestHangOf } from '../drill/hang.js';
+import { describeHang, HANG_MS, longestHangOf, type Hang } from '../drill/hang.js';
+import { compareOutage, isUpperLimit, pickGravest } from '../outage/compare.js';
 import { findLongestDowntime } from '../outage/downtime.js';
-import { findPartialOutage, type PartialOutage } from '../outage/hung-sessions.js';
+import { findPartialOutage, recordSessions } from '../outage/hung-sessions.js';
 import { durationOf } from '../outage/outage.js';
+import { applyWorstCase } from '../outage/route-records.js';
+import { listClientRecords } from '../routes/client-records.js';
 import { defineCheck, fail, pass, type Finding } from './check.js';
-import { isTimedAgain } from '../harness/busy-timings.js';
+
+const POOLS = [
+  { port: 'write', pool: 'writer', subject: 'writeOutage' },
+  { port: 'read', pool: 'reader', subject: 'readOutage' },
+] as const;
 
 /** Whether open sessions, or drivers, waited for longer than the cluster was down. */
 export const hungSessions = defineCheck({
   name: 'hung-sessions',
   rank: 220,
   tags: ['objective'],
-  machineCanExplain: (analysis) =>
-    analysis.scenario.expect.drill
-      ? isTimedAgain(analysis) && !longestHangOf(analysis)?.lastsUntilHeal
-      : (findWorstPool(analysis)?.outage.ms ?? 0) < measureOutageMs(analysis) + HANG_MS,
+  machineCanExplain: true,
   needs: { acknowledgedWrites: true },
   judge: (analysis) => {
     const limit = analysis.scenario.expect.drill?.hungSessions;
-    if (limit === undefined) return judgePools(analysis);
+    if (limit === undefined) return pickGravest(judgePools(analysis)) ?? null;
     const hang = longestHangOf(analysis);
-    if (!hang) return null;
-    const [length, outageMs] = [formatDuration(hang.ms), measureOutageMs(analysis)];
-    if (limit === 'any') return pass(limit, length);
-    const outlasts = hang.ms > outageMs + HANG_MS;
-    // A hang that misses the limit together with the outage is the outage's.
-    const isBad =
-      limit === 'with-outage'
-        ? outlasts
-        : (outlasts && hang.lastsUntilHeal) || (!limit.holds(hang.ms) && (outlasts || limit.holds(outageMs)));
-    const expected = limit === 'with-outage' ? 'sessions go on when the cluster does' : limit.toString();
-    if (!isBad) return pass(expected, length);
-    const time = hang.lastsUntilHeal ? `as long as the fault lasted (${length})` : length;
-    const reason = `${hang.client ? 'the client ' : ''}${describeHang(hang)} for ${time}, while the cluster was down for ${formatDuration(outageMs)}`;
-    return fail(expected, length, reason, []);
+    if (limit === 'any') return hang ? pass(limit, formatDuration(hang.ms)) : null;
+    const failing = limit === 'with-outage' ? [] : judgePools(analysis, limit);
+    return pickGravest([...(hang ? [judgeHang(hang, limit, analysis)] : []), ...failing]) ?? null;
   },
 });
 
-/** A user's limit on an outage holds for each session of their pool. That of a built-in scenario is about the cluster. */
-function judgePools(analysis: Analysis): Finding | null {
-  const worst = findWorstPool(analysis);
-  if (!worst) return null;
-  const { port, limit, outage } = worst;
-  if (limit.holds(outage.ms)) return pass(limit.toString(), outage.text, outage.evidence);
-  const reason = `${outage.text}, but ${limit.describeSource()} a ${port} outage ${limit.toString()}`;
-  return { ...fail(limit.toString(), outage.text, reason, outage.evidence), excessMs: outage.ms - limit.value };
+/**
+ * A user's limit on an outage holds for each session of their pool, on every route. That of a built-in scenario is
+ * about the cluster. With `ofDrill`, only writers that kept failing count, since a drill has measured its hangs already.
+ */
+function judgePools(analysis: Analysis, ofDrill?: Comparison): Finding[] {
+  return POOLS.flatMap(({ port, pool, subject }) => {
+    const { bound, origin } = analysis.limits[subject] ?? {};
+    const limit = ofDrill ? port === 'write' && ofDrill : origin === 'user' && bound;
+    if (!isUpperLimit(limit)) return [];
+    return analysis.routeOutages.flatMap((route) => {
+      const partial = findPartialOutage(pool, route);
+      if (!partial || (ofDrill && partial.isHang)) return [];
+      const text = route.isOfLoad ? partial.text : `on the route ${route.name}, ${partial.text}`;
+      const reason = `${text}, but ${limit.describeSource()} a ${port} outage ${limit.toString()}`;
+      return applyWorstCase([partial.record], analysis).map((record): Finding => {
+        const finding = compareOutage(record, limit);
+        return { ...finding, measured: text, ...(finding.verdict === 'fail' && { reason }) };
+      });
+    });
+  });
 }
 
-/** The pool that came closest to the user's limit, or went furthest beyond it. */
-function findWorstPool(analysis: Analysis): { port: string; limit: Comparison; outage: PartialOutage } | undefined {
-  const pools = [
-    { port: 'write', pool: 'writer', subject: 'writeOutage' },
-    { port: 'read', pool: 'reader', subject: 'readOutage' },
-  ] as const;
-  const limited = pools.flatMap(({ port, pool, subject }) => {
-    const { bound: limit, origin } = analysis.limits[subject] ?? {};
-    if (origin !== 'user') return [];
-    if (!(limit instanceof Comparison) || !limit.operator.startsWith('<')) return [];
-    const outage = findPartialOutage(pool, analysis);
-    return outage ? { port, limit, outage } : [];
-  });
-  return limited.sort((a, b) => b.outage.ms - b.limit.value - (a.outage.ms - a.limit.value))[0];
+function judgeHang(hang: Hang, limit: Comparison | 'with-outage', analysis: Analysis): Finding {
+  const [length, outageMs] = [formatDuration(hang.ms), measureOutageMs(analysis)];
+  const expected = limit === 'with-outage' ? 'sessions go on when the cluster does' : limit.toString();
+  const time = hang.lastsUntilHeal ? `as long as the fault lasted (${length})` : length;
+  const reason = `${hang.client ? 'the client ' : ''}${describeHang(hang)} for ${time}, while the cluster was down for ${formatDuration(outageMs)}`;
+  const outlasts = hang.ms > outageMs + HANG_MS;
+  if (outlasts && (hang.lastsUntilHeal || limit === 'with-outage')) return fail(expected, length, reason, []);
+  if (limit === 'with-outage') return pass(expected, length);
+  // A hang that misses the limit together with the outage is the outage's.
+  const misses = (finding: Finding): boolean => finding.verdict === 'fail';
+  const [load] = analysis.routeOutages;
+  if (!outlasts && load.records.map((record) => compareOutage(record, limit)).some(misses))
+    return pass(expected, length);
+  const fromMs = analysis.facts.firstFaultMs ?? 0;
+  const records = analysis.clients.flatMap((client) => listClientRecords(client, analysis));
+  if (!hang.client) records.push(recordSessions(load, { fromMs, toMs: fromMs + hang.ms }, []));
+  const finding = pickGravest(records.map((record) => compareOutage(record, limit)));
+  if (!finding || finding.verdict === 'pass') return pass(expected, length);
+  return { ...finding, ...(misses(finding) && { reason }) };
 }
 
 /** A session can hang through all outages of a downtime, and through the clean-up of a run that was cut short. */

@@ -3,11 +3,11 @@ import { lastLeader } from '../failover/failovers.js';
 import { describeHoldups } from '../failover/holdups.js';
 import { sawLeaderKey } from '../failover/leader.js';
 import { waitedInVain } from '../events/waits.js';
-import { isLeaderBeyondLoad } from '../harness/beyond-load.js';
 import { defineCheck, fail, inconclusive, pass } from './check.js';
 import { findUnpromoted } from '../failover/promotion.js';
 import { describeUnpromoted } from '../failover/succession.js';
 import { isCutShort } from '../outage/downtime.js';
+import { isForced } from '../failover/forced.js';
 
 /** Whether another node leads at the end, or the same one, as the scenario expects. */
 export const leader = defineCheck({
@@ -17,9 +17,6 @@ export const leader = defineCheck({
   keysOfAllSteps: ['leader', 'winner'],
   machineCanExplain: true,
   waitsFor: ['failover'],
-  isBeyondLoad: (analysis) => isLeaderBeyondLoad(analysis, analysis.scenario.expect.leader === 'stays'),
-  during: ({ facts, failovers }) =>
-    failovers.map(({ leadership: { change } }) => ({ fromMs: 0, toMs: change?.t ?? facts.endMs })),
   needs: { sight: ['dcs'], matters: (_blind, analysis) => !isConfirmedByRead(analysis) },
   quotes: ({ failedTo }) => failedTo === 'lead',
   askedBy: ['leader', 'winner'],
@@ -50,7 +47,8 @@ export const leader = defineCheck({
     const stayed = after === before && change === null;
     if (expectation === 'stays' ? stayed : after !== null && after !== before)
       return pass(expected, measured, evidence);
-    return fail(expected, measured, describeLeader(analysis), evidence);
+    const isCertain = expectation === 'stays' && analysis.failovers.some(isForced);
+    return { ...fail(expected, measured, describeLeader(analysis), evidence), isCertain };
   },
 });
 

@@ -114,8 +114,13 @@ export function describeAllowedLoss(analysis: Analysis): string {
 }
 
 /** On our own test cluster, and in a failure that loses no leader, a run tells only what happened in it. */
-function describeLuckyRpo({ limits, facts }: Analysis): string {
-  if (!limits.lostWrites?.isOption || facts.config?.patroni.synchronousMode !== false) return '';
+function describeLuckyRpo({ limits, scenario, facts }: Analysis): string {
+  if (
+    limits.lostWrites?.isOption !== true ||
+    scenario.userOptions?.rpoMs !== 0 ||
+    facts.config?.patroni.synchronousMode !== false
+  )
+    return '';
   return 'This run met your RPO, but replication is asynchronous: another failover can lose writes.';
 }
 

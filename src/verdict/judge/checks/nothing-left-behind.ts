@@ -18,6 +18,7 @@ export const nothingLeftBehind = defineCheck({
     const text = items.slice(0, 5).join(', ');
     const reason = `The run left something behind: ${text}${items.length > 5 ? ' …' : ''}.`;
     const isMereDelay = left.every(({ isUnfinished }) => isUnfinished);
-    return { ...fail('nothing', plural(items.length, 'item'), reason, firstIds(left)), isMereDelay };
+    const delay = { during: [{ fromMs: 0, toMs: facts.endMs }], workMs: Infinity };
+    return { ...fail('nothing', plural(items.length, 'item'), reason, firstIds(left)), isMereDelay, delay };
   },
 });

@@ -1,5 +1,4 @@
 import { formatDuration } from '../../../core/units.js';
-import { isErrorBeyondLoad } from '../harness/beyond-load.js';
 import { describeObstacle } from '../rejoin/stuck-node.js';
 import { defineCheck, fail, inconclusive, pass } from './check.js';
 import { isStuckUnderAnyLoad } from './rejoin.js';
@@ -12,9 +11,7 @@ export const oldLeader = defineCheck({
   name: 'old-leader',
   rank: 290,
   machineCanExplain: (analysis) => !isStuckUnderAnyLoad(analysis),
-  isBeyondLoad: (analysis) =>
-    analysis.nodeErrors.some((error) => error.node === analysis.rejoin.node && isErrorBeyondLoad(error, analysis)),
-  endless: ({ rejoin: { healedMs }, facts }) => ({ fromMs: healedMs ?? 0, toMs: facts.load.toMs }),
+  waitsFor: ['recovered'],
   abortCanExplain: (analysis) => isCutShort(analysis) && !isStuckUnderAnyLoad(analysis),
   judge: ({ scenario, rejoin, leadership }) => {
     if (!scenario.expect.drill?.oldLeaderReturns) return null;

@@ -6,9 +6,14 @@ import { hits } from '../events/injections.js';
 import { explainStall } from '../harness/machine.js';
 import { durationOf } from '../outage/outage.js';
 import { hadNoReaders } from '../reads/reads.js';
-import { defineCheck, fail, inconclusive, pass, WITHIN_ERROR } from './check.js';
+import { defineCheck, fail, inconclusive, pass, WITHIN_ERROR, type Finding } from './check.js';
 import { judgeDuration } from './durations.js';
-import { lastingObstacleOf } from '../rejoin/stuck-node.js';
+import type { Facts } from '../events/facts.js';
+import { CUT_SHORT } from '../events/waits.js';
+import { delayOfAbsence } from '../harness/load-doubt.js';
+import { shareTimers } from '../outage/route-records.js';
+import { readOutageOf } from '../reads/read-outage.js';
+import { delayOfErrors } from './no-outage.js';
 
 const OWN_LATENESS = 'the harness itself was late, and no read failed';
 
@@ -18,72 +23,76 @@ export const readOutage = defineCheck({
   rank: 310,
   tags: ['read-route', 'speed', 'limit'],
   failureSummary: 'reads never came back',
-  machineCanExplain: (analysis) =>
-    !(findLastingReadOutage(analysis) && wasEveryReplicaHit(analysis)) && !isEveryReplicaStuck(analysis),
-  during: ({ readOutage: outage }) => [outage.main],
-  endless: (analysis) =>
-    findLastingReadOutage(analysis) ?? (analysis.readOutage.neverEnded ? analysis.readOutage.main : null),
+  machineCanExplain: true,
+  waitsFor: ['reads'],
   askedBy: ['readOutage'],
   abortCanExplain: (analysis, { harms = [] }) => isCutShort(analysis) && !harms.includes('read-outage'),
-  judge: (analysis) => {
-    const { facts, scenario, readOutage: outage } = analysis;
-    if (hadNoReaders(facts)) return null;
-    const { readOutage: expectation } = scenario.expect;
-    const expected =
-      expectation === 'any' && outage.neverEnded ? 'any, but reads must come back' : expectation.toString();
-    if (outage.succeeded === 0 && !outage.neverEnded)
-      return inconclusive(expected, '–', 'no read succeeded in the whole run');
-    const { main, uncertaintyMs: error } = outage;
-    const lengthMs = main ? durationOf(main) : 0;
-    const text = main ? formatDuration(lengthMs) : 'none';
-    const evidence = main ? [main.last.id, ...(main.first ? [main.first.id] : [])] : [];
-    const lasting = findLastingReadOutage(analysis);
-    if (lasting && (!outage.neverEnded || isCutShort(analysis) || endedTooSoon(analysis))) {
-      const length = formatDuration(durationOf(lasting));
-      const seen = `reads were down for as long as the fault lasted (${length}), although writes worked`;
-      return {
-        ...fail('reads come back while the fault lasts', length, seen, [lasting.last.id]),
-        harms: ['read-outage'],
-      };
-    }
-    if (outage.neverEnded && endedTooSoon(analysis))
-      return inconclusive(
-        expected,
-        `> ${text}`,
-        'the run ended before reads could reach the replica that had just come back',
-        evidence,
-      );
-    if (outage.neverEnded) {
-      const what = outage.succeeded === 0 ? 'no read succeeded in the whole run' : 'reads never came back';
-      return { ...fail(expected, `> ${text}`, what, evidence), harms: ['failed-check'] };
-    }
-    if (expectation === 'any') return pass(expected, text, evidence);
-    const reason = `reads on the read-only port were ${main ? `down for ${text}` : 'never down'}`;
-    const minMs = outage.mayBeOurs ? 0 : Math.max(0, lengthMs - error);
-    const between = { minMs, maxMs: lengthMs + error };
-    if (expectation !== 'none') return judgeDuration(expectation, { lengthMs, between, text, evidence }, reason);
-    if (!main) return pass(expected, text, evidence);
-    const failure = { ...fail(expected, text, reason, evidence), excessMs: minMs };
-    const why = outage.hasFailures ? null : explainStall(facts, main, minMs === 0);
-    if (why !== null) {
-      const stalled = `no read failed, but none was answered for ${text} while ${why}`;
-      const finding = minMs === 0 ? inconclusive(expected, text, stalled, evidence) : failure;
-      return { ...finding, doubts: [{ kind: 'load', reason: stalled }] };
-    }
-    if (outage.mayBeOurs) return inconclusive(expected, text, OWN_LATENESS, evidence);
-    return minMs === 0 ? inconclusive(expected, text, WITHIN_ERROR, evidence) : failure;
-  },
+  judge: (analysis) => judgeReads(analysis.facts, analysis),
 });
 
-/** Then no replica could have served reads, however idle the machine. */
-function wasEveryReplicaHit({ facts, injections, leadership }: Analysis): boolean {
-  return facts.patroniNodes.every((node) => node === leadership.after || injections.some((one) => hits(one, node)));
+/** Judges the reads of one route. `facts` are those of that route. */
+export function judgeReads(facts: Facts, analysis: Analysis): Finding | null {
+  const { scenario } = analysis;
+  const isOfLoad = facts === analysis.facts;
+  const outage = isOfLoad ? analysis.readOutage : readOutageOf(facts);
+  if (hadNoReaders(facts)) return null;
+  const { readOutage: expectation } = scenario.expect;
+  const expected =
+    expectation === 'any' && outage.neverEnded ? 'any, but reads must come back' : expectation.toString();
+  if (outage.succeeded === 0 && !outage.neverEnded)
+    return inconclusive(expected, '–', 'no read succeeded in the whole run');
+  const { main, uncertaintyMs: error } = outage;
+  const lengthMs = main ? durationOf(main) : 0;
+  const text = main ? formatDuration(lengthMs) : 'none';
+  const evidence = main ? [main.last.id, ...(main.first ? [main.first.id] : [])] : [];
+  const lasting = isOfLoad ? findLastingReadOutage(analysis) : null;
+  if (lasting && (!outage.neverEnded || isCutShort(analysis) || endedTooSoon(analysis))) {
+    const length = formatDuration(durationOf(lasting));
+    const seen = `reads were down for as long as the fault lasted (${length}), although writes worked`;
+    return {
+      ...fail('reads come back while the fault lasts', length, seen, [lasting.last.id]),
+      harms: ['read-outage'],
+      delay: delayOfAbsence([lasting]),
+    };
+  }
+  if (outage.neverEnded && endedTooSoon(analysis))
+    return inconclusive(
+      expected,
+      `> ${text}`,
+      'the run ended before reads could reach the replica that had just come back',
+      evidence,
+    );
+  if (outage.neverEnded && facts.waits.some((wait) => wait.isCutShort))
+    return inconclusive(expected, `> ${text}`, CUT_SHORT, evidence);
+  const during = main ? [main] : [];
+  if (outage.neverEnded) {
+    const what = outage.succeeded === 0 ? 'no read succeeded in the whole run' : 'reads never came back';
+    return { ...fail(expected, `> ${text}`, what, evidence), harms: ['failed-check'], delay: delayOfAbsence(during) };
+  }
+  if (expectation === 'any') return pass(expected, text, evidence);
+  const reason = `reads on the read-only port were ${main ? `down for ${text}` : 'never down'}`;
+  const minMs = outage.mayBeOurs ? 0 : Math.max(0, lengthMs - error);
+  const between = { minMs, maxMs: lengthMs + error };
+  if (expectation !== 'none') {
+    // Reads that went down with the writes have waited for the same failover.
+    const { workMs } = shareTimers(during, analysis.routeOutages[0]);
+    return { ...judgeDuration(expectation, { lengthMs, between, text, evidence }, reason), delay: { during, workMs } };
+  }
+  if (!main) return pass(expected, text, evidence);
+  const delay = outage.hasFailures ? delayOfErrors(main, minMs) : { during };
+  const failure = { ...fail(expected, text, reason, evidence), excessMs: minMs, delay };
+  const why = outage.hasFailures ? null : explainStall(facts, main, minMs === 0);
+  if (why !== null) {
+    const stalled = `no read failed, but none was answered for ${text} while ${why}`;
+    const finding = minMs === 0 ? inconclusive(expected, text, stalled, evidence) : failure;
+    return { ...finding, doubts: [{ kind: 'load', reason: stalled }] };
+  }
+  if (outage.mayBeOurs) return inconclusive(expected, text, OWN_LATENESS, evidence);
+  return minMs === 0 ? inconclusive(expected, text, WITHIN_ERROR, evidence) : failure;
 }
 
-function isEveryReplicaStuck({ facts, leadership, readOutage: outage }: Analysis): boolean {
-  return (
-    outage.neverEnded && facts.patroniNodes.every((node) => node === leadership.after || lastingObstacleOf(facts, node))
-  );
+function wasEveryReplicaHit({ facts, injections, leadership }: Analysis): boolean {
+  return facts.patroniNodes.every((node) => node === leadership.after || injections.some((one) => hits(one, node)));
 }
 
 /** A drill that has given its only replica up does not wait for reads, though that replica may return just then. */

@@ -15,8 +15,7 @@ export const rejoin = defineCheck({
   // A busy machine delays a node. It neither brings one back nor makes its WAL diverge.
   machineCanExplain: (analysis) =>
     analysis.scenario.expect.rejoin !== 'never' && !isStuckUnderAnyLoad(analysis) && !lacksOnlyLog(analysis),
-  during: ({ rejoin: first }) =>
-    [first, ...first.later].map(({ healedMs, ms }) => ({ fromMs: 0, toMs: (healedMs ?? 0) + (ms ?? Infinity) })),
+  waitsFor: ['recovered'],
   needs: { sight: ['logs'] },
   quotes: ({ node, failedTo }, analysis) => failedTo === 'stream' && node === analysis.rejoin.node,
   abortCanExplain: (analysis) => isCutShort(analysis) && !isStuckUnderAnyLoad(analysis),
@@ -94,7 +93,9 @@ function judgeOne(analysis: Analysis, recovery: Recovery, expectation: ExpectedR
   }
   if (ms > within.ms) {
     const reason = `${node} streamed again only ${formatDuration(ms)} after its heal.`;
-    return { ...fail(expected, measured, reason, ids), excessMs: ms - within.ms };
+    // A rewind or a base backup is all work, which a saturated machine slows from start to end.
+    const delay = { during: [{ fromMs: healedMs, toMs: healedMs + ms }], workMs: found === 'none' ? 0 : ms };
+    return { ...fail(expected, measured, reason, ids), excessMs: ms - within.ms, delay };
   }
   if (notBefore !== undefined && ms < notBefore.ms)
     return fail(

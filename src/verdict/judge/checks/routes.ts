@@ -1,7 +1,9 @@
 import type { Analysis } from '../analysis.js';
 import { defineCheck, fail, formatList, inconclusive, pass, type Finding } from './check.js';
 import { isCutShort } from '../outage/downtime.js';
-import { listRouteLimits, type RouteLimit } from '../routes/route-limits.js';
+import { isUpperLimit, pickGravest } from '../outage/compare.js';
+import { findUserLimitMs, judgeRouteWrites } from '../routes/route-limits.js';
+import { judgeReads } from './read-outage.js';
 
 const EXPECTED = 'each route takes writes before the fault and at the end';
 
@@ -9,38 +11,40 @@ const EXPECTED = 'each route takes writes before the fault and at the end';
 export const routes = defineCheck({
   name: 'routes',
   rank: 200,
-  tags: ['objective'],
+  tags: ['objective', 'ends-run'],
   machineCanExplain: true,
   waitsFor: ['routes'],
-  during: (analysis) => listMissed(analysis).flatMap(({ definition, view }) => definition.during?.(view) ?? []),
-  endless: (analysis) =>
-    listMissed(analysis).flatMap(({ definition, view }) => definition.endless?.(view) ?? [])[0] ?? null,
-  isBeyondLoad: (analysis) => listMissed(analysis).some(({ definition, view }) => definition.isBeyondLoad?.(view)),
   askedBy: ['writeOutage', 'readOutage'],
-  abortCanExplain: (analysis) => isCutShort(analysis) && listMissed(analysis).length === 0,
+  abortCanExplain: (analysis) =>
+    isCutShort(analysis) && listRouteLimits(analysis).every(({ verdict }) => verdict !== 'fail'),
   judge: (analysis) => {
     if (analysis.routes.length === 0) return null;
     const ofReturn = judgeReturn(analysis);
     const all = listRouteLimits(analysis);
     if (all.length === 0) return ofReturn;
-    const limits = all.map(({ name, finding: { verdict, expected, measured } }) => ({
-      name,
-      verdict,
-      expected,
-      measured,
-    }));
-    const open = listMissed(analysis)[0] ?? all.find(({ finding }) => finding.verdict === 'inconclusive');
-    const isWorse = open?.finding.verdict === 'fail' ? ofReturn.verdict !== 'fail' : ofReturn.verdict === 'pass';
-    if (!open || !isWorse) return { ...ofReturn, limits };
-    return { ...open.finding, reason: `on the route ${open.route}, ${open.finding.reason}`, limits };
+    const limits = all.map(({ name, verdict, expected, measured }) => ({ name, verdict, expected, measured }));
+    const { name: _name, ...gravest } = pickGravest([{ ...ofReturn, name: '' }, ...all]) ?? { ...ofReturn, name: '' };
+    return { ...gravest, limits };
   },
 });
 
-/** The limits that routes have missed, the surest and largest miss first. */
-function listMissed(analysis: Analysis): RouteLimit[] {
-  const weigh = ({ finding }: RouteLimit): number => (finding.doubts ? -1 : (finding.excessMs ?? Number.MAX_VALUE));
-  const missed = listRouteLimits(analysis).filter(({ finding }) => finding.verdict === 'fail');
-  return missed.sort((a, b) => weigh(b) - weigh(a));
+/** The figures of a built-in scenario are about its first route, so only the user's limits hold for the others. */
+function listRouteLimits(analysis: Analysis): (Finding & { name: string })[] {
+  const { writeOutage: limit } = analysis.scenario.expect;
+  const limitsWrites =
+    findUserLimitMs(analysis, 'writeOutage') !== undefined && (limit === 'none' || isUpperLimit(limit));
+  const limitsReads = findUserLimitMs(analysis, 'readOutage') !== undefined;
+  return analysis.routeOutages.slice(1).flatMap((route) => {
+    const findings = {
+      outage: limitsWrites && route.facts.acks.length > 0 && judgeRouteWrites(route, limit, analysis),
+      'read outage': limitsReads && route.facts.reads.length > 0 && judgeReads(route.facts, analysis),
+    };
+    return Object.entries(findings).flatMap(([label, finding]) => {
+      if (!finding) return [];
+      const reason = finding.reason && { reason: `on the route ${route.name}, ${finding.reason}` };
+      return { ...finding, ...reason, name: `${route.name} ${label}` };
+    });
+  });
 }
 
 function judgeReturn(analysis: Analysis): Finding {

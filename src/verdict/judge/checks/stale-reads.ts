@@ -3,6 +3,7 @@ import { formatDuration } from '../../../core/units.js';
 import { describeStaleReads } from '../reads/stale-reads.js';
 import { defineCheck, firstIds, inconclusive, judgeCount, pass, plural } from './check.js';
 import { judgeDuration } from './durations.js';
+import { delayOfAbsence } from '../harness/load-doubt.js';
 
 /** How many reads were stale, or how far behind the worst was. Not judged where the scenario does not ask. */
 export const staleReads = defineCheck({
@@ -10,7 +11,6 @@ export const staleReads = defineCheck({
   rank: 320,
   tags: ['speed', 'limit'],
   machineCanExplain: true,
-  during: ({ staleReads: { reads } }) => reads.map(({ startMs, t }) => ({ fromMs: startMs, toMs: t })),
   needs: { acknowledgedWrites: true },
   judge: (analysis) => {
     const { staleReads: expectation } = analysis.scenario.expect;
@@ -23,11 +23,14 @@ export const staleReads = defineCheck({
     if (expectation === 'any') return pass(expected, text, evidence);
     const seen = describeStaleReads(analysis.staleReads);
     const limit = expectation === 'none' ? exactly(0) : expectation;
+    // A read is stale since its replica fell behind, which may have been long before it.
+    const during = [{ fromMs: (reads[0]?.t ?? 0) - worstMs, toMs: reads.at(-1)?.t ?? 0 }];
     if (parseComparison(limit.toString(), parseCount)) {
       const counted = { count: reads.length, noun: 'stale read' };
-      return { ...judgeCount(limit, counted, () => seen, evidence), expected, measured: text };
+      const delay = delayOfAbsence(during);
+      return { ...judgeCount(limit, counted, () => seen, evidence), expected, measured: text, delay };
     }
     const between = { minMs: worstMs, maxMs: worstMs };
-    return judgeDuration(limit, { lengthMs: worstMs, between, text, evidence }, seen);
+    return { ...judgeDuration(limit, { lengthMs: worstMs, between, text, evidence }, seen), delay: { during } };
   },
 });

@@ -3,6 +3,7 @@ import { actionSteps, singleSteps } from '../../../scenario/file/steps.js';
 import { HARMS } from '../../hazards/harms.js';
 import { defineCheck, fail, firstIds, inconclusive, pass, plural } from './check.js';
 import { findCutOffMs } from '../outage/downtime.js';
+import { delayOfAbsence } from '../harness/load-doubt.js';
 
 const EXPECTED = 'every step ends as the scenario says';
 
@@ -11,15 +12,10 @@ export const steps = defineCheck({
   name: 'steps',
   rank: 130,
   tags: ['rehearsal'],
-  // A deadline that has passed proves little on a machine that was busy for half of the wait, unless a log says why.
+  // A deadline that has passed proves little on a machine that stalled for half of the wait, unless a log says why.
   machineCanExplain: ({ facts: { steps: stages } }) => {
     const missed = stages.filter((stage) => stage.missed !== undefined);
     return missed.length > 0 && missed.every(({ problem }) => problem && problem.logLine === undefined);
-  },
-  endless: ({ facts: { steps: stages } }) => {
-    const ended = stages.find((stage) => stage.missed !== undefined);
-    const began = stages.find(({ action }) => action === ended?.action);
-    return began && ended ? { fromMs: began.t, toMs: ended.t } : null;
   },
   needsFaults: true,
   abortCanExplain: ({ facts }) =>
@@ -34,7 +30,9 @@ export const steps = defineCheck({
       const number = (singles[first.step]?.index ?? 0) + 1;
       const reason = `step ${number}, ${describeStep(first)}: expected ${first.missed}, got ${first.outcome}`;
       const harms = HARMS.filter((kind) => missed.some(({ problem }) => problem?.kind === kind));
-      return { ...fail(EXPECTED, plural(missed.length, 'other outcome'), reason, firstIds(missed)), harms };
+      const beganMs = facts.steps.find(({ action }) => action === first.action)?.t ?? first.t;
+      const delay = delayOfAbsence([{ fromMs: beganMs, toMs: first.t }]);
+      return { ...fail(EXPECTED, plural(missed.length, 'other outcome'), reason, firstIds(missed)), harms, delay };
     }
     const ended = facts.steps.filter(({ stage }) => stage === 'ended');
     const untried = ended.find(({ problem }) => problem?.kind === 'not-tried');

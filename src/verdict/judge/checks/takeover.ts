@@ -2,6 +2,7 @@ import type { Analysis } from '../analysis.js';
 import { faultTimeOf, outageUntilHeal } from '../drill/until-heal.js';
 import { defineCheck, fail, inconclusive, pass } from './check.js';
 import { listTakeovers } from '../failover/succession.js';
+import { delayOfAbsence } from '../harness/load-doubt.js';
 
 const EXPECTED = 'another node takes over while the fault lasts';
 const NONE = 'No other node took over while the fault lasted';
@@ -11,16 +12,17 @@ export const takeover = defineCheck({
   name: 'takeover',
   rank: 170,
   tags: ['write-outage'],
-  needsFaults: true,
-  machineCanExplain: ({ scenario }) => scenario.expect.drill?.foretoldOutage !== 'until-heal',
-  endless: outageUntilHeal,
+  machineCanExplain: true,
   quotes: ({ failedTo }) => failedTo === 'lead',
   judge: (analysis) => {
     if (!analysis.scenario.expect.drill?.takeover) return null;
     const successor = successorOf(analysis);
     if (successor) return pass(EXPECTED, `${successor} did`);
     const outage = outageUntilHeal(analysis);
-    if (outage) return fail(EXPECTED, 'none did', `${NONE}, and writes were down.`, [outage.last.id]);
+    if (outage) {
+      const failure = fail(EXPECTED, 'none did', `${NONE}, and writes were down.`, [outage.last.id]);
+      return { ...failure, delay: delayOfAbsence([outage]) };
+    }
     return inconclusive(EXPECTED, 'none did', `${NONE}, so the drill has not tested a failover.`);
   },
 });

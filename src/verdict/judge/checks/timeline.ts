@@ -1,6 +1,6 @@
 import { defineCheck, fail, inconclusive, pass } from './check.js';
 import { isCutShort } from '../outage/downtime.js';
-import { isLeaderBeyondLoad } from '../harness/beyond-load.js';
+import { isForced } from '../failover/forced.js';
 
 /** Whether the timeline went up by one, or stayed, as the scenario expects. */
 export const timeline = defineCheck({
@@ -9,10 +9,10 @@ export const timeline = defineCheck({
   tags: ['limit'],
   keysOfAllSteps: ['timeline'],
   machineCanExplain: true,
-  isBeyondLoad: (analysis) => isLeaderBeyondLoad(analysis, analysis.scenario.expect.timeline === 'same'),
+  waitsFor: ['failover'],
   askedBy: ['timeline'],
   abortCanExplain: (analysis) => isCutShort(analysis) && analysis.scenario.expect.timeline !== 'same',
-  judge: ({ scenario, leadership, ledger }) => {
+  judge: ({ scenario, leadership, ledger, failovers }) => {
     const { timelineBefore: before, timelineAfter: after } = leadership;
     const expectation = scenario.expect.timeline;
     const expected =
@@ -24,6 +24,7 @@ export const timeline = defineCheck({
     if (expectation === 'any' || after - before === (expectation === '+1' ? 1 : 0))
       return pass(expected, measured, evidence);
     const seen = before === after ? `stayed at ${before}` : `went from ${before} to ${after}`;
-    return fail(expected, measured, `The timeline ${seen}, but the scenario expects ${expected}.`, evidence);
+    const failure = fail(expected, measured, `The timeline ${seen}, but the scenario expects ${expected}.`, evidence);
+    return { ...failure, isCertain: expectation === 'same' && failovers.some(isForced) };
   },
 });

@@ -14,7 +14,6 @@ export const twoHolders = defineCheck({
   tags: ['limit'],
   failureSummary: 'two hosts had the virtual IP',
   machineCanExplain: true,
-  during: ({ facts }) => overlapsOf(facts),
   askedBy: ['twoHolders'],
   judge: ({ facts, scenario }) => {
     const { twoHolders: expectation } = scenario.expect;
@@ -35,6 +34,7 @@ export const twoHolders = defineCheck({
     const reason = longest
       ? `${formatList(longest.nodes)} had ${longest.address} at once for ${formatDuration(lengthMs)}`
       : 'no two nodes had the virtual IP at once';
-    return judgeDuration(expectation, { lengthMs, between, text, evidence }, reason);
+    const finding = judgeDuration(expectation, { lengthMs, between, text, evidence }, reason);
+    return { ...finding, delay: { during: longest ? [longest] : [] } };
   },
 });

@@ -3,6 +3,7 @@ import { findLongestDowntime } from '../outage/downtime.js';
 import { outageUntilHeal } from '../drill/until-heal.js';
 import { durationOf } from '../outage/outage.js';
 import { defineCheck, fail, inconclusive, pass } from './check.js';
+import { delayOfAbsence } from '../harness/load-doubt.js';
 
 const EXPECTED = 'writes come back while the fault lasts';
 
@@ -11,9 +12,7 @@ export const writesReturn = defineCheck({
   name: 'writes-return',
   rank: 190,
   tags: ['write-outage'],
-  needsFaults: true,
-  machineCanExplain: ({ scenario }) => scenario.expect.drill?.foretoldOutage !== 'until-heal',
-  endless: outageUntilHeal,
+  machineCanExplain: true,
   needs: { acknowledgedWrites: true },
   quotes: ({ failedTo }) => failedTo === 'lead',
   judge: (analysis) => {
@@ -27,6 +26,7 @@ export const writesReturn = defineCheck({
     const [length, evidence] = [formatDuration(durationOf(outage)), [outage.last.id]];
     const measured = `down until the heal, ${length}`;
     if (expectation === 'any') return pass(expected, measured, evidence);
-    return fail(expected, measured, `Writes were down for as long as the fault lasted (${length}).`, evidence);
+    const reason = `Writes were down for as long as the fault lasted (${length}).`;
+    return { ...fail(expected, measured, reason, evidence), delay: delayOfAbsence([outage]) };
   },
 });

@@ -3,7 +3,7 @@ import type { HarmKind } from '../../hazards/harms.js';
 import type { Analysis } from '../analysis.js';
 import type { Finding } from '../checks/check.js';
 import type { CheckName } from '../checks/index.js';
-import { findUnendedOutage, spansHeal } from '../outage/endless.js';
+import { findEndlessOutage, spansHeal } from '../outage/endless.js';
 import { durationOf } from '../outage/outage.js';
 import type { Doubt } from '../run-result.js';
 
@@ -66,7 +66,8 @@ function fitsSymptom(
   if (harm !== 'outage') return true;
   const { worst, neverEnded } = analysis.outage;
   const endedAtHeal = worst !== null && spansHeal(worst, analysis);
-  const lasted = neverEnded || (findUnendedOutage(analysis)?.isEndless ?? endedAtHeal);
+  const wasHealedSoon = analysis.routeOutages[0].records.some(({ end }) => end?.kind === 'healed');
+  const lasted = neverEnded || findEndlessOutage(analysis) !== undefined || (endedAtHeal && !wasHealedSoon);
   const lengthMs = worst ? durationOf(worst) : 0;
   return (symptom.lastsUntilHeal ?? lasted) === lasted && lengthMs <= (symptom.upToMs ?? Infinity);
 }

@@ -2,7 +2,7 @@ import type { Write } from '../../../history/events.js';
 import type { Analysis } from '../analysis.js';
 import { durationOf, overlapMs, wasAbandoned, type Outage } from '../outage/outage.js';
 import type { Interval } from '../run-result.js';
-import { findCutOffMs, findLongestDowntime, isCutShort } from '../outage/downtime.js';
+import { findCutOffMs, isCutShort } from '../outage/downtime.js';
 
 /** What begins later than this before a heal may be the heal's own. */
 export const BEFORE_HEAL_MS = 2000;
@@ -26,13 +26,6 @@ export function outageUntilHeal(analysis: Analysis): Outage<Write> | null {
     return fromMs < fault.toMs - (isOfFault ? BEFORE_HEAL_MS : durationOf(fault) / 2);
   };
   return outage.all.find(lasts) ?? (outage.neverEnded && !isCutShort(analysis) ? outage.main : null);
-}
-
-/** Whether the settings foretell the longest outage, so that a busy machine does not excuse it. */
-export function isOutageForetold(analysis: Analysis): boolean {
-  const { foretoldOutage: foretold } = analysis.scenario.expect.drill ?? {};
-  if (typeof foretold !== 'object' || analysis.outage.neverEnded) return false;
-  return (findLongestDowntime(analysis)?.downMs ?? Infinity) <= foretold.ms;
 }
 
 /** A proxy with usual checks has found another server for reads this long after it has found one for writes. */

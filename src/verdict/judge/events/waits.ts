@@ -2,6 +2,9 @@ import { formatDuration } from '../../../core/units.js';
 import type { Waited } from '../../../history/events.js';
 import type { Facts } from './facts.js';
 
+/** The reason of a check that the run has not waited for. */
+export const CUT_SHORT = 'it was cut short, since the run had already failed and nothing moved any more';
+
 /**
  * How long the runner waited in vain for a state, in any round, and what it last saw; as the end of a sentence. Empty
  * where the state came.

@@ -3,9 +3,10 @@ import { formatDuration } from '../../../core/units.js';
 import { findFault } from '../../../scenario/faults/registry.js';
 import type { MachinePressure } from '../../../history/events.js';
 import { phaseStart, type Facts } from '../events/facts.js';
-import { durationOf, overlapMs, totalOf } from '../outage/outage.js';
+import { durationOf, longest, overlapMs, totalOf } from '../outage/outage.js';
 import type { Interval } from '../run-result.js';
 import { recoveryWorkOf } from '../rejoin/recovery-work.js';
+import { findStalls } from './stalls.js';
 
 /** A stretch of time in which the machine was saturated. */
 interface Spell extends Interval {
@@ -16,10 +17,12 @@ interface Spell extends Interval {
 export interface MachineHealth {
   /** False: the kernel reported nothing, or the history is older than the observer. */
   measured: boolean;
-  /** The spells that are long enough to explain a failure, from the first fault to the tear-down. */
+  /** The spells that are long enough to slow the cluster's work, from the first fault to the tear-down. */
   spells: Spell[];
   /** The spells in which it was saturated or may have been. A starved engine also delays its readings. */
   doubtfulSpells: Spell[];
+  /** When programs were seen to stand still. Only a stall can explain a demotion, a refusal or an error. */
+  stalls: Interval[];
   /** The total of the periods in which the engine's load could not be read. */
   unknownMs: number;
   /** The total of all saturated periods in the same time, however short the spell. */
@@ -76,7 +79,13 @@ export function machineHealthOf(facts: Facts, hasUnpacedLoad = false): MachineHe
     isAskedFor(period) ? (period.stealShare ?? 0) >= TAKEN_ABOVE : isSaturated(period) || isDiskBusy(period),
   );
   const unknown = periods.filter((period) => isUnknown(period) && !isAskedFor(period));
+  const toInterval = ({ t, periodMs }: MachinePressure): Interval => ({ fromMs: t - periodMs, toMs: t });
+  const shortages = {
+    any: [...saturated, ...unknown].map(toInterval),
+    disk: saturated.filter(isDiskBusy).map(toInterval),
+  };
   return {
+    stalls: findStalls(facts, shortages),
     measured: periods.length > 0,
     spells: spellsOf(saturated),
     unknownMs: totalMs(periods.filter(isUnknown)),
@@ -126,7 +135,7 @@ function diskTestOf(
   return ({ t, ioStalledShare = 0 }) => t < untilMs && ioStalledShare >= leastShare;
 }
 
-/** Only a spell explains a longer stall. */
+/** A longer pause needs a stall that was recorded. */
 const SHORT_STALL_MS = 1000;
 
 /**
@@ -159,7 +168,10 @@ export function isBusyFor({ spells }: Pick<MachineHealth, 'spells'>, time: Inter
 
 /** "the machine could not keep up: no core was to spare for 12.0 s of 61.0 s". */
 export function couldNotKeepUp(health: MachineHealth): string {
-  const { spells, measuredMs, hasBusyDisk, unknownMs } = health;
+  const { spells, stalls, measuredMs, hasBusyDisk, unknownMs } = health;
+  const stall = longest(stalls);
+  if (stall && durationOf(stall) > SHORT_STALL_MS)
+    return `the machine could not keep up: it stalled for ${formatDuration(durationOf(stall))}`;
   if (spells.length === 0)
     return unknownMs > 0
       ? `the machine may not have kept up: ${describeUnknown(health)}`

@@ -111,10 +111,10 @@ describe("the user's RTO", () => {
     expect(findOwnLimit(await load('leader-kill', RTO))).toBe('predicted');
   });
 
-  it('is about the service alone where we built a flaw into its cluster', async () => {
+  it('is about the cluster too where we built a flaw into it for a service', async () => {
     const { limits, scenario } = analyse(await load('clients-frozen-leader', { ...SERVICE, ...RTO }), events);
-    expect(asJson(scenario.expect)).toMatchObject({ staleWrites: '>= 0', clients: { all: { outage: '<= 45s' } } });
-    expect(limits.writeOutage?.isOption).toBeUndefined();
+    expect(asJson(scenario.expect)).toMatchObject({ staleWrites: 0, clients: { all: { outage: '<= 45s' } } });
+    expect(limits.writeOutage?.isOption).toBe(true);
   });
 
   it("is about the user's cluster too where the service runs on that", async () => {

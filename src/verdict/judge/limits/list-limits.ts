@@ -1,6 +1,5 @@
 import { z } from 'zod';
 import { runsElsewhere } from '../../../cluster/topology/project.js';
-import { hasService } from '../../../scenario/clients/service/options.js';
 import { expectSchema } from '../../../scenario/file/expect-schema.js';
 import type { Adaptation, Scenario } from '../../../scenario/file/schema.js';
 import type { Facts } from '../events/facts.js';
@@ -26,8 +25,7 @@ export function listLimits(scenario: Scenario, facts: Facts): LimitList {
   for (const replacement of listReplacements(scenario, facts)) replace(list, replacement);
   addClientLimits(list, scenario);
   const clients = list.limits.find(({ subject }) => subject === 'clients')?.bound as Expect['clients'];
-  const ofOptions = listOptionLimits(scenario, clients);
-  list.limits.push(...ofOptions.filter(({ subject }) => subject === 'clients' || !judgesOnlyService(scenario)));
+  list.limits.push(...listOptionLimits(scenario, clients));
   return list;
 }
 
@@ -60,14 +58,6 @@ function isAskedByLimit({ isWorstCase, expect }: Scenario): boolean {
   return isWorstCase === true && expect.drill === undefined;
 }
 
-/** Whether a service runs on a cluster into which we built a flaw, to see how the service copes with it. */
-function judgesOnlyService(scenario: Scenario): boolean {
-  const { hazard, clients, stack } = scenario;
-  const isOurCluster = (stack.file ?? stack.project) === undefined;
-  const isOurScenario = scenario.isBuiltIn === true || isAskedByLimit(scenario);
-  return isOurCluster && isOurScenario && hazard !== undefined && hasService(clients);
-}
-
 /** A later replacement overrules an earlier one. */
 function listReplacements(scenario: Scenario, facts: Facts): Replacement[] {
   const { expect, stack, isBuiltIn, userOptions } = scenario;
@@ -85,7 +75,7 @@ function listReplacements(scenario: Scenario, facts: Facts): Replacement[] {
   // As in an audit. A bound of our model must not fail a cluster that meets its owner's limit.
   if (isBuiltIn && userOptions?.rtoMs !== undefined)
     replacements.push({ bounds: { writeOutage: 'any' }, origin: 'prediction', why: 'Your RTO limits the outage' });
-  if (!judgesOnlyService(scenario)) replacements.push({ ...onePrimary, why: 'Two primaries are never a pass' });
+  replacements.push({ ...onePrimary, why: 'Two primaries are never a pass' });
   return replacements;
 }
 

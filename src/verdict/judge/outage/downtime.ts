@@ -43,17 +43,23 @@ export function groupByFailure<O extends Interval>(outages: readonly O[], { fact
   });
 }
 
-/** Null where writes were never down. */
-export function findLongestDowntime(analysis: Analysis): Downtime | null {
-  const { facts, outage } = analysis;
+/** Returns the downtimes of one route, the longest first. */
+export function listDowntimes({ facts, outage }: Pick<Analysis, 'facts' | 'outage'>, analysis: Analysis): Downtime[] {
   const all = outage.all.flatMap((one) => clipAtCutOff(one, facts));
-  const pauses = all.filter((one) => isSlowCommit(one, facts));
-  const others = all.filter((one) => !pauses.includes(one));
-  const groups = [...groupByFailure(others, analysis), ...pauses.map((pause) => [pause])];
-  const [parts = []] = groups.toSorted((a, b) => totalOf(b) - totalOf(a));
-  const [earliest, latest] = [parts[0], parts.at(-1)];
-  if (!earliest || !latest) return null;
-  return { ...earliest, toMs: latest.toMs, first: latest.first, parts, downMs: totalOf(parts) };
+  const pauses = new Set(all.filter((one) => isSlowCommit(one, facts)));
+  const others = all.filter((one) => !pauses.has(one));
+  const groups = [...groupByFailure(others, analysis), ...[...pauses].map((pause) => [pause])];
+  const downtimes = groups.flatMap((parts): Downtime | [] => {
+    const [earliest, latest] = [parts[0], parts.at(-1)];
+    if (!earliest || !latest) return [];
+    return { ...earliest, toMs: latest.toMs, first: latest.first, parts, downMs: totalOf(parts) };
+  });
+  return downtimes.sort((a, b) => b.downMs - a.downMs);
+}
+
+/** That of the load; null where writes were never down. */
+export function findLongestDowntime(analysis: Analysis): Downtime | null {
+  return listDowntimes(analysis, analysis)[0] ?? null;
 }
 
 /** A short pause in which no write failed is added to nothing. A busy machine has many of them after a failover. */

@@ -9,6 +9,11 @@ import { STRANDED, strandedAtMs } from '../routes/stranded.js';
 import type { Interval } from '../run-result.js';
 import { durationOf, longest, overlapMs } from './outage.js';
 import { findClientOutages } from './recovery.js';
+import { ROUTE_LOAD } from '../../../core/connection-bounds.js';
+import type { Facts } from '../events/facts.js';
+import { readOutageOf } from '../reads/read-outage.js';
+import type { OutageRecord } from './record.js';
+import { shareTimers, type RouteOutages } from './route-records.js';
 
 /** The sessions of one pool that still waited for an answer when others worked again. */
 export interface HungPool {
@@ -44,50 +49,62 @@ export function findHungPools(analysis: Analysis): HungPool[] {
 
 /** The longest that some sessions of a pool went on hanging or failing while other sessions worked. */
 export interface PartialOutage {
-  ms: number;
+  record: OutageRecord;
+  isHang: boolean;
   /** What happened, as a clause. */
   text: string;
-  evidence: number[];
 }
 
 /** Null if the pool did as well as its port. The port's outage ends with the first success of any session. */
-export function findPartialOutage(pool: HungPool['pool'], analysis: Analysis): PartialOutage | null {
-  const { facts } = analysis;
-  const [all, outages] =
-    pool === 'writer' ? [facts.writes, analysis.outage.all] : [facts.reads, analysis.readOutage.all];
-  const { size, own, hangs } = listHangs(pool, all, outages, analysis);
-  const hangMs = Math.max(0, ...hangs.map(({ startMs, t }) => t - startMs));
+export function findPartialOutage(pool: HungPool['pool'], route: RouteOutages): PartialOutage | null {
+  const { facts } = route;
+  const [all, outages] = pool === 'writer' ? [facts.writes, route.outage.all] : [facts.reads, readOutageOf(facts).all];
+  const size = route.isOfLoad ? countSessions(pool, facts) : ROUTE_LOAD[pool === 'writer' ? 'sessions' : 'readers'];
+  const { own, hangs } = listHangs(size, all, outages, facts);
+  const hang = longest(hangs.map(({ startMs, t }) => ({ fromMs: startMs, toMs: t })));
   const times = { faultMs: facts.firstFaultMs ?? facts.load.fromMs, endMs: facts.load.toMs };
   const beyondPort = findClientOutages(own, Infinity, times).filter(
     (one) => durationOf(one) - outages.reduce((sum, outage) => sum + overlapMs(outage, one), 0) > NOTABLE_MS,
   );
   const failing = longest(beyondPort);
-  if (failing && durationOf(failing) > hangMs + NOTABLE_MS) {
+  if (failing && durationOf(failing) > (hang ? durationOf(hang) : 0) + NOTABLE_MS) {
     const failures = own.filter(({ outcome, t }) => outcome !== 'ok' && t > failing.fromMs && t <= failing.toMs);
     const text = `some ${pool}s kept failing for ${formatDuration(durationOf(failing))}`;
-    return { ms: durationOf(failing), text, evidence: firstIds(failures.toReversed()) };
+    // These failures go on from the failover, whereas a hang ends with a timeout of its own.
+    const shared = pool === 'writer' && shareTimers([failing], route);
+    return {
+      record: { ...recordSessions(route, failing, firstIds(failures.toReversed())), ...shared },
+      isHang: false,
+      text,
+    };
   }
-  if (hangs.length === 0) return null;
-  const hung = new Set(hangs.map(findSlot)).size;
-  const ms = Math.max(hangMs, durationOf(findStall(hangs, own, size) ?? { fromMs: 0, toMs: 0 }));
-  return {
-    ms,
-    text: `${hung} of ${plural(size, pool)} hung for up to ${formatDuration(ms)}`,
-    evidence: firstIds(hangs),
-  };
+  if (!hang) return null;
+  const worst = longest([hang, findStall(hangs, own, size) ?? hang]) ?? hang;
+  const text = `${new Set(hangs.map(findSlot)).size} of ${plural(size, pool)} hung for up to ${formatDuration(durationOf(worst))}`;
+  return { record: recordSessions(route, worst, firstIds(hangs)), isHang: true, text };
+}
+
+/** The record of a time in which some sessions of a route did not work. */
+export function recordSessions({ name }: RouteOutages, time: Interval, evidence: number[]): OutageRecord {
+  const between = { minMs: durationOf(time), maxMs: durationOf(time) };
+  const { fromMs, toMs } = time;
+  return { sender: name, kind: 'sessions', fromMs, toMs, parts: [time], between, timers: [], workMs: 0, evidence };
+}
+
+function countSessions(pool: HungPool['pool'], { start }: Facts): number {
+  return start?.load[`${pool}s`] ?? 0;
 }
 
 function listHangs(
-  pool: HungPool['pool'],
+  size: number,
   all: readonly Operation[],
   outages: readonly Interval[],
-  { facts: { start, load } }: Analysis,
-): { size: number; own: Operation[]; hangs: Operation[] } {
-  const size = start?.load[`${pool}s`] ?? 0;
+  { load }: Facts,
+): { own: Operation[]; hangs: Operation[] } {
   // The sessions that look for the end of an outage have the number after the pool's last.
   const own = all.filter((one) => findSlot(one) < size);
   const hangs = own.filter((one) => one.t - one.startMs > LEAST_HANG_MS && isOvertaken(one, all, outages, load));
-  return { size, own, hangs };
+  return { own, hangs };
 }
 
 function findHungPool(
@@ -96,7 +113,8 @@ function findHungPool(
   outages: readonly Interval[],
   analysis: Analysis,
 ): HungPool | null {
-  const { size, own, hangs } = listHangs(pool, all, outages, analysis);
+  const size = countSessions(pool, analysis.facts);
+  const { own, hangs } = listHangs(size, all, outages, analysis.facts);
   const [worst] = hangs.toSorted((a, b) => b.t - b.startMs - (a.t - a.startMs));
   if (!worst) return null;
   const hung = new Set(hangs.map(findSlot)).size;
@@ -109,7 +127,7 @@ function findHungPool(
 }
 
 function findSlot(one: Operation): number {
-  return one.kind === 'write' ? one.writer : one.reader;
+  return (one.kind === 'write' ? one.writer : one.reader) % ROUTE_LOAD.numbersApart;
 }
 
 /** Whether later operations succeeded for a while before this one ended. */

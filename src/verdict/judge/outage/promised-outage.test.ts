@@ -112,9 +112,9 @@ describe('writeOutage: promised', () => {
     expect(judged([['patroni1', FREEZE]], 20_000, {}, 'fail')).toMatchObject({ verdict: 'fail', hazard: undefined });
   });
 
-  it('lets a busy machine excuse a missing failover only if it was busy for half of the wait', () => {
+  it('lets no saturated machine excuse a missing failover', () => {
     const verdicts = [16_000, 30_000].map((busyMs) => judged([['patroni1', KILL]], 45_000, {}, 'pass', busyMs).verdict);
-    expect(verdicts).toEqual(['fail', 'inconclusive']);
+    expect(verdicts).toEqual(['fail', 'fail']);
   });
 
   it('lets no hazard hide an outage that goes on after the heal', () => {

@@ -59,7 +59,7 @@ it("lets the leader's recovery explain an outage, but no more than that, and not
 
 it('excuses no failure by a machine that the recovery or an unpaced load keeps busy', () => {
   const verdict = (rate: number | 'max', to: number): string =>
-    checkOf('write-outage', crashing({ background: { rate } }, '< 21s'), crash(45_000).machine({ from: 11_000, to }))
+    checkOf('write-outage', crashing({ background: { rate } }, '< 33s'), crash(45_000).machine({ from: 11_000, to }))
       .verdict;
   expect([verdict(100, 31_000), verdict('max', 45_000), verdict(100, 45_000)]).toEqual([
     'fail',

@@ -40,10 +40,10 @@ describe('a node that does not come back', () => {
     expect(cause?.endsWith('That is the known bug killed-replica-ahead.')).toBe(isBug);
     expect(knownBugs?.find(({ id }) => id === 'killed-replica-ahead')?.isShown).toBe(isBug);
   });
-  it('may be due to a busy machine if Patroni refused its reinit', () => {
+  it('may be due to the machine if Patroni refused its reinit after a stall', () => {
     const reinit = { fault: 'operation', target: 'patroni3', node: 'patroni3', injection: 2 };
     const builder = stuckReplica()
-      .machine({ from: 5_000, to: 30_000 })
+      .stall({ from: 8_000, to: 10_500 }, 'patroni2')
       .fault({ ...reinit, outcome: 'refused' }, { effective: 10_500, healed: 10_600 });
     expect(judge(replicaStop({ rejoin: {} }), builder.events()).verdict).toBe('inconclusive');
   });

@@ -3,12 +3,15 @@ import { formatDuration } from '../../../core/units.js';
 import type { Scenario } from '../../../scenario/file/schema.js';
 import type { HarmKind } from '../../hazards/harms.js';
 import type { Analysis } from '../analysis.js';
-import { formatList, plural, WITHIN_ERROR } from '../checks/check.js';
+import { formatList, plural } from '../checks/check.js';
 import { expectedOf as findExpectedLoss } from '../checks/lost-writes.js';
 import type { UnexplainedLoss } from '../writes/client-losses.js';
 import { formatLossSpan } from '../writes/loss-span.js';
 import { describeClient, type ClientOutcome } from './clients.js';
-import { isDownUnderAnyLoad, quoteLastErrors, staysDown } from './services.js';
+import { quoteLastErrors, staysDown } from './services.js';
+import type { Delay } from '../harness/load-doubt.js';
+import { compareOutage, pickGravest } from '../outage/compare.js';
+import { listClientRecords } from './client-records.js';
 
 /** One thing that is expected of a client, beside what was measured. */
 export interface ClientLimit {
@@ -24,12 +27,16 @@ export interface Miss {
   text: string;
   /** A busy machine cannot explain it. */
   isProof: boolean;
+  /** Where a busy machine can have made it worse. */
+  delay?: Delay | undefined;
+  /** Timers make it certain on any machine. */
+  isCertain?: boolean | undefined;
   /** Absent where the client itself is broken. */
   harm?: HarmKind | undefined;
   /** The run shows neither that it kept the limit, nor that it missed it. */
   isUnclear?: boolean;
   /** By how much it missed a limit of time. */
-  excessMs?: number;
+  excessMs?: number | undefined;
 }
 
 /** A request that ends sooner has not hung, whatever the limit. */
@@ -50,10 +57,10 @@ export function listClientLimits(client: ClientOutcome, analysis: Analysis): Cli
   const usersLimit = findUsersLimit(expected.outage, analysis);
   const limits = [
     ...(explainsLoss ? [recovery, loss, doubled] : [loss, doubled, recovery]),
-    judgeOutage('outage', client, expected.outage),
+    judgeOutage('outage', client, expected.outage, analysis),
     judgeHang(client, usersLimit),
     judgeEarlierOutage(client, usersLimit),
-    judgeOutage('excess', client, expected.excess),
+    judgeOutage('excess', client, expected.excess, analysis),
     judgeTime('longestHang', client.longestHangMs, expected.longestHang),
     judgeCount('errors', client.errors, expected.errors, 'hang'),
     judgeCount('inDoubt', client.inDoubt, expected.inDoubt, 'hang'),
@@ -81,7 +88,7 @@ function judgeRecovery(client: ClientOutcome, expected: Expected, analysis: Anal
   };
   if (recovers === hasRecovered) return limit;
   const miss: Miss = recovers
-    ? describeStayingDown(client, isDownUnderAnyLoad(client, analysis))
+    ? describeStayingDown(client, staysDown(client) && service?.recovery?.refusal !== undefined)
     : { text: 'recovered, which the scenario does not expect', isProof: false, harm: 'hang' };
   return { ...limit, miss };
 }
@@ -133,21 +140,35 @@ function describeUnexplainedLoss(loss: UnexplainedLoss, { leadership }: Analysis
 }
 
 /** An outage without an end keeps no upper limit. */
-function judgeOutage(name: 'outage' | 'excess', client: ClientOutcome, limit?: Comparison | 'any'): ClientLimit | null {
+function judgeOutage(
+  name: 'outage' | 'excess',
+  client: ClientOutcome,
+  limit: Comparison | 'any' | undefined,
+  analysis: Analysis,
+): ClientLimit | null {
   const isRto = limit instanceof Comparison && limit.option !== undefined;
   const judged = isRto
-    ? judgeDowntime(client, limit)
+    ? judgeDowntime(client, limit, analysis)
     : judgeTime(name, name === 'outage' ? client.outageMs : client.excessMs, limit);
   if (!judged || client.state === 'recovered' || limit === 'any' || limit?.holds(Infinity)) return judged;
   return { ...judged, measured: `> ${judged.measured}`, miss: describeStayingDown(client, false) };
 }
 
 /** An RTO limits the outage of each failure. An `outage` that the scenario writes limits their sum. */
-function judgeDowntime({ downtime, outageMs }: ClientOutcome, rto: Comparison): ClientLimit | null {
-  const { ms, minMs } = downtime ?? { ms: outageMs, minMs: outageMs };
-  const judged = judgeTime('outage', ms, rto);
-  if (!judged?.miss || rto.value === 0 || !rto.holds(minMs)) return judged;
-  return { ...judged, miss: { text: `${judged.miss.text}, and ${WITHIN_ERROR}`, isProof: false, isUnclear: true } };
+function judgeDowntime(client: ClientOutcome, rto: Comparison, analysis: Analysis): ClientLimit | null {
+  // A length could never be shown to be 0.
+  if (rto.value === 0) return judgeTime('outage', client.outageMs, rto);
+  const finding = pickGravest(listClientRecords(client, analysis).map((one) => compareOutage(one, rto, 'was down')));
+  if (!finding) return judgeTime('outage', 0, rto);
+  const { verdict, expected, measured, reason = '', excessMs, delay, isCertain } = finding;
+  const limit = { name: 'outage', expected, measured };
+  if (verdict === 'pass') return limit;
+  if (verdict === 'fail')
+    return { ...limit, miss: { text: reason, isProof: false, harm: 'hang', excessMs, delay, isCertain } };
+  return {
+    ...limit,
+    miss: { text: `${describeMiss('outage', measured, rto)}, and ${reason}`, isProof: false, isUnclear: true },
+  };
 }
 
 /** A user's upper limit on the outage also holds for each single request, even if others were answered meanwhile. */

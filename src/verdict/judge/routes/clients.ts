@@ -42,6 +42,8 @@ export interface ClientOutcome extends Pick<ClientStart, 'route' | 'settings'> {
   outageMs: number;
   /** Those of the failure that cost it most, which is what an RTO limits. Absent in older runs. */
   downtime?: { ms: number; minMs: number };
+  /** The usual time between two of its requests. Absent in older runs. */
+  intervalMs?: number;
   /** For how long it had no success before the first fault. Absent if that was only a moment. */
   earlierOutageMs?: number;
   /** The parts of its outages in which the harness's own load could write. */
@@ -178,6 +180,7 @@ function outcomeOf(start: ClientStart, writes: ClientWrite[], evidence: Evidence
     outages,
     outageMs: totalOf(outages),
     downtime: measureDowntime(recovery, analysis),
+    intervalMs: recovery.intervalMs,
     ...(recovery.earlierOutageMs > 0 && { earlierOutageMs: recovery.earlierOutageMs }),
     excess,
     excessMs: totalOf(excess),

@@ -14,7 +14,7 @@ export interface ServiceDoubt {
 }
 
 /** Fewer requests during an outage may all have been lucky. */
-export const TELLING_REQUESTS = 3;
+const TELLING_REQUESTS = 3;
 /** The probes of an idle cluster write this rarely, so a shorter gap between their writes is no outage. */
 const LEAST_OUTAGE_MS = 1000;
 

@@ -148,7 +148,7 @@ it('fails a service that stays down in a drill that tolerates hanging sessions',
 it.each([
   ['fails at once', () => FAILED, 'fail'],
   ['never answers every second request', (t: number) => (t % 400 === 0 ? HUNG : usual(t)), 'fail'],
-  ['answers nothing', () => HUNG, 'inconclusive'],
+  ['answers nothing', () => HUNG, 'fail'],
 ])('on a busy machine, a service that %s is a %s', (_what, answer, verdict) => {
   const history = withServices({ shop: (t: number) => (t > AT.killed ? answer(t) : {}) });
   expect(findCheck(judgeWith(history.machine({ from: 0, to: AT.drain })))?.verdict).toBe(verdict);

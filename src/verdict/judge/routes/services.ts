@@ -5,7 +5,7 @@ import type { Analysis } from '../analysis.js';
 import { countRepeats, THROTTLED, type Recovery, type RequestSummary, type Watch } from '../outage/recovery.js';
 import { summarizeLosses } from '../writes/client-losses.js';
 import type { ClientOutcome } from './clients.js';
-import { doubtUse, hasMissedOutage, TELLING_REQUESTS, type ServiceDoubt } from './service-doubts.js';
+import { doubtUse, hasMissedOutage, type ServiceDoubt } from './service-doubts.js';
 
 /** What only a client has that is an HTTP service. */
 export interface ServiceOutcome extends ServiceRecord {
@@ -45,8 +45,6 @@ export interface ServiceRecovery extends Pick<Recovery, 'flaw' | 'before' | 'aft
 
 const SHOWN_IDS = 5;
 const LAST_MS = 10_000;
-const PROMPT_MS = 200;
-const SLOW_MS = 2000;
 
 /** The fields of a service's outcome that differ from a driver's. Nothing for a driver. */
 export function judgeService(
@@ -121,24 +119,6 @@ export function staysDown({ service, state, excessMs }: ClientOutcome): boolean 
   if (!service || state !== 'not-recovered') return false;
   const { flaw = 'down', watchedMs = 0 } = service.recovery ?? {};
   return (flaw === 'down' ? excessMs : watchedMs) >= LAST_MS;
-}
-
-/** Whether a service that stays down showed it in a way that a busy machine cannot cause. */
-export function isDownUnderAnyLoad(client: ClientOutcome, { facts }: Analysis): boolean {
-  if (!staysDown(client)) return false;
-  if (client.service?.recovery?.refusal) return true;
-  const endMs = facts.clients.ends.find((end) => end.client === client.name)?.t ?? facts.load.toMs;
-  const recent = facts.clients.writes.filter((one) => one.client === client.name && one.t > endMs - LAST_MS);
-  const answered = recent.filter(({ outcome }) => outcome !== 'unanswered');
-  const prompt = answered.filter(({ startMs, t }) => t - startMs < PROMPT_MS);
-  // Load delays all requests alike. It does not make one fail at once, or hang while later ones are answered at once.
-  const failsPromptly = prompt.some(({ outcome }) => outcome !== 'ok');
-  if (failsPromptly && answered.every(({ startMs, t }) => t - startMs < SLOW_MS)) return true;
-  const sinceMs = endMs - (client.service?.recovery?.watchedMs ?? 0);
-  const hangs = recent.some(
-    ({ outcome, startMs, t }) => outcome !== 'ok' && startMs > sinceMs && t - startMs > LAST_MS,
-  );
-  return hangs && prompt.filter(({ outcome }) => outcome === 'ok').length >= TELLING_REQUESTS;
 }
 
 /** Why a service that answers has not recovered, as the rest of a sentence; undefined if it is simply down. */

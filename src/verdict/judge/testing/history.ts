@@ -192,6 +192,17 @@ export class HistoryBuilder extends LoadHistory {
     return this;
   }
 
+  /** The machine is saturated, and no node answers a probe. The faults must have spared `witness`. */
+  stall(
+    { from, to }: Span,
+    witness = 'patroni3',
+    pressure: Parameters<HistoryBuilder['machine']>[1] = SATURATED,
+  ): this {
+    this.without(({ kind, t }) => kind === 'probe' && t > from && t <= to);
+    const probe = { kind: 'probe', unc: 0, src: `probe:${witness}`, stage: 'execute', target: witness } as const;
+    return this.machine({ from, to }, pressure).add({ ...probe, startMs: from, t: to, outcome: 'ok', node: witness });
+  }
+
   /** The final reads of the members: by default, all rows. */
   finalReads(t: number, timeline: number, leader: string, nodes: readonly string[] = NODES): this {
     for (const node of nodes) {

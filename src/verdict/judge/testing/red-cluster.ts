@@ -278,14 +278,14 @@ export const CLUSTER: Record<string, RedCase[]> = {
       reason: /did not become healthy.*1 synchronous standby/,
     },
     {
-      what: 'the cluster did not become healthy on a machine that was busy for a moment',
-      history: () => kill().machine({ from: 20_000, to: 34_000 }).add(NOT_WHOLE),
+      what: 'the cluster did not become healthy on a busy machine',
+      history: () => kill().machine({ from: 20_000, to: 40_000 }).add(NOT_WHOLE),
       verdict: 'fail',
       reason: /did not become healthy.*1 synchronous standby/,
     },
     {
-      what: 'the cluster did not become healthy on a busy machine',
-      history: () => kill().machine({ from: 20_000, to: 40_000 }).add(NOT_WHOLE),
+      what: 'the cluster did not become healthy while the machine stalled',
+      history: () => kill().stall({ from: 32_000, to: 40_000 }).add(NOT_WHOLE),
       verdict: 'inconclusive',
       reason: /could not keep up.*did not become healthy/,
     },

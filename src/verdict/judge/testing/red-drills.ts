@@ -72,13 +72,13 @@ export const DRILLS: Record<string, RedCase[]> = {
       what: 'the same on a busy machine',
       scenario: asking({ writesReturn: true }),
       history: () => healedAt(AT.up).machine({ from: AT.killed, to: AT.drain }),
-      verdict: 'inconclusive',
+      verdict: 'fail',
     },
     {
-      what: 'the same on a busy machine, where the settings predict it',
-      scenario: asking({ writesReturn: true, foretoldOutage: 'until-heal' }),
-      history: () => healedAt(AT.up).machine({ from: AT.killed, to: AT.drain }),
-      verdict: 'fail',
+      what: 'the same while the machine stalled',
+      scenario: asking({ writesReturn: true }),
+      history: () => healedAt(AT.up).stall({ from: 15_000, to: 29_000 }),
+      verdict: 'inconclusive',
     },
   ],
   'hung-sessions': [

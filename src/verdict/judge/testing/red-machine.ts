@@ -2,8 +2,8 @@ import { AT, leaderKill } from './cases.js';
 import type { RedCase } from './red-cases.js';
 
 const kill = leaderKill;
-/** A failover that took longer than its settings explain. */
-const tooSlow = () => kill({ config: { patroni: { ttlMs: 8_000 } } });
+/** A failover that took longer than its settings explain, by less than its own work can take under load. */
+const tooSlow = () => kill({ config: { patroni: { ttlMs: 12_000 } } });
 const IDLE = { idleShare: 0.8, cpuStalledShare: 0.1 };
 
 /** By check, the histories for the checks of the machine. */
@@ -14,6 +14,17 @@ export const MACHINE: Record<string, RedCase[]> = {
       history: () => tooSlow().machine({ from: AT.killed, to: AT.drain }),
       verdict: 'inconclusive',
       reason: /no core was to spare for 35\.0 s of 35\.0 s, which may explain write-outage/,
+    },
+    {
+      what: 'far too slow a failover on a busy machine',
+      history: () => kill({ config: { patroni: { ttlMs: 8_000 } } }).machine({ from: AT.killed, to: AT.drain }),
+      verdict: 'pass',
+    },
+    {
+      what: 'far too slow a failover while the machine stalled',
+      history: () => kill({ config: { patroni: { ttlMs: 8_000 } } }).stall({ from: 19_000, to: 29_000 }),
+      verdict: 'inconclusive',
+      reason: /it stalled for 10\.0 s, which may explain write-outage/,
     },
     {
       what: 'too slow a failover on a machine that is busy for a moment',

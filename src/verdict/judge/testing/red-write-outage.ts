@@ -87,7 +87,7 @@ export const WRITE_OUTAGE: Record<string, RedCase[]> = {
       scenario: scenario({}, { writeOutage: '< 6s' }),
       history: downTwice,
       verdict: 'fail',
-      reason: /down once more, for 8\.0\d s/,
+      reason: /down for 8\.0\d s, but/,
     },
     {
       what: 'a second outage that is short enough',

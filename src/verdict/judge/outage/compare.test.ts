@@ -1,0 +1,207 @@
+import { describe, expect, it } from 'vitest';
+import { FIRST_CLIENT_WRITER } from '../../../history/client.js';
+import type { ScenarioInput } from '../../../scenario/file/schema.js';
+import { judge } from '../judge.js';
+import { AT, leaderKill, scenario } from '../testing/cases.js';
+import { checkOf } from '../testing/check-of.js';
+import type { HistoryBuilder } from '../testing/history.js';
+import { onTwoRoutes } from '../testing/red-routes.js';
+import { askWorstCase, FAULT_MS, timeOutage, type Timing } from '../testing/timed-outage.js';
+
+const check = (rtoMs: number, builder: HistoryBuilder = timeOutage(), more: Partial<ScenarioInput> = {}) =>
+  checkOf('write-outage', askWorstCase(rtoMs, {}, more), builder);
+const saturate = (builder: HistoryBuilder) => builder.machine({ from: FAULT_MS, to: 60_000 });
+
+describe('an outage of 34.3 s, with a floor of 38.5 s and a worst case of 38.8 s', () => {
+  it.each([
+    [30_000, 'fail'],
+    [38_400, 'fail'],
+    [38_550, 'fail'],
+    [38_750, 'inconclusive'],
+    [38_900, 'pass'],
+  ])('against %i ms is: %s', (rtoMs, verdict) => {
+    expect(check(rtoMs).verdict).toBe(verdict);
+  });
+
+  it('gives both figures, and by how much the limit is missed', () => {
+    const { headline, timings } = judge(askWorstCase(36_000), timeOutage().events());
+    expect(headline).toMatch(
+      /down for 34\.3 s \(38\.8 s with the worst timing of the leader key and HAProxy's checks, /,
+    );
+    expect(timings.worstCase).toEqual({ outageMs: 38_800, of: "the leader key and HAProxy's checks" });
+    expect(check(36_000)).toMatchObject({
+      excessMs: expect.closeTo(2600, -2) as number,
+      reason: expect.stringMatching(
+        /^Writes were down for 34\.3 s, which would be 38\.8 s .*, but --rto allows at most 36\.0 s/,
+      ) as string,
+    });
+    expect(check(30_000).reason).toBe('Writes were down for 34.3 s, but --rto allows at most 30.0 s.');
+  });
+
+  it('counts at its worst in a drill as well', () => {
+    const drill = scenario({}, { writeOutage: '<= 36s', drill: { isRto: true } });
+    expect(checkOf('write-outage', drill, timeOutage()).verdict).toBe('fail');
+  });
+
+  it("counts as measured in the user's own scenario, and against a scenario's own limit", () => {
+    expect(check(36_000, timeOutage(), { isWorstCase: undefined }).verdict).toBe('pass');
+    expect(check(60_000, timeOutage(), { expect: { leader: 'any', writeOutage: '< 36s' } }).verdict).toBe('pass');
+  });
+
+  it('has no second figure where every timer ran to its end', () => {
+    const run = timeOutage({ keyGone: 30_500, admitted: 38_700 });
+    expect(judge(askWorstCase(60_000), run.events()).timings.worstCase).toBeUndefined();
+  });
+
+  it.each([
+    [38_400, 'fail'],
+    [38_550, 'inconclusive'],
+    [38_900, 'pass'],
+  ])('on a saturated machine, against %i ms is: %s', (rtoMs, verdict) => {
+    expect(check(rtoMs, saturate(timeOutage())).verdict).toBe(verdict);
+  });
+
+  it.each([
+    [39_000, 'inconclusive'],
+    [49_000, 'pass'],
+  ])('without a view of the key, against %i ms is: %s', (rtoMs, verdict) => {
+    expect(
+      check(
+        rtoMs,
+        timeOutage().without(({ kind }) => kind === 'leader-key'),
+      ).verdict,
+    ).toBe(verdict);
+  });
+});
+
+it('takes the failure with the longest worst case, and not the longest measurement', () => {
+  const twice = timeOutage({ healing: 80_000 })
+    .without((event) => event.kind === 'write' && event.t > 55_000 && event.t < 91_000)
+    .fails({ from: 55_100, to: 91_000, every: 100 });
+  const { outages = [], timings } = judge(
+    askWorstCase(60_000, {}, { departures: [{ kind: 'restart', why: '' }] }),
+    twice.events(),
+  );
+  expect(outages.map(({ measuredMs }) => measuredMs)).toEqual([34_300, 36_000]);
+  expect(timings.worstCase?.outageMs).toBe(38_800);
+  expect(check(37_000, twice, { departures: [{ kind: 'restart', why: '' }] }).verdict).toBe('fail');
+});
+
+describe('an outage that the heal ends', () => {
+  const healedAt = (healing: number, more: Timing = {}) => timeOutage({ healing, firstWrite: healing + 3000, ...more });
+
+  it('is endless, and misses any RTO', () => {
+    const { checks, headline, timings } = judge(askWorstCase(600_000), healedAt(45_100).events());
+    expect(checks.find(({ name }) => name === 'write-outage')).toMatchObject({
+      verdict: 'fail',
+      measured: 'endless: down until the fault was healed, after 45.1 s',
+    });
+    expect([headline, timings.isEndless]).toEqual([expect.stringContaining('(an endless outage)'), true]);
+  });
+
+  it.each<[string, HistoryBuilder]>([
+    ['Patroni had no time to act', healedAt(44_000)],
+    ['the route was still on its way to the new leader', healedAt(46_000, { keyTaken: 40_000 })],
+  ])('decides nothing if %s', (_why, builder) => {
+    expect(check(600_000, builder).verdict).toBe('inconclusive');
+    expect(check(40_000, builder).verdict).toBe('fail');
+  });
+
+  it('is only an outage if the fault is meant to be brief, or the limit is no worst case', () => {
+    const step = { fault: 'kill', target: 'leader', hold: '5s' };
+    expect(checkOf('write-outage', askWorstCase(600_000, { step }), healedAt(46_000)).verdict).toBe('pass');
+    expect(check(600_000, healedAt(46_000), { isWorstCase: undefined }).verdict).toBe('pass');
+  });
+});
+
+describe('every sender', () => {
+  const withPools = (builder: HistoryBuilder) =>
+    builder.events().map((one) => (one.kind === 'run-start' ? { ...one, load: { ...one.load, writers: 10 } } : one));
+
+  it.each([undefined, 'libpq'])('misses the RTO if half of its writes never work again: route %s', (route) => {
+    const half = onTwoRoutes().fails({
+      from: AT.firstAck + 5,
+      to: AT.drain,
+      every: route ? 100 : 10,
+      ...(route && { route }),
+    });
+    const { checks } = judge(askWorstCase(25_000), withPools(half));
+    expect(checks.filter(({ verdict }) => verdict === 'fail').map(({ name }) => name)).toEqual(['hung-sessions']);
+    const drill = scenario({}, { writeOutage: '<= 25s', drill: { isRto: true, hungSessions: '<= 25s' } });
+    expect(judge(drill, withPools(half)).checks.find(({ name }) => name === 'hung-sessions')?.verdict).toBe('fail');
+  });
+
+  it.each([
+    [21_000, 'fail'],
+    [22_000, 'pass'],
+  ])('counts the unused key on a second route: %i ms is a %s', (rtoMs, verdict) => {
+    expect(checkOf('routes', askWorstCase(rtoMs), onTwoRoutes()).verdict).toBe(verdict);
+  });
+
+  /** A service that is down from the fault until `backMs`, with five requests a second. */
+  function serve(builder: HistoryBuilder, route: string, fromMs: number, backMs: number): HistoryBuilder {
+    const base = { unc: 0, src: 'app', client: 'app' };
+    const service = { request: 'GET /', checksData: false, proofRequests: 10 };
+    builder.add({ ...base, kind: 'client-start', t: 900, writer: FIRST_CLIENT_WRITER, route, settings: {}, service });
+    for (let startMs = 1100; startMs < 53_000; startMs += 200) {
+      const outcome = startMs < fromMs || startMs > backMs ? 'ok' : 'indeterminate';
+      builder.add({ ...base, kind: 'client-write', startMs, t: startMs + 5, seq: startMs, outcome });
+    }
+    return builder.add({ ...base, kind: 'client-end', t: 53_000, healthyMs: 48_000 });
+  }
+
+  it.each([
+    ['haproxy', FAULT_MS, 41_900, 'fail'],
+    ['libpq', FAULT_MS, 39_900, 'pass'],
+    ['haproxy', 40_000, 7400, 'pass'],
+  ])('gives a service on %s, down from %i ms on, a worst case of %i ms', (route, fromMs, worstMs, verdict) => {
+    const { outages, checks } = judge(askWorstCase(40_500), serve(timeOutage(), route, fromMs, 47_200).events());
+    expect(outages?.find(({ kind }) => kind === 'service')).toMatchObject({ sender: 'app', worstMs });
+    expect(checks.find(({ name }) => name === 'clients')?.verdict).toBe(verdict);
+  });
+});
+
+describe('what a pass has not tested', () => {
+  const strict = { config: { patroni: { synchronousMode: true, synchronousModeStrict: true } } };
+  const list = (builder: HistoryBuilder, more: Partial<ScenarioInput> = {}) =>
+    judge(askWorstCase(60_000, {}, more), builder.events()).notTested?.map(({ text }) => text);
+  const missed = {
+    kind: 'waited',
+    t: 9000,
+    unc: 0,
+    src: 'runner',
+    what: 'worst-moment',
+    fromMs: 0,
+    reached: false,
+  } as const;
+
+  it("is strict mode's wait for a standby that must rewind, with its size", () => {
+    expect(list(timeOutage(strict))).toEqual([expect.stringMatching(/ahead of the new leader.*can add 15 s\.$/)]);
+    expect(list(timeOutage(strict).log(42_000, 'patroni3', 'rewind-start'))).toBeUndefined();
+    expect(list(timeOutage({ config: { patroni: { synchronousMode: true } } }))).toBeUndefined();
+  });
+
+  it('is a lagging replica, where an asynchronous cluster has met an RPO above 0', () => {
+    const result = judge(
+      askWorstCase(
+        60_000,
+        {},
+        { userOptions: { rpoMs: 60_000 }, expect: { leader: 'any', writeOutage: 'any', lostWrites: '>= 0' } },
+      ),
+      leaderKill({ lost: 5 }).events(),
+    );
+    expect([result.verdict, result.notTested]).toEqual([
+      'pass',
+      [{ text: expect.stringMatching(/^A replica that lags/) as string }],
+    ]);
+    expect(list(leaderKill(), { userOptions: { rpoMs: 0 } })).toBeUndefined();
+  });
+
+  it('is the worst moment, if the aim failed and no timer makes up for that', () => {
+    const aimless = (timing: Timing) => timeOutage(timing).add({ ...missed, saw: 'no cycle was seen' });
+    expect(list(aimless({ keyGone: null, firstWrite: 2000 }))).toEqual([
+      'The fault at its worst moment, since no cycle was seen.',
+    ]);
+    expect(list(aimless({}))).toBeUndefined();
+  });
+});
