@@ -15,12 +15,12 @@ import { engineAnswers } from '../infra/docker/engine.js';
 import { requireVersions } from '../cluster/topology/versions.js';
 import { remotesOf } from '../infra/remote/remotes.js';
 import { withoutApplyDelay } from './config/apply-delay.js';
-import { awaitCaughtUp, awaitCondition, recovery } from './steps/conditions.js';
+import { awaitCaughtUp, awaitCondition, recovery, type ConditionContext } from './steps/conditions.js';
 import { observeMachine } from './observe/machine.js';
 import { explainByMachine } from './stack/busy-machine.js';
 import { createRunDirectory, type RunDirectory } from './output/directory.js';
 import { readAllLedgers } from './load/final-read.js';
-import { awaitLoopPhase, followHaLoop } from './steps/ha-cycle.js';
+import { awaitLoopPhase, followHaLoop, type HaCycleContext } from './steps/ha-cycle.js';
 import { requireFit } from '../targets/shared/use-project.js';
 import { requirePremise } from '../scenario/file/premise.js';
 import { hasUsersProxy } from '../scenario/file/users-proxy.js';
@@ -46,6 +46,7 @@ import { followNewLeaders } from './state/new-leaders.js';
 import { awaitPreemption } from './steps/await-preemption.js';
 import { outlastOutage, outlastRto } from './load/outlast-rto.js';
 import { createAimer } from './steps/aim.js';
+import { VerdictFollower } from './steps/follow-verdict.js';
 
 export interface RunOutcome {
   result: RunResult;
@@ -187,6 +188,7 @@ class Run implements RunState {
       allowanceMs,
       timeouts: { failover: scenario.failoverTimeout?.ms, recovered: scenario.recoveryTimeout?.ms },
       stuckNode: followStuckNode(scenario, this.recorder, this.clock),
+      isDecided: this.followVerdict(loop),
     };
 
     await awaitFirstWrite(this.view, this.signal);
@@ -217,7 +219,7 @@ class Run implements RunState {
         loop: followHaLoop(loop),
         awaitRecovered: awaitSettled,
         outlastRto: () => outlastRto(scenario, { ...context, view: this.view }),
-        aimer: createAimer(this.options, { ...loop, view: this.view }),
+        aimer: createAimer(this.options, { ...loop, view: this.view, record }),
         outlastOutage: () => outlastOutage(scenario, { ...context, view: this.view, loop: followHaLoop(loop) }),
         readNewLeader,
       },
@@ -244,6 +246,15 @@ class Run implements RunState {
     this.record({ kind: 'leftovers', ...stamp(this, 'runner'), items });
     // Another run may follow on this cluster.
     if (project ?? this.options.stacks) await awaitPreemption(this, cluster);
+  }
+
+  /** A drill looks for every harm, so one miss does not end it. A user's cluster is always watched until it is whole. */
+  private followVerdict(timers: HaCycleContext): ConditionContext['isDecided'] {
+    const { scenario, project } = this.options;
+    if (scenario.expect.drill) return undefined;
+    const follower = new VerdictFollower(scenario, this.recorder, this.clock, timers);
+    this.recorder.subscribe(follower.follow);
+    return async (what) => (!project || what === 'failover') && follower.isDecided();
   }
 
   private enter(phase: RunPhase, loopOffsetMs?: number): void {

@@ -3,7 +3,7 @@ import { simulateTime } from '../../core/testing/simulate-time.js';
 import type { ScenarioInput } from '../../scenario/file/schema.js';
 import { scenario } from '../../verdict/judge/testing/cases.js';
 import { ClusterView } from '../observe/view.js';
-import { makePatient, outlastRto } from './outlast-rto.js';
+import { makePatient, outlastOutage, outlastRto } from './outlast-rto.js';
 
 it.each([
   [undefined, '30s', 30_000],
@@ -29,4 +29,28 @@ it.each<[string, Partial<ScenarioInput>, number[], number]>([
   const context = { view, clock: { now: () => (nowMs += 100) }, signal: new AbortController().signal };
   await outlastRto(scenario({ userOptions: { rtoMs: 45_000 }, load: { writers: 2 }, ...change }), context as never);
   expect(Math.round(nowMs / 1000)).toBe(endS);
+});
+
+it.each([
+  ['until that route takes writes', 36_000, 36],
+  ['until the RTO is over', Infinity, 47],
+])('with a second route that is still down, the fault lasts %s', async (_name, backMs, endS) => {
+  simulateTime();
+  const asked = scenario({ isWorstCase: true, userOptions: { rtoMs: 45_000 }, load: { writers: 1 } });
+  for (const outlast of [outlastRto, outlastOutage]) {
+    const view = new ClusterView();
+    view.extraRoutes = ['libpq'];
+    let nowMs = 25_000;
+    const write = (writer: number, route?: string) =>
+      view.follow({ kind: 'write', outcome: 'ok', t: nowMs, writer, route } as never);
+    const now = (): number => {
+      nowMs += 250;
+      write(0);
+      if (nowMs >= backMs) for (const writer of [1000, 1001, 1002]) write(writer, 'libpq');
+      return nowMs;
+    };
+    const loop = { ttlMs: 20_000, loopWaitMs: 1000 };
+    await outlast(asked, { view, clock: { now }, signal: new AbortController().signal, loop } as never);
+    expect(Math.round(nowMs / 1000)).toBe(endS);
+  }
 });

@@ -4,6 +4,7 @@ import type { Scenario } from '../../scenario/file/schema.js';
 import { beyondRtoMs } from '../../verdict/judge/limits/objectives.js';
 import type { StepContext } from '../steps/run-steps.js';
 import { DEMOTED_WITHIN_MS, findReactionMs } from '../../scenario/file/worst-case.js';
+import { ROUTE_LOAD } from '../../core/connection-bounds.js';
 
 /** A hang can miss `--rto` only if nothing of ours ends it earlier: neither the load's timeout, nor the heal. */
 
@@ -18,7 +19,7 @@ export function makePatient({ load, userOptions }: Pick<Scenario, 'load' | 'user
 }
 
 /**
- * After a failover, lets the fault last until each session of the load has written again, or the RTO is over. The pool
+ * After a failover, lets the fault last until each session on every route has written again, or the RTO is over. The pool
  * of a client cannot be seen, so with clients the fault always lasts that long.
  */
 export async function outlastRto(
@@ -27,12 +28,16 @@ export async function outlastRto(
 ): Promise<void> {
   const [failedOverMs, endMs] = [clock.now(), view.lastFaultAt + beyondRtoMs(userOptions?.rtoMs)];
   const hasWritten = (writer: number): boolean => (view.lastWriteOf.get(writer) ?? 0) > failedOverMs;
-  const areAllBack = (): boolean => !clients && [...Array(load.writers).keys()].every(hasWritten);
-  while (clock.now() < endMs && !areAllBack()) await sleep(100, signal);
+  const { sessions, numbersApart } = ROUTE_LOAD;
+  const ofRoutes = view.extraRoutes.flatMap((_name, index) =>
+    [...Array(sessions).keys()].map((slot) => (index + 1) * numbersApart + slot),
+  );
+  const writers = [...Array(load.writers).keys(), ...ofRoutes];
+  while (clock.now() < endMs && (clients || !writers.every(hasWritten))) await sleep(100, signal);
 }
 
 /**
- * In a worst case, lets a fault last while writes are down: until Patroni has acted, and the RTO is over. An earlier heal
+ * In a worst case, lets a fault last while writes are down on any route: until Patroni has acted, and the RTO is over. An earlier heal
  * would end the outage in the cluster's place. A real cluster is broken for no longer than its plan says, and the steps
  * of a drill wait by themselves.
  */
@@ -44,5 +49,6 @@ export async function outlastOutage(
   if (!isWorstCase || rtoMs === undefined || stack.project || departures.some(({ kind }) => kind === 'restart')) return;
   const beganMs = clock.now();
   const endMs = view.lastFaultAt + Math.max(beyondRtoMs(rtoMs), findReactionMs(loop) + DEMOTED_WITHIN_MS);
-  while (clock.now() < endMs && (view.lastWrite?.t ?? 0) <= beganMs) await sleep(100, signal);
+  const listLastWrites = () => [view.lastWrite, ...view.extraRoutes.map((name) => view.lastOnRoute.get(name))];
+  while (clock.now() < endMs && listLastWrites().some((write) => (write?.t ?? 0) <= beganMs)) await sleep(100, signal);
 }

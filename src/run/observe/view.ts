@@ -14,7 +14,7 @@ export class ClusterView {
   oldLeader: string | null = null;
   /** The last acknowledged write of the load. */
   lastWrite: { t: number; node: string; timeline: number } | null = null;
-  /** When each session of the load last had a write acknowledged, by its number. */
+  /** When each session, on any route, last had a write acknowledged, by its number. */
   readonly lastWriteOf = new Map<number, number>();
   /** When a read of the load was last answered, in ms: by any node, and by a replica. Absent: never. */
   lastRead: { readonly any?: number; readonly replica?: number } = {};
@@ -29,6 +29,10 @@ export class ClusterView {
   readonly demotedAt = new Map<string, number>();
   /** When the last fault took effect. */
   lastFaultAt = 0;
+  /** When Patroni refused the last fault, such as a switchover; null if it did not. */
+  refusedAt: number | null = null;
+  /** The routes beside that of the load. */
+  extraRoutes: readonly string[] = [];
   private members = 0;
   /** By route beside that of the load: the last write acknowledged there. */
   readonly lastOnRoute = new Map<string, { t: number; node: string }>();
@@ -44,7 +48,11 @@ export class ClusterView {
     if (event.kind === 'run-start') this.members = membersAt(event.nodes).length;
     if (event.kind === 'config') this.awaitsOldLeader = awaitsOldLeader(event.patroni, this.members);
     if (event.kind === 'log' && event.tag === 'demoting') this.demotedAt.set(event.node, event.t);
-    if (event.kind === 'fault' && event.stage === 'effective') this.lastFaultAt = event.t;
+    if (event.kind === 'config' && event.routes) this.extraRoutes = event.routes.map(({ name }) => name);
+    if (event.kind === 'fault' && event.stage === 'effective') {
+      this.lastFaultAt = event.t;
+      this.refusedAt = event.outcome === 'refused' ? event.t : null;
+    }
     if (event.kind === 'probe' && event.inRecovery === false) this.lastPrimary = { t: event.t, node: event.target };
     if (event.kind === 'proxy-server' && event.backend === 'postgres_rw')
       this.writeServers.set(`${event.proxy} ${event.port} ${event.server}`, event);
@@ -55,9 +63,9 @@ export class ClusterView {
         this.lastLeader = this.leader;
       }
     }
+    if (event.kind === 'write' && event.outcome === 'ok') this.lastWriteOf.set(event.writer, event.t);
     if (event.kind === 'write' && event.outcome === 'ok' && isOfLoad(event)) {
       this.lastWrite = { t: event.t, node: event.node ?? '', timeline: event.timeline ?? 0 };
-      this.lastWriteOf.set(event.writer, event.t);
       this.firstWriteAt ??= event.t;
       this.answered += 1;
     }

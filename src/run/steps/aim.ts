@@ -1,11 +1,14 @@
 import type { StackNode } from '../../cluster/components/cluster.js';
 import { sleep } from '../../core/wait.js';
+import { traitsOf } from '../../scenario/faults/registry.js';
 import type { FaultStep } from '../../scenario/file/schema.js';
 import { findNextCycleMs } from '../../verdict/judge/failover/harmless-cut.js';
 import type { ClusterView } from '../observe/view.js';
 import { awaitCycleEnd, type HaCycleContext } from './ha-cycle.js';
 import { planAims, type Aim } from './plan-aims.js';
+import { prepareStandbyRace } from './standby-race.js';
 import type { RunOptions } from '../run-state.js';
+import type { RecordEvent } from '../../history/events.js';
 
 /** A fault that aims at a cycle is asked for this long before it, since its injection takes time. */
 const BEFORE_CYCLE_MS = 1500;
@@ -14,7 +17,7 @@ const MARGIN_MS = 800;
 /** A cycle that is this late has been held up by an earlier fault, and may never end. */
 const HELD_UP_MS = 2000;
 
-type AimContext = HaCycleContext & { view: ClusterView };
+type AimContext = HaCycleContext & { view: ClusterView; record?: RecordEvent };
 
 /** Returns undefined unless the scenario is a worst case. */
 export function createAimer({ scenario, settings, loopShare }: RunOptions, context: AimContext): Aimer | undefined {
@@ -24,7 +27,12 @@ export function createAimer({ scenario, settings, loopShare }: RunOptions, conte
     primaryStartTimeoutMs: 1000 * settings.primaryStartTimeout,
     synchronousMode: settings.synchronousMode !== false,
   };
-  return new Aimer(planAims(scenario.steps, inForce, loopShare !== undefined), context);
+  const aims = planAims(scenario.steps, inForce, loopShare !== undefined);
+  const killsLeader = (step: FaultStep): boolean =>
+    traitsOf(step).container === 'ended' && traitsOf(step).failureMode(inForce) === 'gone';
+  // Only a test cluster gets more than the fault that was asked for.
+  const hasRace = settings.synchronousModeStrict && !context.cluster.isUserProject;
+  return new Aimer(aims, context, (step) => hasRace && killsLeader(step));
 }
 
 /** Lets the faults of a worst case wait for their moment. */
@@ -36,6 +44,7 @@ export class Aimer {
   constructor(
     private readonly aims: ReadonlyMap<FaultStep, Aim>,
     private readonly context: AimContext,
+    private readonly racesStandbys: (step: FaultStep) => boolean,
   ) {}
 
   /**
@@ -45,9 +54,12 @@ export class Aimer {
   async awaitMoment(step: FaultStep, targets: readonly StackNode[]): Promise<void> {
     const aim = this.aims.get(step);
     if (!aim) return;
+    const leader = targets.find(({ name }) => name === this.context.view.leader);
+    const race = leader && this.racesStandbys(step) ? await prepareStandbyRace(leader, this.context) : undefined;
     const wait = this.waits.get(aim) ?? this.wait(aim, targets).finally(() => this.waits.delete(aim));
     this.waits.set(aim, wait);
     await wait;
+    await race?.();
   }
 
   private async wait({ moment, leadMs, isDue }: Aim, [target]: readonly StackNode[]): Promise<void> {
@@ -56,14 +68,37 @@ export class Aimer {
     if (!node) return;
     if (isDue) {
       const leftMs = this.dueMs - clock.now();
-      if (moment !== 'before-leader-cycle' && leftMs > 0) await awaitCycleEnd(node, this.context, leftMs + HELD_UP_MS);
+      if (moment !== 'before-leader-cycle' && leftMs > 0) await this.awaitCycle(node, leftMs + HELD_UP_MS);
       return;
     }
-    const endedMs = await awaitCycleEnd(node, this.context, view.lastFaultAt > 0 ? loopWaitMs + HELD_UP_MS : undefined);
+    const endedMs = await this.awaitCycle(node, view.lastFaultAt > 0 ? loopWaitMs + HELD_UP_MS : undefined);
     const marginMs = leadMs > 0 ? MARGIN_MS : 0;
     const aheadMs = leadMs + (moment === 'before-leader-cycle' ? BEFORE_CYCLE_MS : marginMs);
     if (endedMs === undefined || aheadMs === 0) return;
     this.dueMs = findNextCycleMs(endedMs, loopWaitMs, clock.now() + aheadMs);
     await sleep(Math.max(0, this.dueMs - aheadMs - clock.now()), signal);
+  }
+
+  /** Returns when a cycle of the node has ended, and not before. If none is seen, the history says so. */
+  private async awaitCycle(node: string, mostMs: number | undefined): Promise<number | undefined> {
+    const { clock, signal, record } = this.context;
+    const fromMs = clock.now();
+    const endedMs = await awaitCycleEnd(node, this.context, mostMs);
+    // Patroni's REST API shows a cycle when it reads the DCS, which is before it renews its key.
+    if (endedMs !== undefined) await sleep(Math.max(0, endedMs - clock.now()), signal);
+    else {
+      const saw = `no cycle of the HA loop was seen on ${node}`;
+      record?.({
+        kind: 'waited',
+        t: clock.now(),
+        unc: 0,
+        src: 'runner',
+        what: 'worst-moment',
+        fromMs,
+        reached: false,
+        saw,
+      });
+    }
+    return endedMs;
   }
 }

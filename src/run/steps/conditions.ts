@@ -24,6 +24,8 @@ export interface ConditionContext {
   signal: AbortSignal;
   /** Names the node that is no longer waited for (stuck-node.ts). */
   stuckNode?: () => string | null;
+  /** Whether the wait for that state can end, since the run has failed and nothing moves (follow-verdict.ts). */
+  isDecided?: ((what: string) => Promise<boolean>) | undefined;
   /** Added to each deadline, in ms. */
   allowanceMs?: () => number;
   /** The scenario's own deadlines, in ms. */
@@ -38,18 +40,29 @@ export async function awaitCondition(
   what: string,
   limit: TimeoutName,
   check: () => Promise<Seen<string>> | Seen<string>,
-  { clock, record, signal, stuckNode, allowanceMs, timeouts }: ConditionContext,
+  { clock, record, signal, stuckNode, isDecided, allowanceMs, timeouts }: ConditionContext,
 ): Promise<boolean> {
   const fromMs = clock.now();
   const timeoutMs = (timeouts?.[limit] ?? timeout(limit)) + (allowanceMs?.() ?? 0);
-  const done = (reached: boolean, saw: string) => {
+  const done = (reached: boolean, saw: string, isCutShort = false) => {
     const stuck = stuckNode?.() ?? null;
-    const without = stuck === null ? {} : { without: stuck };
-    record({ kind: 'waited', t: clock.now(), unc: 0, src: 'runner', what, fromMs, reached, saw, ...without });
+    const more = { ...(stuck !== null && { without: stuck }), ...(isCutShort && { isCutShort }) };
+    record({ kind: 'waited', t: clock.now(), unc: 0, src: 'runner', what, fromMs, reached, saw, ...more });
     return reached;
   };
+  let lastSaw: string | undefined;
+  const look = async (): Promise<Seen<{ saw: string; reached: boolean }>> => {
+    if (lastSaw !== undefined && (await isDecided?.(what)))
+      return { done: true, value: { saw: lastSaw, reached: false } };
+    lastSaw ??= 'nothing';
+    const seen = await check();
+    if (seen.done) return { done: true, value: { saw: seen.value, reached: true } };
+    lastSaw = seen.saw;
+    return seen;
+  };
   try {
-    return done(true, await waitFor(check, { what, timeoutMs, signal, intervalMs: 50 }));
+    const { reached, saw } = await waitFor(look, { what, timeoutMs, signal, intervalMs: 50 });
+    return done(reached, saw, !reached);
   } catch (error) {
     if (error instanceof WaitTimeout) return done(false, error.saw);
     throw error;

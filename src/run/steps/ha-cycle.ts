@@ -16,7 +16,10 @@ import type { HaLoop } from './lengthen-fault.js';
  */
 export const HA_CYCLE = /no action\. +I am (?:\(\S+\), )?the leader with the lock/i;
 
-/** The same line of a replica, which has just renewed its member key. */
+/**
+ * The same line of a replica. With etcd3 and Consul, it renews its member key only if loop_wait has passed since the
+ * last time. The judge adds what a fault has left unused of that key.
+ */
 const REPLICA_CYCLE = /no action\. +I am (?:\(\S+\), )?a secondary/i;
 
 const STATUS_EVERY_MS = 200;
@@ -115,9 +118,14 @@ async function endOfHaCycle(
   };
   // It works at any log level: each cycle begins by reading the DCS.
   const byStatus = async (): Promise<number> => {
-    const lastSeen = async (): Promise<number | undefined> => (await patroniStatus(leader)).dcs_last_seen;
-    const before = await lastSeen();
-    while ((await lastSeen()) === before) await sleep(STATUS_EVERY_MS, until);
+    let before: number | undefined;
+    for (;;) {
+      // One bad answer must not end the wait.
+      const seen = (await patroniStatus(leader).catch(() => undefined))?.dcs_last_seen;
+      before ??= seen;
+      if (seen !== undefined && seen !== before) break;
+      await sleep(STATUS_EVERY_MS, until);
+    }
     // By then it has renewed its key.
     return clock.now() + STATUS_EVERY_MS;
   };

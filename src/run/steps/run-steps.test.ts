@@ -88,3 +88,27 @@ it.each([
   await runRounds({ steps, rounds: 1 }, context as unknown as StepContext);
   expect(done).toEqual(expected);
 });
+
+it.each([
+  ['ends at once after a refusal', {}, 'Patroni has refused the operation'],
+  [
+    'goes on if the leader had begun to hand over',
+    { demotedAt: new Map([['patroni1', 2]]) },
+    'patroni1 has the leader key',
+  ],
+])('the wait for a switchover %s', async (_name, seen, saw) => {
+  const { steps } = scenario({
+    steps: [{ fault: 'operation', operation: 'switchover', target: 'leader', hold: 'until-failover' }],
+  });
+  const events: NewEvent[] = [];
+  const context = {
+    injector: { inject: () => Promise.resolve(), awaitArmed: () => Promise.resolve() },
+    view: { leader: 'patroni1', lastWrite: null, lastPrimary: null, refusedAt: 2, demotedAt: new Map(), ...seen },
+    clock: { now: () => 1 },
+    record: (event: NewEvent) => void events.push(event),
+    signal: new AbortController().signal,
+    timeouts: { failover: 0 },
+  };
+  await runRounds({ steps, rounds: 1 }, context as unknown as StepContext);
+  expect(events).toMatchObject([{ kind: 'waited', what: 'failover', reached: false, saw }]);
+});

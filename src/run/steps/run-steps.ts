@@ -120,7 +120,10 @@ async function hold(
   before: { leader: string | null; atMs: number; heldFromMs?: number | undefined },
   context: StepContext,
 ): Promise<void> {
-  if (what === 'until-failover') {
+  if (what === 'until-failover' && wasRefused(before, context)) {
+    const [t, saw] = [context.clock.now(), 'Patroni has refused the operation'];
+    context.record({ kind: 'waited', t, unc: 0, src: 'runner', what: 'failover', fromMs: t, reached: false, saw });
+  } else if (what === 'until-failover') {
     const check = () => failedOver(context.view, before.leader, before.atMs);
     const hasMoved = await awaitCondition('failover', 'failover', check, context);
     if (hasMoved && context.injector.hasLastingFault) await context.outlastRto?.();
@@ -130,4 +133,13 @@ async function hold(
     const heldMs = before.heldFromMs === undefined ? 0 : context.clock.now() - before.heldFromMs;
     await sleep(Math.max(0, what.ms - heldMs), context.signal);
   }
+}
+
+/** Patroni also reports a refusal when a handover that it had begun went wrong. That one may still end in a failover. */
+function wasRefused(
+  { leader, atMs }: { leader: string | null; atMs: number },
+  { view, injector }: StepContext,
+): boolean {
+  const hasBegun = view.leader !== leader || (view.demotedAt.get(leader ?? '') ?? 0) > atMs;
+  return view.refusedAt !== null && view.refusedAt >= atMs && !hasBegun && !injector.hasLastingFault;
 }

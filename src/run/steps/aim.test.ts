@@ -1,0 +1,60 @@
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { expect, it, onTestFinished } from 'vitest';
+import { simulateTime } from '../../core/testing/simulate-time.js';
+import type { NewEvent } from '../../history/events.js';
+import type { FaultStep } from '../../scenario/file/schema.js';
+import { scenario } from '../../verdict/judge/testing/cases.js';
+import { createAimer } from './aim.js';
+
+/** Aims a kill at a user's Patroni that has no log. `answer` gives `dcs_last_seen` for each request; null: nonsense. */
+async function aimAt(answer: (request: number) => number | null) {
+  simulateTime();
+  const answeredMs: number[] = [];
+  const server = createServer((_request, response) => {
+    const seen = answer(answeredMs.push(performance.now()));
+    const status = {
+      state: 'running',
+      role: 'primary',
+      dcs_last_seen: seen,
+      patroni: { version: '4.0.7', scope: 'a' },
+    };
+    response.end(seen === null ? 'busy' : JSON.stringify(status));
+  });
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  onTestFinished(() => server.close().closeAllConnections());
+  const rest = { host: '127.0.0.1', port: (server.address() as AddressInfo).port };
+  const node = { name: 'db1', role: 'patroni', ref: {}, ports: new Map([['rest', rest]]) };
+  const events: NewEvent[] = [];
+  const context = {
+    cluster: { isUserProject: true, nodes: [node] },
+    view: { leader: 'db1', lastFaultAt: 0 },
+    clock: { now: () => performance.now(), toWall: (ms: number) => ms },
+    remoteOf: () => ({ clock: () => Promise.resolve({ offset: 0 }) }),
+    signal: new AbortController().signal,
+    record: (event: NewEvent) => void events.push(event),
+    loopWaitMs: 100,
+  };
+  const asked = scenario({ isWorstCase: true });
+  const aimer = createAimer({ scenario: asked, settings: { primaryStartTimeout: 300 } } as never, context as never);
+  await aimer?.awaitMoment(asked.steps[0] as FaultStep, [node] as never);
+  return { requests: answeredMs.length, sinceMs: performance.now() - (answeredMs.at(-1) ?? 0), events };
+}
+
+it('a fault waits for the next cycle, and for the renewal that follows its read of the DCS', async () => {
+  const { requests, sinceMs, events } = await aimAt((request) => (request < 3 ? 1 : 2));
+  expect([requests, events]).toEqual([3, []]);
+  expect(sinceMs).toBeGreaterThanOrEqual(200);
+});
+
+it('a bad answer does not end that wait', async () => {
+  expect(await aimAt((request) => [null, 1, null, 1][request - 1] ?? (request > 4 ? 2 : null))).toMatchObject({
+    requests: 5,
+    events: [],
+  });
+});
+
+it('an aim that failed is in the history', async () => {
+  const { events } = await aimAt(() => null);
+  expect(events).toMatchObject([{ kind: 'waited', what: 'worst-moment', reached: false }]);
+});
