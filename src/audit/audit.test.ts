@@ -347,10 +347,10 @@ describe('a timing of a busy machine', () => {
 
   it.for([
     { again: { downMs: 28_000 }, verdict: 'pass' },
-    { again: { downMs: 33_000, ...busy }, verdict: 'fail' },
+    { again: { downMs: 32_000 }, verdict: 'fail' },
   ])('that misses the RTO is taken again alone, and that run decides: $verdict', async ({ again, verdict }) => {
     const later = { again, accepted, after: { downMs: 5000 } };
-    const page = await audit('host-dies', { rtoMs: 30_000 }, { downMs: 33_000, ...busy }, later);
+    const page = await audit('host-dies', { rtoMs: 30_000 }, { downMs: 32_000, ...busy }, later);
     expect([page.batches[1], verdictsIn(page.drills)]).toEqual([['host-dies'], ['inconclusive', verdict]]);
     expect(page.objectives[0]?.worst).toMatchObject({ isHarm: verdict === 'fail', run: 'runs/host-dies--2' });
   });

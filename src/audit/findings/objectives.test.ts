@@ -139,9 +139,9 @@ describe('a pass', () => {
   });
 
   it.for([
-    [35_000, 'rto missed'],
-    [60_000, 'rto unknown'],
-  ] as const)('lets a busy machine excuse only what the settings do not foretell: %s ms', async ([ms, state]) => {
+    [32_000, 'rto unknown'],
+    [60_000, 'rto missed'],
+  ] as const)('lets a busy machine excuse only what it can have cost: %s ms', async ([ms, state]) => {
     const spoil: Shown['spoil'] = (history) => history.machine({ from: 1000, to: 80_000 });
     const plan = { ...(await planAudit(defaults, { rtoMs: 30_000 }, 'host-dies')), warnings: [] };
     expect((await judgedBy(plan, { 'host-dies': { downMs: ms, spoil } })).unmet).toContain(state);
@@ -208,9 +208,11 @@ describe('a pass', () => {
     expect((await judged({ switchover }, undefined, input)).verdict).toBe(verdict);
   });
 
-  it('is never given to seconds of loss under asynchronous replication', async () => {
-    expect((await judged({}, { rpoMs: 600_000 }, defaults)).unmet).toEqual(['rpo unknown']);
-    expect((await judged({}, { rpoMs: 600_000 })).unmet).toEqual([]);
+  it('is given to an RPO above 0 under asynchronous replication, by the span that was lost', async () => {
+    expect((await judged({}, { rpoMs: 600_000 }, defaults)).unmet).toEqual([]);
+    expect((await judged({ 'host-dies': { lost: 30 } }, { rpoMs: 100 }, defaults)).unmet).toEqual(['rpo missed']);
+    const { objectives } = await judgedBy(await planAudit(defaults, { rpoMs: 600_000 }), {});
+    expect(objectives.find(({ name }) => name === 'rpo')?.except).toMatch(/^Not tested: A replica that lags/);
   });
 });
 
@@ -230,9 +232,9 @@ describe('every node leads', () => {
     expect((await judged({ 'every-node-leads': { problem } })).unmet).toEqual(['rto missed']);
   });
 
-  it('blames a node on a saturated machine only with a line of its log', async () => {
+  it('blames a node on a saturated machine too', async () => {
     const spoil: Shown['spoil'] = (history) => history.machine({ from: 1000, to: 30_000 });
-    expect((await judged({ 'every-node-leads': { ...stuck(), spoil } })).verdict).toBe('inconclusive');
+    expect((await judged({ 'every-node-leads': { ...stuck(), spoil } })).verdict).toBe('fail');
     expect((await judged({ 'every-node-leads': { ...stuck('no entry'), spoil } })).verdict).toBe('fail');
   });
 

@@ -15,6 +15,7 @@ import type { DrillOutcome, Measure, ObjectiveOutcome } from '../result.js';
 import { isUnsettled } from './stakes.js';
 import { findUntested, isOpenWithoutDrills, leavesOpen } from '../../rules/weigh/untested.js';
 import type { Situation, Warning } from '../../rules/rule.js';
+import { LAGGING_REPLICA } from '../../verdict/judge/not-tested.js';
 
 /** Without a limit, the RTO is listed only where an outage without an end misses it, or may have. */
 function isListed({ name, limit, state, worst, doubtedBy, alternatives }: ObjectiveOutcome): boolean {
@@ -150,6 +151,8 @@ function unprotectedCommits(
   plan: Plan,
   drills: readonly DrillOutcome[],
 ): Pick<ObjectiveOutcome, 'except' | 'withoutStandby'> {
+  const { promises, objectives } = plan.standard;
+  if (!promises.keepsWrites && objectives.rpoMs !== undefined) return { except: `Not tested: ${LAGGING_REPLICA}` };
   const cancelled = cancelledCommits(plan, drills);
   const withoutStandby = drills.reduce((sum, one) => sum + (one.withoutStandby ?? 0), 0);
   if (withoutStandby === 0) return cancelled;
@@ -236,7 +239,7 @@ function beyondDrills(
   if (name === 'rto' && !configuration.dcsMembers)
     return 'No drill can stop the DCS, since not all its members are in the project or on the named hosts, or let us in.';
   if (name === 'rto') return assumedBeyondRto(configuration, objectives.rtoMs, measuredMs);
-  if (name === 'rpo' && objectives.rpoMs !== undefined && !promises.keepsWrites)
-    return 'Asynchronous replication limits a loss in bytes of WAL. How many seconds that is depends on your load.';
+  if (name === 'rpo' && objectives.rpoMs === 0 && !promises.keepsWrites)
+    return 'Replication is asynchronous, so any failover can lose writes.';
   return undefined;
 }

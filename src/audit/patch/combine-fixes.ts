@@ -156,7 +156,7 @@ function withLongerOutage(fix: Fix, before: readonly Warning[], after: readonly 
   if (now <= was || !Number.isFinite(now)) return fix;
   return {
     ...fix,
-    cost: `${fix.cost} By itself, it lets the death of the leader cost ${now - was} s more: ${now} s of writes.`,
+    cost: `${fix.cost} By itself, it makes the worst outage an estimated ${now - was} s longer: ${now} s without writes.`,
   };
 }
 

@@ -43,7 +43,7 @@ describe('slow-failover', () => {
       'slow checks',
       { change: SLOW_FALL },
       40,
-      'drop a silent server (inter 10 s, fall 3), the death of the leader can cost 62 s',
+      'drop a silent server (inter 10 s, fall 3), the death of the leader costs an estimated 60 s',
       'rto',
     ],
     [
@@ -155,7 +155,7 @@ it.for([
   ['4.2.0', ['slow-failover']],
 ] as const)('knows whether Patroni %s reads primary_race_backoff', async ([patroni, rules]) => {
   const input = await inputOf({ change: all(NOT_STRICT, above('ttl', 'primary_race_backoff: 30')) });
-  expect((await warned({ ...input, running: { patroni } }, 29)).map(({ about }) => about)).toEqual(rules);
+  expect((await warned({ ...input, running: { patroni } }, 27)).map(({ about }) => about)).toEqual(rules);
 });
 
 it('says of two nodes that an RPO of 0 holds for one failure, and advises no strict mode', async () => {

@@ -90,14 +90,14 @@ describe('a figure', () => {
     expect(runbook?.fixes).toMatchObject([
       { rule: 'asynchronous' },
       { rule: 'no-watchdog' },
-      { rule: 'not-strict', cost: expect.stringContaining('15 s more: 56 s of writes') as string },
+      { rule: 'not-strict', cost: expect.stringContaining('5 s longer: 46 s without writes') as string },
       { rule: 'slow-failover', why: expect.stringMatching(/^after the fix for the warning `not-strict`: /) as string },
     ]);
   });
 
   it('of a warning is that of the files as they are', async () => {
-    const { warnings } = await audit(35_000);
-    expect(warnings.find(({ rule }) => rule === 'slow-failover')?.text).toContain('can cost 41 s');
+    const { warnings } = await audit(30_000);
+    expect(warnings.find(({ rule }) => rule === 'slow-failover')?.text).toContain('costs an estimated 33 s');
   });
 });
 

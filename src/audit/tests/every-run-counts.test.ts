@@ -215,7 +215,7 @@ it('where no replica is left, a busy machine does not excuse them, but a run tha
   const withoutReplica = (shown: Shown, healMs: number): string | undefined => {
     const healing = FAULT_MS + healMs;
     const spoil: Shown['spoil'] = (history) =>
-      history.fault(kill, {
+      history.machine({ from: 1000, to: healing + 10_000 }).fault(kill, {
         injecting: FAULT_MS + 20_000,
         effective: FAULT_MS + 20_100,
         healing,
@@ -226,7 +226,7 @@ it('where no replica is left, a busy machine does not excuse them, but a run tha
     );
     return runs[0]?.checks.find(({ name }) => name === 'read-outage')?.verdict;
   };
-  expect(withoutReplica({ readsDownMs: 44_000, isBusy: true }, 40_000)).toBe('fail');
+  expect(withoutReplica({ readsDownMs: 44_000 }, 40_000)).toBe('fail');
   expect(withoutReplica({ readsDownMs: Infinity }, 22_000)).toBe('inconclusive');
 });
 

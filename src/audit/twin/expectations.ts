@@ -45,7 +45,6 @@ export function expectationsOf(drill: Drill, standard: Standard, { project }: St
       ...(returns && { oldLeaderReturns: true }),
       ...(demands(drill, 'readers-leave') && { readersLeave: true, ...lagLimitOf(standard) }),
       hungSessions: forces.includes('hang') ? 'any' : rtoMs === undefined ? 'with-outage' : atMost(rtoMs),
-      ...(returns && Number.isFinite(foretoldMs) && { foretoldOutage: `${Math.ceil(foretoldMs)}ms` }),
       ...(!isSurvived && { foretoldOutage: 'until-heal' }),
       ...(isBugExcused && { excusedBugs: [FROZEN_CONNECTIONS.id] }),
     },

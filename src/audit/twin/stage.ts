@@ -74,24 +74,12 @@ export async function runStage(stage: Stage, tasks: readonly Task[], context: St
     });
   if (missing.length > 0 && !isFutile()) {
     announce(stage, missing);
-    const first = context.mode === 'real' ? missing : missing.map(allowRepeat);
-    for (const { key } of await runTogether(first, context)) doubted.add(key);
+    for (const { key } of await runTogether(missing, context)) doubted.add(key);
   }
   const spoilt = tasks.filter(({ key }) => doubted.has(key));
   if (spoilt.length === 0 || context.mode === 'real' || isFutile()) return;
   announce('alone', spoilt);
   for (const task of spoilt) await runTogether([task], context);
-}
-
-/** Tells the judge that a drill's time on a busy machine need not decide. So no failed run is ever overruled. */
-function allowRepeat(task: Task): Task {
-  const { scenario } = task;
-  const { drill } = scenario.expect;
-  if (!drill) return task;
-  return {
-    ...task,
-    scenario: { ...scenario, expect: { ...scenario.expect, drill: { ...drill, repeatsIfBusy: true } } },
-  };
 }
 
 /** Gives a task its stored runs. Undefined if it has none. */

@@ -78,8 +78,8 @@ describe('audit --static', () => {
     const { options, latest, read } = cluster();
     const texts = () => [...options.patroni, options.haproxy].map((file) => readFileSync(file, 'utf8'));
     const before = texts();
-    const { stdout } = await auditCommand(undefined, { ...options, rpo: 5000 });
-    expect(readdirSync(latest)).toHaveLength(11);
+    const { stdout } = await auditCommand(undefined, { ...options, rpo: 0 });
+    expect(readdirSync(latest)).toHaveLength(10);
     expect([stdout, ...readdirSync(latest).map(read)].join('')).not.toContain(SECRET);
     expect(texts()).toEqual(before);
   });

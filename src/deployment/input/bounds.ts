@@ -12,6 +12,7 @@ import { predictAddressTimes } from '../programs/keepalived/timing.js';
 import type { VirtualIpDeployment } from '../programs/vip/load.js';
 import { wayOf } from '../../cluster/topology/programs/way.js';
 import type { Stack } from './input.js';
+import { estimateWorstCaseMs } from '../../verdict/judge/bounds/estimate.js';
 
 /** The load of a twin. It is light, so that several twins fit on one machine. */
 export const LOAD = { writesPerSecond: 20, readsPerSecond: 10, writers: 4, readers: 4 };
@@ -19,6 +20,7 @@ export const LOAD = { writesPerSecond: 20, readsPerSecond: 10, writers: 4, reade
 type Bounds = Pick<
   Configuration,
   | 'failoverMs'
+  | 'estimateMs'
   | 'electedMs'
   | 'dcsLeaderMs'
   | 'standbyLostMs'
@@ -60,20 +62,24 @@ export function boundsOf(
   // The judge's bound of the routing knows neither `rise` nor `preempt_delay`.
   const laterMs = Math.max(0, (address?.followMs ?? 0) - phases.routing.maxMs);
   const failoverMs = Math.max(outage.maxMs + laterMs, address?.leaveMs ?? 0);
+  const leaderDropMs = leaderDropOf(alone)?.maxMs;
   const ofTwin = config.dcs?.isUnread ? {} : (config.dcs ?? {});
   const assumedMs = leaseOf(worst).maxMs - leaseOf({ ...worst, config: { ...config, dcs: ofTwin } }).maxMs;
-  const { synchronousMode, quorumCommit } = config.patroni;
+  const { synchronousMode, synchronousModeStrict, quorumCommit } = config.patroni;
   const confirming = nodes.filter((node) => isConfirming(stack, node)).length;
-  const hasSpare = quorumCommit && confirming - 1 > resolved.settings.synchronousNodeCount;
-  const waits = synchronousMode && commitsWait && nodes.length > 1 && !hasSpare;
+  const hasSpare = confirming - 1 > resolved.settings.synchronousNodeCount;
+  const waits = synchronousMode && commitsWait && nodes.length > 1 && !(quorumCommit && hasSpare);
+  const waitsForRewind = waits && synchronousModeStrict && hasSpare;
+  const estimateMs = estimateWorstCaseMs(worst, { followMs: address?.followMs, waitsForRewind });
   return {
     failoverMs,
+    estimateMs: Math.max(estimateMs, address?.leaveMs ?? 0, leaderDropMs ?? 0),
     electedMs: electedMs + laterMs,
     address,
     dcsLeaderMs: Number.isFinite(failoverMs) ? outage.maxMs - predict(alone).outage.maxMs : 0,
     standbyLostMs: waits ? standbyLostMs(worst, senderTimeoutMs(stack)) : 0,
     leaseMs: timing.expiry(config.patroni, config.dcs).minMs,
-    leaderDropMs: leaderDropOf(alone)?.maxMs,
+    leaderDropMs,
     dcsElectionMs: found ? timing.election?.(config.dcs) : undefined,
     quickerElection: timing.quickerElection,
     enoughRetryTimeoutS: timing.enoughRetryTimeoutS,

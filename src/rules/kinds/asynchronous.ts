@@ -35,17 +35,17 @@ export const asynchronous: Problem = {
       text: isManual
         ? `commits wait for a standby by ${STANDBY_NAMES}, but synchronous_mode is off: ${waitsForAll ? 'Patroni does not check that the node which it promotes has them' : 'Patroni may promote another, which lacks them'}`
         : describeLoss(subject),
-      // Without an objective, asynchronous replication is the user's choice.
-      isGuess: objectives.rpoMs === undefined && !patroni.synchronousMode && (!isManual || waitsForAll === true),
+      // Unless the RPO is 0, asynchronous replication is the user's choice.
+      isGuess: objectives.rpoMs !== 0 && !patroni.synchronousMode && (!isManual || waitsForAll === true),
       cause: isManual ? { of: 'dynamic', path: ['postgresql', 'parameters', STANDBY_NAMES] } : undefined,
       symptoms: [
         {
           harm: 'loss',
           when: ['divergence', 'leader-gone'],
-          ...(objectives.rpoMs === undefined && { isExpected: false }),
+          ...(objectives.rpoMs !== 0 && { isExpected: false }),
         },
       ],
-      rulesOut: objectives.rpoMs === undefined ? undefined : 'rpo',
+      rulesOut: objectives.rpoMs === 0 ? 'rpo' : undefined,
       fix: {
         edits,
         preconditions: [

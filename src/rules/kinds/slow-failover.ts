@@ -130,13 +130,14 @@ function ofDrills(subject: Subject): Found | undefined {
   const { rtoMs } = subject.objectives;
   const { failoverMs, dcsLeaderMs = 0, leaderDropMs = 0, standbyLostMs = 0, patroni, assumed } = configuration;
   if (rtoMs === undefined || failoverMs === undefined) return undefined;
-  const worstMs = Math.max(failoverMs, standbyLostMs);
+  const { estimateMs = failoverMs } = configuration;
+  const worstMs = Math.max(estimateMs, standbyLostMs);
   const isUnreachable = rtoMs < LEAST_FAILOVER_MS;
   const { settings, cause } = blame(subject);
   const clauses = [
-    `with ${settings}, the death of the leader can cost ${Math.ceil(failoverMs / 1000)} s of writes`,
+    `with ${settings}, the death of the leader costs an estimated ${Math.ceil(estimateMs / 1000)} s of writes at worst`,
     dcsLeaderMs > 0 && `, ${formatBound(dcsLeaderMs)} of them if its host also has the leader of the DCS`,
-    standbyLostMs > Math.max(failoverMs, rtoMs) &&
+    standbyLostMs > Math.max(estimateMs, rtoMs) &&
       `; commits can wait ${Math.ceil(standbyLostMs / 1000)} s for a silent synchronous standby, until its key has expired and loop_wait ${formatBound(patroni.loopWaitMs)} is over`,
     assumed && `; this assumes that ${assumed.text}`,
     isUnreachable && `; no setting keeps it below ${formatBound(LEAST_FAILOVER_MS)}`,
@@ -185,7 +186,8 @@ function ofDrills(subject: Subject): Found | undefined {
 
 /** A further port for writes whose own checks make it miss the RTO. No drill uses it, so it rules out nothing. */
 function ofOtherPorts({ configuration, objectives: { rtoMs = Infinity }, files }: Subject): Found[] {
-  const electedMs = (configuration.electedMs ?? 0) - risingMs(configuration);
+  const electedMs =
+    Math.min(configuration.electedMs ?? 0, configuration.estimateMs ?? Infinity) - risingMs(configuration);
   return (files?.otherPorts ?? []).flatMap((port) => {
     const { use, side, label, servers } = port;
     const proxy = checksOf(port);
@@ -204,7 +206,7 @@ function ofOtherPorts({ configuration, objectives: { rtoMs = Infinity }, files }
       title: "HAProxy's checks make a failover slow",
       severity: 'outage',
       canMissRto: true,
-      text: `the checks of HAProxy's ${label} take ${takes}: the death of the leader can cost ${Math.ceil(outageMs / 1000)} s of writes there`,
+      text: `the checks of HAProxy's ${label} take ${takes}: the death of the leader costs an estimated ${Math.ceil(outageMs / 1000)} s of writes there`,
       fix: {
         edits: edits.map((edit) => ({ ...edit, side })),
         preconditions: [caveat("Patroni's REST API answers within a second.")],

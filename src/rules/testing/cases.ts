@@ -55,13 +55,6 @@ export const CASES = {
     rules: ['no-archive-command'],
     isByHand: true,
   },
-  'asynchronous-with-seconds': {
-    change: ASYNCHRONOUS,
-    objectives: { rpoMs: 5000 },
-    rules: ['asynchronous'],
-    says: 'bytes, not seconds',
-    rulesOut: 'rpo',
-  },
   'asynchronous-all-nosync': {
     change: all(ASYNCHRONOUS, replace('nosync: false', 'nosync: true')),
     rules: ['asynchronous'],

@@ -168,7 +168,7 @@ describe('the fixes', () => {
       env: 'ETCD_HEARTBEAT_INTERVAL=1000\nETCD_ELECTION_TIMEOUT=5000\n',
     });
     expect(before.warnings.find(({ about }) => about === 'slow-failover')).toMatchObject({
-      text: expect.stringContaining('can cost 53 s of writes, 15 s of them if its host also has the leader') as string,
+      text: expect.stringContaining('estimated 50 s of writes at worst, 15 s of them if its host also has') as string,
       fix: { edits: [{ of: 'hand', value: expect.stringContaining('election timeout') as string }] },
     });
     expect(leftOut.map(({ warning }) => warning.about)).toEqual(['slow-failover', 'not-strict']);
