@@ -103,14 +103,19 @@ describe('a campaign with a limit', () => {
     expect(explain(result)).toMatch(/round/i);
   });
 
-  const near = drawTrials(drawOutages(rtoMs + 1000, rtoMs + 2000, ['haproxy']));
-  law('passes a busy round just beyond it after good repeats, and shows it', { of: near, count: 3 }, (trial) => {
-    const harmed = judgeRound({ rtoMs }, true, trial.harm);
-    const result = finishCampaign({ ...trial, isBusy: true }, harmed, { rtoMs });
-    expect(result.verdict, explain(result)).toBe('pass');
-    expect(explain(result)).toContain(formatDuration(harmed.writeOutages?.longestMs ?? 0));
-    expect(explain(result)).toMatch(/missed a limit/);
-  });
+  const longestMs = Math.max(...(judgeRun(SETUP, SOUND, {}).outages ?? []).map(({ measuredMs }) => measuredMs));
+  const near = fc.tuple(drawTrials(drawOutages(1, 1, ['haproxy'])), fc.integer({ min: 1000, max: 1500 }));
+  law(
+    'passes a busy switchover just beyond it after good repeats, and shows it',
+    { of: near, count: 3 },
+    ([trial, byMs]) => {
+      const harmed = judgeRound({ rtoMs: longestMs - byMs }, true);
+      const result = finishCampaign({ ...trial, isBusy: true }, harmed, { rtoMs });
+      expect(result.verdict, explain(result)).toBe('pass');
+      expect(explain(result)).toContain(formatDuration(harmed.writeOutages?.longestMs ?? 0));
+      expect(explain(result).match(/Round \d+ missed a limit/g)).toHaveLength(trial.harmedRounds);
+    },
+  );
 });
 
 describe('a comparison with a baseline', () => {

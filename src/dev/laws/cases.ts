@@ -49,7 +49,7 @@ export const LOSSES = ['lag', 'stranded'] as const;
 
 /** The slowest sender has 400 ms between two requests, so each end of a harm is known only that well. */
 export const ERROR_MS = 1000;
-/** The unused part of a proxy's check interval counts towards the RTO too. */
+/** The unused parts of the leader key and of a proxy's check interval count towards the RTO too. */
 const RTO_MARGIN_MS = 2000;
 /** Outages with less time between them may be taken for one. */
 const APART_MS = 6000;
@@ -69,7 +69,9 @@ function fitSetup(setup: Setup, { kind, victim }: Pick<Harm, 'kind' | 'victim'>)
   const possible = ROLES[kind] ?? ['stored', 'unchecked', 'driver'];
   if (isClient(victim) && !possible.includes(roles[victim])) roles[victim] = possible[0] ?? 'stored';
   // Only a dead leader leaves enough time for a client to be stranded.
-  return { ...setup, roles, recording: kind === 'stranded' ? 'two-faults' : setup.recording };
+  // The limit on reads is a scenario's own, and that of a built-in one is about its first route on our own stack.
+  const own = victim.endsWith('reads') && { kind: undefined };
+  return { ...setup, ...own, roles, recording: kind === 'stranded' ? 'two-faults' : setup.recording };
 }
 
 /** A case whose recording keeps all limits, and whose harm alone exceeds one of them. */
@@ -135,4 +137,14 @@ function measureTroubleMs(events: readonly HistoryEvent[], sender: Sender): numb
     longestMs = Math.max(longestMs, stretch.toMs - stretch.fromMs);
   }
   return longestMs;
+}
+
+/** Whether the harm begins before the first fault. No failure has caused it then, so it need not miss a limit. */
+export function precedesFault({ sound, harm }: Case): boolean {
+  return placeHarm(sound, harm).fromMs < (sound.find(({ kind }) => kind === 'fault')?.t ?? 0);
+}
+
+/** Whether only the database's log shows the harm, and the statements there may be those of another service. */
+export function isAnonymous({ setup, harm }: Case): boolean {
+  return harm.kind === 'swallowed' && Object.values(setup.roles).filter((role) => role === 'unchecked').length > 1;
 }

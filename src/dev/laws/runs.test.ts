@@ -12,18 +12,23 @@ import {
   ERROR_MS,
   exceedLimit,
   findSafeLimits,
+  isAnonymous,
   keepLimits,
   LOSSES,
+  precedesFault,
   type Case,
   type Draw,
 } from './cases.js';
 import { addHarm, listHit } from './harms.js';
 import { law } from './law.js';
-import { CLIENTS, loadRecording } from './recordings.js';
-import { buildHistory, judgeRun, loads, setLoad, setups } from './testing/setups.js';
+import { CLIENTS, loadRecording, ROUTES } from './recordings.js';
+import { buildHistory, judgeRun, loads, setLoad, setups, type Setup } from './testing/setups.js';
+import { delayFault, swapRoutes } from './changes.js';
 
 const CERTAIN = [...LOSSES, 'dropped', 'second primary'] as const;
 const anyHarm = draw([...DOWNTIMES, ...CERTAIN]);
+/** A harm may join the outages that the recording has anyway, which take at most this long. */
+const RECORDED_MS = 35_000;
 const BEST_FIRST = ['pass', 'inconclusive', 'fail'];
 
 const judgeCase = ({ setup, harmed, limits }: Case): RunResult => judgeRun(setup, harmed, limits);
@@ -52,8 +57,11 @@ describe('harm beyond a limit never passes, and the report gives its size', () =
     const one = exceedLimit(drawn);
     const result = judgeCase(one);
     const printed = printRun(result, one);
-    expect(result.verdict, explain(result)).not.toBe('pass');
-    expect(Math.max(...listTimes(printed)), printed).toBeGreaterThan(one.harm.lengthMs - ERROR_MS);
+    expect(precedesFault(one) || isAnonymous(one) ? ['fail', 'inconclusive'] : ['fail'], explain(result)).toContain(
+      result.verdict,
+    );
+    const isHarm = (ms: number): boolean => ms > one.harm.lengthMs - ERROR_MS && ms < one.harm.lengthMs + RECORDED_MS;
+    expect(listTimes(printed).some(isHarm), printed).toBe(true);
   });
 
   law('lost writes and a second primary', { of: draw(CERTAIN), count: 12 }, (drawn) => {
@@ -74,9 +82,12 @@ describe('limits', () => {
     expect(result.verdict, explain(result)).toBe('pass');
   });
 
-  law('harm within all limits never fails', { of: draw([...DOWNTIMES, ...LOSSES]), count: 15 }, (drawn) => {
-    const result = judgeCase(keepLimits(drawn));
-    expect(result.verdict, explain(result)).not.toBe('fail');
+  law('harm within all limits passes', { of: draw([...DOWNTIMES, ...LOSSES]), count: 15 }, (drawn) => {
+    const one = keepLimits(drawn);
+    // A harm before the fault spoils the baseline.
+    fc.pre(!precedesFault(one) || LOSSES.some((kind) => kind === one.harm.kind));
+    const result = judgeCase(one);
+    expect(result.verdict, explain(result)).toBe('pass');
   });
 
   const limit = fc.oneof(fc.constant(0), fc.nat(6000), fc.nat(50_000));
@@ -123,6 +134,59 @@ describe('a busy machine', () => {
     const result = judge(scenarioSchema.parse(scenario), setLoad(events, load));
     expect(result.verdict, explain(result)).toBe('fail');
   });
+});
+
+describe('no verdict changes', () => {
+  /** Limits around the worst cases of the recordings' senders, which lie between 24 s and 25.1 s. */
+  const nearLimit = fc.noBias(fc.integer({ min: 23_000, max: 26_000 }));
+  const withKill = setups.map((setup): Setup => ({
+    ...setup,
+    recording: 'two-faults',
+    kind: setup.kind ?? 'worst case',
+  }));
+  const listWorstCases = ({ outages = [] }: RunResult) =>
+    outages
+      .filter(({ worstMs }) => worstMs > 20_000)
+      .map(({ sender, worstMs }) => `${sender} ${worstMs.toFixed(0)}`)
+      .sort();
+
+  const late = fc.tuple(withKill, nearLimit, fc.noBias(fc.integer({ min: 100, max: 1000 })));
+  law('if the fault moves within the HA loop', { of: late, count: 3 }, ([setup, rtoMs, lateMs]) => {
+    const events = buildHistory(setup);
+    const [punctual, delayed] = [events, delayFault(events, lateMs)].map((one) => judgeRun(setup, one, { rtoMs })) as [
+      RunResult,
+      RunResult,
+    ];
+    expect(delayed.timings.writeOutageMs).toBeCloseTo((punctual.timings.writeOutageMs ?? 0) - lateMs);
+    expect([delayed.verdict, listWorstCases(delayed)]).toEqual([punctual.verdict, listWorstCases(punctual)]);
+  });
+
+  const onRoutes = fc.tuple(draw(['outage', 'hang', 'dropped'], ROUTES), fc.boolean());
+  law('if the routes are swapped', { of: onRoutes, count: 5 }, ([drawn, isBeyond]) => {
+    const one = isBeyond || drawn.kind === 'dropped' ? exceedLimit(drawn) : keepLimits(drawn);
+    fc.pre(!precedesFault(one));
+    const [first, swapped] = [one.harmed, swapRoutes(one.harmed)].map((events) =>
+      judgeRun(one.setup, events, one.limits),
+    ) as [RunResult, RunResult];
+    expect([swapped.verdict, listWorstCases(swapped)], explain(swapped)).toEqual([
+      first.verdict,
+      listWorstCases(first),
+    ]);
+  });
+
+  const outside = fc.tuple(withKill, nearLimit, loads);
+  law(
+    'if the machine is busy outside the outage',
+    { of: outside, count: 4 },
+    ([setup, rtoMs, { from, to, lateMs }]) => {
+      const events = buildHistory(setup);
+      const idle = judgeRun(setup, events, { rtoMs });
+      const backShare = ((idle.timings.writeOutage?.toMs ?? 0) + 2 * ERROR_MS) / idle.durationMs;
+      const place = (share: number): number => backShare + share * (1 - backShare);
+      const busy = judgeRun(setup, events, { rtoMs }, { from: place(from), to: place(to), lateMs });
+      expect(busy.verdict, explain(busy)).toBe(idle.verdict);
+    },
+  );
 });
 
 describe('a client is judged by evidence about that client', () => {

@@ -24,6 +24,8 @@ export interface Setup {
   roles: Record<ClientName, Role>;
   /** These send only every second request. */
   slowed: Sender[];
+  /** `worst case`: a built-in scenario with a limit. `built-in`: the same on a user's configuration. Absent: the user's own. */
+  kind?: 'worst case' | 'built-in' | undefined;
 }
 
 export interface Limits {
@@ -49,6 +51,7 @@ export const setups: fc.Arbitrary<Setup> = fc.record({
   recording: fc.constantFrom(...RECORDINGS),
   roles: fc.record({ shop: role, blog: role, wiki: role }),
   slowed: fc.subarray<Sender>(['haproxy', 'libpq', ...CLIENTS]),
+  kind: fc.constantFrom(undefined, 'worst case', 'built-in'),
 });
 export const loads: fc.Arbitrary<Load> = fc
   .tuple(share, share, fc.constantFrom(0, 0, 400))
@@ -74,7 +77,8 @@ export function judgeRun(setup: Setup, events: readonly HistoryEvent[], limits: 
   const expect = { ...scenario.expect, ...(readsMs !== undefined && { readOutage: `<= ${Math.ceil(readsMs)}ms` }) };
   const userOptions = { ...(rtoMs !== undefined && { rtoMs }), ...(rpoMs !== undefined && { rpoMs }) };
   const cast = CLIENTS.reduce((all, client) => castClient(all, client, setup.roles[client]), events);
-  return judge(scenarioSchema.parse({ ...scenario, expect, userOptions }), setLoad(cast, load));
+  const kind = { isWorstCase: setup.kind && true, isBuiltIn: setup.kind === 'built-in' || undefined };
+  return judge(scenarioSchema.parse({ ...scenario, expect, userOptions, ...kind }), setLoad(cast, load));
 }
 
 /** Replaces what the recording says about its machine. */
