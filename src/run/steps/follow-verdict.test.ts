@@ -50,7 +50,10 @@ describe('the runner may stop waiting', () => {
     const log = (ms: number, tag: 'rewind-start' | 'rewind-done'): NewEvent => {
       return { kind: 'log', t: FAULT_MS + ms, unc: 0, src: 'log', node: 'patroni3', tag, text: '' } as NewEvent;
     };
-    const rewinding = unrouted().add(log(31_000, 'rewind-start')).add(log(68_000, 'rewind-done'));
+    const rewinding = unrouted()
+      .add(log(31_000, 'rewind-start'))
+      .add(log(33_000, 'rewind-start'))
+      .add(log(68_000, 'rewind-done'));
     expect(await findDecidedS(askWorstCase(5000), rewinding)).toBe(85);
   });
 
