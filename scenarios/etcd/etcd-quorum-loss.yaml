@@ -9,7 +9,7 @@ description: >
   writes, reads go on, and when etcd is back the same node has to become the primary again without losing writes.
   Observed for 30 s.
 reference: Patroni's docs/faq.rst
-tags: [dcs, read-only, acceptance]
+tags: [core, dcs, read-only, acceptance]
 stack: { topology: haproxy, profile: fast }
 steps:
   - fault: kill
@@ -19,9 +19,9 @@ steps:
 expect:
   # etcd's new leader lets the leader key live on, so the same node has it.
   leader: stays
-  # Held for 30 s, of which the leader may go on for its ttl, 20 s; 3 to 16 s were seen
-  # (docs/reference/findings.md#late-demotion).
-  writeOutage: '> 10s'
+  # The 30 s of the fault, and 15 s for etcd's election, the promotion and HAProxy's checks.
+  writeOutage: '< 45s'
+  readOutage: '< 3s'
   lostWrites: 0
   staleWrites: 0
   misroutes: 0

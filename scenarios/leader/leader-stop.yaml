@@ -9,7 +9,7 @@ description: >
   reaches a replica, and Patroni releases the leader key. So no replica waits for the ttl, nothing is lost, and the old
   leader follows the new one without pg_rewind once it is started again.
 reference: patroni/ha.py, patroni#2067
-tags: [leader, failover, acceptance]
+tags: [core, leader, failover, acceptance]
 stack: { topology: haproxy, profile: fast }
 steps:
   - fault: stop
@@ -21,8 +21,10 @@ expect:
   # No ttl is waited for: with a key that only expires it would be 20 s (docs/reference/findings.md#election-delay), and the bound
   # is 9 s.
   writeOutage: predicted
+  readOutage: '< 3s'
   lostWrites: 0
   staleWrites: 0
   misroutes: 0
+  readOnly: replicas
   timeline: '+1'
   rejoin: { means: restart, within: 60s }

@@ -20,8 +20,10 @@ steps:
 expect:
   leader: changes
   writeOutage: any
+  readOutage: '< 3s'
   lostWrites: { sync: 0, async: bounded }
   staleWrites: 0
   misroutes: 0
+  readOnly: replicas
   timeline: '+1'
   rejoin: { means: any, within: 60s }

@@ -8,7 +8,7 @@ description: >
   SIGKILL of Patroni on the leader; its supervisor starts it again at once, as systemd does. PostgreSQL goes on:
   no failover, the same timeline.
 reference: a restart of Patroni within ttl causes no failover
-tags: [leader, process, acceptance]
+tags: [core, leader, process, acceptance]
 stack: { topology: haproxy, profile: fast }
 steps:
   - fault: process
@@ -19,7 +19,9 @@ steps:
 expect:
   leader: stays
   writeOutage: '< 10s'
+  readOutage: '< 3s'
   lostWrites: 0
   staleWrites: 0
   misroutes: 0
+  readOnly: replicas
   timeline: same

@@ -39,7 +39,7 @@ export const PLANTED: readonly Planted[] = [
     name: 'planted/frozen-patroni',
     finds: 'the stale writes of a leader whose Patroni is frozen, and for how long',
     check: 'stale-writes',
-    prove: ({ splitBrain, cause }) => {
+    prove: ({ splitBrain, cause, checks }) => {
       expect(splitBrain.staleWrites).toBeGreaterThan(0);
       expect(splitBrain.dualWritableMs).toBeGreaterThan(1000);
       const stale =
@@ -48,9 +48,41 @@ export const PLANTED: readonly Planted[] = [
       // A stack that was used before begins on a later timeline than 1.
       const [, old, current] = stale.exec(cause ?? '') ?? [];
       expect(Number(current)).toBe(Number(old) + 1);
+      expect(listFailed(checks)).toEqual(['stale-writes', 'read-only']);
+    },
+  },
+  {
+    name: 'planted/slow-promotion',
+    finds: 'a failover that is too slow, and the phase that was',
+    check: 'write-outage',
+    prove: ({ checks, timings }) => {
+      expect(listFailed(checks)).toEqual(['write-outage']);
+      expect(timings.phases.promotion?.measuredMs).toBeGreaterThan(15_000);
+    },
+  },
+  {
+    name: 'planted/no-rewind',
+    finds: 'a diverged leader that came back without pg_rewind',
+    check: 'rejoin',
+    prove: ({ checks, rejoin }) => {
+      expect(listFailed(checks)).toEqual(['rejoin']);
+      expect(rejoin.means).toBe('basebackup');
+    },
+  },
+  {
+    name: 'planted/reads-need-leader',
+    finds: 'a read-only port that is down while etcd has no quorum',
+    check: 'read-outage',
+    prove: ({ checks, timings }) => {
+      expect(listFailed(checks)).toEqual(['read-outage']);
+      expect(timings.readOutageMs).toBeGreaterThan(10_000);
     },
   },
 ];
+
+function listFailed(checks: RunResult['checks']): string[] {
+  return checks.filter(({ verdict }) => verdict === 'fail').map(({ name }) => name);
+}
 
 /** Counts the loss a second time, the slow way: looks each acknowledged id up in the leader's rows. */
 async function missingOf(result: RunResult): Promise<number> {

@@ -60,6 +60,25 @@ it('the same outage fails a cluster in failsafe mode', async () => {
   expect(cause).toMatch(/^Writes were down for /);
 });
 
+describe('reads that all fail while etcd has no quorum', () => {
+  const { events, scenario } = stored('etcd-quorum-loss');
+  const { effectiveAtMs, healedAtMs } = judge(scenario, events).faults[0] ?? {};
+  const withoutReads = events.map((event): HistoryEvent => {
+    if (event.kind !== 'read' || event.t < (effectiveAtMs ?? 0) || event.t > (healedAtMs ?? 0)) return event;
+    const { node: _node, inRecovery: _inRecovery, ...read } = event;
+    return { ...read, outcome: 'rejected', stage: 'connect', code: 'ECONNRESET' };
+  });
+
+  it.each([
+    ['as it is written', true],
+    ["on a user's cluster", false],
+  ])('fail the scenario %s', async (_where, isAsWritten) => {
+    const adapted = await builtIn('etcd-quorum-loss');
+    const { verdict, cause } = judge(isAsWritten ? { ...adapted, isBuiltIn: undefined } : adapted, withoutReads);
+    expect([verdict, cause]).toEqual(['fail', expect.stringMatching(/^Reads .* down for 3\d/)]);
+  });
+});
+
 describe('where Patroni logs only warnings', () => {
   const { scenario: asked, events: all } = stored('leader-network-loss');
   const quiet = all.filter((event) => !('line' in event && /\bINFO: |pg_rewind/.test(event.line)));

@@ -10,6 +10,10 @@ const PLANTED: Record<string, string> = {
   misroutes: 'proxy-accepts-replicas',
   'lost-writes': 'async-loss',
   'stale-writes': 'frozen-patroni',
+  'read-only': 'frozen-patroni',
+  'write-outage': 'slow-promotion',
+  'read-outage': 'reads-need-leader',
+  rejoin: 'no-rewind',
 };
 
 describe('the table of red cases', () => {

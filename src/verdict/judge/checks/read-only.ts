@@ -16,7 +16,8 @@ export const readOnly = defineCheck({
   rank: 250,
   tags: ['limit'],
   keysOfAllSteps: ['readOnly'],
-  machineCanExplain: true,
+  // Load can delay a demotion. A write that a node took beside the leader is proof under any load.
+  machineCanExplain: ({ scenario }) => scenario.expect.readOnly === 'everywhere',
   needs: { sight: ['probe'] },
   abortCanExplain: (analysis) =>
     analysis.scenario.expect.readOnly === 'replicas'

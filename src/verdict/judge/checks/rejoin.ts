@@ -14,7 +14,10 @@ export const rejoin = defineCheck({
   keysOfAllSteps: ['rejoin'],
   // A busy machine delays a node. It neither brings one back nor makes its WAL diverge.
   machineCanExplain: (analysis) =>
-    analysis.scenario.expect.rejoin !== 'never' && !isStuckUnderAnyLoad(analysis) && !lacksOnlyLog(analysis),
+    analysis.scenario.expect.rejoin !== 'never' &&
+    !isStuckUnderAnyLoad(analysis) &&
+    !lacksOnlyLog(analysis) &&
+    !wasCopiedUnasked(analysis),
   waitsFor: ['recovered'],
   needs: { sight: ['logs'] },
   quotes: ({ node, failedTo }, analysis) => failedTo === 'stream' && node === analysis.rejoin.node,
@@ -36,6 +39,12 @@ export function isStuckUnderAnyLoad({ rejoin: { node, obstacle }, injections }: 
   return (
     obstacle?.isLasting === true && !injections.some((one) => one.node === node && one.effective?.outcome === 'refused')
   );
+}
+
+function wasCopiedUnasked({ rejoin: { means }, scenario }: Analysis): boolean {
+  const { rejoin: expected } = scenario.expect;
+  const allowed = typeof expected === 'object' ? [expected.means].flat() : ['any'];
+  return means === 'basebackup' && !allowed.includes('any') && !allowed.includes(means);
 }
 
 function lacksOnlyLog({ rejoin: first, scenario }: Analysis): boolean {
@@ -104,7 +113,9 @@ function judgeOne(analysis: Analysis, recovery: Recovery, expectation: ExpectedR
       `${node} streamed again ${formatDuration(ms)} after its heal: the hazard did not show.`,
       ids,
     );
-  if (found !== 'unknown' || means.includes('any')) return pass(expected, measured, ids);
+  // A user who named no means is not asked for the log that would show them.
+  const needsMeans = !means.includes('any') && analysis.limits.rejoin?.origin !== 'prediction';
+  if (found !== 'unknown' || !needsMeans) return pass(expected, measured, ids);
   const why = recovery.lacksInfoLines ? NEEDS_INFO : "Patroni's log was not seen";
   return inconclusive(expected, measured, `how ${node} came back is unknown: ${why}`, ids);
 }

@@ -1,42 +1,45 @@
+import { READ_ONLY } from '../../../core/sqlstates.js';
+import { formatDuration } from '../../../core/units.js';
 import type { DirectWrite } from '../../../history/events.js';
 import type { Analysis } from '../analysis.js';
-import { READ_ONLY } from '../../../core/sqlstates.js';
-import { fail, formatList, inconclusive, pass, type Finding } from './check.js';
+import { holderAt } from '../failover/leader.js';
+import { fail, firstIds, formatList, inconclusive, pass, plural, type Finding } from './check.js';
 
-const EXPECTED = 'every replica refuses writes (25006), before the fault and at the end';
+const EXPECTED = 'every node but the leader refuses writes (25006)';
 
 /**
- * Whether direct writes to replicas were refused as read-only: to every node but the leader, all of those before the
- * first fault, and the last one of the run.
+ * Whether no node took a direct write while another one led, from the start of the run to its end. Each replica must
+ * also have been seen to refuse one as read-only. A node that is down takes no write; other checks judge that.
  */
-export function judgeReplicas({ facts, leadership }: Analysis): Finding {
+export function judgeReplicas(analysis: Analysis): Finding {
+  const { facts, leadership } = analysis;
   const { before, after } = leadership;
   if (before === null || after === null) return inconclusive(EXPECTED, '–', 'the leader is unknown');
-  const faultMs = facts.firstFaultMs ?? facts.endMs;
-  const evidence: number[] = [];
-  const said: string[] = [];
-  for (const node of facts.patroniNodes) {
-    const own = facts.directWrites.filter(({ target }) => target === node);
-    const early = own.filter(({ t }) => t < faultMs);
-    const looks = [
-      ...(node === before ? [] : [{ when: 'before the fault', wrong: early.find(isNoRefusal), seen: early.at(-1) }]),
-      ...(node === after ? [] : [{ when: 'at the end', wrong: own.slice(-1).find(isNoRefusal), seen: own.at(-1) }]),
-    ];
-    for (const { when, wrong, seen } of looks) {
-      if (!seen) return inconclusive(EXPECTED, '–', `no direct write to ${node} ${when}`);
-      if (wrong) return fail(EXPECTED, `${node} did not`, `${node} ${answerOf(wrong)} ${when}`, [wrong.id]);
-      said.push(`${node} ${when}`);
-      evidence.push(seen.id);
-    }
+  const taken = facts.directWrites.filter((write) => write.outcome === 'ok' && isOfNonLeader(write, analysis));
+  const [first] = taken;
+  if (first) {
+    const own = taken.filter(({ target }) => target === first.target);
+    const measured = `${first.target} took ${plural(own.length, 'write')}`;
+    const reason = `${measured} while another node was the leader, the first at ${formatDuration(first.t)}`;
+    return fail(EXPECTED, measured, reason, firstIds(own));
   }
-  const message = facts.directWrites.find(({ id }) => id === evidence[0])?.message;
-  return pass(EXPECTED, `${formatList(said)}: ${message ?? ''}`, evidence);
+  const refusals = facts.directWrites.filter(({ code }) => code === READ_ONLY);
+  const firstRefusals = facts.patroniNodes.flatMap((node) => refusals.find(({ target }) => target === node) ?? []);
+  const refusing = firstRefusals.map(({ target }) => target);
+  const unseen = facts.patroniNodes.filter((node) => node !== before && !refusing.includes(node));
+  if (unseen.length > 0) return inconclusive(EXPECTED, '–', `no direct write to ${formatList(unseen)} was answered`);
+  const measured = `${formatList(refusing)} refused ${plural(refusals.length, 'write')}`;
+  return pass(EXPECTED, `${measured}: ${refusals[0]?.message ?? ''}`, firstIds(firstRefusals));
 }
 
-function isNoRefusal({ code }: DirectWrite): boolean {
-  return code !== READ_ONLY;
-}
-
-function answerOf({ outcome, code, message }: DirectWrite): string {
-  return outcome === 'ok' ? 'took a write' : `answered a write with ${code ?? message ?? outcome}`;
+/** Whether another node had the leader key when the write was sent. */
+function isOfNonLeader({ target, startMs, t }: DirectWrite, { facts, leadership }: Analysis): boolean {
+  const holder = holderAt(facts.leaderKeys, startMs);
+  if (holder === null || holder === target) return false;
+  // An observer that polls, or that was blind, learns of a new leader only after its first writes.
+  const next = facts.leaderKeys.find((key) => key.t > startMs && key.op === 'put' && key.holder !== holder);
+  if (next?.holder !== target) return next !== undefined || leadership.after !== target;
+  const wasHolderWritable = ({ outcome, target: node, startMs: sentMs, t: endMs }: DirectWrite): boolean =>
+    outcome === 'ok' && node === holder && sentMs > t && endMs < next.t;
+  return facts.directWrites.some(wasHolderWritable);
 }

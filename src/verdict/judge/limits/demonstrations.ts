@@ -4,7 +4,7 @@ import type { Scenario } from '../../../scenario/file/schema.js';
 
 /** What a built-in scenario shows on our own stack, and what is left of that when the user asks the question. */
 
-const ANY_RETURN = { means: 'any', within: '10min' } as const;
+export const ANY_RETURN = { means: 'any', within: '10min' } as const;
 
 /** Whether the limit is met only if some harm occurs. */
 function isDemand(bound: unknown): boolean {
@@ -24,19 +24,18 @@ export function dropDemandedHarm(scenario: Scenario): Replacement {
   if (isDemand(lostWrites instanceof Comparison ? lostWrites : lostWrites.async)) bounds.lostWrites = LOSS_BY_MODE;
   if (isDemand(writeOutage)) bounds.writeOutage = 'any';
   // The outage may be that of a failover which only our own settings prevent.
-  if (isDemand(writeOutage) && expect.leader === 'stays') Object.assign(bounds, allowOtherLeader(scenario));
+  const demandsOutage = isDemand(writeOutage) || expect.readOnly === 'everywhere';
+  if (demandsOutage && expect.leader === 'stays') Object.assign(bounds, allowOtherLeader(scenario));
   if (rejoin === 'never' || (typeof rejoin === 'object' && rejoin.notBefore)) bounds.rejoin = ANY_RETURN;
   if (Object.values(clients ?? {}).some(isShownToFail)) bounds.clients = excuseClients(expect);
   return { bounds, origin: 'prediction', why: 'Your cluster need not show the harm that ours does' };
 }
 
-/** Counts, times and names that were written for our stack say nothing about another. */
+/** Counts and names that were written for our stack say nothing about another. predictions.ts replaces the times. */
 export function dropOurFigures(expect: Expect): Replacement {
   const bounds: Bounds = { winner: undefined, watchdogResets: undefined, bootstrap: undefined };
   for (const key of ['misroutes', 'readsOnPrimary'] as const)
     if (!isDemand(expect[key]) && expect[key].value > 0) bounds[key] = '>= 0';
-  if (expect.readOutage instanceof Comparison) bounds.readOutage = 'any';
-  if (expect.rejoin !== undefined) bounds.rejoin = ANY_RETURN;
   if (expect.clients) bounds.clients = excuseClients(expect);
   return { bounds, origin: 'prediction', why: 'The figures of the scenario were written for our test cluster' };
 }

@@ -16,8 +16,8 @@ import { allowOtherLeader, LOSS_BY_MODE, type Bounds, type Replacement } from '.
 /** The limits of a built-in scenario that follow from another configuration. */
 
 const BOUNDS_BY_DEPARTURE: Readonly<Record<Departure['kind'], Bounds>> = {
-  leader: { readOnly: undefined, rejoin: undefined },
-  pause: { writeOutage: 'promised', readOutage: 'any', failedWrites: undefined },
+  leader: { rejoin: undefined },
+  pause: { writeOutage: 'promised', failedWrites: undefined },
   stop: { writeOutage: 'any', readOutage: 'any', failedWrites: undefined },
   loss: { lostWrites: LOSS_BY_MODE },
   restart: {},
@@ -36,20 +36,25 @@ export function listAllDepartures(scenario: Scenario, facts: Facts): Departure[]
 }
 
 export function followDeparture({ kind, why }: Departure, scenario: Scenario): Replacement {
-  const bounds = { ...BOUNDS_BY_DEPARTURE[kind], ...(kind === 'leader' && allowOtherLeader(scenario)) };
+  const { readOnly, readOutage } = scenario.expect;
+  const bounds = { ...BOUNDS_BY_DEPARTURE[kind] };
+  // Whichever node leads, the others have to refuse writes.
+  if (kind === 'leader') Object.assign(bounds, allowOtherLeader(scenario), readOnly && { readOnly: 'replicas' });
+  if (kind === 'pause' && readOutage === 'none') bounds.readOutage = 'any';
   return { bounds, origin: 'prediction', why };
 }
 
 /** Replaces our own figure for the outage by the longest that the settings in force explain. */
 export function predictOutage(scenario: Scenario, facts: Facts): Replacement[] {
-  const { writeOutage } = scenario.expect;
+  const { writeOutage, readOnly } = scenario.expect;
   const configuration = configurationOfRun({ facts, scenario });
   const isOurFigure = writeOutage instanceof Comparison && writeOutage.holds(0);
   if (!isOurFigure || !configuration || !facts.config) return [];
   let limitMs = failoverLimitMs(configuration) + restartRoutingMs(facts.config);
   // An outage may go on for as long as a fault that Patroni does not replace a node for.
+  const replacedAfterMs = readOnly === 'everywhere' ? Infinity : configuration.patroni.ttlMs;
   for (const { hold } of listFaults(scenario.steps))
-    if (hold instanceof Duration && hold.ms < configuration.patroni.ttlMs) limitMs += hold.ms;
+    if (hold instanceof Duration && hold.ms < replacedAfterMs) limitMs += hold.ms;
   const why = `With your timers and your route, this failure may cost ${formatBound(limitMs)}`;
   return [{ bounds: { writeOutage: `< ${Math.ceil(limitMs / 1000)}s` }, origin: 'prediction', why }];
 }

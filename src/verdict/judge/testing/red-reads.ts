@@ -113,6 +113,13 @@ export const READS: Record<string, RedCase[]> = {
       verdict: 'fail',
       reason: /took writes until/,
     },
+    {
+      what: 'the leader takes writes again after it has refused some',
+      scenario: READ_ONLY,
+      history: () => withoutQuorum(14_000).directWrites('patroni1', { from: 28_001, to: 28_400 }, 1),
+      verdict: 'fail',
+      reason: /patroni1 took writes until/,
+    },
     { what: 'no fault', scenario: READ_ONLY, history: () => steady(), verdict: 'inconclusive' },
     ...REPLICAS_READ_ONLY,
   ],
