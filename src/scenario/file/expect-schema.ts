@@ -183,8 +183,8 @@ export const expectSchema = z.strictObject(
       .optional()
       .describe(
         'With `everywhere`, every node must become read-only, so that it refuses writes with SQLSTATE 25006. ' +
-          'Each node must then stay read-only until the first fault is healed. With `replicas`, every replica ' +
-          'must refuse writes before the first fault and at the end.',
+          'Each node must then stay read-only until the first fault is healed. With `replicas`, no node may ' +
+          'take a write at any time while another node holds the leader key.',
       ),
     bootstrap: z
       .literal('clean')

@@ -26,8 +26,8 @@ const load = async (name: string, choices: Choices) => loadToRun(await findScena
 const asJson = (value: unknown): object => JSON.parse(JSON.stringify(value)) as object;
 
 it.each<[string, Shape, object]>([
-  ['etcd-quorum-loss', FAILSAFE, { writeOutage: 'promised', readOnly: null, lostWrites: 0 }],
-  ['etcd-quorum-loss', {}, { writeOutage: 'any', readOnly: 'everywhere', lostWrites: 0 }],
+  ['etcd-quorum-loss', FAILSAFE, { writeOutage: 'promised', readOnly: 'replicas', lostWrites: 0 }],
+  ['etcd-quorum-loss', {}, { leader: 'any', readOnly: 'everywhere', lostWrites: 0 }],
   ['etcd-leader-loss', {}, { leader: 'stays', writeOutage: 'none' }],
   ['etcd-leader-loss', { dcsMembers: 1 }, { leader: 'any', writeOutage: 'promised' }],
   ['leader-etcd-cut', FAILSAFE, { leader: 'any', writeOutage: 'promised' }],
@@ -54,7 +54,7 @@ it('says what was replaced and why, and drops advice for another course', async 
   expect(act).toBeUndefined();
   expect(adapted).toContainEqual({
     why: 'The leader loses its DCS, and failsafe_mode is on',
-    what: 'readOnly is unchecked instead of everywhere; writeOutage is promised instead of any',
+    what: expect.stringMatching(/^readOnly is replicas instead of everywhere; writeOutage is promised instead of/),
   });
 });
 

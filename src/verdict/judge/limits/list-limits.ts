@@ -7,6 +7,7 @@ import { dropDemandedHarm, dropOurFigures } from './demonstrations.js';
 import type { Expect, Limit, Origin, Replacement, Subject } from './limit.js';
 import { limitLoss, listOptionLimits } from './objectives.js';
 import { followDeparture, listAllDepartures, predictOutage } from './predictions.js';
+import { predictRecovery } from './recovery.js';
 
 /** All that a run is held to. */
 export interface LimitList {
@@ -69,7 +70,7 @@ function listReplacements(scenario: Scenario, facts: Facts): Replacement[] {
   }
   const replacements = [dropDemandedHarm(scenario)];
   if (isBuiltIn) {
-    replacements.push(dropOurFigures(expect), ...predictOutage(scenario, facts));
+    replacements.push(dropOurFigures(expect), ...predictRecovery(scenario, facts), ...predictOutage(scenario, facts));
     replacements.push(...listAllDepartures(scenario, facts).map((one) => followDeparture(one, scenario)));
   }
   // As in an audit. A bound of our model must not fail a cluster that meets its owner's limit.
