@@ -19,7 +19,7 @@ import { interruptible } from '../interrupt.js';
 import { exitCodeOf } from '../exit-code.js';
 import type { CommandResult } from '../scenarios/list.js';
 import { log, logConfigSummaries, progressOf } from './run-progress.js';
-import { terminalWidth } from './screen.js';
+import { terminalWidth, useColor } from './screen.js';
 import { summaryOptions } from './summary-options.js';
 import { fitMessage } from '../messages.js';
 import { resolveChoices } from '../../commands/request/choices.js';
@@ -71,7 +71,8 @@ export async function runCommand(names: readonly string[], options: RunCommandOp
   const index = done.length > 1 ? [`index  ${join(shownPath(options.out), 'index.html')}\n`] : [];
   const summaries = done.map(({ summary }) => summary).filter((summary) => summary !== '');
   const services = done.length > 1 ? await formatServiceChecklists(done) : [];
-  const summary = () => [...summaries, ...verdictLines(done), ...services, ...index].join('\n');
+  const verdicts = await formatVerdicts(done);
+  const summary = () => [...summaries, ...verdicts, ...services, ...index].join('\n');
   // A list where several were asked for, however many of them ran.
   const document = selected.length === 1 ? results[0] : results;
   const ending = endWith({ exitCode: exitCodeOf(done), failure: failure ?? null, document, summary }, options.json);
@@ -143,6 +144,15 @@ async function suggestUp(
 async function describeAccess(cluster: NonNullable<RunOutcome['keptCluster']>): Promise<string> {
   const { describeKeptStack } = await import('../machine/up-text.js');
   return describeKeptStack(cluster).catch(() => '\nThe test cluster was kept; `patroni-chaos down` removes it.\n');
+}
+
+/** The runs of `--tag core` end with the table of their promises, and any others with a line each. */
+async function formatVerdicts(outcomes: readonly Done[]): Promise<string[]> {
+  const { isCore } = await import('../../verdict/report/run-index/promises.js');
+  const results = outcomes.map(({ result }) => result);
+  if (results.length < 2 || !results.every(isCore)) return verdictLines(outcomes);
+  const { formatPromiseTable } = await import('./promise-table.js');
+  return [formatPromiseTable(results, { width: terminalWidth(process.stdout), color: useColor(process.stdout) })];
 }
 
 function verdictLines(outcomes: readonly Done[]): string[] {

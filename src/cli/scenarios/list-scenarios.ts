@@ -1,5 +1,6 @@
 import { basename, dirname } from 'node:path';
 import { clip, paragraph } from '../../verdict/report/terminal/text.js';
+import { isCore } from '../../verdict/report/run-index/promises.js';
 
 interface ListedScenario {
   name: string;
@@ -10,17 +11,13 @@ interface ListedScenario {
   drill: string | null;
 }
 
-/** The most common failures. All run on the default stack. */
+/** The most common failures beside those with the tag `core`. All run on the default stack. */
 const TRY_FIRST = [
   'leader-kill',
   'switchover',
-  'leader-stop',
-  'leader-network-loss',
   'postmaster-kill',
   'replica-kill',
   'sync-leader-kill',
-  'etcd-quorum-loss',
-  'etcd-quorum-loss-failsafe',
   'patroni-freeze',
 ];
 
@@ -49,7 +46,7 @@ export function formatOverview(all: readonly ListedScenario[], widths: Widths): 
 
 /** All scenarios, one on each line: those to try first, then the others by their folders. */
 export function formatCatalogue(all: readonly ListedScenario[], widths: Widths): string {
-  const others = all.filter(({ name }) => !TRY_FIRST.includes(name));
+  const others = all.filter((one) => !isCore(one) && !TRY_FIRST.includes(one.name));
   const folders = [...new Set(others.map(({ file }) => dirname(file)))].toSorted();
   const groups = folders.map((folder) => {
     const own = others.filter(({ file }) => dirname(file) === folder);
@@ -65,7 +62,8 @@ export function formatMatches(scenarios: readonly ListedScenario[], widths: Widt
 
 function formatFirst(all: readonly ListedScenario[], widths: Widths): string {
   const first = TRY_FIRST.flatMap((name) => all.filter((one) => one.name === name));
-  return `Try these first:\n${formatTitles(first, widths.titles)}`;
+  const core = `The four core faults (run --tag core):\n${formatTitles(all.filter(isCore), widths.titles)}`;
+  return `${core}\nTry these next:\n${formatTitles(first, widths.titles)}`;
 }
 
 function formatEnd(all: readonly ListedScenario[], widths: Widths): string {

@@ -10,7 +10,11 @@ describe('list', () => {
   it('begins with ten scenarios, and has one line with the whole title for each', async () => {
     const { exitCode, stdout } = await list();
     expect(exitCode).toBe(0);
-    expect(stdout).toMatch(/^Try these first:\n {2}leader-kill +The leader dies\n( {2}.+\n){9}\n/);
+    expect(stdout.match(/(?<=^ {2})\S+/gm)?.slice(0, 5)).toEqual([
+      ...['etcd-quorum-loss', 'leader-network-loss', 'leader-stop', 'patroni-kill'],
+      'leader-kill',
+    ]);
+    expect(stdout).toMatch(/^The four core faults .*\n( {2}.+\n){4}\n/);
     const names = [...scenarioFiles().keys()].map((name) => name.replace(/.*\//, ''));
     const [titles = ''] = stdout.split('\nThe same failure in ');
     expect(titles.match(/(?<=^ {2})\S+(?= {2})/gm)?.toSorted()).toEqual(names.toSorted());

@@ -5,6 +5,7 @@ import { count, duration, formatCount, formatVersions, VERDICT_LABELS } from '..
 import { listServiceChecklists } from '../service-checklist.js';
 import type { Cell } from './cells.js';
 import { describeActions, listItems } from './checklist.js';
+import { isCore, nameRow, tabulatePromises } from './promises.js';
 import { runIndex, verdictOf, type Found, type FoundRun, type Group, type Row, type RunIndex } from './run-index.js';
 import { describeSubject, formatLimits, isAcceptanceTest, listDifferences, nameConfiguration } from './subject.js';
 import { describeEarlier, describeSpan, headlineOf, isPassAssumed, surroundings, totals } from './totals.js';
@@ -46,6 +47,7 @@ export function indexPage(found: readonly Found[], stamp: VersionStamp = {}): Do
     headline: headlineOf(index),
     blocks: [
       rows.length > 0 && { cards: cards(index) },
+      listPromises(rows),
       describeSubject(results),
       listServiceChecklists(rows, (row) => linkToRun(row)),
       openRuns(index),
@@ -57,6 +59,11 @@ export function indexPage(found: readonly Found[], stamp: VersionStamp = {}): Do
     ],
     style: STYLE,
   };
+}
+
+function listPromises(rows: readonly Row[]): Block {
+  const link = (row: Row): Block => [linkToRun(row, nameRow(row)), small(describeVariant(row, rows))];
+  return rows.filter(({ result }) => isCore(result)).length > 1 && tabulatePromises(rows, link);
 }
 
 function cards(index: RunIndex): Card[] {

@@ -1,0 +1,54 @@
+import { expect, it } from 'vitest';
+import { judge } from '../../verdict/judge/judge.js';
+import type { RunResult } from '../../verdict/judge/run-result.js';
+import { frozenLeader, leaderKill, scenario } from '../../verdict/judge/testing/cases.js';
+import { toHtml } from '../../verdict/report/document/html.js';
+import { indexPage } from '../../verdict/report/run-index/page.js';
+import { formatPromiseTable } from './promise-table.js';
+
+const ALL = { writeOutage: '< 30s', readOutage: '< 3s', readOnly: 'replicas', rejoin: { means: 'any' } };
+
+function judgeAs(name: string, expected: object = {}, history = leaderKill(), tag = 'core'): RunResult {
+  return { ...judge(scenario({}, { ...ALL, ...expected }), history.events()), scenario: name, tags: [tag] };
+}
+
+const sound = judgeAs('a-sound');
+
+it('has a cell for each promise, and marks only the one that is broken', () => {
+  const results = [
+    sound,
+    judgeAs('b-slow', { writeOutage: '< 10s' }),
+    judgeAs('c-no-read-port', { readOutage: 'any' }),
+    judgeAs('d-other-means', { rejoin: { means: 'basebackup' } }),
+    { ...sound, scenario: 'e-never-began', verdict: 'error' as const, cause: 'No engine.', checks: [] },
+    judgeAs('a-frozen', { writeOutage: 'any' }, frozenLeader(), 'planted'),
+  ];
+  const lines = formatPromiseTable(results, { width: 80, color: false }).split('\n');
+  expect(lines.slice(1, 8).join('\n')).toMatchInlineSnapshot(`
+    "  fault           writes down  reads down  read-only  split-brain  old leader
+      a-sound         ✓ 21.1 s     ✓ none      ✓ yes      ✓ none       ✓ pg_rewind
+      b-slow          ✗ 21.1 s     ✓ none      ✓ yes      ✓ none       ✓ pg_rewind
+      c-no-read-port  ✓ 21.1 s     · none      ✓ yes      ✓ none       ✓ pg_rewind
+      d-other-means   ✓ 21.1 s     ✓ none      ✓ yes      ✓ none       ✗ pg_rewind
+      e-never-began   –            –           –          –            –
+      a-frozen *      · 17.1 s     ✓ none      ✗ no       ✗ 49 writes  ✓ pg_rewind"
+  `);
+  expect(lines.flatMap((line) => /^(?:FAIL|ERROR) +([\w-]+):/.exec(line)?.[1] ?? [])).toEqual([
+    'e-never-began',
+    'b-slow',
+    'd-other-means',
+  ]);
+});
+
+it('shows the worst case where a limit was compared with that', () => {
+  const timings = { ...sound.timings, worstCase: { outageMs: 25_000, of: 'HAProxy' } };
+  expect(formatPromiseTable([{ ...sound, timings }], { width: 80, color: false })).toMatch(/a-sound +✓ 25.0 s /);
+});
+
+it('is on the page of several core faults, and not of one', () => {
+  const hasTable = (...results: RunResult[]) =>
+    toHtml(indexPage(results.map((result) => ({ path: result.scenario, hasReport: true, result })))).includes(
+      'id="promises"',
+    );
+  expect([hasTable(sound, { ...sound, scenario: 'other' }), hasTable(sound)]).toEqual([true, false]);
+});

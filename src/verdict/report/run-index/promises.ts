@@ -1,0 +1,111 @@
+import { hasTag } from '../../judge/checks/index.js';
+import { totalsOf } from '../../judge/outage/outage-totals.js';
+import type { Check, CheckVerdict, RunResult } from '../../judge/run-result.js';
+import { small, type Block, type Section, type Span } from '../document/model.js';
+import { CHECK_MARK, describeMeans, formatCount, formatOutage, formatReadOutage } from '../format.js';
+import type { Row } from './run-index.js';
+
+/** The tag of the four faults that assert every promise: failover time, read-only behaviour, one primary and rewind. */
+const CORE_TAG = 'core';
+
+interface PromiseColumn {
+  title: string;
+  shortTitle?: string;
+  /** The checks of a run that decide the promise. */
+  pickChecks: (result: RunResult) => Check[];
+  describe: (result: RunResult, verdict: CheckVerdict) => string;
+}
+
+const pickNamed = ({ checks }: RunResult, ...names: string[]): Check[] =>
+  checks.filter(({ name }) => names.includes(name));
+
+const COLUMNS: readonly PromiseColumn[] = [
+  {
+    title: 'writes down',
+    shortTitle: 'writes',
+    pickChecks: ({ checks }) => checks.filter(({ name }) => hasTag(name, 'write-outage') || name === 'hung-sessions'),
+    describe: describeWriteOutage,
+  },
+  {
+    title: 'reads down',
+    shortTitle: 'reads',
+    pickChecks: (result) => pickNamed(result, 'read-outage'),
+    describe: ({ timings }) => formatReadOutage(timings),
+  },
+  {
+    title: 'read-only',
+    pickChecks: (result) => pickNamed(result, 'read-only'),
+    describe: (_result, verdict) => ({ pass: 'yes', fail: 'no', inconclusive: 'unknown' })[verdict],
+  },
+  {
+    title: 'split-brain',
+    pickChecks: ({ checks }) => checks.filter(({ name }) => hasTag(name, 'split-brain')),
+    describe: ({ splitBrain: { staleWrites } }, verdict) =>
+      staleWrites > 0 ? formatCount(staleWrites, 'write') : verdict === 'pass' ? 'none' : 'unknown',
+  },
+  {
+    title: 'old leader',
+    // A fault that need not replace the leader has no check of its rejoin.
+    pickChecks: (result) => {
+      const ofRejoin = pickNamed(result, 'rejoin');
+      return ofRejoin.length > 0 ? ofRejoin : pickNamed(result, 'leader', 'convergence');
+    },
+    describe: describeOldLeader,
+  },
+];
+
+const UNLIMITED = '·';
+const WORST_FIRST: readonly CheckVerdict[] = ['fail', 'inconclusive', 'pass'];
+
+export function isCore({ tags = [] }: { tags?: readonly string[] | undefined }): boolean {
+  return tags.includes(CORE_TAG);
+}
+
+/**
+ * A row for each core fault and a column for each promise. It shows the runs' checks, and decides nothing itself.
+ * Planted bugs follow, since they show that a cell can fail.
+ */
+export function tabulatePromises(all: readonly Row[], link: (row: Row) => Block = nameRow): Section {
+  const runs = [...all.filter(({ result }) => isCore(result)), ...all.filter(({ isPlanted }) => isPlanted)];
+  const rows = runs.map((run) => ({ run, cells: COLUMNS.map((column) => makeCell(column, run.result)) }));
+  const legend = [
+    'read-only: no node but the leader took writes.',
+    runs.some(({ result }) => result.timings.worstCase) && 'Writes are shown at the worst timing of the timers.',
+    rows.some(({ cells }) => cells.some(({ text }) => text.startsWith(UNLIMITED))) &&
+      `${UNLIMITED} Measured, but this configuration promises no limit.`,
+    runs.some(({ isPlanted }) => isPlanted) && '* A planted bug, which has to fail.',
+  ];
+  const table = {
+    columns: ['fault', ...COLUMNS.map(({ title, shortTitle = title }) => ({ title, shortTitle }))],
+    cells: rows.map(({ run, cells }) => [link(run), ...cells]),
+  };
+  return { id: 'promises', title: 'The promises', blocks: [table, small(legend.filter(Boolean).join(' '))] };
+}
+
+export function nameRow({ result, isPlanted }: Row): string {
+  return `${result.scenario}${isPlanted ? ' *' : ''}`;
+}
+
+function makeCell({ pickChecks, describe }: PromiseColumn, result: RunResult): Span & { text: string } {
+  const checks = pickChecks(result).filter(({ isNote }) => !isNote);
+  const verdict = WORST_FIRST.find((one) => checks.some((check) => check.verdict === one));
+  if (verdict === undefined || (result.interrupted && verdict !== 'fail')) return { text: '–' };
+  const value = describe(result, verdict);
+  const hasLimit = verdict !== 'pass' || checks.some(({ expected }) => expected !== 'any');
+  return hasLimit ? { text: `${CHECK_MARK[verdict]} ${value}`, tone: verdict } : { text: `${UNLIMITED} ${value}` };
+}
+
+function describeWriteOutage({ timings }: RunResult): string {
+  const totals = totalsOf(timings);
+  if (timings.isEndless || totals?.downAtEnd) return 'endless';
+  return formatOutage(timings.worstCase?.outageMs ?? totals?.longestMs ?? null);
+}
+
+function describeOldLeader({ leader, rejoin }: RunResult, verdict: CheckVerdict): string {
+  if (leader.before === null) return 'unknown';
+  if (leader.before === leader.after) return leader.timelineBefore === leader.timelineAfter ? 'stays' : 'leads again';
+  if (rejoin.node !== leader.before) return 'replaced';
+  if (rejoin.ms === null) return verdict === 'fail' ? 'not back' : 'unknown';
+  if (rejoin.means === 'restart') return 'restart';
+  return rejoin.means === 'unknown' || rejoin.means === 'none' ? 'follows' : describeMeans(rejoin);
+}
