@@ -53,8 +53,11 @@ export async function loadToRun(
   if (userOptions) scenario.userOptions = { ...scenario.userOptions, ...userOptions };
   const { rtoMs, rpoMs } = scenario.userOptions ?? {};
   if (builtIn && (rtoMs ?? rpoMs) !== undefined) makeWorstCase(scenario);
+  // A figure for reads holds only on the route for which it was written.
+  const isOnOtherRoute = routes !== undefined || scenario.stack.topology !== builtIn?.stack.topology;
+  const isOtherCluster = userStack !== undefined || (isOnOtherRoute && typeof builtIn?.expect.readOutage === 'object');
   // A scenario for a running cluster was adapted when it was read.
-  if (builtIn && !scenario.stack.project && (userStack || (await hasOtherSettings(scenario, builtIn))))
+  if (builtIn && !scenario.stack.project && (isOtherCluster || (await hasOtherSettings(scenario, builtIn))))
     await adaptToConfiguration(scenario, builtIn);
   if (!chosen.awaitsCluster) await consultRules?.(scenario);
   await pinSource(scenario);

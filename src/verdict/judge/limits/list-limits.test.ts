@@ -54,7 +54,9 @@ it('says what was replaced and why, and drops advice for another course', async 
   expect(act).toBeUndefined();
   expect(adapted).toContainEqual({
     why: 'The leader loses its DCS, and failsafe_mode is on',
-    what: expect.stringMatching(/^readOnly is replicas instead of everywhere; writeOutage is promised instead of/),
+    what: expect.stringMatching(
+      /^readOnly is replicas instead of everywhere; writeOutage is promised instead of/,
+    ) as string,
   });
 });
 

@@ -28,6 +28,14 @@ it.each<[roCheck: string, answeredBy: string, inRecovery: boolean, limit: string
   expect(await listInForce(events)).toMatchObject({ readOutage: limit });
 });
 
+it.each([{ topology: 'minimal' }, { routes: 'libpq' }])(
+  'our figure for reads does not hold with %j',
+  async (choices) => {
+    const scenario = await loadToRun(await findScenario('leader-network-loss'), choices);
+    expect(analyse(scenario, leaderKill().events()).limits.readOutage?.origin).toBe('prediction');
+  },
+);
+
 it.each([
   [{ use_pg_rewind: true }, ['restart', 'rewind']],
   [{ use_pg_rewind: false, remove_data_directory_on_diverged_timelines: true }, 'any'],
