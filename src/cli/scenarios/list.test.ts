@@ -7,7 +7,7 @@ const catalogue = loadScenarios();
 const list = (options?: ListOptions): Promise<CommandResult> => listCommand(options, catalogue);
 
 describe('list', () => {
-  it('begins with ten scenarios, and has one line with the whole title for each', async () => {
+  it('begins with the core faults, and has one line with the whole title for each', async () => {
     const { exitCode, stdout } = await list();
     expect(exitCode).toBe(0);
     expect(stdout.match(/(?<=^ {2})\S+/gm)?.slice(0, 5)).toEqual([

@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
+import { parseSync } from 'oxc-parser';
 import type { SourceFile } from './sources.js';
-import { walk, type Node } from './syntax.js';
 
 export interface Import {
   /** A path below src/ without its extension, or a package. */
@@ -22,23 +22,29 @@ export function importsOf(file: SourceFile): Import[] {
   return imports;
 }
 
-function parseImports(file: SourceFile): Import[] {
-  const found: Import[] = [];
-  const add = (specifier: Node | null, isType: boolean, more: Partial<Import> = {}) => {
-    if (specifier?.type !== 'Literal' || typeof specifier.value !== 'string') return;
-    const isLocal = specifier.value.startsWith('.');
-    const local = posix.join(posix.dirname(file.path), specifier.value).replace(/\.js$/, '');
-    found.push({ of: isLocal ? local : specifier.value, isLocal, isType, isOnDemand: false, ...more });
+/** It reads the parser's record of the module, since the whole syntax tree takes four times as long. */
+function parseImports({ path, text }: SourceFile): Import[] {
+  const { staticImports, staticExports, dynamicImports } = parseSync(path, text).module;
+  const describe = (specifier: string, start: number, more: Partial<Import> = {}): Import => {
+    const isLocal = specifier.startsWith('.');
+    const local = posix.join(posix.dirname(path), specifier).replace(/\.js$/, '');
+    // `import { type X }` still loads its file.
+    const isType = /^(?:import|export) type\b/.test(text.slice(start, start + 12));
+    return { of: isLocal ? local : specifier, isLocal, isType, isOnDemand: false, ...more };
   };
-  walk(file, (node) => {
-    if (node.type === 'ImportDeclaration') {
-      const values = node.specifiers.filter((one) => one.type !== 'ImportSpecifier' || one.importKind !== 'type');
-      const names = values.map((one) => ('imported' in one && 'name' in one.imported ? one.imported.name : '*'));
-      add(node.source, node.importKind === 'type', { names });
-    }
-    if (node.type === 'ExportNamedDeclaration' || node.type === 'ExportAllDeclaration')
-      add(node.source, node.exportKind === 'type');
-    if (node.type === 'ImportExpression') add(node.source, false, { isOnDemand: true });
-  });
-  return found;
+  return [
+    ...staticImports.map(({ moduleRequest, start, entries }) => {
+      const names = entries.filter(({ isType }) => !isType).map(({ importName }) => importName.name ?? '*');
+      return describe(moduleRequest.value, start, { names });
+    }),
+    ...staticExports.flatMap(({ start, entries }) => {
+      // The record also lists an export of something that was imported, at the place of that import.
+      const from = text.startsWith('export', start) ? entries[0]?.moduleRequest : undefined;
+      return from ? describe(from.value, start) : [];
+    }),
+    ...dynamicImports.flatMap(({ moduleRequest: { start, end } }) => {
+      const [, specifier] = /^['"](.*)['"]$/.exec(text.slice(start, end)) ?? [];
+      return specifier === undefined ? [] : describe(specifier, start, { isOnDemand: true });
+    }),
+  ];
 }
