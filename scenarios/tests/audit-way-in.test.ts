@@ -1,12 +1,9 @@
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { readWithoutReadPort } from '../../src/rules/testing/sample.js';
 import type { AuditResult } from '../../src/audit/result.js';
-import { packageRoot } from '../../src/core/paths.js';
 import { auditWithoutRules } from './support/without-rules.js';
 
 const AUDIT = { timeout: 600_000 };
-const sample = (file: string): string => readFileSync(join(packageRoot(), 'compose/examples/audit', file), 'utf8');
 
 /** The sample cluster behind two HAProxies that share an address. */
 function filesWith(tracking: string): Record<string, string> {
@@ -27,8 +24,10 @@ vrrp_instance PG {
 }
 `;
   return {
-    ...Object.fromEntries(['db1.yml', 'db2.yml', 'db3.yml'].map((file) => [`--patroni ${file}`, sample(file)])),
-    '--haproxy haproxy.cfg': sample('haproxy.cfg'),
+    ...Object.fromEntries(
+      ['db1.yml', 'db2.yml', 'db3.yml'].map((file) => [`--patroni ${file}`, readWithoutReadPort(file)]),
+    ),
+    '--haproxy haproxy.cfg': readWithoutReadPort('haproxy.cfg'),
     '--keepalived lb1.conf': keepalived(110),
     '--keepalived lb2.conf': keepalived(100),
   };

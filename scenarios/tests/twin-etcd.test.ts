@@ -1,8 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { all, replace, type Change } from '../../src/rules/testing/sample.js';
-import { packageRoot } from '../../src/core/paths.js';
+import { readWithoutReadPort, all, replace, type Change } from '../../src/rules/testing/sample.js';
 import { auditWithoutRules } from './support/without-rules.js';
 
 const yaml = (n: number): string => `name: e${n}
@@ -25,11 +24,10 @@ const unit = (text: string): string =>
 
 /** The sample cluster with a file for each member of etcd. `change` also gets those. */
 function audit(name: string, etcd: (n: number) => string, drills: string, change: Change = all()) {
-  const sample = (file: string): string => readFileSync(join(packageRoot(), 'compose/examples/audit', file), 'utf8');
   const files: [string, string][] = [
-    ...[1, 2, 3].map((n): [string, string] => [`--patroni db${n}.yml`, sample(`db${n}.yml`)]),
+    ...[1, 2, 3].map((n): [string, string] => [`--patroni db${n}.yml`, readWithoutReadPort(`db${n}.yml`)]),
     ...[1, 2, 3].map((n): [string, string] => [`--etcd etcd${n}`, etcd(n)]),
-    ['--haproxy haproxy.cfg', sample('haproxy.cfg')],
+    ['--haproxy haproxy.cfg', readWithoutReadPort('haproxy.cfg')],
   ];
   const changed = files.map(([key, text]) => [key, change(text, key.replace(/.* /, ''))] as const);
   return auditWithoutRules(`etcd-${name}`, Object.fromEntries(changed.filter(([, text]) => text !== '')), [

@@ -1,8 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { all, replace, type Change } from '../../src/rules/testing/sample.js';
-import { packageRoot } from '../../src/core/paths.js';
+import { readWithoutReadPort, all, replace, type Change } from '../../src/rules/testing/sample.js';
 import { auditWithoutRules } from './support/without-rules.js';
 
 /** In the form of Autobase: by the socket, with auth_query and no file of users, and only for clients with TLS. */
@@ -69,8 +68,7 @@ const withReadPort: Change = (text, file) => {
 
 /** The sample cluster with a PgBouncer. */
 function audit(name: string, pgbouncer: string, change: Change) {
-  const sample = (file: string): string =>
-    change(readFileSync(join(packageRoot(), 'compose/examples/audit', file), 'utf8'), file);
+  const sample = (file: string): string => change(readWithoutReadPort(file), file);
   const files = {
     ...Object.fromEntries([1, 2, 3].map((n) => [`--patroni db${n}.yml`, sample(`db${n}.yml`)])),
     '--haproxy haproxy.cfg': sample('haproxy.cfg'),

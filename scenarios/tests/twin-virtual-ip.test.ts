@@ -1,10 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { packageRoot } from '../../src/core/paths.js';
+import { readWithoutReadPort } from '../../src/rules/testing/sample.js';
 import { auditWithoutRules } from './support/without-rules.js';
-
-const sample = (file: string): string => readFileSync(join(packageRoot(), 'compose/examples/audit', file), 'utf8');
 
 const keepalived = (n: number, tracks: string): string => `vrrp_script leads {
   script "/usr/bin/curl -sf http://127.0.0.1:8008/primary"
@@ -39,7 +37,7 @@ dcs-endpoints: [${[1, 2, 3].map((one) => `http://192.0.2.2${one}:2379`).join(', 
 /** The sample's nodes without its HAProxy, and one file of the program for each. */
 function audit(name: string, program: string, file: (n: number) => string) {
   const files = [1, 2, 3].flatMap((n): [string, string][] => [
-    [`--patroni db${n}.yml`, sample(`db${n}.yml`)],
+    [`--patroni db${n}.yml`, readWithoutReadPort(`db${n}.yml`)],
     [`--${program} ${program}${n}`, file(n)],
   ]);
   return auditWithoutRules(`${program}-${name}`, Object.fromEntries(files), ['--rto', '45s', '--drills', 'switchover']);
@@ -108,9 +106,9 @@ it('writes reach an HAProxy that binds the address, with unicast and a tracked p
       .replace(/vrrp_script [^}]*\}/, '')
       .replace('advert_int 1', `$&\nunicast_src_ip 192.0.2.3${n}\nunicast_peer { 192.0.2.3${3 - n} }`);
   const files = {
-    ...Object.fromEntries([1, 2, 3].map((n) => [`--patroni db${n}.yml`, sample(`db${n}.yml`)])),
+    ...Object.fromEntries([1, 2, 3].map((n) => [`--patroni db${n}.yml`, readWithoutReadPort(`db${n}.yml`)])),
     ...Object.fromEntries([1, 2].map((n) => [`--keepalived lb${n}.conf`, own(n)])),
-    '--haproxy haproxy.cfg': sample('haproxy.cfg').replaceAll('*:500', '192.0.2.100:500'),
+    '--haproxy haproxy.cfg': readWithoutReadPort('haproxy.cfg').replaceAll('*:500', '192.0.2.100:500'),
   };
   const { result } = await auditWithoutRules('keepalived-haproxy', files, ['--rto', '45s', '--drills', 'switchover']);
   expect(result.drills).toMatchObject([{ state: 'passed' }]);

@@ -70,6 +70,11 @@ export function writeCluster(
 
 /** With a retry_timeout that is long enough without failsafe mode, so that a variation without it gets no second warning. */
 export function sampleText(file: string): string {
+  return readWithoutReadPort(file).replace('retry_timeout: 6', 'retry_timeout: 9');
+}
+
+/** A file of the sample, for a test that adds its own port for reads or needs none. */
+export function readWithoutReadPort(file: string): string {
   const text = readFileSync(new URL(`../../../compose/examples/audit/${file}`, import.meta.url), 'utf8');
-  return text.replace('retry_timeout: 6', 'retry_timeout: 9');
+  return text.replace(/\nlisten reads\n.*/s, '');
 }
