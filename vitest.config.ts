@@ -3,6 +3,7 @@ import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type Reporter, type TestSpecification } from 'vitest/node';
 import { scenarioTable } from './scenarios/tests/support/scenario-table.js';
 import { FILES_BY_SUITE, ofShard, STACKS, SUITE } from './scenarios/tests/support/suite.js';
+import { BUILT_FILES, useBuild } from './scenarios/tests/support/use-build.js';
 
 const tests = (...names: string[]) => names.map((name) => `scenarios/tests/${name}.test.ts`);
 const support = (...names: string[]) => names.map((name) => `scenarios/tests/support/${name}.ts`);
@@ -40,7 +41,8 @@ const WITHOUT_ENGINE = tests('suite');
 const AUDIT_FOLDERS = ['src/deployment/', 'src/rules/', 'src/audit/', 'src/cli/audit/'];
 const AUDIT_TESTS = AUDIT_FOLDERS.map((folder) => `${folder}**/*.test.ts`);
 const isOfAudit = (file: string): boolean => AUDIT_FOLDERS.some((folder) => file.startsWith(folder));
-const LEFT_OUT = SUITE === 'quick' ? AUDIT_TESTS : [];
+/** `npm test` keeps the test that `run --config` and the audit give the same answer. */
+const LEFT_OUT = SUITE === 'quick' ? AUDIT_FOLDERS.map((folder) => `${folder}**/!(same-answer).test.ts`) : [];
 /** A mock does not replace a module that an earlier file has loaded, and would stay for later ones. */
 const WITH_MOCKS = [
   'src/targets/stack/unreachable.test.ts',
@@ -106,19 +108,22 @@ const onStacks = { testTimeout: 900_000, hookTimeout: 300_000, setupFiles: suppo
 /**
  * `unit` needs no Docker. The others run real stacks, in this order:
  * - `catalogue`: the scenarios.
- * - `surroundings`: what happens around a run, a file for each stack at a time.
+ * - `surroundings`: what happens around a run, a file for each stack at a time. `npm test` runs it beside the catalogue.
  * - `exclusive`: with no other test file at the same time. Their runs have to be conclusive.
  */
 export default defineConfig({
   test: {
     retry: 0,
+    maxWorkers: availableParallelism(),
     globalSetup: support('temporary-files', 'shard'),
     reporters: [SUITE === 'quick' ? 'minimal' : 'default', skipReasons, scenarioTable],
     sequence: { sequencer: LongestFirst },
     projects: [
       {
+        plugins: SUITE === 'quick' ? [useBuild] : [],
         test: {
           name: 'unit',
+          server: { deps: { external: [BUILT_FILES] } },
           include: SUITE === 'audit' ? AUDIT_TESTS : ['src/**/*.test.ts', ...WITHOUT_ENGINE],
           exclude: [...WITH_MOCKS, ...LEFT_OUT],
           testTimeout: 20_000,
@@ -126,7 +131,8 @@ export default defineConfig({
           setupFiles: support('without-colour', 'without-engine', 'quiet-commands'),
           // A process for each file would take twice as long as the tests themselves.
           isolate: false,
-          maxWorkers: availableParallelism(),
+          // The judge's tests make many short-lived events.
+          execArgv: ['--max-semi-space-size=64'],
         },
       },
       {
@@ -136,7 +142,6 @@ export default defineConfig({
           exclude: LEFT_OUT,
           testTimeout: 20_000,
           setupFiles: support('without-engine'),
-          maxWorkers: availableParallelism(),
         },
       },
       {
@@ -144,6 +149,7 @@ export default defineConfig({
           ...onStacks,
           name: 'catalogue',
           include: SUITE === 'audit' ? [] : tests('catalogue'),
+          maxWorkers: STACKS,
           sequence: { groupOrder: 1 },
         },
       },
@@ -154,7 +160,7 @@ export default defineConfig({
           include: SELECTED ?? ['scenarios/**/*.test.ts'],
           exclude: [...tests('catalogue'), ...EXCLUSIVE, ...WITHOUT_ENGINE],
           maxWorkers: STACKS,
-          sequence: { groupOrder: 2 },
+          sequence: { groupOrder: SUITE === 'quick' ? 1 : 2 },
         },
       },
       {

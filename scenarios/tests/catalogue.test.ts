@@ -1,6 +1,9 @@
-import { basename } from 'node:path';
+import { readFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { beforeAll, describe, expect, it } from 'vitest';
+import { formatPromiseTable } from '../../src/cli/run/promise-table.js';
+import { shownPath } from '../../src/core/shown-path.js';
 import type { RunResult } from '../../src/verdict/judge/run-result.js';
 import { summarizeWrites } from '../../src/verdict/report/format.js';
 import { needsMachineAlone, scenarioNamed, scenariosOf } from './support/catalogue.js';
@@ -8,7 +11,7 @@ import { CATALOGUE_REPORTS, latestDirectory, startCli } from './support/cli.js';
 import { orphans } from './support/engine.js';
 import { PLANTED } from './support/planted.js';
 import { skipIfImpossible } from './support/platform.js';
-import { ofShard, STACKS, SUITE } from './support/suite.js';
+import { CATALOGUE_STACKS, ofShard, SUITE } from './support/suite.js';
 
 const names = ofShard(await scenariosOf(SUITE, process.env['PATRONI_CHAOS_ONLY'], process.env['PATRONI_CHAOS_TAG']));
 
@@ -16,6 +19,8 @@ const names = ofShard(await scenariosOf(SUITE, process.env['PATRONI_CHAOS_ONLY']
 const EACH_MS = 600_000;
 /** The lines of a run's events begin with their time. */
 const EVENT_LINE = /^\s*[+\d]/;
+/** The line at the end of a run. */
+const END_LINE = /^\[\d+\/\d+\] /;
 
 /** Each cluster keeps the promises of its file, and those that are broken on purpose are detected. */
 describe.runIf(names.length > 0)('the catalogue on real stacks', () => {
@@ -26,13 +31,12 @@ describe.runIf(names.length > 0)('the catalogue on real stacks', () => {
     if (some.length === 0) return;
     const workers = stacks > 1 ? ['--workers', String(stacks), '--allow-commands'] : [];
     const options = ['--reuse-stacks', ...workers, '--seed', '42', '--out', CATALOGUE_REPORTS, '--json'];
-    process.stdout.write(`${some.length} scenarios, ${stacks} at a time\n`);
+    process.stderr.write(`${some.length} scenarios, ${stacks} at a time\n`);
     const run = startCli(['run', ...some, ...options]);
     // Vitest's main process has died.
     process.once('disconnect', () => run.kill());
-    // `npm test` ends with a table instead.
-    const isShown = (line: string) => SUITE !== 'quick' && !EVENT_LINE.test(line);
-    createInterface(run.stderr).on('line', (line) => isShown(line) && process.stdout.write(`${line}\n`));
+    const isShown = (line: string) => (SUITE === 'quick' ? END_LINE.test(line) : !EVENT_LINE.test(line));
+    createInterface(run.stderr).on('line', (line) => isShown(line) && process.stderr.write(`${line}\n`));
     const ended = await run;
     exitCodes.push(ended.exitCode);
     results.push(...[JSON.parse(ended.stdout) as RunResult | RunResult[]].flat());
@@ -43,7 +47,7 @@ describe.runIf(names.length > 0)('the catalogue on real stacks', () => {
       const isAlone = (await Promise.all(names.map(scenarioNamed))).map(needsMachineAlone);
       const alone = names.filter((_name, index) => isAlone[index]);
       const others = names.filter((name) => !alone.includes(name));
-      await runAll(others, STACKS);
+      await runAll(others, CATALOGUE_STACKS);
       await runAll(alone, 1);
     },
     (names.length + 1) * EACH_MS,
@@ -66,6 +70,14 @@ describe.runIf(names.length > 0)('the catalogue on real stacks', () => {
       const { load } = await scenarioNamed(name);
       expect(result.writes.acknowledged).toBeGreaterThan(3 * load.writesPerSecond);
     }
+  });
+
+  it.runIf(SUITE === 'quick')('ends with the table of the promises, which its page has too', ({ task }) => {
+    const page = join(CATALOGUE_REPORTS, 'index.html');
+    task.meta.promises = `${formatPromiseTable(results, { width: 80, color: false })}\nindex  ${shownPath(page)}`;
+    // No cell of a core fault is without a limit.
+    expect(task.meta.promises.match(/^ {2}[\w-]+(?: +✓ [^✓\n]+){5}$/gm)).toHaveLength(4);
+    expect(readFileSync(page, 'utf8')).toContain('id="promises"');
   });
 
   it('ends without an error of the harness, and leaves nothing', async () => {

@@ -9,7 +9,8 @@ import { topologyOf } from '../../../src/cluster/topology/topology.js';
 import { PLANTED } from './planted.js';
 import type { SUITE } from './suite.js';
 
-const QUICK = ['leader-stop', 'leader-network-loss', 'patroni-kill', 'etcd-quorum-loss', 'planted/frozen-patroni'];
+/** It follows the core faults in `npm test`, and shows that the suite can fail. */
+const QUICK_PLANTED = 'planted/frozen-patroni';
 
 /** Seconds by scenario, as of the last `npm run table`. */
 const MEASURED_S = JSON.parse(readFileSync(new URL('durations.json', import.meta.url), 'utf8')) as Record<
@@ -24,7 +25,7 @@ const USUAL_S = 40;
  */
 export async function scenariosOf(suite: typeof SUITE, only?: string, tag?: string): Promise<string[]> {
   if ((only ?? tag) !== undefined) return longestFirst(await selectScenarios({ names: [], all: true, only, tag }));
-  if (suite === 'quick') return longestFirst(QUICK);
+  if (suite === 'quick') return [...(await selectScenarios({ names: [], all: false, tag: 'core' })), QUICK_PLANTED];
   if (suite === 'audit') return [];
   const names = await selectScenarios({ names: [], all: true });
   const all = longestFirst([...names, ...PLANTED.map(({ name }) => name)]);

@@ -10,6 +10,8 @@ interface ScenarioRow {
 declare module 'vitest' {
   interface TaskMeta {
     scenario?: ScenarioRow;
+    /** The table of the promises, as text. */
+    promises?: string;
   }
 }
 
@@ -27,15 +29,16 @@ function formatScenarioTable(rows: readonly (ScenarioRow & { name: string; isOk:
   return [...lines, ...planted, ''].join('\n');
 }
 
-/** Ends the output with the scenarios that ran. */
+/** Ends the output with the table of the promises, or else with the scenarios that ran. */
 export const scenarioTable: Reporter = {
   onTestRunEnd(modules) {
-    const rows = modules
-      .flatMap(({ children }) => [...children.allTests()])
-      .flatMap((test) => {
-        const { scenario } = test.meta();
-        return scenario ? [{ ...scenario, name: test.name, isOk: test.result().state === 'passed' }] : [];
-      });
-    if (rows.length > 0) process.stdout.write(formatScenarioTable(rows));
+    const tests = modules.flatMap(({ children }) => [...children.allTests()]);
+    const [promises] = tests.flatMap((test) => test.meta().promises ?? []);
+    const rows = tests.flatMap((test) => {
+      const { scenario } = test.meta();
+      return scenario ? [{ ...scenario, name: test.name, isOk: test.result().state === 'passed' }] : [];
+    });
+    if (promises !== undefined) process.stdout.write(`${promises}\n`);
+    else if (rows.length > 0) process.stdout.write(formatScenarioTable(rows));
   },
 };

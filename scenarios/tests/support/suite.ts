@@ -53,6 +53,9 @@ export const FILES_BY_SUITE = {
 export const STACKS =
   variables.PATRONI_CHAOS_STACKS ?? Math.min(SUITE === 'quick' || SUITE === 'audit' ? 2 : 6, availableParallelism());
 
+/** `npm test` runs its scenarios on one stack, beside the README's example and the unit tests. */
+export const CATALOGUE_STACKS = SUITE === 'quick' ? 1 : STACKS;
+
 /** The items of a shard such as `2/3`: every third, from the second on. */
 export function ofShard<T>(items: readonly T[], shard = process.env['PATRONI_CHAOS_SHARD'] ?? '1/1'): T[] {
   const [index = 0, count = 0] = shard.split('/').map(Number);
