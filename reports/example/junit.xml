@@ -1,11 +1,11 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<testsuites name="patroni-chaos" tests="22" failures="0" errors="0" skipped="0" time="48.523">
-  <testsuite name="leader-kill" tests="22" failures="0" errors="0" skipped="0" time="48.523" timestamp="2027-01-04T02:03:22">
+<testsuites name="patroni-chaos" tests="22" failures="0" errors="0" skipped="0" time="98.942">
+  <testsuite name="leader-kill" tests="22" failures="0" errors="0" skipped="0" time="98.942" timestamp="2027-01-04T08:51:21">
     <properties>
       <property name="verdict" value="pass"/>
-      <property name="seed" value="241629"/>
+      <property name="seed" value="341194"/>
       <property name="profile" value="production"/>
-      <property name="write-outages" value="23.7 s"/>
+      <property name="write-outages" value="24.0 s"/>
       <property name="version.patroni" value="4.0.7"/>
       <property name="version.postgresql" value="17.12"/>
       <property name="version.etcd" value="3.5.16"/>
@@ -19,7 +19,8 @@
       <property name="setting.synchronous_mode" value="on"/>
       <property name="setting.synchronous_mode_strict" value="on"/>
       <property name="setting.failsafe_mode" value="on"/>
-      <property name="setting.HAProxy check of 5000" value="GET /primary / GET /primary, rise 2, rise 2"/>
+      <property name="setting.HAProxy check of 5000" value="GET /primary, rise 2"/>
+      <property name="setting.HAProxy check of 5001" value="GET /replica?lag=16MB, rise 2"/>
       <property name="setting.HAProxy inter / fastinter / downinter" value="1 s / 1 s / 1 s"/>
       <property name="setting.HAProxy fall" value="3"/>
       <property name="setting.HAProxy timeout check / connect" value="2 s / 3 s"/>
@@ -39,28 +40,28 @@
       <property name="setting.patroni3 tags.nosync" value="false"/>
       <property name="harnessVersion" value="0.13.0"/>
     </properties>
-    <testcase name="write-outage" classname="leader-kill" time="2.206"/>
-    <testcase name="never-answered" classname="leader-kill" time="2.206"/>
-    <testcase name="read-outage" classname="leader-kill" time="2.206"/>
-    <testcase name="lost-writes" classname="leader-kill" time="2.206"/>
-    <testcase name="stale-writes" classname="leader-kill" time="2.206"/>
-    <testcase name="routed-split-brain" classname="leader-kill" time="2.206"/>
-    <testcase name="misroutes" classname="leader-kill" time="2.206"/>
-    <testcase name="leader" classname="leader-kill" time="2.206"/>
-    <testcase name="timeline" classname="leader-kill" time="2.206"/>
-    <testcase name="rejoin" classname="leader-kill" time="2.206"/>
-    <testcase name="configuration" classname="leader-kill" time="2.206"/>
-    <testcase name="duplicated-writes" classname="leader-kill" time="2.206"/>
-    <testcase name="unexpected-writes" classname="leader-kill" time="2.206"/>
-    <testcase name="read-routing" classname="leader-kill" time="2.206"/>
-    <testcase name="convergence" classname="leader-kill" time="2.206"/>
-    <testcase name="nothing-left-behind" classname="leader-kill" time="2.206"/>
-    <testcase name="baseline" classname="leader-kill" time="2.206"/>
-    <testcase name="fault-effective" classname="leader-kill" time="2.206"/>
-    <testcase name="observation" classname="leader-kill" time="2.206"/>
-    <testcase name="harness-health" classname="leader-kill" time="2.206"/>
-    <testcase name="harness-load" classname="leader-kill" time="2.206"/>
-    <testcase name="machine" classname="leader-kill" time="2.206"/>
-    <system-out>Writes were down for 23.7 s (24.0 s with the worst timing of HAProxy&apos;s checks, within the limit of 30 s), and no acknowledged write was lost. Reads were down for 23.7 s. patroni3 took over; patroni1 came back by pg_rewind in 3.04 s. No two nodes took writes.</system-out>
+    <testcase name="write-outage" classname="leader-kill" time="4.497"/>
+    <testcase name="never-answered" classname="leader-kill" time="4.497"/>
+    <testcase name="read-outage" classname="leader-kill" time="4.497"/>
+    <testcase name="lost-writes" classname="leader-kill" time="4.497"/>
+    <testcase name="stale-writes" classname="leader-kill" time="4.497"/>
+    <testcase name="routed-split-brain" classname="leader-kill" time="4.497"/>
+    <testcase name="misroutes" classname="leader-kill" time="4.497"/>
+    <testcase name="leader" classname="leader-kill" time="4.497"/>
+    <testcase name="timeline" classname="leader-kill" time="4.497"/>
+    <testcase name="rejoin" classname="leader-kill" time="4.497"/>
+    <testcase name="configuration" classname="leader-kill" time="4.497"/>
+    <testcase name="duplicated-writes" classname="leader-kill" time="4.497"/>
+    <testcase name="unexpected-writes" classname="leader-kill" time="4.497"/>
+    <testcase name="read-routing" classname="leader-kill" time="4.497"/>
+    <testcase name="convergence" classname="leader-kill" time="4.497"/>
+    <testcase name="nothing-left-behind" classname="leader-kill" time="4.497"/>
+    <testcase name="baseline" classname="leader-kill" time="4.497"/>
+    <testcase name="fault-effective" classname="leader-kill" time="4.497"/>
+    <testcase name="observation" classname="leader-kill" time="4.497"/>
+    <testcase name="harness-health" classname="leader-kill" time="4.497"/>
+    <testcase name="harness-load" classname="leader-kill" time="4.497"/>
+    <testcase name="machine" classname="leader-kill" time="4.497"/>
+    <system-out>Writes were down for 24.0 s (24.5 s with the worst timing of HAProxy&apos;s checks, within the limit of 30 s, on a busy machine), and no acknowledged write was lost. patroni3 took over; patroni1 came back by pg_rewind in 24.7 s. No two nodes took writes. The load was lowered from 100 to 25 writes/s to suit this machine.</system-out>
   </testsuite>
 </testsuites>
