@@ -104,7 +104,7 @@ function describeWriteOutage({ timings }: RunResult): string {
 function describeOldLeader({ leader, rejoin }: RunResult, verdict: CheckVerdict): string {
   if (leader.before === null) return 'unknown';
   if (leader.before === leader.after) return leader.timelineBefore === leader.timelineAfter ? 'stays' : 'leads again';
-  if (rejoin.node !== leader.before) return 'replaced';
+  if (rejoin.node !== leader.before) return { pass: 'follows', fail: 'replaced', inconclusive: 'unknown' }[verdict];
   if (rejoin.ms === null) return verdict === 'fail' ? 'not back' : 'unknown';
   if (rejoin.means === 'restart') return 'restart';
   return rejoin.means === 'unknown' || rejoin.means === 'none' ? 'follows' : describeMeans(rejoin);
