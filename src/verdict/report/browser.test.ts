@@ -39,6 +39,8 @@ interface Options {
 describe.skipIf(executablePath === undefined)('report.html in a browser', () => {
   let browser: Browser;
   let directory: string;
+  /** By whether they run scripts. A new page for each test would take longer than the test. */
+  const pages = new Map<boolean, Page>();
 
   beforeAll(async () => {
     directory = await mkdtemp(join(tmpdir(), 'patroni-chaos-report-'));
@@ -61,8 +63,11 @@ describe.skipIf(executablePath === undefined)('report.html in a browser', () => 
     const file = join(directory, `${name}.html`);
     await writeFile(file, html);
     const { width, scheme, scripts = true } = options;
-    const viewport = { width, height: 900 };
-    const page = await browser.newPage({ viewport, colorScheme: scheme, javaScriptEnabled: scripts });
+    const page = pages.get(scripts) ?? (await browser.newPage({ javaScriptEnabled: scripts }));
+    pages.set(scripts, page);
+    for (const event of ['console', 'pageerror', 'request']) page.removeAllListeners(event);
+    await page.setViewportSize({ width, height: 900 });
+    await page.emulateMedia({ colorScheme: scheme, media: null });
     const problems: string[] = [];
     page.on('console', (message) => problems.push(message.text()));
     page.on('pageerror', (error) => problems.push(error.message));
@@ -90,7 +95,6 @@ describe.skipIf(executablePath === undefined)('report.html in a browser', () => 
       }
       expect(await sidewaysPx(page)).toBeLessThanOrEqual(0);
       expect(problems).toEqual([]);
-      await page.close();
     },
   );
 
@@ -100,7 +104,6 @@ describe.skipIf(executablePath === undefined)('report.html in a browser', () => 
     expect(await page.locator(SECTIONS.map((id) => `section#${id}`).join()).count()).toBe(0);
     expect(await sidewaysPx(page)).toBeLessThanOrEqual(0);
     expect(problems).toEqual([]);
-    await page.close();
   });
 
   test.each([
@@ -121,7 +124,6 @@ describe.skipIf(executablePath === undefined)('report.html in a browser', () => 
       expect(await page.locator('[id^=runs] details p').first().isVisible()).toBe(true);
       expect(await sidewaysPx(page)).toBeLessThanOrEqual(0);
       expect(problems).toEqual([]);
-      await page.close();
     },
   );
 
@@ -129,7 +131,6 @@ describe.skipIf(executablePath === undefined)('report.html in a browser', () => 
     const lightness = async (scheme: 'light' | 'dark') => {
       const { page } = await open('pass', { width: 1280, scheme });
       const color = await page.evaluate<string>('getComputedStyle(document.body).backgroundColor');
-      await page.close();
       return Math.max(...(color.match(/\d+/g) ?? []).slice(0, 3).map(Number));
     };
     expect(await lightness('dark')).toBeLessThan(60);
@@ -148,7 +149,6 @@ describe.skipIf(executablePath === undefined)('report.html in a browser', () => 
     await page.keyboard.press('Tab');
     expect(await tip.isVisible()).toBe(false);
     expect(await page.locator('.waterfall .row', { hasText: 'election' }).locator('.tip').isVisible()).toBe(true);
-    await page.close();
   });
 
   test("a node's ribbon tells its stretches when it is focused, and each on hover", async () => {
@@ -161,7 +161,6 @@ describe.skipIf(executablePath === undefined)('report.html in a browser', () => 
     expect(await cell.locator('.tip').innerText()).toMatch(/patroni1: primary TL 1.*\n.*patroni1: down/);
     const titles = await cell.locator('svg .state title').allTextContents();
     expect(titles.length).toBeGreaterThan(2);
-    await page.close();
   });
 
   test('leads from the verdict to the check and from there to the line of the history', async () => {
@@ -173,7 +172,6 @@ describe.skipIf(executablePath === undefined)('report.html in a browser', () => 
     expect(await page.locator(':target').getAttribute('id')).toBe('e612');
     await line.locator('summary').click();
     expect(await line.locator('code').innerText()).toContain('"id":612');
-    await page.close();
   });
 
   test('prints', async () => {
@@ -185,6 +183,5 @@ describe.skipIf(executablePath === undefined)('report.html in a browser', () => 
       '[getComputedStyle(document.body).backgroundColor, getComputedStyle(document.body).color]',
     );
     expect(colors).toEqual(['rgb(255, 255, 255)', 'rgb(27, 35, 48)']);
-    await page.close();
   });
 });
