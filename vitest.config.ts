@@ -67,7 +67,7 @@ const LONGEST = [
     'commands',
     'targets',
   ),
-  ...['every-case', 'tests/cases', 'report/browser', 'audit/audit', 'tests/way', 'library/readme', 'zookeeper'].map(
+  ...['every-case', 'tests/cases', 'report/browser', 'audit/audit', 'tests/way', 'same-answer', 'checks/index'].map(
     (name) => `${name}.test.ts`,
   ),
 ];
@@ -103,6 +103,10 @@ const skipReasons: Reporter = {
   },
 };
 
+/** `npm test` has just built dist/. */
+const plugins = SUITE === 'quick' ? [useBuild] : [];
+const server = { deps: { external: [BUILT_FILES] } };
+
 const onStacks = { testTimeout: 900_000, hookTimeout: 300_000, setupFiles: support('without-colour', 'with-scope') };
 
 /**
@@ -114,16 +118,17 @@ const onStacks = { testTimeout: 900_000, hookTimeout: 300_000, setupFiles: suppo
 export default defineConfig({
   test: {
     retry: 0,
-    maxWorkers: availableParallelism(),
+    // At their low priority in `npm test`, one more worker fills the time for which some tests wait.
+    maxWorkers: availableParallelism() + (SUITE === 'quick' ? 1 : 0),
     globalSetup: support('temporary-files', 'shard'),
     reporters: [SUITE === 'quick' ? 'minimal' : 'default', skipReasons, scenarioTable],
     sequence: { sequencer: LongestFirst },
     projects: [
       {
-        plugins: SUITE === 'quick' ? [useBuild] : [],
+        plugins,
         test: {
           name: 'unit',
-          server: { deps: { external: [BUILT_FILES] } },
+          server,
           include: SUITE === 'audit' ? AUDIT_TESTS : ['src/**/*.test.ts', ...WITHOUT_ENGINE],
           exclude: [...WITH_MOCKS, ...LEFT_OUT],
           testTimeout: 20_000,
@@ -145,9 +150,11 @@ export default defineConfig({
         },
       },
       {
+        plugins,
         test: {
           ...onStacks,
           name: 'catalogue',
+          server,
           include: SUITE === 'audit' ? [] : tests('catalogue'),
           maxWorkers: STACKS,
           sequence: { groupOrder: 1 },

@@ -36,8 +36,12 @@ export async function scenariosOf(suite: typeof SUITE, only?: string, tag?: stri
   return suite === 'groups' ? all.filter((name) => !ofDefault.includes(name)) : ofDefault;
 }
 
+const loadedByName = new Map<string, Scenario>();
+
 export async function scenarioNamed(name: string): Promise<Scenario> {
-  return (await loadScenarioFile(await findScenario(name))).scenario;
+  const scenario = loadedByName.get(name) ?? (await loadScenarioFile(await findScenario(name))).scenario;
+  loadedByName.set(name, scenario);
+  return scenario;
 }
 
 /** With its proxies, poolers and movers of addresses, it does not carry its load beside another stack. */
