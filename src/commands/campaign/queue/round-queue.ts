@@ -66,9 +66,9 @@ export class RoundQueue {
     if (jobs.length > 0) await this.boss.insert(jobs);
   }
 
-  /** The next round; null: none waits. */
+  /** The next round; null: none waits. @throws the error of the queue's database. */
   async take(): Promise<Task | null> {
-    const [job] = await this.boss.fetch(this.name, { includeMetadata: true });
+    const job = await fetchJob(this.boss, this.name);
     return job ? { id: job.id, retries: job.retryCount, ...taskSchema.parse(job.data) } : null;
   }
 
@@ -150,6 +150,18 @@ export class RoundQueue {
   async close(): Promise<void> {
     await this.boss.stop({ graceful: false }).catch(() => undefined);
   }
+}
+
+/**
+ * The next job of a queue, if one waits. pg-boss's own `fetch` turns every error into an empty list (its manager.js).
+ * @throws the error of the query.
+ */
+export async function fetchJob(boss: PgBoss, name: string): Promise<PgBoss.JobWithMetadata<unknown> | undefined> {
+  let query: Promise<unknown> | undefined;
+  const db: PgBoss.Db = { executeSql: (text, values) => (query = boss.getDb().executeSql(text, values)) };
+  const [job] = await boss.fetch(name, { includeMetadata: true, db });
+  await query;
+  return job;
 }
 
 /** For the connections to a queue whose host may vanish without a word. A result has some MB. */
