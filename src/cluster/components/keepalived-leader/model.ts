@@ -1,6 +1,7 @@
 import type { EffectiveConfig } from '../../../history/events.js';
 import { formatBound } from '../../../core/units.js';
 import type { Bound } from '../bound.js';
+import { predictMasterDownMs } from '../keepalived/master-down.js';
 import { leaderModel, vipMs } from '../vip/leader-model.js';
 
 /** Of all nodes (compose/routes/docker-compose.yml): the check decides which of them takes part at all. */
@@ -8,10 +9,8 @@ const PRIORITY = 100;
 /** How long the check waits for an answer of Patroni. */
 const CHECK_ANSWERS_MS = 1000;
 
-/** RFC 5798, 6.1: how long a backup waits for an advertisement. */
-function masterDownMs(advertIntMs: number, priority: number): number {
-  return 3 * advertIntMs + ((256 - priority) / 256) * advertIntMs;
-}
+/** A history does not say which version of VRRP ran, and a twin has the user's. So the bounds allow for both. */
+const VRRP_VERSION = { soonest: 2, latest: 3 };
 
 /**
  * T6 → T7. The check asks Patroni for `/primary`, which follows the lock, so it may pass before the promotion. Then the
@@ -20,7 +19,7 @@ function masterDownMs(advertIntMs: number, priority: number): number {
 function routing(config: EffectiveConfig): Bound {
   const advertIntMs = vipMs(config, 'advertIntMs');
   const checkIntervalMs = vipMs(config, 'checkIntervalMs');
-  const silenceMs = masterDownMs(advertIntMs, PRIORITY);
+  const silenceMs = predictMasterDownMs(advertIntMs, PRIORITY, VRRP_VERSION.latest);
   return {
     minMs: 0,
     maxMs: checkIntervalMs + CHECK_ANSWERS_MS + silenceMs,
@@ -36,7 +35,7 @@ function noticeMs(config: EffectiveConfig): number {
 
 /** keepalived on the PostgreSQL nodes: without a good answer of Patroni a node has no part in the election. */
 export const KEEPALIVED_LEADER_MODEL = leaderModel('keepalived on the leader', routing, {
-  leastRoutingMs: (config) => masterDownMs(vipMs(config, 'advertIntMs'), PRIORITY),
+  leastRoutingMs: (config) => predictMasterDownMs(vipMs(config, 'advertIntMs'), PRIORITY, VRRP_VERSION.soonest),
   untilGivenUp: (config) => ({ minMs: 0, maxMs: noticeMs(config) }),
   noticeMs,
   polling: (config) => ({

@@ -65,4 +65,8 @@ describe('the routing phase', () => {
   ])('of %s has a bound by its own rule', (_name, model, maxMs) => {
     expect(model.routing(config)).toMatchObject({ minMs: 0, maxMs });
   });
+
+  it("of keepalived can be as short as VRRP 2's skew allows, which does not grow with advert_int", () => {
+    expect(KEEPALIVED_LEADER_MODEL.leastRoutingMs(config)).toBe(6000 + 609.375);
+  });
 });

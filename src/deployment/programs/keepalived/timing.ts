@@ -1,4 +1,5 @@
 import type { Track } from '../../../cluster/components/keepalived/config-file.js';
+import { predictMasterDownMs } from '../../../cluster/components/keepalived/master-down.js';
 import type { ClientPath } from '../../../cluster/topology/programs/way.js';
 import { needsLeader } from '../../hop.js';
 import { holdsAddress, listRouters, tracksOf, type Router } from './vrrp.js';
@@ -21,12 +22,11 @@ export function predictAddressTimes(
 }
 
 function timesOf(router: Router): AddressTimes {
-  const { advertMs, priority, preemptDelayMs } = router;
+  const { advertMs, priority, version, preemptDelayMs } = router;
   const tracks = tracksOf(router);
   const checksMs = (count: 'rise' | 'fall'): number =>
     Math.max(0, ...tracks.map((track) => track.intervalMs.value * track[count].value));
-  // RFC 5798, 6.1: how long a backup waits for an advert.
-  const silenceMs = (3 + (256 - priority.value) / 256) * advertMs.value;
+  const silenceMs = predictMasterDownMs(advertMs.value, priority.value, version.value);
   // A host whose weight has fallen goes on as the master, until another one preempts.
   const delayMs = tracks.some(({ weight }) => weight.value !== 0) ? preemptDelayMs.value : 0;
   const parts = [
