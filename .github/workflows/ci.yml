@@ -11,7 +11,7 @@ jobs:
       fail-fast: false
       matrix:
         # 20 is no longer maintained, but the package still accepts it.
-        node: [20, 22, 24]
+        node: [20, 22, 24, 26]
         system: [ubuntu-24.04]
         include:
           - { node: 24, system: macos-15 }
