@@ -46,6 +46,7 @@ const LEFT_OUT = SUITE === 'quick' ? AUDIT_FOLDERS.map((folder) => `${folder}**/
 /** A mock does not replace a module that an earlier file has loaded, and would stay for later ones. */
 const WITH_MOCKS = [
   'src/targets/stack/unreachable.test.ts',
+  'src/infra/images/node-parts.test.ts',
   'src/infra/setup/podman.test.ts',
   'src/infra/setup/without-mmdebstrap.test.ts',
   'src/vitest.test.ts',

@@ -5,7 +5,13 @@ export const SUITES = ['bullseye', 'bookworm', 'trixie', 'forky'] as const;
 export type Suite = (typeof SUITES)[number];
 export const DEFAULT_SUITE: Suite = 'trixie';
 
-/** The PostgreSQL of each Debian release. */
+/** Debian's testing, whose packages move on to new releases. The other suites keep theirs. */
+export const MOVING_SUITE: Suite = 'forky';
+
+/**
+ * The PostgreSQL of each Debian release. These tables serve to plan before an image exists. What an image has is read
+ * from it (infra/images/node-parts.ts), and what ran from the cluster.
+ */
 export const POSTGRESQL_IN: Readonly<Record<Suite, string>> = {
   bullseye: '13',
   bookworm: '15',
@@ -64,8 +70,28 @@ export interface Packages {
   minorUpgrade?: boolean | undefined;
 }
 
-export function findOrigin({ suite, versions = {} }: Packages, program: Program): Origin {
+/** Whether a version is the wanted release, or belongs to the wanted branch: 16.4 is of 16, and not of 1. */
+export function isOfRelease(version: string, wanted: string): boolean {
+  return `${version}.`.startsWith(`${wanted}.`);
+}
+
+/**
+ * Returns where a chosen program is expected to come from. A release that the moving suite had is chosen by its
+ * number, so that it can be fetched once that suite has moved on.
+ */
+export function expectOrigin(program: Program, chosen: Origin): Origin {
+  const packaged = { patroni: PATRONI_IN, postgresql: POSTGRESQL_IN }[program]?.[MOVING_SUITE];
+  return packaged !== undefined && isOfRelease(packaged, chosen) ? MOVING_SUITE : chosen;
+}
+
+/** Returns what was chosen for a program. */
+export function findChoice({ suite, versions = {} }: Packages, program: Program): Origin {
   return versions[program] ?? suite;
+}
+
+/** Returns where a program is expected to come from. */
+export function findOrigin(packages: Packages, program: Program): Origin {
+  return expectOrigin(program, findChoice(packages, program));
 }
 
 /** The major version of the PostgreSQL that a stack starts with. */
@@ -84,8 +110,10 @@ export function findPatroniRelease(packages: Packages): string {
 
 /** All suites that the packages come from. */
 export function suitesOf({ suite, versions = {}, patroniUpgrade, postgresqlUpgrade }: Packages): Suite[] {
-  const all = [suite, ...Object.values(versions), patroniUpgrade, postgresqlUpgrade];
-  return [...new Set(all.filter(isSuite))];
+  const upgrades = { patroni: patroniUpgrade, postgresql: postgresqlUpgrade };
+  const choices = [...Object.entries(versions), ...Object.entries(upgrades)];
+  const origins = choices.map(([program, chosen]) => chosen && expectOrigin(program, chosen));
+  return [...new Set([suite, ...origins.filter(isSuite)])];
 }
 
 /** Where the programs of a run came from, as run.json has it: `versions` are the measured ones there. */

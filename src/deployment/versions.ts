@@ -1,5 +1,6 @@
 import { isSince, PATRONI_IN } from '../cluster/components/patroni/versions.js';
 import {
+  expectOrigin,
   findOrigin,
   findPatroniRelease,
   findPostgresqlMajor,
@@ -144,7 +145,9 @@ export function withNearestPackages<Stack extends StackPackages>(
   };
   const { suite, versions, changes } = nearestPackages({}, { ...own, ...stated }, substitutes);
   const nearest = { postgresql: suite, patroni: suite, ...(stated.haproxy && { haproxy: suite }), ...versions };
-  const moved = Object.entries(nearest).filter(([program, to]) => to !== from(program));
+  const moved = Object.entries(nearest).filter(
+    ([program, to]) => (program in stated ? to : expectOrigin(program, to)) !== from(program),
+  );
   return {
     ...stack,
     ...(moved.length > 0 && { versions: { ...stack.versions, ...Object.fromEntries(moved) } }),

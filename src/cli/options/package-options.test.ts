@@ -12,7 +12,7 @@ it.each(['patroni', 'patroni=', 'redis=forky', ''])('refuses "%s"', (text) => {
 it('takes the version of a built-in program', () => {
   expect(parseVersions('postgresql=15,patroni=4.1,haproxy=3.0.11')).toEqual({
     postgresql: 'bookworm',
-    patroni: 'forky',
+    patroni: '4.1',
     haproxy: 'trixie',
   });
 });

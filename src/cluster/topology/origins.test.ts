@@ -13,7 +13,11 @@ it.each([
   ['postgresql', '17', 'trixie'],
   ['postgresql', '17.2', '17.2'],
   ['postgresql', '12', undefined],
-  ['postgresql', '19', undefined],
+  ['postgresql', '18', '18'],
+  ['postgresql', '19', '19'],
+  ['postgresql', '20.1', '20.1'],
+  ['postgresql', '9.6', undefined],
+  ['patroni', '10.0.1', '10.0.1'],
   ['postgresql', '16.4.1', undefined],
   ['patroni', 'v3.3.5', '3.3.5'],
   ['patroni', '2.0.2', 'bullseye'],
@@ -40,7 +44,7 @@ it('refuses a fraction from a program, which may have lost a zero', () => {
 });
 
 it.each([
-  ['versions: { postgresql: 12 }', ':1:25: expected a release of PostgreSQL from 13 to 18'],
+  ['versions: { postgresql: 12 }', ':1:25: expected a release of PostgreSQL from 13 on'],
   ['versions: { patroni: 2.0.2, postgresql: 14 }', ':1:22: expected Patroni 2.1 or later for PostgreSQL 14'],
   ['versions: { postgresql: 16 }\nextensions: postgis', ':2:13: expected an extension that PostgreSQL 16 brings'],
   ['versions: { postgresql: 14 }\nextensions: pg_walinspect', 'got pg_walinspect'],

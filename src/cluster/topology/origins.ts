@@ -7,7 +7,9 @@ import { BINARY_PROGRAMS, listBinaries } from '../../infra/images/binaries.js';
 import {
   HAPROXY_IN,
   isBinary,
+  isOfRelease,
   isSuite,
+  MOVING_SUITE,
   PATRONI_IN,
   POSTGRESQL_IN,
   SUITES,
@@ -36,10 +38,13 @@ const PACKAGED: Readonly<Record<string, Readonly<Record<Suite, string>>>> = {
 /** The releases that are fetched where Debian lacks them. Only the registry knows which of them exist. */
 const FETCHED: Readonly<Record<string, { pattern: RegExp; text: string }>> = {
   patroni: {
-    pattern: /^(?:2\.[1-9]|[3-9]\.\d+)(?:\.\d+)?$/,
+    pattern: /^(?:2\.[1-9]|(?:[3-9]|[1-9]\d)\.\d+)(?:\.\d+)?$/,
     text: 'a release of Patroni from 2.1 on, such as 3.3 or 3.3.5',
   },
-  postgresql: { pattern: /^1[3-8](?:\.\d+)?$/, text: 'a release of PostgreSQL from 13 to 18, such as 16 or 16.4' },
+  postgresql: {
+    pattern: /^(?:1[3-9]|[2-9]\d)(?:\.\d+)?$/,
+    text: 'a release of PostgreSQL from 13 on, such as 16 or 16.4',
+  },
 };
 
 /** Reads what a user has chosen for a program; undefined if it cannot come from there. */
@@ -47,7 +52,10 @@ export function parseOrigin(program: string, text: string): Origin | undefined {
   if (isSuite(text)) return IN_EVERY_SUITE.includes(program) ? text : undefined;
   if (isBinary(text)) return BINARY_PROGRAMS.includes(program) ? text : undefined;
   const release = text.replace(/^v/, '');
-  return findSuite(program, release) ?? (FETCHED[program]?.pattern.test(release) ? release : undefined);
+  const suite = findSuite(program, release);
+  // A number must not turn into whatever the moving suite has later.
+  const isStable = suite !== undefined && suite !== MOVING_SUITE;
+  return !isStable && FETCHED[program]?.pattern.test(release) ? release : suite;
 }
 
 /** The only suite that has such a version of the program. */
@@ -55,7 +63,7 @@ function findSuite(program: string, version: string): Suite | undefined {
   // Only PostgreSQL names a branch by one number. Patroni 3 would be 3.0.2 from bookworm, although 3.3 exists.
   if (program !== 'postgresql' && !version.includes('.')) return undefined;
   const packaged = PACKAGED[program];
-  const found = SUITES.filter((suite) => packaged && `${packaged[suite]}.`.startsWith(`${version}.`));
+  const found = SUITES.filter((suite) => packaged && isOfRelease(packaged[suite], version));
   return found.length === 1 ? found[0] : undefined;
 }
 

@@ -2,6 +2,7 @@ import { isSince } from '../components/patroni/versions.js';
 import { NotPossibleError, UsageError } from '../../core/errors.js';
 import { isContrib, describeSuitesOf, packagesOfExtensions, suitesOfExtension } from '../../infra/images/extensions.js';
 import {
+  expectOrigin,
   isSuite,
   findOrigin,
   findPostgresqlMajor,
@@ -82,7 +83,7 @@ export function findPairProblem({ patroni, postgresql }: ProgramVersions): strin
 }
 
 function findBadPairs(packages: Packages): VersionProblem[] {
-  const postgresql = packages.postgresqlUpgrade ?? findOrigin(packages, 'postgresql');
+  const postgresql = expectOrigin('postgresql', packages.postgresqlUpgrade ?? findOrigin(packages, 'postgresql'));
   // Stack files may mix Debian's packages as they like.
   if (isSuite(postgresql) && isSuite(findOrigin(packages, 'patroni'))) return [];
   const message = findPairProblem(findVersions({ ...packages, versions: { ...packages.versions, postgresql } }));

@@ -2,7 +2,15 @@ import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { composeDirectory } from '../../core/paths.js';
-import { DEFAULT_SUITE, isSuite, findOrigin, type Suite, type Program, type Packages } from '../../core/packages.js';
+import {
+  DEFAULT_SUITE,
+  expectOrigin,
+  isSuite,
+  findOrigin,
+  type Suite,
+  type Program,
+  type Packages,
+} from '../../core/packages.js';
 import { stageOf } from './extra-packages.js';
 
 /** An image of a stack: the name of its stage in compose/Dockerfile. */
@@ -101,8 +109,8 @@ export function hasPostgresql(target: ImageTarget): boolean {
 /** The suite that an image of the stack is built from. */
 export function suiteOfImage(packages: Packages, target: ImageTarget): Suite {
   // Old programs run on a newer Debian, but not the other way round.
-  const { postgresqlUpgrade } = packages;
-  if (hasPostgresql(target)) return isSuite(postgresqlUpgrade) ? postgresqlUpgrade : suiteOf(packages, 'postgresql');
+  const upgrade = packages.postgresqlUpgrade && expectOrigin('postgresql', packages.postgresqlUpgrade);
+  if (hasPostgresql(target)) return isSuite(upgrade) ? upgrade : suiteOf(packages, 'postgresql');
   return suiteOf(packages, PROGRAM_OF[stageOf(target)] ?? stageOf(target));
 }
 

@@ -1,6 +1,6 @@
 import { nearest, oneOf } from '../../core/nearest.js';
 import { EXTENSION_TABLE } from './extension-table.js';
-import { POSTGRESQL_IN, SUITES, type Suite } from '../../core/packages.js';
+import { MOVING_SUITE, POSTGRESQL_IN, SUITES, type Suite } from '../../core/packages.js';
 
 interface Extension {
   /** Without `postgresql-N-`; null for an extension that every node has. */
@@ -69,11 +69,12 @@ export function suitesOfExtension(name: string): readonly Suite[] {
   return extensionNamed(name)?.suites ?? [];
 }
 
-/** Whether that major version of PostgreSQL brings the extension itself. */
+/** Whether that major version of PostgreSQL brings the extension itself. A newer one than the table's counts as its last. */
 export function isContrib(name: string, major: number): boolean {
+  const known = Math.min(major, Number(POSTGRESQL_IN[MOVING_SUITE]));
   return EXTENSION_TABLE.some(
     ([debianPackage, names, versions]) =>
-      debianPackage === null && names.split(/\s+/).includes(name) && (versions?.includes(major) ?? true),
+      debianPackage === null && names.split(/\s+/).includes(name) && (versions?.includes(known) ?? true),
   );
 }
 

@@ -3,10 +3,13 @@ import { runHelper } from '../docker/helper-container.js';
 import { newRunOwner, runLabelOf } from '../docker/labels.js';
 import { ensureImages, type ImageOptions } from './images.js';
 import {
+  expectOrigin,
+  findChoice,
   findOrigin,
   findPostgresqlMajor,
+  isOfRelease,
   isSuite,
-  POSTGRESQL_IN,
+  type Origin,
   type Packages,
   type Suite,
 } from '../../core/packages.js';
@@ -34,7 +37,8 @@ export interface Build {
 /** What the image of a node needs for its Patroni, beside its own suite's. `source` is the archive of a checkout. */
 export async function listPatroniParts(build: Build, source: Buffer | null): Promise<ImagePart[]> {
   const { engine, packages, options } = build;
-  const [origin, upgrade] = [findOrigin(packages, 'patroni'), packages.patroniUpgrade];
+  const origin = await locatePatroni(build, findChoice(packages, 'patroni'));
+  const upgrade = packages.patroniUpgrade && (await locatePatroni(build, packages.patroniUpgrade));
   const parts: ImagePart[] = [];
   if (source) parts.push(otherPatroni(source));
   else if (!isSuite(origin)) parts.push(installFetchedPatroni(await fetchRelease(engine, 'patroni', origin, options)));
@@ -48,15 +52,16 @@ export async function listPatroniParts(build: Build, source: Buffer | null): Pro
 export async function listPostgresqlParts(build: Build): Promise<ImagePart[]> {
   const { engine, packages, options } = build;
   const suite = suiteOfImage(packages, 'patroni');
-  const origins = [findOrigin(packages, 'postgresql'), packages.postgresqlUpgrade].filter((one) => one !== undefined);
+  const choices = [findChoice(packages, 'postgresql'), packages.postgresqlUpgrade].filter((one) => one !== undefined);
   const added: ImagePart[] = [];
-  for (const origin of origins) {
-    if (origin === suite || (await isPackaged(build, suite, origin))) continue;
+  for (const chosen of choices) {
+    const origin = await locatePostgresql(build, chosen);
+    if (origin === suite) continue;
     if (isSuite(origin)) added.push(olderPostgresql(await ensureNode(build, origin)));
     else added.push(addFetchedPostgresql(await fetchRelease(engine, 'postgresql', origin, options)));
   }
   if (added.length === 0) return [];
-  const needsOwn = added.length < origins.length;
+  const needsOwn = added.length < choices.length;
   return [...(needsOwn ? [] : [removePostgresql()]), ...added, useOldestPostgresql()];
 }
 
@@ -68,12 +73,31 @@ export async function listMinorUpgradeParts({ engine, packages, options }: Build
   return [{ lines: [`RUN rm -r /usr/lib/postgresql/${major}`] }, addFetchedPostgresql(newest)];
 }
 
-/** Whether Debian's PostgreSQL is that minor release. It depends on the mirror, so only the image knows. */
-async function isPackaged(build: Build, suite: Suite, release: string): Promise<boolean> {
-  if (!release.startsWith(`${POSTGRESQL_IN[suite]}.`)) return false;
+/** Returns a suite whose Patroni is the chosen one, or else the release to fetch. */
+async function locatePatroni(build: Build, chosen: Origin): Promise<Origin> {
+  const expected = expectOrigin('patroni', chosen);
+  if (isSuite(chosen) || !isSuite(expected)) return chosen;
+  return (await isPackaged(build, expected, 'patroni', chosen)) ? expected : chosen;
+}
+
+/** Returns a suite whose PostgreSQL is the chosen one, or else the release to fetch. */
+async function locatePostgresql(build: Build, chosen: Origin): Promise<Origin> {
+  if (isSuite(chosen)) return chosen;
+  const expected = expectOrigin('postgresql', chosen);
+  const suite = isSuite(expected) ? expected : suiteOfImage(build.packages, 'patroni');
+  return (await isPackaged(build, suite, 'postgres', chosen)) ? suite : chosen;
+}
+
+/** Whether a suite's program is of that release. It depends on the mirror and the day, so only the image knows. */
+async function isPackaged(
+  build: Build,
+  suite: Suite,
+  command: 'patroni' | 'postgres',
+  release: string,
+): Promise<boolean> {
   const helper = { image: await ensureNode(build, suite), runId: runLabelOf(newRunOwner(false)) };
-  const answer = await runHelper(build.engine.docker, { ...helper, script: 'postgres --version' });
-  return answer.split(/\s/).includes(release);
+  const answer = await runHelper(build.engine.docker, { ...helper, script: `${command} --version` });
+  return answer.split(/\s/).some((word) => isOfRelease(word, release));
 }
 
 async function ensureNode({ engine, options }: Build, suite: Suite): Promise<string> {
