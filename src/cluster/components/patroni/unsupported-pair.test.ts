@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { describeUnsupportedPair } from './versions.js';
+import { describeUnsupportedPair, describeUntestedVersions } from './versions.js';
 
 it.each([
   ['2.1.3', '17.6', '3.3.3'],
@@ -19,4 +19,23 @@ it.each([
   ['', ''],
 ])('says nothing of Patroni "%s" with PostgreSQL "%s"', (patroni, postgresql) => {
   expect(describeUnsupportedPair({ patroni, postgresql })).toBeUndefined();
+});
+
+it.each([
+  ['4.1.7', '17.12', 'not with Patroni 4.1.7.'],
+  ['4.1.10', '18', 'not with Patroni 4.1.10.'],
+  ['4.1.6', '19beta1', 'not with PostgreSQL 19.'],
+  ['4.2.x', '19.0', 'not with Patroni 4.2.x or PostgreSQL 19.'],
+])('Patroni %s with PostgreSQL %s is newer than what was tested', (patroni, postgresql, note) => {
+  expect(describeUntestedVersions({ patroni, postgresql })).toContain(note);
+});
+
+it.each([
+  ['4.1.6', '18.10'],
+  ['4.1.x', '13'],
+  ['4.0.12', '9.6.24'],
+  ['', ''],
+  ['unknown', 'unknown'],
+])('Patroni "%s" with PostgreSQL "%s" gets no such note', (patroni, postgresql) => {
+  expect(describeUntestedVersions({ patroni, postgresql })).toBeUndefined();
 });

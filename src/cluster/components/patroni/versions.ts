@@ -41,6 +41,22 @@ export function describeUnsupportedPair(versions: { patroni: string; postgresql:
   return `Patroni ${versions.patroni} does not support PostgreSQL ${major}: its release notes add that in Patroni ${since}.`;
 }
 
+/** The newest releases on which scenarios have passed (docs/reference/platforms.md#tested-platforms). */
+const NEWEST_TESTED = { patroni: '4.1.6', postgresql: '18' } as const;
+
+/** A sentence if Patroni or PostgreSQL is newer than the tested ones. A branch such as 4.1.x is newer only as a whole. */
+export function describeUntestedVersions(versions: { patroni: string; postgresql: string }): string | undefined {
+  const [patroni = ''] = /^\d+(?:\.\d+)+/.exec(versions.patroni) ?? [];
+  const major = Number.parseInt(versions.postgresql, 10);
+  const newer = [
+    ...(isSince(NEWEST_TESTED.patroni, patroni) ? [] : [`Patroni ${versions.patroni}`]),
+    ...(major > Number(NEWEST_TESTED.postgresql) ? [`PostgreSQL ${major}`] : []),
+  ];
+  if (newer.length === 0) return undefined;
+  const tested = `Patroni ${NEWEST_TESTED.patroni} and PostgreSQL ${NEWEST_TESTED.postgresql}`;
+  return `patroni-chaos has been tested up to ${tested}, and not with ${newer.join(' or ')}.`;
+}
+
 /** Dynamic settings that had another name before Patroni 3.0. */
 const OLD_NAMES: Readonly<Record<string, string>> = {
   primary_start_timeout: 'master_start_timeout',
