@@ -17,7 +17,7 @@ import { loadToRun, type Choices } from '../../scenario/file/to-run.js';
 import { printMessage } from '../run/screen.js';
 import { summarizeConfig } from '../run/config-summary.js';
 import { resolveStack } from '../../cluster/topology/resolve-stack.js';
-import { describeUnsupportedPair } from '../../cluster/components/patroni/versions.js';
+import { describeUntestedVersions, describeUnsupportedPair } from '../../cluster/components/patroni/versions.js';
 
 interface ValidateOptions extends StackOptions {
   /** Paths or names of scenarios, or paths of stack files. */
@@ -106,7 +106,7 @@ async function checkCluster(name: string, stack: Scenario['stack'], asksForRelea
   const warnings = asksForReleases ? await checkReleases(name, stack) : [];
   const versions = { patroni: findPatroniRelease(stack), postgresql: String(findPostgresqlMajor(stack)) };
   const unsupported = stack.patroniSource === undefined ? describeUnsupportedPair(versions) : undefined;
-  if (unsupported !== undefined) warnings.push(unsupported);
+  warnings.push(...[unsupported, describeUntestedVersions(versions)].filter((text) => text !== undefined));
   return [...(await dumpNeedsOf(stack)).warnings, ...warnings.map((text) => `${name}: warning: ${text}`)];
 }
 

@@ -31,7 +31,7 @@ import { dataIn } from './rejoin/data.js';
 import { stepsIn } from './events/step-summaries.js';
 import { knownBugsOf } from './cluster/known-bugs.js';
 import { findRestartNote } from './cluster/restarts.js';
-import { describeUnsupportedPair } from '../../cluster/components/patroni/versions.js';
+import { describeUntestedVersions, describeUnsupportedPair } from '../../cluster/components/patroni/versions.js';
 import { idleUnitOf } from './cluster/supervisor.js';
 import { describeCutOff } from '../../history/cluster-state.js';
 import { orElse } from './or-else.js';
@@ -70,6 +70,7 @@ export function judge(written: Scenario, events: readonly HistoryEvent[], harnes
   const knownBugs = orElse(() => knownBugsOf(analysis, checks), []);
   const outageLimitMs = findOutageLimitMs(analysis, checks);
   const unsupportedVersions = facts.start && describeUnsupportedPair(facts.start.versions);
+  const untestedVersions = facts.start && describeUntestedVersions(facts.start.versions);
   const restart = orElse(() => findRestartNote(analysis), undefined);
   const cause = causeOf(verdict, deciding, aborted);
   const failures = verdict === 'inconclusive' ? listDoubtedFailures(checks) : deciding;
@@ -124,6 +125,7 @@ export function judge(written: Scenario, events: readonly HistoryEvent[], harnes
     ...(decisions && { decisions }),
     knownBugs,
     ...(unsupportedVersions && { unsupportedVersions }),
+    ...(untestedVersions && { untestedVersions }),
     ...(restart && { restart }),
     ...(scenario.stack.file === undefined ? {} : { stackFile: scenario.stack.file }),
     ...(scenario.userOptions && { userOptions: scenario.userOptions }),

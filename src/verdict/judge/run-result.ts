@@ -398,6 +398,8 @@ export interface RunResult extends PackagesOfRun, VersionStamp {
   knownBugs?: BugOfRun[];
   /** Says that this Patroni does not support this PostgreSQL. Absent for a supported pair, and in older runs. */
   unsupportedVersions?: string;
+  /** A sentence if Patroni or PostgreSQL is newer than the releases with which patroni-chaos was tested. */
+  untestedVersions?: string;
   /** Absent unless a program of a user's configuration was killed that may not be restarted. */
   restart?: RestartNote;
   /** The stack file that the command line chose. Absent where it chose none. */

@@ -127,7 +127,9 @@ function describeAnswer({ result, shown }: Run): Pick<RunDocument, 'notes' | 'ca
     excerpt,
     [
       isTest ? labelled('The cluster meanwhile:', `${result.headline} ${details}`) : details,
-      [result.restart?.text, result.unsupportedVersions].map((text) => text && { text, tone: 'inconclusive' }),
+      [result.restart?.text, result.unsupportedVersions, result.untestedVersions].map(
+        (text) => text && { text, tone: 'inconclusive' },
+      ),
       tellingBugs(result).map(coded),
       hazard ? { ...labelled('Known hazard:', hazard), style: 'callout', tone: 'inconclusive' } : false,
       act && !result.isApplicationTest ? labelled('On call:', coded(act)) : false,
