@@ -739,7 +739,7 @@ describe('the real way', () => {
     ['managers', [], /^with ttl 30 s, /, undefined],
     ['keepalived', [], /ttl 30 s and 5\.\d+ s for keepalived/, undefined],
     ['keepalived', [['k', 'interval 2', 'interval 10\n  rise 3']], /and 33\.\d+ s for keepalived/, 'rto'],
-    ['balancers', [['k', 'int 1', 'int 20']], /and 7\d.* for keepalived/, 'rto'],
+    ['balancers', [['k', 'int 1', 'int 20']], /and 62\.6 s for keepalived/, 'rto'],
   ] satisfies [Way, Replacement[], RegExp, unknown][])(
     'bounds a failover: %#',
     async ([way, changed, says, rulesOut]) => {
