@@ -41,6 +41,6 @@ export const KEEPALIVED_LEADER_MODEL = leaderModel('keepalived on the leader', r
   polling: (config) => ({
     title: 'keepalived',
     intervalMs: vipMs(config, 'checkIntervalMs'),
-    confirmMs: masterDownMs(vipMs(config, 'advertIntMs'), PRIORITY),
+    confirmMs: predictMasterDownMs(vipMs(config, 'advertIntMs'), PRIORITY, VRRP_VERSION.latest),
   }),
 });
