@@ -13,6 +13,7 @@ import type { StepStage } from './step-stage.js';
 import type { ClusterProblem, NoCluster } from './no-cluster.js';
 import type { ArchiverRead, StateCompared } from './cluster-state.js';
 import type { LogError } from './log-error.js';
+import type { LogMessage, LogOverflow } from './log-message.js';
 import type { PlacementRead } from './placement.js';
 import type { TestFailed } from './test-failed.js';
 
@@ -279,6 +280,8 @@ export interface Bootstrap extends Base {
   systems: { [node: string]: string };
   /** Replication slots on the leader. */
   slots: { name: string; active: boolean }[];
+  /** For each node, PostgreSQL's limits and timers that a log line can be about. Absent in older histories. */
+  parameters?: { [node: string]: { [name: string]: string } };
 }
 
 /** A wait of the runner for a state of the cluster, and whether it was reached. */
@@ -336,6 +339,8 @@ export type HistoryEvent =
   | ContainerState
   | LogLine
   | LogError
+  | LogMessage
+  | LogOverflow
   | Decision
   | NoDecisions
   | ListedStandbys

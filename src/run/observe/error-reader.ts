@@ -17,7 +17,7 @@ const FAILED_COMMAND = /\bexited with (?:code[ =])?[1-9]/;
 const REASON = /^(?:could not|invalid (?!record|magic)|unrecognized|syntax error)|outside the valid range|requires a/;
 const REASON_WITHIN_MS = 1000;
 const TRACEBACK = 'Traceback (most recent call last)';
-const EXCEPTION = /^(?:\w+\.)*[A-Z]\w+: ./;
+export const EXCEPTION = /^(?:\w+\.)*[A-Z]\w+: ./;
 /** A traceback through the REST API belongs to a request, such as a health check or our own poll. */
 const IN_REST_API = /^\s+File ".*\/patroni\/api\.py"/;
 const NOISE = [

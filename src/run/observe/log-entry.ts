@@ -18,7 +18,10 @@ const CSV =
   /^[\d-]{10} [\d:.]+ [\w+-]+,[^,]*,[^,]*,(\d+),.*?,([A-Z]+),[\dA-Z]{5},"((?:[^"]|"")*)(?:","((?:[^"]|"")*))?/;
 const text = z.string().optional().catch(undefined);
 const jsonSchema = z.object({
-  message: z.string(),
+  message: text,
+  // The names that etcd uses.
+  msg: text,
+  error: text,
   error_severity: text,
   pid: z.number().optional().catch(undefined),
   detail: text,
@@ -32,6 +35,11 @@ export function parseLogEntry(line: string): LogEntry | null {
   if (/^\s/.test(line)) return null;
   if (line.startsWith('{')) return parseJson(line);
   return parseCsv(line) ?? parsePlain(line);
+}
+
+/** Whether the line begins a message of csvlog. */
+export function isCsvLine(line: string): boolean {
+  return /^[\d-]{10} [\d:.]+ [\w+-]+,/.test(line);
 }
 
 function parsePlain(line: string): LogEntry | null {
@@ -55,7 +63,9 @@ function parseCsv(line: string): LogEntry | null {
 
 function parseJson(line: string): LogEntry | null {
   try {
-    const { message, error_severity, pid, detail, levelname, level, exc_info } = jsonSchema.parse(JSON.parse(line));
+    const { msg, error, message = msg, ...fields } = jsonSchema.parse(JSON.parse(line));
+    const { error_severity, pid, detail, levelname, level, exc_info = error } = fields;
+    if (message === undefined) return null;
     return error_severity === undefined
       ? { program: 'patroni', level: levelname ?? level ?? 'INFO', message, detail: exc_info }
       : { program: 'postgresql', level: error_severity, message, pid: pid?.toString(), detail };

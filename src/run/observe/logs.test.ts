@@ -37,7 +37,7 @@ const gapFrom = (fromMs: number) => [{ kind: 'gap', node: 'db1', fromMs, t: END_
 it.concurrent.for([
   { role: 'patroni', log: 'empty', times: [], events: gapFrom(0) },
   { role: 'patroni', log: 'quiet', times: [1000], events: gapFrom(END_MS) },
-  { role: 'patroni', log: 'read', times: [6000], events: [] },
+  { role: 'patroni', log: 'read', times: [6000], events: [{ kind: 'log-message', message: 'hello' }] },
   { role: 'haproxy', log: 'empty', times: [], events: gapFrom(END_MS) },
   { role: 'haproxy', log: 'quiet', times: [1000], events: [] },
 ])('counts the gaps of $role with a log that is $log', async ({ role, times, events }) => {
@@ -77,6 +77,8 @@ it("records an error in a host's journal with its line in the masked copy", asyn
   const message = 'no login with password=[hidden]';
   expect(events).toMatchObject([
     { kind: 'log-error', message, lineNumber: 3, source: 'the journal of patroni.service' },
+    { kind: 'log-message', message: 'one', lineNumber: 1 },
+    { kind: 'log-message', message, lineNumber: 3 },
     NO_DECISIONS,
   ]);
   expect(readFileSync(join(logsDir, 'db1.log'), 'utf8').split('\n')[2]).toContain(message);

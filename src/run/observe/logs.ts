@@ -15,8 +15,8 @@ import { tagOf } from './log-tags.js';
 import { maskSecrets } from './mask-secrets.js';
 import { readRecoveryLine } from '../../history/data.js';
 import { outputLogOf } from '../../targets/inspect/logs/sources.js';
-import { DecisionRecorder } from './decision-recorder.js';
 import { ErrorRecorder } from './error-recorder.js';
+import { MessageRecorder } from './message-recorder.js';
 import type { StatementErrorRecorder } from './statement-errors.js';
 
 /** Minimum interval between recorded lines with the same repeating tag. An outage of the DCS logs hundreds of them. */
@@ -72,14 +72,15 @@ export class LogObserver implements Observer {
   private lookingBack: Promise<void> | undefined;
   private readonly lastTagged = new Map<string, number>();
   private readonly errors: ErrorRecorder;
-  private readonly decisions: DecisionRecorder;
+  private readonly messages: MessageRecorder;
   private readonly titles = new Map<LogSource | undefined, string>();
   private writtenLines = 0;
 
   constructor(private readonly options: LogOptions) {
     const { node, logsDir, clock } = options;
     this.errors = new ErrorRecorder(options.record, options.members);
-    this.decisions = new DecisionRecorder(options.record, options.members ?? []);
+    const { members = [] } = options;
+    this.messages = new MessageRecorder(options.record, { isDatabase: node.role === 'patroni', members });
     this.file = createWriteStream(join(logsDir, `${node.name}.log`));
     this.file.on('error', (error) => this.gap(clock.now(), `cannot write the log file: ${messageOf(error)}`));
   }
@@ -163,7 +164,7 @@ export class LogObserver implements Observer {
     this.over.abort();
     await Promise.all([this.reading, this.ofSources, this.lookingBack]);
     this.errors.flush();
-    this.decisions.flush();
+    this.messages.flush();
     this.reportNoDecisions();
     this.file.end();
     await finished(this.file).catch(() => undefined);
@@ -183,7 +184,7 @@ export class LogObserver implements Observer {
 
   private reportNoDecisions(): void {
     const { node, clock, record } = this.options;
-    if (node.role !== 'patroni' || this.decisions.hasDecisions) return;
+    if (node.role !== 'patroni' || this.messages.hasDecisions) return;
     record({ kind: 'no-decisions', t: clock.now(), unc: 0, src: 'logs', node: node.name });
   }
 
@@ -201,9 +202,9 @@ export class LogObserver implements Observer {
     const place = { node: name, lineNumber: this.writtenLines + 1, ...(title !== undefined && { source: title }) };
     this.writtenLines += text.split('\n').length;
     // A masked line of CSV or JSON no longer parses, so the recorder masks what it takes.
+    this.messages.read(raw, { ...at, ...place });
     if (node.role === 'patroni') {
       this.errors.read(raw, { ...at, ...place });
-      this.decisions.read(raw, { ...at, ...place });
       this.options.statementErrors?.read(raw, { ...at, ...place });
     }
     const change = readLine(text);

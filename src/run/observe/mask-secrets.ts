@@ -1,6 +1,7 @@
+import { isCsvLine } from './log-entry.js';
 import { tagOf } from './log-tags.js';
 
-const HIDDEN = '[hidden]';
+export const HIDDEN = '[hidden]';
 /** What PostgreSQL, pgaudit and auto_explain put before a statement or its values. */
 const BEFORE_SQL =
   /(\b(?:statement|STATEMENT|QUERY|CONTEXT|AUDIT|[Pp]arameters|Query Text|process was running|(?:execute|parse|bind) [^:]{1,80}): |"(?:statement|internal_query|context)":|Failing row contains ).*/s;
@@ -10,6 +11,7 @@ const BEFORE_SECRET =
 const IN_URL = /(:\/\/[^\s:/@]*:)\S*@/g;
 /** A statement that has no marker: in a column of CSV, or on a line of its own. */
 const FROM_LITERAL = /(?:'(?![st]\b)|\$[A-Za-z_]*\$).*/s;
+const DOLLAR_QUOTED = /\$[A-Za-z_]*\$.*/s;
 /** Patroni logs a script with its arguments, and any of them can be a password. */
 const ARGUMENTS = /(script `[^\s`]+ ).*(?=` exited)/s;
 /** Patroni logs these commands whole, and both values of a parameter that it changes. */
@@ -21,9 +23,10 @@ const BEFORE_VALUE =
 /** The exceptions of the network, a DCS and Patroni. Their text is their own, while a KeyError quotes a user's value. */
 const OF_NETWORK =
   /\b(?:(?:New)?Connect|ReadTimeout|Timeout|Protocol|Remote|SSL|Retry|Etcd|Consul|ZooKeeper|K8s|Kubernetes|PostgresConnection|PatroniFatal|Watchdog|DCS)\w*(?:\(|: )(?:\d+, )?"?/;
-/** The quotes that stay: a host, an apostrophe, '*', a plain path or value, a slot, an answer of etcd, and such an exception. */
+/** The quotes that stay: a host, an address, an apostrophe, '*', a plain path or value, a slot, an answer of etcd, and such an exception. */
 const HARMLESS_QUOTES = [
   /(?<=host=)'[\w.-]*'/.source,
+  /'\d+(?:\.\d+){3}:\d+'/.source,
   `(?<=${OF_NETWORK.source})'[^']*'`,
   /'[st]\b/.source,
   /'\*'/.source,
@@ -42,7 +45,9 @@ const HARMLESS = [
   /^[\w@.-]+\.(?:service|scope|socket): (?:Failed with result|State) '[a-z-]+'(?: timed out)?\.(?: [A-Za-z ]+\.)?$/,
   /^(?:\[ALERT\] [\d/ ]*\(\d+\) : )?(?:proxy|backend) '[\w.:-]+' has no server available!$/,
 ];
-const CSV = /^[\d-]{10} [\d:.]+ [\w+-]+,/;
+/** Where PostgreSQL quotes a value, and not a name. A number, a toggle and the synchronous standbys are no secret. */
+const BEFORE_DOUBLE_QUOTED =
+  /((?::|near|value|(?<!"synchronous_standby_names") changed to) )(?!"(?:\d{1,6}[a-zA-Z]{0,3}|on|off)"$)".*/s;
 
 /**
  * A line of a user's server without what can hold a password: statements, values of settings with such a name, logins
@@ -53,7 +58,7 @@ export function maskSecrets(line: string): string {
   if (line.startsWith('\t')) return `\t${HIDDEN}`;
   if (HARMLESS.some((message) => message.test(line))) return line;
   const masked = maskMarked(line);
-  const keepsQuotes = OF_PATRONI.test(line) || (tagOf(masked) !== null && !CSV.test(line));
+  const keepsQuotes = OF_PATRONI.test(line) || (tagOf(masked) !== null && !isCsvLine(line));
   return keepsQuotes ? masked : masked.replace(FROM_LITERAL, HIDDEN);
 }
 
@@ -63,8 +68,14 @@ export function formatMessage(message: string, members: readonly string[] = []):
     .replaceAll(PYTHON_OBJECT, '')
     .replaceAll(/[\s\p{Cc}]+/gu, ' ')
     .trim();
-  const text = maskQuoted(maskMarked(line).replace(BEFORE_VALUE, `$1${HIDDEN}`), members);
+  const isHarmless = HARMLESS.some((harmless) => harmless.test(line));
+  const text = isHarmless ? line : maskQuoted(maskMarked(line).replace(BEFORE_VALUE, `$1${HIDDEN}`), members);
   return text.length > LONGEST_MESSAGE ? `${text.slice(0, LONGEST_MESSAGE)}…` : text;
+}
+
+/** A message of PostgreSQL without the values that it quotes, such as the input that a client's statement got wrong. */
+export function maskValues(message: string): string {
+  return message.replace(BEFORE_DOUBLE_QUOTED, `$1${HIDDEN}`).replace(DOLLAR_QUOTED, HIDDEN);
 }
 
 function maskQuoted(text: string, members: readonly string[]): string {

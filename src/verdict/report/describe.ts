@@ -67,8 +67,11 @@ export function describeEvent(event: HistoryEvent): string {
     case 'log':
       return withoutTimestamp(event.line);
     case 'log-error':
+    case 'log-message':
     case 'decision':
       return event.message;
+    case 'log-overflow':
+      return `the log of ${event.node} has more different messages than the history keeps`;
     case 'no-decisions':
       return `Patroni on ${event.node} logged no INFO line`;
     case 'listed-standbys':

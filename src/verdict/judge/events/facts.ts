@@ -55,6 +55,7 @@ import type {
 import { isAcknowledged } from '../writes/ledger.js';
 import type { Decision, ListedStandbys, NoDecisions } from '../../../history/decision.js';
 import type { LogError } from '../../../history/log-error.js';
+import type { LogMessage, LogOverflow } from '../../../history/log-message.js';
 
 /**
  * The history by kind, each list in order of time. Built in one pass, so that no check has to walk the whole history.
@@ -93,6 +94,8 @@ export interface Facts {
   containers: ContainerState[];
   logs: LogLine[];
   logErrors: LogError[];
+  logMessages: LogMessage[];
+  logOverflows: LogOverflow[];
   decisions: Decision[];
   noDecisions: NoDecisions[];
   listedStandbys: ListedStandbys[];
@@ -253,6 +256,8 @@ export function indexFacts(events: readonly HistoryEvent[], fallbackLoad: Load):
     containers: before(kinds.of('container')),
     logs: before(kinds.of('log')),
     logErrors: before(kinds.of('log-error')),
+    logMessages: before(kinds.of('log-message')),
+    logOverflows: before(kinds.of('log-overflow')),
     decisions: before(kinds.of('decision')),
     noDecisions: kinds.of('no-decisions'),
     listedStandbys: before(kinds.of('listed-standbys')),
