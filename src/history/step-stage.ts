@@ -22,6 +22,8 @@ export interface StepStage extends Base {
   /** What the scenario expected; only where the outcome differs. */
   missed?: string;
   problem?: LeadProblem;
+  /** A command in the background has ended with an error before its heal. Absent in older histories. */
+  diedEarly?: true;
 }
 
 /**

@@ -59,6 +59,8 @@ export interface Action extends ActionContext {
 export interface Act {
   /** Records its outcome. `missed`: what was expected instead. */
   end: (outcome: string, missed?: string, problem?: LeadProblem) => void;
+  /** As `end`, for a command in the background that has failed before its heal. */
+  endEarly: (outcome: string, missed?: string) => void;
   stopAtHeal: (stop: () => Promise<void>) => void;
   /** On disk when this returns. `settle` waits until the undo has had its effect. */
   undoAtHeal: (node: StackNode, data: UndoData, settle?: () => Promise<unknown>) => void;
@@ -141,7 +143,7 @@ export class Actions {
       stage: StepStage['stage'],
       outcome?: string,
       missed?: string,
-      more?: Partial<Pick<StepStage, 'problem' | 'sinceMs'>>,
+      more?: Partial<Pick<StepStage, 'problem' | 'sinceMs' | 'diedEarly'>>,
     ): void => {
       const said = { ...(outcome === undefined ? {} : { outcome }), ...(missed === undefined ? {} : { missed }) };
       this.record({ kind: 'step', t: this.context.clock.now(), ...known, stage, ...said, ...more });
@@ -149,6 +151,7 @@ export class Actions {
     record('began');
     return {
       end: (outcome, missed, problem) => record('ended', outcome, missed, problem && { problem }),
+      endEarly: (outcome, missed) => record('ended', outcome, missed, { diedEarly: true }),
       stopAtHeal: (end) => void this.stops.add({ id, end }),
       undoAtHeal: (node, data, settle) => {
         const entry = this.open(node, data);

@@ -46,11 +46,13 @@ export async function runOnNode(
     onConnected: connected.open,
     ...(step.background ? { holdTransaction } : {}),
   };
-  const end = (outcome: string, isMet: boolean): void =>
-    act.end(outcome, isMet ? undefined : describeExpected(step.expect));
+  const end = (outcome: string, isMet: boolean, hasFailed = false): void => {
+    const hasDied = step.background && hasFailed && !released.isOpen;
+    (hasDied ? act.endEarly : act.end)(outcome, isMet ? undefined : describeExpected(step.expect));
+  };
   const work = runNodeCommand(action.remoteOf(node.ref), command, options).then(
     async (result) => {
-      end(describeResult(command, result), isAsExpected(step.expect, result));
+      end(describeResult(command, result), isAsExpected(step.expect, result), result.exitCode !== 0);
       if (result.exitCode !== null) running.close();
       // A frozen node refuses; then the heal ends it.
       else await running.undo().catch(() => undefined);
@@ -58,7 +60,7 @@ export async function runOnNode(
     (error: unknown) => {
       if (action.signal.aborted) return;
       if (healed.signal.aborted) end('ran until its heal', step.expect === 'ok' || step.expect === 'any');
-      else end(`not run: ${messageOf(error)}`, step.expect === 'any');
+      else end(`not run: ${messageOf(error)}`, step.expect === 'any', true);
     },
   );
   act.stopAtHeal(async () => {

@@ -2,7 +2,7 @@ import type { StepStage } from '../../../history/step-stage.js';
 import { grouped } from './grouped.js';
 
 /** What run.json says about a step that is no fault, on one node. */
-export interface StepSummary extends Pick<StepStage, 'name' | 'label' | 'node' | 'effect' | 'problem'> {
+export interface StepSummary extends Pick<StepStage, 'name' | 'label' | 'node' | 'effect' | 'problem' | 'diedEarly'> {
   beganAtMs: number;
   /** Null, like `outcome`: the run ended first. */
   endedAtMs: number | null;
@@ -29,6 +29,7 @@ export function stepsIn(stages: readonly StepStage[]): { steps?: StepSummary[] }
         endedAtMs: ended?.t ?? null,
         outcome: ended?.outcome ?? null,
         ...(ended?.problem && { problem: ended.problem }),
+        ...(ended?.diedEarly && { diedEarly: true }),
         undone: later.find(({ stage }) => stage === 'undone')?.outcome ?? null,
         missed: later.find(({ missed }) => missed !== undefined)?.missed ?? null,
       },
