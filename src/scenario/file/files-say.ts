@@ -34,7 +34,14 @@ const doubtSchema = z.strictObject({
 
 /** `filesSay` of a scenario. With it, `replay` needs none of the user's files. */
 export const filesSaySchema = z
-  .strictObject({ warnings: z.array(warningSchema), doubts: z.array(doubtSchema) })
+  .strictObject({
+    warnings: z.array(warningSchema),
+    doubts: z.array(doubtSchema),
+    settingLines: z
+      .record(z.string(), z.array(z.string()))
+      .optional()
+      .describe('The lines that set a limit or a timer.'),
+  })
   .optional()
   .meta({ readOnly: true })
   .describe("What the user's configuration says about this failure and these limits: written by the harness.");
