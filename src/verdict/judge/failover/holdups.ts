@@ -18,7 +18,7 @@ export interface Holdup {
   kind: Kind;
   /** The member to which it gave way. */
   other?: string;
-  /** With the kind `silent`: when its Patroni did not answer. */
+  /** With the kind `silent`: the whole time in which its Patroni did not answer, up to the end of the load. */
   silence?: Interval;
   /** The id of the event that shows it. */
   event: number;
@@ -105,8 +105,11 @@ function holdupsIn(facts: Facts, time: Interval): Holdup[] {
     const states = facts.members.filter((member) => member.node === node);
     const silence = longest(spansOf(states, ({ reachable }) => !reachable, time));
     // A Patroni that logs is running, whatever keeps its answers from us.
-    if (silence && isMostOf(silence, time) && !own.some(({ log }) => log.node === node && isWithin(log, silence)))
-      return [{ node, kind: 'silent', silence: { fromMs: silence.fromMs, toMs: silence.toMs }, event: silence.id }];
+    if (silence && isMostOf(silence, time) && !own.some(({ log }) => log.node === node && isWithin(log, silence))) {
+      const all = spansOf(states, ({ reachable }) => !reachable, facts.load);
+      const { fromMs, toMs } = all.find(({ id }) => id === silence.id) ?? silence;
+      return [{ node, kind: 'silent', silence: { fromMs, toMs }, event: silence.id }];
+    }
     // After a failed pre_promote, Patroni keeps out of the election for ttl, and calls itself not the healthiest.
     const lastCycle = own.filter(
       ({ log, holdup }) => holdup.kind === 'pre-promote' || log.t > (own.at(-1)?.log.t ?? 0) - cycleMs,
@@ -148,7 +151,7 @@ export function describeHoldups(holdups: readonly Holdup[], facts: Facts): strin
   return clauses.length < 2 ? (clauses[0] ?? '') : `${clauses.slice(0, -1).join(', ')}, and ${clauses.at(-1)}`;
 }
 
-function describeSame(same: readonly Holdup[], { patroniNodes, dcsKeys }: Facts): string {
+function describeSame(same: readonly Holdup[], { patroniNodes, dcsKeys, load }: Facts): string {
   const [{ kind, other = '' }] = same as [Holdup];
   const isAll = same.length > 1 && same.length === patroniNodes.length;
   const nodes = formatList(same.map(({ node }) => node));
@@ -156,7 +159,9 @@ function describeSame(same: readonly Holdup[], { patroniNodes, dcsKeys }: Facts)
     // Each silence covers most of one time, so they overlap.
     const silences = same.flatMap(({ silence }) => silence ?? []);
     const ms = Math.min(...silences.map(({ toMs }) => toMs)) - Math.max(...silences.map(({ fromMs }) => fromMs));
-    return `${isAll ? 'no Patroni answered' : `Patroni did not answer on ${nodes}`} for ${formatDuration(ms)}`;
+    const isExact = silences.every((one) => one.toMs < load.toMs && (isAll || durationOf(one) === ms));
+    const length = `${isExact ? '' : 'at least '}${formatDuration(ms)}`;
+    return `${isAll ? 'no Patroni answered' : `Patroni did not answer on ${nodes}`} for ${length}`;
   }
   const isKnown = isAll && kind === 'empty-data' && dcsKeys.findLast(({ key }) => key === 'initialize')?.op === 'put';
   const why = isKnown ? ', since the DCS still knows the cluster' : '';

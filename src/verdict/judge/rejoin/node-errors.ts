@@ -25,8 +25,7 @@ type Failure = Pick<NodeError, 'node' | 'failedTo'> & Interval;
 /** The default of wal_retrieve_retry_interval. */
 const RETRY_MS = 5000;
 /** Every standby logs these while there is no primary. */
-export const LACKS_PRIMARY =
-  /the primary server|to primary|WAL stream|walreceiver|working with (leader|primary|master)/;
+const LACKS_PRIMARY = /the primary server|to primary|WAL stream|walreceiver|working with (leader|primary|master)/;
 /** Patroni's check for a rewind can fail on every standby, and harms only one that has diverged. */
 const OF_REWIND_CHECK = /^Exception when working with|^Can not fetch local timeline/;
 /** The holdups that an error can be behind. In the others, Patroni follows a rule of the election. */
@@ -40,7 +39,6 @@ const BY_ERROR: readonly Holdup['kind'][] = [
   'single-user',
   'restarted',
   'starting',
-  'dcs-error',
   'silent',
 ];
 /** Where PostgreSQL or a command fails, Patroni's own error only says so. */

@@ -4,9 +4,13 @@ import type { NodeError } from './node-errors.js';
 
 const FAILURES = { stream: 'does not stream', lead: 'did not serve as the primary' } as const;
 
+/** A Python exception, joined to the message of Patroni's that it came with. It is no cause, and is left to the excerpt. */
+const HAS_EXCEPTION = /(?:^|[ .(])[A-Z]\w*(?:Error|Exception|Failed)[:(]/;
+
 /** Quotes each error once, with its count and place on each node. */
 export function quoteErrors(errors: readonly NodeError[]): string[] {
-  return [...grouped(errors, ({ message }) => fingerprintError(message)).values()].flatMap((same) =>
+  const quoted = errors.filter(({ program, message }) => program !== 'patroni' || !HAS_EXCEPTION.test(message));
+  return [...grouped(quoted, ({ message }) => fingerprintError(message)).values()].flatMap((same) =>
     same.map(({ node, failedTo, message, count, file, line, source }, index) => {
       const times = count === 1 ? 'once' : `${count} times`;
       const place = `${file}:${line}${source === undefined ? '' : `, from ${source}`}`;
