@@ -86,12 +86,6 @@ export const SETTING_PROCEDURES = {
     costs: "The leader's restart ends all its sessions, and stops writes for seconds.",
     tried: [{ trial: 'more-wal-senders', has: 'max_wal_senders: 10' }],
   },
-  'revert-setting': {
-    action: 'take the change back with `patronictl edit-config`',
-    needs: 'Do that before another node restarts with it.',
-    costs: 'A node that already runs with the new value keeps it until its next restart.',
-    tried: [{ trial: 'revert-setting', has: 'shared_preload_libraries=null' }],
-  },
   'keep-custom-parameters': {
     action: 'keep custom parameters in `postgresql.base.conf`',
     needs: 'Edit that file on every node, and reload PostgreSQL.',

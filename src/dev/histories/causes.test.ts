@@ -14,6 +14,7 @@ import { CHECKS } from '../../verdict/judge/checks/index.js';
 import { judge } from '../../verdict/judge/judge.js';
 import { scenario as usualScenario } from '../../verdict/judge/testing/cases.js';
 import { RED_CASES } from '../../verdict/judge/testing/red-cases.js';
+import { listExcerptLines } from '../../verdict/report/decisions.js';
 import { renderMarkdown } from '../../verdict/report/run-document.js';
 import { renderBriefSummary } from '../../verdict/report/summary.js';
 import { PROBLEMS } from '../../rules/registry.js';
@@ -57,13 +58,6 @@ describe('a failed run', () => {
     ],
     ['causes/strict-loses-standby', {}, 'commits-hang', /completed no commit/, /`synchronous_mode_strict`/],
     ['causes/check-port-blocked', {}, 'marked-down', /marked down \(DOWN L4TOUT\)/, /REST API it cannot reach/],
-    [
-      'causes/postgres-port-rejected',
-      {},
-      'connection-fails',
-      /kept renewing the leader key.*passed the check of HAProxy/,
-      /^Open PostgreSQL's port/,
-    ],
   ] as const)('names the first broken link of %s', ([file, change, kind, cause, remedy]) => {
     const result = replay(file, change);
     expect([result.verdict, result.brokenLinks?.[0]?.kind]).toEqual(['fail', kind]);
@@ -78,25 +72,19 @@ describe('a failed run', () => {
       /`patronictl reinit`.*`remove_data_directory_on_rewind_failure`.*`use_slots`/,
     ],
     ['foreign-data', /system ID mismatch/, /^Patroni exits on the data of another cluster[^`]*$/],
-    ['tablespace-in-data-directory', /File exists/, /empty directory for each tablespace/],
-    ['huge-pages-missing', /could not map anonymous shared memory.*or huge pages/, /Take the change back/],
   ] as const)('gives the remedy for the node that stays out in %s', ([name, cause, remedy]) => {
     const result = replay(`causes/${name}`);
     expect(result.cause).toMatch(cause);
     expect(result.remedy).toMatch(remedy);
   });
 
-  it.for([
-    'postgres-port-rejected',
-    'postgres-stopped-by-hand',
-    'huge-pages-missing',
-    'tablespace-in-data-directory',
-    'two-of-three-hosts-off',
-    'no-candidate',
-  ])('fails %s on its busy machine too, with a remedy', (name) => {
-    const { verdict, remedy } = replay(`causes/${name}`, { edit: (events) => events });
-    expect([verdict, typeof remedy]).toEqual(['fail', 'string']);
-  });
+  it.for(['postgres-stopped-by-hand', 'two-of-three-hosts-off', 'no-candidate'])(
+    'fails %s on its busy machine too, with a remedy',
+    (name) => {
+      const { verdict, remedy } = replay(`causes/${name}`, { edit: (events) => events });
+      expect([verdict, typeof remedy]).toEqual(['fail', 'string']);
+    },
+  );
 
   it.for([
     ['< 10s', 'fail'],
@@ -131,6 +119,7 @@ describe('a failed run', () => {
       'leader-cut-off',
     ],
     ['a dead leader that should stay', 'leader-kill', { expect: { leader: 'stays' } }, 'leader-silent'],
+    ['a port that rejects connections', 'causes/postgres-port-rejected', {}, 'connection-fails'],
     ['a stop that was cut short', 'stop-times-out', SHORT, 'shutting-down'],
     ['a PostgreSQL that hangs without a word', 'causes/frozen-postgres', {}, 'not-answering'],
     [
@@ -166,23 +155,10 @@ describe('a failed run', () => {
     expect(remedy).toBeUndefined();
   });
 
-  it('quotes why a switchover was refused, and blames the port only if the candidate was running', () => {
-    const file = 'causes/switchover-no-good-candidate';
-    expect(replay(file).remedy).toMatch(/^Open the port of Patroni's REST API[^.]*\.$/);
-    const edit = mapEvents((event) => (event.kind === 'member' ? { ...event, reachable: false } : event));
-    const { cause, remedy, decisions } = replay(file, { edit });
-    expect(cause).toContain('412');
-    expect(JSON.stringify(decisions?.excerpt)).toMatch(/patroni3.*Request failed to patroni1.*Connection refused/);
+  it('quotes why a switchover was refused, and guesses no remedy', () => {
+    const { cause, remedy } = replay('causes/switchover-no-good-candidate');
+    expect(cause).toMatch(/412.*Patroni on patroni3 logged “Request failed to patroni1: GET .*Connection refused/);
     expect(remedy).toBeUndefined();
-  });
-
-  it('advises on a promotion only if that itself was slow', () => {
-    const file = 'causes/two-of-three-hosts-off';
-    const edit = mapEvents((event) =>
-      event.kind === 'log' && event.line.includes('server promoting') ? { ...event, t: event.t - 30_000 } : event,
-    );
-    expect(replay(file).remedy).not.toContain('restore_command');
-    expect(replay(file, { edit }).remedy).toContain('restore_command');
   });
 
   it('takes no evidence from before the first step', () => {
@@ -230,10 +206,10 @@ describe('a failed run', () => {
   });
 
   it('shows its whole remedy in the short summary and in Markdown', () => {
-    const { kept, ...result } = replay('causes/postgres-port-rejected');
+    const { kept, ...result } = replay('causes/check-port-blocked');
     const summary = renderBriefSummary(result, kept, { width: 80, color: false, runDir: 'run', reproduce: 'again' });
-    expect(summary.replaceAll(/\s+/g, ' ')).toContain(`Remedy: ${result.remedy}`);
-    expect(renderMarkdown(result, kept)).toContain('port on the leader');
+    expect(summary.replaceAll(/\s+/g, ' ')).toContain(`Remedy: ${result.remedy?.replaceAll('`', '')}`);
+    expect(renderMarkdown(result, kept)).toContain('that port open to the proxy');
   });
 });
 
@@ -245,6 +221,33 @@ describe('an incident from a public report', () => {
       /\s+/g,
       ' ',
     );
+
+  it.for([
+    ['one-backend-killed', /went through crash recovery/, /terminated by signal 9/, /client's connection/],
+    ['missed-lock-update', /etcd was down, and patroni2 demoted itself/, /retry_timeout 3 s/, /did not serve/],
+    ['slow-network-failsafe', /could not renew it in etcd and demoted itself\.$/, /POST \S+failsafe/, /expires/],
+    [
+      'slot-expires-in-maintenance',
+      /refusal, Patroni on patroni1 logged “Member patroni2 exceeds maximum replication lag”/,
+      /is expired after 5 sec.*maximum_lag_on_failover 1.0 MB.*member_slots_ttl 5 s/,
+      /keeps the leader key|use_slots/,
+    ],
+    [
+      'wal-receiver-satisfies-strict',
+      /The sync key did not name patroni2/,
+      /standby "backup_wal" is now a synchronous standby/,
+      /did not answer on patroni1 for 6\./,
+    ],
+  ] as const)('shows the deciding line of %s, and no false statement', ([name, cause, line, wrong]) => {
+    const result = replay(`causes/${name}`);
+    expect(result.cause).toMatch(cause);
+    expect(listExcerptLines(result).join(' ')).toMatch(line);
+    expect([result.cause, result.remedy, result.details].join(' ')).not.toMatch(wrong);
+  });
+
+  it('advises a longer retry_timeout against a demotion in a short fault', () => {
+    expect(replay('causes/slow-network-failsafe').remedy).toMatch(/^A leader goes on without its DCS for about/);
+  });
 
   it('blames the sync key for a wrong winner under any load, and no expiry of the leader key', () => {
     const file = 'causes/priority-after-standby-returns';
@@ -273,10 +276,10 @@ describe('an incident from a public report', () => {
     );
   });
 
-  it('shows a leader that promotes itself again and again, and its empty sync key', () => {
+  it('shows the error of a leader that crashes again and again, and its empty sync key', () => {
     const screen = onScreen(replay('causes/sync-leader-disk-full'));
-    expect(screen).toContain('The sync key named no standby for 59.4 s');
-    expect(screen).toContain('promoted self to leader because I had the session lock (16 times');
+    expect(screen).toContain('The sync key named no standby for 59.4 s of the outage');
+    expect(screen).toContain('No space left on device');
     expect(screen).not.toContain('single-user');
   });
 
@@ -291,7 +294,7 @@ describe('an incident from a public report', () => {
   it('quotes a demotion with the warning before it, and not every error of etcd', () => {
     const screen = onScreen(replay('causes/failsafe-site-cut'));
     expect(screen).toMatch(/Request failed to patroni3: POST \S+failsafe.*demoting self because DCS is not accessible/);
-    expect(screen.split('ERROR:').length).toBeLessThanOrEqual(2);
+    expect(screen).not.toContain('KVCache');
   });
 
   it('quotes the error of a node once, however many checks it fails', () => {
@@ -300,19 +303,19 @@ describe('an incident from a public report', () => {
     expect(renderMarkdown(result, kept).split('and logged once')).toHaveLength(2);
   });
 
-  it('names the source of a stale copy, and neither the same reinit nor a bug', () => {
+  it('quotes the source of a stale copy, and neither the same reinit nor a bug', () => {
     const file = 'causes/reinit-from-stale-replica';
     // The first reinit met a Patroni that was still starting, which is a failure of its own.
     const accepted = (events: HistoryEvent[]) =>
       events.map((one) => (one.kind === 'fault' && one.outcome ? { ...one, outcome: 'accepted' as const } : one));
-    const { cause, remedy, knownBugs } = replay(file, { edit: accepted });
-    expect(cause).toMatch(/patroni3 was copied from patroni2.*clonefrom/);
+    const { decisions, remedy, knownBugs } = replay(file, { edit: accepted });
+    expect(JSON.stringify(decisions?.excerpt?.lines)).toContain("bootstrapped from replica 'patroni2'");
     expect(remedy).toMatch(/^Patroni copies a node from a replica with the tag `clonefrom`/);
     expect(remedy).not.toContain('Reinitialize');
     expect(knownBugs?.flatMap(({ mayExplain }) => mayExplain)).toEqual([]);
     const untagged = (events: HistoryEvent[]) =>
       accepted(events).map((event) => (event.kind === 'member' ? { ...event, tags: {} } : event));
-    expect(replay(file, { edit: untagged }).remedy).not.toContain('reinit');
+    expect(replay(file, { edit: untagged }).remedy).toBeUndefined();
   });
 });
 

@@ -1,11 +1,11 @@
-import type { NodeDecisions, Since } from '../judge/decisions/decisions.js';
-import type { FirstChange } from '../judge/decisions/first-change.js';
+import type { Decisions, NodeDecisions, Since } from '../judge/decisions/decisions.js';
+import type { ExcerptLine } from '../judge/decisions/excerpt.js';
 import type { Quote } from '../judge/decisions/quotes.js';
 import { formatList, plural } from '../judge/checks/check.js';
 import { grouped } from '../judge/events/grouped.js';
 import type { Interval, RunResult } from '../judge/run-result.js';
-import { because } from './describe.js';
 import { soft, strong, type Block, type Row, type Section } from './document/model.js';
+import { wrap } from './terminal/text.js';
 
 const PLACES = { leader: 'leader', standby: 'standby', absent: 'not named', unknown: 'no standby' };
 const LACKS_INFO = {
@@ -16,29 +16,93 @@ const LACKS_INFO = {
 };
 const MOST_CHANGES = 4;
 
-/** What each node logged around the first missed expectation, for the first screen. */
-export function decisionsExcerpt({ decisions }: RunResult): Block {
+/** The room of the excerpt in a terminal, beside a label. The further lines of a quote are indented by two. */
+const SCREEN = { lines: 8, columns: 68 };
+const LONGEST_MESSAGE = 120;
+/** A long message does without its addresses first. */
+const ADDRESS = /\(host='[^']*', port=\d+\)|(?<=\s)https?:\/\/[^\s/]+| at "[^"]+"(?: \(\S+\))?, port \d+/g;
+
+/** What is new in the logs, for the first screen. */
+export function decisionsExcerpt(result: RunResult): Block {
+  const { decisions } = result;
   if (!decisions?.excerpt) return false;
   const { excerpt, nodes } = decisions;
-  const rows = nodes.flatMap((one): Row[] => {
-    const { quotes = [] } = excerpt.nodes.find(({ node }) => node === one.node) ?? {};
-    const lines = quotes.map((quote) => ({
-      text: [formatQuote(quote), ' ', soft(`(${formatCount(quote)}${formatSpan(quote)})`)],
-    }));
-    const state = describeNode(one, excerpt);
-    return lines.length > 0 || state !== '' ? [[one.node, [soft(state), lines]]] : [];
+  const lines = listLines(decisions);
+  const quotes = lines.filter(({ isInCause }) => !isInCause);
+  const rows = quotes.map((quote): Row => {
+    const repeats = soft(`(${formatCount(quote)}${formatSpan(quote)})`);
+    return [quote.node, { text: [formatQuote(quote), ' ', repeats] }];
   });
-  if (excerpt.change) rows.unshift(...describeServerDown(excerpt.change));
-  const title = rows.length > 0 ? 'What the nodes logged' : 'No node logged anything new';
-  return [strong(`${title}, ${formatSpan(excerpt)} into the run`), { rows }, describeLackOfInfo(nodes)];
+  const states = nodes.flatMap((one): Row[] => {
+    const state = describeNode(one, excerpt);
+    return state === '' ? [] : [[one.node, soft(state)]];
+  });
+  const page = [
+    rows.length > 0 && strong(`What is new in the logs, ${formatSpan(excerpt)} into the run`),
+    { rows },
+    ...describeSettings(lines),
+    ...describeNoNews(decisions),
+    { rows: states },
+  ];
+  const screen = listExcerptLines(result);
+  return [
+    { only: ['html', 'markdown'], blocks: page },
+    { only: ['terminal'], blocks: [quotes.length > 0 && strong('New in the logs'), screen] },
+    describeGaps(decisions),
+  ];
 }
 
-function describeServerDown({ t, node, seenBy }: FirstChange): Row[] {
-  if (!seenBy) return [];
-  const use = seenBy.backend === 'postgres_rw' ? 'writes' : 'reads';
-  return [
-    [seenBy.proxy, { text: [`${node} is DOWN for ${use}${because(seenBy.detail)} `, soft(`(${seconds(t)} s)`)] }],
+/** The excerpt for a terminal: the best quotes that fit its room, in order of time, and the settings that they are about. */
+export function listExcerptLines({ decisions }: RunResult): string[] {
+  if (!decisions?.excerpt) return [];
+  const all = listLines(decisions);
+  const format = (shown: readonly ExcerptLine[]): string[] => [
+    ...all.filter((line) => shown.includes(line) && !line.isInCause).map(formatExcerptLine),
+    ...describeSettings(shown),
   ];
+  const shown = all.filter(({ isInCause }) => isInCause);
+  for (const line of all.filter(({ isInCause }) => !isInCause).sort((a, b) => a.rank - b.rank)) {
+    const height = format([...shown, line]).flatMap((text) => wrap(text, SCREEN.columns)).length;
+    if (height > SCREEN.lines) break;
+    shown.push(line);
+  }
+  return [...format(shown), ...describeNoNews(decisions)];
+}
+
+/** The result of an older release has the quotes only by node. */
+function listLines({ excerpt }: Decisions): ExcerptLine[] {
+  const byNode = excerpt?.nodes.flatMap(({ node, quotes }) => quotes.map((quote, rank) => ({ ...quote, node, rank })));
+  return excerpt?.lines ?? byNode ?? [];
+}
+
+function formatExcerptLine(line: ExcerptLine): string {
+  const repeats = line.count > 1 ? ` (${line.count} times)` : '';
+  return `${formatSpan(line)} ${line.node}: ${shorten(line.message)}${repeats}`;
+}
+
+/** A long error has its subject at the start, and its reason at the end. */
+function shorten(whole: string): string {
+  const message = whole.length > LONGEST_MESSAGE ? whole.replaceAll(ADDRESS, '…') : whole;
+  if (message.length <= LONGEST_MESSAGE) return message;
+  const start = message.slice(0, LONGEST_MESSAGE / 2).replace(/ \S*$/, '');
+  const end = message.slice(-LONGEST_MESSAGE / 2).replace(/^\S* /, '');
+  return `${start} … ${end}`;
+}
+
+/** "In force: retry_timeout 3 s (db1.yml:10), failsafe_mode off." */
+function describeSettings(lines: readonly ExcerptLine[]): string[] {
+  const texts = lines
+    .flatMap(({ settings = [] }) => settings)
+    .map(({ name, value, at }) => `${name} ${value}${at ? ` (${at.join(', ')})` : ''}`);
+  return texts.length > 0 ? [`In force: ${[...new Set(texts)].join(', ')}.`] : [];
+}
+
+function describeNoNews(decisions: Decisions): string[] {
+  const { excerpt, nodes, hasAllLevels, overflows } = decisions;
+  if (!excerpt || listLines(decisions).length > 0) return [];
+  const isComplete = hasAllLevels && !overflows && nodes.every(({ lacksInfo }) => lacksInfo !== 'log-unread');
+  const subject = isComplete ? 'The logs have' : 'The recorded part of the logs has';
+  return [`${subject} no kind of line that healthy failovers lack, ${formatSpan(excerpt)} into the run.`];
 }
 
 /** What each node logged from the first step on. */
@@ -57,14 +121,18 @@ export function decisionsSection({ decisions }: RunResult, beside: readonly stri
     ];
     return { title: one.node, blocks, foldedIn: ['html'] };
   });
-  const blocks = [describeLackOfInfo(nodes), ofNodes];
+  const blocks = [decisions && describeGaps(decisions), ofNodes];
   return { id: 'decisions', title: 'What each node decided', blocks, foldedIn: ['markdown'] };
 }
 
-function describeLackOfInfo(nodes: readonly NodeDecisions[]): Block {
-  return [...grouped(nodes, ({ lacksInfo }) => lacksInfo)].map(
+function describeGaps({ nodes, overflows = [] }: Decisions): Block {
+  const lacks = [...grouped(nodes, ({ lacksInfo }) => lacksInfo)].map(
     ([why, same]) => why && LACKS_INFO[why].replace('NODES', () => formatList(same.map(({ node }) => node))),
   );
+  const full = overflows.map(
+    ({ node, fromMs }) => `From ${seconds(fromMs)} s on, only logs/${node}.log has the new kinds of line of ${node}.`,
+  );
+  return [lacks, full];
 }
 
 /** "sync key: standby, from 14.1 s not named · tags: nofailover: true" */

@@ -7,11 +7,10 @@ import { formatList } from '../checks/check.js';
 import type { Facts } from '../events/facts.js';
 import { findMostFrequent } from '../events/grouped.js';
 import { describeHoldups } from '../failover/holdups.js';
-import { heldTheKey } from '../failover/leader.js';
 import { durationOf, TIMEOUT, wasAbandoned } from '../outage/outage.js';
 import type { Interval } from '../run-result.js';
 import type { BrokenLink } from './broken-links.js';
-import { findRestart, isWithin, type BreakKind, type Link } from './links.js';
+import { findRestart, HANG_MS, isWithin, type BreakKind, type Link } from './links.js';
 
 /** A broken link, with the outage and the run that it belongs to. */
 export interface LinkInRun extends BrokenLink {
@@ -31,22 +30,16 @@ const TITLES: Readonly<Record<Link, string>> = {
 };
 
 const CLAUSES: Readonly<Record<BreakKind, (link: LinkInRun) => string>> = {
-  'no-quorum': ({ others = [], analysis: { facts } }) => {
-    const { model, members } = recordedDcs(facts.start?.nodes);
-    if (members === 1) return `the only member of ${model.title} was down`;
-    if (others.length === members) return `all ${members} members of ${model.title} were down`;
-    return `${others.length} of the ${members} members of ${model.title} were down (${formatList(others)}), so it had no quorum`;
-  },
+  'no-quorum': (link) => `${describeQuorum(link)}${hasDemoted(link) ? `, and ${link.leader} demoted itself` : ''}`,
   'dcs-errors': ({ leader, analysis: { facts } }) =>
     `every Patroni got errors from ${recordedDcs(facts.start?.nodes).model.title}, so ${leader} demoted itself and no node could take the key`,
-  'leader-cut-off': ({ leader, analysis: { facts } }) =>
-    `${leader} could not renew it in ${recordedDcs(facts.start?.nodes).model.title} and demoted itself, and ${describeExpiry(facts)}`,
-  'leader-silent': ({ leader, analysis: { facts } }) =>
-    `Patroni on ${leader} had stopped answering, and ${describeExpiry(facts)}`,
+  'leader-cut-off': (link) =>
+    `${link.leader} could not renew it in ${recordedDcs(link.analysis.facts.start?.nodes).model.title} and demoted itself${describeExpiry(link)}`,
+  'leader-silent': (link) => `Patroni on ${link.leader} had stopped answering${describeExpiry(link)}`,
   'key-free': ({ hasHoldups, analysis: { facts, holdups } }) =>
     ['no node held it', !hasHoldups && describeHoldups(holdups, facts)].filter(Boolean).join(', since '),
-  'shutting-down': (link) => `${describeHolder(link)} was ${isRestarted(link) ? 'restarted' : 'shutting down'}`,
-  'not-running': (link) => `${describeHolder(link)} was ${isRestarted(link) ? 'restarted' : 'stopped or starting'}`,
+  'shutting-down': (link) => `${describeHolder(link)} ${describeRestart(link) ?? 'was shutting down'}`,
+  'not-running': (link) => `${describeHolder(link)} ${describeRestart(link) ?? 'was stopped or starting'}`,
   'not-answering': (link) => `${describeHolder(link)} did not answer`,
   'in-recovery': (link) => `${describeHolder(link)} was still in recovery`,
   'commits-hang': (link) => `${describeHolder(link)} answered queries and completed no commit`,
@@ -59,7 +52,7 @@ const CLAUSES: Readonly<Record<BreakKind, (link: LinkInRun) => string>> = {
     `${leader} took direct writes, but ${routerModelOf(facts.config).title} also sent writes to ${formatList(others)}`,
   'connection-fails': ({ leader, said, outage, analysis: { facts } }) => {
     const check = said === undefined ? '' : `, and passed the check of ${routerModelOf(facts.config).title}`;
-    return `${leader} ${describeHold(facts, leader, outage)} and took direct writes${check}, but ${describeAttempts(facts, outage)}`;
+    return `${leader} had the leader key and took direct writes${check}, but ${describeAttempts(facts, outage)}`;
   },
 };
 
@@ -68,32 +61,37 @@ export function describeLinks(links: readonly LinkInRun[]): string[] {
   return links.map((link, index) => {
     if (link.isUnmended) return `The link that stayed broken was ${TITLES[link.link]}: ${CLAUSES[link.kind](link)}.`;
     const subject = index === 0 ? 'The first broken link was' : 'Then it was';
-    const length = durationOf(link.outage);
-    const share =
-      link.ms > 0.9 * length ? '' : `, for about ${formatDuration(link.ms)} of the ${formatDuration(length)}`;
+    const share = link.ms > 0.9 * durationOf(link.outage) ? '' : `, for about ${formatDuration(link.ms)}`;
     return `${subject} ${TITLES[link.link]}${share}: ${CLAUSES[link.kind](link)}.`;
   });
 }
 
-function isRestarted({ leader, outage, analysis }: LinkInRun): boolean {
-  return findRestart(analysis.facts, leader, outage) !== undefined;
+function describeQuorum({ others = [], analysis: { facts } }: LinkInRun): string {
+  const { model, members } = recordedDcs(facts.start?.nodes);
+  if (members === 1) return `the only member of ${model.title} was down`;
+  if (others.length === members) return `all ${members} members of ${model.title} were down`;
+  return `${others.length} of the ${members} members of ${model.title} were down (${formatList(others)}), so it had no quorum`;
 }
 
-function describeExpiry({ config }: Facts): string {
-  const ttl = config ? ` (ttl ${formatBound(config.patroni.ttlMs)})` : '';
-  return `no other node may take over before the key expires${ttl}`;
+function hasDemoted({ leader, outage, analysis: { facts } }: LinkInRun): boolean {
+  const around = { ...outage, fromMs: outage.fromMs - HANG_MS };
+  return facts.logs.some((log) => log.node === leader && log.tag === 'demoting' && isWithin(log, around));
 }
 
-function describeHolder({ leader, outage, analysis: { facts } }: LinkInRun): string {
-  return `${leader} ${describeHold(facts, leader, outage)} while its PostgreSQL`;
+function describeRestart({ leader, outage, analysis }: LinkInRun): string | undefined {
+  const restart = findRestart(analysis.facts, leader, outage);
+  return restart && (restart.isOrderly ? 'was restarted' : 'went through crash recovery');
 }
 
-/** Renewals are not recorded, but a key that outlives its ttl in a working DCS has been renewed. */
-function describeHold({ leaderKeys, config, logs }: Facts, leader: string, outage: Interval): string {
-  const hasOutlived =
-    heldTheKey(leaderKeys, leader, outage) && durationOf(outage) > (config?.patroni.ttlMs ?? Infinity);
-  const hadErrors = logs.some((log) => log.tag === 'dcs-error' && isWithin(log, outage));
-  return hasOutlived && !hadErrors ? 'kept renewing the leader key' : 'had the leader key';
+/** Empty unless the outage waited for the key: where the leader should have stayed, its expiry explains nothing. */
+function describeExpiry({ analysis: { facts, scenario } }: LinkInRun): string {
+  if (scenario.expect.leader === 'stays') return '';
+  const ttl = facts.config ? ` (ttl ${formatBound(facts.config.patroni.ttlMs)})` : '';
+  return `, and no other node may take over before the key expires${ttl}`;
+}
+
+function describeHolder({ leader }: LinkInRun): string {
+  return `${leader} had the leader key while its PostgreSQL`;
 }
 
 /** What most attempts of the load met. */

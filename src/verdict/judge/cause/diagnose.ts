@@ -12,9 +12,9 @@ import { describeLinks } from './describe-link.js';
 import { explainSyncKey, explainWrongWinner, hasWrongWinner } from './election.js';
 import { HARM_REMEDIES } from './harm-remedies.js';
 import { LINK_REMEDIES } from './link-remedies.js';
-import { chooseNodeRemedies, explainStaleCopies } from './node-remedies.js';
-import { findRefusal, findRefusedCommand } from './quotes.js';
-import { explainStalePromotion } from './stale-promotion.js';
+import { chooseNodeRemedies } from './node-remedies.js';
+import { explainPromotion } from './promotions.js';
+import { explainRefusal, findRefusal, findRefusedStep } from './refusals.js';
 import type { Remedy } from './remedy.js';
 
 /** Why a check failed, beyond what it has measured, and what to do about it. */
@@ -35,7 +35,9 @@ type Diagnose = (analysis: Analysis, check: Check, failed: readonly string[]) =>
 export const DIAGNOSES: Readonly<Partial<Record<CheckName, Diagnose>>> = {
   timeline: diagnoseOutage,
   leader: diagnoseLeader,
-  'lost-writes': (analysis) => ({ ...NO_DIAGNOSIS, sentences: explainStalePromotion(analysis) }),
+  'lost-writes': (analysis) => ({ ...NO_DIAGNOSIS, sentences: explainPromotion(analysis) }),
+  answers: diagnoseRefusal,
+  steps: diagnoseRefusal,
   rejoin: diagnoseAbsence,
   'old-leader': diagnoseAbsence,
   convergence: diagnoseAbsence,
@@ -92,20 +94,25 @@ function diagnoseLeader(analysis: Analysis, check: Check, failed: readonly strin
   if (hasWrongWinner(analysis)) return { ...NO_DIAGNOSIS, sentences: [explainWrongWinner(analysis) ?? []].flat() };
   const { facts, leadership } = analysis;
   const { before } = leadership;
-  const time = { fromMs: facts.firstFaultMs ?? facts.load.fromMs, toMs: facts.load.toMs };
+  const isRefused = leadership.change === null && findRefusedStep(analysis)?.answer !== undefined;
+  if (isRefused) return diagnoseRefusal(analysis);
   const diagnosis = diagnoseOutage(analysis, check, failed);
-  const refused = leadership.change === null ? findRefusedCommand(facts) : undefined;
-  // The check `steps` quotes an outcome that was not expected.
-  if (refused && refused.ended.missed === undefined)
-    return { ...diagnosis, sentences: [`patronictl answered “${refused.words}”.`, ...diagnosis.sentences] };
+  const time = { fromMs: facts.firstFaultMs ?? facts.load.fromMs, toMs: facts.load.toMs };
   const hasKept = before !== null && sawLeaderKey(analysis) && heldTheKey(facts.leaderKeys, before, time);
-  if (!hasKept || diagnosis.links.some(({ link }) => link === 'dcs' || link === 'leader-key')) return diagnosis;
-  const rule = `Patroni replaces no leader that keeps its key, as ${before} did.`;
+  // Why a request for a switchover came to nothing, only Patroni's log tells.
+  const wasAsked = facts.dcsKeys.some(({ key, t }) => key === 'failover' && t >= time.fromMs);
+  if (!hasKept || wasAsked || diagnosis.links.some(({ link }) => link === 'dcs' || link === 'leader-key'))
+    return diagnosis;
+  const rule = `No other node may take over while ${before} keeps the leader key.`;
   return { ...diagnosis, sentences: [...diagnosis.sentences, rule] };
 }
 
+function diagnoseRefusal(analysis: Analysis): Diagnosis {
+  return { links: [], sentences: explainRefusal(analysis), remedies: chooseNodeRemedies(analysis) };
+}
+
 function diagnoseAbsence(analysis: Analysis): Diagnosis {
-  return { links: [], sentences: explainStaleCopies(analysis), remedies: chooseNodeRemedies(analysis) };
+  return { ...NO_DIAGNOSIS, remedies: chooseNodeRemedies(analysis) };
 }
 
 function diagnoseSplitBrain({ facts, splitBrain, leadership }: Analysis): Diagnosis {
@@ -113,6 +120,6 @@ function diagnoseSplitBrain({ facts, splitBrain, leadership }: Analysis): Diagno
   const [node] = splitBrain.all.nodes;
   const state = facts.members.findLast((member) => member.node === node && first && member.t <= first.t);
   if (state?.reachable !== false || leadership.change === null) return NO_DIAGNOSIS;
-  const sentence = `The first broken link was the leader key: Patroni on ${state.node} had stopped answering, so it neither renewed the key nor demoted PostgreSQL.`;
+  const sentence = `Patroni on ${state.node} had stopped answering, while its PostgreSQL went on taking writes.`;
   return { ...NO_DIAGNOSIS, sentences: [sentence] };
 }

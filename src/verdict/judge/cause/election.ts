@@ -37,7 +37,9 @@ export function explainSyncKey(analysis: Analysis, leader: string, time: Interva
     .filter((key) => key.leader === leader && key.standbys.length === 0)
     .reduce((sum, key) => sum + overlapMs(key, time), 0);
   if (2 * aloneMs > durationOf(time))
-    return [`The sync key named no standby for ${formatDuration(aloneMs)}, so no replica could take over.`];
+    return [
+      `The sync key named no standby for ${formatDuration(aloneMs)} of the outage, so no replica could take over.`,
+    ];
   const tagged = listTaggedStandbys(analysis, time);
   if (tagged.length === 0) return [];
   const subject = tagged.length > 1 ? 'all synchronous standbys' : 'the only synchronous standby';

@@ -3,17 +3,16 @@ import { isTruthy } from '../../../cluster/components/patroni/values.js';
 import type { Analysis } from '../analysis.js';
 import { isLostToFailover } from '../checks/lost-writes.js';
 import { configurationOfRun } from '../cluster/configuration.js';
-import { hazardOfLoss, hazardOfStaleWrites } from '../cluster/known-hazards.js';
+import { hazardOfStaleWrites } from '../cluster/known-hazards.js';
 import { findTags } from '../cluster/sync-key.js';
-import { heldTheKey } from '../failover/leader.js';
 import { findPromotedWithoutKey } from '../failover/promotion.js';
 import { findTwinTimeline } from '../rejoin/twin-timelines.js';
 import { ASK_FOR_PRIMARY } from '../routes/client-cause.js';
 import { hasUnprotectedCommit } from '../writes/unprotected-commits.js';
 import { HANG_MS } from './links.js';
-import { findRefusedCommand, findRefusedStep, listLogged } from './quotes.js';
-import { findStalePromotion } from './stale-promotion.js';
-import type { Remedy } from './remedy.js';
+import { findStalePromotion, findUnsynchronousPromotion } from './promotions.js';
+import { findRefusedStep } from './refusals.js';
+import { listTried, type Remedy } from './remedy.js';
 import { CHECKS, hasTag, type CheckName } from '../checks/index.js';
 
 const SPLIT_BRAIN = CHECKS.map(({ name }) => name).filter((name) => hasTag(name, 'split-brain'));
@@ -69,7 +68,8 @@ export const HARM_REMEDIES: readonly (Remedy<Analysis> & { checks: readonly Chec
     text: 'A manual failover may promote a node that is not synchronous. Use a switchover while the leader runs.',
     scenario: 'failover-api',
     checks: ['lost-writes'],
-    when: (analysis) => hazardOfLoss(analysis) !== undefined,
+    when: (analysis) =>
+      findUnsynchronousPromotion(analysis) !== undefined && listTried(analysis, 'failover').length > 0,
   },
   {
     text: 'A leader without a standby commits alone. To prevent that, {do:strict-on}.',
@@ -79,11 +79,6 @@ export const HARM_REMEDIES: readonly (Remedy<Analysis> & { checks: readonly Chec
       isLostToFailover(analysis) &&
       !analysis.facts.config?.patroni.synchronousModeStrict &&
       hasUnprotectedCommit(analysis.facts, analysis.ledger.lost),
-  },
-  {
-    text: "Open the port of Patroni's REST API between the nodes: the candidate was running, and the leader could not connect to it.",
-    checks: ['answers', 'steps', 'leader'],
-    when: isCandidateCutOff,
   },
   {
     text: 'In synchronous mode, a switchover needs a synchronous standby. {Do:untag-nosync}. Wait until `patronictl list` shows it as a synchronous standby.',
@@ -131,21 +126,9 @@ function hadOnlyLeaderForReads({ facts, readOutage: { main } }: Analysis): boole
 
 /** Whether Patroni refused a switchover for want of a synchronous standby, while every replica had the tag nosync. */
 function lacksStandbyByTags(analysis: Analysis): boolean {
-  const { facts, injections, leadership } = analysis;
-  const answers = [findRefusedCommand(facts)?.words, ...injections.map(({ effective }) => effective?.proof)];
+  const { facts, leadership } = analysis;
   const time = findRefusedStep(analysis);
-  if (!time || !answers.some((answer) => answer?.includes('sync_standby'))) return false;
+  if (!time?.answer?.includes('sync_standby')) return false;
   const replicas = facts.patroniNodes.filter((node) => node !== leadership.before);
   return replicas.every((node) => isTruthy(findTags(analysis, node, time.fromMs)['nosync']));
-}
-
-/** Whether the leader could not connect to a member that answered the harness. */
-function isCandidateCutOff(analysis: Analysis): boolean {
-  const { facts, leadership } = analysis;
-  if (!heldTheKey(facts.leaderKeys, leadership.before ?? '', facts.load)) return false;
-  return listLogged(facts, findRefusedStep(analysis) ?? facts.load).some(({ node, message, t }) => {
-    const name = /^Request failed to (\S+): GET .*(?:Connection refused|No route|ConnectTimeout)/.exec(message)?.[1];
-    const state = facts.members.findLast((member) => member.node === name && member.t - member.unc <= t + HANG_MS);
-    return node === leadership.before && state?.reachable === true;
-  });
 }

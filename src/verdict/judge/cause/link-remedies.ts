@@ -1,21 +1,17 @@
-import { recordedDcs } from '../../../cluster/components/dcs-models.js';
 import { HOLDUP_LINES } from '../../../history/holdup-lines.js';
 import { routeOf } from '../../../history/route.js';
 import { isAllOfDcs } from '../../../scenario/faults/kinds/partition.js';
 import { faultOf } from '../../../scenario/faults/registry.js';
-import { ENOUGH_RETRY_TIMEOUT_S } from '../../hazards/promises.js';
 import { upperBound } from '../checks/write-outage.js';
-import { findBar } from '../cluster/sync-key.js';
-import { hitsDcsLeader, type Injection } from '../events/injections.js';
-import { mayStopService } from '../events/observation.js';
+import { findBar, findSyncKey } from '../cluster/sync-key.js';
+import type { Injection } from '../events/injections.js';
 import { LEAST_TTL_MS } from '../failover/dominant-phase.js';
 import type { Holdup } from '../failover/holdups.js';
 import { durationOf } from '../outage/outage.js';
 import type { LinkInRun } from './describe-link.js';
 import { listTaggedStandbys } from './election.js';
 import { findRestart, HANG_MS, isWithin } from './links.js';
-import { failsOnNewSetting, REVERT_SETTING } from './node-remedies.js';
-import { findRefusal, listLogged } from './quotes.js';
+import { findRefusal } from './refusals.js';
 import { listTried, type Remedy } from './remedy.js';
 
 interface LinkRemedy extends Remedy<LinkInRun> {
@@ -25,15 +21,10 @@ interface LinkRemedy extends Remedy<LinkInRun> {
 
 export const LINK_REMEDIES: readonly LinkRemedy[] = [
   {
-    text: 'Patroni promotes no node without its DCS. Bring members of the DCS back first, and place them so that no single failure takes a majority.',
+    text: 'Patroni promotes no node without its DCS. Bring members of the DCS back first, and place at least three so that no single failure takes a majority.',
     rule: 'dcs-on-one-host',
     leader: ['stays', 'changes'],
     when: ({ kind }) => kind === 'no-quorum',
-  },
-  {
-    text: 'That needs at least three members.',
-    leader: ['stays', 'changes'],
-    when: ({ kind, analysis }) => kind === 'no-quorum' && recordedDcs(analysis.facts.start?.nodes).members < 3,
   },
   {
     text: 'So that a leader that reaches all members goes on without the DCS, {do:failsafe-mode}.',
@@ -42,20 +33,9 @@ export const LINK_REMEDIES: readonly LinkRemedy[] = [
     when: (link) => hasLogged(link, WITHOUT_DCS) && link.patroni?.failsafeMode === false && reachesAllMembers(link),
   },
   {
-    text: '`failsafe_mode` is on, but keeps a leader only while every other member answers its call to the REST API.',
-    hazard: 'inactive-failsafe',
+    text: 'A leader goes on without its DCS for about `retry_timeout`. To outlast this fault, make that longer than the fault, and keep `ttl` at least `loop_wait` + 3 × `retry_timeout`. Every failover then takes longer.',
     leader: ['stays'],
-    when: (link) => hasLogged(link, WITHOUT_DCS) && link.patroni?.failsafeMode === true && !reachesAllMembers(link),
-  },
-  {
-    text: 'A `retry_timeout` of 9 s outlasts an election in etcd or ZooKeeper, and Consul needs 12 s. Keep `ttl` at least `loop_wait` + 3 × `retry_timeout`.',
-    rule: 'short-retry-timeout',
-    leader: ['stays'],
-    when: (link) =>
-      (link.kind === 'leader-cut-off' || link.kind === 'dcs-errors') &&
-      (link.patroni?.retryTimeoutMs ?? Infinity) < ENOUGH_RETRY_TIMEOUT_S * 1000 &&
-      listFaults(link).length === 1 &&
-      listFaults(link).every((one) => hitsDcsLeader(one) && mayStopService(one)),
+    when: (link) => hasLogged(link, WITHOUT_DCS) && isShortFault(link),
   },
   {
     text: 'A shorter `ttl` shortens the wait, down to 20 s, and must stay at least `loop_wait` + 3 × `retry_timeout`.',
@@ -94,18 +74,6 @@ export const LINK_REMEDIES: readonly LinkRemedy[] = [
     when: (link) => barsCandidate(link, 'watchdog'),
   },
   {
-    text: "Patroni promotes no replica that is more than `maximum_lag_on_failover` behind the leader's last published position. A failover can also lose the writes of the last `ttl` seconds.",
-    scenario: 'async-lag-limit',
-    leader: ['changes'],
-    when: (link) => barsCandidate(link, 'lag'),
-  },
-  {
-    text: 'Patroni promotes only a synchronous standby.',
-    scenario: 'sync-leader-and-standby-kill',
-    leader: ['changes'],
-    when: (link) => hasHoldup(link, 'silent') && hasHoldup(link, 'not-synchronous', 'no-quorum'),
-  },
-  {
     text: 'Bring the old leader back.',
     leader: ['changes'],
     when: (link) =>
@@ -128,7 +96,7 @@ export const LINK_REMEDIES: readonly LinkRemedy[] = [
     when: (link) =>
       link.link === 'postgresql' &&
       isPlannedStop(link) &&
-      findRestart(link.analysis.facts, link.leader, link.outage) !== undefined,
+      findRestart(link.analysis.facts, link.leader, link.outage)?.isOrderly === true,
   },
   {
     text: 'Patroni shuts the old leader down before it promotes another. Let clients retry, or {do:pause-pgbouncer}.',
@@ -144,10 +112,10 @@ export const LINK_REMEDIES: readonly LinkRemedy[] = [
       hasLogged(link, HOLDUP_LINES.restarted) &&
       (link.patroni?.primaryStartTimeoutMs ?? 0) > 0 &&
       hadCandidate(link) &&
-      !failsOnNewSetting(link.analysis, link.leader) &&
+      // A changed setting would keep the next leader from starting too.
+      !link.analysis.facts.steps.some(({ name }) => name === 'configure') &&
       (link.analysis.scenario.expect.leader === 'changes' || wouldMeetLimit(link, link.ms - HANDOVER_MS)),
   },
-  { ...REVERT_SETTING, when: ({ analysis, leader }) => failsOnNewSetting(analysis, leader) },
   {
     text: 'Patroni keeps the key until the shutdown is over. Before planned work, {do:disconnect-consumer}.',
     hazard: 'held-shutdown',
@@ -155,19 +123,14 @@ export const LINK_REMEDIES: readonly LinkRemedy[] = [
       kind === 'shutting-down' && analysis.heldShutdowns.some(({ node }) => node === leader),
   },
   {
-    text: 'A node leaves recovery only when it has replayed its WAL and its `restore_command` has returned. Alert on the replay lag, and {do:archive-timeout}.',
-    rule: 'replay-backlog',
-    when: (link) => link.kind === 'in-recovery' && measurePromotionMs(link) > Math.max(HANDOVER_MS, link.ms / 2),
-  },
-  {
     text: 'With `synchronous_mode_strict`, no commit returns without a standby. Bring one back, and run more standbys than can fail at once.',
     hazard: 'strict-mode',
-    when: (link) => link.patroni?.synchronousModeStrict === true && findLostStandbys(link) === 'all',
+    when: (link) => link.patroni?.synchronousModeStrict === true && hasLostAllStandbys(link),
   },
   {
     text: 'Commits wait for a synchronous standby until Patroni names another, which `wal_sender_timeout` and `ttl` bound. So that they wait for no standby alone, {do:quorum-commit}.',
     scenario: 'sync-standby-freeze',
-    when: (link) => !link.patroni?.quorumCommit && findLostStandbys(link) === 'some',
+    when: (link) => !link.patroni?.quorumCommit && hasLostSyncStandby(link) && !hasLostAllStandbys(link),
   },
   {
     text: "Keep the applications' pools below `max_connections`. Patroni does not fail over for that.",
@@ -181,11 +144,12 @@ export const LINK_REMEDIES: readonly LinkRemedy[] = [
     when: (link) => wasRefused(link, /pg_hba\.conf/),
   },
   {
-    text: "Open PostgreSQL's port on the leader: the replicas could not connect to it either.",
-    when: ({ kind, ms, outage, analysis: { facts } }) =>
-      kind === 'connection-fails' &&
-      ms > 0.9 * durationOf(outage) &&
-      listLogged(facts, outage).some(({ message }) => /connect to the primary.*Connection refused/.test(message)),
+    text: "Patroni does not watch what the application's sessions are answered. Alert on this error, so that a person can decide on a switchover.",
+    leader: ['changes'],
+    when: (link) =>
+      ['refuses', 'connection-fails'].includes(link.kind) &&
+      link.analysis.leadership.change === null &&
+      wasRefused(link, /./),
   },
   {
     text: 'Let a supervisor restart the proxy, and run a second one behind a virtual IP or a list of hosts.',
@@ -212,6 +176,8 @@ const WITHOUT_DCS = /self because DCS is not accessible/;
 const BY_RULE = ['lag', 'timeline', 'not-synchronous', 'no-quorum'] as const;
 /** About what it takes to stop or give up a leader in order, and to serve again. */
 const HANDOVER_MS = 5000;
+/** To outlast a longer fault would take a ttl above a minute. */
+const SHORT_FAULT_MS = 18_000;
 
 /** Whether the leader logged that around the start of the outage, or until it lost its key. */
 function hasLogged({ leader, outage, analysis: { facts } }: LinkInRun, pattern: RegExp): boolean {
@@ -230,6 +196,15 @@ function listFaults({ analysis, outage }: LinkInRun): Injection[] {
   return analysis.injections.filter(
     ({ beganMs, healed }) => beganMs < outage.toMs && (healed?.t ?? Infinity) > outage.fromMs,
   );
+}
+
+/** Whether the faults of the outage lasted longer than retry_timeout, and a bearable one would outlast them. */
+function isShortFault(link: LinkInRun): boolean {
+  const faults = listFaults(link);
+  const ms =
+    Math.max(...faults.map(({ healing }) => healing?.t ?? Infinity)) -
+    Math.min(...faults.map(({ beganMs }) => beganMs));
+  return ms > (link.patroni?.retryTimeoutMs ?? Infinity) && ms < SHORT_FAULT_MS;
 }
 
 /** Undefined for a limit that follows from the settings, since it would move with them. */
@@ -290,13 +265,6 @@ function isPlannedStop(link: LinkInRun): boolean {
   return allowsNone && link.kind !== 'commits-hang' && !outage.neverEnded && heldShutdowns.length === 0;
 }
 
-/** From pg_ctl's request, which follows any pre_promote script, to the new timeline. */
-function measurePromotionMs({ leader, outage, analysis: { facts } }: LinkInRun): number {
-  const own = facts.logs.filter((log) => log.node === leader && isWithin(log, outage));
-  const asked = own.find(({ line }) => line.includes('server promoting'));
-  return asked ? (own.find(({ tag }) => tag === 'promoted')?.t ?? outage.toMs) - asked.t : 0;
-}
-
 function hadCandidate({ outage, analysis }: LinkInRun): boolean {
   const middleMs = (outage.fromMs + outage.toMs) / 2;
   const probes = analysis.facts.patroniNodes
@@ -305,13 +273,19 @@ function hadCandidate({ outage, analysis }: LinkInRun): boolean {
   return probes.some((probe) => probe?.walReceiver === 'streaming');
 }
 
-/** How many standbys a fault had hit, if commits hung in synchronous mode on a leader without a fault of its own. */
-function findLostStandbys(link: LinkInRun): 'all' | 'some' | undefined {
+/** Whether commits hung in synchronous mode while faults had hit every node but the leader. */
+function hasLostAllStandbys(link: LinkInRun): boolean {
+  const isHit = (name: string): boolean => listFaults(link).some(({ node }) => node === name);
   const { patroniNodes } = link.analysis.facts;
-  const hit = patroniNodes.filter((name) => listFaults(link).some(({ node }) => node === name));
-  if (link.kind !== 'commits-hang' || !link.patroni?.synchronousMode) return undefined;
-  if (hit.length === 0 || hit.includes(link.leader)) return undefined;
-  return hit.length === patroniNodes.length - 1 ? 'all' : 'some';
+  const hangs = link.kind === 'commits-hang' && link.patroni?.synchronousMode === true;
+  return hangs && patroniNodes.every((node) => isHit(node) !== (node === link.leader));
+}
+
+/** Whether commits hung while faults had hit a standby that the sync key named, and not the leader. */
+function hasLostSyncStandby(link: LinkInRun): boolean {
+  const { standbys = [] } = findSyncKey(link.analysis.facts, (link.outage.fromMs + link.outage.toMs) / 2) ?? {};
+  const hit = listFaults(link).map(({ node }) => node);
+  return link.kind === 'commits-hang' && !hit.includes(link.leader) && standbys.some((node) => hit.includes(node));
 }
 
 /** Whether the proxy followed a new leader no later than its timers say. */

@@ -16,7 +16,7 @@ import { shutdownsOf } from '../failover/held-shutdown.js';
 import { holderAt } from '../failover/leader.js';
 import { durationOf, TIMEOUT } from '../outage/outage.js';
 import type { Interval } from '../run-result.js';
-import { listRestarts } from '../events/restarts.js';
+import { listRestarts, type Restart } from '../events/restarts.js';
 
 /** The links that a write depends on, in their order, with the ways in which each breaks. */
 export const LINKS = {
@@ -112,7 +112,7 @@ export class Chain {
     if (keyChange && keyChange.t < backMs && keyChange.t < this.findEarliestExpiryMs(leader, ms)) return undefined;
     const hasExpired = keyChange !== undefined && keyChange.t < backMs;
     // A Patroni that misses our polls may still renew its key, and one that is back in time has cost nothing by it.
-    if (!hasExpired && (state.serves || !this.isDown(leader, ms))) return undefined;
+    if (!hasExpired && (state.serves || !this.isDown(leader, ms) || this.isLogging(leader, ms))) return undefined;
     return { kind: 'leader-silent', leader, event: keyChange?.id };
   }
 
@@ -145,7 +145,7 @@ export class Chain {
     return write.t - write.startMs < hangMs ? 'serves' : { kind: 'commits-hang', leader, event: write.id };
   }
 
-  private checkRoute(leader: string, ms: number): Break {
+  private checkRoute(leader: string, ms: number): Break | undefined {
     const route = routeOf(this.facts.config);
     const others = (this.facts.start?.nodes ?? []).filter(({ role }) => role !== 'patroni' && !isDcs(role));
     const proxies = others.map(({ name }) => name).filter((name) => isProxyOf(name, route));
@@ -157,6 +157,10 @@ export class Chain {
       return { kind: 'marked-down', leader, event: own[0].id, said: own[0].detail };
     const other = states.find(({ server, up }) => up && server !== leader);
     if (own[0] && other) return { kind: 'other-marked-up', leader, others: [other.server], event: other.id };
+    // A pool finds its dead sessions one by one, long after what has ended them.
+    const attempt = this.findAttempt(ms, this.facts.unacknowledged);
+    if (attempt?.stage === 'execute' && attempt.code !== TIMEOUT && !isErrorOfRunningServer(attempt.code))
+      return undefined;
     return { kind: 'connection-fails', leader, event: own[0]?.id, said: own[0]?.detail };
   }
 
@@ -190,6 +194,15 @@ export class Chain {
     return this.facts.members.findLast(({ node, t, unc }) => node === name && t - unc <= ms)?.reachable === false;
   }
 
+  /** Whether a Patroni that misses our polls at that moment goes on logging, and so is running. */
+  private isLogging(name: string, ms: number): boolean {
+    const { members, decisions, logErrors } = this.facts;
+    const { t = 0, unc = 0 } = members.findLast((one) => one.node === name && one.t - one.unc <= ms) ?? {};
+    const time = { fromMs: t - unc + HANG_MS, toMs: ms + 2 * HANG_MS };
+    const own = [...decisions, ...logErrors.filter(({ program }) => program === 'patroni')];
+    return own.some((line) => line.node === name && isWithin(line, time));
+  }
+
   private isKeyUnseen(ms: number): boolean {
     return this.facts.gaps.some(({ observer, fromMs, t }) => watchesDcs(observer) && fromMs <= ms && ms <= t);
   }
@@ -220,16 +233,15 @@ export function isErrorOfRunningServer(code = ''): boolean {
   return /^[\dA-Z]{5}$/.test(code) && /\d/.test(code) && !SERVER_GONE.includes(code);
 }
 
-/** The time from an orderly shutdown until the node accepted writes again, if Patroni neither demoted nor rescued it. */
-export function findRestart(facts: Facts, node: string, { fromMs, toMs }: Interval): Interval | undefined {
+/** The time from a shutdown or a crash recovery until the node accepted writes again, if Patroni neither demoted nor rescued it. */
+export function findRestart(facts: Facts, node: string, { fromMs, toMs }: Interval): Restart | undefined {
   const around = { fromMs: fromMs - HANG_MS, toMs: toMs + HANG_MS };
   const wasRescued = facts.logs.some(
     (log) => log.node === node && isWithin(log, around) && HOLDUP_LINES.restarted.test(log.line),
   );
   if (wasRescued) return undefined;
   return listRestarts(facts).find(
-    (one) =>
-      one.node === node && one.isOrderly && one.isInPlace && one.fromMs >= around.fromMs && one.toMs <= around.toMs,
+    (one) => one.node === node && one.isInPlace && one.fromMs >= around.fromMs && one.toMs <= around.toMs,
   );
 }
 

@@ -1,11 +1,9 @@
 import { isTruthy, scalarText, sectionOf } from '../../../cluster/components/patroni/values.js';
 import type { LogLine, LogTag } from '../../../history/events.js';
-import { singleSteps } from '../../../scenario/file/steps.js';
 import type { Analysis } from '../analysis.js';
-import { formatList } from '../checks/check.js';
-import { extractParameters } from '../cluster/changed-parameters.js';
 import { configurationOfRun } from '../cluster/configuration.js';
 import { findTags } from '../cluster/sync-key.js';
+import { readDynamicConfig } from '../decisions/settings.js';
 import { obstacleOf, REPAIRED } from '../rejoin/stuck-node.js';
 import { listTried, type Remedy } from './remedy.js';
 
@@ -24,17 +22,7 @@ const LACKS_WAL = /could not (?:open file .*pg_wal|find previous WAL record|rest
 /** Patroni exits after this line (ha.py, _run_cycle). */
 const OF_OTHER_CLUSTER = 'system ID mismatch';
 
-export const REVERT_SETTING = {
-  text: 'The error names a setting that was changed. {Do:revert-setting}.',
-};
-
 export const NODE_REMEDIES: readonly Remedy<AbsentNode>[] = [
-  { ...REVERT_SETTING, when: ({ analysis, node }) => failsOnNewSetting(analysis, node) },
-  {
-    text: 'pg_basebackup needs an empty directory for each tablespace, outside the data directory, and for the data and the WAL.',
-    when: ({ analysis, node }) =>
-      /pg_basebackup: .*(?:File exists|exists but is not empty)/.test(findError(analysis, node)),
-  },
   {
     text: '{Do:more-wal-senders}.',
     when: ({ analysis, node }) => /exceeds "?max_wal_senders/.test(findError(analysis, node)),
@@ -73,7 +61,9 @@ export const NODE_REMEDIES: readonly Remedy<AbsentNode>[] = [
   {
     text: 'To keep the WAL that is missing next time, {do:keep-wal}.',
     hazard: 'removed-wal',
-    when: ({ obstacle, logs }) => obstacle === 'wal-removed' || logs.some(({ line }) => LACKS_WAL.test(line)),
+    when: ({ analysis, obstacle, logs }) =>
+      (obstacle === 'wal-removed' || logs.some(({ line }) => LACKS_WAL.test(line))) &&
+      sectionOf(readDynamicConfig(analysis.facts, Infinity)?.['postgresql'])['use_slots'] === false,
   },
   {
     text: '`use_pg_rewind` lets a diverged node come back by itself.',
@@ -112,36 +102,11 @@ function listStaleSources(analysis: Analysis, node: string): string[] {
   return listAbsent(analysis).filter((other) => other !== node && isSource(other));
 }
 
-/** Names the source of each absent node whose last copy came from another absent one. */
-export function explainStaleCopies(analysis: Analysis): string[] {
-  const { decisions, firstFaultMs } = analysis.facts;
-  const copies = listAbsent(analysis).flatMap((node) => {
-    const copy = decisions.findLast((one) => one.node === node && one.message.startsWith('bootstrapped from '));
-    const source = listStaleSources(analysis, node).find((other) => copy?.message.endsWith(`replica '${other}'`));
-    // A source that streamed after the copy was sound at the time.
-    const probes = analysis.facts.probesByNode.get(source ?? '')?.filter(({ t }) => t > (copy?.t ?? 0)) ?? [];
-    const wasSound = probes.filter(({ walReceiver }) => walReceiver === 'streaming').length > probes.length / 10;
-    return copy && source && copy.t > (firstFaultMs ?? 0) && !wasSound ? [`${node} was copied from ${source}`] : [];
-  });
-  if (copies.length === 0) return [];
-  return [`${formatList(copies)}: Patroni prefers a replica with the tag clonefrom, although it did not stream.`];
-}
-
 /** Whether the run has tried a reinit of the node, and has done nothing to it since. */
 function wasReinitialized(analysis: Analysis, node: string): boolean {
   const last = listTried(analysis, 'reinit').filter((one) => (one.node ?? node) === node);
   const hitMs = analysis.injections.findLast((one) => one.node === node)?.beganMs ?? 0;
   return last.some(({ t }) => t >= hitMs);
-}
-
-/** Whether the node's lasting error has the name or the quoted value of a parameter that a step has set. */
-export function failsOnNewSetting(analysis: Analysis, node: string): boolean {
-  const error = findError(analysis, node);
-  const changes = singleSteps(analysis.scenario.steps).map(({ step }) => ('configure' in step ? step.configure : {}));
-  return changes
-    .flatMap((change) => Object.entries(extractParameters(change)))
-    .flatMap(([name, value]) => [name, name.replaceAll('_', ' '), `"${scalarText(value)}"`])
-    .some((text) => error.includes(text));
 }
 
 function findError({ nodeErrors }: Analysis, node: string): string {

@@ -6,7 +6,7 @@ import type { Facts } from '../events/facts.js';
 import { orElse } from '../or-else.js';
 
 /** Returns PostgreSQL's parameters in a dynamic configuration, or in a patch of one. */
-export function extractParameters(config: unknown): Mapping {
+function extractParameters(config: unknown): Mapping {
   return sectionOf(sectionOf(sectionOf(config)['postgresql'])['parameters']);
 }
 

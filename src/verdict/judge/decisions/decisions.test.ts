@@ -49,7 +49,7 @@ describe("a node's decisions", () => {
     const text = show(
       saying([...repeat(10, 'Lock owner: None; I am patroni2', 'a reason of a later release'), ...others]),
     );
-    expect(text).toMatch(/a reason of a later release \(10 times, [\d.]+–[\d.]+ s\)/);
+    expect(text).toMatch(/[\d.]+–[\d.]+ s patroni2: a reason of a later release \(10 times\)/);
     expect(text).not.toContain('Lock owner');
     expect(text.split('\n').length).toBeLessThan(12);
   });
@@ -73,7 +73,7 @@ describe("a node's decisions", () => {
     const builder = saying(['a'])
       .add({ kind: 'member', ...SEEN, t: 600, node: 'patroni2', reachable: true, tags: { nofailover: 'true' } })
       .add({ kind: 'listed-standbys', ...SEEN, t: 600, standbys: ['patroni2'] });
-    expect(show(builder)).toMatch(/patroni2 +sync key: standby · tags: nofailover: true/);
+    expect(show(builder, 'section')).toContain('sync key: standby · tags: nofailover: true');
   });
 
   it('are said to be unknown at another log level, and without a log', () => {

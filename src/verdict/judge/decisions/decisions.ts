@@ -4,13 +4,18 @@ import { neverBegan, type Facts } from '../events/facts.js';
 import { orElse } from '../or-else.js';
 import type { Check, Interval } from '../run-result.js';
 import { chooseExcerpt, type Excerpt } from './excerpt.js';
-import { foldLoops, listQuotes, type Quote } from './quotes.js';
+import { findStepsTime, listNewLines, RARE } from './new-lines.js';
+import { foldLoops, listLogged, omitOrigin, type Logged, type Quote } from './quotes.js';
 
 /** What each node logged from the first step on, as Patroni and PostgreSQL worded it. */
 export interface Decisions extends Interval {
   nodes: NodeDecisions[];
   /** Absent if no expectation was missed. */
   excerpt?: Excerpt;
+  /** The history has the lines of every program and level. An older one has only Patroni's, and PostgreSQL's errors. */
+  hasAllLevels?: true;
+  /** The nodes that logged more different messages than the history keeps, and from when new ones are left out. */
+  overflows?: { node: string; fromMs: number }[];
 }
 
 export interface NodeDecisions {
@@ -40,10 +45,11 @@ const MOST_CHANGES = 200;
  * Undefined if no log was followed, or the run never began. */
 export function collectDecisions(analysis: Analysis, missed: readonly Check[], cause = ''): Decisions | undefined {
   const { facts } = analysis;
-  if (neverBegan(facts) || facts.decisions.length + facts.noDecisions.length + facts.logErrors.length === 0) return;
-  const time = { fromMs: facts.firstFaultMs ?? facts.load.fromMs, toMs: facts.endMs };
+  if (neverBegan(facts) || listLogged(facts).length + facts.noDecisions.length === 0) return;
+  const time = { ...findStepsTime(facts), toMs: facts.endMs };
+  const notable = listNotable(facts, time);
   const nodes = facts.patroniNodes.map((node): NodeDecisions => {
-    const quotes = foldLoops(listQuotes(facts, node, time), facts);
+    const quotes = foldLoops(notable.filter((line) => line.node === node).map(omitOrigin), facts);
     const lacksInfo = explainLackOfInfo(facts, node);
     return {
       node,
@@ -55,7 +61,24 @@ export function collectDecisions(analysis: Analysis, missed: readonly Check[], c
     };
   });
   const excerpt = orElse(() => chooseExcerpt(analysis, missed, cause), undefined);
-  return { ...time, nodes, ...(excerpt && { excerpt }) };
+  const overflows = facts.logOverflows.map(({ node, t }) => ({ node, fromMs: t }));
+  return {
+    ...time,
+    nodes,
+    ...(excerpt && { excerpt }),
+    ...(facts.logMessages.length > 0 && { hasAllLevels: true }),
+    ...(overflows.length > 0 && { overflows }),
+  };
+}
+
+/** All that Patroni logged, and of other programs what is new and rare: PostgreSQL's routine would fill the room. */
+function listNotable(facts: Facts, time: Interval): Logged[] {
+  const rare = new Set(listNewLines(facts, time).flatMap(({ rarity, shape }) => (rarity > RARE ? [shape] : [])));
+  const errors = new Set(facts.logErrors.map(({ message }) => message));
+  return listLogged(facts).filter(
+    ({ fromMs, program, shape, message }) =>
+      fromMs >= time.fromMs && (program === 'patroni' || rare.has(shape) || errors.has(message)),
+  );
 }
 
 function explainLackOfInfo({ decisions, noDecisions, gaps }: Facts, node: string): NodeDecisions['lacksInfo'] {

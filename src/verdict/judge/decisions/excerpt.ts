@@ -1,186 +1,186 @@
 import type { Analysis } from '../analysis.js';
-import { isWithin, HANG_MS } from '../cause/links.js';
 import type { Facts } from '../events/facts.js';
-import { isPrimary } from '../failover/leader.js';
-import { durationOf } from '../outage/outage.js';
-import { LACKS_PRIMARY } from '../rejoin/node-errors.js';
 import type { Check, Interval } from '../run-result.js';
-import { findRefusedStep } from '../cause/quotes.js';
-import { hasTag } from '../checks/index.js';
-import { vainWaits } from '../events/waits.js';
-import { findFirstChange, type FirstChange } from './first-change.js';
-import { fingerprintQuote, foldAll, identifyRepeat, listQuotes, type Quote } from './quotes.js';
+import { findMiss, type FirstChange, type Miss } from './first-change.js';
+import { findStepsTime, listNewLines, RARE, type NewLine } from './new-lines.js';
+import { omitOrigin, type Quote } from './quotes.js';
+import { listRelatedSettings, quoteSettings, type QuotedSetting } from './settings.js';
 
-/** The few quotes that a first screen has room for, of the time in which the first expectation was missed. */
+/** What is new in the logs, from the first step until the last expectation was missed. */
 export interface Excerpt extends Interval {
+  /** The expectation that was missed first. */
   check: string;
   /** Absent if nothing changed, or the check is about the state at the end. */
   change?: FirstChange;
+  /** The quotes of `lines` that no cause has, by node. */
   nodes: { node: string; quotes: Quote[] }[];
+  /** In order of time. Absent in the results of older releases. */
+  lines?: ExcerptLine[];
 }
 
-/** Characters in all quotes together, each with its count and time: four to nine lines of a terminal. */
-const LEAST_ROOM = 280;
-const MOST_ROOM = 560;
-/** The characters that a first screen has for the cause, the remedy and the quotes together. */
-const SHARED_ROOM = 1000;
-const REPEATS_LENGTH = 25;
-const MOST_OF_NODE = 6;
-const LONGEST_MESSAGE = 150;
-/** The line that tells of a change, and those just before it. */
-const LINES_OF_CHANGE = 3;
-/** Patroni gives the reason for a change in the line before or after the one that tells of it. */
-const SAME_MOMENT_MS = 50;
-/** A line that was repeated for this share of the time is what the node kept deciding. */
-const LASTING_SHARE = 0.2;
-/** Patroni logs these on the way to any decision. They are left out; a line that we do not know never is. */
-const PREAMBLE =
-  /^(?:Lock owner: |Got response from |establishing a new patroni |closed patroni |postmaster pid=|pg_controldata:|Reaped pid=|Local timeline=|(?:primary|master)(?:_timeline=|: history=)|Selected new |No PostgreSQL configuration items changed|Reloading PostgreSQL configuration|does not have lock)/;
-
-/** Quotes with a lower rank are chosen first. */
-const RANKS = {
-  ledToChange: 0,
-  roleChange: 1,
-  lastingError: 2,
-  lastingDecision: 3,
-  error: 4,
-  decision: 5,
-  warning: 6,
-  unchanged: 7,
-  ofAnyFailover: 8,
-};
+export interface ExcerptLine extends Quote {
+  node: string;
+  /** 1 for the line that is most likely to tell why. A screen with little room shows the lowest ranks. */
+  rank: number;
+  settings?: QuotedSetting[];
+  /** A cause quotes it already, so only its settings remain to be shown. */
+  isInCause?: true;
+}
 
 interface Candidate {
-  node: string;
-  quote: Quote;
-  rank: number;
+  line: NewLine;
+  score: number;
 }
+
+const MOST_LINES = 10;
+/** A line that most healthy failovers have stays below this score, unless it came with the change. */
+const LEAST_SCORE = 0.3;
+/** Beside a much better line, a weak one only takes the reader's time. */
+const LEAST_SHARE_OF_BEST = 0.35;
+/** A line of a database node that no healthy failover has reaches this score, wherever it is. */
+const ENOUGH_SCORE = 0.5;
+/** An outage begins with its last acknowledged write, and what has ended the next one is logged up to this much later. */
+const SAME_MOMENT_MS = 1000;
+/** Patroni may log the reason for a decision just after it. */
+const SAME_CYCLE_MS = 50;
+/** The weight of the first rare line after a second without one. The lines that follow it are often its effects. */
+const BEGINS_BURST = 1.3;
+/** A line that is this much earlier than the change is half as close to it. */
+const HALF_CLOSE_MS = 10_000;
+/** How close a line counts that came just before the end. A single one there mostly tells of the recovery. */
+const AT_END = { repeated: 0.9, once: 0.5 };
+/** The weight of a line that is nowhere near the change. */
+const FAR = 0.5;
+/** The weight of a line about a limit or a timer. */
+const ABOUT_SETTING = 1.6;
+/** The weight of a rare line that was repeated for long, until the end. */
+const LASTING = 1.4;
+const BY_LEVEL = { info: 1, warning: 1.1, error: 1.2 };
+/** A DCS or a proxy logs dozens of lines about any fault, and Patroni reports what that meant for the cluster. */
+const OF_OTHER_NODE = 0.6;
+/** Each line that is chosen takes this much off the other lines of its program on its node. */
+const SAME_SOURCE = 0.85;
+/** The weight of a line with more numbers than words, such as a proxy's record of a session. */
+const OF_FIGURES = 0.4;
 
 /** `cause` has the texts that stand beside the excerpt. */
 export function chooseExcerpt(analysis: Analysis, missed: readonly Check[], cause: string): Excerpt | undefined {
-  const times = missed.map((check) => ({ check: check.name, ...findMissedTime(analysis, check) }));
-  const [time] = times.sort((a, b) => a.toMs - b.toMs);
-  if (!time) return undefined;
-  const { patroniNodes } = analysis.facts;
-  const change = findFirstChange(analysis, time.check, time);
-  // The checks or the cause have quoted these errors themselves.
-  const quoted = analysis.nodeErrors.filter(
-    ({ event, message }) => cause.includes(message) || missed.some(({ evidence }) => evidence.includes(event)),
-  );
-  const isNew = ({ node, quote }: Candidate): boolean =>
-    !quoted.some((error) => error.node === node && fingerprintQuote(error) === fingerprintQuote(quote));
-  const lists = patroniNodes
-    .map((node) => listCandidates(analysis, node, time, change))
-    .map((list) => list.filter((one) => isNew(one) && one.rank < RANKS.unchanged))
-    .map((list) => list.map((one) => ({ ...one, quote: shorten(one.quote) })));
-  // Every node that logged something new gets one quote. The others compete for the room, and a node's second one beats another's third.
-  // An error that is quoted elsewhere tells more than the lines around it.
-  const spare = quoted.length > 0 ? 0 : SHARED_ROOM - cause.length;
-  const room = Math.min(MOST_ROOM, Math.max(LEAST_ROOM, spare));
-  const chosen = lists.flatMap((list) => list.slice(0, 1));
-  const others = lists.flatMap((list) => list.slice(1, MOST_OF_NODE).map((one, place) => ({ ...one, place })));
-  for (const candidate of others.sort((a, b) => a.rank - b.rank || a.place - b.place)) {
-    const used = [...chosen, candidate].reduce((sum, { quote }) => sum + quote.message.length + REPEATS_LENGTH, 0);
-    if (used <= room || candidate.rank === RANKS.ledToChange) chosen.push(candidate);
-  }
-  const nodes = patroniNodes.map((node) => {
-    const quotes = chosen.filter((one) => one.node === node).map(({ quote }) => quote);
-    return { node, quotes: quotes.sort((a, b) => a.fromMs - b.fromMs || a.line - b.line) };
-  });
-  return { ...time, ...(change && { change }), nodes };
+  const { facts } = analysis;
+  const misses = missed.map(({ name }) => findMiss(analysis, name)).sort((a, b) => a.endMs - b.endMs);
+  const [first, last] = [misses[0], misses.at(-1)];
+  if (!first || !last) return undefined;
+  const time = { fromMs: findStepsTime(facts).fromMs, toMs: last.endMs };
+  const fresh = listNewLines(facts, time);
+  const firsts = listBurstStarts(fresh.filter(({ node }) => facts.patroniNodes.includes(node)));
+  const candidates = fresh.map((line) => ({
+    line,
+    score: scoreLine(facts, line, misses) * (firsts.has(line) ? BEGINS_BURST : 1),
+  }));
+  const isInCause = ({ message }: NewLine): boolean => cause.includes(`${message}”`);
+  const lines = pickLines(dropWeak(candidates, isInCause))
+    .map((line, index): ExcerptLine => {
+      const { timesMs: _timesMs, rarity: _rarity, ...logged } = line;
+      const settings = quoteSettings(analysis, line);
+      const quote = { node: line.node, ...omitOrigin(logged), rank: index + 1 };
+      return {
+        ...quote,
+        ...(settings.length > 0 && { settings }),
+        ...(isInCause(line) && { isInCause: true }),
+      };
+    })
+    .sort((a, b) => a.fromMs - b.fromMs || a.line - b.line);
+  const nodes = [...new Set([...facts.patroniNodes, ...lines.map(({ node }) => node)])].map((node) => ({
+    node,
+    quotes: lines
+      .filter((line) => line.node === node && !line.isInCause)
+      .map(({ node: _node, rank: _rank, settings: _settings, ...quote }) => quote),
+  }));
+  return { check: first.check, ...time, ...(first.change && { change: first.change }), nodes, lines };
 }
 
-/** What the node logged in that time, by rank, and the latest first. */
-function listCandidates(
-  { facts, leadership }: Analysis,
-  node: string,
-  time: Interval,
-  change?: FirstChange,
-): Candidate[] {
-  const before = listQuotes(facts, node, { fromMs: facts.load.fromMs, toMs: facts.firstFaultMs ?? 0 });
-  const routine = new Set(before.map(fingerprintQuote));
-  const roleChanges = facts.logs.filter(
-    (log) => log.node === node && (log.tag === 'promoting' || log.tag === 'demoting'),
+function listBurstStarts(lines: readonly NewLine[]): Set<NewLine> {
+  const rare = lines.filter(({ rarity }) => rarity > RARE);
+  return new Set(rare.filter(({ fromMs }, index) => fromMs - (rare[index - 1]?.fromMs ?? -Infinity) > SAME_MOMENT_MS));
+}
+
+function scoreLine(facts: Facts, line: NewLine, misses: readonly Miss[]): number {
+  if (misses.some((miss) => tellsOfChange(line, miss))) return Infinity;
+  const closeness = Math.max(...misses.map((miss) => rateCloseness(line, miss)));
+  const weights = [
+    FAR + (1 - FAR) * closeness,
+    BY_LEVEL[line.level],
+    line.rarity > RARE && misses.some((miss) => lastedUntilEnd(line, miss)) ? LASTING : 1,
+    isAboutSetting(line) ? ABOUT_SETTING : 1,
+    facts.patroniNodes.includes(line.node) ? 1 : OF_OTHER_NODE,
+    line.shape.split('#').length > line.shape.split(' ').length ? OF_FIGURES : 1,
+  ];
+  // A shutdown is usual in a failover, and still the news where it has begun the outage.
+  const rarity = misses.some((miss) => cameWithChange(line, miss)) ? Math.sqrt(line.rarity) : line.rarity;
+  return weights.reduce((product, weight) => product * weight, rarity);
+}
+
+function lastedUntilEnd({ fromMs, toMs }: NewLine, { endMs }: Miss): boolean {
+  return toMs - fromMs > HALF_CLOSE_MS && endMs - toMs < HALF_CLOSE_MS;
+}
+
+function cameWithChange({ node, fromMs }: NewLine, { change, start = change }: Miss): boolean {
+  return node === start?.node && Math.abs(fromMs - start.t) <= SAME_MOMENT_MS;
+}
+
+function isAboutSetting({ message, rarity }: NewLine): boolean {
+  return rarity > RARE && listRelatedSettings(message).length > 0;
+}
+
+function tellsOfChange({ node, message, program }: NewLine, { change, changeLine }: Miss): boolean {
+  return (
+    node === change?.node &&
+    program === 'patroni' &&
+    changeLine?.includes(message) === true &&
+    /demot|promot/i.test(message)
   );
-  const rank = (quote: Quote): number | undefined => {
-    const { level, message } = quote;
-    const lasts = durationOf(quote) >= LASTING_SHARE * durationOf(time);
-    if (PREAMBLE.test(message)) return undefined;
-    // An error from before the first step explains nothing. Such a decision shows that nothing changed for the node.
-    if (routine.has(fingerprintQuote(quote))) return level === 'info' ? RANKS.unchanged : undefined;
-    if (roleChanges.some(({ line }) => line.includes(message))) return RANKS.roleChange;
-    if (level === 'info') return lasts ? RANKS.lastingDecision : RANKS.decision;
-    // Every standby logs these while its primary is away.
-    if (LACKS_PRIMARY.test(message) || message.startsWith(`Request failed to ${leadership.before}:`))
-      return lasts && !hasLeaderStopped(facts, time) ? RANKS.error : RANKS.ofAnyFailover;
-    if (level === 'warning') return RANKS.warning;
-    return lasts ? RANKS.lastingError : RANKS.error;
+}
+
+/** 1 for a line just before the change, or one that was repeated until the end. 0 for one that came only later. */
+function rateCloseness({ timesMs, fromMs, toMs }: NewLine, { change, changeLine, start, endMs }: Miss): number {
+  const rate = (ms: number, lateMs: number): number => {
+    const lastMs = timesMs.findLast((one) => one <= ms + lateMs) ?? -Infinity;
+    return 1 / (1 + Math.max(0, ms - SAME_MOMENT_MS - lastMs) / HALF_CLOSE_MS);
   };
-  const rankAll = (quotes: readonly Quote[]): Candidate[] =>
-    foldAll(quotes)
-      .map((quote) => ({ node, quote, rank: rank(quote) }))
-      .filter((one): one is Candidate => one.rank !== undefined);
-  const all = listQuotes(facts, node, time);
-  const untilChange = change?.node === node ? all.filter(({ fromMs }) => fromMs <= change.t + SAME_MOMENT_MS) : [];
-  const leading = rankAll(untilChange)
-    .filter((one) => one.rank < RANKS.unchanged)
-    .sort((a, b) => a.quote.line - b.quote.line)
-    .slice(-LINES_OF_CHANGE)
-    .map((one) => ({ ...one, rank: RANKS.ledToChange }));
-  const leadingKeys = leading.map(({ quote }) => identifyRepeat(quote));
-  const others = rankAll(all).filter(({ quote }) => !leadingKeys.includes(identifyRepeat(quote)));
-  return [...leading, ...others].sort((a, b) => a.rank - b.rank || b.quote.toMs - a.quote.toMs);
+  const ofChange = change ? rate(change.t, changeLine === undefined ? SAME_MOMENT_MS : SAME_CYCLE_MS) : 0;
+  const ofStart = change && start && start.t < change.t - SAME_MOMENT_MS ? rate(start.t, SAME_MOMENT_MS) : 0;
+  const isRepeated = toMs - fromMs > SAME_MOMENT_MS;
+  return Math.max(ofChange, ofStart, rate(endMs, 0) * (isRepeated || !change ? AT_END.repeated : AT_END.once));
 }
 
-/** Whether the probes found no primary for a good part of that time. */
-function hasLeaderStopped({ probes }: Facts, time: Interval): boolean {
-  const within = probes.filter((probe) => isWithin(probe, time));
-  const ofPrimary = within.filter(isPrimary);
-  const nodes = new Set(within.map(({ target }) => target)).size;
-  return ofPrimary.length * nodes < within.length / 2;
+function dropWeak(candidates: readonly Candidate[], isInCause: (line: NewLine) => boolean): Candidate[] {
+  const rivals = candidates.filter(({ line, score }) => score < Infinity && !isInCause(line));
+  const least = Math.min(ENOUGH_SCORE, LEAST_SHARE_OF_BEST * Math.max(0, ...rivals.map(({ score }) => score)));
+  return candidates.filter(({ line, score }) => (score >= LEAST_SCORE || line.rarity > RARE) && score >= least);
 }
 
-/** A long error has its subject at the start, and its reason at the end. */
-function shorten(quote: Quote): Quote {
-  const { message } = quote;
-  if (message.length <= LONGEST_MESSAGE) return quote;
-  const start = message.slice(0, LONGEST_MESSAGE / 2).replace(/ \S*$/, '');
-  const end = message.slice(-LONGEST_MESSAGE / 2).replace(/^\S* /, '');
-  return { ...quote, message: `${start} … ${end}` };
+/** The best lines, the best first. Of equal ones the earlier wins, since the first line of a burst has set it off. */
+function pickLines(candidates: readonly Candidate[]): NewLine[] {
+  const picked: NewLine[] = [];
+  let rest = candidates;
+  while (rest.length > 0 && picked.length < MOST_LINES) {
+    const { line: best } = rest.reduce((a, b) => (b.score > a.score ? b : a));
+    picked.push(best);
+    rest = rest
+      .filter(({ line }) => !saysTheSame(line, best))
+      .map(({ line, score }) => ({ line, score: score * rateNews(line, best) }));
+  }
+  return picked;
 }
 
-/** The time in which a check's expectation was missed, with the step that led to it. */
-function findMissedTime(analysis: Analysis, { name }: Check): Interval {
-  const { facts, outage, readOutage } = analysis;
-  const whole = { fromMs: facts.firstFaultMs ?? facts.load.fromMs, toMs: facts.load.toMs };
-  if (name === 'answers' || name === 'steps') return findRefusedStep(analysis) ?? whole;
-  if (name === 'rejoin' || name === 'old-leader' || name === 'convergence') return whole;
-  const refused = name === 'leader' ? findRefusedStep(analysis) : undefined;
-  if (refused && analysis.leadership.change === null) return { ...whole, toMs: refused.toMs };
-  const ofReads = hasTag(name, 'read-route') ? readOutage.main : null;
-  const time = (name === 'leader' ? findElection(analysis) : ofReads) ?? outage.worst;
-  if (!time) return whole;
-  return { fromMs: Math.max(whole.fromMs, findStartMs(analysis, time)), toMs: findEndMs(analysis, time) };
+/** How much a line still adds once another is chosen. */
+function rateNews(line: NewLine, chosen: NewLine): number {
+  const isSameSource = line.node === chosen.node && line.program === chosen.program;
+  const [setting] = isAboutSetting(line) ? listRelatedSettings(line.message) : [];
+  const isSameSetting = setting !== undefined && setting === listRelatedSettings(chosen.message)[0];
+  return (isSameSource ? SAME_SOURCE : 1) * (isSameSetting ? 1 / ABOUT_SETTING ** 2 : 1);
 }
 
-/** The wait for a failover that did not come, or else the failover. */
-function findElection({ facts, leadership: { change, lost } }: Analysis): Interval | null {
-  const wait = vainWaits(facts, ['failover']).at(-1);
-  if (wait) return { fromMs: wait.fromMs, toMs: wait.t };
-  return change && { fromMs: (lost ?? change).t, toMs: change.t + HANG_MS };
-}
-
-/** A leader goes on for a while after a fault, and logs meanwhile what it runs into. */
-function findStartMs({ facts, injections }: Analysis, { fromMs }: Interval): number {
-  const starts = [...injections.map(({ beganMs }) => beganMs), ...facts.steps.map(({ t }) => t)];
-  const earliestMs = fromMs - (facts.config?.patroni.ttlMs ?? 0) - HANG_MS;
-  const near = starts.filter((ms) => ms >= earliestMs && ms <= fromMs + HANG_MS);
-  return near.length > 0 ? Math.min(fromMs, Math.max(...near)) : fromMs - HANG_MS;
-}
-
-/** What follows a heal that has ended the trouble tells only of the recovery. */
-function findEndMs({ facts, injections }: Analysis, { fromMs, toMs }: Interval): number {
-  const heals = [...injections.map(({ healing }) => healing?.t), ...facts.steps.map(({ sinceMs }) => sinceMs)];
-  const late = heals.filter((ms) => ms !== undefined).filter((ms) => ms > (fromMs + toMs) / 2 && ms < toMs);
-  return late.length > 0 ? Math.max(...late) : toMs;
+/** Two nodes often log one event, and a replica repeats the error of its leader within its own. */
+function saysTheSame(a: NewLine, b: NewLine): boolean {
+  return (a.isOfDcs && b.isOfDcs) || a.shape.endsWith(b.shape) || b.shape.endsWith(a.shape);
 }

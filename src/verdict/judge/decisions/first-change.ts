@@ -1,28 +1,76 @@
 import type { ProxyServer } from '../../../history/events.js';
 import type { Analysis } from '../analysis.js';
 import { HANG_MS, isWithin } from '../cause/links.js';
-import { findRefusedStep } from '../cause/quotes.js';
+import { findRefusedStep } from '../cause/refusals.js';
 import { hasTag } from '../checks/index.js';
+import { vainWaits } from '../events/waits.js';
 import type { Interval } from '../run-result.js';
+import { findStepsTime } from './new-lines.js';
 
-/** The change with which an expectation began to be missed. What `node` logged just before it has led to it. */
+/** The change with which an expectation began to be missed. What was logged just before it has led to it. */
 export interface FirstChange {
   t: number;
   node: string;
-  /** Where the change is that a proxy has taken the node out, which no node logs. */
+  /** Where the change is that a proxy has taken the node out. */
   seenBy?: Pick<ProxyServer, 'proxy' | 'backend' | 'detail'>;
 }
 
-/** A refused command, or else a change of a node's role, or else a server that a proxy has taken out. */
-export function findFirstChange(analysis: Analysis, check: string, time: Interval): FirstChange | undefined {
-  const { before } = analysis.leadership;
-  const refused = findRefusedStep(analysis);
-  const isOfRefusal = check === 'answers' || (check === 'leader' && analysis.leadership.change === null);
-  if (refused && before !== null && isOfRefusal) return { t: refused.toMs, node: before };
-  // These are about the state at the end, which a node's lasting error explains.
-  if (['rejoin', 'old-leader', 'convergence', 'steps'].includes(check)) return undefined;
-  if (hasTag(check, 'read-route')) return findServerDown(analysis, 'postgres_ro', time);
-  return findRoleChange(analysis, time) ?? findServerDown(analysis, 'postgres_rw', time);
+/** How one expectation was missed. */
+export interface Miss {
+  check: string;
+  /** Absent if nothing changed, or the check is about the state at the end. */
+  change?: FirstChange | undefined;
+  /** The start of the outage, and the leader until then. A change of role can come much later. */
+  start?: FirstChange | undefined;
+  /** Patroni's line, where the change is a demotion or a promotion. */
+  changeLine?: string | undefined;
+  /** When it was over, or the run stopped waiting. What a node still repeated then has kept it going. */
+  endMs: number;
+}
+
+/** These are about the state at the end, or about an application: no change of the cluster's has missed them. */
+const OF_END = ['rejoin', 'old-leader', 'convergence', 'clients', 'assertions'];
+
+export function findMiss(analysis: Analysis, check: string): Miss {
+  const { facts, leadership, ledger, splitBrain, outage, readOutage } = analysis;
+  const whole = findStepsTime(facts);
+  const isOfStep = check === 'answers' || check === 'steps' || (check === 'leader' && leadership.change === null);
+  const refused = isOfStep ? findRefusedStep(analysis) : undefined;
+  if (refused) return { check, change: { t: refused.toMs, node: refused.node }, endMs: refused.toMs + HANG_MS };
+  if (OF_END.includes(check)) return { check, endMs: whole.toMs };
+  const [harmed] = check === 'lost-writes' ? ledger.lost : hasTag(check, 'split-brain') ? splitBrain.all.stale : [];
+  if (harmed) {
+    const takenMs = facts.leaderKeys.find(({ op, t }) => op === 'put' && t > harmed.t)?.t ?? whole.toMs;
+    return { check, change: { t: harmed.t, node: harmed.node ?? leadership.before ?? '' }, endMs: takenMs + HANG_MS };
+  }
+  const ofReads = hasTag(check, 'read-route') ? readOutage.main : null;
+  const time = (check === 'leader' ? findElection(analysis) : ofReads) ?? outage.worst ?? whole;
+  const around = { fromMs: time.fromMs - HANG_MS, toMs: time.toMs };
+  const change = ofReads
+    ? findServerDown(analysis, 'postgres_ro', around)
+    : (findRoleChange(analysis, around) ?? findServerDown(analysis, 'postgres_rw', around));
+  const start = time === whole ? undefined : { t: time.fromMs, node: leadership.before ?? '' };
+  const changeLine = facts.logs.find(({ t, node }) => t === change?.t && node === change.node)?.line;
+  return { check, change: change ?? start, start, changeLine, endMs: findEndMs(analysis, time) };
+}
+
+/** The wait for a failover that did not come, or else the failover. */
+function findElection({ facts, leadership: { change, lost }, outage: { worst } }: Analysis): Interval | null {
+  const wait = vainWaits(facts, ['failover']).at(-1);
+  if (wait) return { fromMs: wait.fromMs, toMs: wait.t };
+  if (!change) return null;
+  const lostMs = (lost ?? change).t;
+  return {
+    fromMs: worst && isWithin(change, worst) ? Math.min(worst.fromMs, lostMs) : lostMs,
+    toMs: change.t + HANG_MS,
+  };
+}
+
+/** What follows a heal that has ended the trouble tells only of the recovery. */
+function findEndMs({ facts, injections }: Analysis, { fromMs, toMs }: Interval): number {
+  const heals = [...injections.map(({ healing }) => healing?.t), ...facts.steps.map(({ sinceMs }) => sinceMs)];
+  const late = heals.filter((ms) => ms !== undefined).filter((ms) => ms > (fromMs + toMs) / 2 && ms < toMs);
+  return late.length > 0 ? Math.max(...late) : toMs;
 }
 
 /** Patroni logs a demotion or a promotion as it begins. Of a primary that has crashed, only its status tells. */

@@ -1,16 +1,18 @@
-import { fingerprintDecision } from '../../../history/decision.js';
-import type { LogError } from '../../../history/log-error.js';
+import { fingerprintDecision, type Decision } from '../../../history/decision.js';
+import { fingerprintError, type LogError } from '../../../history/log-error.js';
+import type { LogMessage } from '../../../history/log-message.js';
 import type { Facts } from '../events/facts.js';
 import { grouped } from '../events/grouped.js';
 import { twoAttemptsMs } from '../rejoin/stuck-node.js';
 import type { Interval } from '../run-result.js';
+import { createShaper } from './shapes.js';
 
 /** A line of a node's log with its repeats, from the first to the last. */
 export interface Quote extends Interval {
   /** The words of the last repeat. Others may differ in WAL positions and other numbers. */
   message: string;
   level: 'info' | 'warning' | 'error';
-  program: LogError['program'];
+  program: LogError['program'] | LogMessage['program'];
   count: number;
   /** The line of the last repeat in logs/NODE.log. */
   line: number;
@@ -18,35 +20,50 @@ export interface Quote extends Interval {
   isOfDcs?: true;
 }
 
-/** The decisions and errors of a node within a time, in order. Repeats are not yet folded. */
-export function listQuotes({ decisions, logErrors }: Facts, node: string, { fromMs, toMs }: Interval): Quote[] {
-  const events = [...logErrors, ...decisions].filter((one) => one.node === node && one.t >= fromMs && one.t <= toMs);
-  const quotes = events.map((event): Quote => {
-    const { message, count, t, lineNumber: line } = event;
-    const quote = { message, count, line, fromMs: t, toMs: t };
-    if (event.kind === 'decision') return { ...quote, level: 'info', program: 'patroni' };
-    const level = event.isWarning ? 'warning' : 'error';
-    return { ...quote, level, program: event.program, ...(event.tag === 'dcs-error' && { isOfDcs: true }) };
-  });
-  // Patroni passes a tool's error on at the level INFO, so the history has that line twice.
-  const errors = new Set(quotes.filter(({ level }) => level !== 'info').map(fingerprintQuote));
-  return quotes
-    .filter((quote) => quote.level !== 'info' || !errors.has(fingerprintQuote(quote)))
+/** A quote with the node that logged it, and the shape of its message. */
+export interface Logged extends Quote {
+  node: string;
+  shape: string;
+}
+
+const LOGGED = new WeakMap<Facts, Logged[]>();
+
+/** All messages of all nodes, in order. Repeats are not yet folded. */
+export function listLogged(facts: Facts): readonly Logged[] {
+  const known = LOGGED.get(facts);
+  if (known) return known;
+  const { logErrors, decisions, logMessages } = facts;
+  // The history has an error twice: as it was logged, and joined with its reason. The joined one tells more.
+  const joined = new Set(logErrors.flatMap(({ node, message }) => listStarts(message).map((one) => `${node} ${one}`)));
+  const others = [...decisions, ...logMessages].filter(
+    ({ node, message }) => !joined.has(`${node} ${fingerprintError(message)}`),
+  );
+  const findShape = createShaper(facts);
+  const all = [...logErrors, ...others]
+    .map((event): Logged => ({ ...toQuote(event), node: event.node, shape: findShape(event.message) }))
     .sort((a, b) => a.fromMs - b.fromMs || a.line - b.line);
+  LOGGED.set(facts, all);
+  return all;
 }
 
-export function fingerprintQuote({ message }: Pick<Quote, 'message'>): string {
-  return fingerprintDecision(message);
+/** The fingerprints of "a", "a: b" and "a: b: c". */
+function listStarts(message: string): string[] {
+  const parts = fingerprintError(message).split(': ');
+  return parts.map((_, index) => parts.slice(0, index + 1).join(': '));
 }
 
-/** What the lines that an excerpt shows as one have in common. */
-export function identifyRepeat(quote: Quote): string {
-  return quote.isOfDcs ? 'the DCS' : fingerprintQuote(quote);
+function toQuote(event: LogError | Decision | LogMessage): Quote {
+  const { message, count, t, lineNumber: line } = event;
+  const quote = { message, count, line, fromMs: t, toMs: t };
+  if (event.kind === 'decision') return { ...quote, level: 'info', program: 'patroni' };
+  if (event.kind === 'log-message') return { ...quote, level: event.level, program: event.program };
+  const level = event.isWarning ? 'warning' : 'error';
+  return { ...quote, level, program: event.program, ...(event.tag === 'dcs-error' && { isOfDcs: true }) };
 }
 
-/** Folds all repeats of each line into one quote. */
-export function foldAll(quotes: readonly Quote[]): Quote[] {
-  return [...grouped(quotes, identifyRepeat).values()].map((same) => same.reduce(merge));
+/** The quote as run.json has it. */
+export function omitOrigin({ node: _node, shape: _shape, ...quote }: Logged): Quote {
+  return quote;
 }
 
 /**
@@ -54,20 +71,20 @@ export function foldAll(quotes: readonly Quote[]): Quote[] {
  * pause of more than two attempts.
  */
 export function foldLoops(quotes: readonly Quote[], facts: Facts): Quote[] {
-  const repeats = grouped(quotes, fingerprintQuote);
+  const repeats = grouped(quotes, ({ message }) => fingerprintDecision(message));
   const folded: Quote[] = [];
   const open = new Map<string, number>();
   for (const quote of quotes) {
-    const key = fingerprintQuote(quote);
+    const key = fingerprintDecision(quote.message);
     if (repeats.get(key)?.length === 1 && quote.level === 'info') open.clear();
     const index = open.get(key) ?? -1;
     const earlier = folded[index];
-    if (earlier && quote.fromMs - earlier.toMs <= twoAttemptsMs(facts)) folded[index] = merge(earlier, quote);
+    if (earlier && quote.fromMs - earlier.toMs <= twoAttemptsMs(facts)) folded[index] = mergeRepeats(earlier, quote);
     else open.set(key, folded.push(quote) - 1);
   }
   return folded;
 }
 
-function merge(earlier: Quote, later: Quote): Quote {
+export function mergeRepeats<T extends Quote>(earlier: T, later: T): T {
   return { ...later, fromMs: earlier.fromMs, count: earlier.count + later.count };
 }

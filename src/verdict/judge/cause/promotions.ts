@@ -1,0 +1,43 @@
+import type { Analysis } from '../analysis.js';
+import { plural } from '../checks/check.js';
+import { isLeftOutOfSyncKey } from '../cluster/sync-key.js';
+
+/** A node took the leader key on an older timeline than that of writes which are lost. */
+interface StalePromotion {
+  node: string;
+  timeline: number;
+  newerTimeline: number;
+  lost: number;
+}
+
+export function findStalePromotion({ facts, ledger }: Analysis): StalePromotion | undefined {
+  for (const [index, { holder: node, t }] of facts.leaderKeys.entries()) {
+    if (!node || facts.leaderKeys[index - 1]?.holder === node) continue;
+    const known = facts.members.findLast((one) => one.node === node && one.t <= t && one.timeline !== undefined);
+    const timeline = known?.timeline ?? Infinity;
+    const newer = ledger.lost.filter((write) => write.t < t && write.node !== node && (write.timeline ?? 0) > timeline);
+    const newerTimeline = newer.at(-1)?.timeline;
+    if (newerTimeline !== undefined) return { node, timeline, newerTimeline, lost: newer.length };
+  }
+  return undefined;
+}
+
+/** The node that took the leader key after the first lost write, if the sync key did not name it then. */
+export function findUnsynchronousPromotion({ facts, ledger }: Analysis): string | undefined {
+  const [first] = ledger.lost;
+  const taken = facts.leaderKeys.find(({ holder, t }) => first && holder && holder !== first.node && t > first.t);
+  return taken?.holder && isLeftOutOfSyncKey(facts, taken.holder, taken.t - taken.unc - 1) ? taken.holder : undefined;
+}
+
+/** What was wrong with the promotion that has lost writes. */
+export function explainPromotion(analysis: Analysis): string[] {
+  const stale = findStalePromotion(analysis);
+  if (stale) {
+    const { node, timeline, newerTimeline, lost } = stale;
+    return [
+      `${node} was promoted from timeline ${timeline}, although the cluster had moved on to timeline ${newerTimeline} and acknowledged ${plural(lost, 'write')} there.`,
+    ];
+  }
+  const node = findUnsynchronousPromotion(analysis);
+  return node === undefined ? [] : [`The sync key did not name ${node} as a synchronous standby when it took over.`];
+}
