@@ -40,7 +40,7 @@ const kindsOf = (builder: HistoryBuilder): string[] =>
 describe('where no node takes over', () => {
   it.each([
     [[LAGS, NOT_HEALTHIEST], 'exceeded the allowed lag (maximum_lag_on_failover)'],
-    [['INFO: My timeline 1 is behind last known cluster timeline 2', NOT_HEALTHIEST], 'had an old timeline'],
+    [['INFO: My timeline 1 is behind last known cluster timeline 2', NOT_HEALTHIEST], 'did not pass check_timeline'],
     [['INFO: following a different leader because I am not allowed to promote'], 'had the tag nofailover'],
     [['WARNING: Watchdog device is not usable', NOT_HEALTHIEST], 'had no usable watchdog'],
     [['WARNING: Primary (patroni1) is still alive', NOT_HEALTHIEST], 'still saw a primary on patroni1'],

@@ -40,7 +40,7 @@ const PREDICATES: Readonly<Partial<Record<Kind, string>>> = {
   nofailover: 'had the tag nofailover or failover_priority 0',
   watchdog: 'had no usable watchdog',
   lag: 'exceeded the allowed lag (maximum_lag_on_failover)',
-  timeline: 'had an old timeline (check_timeline)',
+  timeline: 'did not pass check_timeline',
   unreachable: 'did not answer the leader',
   'primary-alive': 'still saw a primary on OTHER',
   behind: 'had less WAL than OTHER',
