@@ -13,6 +13,7 @@ import { listFileDoubts } from './list-doubts.js';
 import { listFileWarnings } from './list-warnings.js';
 import { formQuestion, type Question } from './question.js';
 import { findFailoverWaitMs } from './durations.js';
+import { listSettingLines } from './setting-lines.js';
 import { findWorstLeader, placeWithDcsLeader } from './worst-placement.js';
 
 /**
@@ -28,6 +29,7 @@ export async function applyRules(scenario: Scenario, read: Omit<Input, 'stack'> 
   const accepted = await readAcceptances({ acceptFile }, parts, true);
   const question = await formQuestion(scenario, { ...input, answersFile, accepted });
   scenario.filesSay = { warnings: listFileWarnings(question), doubts: listFileDoubts(question) };
+  scenario.filesSay.settingLines = listSettingLines(input);
   // On a real cluster, each move would be one more switchover.
   if (scenario.isWorstCase && !input.stack.project) arrangeWorstCase(question);
 }
