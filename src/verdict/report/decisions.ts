@@ -44,10 +44,9 @@ export function decisionsExcerpt(result: RunResult): Block {
     ...describeNoNews(decisions),
     { rows: states },
   ];
-  const screen = listExcerptLines(result);
   return [
     { only: ['html', 'markdown'], blocks: page },
-    { only: ['terminal'], blocks: [quotes.length > 0 && strong('New in the logs'), screen] },
+    { only: ['terminal'], blocks: listExcerptLines(result) },
     describeGaps(decisions),
   ];
 }

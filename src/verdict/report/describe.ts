@@ -174,7 +174,7 @@ function describeShares(event: Pressure): string {
 }
 
 /** HAProxy's reason, without what the line says already and without sessions and counters. */
-export function because(detail: string): string {
+function because(detail: string): string {
   const reason = detail
     .replace(/^(UP|DOWN)\b\s*/, '')
     .replace(/^reason: /, '')
