@@ -6,6 +6,7 @@ import { listCards } from './cards.js';
 import { clientsSection } from './clients.js';
 import { conditionsSection } from './conditions.js';
 import { dataSection } from './data.js';
+import { describeDeadCommands } from './dead-commands.js';
 import { decisionsExcerpt, decisionsSection } from './decisions.js';
 import { differencesSection } from './differences.js';
 import { toHtml } from './document/html.js';
@@ -127,7 +128,7 @@ function describeAnswer({ result, shown }: Run): Pick<RunDocument, 'notes' | 'ca
     excerpt,
     [
       isTest ? labelled('The cluster meanwhile:', `${result.headline} ${details}`) : details,
-      [result.restart?.text, result.unsupportedVersions, result.untestedVersions].map(
+      [result.restart?.text, result.unsupportedVersions, result.untestedVersions, ...describeDeadCommands(result)].map(
         (text) => text && { text, tone: 'inconclusive' },
       ),
       tellingBugs(result).map(coded),
