@@ -157,7 +157,7 @@ describe('a failed run', () => {
 
   it('quotes why a switchover was refused, and guesses no remedy', () => {
     const { cause, remedy } = replay('causes/switchover-no-good-candidate');
-    expect(cause).toMatch(/412.*Patroni on patroni3 logged “Request failed to patroni1: GET .*Connection refused/);
+    expect(cause).toMatch(/412.*after it had logged “Request failed to patroni1: GET .*Connection refused/);
     expect(remedy).toBeUndefined();
   });
 
@@ -228,10 +228,11 @@ describe('an incident from a public report', () => {
     ['slow-network-failsafe', /could not renew it in etcd and demoted itself\.$/, /POST \S+failsafe/, /expires/],
     [
       'slot-expires-in-maintenance',
-      /refusal, Patroni on patroni1 logged “Member patroni2 exceeds maximum replication lag”/,
+      /refused the request, after it had logged “Member patroni2 exceeds maximum replication lag”.*patroni2 did not stream/,
       /is expired after 5 sec.*maximum_lag_on_failover 1.0 MB.*member_slots_ttl 5 s/,
       /keeps the leader key|use_slots/,
     ],
+    ['failsafe-keeps-dead-standby', /less than 12.0 s\.$/, /continue to run as a leader/, /promotes no node/],
     [
       'wal-receiver-satisfies-strict',
       /The sync key did not name patroni2/,

@@ -1,5 +1,5 @@
 import type { Analysis } from '../analysis.js';
-import { sentence } from '../checks/check.js';
+import { formatList, sentence } from '../checks/check.js';
 import { hasTag, type CheckName } from '../checks/index.js';
 import { findLowerBoundMs } from '../checks/write-outage.js';
 import { heldTheKey, sawLeaderKey } from '../failover/leader.js';
@@ -12,7 +12,7 @@ import { describeLinks } from './describe-link.js';
 import { explainSyncKey, explainWrongWinner, hasWrongWinner } from './election.js';
 import { HARM_REMEDIES } from './harm-remedies.js';
 import { LINK_REMEDIES } from './link-remedies.js';
-import { chooseNodeRemedies } from './node-remedies.js';
+import { chooseNodeRemedies, listAbsent } from './node-remedies.js';
 import { explainPromotion } from './promotions.js';
 import { explainRefusal, findRefusal, findRefusedStep } from './refusals.js';
 import type { Remedy } from './remedy.js';
@@ -108,7 +108,10 @@ function diagnoseLeader(analysis: Analysis, check: Check, failed: readonly strin
 }
 
 function diagnoseRefusal(analysis: Analysis): Diagnosis {
-  return { links: [], sentences: explainRefusal(analysis), remedies: chooseNodeRemedies(analysis) };
+  const remedies = chooseNodeRemedies(analysis);
+  // The remedies speak of "the node".
+  const absent = remedies.length > 0 ? [`At the end, ${formatList(listAbsent(analysis))} did not stream.`] : [];
+  return { links: [], sentences: [...explainRefusal(analysis), ...absent], remedies };
 }
 
 function diagnoseAbsence(analysis: Analysis): Diagnosis {

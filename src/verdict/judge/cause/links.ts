@@ -80,7 +80,8 @@ export class Chain {
     const postgres = this.checkPostgres(leader, ms);
     const hasDemoted = this.hasDemotedWithoutDcs(leader);
     // In failsafe mode, and for retry_timeout without it, a leader serves without its DCS.
-    const dcs = postgres === 'serves' && !hasDemoted ? undefined : this.checkDcs(leader, ms, hasDemoted);
+    const isPrimary = postgres === 'serves' || postgres?.kind === 'commits-hang';
+    const dcs = isPrimary && !hasDemoted ? undefined : this.checkDcs(leader, ms, hasDemoted);
     if (dcs || this.isKeyUnseen(ms)) return dcs;
     const key = this.checkKey(leader, ms, { hasDemoted, serves: postgres === 'serves' });
     return key ?? (postgres === 'serves' ? this.checkRoute(leader, ms) : postgres);

@@ -90,7 +90,7 @@ export function chooseNodeRemedies(analysis: Analysis): Remedy[] {
   });
 }
 
-function listAbsent({ nodeErrors, rejoin }: Analysis): string[] {
+export function listAbsent({ nodeErrors, rejoin }: Analysis): string[] {
   const nodes = nodeErrors.filter(({ failedTo }) => failedTo === 'stream').map(({ node }) => node);
   return [...new Set(rejoin.node !== null && rejoin.obstacle ? [...nodes, rejoin.node] : nodes)];
 }

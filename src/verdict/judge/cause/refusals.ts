@@ -57,6 +57,8 @@ export function explainRefusal(analysis: Analysis): string[] {
   const quotes = reasons.slice(0, MOST_REASONS).map(({ message }) => `“${message}”`);
   return [
     ...(refused.isReported ? [] : [`patronictl answered “${refused.answer}”.`]),
-    ...(quotes.length > 0 ? [`Before the refusal, Patroni on ${holder} logged ${formatList(quotes)}.`] : []),
+    ...(quotes.length > 0
+      ? [`Patroni refused the request, after it had logged ${formatList(quotes)} on ${holder}.`]
+      : []),
   ];
 }
