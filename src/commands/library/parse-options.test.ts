@@ -30,11 +30,20 @@ it.for([
   ['stackFile', 'stack'],
   ['patroni_source', 'patroniSource'],
   ['timeout', 'timeoutMs'],
-] as const)('warns of %s, and names %s', ([name, meant]) => {
+  ['RTO', 'rto'],
+  ['rpo_seconds', 'rpo'],
+  ['settings', 'set'],
+] as const)('refuses %s, and names %s', ([name, meant]) => {
+  expect(() => parseOptions({ [name]: 'x', seed: 1 }, ['timeoutMs'])).toThrow(
+    `unknown option ${name} (the nearest is ${meant})`,
+  );
+});
+
+it('only warns of an option that is like none of ours', () => {
   const warn = vi.spyOn(process, 'emitWarning').mockReturnValue();
-  parseOptions({ [name]: 'x', seed: 1 }, ['timeoutMs']);
+  parseOptions({ jiraTicket: 'x', seed: 1 } as RunScenarioOptions);
   expect(warn.mock.calls.map(([text]) => text)).toEqual([
-    `unknown option ${name} (the nearest is ${meant}). The run ignores it.`,
+    expect.stringMatching(/^unknown option jiraTicket .*ignores/),
   ]);
 });
 

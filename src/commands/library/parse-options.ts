@@ -39,7 +39,7 @@ const settings = z
 /** The compiler asks for every choice of the command line here. */
 const STACK_SHAPE = {
   config: list.pipe(z.array(text).min(1, 'expected at least one path')),
-  set: z.union([list, settings], 'expected settings with their values: { ttl: 25 }'),
+  set: z.union([list, settings], 'expected settings with their values: { loop_wait: 5 }'),
   rto: objective,
   rpo: objective,
   stack: z.string("expected the path of a stack file; a stack as an object belongs in the scenario's own `stack`"),
@@ -103,7 +103,11 @@ export function parseOptions(options: RunScenarioOptions, ownOptions: readonly s
   const given = Object.entries(options).flatMap(([name, value]) =>
     value === undefined || value === false ? [] : name,
   );
-  const unknown = describeUnknown(Object.keys(options), [...ALL_OPTIONS, ...ownOptions]);
+  const known = [...ALL_OPTIONS, ...ownOptions];
+  const unknownNames = Object.keys(options).filter((name) => !known.includes(name));
+  const unknown = unknownNames.map((name) => describeUnknown(name, known));
+  // With an ignored `RTO`, the test would pass without its limit.
+  if (unknownNames.some((name) => findMeant(name, known) !== undefined)) refuse(unknown);
   const [place, ...otherPlaces] = given.filter((name) => namesPlace({ [name]: '' }));
   if (place !== undefined) {
     const excluded = given.filter((name) => [...otherPlaces, ...NOT_ON_PROJECTS, 'keep'].includes(name));
@@ -129,10 +133,13 @@ export function isAttached({ attach }: Pick<TestClusterOptions, 'attach'>): bool
   return attach ?? given === '1';
 }
 
-function describeUnknown(given: readonly string[], known: readonly string[]): string[] {
-  return given
-    .filter((name) => !known.includes(name))
-    .map((name) => `unknown option ${name} (the nearest is ${nearest(name, known)[0] ?? closest(name, known)})`);
+/** Returns the option of which `name` is a typo, or a longer form such as `rto_seconds`. */
+function findMeant(name: string, known: readonly string[]): string | undefined {
+  return nearest(name, known)[0] ?? known.find((one) => name.toLowerCase().startsWith(one.toLowerCase()));
+}
+
+function describeUnknown(name: string, known: readonly string[]): string {
+  return `unknown option ${name} (the nearest is ${findMeant(name, known) ?? closest(name, known)})`;
 }
 
 function refuse(problems: readonly string[]): never {
