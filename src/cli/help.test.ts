@@ -1,5 +1,8 @@
+import { join } from 'node:path';
 import type { Command } from 'commander';
 import { expect, it } from 'vitest';
+import { checkCampaign, type CampaignCommandOptions } from '../commands/campaign/check-campaign.js';
+import { packageRoot } from '../core/paths.js';
 import { fileOfScenario } from '../scenario/file/files.js';
 import { columns } from '../verdict/report/terminal/text.js';
 import { withNamedConsent } from './options/ssh-options.js';
@@ -81,3 +84,21 @@ it.each(EXAMPLES)('the parser takes the example %s', async (example) => {
   const scenarios = called.flatMap(({ args }) => args).filter((operand) => !/[./]/.test(operand));
   expect(scenarios.filter((name) => fileOfScenario(name) === undefined)).toEqual([]);
 });
+
+const DEFAULT_TIMERS = join(packageRoot(), 'compose/examples/lab-c/patroni.yml');
+
+it.each(EXAMPLES.filter((example) => /--(set|matrix) /.test(example)))(
+  "Patroni's default timers allow the example %s",
+  async (example) => {
+    const words = example.replace('--config patroni.yml', '').trim().split(/ +/);
+    const cli = program(() => undefined);
+    const checks: Promise<unknown>[] = [];
+    // A campaign checks all that a run does, and each combination of its matrix.
+    for (const command of cli.commands)
+      command.action((names: string | string[], options: CampaignCommandOptions) => {
+        checks.push(checkCampaign([names].flat()[0], options));
+      });
+    cli.parse([...words, '--config', DEFAULT_TIMERS], { from: 'user' });
+    expect(await Promise.all(checks)).toHaveLength(1);
+  },
+);

@@ -47,9 +47,10 @@ const EXIT_CODES = formatExitCodes({
 
 const RUN_EXAMPLES = {
   'Kill the leader of a test cluster; `patroni-chaos list` has more scenarios': 'run leader-kill',
-  'Does my configuration fail over within 30 s, and lose no write?':
-    'run leader-kill --config patroni.yml --rto 30s --rpo 0',
-  'Would a shorter ttl be enough?': 'run leader-kill --config patroni.yml --set ttl=25 --rto 30s',
+  'Does my configuration fail over within 45 s, and lose no write?':
+    'run leader-kill --config patroni.yml --rto 45s --rpo 0',
+  'Would shorter timers meet 30 s?':
+    'run leader-kill --config patroni.yml --rto 30s \\\n    --set ttl=20,loop_wait=2,retry_timeout=6',
   'Several scenarios in CI': 'run switchover leader-stop --junit junit.xml',
   'How long is my service down?': 'run leader-kill --app ./serve --url http://127.0.0.1:8000/',
 };

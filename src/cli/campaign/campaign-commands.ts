@@ -23,8 +23,8 @@ const WITH_RESUME = ['runs', 'baseline', 'maxRegression', 'saveBaseline', 'out',
 
 const EXAMPLES = {
   'How long are writes down when the leader dies?': 'campaign leader-kill --runs 20',
-  'Does my configuration always fail over within 30 s?': 'campaign leader-kill --config patroni.yml --rto 30s',
-  'Compare two settings': 'campaign leader-kill --runs 6 --matrix ttl=20,30',
+  'Does my configuration always fail over within 45 s?': 'campaign leader-kill --config patroni.yml --rto 45s',
+  'Compare two settings': 'campaign leader-kill --runs 6 --matrix ttl=30,40',
   'Store a baseline': 'campaign leader-kill --save-baseline baseline.json',
   'Fail if failovers have become slower since then': 'campaign leader-kill --baseline baseline.json',
 };
@@ -45,7 +45,7 @@ export function addCampaignCommands(cli: Command, act: Act): void {
       )
       .option(
         '--matrix <setting=a,b...>',
-        'compare settings (ttl=20,30), or whole configurations: stack=a.yaml,b.yaml, profile, replication, topology, patroni=3.3.5,4.1.5 or postgresql',
+        'compare settings (ttl=30,40), or whole configurations: stack=a.yaml,b.yaml, profile, replication, topology, patroni=3.3.5,4.1.5 or postgresql',
       )
       .option('--baseline <file>', 'compare with a stored campaign; exit with 1 on a regression')
       .option('--max-regression <length|percent>', 'how much longer writes may be down (default: 10%, at least 500ms)')

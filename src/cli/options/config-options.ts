@@ -9,7 +9,7 @@ export function addConfigOptions(command: Command): Command {
         .conflicts('stack'),
     )
     .option('--stack <file>', 'the other name of --config')
-    .option('--set <name=value...>', 'change a setting: ttl=25, synchronous_mode=on, topology=consul')
+    .option('--set <name=value...>', 'change a setting: loop_wait=5, synchronous_mode=on, topology=consul')
     .hook('preAction', returnOperands)
     .configureOutput({
       outputError: (text, write) => command.parent?.configureOutput().outputError?.(addPointer(text), write),

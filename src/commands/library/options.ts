@@ -18,7 +18,7 @@ export interface TestClusterOptions {
   config?: OneOrMore;
   /** The other name of `config`, for one path. */
   stack?: string | undefined;
-  /** Settings that win over the scenario's and your files: `{ ttl: 25, loop_wait: 5 }`, or `'ttl=25'` as in `--set`. */
+  /** Settings that win over the scenario's and your files: `{ ttl: 25, loop_wait: 5 }`, or `'loop_wait=5'` as in `--set`. */
   set?: Readonly<Record<string, string | number | boolean | undefined>> | OneOrMore;
   /** The longest that writes may be down, for the cluster and for each client: `30s`. It adds to `expect`. */
   rto?: string | 0 | undefined;

@@ -72,7 +72,7 @@ export function parseMatrix(items: readonly string[], hint = MATRIX_HINT): Dimen
 
 /** Parses the values of `--set`. Each is `name=value`, or several with commas between them. @throws as parseMatrix */
 export function parseSet(items: readonly string[]): Dimension[] {
-  const hint = 'Example: patroni-chaos run leader-kill --set ttl=25 --set retry_timeout=5';
+  const hint = 'Example: patroni-chaos run leader-kill --set ttl=20,loop_wait=2,retry_timeout=6';
   const pairs = items.flatMap((item) => item.trim().split(/[\s,]+(?=[a-z][\w-]*\s*=)/i));
   const bad = pairs.find((pair) => !/^[a-z][\w-]*\s*=[^,]+$/i.test(pair));
   if (bad === undefined)
@@ -80,13 +80,13 @@ export function parseSet(items: readonly string[]): Dimension[] {
       pairs.map((pair) => pair.replace(/\s*=/, '=')),
       hint,
     );
-  throw new UsageError(`--set: expected one setting with one value, such as ttl=25, got ${bad || 'nothing'}`, {
+  throw new UsageError(`--set: expected one setting with one value, such as loop_wait=5, got ${bad || 'nothing'}`, {
     code: 'MATRIX_INVALID',
     hint: /=.+,/.test(bad) ? `To compare values: patroni-chaos campaign leader-kill --matrix ${bad}` : hint,
   });
 }
 
-const MATRIX_HINT = 'Example: patroni-chaos campaign leader-kill --matrix ttl=20,30 loop_wait=2,10';
+const MATRIX_HINT = 'Example: patroni-chaos campaign leader-kill --matrix ttl=30,40 loop_wait=2,10';
 
 function parseDimension(item: string, addProblem: (problem: string) => void): Dimension[] {
   const [, written = '', list = ''] = /^([a-z][\w-]*)=(.*)$/i.exec(item) ?? [];

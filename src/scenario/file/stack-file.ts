@@ -78,7 +78,7 @@ export async function applySettings(
   if (problems.length === 0) return stack;
   const names = new RegExp(`\\b(?:${SETTING_NAMES.join('|')})\\b`, 'g');
   const lines = problems.map(({ message }) => `--set: ${message.replaceAll(names, settingLabel)}`);
-  const hint = 'You can change several settings at once: --set ttl=25 --set loop_wait=5 --set retry_timeout=10';
+  const hint = 'You can change several settings at once: --set ttl=20,loop_wait=2,retry_timeout=6';
   throw new UsageError(lines.join('\n'), { code: 'SETTINGS_REFUSED', hint });
 }
 
