@@ -31,6 +31,7 @@ import { targetsOf } from '../../run/load/targets.js';
 import type { WrittenPackages } from '../../cluster/topology/packages.js';
 import { refuseUnknownSettings, versionProblems } from '../../cluster/topology/versions.js';
 import type { ReplicationMode } from '../../cluster/topology/replication-modes.js';
+import { addProxy } from '../../scenario/file/added-proxy.js';
 import { findScenario } from '../../scenario/file/find.js';
 import type { Scenario } from '../../scenario/file/schema.js';
 import { loadToRun } from '../../scenario/file/to-run.js';
@@ -171,10 +172,11 @@ async function chooseStack({
   const { patroniSource } = asked;
   const pinned = patroniSource === undefined ? {} : { patroniSource: await pinPatroniSource(patroniSource) };
   const choices = await resolveChoices(asked, { log: notify });
-  if (scenario !== undefined) return loadToRun(await findScenario(scenario), { ...choices, ...pinned });
+  if (scenario !== undefined)
+    return loadToRun(await findScenario(scenario), { ...choices, ...pinned, needsProxy: true });
   const { stack: _name, consultRules: _consultRules, userStack, settings: set, userOptions, ...others } = choices;
   const { data, extension, locale, ...chosen } = others;
-  const own = userStack ?? (await stackFrom({}, ''));
+  const own = userStack ? addProxy(userStack) : await stackFrom({}, '');
   if (chosen.replication) own.settings = withoutReplication(own.settings);
   const given = Object.fromEntries(Object.entries({ ...chosen, ...pinned }).filter(([, value]) => value !== undefined));
   const merged = withDataChoices({ ...own, ...given, ...mergeVersions(own, chosen) }, { data, extension, locale });

@@ -5,6 +5,7 @@ import { BIN_DIR_VERSION, isHarmless, migrateChange, type Difference } from '../
 import type { ResolvedStack } from '../../cluster/topology/resolve-stack.js';
 import { plural } from '../../core/units.js';
 import { findPatroniRelease, findPostgresqlMajor } from '../../core/packages.js';
+import { hasAddedProxy } from '../../scenario/file/added-proxy.js';
 import type { Scenario } from '../../scenario/file/schema.js';
 import { writtenIn } from '../../verdict/judge/cluster/configuration.js';
 import { clip } from '../../verdict/report/terminal/text.js';
@@ -57,7 +58,7 @@ function describeShape(stack: Scenario['stack'], { topology, settings }: Resolve
   const parts = [
     plural(nodes.length, 'Patroni node'),
     dcs && plural(dcs.members, `${dcs.model.title} member`),
-    modelOf(route ?? '')?.isDirect ? 'no proxy' : route,
+    modelOf(route ?? '')?.isDirect ? 'no proxy' : hasAddedProxy(stack) ? 'our HAProxy' : route,
     `ttl ${settings.ttl} s`,
     settings.synchronousMode ? withSyncMode : 'async replication',
   ];

@@ -88,7 +88,11 @@ async function runSelected(
   options: RunCommandOptions,
   done: Done[],
 ): Promise<void> {
-  const choices = { ...(await resolveChoices(request.stack, { log })), out: options.out, seed: options.seed };
+  const choices = {
+    ...(await resolveChoices(request.stack, { log, attach: options.attach })),
+    out: options.out,
+    seed: options.seed,
+  };
   const checked = await prepareJobs(selection, { ...choices, awaitsCluster: request.target !== undefined }, log);
   const overview = { junit: options.junit, indexIn: checked.length > 1 ? options.out : undefined };
   // Written now and after every run: an unwritable file is noticed at once, and no result is lost.

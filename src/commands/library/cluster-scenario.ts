@@ -38,7 +38,10 @@ export async function clusterScenario(options: ClusterOptions): Promise<{ scenar
     { ...input, expect: { ...DEFAULT_EXPECT, ...expect } },
     { clients: request.stack.clients, hasRun: true },
   );
-  const scenario = await loadToRun(input, { ...(await resolveChoices(request.stack, options)), checksVersions: true });
+  const choices = await resolveChoices(request.stack, { log: options.log, attach: request.execution.attach });
+  // The test's code gets a URL, and node-postgres reads none with several hosts.
+  const forTest = choices.routes === undefined && { needsProxy: true };
+  const scenario = await loadToRun(input, { ...choices, ...forTest, checksVersions: true });
   const testExpects = Object.entries(expect ?? {}).flatMap(([key, value]) => (acceptsAll(value) ? [] : key));
   if (request.stack.rtoMs !== undefined) testExpects.push('writeOutage');
   return { scenario: { ...scenario, expect: expecting.scenario.expect, testExpects }, request };

@@ -30,7 +30,7 @@ export interface ClusterOptions
 
 /** URLs in libpq's form, with the password of the application's user, who owns the database. */
 export interface ConnectionStrings {
-  /** Leads to the leader, also after a failover. Without a proxy it lists the hosts, which `pg` cannot read. */
+  /** Leads to the leader, also after a failover. On the route `libpq` it lists the hosts, which `pg` cannot read. */
   readonly connectionString: string;
   readonly readOnlyConnectionString: string;
 }

@@ -17,7 +17,7 @@ export function runRequest(
   const makeJob: JobFactory = async (place, userStack) => {
     const awaitsCluster = request.target && !userStack;
     const choices = {
-      ...(await resolveChoices({ ...request.stack, userStack }, options)),
+      ...(await resolveChoices({ ...request.stack, userStack }, { ...options, attach: request.execution.attach })),
       awaitsCluster,
       checksVersions: true,
     };

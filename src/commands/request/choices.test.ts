@@ -5,7 +5,9 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 // Loaded on demand otherwise, within the first test's time.
 import '../../deployment/input/read-config.js';
-import { prepareJob } from '../../run/jobs/prepare.js';
+import { packageRoot } from '../../core/paths.js';
+import { prepareJob, type FileJob } from '../../run/jobs/prepare.js';
+import { hasAddedProxy } from '../../scenario/file/added-proxy.js';
 import { parseScenario } from '../../scenario/file/load.js';
 import { findScenario } from '../../scenario/file/find.js';
 import { checkCampaign } from '../campaign/check-campaign.js';
@@ -37,6 +39,31 @@ const stackFile = write('stack.yaml', 'settings: { ttl: 40, loop_wait: 5, retry_
 
 const prepare = async (options: StackOptions, name = 'leader-kill') =>
   prepareJob(name, { ...(await resolveChoices(options)), out: folder, seed: 1 });
+
+describe('a configuration without a proxy', () => {
+  const service = { app: './serve', appUrl: 'http://127.0.0.1:8000/' };
+  const findRoute = ({ scenario, topology }: FileJob) => (scenario.stack.routes ?? Object.keys(topology.routes))[0];
+
+  it.each<[StackOptions, string]>([
+    [{}, 'libpq'],
+    [service, 'haproxy'],
+    [{ routes: 'haproxy' }, 'haproxy'],
+    [{ ...service, routes: 'libpq' }, 'libpq'],
+  ])('with %o takes the route %s', async (options, route) => {
+    const job = await prepare({ config: [patroni], ...options });
+    expect([findRoute(job), hasAddedProxy(job.scenario.stack)]).toEqual([route, route === 'haproxy']);
+  });
+
+  it('gives a test of the library one host, unless it asks for the list', async () => {
+    expect(hasAddedProxy((await clusterScenario({ config: patroni })).scenario.stack)).toBe(true);
+    expect(hasAddedProxy((await clusterScenario({ config: patroni, routes: 'libpq' })).scenario.stack)).toBe(false);
+  });
+
+  it("adds no second proxy to the user's own", async () => {
+    const { scenario } = await prepare({ config: [join(packageRoot(), 'compose/examples/audit')], ...service });
+    expect(hasAddedProxy(scenario.stack)).toBe(false);
+  });
+});
 
 describe('--config', () => {
   it.each<StackOptions>([

@@ -14,6 +14,8 @@ import type { Input } from '../../deployment/input/input.js';
 
 interface ResolveOptions extends Pick<ReadOptions, 'check'> {
   log?: ((line: string) => void) | undefined;
+  /** The run takes the stack of `up`, which always has one address for applications. */
+  attach?: boolean | undefined;
 }
 
 /**
@@ -54,6 +56,7 @@ export async function resolveChoices(
     consultRules:
       own || !choices.consultRules ? (scenario) => consultRules(scenario, own, userOptions) : choices.consultRules,
     ...(own && { stack: own.stack.file, userStack: own.stack }),
+    ...(options.attach && { needsProxy: true }),
     ...(settings.length > 0 && {
       settings: Object.fromEntries(settings.map(({ name, values }) => [name, values[0]])) as SettingOverrides,
     }),

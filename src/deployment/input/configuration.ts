@@ -12,6 +12,7 @@ import type { EffectiveConfig } from '../../history/events.js';
 import type { FailureMode } from '../../history/failure-mode.js';
 import { dcsInForce, programsInForce } from '../../run/config/effective.js';
 import { patroniInForce } from '../../run/config/in-force.js';
+import { hasAddedProxy } from '../../scenario/file/added-proxy.js';
 import { writtenIn } from '../../verdict/judge/cluster/configuration.js';
 import { predict } from '../../verdict/judge/failover/predictions.js';
 import type { Configuration } from '../../verdict/hazards/promises.js';
@@ -96,7 +97,8 @@ function expectedConfig(stack: Stack, { topology, settings }: ResolvedStack, ver
 }
 
 /** Otherwise the twin has the proxy of its profile, which is not the user's to fix. */
-function hasOwnProxy({ settings }: Stack): boolean {
+function hasOwnProxy({ settings, changes }: Stack): boolean {
+  if (hasAddedProxy({ changes })) return false;
   return Object.keys(settings).some((name) => name.startsWith('haproxy') && name !== 'haproxyWorkaround');
 }
 

@@ -35,6 +35,7 @@ export type StackOptions = Omit<
   Choices,
   | 'userStack'
   | 'awaitsCluster'
+  | 'needsProxy'
   | 'checksVersions'
   | 'patroniUpgrade'
   | 'postgresqlUpgrade'

@@ -57,6 +57,7 @@ export class Service implements ClientProgram {
   private lastError = 'no answer';
   private usedDatabase: boolean | undefined;
   private wasThrottled = false;
+  private hasHostList = false;
 
   constructor(
     private readonly run: RunState,
@@ -94,7 +95,9 @@ export class Service implements ClientProgram {
     // Another service of this run may have taken the port since.
     await this.check();
     this.members = stack.targets.direct;
-    this.databasePort = endpointsOf(route).write.hosts[0]?.port;
+    const { hosts } = endpointsOf(route).write;
+    this.databasePort = hosts[0]?.port;
+    this.hasHostList = hosts.length > 1;
     this.mask = createMask(client, { ...process.env, PGPASSWORD: stack.cluster.credentials.app });
     run.cleanup.add('the log of a service', () => this.writeLog());
     const createOutput = (): ReturnType<ServiceLog['createWriter']> => log.createWriter(this.mask);
@@ -143,6 +146,9 @@ export class Service implements ClientProgram {
       this.log.lines.length > 0 && `The service's output is in the run's logs/client-${name}.log.`,
       this.mayMissDatabase() &&
         'DATABASE_URL names this machine, which a container of your own cannot reach as 127.0.0.1. Give the service as `image` in a file of clients, or start its container with `network_mode: host`.',
+      this.hasHostList &&
+        this.lastAcknowledgedId === 0 &&
+        'DATABASE_URL lists several hosts, which some drivers, such as node-postgres, cannot read. Such a driver needs a route through a proxy.',
       this.wasThrottled && 'It answered with HTTP 429: lower its key `rate`, or raise its rate limit for the test.',
       image !== undefined && "An image has to listen on 0.0.0.0, at the URL's port.",
       'docs/reference/services.md says what a service needs.',

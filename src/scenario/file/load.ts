@@ -23,6 +23,7 @@ import { dataIssues, splitDataChoices, withDataChoices, withDataPaths, type Data
 import { hasService, resolveFolders, type ServiceOptions } from '../clients/service/options.js';
 import { chooseClients } from './chosen-clients.js';
 import { fileOfScenario } from './files.js';
+import { addProxy } from './added-proxy.js';
 import { adaptToConfiguration } from './adapt.js';
 import { refuseOtherFile } from './other-file.js';
 import { isVersionPath, mergeVersions, resolveBinaries } from '../../cluster/topology/origins.js';
@@ -59,6 +60,8 @@ export interface Chosen extends DataChoices, ServiceOptions, WrittenPackages {
   userStack?: Scenario['stack'] | undefined;
   /** It is loaded again with `userStack` once the user's cluster is found. */
   awaitsCluster?: boolean | undefined;
+  /** Whether a twin without a proxy gets ours (added-proxy.ts). By default it does for a service. */
+  needsProxy?: boolean | undefined;
 }
 
 const INVALID = 'SCENARIO_INVALID';
@@ -83,6 +86,7 @@ export async function parseScenario(text: string, file: string, options: LoadOpt
     isToRun = false,
     userStack,
     awaitsCluster,
+    needsProxy,
     clients,
     app,
     appUrl,
@@ -126,6 +130,7 @@ export async function parseScenario(text: string, file: string, options: LoadOpt
   Object.assign(scenario.stack, Object.fromEntries(given), mergeVersions(scenario.stack, chosen));
   scenario.stack = withDataChoices(scenario.stack, dataChoices);
   await chooseClients(scenario, clients, { app, appUrl });
+  if (userStack && (needsProxy ?? hasService(scenario.clients))) scenario.stack = addProxy(scenario.stack);
   if (builtIn && hasService(scenario.clients)) spareLoad(scenario);
   if (builtIn && userStack?.project) await adaptToConfiguration(scenario, builtIn);
   scenario.stack = withImpliedAddOns(scenario);

@@ -44,7 +44,9 @@ export async function loadToRun(
   const userStack = chosen.userStack ?? (stack === undefined ? undefined : await loadStackFile(stack));
   // A run with versions that the command chose is skipped instead, so that its other runs go on.
   const checksVersions = chosen.suite === undefined && chosen.versions === undefined;
-  const options = { checksVersions, ...chosen, userStack, isToRun: true };
+  const needsProxy =
+    routes === undefined || routes === ALL_ROUTES ? undefined : splitRoutes(routes).includes('haproxy');
+  const options = { checksVersions, needsProxy, ...chosen, userStack, isToRun: true };
   const { scenario, builtIn } = await (typeof source === 'string'
     ? loadScenarioFile(source, options)
     : scenarioFrom(source, options));
@@ -65,6 +67,10 @@ export async function loadToRun(
   return routes === undefined || chosen.awaitsCluster ? scenario : onRoutes(scenario, routes);
 }
 
+function splitRoutes(written: string): string[] {
+  return written.split(',').map((name) => name.trim());
+}
+
 async function hasOtherSettings(scenario: Scenario, builtIn: Scenario): Promise<boolean> {
   return !isDeepStrictEqual(await readSettings(scenario), await readSettings(builtIn));
 }
@@ -82,7 +88,7 @@ export async function pinSource({ stack }: Scenario): Promise<void> {
 export async function onRoutes(scenario: Scenario, written: string): Promise<Scenario> {
   const named = await topologyOf({ ...scenario.stack, routes: undefined });
   const larger = named.withRoutes === undefined ? named : await loadTopology(named.withRoutes);
-  const routes = written === ALL_ROUTES ? Object.keys(larger.routes) : written.split(',').map((name) => name.trim());
+  const routes = written === ALL_ROUTES ? Object.keys(larger.routes) : splitRoutes(written);
   const { writesPerSecond, sessions: writers, readsPerSecond, readers } = ROUTE_LOAD;
   const load = { ...scenario.load, writesPerSecond, writers, readsPerSecond, readers };
   const changed = { ...scenario, load, adaptiveLoad: false, stack: { ...scenario.stack, routes } };
