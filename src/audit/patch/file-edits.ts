@@ -18,7 +18,7 @@ import type { Input } from '../../deployment/input/input.js';
 import { describeEdit, placeOf } from '../../deployment/input/places.js';
 import { withoutYamlKey, withYamlValue } from './edit-yaml.js';
 import { describeSetting, generatorOf, type Generator } from './generators.js';
-import { listVariables, variableFor } from './node-files.js';
+import { listVariables, variableFor } from '../../deployment/input/node-files.js';
 import { PatchedFiles } from './patched-files.js';
 
 /** An edit that no patch makes at one place. */

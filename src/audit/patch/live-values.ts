@@ -1,16 +1,13 @@
 import { listOf, valueAt } from '../../cluster/components/patroni/node-config.js';
 import type { Edit } from '../../cluster/source/edit.js';
 import { pathsInStack } from '../../deployment/input/edit-stack.js';
+import { isOfDynamicHba } from '../../deployment/input/enactment.js';
 import type { Input } from '../../deployment/input/input.js';
 import { findOldPath, spellPath } from '../../deployment/programs/patroni/edit.js';
 import { withGroup } from '../../run/rehearsal/script/machines.js';
 import { UNKNOWN_SCOPE, type Identity } from '../../run/rehearsal/script/site.js';
 import { printLines, words } from '../../run/rehearsal/script/shell.js';
 import { HBA_KEY, PRINT_VALUES, setArgument, valueLine, type Overwrite } from '../../run/rehearsal/script/values.js';
-
-export function isOfDynamicHba({ stack }: Input, edit: Edit): boolean {
-  return edit.of === 'hba' && stack.layout?.nodes[edit.nodes[0] ?? '']?.postgres?.hbaFrom === 'dynamic';
-}
 
 /** The value that the audit has taken for the live one. */
 export function auditedValue(input: Input, path: readonly string[]): unknown {

@@ -5,7 +5,7 @@ import { asRoot } from '../../run/rehearsal/script/compose-steps.js';
 import { copyToHost, type Replacement } from '../../run/rehearsal/script/replacements.js';
 import { PROXY } from '../../run/rehearsal/script/shell.js';
 import { labelOf, type Input } from '../../deployment/input/input.js';
-import { filesOf } from '../patch/node-files.js';
+import { filesOf } from '../../deployment/input/node-files.js';
 import { realPathOf, type PatchedFiles } from '../patch/patched-files.js';
 import { findProject, isInCompose } from './compose-site.js';
 

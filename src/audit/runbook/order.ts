@@ -1,6 +1,6 @@
 import type { Edit } from '../../cluster/source/edit.js';
 import type { Operation, Side } from '../../scenario/steps/operations.js';
-import { enactmentOf, type Enactment } from '../patch/enactment.js';
+import { enactmentOf, type Enactment } from '../../deployment/input/enactment.js';
 import { overwritesOf } from '../patch/live-values.js';
 import type { Plan } from '../plan/plan.js';
 import { HBA_KEY, setArgument, TIMERS } from '../../run/rehearsal/script/values.js';

@@ -3,7 +3,7 @@ import { patronictlArguments, type Operation } from '../../scenario/steps/operat
 import { grouped } from '../../verdict/judge/events/grouped.js';
 import { formatList } from '../../deployment/describe.js';
 import { describeChanges } from '../../deployment/input/places.js';
-import { enactmentOf, type Enactment } from '../patch/enactment.js';
+import { enactmentOf, type Enactment } from '../../deployment/input/enactment.js';
 import type { Plan } from '../plan/plan.js';
 import { controlOf, type Machine } from '../../run/rehearsal/script/machines.js';
 import { HERE, words } from '../../run/rehearsal/script/shell.js';

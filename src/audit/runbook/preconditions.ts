@@ -3,7 +3,7 @@ import type { Site } from '../../run/rehearsal/script/site.js';
 import { formatList } from '../../deployment/describe.js';
 import type { Edit } from '../../cluster/source/edit.js';
 import type { Input } from '../../deployment/input/input.js';
-import { enactmentOf, type Enactment } from '../patch/enactment.js';
+import { enactmentOf, type Enactment } from '../../deployment/input/enactment.js';
 import type { Leftover } from '../patch/file-edits.js';
 import type { Plan } from '../plan/plan.js';
 import { isInCompose } from './compose-site.js';

@@ -1,9 +1,8 @@
 import { valueAt } from '../../cluster/components/patroni/node-config.js';
 import type { Configuration } from '../../verdict/hazards/promises.js';
 import type { Edit } from '../../cluster/source/edit.js';
-import type { Input } from '../../deployment/input/input.js';
-import { spellPath } from '../../deployment/programs/patroni/edit.js';
-import { isOfDynamicHba } from './live-values.js';
+import type { Input } from './input.js';
+import { spellPath } from '../programs/patroni/edit.js';
 import { variableFor } from './node-files.js';
 
 /** Where an edit is made in a running cluster, and what puts it in force. */
@@ -65,4 +64,8 @@ export function enactmentOf(input: Input, configuration: Configuration, edit: Ed
     case 'hand':
       return { where: 'by-hand', nodes: [], by: 'nothing' };
   }
+}
+
+export function isOfDynamicHba({ stack }: Input, edit: Edit): boolean {
+  return edit.of === 'hba' && stack.layout?.nodes[edit.nodes[0] ?? '']?.postgres?.hbaFrom === 'dynamic';
 }

@@ -1,8 +1,8 @@
 import { pathOfVariable } from '../../cluster/components/patroni/node-config.js';
 import { sectionOf } from '../../cluster/components/patroni/values.js';
 import type { EnvEntry } from '../../cluster/source/env-file.js';
-import type { Input } from '../../deployment/input/input.js';
-import { findLine } from '../../deployment/programs/patroni/edit.js';
+import type { Input } from './input.js';
+import { findLine } from '../programs/patroni/edit.js';
 
 /** Where a node's configuration stands: in its YAML files, or in variables. */
 
