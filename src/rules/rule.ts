@@ -122,6 +122,10 @@ export interface Warning {
   isMilderThanWithout?: boolean | undefined;
   /** The setting to blame; by default the first that the fix changes. */
   cause?: Setting | undefined;
+  /** The same setting in the files of further hosts. */
+  otherCauses?: readonly Setting[] | undefined;
+  /** What a run says in place of `text`, if that has an estimate which the run measures. */
+  textOfRun?: string;
   symptoms?: readonly Symptom[];
   /** The routes that it cuts off while certain members lead. Runs on a user's cluster need consent to promote those. */
   deadRoutes?: readonly DeadRoute[] | undefined;

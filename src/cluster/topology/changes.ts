@@ -48,6 +48,10 @@ export const changesSchema = z
         .optional()
         .describe('Of an unread part: the only configurations that it can change; by default all that it affects.'),
       changesSettings: z.boolean().optional().describe('It visibly changes a setting, so --accept is not advised.'),
+      otherRoute: z
+        .string()
+        .optional()
+        .describe("It is only a further route to the cluster, with this name: Consul's DNS."),
       name: z.string().optional().describe('Its name for --accept, without secrets: pre_promote.'),
       option: z.string().optional().describe('The option that would resolve it: --running etcd=VERSION.'),
       routine: z.boolean().optional().describe('It cannot change a result: reports only count it.'),

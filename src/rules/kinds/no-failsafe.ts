@@ -25,6 +25,6 @@ export const noFailsafe = rule('no-failsafe', ({ configuration: { version, patro
       { harm: 'outage', when: ['dcs-gone', 'dcs-member-gone'], unless: ['leader-gone'], lastsUntilHeal: true },
       ...(dcsInForce?.agentIsServer ? [{ harm: 'failover', when: ['dcs-member-gone'] } as const] : []),
     ],
-    ...(isKnown ? { fix } : { whyNoFix: 'It takes Patroni 3.0 or later. Upgrade, and audit again.' }),
+    ...(isKnown ? { fix } : { whyNoFix: 'It takes Patroni 3.0 or later. Upgrade Patroni first.' }),
   };
 });

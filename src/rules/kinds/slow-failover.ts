@@ -51,7 +51,7 @@ function isSlowToMove(configuration: Configuration): boolean {
 const MOVE_SOONER: Fix = {
   edits: [
     byHand(
-      'give keepalived on all hosts `advert_int 1`, checks with `interval 1`, `rise 2` and `fall 2`, and no `preempt_delay`; reload them together, then audit again',
+      'give keepalived on all hosts `advert_int 1`, checks with `interval 1`, `rise 2` and `fall 2`, and no `preempt_delay`; reload them together',
     ),
   ],
   preconditions: [requirement('Its checks answer within a second, and you can reload all hosts within a few seconds.')],
@@ -61,7 +61,10 @@ const MOVE_SOONER: Fix = {
 export const slowFailover = rule('slow-failover', (subject) => [ofDrills(subject) ?? [], ofOtherPorts(subject)].flat());
 
 /** The settings to blame for the death of the leader, in words and as a place. */
-function blame({ configuration, files }: Subject): Pick<Found, 'cause'> & { settings: string } {
+function blame(
+  { configuration, files }: Subject,
+  fix?: Fix,
+): Pick<Found, 'cause' | 'otherCauses'> & { settings: string } {
   const { patroni, proxy, address, leaseMs = 0, leaderDropMs = 0 } = configuration;
   const rising = risingMs(configuration);
   const pooler = files?.way.poolers[0] || files?.deployment.pgbouncer.isOfTopology ? " and PgBouncer's timers" : '';
@@ -77,21 +80,31 @@ function blame({ configuration, files }: Subject): Pick<Found, 'cause'> & { sett
   if (isSlowToMove(configuration)) return { settings: `${ttl} and ${moving}${pooler}`, cause: address?.cause };
   if (address?.followMs) return { settings: `${ttl} and ${moving}${pooler}`, cause: { of: 'dynamic', path: ['ttl'] } };
   const raised = `, which the DCS raises to ${formatBound(leaseMs)} because of its election timeout`;
-  if (leaseMs > patroni.ttlMs) return { settings: `${ttl}${raised}${pooler}`, cause: electionTimeoutOf(files) };
-  if (!proxy || rising <= patroni.ttlMs / 2) return { settings: ttl + pooler, cause: { of: 'dynamic', path: ['ttl'] } };
+  if (leaseMs > patroni.ttlMs) return { settings: `${ttl}${raised}${pooler}`, ...blameElection(files) };
+  // The cause names the setting that the fix changes.
+  if (fix?.edits.some(({ value }) => value === configuration.quickerElection)) {
+    const elections = `elections of up to ${formatBound(configuration.dcsElectionMs ?? 0)} in the DCS`;
+    return { settings: `${elections} on top of ${ttl}${pooler}`, ...blameElection(files) };
+  }
+  const isOfChecks = rising > patroni.ttlMs / 2 || fix?.edits.every(({ of }) => of === 'proxy');
+  if (!proxy || !isOfChecks) return { settings: ttl + pooler, cause: { of: 'dynamic', path: ['ttl'] } };
   return {
     settings: `${ttl} and ${formatBound(rising)} for HAProxy's checks (rise ${proxy.rwRise})${pooler}`,
     cause: { of: 'proxy', port: 'write', option: 'downinter' },
   };
 }
 
-/** The line of the longest one, which sets the floor of etcd's leases. */
-function electionTimeoutOf(files: Subject['files']): Found['cause'] {
+/** The lines of etcd's election timeout. The longest one comes first, since it sets the floor of etcd's leases. */
+function blameElection(files: Subject['files']): Pick<Found, 'cause' | 'otherCauses'> {
   const msOf = (member: EtcdMember): number => Number(member.text('election-timeout') ?? 0);
-  const [slowest] = (files?.deployment.etcd.instances ?? [])
+  const [slowest, ...others] = (files?.deployment.etcd.instances ?? [])
     .map(({ config }) => config)
     .toSorted((a, b) => msOf(b) - msOf(a));
-  return slowest?.isWhole ? slowest.placeOf('election-timeout') : undefined;
+  if (!slowest?.isWhole) return {};
+  const otherCauses = others
+    .filter((one) => one.isWhole && msOf(one) > 0)
+    .map((one) => one.placeOf('election-timeout'));
+  return { cause: slowest.placeOf('election-timeout'), otherCauses };
 }
 
 /** The longest outage that the settings surely allow for a dead leader, with nothing that is assumed or only taken for a slow machine. */
@@ -133,7 +146,8 @@ function ofDrills(subject: Subject): Found | undefined {
   const { estimateMs = failoverMs } = configuration;
   const worstMs = Math.max(estimateMs, standbyLostMs);
   const isUnreachable = rtoMs < LEAST_FAILOVER_MS;
-  const { settings, cause } = blame(subject);
+  const fix = isSlowToMove(configuration) ? MOVE_SOONER : quicker(subject, rtoMs);
+  const { settings, ...causes } = blame(subject, fix);
   const clauses = [
     `with ${settings}, the death of the leader costs an estimated ${Math.ceil(estimateMs / 1000)} s of writes at worst`,
     dcsLeaderMs > 0 && `, ${formatBound(dcsLeaderMs)} of them if its host also has the leader of the DCS`,
@@ -145,14 +159,14 @@ function ofDrills(subject: Subject): Found | undefined {
   // Timers that are too long anyway also count for a failover that a busy machine has made a little longer.
   const spreadMs = worstMs > rtoMs ? promises.spreadMs : 0;
   const upToMs = failoverMs + spreadMs;
-  const fix = isSlowToMove(configuration) ? MOVE_SOONER : quicker(subject, rtoMs);
   return {
     title: 'The timers make a failover slow',
     severity: 'outage',
     text: clauses.filter(Boolean).join(''),
     // A pooler with a fixed node follows no failover at all, which has its own rule.
     isGuess: worstMs <= rtoMs || (subject.files !== undefined && missesLeaders(subject.files)),
-    cause,
+    textOfRun: `the timers are too long for your limit: ${settings}${isUnreachable ? `. No timers keep a dead leader's outage below ${formatBound(LEAST_FAILOVER_MS)}` : ''}`,
+    ...causes,
     symptoms: [
       { harm: 'outage', when: ['leader-gone'], lastsUntilHeal: false, upToMs },
       {

@@ -158,7 +158,7 @@ export function withoutDriver(nodes: readonly FileNode[]): Edit[] {
   const lacking = nodes.filter(({ watchdog }) => watchdog?.device === 'no-driver');
   if (lacking.length === 0) return [];
   const where = formatNodes(lacking);
-  return [byHand(`give ${where} a watchdog device (softdog cannot be loaded there), then audit again`)];
+  return [byHand(`give ${where} a watchdog device (softdog cannot be loaded there)`)];
 }
 
 /** Whether a node runs in a container that is given no watchdog device. */

@@ -125,6 +125,7 @@ function tell(files: Files, { flaws, breaks }: Mistake): Told {
     text: places ? `${fact} (${places})` : fact,
     harm: effect?.harm ?? failure.harm,
     cause: setting,
+    otherCauses: flaws.flatMap((one) => one.setting ?? []),
     ...(restsOn && { of: restsOn.subject, restsOn }),
     ...(assumption !== undefined && { of: fact, isGuess: true, assumption }),
     // The twin's load has a line of its own in pg_hba.

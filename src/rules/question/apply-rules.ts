@@ -10,6 +10,7 @@ import { hasSharedHosts } from '../../scenario/file/worst-case.js';
 import { readAcceptances } from '../weigh/acceptances.js';
 import { listUntestedParts } from '../weigh/untested.js';
 import { listFileDoubts } from './list-doubts.js';
+import { listAccepted, listUntested } from './list-untested.js';
 import { listFileWarnings } from './list-warnings.js';
 import { formQuestion, type Question } from './question.js';
 import { findFailoverWaitMs } from './durations.js';
@@ -28,8 +29,13 @@ export async function applyRules(scenario: Scenario, read: Omit<Input, 'stack'> 
   const parts = listUntestedParts(input).map(({ name }) => name);
   const accepted = await readAcceptances({ acceptFile }, parts, true);
   const question = await formQuestion(scenario, { ...input, answersFile, accepted });
-  scenario.filesSay = { warnings: listFileWarnings(question), doubts: listFileDoubts(question) };
-  scenario.filesSay.settingLines = listSettingLines(input);
+  scenario.filesSay = {
+    warnings: listFileWarnings(question),
+    doubts: listFileDoubts(question),
+    settingLines: listSettingLines(input),
+    untested: listUntested(question),
+    accepted: listAccepted(question),
+  };
   // On a real cluster, each move would be one more switchover.
   if (scenario.isWorstCase && !input.stack.project) arrangeWorstCase(question);
 }

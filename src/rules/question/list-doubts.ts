@@ -3,18 +3,28 @@ import type { ClusterPart } from '../../cluster/topology/changes.js';
 import { isAnswerable } from '../../deployment/input/answers.js';
 import type { FileDoubt } from '../../scenario/file/files-say.js';
 import { HARMS, type HarmKind } from '../../verdict/hazards/harms.js';
+import { slowFailover } from '../kinds/slow-failover.js';
 import type { Situation } from '../rule.js';
 import { HARMS_OF, OBJECTIVES, wouldFail } from '../weigh/failure.js';
 import { mayCause } from '../weigh/may-cause.js';
 import { formatAnswer } from '../weigh/next-steps.js';
 import type { Untested } from '../weigh/standard.js';
 import { leavesOpen } from '../weigh/untested.js';
-import { findRuledOut, locate } from './list-warnings.js';
+import { askAboutAssumption, askAboutLockOut, askAboutParts, askForDynamicConfig } from './ask.js';
+import { listBlamedLines } from './blamed-lines.js';
+import { describeFix } from './describe-fix.js';
+import { isBesideProxy, locksOut } from './list-untested.js';
+import { findRuledOut } from './list-warnings.js';
 import type { Question } from './question.js';
 
 /** Returns what the twin leaves out or assumes, as far as it can change the answer to the question. */
 export function listFileDoubts(question: Question): FileDoubt[] {
-  return [...listOfParts(question), ...listOfWarnings(question), ...listOfTimers(question)];
+  return [
+    ...listOfParts(question),
+    ...listOfWarnings(question),
+    ...listOfLockOuts(question),
+    ...listOfTimers(question),
+  ];
 }
 
 /** The situations in which each part is used. A part that is not listed is used in any failure. */
@@ -30,8 +40,10 @@ function isUsed({ part }: Untested, { failure, scenario }: Question): boolean {
 }
 
 function listOfParts(question: Question): FileDoubt[] {
-  const { standard, asked } = question;
+  const { standard, asked, input } = question;
   return (standard.untested ?? []).flatMap((untested): FileDoubt[] => {
+    const parts = untested.parts?.filter((part) => !isBesideProxy(part, input));
+    if (parts?.length === 0) return [];
     const affects = isUsed(untested, question) ? asked.filter((name) => leavesOpen(untested, name)) : [];
     const causes = listHarms(untested, question);
     if (affects.length + causes.length === 0) return [];
@@ -39,7 +51,8 @@ function listOfParts(question: Question): FileDoubt[] {
       ({ option, objective }) => option === untested.option && affects.includes(objective),
     );
     const reason = [untested.reason, alternatives?.text].filter(Boolean).join(' ');
-    return [{ reason, step: describeAnswer(untested, question), affects, mayCause: causes }];
+    const questions = parts ? askAboutParts(parts, question) : [askForDynamicConfig(question)];
+    return [{ reason, step: describeAnswer(untested, question), questions, affects, mayCause: causes }];
   });
 }
 
@@ -64,9 +77,25 @@ function listOfWarnings(question: Question): FileDoubt[] {
     const weighed = { ...warning, rulesOut: findRuledOut(warning, question) };
     const affects = asked.filter((name) => wouldFail(weighed, name, standard, [failure]));
     if (affects.length === 0) return [];
-    const place = locate(warning, question) ?? 'Your configuration';
+    const [place = 'Your configuration'] = listBlamedLines(warning, question);
     const reason = `${place} may rule this result out: ${text}. That assumes ${restsOn.subject}: ${restsOn.assumed}.`;
-    return [{ reason, step: describeAnswer(restsOn, question), affects, mayCause: [] }];
+    const questions = [askAboutAssumption(warning, question)];
+    return [{ reason, step: describeAnswer(restsOn, question), questions, rule: about, affects, mayCause: [] }];
+  });
+}
+
+/** Returns the logins and routes that a failover cuts off. Only the user knows whether an application needs them. */
+function listOfLockOuts(question: Question): FileDoubt[] {
+  if (!question.asked.includes('rto')) return [];
+  return question.warnings.flatMap((warning): FileDoubt[] => {
+    const { about, text, accepted, rulesOut } = warning;
+    // What rules a limit out has failed the run, or is asked about with its assumption.
+    if (accepted !== undefined || rulesOut || !locksOut(warning, question)) return [];
+    const reason = `An application may be locked out: ${text}.`;
+    const step = describeAnswer({ acceptable: [about] }, question);
+    return [
+      { reason, step, questions: [askAboutLockOut(warning, question)], rule: about, affects: ['rto'], mayCause: [] },
+    ];
   });
 }
 
@@ -78,7 +107,15 @@ function listOfTimers(question: Question): FileDoubt[] {
   if (!assumed?.isTwin || !waitsForKey || standard.objectives.rtoMs === undefined) return [];
   const reason = `The outage is ${Math.ceil(assumed.ms / 1000)} s longer if ${assumed.text}.`;
   const step = 'Put the configuration of your DCS beside your other files, and give their folder to --config.';
-  return [{ reason, step, affects: ['rto'], addsMs: assumed.ms, mayCause: [] }];
+  const timers = question.warnings.find(({ about }) => about === slowFailover.name);
+  const questions = [
+    {
+      text: `Is it true that ${assumed.text}? The outage can then be ${Math.ceil(assumed.ms / 1000)} s longer than here, which misses your limit.`,
+      ...(timers && { fix: describeFix(timers, question) }),
+      ifNot: { text: step },
+    },
+  ];
+  return [{ reason, step, questions, affects: ['rto'], addsMs: assumed.ms, mayCause: [] }];
 }
 
 /** Says what settles a doubt, in the form that `run` takes: a line of the file of answers. */

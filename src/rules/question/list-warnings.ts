@@ -1,16 +1,19 @@
 import { listTexts } from '../../deployment/fix.js';
 import type { Input } from '../../deployment/input/input.js';
-import { describeChanges, placeOf } from '../../deployment/input/places.js';
+import { describeChanges } from '../../deployment/input/places.js';
 import type { FileWarning } from '../../scenario/file/files-say.js';
 import type { Warning } from '../rule.js';
 import { isRuledOutIn, showsIn, wouldFail } from '../weigh/failure.js';
+import { askAboutForecast } from './ask.js';
+import { listBlamedLines } from './blamed-lines.js';
+import { describeFix } from './describe-fix.js';
 import type { Question } from './question.js';
 
 /** Returns the warnings that decide the question, or that can explain a harm of its failure. */
 export function listFileWarnings(question: Question): FileWarning[] {
   const { input, warnings, failure, standard, asked } = question;
   return warnings.flatMap((warning): FileWarning[] => {
-    const { about, text, sign, logged, isGuess, restsOn } = warning;
+    const { about, text, textOfRun = text, sign, logged, isGuess, restsOn } = warning;
     const rulesOut = restsOn ? undefined : findRuledOut(warning, question);
     const symptoms = (warning.symptoms ?? [])
       .filter((symptom) => showsIn(failure, symptom))
@@ -18,14 +21,20 @@ export function listFileWarnings(question: Question): FileWarning[] {
     if (!rulesOut && symptoms.length === 0) return [];
     const withoutRuling = { ...warning, rulesOut: undefined };
     const isForecast = !restsOn && asked.includes('rto') && wouldFail(withoutRuling, 'rto', standard, [failure]);
+    const isLikelyMiss =
+      !restsOn && !rulesOut && asked.includes('rto') && warning.rulesOut === 'rto' && isRuledOutIn(warning, failure);
+    const lines = listBlamedLines(warning, question);
     return [
       {
         rule: about,
-        at: locate(warning, question),
-        text,
+        at: lines[0],
+        lines,
+        text: textOfRun,
         remedy: describeRemedy(warning, input),
+        fix: describeFix(warning, question),
         rulesOut,
-        ...(isForecast && !rulesOut && { isForecast }),
+        ...(isLikelyMiss && { isLikelyMiss }),
+        ...(isForecast && !rulesOut && { isForecast, question: askAboutForecast(warning, question) }),
         symptoms: symptoms.map((one) => ({ ...one, upToMs: Number.isFinite(one.upToMs) ? one.upToMs : undefined })),
         sign,
         logged: logged && { source: logged.source, flags: logged.flags },
@@ -40,15 +49,6 @@ export function findRuledOut(warning: Warning, { failure, asked, scenario }: Que
   const { rulesOut, isEstimate } = warning;
   if (!rulesOut || !asked.includes(rulesOut) || !isRuledOutIn(warning, failure)) return undefined;
   return isEstimate && scenario.isWorstCase ? undefined : rulesOut;
-}
-
-/** A setting of `--set` has no line. */
-export function locate({ cause, fix }: Warning, { input, scenario }: Question): string | undefined {
-  const blamed = cause ?? fix?.edits[0];
-  if (!blamed) return undefined;
-  const name = blamed.of === 'dynamic' ? blamed.path.join('.') : undefined;
-  const set = scenario.userOptions?.set?.find((one) => one.split('=')[0] === name);
-  return set === undefined ? (placeOf(input, blamed) ?? undefined) : `--set ${set}`;
 }
 
 /** A change is never shown without what it needs and what it costs. */

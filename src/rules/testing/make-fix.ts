@@ -22,7 +22,7 @@ interface Attempt<Setup> {
   steps: Steps<Setup>;
   /** The first audit's warnings, where the caller has them. */
   before?: readonly Warning[];
-  /** The sentence ends with "audit again", so the automatic fix of that audit is made too. */
+  /** The step only prepares an automatic fix, which the next audit makes. */
   hasSecondRound?: boolean | undefined;
 }
 

@@ -341,7 +341,7 @@ const OF_FILES: Row<UserFiles>[] = [
       env: 'ETCD_HEARTBEAT_INTERVAL=1000\nETCD_ELECTION_TIMEOUT=5000\n',
     }),
     {
-      "lower etcd's election timeout to 1 s and its heartbeat to 100 ms, one member at a time; then audit again": edit(
+      "lower etcd's election timeout to 1 s and its heartbeat to 100 ms, and restart one member at a time": edit(
         ['e', '=1000', '=100'],
         ['e', '=5000', '=1000'],
       ),
@@ -364,7 +364,7 @@ const OF_FILES: Row<UserFiles>[] = [
     'slow-failover',
     { texts: replaceIn(WAYS.keepalived, [['k', 'interval 2', 'interval 30']]), objectives: { rtoMs: 40_000 } },
     {
-      'give keepalived on all hosts `advert_int 1`, checks with `interval 1`, `rise 2` and `fall 2`, and no `preempt_delay`; reload them together, then audit again':
+      'give keepalived on all hosts `advert_int 1`, checks with `interval 1`, `rise 2` and `fall 2`, and no `preempt_delay`; reload them together':
         edit(['k', 'interval 30', 'interval 1\n  rise 2\n  fall 2']),
     },
     true,
@@ -529,7 +529,7 @@ const OF_HOSTS: Row<Hosts>[] = [
       files: { 'bin/modprobe': '#!/bin/sh\nexit 1' },
     },
     {
-      'give db1, db2 and db3 a watchdog device (softdog cannot be loaded there), then audit again': (hosts) => ({
+      'give db1, db2 and db3 a watchdog device (softdog cannot be loaded there)': (hosts) => ({
         ...hosts,
         files: { ...hosts.files, device: '' },
       }),

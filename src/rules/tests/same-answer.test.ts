@@ -134,7 +134,7 @@ describe('run --config', () => {
     expect(judge(await prepare('leader-kill', folder), FLAWLESS).verdict).toBe('pass');
     const { cause, remedy } = judge(await prepare('leader-kill', folder, { rtoMs: 15_000 }), FLAWLESS);
     expect([cause, remedy]).toEqual([
-      expect.stringMatching(/db1.yml:\d+: with ttl 60 s/),
+      expect.stringMatching(/db1.yml:\d+: the timers are too long for your limit: ttl 60 s/),
       expect.stringContaining('`ttl: '),
     ]);
   });

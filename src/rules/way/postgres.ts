@@ -16,6 +16,9 @@ import {
 
 type Login = Pick<Connection, 'user' | 'database' | 'from' | 'hasTls'>;
 
+/** In place of a host: any address in the network of the nodes. */
+const NODES_NETWORK = 'nodes';
+
 /** A node's PostgreSQL: it commits if it leads, listens at that address, and admits the caller. */
 export function postgresListener(files: Files, node: FileNode): Listener {
   const take: Listener['take'] = (call, { leader }) => {
@@ -51,10 +54,14 @@ function notAdmitting(files: Files, node: FileNode, { to, from, hasTls }: Call):
   const rules = leaders.flatMap(({ postgres }) => postgres?.hba ?? []);
   const hop = /^(loopback|socket)$/.test(to) ? to : from && nodeOn(files, from)?.name;
   const networks = ['all', ...rules.flatMap((rule) => rule.from ?? []).filter((one) => one.startsWith('nobody'))];
-  const sources = hop ? [hop] : [...new Set(networks)];
+  const sources = hop ? [hop] : [...new Set(networks), NODES_NETWORK];
   const logins = loginsIn(rules, sources, hasTls);
-  const admits = (one: FileNode, login: Login): boolean => !refusalOf(files, { ...login, to: one });
-  const ofOthers = (login: Login): FileNode[] => leaders.filter((one) => admits(one, login));
+  // A list that names the other nodes one by one differs on each node, so only all nodes or none tell of their network.
+  const listAddresses = (login: Login): Login[] =>
+    login.from === NODES_NETWORK ? files.nodes.map(({ name }) => ({ ...login, from: name })) : [login];
+  const isAdmittedBy = (to: FileNode) => (login: Login) => !refusalOf(files, { ...login, to });
+  const admits = (one: FileNode, login: Login): boolean => listAddresses(login).some(isAdmittedBy(one));
+  const ofOthers = (login: Login): FileNode[] => leaders.filter((one) => listAddresses(login).every(isAdmittedBy(one)));
   const lacking = logins.find((one) => one.user !== 'postgres' && !admits(node, one) && ofOthers(one).length > 0);
   if (lacking)
     return {
@@ -62,7 +69,7 @@ function notAdmitting(files: Files, node: FileNode, { to, from, hasTls }: Call):
       remedy: `copy the lines for applications from ${formatNodes(ofOthers(lacking))} to ${describeHba(node)} on ${node.label}, above any line that refuses them, and reload`,
       fact: `pg_hba does not admit ${describeLogin(files, lacking)}, although it does on ${formatNodes(ofOthers(lacking))}`,
       route: `the login for ${describeLogin(files, lacking)}`,
-      setting: refusalOf(files, { ...lacking, to: node }),
+      setting: refusalOf(files, { ...lacking, ...listAddresses(lacking)[0], to: node }),
       effect: {
         title: 'pg_hba differs among nodes that can become the leader',
         harm: 'such a client cannot log in after a failover',
@@ -100,5 +107,11 @@ function describeLogin(files: Files, { user, from }: Login): string {
 }
 
 function describeSource(files: Files, from: string): string {
-  return { all: 'everywhere', loopback: 'the loopback', socket: 'the socket' }[from] ?? describeHost(files, from);
+  const named = {
+    all: 'everywhere',
+    loopback: 'the loopback',
+    socket: 'the socket',
+    [NODES_NETWORK]: "the nodes' network",
+  };
+  return (named as Record<string, string>)[from] ?? describeHost(files, from);
 }

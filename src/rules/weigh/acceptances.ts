@@ -27,6 +27,9 @@ interface Known {
   takesOthers: boolean;
 }
 
+/** What a user copies from an example, or writes to come back to later. */
+const PLACEHOLDER = /^((your |my |the |a )?reason( here)?|why|todo|tbd|fixme|x{3,}|[.…?_-]+|<.*>)\.?$/i;
+
 /** Facts that a user may write without the dashes of their options. */
 const BARE_FACT = /^(watchdog|nodes|running|extra-vars|show-config)( |$)/;
 
@@ -83,5 +86,7 @@ function describeMistake([name, reason]: Entry, { parts, takesOthers }: Known): 
     const orPart = parts.length > 0 ? ` or of an untested part (${parts.join(', ')})` : '';
     return `expected the name of a warning${orPart}, got ${name || 'none'}${nearest || ': docs/reference/rules.md lists the warnings'}`;
   }
+  if (PLACEHOLDER.test(reason.trim()))
+    return `expected your own reason for accepting ${name}, got the placeholder ${reason.trim()}`;
   return reason.trim() === '' ? `expected a reason for accepting ${name}, got none` : undefined;
 }

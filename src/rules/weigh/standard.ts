@@ -24,6 +24,8 @@ export interface Untested extends NextStep {
   acceptable?: readonly string[] | undefined;
   /** In sentences. */
   reason: string;
+  /** The lines that it is about. Absent if no file has the dynamic configuration. */
+  parts?: readonly UntestedPart[];
 }
 
 /** What a drill is fitted to, and judged by. */
@@ -42,7 +44,8 @@ export interface Standard {
 }
 
 /** A difference between the cluster and its twin that leaves objectives undecided, unless the user accepts it. */
-export interface UntestedPart extends NextStep, Pick<Untested, 'kind'>, Pick<Change, 'overrules' | 'changesSettings'> {
+export interface UntestedPart
+  extends NextStep, Pick<Untested, 'kind'>, Pick<Change, 'overrules' | 'changesSettings' | 'otherRoute'> {
   /** Its name for `--accept`. Several lines can share one. */
   name: string;
   at: string;

@@ -72,6 +72,7 @@ export function listUntestedParts(input: Input): UntestedPart[] {
         option,
         overrules,
         changesSettings,
+        otherRoute: difference.otherRoute,
         accepted: Object.hasOwn(accepted, name) ? accepted[name] : undefined,
       };
     });
@@ -102,7 +103,7 @@ function explainParts(first: UntestedPart, same: readonly UntestedPart[], step: 
   const more = subjects.length > MOST_NAMED ? ` and ${subjects.length - MOST_NAMED} more` : '';
   const reason = `${LABELS[kind] ?? 'Not tested'}: ${subjects.slice(0, MOST_NAMED).join(', ')}${more}.`;
   const acceptable = same.some(({ changesSettings }) => changesSettings) ? undefined : same.map(({ name }) => name);
-  return { part: affects, kind, ...step, acceptable, reason };
+  return { part: affects, kind, ...step, acceptable, reason, parts: same };
 }
 
 /** Says what settles a part, and what accepting it would mean. */

@@ -5,6 +5,8 @@ import type { Scenario } from './schema.js';
 type Stack = Scenario['stack'];
 
 const ADDED_PROXY = 'added-proxy';
+/** The name of the route through it. */
+export const ADDED_ROUTE = 'haproxy';
 
 /** It follows a new leader within a second, so that it adds little to an outage. */
 const QUICK_CHECKS = {

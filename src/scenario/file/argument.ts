@@ -37,6 +37,8 @@ function isBelow(directory: string, file: string): boolean {
 async function isCopy(file: string, original: string): Promise<boolean> {
   try {
     const [one, other] = await Promise.all([loadScenarioFile(file), loadScenarioFile(original)]);
+    // `--config` fits the built-in scenario to the user's files again.
+    if (one.scenario.isBuiltIn && one.scenario.userOptions?.config) return true;
     return isDeepStrictEqual(withoutChoices(one.scenario), withoutChoices(other.scenario));
   } catch {
     // A file that is not a valid scenario of this version is not the same.

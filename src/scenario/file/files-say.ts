@@ -11,13 +11,49 @@ const symptomSchema = z.strictObject({
   upToMs: z.number().optional(),
 });
 
+const lines = z.array(z.string()).optional().describe('Its line in every file that has it: db1.yml:12.');
+
+const fixSchema = z.strictObject({
+  changes: z.array(z.string()).describe('What to change, and where.'),
+  checkFirst: z.array(z.string()).optional().describe('Where one of these is false, the fix does harm.'),
+  caveats: z.array(z.string()).optional().describe('Where one of these is false, the fix does not help.'),
+  cost: z.string().optional(),
+  set: z.array(z.string()).optional().describe('Those changes that `--set` can make: ttl=20.'),
+  needsEdit: z.literal(true).optional().describe('It has further changes.'),
+  apply: z.array(z.string()).optional().describe('What puts it in force on a running cluster.'),
+  manual: z.string().optional().describe('The page that explains it: docs/reference/rules.md#asynchronous.'),
+});
+
+const answerSchema = z.strictObject({ text: z.string(), line: z.string().optional().describe('A line to copy.') });
+
+const questionSchema = z.strictObject({
+  text: z.string(),
+  at: lines,
+  ifSo: answerSchema.optional(),
+  fix: fixSchema.optional().describe('In place of `ifSo`.'),
+  ifNot: answerSchema.optional(),
+});
+
+const remarkSchema = z.strictObject({
+  rule: z.string().optional(),
+  text: z.string(),
+  detail: z.string().optional(),
+  at: lines,
+});
+
+const acceptanceSchema = z.strictObject({ name: z.string(), reason: z.string(), at: lines });
+
 const warningSchema = z.strictObject({
   rule: z.string(),
   at: z.string().optional().describe('The line to blame: patroni.yml:12.'),
+  lines,
   text: z.string(),
   remedy: z.string().describe('The fix with what it needs and costs, or why there is none.'),
+  fix: fixSchema.optional().describe('`remedy` in parts.'),
   rulesOut: objective.optional().describe('It misses this in some cases of this failure, whatever the run measures.'),
+  isLikelyMiss: z.literal(true).optional().describe('The timers predict a miss of the RTO, which the run measures.'),
   isForecast: z.literal(true).optional().describe('The settings predict an outage that only the heal ends.'),
+  question: questionSchema.optional().describe('For a run that does not show that outage.'),
   symptoms: z.array(symptomSchema),
   sign: z.string().optional().describe('How it shows in a cluster that never forms.'),
   logged: z.strictObject({ source: z.string(), flags: z.string() }).optional().describe('How it reads in a log.'),
@@ -27,6 +63,8 @@ const warningSchema = z.strictObject({
 const doubtSchema = z.strictObject({
   reason: z.string().describe('What the test cluster leaves out or assumes.'),
   step: z.string().describe('What settles it.'),
+  questions: z.array(questionSchema).optional().describe('`reason` and `step` as questions with their answers.'),
+  rule: z.string().optional().describe('The warning that it is about.'),
   affects: z.array(objective).describe('A run cannot show that these are met.'),
   addsMs: z.number().optional().describe('All that it can do is to make an outage this much longer.'),
   mayCause: z.array(z.string()).describe('The kinds of harm that may come from the test cluster alone.'),
@@ -41,11 +79,34 @@ export const filesSaySchema = z
       .record(z.string(), z.array(z.string()))
       .optional()
       .describe('The lines that set a limit or a timer.'),
+    untested: z.array(remarkSchema).optional().describe('Weaknesses in this failure that a run need not meet.'),
+    accepted: z.array(acceptanceSchema).optional().describe("The user's acceptances that concern this failure."),
   })
   .optional()
   .meta({ readOnly: true })
   .describe("What the user's configuration says about this failure and these limits: written by the harness.");
 
+const mistakeSchema = z.object({
+  rule: z.string(),
+  text: z.string(),
+  at: z.array(z.string()),
+  rulesOut: z.string().optional().describe('A limit that no run with these files can meet: an RPO of 0.'),
+});
+
+/** What the files have said about one run, as a campaign keeps it of each round. */
+export const adviceSchema = z.object({
+  mistakes: z.array(z.object({ mistake: mistakeSchema.optional(), fixes: z.array(fixSchema).optional() })).optional(),
+  questions: z.array(questionSchema).optional(),
+  notTested: z.array(remarkSchema).optional(),
+  accepted: z.array(acceptanceSchema).optional(),
+});
+
+export type Mistake = z.infer<typeof mistakeSchema>;
+export type FixAdvice = z.infer<typeof fixSchema>;
+export type Answer = z.infer<typeof answerSchema>;
+export type OpenQuestion = z.infer<typeof questionSchema>;
+export type FileRemark = z.infer<typeof remarkSchema>;
+export type Acceptance = z.infer<typeof acceptanceSchema>;
 export type FileWarning = z.infer<typeof warningSchema>;
 export type FileDoubt = z.infer<typeof doubtSchema>;
 export type FilesSay = NonNullable<z.infer<typeof filesSaySchema>>;

@@ -8,6 +8,7 @@ import { loadProfile } from '../../cluster/topology/profile.js';
 import { loadScenarioFile, scenarioFrom, type Chosen } from './load.js';
 import type { Scenario, ScenarioInput } from './schema.js';
 import { applySettings, loadStackFile } from './stack-file.js';
+import { ADDED_ROUTE } from './added-proxy.js';
 import { adaptToConfiguration, readSettings } from './adapt.js';
 import { makeWorstCase } from './worst-case.js';
 import type { SettingOverrides } from '../../cluster/components/settings.js';
@@ -45,7 +46,7 @@ export async function loadToRun(
   // A run with versions that the command chose is skipped instead, so that its other runs go on.
   const checksVersions = chosen.suite === undefined && chosen.versions === undefined;
   const needsProxy =
-    routes === undefined || routes === ALL_ROUTES ? undefined : splitRoutes(routes).includes('haproxy');
+    routes === undefined || routes === ALL_ROUTES ? undefined : splitRoutes(routes).includes(ADDED_ROUTE);
   const options = { checksVersions, needsProxy, ...chosen, userStack, isToRun: true };
   const { scenario, builtIn } = await (typeof source === 'string'
     ? loadScenarioFile(source, options)

@@ -1,15 +1,16 @@
 import type { Analysis } from './analysis.js';
 import { diagnose, NO_DIAGNOSIS, type Diagnosis } from './cause/diagnose.js';
-import { formatRemedies } from './cause/remedy.js';
+import { formatRemedies, splitRemedies } from './cause/remedy.js';
 import { sentence } from './checks/check.js';
 import { hasTag } from './checks/index.js';
 import type { BugOfRun } from './cluster/known-bugs.js';
 import { orElse } from './or-else.js';
 import type { Check, RunResult } from './run-result.js';
 import { tellingCheck } from './verdict.js';
-import type { FileWarning } from '../../scenario/file/files-say.js';
-import { findRuling } from './checks/configuration.js';
+import type { FileWarning, FixAdvice, Mistake } from '../../scenario/file/files-say.js';
+import { findRuling, listRulings, nameObjective } from './checks/configuration.js';
 import { describeMistake, findMistake } from './cluster/files-say.js';
+import { findUnendedOutage } from './outage/endless.js';
 
 /** A missed expectation, with what the history proves about it. */
 export interface Cause {
@@ -19,6 +20,12 @@ export interface Cause {
   /** Why; absent where nothing is proven. */
   explanation?: string;
   remedy?: string;
+  /** The part of `explanation` that the history shows. */
+  observed?: string;
+  /** The part that the user's files show. */
+  mistake?: Mistake | undefined;
+  /** `remedy` in parts. */
+  fixes?: FixAdvice[] | undefined;
 }
 
 export type Explanation = Pick<RunResult, 'brokenLinks' | 'causes'>;
@@ -44,27 +51,59 @@ export function explainCause(analysis: Analysis, checks: readonly Check[], bugs:
     return {
       check: check.name,
       finding: sentence(check.reason ?? check.name, analysis.facts.patroniNodes),
-      ...(explanation !== '' && { explanation }),
-      ...(hasRemedy && { remedy: formatRemedies(remedies) }),
+      ...(explanation !== '' && { explanation, observed: explanation }),
+      ...(hasRemedy && { remedy: formatRemedies(remedies), fixes: splitRemedies(remedies) }),
     };
   });
   const links = all.flatMap((one) => one.links);
-  return { causes: addMistakes(causes, names, analysis), ...(links.length > 0 && { brokenLinks: links }) };
+  return { causes: addMistakes(causes, failed, analysis), ...(links.length > 0 && { brokenLinks: links }) };
 }
 
-/** Names the user's line for each cause that a rule knows. Its fix takes the place of our general remedy. */
-function addMistakes(causes: readonly Cause[], failed: readonly string[], analysis: Analysis): Cause[] {
-  const ruling = failed.includes('configuration') ? findRuling(analysis) : undefined;
+/**
+ * Names the user's lines for each cause that a rule knows. Its fix takes the place of our general remedy. Any other
+ * mistake that would fail the next run follows, so that one round of fixes is enough.
+ */
+function addMistakes(causes: readonly Cause[], failed: readonly Check[], analysis: Analysis): Cause[] {
   const named = new Set<FileWarning>();
-  const all = causes.map((cause): Cause => {
-    const mistake = cause.check === 'configuration' ? ruling : findMistake(cause.check, analysis);
-    if (!mistake || named.has(mistake)) return cause;
+  const addMistake = (cause: Cause, mistake: FileWarning | undefined): Cause | undefined => {
+    if (!mistake || named.has(mistake)) return undefined;
     named.add(mistake);
     const explanation = [cause.explanation, describeMistake(mistake)].filter(Boolean).join(' ');
-    return { ...cause, ...(cause.check !== 'configuration' && { explanation }), remedy: mistake.remedy };
+    const parts = splitMistake(mistake, analysis.scenario);
+    return { ...cause, ...(cause.check !== 'configuration' && { explanation }), remedy: mistake.remedy, ...parts };
+  };
+  const first = causes.map((cause) => {
+    const mistake = cause.check === 'configuration' ? findRuling(analysis) : findMistake(cause.check, analysis);
+    return addMistake(cause, mistake) ?? cause;
   });
-  if (!ruling || named.has(ruling)) return all;
-  return [...all, { check: 'configuration', finding: describeMistake(ruling), remedy: ruling.remedy }];
+  const ofOtherChecks = failed
+    .filter(({ name }) => causes.every(({ check }) => check !== name))
+    .flatMap(({ name, reason = name }) => {
+      const mistake = findMistake(name, analysis);
+      const cause = { check: name, finding: sentence(reason, analysis.facts.patroniNodes) };
+      return addMistake(cause, mistake?.isGuess ? undefined : mistake) ?? [];
+    });
+  const ofFiles = [...listRulings(analysis), ...listUnmeasuredMisses(analysis)].flatMap(
+    (mistake) => addMistake({ check: 'configuration', finding: describeMistake(mistake) }, mistake) ?? [],
+  );
+  return [...first, ...ofOtherChecks, ...ofFiles];
+}
+
+/** The timers that predict a miss, if this run had no failover of its own by which to measure them. */
+function listUnmeasuredMisses(analysis: Analysis): FileWarning[] {
+  const { facts, outage, scenario } = analysis;
+  const isMeasured = facts.acks.length > 0 && !outage.neverEnded && !findUnendedOutage(analysis);
+  return isMeasured ? [] : (scenario.filesSay?.warnings.filter(({ isLikelyMiss }) => isLikelyMiss) ?? []);
+}
+
+/** Returns a warning as the parts of a cause. That of an older run has one line, and its remedy in one piece. */
+export function splitMistake(warning: FileWarning, scenario: Analysis['scenario']): Pick<Cause, 'mistake' | 'fixes'> {
+  const { rule, text, at, lines = at === undefined ? [] : [at], remedy, fix = { changes: [remedy] } } = warning;
+  const isRuling = warning.rulesOut !== undefined || warning.isForecast;
+  return {
+    mistake: { rule, text, at: lines, ...(isRuling && { rulesOut: nameObjective(warning, scenario) }) },
+    fixes: [fix],
+  };
 }
 
 /** The causes as two texts, for JUnit and indexes. `opening` has the first finding, and any doubt about it. */

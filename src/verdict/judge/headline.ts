@@ -26,7 +26,13 @@ import { describeSlowWork } from './rejoin/data.js';
 import { describeArchive } from './writes/archive.js';
 import { describeResets } from './cluster/watchdog.js';
 import { describeUnit } from './cluster/supervisor.js';
-import { describeClient, describeClients, describeServices, describeUncheckedData } from './routes/clients.js';
+import {
+  describeClient,
+  describeClients,
+  describeUncheckedData,
+  describeWorstService,
+  listServiceNotes,
+} from './routes/clients.js';
 import { describeDamage } from './writes/power-loss.js';
 import { describeOwnProxy } from './routes/own-proxy.js';
 import { describeHeldShutdown } from './failover/held-shutdown.js';
@@ -44,7 +50,10 @@ const LONGEST_VALUES = 80;
 /** The checks that have a clause of their own in the headline. A failed test has its own heading. */
 const HEADLINE_CHECKS = ['write-outage', 'lost-writes', 'assertions'];
 
-type Summary = Pick<RunResult, 'headline' | 'details'>;
+type Summary = Pick<RunResult, 'headline' | 'details' | 'notes'>;
+
+/** A sentence of the details. A `usual` one says what a result's measurements show anyway. */
+type Detail = string | { usual: string };
 
 /** The result in one sentence, and what else happened in a few more. */
 export function summarizeRun(analysis: Analysis, verdict: Verdict, checks: readonly Check[]): Summary {
@@ -75,7 +84,12 @@ export function summarizeRun(analysis: Analysis, verdict: Verdict, checks: reado
     return summarize(facts.aborted?.noCluster ? 'This configuration formed no cluster.' : 'The run never began.');
   const machine = machineSentence(analysis, verdict, checks);
   const [result, details] = describeResult(analysis, verdict, checks, machine !== '');
-  return machine === '' ? summarize(result, details) : summarize(machine, result, details);
+  const texts = details.map((one) => (typeof one === 'string' ? one : one.usual));
+  const notes = details.filter((one) => typeof one === 'string').filter(Boolean);
+  return {
+    ...(machine === '' ? summarize(result, ...texts) : summarize(machine, result, ...texts)),
+    ...(notes.length > 0 && { notes }),
+  };
 }
 
 /** The upper limit by which the write outage was judged: the user's, or the scenario's own if that one has decided. */
@@ -93,13 +107,13 @@ function describeResult(
   verdict: Verdict,
   checks: readonly Check[],
   isMachineNamed: boolean,
-): [result: string, details: string] {
+): [result: string, details: Detail[]] {
   const { facts, splitBrain } = analysis;
   // A session that only reads can still tell which node took over.
   if (facts.writes.length === 0 && analysis.leadership.change)
-    return ['Nothing was written.', describeLeader(analysis)];
+    return ['Nothing was written.', [describeLeader(analysis)]];
   if (facts.acks.length === 0)
-    return ['No write was acknowledged in the whole run.', describeCancelled(analysis.cancelled)];
+    return ['No write was acknowledged in the whole run.', [describeCancelled(analysis.cancelled)]];
   const outages = analysis.outage.all;
   const isBusy = !isMachineNamed && outages.length > 0 && wasTimedWhileBusy(analysis.machine, outages);
   const remarks = [
@@ -200,28 +214,31 @@ function describeLossLimit(analysis: Analysis, checks: readonly Check[]): string
 }
 
 /** All that the headline has no room for: what else the load and the clients suffered, then leader and rejoin. */
-function listDetails(analysis: Analysis, verdict: Verdict, checks: readonly Check[]): string {
+function listDetails(analysis: Analysis, verdict: Verdict, checks: readonly Check[]): Detail[] {
   const { facts } = analysis;
   const held = longest(analysis.heldShutdowns);
   // The reason of that check has them.
   const holdups = findCheck(checks, 'leader')?.verdict === 'fail' ? '' : describeHoldups(analysis.holdups, facts);
+  const meanwhile = `Meanwhile ${holdups}.`;
   const stalled = analysis.hungPools.find(({ pool, stall }) => pool === 'writer' && stall);
   const hung = analysis.unanswered?.text;
   const happened = [
-    describeServices(analysis.clients),
+    { usual: describeWorstService(analysis.clients) },
+    ...listServiceNotes(analysis.clients),
     describeHarmlessCut(analysis.harmlessCut),
     stalled?.text,
-    holdups !== '' && `Meanwhile ${holdups}.`,
+    // The reason of `write-outage` has them if writes never came back.
+    holdups !== '' && (analysis.outage.neverEnded ? { usual: meanwhile } : meanwhile),
     held && describeHeldShutdown(held),
     describeSlowWork(analysis),
-    describeClients(analysis.clients),
+    { usual: describeClients(analysis.clients) },
     ...analysis.hungPools.map((pool) => pool !== stalled && pool.text),
     !held && hung,
-    describeReadOutage(analysis),
+    { usual: describeReadOutage(analysis) },
     describeOtherRoutes(analysis),
     (analysis.staleReads.worstMs ?? 0) >= BADLY_STALE_MS ? `${describeStaleReads(analysis.staleReads)}.` : '',
     describeClientLosses(analysis),
-    describeUncheckedData(analysis.clients),
+    { usual: describeUncheckedData(analysis.clients) },
     describeCancelled(analysis.cancelled),
     describeOwnProxy(facts, analysis.leadership.causedBy, analysis.ledger.lost),
     verdict === 'pass' && describeAllowedLoss(analysis),
@@ -232,14 +249,14 @@ function listDetails(analysis: Analysis, verdict: Verdict, checks: readonly Chec
     describeArchive(analysis),
     describeResets(facts),
     describeUnit(analysis),
-    describeLeader(analysis),
+    { usual: describeLeader(analysis) },
     ...describeOthersStuck(analysis),
-    describeSplitBrain(analysis, checks),
+    { usual: describeSplitBrain(analysis, checks) },
     // Beside the cause of an outage, a bug of the proxy would read as a second one.
     held && hung,
     describeLoweredLoad(analysis),
   ];
-  return happened.filter(Boolean).join(' ');
+  return happened.flatMap((one) => one || []);
 }
 
 function listFailedRegardless(checks: readonly Check[]): string {
@@ -274,7 +291,9 @@ function describeOutage({ outage: { all, failures }, clients }: Analysis): strin
     return `${writes} paused for at most ${length} without an error`;
   if (count === 1) return `${writes} were ${downAtEnd ? 'still down after' : 'down for'} ${length}`;
   const end = downAtEnd ? ', were still down at the end' : '';
-  return `${writes} were down for ${length} in the longest of ${count} outages and for ${formatDuration(totalMs)} in all${end}`;
+  const total = formatDuration(totalMs);
+  if (total === length) return `${writes} were down for ${length} in ${count} outages${end}`;
+  return `${writes} were down for ${length} in the longest of ${count} outages and for ${total} in all${end}`;
 }
 
 function describeReadOutage({ facts, readOutage }: Analysis): string {

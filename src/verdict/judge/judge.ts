@@ -30,6 +30,7 @@ import { lacksStandby } from './outage/no-standby.js';
 import { dataIn } from './rejoin/data.js';
 import { stepsIn } from './events/step-summaries.js';
 import { knownBugsOf } from './cluster/known-bugs.js';
+import { listOpenPoints } from './cluster/open-points.js';
 import { findRestartNote } from './cluster/restarts.js';
 import { describeUntestedVersions, describeUnsupportedPair } from '../../cluster/components/patroni/versions.js';
 import { idleUnitOf } from './cluster/supervisor.js';
@@ -104,6 +105,7 @@ export function judge(written: Scenario, events: readonly HistoryEvent[], harnes
     cause: cause && wholeCause,
     ...explained,
     ...(remedy && { remedy: verdict === 'fail' ? remedy : `If an idle machine shows the same: ${remedy}` }),
+    ...(!aborted && orElse(() => listOpenPoints(analysis, checks, explained.causes), {})),
     interrupted: facts.aborted?.reason === 'interrupted',
     ...(scenario.testExpects && !scenario.hasCaller && { isApplicationTest: true }),
     ...(facts.testFailed && { testErrors: facts.testFailed.errors }),

@@ -25,6 +25,7 @@ import type { Unanswered } from './outage/unanswered.js';
 import type { Difference } from '../../history/cluster-state.js';
 import type { TestError } from '../../history/test-failed.js';
 import type { Placement } from '../../history/placement.js';
+import type { Acceptance, OpenQuestion } from '../../scenario/file/files-say.js';
 import type { UserOptions } from '../../scenario/file/user-options.js';
 import type { OutageSummary } from './outage/record.js';
 import type { NotTested } from './not-tested.js';
@@ -350,6 +351,8 @@ export interface RunResult extends PackagesOfRun, VersionStamp {
   headline: string;
   /** What else happened, in short sentences. Absent in older runs, whose headline has them. */
   details?: string;
+  /** Those sentences of `details` that tell of something unusual. */
+  notes?: string[];
   /** The upper limit by which the write outage was judged, where that was a time. */
   limitsMs?: { writeOutage: number };
   /** Why it is not a pass, in one sentence; null for a pass. */
@@ -387,6 +390,12 @@ export interface RunResult extends PackagesOfRun, VersionStamp {
   brokenLinks?: BrokenLink[];
   /** `cause` and `remedy` in parts: one for each missed expectation that has a cause of its own. */
   causes?: Cause[];
+  /** What only the user can tell. While one is open, no run on these files passes. */
+  questions?: OpenQuestion[];
+  /** What else is known to go wrong in this failure. `at` has its lines: "db3.yml:27". */
+  notTested?: { text: string; detail?: string | undefined; at?: string[] | undefined }[];
+  /** The warnings and untested parts that the user's answers have accepted. */
+  accepted?: Acceptance[];
   /** Absent where no log was followed. */
   decisions?: Decisions;
   /** What to do about the cause of a failed run. Absent where no rule or hazard has an answer. */
@@ -413,7 +422,7 @@ export interface RunResult extends PackagesOfRun, VersionStamp {
   /** In a user's cluster: which host had each virtual IP when. */
   virtualIps?: { address: string; holders: Holding[] }[];
   /** What was changed or left out of the user's own configuration (`patroni-chaos import`). Absent without one. */
-  changes?: { at: string; was: string; why: string }[];
+  changes?: { at: string; was: string; why: string; name?: string | undefined }[];
   /** How a built-in scenario was fitted to the user's own cluster. Absent where it ran as it is written. */
   adapted?: Adaptation[];
   /** On a user's cluster: what is different in its state after the run. */

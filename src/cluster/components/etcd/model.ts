@@ -70,6 +70,6 @@ export const etcdModel: DcsModel = {
     leaseRenewalMs: (dcs) => 3 * (dcs?.electionMs ?? DEFAULT_ELECTION_MS),
     assumed: 'etcd has its default election timeout of 1 s',
     quickerElection:
-      "lower etcd's election timeout to 1 s and its heartbeat to 100 ms, one member at a time; then audit again",
+      "lower etcd's election timeout to 1 s and its heartbeat to 100 ms, and restart one member at a time",
   },
 };

@@ -101,7 +101,7 @@ function sectionsWith(file: ParsedFile, setting: ProxySetting): ConfigSection[] 
   ];
 }
 
-const isOfServers = (option: string): boolean => SERVER_OPTIONS.some((one) => one === option);
+export const isOfServers = (option: string): boolean => SERVER_OPTIONS.some((one) => one === option);
 const startsWith =
   (start: string) =>
   ({ words }: ConfigLine): boolean =>

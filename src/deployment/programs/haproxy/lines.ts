@@ -208,7 +208,9 @@ function bindLine(
   }
   const own = [...new Set(binds.map(({ twinHost, twinPort }) => `${twinHost}:${twinPort}`))].join(',');
   const { lines, changes } = withOptions(`bind ${own}`, tokens.slice(2), context);
-  const moved = binds.map(({ port, difference = CONTAINER }) => ({ was: `bind :${port}`, ...difference }));
+  const moved = binds.map(({ port, difference }) =>
+    difference ? { was: `bind ${list}`, ...difference } : { was: `bind :${port}`, ...CONTAINER },
+  );
   return { lines, changes: own === list ? changes : [...moved, ...changes] };
 }
 

@@ -57,6 +57,7 @@ export function parseHaproxyLaunches(
       was: 'an HAProxy without a port for writes',
       why: 'assumed: no writer uses it; the twin does not have it',
       ...{ kind: 'assumed', affects: 'way', name: own.write.front.name },
+      otherRoute: 'an HAProxy without a port for writes',
     });
   const proxies = all
     .filter((one) => !left.includes(one))

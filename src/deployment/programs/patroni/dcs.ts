@@ -105,7 +105,10 @@ function dcsOf(node: Section) {
   for (const key of section.keys.filter((one) => !isReplaced && !ADDRESS.test(one))) {
     if (ACCOUNT.test(key)) section.note(key, omit('stand-in', 'accounts and certificates'));
     else if (key === 'register_service' && dnsName !== undefined)
-      section.note(key, leaveUntested('way', `the twin's clients do not ask Consul's DNS for ${dnsName}`));
+      section.note(key, {
+        ...leaveUntested('way', `the twin's clients do not ask Consul's DNS for ${dnsName}`),
+        otherRoute: `Consul's DNS (${dnsName})`,
+      });
     else if (/^(register_service|service_\w+)$/.test(key))
       section.note(key, omit('unused', "the twin's clients do not ask Consul's DNS"));
     else if (key === 'consistency' && section.values[key] === 'stale')

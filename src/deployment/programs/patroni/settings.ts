@@ -8,7 +8,7 @@ import {
   withValue,
 } from '../../../cluster/components/patroni/node-config.js';
 import { acceptedParameters, DEFAULT_PARAMETERS } from '../../../cluster/components/patroni/parameters.js';
-import { isTruthy, parseBoolean, type Mapping } from '../../../cluster/components/patroni/values.js';
+import { isTruthy, parseBoolean, sectionOf, type Mapping } from '../../../cluster/components/patroni/values.js';
 import type { LocalSection, PassThroughSettings } from '../../../cluster/components/settings.js';
 import { applyConfigEdits, type ConfigEdit } from './config-edits.js';
 import { takeDynamic } from './dynamic.js';
@@ -143,14 +143,25 @@ function chooseDynamic(files: readonly Section[], current: Section | undefined, 
     findings.assume('later edits of bootstrap.dcs', 'none; --show-config FILE has what is in force', PREMISE);
   const { at } = chosen.place();
   for (const other of initial.filter(({ values }) => !isDeepStrictEqual(values, chosen.values))) {
-    const why = `it differs from ${at}, which the twin has`;
-    const disputed: Reason = isDeepStrictEqual(readEffective(other), readEffective(chosen))
-      ? omit('equivalent', why)
-      : { why: `left out: ${why}`, kind: 'assumed', name: 'bootstrap.dcs', option: '--show-config FILE' };
+    const keys = listDifferingKeys(readEffective(other), readEffective(chosen));
+    const why = `it differs from ${at}, which the twin has${keys.length > 0 ? `, in ${keys.join(', ')}` : ''}`;
+    const disputed: Reason =
+      keys.length === 0
+        ? omit('equivalent', why)
+        : { why: `left out: ${why}`, kind: 'assumed', name: 'bootstrap.dcs', option: '--show-config FILE' };
     const reason = current ? omit('equivalent', `${at} has what is in force`) : disputed;
     findings.changes.push({ at: other.place().at, was: 'bootstrap.dcs', ...reason });
   }
   return chosen;
+}
+
+/** Returns the paths at which two configurations differ: `postgresql.use_pg_rewind`. */
+function listDifferingKeys(one: unknown, other: unknown, path: readonly string[] = []): string[] {
+  if (isDeepStrictEqual(one, other)) return [];
+  const [ours, theirs] = [sectionOf(one), sectionOf(other)];
+  const keys = Object.keys({ ...ours, ...theirs });
+  const below = keys.flatMap((key) => listDifferingKeys(ours[key], theirs[key], [...path, key]));
+  return below.length > 0 ? below : [path.join('.')];
 }
 
 /** Returns a dynamic configuration with its defaults, and without the parameters that cannot change a result. */

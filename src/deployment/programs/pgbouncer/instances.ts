@@ -72,6 +72,7 @@ function takesWrites(source: PgbouncerSource, all: readonly PgbouncerSource[], c
     kind: 'left-out',
     affects: 'way',
     name: 'pgbouncer-for-reads',
+    otherRoute: 'a further PgBouncer',
   });
   return false;
 }

@@ -1,4 +1,6 @@
-import { expandProcedures } from '../../../cluster/procedures/expand.js';
+import { expandProcedures, replaceReferences } from '../../../cluster/procedures/expand.js';
+import type { Procedure } from '../../../cluster/procedures/procedure.js';
+import type { FixAdvice } from '../../../scenario/file/files-say.js';
 import type { Analysis } from '../analysis.js';
 import { formatList } from '../checks/check.js';
 
@@ -18,13 +20,43 @@ export interface Remedy<Evidence = never> {
 
 export function formatRemedies(remedies: readonly Remedy[]): string {
   const texts = new Set(remedies.map(({ text }) => text));
-  const sources = remedies.flatMap(({ rule, hazard, scenario }) => [
-    ...(rule === undefined ? [] : [`docs/reference/rules.md#${rule}`]),
-    ...(hazard === undefined ? [] : [`docs/reference/findings.md#${hazard}`]),
-    ...(scenario === undefined ? [] : [`the scenario \`${scenario}\``]),
+  const sources = remedies.flatMap((remedy) => [
+    ...listPages(remedy),
+    ...(remedy.scenario === undefined ? [] : [`the scenario \`${remedy.scenario}\``]),
   ]);
   const advice = expandProcedures([...texts].join(' '));
   return [advice, ...(sources.length > 0 ? [`See ${formatList([...new Set(sources)])}.`] : [])].join(' ');
+}
+
+/** Returns remedies in parts. A fix ends with the sentence that names a procedure, so each cost follows its own step. */
+export function splitRemedies(remedies: readonly Remedy[]): FixAdvice[] {
+  const fixes: FixAdvice[] = [];
+  const explained = new Set<Procedure>();
+  let pending: string[] = [];
+  for (const sentence of [...new Set(remedies.map(({ text }) => text))].join(' ').split(/(?<=\.)\s/)) {
+    const procedures: Procedure[] = [];
+    pending.push(
+      replaceReferences(sentence, (action, _name, procedure) => {
+        if (!explained.has(procedure)) procedures.push(procedure);
+        explained.add(procedure);
+        return action;
+      }),
+    );
+    if (procedures.length === 0) continue;
+    const cost = procedures.map(({ costs }) => costs).join(' ');
+    fixes.push({ changes: [pending.join(' ')], checkFirst: procedures.map(({ needs }) => needs), cost });
+    pending = [];
+  }
+  if (pending.length > 0) fixes.push({ changes: [pending.join(' ')] });
+  const [manual] = remedies.flatMap(listPages);
+  return fixes.map((fix, index) => (index === 0 && manual !== undefined ? { ...fix, manual } : fix));
+}
+
+function listPages({ rule, hazard }: Remedy): string[] {
+  return [
+    ...(rule === undefined ? [] : [`docs/reference/rules.md#${rule}`]),
+    ...(hazard === undefined ? [] : [`docs/reference/findings.md#${hazard}`]),
+  ];
 }
 
 /** When the run carried out an operation of patronictl, by a fault or by a command. A command's `node` is unknown. */

@@ -1,5 +1,5 @@
+import { formatBound } from '../../../core/units.js';
 import type { FileDoubt, FileWarning } from '../../../scenario/file/files-say.js';
-import { formatObjective } from '../../../scenario/file/user-options.js';
 import type { Analysis } from '../analysis.js';
 import { describeMistake } from '../cluster/files-say.js';
 import { spansHeal } from '../outage/endless.js';
@@ -21,7 +21,7 @@ export const configuration = defineCheck({
     if (!filesSay) return null;
     const ruling = findRuling(analysis);
     if (ruling) {
-      const measured = `${ruling.at ?? 'your configuration'} rules out ${nameObjective(ruling, analysis)}`;
+      const measured = `${ruling.at ?? 'your configuration'} rules out ${nameObjective(ruling, analysis.scenario)}`;
       return fail(EXPECTED, measured, describeMistake(ruling), []);
     }
     const doubts = filesSay.doubts.filter((doubt) => canTurnPass(doubt, analysis));
@@ -36,21 +36,25 @@ export const configuration = defineCheck({
   },
 });
 
-/** Returns the warning by which the files miss a limit. A forecast counts once the run has shown its outage. */
 export function findRuling(analysis: Analysis): FileWarning | undefined {
-  const { scenario, outage } = analysis;
-  const lastsUntilHeal = outage.all.some((one) => spansHeal(one, analysis));
-  return scenario.filesSay?.warnings.find(({ rulesOut, isForecast }) => rulesOut ?? (isForecast && lastsUntilHeal));
+  return listRulings(analysis)[0];
 }
 
-function nameObjective({ rulesOut = 'rto' }: FileWarning, { scenario }: Analysis): string {
+/** Returns the warnings by which the files miss a limit. A forecast counts once the run has shown its outage. */
+export function listRulings(analysis: Analysis): FileWarning[] {
+  const { warnings = [] } = analysis.scenario.filesSay ?? {};
+  const lastsUntilHeal = warnings.length > 0 && analysis.outage.all.some((one) => spansHeal(one, analysis));
+  return warnings.filter(({ rulesOut, isForecast }) => rulesOut ?? (isForecast && lastsUntilHeal));
+}
+
+export function nameObjective({ rulesOut = 'rto' }: FileWarning, scenario: Analysis['scenario']): string {
   const { rtoMs, rpoMs = 0 } = scenario.userOptions ?? {};
-  if (rulesOut === 'rpo') return `an RPO of ${formatObjective(rpoMs)}`;
+  if (rulesOut === 'rpo') return `an RPO of ${rpoMs === 0 ? 0 : formatBound(rpoMs)}`;
   if (rulesOut !== 'rto') return 'that there is always one primary';
-  return rtoMs === undefined ? 'that writes always come back' : `an RTO of ${formatObjective(rtoMs)}`;
+  return rtoMs === undefined ? 'that writes always come back' : `an RTO of ${formatBound(rtoMs)}`;
 }
 
-function canTurnPass({ affects, addsMs }: FileDoubt, analysis: Analysis): boolean {
+export function canTurnPass({ affects, addsMs }: FileDoubt, analysis: Analysis): boolean {
   if (addsMs === undefined) return affects.length > 0;
   const outageMs = findWorstCase(analysis)?.outageMs ?? findLongestDowntime(analysis)?.downMs ?? 0;
   return outageMs + addsMs > (analysis.scenario.userOptions?.rtoMs ?? Infinity);

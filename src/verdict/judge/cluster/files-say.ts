@@ -1,4 +1,4 @@
-import type { FileWarning } from '../../../scenario/file/files-say.js';
+import type { FileDoubt, FileWarning } from '../../../scenario/file/files-say.js';
 import type { HarmKind } from '../../hazards/harms.js';
 import type { Analysis } from '../analysis.js';
 import type { Finding } from '../checks/check.js';
@@ -32,15 +32,20 @@ function findHarm(check: string, { scenario }: Analysis): HarmKind {
 
 /** Returns the parts of the test cluster that may have caused a failure which the user's cluster does not have. */
 export function listTwinDoubts(check: string, finding: Finding, analysis: Analysis): Doubt[] {
+  return listPossibleCauses(check, finding, analysis).map(({ reason, step }) => ({
+    kind: 'configuration',
+    reason: `${reason} ${step}`.replace(/\.$/, ''),
+  }));
+}
+
+export function listPossibleCauses(check: string, finding: Finding, analysis: Analysis): FileDoubt[] {
   const { doubts = [] } = analysis.scenario.filesSay ?? {};
   if (finding.verdict !== 'fail' || doubts.length === 0) return [];
   const harm = findHarm(check, analysis);
   // If the cluster itself had no leader for too long, no other route would have helped.
   const isCause = (mayCause: readonly string[]): boolean =>
     mayCause.includes(harm) || (mayCause.includes(`${harm}-of-route`) && !finding.isMissedOnAnyRoute);
-  return doubts
-    .filter(({ mayCause }) => isCause(mayCause))
-    .map(({ reason, step }) => ({ kind: 'configuration', reason: `${reason} ${step}`.replace(/\.$/, '') }));
+  return doubts.filter(({ mayCause }) => isCause(mayCause));
 }
 
 /** Returns the mistake in the user's files that explains a failed check. A guess explains only what nothing else does. */

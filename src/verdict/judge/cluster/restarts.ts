@@ -4,6 +4,7 @@ import { downtimeMs } from '../../../cluster/topology/twin/unit.js';
 import { traitsOf } from '../../../scenario/faults/registry.js';
 import type { Analysis } from '../analysis.js';
 import type { Injection } from '../events/injections.js';
+import { spansHeal } from '../outage/endless.js';
 import { isLeftToSupervisor } from './supervisor.js';
 
 /** What started a killed program again in a twin, if that may differ from the user's cluster. */
@@ -36,7 +37,8 @@ function describePatroniRestart(injection: Injection, { scenario }: Analysis): R
   return { isAssumed: false, text: `Nothing restarts Patroni in your configuration. ${describeHeal(injection)}` };
 }
 
-function describeProxyRestart(injection: Injection, { scenario, facts }: Analysis): RestartNote | undefined {
+function describeProxyRestart(injection: Injection, analysis: Analysis): RestartNote | undefined {
+  const { scenario, facts, outage } = analysis;
   const { step, node } = injection;
   const killsOnce = step ? traitsOf(step).killsOnce : undefined;
   const isProcessKill = killsOnce !== 'container';
@@ -45,7 +47,9 @@ function describeProxyRestart(injection: Injection, { scenario, facts }: Analysi
   const proxy = PROXY_NAMES.find((name) => name === killed);
   if (!proxy) return undefined;
   const isRestarted = scenario.stack.layout?.proxies?.[proxy]?.isRestarted;
-  if (isRestarted) return undefined;
+  // Writes came back through another proxy while this one was still down.
+  const wasNotNeeded = !isProcessKill && !outage.neverEnded && !outage.all.some((one) => spansHeal(one, analysis));
+  if (isRestarted || wasNotNeeded) return undefined;
   const [title, inTest] = [
     programTitle(proxy),
     isProcessKill ? 'The test restarted it at once.' : describeHeal(injection),

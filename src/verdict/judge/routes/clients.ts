@@ -297,21 +297,28 @@ export function describeClients(clients: readonly ClientOutcome[]): string {
   return (isWell ? `No ${kind} was down.` : `${subject} ${describeClient(worst)}.`) + twice;
 }
 
-/** The sentences with which a headline begins if the run has services. `clients` has the worst first. */
-export function describeServices(clients: readonly ClientOutcome[]): string {
+/** How the worst service fared; empty if it has not recovered, since the cause tells of that. */
+export function describeWorstService(clients: readonly ClientOutcome[]): string {
   const services = clients.filter(({ service, state }) => service && state !== 'unknown');
-  const unnoticed = services.filter(({ service, state }) => service?.unnoticed && state === 'recovered');
-  const worst = services.find((one) => !unnoticed.includes(one) && one.service?.doubt?.kind !== 'unused');
-  const sentences = [
+  const worst = services.find((one) => !isUnnoticed(one) && one.service?.doubt?.kind !== 'unused');
+  if (worst?.state !== 'recovered') return '';
+  const subject = services.length === 1 ? `The service ${worst.name}` : `The worst service, ${worst.name},`;
+  return `${subject} ${describeClient(worst)}.`;
+}
+
+/** What was unusual about the services, in sentences. */
+export function listServiceNotes(clients: readonly ClientOutcome[]): string[] {
+  const services = clients.filter(({ service, state }) => service && state !== 'unknown');
+  return [
     ...services.flatMap(({ service }) => service?.missedFault ?? []),
     ...services.flatMap(describeUnusualOutage),
     ...services.flatMap(describeLateRows),
-    ...describeUnnoticed(unnoticed.filter(({ service }) => !service?.doubt && !service?.isCached)),
+    ...describeUnnoticed(services.filter((one) => isUnnoticed(one) && !one.service?.doubt && !one.service?.isCached)),
   ];
-  // The cause tells of a service that has not recovered.
-  if (worst?.state !== 'recovered') return sentences.join(' ');
-  const subject = services.length === 1 ? `The service ${worst.name}` : `The worst service, ${worst.name},`;
-  return [`${subject} ${describeClient(worst)}.`, ...sentences].join(' ');
+}
+
+function isUnnoticed({ service, state }: ClientOutcome): boolean {
+  return Boolean(service?.unnoticed) && state === 'recovered';
 }
 
 function describeLateRows({ name, service }: ClientOutcome): string[] {

@@ -1,0 +1,80 @@
+import { describePort, isOfServers, listenerOf } from '../../cluster/components/haproxy/edit-file.js';
+import type { Edit } from '../../cluster/source/edit.js';
+import { formatList } from '../../deployment/describe.js';
+import { findDeployment, type Input } from '../../deployment/input/input.js';
+import { listBootstrapLines, listLines } from '../../deployment/input/list-lines.js';
+import { describeChanges, describeEdit } from '../../deployment/input/places.js';
+import { findInstances } from '../../deployment/programs/haproxy/load.js';
+import { sentence } from '../../verdict/judge/checks/check.js';
+import { grouped } from '../../verdict/judge/events/grouped.js';
+import { dropLine } from './blamed-lines.js';
+
+type DynamicEdit = Edit & { of: 'dynamic' };
+type ProxyEdit = Edit & { of: 'proxy' };
+
+/** Returns one imperative sentence for the edits of each place, with its files. `blamed` are the lines of the cause. */
+export function describeEdits(edits: readonly Edit[], blamed: readonly string[], input: Input): string[] {
+  const isDynamic = (edit: Edit): edit is DynamicEdit => edit.of === 'dynamic' && edit.path[0] !== 'pause';
+  const ofDynamic = [...grouped(edits.filter(isDynamic), (edit) => describeDynamicPlace(edit, input))].map(
+    ([place, same]) => `Set ${formatList(same.map((one) => describeEdit(input, one)))} ${place}.`,
+  );
+  const others = grouped(
+    edits.filter((edit) => !isDynamic(edit)),
+    nameGroup,
+  );
+  // Of several steps by hand, each names its own node.
+  const ofHand = edits.length === 1 ? blamed : [];
+  const ofOthers = [...others.values()].flatMap((same) => {
+    const [first] = same;
+    if (!first) return [];
+    const lines = first.of === 'hand' ? ofHand : same.flatMap((edit) => listLines(input, edit));
+    const change =
+      (first.of === 'proxy' && describeServers(first, same, input)) ||
+      chooseVerb(first) + formatList(describeChanges(input, same));
+    return sentence(lines.length > 0 ? `${change} (${formatList(lines)})` : change);
+  });
+  return [...ofDynamic, ...ofOthers];
+}
+
+/** Edits with the same name share a sentence. */
+function nameGroup(edit: Edit): string {
+  if (edit.of === 'hand') return edit.value;
+  if (edit.of !== 'proxy') return [edit.of, 'path' in edit ? edit.path : ''].join();
+  const { port, side, hosts, option, value } = edit;
+  return [port, side, hosts, isOfServers(option) ? 'servers' : option + value].join();
+}
+
+/** An option on a `server` line wins over any `default-server`, so the user cannot put it in the wrong place. */
+function describeServers(first: ProxyEdit, same: readonly Edit[], input: Input): string | undefined {
+  const [proxy] = findInstances(findDeployment(input).haproxy, first);
+  if (!proxy || !input.imported) return undefined;
+  const { port, servers } = listenerOf(proxy.config.file, first);
+  const section = `HAProxy's ${describePort(first, port)}`;
+  if (first.option === 'server') {
+    const line = `\`server ${first.value}\``;
+    return (first.index ?? Infinity) < servers.length
+      ? `In ${section}, change this server to ${line}`
+      : `Add ${line} to ${section}`;
+  }
+  if (!isOfServers(first.option)) return undefined;
+  const options = same.flatMap((edit) => (edit.of === 'proxy' ? `${edit.option} ${edit.value}` : []));
+  return `Give each server of ${section} \`${options.join(' ')}\``;
+}
+
+function chooseVerb(edit: Edit): string {
+  if (edit.of === 'hand') return '';
+  if (edit.of === 'dynamic' || (edit.of === 'unit' && (edit.key === 'enabled' || edit.key === 'device'))) return 'Run ';
+  return edit.of === 'hba' || typeof edit.value === 'object' ? 'Put ' : 'Set ';
+}
+
+function describeDynamicPlace(edit: DynamicEdit, input: Input): string {
+  const initial = listBootstrapLines(input, edit.path);
+  const lines = listLines(input, edit);
+  const files = lines.filter((line) => initial.includes(line)).map(dropLine);
+  const elsewhere = lines.filter((line) => !initial.includes(line));
+  const places = [
+    ...(files.length > 0 ? [`under bootstrap.dcs in ${formatList(files)}`] : []),
+    ...(elsewhere.length > 0 ? [`at ${formatList(elsewhere)}`] : []),
+  ];
+  return places.join(', and ') || "in Patroni's dynamic configuration";
+}

@@ -1,0 +1,67 @@
+import { patroniSettingOf } from '../../cluster/components/patroni/dynamic-settings.js';
+import { changing, type Edit } from '../../cluster/source/edit.js';
+import { formatList } from '../../deployment/describe.js';
+import { listTexts, type Precondition } from '../../deployment/fix.js';
+import { enactmentOf, type Enactment } from '../../deployment/input/enactment.js';
+import { labelOf } from '../../deployment/input/input.js';
+import type { FixAdvice } from '../../scenario/file/files-say.js';
+import type { Warning } from '../rule.js';
+import { describeAssumption } from '../weigh/assumptions.js';
+import { listBlamedLines } from './blamed-lines.js';
+import { describeEdits } from './describe-edits.js';
+import type { Question } from './question.js';
+
+/** Returns a warning's fix as the user carries it out: in every file, for a trial, and on the running cluster. */
+export function describeFix(warning: Warning, question: Question): FixAdvice {
+  const { about, fix, whyNoFix = '', restsOn } = warning;
+  const manual = `docs/reference/rules.md#${about}`;
+  if (!fix) return { changes: [whyNoFix], manual };
+  const { input } = question;
+  // The question asks for that assumption.
+  const preconditions = fix.preconditions.filter(({ text }) => !restsOn || text !== describeAssumption(restsOn));
+  const listWith = (...states: Precondition['state'][]): string[] =>
+    listTexts(preconditions.filter(({ state }) => states.includes(state)));
+  const set = input.stack.project ? [] : fix.edits.flatMap(formatSetOption);
+  const edits = changing(fix.edits);
+  return {
+    changes: describeEdits(edits, listBlamedLines(warning, question), input),
+    checkFirst: listWith('unverified', 'checked-by-steps'),
+    caveats: listWith('caveat'),
+    cost: fix.cost,
+    set,
+    ...(set.length < fix.edits.length && { needsEdit: true }),
+    apply: [...new Set(edits.flatMap((edit) => describeEnactment(edit, question)))],
+    manual,
+  };
+}
+
+/** `--set` takes Patroni's dynamic settings. Those of HAProxy and etcd stay as the user's files have them. */
+function formatSetOption(edit: Edit): string[] {
+  if (edit.of !== 'dynamic' || !patroniSettingOf(edit.path.join('.'))) return [];
+  const { path, value } = edit;
+  return [`${path.join('.')}=${typeof value === 'boolean' ? (value ? 'on' : 'off') : value}`];
+}
+
+/** What puts an edit in force on a running cluster. An edit by hand says that itself. */
+function describeEnactment(edit: Edit, { input, standard }: Question): string[] {
+  const { where, nodes, by } = enactmentOf(input, standard.configuration, edit);
+  const names = formatList(nodes.map((node) => labelOf(input, node)));
+  const needsUnitReload = edit.of === 'unit' && edit.key !== 'enabled' && edit.key !== 'device';
+  const steps: Record<Enactment['by'], string[]> = {
+    nothing: [],
+    resume: [],
+    'reload-patroni': [`Reload Patroni on ${names} with \`patronictl reload\`.`],
+    'restart-patroni': [`Restart Patroni on ${names} while the cluster is paused (\`patronictl pause\`).`],
+    'restart-postgresql': [
+      ...(nodes.length > 0 ? [`Reload Patroni on ${names} with \`patronictl reload\`.`] : []),
+      "Then restart PostgreSQL, on the replicas first. The leader's restart stops writes.",
+    ],
+    'reload-haproxy': ['Reload HAProxy.'],
+    'edit-unit': needsUnitReload ? ['Run `systemctl daemon-reload` on those hosts.'] : [],
+  };
+  if (where !== 'dynamic' || by === 'resume') return steps[by];
+  const editConfig = input.imported?.deployment.patroni.bootstrapConfigs?.length
+    ? 'Running clusters ignore bootstrap.dcs: use `patronictl edit-config`.'
+    : 'Change a running cluster with `patronictl edit-config`.';
+  return [editConfig, ...steps[by]];
+}

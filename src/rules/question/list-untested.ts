@@ -1,0 +1,71 @@
+import { PROXY_NAMES } from '../../cluster/components/router-models.js';
+import { wayOf } from '../../cluster/topology/programs/way.js';
+import { hasAddedProxy } from '../../scenario/file/added-proxy.js';
+import type { Acceptance, FileRemark } from '../../scenario/file/files-say.js';
+import { sentence } from '../../verdict/judge/checks/check.js';
+import { grouped } from '../../verdict/judge/events/grouped.js';
+import type { Input } from '../../deployment/input/input.js';
+import type { Warning } from '../rule.js';
+import { showsIn } from '../weigh/failure.js';
+import type { UntestedPart } from '../weigh/standard.js';
+import { listOpenParts, listUntestedParts } from '../weigh/untested.js';
+import { listPartLines } from './ask.js';
+import { listBlamedLines } from './blamed-lines.js';
+import type { Question } from './question.js';
+
+/** Returns the known weaknesses in this failure that a run need not meet, and the routes that its load does not take. */
+export function listUntested(question: Question): FileRemark[] {
+  const { warnings, input } = question;
+  const weaknesses = warnings
+    .filter((warning) => warning.accepted === undefined && concernsFailure(warning, question))
+    .map((warning) => ({
+      rule: warning.about,
+      text: `${warning.title}.`,
+      detail: sentence(warning.text),
+      at: listBlamedLines(warning, question),
+    }));
+  const routes = listOpenParts(input).filter((part) => isBesideProxy(part, input));
+  const ofRoutes = [...grouped(routes, ({ otherRoute }) => otherRoute)].map(([route, same]) => ({
+    text: `Clients that connect through ${route}.`,
+    at: listPartLines(same),
+  }));
+  return [...weaknesses, ...ofRoutes];
+}
+
+/** Returns what the user has accepted, as far as it is about this cluster and this failure. */
+export function listAccepted(question: Question): Acceptance[] {
+  const warnings = question.warnings
+    .filter((warning) => concernsFailure(warning, question))
+    .map((warning) => ({ name: warning.about, reason: warning.accepted, at: listBlamedLines(warning, question) }));
+  const parts = listUntestedParts(question.input).map((part) => ({
+    name: part.name,
+    reason: part.accepted,
+    at: listPartLines([part]),
+  }));
+  return [...grouped([...parts, ...warnings], ({ name }) => name)].flatMap(([name, same]) => {
+    const reason = same[0]?.reason;
+    return reason === undefined ? [] : { name, reason, at: [...new Set(same.flatMap(({ at }) => at))] };
+  });
+}
+
+/** Whether a part is only a further route to the cluster, which the user's own HAProxy works without. */
+export function isBesideProxy({ otherRoute }: UntestedPart, { stack, imported }: Input): boolean {
+  if (otherRoute === undefined || !imported || wayOf(stack).proxies.length === 0 || hasAddedProxy(stack)) return false;
+  const proxies = imported.source.launches.filter(({ program }) => PROXY_NAMES.some((name) => name === program));
+  // Such a proxy finds its servers in Consul's DNS.
+  return !proxies.some(({ files }) => files.some(({ text }) => /^[^#\n]*\.service\.\w/m.test(text)));
+}
+
+/** Whether a failover cuts off a login or a route that the test's own load does not use, so that no run shows it. */
+export function locksOut(warning: Warning, question: Question): boolean {
+  return warning.severity === 'no-failover' && !warning.symptoms?.length && concernsFailure(warning, question);
+}
+
+function concernsFailure(warning: Warning, { failure }: Question): boolean {
+  const { symptoms = [], severity, isGuess, isRefinement, rulesOutIn, isEstimate } = warning;
+  // A run measures the timers, and a refinement is about a second failure.
+  if (isGuess || isRefinement || isEstimate || (rulesOutIn && warning.outageMs !== undefined)) return false;
+  if (symptoms.length > 0) return symptoms.some((symptom) => showsIn(failure, symptom));
+  const movesLeader = failure.situations.some((one) => one === 'leader-gone' || one === 'handover');
+  return movesLeader && severity !== 'advice';
+}

@@ -1,0 +1,56 @@
+import type { FileDoubt, OpenQuestion } from '../../../scenario/file/files-say.js';
+import type { Analysis } from '../analysis.js';
+import { sentence } from '../checks/check.js';
+import { canTurnPass, listRulings } from '../checks/configuration.js';
+import { findCheck } from '../checks/index.js';
+import type { Cause } from '../explain-cause.js';
+import type { Check, RunResult } from '../run-result.js';
+import { findMistake, listPossibleCauses } from './files-say.js';
+
+type OpenPoints = Pick<RunResult, 'questions' | 'notTested' | 'accepted'>;
+
+/** Returns what the user's files leave open after this run. A failed run asks too, or the next one would be undecided. */
+export function listOpenPoints(
+  analysis: Analysis,
+  checks: readonly Check[],
+  causes: readonly Cause[] = [],
+): OpenPoints {
+  const { filesSay } = analysis.scenario;
+  if (!filesSay) return {};
+  const { doubts, warnings, untested = [], accepted = [] } = filesSay;
+  const ofFailures = checks.flatMap((check) => listPossibleCauses(check.name, { ...check, ...check.found }, analysis));
+  // The fix of an outage that was too long allows for the time that a doubt can add.
+  const isTooLong = findCheck(checks, 'write-outage')?.verdict === 'fail';
+  const open = doubts.filter(
+    (doubt) => ofFailures.includes(doubt) || (canTurnPass(doubt, analysis) && !(isTooLong && doubt.addsMs)),
+  );
+  const rulings = listRulings(analysis);
+  const unshown = warnings.filter((one) => one.question && !rulings.includes(one));
+  const named = causes.map(({ mistake }) => mistake?.rule);
+  const asked = unshown.filter(({ rule }) => !named.includes(rule));
+  // Once the doubt is settled, such a failure stands. Its fix now saves the user a run.
+  const behind = checks
+    .filter((check) => listPossibleCauses(check.name, { ...check, ...check.found }, analysis).length > 0)
+    .flatMap(({ name }) => findMistake(name, analysis) ?? [])
+    .filter(({ rule, fix }) => fix && !named.includes(rule) && !open.some((doubt) => doubt.rule === rule));
+  const ofBehind = [...new Set(behind)].map(({ text, lines, fix }) => ({
+    text: `Apart from that, is this true of your cluster? ${sentence(text)}`,
+    at: lines,
+    fix,
+  }));
+  const questions = [...open.flatMap(listQuestions), ...ofBehind, ...asked.flatMap(({ question }) => question ?? [])];
+  const told = new Set([...named, ...[...open, ...behind, ...asked].map(({ rule }) => rule)]);
+  const notTested = untested
+    .filter(({ rule }) => rule === undefined || !told.has(rule))
+    .map(({ text, detail, at }) => ({ text, ...(detail && { detail }), ...(at?.length && { at }) }));
+  return {
+    ...(questions.length > 0 && { questions }),
+    ...(notTested.length > 0 && { notTested }),
+    ...(accepted.length > 0 && { accepted }),
+  };
+}
+
+/** The doubt of an older run has only its two sentences. */
+export function listQuestions({ questions, reason, step }: FileDoubt): OpenQuestion[] {
+  return questions ?? [{ text: `${reason} ${step}` }];
+}
