@@ -44,7 +44,9 @@ scenarioTest('pass', {}, () => void inspected.push('pass'));
 
 it('each failure names its verdict, and only a run that passed is inspected', () => {
   for (const verdict of BAD)
-    expect(errors.get(verdict)).toContain(verdict === 'unwritten' ? 'the disk is full' : `leader-kill: ${verdict}: `);
+    expect(errors.get(verdict)).toContain(
+      verdict === 'unwritten' ? 'the disk is full' : `${verdict.toUpperCase()} leader-kill: `,
+    );
   expect(inspected).toEqual(['pass']);
 });
 

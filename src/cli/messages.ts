@@ -1,3 +1,5 @@
+import { resolveManual } from '../core/manual.js';
+import { locatePackage } from '../core/paths.js';
 import { columns, wrap } from '../verdict/report/terminal/text.js';
 
 const COMMAND = /`[^`]+`|(?<=^|: )patroni-chaos .*/g;
@@ -10,13 +12,14 @@ export function measureStderr(): number {
 /**
  * Wraps the long lines of a message, and indents their continuations. Paths and commands stay whole, so that they can
  * be copied. So do indented lines, which are tables, commands or quotations. `indent` goes before every line.
+ * Pages of the manual get their paths in this package.
  */
 export function fitMessage(text: string, indent = '', width = measureStderr()): string {
   const fit = (line: string): string =>
     columns(indent + line) <= width || line.startsWith(' ')
       ? line
       : wrap(line, width - 2, line.match(COMMAND) ?? []).join('\n  ');
-  return text
+  return resolveManual(text, locatePackage())
     .split('\n')
     .map((line) => indent + fit(line))
     .join('\n');

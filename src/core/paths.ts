@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { shownPath } from './shown-path.js';
 
 const PACKAGE = 'patroni-chaos';
 
@@ -56,4 +57,9 @@ export function composeDirectory(): string {
 export function stateDirectory(): string {
   const state = process.env['XDG_STATE_HOME'] ?? join(homedir(), '.local', 'state');
   return process.env['PATRONI_CHAOS_STATE'] ?? join(state, PACKAGE);
+}
+
+/** The package's folder as the user would type it. */
+export function locatePackage(): string {
+  return shownPath(packageRoot());
 }

@@ -38,9 +38,9 @@ export async function campaignCommand(
   if (options.dryRun && target)
     return (await import('../run/dry-run.js')).dryRunCommand([name ?? ''], target, stack, options.json);
   let announced = '';
-  const reporterFor = (checked: CheckedCampaign): CampaignReporter => {
+  const reporterFor = async (checked: CheckedCampaign): Promise<CampaignReporter> => {
     const { campaign, baseline } = checked;
-    const reporter = makeReporter(options, checked);
+    const reporter = await makeReporter(options, checked);
     announceLength([checked], options);
     announced = predictShortfall(campaign, baseline ? countBaselineRounds(campaign, baseline.campaign) : []);
     if (announced !== '') log(announced);

@@ -13,7 +13,7 @@ import { duration, formatCount, roughly } from '../../verdict/report/format.js';
 import { noPlan } from '../../verdict/report/live.js';
 import { fitMessage } from '../messages.js';
 import { Progress, progressLine } from '../progress.js';
-import { log, logConfigSummaries } from '../run/run-progress.js';
+import { log, logWhatFilesSay } from '../run/run-progress.js';
 import { openScreen } from '../run/screen.js';
 
 /** Says how long the missing rounds will take. Workers of a queue come and go, so for them it gives machine time. */
@@ -40,13 +40,16 @@ export function listOptionsToRepeat(ofTarget: string | undefined, options: Campa
 }
 
 /** Reports progress on stderr: a line per round, and on a terminal the live view of the current one. */
-export function makeReporter(options: CampaignCommandOptions, { campaign, cells }: CheckedCampaign): CampaignReporter {
+export async function makeReporter(
+  options: CampaignCommandOptions,
+  { campaign, cells }: CheckedCampaign,
+): Promise<CampaignReporter> {
   const { scenario, title, runs } = campaign;
   const done = campaign.cells.reduce((sum, { rounds }) => sum + runs - missingRounds(rounds, runs).length, 0);
   const progress = new Progress(runs * cells.length, options, done);
   const each = formatCount(runs, 'round');
   const all = cells.length > 1 ? `${cells.length} combinations of settings, ${each} each` : each;
-  logConfigSummaries(cells);
+  await logWhatFilesSay(cells);
   log(`${scenario}: ${title}, ${all}${done > 0 ? `, ${done} of them made before` : ''}`);
   return {
     openView: ({ cell, plan }) =>

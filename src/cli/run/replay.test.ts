@@ -14,7 +14,7 @@ it('keeps the seed and the start of a run that never had a stack', async () => {
 
   const start = { seed: 759565, startedAt: '2026-01-01T00:00:00.000Z' };
   writeFileSync(join(directory, 'run.json'), JSON.stringify(start));
-  expect((await replayCommand(directory)).stdout).toContain('--seed 759565');
+  expect((await replayCommand(directory, { verbose: true })).stdout).toContain('--seed 759565');
   await rejudgeCommand(directory);
   expect(JSON.parse(readFileSync(join(directory, 'run.json'), 'utf8'))).toMatchObject(start);
 });

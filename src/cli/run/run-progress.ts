@@ -3,11 +3,14 @@ import type { Verdict } from '../../verdict/judge/run-result.js';
 import { summarizeWrites } from '../../verdict/report/format.js';
 import type { LiveSuite } from '../../verdict/report/live.js';
 import type { Job, JobListener, RunView } from '../../run/jobs/job.js';
+import { describeForegone } from './foregone.js';
 import { livePlan, suitePlace } from './live-plan.js';
 import { Progress } from '../progress.js';
-import { openScreen, printMessage } from './screen.js';
+import { openScreen, printMessage, terminalWidth, useColor } from './screen.js';
 import type { SpreadOptions } from '../../commands/request/parts.js';
 import { summarizeConfig } from './config-summary.js';
+
+const MOST_FOREGONE = 2;
 
 export function log(line: string): void {
   printMessage(line);
@@ -44,9 +47,19 @@ export function progressOf(jobs: readonly Job[], options: SpreadOptions, verbose
   };
 }
 
-/** Says once for each configuration of the user's what is tested, and what was assumed. */
-export function logConfigSummaries(jobs: readonly Pick<Job, 'scenario' | 'topology' | 'settings'>[]): void {
+/** Says once for each configuration of the user's what is tested and assumed, and then what the files decide already. */
+export async function logWhatFilesSay(
+  jobs: readonly (Pick<Job, 'scenario' | 'topology' | 'settings'> & { file?: string })[],
+  chosenRoutes?: string,
+): Promise<void> {
   const own = jobs.filter(({ scenario }) => scenario.stack.changes?.some(({ routine }) => !routine));
   const byFile = new Map(own.toReversed().map((job) => [job.scenario.stack.file, job]));
   for (const job of [...byFile.values()].toReversed()) log(summarizeConfig(job.scenario, job, 'the report'));
+  const screen = { width: terminalWidth(process.stderr), color: useColor(process.stderr) };
+  const texts = await Promise.all(jobs.map((job) => describeForegone(job, screen, chosenRoutes)));
+  const decided = [...new Set(texts)].filter((text) => text !== undefined);
+  for (const text of decided.slice(0, MOST_FOREGONE)) process.stderr.write(`\n${text}\n`);
+  if (decided.length > MOST_FOREGONE)
+    log(`\n\`patroni-chaos validate\` says what the files decide about ${decided.length - MOST_FOREGONE} more.`);
+  if (decided.length > 0) log('\nThe run starts anyway, and measures the failure. Ctrl-C stops it.\n');
 }

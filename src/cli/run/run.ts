@@ -18,10 +18,9 @@ import { endWith } from '../ending.js';
 import { interruptible } from '../interrupt.js';
 import { exitCodeOf } from '../exit-code.js';
 import type { CommandResult } from '../scenarios/list.js';
-import { log, logConfigSummaries, progressOf } from './run-progress.js';
+import { log, logWhatFilesSay, progressOf } from './run-progress.js';
 import { terminalWidth, useColor } from './screen.js';
 import { summaryOptions } from './summary-options.js';
-import { fitMessage } from '../messages.js';
 import { resolveChoices } from '../../commands/request/choices.js';
 
 export interface RunCommandOptions extends RequestOptions, Partial<Omit<Selection, 'names'>> {
@@ -94,6 +93,8 @@ async function runSelected(
     seed: options.seed,
   };
   const checked = await prepareJobs(selection, { ...choices, awaitsCluster: request.target !== undefined }, log);
+  // Before the engine is prepared, which can take minutes. A running cluster's files are read only later.
+  if (!request.target) await logWhatFilesSay(checked, options.routes);
   const overview = { junit: options.junit, indexIn: checked.length > 1 ? options.out : undefined };
   // Written now and after every run: an unwritable file is noticed at once, and no result is lost.
   await writeOverview(done, overview);
@@ -103,7 +104,7 @@ async function runSelected(
     if (userStack?.project && request.target) userStack.project.options = request.target.options;
     const prepared = userStack ? await prepareJobs(selection, { ...choices, userStack }, log) : checked;
     const jobs = options.events ? prepared.map(adaptToCaller) : prepared;
-    logConfigSummaries(jobs);
+    if (userStack) await logWhatFilesSay(jobs, options.routes);
     const shown = progressOf(jobs, request.execution, options.verbose);
     const progress = options.events ? addCallerEvents(shown) : shown;
     await executor.runAll(jobs, {
@@ -126,8 +127,7 @@ async function summaryOf(outcome: RunOutcome, file: string, { routes, verbose }:
   // Loaded here, so that the stack begins to come up sooner.
   const { renderSummary, renderBriefSummary } = await import('../../verdict/report/summary.js');
   const render = verbose ? renderSummary : renderBriefSummary;
-  const summary = render(result, events, await summaryOptions(result, directory, file, routes));
-  return `${summary}${failure?.hint === undefined ? '' : `\n${fitMessage(failure.hint)}\n`}`;
+  return render(result, events, { ...(await summaryOptions(result, directory, file, routes)), hint: failure?.hint });
 }
 
 /** The command that starts the cluster for a scenario that could not attach; empty after any other run. */

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { locatePackage } from '../../core/paths.js';
 import { shownPath } from '../../core/shown-path.js';
 import type { RunResult } from '../../verdict/judge/run-result.js';
 import type { SummaryOptions } from '../../verdict/report/summary.js';
@@ -20,6 +21,7 @@ export async function summaryOptions(
     width: terminalWidth(stdout),
     color: useColor(stdout),
     runDir: shownPath(directory),
+    packageFolder: locatePackage(),
     ...(await commandsOf({ ...result, chosenRoutes }, file)),
   };
 }

@@ -14,7 +14,8 @@ import { findOrigin, findPatroniRelease, findPostgresqlMajor, isRelease } from '
 import type { StackOptions } from '../../commands/request/parts.js';
 import { resolveChoices } from '../../commands/request/choices.js';
 import { loadToRun, type Choices } from '../../scenario/file/to-run.js';
-import { printMessage } from '../run/screen.js';
+import { describeForegone } from '../run/foregone.js';
+import { printMessage, terminalWidth, useColor } from '../run/screen.js';
 import { summarizeConfig } from '../run/config-summary.js';
 import { resolveStack } from '../../cluster/topology/resolve-stack.js';
 import { describeUntestedVersions, describeUnsupportedPair } from '../../cluster/components/patroni/versions.js';
@@ -63,12 +64,11 @@ async function validateFile(name: string, path: string, choices: Choices): Promi
   const has = (...keys: string[]): boolean => keys.some((key) => source.get([key]) !== undefined);
   const isStack =
     has(...Object.keys(scenarioSchema.shape.stack.unwrap().in.shape)) && !has('name', 'title', 'expect', 'steps');
-  const { stack, title } = isStack
-    ? {
-        stack: await loadAlone({ ...choices, stack: path, userStack: await parseStack(source.text, path) }),
-        title: 'a stack file',
-      }
-    : await loadToRun(path, { ...choices, checksVersions: true });
+  const scenario = isStack ? undefined : await loadToRun(path, { ...choices, checksVersions: true });
+  const { stack, title } = scenario ?? {
+    stack: await loadAlone({ ...choices, stack: path, userStack: await parseStack(source.text, path) }),
+    title: 'a stack file',
+  };
   const nodes = (await topologyOf(stack)).services.filter(({ role }) => role === 'patroni').map((node) => node.name);
   const versions = { patroni: stack.patroniUpgrade ?? stack.versions?.['patroni'] };
   const version = stack.patroniSource === undefined ? findPatroniRelease({ ...stack, versions }) : undefined;
@@ -79,13 +79,23 @@ async function validateFile(name: string, path: string, choices: Choices): Promi
     .map(({ line, column, message }) => `${path}:${line}:${column}: warning: ${message}`);
   // The catalogue's own releases are known to exist.
   const asksForReleases = path === name || choices.versions !== undefined;
-  return [...warnings, ...(await checkCluster(name, stack, asksForReleases)), `${name}: ok, ${title}`];
+  const foregone = scenario && (await describeDecided(scenario, path, choices));
+  return [...warnings, ...(await checkCluster(name, stack, asksForReleases)), foregone ?? `${name}: ok, ${title}`];
 }
 
 async function validateConfig(choices: Choices): Promise<string[]> {
   const [name = '', stack] = [choices.stack, await loadAlone(choices)];
   const summary = summarizeConfig({ ...choices, stack }, await resolveStack(stack), 'the output of `import`');
-  return [summary, ...(await checkCluster(name, stack, true)), `${name}: ok, a test cluster can be made of it`];
+  const lines = [summary, ...(await checkCluster(name, stack, true)), `${name}: ok, a test cluster can be made of it`];
+  if ((choices.userOptions?.rtoMs ?? choices.userOptions?.rpoMs) === undefined) return lines;
+  // A limit is about some failure. Without a scenario, that is the one which every guide begins with.
+  const path = await findScenario('leader-kill');
+  return lines.concat((await describeDecided(await loadToRun(path, choices), path, choices)) ?? []);
+}
+
+async function describeDecided(scenario: Scenario, file: string, { routes }: Choices): Promise<string | undefined> {
+  const screen = { width: terminalWidth(process.stdout), color: useColor(process.stdout) };
+  return describeForegone({ scenario, file }, screen, routes);
 }
 
 /** The user's stack with the other choices, under a scenario that asks nothing of it. */

@@ -18,7 +18,7 @@ import { endWith, type SummaryScreen } from '../ending.js';
 import { exitCodeOf } from '../exit-code.js';
 import { interruptible } from '../interrupt.js';
 import type { CommandResult } from '../scenarios/list.js';
-import { log, logConfigSummaries, progressOf } from '../run/run-progress.js';
+import { log, logWhatFilesSay, progressOf } from '../run/run-progress.js';
 import type { RunCommandOptions } from '../run/run.js';
 import { parseRequest } from '../../commands/request/request.js';
 import { resolveChoices } from '../../commands/request/choices.js';
@@ -51,7 +51,7 @@ export async function matrixCommand(named: readonly string[], given: MatrixComma
   const jobsOf = (suite: Suite) =>
     prepareJobs(selection, { ...choices, suite, seed: options.seed, out: join(out, suite) }, log);
   const releases = await Promise.all(suites.map(async (suite) => ({ suite, jobs: await jobsOf(suite) })));
-  logConfigSummaries(releases.flatMap(({ jobs }) => jobs));
+  await logWhatFilesSay(releases.flatMap(({ jobs }) => jobs));
   await orRefuse(out, () => mkdir(out, { recursive: true }));
   await storeRequest(out, request);
   const context = {

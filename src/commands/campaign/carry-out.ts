@@ -21,7 +21,7 @@ import { saveBaseline } from './save-baseline.js';
 interface CampaignUser extends Pick<JobContext, 'log'> {
   /** Called once the campaign is checked. Returns the signal that stops it. */
   interruption: () => AbortSignal;
-  reporterFor: (checked: CheckedCampaign) => CampaignReporter;
+  reporterFor: (checked: CheckedCampaign) => CampaignReporter | Promise<CampaignReporter>;
 }
 
 /**
@@ -45,7 +45,7 @@ export async function carryOutCampaign(
     const store = await known.openStore();
     const argument = await store.scenarioArgument(campaign);
     const compare = () => baseline && compareWithBaseline(campaign, baseline.campaign, baseline.file, maxRegression);
-    const outcome = await run({ ...known, store, argument, compare, signal, reporter: reporterFor(known) });
+    const outcome = await run({ ...known, store, argument, compare, signal, reporter: await reporterFor(known) });
     const saved = saveTo === null ? null : await saveBaseline(saveTo, outcome.result, maxRegression);
     if (saved?.isSaved) log(saved.message);
     else if (saved && !outcome.failure) {

@@ -1,34 +1,34 @@
-import { join } from 'node:path';
 import { ChaosError } from '../../core/errors.js';
-import { shownPath } from '../../core/shown-path.js';
+import { resolveManual } from '../../core/manual.js';
+import { locatePackage } from '../../core/paths.js';
+import { describeContext } from '../../run/output/reports.js';
+import { formatResult } from '../../verdict/report/result/result.js';
+import { wasMeasured } from '../../verdict/report/run-document.js';
 import type { RunOutcome } from './outcome.js';
-import { renderSummary } from '../../verdict/report/summary.js';
-import { reproduceCommand } from '../../run/output/reproduce.js';
 
-const WIDTH = 100;
+const SCREEN = { width: 80, color: false };
 
-/** Explains why a run did not pass, for the message of a failing test: the summary, and what ended the run early. */
+/** The result of a run that did not pass, as the command prints it: the message of a failing test. */
 export async function explain({ result, events, directory, failure }: RunOutcome): Promise<string> {
-  const runDir = shownPath(directory);
-  const reproduce = await reproduceCommand(result, join(directory, 'scenario.yaml'));
-  const summary = renderSummary(result, events, { width: WIDTH, color: false, runDir, reproduce });
-  const why = result.cause ?? result.headline;
-  const early = failure ? `\n${failure.message}${failure.hint === undefined ? '' : `\n${failure.hint}`}\n` : '';
-  return `${result.scenario}: ${result.verdict}: ${why}\n${early}\n${summary}`;
+  const context = { ...(await describeContext(result, directory)), hint: failure?.hint };
+  const drawn = formatResult(result, context, SCREEN, wasMeasured(result, events)).trimEnd();
+  // The result has only the first line of an error, and none that came after the verdict.
+  const isTold = !failure || (result.cause !== null && !failure.message.includes('\n'));
+  return isTold ? drawn : `${drawn}\n\n${failure.message}`;
 }
 
-/** The same in a few lines, for a test of an application. It continues a sentence. */
-export function explainBriefly({ result, directory, failure }: RunOutcome): string {
-  const what = result.verdict === 'fail' ? 'the cluster failed a check' : 'the run has no verdict on the cluster';
-  const why = result.cause ?? failure?.message ?? result.headline;
-  const lines = [`${what} (${result.verdict}).`, why, failure?.hint, `Report: ${shownPath(directory)}/report.html`];
-  return lines.filter((line) => line !== undefined).join('\n');
+/** The same for a test of an application. It continues a sentence. */
+export async function explainBriefly(outcome: RunOutcome): Promise<string> {
+  const { verdict } = outcome.result;
+  const what = verdict === 'fail' ? 'the cluster failed a check' : 'the run has no verdict on the cluster';
+  return `${what} (${verdict}).\n\n${await explain(outcome)}`;
 }
 
 /** An error without a stack trace into this package, which would only bury it. An error of ours adds its hint. */
 export function createPlainError(text: string, cause?: unknown): Error {
   if (cause !== undefined && !(cause instanceof ChaosError)) return new Error(text, { cause });
-  const error = new Error([text, cause?.message, cause?.hint].filter((line) => line !== undefined).join('\n'));
+  const lines = [text, cause?.message, cause?.hint].filter((line) => line !== undefined);
+  const error = new Error(resolveManual(lines.join('\n'), locatePackage()));
   error.stack = `${error.name}: ${error.message}`;
   return error;
 }

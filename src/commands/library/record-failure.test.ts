@@ -38,7 +38,7 @@ it('a failed assertion comes first on the page, before the timeline, and is a fa
   expect(page).toContain('- []\n+ [ 7 ]');
   expect(page.indexOf('- []\n+ [ 7 ]')).toBeLessThan(page.indexOf('<section id="'));
   expect(read('junit.xml')).toMatch(/<testsuites [^>]*failures="1".*<failure [^>]*>charge\.test\.ts:23/s);
-  expect(read('report.md')).toMatch(/FAIL.*- \[\]\n\+ \[ 7 \].*The cluster meanwhile/s);
+  expect(read('report.md')).toMatch(/FAIL.*- \[\]\n\+ \[ 7 \].*Writes were down for/s);
 });
 
 it('it fails an interrupted run too', async () => {

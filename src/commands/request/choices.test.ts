@@ -142,6 +142,7 @@ describe('--set', () => {
 
 it('a campaign and the library take the same options', async () => {
   const userOptions = { config: [patroni], set: ['ttl=25'], rtoMs: 30_000, rpoMs: 0 };
+  const recorded = { ...userOptions, hasReleasesOfFiles: true };
   const { campaign, cells } = await checkCampaign('leader-kill', {
     ...userOptions,
     matrix: ['loop_wait=2,4'],
@@ -149,12 +150,12 @@ it('a campaign and the library take the same options', async () => {
     json: false,
   });
   expect(cells.map(({ settings, scenario }) => [settings.ttl, settings.loopWait, scenario.userOptions])).toEqual([
-    [25, 2, userOptions],
-    [25, 4, userOptions],
+    [25, 2, recorded],
+    [25, 4, recorded],
   ]);
   expect(formatSharedChoices(campaign)).toContain(`--config ${patroni} --set ttl=25 --rto 30s --rpo 0`);
   const { scenario } = await clusterScenario({ config: patroni, set: { ttl: 25 }, rto: '30s', rpo: 0 });
-  expect([scenario.stack.settings.ttl, scenario.userOptions]).toEqual([25, userOptions]);
+  expect([scenario.stack.settings.ttl, scenario.userOptions]).toEqual([25, recorded]);
 });
 
 describe("Patroni's spelling in a scenario", () => {

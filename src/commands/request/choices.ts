@@ -47,6 +47,8 @@ export async function resolveChoices(
   const userOptions: UserOptions = {
     ...choices.userOptions,
     ...(own?.isImported && { config: [...paths], ...(choices.profile !== undefined && { profile: choices.profile }) }),
+    ...(own?.isImported &&
+      (choices.suite ?? choices.versions ?? choices.patroniSource) === undefined && { hasReleasesOfFiles: true }),
     ...(recorded.length > 0 && { set: recorded.map(({ name, labels }) => `${settingLabel(name)}=${labels.join()}`) }),
     ...(rtoMs !== undefined && { rtoMs }),
     ...(rpoMs !== undefined && { rpoMs }),

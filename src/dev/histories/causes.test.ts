@@ -197,7 +197,7 @@ describe('a failed run', () => {
   it('names the missed limit before the broken link', () => {
     const { kept, ...result } = replay('causes/check-port-blocked');
     const summary = renderBriefSummary(result, kept, { width: 80, color: false, runDir: 'run', reproduce: 'again' });
-    expect(summary).toMatch(/Cause: [^\n]*less than 3.00 s.\sThe first broken link/);
+    expect(summary).toMatch(/limit is\s3 s\.[^]*\nCause +The first broken link/);
   });
 
   it('blames no link that was not observed', () => {
@@ -208,7 +208,7 @@ describe('a failed run', () => {
   it('shows its whole remedy in the short summary and in Markdown', () => {
     const { kept, ...result } = replay('causes/check-port-blocked');
     const summary = renderBriefSummary(result, kept, { width: 80, color: false, runDir: 'run', reproduce: 'again' });
-    expect(summary.replaceAll(/\s+/g, ' ')).toContain(`Remedy: ${result.remedy?.replaceAll('`', '')}`);
+    expect(summary.replaceAll(/\s+/g, ' ')).toContain(`Fix ${result.remedy?.replaceAll('`', '')}`);
     expect(renderMarkdown(result, kept)).toContain('that port open to the proxy');
   });
 });

@@ -6,8 +6,7 @@ export async function writeOverview(
   { junit, indexIn }: { junit?: string | undefined; indexIn?: string | undefined },
 ): Promise<void> {
   // The reports are loaded when needed, so that the first stack begins to come up sooner.
-  const results = outcomes.map(({ result }) => result);
-  if (junit !== undefined) await (await import('../output/reports.js')).writeJUnit(junit, results);
+  if (junit !== undefined) await (await import('../output/reports.js')).writeJUnit(junit, outcomes);
   if (indexIn === undefined || outcomes.length === 0) return;
   const [{ writeIndex }, { foundRun }] = await Promise.all([
     import('../output/reports.js'),

@@ -1,14 +1,11 @@
 import { UsageError } from '../../core/errors.js';
 import { freshSeed } from '../../core/random.js';
-import { packagesOfRun } from '../../core/packages.js';
 import { findScenario } from '../../scenario/file/find.js';
 import { loadStackFile } from '../../scenario/file/stack-file.js';
 import { loadToRun, type Choices } from '../../scenario/file/to-run.js';
 import { resolveStack } from '../../cluster/topology/resolve-stack.js';
-import { reproduceCommand } from '../output/reproduce.js';
+import { listChoices, reproduceCommand } from '../output/reproduce.js';
 import type { Job } from './job.js';
-import { dataOptionsOf } from '../../scenario/file/data.js';
-import { detectAttach, formatServiceOptions } from '../../scenario/clients/service/options.js';
 
 export interface JobChoices extends Choices {
   out: string;
@@ -27,17 +24,7 @@ export async function prepareJob(name: string, choices: JobChoices): Promise<Fil
   const file = await findScenario(name);
   const scenario = await loadToRun(file, ofStack);
   const stack = await resolveStack(scenario.stack);
-  const { profile, replication, file: stackFile, project } = scenario.stack;
-  const own = {
-    stackFile,
-    userOptions: scenario.userOptions,
-    clientsOption: scenario.clientsOption,
-    ...formatServiceOptions(scenario),
-    ...detectAttach(scenario),
-    projectOptions: project?.options,
-    ...dataOptionsOf(scenario.stack),
-  };
-  const chosen = { profile, replication, ...own, ...packagesOfRun(scenario.stack), chosenRoutes: choices.routes };
+  const chosen = { ...listChoices(scenario), chosenRoutes: choices.routes };
   const reproduce = await reproduceCommand({ scenario: scenario.name, seed, ...chosen }, file);
   return { scenario, ...stack, file, seed, out, reproduce };
 }

@@ -1,19 +1,21 @@
 import { existsSync } from 'node:fs';
 import { mkdir, readdir } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { stampVersion } from '../../core/harness-version.js';
-import { packageVersion } from '../../core/paths.js';
+import { locatePackage, packageRoot, packageVersion } from '../../core/paths.js';
+import { shownPath } from '../../core/shown-path.js';
 import type { HistoryEvent } from '../../history/events.js';
 import type { RunResult } from '../../verdict/judge/run-result.js';
 import { renderJson } from '../../verdict/report/json.js';
 import { renderJUnit } from '../../verdict/report/junit.js';
+import type { ResultContext } from '../../verdict/report/result/context.js';
 import { renderHtml, renderMarkdown } from '../../verdict/report/run-document.js';
 import { toHtml } from '../../verdict/report/document/html.js';
 import { toMarkdown } from '../../verdict/report/document/markdown.js';
 import { indexPage } from '../../verdict/report/run-index/page.js';
 import type { Found } from '../../verdict/report/run-index/run-index.js';
 import type { RunDirectory } from './directory.js';
-import { reproduceCommand } from './reproduce.js';
+import { commandsOf } from './reproduce.js';
 import { orRefuse, write } from './write-file.js';
 
 /**
@@ -27,8 +29,12 @@ export async function writeReports(
   reproduce?: string,
 ): Promise<void> {
   await write(directory.file('run.json'), renderJson(result));
-  await write(directory.file('junit.xml'), renderJUnit([result]));
-  const options = { reproduce: reproduce ?? (await reproduceCommand(result, directory.file('scenario.yaml'))) };
+  const folder = dirname(directory.file('run.json'));
+  const context = await describeContext(result, folder);
+  await write(directory.file('junit.xml'), renderJUnit([result], [context]));
+  // The page's links are relative to its own folder.
+  const packageFolder = relative(folder, packageRoot());
+  const options = { reproduce: reproduce ?? context.reproduce, retry: context.retry, packageFolder };
   await write(directory.file('report.md'), renderMarkdown(result, events, options));
   const beside = await filesBeside(directory);
   await write(directory.file('report.html'), renderHtml(result, events, { ...options, beside }));
@@ -38,9 +44,25 @@ export async function writeReports(
  * Writes all runs of a sequence to one JUnit file, for a CI that reads a single file.
  * @throws EnvironmentError when it cannot be written.
  */
-export async function writeJUnit(file: string, results: readonly RunResult[]): Promise<void> {
+export async function writeJUnit(
+  file: string,
+  runs: readonly { result: RunResult; directory: string }[],
+): Promise<void> {
   await orRefuse(file, () => mkdir(dirname(file), { recursive: true }));
-  await write(file, renderJUnit(results));
+  const contexts = await Promise.all(runs.map(({ result, directory }) => describeContext(result, directory)));
+  await write(
+    file,
+    renderJUnit(
+      runs.map(({ result }) => result),
+      contexts,
+    ),
+  );
+}
+
+/** The paths and commands of a stored run's result, for the working directory. */
+export async function describeContext(result: RunResult, directory: string): Promise<ResultContext> {
+  const commands = await commandsOf(result, join(directory, 'scenario.yaml'));
+  return { ...commands, report: shownPath(join(directory, 'report.html')), packageFolder: locatePackage() };
 }
 
 /**

@@ -1,6 +1,10 @@
-import { formatPackages, type PackagesOfRun } from '../../core/packages.js';
+import { formatPackages, packagesOfRun, type PackagesOfRun } from '../../core/packages.js';
 import { shellQuoted } from '../../core/shell.js';
 import type { RunResult } from '../../verdict/judge/run-result.js';
+import { detectAttach, formatServiceOptions } from '../../scenario/clients/service/options.js';
+import { dataOptionsOf } from '../../scenario/file/data.js';
+import type { FixAdvice } from '../../scenario/file/files-say.js';
+import type { Scenario } from '../../scenario/file/schema.js';
 import { scenarioArgument } from '../../scenario/file/argument.js';
 import { formatUserOptions, type UserOptions } from '../../scenario/file/user-options.js';
 
@@ -23,15 +27,20 @@ interface Choices extends PackagesOfRun {
 /**
  * Commands to suggest after a run of the scenario in `file`, for the working directory. `reproduce` repeats the run.
  * `next` measures how much the outage of a passed run varies, since one run is one sample; null if it had no outage.
+ * `retry` follows a fix of the user's files, or an answer about them.
  */
 export async function commandsOf(
   result: RunResult & Choices,
   file: string,
-): Promise<{ reproduce: string; next: string | null }> {
-  const { verdict, timings } = result;
+): Promise<{ reproduce: string; next: string | null; retry?: string }> {
+  const { verdict, timings, causes = [], questions, isApplicationTest } = result;
   const which = await scenarioArgument(file, result.scenario);
   const varies = verdict === 'pass' && timings.writeOutageMs && !result.needsAttach;
+  const fixes = causes.flatMap(({ mistake, fixes: own = [] }) => (mistake ? own : []));
+  // A warning without a fix has no cost.
+  const canRetry = !isApplicationTest && (questions !== undefined || fixes.some(({ cost }) => cost !== undefined));
   return {
+    ...(canRetry && { retry: formatRetry(which, result, fixes) }),
     reproduce: commandOf(which, result),
     next: varies ? `patroni-chaos campaign ${which}${formatChoices(result)} --runs 20` : null,
   };
@@ -40,6 +49,38 @@ export async function commandsOf(
 /** The command that repeats a run of the scenario in `file`. */
 export async function reproduceCommand(run: Repeatable, file: string): Promise<string> {
   return commandOf(await scenarioArgument(file, run.scenario), run);
+}
+
+/** The command of a run with these fixes, as far as `--set` can make them. `which` is the scenario as an argument. */
+export function formatRetry(
+  which: string,
+  run: Omit<Repeatable, 'scenario' | 'seed'>,
+  fixes: readonly FixAdvice[],
+): string {
+  const { userOptions = {} } = run;
+  const given = [...(userOptions.set ?? []), ...fixes.flatMap(({ set = [] }) => set)];
+  const byName = new Map(given.map((one) => [one.split('=')[0], one]));
+  const ofFiles = userOptions.hasReleasesOfFiles && { suite: undefined, suites: undefined, origins: undefined };
+  const choices = formatChoices({ ...run, ...ofFiles, userOptions: { ...userOptions, set: undefined } });
+  const set = byName.size > 0 ? ` --set ${shellQuoted([...byName.values()].join())}` : '';
+  return `patroni-chaos run ${which}${choices}${run.needsAttach ? ' --attach' : ''}${set}`;
+}
+
+/** What the command line has chosen for a scenario that has not run yet. */
+export function listChoices(scenario: Scenario): Omit<Repeatable, 'scenario' | 'seed'> {
+  const { profile, replication, file: stackFile, project } = scenario.stack;
+  return {
+    profile,
+    replication,
+    stackFile,
+    userOptions: scenario.userOptions,
+    clientsOption: scenario.clientsOption,
+    ...formatServiceOptions(scenario),
+    ...detectAttach(scenario),
+    projectOptions: project?.options,
+    ...dataOptionsOf(scenario.stack),
+    ...packagesOfRun(scenario.stack),
+  };
 }
 
 function commandOf(which: string, run: Repeatable): string {

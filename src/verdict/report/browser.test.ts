@@ -165,7 +165,8 @@ describe.skipIf(executablePath === undefined)('report.html in a browser', () => 
 
   test('leads from the verdict to the check and from there to the line of the history', async () => {
     const { page } = await open('fail', { width: 1280, scheme: 'light' });
-    await page.locator('header tr', { hasText: 'lost-writes' }).locator('a').click();
+    await page.locator('header a', { hasText: 'All checks' }).click();
+    await page.locator('#checks tr', { hasText: 'lost-writes' }).locator('a').click();
     expect(await page.evaluate<string>('location.hash')).toBe('#check-lost-writes');
     await page.locator('#check-lost-writes + table a', { hasText: '#612' }).click();
     const line = page.locator('#e612');

@@ -32,8 +32,7 @@ export function clientsSection(result: RunResult, events: readonly HistoryEvent[
   const hasDrivers = clients.some(({ service }) => !service);
   const blocks: Block = [
     clientsPicture(result, events),
-    { columns: COLUMNS, cells: clientRows(result) },
-    clientFootnotes(result).map(small),
+    tabulateClients(result),
     clients.map(describeProof),
     clients.map(({ name, cause }) => cause && `${name}: ${cause.text}. ${cause.remedy ?? ''}`.trim()),
     clients.map(quoteLastLines),
@@ -45,6 +44,10 @@ export function clientsSection(result: RunResult, events: readonly HistoryEvent[
     },
   ];
   return { id: 'clients', title: hasDrivers ? 'Clients' : 'Services', blocks };
+}
+
+export function tabulateClients(result: RunResult): Block {
+  return [{ columns: COLUMNS, cells: clientRows(result) }, clientFootnotes(result).map(small)];
 }
 
 /** The cells of each client, the worst first. */

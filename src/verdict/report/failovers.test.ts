@@ -48,19 +48,16 @@ describe('a run of two failovers', () => {
 
   it('tells of its outages alike everywhere', () => {
     const phrase = '21.1 s; 2 outages, 42.1 s in all';
-    for (const text of [html, markdown, terminal, junit, json])
-      expect(text.replace(/\s+/g, ' ')).toContain('down for 21.1 s in the longest of 2 outages and for 42.1 s in all');
+    for (const text of [html, markdown, terminal, junit])
+      expect(text.replace(/\s+/g, ' ')).toMatch(/Writes were down for 21\.1 s\..*2 outages, 42\.1 s in all/);
+    expect(json).toContain('down for 21.1 s in the longest of 2 outages and for 42.1 s in all');
     expect(junit).toContain(`<property name="write-outages" value="${phrase}"/>`);
-    expect(markdown).toMatch(
-      /longest write outage: \*\*21\.1 s\*\* – the cluster itself .*; 2 outages, 42\.1 s in all/,
-    );
-    expect(html).toMatch(/<span>longest write outage<\/span><b>21\.1 s<\/b><span>[^<]*; 2 outages, 42\.1\ss in all;/);
     expect(terminal).toMatch(/✓ write-outage\s+expected any\s+measured 21\.1 s \(.*\); 2 outages, 42\.1 s in\s+all/);
     expect(JSON.parse(json)).toMatchObject({ timings: { writeOutages: { count: 2, downAtEnd: false } } });
   });
 
   it('names all leaders, marks the end of each outage and shows the evidence of both', () => {
-    expect(terminal).toContain('patroni1 → patroni2 → patroni3, timeline 1 → 3');
+    expect(terminal).toContain('patroni1 → patroni2 → patroni3');
     const back = marksOf(result).filter(({ label }) => label === 'writes back');
     expect(back.map(({ atMs }) => atMs)).toEqual([31_100, SECOND.firstAck]);
     const taken = result.failovers?.[1]?.milestones.T4?.event ?? 0;

@@ -1,6 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { exampleRun } from './testing/example.js';
-import { listCards } from './cards.js';
 import { range, roughly } from './format.js';
 
 describe('roughly', () => {
@@ -24,17 +22,4 @@ describe('a range', () => {
   ])('from %i to %i ms', (from, to, text) => {
     expect(range(from, to)).toBe(text);
   });
-});
-
-describe('how the member that was hit came back', () => {
-  const { result } = exampleRun();
-  const gone = { ...result, rejoin: { ...result.rejoin, node: 'patroni1', means: 'none' as const, ms: null } };
-
-  const describeRejoin = (run: typeof result) => listCards(run).find(({ name }) => name === 'rejoin')?.note;
-
-  it('did not', () => expect(describeRejoin(gone)).toContain('patroni1 did not come back'));
-  it('has nothing to come back to where it leads', () =>
-    expect(describeRejoin({ ...gone, leader: { ...result.leader, after: 'patroni1' } })).toContain(
-      'patroni1 is the leader at the end',
-    ));
 });

@@ -1,5 +1,5 @@
 import { programTitle } from '../../cluster/components/process-models.js';
-import { formatDuration, formatClusterOutage, type DurationRange } from '../../core/units.js';
+import { formatDuration, type DurationRange } from '../../core/units.js';
 import { formatOutages, totalsOf } from '../judge/outage/outage-totals.js';
 import type {
   CancelledCounts,
@@ -27,6 +27,11 @@ export const VERDICT_LABELS: Readonly<Record<Verdict, string>> = {
 };
 
 export const CHECK_MARK: Readonly<Record<CheckVerdict, string>> = { pass: '✓', fail: '✗', inconclusive: '?' };
+
+/** A measurement that nothing has limited gets a dot. */
+export function formatMark(verdict: CheckVerdict | undefined): string {
+  return verdict ? CHECK_MARK[verdict] : '·';
+}
 
 export const MILESTONE_LABELS: Readonly<Record<MilestoneName, string>> = {
   T0: 'fault in force',
@@ -210,13 +215,6 @@ export function formatWriteOutages({ timings, interrupted }: RunResult, detail =
 /** What follows the verdict where a run has one line: "writes down 20.7 s". */
 export function summarizeWrites(result: RunResult): string {
   return result.interrupted ? 'interrupted' : `writes down ${formatWriteOutages(result)}`;
-}
-
-/** How long the cluster itself was down in the longest write outage; empty if that is unknown. */
-export function describeClusterOutage({ timings }: RunResult): string {
-  const { writeOutageMs: ms, writeOutageBetween: between } = timings;
-  const isLongest = ms !== null && ms > 0 && ms === totalsOf(timings)?.longestMs;
-  return isLongest && between ? formatClusterOutage(between) : '';
 }
 
 /** Where the settings came from: "profile fast", or the user's compose project. */

@@ -55,7 +55,7 @@ describe('html', () => {
 
   test('a check that is not a pass is opened down to its events, and the verdict leads there', () => {
     const text = page(failingRun());
-    expect(text).toMatch(/✗ lost-writes.*?<a href="#check-lost-writes">evidence<\/a>.*<\/header>/s);
+    expect(text).toMatch(/href="#checks".*<\/header>.*✗ lost-writes.*?<a href="#check-lost-writes">evidence</s);
     expect(/<h3 id="check-lost-writes">(.*?)<\/table>/s.exec(text)?.[1]).toContain('href="#e612"');
     expect(page(exampleRun())).not.toContain('id="check-');
   });

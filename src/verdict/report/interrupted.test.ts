@@ -46,12 +46,13 @@ describe('an interrupted run', () => {
   it.each([
     ['write-outage', scenario({}, { writeOutage: '< 5s' }), interrupt(KILL, AT.killed + 12_000), 'down for at least'],
     ['write-outage', scenario({}, { writeOutage: 'none' }), interrupt(KILL, AT.healed), 'down for 21.1 s'],
-    ['lost-writes', scenario(), interrupt(leaderKill({ lost: 5 }).events(), AT.end), '5 acknowledged writes were lost'],
-    ['stale-writes', FROZEN_SCENARIO, interrupt(frozenLeader().events(), AT.drain), 'Split-brain: patroni1'],
+    ['lost-writes', scenario(), interrupt(leaderKill({ lost: 5 }).events(), AT.end), '5 acknowledged writes'],
+    ['stale-writes', FROZEN_SCENARIO, interrupt(frozenLeader().events(), AT.drain), 'patroni1'],
   ])('keeps a failure of %s that was proven by then', (name, asked, events, said) => {
     const result = judge(asked, events);
     expect(listFailures(result)).toEqual([name]);
-    for (const text of renderAll(result, events)) expect(text).toContain(said);
+    for (const text of renderAll(result, events))
+      expect(text.replaceAll(/\s+/g, ' ')).toMatch(new RegExp(`(✗|❌) .*${said}`));
   });
 
   it("still says what is different on the user's cluster", () => {

@@ -1,21 +1,28 @@
 import type { VersionStamp } from '../../core/harness-version.js';
 import type { Check, RunResult } from '../judge/run-result.js';
+import { tellingCheck } from '../judge/verdict.js';
 import { formatWriteOutages } from './format.js';
 import { dataProperties } from './data.js';
+import type { ResultContext } from './result/context.js';
+import { formatResult } from './result/result.js';
 import { formatTestError } from './test-errors.js';
 
 /**
  * JUnit as GitHub and GitLab read it: a suite per scenario, a case per check. Inconclusive is `skipped` with its
- * reason. A run that could not be judged has a case named `run`, so that it is not overlooked.
+ * reason. A run that could not be judged has a case named `run`, so that it is not overlooked. The message of the case
+ * that decides is the run's result. `contexts` are in the order of `results`.
  */
-export function renderJUnit(results: readonly RunResult[]): string {
-  const suites = results.map((result) => ({ result, cases: casesOf(result) }));
+export function renderJUnit(results: readonly RunResult[], contexts: readonly ResultContext[] = []): string {
+  const suites = results.map((result, index) => {
+    const drawn = formatResult(result, contexts[index] ?? {}, { width: 80, color: false }).trimEnd();
+    return { result, drawn, cases: casesOf(result, drawn) };
+  });
   const total = totals(suites.flatMap(({ cases }) => cases));
   const time = seconds(results.reduce((sum, result) => sum + result.durationMs, 0));
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
     `<testsuites name="patroni-chaos" ${total} time="${time}">`,
-    ...suites.map(({ result, cases }) => suite(result, cases)),
+    ...suites.map(({ result, cases, drawn }) => suite(result, cases, drawn)),
     '</testsuites>',
     '',
   ].join('\n');
@@ -28,8 +35,15 @@ export interface Case {
   body: string;
 }
 
-function casesOf(result: RunResult): Case[] {
-  const cases = result.checks.map((check) => caseOf(check, result));
+function casesOf(result: RunResult, drawn: string): Case[] {
+  const { verdict, checks, interrupted } = result;
+  const isJudged = (verdict === 'fail' || verdict === 'inconclusive') && !interrupted;
+  const deciding = isJudged ? tellingCheck(verdict, checks) : undefined;
+  const cases = checks.map((check) => {
+    const one = caseOf(check, result);
+    // A test's own assertion keeps the message that its author knows.
+    return check === deciding && check.name !== 'assertions' ? { ...one, message: drawn } : one;
+  });
   const why = result.cause ?? result.headline;
   if (result.interrupted && result.verdict === 'inconclusive') {
     // What a run found before it was interrupted proves nothing.
@@ -58,7 +72,7 @@ function caseOf(check: Check, { title, testErrors = [] }: RunResult): Case {
   return { name: check.name, outcome: 'failure', message: values, body: `${check.reason ?? values}${evidence}` };
 }
 
-function suite(result: RunResult, cases: readonly Case[]): string {
+function suite(result: RunResult, cases: readonly Case[], drawn: string): string {
   const time = seconds(result.durationMs);
   // Each check spans the whole run. Equal shares make the sum of all cases the run's duration.
   const share = seconds(result.durationMs / cases.length);
@@ -67,7 +81,7 @@ function suite(result: RunResult, cases: readonly Case[]): string {
     `  <testsuite name="${xml(result.scenario)}" ${totals(cases)} time="${time}" timestamp="${xml(timestamp)}">`,
     ...renderProperties(result, properties(result)),
     ...cases.flatMap((one) => testcase(one, result, share)),
-    `    <system-out>${xml(`${result.headline} ${result.details ?? ''}`.trim())}</system-out>`,
+    `    <system-out>${xml(drawn)}</system-out>`,
     '  </testsuite>',
   ].join('\n');
 }

@@ -2,15 +2,14 @@ import type { Check, RunResult } from '../judge/run-result.js';
 import { hasTag } from '../judge/checks/index.js';
 import { quoteErrors } from '../judge/rejoin/quote-errors.js';
 import { isDoubt, tellingCheck } from '../judge/verdict.js';
-import { describeTest } from './test-errors.js';
-import type { Block, Limit, Section } from './document/model.js';
+import type { Limit, Section } from './document/model.js';
 import { formatCheckAnchor, linkEvents, type Shown } from './evidence.js';
 
-function isLimit({ name, expected }: Check): boolean {
+export function isLimit({ name, expected }: Check): boolean {
   return hasTag(name, 'limit') ? expected !== 'any' : hasTag(name, 'limit-unless-zero') && expected !== '0';
 }
 
-/** The checks of the first screen: the scenario's limits, every failure, and what has left the run undecided. */
+/** The checks that a campaign keeps of a round: the scenario's limits, every failure, and what has left the run undecided. */
 export function listLimits({ checks, verdict }: RunResult): Check[] {
   const undecided = verdict === 'inconclusive' ? tellingCheck(verdict, checks) : undefined;
   return checks.filter((check) => {
@@ -19,45 +18,19 @@ export function listLimits({ checks, verdict }: RunResult): Check[] {
   });
 }
 
-/** Each limit beside its measurement. A test's failed assertion is the headline already. */
-export function limitsBlock(result: RunResult, shown: Shown): Block {
-  const checks = listLimits(result).filter(({ name }) => name !== 'assertions');
-  const told = describeTest(result) === null ? result : { ...result, cause: null };
-  return [{ limits: toRows(checks, told, shown) }, countOthers(result, checks)];
-}
-
-/**
- * As `limitsBlock`, for a failed run on a terminal: only the limits that were not met, and a count of the others.
- * Without reasons, a row still quotes the error of a node.
- */
-export function missedLimitsBlock(result: RunResult, hasReasons: boolean): Block {
-  const missed = listLimits(result).filter(({ name, verdict }) => name !== 'assertions' && verdict !== 'pass');
-  const quotes = listNodeQuotes(result);
-  const keepQuotes = ({ reason = '', ...row }: Limit): Limit => ({
-    ...row,
-    reason: quotes.filter((quote) => reason.includes(quote)).join(' ') || undefined,
-  });
-  const rows = toRows(missed, result, new Map()).map((row) => (hasReasons ? row : keepQuotes(row)));
-  return [{ limits: rows }, countOthers(result, missed)];
-}
-
-function listNodeQuotes({ nodeErrors = [] }: RunResult): string[] {
-  return nodeErrors.flatMap((error) => quoteErrors([error]));
-}
-
-function countOthers(result: RunResult, listed: readonly Check[]): Block {
-  const others = result.checks.filter((check) => check.name !== 'assertions' && !listed.includes(check));
-  const undecided = others.filter(isDoubt).length;
-  const passed = others.filter(({ verdict }) => verdict === 'pass').length;
-  const counts = `Other checks: ${passed} passed${undecided === 0 ? '' : `, ${undecided} undecided`}.`;
-  return passed + undecided > 0 && { text: { text: counts, anchor: 'checks' }, style: 'small' };
-}
-
 export function checksSection(result: RunResult, shown: Shown): Section {
-  const limits = listLimits(result);
-  const others = result.checks.filter((check) => !limits.includes(check));
-  const blocks = { limits: toRows(others, result, shown) };
-  return { id: 'checks', title: 'Other checks', foldedIn: ['markdown'], blocks };
+  const blocks = {
+    limits: toRows(
+      result.checks.filter(({ name }) => name !== 'assertions'),
+      result,
+      shown,
+    ),
+  };
+  return { id: 'checks', title: 'All checks', foldedIn: ['markdown'], blocks };
+}
+
+export function listNodeQuotes({ nodeErrors = [] }: RunResult): string[] {
+  return nodeErrors.flatMap((error) => quoteErrors([error]));
 }
 
 /** A reason is given once: not again after the cause or an earlier row has it. */

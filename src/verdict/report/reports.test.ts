@@ -56,7 +56,7 @@ describe('every report', () => {
     const { markdown, html, summary } = all({ events, result: { ...result, act } });
     expect(markdown).toContain('**On call:** Check that the old leader streams again (`patronictl list`).');
     expect(html).toContain('<b>On call:</b> Check that the old leader streams again (<code>patronictl list</code>).');
-    expect(summary).toContain('\nOn call: Check that the old leader streams again (patronictl list).\n');
+    expect(summary).toContain('\n  On call: Check that the old leader streams again (patronictl list).\n');
     expect(all({ events, result }).markdown).not.toContain('On call');
   });
 
@@ -80,7 +80,9 @@ describe('junit', () => {
   test('a fail is a failure, an inconclusive is skipped with its reason', () => {
     const text = renderJUnit([failingRun().result]);
     expect(text).toMatch(/<testsuite name="leader-kill" tests="13" failures="1" errors="0" skipped="1" time="50\.100"/);
-    expect(text).toMatch(/<failure message="expected 0, measured 17" type="expectation">17 writes that/);
+    expect(text).toMatch(
+      /<failure message="FAIL leader-kill: Acknowledged writes were lost\.[^"]*" type="expectation">17 writes that/,
+    );
     expect(text).toMatch(/<skipped message="inconclusive: The readers made no attempt/);
   });
 

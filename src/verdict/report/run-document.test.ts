@@ -21,12 +21,11 @@ describe('a missed limit of 15 s in a run that lost a write too', () => {
 
   it.each(FORMS)('has its cause below the headline, and stands beside its measurement: %o', (render) => {
     const text = render(result, events, SCREEN).replace(/\s+/g, ' ');
-    expect(text).toMatch(/over the limit.*?Cause:.*?Remedy:.*?write-outage.*?15s.*?21\.1 s.*?lost-writes/);
+    expect(text).toMatch(/down for 21\.1 s.*?limit is 15 s.*?write outage.*?over the limit.*?lost writes.*?Fix/);
   });
 
-  it('is on the tile and in the charts', () => {
+  it('is in the charts', () => {
     const page = renderHtml(result, events);
-    expect(page).toMatch(/class="card fail"><span>write outage<\/span><b>21\.1 s<\/b><span>expected &lt; 15s/);
     expect(page).toContain('<line class="limit"');
     expect(page).toContain('<line class="mark limit"');
     expect(renderSummary(result, events, SCREEN)).toContain('15 s limit at');

@@ -2,11 +2,9 @@ import { formatStamp } from '../../core/harness-version.js';
 import type { HistoryEvent } from '../../history/events.js';
 import type { RunResult } from '../judge/run-result.js';
 import { faultsSection, isAboutApplication, omitNotes, OWN_FIGURES } from './application.js';
-import { listCards } from './cards.js';
 import { clientsSection } from './clients.js';
 import { conditionsSection } from './conditions.js';
 import { dataSection } from './data.js';
-import { describeDeadCommands } from './dead-commands.js';
 import { decisionsExcerpt, decisionsSection } from './decisions.js';
 import { differencesSection } from './differences.js';
 import { toHtml } from './document/html.js';
@@ -27,10 +25,12 @@ import {
 import { Markup } from './html/escape.js';
 import { operations } from './html/operations.js';
 import { story } from './html/story.js';
-import { otherBugsSection, tellingBugs } from './known-bugs.js';
+import { otherBugsSection } from './known-bugs.js';
 import { ledgerSection, splitBrainSection } from './ledger.js';
-import { checksSection, limitsBlock } from './limits.js';
+import { checksSection } from './limits.js';
 import { milestonesSection, phasesSection } from './phases.js';
+import type { ResultContext } from './result/context.js';
+import { drawResult } from './result/result.js';
 import { routesSection } from './routes.js';
 import { settingsSection } from './settings.js';
 import { describeStep } from '../../history/step-stage.js';
@@ -40,22 +40,16 @@ import { chartLines } from './terminal/chart.js';
 import { describeTest, formatTestError } from './test-errors.js';
 import { waySection } from './way.js';
 
-export interface RunDocumentOptions {
-  /** The command that reproduces the run. */
-  reproduce?: string;
+export interface RunDocumentOptions extends Pick<ResultContext, 'reproduce' | 'retry' | 'packageFolder'> {
   /** Files next to the page that it may link to: `run.json`, `logs/patroni1.log`. None by default. */
   beside?: readonly string[];
 }
 
 export interface RunDocument extends Document {
-  /** The first screen, in groups that a terminal sets apart. */
-  notes: readonly Block[];
-  /** Three of those groups, which the brief summary treats apart. */
-  causes: Block;
-  limits: Block;
-  excerpt: Block;
   blocks: readonly Block[];
 }
+
+const TO_CHECKS: Span = { text: { text: 'All checks, with their evidence', anchor: 'checks' }, style: 'small' };
 
 interface Run {
   result: RunResult;
@@ -84,9 +78,11 @@ export function renderMarkdown(
 export function describeRun(
   judged: RunResult,
   events: readonly HistoryEvent[],
-  { reproduce, beside = [] }: RunDocumentOptions = {},
+  { beside = [], ...context }: RunDocumentOptions = {},
 ): RunDocument {
-  const isMeasured = !hasOnlyCause(judged) && !endedBeforeFirstStep(judged, events);
+  const { reproduce } = context;
+  const isMeasured = wasMeasured(judged, events);
+  const { headline, groups } = drawResult(judged, context, isMeasured);
   const relevant = isAboutApplication(judged) ? omitNotes(judged) : judged;
   const result = isMeasured ? relevant : omitUnproven(relevant);
   const run = { result, events, beside, isMeasured, shown: collectEvidence(result, events) };
@@ -96,10 +92,13 @@ export function describeRun(
     title: `${VERDICT_LABELS[verdict]} ${scenario}`,
     verdict: { label: VERDICT_LABELS[verdict], tone: verdict },
     subject: [strong(scenario), ' ', soft(reference === null ? title : `${title} (${reference})`)],
-    headline: describeTest(result) ?? result.headline,
-    ...describeAnswer(run),
+    headline,
+    notes: [
+      (result.testErrors ?? []).map((error) => ({ code: formatTestError(error) })),
+      groups,
+      isMeasured && onPage(TO_CHECKS),
+    ],
     blocks: [
-      isMeasured && !isAboutApplication(result) && { cards: listCards(result) },
       soft(describeContext(result)),
       isRepeatable && { only: ['html', 'markdown'], blocks: { code: [reproduce], language: 'sh' } },
       ...listSections(run),
@@ -107,45 +106,22 @@ export function describeRun(
   };
 }
 
-function endedBeforeFirstStep({ faults, steps = [] }: RunResult, events: readonly HistoryEvent[]): boolean {
-  return faults.length + steps.length === 0 && events.some(({ kind }) => kind === 'aborted');
+/** Whether the run got far enough for its figures to mean something. */
+export function wasMeasured(result: RunResult, events: readonly HistoryEvent[]): boolean {
+  const { faults, steps = [] } = result;
+  const endedBeforeFirstStep = faults.length + steps.length === 0 && events.some(({ kind }) => kind === 'aborted');
+  return !hasOnlyCause(result) && !endedBeforeFirstStep;
 }
 
-/** What stands below the headline: why a limit was missed, the limits, and what else happened. */
-function describeAnswer({ result, shown }: Run): Pick<RunDocument, 'notes' | 'causes' | 'limits' | 'excerpt'> {
-  const { verdict, hazard, details = '', act, testErrors = [] } = result;
-  const isTest = describeTest(result) !== null;
-  const causes = listCauses(result, isTest).map(({ cause, remedy }): Block => [
-    cause !== null && { ...labelled('Cause:', coded(cause)), style: 'callout', tone: verdict },
-    remedy !== undefined && labelled('Remedy:', coded(remedy)),
-  ]);
-  const excerpt = [decisionsExcerpt(result)];
-  const limits = limitsBlock(result, shown);
-  const notes: Block[] = [
-    { only: ['html', 'markdown'], blocks: testErrors.map((error) => ({ code: formatTestError(error) })) },
-    causes,
-    limits,
-    excerpt,
-    [
-      isTest ? labelled('The cluster meanwhile:', `${result.headline} ${details}`) : details,
-      [result.restart?.text, result.unsupportedVersions, result.untestedVersions, ...describeDeadCommands(result)].map(
-        (text) => text && { text, tone: 'inconclusive' },
-      ),
-      tellingBugs(result).map(coded),
-      hazard ? { ...labelled('Known hazard:', hazard), style: 'callout', tone: 'inconclusive' } : false,
-      act && !result.isApplicationTest ? labelled('On call:', coded(act)) : false,
-    ],
+/** What happened in words, and what on-call does about such a failure. */
+function accountSection(result: RunResult): Section {
+  const { headline, details = '', act, verdict, isApplicationTest } = result;
+  const blocks: Block = [
+    describeTest(result) === null ? details : `${headline} ${details}`,
+    // After any other verdict it is part of the result.
+    act && verdict === 'pass' && !isApplicationTest ? labelled('On call:', coded(act)) : false,
   ];
-  return { notes, causes, limits, excerpt };
-}
-
-/** Each remedy follows its own cause. A test's failed assertion is the headline already. */
-function listCauses({ verdict, causes, ...whole }: RunResult, isTest: boolean): Pick<RunResult, 'cause' | 'remedy'>[] {
-  if (verdict !== 'fail' || !causes) return [{ ...whole, ...(isTest && { cause: null }) }];
-  return causes.map(({ check, finding, explanation = '', ...rest }) => ({
-    ...rest,
-    cause: isTest && check === 'assertions' ? null : `${finding} ${explanation}`.trim(),
-  }));
+  return { id: 'account', title: 'In words', blocks };
 }
 
 function labelled(label: string, text: Text): Span {
@@ -176,9 +152,11 @@ function listSections(run: Run): Block[] {
     blocks: new Markup(() => story(result, events, beside)),
   };
   const decisions = decisionsSection(result, beside);
+  const excerpt: Section = { id: 'excerpt', title: 'Logs', blocks: decisionsExcerpt(result) };
   const [settings, evidence] = [settingsSection(result), evidenceSection(result, shown)];
   if (!run.isMeasured)
     return [
+      accountSection(result),
       faults,
       differencesSection(result),
       result.writes.attempted > 0 && [decisions, course],
@@ -191,8 +169,10 @@ function listSections(run: Run): Block[] {
   if (!isOfApplication)
     return [
       differencesSection(result),
+      excerpt,
       clientsSection(result, events),
       phasesSection(result),
+      accountSection(result),
       dataSection(result),
       routesSection(result),
       timelineSection(run),
@@ -213,13 +193,14 @@ function listSections(run: Run): Block[] {
   const folded = [checks, ...figures, decisions, course, conditionsSection(result), settings, evidence];
   return [
     clientsSection(result, events),
+    excerpt,
     faults,
     stepsSection(result),
     differencesSection(result),
     {
       id: 'cluster',
       title: 'The cluster meanwhile',
-      blocks: [soft(OWN_FIGURES), { cards: listCards(result) }, timelineSection(run).blocks],
+      blocks: [soft(OWN_FIGURES), accountSection(result).blocks, timelineSection(run).blocks],
     },
     dataSection(result),
     routesSection(result),

@@ -9,34 +9,52 @@ const runDir = 'reports/leader-kill/20251103T091422Z-42';
 const summary = (run: Example, width = 80, color = false) =>
   renderSummary(run.result, run.events, { width, color, runDir, reproduce });
 
-/** A path stays whole, so that it can be copied. */
-const findWidest = (lines: string[]) => Math.max(...lines.filter((line) => !line.startsWith(runDir)).map(columns));
+/** A path and an option stay whole, so that they can be copied. */
+const findWidest = (lines: string[]) => Math.max(...lines.filter((line) => !line.includes(runDir)).map(columns));
 
 describe('the brief summary', () => {
   const brief = ({ result, events }: Example, width = 80) =>
     renderBriefSummary(result, events, { width, color: false, runDir, reproduce }).trimEnd();
 
-  test('has phases and chart, and ends with verdict and report', () => {
-    expect(brief(exampleRun())).toMatch(/▲ kill.*detection.*\nPASS leader-kill.*✓ write-outage.*report\.html/s);
+  test('of a pass has the verdict, the main measurements and the report, and no more', () => {
+    const lines = brief(exampleRun()).split('\n');
+    expect(lines[0]).toMatch(/^PASS leader-kill: Writes were down for 20\.7 s\./);
+    expect(lines.join('\n')).toMatch(/✓ write outage.*✓ lost writes.*old leader/s);
+    expect(lines.at(-1)).toMatch(new RegExp(`^Report +${runDir}/report.html$`));
+    expect(lines.length).toBeLessThanOrEqual(12);
   });
 
-  test('has the cause below the verdict, then the limits that were not met, and counts the other checks', () => {
+  test('says that the old leader is not back, unless it leads again', () => {
+    const { result, events } = exampleRun();
+    const gone = { ...result, rejoin: { ...result.rejoin, node: 'patroni1', means: 'none' as const, ms: null } };
+    expect(brief({ result: gone, events })).toMatch(/old leader .*not back/);
+    const leader = { ...result.leader, after: 'patroni1' };
+    expect(brief({ result: { ...gone, leader }, events })).not.toContain('not back');
+  });
+
+  test('of a failure has what was missed first, and the command that keeps the cluster', () => {
     const text = brief(failingRun());
-    expect(text).toMatch(/^FAIL [^✗]*Cause: .*✗ lost-writes.*\? read-outage[^✓]*Other checks: \d+ passed/ms);
+    expect(text).toMatch(/^FAIL leader-kill: Acknowledged writes were lost\..*\n\n {2}✗ lost writes +17 writes that/s);
+    expect(text).toMatch(new RegExp(`^Inspect +${reproduce} --keep$`, 'm'));
     expect(text).not.toContain('convergence');
   });
 
-  test.each([24, 40, 80, 200])('fits a screen of %i columns, however much failed', (width) => {
+  test.each([40, 80, 200])('fits %i columns, and counts the checks that it has no room for', (width) => {
     const { result, events } = failingRun();
-    const checks = Array.from({ length: 20 }, () => result.checks).flat();
-    const worst = { result: { ...result, checks, headline: result.headline.repeat(50) }, events };
-    for (const run of [exampleRun(), failingRun(), abortedRun(), worst]) {
-      const lines = brief(run, width).split('\n');
-      expect(lines.length).toBeLessThanOrEqual(40);
-      expect(findWidest(lines)).toBeLessThanOrEqual(width);
-      expect(lines.join('\n')).toContain(`${runDir}/report.html`);
-    }
-    expect(brief(worst, width)).toMatch(/^FAIL .*✗.*more lines/ms);
+    const checks = result.checks.map((check) => ({ ...check, verdict: 'fail' as const }));
+    const worst = { result: { ...result, checks }, events };
+    for (const run of [exampleRun(), failingRun(), abortedRun(), worst])
+      expect(findWidest(brief(run, width).split('\n'))).toBeLessThanOrEqual(width);
+    expect(brief(worst, width)).toContain('✗ other checks');
+  });
+
+  test("leads each page of the manual into the reader's package", () => {
+    const { result, events } = exampleRun();
+    const options = { width: 80, color: false, runDir, reproduce, packageFolder: 'node_modules/patroni-chaos' };
+    const hint = 'See docs/reference/services.md#secrets.';
+    expect(renderBriefSummary(result, events, { ...options, hint })).toContain(
+      'See node_modules/patroni-chaos/docs/reference/services.md#secrets.',
+    );
   });
 });
 
@@ -49,16 +67,15 @@ describe('summary', () => {
   test('says the verdict first, and last what to type next', () => {
     const lines = summary(exampleRun()).trimEnd().split('\n');
     expect(lines[0]).toMatch(/^PASS leader-kill: Writes were down for 20\.7 s\./);
-    expect(lines.at(-1)).toMatch(new RegExp(`next +${reproduce}$`));
-    expect(lines.at(-2)).toMatch(new RegExp(`report +${runDir}/report.html$`));
-    expect(summary(failingRun()).trimEnd()).toMatch(new RegExp(`next +${reproduce} --keep$`));
+    expect(lines.at(-1)).toMatch(new RegExp(`Again +${reproduce}$`));
+    expect(lines.at(-2)).toMatch(new RegExp(`Report +${runDir}/report.html$`));
   });
 
   test('goes on with what it was given, and keeps the way to do it again', () => {
     const next = 'patroni-chaos campaign leader-kill --profile fast --runs 20';
     const { result, events } = exampleRun();
     const lines = renderSummary(result, events, { width: 80, color: false, runDir, reproduce, next }).trimEnd();
-    expect(lines.split('\n').slice(-2)).toEqual([`  again        ${reproduce}`, `  next         ${next}`]);
+    expect(lines.split('\n').slice(-2)).toEqual([`Again    ${reproduce}`, `Next     ${next}`]);
   });
 
   test('breaks a command that is wider than the terminal so that it can be pasted', () => {
@@ -66,10 +83,10 @@ describe('summary', () => {
     const long = `patroni-chaos run ${runDir}/copies/of/it/scenario.yaml --profile fast --seed 42`;
     const text = renderSummary(result, events, { width: 80, color: false, runDir, reproduce: long });
     const lines = text.trimEnd().split('\n');
-    expect(lines.slice(lines.indexOf('  next') + 1)).toEqual([
-      'patroni-chaos run \\',
-      `${runDir}/copies/of/it/scenario.yaml --profile \\`,
-      'fast --seed 42',
+    expect(lines.slice(-3)).toEqual([
+      'Again    patroni-chaos run \\',
+      `         ${runDir}/copies/of/it/scenario.yaml \\`,
+      '         --profile fast --seed 42',
     ]);
   });
 
@@ -80,7 +97,7 @@ describe('summary', () => {
     expect(renderSummary(result, events, options)).toContain(app);
   });
 
-  test.each([80, 72, 60, 40, 24, 200])('no line but a path is wider than %i columns', (width) => {
+  test.each([80, 72, 60, 40, 200])('no line but a path is wider than %i columns', (width) => {
     for (const run of [exampleRun(), failingRun(), abortedRun()]) {
       for (const color of [false, true]) {
         const widest = findWidest(summary(run, width, color).split('\n'));

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { TestContext } from 'vitest';
+import { shownPath } from '../../../core/shown-path.js';
 import type { RunOutcome } from '../outcome.js';
 
 /** Gives a test the verdict as an annotation, and the page as an attachment. */
@@ -11,6 +12,7 @@ export async function attachReport(
   { annotate }: Pick<TestContext, 'annotate'>,
 ): Promise<void> {
   await annotate(`${result.verdict}: ${result.headline}`, 'patroni-chaos');
+  await annotate(`report: ${shownPath(join(directory, 'report.html'))}`, 'patroni-chaos');
   const own = await mkdtemp(join(tmpdir(), 'patroni-chaos-'));
   try {
     const path = join(own, 'report.html');

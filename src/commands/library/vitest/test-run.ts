@@ -108,7 +108,7 @@ export class TestRun {
     this.linkName(outcome.directory);
     if (result?.state === 'fail') {
       if (testErrors) return;
-      throw createPlainError(`No assertion has failed. The test was cut short, and ${explainBriefly(outcome)}`);
+      throw createPlainError(`No assertion has failed. The test was cut short, and ${await explainBriefly(outcome)}`);
     }
     const uncaught = testErrors?.find(({ isUncaught }) => isUncaught);
     if (uncaught)
@@ -117,7 +117,7 @@ export class TestRun {
     if (ended.status === 'rejected')
       throw createPlainError(`${PASSED} its \`expect\` does not fit its steps.`, ended.reason);
     if (outcome.result.verdict !== 'pass' || outcome.failure)
-      throw createPlainError(`${PASSED} ${explainBriefly(outcome)}`);
+      throw createPlainError(`${PASSED} ${await explainBriefly(outcome)}`);
   }
 
   /** A fixture with a name has `<name>/latest`, which leads to the run of its last test. */

@@ -1,9 +1,9 @@
-import { CHECK_MARK } from '../format.js';
+import { CHECK_MARK, formatMark } from '../format.js';
 import { escapeHtml, Markup, markup, NOTHING } from '../html/escape.js';
 import { table } from '../html/parts.js';
 import { STYLE } from '../html/style.js';
 import { encodePath, isArray, partsOf } from './model.js';
-import type { Block, Document, Limit, Part, Span, Text } from './model.js';
+import type { Block, Document, Limit, Measurement, Part, Span, Text } from './model.js';
 
 /** The document as one page, without network or scripts. */
 export function toHtml({ title, verdict, subject = '', headline, notes, blocks, style }: Document): string {
@@ -57,11 +57,20 @@ function renderPart(part: Part | Markup, isPanel = false): Markup {
     return table(part.columns, rows, part.isCompact ? 'keep' : 'stack');
   }
   if ('limits' in part) return renderLimits(part.limits);
+  if ('measurements' in part) return renderMeasurements(part.measurements);
   const cards = part.cards.map(
     ({ name, value, note, tone = '' }) =>
       markup`<div class="card ${tone}"><span>${name}</span><b>${value}</b><span>${bindUnits(note)}</span></div>\n`,
   );
   return markup`<div class="cards">${cards}</div>\n`;
+}
+
+function renderMeasurements(measurements: readonly Measurement[]): Markup {
+  const rows = measurements.map(
+    ({ name, verdict, text, limit = '' }) =>
+      markup`<dt class="${verdict ?? 'soft'}">${formatMark(verdict)} ${name}</dt><dd>${bindUnits(text)} <span class="soft">${bindUnits(limit)}</span></dd>\n`,
+  );
+  return markup`<dl class="measurements">${rows}</dl>\n`;
 }
 
 function renderLimits(limits: readonly Limit[]): Markup {

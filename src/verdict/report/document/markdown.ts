@@ -62,6 +62,15 @@ function renderPart(part: Part, level: number): string {
     ]);
     return blocksToMarkdown({ columns: ['', 'check', 'expected', 'measured'], cells }, level);
   }
+  if ('measurements' in part) {
+    const cells = part.measurements.map(({ verdict, name, text, limit }) => [
+      verdict ? SIGN[verdict] : '',
+      name,
+      text,
+      limit ?? '',
+    ]);
+    return blocksToMarkdown({ columns: ['', 'what', 'measured', 'limit'], cells }, level);
+  }
   const cards = part.cards.map(({ name, value, note }) => ({
     text: [`${name}: `, strong(value), note && ` – ${note}`],
   }));

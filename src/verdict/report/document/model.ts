@@ -64,6 +64,15 @@ export interface Limit {
   links?: Text | undefined;
 }
 
+/** A measurement of a result. Without a verdict, nothing has limited it. */
+export interface Measurement {
+  name: string;
+  verdict?: CheckVerdict | undefined;
+  text: string;
+  /** With its label: "limit 30 s". */
+  limit?: string | undefined;
+}
+
 /** A figure of characters, which only a terminal shows. */
 export interface Drawing {
   draw: (width: number, colors: Colors) => string[];
@@ -78,6 +87,7 @@ type Content =
   | { rows: readonly Row[] }
   | { code: readonly string[]; language?: string }
   | { cards: readonly Card[] }
+  | { measurements: readonly Measurement[] }
   | { limits: readonly Limit[] };
 
 /** A column whose cells are all `false`, or only for other forms, is left out. */
@@ -127,6 +137,7 @@ function shownIn(form: Form, block: Block): (Part | Markup | Drawing)[] {
     const limits = block.limits.toSorted((a, b) => MISSED_FIRST.indexOf(a.verdict) - MISSED_FIRST.indexOf(b.verdict));
     return limits.length > 0 ? [{ limits }] : [];
   }
+  if ('measurements' in block) return block.measurements.length > 0 ? [block] : [];
   if ('rows' in block) {
     const rows = block.rows.filter(([, value]) => isShown(value));
     return rows.length > 0 ? [{ rows }] : [];

@@ -1,4 +1,4 @@
-import { checkLines } from '../terminal/checks.js';
+import { checkLines, measurementLines } from '../terminal/checks.js';
 import type { Column } from '../html/parts.js';
 import {
   cell,
@@ -35,7 +35,7 @@ export function joinGroups(groups: readonly (readonly string[])[]): string {
 const LEAST_LABEL = 7;
 
 /** The parts that indent themselves. */
-const INDENTED = ['cells', 'limits', 'draw', 'cards'];
+const INDENTED = ['cells', 'limits', 'measurements', 'draw', 'cards'];
 /** The least room for a card's note beside its value. */
 const LEAST_NOTE = 20;
 
@@ -47,6 +47,7 @@ function renderPart(part: Part | Drawing, screen: Screen): string[] {
     );
   if ('draw' in part) return part.draw(screen.width, c);
   if ('limits' in part) return checkLines(part.limits, screen.width, c);
+  if ('measurements' in part) return measurementLines(part.measurements, screen.width, c);
   if ('text' in part) return wrap(plainText(part), screen.width, screen.unbroken).map((line) => paint(line, part, c));
   if ('title' in part) {
     if (part.foldedIn?.includes('terminal')) return [];

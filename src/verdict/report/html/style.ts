@@ -55,7 +55,12 @@ b.check{white-space:nowrap}.limits small{display:block;font-size:13px}
 header .limits{background:var(--panel);border:1px solid var(--line);border-radius:10px;padding:6px 16px 2px;margin:12px 0}
 .limits td{padding-block:4px}@media (min-width:721px){.limits td:first-child{width:1%;padding-right:24px}
 .limits td:nth-child(2){width:30%}.limits td:nth-child(4){text-align:right;font-size:12.5px;white-space:nowrap;width:1%}}
-header dd p{margin:0}header .rows{margin-bottom:10px}header .legend{margin:-6px 0 10px}main>p>.soft{font-size:13px}.legend+table,table+p{margin-top:10px}
+dl.measurements{display:grid;grid-template-columns:max-content 1fr;gap:4px 24px;background:var(--panel);
+border:1px solid var(--line);border-radius:10px;padding:12px 16px;margin:12px 0}
+.measurements dt{font-weight:600}.measurements dd{margin:0}.measurements .soft:not(dt){margin-left:12px}
+header .rows{gap:6px 20px;max-width:62em;padding:0 17px}header .rows dt{font-size:15px;font-weight:600}
+header dd code{background:var(--unknown);border-radius:4px;padding:1px 4px}
+header dd p{margin:0}header .rows{margin-bottom:10px}header .legend{margin:0 17px 10px}main>p>.soft{font-size:13px}.legend+table,table+p{margin-top:10px}
 #routes{overflow-x:auto}#routes table{font-size:13px}#routes :is(td,th){padding-right:8px;overflow-wrap:normal}
 #routes td:first-child{white-space:nowrap}
 tr:has(:target){background:var(--warn-bg)}
@@ -138,7 +143,8 @@ outline:1px dashed var(--predicted-line)}
 .key.whisker{background:none;border-left:1.5px solid var(--ink);border-right:1.5px solid var(--ink);border-radius:0;
 height:8px}
 @media screen and (max-width:720px){main{padding:14px 12px 40px}h1{font-size:20px}section{padding:14px 12px}
-.rows{grid-template-columns:minmax(56px,max-content) 1fr;gap:6px 8px}
+.rows{grid-template-columns:minmax(56px,max-content) 1fr;gap:6px 8px}header .rows{padding:0;gap:6px 10px}
+dl.measurements{gap:4px 10px;padding:10px}
 .cards{grid-template-columns:1fr 1fr;gap:8px}.card{padding:10px 12px}.card b{font-size:18px}
 
 .waterfall .row{grid-template-columns:1fr auto;margin-top:8px}.waterfall .strip{grid-column:1/-1;grid-row:2}

@@ -1,6 +1,6 @@
 import type { Verdict } from '../../judge/run-result.js';
-import type { Limit } from '../document/model.js';
-import { CHECK_MARK } from '../format.js';
+import type { Limit, Measurement } from '../document/model.js';
+import { CHECK_MARK, formatMark } from '../format.js';
 import { cell, columns, oneLine, paragraph, wrap, type Colors } from './text.js';
 
 /** One line per check, `✓ name  expected …  measured …`; a further line gives the reason if it did not pass. */
@@ -10,6 +10,28 @@ export function checkLines(checks: readonly Limit[], width: number, c: Colors): 
   const name = longest((check) => check.name, Math.floor(width * 0.3));
   const expected = longest((check) => check.expected, Math.floor((width - name - 4) * 0.45) - 9);
   return checks.flatMap((check) => lines(check, { name, expected, width }, c));
+}
+
+/** One line for each, `✓ name  text  limit`, with the limits in a column where they fit. A longer text is wrapped. */
+export function measurementLines(all: readonly Measurement[], width: number, c: Colors): string[] {
+  const nameWidth = Math.min(Math.floor(width * 0.3), Math.max(...all.map(({ name }) => columns(oneLine(name)))));
+  const indent = 4 + nameWidth + 2;
+  const room = Math.max(10, width - indent);
+  const fitting = all.filter(({ text, limit }) => limit && columns(`${text}   ${limit}`) <= room);
+  const textWidth = Math.max(0, ...fitting.map(({ text }) => columns(text)));
+  return all.flatMap((one) => {
+    const { verdict, text, limit } = one;
+    const name = oneLine(one.name);
+    const start = `  ${(verdict ? painter(verdict, c) : c.dim)(formatMark(verdict))} `;
+    const [first = '', ...more] =
+      limit && fitting.includes(one)
+        ? [`${cell(text, Math.min(textWidth, room - columns(limit) - 3))}   ${c.dim(oneLine(limit))}`]
+        : wrap(limit ? `${text} (${limit})` : text, room);
+    const head =
+      columns(name) <= nameWidth ? [`${start}${cell(name, nameWidth)}  ${first}`] : wrapName(start, name, width);
+    const rest = columns(name) <= nameWidth ? more : [first, ...more];
+    return [...head, ...rest.map((line) => ' '.repeat(indent) + line)];
+  });
 }
 
 interface Layout {

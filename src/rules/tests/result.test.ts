@@ -1,0 +1,222 @@
+import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { parse, stringify } from 'yaml';
+import { describeForegone } from '../../cli/run/foregone.js';
+import { resolveChoices } from '../../commands/request/choices.js';
+import { commandsOf } from '../../run/output/reproduce.js';
+import { findScenario } from '../../scenario/file/find.js';
+import { scenarioSchema, type Scenario } from '../../scenario/file/schema.js';
+import { loadToRun } from '../../scenario/file/to-run.js';
+import { judge } from '../../verdict/judge/judge.js';
+import type { RunResult } from '../../verdict/judge/run-result.js';
+import { leaderKill } from '../../verdict/judge/testing/cases.js';
+import { renderJUnit } from '../../verdict/report/junit.js';
+import { formatResult } from '../../verdict/report/result/result.js';
+import { renderMarkdown } from '../../verdict/report/run-document.js';
+import { above, all, drop, replace, writeCluster, type Change } from '../testing/sample.js';
+
+/** A run in which all went well, so that only the files can stand against a pass. Its outage lasts 21 s. */
+const FLAWLESS = leaderKill().events();
+const LIMITS = { rtoMs: 45_000, rpoMs: 0 };
+const SCREEN = { width: 80, color: false };
+const ASYNCHRONOUS = drop('synchronous_mode');
+const LOOPBACK = replace('bind *:5000', 'bind 127.0.0.1:5000');
+
+function write(change: Change = (text) => text): string {
+  const folder = mkdtempSync(join(tmpdir(), 'result-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  writeCluster(folder, { change });
+  return folder;
+}
+
+/** The scenario as a run stores it, and as `replay` reads it again. */
+async function prepare(folder: string, options: object = LIMITS, name = 'leader-kill'): Promise<Scenario> {
+  const scenario = await loadToRun(await findScenario(name), await resolveChoices({ config: [folder], ...options }));
+  return scenarioSchema.parse(parse(stringify(scenario)));
+}
+
+interface Shown {
+  result: RunResult;
+  /** As a user in that folder sees it. */
+  screen: string;
+  /** The same on one line. */
+  text: string;
+}
+
+async function run(folder: string, options?: object, name = 'leader-kill'): Promise<Shown> {
+  const judged = judge(await prepare(folder, options, name), FLAWLESS);
+  const result = JSON.parse(JSON.stringify(judged).replaceAll(`${folder}/`, '').replaceAll(folder, '.')) as RunResult;
+  const commands = await commandsOf(result, await findScenario(name));
+  const screen = formatResult(result, { ...commands, report: 'report.html' }, SCREEN);
+  return { result, screen, text: screen.replaceAll(/\\?\s+/g, ' ').replaceAll('  ', ' ') };
+}
+
+const countLines = (screen: string): number => screen.trimEnd().split('\n').length;
+
+it('tells a pass in at most 12 lines, with each figure once', async () => {
+  const { screen } = await run(write());
+  expect(screen).toMatch(/^PASS leader-kill: Writes were down for 21.1 s. Your limit is 45 s.\n/);
+  expect(countLines(screen)).toBeLessThanOrEqual(12);
+  const figures = screen.match(/[\d.]+ m?s\b/g) ?? [];
+  expect(figures).toEqual([...new Set(figures)]);
+  expect(screen).not.toMatch(/On call|Not tested|[a-z][A-Z]/);
+});
+
+describe('a fix', () => {
+  it('names every file, the command that tries it, and what a running cluster needs', async () => {
+    const { screen, text } = await run(write(ASYNCHRONOUS));
+    expect(text).toContain('FAIL leader-kill: Your configuration rules out an RPO of 0.');
+    expect(text).toMatch(/Cause Replication is asynchronous.*\(db1.yml:\d+, db2.yml:\d+ and db3.yml:\d+\)\. Fix /);
+    expect(text).toContain('Set synchronous_mode: true under bootstrap.dcs in db1.yml, db2.yml and db3.yml. Cost ');
+    expect(text).toContain('Try patroni-chaos run leader-kill --config . --rto 45s --rpo 0 --set synchronous_mode=on ');
+    expect(text).toMatch(/Apply Running clusters ignore bootstrap.dcs: use patronictl edit-config/);
+    expect(countLines(screen)).toBeLessThanOrEqual(25);
+  });
+
+  it('of several mistakes is one command, with which the files pass', async () => {
+    const folder = write(all(ASYNCHRONOUS, replace(/ttl: \d+/g, 'ttl: 60')));
+    const foregone = await describeForegone({ scenario: await prepare(folder) }, { ...SCREEN, width: 1000 });
+    const [, set = ''] = /^Try .* --set (\S+)$/m.exec(foregone ?? '') ?? [];
+    expect(set).toMatch(/^synchronous_mode=on,ttl=\d+/);
+    expect(
+      await describeForegone({ scenario: await prepare(folder, { ...LIMITS, set: [set] }) }, SCREEN),
+    ).toBeUndefined();
+  });
+
+  it("replaces the user's own --set", async () => {
+    const { text } = await run(write(drop('strict')), { ...LIMITS, set: ['synchronous_mode=off', 'loop_wait=1'] });
+    expect(text).toMatch(/\(--set synchronous_mode=off\).* --set synchronous_mode=on,loop_wait=1 /);
+  });
+
+  it('that --set cannot make asks for the edit and the reload, and keeps what guards against harm', async () => {
+    const folder = write(replace('nofailover: false', 'nofailover: true'));
+    const { result, text } = await run(folder);
+    const guards = result.causes?.flatMap(({ fixes = [] }) => fixes.flatMap(({ checkFirst = [] }) => checkFirst)) ?? [];
+    expect(guards.length).toBeGreaterThan(0);
+    for (const guard of guards) expect(text).toContain(guard.replaceAll('`', ''));
+    expect(text).toMatch(/Fix Set tags.nofailover: false on db\d.*yml:\d+.* Then run .* Apply Reload Patroni on db/);
+  });
+
+  it("of etcd's timers has the same lines as its cause", async () => {
+    const members = [1, 2, 3].map((n) => `m${n}=http://192.0.2.2${n}:2380`).join();
+    const folder = write(all(replace(/ttl: \d+/g, 'ttl: 30'), replace(/retry_timeout: \d+/g, 'retry_timeout: 10')));
+    for (const n of [1, 2, 3]) {
+      const urls = `LISTEN_PEER_URLS=http://192.0.2.2${n}:2380 INITIAL_ADVERTISE_PEER_URLS=http://192.0.2.2${n}:2380 LISTEN_CLIENT_URLS=http://192.0.2.2${n}:2379 ADVERTISE_CLIENT_URLS=http://192.0.2.2${n}:2379`;
+      const settings = `NAME=m${n} ${urls} INITIAL_CLUSTER=${members} HEARTBEAT_INTERVAL=600 ELECTION_TIMEOUT=6000`;
+      writeFileSync(join(folder, `etcd${n}.env`), settings.replaceAll(/(\S+) ?/g, 'ETCD_$1\n'));
+    }
+    const { text } = await run(folder, { rtoMs: 20_000 });
+    const lines = String.raw`\(etcd1.env:8, etcd2.env:8 and etcd3.env:8\)`;
+    expect(text).toMatch(new RegExp(`Cause The timers .*${lines}\\. Fix Lower etcd's election timeout.*${lines}`));
+    expect(text).not.toMatch(/audit|can cost/);
+  });
+
+  it('is the same in JUnit and at the top of the report', async () => {
+    const { result } = await run(write(ASYNCHRONOUS));
+    const drawn = formatResult(result, {}, SCREEN).trimEnd().replaceAll('\n', '&#10;');
+    expect(renderJUnit([result])).toContain(`<testcase name="configuration"`);
+    expect(renderJUnit([result]).replaceAll('&apos;', "'")).toContain(`<failure message="${drawn}"`);
+    expect(renderMarkdown(result, FLAWLESS)).toMatch(
+      /^## .*rules out an RPO of 0[^#]*\*\*Fix:\*\* Set `synchronous_mode/,
+    );
+  });
+});
+
+describe('a question', () => {
+  /** Does what the screen says under that label. */
+  function answer(folder: string, { screen }: Shown, label: string): void {
+    const [, line] = new RegExp(`^${label} +Add this line to audit-answers.yaml:\\n +(.*)`, 'm').exec(screen) ?? [];
+    appendFileSync(join(folder, 'audit-answers.yaml'), `${line}\n`);
+  }
+
+  it('has the real value and its line, and its printed answer gives a pass that lists it', async () => {
+    const folder = write(LOOPBACK);
+    const asked = await run(folder);
+    expect(asked.text).toMatch(/^INCONCLUSIVE .*Question Do your applications run on HAProxy's own host\?/);
+    expect(asked.text).toMatch(/bind 127.0.0.1:5000 \(haproxy.cfg:\d+\)/);
+    answer(folder, asked, 'If so');
+    expect((await run(folder)).text).toMatch(/^PASS .*Accepted bind \(haproxy.cfg:\d+\): the applications run on/);
+  });
+
+  it.each(['REASON', 'reason', 'TODO', '<why>', '...'])('takes no %s for an answer', async (reason) => {
+    const folder = write(LOOPBACK);
+    writeFileSync(join(folder, 'audit-answers.yaml'), `bind: "${reason}"\n`);
+    await expect(prepare(folder)).rejects.toThrow(/audit-answers.yaml:1:1: expected your own reason .* placeholder/);
+  });
+
+  it('is asked after a failure too, since the next run would be undecided', async () => {
+    expect((await run(write(all(ASYNCHRONOUS, LOOPBACK)))).text).toMatch(/^FAIL .* Fix .* Question .* Then run /);
+  });
+
+  it('about an unread file comes with the fix of the failure that its answer would leave', async () => {
+    const folder = write(replace(/ttl: \d+/g, 'ttl: 60'));
+    writeFileSync(join(folder, 'setup.sh'), 'cat > /etc/patroni.yml <<EOF\nscope: shop\nbootstrap:\n  dcs:\n    ttl: $TTL\nEOF\n');
+    const { text } = await run(folder, { rtoMs: 15_000 });
+    expect(text).toMatch(/^INCONCLUSIVE .*Question Does setup.sh.*The timers are too long.* If so Set ttl: /);
+  });
+
+  it('names the key in which bootstrap.dcs differs', async () => {
+    const { text } = await run(write(drop('synchronous_mode_strict', 'db2.yml', 'db3.yml')));
+    expect(text).toMatch(
+      /^INCONCLUSIVE .*same bootstrap.dcs\?.*db2.yml:\d+ and db3.yml:\d+.* in synchronous_mode_strict/,
+    );
+    expect(text).not.toMatch(/twin|FILE/);
+  });
+
+  const HBA = (network: string): Change =>
+    all(replace(/host all all 192\S+/g, 'host all postgres 192.0.2.0/24'), (text, file) =>
+      file === 'db1.yml' ? text.replace(/^( +- )host all postgres.*\n/m, `$&$1host shop web ${network} md5\n`) : text,
+    );
+
+  it.each(['203.0.113.0/24', '192.0.2.0/24'])('keeps a pass from files that lock out %s', async (network) => {
+    const folder = write(HBA(network));
+    const asked = await run(folder);
+    expect(asked.text).toMatch(/^INCONCLUSIVE .*does not admit web .*db2.yml:\d+ and db3.yml:\d+.* If so Copy/);
+    answer(folder, asked, 'If not');
+    expect((await run(folder)).text).toMatch(/^PASS .*Accepted hba-application/);
+  });
+
+  it('is not asked about lists that admit only the other nodes', async () => {
+    const admitPeers: Change = (text, file) => {
+      const peers = [1, 2, 3].filter((n) => file !== `db${n}.yml`);
+      const lines = peers.map((n) => `$1host shop web 192.0.2.1${n}/32 md5\n`).join('');
+      return text.replace(/^( +- )host all all 192.*\n/m, `$1host all postgres 192.0.2.0/24 md5\n${lines}`);
+    };
+    expect((await run(write(admitPeers))).result.verdict).toBe('pass');
+  });
+});
+
+describe('what a run has not tested', () => {
+  const CONSUL = replace(/etcd3:\n +hosts: .*/g, 'consul:\n  host: 127.0.0.1:8500\n  register_service: true');
+  const DELAY = above('data_dir', 'recovery_conf: { recovery_min_apply_delay: 4h }', 'db3.yml');
+
+  it('stands below a pass with its line', async () => {
+    const { screen, text } = await run(write(DELAY));
+    expect(text).toMatch(/^PASS .*Not tested A delayed replica may become the leader \(db3.yml:\d+\)\. Report/);
+    expect(countLines(screen), screen).toBeLessThanOrEqual(12);
+  });
+
+  it('leaves out the weaknesses of other failures', async () => {
+    expect((await run(write(drop('failsafe_mode')))).result.notTested).toBeUndefined();
+  });
+
+  it("has Consul's DNS beside a proxy, which is a question without that proxy or if it needs the DNS", async () => {
+    const folder = write(CONSUL);
+    expect((await run(folder)).text).toMatch(/^PASS .*Not tested Clients that connect through Consul's DNS/);
+    const proxy = join(folder, 'haproxy.cfg');
+    writeFileSync(proxy, readFileSync(proxy, 'utf8').replace('192.0.2.13:', 'db3.shop.service.consul:'));
+    expect((await run(folder)).text).toMatch(/Question Does consul.register_service/);
+    rmSync(proxy);
+    expect((await run(folder)).text).toMatch(/^INCONCLUSIVE .*Question Does consul.register_service/);
+  });
+});
+
+it('says before the run what the files decide, and nothing if they decide nothing', async () => {
+  const describe = async (change?: Change) => describeForegone({ scenario: await prepare(write(change)) }, SCREEN);
+  expect(await describe(ASYNCHRONOUS)).toMatch(/^leader-kill cannot pass with these files:\nCause[^]*\nTry /);
+  expect(await describe(LOOPBACK)).toMatch(/^leader-kill cannot pass until .*\nQuestion /);
+  expect(await describe(replace(/ttl: \d+/g, 'ttl: 60'))).toMatch(/^leader-kill will probably fail/);
+  expect(await describe()).toBeUndefined();
+});

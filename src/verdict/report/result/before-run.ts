@@ -1,0 +1,57 @@
+import type { FixAdvice } from '../../../scenario/file/files-say.js';
+import type { Scenario } from '../../../scenario/file/schema.js';
+import { listQuestions } from '../../judge/cluster/open-points.js';
+import { splitMistake } from '../../judge/explain-cause.js';
+import type { Row } from '../document/model.js';
+import { toLines, type Screen } from '../document/terminal.js';
+import type { ResultContext } from './context.js';
+import { listMistakeRows, listNextSteps, listQuestionRows } from './fixes.js';
+
+/** What the user's files decide about a scenario without any run. */
+export interface Foregone {
+  /** `likely-fail`: the timers predict a miss, and the run measures it. */
+  verdict: 'fail' | 'likely-fail' | 'inconclusive';
+  fixes: FixAdvice[];
+  rows: (context: ResultContext) => Row[];
+}
+
+const HEADLINES: Readonly<Record<Foregone['verdict'], string>> = {
+  fail: 'cannot pass with these files',
+  'likely-fail': 'will probably fail with these files',
+  inconclusive: 'cannot pass until you have answered this',
+};
+
+/** Undefined if only the run can tell. */
+export function findForegone(scenario: Scenario): Foregone | undefined {
+  const { warnings = [], doubts = [] } = scenario.filesSay ?? {};
+  const missing = warnings.filter(({ rulesOut, isLikelyMiss, isForecast }) => rulesOut ?? isLikelyMiss ?? isForecast);
+  const causes = missing.map((warning) => splitMistake(warning, scenario));
+  const questions = doubts
+    .filter(({ affects, addsMs }) => affects.length > 0 && addsMs === undefined)
+    .flatMap(listQuestions);
+  if (causes.length + questions.length === 0) return undefined;
+  const fixes = causes.flatMap((cause) => cause.fixes ?? []);
+  return {
+    verdict: missing.some(({ rulesOut }) => rulesOut) ? 'fail' : missing.length > 0 ? 'likely-fail' : 'inconclusive',
+    fixes,
+    rows: (context) => [
+      ...causes.flatMap(listMistakeRows),
+      ...questions.flatMap(listQuestionRows),
+      ...listNextSteps(fixes, questions, context),
+    ],
+  };
+}
+
+/** Draws it with the lines of a result. `names` are the scenarios that it holds for. */
+export function formatForegone(
+  { verdict, rows }: Foregone,
+  names: string,
+  context: ResultContext,
+  screen: Screen,
+): string {
+  const lines = toLines([{ text: `${names} ${HEADLINES[verdict]}:`, style: 'strong' }, { rows: rows(context) }], {
+    ...screen,
+    unbroken: [],
+  });
+  return lines.join('\n');
+}

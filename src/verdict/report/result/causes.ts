@@ -1,0 +1,101 @@
+import type { FixAdvice } from '../../../scenario/file/files-say.js';
+import { sentence } from '../../judge/checks/check.js';
+import type { Cause } from '../../judge/explain-cause.js';
+import type { Check, RunResult } from '../../judge/run-result.js';
+import { isDoubt, tellingCheck } from '../../judge/verdict.js';
+import { decisionsExcerpt } from '../decisions.js';
+import type { Row } from '../document/model.js';
+import { clip } from '../terminal/text.js';
+import { describeMistake, listFixRows } from './fixes.js';
+import { label, onScreen } from './lines.js';
+import { listNodeQuotes } from '../limits.js';
+
+/** Of a broken client's last lines. */
+const SHOWN_LINES = 3;
+const LONGEST_LINE = 200;
+
+/** Why the run is undecided, unless a question says that. */
+export function listDoubtRows(result: RunResult): Row[] {
+  const { verdict, checks, questions, causes } = result;
+  if (verdict !== 'inconclusive') return [];
+  const isAsked = ({ name, doubts = [] }: Check): boolean =>
+    questions !== undefined && (name === 'configuration' || doubts.some(({ kind }) => kind === 'configuration'));
+  const open = checks.filter((check) => isDoubt(check) && !isAsked(check));
+  const check = tellingCheck(verdict, open);
+  if (!check) return questions ? [] : [label('Reason', result.cause)];
+  // The row has what the check found.
+  const reason = check.found?.verdict === 'fail' ? check.doubts?.[0]?.reason : check.reason;
+  const wasAborted = checks.some(({ doubts = [] }) => doubts.some(({ kind }) => kind === 'abort'));
+  const hasFix = causes?.some(({ fixes }) => fixes) ? ' Make the fix below only if that run fails too.' : '';
+  const isOfMachine = checks.some(({ explainedByMachine }) => explainedByMachine);
+  return [
+    label('Reason', reason === undefined || wasAborted ? result.cause : sentence(reason)),
+    label('Next', isOfMachine && `Run it again on an idle machine.${hasFix}`),
+  ];
+}
+
+/** Each cause with its own fixes. */
+export function listCauseRows(result: RunResult): Row[] {
+  const { causes, verdict, cause, testErrors } = result;
+  if (!causes)
+    return verdict === 'inconclusive' && !result.interrupted && result.checks.length > 0 ? [] : [label('Cause', cause)];
+  return causes
+    .filter(({ check }) => !(testErrors && check === 'assertions'))
+    .flatMap((one, index) => {
+      const texts = explain(one, result);
+      const isOpen = texts.length === 0 && !one.fixes && index === 0 && hasLogs(result);
+      return [
+        label('Cause', ...texts, isOpen && 'No cause is proven. What the nodes logged may tell.'),
+        ...listFixes(one, result).flatMap((fix) => listFixRows(fix)),
+      ];
+    });
+}
+
+export function listFixes({ check, fixes = [] }: Cause, { clients = [] }: RunResult): FixAdvice[] {
+  const ofClients = check === 'clients' ? new Set(clients.flatMap(({ cause }) => cause?.remedy ?? [])) : [];
+  return [...[...ofClients].map((remedy) => ({ changes: [remedy] })), ...fixes];
+}
+
+/** What the nodes and a broken client logged. A mistake that only makes a failover slow or lossy needs no witness. */
+export function listLogRows(result: RunResult): Row[] {
+  const { causes = [], clients = [], verdict } = result;
+  if (verdict === 'pass') return [];
+  const ofClients = clients
+    .filter(({ state, service }) => state === 'broken' && !service)
+    .flatMap(({ name, lastLines = [] }) =>
+      lastLines.slice(-SHOWN_LINES).map((line) => clip(`${name}: ${line}`, LONGEST_LINE)),
+    );
+  const isExplained = causes.every((one) => one.mistake && hasUsualCourse(one, result));
+  return [['Logs', onScreen([ofClients, !isExplained && decisionsExcerpt(result)])]];
+}
+
+function hasLogs({ decisions }: RunResult): boolean {
+  return decisions?.excerpt !== undefined;
+}
+
+/** Whether the failover went as it always does, and only missed a limit. */
+function hasUsualCourse({ check }: Cause, { checks, timings }: RunResult): boolean {
+  if (check === 'configuration' || check === 'lost-writes') return true;
+  return checks.find(({ name }) => name === check)?.excessMs !== undefined && !timings.isEndless;
+}
+
+function explain(cause: Cause, result: RunResult): string[] {
+  const { check, finding, observed, mistake } = cause;
+  const { checks, clients = [], writes } = result;
+  const found = checks.find(({ name }) => name === check);
+  // A row tells what any other check found. Those of outages have only figures.
+  const hasRow = writes.acknowledged > 0 && check !== 'write-outage' && check !== 'clients';
+  const isFigure = found?.excessMs !== undefined || result.timings.isEndless === true;
+  const quotes = hasRow ? listNodeQuotes(result).filter((quote) => finding.includes(quote)) : [];
+  // The finding has the cause of each driver.
+  const services = check === 'clients' ? clients.filter(({ service }) => service) : [];
+  const hasDrivers = check === 'clients' && services.length < clients.length;
+  const texts = [
+    check !== 'configuration' && !hasRow && (!isFigure || hasDrivers) && finding,
+    ...quotes,
+    ...services.map(({ name, cause: own }) => own && `${name}: ${own.text}.`),
+    !(mistake && hasUsualCourse(cause, result)) && observed,
+    mistake && describeMistake(mistake),
+  ];
+  return texts.flatMap((text) => text || []);
+}

@@ -1,0 +1,13 @@
+/** What a result shows beside the run's own data: it depends on who reads it, and where. */
+export interface ResultContext {
+  /** The path of report.html, as the reader would type it. */
+  report?: string | undefined;
+  /** The command that repeats the run. */
+  reproduce?: string | undefined;
+  /** The command that runs it again with the result's fixes, as far as `--set` can make them. */
+  retry?: string | undefined;
+  /** The folder that has `docs/`, as the reader would type it. Without it, pages are named as in the repository. */
+  packageFolder?: string | undefined;
+  /** What to do about an error that has ended the run. */
+  hint?: string | undefined;
+}

@@ -1,0 +1,100 @@
+import { describeCutOff } from '../../../history/cluster-state.js';
+import { sentence } from '../../judge/checks/check.js';
+import { findDefinition, hasTag, type CheckName } from '../../judge/checks/index.js';
+import type { ClientOutcome } from '../../judge/routes/clients.js';
+import type { Check, RunResult } from '../../judge/run-result.js';
+import { tellingCheck } from '../../judge/verdict.js';
+import { describeTest } from '../test-errors.js';
+import { tellClientOutage, tellWriteOutage } from './outages.js';
+
+export interface Headline {
+  text: string;
+  /** Whose outage it tells. The row of that outage then leaves the figures out. */
+  tells?: 'writes' | ClientOutcome | undefined;
+}
+
+/** A failed check in a few words without a figure, where its definition has no `failureSummary` that fits. */
+const FAILURES: Readonly<Partial<Record<CheckName, (result: RunResult) => string | false>>> = {
+  'lost-writes': (result) => hasLoss(result) && LOSS,
+  leader: describeLeader,
+  timeline: describeLeader,
+  rejoin: ({ rejoin: { node, ms } }) =>
+    node !== null && `${node} did not come back${ms === null ? '' : ' as expected'}.`,
+  'read-outage': ({ timings }) => timings.readOutageMs !== 0 && 'Reads were down for too long.',
+  'stale-reads': () => 'Reads were not as fresh as expected.',
+  'failed-writes': ({ writes }) => writes.rejected + writes.indeterminate > 0 && 'Writes failed.',
+  misroutes: ({ misroutes }) => misroutes.writeSessionsOnReplica > 0 && 'Writes were sent to a replica.',
+  'hung-sessions': () => 'Open sessions hung.',
+  'never-answered': () => 'Some connections were never answered.',
+  routes: () => 'A further route to the cluster missed its limit.',
+  steps: () => 'A step did not end as the scenario expects.',
+};
+
+const LOSS = 'Acknowledged writes were lost.';
+const SPLIT_BRAIN = 'Two nodes took writes (split-brain).';
+
+/** The answer in a sentence or two: what has failed, and the outage that is nearest to the user beside its limit. */
+export function writeHeadline(result: RunResult, isMeasured: boolean): Headline {
+  const test = describeTest(result);
+  const writes = isMeasured ? tellWriteOutage(result) : undefined;
+  if (test !== null || !writes || result.verdict === 'error' || result.verdict === 'skipped')
+    return { text: test ?? result.headline };
+  const failed = result.checks.filter(({ verdict }) => verdict === 'fail');
+  const has = (name: CheckName): boolean => failed.some((check) => check.name === name);
+  const client = findNearestClient(result, has('clients'));
+  const isOutageTold = result.verdict !== 'fail' || has('write-outage') || has('clients');
+  const tells = !isOutageTold ? undefined : client && (has('clients') || !has('write-outage')) ? client : 'writes';
+  const outage = tells === 'writes' ? writes : tells && tellClientOutage(tells, result);
+  const harms = [result.splitBrain.staleWrites > 0 && SPLIT_BRAIN, hasLoss(result) && LOSS];
+  const others = failed.filter(({ name }) => name !== 'write-outage' && !(name === 'clients' && client));
+  const deciding = tellingCheck('fail', others);
+  // A missed limit says enough. The files' ruling then stands with the causes.
+  const isTold = deciding?.name === 'configuration' && failed.length > 1;
+  const failure = deciding && !isTold && describeFailure(deciding, result);
+  const sentences =
+    result.verdict === 'fail'
+      ? [failure, ...harms, outage?.sentence]
+      : [outage?.sentence, ...harms, describeDoubt(result)];
+  const text = [...new Set([describeCutOff(result.differences), ...sentences])].filter(Boolean).join(' ');
+  return { text: text || result.headline, tells };
+}
+
+/** The worst service, or else the worst driver. After a failure, it is one that has missed a limit. */
+function findNearestClient({ clients = [], checks }: RunResult, hasFailed: boolean): ClientOutcome | undefined {
+  const missed = checks.flatMap(({ limits = [] }) => limits).filter(({ verdict }) => verdict === 'fail');
+  // A service that never noticed the outage may not use this database.
+  const known = clients.filter(({ name, state, service }) =>
+    hasFailed
+      ? missed.some(({ client }) => client === name)
+      : state !== 'unknown' && !(state === 'recovered' && (service?.unnoticed || service?.doubt)),
+  );
+  return known.find(({ service }) => service) ?? known[0];
+}
+
+function hasLoss({ writes, clients = [] }: RunResult): boolean {
+  return writes.lost > 0 || clients.some(({ lost }) => lost);
+}
+
+function describeFailure({ name }: Check, result: RunResult): string {
+  if (hasTag(name, 'split-brain') && result.splitBrain.staleWrites > 0) return SPLIT_BRAIN;
+  if (name === 'configuration') {
+    const limits = result.causes?.flatMap(({ mistake }) => mistake?.rulesOut ?? []) ?? [];
+    return `Your configuration rules out ${[...new Set(limits)].join(' and ') || 'a pass'}.`;
+  }
+  const summary = findDefinition(name)?.failureSummary;
+  const own = FAILURES[name as CheckName]?.(result) ?? (summary && sentence(summary.replace(/^a /, 'A ')));
+  return own || 'The run did not go as the scenario expects.';
+}
+
+function describeLeader({ leader: { before, after }, failovers = [] }: RunResult): string {
+  if (after === null) return 'No node took over.';
+  if (after === before && failovers.every(({ leaderAfter }) => leaderAfter === before)) return 'No failover happened.';
+  return 'The leader changed, and not as the scenario expects.';
+}
+
+function describeDoubt({ verdict, checks, questions = [] }: RunResult): string | false {
+  if (verdict !== 'inconclusive') return false;
+  if (checks.some(({ explainedByMachine }) => explainedByMachine)) return 'The machine was too busy for a verdict.';
+  if (questions.length === 0) return 'This run cannot give a verdict.';
+  return `The verdict depends on your answer${questions.length > 1 ? 's' : ''} below.`;
+}

@@ -1,0 +1,66 @@
+import { MANUAL_PAGE, resolveManual } from '../../../core/manual.js';
+import { formatList } from '../../judge/checks/check.js';
+import { coded, type Block, type Row, type Text } from '../document/model.js';
+import { columns, oneLine, wrap } from '../terminal/text.js';
+import type { ResultContext } from './context.js';
+
+/** The parts of a result's labelled lines. */
+
+/** One label with a paragraph for each text. Without a text it is left out. */
+export function label(name: string, ...texts: (string | false | null | undefined)[]): Row {
+  return [name, texts.map((text) => (text ? coded(dropOwnWords(text)) : false))];
+}
+
+/** Rules and imports were written for the audit, whose reader knows what a twin is. */
+function dropOwnWords(text: string): string {
+  return text.replaceAll(/\btwin(?=\b(?!-| timeline))/g, 'test cluster');
+}
+
+/** Adds the lines that the text does not name itself. */
+export function addLines(text: string, at: readonly string[] = []): string {
+  const words = new Set(text.split(/[\s(),;]+/).map((word) => word.replace(/[.:]$/, '')));
+  const lines = at.filter((line) => !words.has(line));
+  return lines.length === 0 ? text : text.replace(/[.?]?$/, (end) => ` (${formatList(lines)})${end}`);
+}
+
+/** What a page shows in full, and a terminal leaves to the page. */
+export function inReport(blocks: Block): Block {
+  return { only: ['html', 'markdown'], blocks };
+}
+
+export function onScreen(blocks: Block): Block {
+  return { only: ['terminal'], blocks };
+}
+
+/** A line or a path, which is never broken, so that it can be copied. */
+export function copyable(text: string): Block {
+  return [onScreen({ code: [text] }), inReport({ text, style: 'code' })];
+}
+
+/** A command. On a narrow screen it is broken with backslashes before an option, so it can still be pasted. */
+export function command(text: string): Block {
+  const draw = (width: number): string[] => {
+    if (columns(text) <= width) return [oneLine(text)];
+    // Within quotes, a backslash would become part of the argument.
+    const unbroken = text.match(/(?:--[\w-]+ )?(?:'[^']*'|\\')+|--[\w-]+ (?!-)\S+/g) ?? [];
+    const lines = wrap(text, width - 2, unbroken);
+    return lines.map((line, index) => (index < lines.length - 1 ? `${line} \\` : line));
+  };
+  return [{ draw }, inReport({ text, style: 'code' })];
+}
+
+/** A text in which each page of the manual leads into the reader's package. */
+export function linkManual(text: string, { packageFolder }: ResultContext): Block {
+  const parts = text.split(MANUAL_PAGE).map((part, index): Text => {
+    const [href, anchor] = resolveManual(part, packageFolder).split('#');
+    return index % 2 === 0 ? coded(part) : { text: part, href, anchor, markdownHref: null };
+  });
+  return [onScreen(coded(resolveManual(text, packageFolder))), inReport({ text: parts })];
+}
+
+/** The first few of a list. The report has all. */
+export function shorten(name: string, texts: readonly string[], most: number, inFull = texts): Row {
+  const [, short] = label(name, ...texts.slice(0, texts.length > most + 1 ? most : undefined));
+  const more = texts.length > most + 1 && `The report has ${texts.length - most} more.`;
+  return [name, [onScreen([short, more]), inReport(label(name, ...inFull)[1])]];
+}

@@ -1,0 +1,208 @@
+import { findCheck, hasTag, type CheckName } from '../../judge/checks/index.js';
+import type { Check, RunResult } from '../../judge/run-result.js';
+import { isDoubt, tellingCheck } from '../../judge/verdict.js';
+import type { Measurement } from '../document/model.js';
+import { count, describeDual, describeMeans, duration, formatLeaders, formatReadOutage } from '../format.js';
+import { isLedgerOpen, leadsAgain, sawTooLittle } from '../format.js';
+import { isLimit, listNodeQuotes } from '../limits.js';
+import type { Headline } from './headline.js';
+import { tellClientOutage, tellWriteOutage } from './outages.js';
+
+/** The rows of a pass, and the further failed checks of any result. The report has all checks. */
+const MOST_ROWS = 6;
+const MOST_FURTHER = 3;
+const OLD_LEADER = 'old leader';
+
+/** Checks whose names say little to a DBA. Any other is named by its words. */
+const NAMES: Readonly<Partial<Record<CheckName, string>>> = {
+  'stale-writes': 'split-brain',
+  'routed-split-brain': 'routed split-brain',
+  'read-outage': 'reads',
+  'never-answered': 'connections',
+  'fault-effective': 'fault',
+  'nothing-left-behind': 'clean-up',
+  'two-holders': 'virtual IP',
+  convergence: 'all nodes back',
+  answers: 'operation',
+};
+
+export function nameCheck(name: string): string {
+  return NAMES[name as CheckName] ?? (name === 'read-only' ? name : name.replaceAll('-', ' '));
+}
+
+/** The checks that have a row of their own, or that a labelled line tells of. */
+const TOLD_APART: readonly string[] = ['write-outage', 'clients', 'assertions', 'configuration'] satisfies CheckName[];
+
+/** The main measurements with their limits, and each check that has kept the run from passing. */
+export function listMeasurements(result: RunResult, headline: Headline): Measurement[] {
+  const main = new Map<string, Measurement | undefined>([
+    ['lost-writes', measureLoss(result)],
+    ['stale-writes', measureSplitBrain(result)],
+    ['read-outage', measureReads(result)],
+    ['leader', measureLeader(result)],
+    ['rejoin', measureRejoin(result)],
+  ]);
+  const checks = result.checks.filter(({ name }) => !TOLD_APART.includes(name));
+  const missed = listMissed(result, checks, main);
+  const outages = listOutages(result, headline);
+  const kept = [...main].flatMap(([name, row]) => (row && !missed.has(name) ? { name, row } : []));
+  if (result.verdict !== 'pass') {
+    const ofWrites = kept.filter(({ name }) => name === 'lost-writes' || name === 'stale-writes');
+    const all = [...listRulings(result), ...outages, ...missed.values(), ...ofWrites.map(({ row }) => row)];
+    return all.toSorted(compareVerdicts);
+  }
+  const others = checks.filter((check) => !main.has(check.name) && check.name !== 'timeline' && !check.isNote);
+  const excused = others.filter(({ hazard }) => hazard !== undefined);
+  const rows = [...outages, ...mergeFailover(kept, result), ...excused.map(toRow)];
+  const limits = others.filter((check) => isLimit(check) && !excused.includes(check));
+  // With a limit of the user's, the scenario's own ones are not the question.
+  return [...rows, ...(result.userOptions ? [] : limits.slice(0, Math.max(0, MOST_ROWS + 1 - rows.length)).map(toRow))];
+}
+
+/** After one failover, the row of the old leader can name the new one too. */
+function mergeFailover(kept: readonly { name: string; row: Measurement }[], result: RunResult): Measurement[] {
+  const { leader, failovers = [] } = result;
+  const isOne = failovers.length <= 1 && leader.after !== null && kept.some(({ row }) => row.name === OLD_LEADER);
+  return kept.flatMap(({ name, row }) => {
+    if (!isOne || (name !== 'leader' && name !== 'rejoin')) return row;
+    return name === 'leader' ? [] : { ...row, text: `replaced by ${leader.after}; ${row.text}` };
+  });
+}
+
+/** Of a run that was cut short: the failures that were proven by then, unless a cause tells of them. */
+export function listProven({ checks, causes = [] }: RunResult): Measurement[] {
+  return checks
+    .filter(
+      ({ name, verdict }) => verdict === 'fail' && name !== 'assertions' && causes.every(({ check }) => check !== name),
+    )
+    .map(({ name, verdict, reason, measured }) => ({ name: nameCheck(name), verdict, text: reason ?? measured }));
+}
+
+/** Sorts what was missed first, and then what is undecided. */
+export function compareVerdicts(a: Measurement, b: Measurement): number {
+  const rank = ({ verdict }: Measurement): number => (verdict === 'fail' ? 0 : verdict === 'inconclusive' ? 1 : 2);
+  return rank(a) - rank(b);
+}
+
+function listOutages(result: RunResult, { tells }: Headline): Measurement[] {
+  // The table above the result has all drivers.
+  const shown = (result.clients ?? []).filter((one) => one.service ?? one === tells);
+  const ofClients = shown.map((client) => tellClientOutage(client, result)[client === tells ? 'rest' : 'row']);
+  const writes = tellWriteOutage(result);
+  if (!writes) return ofClients;
+  if (tells === 'writes') return [writes.rest, ...ofClients];
+  const isLimitTold = tells?.state === 'recovered' && result.userOptions?.rtoMs === result.limitsMs?.writeOutage;
+  return [...ofClients, { ...writes.row, ...(isLimitTold && result.limitsMs && { limit: undefined }) }];
+}
+
+/** Without this row, a run that only the files have failed would show nothing but ticks. */
+function listRulings({ checks }: RunResult): Measurement[] {
+  const failed = checks.filter(({ verdict }) => verdict === 'fail');
+  const isOnlyFailure = failed.length === 1 && failed[0]?.name === 'configuration';
+  const text = 'this run was lucky; another can miss the limit';
+  return isOnlyFailure ? [{ name: 'configuration', verdict: 'fail', text }] : [];
+}
+
+/** The check that decides tells what it found. Those that follow from it have only their values. */
+function listMissed(
+  result: RunResult,
+  checks: readonly Check[],
+  main: ReadonlyMap<string, Measurement | undefined>,
+): Map<string, Measurement> {
+  const explained = [tellingCheck('fail', result.checks)?.name, ...(result.causes ?? []).map(({ check }) => check)];
+  const missed = checks.filter(
+    (check) => check.verdict === 'fail' || (isDoubt(check) && check.found?.verdict === 'fail'),
+  );
+  const further = missed.filter(({ name }) => !explained.includes(name));
+  const rows = [...missed.filter((check) => !further.includes(check)), ...further.slice(0, MOST_FURTHER)].map(
+    (check): [string, Measurement] => {
+      const reason = further.includes(check) ? undefined : (check.found?.reason ?? check.reason);
+      const row = { ...(main.get(check.name) ?? toRow(check)), verdict: check.verdict };
+      return [check.name, reason ? { ...row, text: dropQuotes(reason, result), limit: undefined } : row];
+    },
+  );
+  const left = further.slice(MOST_FURTHER);
+  const more = {
+    name: 'other checks',
+    verdict: left[0]?.verdict,
+    text: left.map(({ name }) => nameCheck(name)).join(', '),
+  };
+  return new Map(
+    [...rows, ...left.map(({ name }, index) => [name, index === 0 ? more : undefined] as const)].filter(
+      (entry): entry is [string, Measurement] => entry[1] !== undefined,
+    ),
+  );
+}
+
+/** What the nodes logged stands under the cause. */
+function dropQuotes(reason: string, result: RunResult): string {
+  return listNodeQuotes(result)
+    .reduce((rest, quote) => rest.replace(quote, ''), reason)
+    .trim();
+}
+
+function toRow(check: Check): Measurement {
+  const { name, measured, expected } = check.limits?.find(({ verdict }) => verdict === check.verdict) ?? check;
+  const limit = expected === measured ? undefined : `expected ${expected}`;
+  return { name: name === check.name ? nameCheck(name) : name, verdict: check.verdict, text: measured, limit };
+}
+
+/** The verdict of a check and its limit. A check that accepts any value has neither. */
+function judgeBy(result: RunResult, name: CheckName): Pick<Measurement, 'name' | 'verdict' | 'limit'> {
+  const check = findCheck(result.checks, name);
+  if (!check || (check.expected === 'any' && check.verdict === 'pass')) return { name: nameCheck(name) };
+  const limit = check.hazard === undefined ? `expected ${check.expected}` : `the known hazard ${check.hazard}`;
+  return { name: nameCheck(name), verdict: check.verdict, limit };
+}
+
+function measureLoss(result: RunResult): Measurement | undefined {
+  const { acknowledged, lost } = result.writes;
+  if (acknowledged === 0) return undefined;
+  const row = judgeBy(result, 'lost-writes');
+  if (isLedgerOpen(result)) return { ...row, text: 'unknown', limit: undefined };
+  const isPlain = lost === 0 && (result.userOptions?.rpoMs === undefined || result.userOptions.rpoMs === 0);
+  const limit = isPlain ? result.userOptions?.rpoMs === 0 && 'limit 0' : row.limit;
+  return { ...row, text: `${count(lost)} of ${count(acknowledged)}`, limit: limit || undefined };
+}
+
+function measureSplitBrain(result: RunResult): Measurement | undefined {
+  const { splitBrain, checks, writes } = result;
+  const row = judgeBy(result, 'stale-writes');
+  if (splitBrain.staleWrites > 0)
+    return { ...row, text: `${count(splitBrain.staleWrites)} stale writes, ${describeDual(splitBrain)}` };
+  if (writes.acknowledged === 0 || !checks.some(({ name }) => hasTag(name, 'split-brain'))) return undefined;
+  return { ...row, text: sawTooLittle(result) ? 'unknown' : 'none', limit: undefined };
+}
+
+function measureReads(result: RunResult): Measurement | undefined {
+  const { timings, reads } = result;
+  if (reads.attempted === 0) return undefined;
+  const row = judgeBy(result, 'read-outage');
+  if (timings.readOutageMs === 0) return { ...row, text: 'never down', limit: undefined };
+  if (reads.succeeded === 0) return { ...row, text: 'none succeeded' };
+  // Reads on the port for writes are down for as long as those.
+  const isAsWrites = duration(timings.readOutageMs) === duration(timings.writeOutageMs);
+  return { ...row, text: isAsWrites ? 'down for as long as writes' : `down for ${formatReadOutage(timings)}` };
+}
+
+function measureLeader(result: RunResult): Measurement | undefined {
+  const { leader, failovers = [] } = result;
+  if (leader.before === null && leader.after === null) return undefined;
+  const hasStayed = leader.before === leader.after && failovers.length === 0;
+  const text = leader.after === null ? 'none at the end' : hasStayed ? `${leader.after} stayed` : formatLeaders(result);
+  return { ...judgeBy(result, 'leader'), text, limit: undefined };
+}
+
+function measureRejoin(result: RunResult): Measurement | undefined {
+  const { rejoin, leader } = result;
+  if (rejoin.node === null || leadsAgain(result)) return undefined;
+  const isOldLeader = rejoin.node === leader.before && leader.after !== leader.before;
+  const row = { ...judgeBy(result, 'rejoin'), name: isOldLeader ? OLD_LEADER : rejoin.node, limit: undefined };
+  if (rejoin.ms === null) {
+    const why = rejoin.reason === undefined || row.verdict === 'fail' ? '' : `: ${rejoin.reason}`;
+    return { ...row, text: rejoin.means === 'unknown' ? 'unknown' : `not back${why}` };
+  }
+  if (rejoin.means === 'none') return { ...row, text: `kept its stream, and caught up in ${duration(rejoin.ms)}` };
+  const means = rejoin.means === 'restart' && !rejoin.hadDiverged ? 'without a rewind' : `by ${describeMeans(rejoin)}`;
+  return { ...row, text: `back in ${duration(rejoin.ms)}, ${means}` };
+}

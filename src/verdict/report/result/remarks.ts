@@ -1,0 +1,52 @@
+import { ADDED_ROUTE, hasAddedProxy } from '../../../scenario/file/added-proxy.js';
+import type { RunResult } from '../../judge/run-result.js';
+import { describeDeadCommands } from '../dead-commands.js';
+import type { Row } from '../document/model.js';
+import { tellingBugs } from '../known-bugs.js';
+import { describeUntried } from '../placement.js';
+import type { ResultContext } from './context.js';
+import { addLines, label, linkManual, shorten } from './lines.js';
+
+const MOST_REMARKS = 3;
+
+/** What qualifies the verdict: where the load went, what was assumed, and what the run did not try. */
+export function listRemarkRows(result: RunResult, context: ResultContext): Row[] {
+  const { notes = [], differences = [], placement, hazard, restart, act } = result;
+  const untried = placement ? describeUntried(placement) : [];
+  return [
+    // Never shortened: the user has to act on each.
+    label('Changed', ...differences.map(({ text }) => text)),
+    label('On call', result.verdict !== 'pass' && !result.isApplicationTest && act),
+    ['Known bug', tellingBugs(result).map((text) => linkManual(text, context))],
+    ['Hazard', hazard ? linkManual(hazard, context) : false],
+    shorten(
+      'Note',
+      [...describeDeadCommands(result), ...notes, ...[restart?.text, result.unsupportedVersions, result.untestedVersions].flatMap((text) => text ?? [])],
+      MOST_REMARKS,
+    ),
+    label('Route', describeRoute(result)),
+    ...listScopeRows({ ...result, notTested: [...(result.notTested ?? []), ...untried.map((text) => ({ text }))] }),
+  ];
+}
+
+/** What a pass does not cover. */
+export function listScopeRows({ accepted = [], notTested = [] }: Pick<RunResult, 'accepted' | 'notTested'>): Row[] {
+  return [
+    label('Accepted', ...accepted.map(({ name, reason, at = [] }) => `${addLines(name, at.slice(0, 1))}: ${reason}`)),
+    shorten(
+      'Not tested',
+      notTested.map(({ text, at }) => addLines(text, at)),
+      MOST_REMARKS,
+      notTested.map(({ text, detail = text, at }) => addLines(detail, at)),
+    ),
+  ];
+}
+
+/** Only a route that the user has not chosen needs a word. */
+function describeRoute(result: RunResult): string | false {
+  const { route, projectOptions } = result;
+  if (hasAddedProxy(result) && route?.name === ADDED_ROUTE)
+    return 'Through an HAProxy of ours, since your files name no proxy.';
+  if (projectOptions === undefined || !route) return false;
+  return route.write.includes(':') ? `Writes went to ${route.write}.` : 'The load connected directly to the members.';
+}

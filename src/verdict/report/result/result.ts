@@ -1,0 +1,74 @@
+import type { FixAdvice } from '../../../scenario/file/files-say.js';
+import type { RunResult } from '../../judge/run-result.js';
+import { isAboutApplication, omitNotes } from '../application.js';
+import type { Block, Row } from '../document/model.js';
+import { joinGroups, toLines, type Screen } from '../document/terminal.js';
+import { hasOnlyCause, omitUnproven, VERDICT_LABELS } from '../format.js';
+import { painter } from '../terminal/checks.js';
+import { colorsFor, oneLine, wrap } from '../terminal/text.js';
+import { listCauseRows, listDoubtRows, listFixes, listLogRows } from './causes.js';
+import type { ResultContext } from './context.js';
+import { listNextSteps, listQuestionRows } from './fixes.js';
+import { writeHeadline } from './headline.js';
+import { command, copyable, linkManual, onScreen } from './lines.js';
+import { listMeasurements, listProven } from './measurements.js';
+import { listRemarkRows } from './remarks.js';
+
+/** The result of a run, as a terminal, a failed test, JUnit and the top of the report show it. */
+export interface DrawnResult {
+  headline: string;
+  /** The measurements, and then the labelled lines. */
+  groups: readonly Block[];
+}
+
+/** `isMeasured`: the run got far enough for its figures to mean something. */
+export function drawResult(judged: RunResult, context: ResultContext, isMeasured = !hasOnlyCause(judged)): DrawnResult {
+  const relevant = isAboutApplication(judged) ? omitNotes(judged) : judged;
+  const result = isMeasured ? relevant : omitUnproven(relevant);
+  const { questions = [] } = result;
+  const headline = writeHeadline(result, isMeasured);
+  const fixes = listAllFixes(result);
+  const { hint, report } = context;
+  const rows: Row[] = [
+    ...(isMeasured ? listDoubtRows(result) : []),
+    ...listCauseRows(result),
+    ...listLogRows(result),
+    ...questions.flatMap(listQuestionRows),
+    ...listNextSteps(fixes, questions, context),
+    [
+      'Hint',
+      hint?.split('\n').map((line) => (line.startsWith(' ') ? copyable(line.trim()) : linkManual(line, context))),
+    ],
+    ['Inspect', onScreen(suggestInspection(result, context))],
+    ...listRemarkRows(result, context),
+    ['Report', report !== undefined && copyable(report)],
+  ];
+  return {
+    headline: headline.text,
+    groups: [{ measurements: isMeasured ? listMeasurements(result, headline) : listProven(result) }, { rows }],
+  };
+}
+
+/** The result as text. Only a path or a line to copy can be wider than the screen. */
+export function formatResult(result: RunResult, context: ResultContext, screen: Screen, isMeasured?: boolean): string {
+  const { headline, groups } = drawResult(result, context, isMeasured);
+  const c = colorsFor(screen.color);
+  const word = VERDICT_LABELS[result.verdict];
+  const [first = '', ...more] = wrap(`${word} ${oneLine(result.scenario)}: ${headline}`, screen.width);
+  const head = [c.bold(painter(result.verdict, c)(word)) + first.slice(word.length), ...more];
+  return joinGroups([head, ...groups.map((group) => toLines(group, { ...screen, unbroken: [] }))]);
+}
+
+/** The fixes of all causes. */
+function listAllFixes(result: RunResult): FixAdvice[] {
+  return result.causes?.flatMap((cause) => listFixes(cause, result)) ?? [];
+}
+
+/** After a failure that the files do not explain, the same run can keep its cluster. The user's own one stays anyway. */
+function suggestInspection(result: RunResult, { reproduce, retry }: ResultContext): Block {
+  const { verdict, projectOptions, needsAttach, noCluster, testErrors, isApplicationTest } = result;
+  const canKeep = projectOptions === undefined && !needsAttach && !noCluster && !testErrors && !isApplicationTest;
+  return (
+    verdict === 'fail' && canKeep && retry === undefined && reproduce !== undefined && command(`${reproduce} --keep`)
+  );
+}
