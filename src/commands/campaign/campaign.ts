@@ -7,6 +7,7 @@ import type { HostComparison } from './hosts.js';
 import type { RouteDistribution } from './route-analysis.js';
 import type { ConfidenceInterval } from './stats/quantile.js';
 import type { Shift } from './stats/shift.js';
+import { adviceSchema } from '../../scenario/file/files-say.js';
 import { userOptionsSchema } from '../../scenario/file/user-options.js';
 
 /**
@@ -103,6 +104,8 @@ const attemptSchema = z.object({
   verdict: z.enum(['pass', 'fail', 'inconclusive', 'skipped', 'error']),
   /** Why the round did not pass. */
   cause: z.string().nullable(),
+  /** As in run.json. Absent if the user's files have said nothing. */
+  advice: adviceSchema.optional(),
   /** Why its first run was inconclusive, if the executor repeated it: a single job on the queue, or before 0.12.0. */
   repeatedAfter: z.string().optional(),
   /** Why the round's times do not count; null if they do. */

@@ -73,6 +73,12 @@ function describeMiss({ cells, counts }: Result): { sentence: string | false; is
     const longestMs = Math.max(...own.map(({ writeOutageMs }) => writeOutageMs ?? 0));
     if (check === 'write-outage' && limitMs !== undefined && longestMs > limitMs)
       return `writes were down for up to ${duration(longestMs)}, above the limit of ${formatDuration(limitMs)} ${where}`;
+    if (check === 'configuration') {
+      const limits = own.flatMap(
+        ({ advice }) => advice?.mistakes?.flatMap(({ mistake }) => mistake?.rulesOut ?? []) ?? [],
+      );
+      return `your configuration rules out ${formatList([...new Set(limits)]) || 'a pass'}`;
+    }
     if (check === 'lost-writes') return `more writes were lost than allowed ${where}`;
     return `the check ${check} failed ${where} (expected ${expected}, measured ${worst})`;
   };

@@ -104,6 +104,7 @@ export function roundOf(
     durationMs: result.durationMs,
     verdict: result.verdict,
     cause: result.cause,
+    ...keepAdvice(result),
     ...assessRun(result, failure),
     limits: listLimits(result)
       .filter(({ name }) => !hasTag(name, 'machine'))
@@ -133,6 +134,12 @@ export function roundOf(
 export function conditionsOfRounds({ cells }: Pick<Campaign, 'cells'>): Condition[] {
   const all = cells.flatMap(({ rounds }) => rounds).flatMap(({ conditions = [] }) => conditions);
   return [...new Map(all.map((condition) => [condition.text, condition])).values()];
+}
+
+function keepAdvice({ verdict, causes = [], questions, notTested, accepted }: RunResult): Pick<Round, 'advice'> {
+  const mistakes = causes.flatMap(({ mistake, fixes }) => (mistake && verdict === 'fail' ? { mistake, fixes } : []));
+  const isEmpty = mistakes.length === 0 && !questions && !notTested && !accepted;
+  return isEmpty ? {} : { advice: { mistakes, questions, notTested, accepted } };
 }
 
 /** A check of several limits stands for those, and for itself only if none of them explains its verdict. */

@@ -1,13 +1,15 @@
 import { formatStamp } from '../../../core/harness-version.js';
-import { soft, type Block } from '../../../verdict/report/document/model.js';
+import { soft, type Block, type Limit, type Measurement } from '../../../verdict/report/document/model.js';
 import { formatProfile, formatVersions } from '../../../verdict/report/format.js';
+import { compareVerdicts, nameCheck } from '../../../verdict/report/result/measurements.js';
 import type { CampaignResult } from '../campaign.js';
 import { foldLimits, listBaselineLimits } from '../limits.js';
+import { describeAdvice } from './advice.js';
 import { describeTimers, warnOfShortTimers } from './configurations.js';
 import { listCaveats } from './notes.js';
 
 /** What follows the headline in every form: when and on what it ran, each limit, and what qualifies the result. */
-export function describeHead(result: CampaignResult): Block {
+export function describeHead(result: CampaignResult, packageFolder?: string): Block {
   const { cells, comparison, details, state } = result;
   const limits = foldLimits(cells);
   // With several configurations, a row for each limit of each would fill the screen.
@@ -23,10 +25,18 @@ export function describeHead(result: CampaignResult): Block {
   ];
   return [
     soft(describeSetUp(result)),
-    { limits: [...listBaselineLimits(comparison), ...shown] },
+    { measurements: [...listBaselineLimits(comparison), ...shown].map(toMeasurement).toSorted(compareVerdicts) },
+    describeAdvice(result, packageFolder),
     details,
     warnings.map((text) => text && { text, tone: 'inconclusive' }),
   ];
+}
+
+function toMeasurement({ name, check, verdict, expected, measured, reason }: Limit & { check?: string }): Measurement {
+  const isOfFiles = check === 'configuration';
+  const label = check === undefined ? name : name.replace(check, nameCheck(check));
+  const text = isOfFiles ? 'see below' : [measured, reason].filter(Boolean).join('. ');
+  return { name: label, verdict, text, limit: isOfFiles ? undefined : `expected ${expected}` };
 }
 
 /** The date, the configuration and the versions, in one line. */
@@ -37,7 +47,8 @@ function describeSetUp(result: CampaignResult): string {
     formatDate(startedAt),
     formatProfile(result),
     only && describeTimers(only),
-    !('topology' in result.matrix) && `topology ${topology}`,
+    // A user's files bring their own DCS and proxies.
+    !('topology' in result.matrix) && result.stackFile === undefined && `topology ${topology}`,
     versions ? formatVersions(versions) : 'versions unknown',
     `${cores} cores`,
     ...formatStamp(result),

@@ -90,7 +90,7 @@ describe('the first screen', () => {
     const page = campaignPage(result);
     for (const text of [toHtml(page), renderCampaignSummary(result, { width: 200, color: false, directory: 'd' })])
       expect(text).toMatch(
-        /2026-01-01 00:00 UTC.*ttl 20 s.*write-outage.*34000 ms in the worst round.*Missed in 2 of 3.*lost-writes/s,
+        /2026-01-01 00:00 UTC.*ttl 20 s.*write outage.*34000\sms in the worst round.*Missed in 2 of 3.*lost writes/s,
       );
     expect(toHtml(page)).toMatch(/class="card fail"><span>longest.*limit: 30.*<line class="limit"/s);
   });
@@ -106,7 +106,9 @@ describe('the summary on a terminal', () => {
 
   it.each([40, 80, 120])('fits %i columns', (width) => {
     for (const result of [plain, compared, matrix, cut, empty])
-      for (const line of text(result, width).split('\n'))
+      for (const line of text(result, width)
+        .split('\n')
+        .filter((one) => !one.endsWith('/report.html')))
         expect(Array.from(line).length, line).toBeLessThanOrEqual(width);
   });
 

@@ -1,4 +1,5 @@
 import asciichart from 'asciichart';
+import { locatePackage } from '../../../core/paths.js';
 import { excludesZero, sorted } from '../stats/quantile.js';
 import { duration, range, VERDICT_LABELS } from '../../../verdict/report/format.js';
 import { partsOf, soft, strong, type Block } from '../../../verdict/report/document/model.js';
@@ -10,6 +11,7 @@ import {
   columns,
   LABEL_WIDTH,
   labelled,
+  oneLine,
   paragraph,
 } from '../../../verdict/report/terminal/text.js';
 import type { Colors } from '../../../verdict/report/terminal/text.js';
@@ -39,7 +41,7 @@ export function renderCampaignSummary(all: CampaignResult, options: SummaryOptio
   const result = asCounted(all);
   const width = Math.max(40, options.width);
   const c = colorsFor(options.color);
-  const lines = (block: Block): string[] => toLines(block, { width, color: options.color });
+  const lines = (block: Block): string[] => toLines(block, { width, color: options.color, unbroken: [] });
   const compared = [...(result.comparison?.cells ?? []), ...result.effects];
   const hasDifference = compared.some(
     ({ changes, measure }) => changes[measure] && excludesZero(changes[measure].interval),
@@ -47,7 +49,7 @@ export function renderCampaignSummary(all: CampaignResult, options: SummaryOptio
   const shortfall = describeShortfall(result);
   return joinGroups([
     lines(strong(`${VERDICT_LABELS[result.verdict]} ${result.scenario}: ${result.headline}`, result.verdict)),
-    ...partsOf(describeHead(result), 'terminal').map((part) => lines(part)),
+    ...partsOf(describeHead(result, locatePackage()), 'terminal').map((part) => lines(part)),
     lines(result.cells.length > 1 && tabulateConfigurations(result)),
     lines([
       {
@@ -166,12 +168,16 @@ function roundLines({ cells }: CampaignResult, width: number, c: Colors): string
     const listed = rounds
       .filter(({ verdict, leftOut }) => verdict !== 'pass' || leftOut !== null)
       .sort((a, b) => Number(b.verdict === 'fail') - Number(a.verdict === 'fail'));
+    // The head has the cause, with its fix.
+    const isExplained = ({ advice }: (typeof rounds)[number]): boolean =>
+      Boolean(advice?.mistakes?.length || advice?.questions);
+    const unexplained = listed.filter((round) => round.leftOut !== null || !isExplained(round));
     const hasBusy = rounds.some((round) => round.verdict === 'pass' && isBusy(round));
     const busyText = '~ passed on a busy machine';
     return [
       `  ${c.dim(cell('rounds', LABEL_WIDTH))}${marks}${name === '' ? '' : `  ${c.dim(name)}`}`,
       ...(hasBusy ? paragraph(busyText, width, 2 + LABEL_WIDTH) : []),
-      ...listed.slice(0, MOST_LISTED).flatMap((round) => {
+      ...unexplained.slice(0, MOST_LISTED).flatMap((round) => {
         const left = round.leftOut === null ? '' : ', left out of the statistics';
         const why =
           (round.verdict === 'inconclusive' ? round.doubts?.find(({ miss }) => miss)?.miss : null) ??
@@ -180,8 +186,8 @@ function roundLines({ cells }: CampaignResult, width: number, c: Colors): string
           '';
         return paragraph(`round ${round.round}: ${round.verdict}${left}. ${why}`, width, 2 + LABEL_WIDTH);
       }),
-      ...(listed.length > MOST_LISTED
-        ? paragraph(`The report lists ${listed.length - MOST_LISTED} more.`, width, 2 + LABEL_WIDTH)
+      ...(unexplained.length > MOST_LISTED
+        ? paragraph(`The report lists ${unexplained.length - MOST_LISTED} more.`, width, 2 + LABEL_WIDTH)
         : []),
     ];
   });
@@ -190,5 +196,5 @@ function roundLines({ cells }: CampaignResult, width: number, c: Colors): string
 /** Text to be copied moves to its own line rather than being broken beside its label. */
 function copied(label: string, text: string, width: number, c: Colors): string[] {
   if (columns(text) <= width - 2 - LABEL_WIDTH) return labelled(label, text, width, c.dim);
-  return [`  ${c.dim(label)}`, ...paragraph(text, width, columns(text) <= width - 2 ? 2 : 0)];
+  return [`  ${c.dim(label)}`, `${columns(text) <= width - 2 ? '  ' : ''}${oneLine(text)}`];
 }

@@ -1,0 +1,30 @@
+import { grouped } from '../../../verdict/judge/events/grouped.js';
+import type { Block } from '../../../verdict/report/document/model.js';
+import { listMistakeRows, listNextSteps, listQuestionRows } from '../../../verdict/report/result/fixes.js';
+import { listScopeRows } from '../../../verdict/report/result/remarks.js';
+import type { CampaignResult } from '../campaign.js';
+
+/** What the user's files say about the rounds, in the lines of a run's result. Each point stands once. */
+export function describeAdvice({ cells }: CampaignResult, packageFolder?: string): Block {
+  const all = cells.flatMap(({ rounds }) => rounds.flatMap(({ advice }) => advice ?? []));
+  const mistakes = keepDistinct(all.flatMap((one) => one.mistakes ?? []));
+  const questions = keepDistinct(all.flatMap((one) => one.questions ?? []));
+  const rows = [
+    ...mistakes.flatMap(listMistakeRows),
+    ...questions.flatMap(listQuestionRows),
+    ...listNextSteps(
+      mistakes.flatMap(({ fixes = [] }) => fixes),
+      questions,
+      { packageFolder },
+    ),
+    ...listScopeRows({
+      notTested: keepDistinct(all.flatMap((one) => one.notTested ?? [])),
+      accepted: keepDistinct(all.flatMap((one) => one.accepted ?? [])),
+    }),
+  ];
+  return { rows };
+}
+
+function keepDistinct<Item>(items: readonly Item[]): Item[] {
+  return [...grouped(items, (item) => JSON.stringify(item)).values()].flatMap((same) => same.slice(0, 1));
+}
