@@ -208,7 +208,7 @@ describe('a failed run', () => {
   it('shows its whole remedy in the short summary and in Markdown', () => {
     const { kept, ...result } = replay('causes/check-port-blocked');
     const summary = renderBriefSummary(result, kept, { width: 80, color: false, runDir: 'run', reproduce: 'again' });
-    expect(summary.replaceAll(/\s+/g, ' ')).toContain(`Fix ${result.remedy?.replaceAll('`', '')}`);
+    expect(summary.replaceAll(/\s+/g, ' ')).toContain(`Fix ${result.causes[0].fixes[0].changes[0]}`);
     expect(renderMarkdown(result, kept)).toContain('that port open to the proxy');
   });
 });

@@ -35,6 +35,7 @@ it.each([
   `${STAMP} [7] LOG:  started streaming WAL from primary at 0/3000000 on timeline 2`,
   "2026-03-01 10:00:00,123 INFO: trying to bootstrap from leader 'db1'",
   'Server writes/db1 is DOWN, reason: Layer7 wrong status, code: 503, info: "Service Unavailable"',
+  `${STAMP} [7] LOG:  could not bind IPv4 address "0.0.0.0": Address already in use`,
   "etcd.service: Failed with result 'signal'.",
   "patroni@17-demo.service: State 'stop-sigterm' timed out. Killing.",
   "[ALERT]    (312) : proxy 'writes' has no server available!",

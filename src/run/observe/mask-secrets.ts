@@ -4,7 +4,7 @@ import { tagOf } from './log-tags.js';
 export const HIDDEN = '[hidden]';
 /** What PostgreSQL, pgaudit and auto_explain put before a statement or its values. */
 const BEFORE_SQL =
-  /(\b(?:statement|STATEMENT|QUERY|CONTEXT|AUDIT|[Pp]arameters|Query Text|process was running|(?:execute|parse|bind) [^:]{1,80}): |"(?:statement|internal_query|context)":|Failing row contains ).*/s;
+  /(\b(?:statement|STATEMENT|QUERY|CONTEXT|AUDIT|[Pp]arameters|Query Text|process was running|(?:execute|parse|(?<!could not )bind) [^:]{1,80}): |"(?:statement|internal_query|context)":|Failing row contains ).*/s;
 /** `password=x`, `"password": "x"`, `PASSWORD 'x'`, `--password x`; not "password authentication failed". */
 const BEFORE_SECRET =
   /((?:pass(?:word|wd|phrase)|secret|token|_key|cipher[_-]pass)\w*["']?\s*(?:[=:]|(?=(?:E|U&)?['$]))|--[\w-]*(?:pass|secret|token)[\w-]*\s).*/is;

@@ -51,7 +51,15 @@ export function findMiss(analysis: Analysis, check: string): Miss {
     : (findRoleChange(analysis, around) ?? findServerDown(analysis, 'postgres_rw', around));
   const start = time === whole ? undefined : { t: time.fromMs, node: leadership.before ?? '' };
   const changeLine = facts.logs.find(({ t, node }) => t === change?.t && node === change.node)?.line;
-  return { check, change: change ?? start, start, changeLine, endMs: findEndMs(analysis, time) };
+  // Another expectation, such as that of fresh reads, can be missed long after the outage.
+  const isOfOutage = hasTag(check, 'write-outage') || ['leader', 'timeline', 'read-outage'].includes(check);
+  return {
+    check,
+    change: change ?? start,
+    start,
+    changeLine,
+    endMs: isOfOutage ? findEndMs(analysis, time) : whole.toMs,
+  };
 }
 
 /** The wait for a failover that did not come, or else the failover. */

@@ -92,6 +92,7 @@ export function holdupsOfElection(
 /** For each node: that its Patroni was silent for most of the time, or else what was last said of it. */
 function holdupsIn(facts: Facts, time: Interval): Holdup[] {
   const logs = facts.logs.filter((log) => isWithin(log, time));
+  const healMs = findLateHealMs(facts, time);
   const cycleMs = (facts.config?.patroni.loopWaitMs ?? 0) + CYCLE_WORK_MS;
   // To give way to a member that then takes the key ends an election. It does not say why the key was free until then.
   const isWonSoon = (other: string | undefined, log: LogLine): boolean =>
@@ -99,7 +100,7 @@ function holdupsIn(facts: Facts, time: Interval): Holdup[] {
     facts.leaderKeys.some(({ op, holder, t }) => op === 'put' && holder === other && t >= log.t && t < log.t + cycleMs);
   const said = logs
     .flatMap((log) => readHoldup(log, facts) ?? [])
-    .filter(({ holdup, log }) => !isWonSoon(holdup.other, log));
+    .filter(({ holdup, log }) => !isWonSoon(holdup.other, log) && !(holdup.other !== undefined && log.t > healMs));
   return facts.patroniNodes.flatMap((node): Holdup[] => {
     const own = said.filter(({ holdup }) => holdup.node === node);
     const states = facts.members.filter((member) => member.node === node);
@@ -117,6 +118,12 @@ function holdupsIn(facts: Facts, time: Interval): Holdup[] {
     const [telling] = lastCycle.toReversed().sort((a, b) => a.rank - b.rank);
     return telling ? [telling.holdup] : [];
   });
+}
+
+/** When a heal ended most of that time; else Infinity. To give way after it is part of the recovery, and no holdup. */
+function findLateHealMs({ faults, load }: Facts, { fromMs, toMs }: Interval): number {
+  const heal = faults.findLast(({ stage, t }) => stage === 'healing' && t > (fromMs + toMs) / 2 && t < toMs);
+  return heal && toMs < load.toMs ? heal.t : Infinity;
 }
 
 function readHoldup(log: LogLine, facts: Facts): { log: LogLine; holdup: Holdup; rank: number } | null {
