@@ -31,6 +31,8 @@ export async function livePlan(scenario: Scenario, out: string, suite: LiveSuite
       steady: { ms: scenario.steady.ms, why: 'scenario' },
     },
     predictOutage: (config, { fault, target }) => {
+      // Beside a worst case, the model's maximum would read as a second one.
+      if (scenario.isWorstCase) return null;
       const step = singleSteps(scenario.steps)
         .filter(isFault)
         .find((candidate) => candidate.step.fault === fault && candidate.step.target === target)?.step;

@@ -3,6 +3,7 @@ import type { FailoverTimings, RunResult } from '../judge/run-result.js';
 import { numbers, onPage, small, soft, strong, type Block, type Section, type Span } from './document/model.js';
 import { linkEvents, type Shown } from './evidence.js';
 import { duration, MILESTONE_LABELS, moment, PHASE_LABELS, phaseBounds, range } from './format.js';
+import { hasRanges } from './omit-model.js';
 import { describeOmittedFailovers, shownFailovers } from './shape/failovers.js';
 import { milestonesSeen, phasesSeen } from './shape/milestones-and-phases.js';
 import { waterfall } from './svg/waterfall.js';
@@ -29,13 +30,14 @@ function forEachFailover(result: RunResult, describe: (timings: FailoverTimings)
 }
 
 function tabulatePhases(timings: FailoverTimings): Block {
+  const isPredicted = hasRanges(timings);
   const cells = phasesSeen(timings).map(({ name, measuredMs, predictedMinMs, predictedMaxMs }) => [
     name,
     PHASE_LABELS[name],
     duration(measuredMs),
-    range(predictedMinMs, predictedMaxMs),
+    ...(isPredicted ? [range(predictedMinMs, predictedMaxMs)] : []),
   ]);
-  return { columns: ['phase', '', 'measured', 'predicted'], cells };
+  return { columns: ['phase', '', 'measured', ...(isPredicted ? ['predicted'] : [])], cells };
 }
 
 /** Every duration that the settings do not explain. */

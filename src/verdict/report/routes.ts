@@ -55,7 +55,7 @@ export function routeRows({ routes = [], timings }: RunResult): string[][] {
 const ROUTES_NOTE =
   'All routes saw the same failover on the same clock; each difference is to the best route. “After T6”: the time ' +
   'from the end of recovery on the new leader to the first write on it. “Still hung”: sessions without an answer a ' +
-  'minute after the fault, or at the end. “Routing”: T6 → T7, and the bound that the route’s health checks give. ' +
+  'minute after the fault, or at the end. “Routing”: T6 → T7; a bound in brackets follows from the route’s health checks. ' +
   '“Stale reads”: reads that missed a write acknowledged over a second earlier. “To open”: the time to open a ' +
   'session before the fault. “Added”: extra write latency over a direct connection. “New sessions”: sessions that ' +
   'the writers opened on the new leader in ten seconds, and in the busiest second.';
@@ -65,7 +65,7 @@ function measuredCells(route: RouteOutcome): string[] {
   const { stillHung, routing, readOutageMs, reads, steady, newLeader } = route;
   return [
     stillHung ? count(stillHung.sessions) : '–',
-    routing ? `${duration(routing.measuredMs)} (${formatUpTo(routing.predictedMaxMs)})` : '–',
+    routing ? duration(routing.measuredMs) + formatUpTo(routing.predictedMaxMs) : '–',
     readOutageMs === undefined ? '–' : readOutageMs === null ? 'never back' : formatOutage(readOutageMs),
     reads ? count(reads.stale) : '–',
     tenths(steady?.openMs),
@@ -75,7 +75,7 @@ function measuredCells(route: RouteOutcome): string[] {
 }
 
 function formatUpTo(ms: number | null): string {
-  return ms === null ? 'no bound' : `≤ ${duration(ms)}`;
+  return ms === null ? '' : ` (≤ ${duration(ms)})`;
 }
 
 function formatRouteOutage({ writeOutageMs, writes }: RouteOutcome): string {

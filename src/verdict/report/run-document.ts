@@ -22,6 +22,7 @@ import {
   CHECK_MARK,
   moment,
 } from './format.js';
+import { omitModel } from './omit-model.js';
 import { Markup } from './html/escape.js';
 import { operations } from './html/operations.js';
 import { story } from './html/story.js';
@@ -84,7 +85,7 @@ export function describeRun(
   const isMeasured = wasMeasured(judged, events);
   const { headline, groups } = drawResult(judged, context, isMeasured);
   const relevant = isAboutApplication(judged) ? omitNotes(judged) : judged;
-  const result = isMeasured ? relevant : omitUnproven(relevant);
+  const result = isMeasured ? omitModel(relevant) : omitUnproven(relevant);
   const run = { result, events, beside, isMeasured, shown: collectEvidence(result, events) };
   const { verdict, scenario, title, reference } = result;
   const isRepeatable = reproduce !== undefined && !result.testErrors && !result.isApplicationTest;

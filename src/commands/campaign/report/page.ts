@@ -42,6 +42,7 @@ import { describeCampaignData } from './data.js';
 import { describeHead, formatDate } from './head.js';
 import { tabulateConfigurations } from './configurations.js';
 import { describeMethod } from './notes.js';
+import { omitModel } from './omit-model.js';
 import { campaignRoutes } from './routes.js';
 import { drawLegend, STRIP_STYLE, stripPlot } from './strip.js';
 import { differencesSection } from '../../../verdict/report/differences.js';
@@ -52,7 +53,7 @@ const STYLE = `${STRIP_STYLE}li{margin:0 0 6px}
 
 /** report.html and report.md. `scenario` is the scenario's argument on the command line. */
 export function campaignPage(all: CampaignResult, scenario = all.scenario): Document {
-  const result = asCounted(all);
+  const result = omitModel(asCounted(all));
   const { verdict, counts, hosts } = result;
   const main = chooseMain(result.cells);
   const outage = stripPlot(result, main);
@@ -212,7 +213,7 @@ function distributions({ analysis }: CampaignResult): Block {
       supportsP95(d) && duration(d.p95Ms),
       supportsP95(d) && formatBounds(d.p95Interval),
       duration(d.maxMs),
-      range(d.predicted?.minMs, d.predicted?.maxMs),
+      d.predicted !== null && range(d.predicted.minMs, d.predicted.maxMs),
     ]),
   );
   const measured = numbers('rounds', 'min', 'median', '95 % CI', 'p95', '95 % CI', 'max', 'predicted');

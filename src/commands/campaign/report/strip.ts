@@ -66,13 +66,13 @@ export function stripPlot({ cells, analysis }: Plotted, measure: Measure): Marku
     }
     const { n, p50Ms, p50Interval, maxMs, predicted, outside } = distribution;
     const p95Ms = supportsP95(distribution) ? distribution.p95Ms : null;
-    const expected = `predicted ${range(predicted?.minMs, predicted?.maxMs)}`;
+    const expected = predicted ? `predicted ${range(predicted.minMs, predicted.maxMs)}` : '';
     const label =
       `${MEASURE_LABELS[measure]} ${name}: ${formatCount(n, 'round')}, median ${duration(p50Ms)}, ` +
-      `${p95Ms === null ? '' : `95th percentile ${duration(p95Ms)}, `}longest ${duration(maxMs)}; ${expected}`;
+      `${p95Ms === null ? '' : `95th percentile ${duration(p95Ms)}, `}longest ${duration(maxMs)}${expected && `; ${expected}`}`;
     const note = `${formatCount(n, 'round')}, at most ${duration(maxMs)}`;
     const bounds = p50Interval.low === null ? [] : [formatBounds(p50Interval)];
-    const remarks = [...bounds, outside > 0 ? `${expected}, ${outside} outside` : expected];
+    const remarks = [...bounds, outside > 0 ? `${expected}, ${outside} outside` : expected].filter(Boolean);
     const limitMs = measure === 'writeOutage' ? findOutageLimitMs([{ rounds }]) : undefined;
     if (limitMs !== undefined) remarks.push(`limit ${formatDuration(limitMs)}`);
     return [{ ...distribution, limitMs, p95Ms, name: name || MEASURE_LABELS[measure], note, dots, remarks, label }];
@@ -117,7 +117,7 @@ export function drawLegend({ cells, analysis }: Plotted): Markup {
     item('dot', 'a round, linked to its report'),
     cells.some(({ rounds }) => rounds.some(isBusy)) ? item('dot busy', 'a round on a busy machine') : NOTHING,
     findOutageLimitMs(cells) === undefined ? NOTHING : item('limit', 'limit'),
-    item('predicted', 'predicted from the effective settings'),
+    all.some(({ predicted }) => predicted) ? item('predicted', 'predicted from the effective settings') : NOTHING,
     item('median', hasInterval ? 'median and its 95 % confidence interval' : 'median'),
     all.some(supportsP95) ? item('p95', '95th percentile') : NOTHING,
   ];

@@ -25,6 +25,7 @@ import { clientTable } from './clients.js';
 import { describeHead } from './head.js';
 import { describeAllLosses, tabulateConfigurations } from './configurations.js';
 import { describeMethod } from './notes.js';
+import { omitModel } from './omit-model.js';
 import { isBusy } from '../round.js';
 import { describeShortfall, supportsP95 } from '../sample-size.js';
 import { describeCampaignData } from './data.js';
@@ -38,7 +39,7 @@ interface SummaryOptions extends Screen {
 
 /** The final summary on a terminal: verdict first, then the distributions, then the next command. */
 export function renderCampaignSummary(all: CampaignResult, options: SummaryOptions): string {
-  const result = asCounted(all);
+  const result = omitModel(asCounted(all));
   const width = Math.max(40, options.width);
   const c = colorsFor(options.color);
   const lines = (block: Block): string[] => toLines(block, { width, color: options.color, unbroken: [] });
@@ -84,7 +85,7 @@ function distributionTable({ name }: Cell, distributions: readonly Distribution[
   const cells = distributions.map((d) => {
     const bounds = d.p50Interval.low !== null && formatBounds(d.p50Interval);
     const numbers = [duration(d.p50Ms), bounds, supportsP95(d) && duration(d.p95Ms), duration(d.maxMs)];
-    return [MEASURE_LABELS[d.measure], ...numbers, range(d.predicted?.minMs, d.predicted?.maxMs)];
+    return [MEASURE_LABELS[d.measure], ...numbers, d.predicted !== null && range(d.predicted.minMs, d.predicted.maxMs)];
   });
   return cells.length > 0 && [strong(name), { columns: ['', 'median', '95 % CI', 'p95', 'max', 'predicted'], cells }];
 }

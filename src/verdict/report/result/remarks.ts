@@ -21,7 +21,11 @@ export function listRemarkRows(result: RunResult, context: ResultContext): Row[]
     ['Hazard', hazard ? linkManual(hazard, context) : false],
     shorten(
       'Note',
-      [...describeDeadCommands(result), ...notes, ...[restart?.text, result.unsupportedVersions, result.untestedVersions].flatMap((text) => text ?? [])],
+      [
+        ...describeDeadCommands(result),
+        ...notes,
+        ...[restart?.text, result.unsupportedVersions, result.untestedVersions].flatMap((text) => text ?? []),
+      ],
       MOST_REMARKS,
     ),
     label('Route', describeRoute(result)),

@@ -9,6 +9,7 @@ import {
 import { markup, NOTHING, type Markup } from '../html/escape.js';
 import { ticksOf } from '../shape/window.js';
 import { asPredicted, phaseBounds, duration, moment, PHASE_LABELS, range } from '../format.js';
+import { hasRanges } from '../omit-model.js';
 import { percent, strip, tickLabels } from './lane.js';
 
 /** The milestones at the ends of each phase. The rejoin has only T9: it begins its own duration earlier. */
@@ -55,16 +56,17 @@ export function waterfall(timings: FailoverTimings, limitMs?: number): Markup {
   if (isLimitDrawn) ends.push(limitAtMs);
   const axis = { fromMs: Math.min(0, firstMs - originMs), toMs: Math.max(1, (Math.max(...ends) - originMs) * 1.02) };
   const scale: Scale = { originMs, axis, ticks: ticksOf(axis, 9) };
+  const isPredicted = hasRanges(timings);
   const labels = tickLabels({ ...axis, ticks: scale.ticks }, 'seconds after the fault took effect');
   return markup`<div class="waterfall">
-${rows.map((row) => rowMarkup(row, scale))}
+${rows.map((row) => rowMarkup(row, scale, isPredicted))}
 <div class="row"><div class="name"></div>${labels}<div class="value"></div></div>
 </div>
-<p class="legend"><span class="item"><span class="key measured"></span> measured</span> <span class="item"><span
-class="key predicted"></span> predicted from the effective settings</span> <span class="item"><span
+<p class="legend"><span class="item"><span class="key measured"></span> measured</span> ${isPredicted ? PREDICTED_KEY : NOTHING}<span class="item"><span
 class="key whisker"></span> uncertainty</span> ${isLimitDrawn ? LIMIT_KEY : NOTHING}· seconds after the fault took effect</p>`;
 }
 
+const PREDICTED_KEY = markup`<span class="item"><span class="key predicted"></span> predicted from the effective settings</span> `;
 const LIMIT_KEY = markup`<span class="item"><span class="key limit"></span> limit</span> `;
 
 function wholeOutage(timings: FailoverTimings, limitMs: number | undefined): Row[] {
@@ -137,14 +139,14 @@ function sourcesOf({ milestones }: FailoverTimings, names: readonly MilestoneNam
   return seen.join('; ');
 }
 
-function rowMarkup(row: Row, scale: Scale): Markup {
+function rowMarkup(row: Row, scale: Scale, isPredicted: boolean): Markup {
   const { name, text, timing, between, off, whole, limitMs } = row;
   const { measuredMs, predictedMinMs: min, predictedMaxMs: max, rule } = timing;
   const verdict = asPredicted(timing, between);
   const predicted = verdict === null ? 'no rule bounds it' : `${formatDeviation(verdict)}${range(min, max)}`;
+  const measured = `${name}: ${duration(measuredMs)} ${off}`;
   const lines = [
-    `${name}: ${duration(measuredMs)} ${off}, predicted ${range(min, max)}`,
-    `Rule: ${rule}`,
+    ...(isPredicted ? [`${measured}, predicted ${range(min, max)}`, `Rule: ${rule}`] : [measured]),
     `Seen: ${row.sources}`,
   ];
   const picture = strip(34, lines.join('. '), drawing(row, scale, lines.join('\n')));
@@ -156,7 +158,7 @@ function rowMarkup(row: Row, scale: Scale): Markup {
   const tip = lines.map((line) => markup`<span>${line}</span>`);
   return markup`<div class="row${whole ? ' whole' : ''}" tabindex="0">${[
     markup`<div class="name"><b>${name}</b><small>${text}</small></div>${picture}`,
-    markup`<div class="value${state}"><b>${duration(measuredMs)}</b>${limit}<small>${predicted}</small></div>`,
+    markup`<div class="value${state}"><b>${duration(measuredMs)}</b>${limit}<small>${isPredicted ? predicted : ''}</small></div>`,
     markup`<div class="tip">${tip}</div>`,
   ]}</div>
 `;

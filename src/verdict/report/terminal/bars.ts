@@ -1,6 +1,7 @@
 import type { FailoverTimings, PhaseTiming } from '../../judge/run-result.js';
 import { phasesSeen } from '../shape/milestones-and-phases.js';
 import { asPredicted, duration, range } from '../format.js';
+import { hasRanges } from '../omit-model.js';
 import { cell, cellRight, clip, columns, type Colors } from './text.js';
 
 const NAME = 11;
@@ -14,19 +15,20 @@ const EIGHTHS = ['', '▏', '▎', '▍', '▌', '▋', '▊', '▉'];
 export function phaseLines(timings: Pick<FailoverTimings, 'phases'>, width: number, c: Colors): string[] {
   const phases = phasesSeen(timings);
   if (phases.length === 0) return [];
-  const predicted = Math.max('predicted'.length, ...phases.map((phase) => columns(rangeOf(phase))));
+  const isPredicted = hasRanges(timings);
+  const predicted = isPredicted ? Math.max('predicted'.length, ...phases.map((phase) => columns(rangeOf(phase)))) : 0;
   const room = width - 2 - NAME - MEASURED - 2 - predicted - 2;
   const longest = Math.max(
     ...phases.map(({ measuredMs, predictedMaxMs }) => Math.max(measuredMs, predictedMaxMs ?? 0)),
   );
-  const head = `  ${cell('phase', NAME)}${cellRight('measured', MEASURED)}  ${cell('predicted', predicted)}`;
-  const lines = [c.dim(room >= LEGEND.length ? `${head}  ${LEGEND}` : clip(head, width).trimEnd())];
+  const head = `  ${cell('phase', NAME)}${cellRight('measured', MEASURED)}  ${isPredicted ? cell('predicted', predicted) : ''}`;
+  const lines = [c.dim(isPredicted && room >= LEGEND.length ? `${head}  ${LEGEND}` : clip(head, width).trimEnd())];
   for (const phase of phases) {
     const verdict = asPredicted(phase);
     const sign = verdict === 'longer' ? '↑' : verdict === 'shorter' ? '↓' : ' ';
     const numbers =
       `  ${cell(phase.name, NAME)}${cellRight(duration(phase.measuredMs), MEASURED)}${sign} ` +
-      cell(rangeOf(phase), predicted);
+      (isPredicted ? cell(rangeOf(phase), predicted) : '');
     const bar = room >= NARROWEST ? phaseBar(phase, room, longest) : '';
     const paint = sign === ' ' ? c.cyan : c.yellow;
     lines.push(bar === '' ? clip(numbers, width).trimEnd() : `${numbers}  ${paint(bar)}`);

@@ -1,0 +1,33 @@
+import { expect, it } from 'vitest';
+import { judge } from '../judge/judge.js';
+import { scenario } from '../judge/testing/cases.js';
+import { askWorstCase, timeOutage } from '../judge/testing/timed-outage.js';
+import { duration } from './format.js';
+import { renderHtml, renderMarkdown } from './run-document.js';
+import { renderSummary } from './summary.js';
+
+const events = timeOutage().events();
+const screen = { width: 100, color: false, runDir: 'run', reproduce: 'again' };
+
+function draw(asked) {
+  const result = judge(asked, events);
+  const texts = [renderHtml(result, events), renderMarkdown(result, events), renderSummary(result, events, screen)];
+  return { result, texts: texts.map((text) => text.replace(/<style>.*?<\/style>/s, '')) };
+}
+
+it('a run with a limit shows its worst case, and no range from the model', () => {
+  const { result, texts } = draw(askWorstCase(45_000));
+  expect(result.timings.writeOutagePredicted.maxMs).toBeGreaterThan(result.timings.worstCase.outageMs);
+  for (const text of texts) {
+    expect(text).toMatch(/38\.8\ss/);
+    expect(text).not.toContain(duration(result.timings.writeOutagePredicted.maxMs).split(' ')[0]);
+    expect(text).not.toMatch(/predict/i);
+  }
+});
+
+it('`writeOutage: predicted` keeps the ranges', () => {
+  const steps = [{ fault: 'kill', target: 'leader', hold: 'until-failover' }, { heal: 'all' }];
+  for (const text of draw(scenario({ steps }, { writeOutage: 'predicted' })).texts) {
+    expect(text).toMatch(/20\.0 – 3\d\.\d\ss/);
+  }
+});

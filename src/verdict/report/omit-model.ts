@@ -1,0 +1,34 @@
+import type { FailoverTimings, RunResult } from '../judge/run-result.js';
+
+/**
+ * Returns the result without the model's ranges if it has a limit or a worst case. A predicted maximum has margins, so
+ * beside those it would read as a second, larger worst case. run.json keeps the ranges.
+ */
+export function omitModel(result: RunResult): RunResult {
+  const { timings, failovers, routes, limitsMs } = result;
+  if (!limitsMs && !timings.worstCase) return result;
+  return {
+    ...result,
+    timings: { ...omitRanges(timings), whatIf: [] },
+    ...(failovers && { failovers: failovers.map(omitRanges) }),
+    ...(routes && {
+      routes: routes.map((route) =>
+        route.routing ? { ...route, routing: { ...route.routing, predictedMaxMs: null } } : route,
+      ),
+    }),
+  };
+}
+
+function omitRanges<Timed extends FailoverTimings>(timings: Timed): Timed {
+  const phases = Object.entries(timings.phases).map(
+    ([name, phase]) => [name, { ...phase, predictedMinMs: null, predictedMaxMs: null }] as const,
+  );
+  return { ...timings, writeOutagePredicted: null, phases: Object.fromEntries(phases) };
+}
+
+/** Whether any phase has a predicted range, so that a table needs a column for it. */
+export function hasRanges({ phases }: Pick<FailoverTimings, 'phases'>): boolean {
+  return Object.values(phases).some(
+    ({ predictedMinMs, predictedMaxMs }) => (predictedMinMs ?? predictedMaxMs) !== null,
+  );
+}
