@@ -4,7 +4,7 @@ import type { RunResult } from '../../src/verdict/judge/run-result.js';
 import { REPORTS, startCli } from './support/cli.js';
 
 it("the README's first example passes in its worst case", async () => {
-  const question = ['--config', 'compose/examples/audit', '--rto', '30s', '--rpo', '0'];
+  const question = ['--config', 'compose/examples/audit', '--rto', '45s', '--rpo', '0'];
   const run = await startCli(['run', 'leader-kill', ...question, '--out', join(REPORTS, 'config'), '--json']);
   const { verdict, cause, checks, timings } = JSON.parse(run.stdout) as RunResult;
   process.stderr.write(`the README's first example: ${verdict}\n`);

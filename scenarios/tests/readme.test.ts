@@ -10,7 +10,7 @@ it('the README works word for word, from the packed package, for a user who is n
   const { folder } = await followPage('readme', SECTIONS.exec(readPage('README.md'))?.[0] ?? '');
   const read = (path: string): unknown => JSON.parse(readFileSync(join(folder, 'samples', path), 'utf8'));
   expect(read('reports/leader-cut-off/latest/run.json')).toMatchObject({ verdict: 'pass' });
-  expect(read('reports/switchover/latest/run.json')).toMatchObject({ userOptions: { config: ['.'], rtoMs: 30_000 } });
+  expect(read('reports/switchover/latest/run.json')).toMatchObject({ userOptions: { config: ['.'], rtoMs: 45_000 } });
   expect(read('reports/leader-kill/latest/run.json')).toMatchObject({ clients: [{ name: 'app', state: 'recovered' }] });
   expect(read('reports/leader-kill/campaigns/latest/campaign.json')).toMatchObject({ counts: { counted: 6 } });
   expect(read('reports/audit/latest/audit.json')).toMatchObject({ verdict: 'pass', state: 'complete' });

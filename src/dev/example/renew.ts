@@ -10,7 +10,7 @@ import { withTemporaryFolder } from '../../core/temporary-folder.js';
 
 const EXAMPLE = join(packageRoot(), 'reports', 'example');
 const MAIN = join(packageRoot(), 'dist', 'cli', 'main.js');
-const QUESTION = ['run', 'leader-kill', '--config', '.', '--rto', '30s', '--rpo', '0'];
+const QUESTION = ['run', 'leader-kill', '--config', '.', '--rto', '45s', '--rpo', '0'];
 /** All but the logs. `replay` reads the first two. */
 const FILES = ['history.ndjson', 'scenario.yaml', 'run.json', 'report.html', 'report.md', 'junit.xml'];
 const VIEWPORT = { width: 1200, height: 900 };

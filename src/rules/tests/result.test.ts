@@ -152,7 +152,10 @@ describe('a question', () => {
 
   it('about an unread file comes with the fix of the failure that its answer would leave', async () => {
     const folder = write(replace(/ttl: \d+/g, 'ttl: 60'));
-    writeFileSync(join(folder, 'setup.sh'), 'cat > /etc/patroni.yml <<EOF\nscope: shop\nbootstrap:\n  dcs:\n    ttl: $TTL\nEOF\n');
+    writeFileSync(
+      join(folder, 'setup.sh'),
+      'cat > /etc/patroni.yml <<EOF\nscope: shop\nbootstrap:\n  dcs:\n    ttl: $TTL\nEOF\n',
+    );
     const { text } = await run(folder, { rtoMs: 15_000 });
     expect(text).toMatch(/^INCONCLUSIVE .*Question Does setup.sh.*The timers are too long.* If so Set ttl: /);
   });

@@ -10,7 +10,7 @@ import { tellingCheck } from './verdict.js';
 import type { FileWarning, FixAdvice, Mistake } from '../../scenario/file/files-say.js';
 import { findRuling, listRulings, nameObjective } from './checks/configuration.js';
 import { describeMistake, findMistake } from './cluster/files-say.js';
-import { findUnendedOutage } from './outage/endless.js';
+import { findEndlessOutage } from './outage/endless.js';
 
 /** A missed expectation, with what the history proves about it. */
 export interface Cause {
@@ -92,7 +92,7 @@ function addMistakes(causes: readonly Cause[], failed: readonly Check[], analysi
 /** The timers that predict a miss, if this run had no failover of its own by which to measure them. */
 function listUnmeasuredMisses(analysis: Analysis): FileWarning[] {
   const { facts, outage, scenario } = analysis;
-  const isMeasured = facts.acks.length > 0 && !outage.neverEnded && !findUnendedOutage(analysis);
+  const isMeasured = facts.acks.length > 0 && !outage.neverEnded && !findEndlessOutage(analysis);
   return isMeasured ? [] : (scenario.filesSay?.warnings.filter(({ isLikelyMiss }) => isLikelyMiss) ?? []);
 }
 

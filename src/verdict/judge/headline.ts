@@ -13,6 +13,7 @@ import { describeUnpromoted, listTakeovers } from './failover/succession.js';
 import { formatList, plural, sentence } from './checks/check.js';
 import { longest, SHORT_PAUSE_MS } from './outage/outage.js';
 import { formatOutages, outageTotals } from './outage/outage-totals.js';
+import { describeAwaitedRewind } from './outage/standby-rewind.js';
 import { acknowledgedBy, describePeriods } from './writes/split-brain.js';
 import type { Check, RunResult, Verdict } from './run-result.js';
 import { hadNoReaders } from './reads/reads.js';
@@ -231,6 +232,7 @@ function listDetails(analysis: Analysis, verdict: Verdict, checks: readonly Chec
     holdups !== '' && (analysis.outage.neverEnded ? { usual: meanwhile } : meanwhile),
     held && describeHeldShutdown(held),
     describeSlowWork(analysis),
+    describeAwaitedRewind(analysis),
     { usual: describeClients(analysis.clients) },
     ...analysis.hungPools.map((pool) => pool !== stalled && pool.text),
     !held && hung,

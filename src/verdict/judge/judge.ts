@@ -82,7 +82,8 @@ export function judge(written: Scenario, events: readonly HistoryEvent[], harnes
   const summary = orElse(() => summarizeRun(analysis, verdict, checks), {
     headline: 'The run could not be summarized.',
   });
-  const notTested = orElse(() => listNotTested(analysis), []);
+  const openPoints = aborted ? {} : orElse(() => listOpenPoints(analysis, checks, explained.causes), {});
+  const notTested = [...(openPoints.notTested ?? []), ...orElse(() => listNotTested(analysis), [])];
   const cutOff = describeCutOff(compared?.differences);
   return {
     schemaVersion: 1,
@@ -105,7 +106,7 @@ export function judge(written: Scenario, events: readonly HistoryEvent[], harnes
     cause: cause && wholeCause,
     ...explained,
     ...(remedy && { remedy: verdict === 'fail' ? remedy : `If an idle machine shows the same: ${remedy}` }),
-    ...(!aborted && orElse(() => listOpenPoints(analysis, checks, explained.causes), {})),
+    ...openPoints,
     interrupted: facts.aborted?.reason === 'interrupted',
     ...(scenario.testExpects && !scenario.hasCaller && { isApplicationTest: true }),
     ...(facts.testFailed && { testErrors: facts.testFailed.errors }),

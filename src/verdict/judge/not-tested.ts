@@ -1,12 +1,15 @@
 import { formatBound } from '../../core/units.js';
 import { predictionInput, type Analysis } from './analysis.js';
 import { findStandbyWaitMs } from './bounds/takeover.js';
+import { findAwaitedRewind } from './outage/standby-rewind.js';
 
 /** Something that can go wrong in this failure, and that the run has not met. A pass says nothing about it. */
 export interface NotTested {
   text: string;
+  /** The longer form, for the report. */
+  detail?: string | undefined;
   /** The user's lines that it comes from: "db3.yml:27". */
-  at?: string[];
+  at?: string[] | undefined;
 }
 
 /** Lists what the run itself knows to lie beyond its worst case. */
@@ -17,16 +20,13 @@ export function listNotTested(analysis: Analysis): NotTested[] {
 
 /** Whether the other standby is ahead depends on the last packets of the dying leader. */
 function describeStandbyWait(analysis: Analysis): string | undefined {
-  const { facts, limits, predictions, leadership, milestones } = analysis;
+  const { facts, limits, predictions, leadership } = analysis;
   if (!limits.writeOutage?.isWorstCase || !facts.config || !predictions || !leadership.change) return undefined;
   // A leader that shuts down first sends all its WAL to every standby.
   if (predictions.mode === 'graceful' || predictions.mode === 'switchover') return undefined;
   const waitMs = findStandbyWaitMs(predictionInput(analysis, facts.config, predictions.mode));
-  const wasRewound = facts.logs.some(
-    ({ tag, node, t }) => tag === 'rewind-start' && node !== leadership.before && t < (milestones.T8?.atMs ?? 0),
-  );
   // With quorum commit, the standby that is ahead is promoted.
-  if (waitMs === 0 || wasRewound || facts.config.patroni.quorumCommit) return undefined;
+  if (waitMs === 0 || findAwaitedRewind(analysis) || facts.config.patroni.quorumCommit) return undefined;
   return `A standby that is ahead of the new leader. Commits then wait for its rewind, which can add ${formatBound(waitMs)}.`;
 }
 

@@ -392,8 +392,6 @@ export interface RunResult extends PackagesOfRun, VersionStamp {
   causes?: Cause[];
   /** What only the user can tell. While one is open, no run on these files passes. */
   questions?: OpenQuestion[];
-  /** What else is known to go wrong in this failure. `at` has its lines: "db3.yml:27". */
-  notTested?: { text: string; detail?: string | undefined; at?: string[] | undefined }[];
   /** The warnings and untested parts that the user's answers have accepted. */
   accepted?: Acceptance[];
   /** Absent where no log was followed. */

@@ -6,7 +6,7 @@ import { MEMBERS_ANSWER_MS, takeoverOf } from './takeover.js';
 /** What a promotion and the first write take on an idle machine, with a nearly empty database. */
 const PROMOTION_MS = 500;
 /** What a standby takes on an idle machine to stop, rewind and stream again, besides a cycle of its HA loop. */
-const REWIND_MS = 3000;
+const REWIND_MS = 5000;
 
 /**
  * Estimates the worst case that a run would find for a dead leader. It is the sum of outage/timers.ts, without the

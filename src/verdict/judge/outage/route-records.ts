@@ -9,6 +9,7 @@ import { boundDowntime, listDowntimes, type Downtime } from './downtime.js';
 import { findOutageEnd } from './endless.js';
 import { overlapMs } from './outage.js';
 import { dropUnused, summarizeOutage, type OutageRecord } from './record.js';
+import { findAwaitedRewind } from './standby-rewind.js';
 import { listTimers } from './timers.js';
 import type { WriteOutage } from './write-outage.js';
 
@@ -25,7 +26,7 @@ export interface RouteOutages {
 }
 
 /**
- * The most that a saturated machine adds to the work of one failover or restart, without a stall.
+ * The most that a saturated machine adds to the work of one failover, restart or rewind, without a stall.
  * docs/reference/accuracy.md#a-busy-machine has the measurement.
  */
 const WORK_MS = 3000;
@@ -57,6 +58,7 @@ function recordDowntime(
   const hasRestarted =
     analysis.predictions?.mode === 'crash-in-place' ||
     listRestarts(facts).some((one) => one.isInPlace && overlapMs(one, downtime) > 0);
+  const hasRewound = isWithin(findAwaitedRewind(analysis)?.t);
   const forced = failovers.filter((one) => isForced(one) && one.leadership.change);
   const timers = parts.flatMap((part) => listTimers(part, facts, analysis));
   // A router's timers run after any failover, also after one that a stall has set off.
@@ -70,7 +72,7 @@ function recordDowntime(
     parts,
     between: boundDowntime(facts, downtime),
     timers,
-    workMs: WORK_MS * Math.max(failovers.length, Number(hasRestarted)),
+    workMs: WORK_MS * (Math.max(failovers.length, Number(hasRestarted)) + Number(hasRewound)),
     leastMs: isOfFault ? leastMs : undefined,
     end: findOutageEnd(downtime, facts, analysis),
     lateMs: harness.late.length > 0 ? harness.maxLoopDelayMs : undefined,

@@ -1,0 +1,25 @@
+import { formatDuration } from '../../../core/units.js';
+import type { Analysis } from '../analysis.js';
+
+/** Returns the standby whose rewind the first commit on the new leader waited for, in strict synchronous mode. */
+export function findAwaitedRewind({
+  facts,
+  leadership,
+  milestones,
+}: Analysis): { node: string; t: number } | undefined {
+  const { T4, T8 } = milestones;
+  if (!facts.config?.patroni.synchronousModeStrict || !T4 || !T8) return undefined;
+  return facts.logs.find(
+    ({ tag, node, t }) => tag === 'rewind-start' && node !== leadership.before && t > T4.atMs && t < T8.atMs,
+  );
+}
+
+/** A sentence on that wait; empty if there was none. */
+export function describeAwaitedRewind(analysis: Analysis): string {
+  const rewind = findAwaitedRewind(analysis);
+  const { T6, T8 } = analysis.milestones;
+  if (!rewind || !T6 || !T8) return '';
+  const wasProvoked = analysis.facts.waits.some(({ what, reached }) => what === 'standby-ahead' && reached);
+  const wait = `After the promotion, commits waited ${formatDuration(T8.atMs - T6.atMs)} for ${rewind.node}, which was ahead and needed pg_rewind.`;
+  return wasProvoked ? `${wait} The run provoked this worst case of strict mode.` : wait;
+}
