@@ -43,6 +43,8 @@ export interface FaultStage extends Base {
    * refused.
    */
   outcome?: FaultOutcome;
+  /** When Patroni refused the operation; `t` is the time of the request. Absent in older runs. */
+  refusedMs?: number;
   /** For a failure that `watch` saw and no run injected: what it amounts to. */
   seenMode?: FailureMode;
 }

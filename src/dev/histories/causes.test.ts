@@ -232,6 +232,7 @@ describe('an incident from a public report', () => {
       /is expired after 5 sec.*maximum_lag_on_failover 1.0 MB.*member_slots_ttl 5 s/,
       /keeps the leader key|use_slots/,
     ],
+    ['huge-pages-missing', /could not map anonymous shared memory/, /Changed huge_pages/, /no Patroni answered/],
     ['failsafe-keeps-dead-standby', /less than 12.0 s\.$/, /continue to run as a leader/, /promotes no node/],
     [
       'wal-receiver-satisfies-strict',
@@ -244,6 +245,20 @@ describe('an incident from a public report', () => {
     expect(result.cause).toMatch(cause);
     expect(listExcerptLines(result).join(' ')).toMatch(line);
     expect([result.cause, result.remedy, result.details].join(' ')).not.toMatch(wrong);
+  });
+
+  it('quotes the reason of a refusal that Patroni logs only in its next cycle', () => {
+    const edit = mapEvents((event) => {
+      if (event.kind === 'fault' && event.outcome === 'refused') return { ...event, refusedMs: event.t + 1100 };
+      return event.kind === 'decision' ? { ...event, t: event.t + 700 } : event;
+    });
+    expect(replay('causes/slot-expires-in-maintenance', { edit }).cause).toContain('exceeds maximum replication lag');
+  });
+
+  it('tells a second promotion of the leader from a missing failover', () => {
+    const { kept, ...result } = replay('causes/slow-network-failsafe');
+    const summary = renderBriefSummary(result, kept, { width: 200, color: false, runDir: 'run', reproduce: 'again' });
+    expect(summary).toMatch(/^FAIL \S+ No other node took over, but patroni\d was promoted again\./);
   });
 
   it('advises a longer retry_timeout against a demotion in a short fault', () => {

@@ -47,6 +47,8 @@ export interface Proof {
   text: string;
   /** Patroni's answer, if it was asked. */
   outcome?: FaultOutcome;
+  /** When Patroni refused the operation. */
+  refusedMs?: number;
   /** Its proof has taken seconds, so the step's `hold` counts from `atMs`. */
   startsHold?: true;
   /** The host has given up its virtual IPs. */

@@ -291,7 +291,8 @@ export class Injector {
     const { record } = this;
     const { clock } = this.context;
     const stage: Active['stage'] = (name, seen = {}) => {
-      const { atMs, uncertaintyMs, text, outcome, isPassedOver, isStillDown, checkedMs, lapse, unchecked } = seen;
+      const { atMs, uncertaintyMs, text, outcome, refusedMs, isPassedOver, isStillDown, checkedMs, lapse, unchecked } =
+        seen;
       const t = atMs ?? clock.now();
       for (const { node, number } of numbered)
         record({
@@ -309,6 +310,7 @@ export class Injector {
           ...(stepNumber === undefined ? {} : { step: stepNumber }),
           ...(text === undefined ? {} : { proof: text }),
           ...(outcome === undefined ? {} : { outcome }),
+          ...(refusedMs !== undefined && { refusedMs }),
           ...(seen.withdraws && { withdraws: true }),
           ...(seen.lostAnswers && { lostAnswers: seen.lostAnswers }),
           ...(isPassedOver ? { isPassedOver } : {}),

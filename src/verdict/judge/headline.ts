@@ -228,8 +228,8 @@ function listDetails(analysis: Analysis, verdict: Verdict, checks: readonly Chec
     ...listServiceNotes(analysis.clients),
     describeHarmlessCut(analysis.harmlessCut),
     stalled?.text,
-    // The reason of `write-outage` has them if writes never came back.
-    holdups !== '' && (analysis.outage.neverEnded ? { usual: meanwhile } : meanwhile),
+    // The cause of a missed `write-outage` has them.
+    holdups !== '' && (findCheck(checks, 'write-outage')?.verdict === 'fail' ? { usual: meanwhile } : meanwhile),
     held && describeHeldShutdown(held),
     describeSlowWork(analysis),
     describeAwaitedRewind(analysis),

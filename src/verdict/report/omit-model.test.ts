@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { judge } from '../judge/judge.js';
 import { scenario } from '../judge/testing/cases.js';
 import { askWorstCase, timeOutage } from '../judge/testing/timed-outage.js';
-import { duration } from './format.js';
+import { duration, range } from './format.js';
 import { renderHtml, renderMarkdown } from './run-document.js';
 import { renderSummary } from './summary.js';
 
@@ -27,7 +27,7 @@ it('a run with a limit shows its worst case, and no range from the model', () =>
 
 it('`writeOutage: predicted` keeps the ranges', () => {
   const steps = [{ fault: 'kill', target: 'leader', hold: 'until-failover' }, { heal: 'all' }];
-  for (const text of draw(scenario({ steps }, { writeOutage: 'predicted' })).texts) {
-    expect(text).toMatch(/20\.0 – 3\d\.\d\ss/);
-  }
+  const { result, texts } = draw(scenario({ steps }, { writeOutage: 'predicted' }));
+  const { predictedMinMs, predictedMaxMs } = result.timings.phases.detection;
+  for (const text of texts) expect(text.replaceAll(/\s/g, ' ')).toContain(range(predictedMinMs, predictedMaxMs));
 });

@@ -63,7 +63,14 @@ export function operate(
       hasPaused = outcome === 'accepted' && operation === 'maintenance';
       const body = hasPaused ? 'pause: true' : said;
       const open = outcome === 'open' ? ' (the outcome is open: Patroni goes on with it)' : '';
-      return { atMs, uncertaintyMs: 5, outcome, text: `${answer.status} after ${seconds} s: ${body}${open}` };
+      const text = `${answer.status} after ${seconds} s: ${body}${open}`;
+      return {
+        atMs,
+        uncertaintyMs: 5,
+        outcome,
+        text,
+        ...(outcome === 'refused' && { refusedMs: context.clock.now() }),
+      };
     },
   };
 }

@@ -34,7 +34,10 @@ export function findRefusal({ unacknowledged }: Facts, outage: Interval): string
 /** The first operation or command that Patroni refused, or else the first step that did not end as expected. */
 export function findRefusedStep({ injections, facts: { steps }, leadership }: Analysis): RefusedStep | undefined {
   const { beganMs = 0, node = '', effective } = injections.find((one) => one.effective?.outcome === 'refused') ?? {};
-  if (effective) return { fromMs: beganMs, toMs: effective.t, node, answer: effective.proof, isReported: true };
+  if (effective) {
+    const { t, refusedMs = t, proof } = effective;
+    return { fromMs: beganMs, toMs: refusedMs, node, answer: proof, isReported: true };
+  }
   const ends = steps.map((step) => ({
     step,
     answer: /\bpatronictl\b/.test(step.label) ? REFUSAL.exec(step.outcome ?? '')?.[0] : undefined,

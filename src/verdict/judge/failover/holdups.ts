@@ -106,7 +106,8 @@ function holdupsIn(facts: Facts, time: Interval): Holdup[] {
     const states = facts.members.filter((member) => member.node === node);
     const silence = longest(spansOf(states, ({ reachable }) => !reachable, time));
     // A Patroni that logs is running, whatever keeps its answers from us.
-    if (silence && isMostOf(silence, time) && !own.some(({ log }) => log.node === node && isWithin(log, silence))) {
+    const patroniLines = [...own.map(({ log }) => log), ...facts.decisions].filter((line) => line.node === node);
+    if (silence && isMostOf(silence, time) && !patroniLines.some((line) => isWithin(line, silence))) {
       const all = spansOf(states, ({ reachable }) => !reachable, facts.load);
       const { fromMs, toMs } = all.find(({ id }) => id === silence.id) ?? silence;
       return [{ node, kind: 'silent', silence: { fromMs, toMs }, event: silence.id }];

@@ -52,7 +52,9 @@ function listTimersFiredByStalls({ facts, failovers, injections, machine }: Anal
   const forced = failovers.filter(isForced).map(({ leadership }) => leadership.before);
   const demotions = facts.logs.filter(({ tag, node }) => tag === 'demoting' && !forced.includes(node));
   const expiries = failovers.flatMap((one) => (isForced(one) ? [] : (one.leadership.lost ?? [])));
-  const refusals = injections.flatMap(({ effective }) => (effective?.outcome === 'refused' ? effective : []));
+  const refusals = injections.flatMap(({ effective }) =>
+    effective?.outcome === 'refused' ? { t: effective.refusedMs ?? effective.t } : [],
+  );
   const timers = [
     { events: demotions, timerMs: retryTimeoutMs },
     { events: expiries, timerMs: ttlMs - loopWaitMs },

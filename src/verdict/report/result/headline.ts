@@ -86,9 +86,13 @@ function describeFailure({ name }: Check, result: RunResult): string {
   return own || 'The run did not go as the scenario expects.';
 }
 
-function describeLeader({ leader: { before, after }, failovers = [] }: RunResult): string {
+function describeLeader({ leader, failovers = [] }: RunResult): string {
+  const { before, after, timelineBefore, timelineAfter } = leader;
   if (after === null) return 'No node took over.';
-  if (after === before && failovers.every(({ leaderAfter }) => leaderAfter === before)) return 'No failover happened.';
+  if (after === before && failovers.every(({ leaderAfter }) => leaderAfter === before))
+    return timelineAfter === timelineBefore
+      ? 'No failover happened.'
+      : `No other node took over, but ${after} was promoted again.`;
   return 'The leader changed, and not as the scenario expects.';
 }
 

@@ -118,7 +118,9 @@ function listMissed(
     (check): [string, Measurement] => {
       const reason = further.includes(check) ? undefined : (check.found?.reason ?? check.reason);
       const row = { ...(main.get(check.name) ?? toRow(check)), verdict: check.verdict };
-      return [check.name, reason ? { ...row, text: dropQuotes(reason, result), limit: undefined } : row];
+      const shown = reason ? { ...row, text: dropQuotes(reason, result), limit: undefined } : row;
+      const isCutShort = check.doubts?.some(({ kind }) => kind === 'abort');
+      return [check.name, isCutShort ? { ...shown, text: `cut short: ${shown.text}`, limit: undefined } : shown];
     },
   );
   const left = further.slice(MOST_FURTHER);
