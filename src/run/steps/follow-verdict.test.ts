@@ -57,6 +57,11 @@ describe('the runner may stop waiting', () => {
     expect(await findDecidedS(askWorstCase(5000), rewinding)).toBe(85);
   });
 
+  it('only when a node whose rewind failed has had two more attempts', async () => {
+    const stuck = unrouted().log(FAULT_MS + 45_000, 'patroni3', 'rewind-failed');
+    expect(await findDecidedS(askWorstCase(5000), stuck)).toBe(85);
+  });
+
   it('soon after a switchover was refused', async () => {
     const steps = [{ fault: 'operation', operation: 'switchover', target: 'leader' } as const];
     const refused = steady()

@@ -2,6 +2,7 @@ import type { Clock } from '../../core/clock.js';
 import type { HistoryEvent } from '../../history/events.js';
 import type { Scenario } from '../../scenario/file/schema.js';
 import { DEMOTED_WITHIN_MS, findReactionMs } from '../../scenario/file/worst-case.js';
+import { isObstacle, RETRIES_MS } from '../../verdict/judge/rejoin/stuck-node.js';
 
 /** Beyond one cycle of Patroni's HA loop: a standby tries its primary again every 5 s. */
 const QUIET_MS = 6000;
@@ -43,7 +44,9 @@ export class VerdictFollower {
     this.seen.add(state);
     if (event.kind === 'log' && (event.tag === 'rewind-start' || event.tag === 'basebackup-start'))
       this.copying.add(event.node);
-    this.movedMs = Math.max(this.movedMs, event.t);
+    // The judge calls a node stuck once it has failed for two attempts. An earlier end would hide that from the user.
+    const provingMs = event.kind === 'log' && isObstacle(event.tag) ? this.timers.loopWaitMs + RETRIES_MS : 0;
+    this.movedMs = Math.max(this.movedMs, event.t + provingMs);
   };
 
   /** Whether nothing moves any more, and the run has failed whatever may still come. */

@@ -30,9 +30,14 @@ const AT_WORK: readonly LogTag[] = [...REPAIRS, 'holdup', 'following'];
 export const REPAIRED: readonly LogTag[] = ['rewind-done', 'basebackup-done'];
 
 /** Two attempts of a standby, 5 s apart (wal_retrieve_retry_interval). */
-const RETRIES_MS = 10_000;
+export const RETRIES_MS = 10_000;
 /** How long a node that logs no obstacle is given; the default of `rejoin.within`. */
 const WATCHED_MS = 60_000;
+
+/** Whether a line says why its node cannot follow the leader. */
+export function isObstacle(tag: LogTag): boolean {
+  return tag in REASONS || tag === 'rewind-failed';
+}
 
 /** The time in which Patroni and PostgreSQL each try twice. */
 export function twoAttemptsMs({ config }: Facts): number {
