@@ -24,6 +24,8 @@ export interface Predictions {
   awaitsOldLeader: boolean;
   /** The part of `outage.maxMs` that was measured, in words. */
   measuredWork?: string;
+  /** How long after the fault the DCS lost its own leader; absent if it did not. */
+  dcsLeaderLostMs?: number | undefined;
 }
 
 /**
@@ -45,7 +47,8 @@ export function predict(given: PredictionInput): Predictions {
   // Whatever Patroni was doing, a leader that was reset or killed is gone.
   const input: PredictionInput = given.resetMs === undefined ? given : { ...given, mode: 'gone' };
   const takeover = takeoverOf(input);
-  return withLeaderDrop(withRecoveryWork(fromSettings(input, takeover), input.work), input, takeover.attemptMs);
+  const bounds = withLeaderDrop(withRecoveryWork(fromSettings(input, takeover), input.work), input, takeover.attemptMs);
+  return input.dcsLeaderLostMs === undefined ? bounds : { ...bounds, dcsLeaderLostMs: input.dcsLeaderLostMs };
 }
 
 function fromSettings(input: PredictionInput, takeover: Takeover): Predictions {

@@ -101,8 +101,10 @@ function measureKey(seen: Seen, failover: FailoverFacts, countsFromFault: boolea
   if (!cause || goneMs === undefined || !predictions || !KEY_EXPIRES.includes(predictions.mode)) return [];
   const struckMs = findStruckMs(cause, outage);
   const usedMs = goneMs - struckMs;
-  const lifetimeMs = findLifetimeMs(seen, usedMs);
-  const key = { of: 'the leader key', used: { fromMs: struckMs, toMs: struckMs + Math.min(usedMs, lifetimeMs) } };
+  const renewedMs = findRenewalMs(seen, predictions.dcsLeaderLostMs);
+  const lifetimeMs = renewedMs + findLifetimeMs(seen, usedMs - renewedMs);
+  const of = renewedMs > 0 ? "the DCS's election" : 'the leader key';
+  const key = { of, used: { fromMs: struckMs, toMs: struckMs + Math.min(usedMs, lifetimeMs) } };
   // Patroni's demotion and the watchdog count from the last renewal too, so the moment of the fault changes nothing.
   const hasStoppedItself = facts.logs.some(
     ({ node, tag, t }) =>
@@ -115,6 +117,15 @@ function measureKey(seen: Seen, failover: FailoverFacts, countsFromFault: boolea
   const endsSooner = config.dcs?.sessionCheck !== undefined || config.dcs?.removesServers === true;
   if (endsSooner || (hasStoppedItself && !countsFromFault)) return [{ ...key, unusedMs: 0 }];
   return [{ ...key, unusedMs: Math.max(0, lifetimeMs - usedMs) }, ...measureDrop(seen, failover)];
+}
+
+/** A DCS that has lost its own leader elects after a random wait, and then lets every lease begin anew. */
+function findRenewalMs({ facts, config }: Seen, dcsLeaderLostMs: number | undefined): number {
+  const { timing } = recordedDcs(facts.start?.nodes).model;
+  if (dcsLeaderLostMs === undefined || !timing.leaseRenewalMs || config.dcs?.lacksLeases) return 0;
+  // What the user's unread DCS may add is a doubt of its own.
+  const { isUnread: _isUnread, ...known } = config.dcs ?? {};
+  return Math.max(0, dcsLeaderLostMs + timing.leaseRenewalMs(known));
 }
 
 /** The longest that the DCS keeps a key. A limit that the user may have raised counts until the run has exceeded it. */
