@@ -255,6 +255,14 @@ describe('an incident from a public report', () => {
     expect(replay('causes/slot-expires-in-maintenance', { edit }).cause).toContain('exceeds maximum replication lag');
   });
 
+  it('fails a node that is proven stuck, although the run has stopped waiting for it', () => {
+    const edit = mapEvents((event) =>
+      event.kind === 'waited' && !event.reached ? { ...event, isCutShort: true } : event,
+    );
+    const { checks } = replay('causes/rewind-lacks-wal', { edit });
+    expect(checks.find(({ name }) => name === 'convergence')?.verdict).toBe('fail');
+  });
+
   it('tells a second promotion of the leader from a missing failover', () => {
     const { kept, ...result } = replay('causes/slow-network-failsafe');
     const summary = renderBriefSummary(result, kept, { width: 200, color: false, runDir: 'run', reproduce: 'again' });

@@ -30,7 +30,7 @@ export function describeFix(warning: Warning, question: Question): FixAdvice {
     cost: fix.cost,
     set,
     ...(set.length < fix.edits.length && { needsEdit: true }),
-    apply: [...new Set(edits.flatMap((edit) => describeEnactment(edit, question)))],
+    apply: [...new Set(edits.flatMap((edit) => describeEnactment(edit, edits, question)))],
     manual,
   };
 }
@@ -42,9 +42,14 @@ function formatSetOption(edit: Edit): string[] {
   return [`${path.join('.')}=${typeof value === 'boolean' ? (value ? 'on' : 'off') : value}`];
 }
 
-/** What puts an edit in force on a running cluster. An edit by hand says that itself. */
-function describeEnactment(edit: Edit, { input, standard }: Question): string[] {
-  const { where, nodes, by } = enactmentOf(input, standard.configuration, edit);
+/**
+ * What puts an edit in force on a running cluster. It names the nodes of `all` edits that need the same step, so that
+ * every reload comes before a restart. An edit by hand says that itself.
+ */
+function describeEnactment(edit: Edit, all: readonly Edit[], { input, standard }: Question): string[] {
+  const { where, by } = enactmentOf(input, standard.configuration, edit);
+  const alike = all.map((one) => enactmentOf(input, standard.configuration, one)).filter((one) => one.by === by);
+  const nodes = [...new Set(alike.flatMap((one) => one.nodes))];
   const names = formatList(nodes.map((node) => labelOf(input, node)));
   const needsUnitReload = edit.of === 'unit' && edit.key !== 'enabled' && edit.key !== 'device';
   const steps: Record<Enactment['by'], string[]> = {

@@ -65,6 +65,14 @@ it('tells a pass in at most 12 lines, with each figure once', async () => {
 });
 
 describe('a fix', () => {
+  it('reloads every node before it restarts any', async () => {
+    const { filesSay } = await prepare(write(replace('/run/postgresql', "'.'")));
+    expect(filesSay.warnings.find(({ rule }) => rule === 'socket-in-data-dir').fix.apply).toEqual([
+      'Reload Patroni on db1, db2 and db3 with `patronictl reload`.',
+      expect.stringMatching(/^Then restart PostgreSQL/),
+    ]);
+  });
+
   it('names every file, the command that tries it, and what a running cluster needs', async () => {
     const { screen, text } = await run(write(ASYNCHRONOUS));
     expect(text).toContain('FAIL leader-kill: Your configuration rules out an RPO of 0.');

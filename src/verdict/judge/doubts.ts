@@ -12,10 +12,12 @@ import { listTwinDoubts } from './cluster/files-say.js';
 export function listDoubts(definition: CheckDefinition, finding: Finding, analysis: Analysis): Doubt[] {
   const { machineCanExplain: canExplain } = definition;
   const ofTwin = listTwinDoubts(definition.name, finding, analysis);
-  const unseen = [...findUnseen(definition, finding, analysis), ...findCutShort(definition, finding, analysis)];
-  const own = [...(finding.doubts ?? []), ...unseen, ...ofTwin];
-  if (finding.verdict === 'pass' && own.length === 0) return [];
+  const unseen = findUnseen(definition, finding, analysis);
+  if (finding.verdict === 'pass' && (finding.doubts ?? []).length + unseen.length + ofTwin.length === 0) return [];
   const isOpenToLoad = typeof canExplain === 'function' ? canExplain(analysis) : canExplain;
+  // What no slow machine can explain, a longer wait would not have changed.
+  const cutShort = isOpenToLoad ? findCutShort(definition, finding, analysis) : [];
+  const own = [...(finding.doubts ?? []), ...unseen, ...cutShort, ...ofTwin];
 
   const { aborted, firstFaultMs } = analysis.facts;
   if (

@@ -38,7 +38,11 @@ export function listOpenPoints(
     at: lines,
     fix,
   }));
-  const questions = [...open.flatMap(listQuestions), ...ofBehind, ...asked.flatMap(({ question }) => question ?? [])];
+  // A cause has the fix of its rule already.
+  const ofOpen = open.flatMap((doubt) =>
+    listQuestions(doubt).map((one) => (doubt.rule && named.includes(doubt.rule) ? { ...one, fix: undefined } : one)),
+  );
+  const questions = [...ofOpen, ...ofBehind, ...asked.flatMap(({ question }) => question ?? [])];
   const told = new Set([...named, ...[...open, ...behind, ...asked].map(({ rule }) => rule)]);
   const notTested = untested
     .filter(({ rule }) => rule === undefined || !told.has(rule))
