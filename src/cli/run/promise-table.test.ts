@@ -45,6 +45,14 @@ it('shows the worst case where a limit was compared with that', () => {
   expect(formatPromiseTable([{ ...sound, timings }], { width: 80, color: false })).toMatch(/a-sound +✓ 25.0 s /);
 });
 
+it('says that sessions hung, where the outage of new ones was within the limit', () => {
+  const checks = [
+    ...sound.checks.filter(({ name }) => name !== 'hung-sessions'),
+    { name: 'hung-sessions', verdict: 'fail' },
+  ];
+  expect(formatPromiseTable([{ ...sound, checks }], { width: 80, color: false })).toMatch(/a-sound +✗ hung /);
+});
+
 it('is on the page of several core faults, and not of one', () => {
   const hasTable = (...results: RunResult[]) =>
     toHtml(indexPage(results.map((result) => ({ path: result.scenario, hasReport: true, result })))).includes(

@@ -232,7 +232,12 @@ describe('an incident from a public report', () => {
       /is expired after 5 sec.*maximum_lag_on_failover 1.0 MB.*member_slots_ttl 5 s/,
       /keeps the leader key|use_slots/,
     ],
-    ['huge-pages-missing', /could not map anonymous shared memory/, /Changed huge_pages/, /no Patroni answered/],
+    [
+      'huge-pages-missing',
+      /failed to start PostgreSQL/,
+      /could not map anonymous shared memory/,
+      /no Patroni answered/,
+    ],
     ['failsafe-keeps-dead-standby', /less than 12.0 s\.$/, /continue to run as a leader/, /promotes no node/],
     [
       'wal-receiver-satisfies-strict',

@@ -54,3 +54,14 @@ it.each([
     expect(Math.round(nowMs / 1000)).toBe(endS);
   }
 });
+
+it('a leader that took writes for 10 s more keeps its fault until the RTO is over for them', async () => {
+  simulateTime();
+  const view = new ClusterView();
+  view.follow({ kind: 'write', outcome: 'ok', t: 10_000, writer: 0 } as never);
+  let nowMs = 30_000;
+  const loop = { ttlMs: 30_000, loopWaitMs: 10_000 };
+  const context = { view, clock: { now: () => (nowMs += 250) }, signal: new AbortController().signal, loop };
+  await outlastOutage(scenario({ isWorstCase: true, userOptions: { rtoMs: 45_000 } }), context as never);
+  expect(Math.round(nowMs / 1000)).toBe(57);
+});

@@ -48,7 +48,9 @@ export async function outlastOutage(
   const rtoMs = userOptions?.rtoMs;
   if (!isWorstCase || rtoMs === undefined || stack.project || departures.some(({ kind }) => kind === 'restart')) return;
   const beganMs = clock.now();
-  const endMs = view.lastFaultAt + Math.max(beyondRtoMs(rtoMs), findReactionMs(loop) + DEMOTED_WITHIN_MS);
   const listLastWrites = () => [view.lastWrite, ...view.extraRoutes.map((name) => view.lastOnRoute.get(name))];
+  // A leader without its DCS takes writes for a while, and the RTO counts from the last of them.
+  const downMs = Math.max(view.lastFaultAt, Math.min(...listLastWrites().map((write) => write?.t ?? 0)));
+  const endMs = Math.max(downMs + beyondRtoMs(rtoMs), view.lastFaultAt + findReactionMs(loop) + DEMOTED_WITHIN_MS);
   while (clock.now() < endMs && listLastWrites().some((write) => (write?.t ?? 0) <= beganMs)) await sleep(100, signal);
 }

@@ -106,8 +106,10 @@ function holdupsIn(facts: Facts, time: Interval): Holdup[] {
     const states = facts.members.filter((member) => member.node === node);
     const silence = longest(spansOf(states, ({ reachable }) => !reachable, time));
     // A Patroni that logs is running, whatever keeps its answers from us.
-    const patroniLines = [...own.map(({ log }) => log), ...facts.decisions].filter((line) => line.node === node);
-    if (silence && isMostOf(silence, time) && !patroniLines.some((line) => isWithin(line, silence))) {
+    const isAtWork = (during: Interval): boolean =>
+      own.some(({ log }) => log.node === node && isWithin(log, during)) ||
+      facts.decisions.some((line) => line.node === node && isWithin(line, findMiddle(during)));
+    if (silence && isMostOf(silence, time) && !isAtWork(silence)) {
       const all = spansOf(states, ({ reachable }) => !reachable, facts.load);
       const { fromMs, toMs } = all.find(({ id }) => id === silence.id) ?? silence;
       return [{ node, kind: 'silent', silence: { fromMs, toMs }, event: silence.id }];
@@ -119,6 +121,11 @@ function holdupsIn(facts: Facts, time: Interval): Holdup[] {
     const [telling] = lastCycle.toReversed().sort((a, b) => a.rank - b.rank);
     return telling ? [telling.holdup] : [];
   });
+}
+
+/** A Patroni that starts or ends logs without answering, so only the middle of a silence tells. */
+function findMiddle(time: Interval): Interval {
+  return { fromMs: time.fromMs + durationOf(time) / 4, toMs: time.toMs - durationOf(time) / 4 };
 }
 
 /** When a heal ended most of that time; else Infinity. To give way after it is part of the recovery, and no holdup. */

@@ -32,7 +32,7 @@ export function tellWriteOutage(result: RunResult): ToldOutage | undefined {
     totals.count === 0
       ? ['were never down', 'none']
       : timings.isEndless
-        ? [`stayed down until the fault was healed after ${length}`, `${length}, and only the heal ended it`]
+        ? [`were down for ${length}, and only the heal brought them back`, `${length}, and only the heal ended it`]
         : totals.downAtEnd
           ? [`were still down when the run ended, after ${length}`, `still down after ${length}`]
           : [`${isPause ? 'paused' : 'were down'} for ${length}`, length];

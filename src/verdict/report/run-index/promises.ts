@@ -95,8 +95,12 @@ function makeCell({ pickChecks, describe }: PromiseColumn, result: RunResult): S
   return hasLimit ? { text: `${CHECK_MARK[verdict]} ${value}`, tone: verdict } : { text: `${UNLIMITED} ${value}` };
 }
 
-function describeWriteOutage({ timings }: RunResult): string {
+function describeWriteOutage(result: RunResult): string {
+  const { timings } = result;
   const totals = totalsOf(timings);
+  const hasFailed = (name: string): boolean => pickNamed(result, name)[0]?.verdict === 'fail';
+  // The outage of new sessions would look like a figure within the limit.
+  if (hasFailed('hung-sessions') && !hasFailed('write-outage')) return 'hung';
   if (timings.isEndless || totals?.downAtEnd) return 'endless';
   return formatOutage(timings.worstCase?.outageMs ?? totals?.longestMs ?? null);
 }
