@@ -11,6 +11,7 @@ import { HARM_REMEDIES } from '../../verdict/judge/cause/harm-remedies.js';
 import { LINK_REMEDIES } from '../../verdict/judge/cause/link-remedies.js';
 import { NODE_REMEDIES } from '../../verdict/judge/cause/node-remedies.js';
 import { CHECKS } from '../../verdict/judge/checks/index.js';
+import { hasFailedAlready } from '../../verdict/judge/failed-already.js';
 import { judge } from '../../verdict/judge/judge.js';
 import { scenario as usualScenario } from '../../verdict/judge/testing/cases.js';
 import { RED_CASES } from '../../verdict/judge/testing/red-cases.js';
@@ -238,6 +239,14 @@ describe('an incident from a public report', () => {
       /could not map anonymous shared memory/,
       /no Patroni answered/,
     ],
+    [
+      'sync-standby-behind',
+      /did not name patroni2 .* when the first of those writes/,
+      /^(?!.*: \[hidden\] ).*privilege/,
+      /took over\./,
+    ],
+    ['switchover-frozen-replica', /was shutting down/, /patroni3 is not reachable/, /logical subscriber/],
+    ['etcd-rebuilt-lower-term', /got errors from etcd/, /Old known term/, /outlast this fault/],
     ['failsafe-keeps-dead-standby', /less than 12.0 s\.$/, /continue to run as a leader/, /promotes no node/],
     [
       'wal-receiver-satisfies-strict',
@@ -266,6 +275,12 @@ describe('an incident from a public report', () => {
     );
     const { checks } = replay('causes/rewind-lacks-wal', { edit });
     expect(checks.find(({ name }) => name === 'convergence')?.verdict).toBe('fail');
+  });
+
+  it('lets the run stop waiting for a node that is proven stuck, unless it need not come back', () => {
+    const { kept } = replay('causes/rewind-lacks-wal');
+    const expects = (rejoin) => usualScenario({}, { leader: 'any', writeOutage: 'any', timeline: 'any', rejoin });
+    expect([{ means: 'any' }, 'never'].map((rejoin) => hasFailedAlready(expects(rejoin), kept))).toEqual([true, false]);
   });
 
   it('tells a second promotion of the leader from a missing failover', () => {

@@ -38,7 +38,8 @@ export class VerdictFollower {
     const strikes = event.kind === 'step' || (event.kind === 'fault' && event.stage === 'effective');
     if (strikes && !(event.kind === 'fault' && event.outcome === 'refused'))
       this.reactsUntilMs = event.t + findReactionMs(this.timers) + DEMOTED_WITHIN_MS;
-    if (event.kind === 'log' && /^(?:rewind|basebackup)-(?!start)/.test(event.tag)) this.copying.delete(event.node);
+    if (event.kind === 'log' && (/^(?:rewind|basebackup)-(?!start)/.test(event.tag) || isObstacle(event.tag)))
+      this.copying.delete(event.node);
     const state = isAction ? event.kind : nameState(event);
     if (state === undefined || this.seen.has(state)) return;
     this.seen.add(state);

@@ -35,7 +35,7 @@ export const LINK_REMEDIES: readonly LinkRemedy[] = [
   {
     text: 'A leader goes on without its DCS for about `retry_timeout`. To outlast this fault, make that longer than the fault, and keep `ttl` at least `loop_wait` + 3 × `retry_timeout`. Every failover then takes longer.',
     leader: ['stays'],
-    when: (link) => hasLogged(link, WITHOUT_DCS) && isShortFault(link),
+    when: (link) => hasLogged(link, WITHOUT_DCS) && isShortFault(link) && !link.analysis.outage.neverEnded,
   },
   {
     text: 'A shorter `ttl` shortens the wait, down to 20 s, and must stay at least `loop_wait` + 3 × `retry_timeout`.',
@@ -120,7 +120,10 @@ export const LINK_REMEDIES: readonly LinkRemedy[] = [
     text: 'Patroni keeps the key until the shutdown is over. Before planned work, {do:disconnect-consumer}.',
     hazard: 'held-shutdown',
     when: ({ kind, leader, analysis }) =>
-      kind === 'shutting-down' && analysis.heldShutdowns.some(({ node }) => node === leader),
+      kind === 'shutting-down' &&
+      analysis.heldShutdowns.some(
+        ({ node, consumers }) => node === leader && consumers.some((one) => !analysis.facts.patroniNodes.includes(one)),
+      ),
   },
   {
     text: 'With `synchronous_mode_strict`, no commit returns without a standby. Bring one back, and run more standbys than can fail at once.',

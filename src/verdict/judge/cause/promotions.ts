@@ -23,10 +23,15 @@ export function findStalePromotion({ facts, ledger }: Analysis): StalePromotion 
 }
 
 /** The node that took the leader key after the first lost write, if the sync key did not name it then. */
-export function findUnsynchronousPromotion({ facts, ledger }: Analysis): string | undefined {
-  const [first] = ledger.lost;
-  const taken = facts.leaderKeys.find(({ holder, t }) => first && holder && holder !== first.node && t > first.t);
-  return taken?.holder && isLeftOutOfSyncKey(facts, taken.holder, taken.t - taken.unc - 1) ? taken.holder : undefined;
+export function findUnsynchronousPromotion(analysis: Analysis): string | undefined {
+  const { holder, t = 0, unc = 0 } = findTakeover(analysis) ?? {};
+  return holder && isLeftOutOfSyncKey(analysis.facts, holder, t - unc - 1) ? holder : undefined;
+}
+
+/** When another node took the leader key after the first lost write. */
+function findTakeover({ facts, ledger: { lost } }: Analysis): Analysis['facts']['leaderKeys'][number] | undefined {
+  const [first] = lost;
+  return facts.leaderKeys.find(({ holder, t }) => first && holder && holder !== first.node && t > first.t);
 }
 
 /** What was wrong with the promotion that has lost writes. */
@@ -38,6 +43,10 @@ export function explainPromotion(analysis: Analysis): string[] {
       `${node} was promoted from timeline ${timeline}, although the cluster had moved on to timeline ${newerTimeline} and acknowledged ${plural(lost, 'write')} there.`,
     ];
   }
-  const node = findUnsynchronousPromotion(analysis);
-  return node === undefined ? [] : [`The sync key did not name ${node} as a synchronous standby when it took over.`];
+  const node = findTakeover(analysis)?.holder;
+  if (!node) return [];
+  const leftOut = `The sync key did not name ${node} as a synchronous standby`;
+  if (findUnsynchronousPromotion(analysis)) return [`${leftOut} when it took over.`];
+  const wasNamedLate = isLeftOutOfSyncKey(analysis.facts, node, analysis.ledger.lost[0]?.t ?? 0);
+  return wasNamedLate ? [`${leftOut} when the first of those writes was acknowledged, but only later.`] : [];
 }

@@ -43,7 +43,10 @@ export function listNewLines(facts: Facts, { fromMs, toMs }: Interval): NewLine[
   const earlier = all.filter((one) => one.fromMs < firstStepMs);
   const steady = new Set(earlier.filter((one) => one.fromMs >= facts.load.fromMs).map(({ shape }) => shape));
   const ofStart = new Set(earlier.map(({ shape }) => shape));
-  const fresh = all.filter((one) => one.fromMs >= fromMs && one.fromMs <= toMs && !steady.has(one.shape));
+  // A line that is masked as a whole tells nothing.
+  const fresh = all.filter(
+    (one) => one.fromMs >= fromMs && one.fromMs <= toMs && !steady.has(one.shape) && !/^\[\w+\]$/.test(one.message),
+  );
   return [...grouped(fresh, ({ node, shape }) => `${node} ${shape}`).values()].map((same) => {
     const repeats = listRepeats(same);
     const line = repeats.reduce(mergeRepeats);

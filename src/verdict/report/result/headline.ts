@@ -20,6 +20,7 @@ const FAILURES: Readonly<Partial<Record<CheckName, (result: RunResult) => string
   timeline: describeLeader,
   rejoin: ({ rejoin: { node, ms } }) =>
     node !== null && `${node} did not come back${ms === null ? '' : ' as expected'}.`,
+  convergence: () => 'A node did not recover fully.',
   'read-outage': ({ timings }) => timings.readOutageMs !== 0 && 'Reads were down for too long.',
   'stale-reads': () => 'Reads were not as fresh as expected.',
   'failed-writes': ({ writes }) => writes.rejected + writes.indeterminate > 0 && 'Writes failed.',

@@ -3,7 +3,7 @@ import type { Check, RunResult } from '../../judge/run-result.js';
 import { isDoubt, tellingCheck } from '../../judge/verdict.js';
 import type { Measurement } from '../document/model.js';
 import { count, describeDual, describeMeans, duration, formatLeaders, formatReadOutage } from '../format.js';
-import { isLedgerOpen, leadsAgain, sawTooLittle } from '../format.js';
+import { formatCount, isLedgerOpen, leadsAgain, sawTooLittle } from '../format.js';
 import { isLimit, listNodeQuotes } from '../limits.js';
 import type { Headline } from './headline.js';
 import { tellClientOutage, tellWriteOutage } from './outages.js';
@@ -171,7 +171,7 @@ function measureSplitBrain(result: RunResult): Measurement | undefined {
   const { splitBrain, checks, writes } = result;
   const row = judgeBy(result, 'stale-writes');
   if (splitBrain.staleWrites > 0)
-    return { ...row, text: `${count(splitBrain.staleWrites)} stale writes, ${describeDual(splitBrain)}` };
+    return { ...row, text: `${formatCount(splitBrain.staleWrites, 'stale write')}, ${describeDual(splitBrain)}` };
   if (writes.acknowledged === 0 || !checks.some(({ name }) => hasTag(name, 'split-brain'))) return undefined;
   return { ...row, text: sawTooLittle(result) ? 'unknown' : 'none', limit: undefined };
 }
