@@ -4,8 +4,10 @@ import { judge } from '../judge.js';
 import { replicasOnReadWrite, scenario, steady, STEADY_SCENARIO } from '../testing/cases.js';
 import { checkOf } from '../testing/check-of.js';
 import type { HistoryBuilder } from '../testing/history.js';
-import { askWorstCase, FAULT_MS, timeOutage, type Timing } from '../testing/timed-outage.js';
+import { beginRun, listFacts, span } from '../testing/parts.js';
 import { paused } from '../testing/red-histories.js';
+import { askWorstCase, FAULT_MS, timeOutage, type Timing } from '../testing/timed-outage.js';
+import { findLoadDoubt } from './load-doubt.js';
 
 type Edit = (builder: HistoryBuilder) => HistoryBuilder;
 
@@ -225,4 +227,56 @@ it('blames a pause in the writes on the machine if no core was idle, not on the 
     reason: expect.stringMatching(/waited for a core/) as string,
   });
   expect(checks.at(-1)?.reason).toBe('the machine was busy for a moment, which may explain write-outage');
+});
+
+describe('what a stall from 10 s to 13 s explains, with a retry_timeout of 3 s', () => {
+  const ALL = Infinity;
+  const BUSY = { stalls: [], doubtfulSpells: [span(0, 1000)], spells: [], worst: {} };
+
+  function explain({ run = beginRun(), during = span(0, 60_000), neededMs = 0, finding = {}, ...parts }) {
+    const machine = { stalls: [span(1000, 1000), span(10_000, 13_000)], doubtfulSpells: [], spells: [], worst: {} };
+    const analysis = { facts: listFacts(run), failovers: [], injections: [], machine, ...parts };
+    const failure = { verdict: 'fail', delay: { during: [during], neededMs }, ...finding };
+    const doubt = findLoadDoubt({ waitsFor: ['reads'] }, failure, analysis);
+    return doubt ? (doubt.explainsMs ?? ALL) : 0;
+  }
+  const demote = (t: number, tag = 'demoting') => beginRun().log(t, 'patroni1', tag);
+  const drop = (t: number) =>
+    beginRun({ haproxy: { rwRise: 4 } }).add({
+      kind: 'proxy-server',
+      t,
+      server: 'patroni2',
+      up: false,
+      detail: 'L7TOUT',
+    });
+  const waitInVain = (fromMs: number) =>
+    beginRun().add({ kind: 'waited', what: 'reads', reached: false, fromMs, t: 13_000 });
+  const forced = {
+    leadership: { before: 'patroni1', causedBy: { beganMs: 0 } },
+    milestones: {},
+    predictions: { mode: 'switchover', phases: { detection: {} } },
+  };
+
+  it.each([
+    ['its length, if that is needed', { neededMs: 3000 }, 3000],
+    ['all after a demotion', { run: demote(18_000) }, ALL],
+    ['no more after another log line', { run: demote(13_000, 'dcs-error') }, 3000],
+    ['no more after a demotion that a fault forced', { run: demote(13_000), failovers: [forced] }, 3000],
+    ['no more after a fault that took effect', { injections: [{ effective: { t: 13_000 } }, {}] }, 3000],
+    ['all that began soon after the demotion', { run: demote(13_000), during: span(17_999, 30_000) }, ALL],
+    ['nothing that began later', { run: demote(13_000), during: span(18_000, 30_000) }, 0],
+    ['all that ended just before it', { run: demote(13_000), during: span(0, 8000) }, ALL],
+    ['nothing that ended earlier', { run: demote(13_000), during: span(0, 7999) }, 0],
+    ['a vain wait of which it took half', { run: waitInVain(7000), finding: { delay: undefined } }, 3000],
+    ['no longer wait', { run: waitInVain(6999), finding: { delay: undefined } }, 0],
+    ['four more checks of a server that it cost its place', { run: drop(17_999), injections: [{ node: 'db' }] }, 7000],
+    ['none of a server that a fault hit', { run: drop(12_000), injections: [{ node: 'patroni2' }] }, 3000],
+    ['none of a server that was dropped before', { run: drop(10_000) }, 3000],
+    ['none of a server that was dropped much later', { run: drop(18_000) }, 3000],
+    ['its length in a run without settings', { run: beginRun().without(({ kind }) => kind === 'config') }, 3000],
+    ['an undecided finding on a busy machine', { finding: { verdict: 'inconclusive' }, machine: BUSY }, ALL],
+    ['no finding that is undecided anyway', { finding: { verdict: 'inconclusive' }, run: demote(13_000) }, 0],
+  ])('is %s', (_what, given, ms) => {
+    expect(explain(given)).toBe(ms);
+  });
 });

@@ -1,12 +1,16 @@
 import { describe, expect, it } from 'vitest';
+import { Comparison } from '../../../core/comparison.js';
 import { FIRST_CLIENT_WRITER } from '../../../history/client.js';
 import type { ScenarioInput } from '../../../scenario/file/schema.js';
 import { judge } from '../judge.js';
 import { AT, leaderKill, scenario } from '../testing/cases.js';
 import { checkOf } from '../testing/check-of.js';
 import type { HistoryBuilder } from '../testing/history.js';
+import { span } from '../testing/parts.js';
 import { onTwoRoutes } from '../testing/red-routes.js';
 import { askWorstCase, FAULT_MS, timeOutage, type Timing } from '../testing/timed-outage.js';
+import { compareOutage, pickGravest } from './compare.js';
+import { dropUnused } from './record.js';
 
 const check = (rtoMs: number, builder: HistoryBuilder = timeOutage(), more: Partial<ScenarioInput> = {}) =>
   checkOf('write-outage', askWorstCase(rtoMs, {}, more), builder);
@@ -204,4 +208,36 @@ describe('what a pass has not tested', () => {
     ]);
     expect(list(aimless({}))).toBeUndefined();
   });
+});
+
+describe('a record of 9.8 s to 10.1 s, whose timer ran for 6 s and left 2 s unused', () => {
+  const key = { of: 'the key', used: span(0, 6000), unusedMs: 2000 };
+  const between = { minMs: 9800, maxMs: 10_100 };
+  const record = { ...span(0, 10_000), parts: [span(0, 10_000)], between, timers: [key], leastMs: 0, evidence: [] };
+  const unseen = { timers: [{ ...key, unknownMs: 1000 }] };
+
+  it.each([
+    [7999, {}, { verdict: 'fail', isCertain: true }],
+    [11_500, { lateMs: 500 }, { verdict: 'fail', excessMs: 300, doubts: [{ explainsMs: 500 }] }],
+    [12_099, {}, { verdict: 'inconclusive' }],
+    [13_099, unseen, { verdict: 'inconclusive' }],
+    [5999, dropUnused(record), { verdict: 'fail', isCertain: true }],
+    [10_100, dropUnused({ ...record, ...unseen }), { verdict: 'pass' }],
+    [60_000, { end: { kind: 'cut-short' } }, { verdict: 'inconclusive' }],
+    [60_000, { end: { kind: 'never' } }, { verdict: 'fail', isCertain: false, delay: { neededMs: 2000 } }],
+  ])('is compared with %i ms (%#)', (ms, more, finding) => {
+    expect(compareOutage({ ...record, ...more }, new Comparison('<=', ms, `${ms}ms`))).toMatchObject(finding);
+  });
+});
+
+it('of several findings, the one that is hardest to excuse decides', () => {
+  const rising = [
+    { verdict: 'pass' },
+    { verdict: 'inconclusive' },
+    { verdict: 'fail', excessMs: 0.5 },
+    { verdict: 'fail', excessMs: 5000 },
+    { verdict: 'fail' },
+    { verdict: 'fail', excessMs: 1, isCertain: true },
+  ];
+  expect(rising.map((_one, index) => pickGravest(rising.slice(0, index + 1)))).toEqual(rising);
 });

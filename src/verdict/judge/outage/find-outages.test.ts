@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { findOutages } from './find-outages.js';
+import { findOutages, OutageFinder } from './find-outages.js';
 import { chooseThresholds, type Attempt } from './outage.js';
 
 let id = 0;
@@ -56,5 +56,45 @@ describe('an outage', () => {
   });
   it('is not the end of the load', () => {
     expect(find(paced(0, 100), [attempt(95, 'indeterminate', 'TIMEOUT', 94)], 95)).toEqual([]);
+  });
+});
+
+describe('with thresholds of 30 ms and 250 ms', () => {
+  const succeed = (...timesMs: number[]) => timesMs.map((t) => attempt(t));
+
+  it.each([
+    ['a gap of just a threshold is none', succeed(0, 30, 280), [attempt(10, 'rejected')], []],
+    ['the time before the first success is none', [attempt(0, 'rejected'), ...succeed(500, 510)], [], []],
+    ['requests may come in any order', succeed(0, 400, 200, 600), [], []],
+    [
+      'a timeout belongs to the gap in which it began',
+      succeed(0, 10, 20, 120),
+      [attempt(100, 'rejected', 'TIMEOUT', 5)],
+      [],
+    ],
+    ['also at its very start', succeed(0, 10, 110), [attempt(100, 'rejected', 'TIMEOUT', 10)], [[10, 110]]],
+  ])('%s', (_what, successes, failures, outages) => {
+    expect(find(successes, failures)).toEqual(outages);
+  });
+
+  it('a finder has the time before the first success as a gap', () => {
+    expect(new OutageFinder(chooseThresholds(10), 100).end(400)).toMatchObject([
+      { fromMs: 100, toMs: 400, last: null },
+    ]);
+  });
+
+  it('an outage knows from when to when requests failed', () => {
+    const failures = [attempt(300, 'rejected', 'CLOSED', 290), attempt(600, 'rejected', 'TIMEOUT', 50)];
+    const [outage] = findOutages([...succeed(100, 900), ...failures], chooseThresholds(10), 900);
+    expect(outage.failures).toMatchObject({ firstMs: 100, lastMs: 290 });
+  });
+
+  it('a finder that forgets old gaps keeps the outages, and the gaps of requests under way', () => {
+    const finder = new OutageFinder(chooseThresholds(10), 0, 500);
+    const late = attempt(1540, 'rejected', 'TIMEOUT', 1450);
+    for (const one of [...succeed(0), ...paced(300, 1410), ...paced(1500, 1540), late]) finder.add(one);
+    const eager = new OutageFinder(chooseThresholds(10), 0, 100);
+    for (const one of [...succeed(0), ...paced(100, 140), attempt(140, 'rejected', 'TIMEOUT', 50)]) eager.add(one);
+    expect([finder.end(1540), eager.end(140)]).toMatchObject([[{ toMs: 300 }, { toMs: 1500 }], [{ toMs: 100 }]]);
   });
 });

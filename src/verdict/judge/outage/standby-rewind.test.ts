@@ -1,6 +1,8 @@
 import { expect, it } from 'vitest';
 import { judge } from '../judge.js';
+import { beginRun, listFacts } from '../testing/parts.js';
 import { askWorstCase, FAULT_MS, timeOutage } from '../testing/timed-outage.js';
+import { findAwaitedRewind } from './standby-rewind.js';
 
 const config = { patroni: { synchronousMode: true, synchronousModeStrict: true } };
 
@@ -19,4 +21,15 @@ it('a run without that wait names it as not tested, with its size', () => {
   const { checks, notTested } = judge(askWorstCase(40_000), timeOutage({ config }).events());
   expect(checks.find(({ name }) => name === 'write-outage').verdict).toBe('pass');
   expect(notTested).toMatchObject([{ text: expect.stringMatching(/rewind, which can add 15 s/) }]);
+});
+
+it.each([
+  ['the old leader', config, 'patroni1', 35_000],
+  ['a standby before the election', config, 'patroni3', 29_000],
+  ['a standby after the first commit', config, 'patroni3', 41_000],
+  ['a standby without strict mode', {}, 'patroni3', 35_000],
+])('no commit waits for the rewind of %s', (_who, settings, node, t) => {
+  const facts = listFacts(beginRun(settings).log(t, node, 'rewind-start'));
+  const milestones = { T4: { atMs: 30_000 }, T8: { atMs: 40_000 } };
+  expect(findAwaitedRewind({ facts, leadership: { before: 'patroni1' }, milestones })).toBeUndefined();
 });

@@ -1,7 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { judge } from '../judge.js';
 import type { HistoryBuilder } from '../testing/history.js';
+import { beginRun, listFacts, parseFault, span } from '../testing/parts.js';
 import { askWorstCase, FAULT_MS, timeOutage, type Timing } from '../testing/timed-outage.js';
+import { listTimers } from './timers.js';
 
 type Edit = (builder: HistoryBuilder) => HistoryBuilder;
 
@@ -205,5 +207,155 @@ describe('a synchronous standby', () => {
     ['died long before writes stopped', lose('kill', 8000, {}, { lastWrite: 5000 }), 3],
   ])('that %s', (_what, timing, worst) => {
     expect(measure(timing).worst).toBe(worst);
+  });
+});
+
+describe('an outage from 10 s to 20 s, with a ttl of 20 s, a cycle of 1 s and checks that take 0.5 s to 1.5 s', () => {
+  /** patroni1 took the last write before it, and `first` the first one after it. */
+  function list({ run = beginRun(), first = 'patroni2', ...parts }) {
+    const outage = { ...span(10_000, 20_000), last: { node: 'patroni1' }, first: first && { node: first } };
+    return listTimers(outage, listFacts(run), { failovers: [], injections: [], leadership: {}, ...parts });
+  }
+  const inject = (fault: string | object, ms: number, more = {}) => ({
+    step: parseFault(typeof fault === 'string' ? { fault } : fault),
+    node: 'patroni1',
+    beganMs: ms - 100,
+    effective: { t: ms },
+    healing: null,
+    ...more,
+  });
+
+  it.each([
+    ['that lasts', [inject('partition', 5000)], 'patroni2', [{ of: 'the cut', unusedMs: 5000 }]],
+    ['that is healed meanwhile', [inject('partition', 5000, { healing: { t: 15_000 } })], 'patroni2', []],
+    ['that the leader survives', [inject('partition', 5000)], 'patroni1', []],
+    ['of another node', [inject('partition', 5000, { node: 'patroni3' })], 'patroni2', []],
+    ['that comes later', [inject('partition', 11_000)], 'patroni2', []],
+    ['that is none', [inject('kill', 5000), inject('kill', 5000, { step: null })], 'patroni2', []],
+  ])('and a cut %s', (_what, injections, first, timers) => {
+    expect(list({ injections, first })).toEqual(timers);
+  });
+
+  it.each([
+    ['the leader was killed', {}, [{ of: 'the leader key', unusedMs: 0, unknownMs: 1000 }]],
+    ['the end of its key was seen', { run: beginRun().keyDelete(15_000) }, []],
+    ['a failover was seen', { failovers: [{ leadership: {}, milestones: {} }] }, []],
+    ['it came back', { first: 'patroni1' }, []],
+    ['no fault is known', { leadership: {} }, []],
+    ['another node was killed', { leadership: { causedBy: inject('kill', 10_000, { node: 'patroni3' }) } }, []],
+    ['it gave its key up', { leadership: { causedBy: inject('stop', 10_000) } }, []],
+  ])('may have an unseen key, or not, if %s', (_what, parts, timers) => {
+    expect(list({ leadership: { causedBy: inject('kill', 10_000) }, ...parts })).toEqual(timers);
+  });
+
+  const failOver = (goneMs?: number, takenMs?: number, mode = 'gone', causedBy = inject('kill', 10_000)) => [
+    {
+      leadership: { causedBy, before: 'patroni1' },
+      milestones: { T3: goneMs && { atMs: goneMs }, T4: takenMs && { atMs: takenMs } },
+      predictions: { mode, phases: { detection: { minMs: 0, maxMs: 0 } } },
+    },
+  ];
+  const key = { of: 'the leader key', used: span(10_000, 18_000), unusedMs: 12_500 };
+
+  it.each([
+    [18_000, 20_000, [key, { used: span(18_000, 20_000) }]],
+    [18_000, 21_000, [key, { used: span(18_000, 20_000) }]],
+    [18_000, 21_001, []],
+    [9000, 10_000, []],
+    [18_000, undefined, [key]],
+    [undefined, 20_000, []],
+    [undefined, undefined, []],
+  ])('and a key that is gone at %s ms and taken at %s ms', (goneMs, takenMs, timers) => {
+    expect(list({ failovers: failOver(goneMs, takenMs) })).toMatchObject(timers);
+  });
+
+  it('dates a fault that was never proven by the last write', () => {
+    expect(list({ failovers: failOver(18_000, undefined, 'gone', inject('kill', 5000, { effective: null })) })).toEqual(
+      [key],
+    );
+  });
+
+  it('still waits for the key of a leader that has demoted itself', () => {
+    const run = beginRun().log(10_500, 'patroni1', 'demoting');
+    expect(list({ run, failovers: failOver(18_000) })).toEqual([{ ...key, unusedMs: 0 }]);
+  });
+
+  it.each([
+    ['orphaned', {}, [{ of: "HAProxy's checks", unusedMs: 1000, isOfRouter: true }]],
+    ['gone', {}, []],
+    ['orphaned', { vip: { vipManagerIntervalMs: 10_000 }, ...onRoute('vip-manager') }, []],
+    ['orphaned', onRoute('libpq'), []],
+  ])('may begin sooner if a proxy drops a leader that is %s: %j', (mode, config, timers) => {
+    const failovers = failOver(18_000, undefined, mode, inject('kill', 5000));
+    expect(list({ run: beginRun(config), failovers }).slice(1)).toEqual(timers);
+  });
+
+  it.each([
+    ['crash-in-place', 9000, [{ used: span(9000, 10_000) }]],
+    ['crash-in-place', 8999, []],
+    ['crash-failover', 10_000, []],
+  ])('without a failover has the cycle of a %s at %i ms, or not', (mode, ms, timers) => {
+    const leadership = { causedBy: inject('kill', ms) };
+    expect(list({ first: 'patroni1', leadership, milestones: {}, predictions: { mode } })).toMatchObject(timers);
+  });
+
+  /** Events of other nodes, other backends and earlier times, which must change nothing. */
+  const distract = (config = {}) =>
+    beginRun(config)
+      .keyPut(600, 'patroni2')
+      .keyPut(12_000, 'patroni3')
+      .server(13_000, 'patroni3', false)
+      .server(13_100, 'patroni3', true)
+      .server(13_200, 'patroni2', false, 'postgres_ro')
+      .server(13_300, 'patroni2', true, 'postgres_ro')
+      .server(14_000, 'patroni2', true)
+      .directWrites('patroni2', { from: 9000, to: 9001 }, 1)
+      .directWrites('patroni2', { from: 11_000, to: 11_001 }, null)
+      .directWrites('patroni3', { from: 12_000, to: 12_001 }, 1);
+  const write = (builder: HistoryBuilder, ms: number) => builder.directWrites('patroni2', { from: ms, to: ms + 1 }, 2);
+  const admit = (builder: HistoryBuilder) => builder.server(14_500, 'patroni2', false).server(16_000, 'patroni2', true);
+  const elect = (builder: HistoryBuilder) => builder.keyPut(15_000, 'patroni2');
+
+  it.each([
+    ['from the key to the admission', write(admit(elect(distract())), 15_200), span(15_000, 16_000), 500],
+    ['until a late promotion', write(admit(elect(distract())), 16_200), span(15_000, 16_200), 300],
+    ['from the promotion, if the key was not seen', write(admit(distract()), 15_200), span(15_200, 16_000), 700],
+    ['in full, if no admission was seen', write(elect(distract()), 15_200), span(15_000, 16_500), 0],
+  ])("waits for HAProxy's checks %s", (_what, run, used, unusedMs) => {
+    expect(list({ run })).toEqual([{ of: "HAProxy's checks", used, unusedMs, isOfRouter: true }]);
+  });
+
+  it("counts PgBouncer's next attempt among the router's timers", () => {
+    const pooler = { isCentral: true, loginRetryMs: 5000 };
+    const run = elect(beginRun().without(({ kind }) => kind === 'config'));
+    run.add({ ...listFacts(beginRun(onRoute('address'))).config, pooler });
+    expect(list({ run }).map(({ isOfRouter }) => isOfRouter)).toEqual([true, true]);
+  });
+
+  it('waits for a virtual IP until the new leader holds it', () => {
+    const run = write(elect(distract({ vip: { vipManagerIntervalMs: 10_000 }, ...onRoute('vip-manager') })), 15_200);
+    for (const [t, node, held] of [
+      [700, 'patroni2', true],
+      [15_500, 'patroni2', false],
+      [16_000, 'patroni3', true],
+      [17_000, 'patroni2', true],
+    ])
+      run.add({ kind: 'vip', t, node, held });
+    expect(list({ run })).toMatchObject([{ used: span(15_000, 17_000), unusedMs: 8000 }]);
+  });
+
+  const hit = (fault: string, more = {}, target = 'sync-standby') =>
+    inject({ fault, target }, 10_000, { node: 'patroni2', ...more });
+
+  it.each([
+    ['a silent standby', [hit('pause')], [{ used: span(10_000, 20_000), unusedMs: 1000 }]],
+    ['a dead one, beside another fault', [hit('kill'), hit('stop')], [{ used: span(10_000, 11_000), unusedMs: 0 }]],
+    ['a dead replica', [hit('kill', {}, 'any-replica'), hit('kill', { step: null })], []],
+    ['a silent leader or DCS', [hit('pause', { node: 'patroni1' }), hit('pause', { node: 'etcd1' })], []],
+    ['a standby that is hit later', [hit('pause', { beganMs: 21_000 })], []],
+  ])('in synchronous mode, with %s', (_what, injections, timers) => {
+    const run = beginRun({ patroni: { synchronousMode: true } });
+    expect(list({ run, injections, first: 'patroni1' })).toMatchObject(timers);
+    expect(list({ run, injections, first: 'patroni3' })).toEqual([]);
   });
 });
