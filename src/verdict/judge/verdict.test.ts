@@ -6,7 +6,7 @@ import { judge } from './judge.js';
 import { history, type HistoryBuilder } from './testing/history.js';
 import { AT, frozenLeader, leaderKill, replicasOnReadWrite, scenario, FROZEN_SCENARIO } from './testing/cases.js';
 import type { Check, CheckVerdict, RunResult } from './run-result.js';
-import { causeOf, mergeVerdicts } from './verdict.js';
+import { causeOf, decide, listDoubtedFailures, listStandingFailures, mergeVerdicts } from './verdict.js';
 import { tellRun } from './testing/tell-run.js';
 
 const check = (name: string, verdict: CheckVerdict, reason?: string): Check => ({
@@ -300,4 +300,37 @@ describe('a history that stops in the middle', () => {
     expect(result).toMatchObject({ verdict: 'inconclusive', interrupted: true });
     expect(result.cause).toBe('The history stops in the middle of the run: the harness was killed.');
   });
+});
+
+it.each([
+  [
+    'a failure that a doubt just explains',
+    { verdict: 'fail', excessMs: 500 },
+    [{ explainsMs: 500 }],
+    false,
+    'inconclusive',
+  ],
+  ['an undecided check that the run can do without', { verdict: 'inconclusive' }, [], true, 'note'],
+])('decides %s', (_what, finding, doubts, isDispensable, decision) => {
+  expect(decide(finding, doubts, isDispensable)).toBe(decision);
+});
+
+it.each([
+  ['a scenario', {}, ['assertions']],
+  ['a drill', { drill: {} }, ['assertions', 'lost-writes']],
+])('keeps some failures of %s that an error ended, but never that of the clean-up', (_what, expectation, names) => {
+  const checks = ['assertions', 'lost-writes', 'nothing-left-behind'].map((name) => check(name, 'fail'));
+  const analysis = { facts: { aborted: { reason: 'error' } }, scenario: { expect: expectation } };
+  expect(listStandingFailures(analysis, checks).map(({ name }) => name)).toEqual(names);
+});
+
+it.each([
+  ['fail', ['load', 'measurement'], false, 1],
+  ['fail', ['load', 'abort'], false, 0],
+  ['fail', ['load'], true, 0],
+  ['pass', ['measurement'], false, 0],
+])('a %s with the doubts %j counts as a doubted failure or not (%#)', (verdict, kinds, isNote, count) => {
+  const doubts = kinds.map((kind) => ({ kind }));
+  const doubted = { ...check('write-outage', 'inconclusive'), found: { verdict }, doubts, isNote };
+  expect(listDoubtedFailures([doubted])).toHaveLength(count);
 });

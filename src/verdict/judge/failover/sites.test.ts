@@ -29,6 +29,11 @@ it('gives the loss of a promotion in writes and seconds, and predicts no outage'
   expect(judgeSites(leaderKill()).sitePromotions).toMatchObject([{ lostWrites: 0, lostMs: 0 }]);
 });
 
+it('sets no bound on what the standby cluster had not received', () => {
+  const config = { patroni: { ttlMs: 1000, maximumLagOnFailoverBytes: 0 } };
+  expect(verdictOf(judgeSites(leaderKill({ lost: 300, config })), 'lost-writes')).toBe('pass');
+});
+
 it('holds synchronous mode to its promise, except for what the standby cluster had not received', () => {
   const lossy = { lost: 30, config: { patroni: { synchronousMode: true } } };
   expect(verdictOf(judgeSites(leaderKill(lossy)), 'lost-writes')).toBe('pass');

@@ -72,3 +72,20 @@ describe('the ledger', () => {
     expect(ledger).toMatchObject({ truth: null, counts: { attempted: 25, lost: 0, unexpected: 0 } });
   });
 });
+
+it("the ledger reads the leader's last good read, and leaves the rows of clients to them", () => {
+  const read = { kind: 'final-read', node: 'patroni1', ok: true, present: { 0: [[1, 1]], 100: [[1, 5]] } };
+  const events = history()
+    .start()
+    .acks({ from: 0, to: 1 })
+    .add({ kind: 'client-start', t: 0, writer: 100 })
+    .add({ ...read, t: 1000, duplicated: [{ writer: 0 }, { writer: 100 }] })
+    .add({ ...read, t: 1100, node: 'patroni2', present: {} })
+    .add({ ...read, t: 1200, ok: false, present: {} })
+    .events();
+  expect(ledgerOf(indexFacts(events, LOAD), 'patroni1').counts).toMatchObject({
+    lost: 0,
+    unexpected: 0,
+    duplicated: 1,
+  });
+});

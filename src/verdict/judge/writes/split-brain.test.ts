@@ -3,6 +3,8 @@ import type { Facts } from '../events/facts.js';
 import { judge } from '../judge.js';
 import { acknowledgedBy, describePeriods, splitBrainOf, staleAmong, type TimelineAck } from './split-brain.js';
 import { TWO_FAILOVERS, twoFailovers } from '../testing/two-failovers.js';
+import type { HistoryBuilder } from '../testing/history.js';
+import { beginRun, listFacts } from '../testing/parts.js';
 
 let id = 0;
 const ack = (node: string | undefined, timeline: number, startMs: number, t = startMs + 2): TimelineAck => ({
@@ -128,4 +130,82 @@ it('is one of the load only where the load itself wrote to both nodes, and not a
   } as unknown as Facts);
   expect(found.all.stale).toHaveLength(1);
   expect([found.routed.stale, found.routedStale]).toEqual([[], []]);
+});
+
+it.each([
+  ['has no timeline', [0, 20].map((ms) => ack('a', undefined, ms)).concat(ack('b', undefined, 10)), []],
+  ['begins as the newer timeline answers', [ack('b', 2, 100), ack('a', 1, 102)], []],
+  ['failed', [ack('a', 1, 0), ack('b', 2, 100), { ...ack('a', 1, 200), outcome: 'indeterminate' }], []],
+  [
+    'has a clock that was set',
+    [ack('b', 2, 100), { ...ack('a', 1, 90, 110), kind: 'direct-write', target: 'a', notBeforeMs: 3000 }],
+    [],
+  ],
+  [
+    'only touches the ends of its rival',
+    [0, 10, 20].map((ms) => ack('a', 2, ms)).concat(ack('b', 2, 2), ack('b', 2, 20)),
+    [],
+  ],
+  [
+    'is of the minority, which began first',
+    [0, 15].map((ms) => ack('b', 2, ms)).concat([10, 20, 30].map((ms) => ack('a', 2, ms))),
+    [15],
+  ],
+  [
+    'is of the later of two equals',
+    [0, 20].map((ms) => ack('a', 2, ms)).concat([10, 30].map((ms) => ack('b', 2, ms))),
+    [10],
+  ],
+])('a write is stale or not if it %s', (_what, acks, startsMs) => {
+  expect(among(...acks).stale.map(({ startMs }) => startMs)).toEqual(startsMs);
+});
+
+describe('the split-brain of a run', () => {
+  const write = (run: HistoryBuilder, node: string, timeline: number, ...timesMs: number[]) =>
+    timesMs.reduce((all, from) => all.acks({ from, to: from + 1, node, timeline }), run);
+  const listStale = (run: HistoryBuilder, more = {}) => {
+    const { all, routed, routedStale } = splitBrainOf({ ...listFacts(run), ...more });
+    return [all.stale, routed.stale, routedStale].map((acks) => acks.map(({ t }) => t));
+  };
+
+  it('is routed only while the load also writes to a newer timeline', () => {
+    const run = write(write(write(beginRun(), 'b', 2, 2000, 3000), 'c', 3, 4000, 6000), 'a', 1, 5000, 7000);
+    expect(listStale(run)).toEqual([[5000, 7000], [5000], [5000, 7000]]);
+  });
+
+  it('begins with the first direct write of the new leader, if that came before the load', () => {
+    const run = write(write(beginRun(), 'b', 2, 4000), 'a', 1, 3000).directWrites('b', { from: 2000, to: 2001 }, 2);
+    expect(listStale(run)[0]).toEqual([3000]);
+  });
+
+  it('is routed while the load writes to any of the newer timelines', () => {
+    const run = write(write(write(beginRun(), 'c', 3, 2000), 'b', 2, 1500, 6000), 'a', 1, 5000);
+    expect(listStale(run)[1]).toEqual([5000]);
+  });
+
+  it("on one timeline lasts until the leader's last write, direct or not", () => {
+    const run = write(write(beginRun(), 'b', 2, 2000, 6000), 'a', 2, 4000).directWrites(
+      'b',
+      { from: 2500, to: 2501 },
+      2,
+    );
+    expect(listStale(run)[0]).toEqual([4000]);
+  });
+
+  it('is none where the answers name no timeline', () => {
+    const run = [ack('a', undefined, 2000), ack('b', undefined, 3000), ack('a', undefined, 4000)].reduce(
+      (all, one) => all.add(one),
+      beginRun(),
+    );
+    expect(listStale(run)[0]).toEqual([]);
+  });
+
+  it('knows the node of a direct write by its target', () => {
+    expect(acknowledgedBy({ kind: 'direct-write', target: 'a' })).toBe('a');
+  });
+
+  it('is none where a new cluster begins at timeline 1 again', () => {
+    const run = write(write(beginRun(), 'b', 2, 2000), 'a', 1, 4000);
+    expect(listStale(run, { newClustersMs: [3000] })).toEqual([[], [], []]);
+  });
 });
