@@ -60,3 +60,14 @@ it.each([0, 1, 77, 999_999, 2 ** 32 - 3])('spreads any number of rounds evenly o
 it('keeps the phases of a campaign that an earlier release began', () => {
   expect(planRound({ seed: 1 }, 2).loopShare).toBe(0.9222303365822881);
 });
+
+it.each([
+  ['with a limit', { rtoMs: 30_000, runs: 3 }, [true, false, false]],
+  ['with a limit and one round, which repeats a seed', { rtoMs: 30_000, runs: 1 }, [false]],
+  ['without a limit', { runs: 3 }, [false, false, false]],
+])('aims only the first of several rounds at the worst moment: %s', async (_what, options, aimed) => {
+  const checked = await checkCampaign('leader-kill', { out: 'unused', json: false, ...options });
+  const jobs = listLocalJobs({ ...checked, store: new CampaignStore('unused'), argument: 'x' });
+  // A job without a point in the HA loop leaves the moment to the aimer.
+  expect(jobs.map(({ loopShare }) => loopShare === undefined)).toEqual(aimed);
+});
