@@ -60,8 +60,19 @@ it.each(Object.entries<Case>(CASES))('%s gets the same answer from run as from t
   if (other) expect([ofAudit, await askRun(other, input, objectives)]).toEqual(['fail', 'inconclusive']);
 });
 
+const ASYNCHRONOUS: Variation = { change: drop('synchronous_mode') };
+
+it.each([
+  [60_000, 'pass', false],
+  [0, 'fail', true],
+])('asynchronous replication and an RPO of %i ms get the same answer: %s', async (rpoMs, verdict, isMissed) => {
+  const input = await readInput(writeCluster(createFolder(), ASYNCHRONOUS));
+  const answers = objectivesOf(await planAudit(input, { rpoMs }), [], true);
+  expect(answers.some(({ state }) => state === 'missed')).toBe(isMissed);
+  expect(await askRun('leader-kill', input, { rpoMs })).toBe(verdict);
+});
+
 describe('run --config', () => {
-  const ASYNCHRONOUS: Variation = { change: drop('synchronous_mode') };
   const PRE_PROMOTE: Variation = { change: above('data_dir', 'pre_promote: /bin/false') };
   const LIMITS = { rtoMs: 45_000, rpoMs: 0 };
 
