@@ -3,7 +3,7 @@ import { judge } from '../judge.js';
 import { scenario, steady } from '../testing/cases.js';
 import { checkOf } from '../testing/check-of.js';
 import { RED_CASES } from '../testing/red-cases.js';
-import { CHECKS } from './index.js';
+import { CHECKS, hasTag } from './index.js';
 
 /** Planted on a real stack: scenarios/planted. */
 const PLANTED: Record<string, string> = {
@@ -104,4 +104,20 @@ describe.each(Object.entries(RED_CASES))('%s', (name, cases) => {
     expect({ verdict: check?.verdict, reason: check?.reason }).toMatchObject({ verdict });
     if (reason) expect(check?.reason).toMatch(reason);
   });
+});
+
+// Audits, drills and `explore` select checks by these declarations, so a missing one would change their verdicts.
+it.each([
+  ['stale-writes', 'split-brain'],
+  ['routed-split-brain', 'split-brain'],
+  ['read-outage', 'read-route'],
+  ['read-only', 'limit'],
+])('%s has the tag %s', (name, tag) => {
+  expect(hasTag(name, tag)).toBe(true);
+});
+
+it('the outage of writes and read-only nodes are about all steps together', () => {
+  expect(CHECKS.flatMap(({ keysOfAllSteps = [] }) => keysOfAllSteps)).toEqual(
+    expect.arrayContaining(['writeOutage', 'readOnly']),
+  );
 });

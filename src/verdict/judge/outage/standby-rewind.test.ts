@@ -20,7 +20,7 @@ it('in strict mode, a result tells of the wait for a standby that had to rewind'
 it('a run without that wait names it as not tested, with its size', () => {
   const { checks, notTested } = judge(askWorstCase(40_000), timeOutage({ config }).events());
   expect(checks.find(({ name }) => name === 'write-outage').verdict).toBe('pass');
-  expect(notTested).toMatchObject([{ text: expect.stringMatching(/rewind, which can add 15 s/) }]);
+  expect(notTested).toMatchObject([{ text: expect.stringMatching(/rewind, which can add 15 s/) as string }]);
 });
 
 it.each([
