@@ -9,7 +9,7 @@ import { boundDowntime, listDowntimes, type Downtime } from './downtime.js';
 import { findOutageEnd } from './endless.js';
 import { overlapMs } from './outage.js';
 import { dropUnused, summarizeOutage, type OutageRecord } from './record.js';
-import { findAwaitedRewind } from './standby-rewind.js';
+import { findAwaitedRewind, measureStandbyReply } from './standby-rewind.js';
 import { listTimers } from './timers.js';
 import type { WriteOutage } from './write-outage.js';
 
@@ -60,7 +60,9 @@ function recordDowntime(
     listRestarts(facts).some((one) => one.isInPlace && overlapMs(one, downtime) > 0);
   const hasRewound = isWithin(findAwaitedRewind(analysis)?.t);
   const forced = failovers.filter((one) => isForced(one) && one.leadership.change);
-  const timers = parts.flatMap((part) => listTimers(part, facts, analysis));
+  const timers = parts.flatMap((part) =>
+    [...listTimers(part, facts, analysis), measureStandbyReply(analysis, part) ?? []].flat(),
+  );
   // A router's timers run after any failover, also after one that a stall has set off.
   const isOfFault = forced.length > 0 || timers.some(({ used, isOfRouter }) => used && !isOfRouter);
   const leastMs = forced.reduce((sum, { predictions }) => sum + (predictions?.outage.minMs ?? 0), 0);

@@ -1,0 +1,13 @@
+/** PostgreSQL's default wal_receiver_status_interval. */
+const STATUS_INTERVAL_MS = 10_000;
+/** A new primary writes a snapshot of its transactions to the WAL this long after its promotion (bgwriter.c). */
+const SNAPSHOT_MS = 15_000;
+
+/**
+ * How long commits can go on waiting for a standby that streams again, `streamsMs` after the promotion. In about half of
+ * all runs they return at once. In the others no new WAL is written, since every session waits, and they return only
+ * with the leader's second cycle of the HA loop or with that snapshot. The standby's next status ends any longer wait.
+ */
+export function findReplyWaitMs(streamsMs: number, loopWaitMs: number): number {
+  return Math.min(2 * loopWaitMs, streamsMs < SNAPSHOT_MS ? SNAPSHOT_MS - streamsMs : Infinity, STATUS_INTERVAL_MS);
+}
