@@ -279,8 +279,9 @@ describe('an incident from a public report', () => {
 
   it('lets the run stop waiting for a node that is proven stuck, unless it need not come back', () => {
     const { kept } = replay('causes/rewind-lacks-wal');
-    const expects = (rejoin) => usualScenario({}, { leader: 'any', writeOutage: 'any', timeline: 'any', rejoin });
-    expect([{ means: 'any' }, 'never'].map((rejoin) => hasFailedAlready(expects(rejoin), kept))).toEqual([true, false]);
+    const expects = (rejoin: 'rewind' | 'never') =>
+      usualScenario({}, { leader: 'any', writeOutage: 'any', timeline: 'any', rejoin });
+    expect([expects('rewind'), expects('never')].map((asked) => hasFailedAlready(asked, kept))).toEqual([true, false]);
   });
 
   it('tells a second promotion of the leader from a missing failover', () => {

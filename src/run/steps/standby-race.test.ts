@@ -1,15 +1,21 @@
 import { once } from 'node:events';
+import type { PassThrough } from 'node:stream';
 import { expect, it } from 'vitest';
 import { prepareStandbyRace } from './standby-race.js';
 
+interface Options {
+  stdin: PassThrough;
+  onOutput: (text: string) => void;
+}
+
 /** Runs the race against a leader whose script is `exec`, and returns what the history gets. */
-async function race(exec) {
-  const events = [];
+async function race(exec: (options: Options) => Promise<void>) {
+  const events: object[] = [];
   const context = {
-    remoteOf: () => ({ exec: (_command, options) => exec(options) }),
+    remoteOf: () => ({ exec: (_command: string[], options: Options) => exec(options) }),
     clock: { now: () => 0 },
     ttlMs: 30_000,
-    record: (event) => events.push(event),
+    record: (event: object) => events.push(event),
   };
   const release = await prepareStandbyRace({ name: 'db1' }, context);
   expect(events).toEqual([]);
@@ -17,7 +23,7 @@ async function race(exec) {
   return events;
 }
 
-const answer = (word) => async (options) => {
+const answer = (word: string) => async (options: Options) => {
   await Promise.resolve();
   options.onOutput('READY\n');
   await once(options.stdin, 'data');

@@ -9,7 +9,7 @@ import { renderSummary } from './summary.js';
 const events = timeOutage().events();
 const screen = { width: 100, color: false, runDir: 'run', reproduce: 'again' };
 
-function draw(asked) {
+function draw(asked: ReturnType<typeof scenario>) {
   const result = judge(asked, events);
   const texts = [renderHtml(result, events), renderMarkdown(result, events), renderSummary(result, events, screen)];
   return { result, texts: texts.map((text) => text.replace(/<style>.*?<\/style>/s, '')) };
@@ -28,6 +28,6 @@ it('a run with a limit shows its worst case, and no range from the model', () =>
 it('`writeOutage: predicted` keeps the ranges', () => {
   const steps = [{ fault: 'kill', target: 'leader', hold: 'until-failover' }, { heal: 'all' }];
   const { result, texts } = draw(scenario({ steps }, { writeOutage: 'predicted' }));
-  const { predictedMinMs, predictedMaxMs } = result.timings.phases.detection;
+  const { predictedMinMs, predictedMaxMs } = result.timings.phases.detection ?? {};
   for (const text of texts) expect(text.replaceAll(/\s/g, ' ')).toContain(range(predictedMinMs, predictedMaxMs));
 });

@@ -24,7 +24,7 @@ export interface Predictions {
   awaitsOldLeader: boolean;
   /** The part of `outage.maxMs` that was measured, in words. */
   measuredWork?: string;
-  /** How long after the fault the DCS lost its own leader; absent if it did not. */
+  /** How long after the fault the DCS lost its own leader; absent unless that renewed the key's lease. */
   dcsLeaderLostMs?: number | undefined;
 }
 
@@ -48,7 +48,9 @@ export function predict(given: PredictionInput): Predictions {
   const input: PredictionInput = given.resetMs === undefined ? given : { ...given, mode: 'gone' };
   const takeover = takeoverOf(input);
   const bounds = withLeaderDrop(withRecoveryWork(fromSettings(input, takeover), input.work), input, takeover.attemptMs);
-  return input.dcsLeaderLostMs === undefined ? bounds : { ...bounds, dcsLeaderLostMs: input.dcsLeaderLostMs };
+  const { dcsLeaderLostMs = -Infinity, dcs, config } = input;
+  const renewsLease = dcsLeaderLostMs + (dcs.model.timing.leaseRenewalMs?.(config.dcs) ?? 0) > 0;
+  return renewsLease ? { ...bounds, dcsLeaderLostMs } : bounds;
 }
 
 function fromSettings(input: PredictionInput, takeover: Takeover): Predictions {

@@ -3,7 +3,7 @@ import { judge } from '../judge.js';
 import { askWorstCase, FAULT_MS, timeOutage } from '../testing/timed-outage.js';
 
 /** The worst case of a leader that dies together with etcd's, whose election timeout is 6 s. */
-function findWorstMs(keyGone, dcs = {}) {
+function findWorstMs(keyGone: number, dcs = {}) {
   const events = timeOutage({ keyGone, config: { dcs: { electionMs: 6000, ...dcs } } })
     .fault(
       { fault: 'kill', target: 'dcs-leader', node: 'etcd1', injection: 2 },

@@ -37,6 +37,7 @@ it.each([
 // The promotion is at 30.5 s, and the standby streams 12.5 s later. The key has left 2.5 s unused.
 it.each([43_000, 44_000, 45_500])('commits that returned at %i ms have the same worst case', (firstWrite) => {
   const events = timeOutage({ config, firstWrite })
+    .without(({ kind }) => kind === 'direct-write')
     .log(FAULT_MS + 32_000, 'patroni3', 'rewind-start')
     .log(FAULT_MS + 43_000, 'patroni3', 'streaming')
     .directWrites('patroni2', { from: FAULT_MS + firstWrite, to: FAULT_MS + firstWrite + 1 }, 2)
