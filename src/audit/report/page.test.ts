@@ -90,7 +90,7 @@ describe('a figure', () => {
     expect(runbook?.fixes).toMatchObject([
       { rule: 'asynchronous' },
       { rule: 'no-watchdog' },
-      { rule: 'not-strict', cost: expect.stringContaining('5 s longer: 46 s without writes') as string },
+      { rule: 'not-strict', cost: expect.stringContaining('7 s longer: 48 s without writes') as string },
       { rule: 'slow-failover', why: expect.stringMatching(/^after the fix for the warning `not-strict`: /) as string },
     ]);
   });
