@@ -12,6 +12,8 @@ import { simulateTime } from '../../core/testing/simulate-time.js';
 let members: { name: string; role: string; state: string; lag?: number | string; timeline?: number }[];
 /** A member that answers with what it knew before. */
 let cutOff: { node: string; members: typeof members } | null;
+/** Without its DCS, Patroni answers only about its own node. */
+let lacksDcs: boolean;
 let etcdLeaders: string[];
 let readers: string[];
 let servers: Server[];
@@ -24,6 +26,7 @@ beforeEach(async () => {
     { name: 'patroni3', role: 'replica', state: 'streaming', lag: 10 },
   ];
   cutOff = null;
+  lacksDcs = false;
   etcdLeaders = ['etcd2'];
   readers = ['patroni2', 'patroni3'];
   if (haproxyRouter.program)
@@ -51,6 +54,12 @@ async function nodeNamed(name: string, index: number): Promise<StackNode> {
 }
 
 function answerOf(name: string): object {
+  if (lacksDcs && name.startsWith('patroni'))
+    return {
+      state: 'running',
+      role: name === 'patroni1' ? 'primary' : 'replica',
+      patroni: { version: '4.0.7', scope: 'a' },
+    };
   if (name.startsWith('patroni')) return { members: name === cutOff?.node ? cutOff.members : members };
   return { header: { member_id: name }, leader: etcdLeaders.includes(name) ? name : 'another' };
 }
@@ -72,6 +81,11 @@ async function resolved(target: string, more: Partial<ResolveContext> = {}): Pro
   const context = { ...stack(), random: () => 0, oldLeader: () => null, signal, ...more };
   return (await resolveTarget(target, context as unknown as ResolveContext)).map(({ name }) => name);
 }
+
+it('finds a replica while the DCS has no quorum', async () => {
+  lacksDcs = true;
+  expect(await resolved('any-replica', { patienceMs: 500 })).toEqual(['patroni2']);
+});
 
 describe('a target', () => {
   const expected: Readonly<Partial<Record<(typeof SELECTORS)[number], string[]>>> = {

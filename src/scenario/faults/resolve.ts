@@ -5,7 +5,12 @@ import { sleep, waitFor, type Seen } from '../../core/wait.js';
 import { dcsNodes, dcsOf } from '../../cluster/components/dcs-registry.js';
 import { majorityOf } from '../../cluster/components/dcs.js';
 import { holdersOf, movingAddresses, usersAddress } from '../../cluster/components/vip/holders.js';
-import { patroniMembers, SYNCHRONOUS_ROLES, type PatroniMember } from '../../cluster/components/patroni/client.js';
+import {
+  patroniMembers,
+  patroniStatus,
+  SYNCHRONOUS_ROLES,
+  type PatroniMember,
+} from '../../cluster/components/patroni/client.js';
 import { nodeOf, patroniNodes, type Cluster, type StackNode } from '../../cluster/components/cluster.js';
 import type { Remotes } from '../../infra/remote/remotes.js';
 import { isSelector, roleNamed, type Role } from './selectors.js';
@@ -74,7 +79,7 @@ async function select(role: Role, stack: ResolveContext): Promise<StackNode[]> {
         patroniNodes(atSite(stack.cluster, leader.site)).filter((node) => node !== leader),
       );
     case 'any-replica':
-      return one(await withRole(context, REPLICA_ROLES));
+      return one(await withRole(context, REPLICA_ROLES).catch((error: unknown) => askEachNode(context, error)));
     case 'all-replicas':
       return withRole(context, REPLICA_ROLES);
     case 'sync-standby':
@@ -139,6 +144,15 @@ const REPLICA_ROLES: readonly string[] = ['replica', ...SYNCHRONOUS_ROLES];
 async function withRole(context: ResolveContext, roles: readonly string[]): Promise<StackNode[]> {
   const members = await membersOf(context, roles);
   return members.map(({ name }) => nodeOf(context.cluster, name));
+}
+
+/** The nodes that call themselves a replica. Unlike GET /cluster, that needs no DCS. @throws `error` if none does */
+async function askEachNode({ cluster }: ResolveContext, error: unknown): Promise<StackNode[]> {
+  const nodes = patroniNodes(cluster);
+  const answers = await Promise.all(nodes.map((node) => patroniStatus(node).catch(() => undefined)));
+  const replicas = nodes.filter((_node, index) => answers[index]?.role === 'replica');
+  if (replicas.length === 0) throw error;
+  return replicas;
 }
 
 /** The replicas: first those to which a proxy sends reads, and among equals those for which no commit waits. */
