@@ -181,7 +181,10 @@ function byMiss(a: Measure, b: Measure): number {
 }
 
 function byLength(a: Measure, b: Measure): number {
-  return Number(b.lastsUntilHeal ?? false) - Number(a.lastsUntilHeal ?? false) || b.value - a.value;
+  return (
+    Number(b.lastsUntilHeal ?? false) - Number(a.lastsUntilHeal ?? false) ||
+    (b.worstMs ?? b.value) - (a.worstMs ?? a.value)
+  );
 }
 
 /** Names the drills that should have measured an objective, and have not. */

@@ -19,6 +19,7 @@ import { describeCaveats } from './caveats.js';
 import { compactLists } from './compact.js';
 import { headlineOf } from './headline.js';
 import { auditPage } from './page.js';
+import { describeState } from './words.js';
 
 const files = writeCluster(mkdtempSync(join(tmpdir(), 'audit-')), { change: drop('failsafe_mode') });
 const input = await readInput(files);
@@ -65,13 +66,26 @@ describe('the headline', () => {
     expect((await audited({ 'host-dies': 'skipped' })).headline).toMatch(/^No drill has a result/);
   });
 
+  it('names the worst case, by which the RTO is decided, and the drill that has it', async () => {
+    const { drills, ...result } = await audited({ 'host-dies': { downMs: 20_000 }, 'silent-cut': { downMs: 21_000 } });
+    const { measures } = drills.find(({ name }) => name === 'host-dies');
+    measures.find(({ kind }) => kind === 'outage').worstMs = 31_700;
+    expect(headlineOf({ ...result, drills })).toMatch(
+      /the death .* 20\.0 s, or 31\.7 s with the worst timing \(RTO 45 s\)/,
+    );
+    const [rto] = objectivesOf(await planAudit(input, OBJECTIVES, 'host-dies,silent-cut'), drills);
+    expect(describeState({ state: 'met', worst: rto.worst })).toBe('20.0 s (31.7 s at worst) in host-dies');
+  });
+
   it('does not say that no write was lost where a drill could not tell, and counts the drill that it quotes', async () => {
     const result = await audited({ 'host-dies': { downMs: 20_000 }, 'patroni-frozen': {} });
     const drills = result.drills.map((drill) => {
       const measures = drill.measures.map((one) => (one.kind === 'loss' ? { ...one, doubt: 'No final read.' } : one));
       return drill.name === 'host-dies' ? { ...drill, state: 'inconclusive' as const, measures } : drill;
     });
-    expect(headlineOf({ ...result, drills })).toMatch(/^In 2 drills, at worst the death .* 20\.0 s \(RTO 45 s\)\. All/);
+    expect(headlineOf({ ...result, drills })).toMatch(
+      /^In 2 drills, at worst the death .* 20\.0 s, or 22\.6 s with the worst timing \(RTO 45 s\)\. All/,
+    );
   });
 
   it('does not say so either where the fate of a cancelled commit is unknown', async () => {

@@ -116,15 +116,16 @@ function isEveryWriteKept(drills: readonly DrillOutcome[]): boolean {
 
 /** "the loss of the DCS stopped writes for 64.7 s (RTO 45 s)" */
 function describeHarm(harm: Observation, { objectives }: Judged): string {
-  const { kind, value, unit, lastsUntilHeal, unended, sign, check } = harm;
+  const { kind, value, worstMs, unit, lastsUntilHeal, unended, sign, check } = harm;
   const { failure } = drillNamed(harm.drill);
   const formatLimit = (name: ObjectiveOutcome['name']): string => {
     const objective = objectives.find((one) => one.name === name && one.limit !== null);
     return objective ? ` (${nameOfObjective(objective)})` : '';
   };
+  const atWorst = worstMs === undefined ? '' : `, or ${formatDuration(worstMs)} with the worst timing`;
   const length = lastsUntilHeal
     ? 'for as long as it lasted'
-    : `for ${unended ? 'at least ' : ''}${formatDuration(value)}${formatLimit('rto')}`;
+    : `for ${unended ? 'at least ' : ''}${formatDuration(value)}${atWorst}${formatLimit('rto')}`;
   switch (kind) {
     case 'no-cluster':
       return `even before any fault, ${sign === 'no-way-in' ? 'clients did not reach the cluster' : 'the twin formed no working cluster'}`;

@@ -1,3 +1,4 @@
+import { formatDuration } from '../../core/units.js';
 import { formatStamp } from '../../core/harness-version.js';
 import { describeAssumption } from '../../rules/weigh/assumptions.js';
 import { isOpenWithoutDrills } from '../../rules/weigh/untested.js';
@@ -108,7 +109,8 @@ const COUNTED: Readonly<Partial<Record<Measure['kind'], string>>> = {
 
 function describeFigure(worst: Observation): string {
   const what = worst.unit !== 'times' && COUNTED[worst.kind];
-  return qualify([worst.short, what, `in ${worst.drill}`].filter(Boolean).join(' '), worst);
+  const atWorst = worst.worstMs !== undefined && `(${formatDuration(worst.worstMs)} at worst)`;
+  return qualify([worst.short, atWorst, what, `in ${worst.drill}`].filter(Boolean).join(' '), worst);
 }
 
 /** "lost: 79 writes" */
