@@ -1,5 +1,6 @@
 import { formatBound } from '../../core/units.js';
 import { predictionInput, type Analysis } from './analysis.js';
+import { estimateRewindWaitMs } from './bounds/standby-reply.js';
 import { findStandbyWaitMs } from './bounds/takeover.js';
 import { findAwaitedRewind } from './outage/standby-rewind.js';
 
@@ -24,9 +25,10 @@ function describeStandbyWait(analysis: Analysis): string | undefined {
   if (!limits.writeOutage?.isWorstCase || !facts.config || !predictions || !leadership.change) return undefined;
   // A leader that shuts down first sends all its WAL to every standby.
   if (predictions.mode === 'graceful' || predictions.mode === 'switchover') return undefined;
-  const waitMs = findStandbyWaitMs(predictionInput(analysis, facts.config, predictions.mode));
+  const waits = findStandbyWaitMs(predictionInput(analysis, facts.config, predictions.mode)) > 0;
   // With quorum commit, the standby that is ahead is promoted.
-  if (waitMs === 0 || findAwaitedRewind(analysis) || facts.config.patroni.quorumCommit) return undefined;
+  if (!waits || findAwaitedRewind(analysis) || facts.config.patroni.quorumCommit) return undefined;
+  const waitMs = estimateRewindWaitMs(facts.config.patroni.loopWaitMs);
   return `A standby that is ahead of the new leader. Commits then wait for its rewind, which can add ${formatBound(waitMs)}.`;
 }
 

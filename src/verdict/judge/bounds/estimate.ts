@@ -1,13 +1,11 @@
 import { routerModelOf } from '../../../cluster/components/router-models.js';
 import type { PredictionInput } from './bound.js';
 import { leaseOf } from './lease.js';
-import { findReplyWaitMs } from './standby-reply.js';
+import { estimateRewindWaitMs } from './standby-reply.js';
 import { MEMBERS_ANSWER_MS, takeoverOf } from './takeover.js';
 
 /** What a promotion and the first write take on an idle machine, with a nearly empty database. */
 const PROMOTION_MS = 500;
-/** What a standby takes on an idle machine to stop, rewind and stream again, besides a cycle of its HA loop. */
-const REWIND_MS = 2500;
 
 /**
  * Estimates the worst case that a run would find for a dead leader. It is the sum of outage/timers.ts, without the
@@ -17,8 +15,6 @@ const REWIND_MS = 2500;
 export function estimateWorstCaseMs(input: PredictionInput, { followMs = 0, waitsForRewind = false } = {}): number {
   const { intervalMs = 0, confirmMs = 0, retryMs = 0 } = routerModelOf(input.config).polling?.(input.config) ?? {};
   const electionMs = takeoverOf(input).election.maxMs - MEMBERS_ANSWER_MS;
-  const { loopWaitMs } = input.config.patroni;
-  const streamsMs = loopWaitMs + REWIND_MS;
-  const promotedMs = PROMOTION_MS + (waitsForRewind ? streamsMs + findReplyWaitMs(streamsMs, loopWaitMs) : 0);
+  const promotedMs = PROMOTION_MS + (waitsForRewind ? estimateRewindWaitMs(input.config.patroni.loopWaitMs) : 0);
   return leaseOf(input).maxMs + electionMs + Math.max(promotedMs, intervalMs + confirmMs, followMs) + retryMs;
 }

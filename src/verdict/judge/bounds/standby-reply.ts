@@ -2,6 +2,14 @@
 const STATUS_INTERVAL_MS = 10_000;
 /** A new primary writes a snapshot of its transactions to the WAL this long after its promotion (bgwriter.c). */
 const SNAPSHOT_MS = 15_000;
+/** What a standby takes on an idle machine to stop, rewind and stream again, besides a cycle of its HA loop. */
+const REWIND_MS = 2500;
+
+/** Estimates how long after the promotion commits can wait for a standby that has to rewind. */
+export function estimateRewindWaitMs(loopWaitMs: number): number {
+  const streamsMs = loopWaitMs + REWIND_MS;
+  return streamsMs + findReplyWaitMs(streamsMs, loopWaitMs);
+}
 
 /**
  * How long commits can go on waiting for a standby that streams again, `streamsMs` after the promotion. In about half of

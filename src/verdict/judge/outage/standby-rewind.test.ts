@@ -24,6 +24,14 @@ it('a run without that wait names it as not tested, with its size', () => {
 });
 
 it.each([
+  [2000, '8.5 s'],
+  [20_000, '32.5 s'],
+])("that size is the estimate's, with a loop_wait of %i ms", (loopWaitMs, size) => {
+  const events = timeOutage({ config: { patroni: { ...config.patroni, loopWaitMs } } }).events();
+  expect(judge(askWorstCase(90_000), events).notTested[0].text).toContain(`which can add ${size}`);
+});
+
+it.each([
   ['the old leader', config, 'patroni1', 35_000],
   ['a standby before the election', config, 'patroni3', 29_000],
   ['a standby after the first commit', config, 'patroni3', 41_000],
