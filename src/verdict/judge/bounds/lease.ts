@@ -11,12 +11,24 @@ type Lease = ReturnType<DcsModel['timing']['expiry']>;
 export function leaseOf({ config, dcs, dcsLeaderLostMs }: Omit<PredictionInput, 'mode'>): Lease {
   const { timing, title } = dcs.model;
   const lease = endsWithAgent(timing.expiry(config.patroni, config.dcs), config.dcs);
-  if (dcsLeaderLostMs === undefined || !timing.leaseRenewalMs) return lease;
-  const renewedMs = dcsLeaderLostMs + timing.leaseRenewalMs(config.dcs);
-  if (renewedMs <= 0) return lease;
+  const renewedMs = findRenewalMs(timing, config.dcs, dcsLeaderLostMs);
+  if (renewedMs === 0) return lease;
   const assumed = config.dcs?.isUnread && timing.assumed !== undefined ? ` (assumed: ${timing.assumed})` : '';
   const renewed = ` + ${formatBound(renewedMs)} until the new leader of ${title} has renewed all leases${assumed}`;
   return { ...lease, maxMs: lease.maxMs + renewedMs, latest: renewed + lease.latest };
+}
+
+/**
+ * How long after the fault the key's lease begins anew, at most; 0 if it does not. A DCS that has lost its own leader
+ * `lostMs` after the fault elects after a random wait, and then renews every lease.
+ */
+export function findRenewalMs(
+  timing: DcsModel['timing'],
+  dcs: DcsInForce | undefined,
+  lostMs: number | undefined,
+): number {
+  if (lostMs === undefined || !timing.leaseRenewalMs || dcs?.lacksLeases) return 0;
+  return Math.max(0, lostMs + timing.leaseRenewalMs(dcs));
 }
 
 /** A health check or autopilot also ends the session when the DCS takes its agent for dead, whatever the ttl. */

@@ -123,6 +123,8 @@ describe('the bounds of a failover', () => {
     expect(dies(100, { electionMs: 500 }).phases.detection.maxMs).toBe(20_500 + 1_600);
     // Long before: its new leader had already taken over.
     expect(dies(-5_000)).toEqual(dies(undefined));
+    // The keys of etcd's v2 API have no lease.
+    expect(dies(100, { lacksLeases: true })).toEqual(dies(undefined, { lacksLeases: true }));
   });
   it('of a graceful stop have no ttl in them', () => {
     const { phases, outage } = predicted(config(), step({ fault: 'stop' }));

@@ -5,6 +5,7 @@ import { traitsOf } from '../../../scenario/faults/registry.js';
 import type { FaultStep } from '../../../scenario/file/schema.js';
 import type { Bound, FailureMode, PredictionInput } from '../bounds/bound.js';
 import { keyLossOf } from '../bounds/key-loss.js';
+import { findRenewalMs } from '../bounds/lease.js';
 import { withLeaderDrop } from '../bounds/silent-nodes.js';
 import { AWAITS_OLD_LEADER, awaitsOldLeader } from '../bounds/strict-mode.js';
 import { takeoverOf, type Takeover } from '../bounds/takeover.js';
@@ -48,8 +49,8 @@ export function predict(given: PredictionInput): Predictions {
   const input: PredictionInput = given.resetMs === undefined ? given : { ...given, mode: 'gone' };
   const takeover = takeoverOf(input);
   const bounds = withLeaderDrop(withRecoveryWork(fromSettings(input, takeover), input.work), input, takeover.attemptMs);
-  const { dcsLeaderLostMs = -Infinity, dcs, config } = input;
-  const renewsLease = dcsLeaderLostMs + (dcs.model.timing.leaseRenewalMs?.(config.dcs) ?? 0) > 0;
+  const { dcsLeaderLostMs, dcs, config } = input;
+  const renewsLease = findRenewalMs(dcs.model.timing, config.dcs, dcsLeaderLostMs) > 0;
   return renewsLease ? { ...bounds, dcsLeaderLostMs } : bounds;
 }
 

@@ -5,6 +5,7 @@ import { faultOf, traitsOf } from '../../../scenario/faults/registry.js';
 import { findPart } from '../../../scenario/faults/selectors.js';
 import { silencesStandby } from '../../../scenario/file/worst-case.js';
 import type { Analysis } from '../analysis.js';
+import { findRenewalMs } from '../bounds/lease.js';
 import type { Facts } from '../events/facts.js';
 import type { Injection } from '../events/injections.js';
 import type { FailoverFacts } from '../failover/failovers.js';
@@ -101,7 +102,8 @@ function measureKey(seen: Seen, failover: FailoverFacts, countsFromFault: boolea
   if (!cause || goneMs === undefined || !predictions || !KEY_EXPIRES.includes(predictions.mode)) return [];
   const struckMs = findStruckMs(cause, outage);
   const usedMs = goneMs - struckMs;
-  const renewedMs = findRenewalMs(seen, predictions.dcsLeaderLostMs);
+  const { timing } = recordedDcs(facts.start?.nodes).model;
+  const renewedMs = findRenewalMs(timing, omitUnread(config), predictions.dcsLeaderLostMs);
   const lifetimeMs = renewedMs + findLifetimeMs(seen, usedMs - renewedMs);
   const of = renewedMs > 0 ? "the DCS's election" : 'the leader key';
   const key = { of, used: { fromMs: struckMs, toMs: struckMs + Math.min(usedMs, lifetimeMs) } };
@@ -119,20 +121,16 @@ function measureKey(seen: Seen, failover: FailoverFacts, countsFromFault: boolea
   return [{ ...key, unusedMs: Math.max(0, lifetimeMs - usedMs) }, ...measureDrop(seen, failover)];
 }
 
-/** A DCS that has lost its own leader elects after a random wait, and then lets every lease begin anew. */
-function findRenewalMs({ facts, config }: Seen, dcsLeaderLostMs: number | undefined): number {
-  const { timing } = recordedDcs(facts.start?.nodes).model;
-  if (dcsLeaderLostMs === undefined || !timing.leaseRenewalMs || config.dcs?.lacksLeases) return 0;
-  // What the user's unread DCS may add is a doubt of its own.
-  const { isUnread: _isUnread, ...known } = config.dcs ?? {};
-  return Math.max(0, dcsLeaderLostMs + timing.leaseRenewalMs(known));
+/** What the user's unread DCS may add is a doubt of its own. */
+function omitUnread({ dcs }: EffectiveConfig): EffectiveConfig['dcs'] {
+  const { isUnread: _isUnread, ...known } = dcs ?? {};
+  return known;
 }
 
 /** The longest that the DCS keeps a key. A limit that the user may have raised counts until the run has exceeded it. */
 function findLifetimeMs({ facts, config }: Seen, usedMs: number): number {
   const { timing } = recordedDcs(facts.start?.nodes).model;
-  const { isUnread: _isUnread, ...known } = config.dcs ?? {};
-  const usualMs = timing.expiry(config.patroni, known).maxMs;
+  const usualMs = timing.expiry(config.patroni, omitUnread(config)).maxMs;
   return usedMs <= usualMs ? usualMs : timing.expiry(config.patroni, config.dcs).maxMs;
 }
 
