@@ -7,6 +7,7 @@ import { locateInCopy } from '../../src/deployment/sources/ansible/copy.js';
 import { render, withSandbox } from '../../src/deployment/sources/ansible/sandbox.js';
 import { TEMPLATE, WRITE_TEMPLATE, writeRepository } from './support/ansible.js';
 import { startCli } from './support/cli.js';
+import { skipWithout } from './support/platform.js';
 
 const touch = (place: string): string => `touch /tmp/planted-${place}`;
 const python = (place: string): string => `open('/tmp/planted-${place}', 'w').close()\n`;
@@ -59,16 +60,19 @@ it('runs nothing of a repository, not even in the container', async () => {
     expect(await run('find . /renderer /usr/lib/python3 -maxdepth 2 -writable; ls /sys/class/net')).not.toMatch(
       /\.|\/|eth/,
     );
-    expect((await docker.getContainer(id).inspect()).HostConfig).toMatchObject({
-      NetworkMode: 'none',
-      Memory: 2 ** 30,
-      PidsLimit: 32,
-    });
+    expect((await docker.getContainer(id).inspect()).HostConfig.NetworkMode).toBe('none');
     // The control: plain Ansible does leave a trace in this container.
     await run('HOME=/tmp ANSIBLE_VAULT_PASSWORD_FILE=hosts ansible-inventory --playbook-dir . -i hosts --list');
     expect(await run('ls /tmp')).toContain('planted-vars');
   });
   expect(readdirSync('/tmp').filter((name) => name.startsWith('planted-'))).toEqual([]);
+});
+
+it('limits the memory and the processes of the container', async (context) => {
+  await skipWithout(context, 'limits');
+  await withSandbox([await writeRepository()], async ({ docker, id }) => {
+    expect((await docker.getContainer(id).inspect()).HostConfig).toMatchObject({ Memory: 2 ** 30, PidsLimit: 32 });
+  });
 });
 
 it('ends a template that never ends', async () => {

@@ -25,6 +25,12 @@ const OBSTACLES = {
     });
     return failed || !existsSync('/dev/net/tun') ? 'needs user namespaces for ordinary users, and /dev/net/tun' : null;
   },
+  /** Without these controllers, Docker discards the limits of a container. */
+  limits: async () => {
+    const { docker } = await connectEngine();
+    const { MemoryLimit, PidsLimit } = (await docker.info()) as { MemoryLimit: boolean; PidsLimit: boolean };
+    return MemoryLimit && PidsLimit ? null : 'needs the cgroup controllers memory and pids';
+  },
   conda: () => (CONDA === undefined ? 'needs micromamba, mamba or conda' : null),
   /** Root of a container often may not mount. */
   mounts: async () => {
