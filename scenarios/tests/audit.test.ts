@@ -7,12 +7,15 @@ import { OBJECTIVES, PLANTS, SECRET } from '../../src/audit/testing/plants.js';
 import { compareForecasts, startAudit } from './support/audit.js';
 import { REPORTS, said, startCli } from './support/cli.js';
 
+/** audit-short.test.ts has the one that is left out. */
+const OTHER_PLANTS = PLANTS.filter(({ rule }) => rule !== 'asynchronous');
+
 function objectivesOf({ rtoMs, rpoMs } = OBJECTIVES) {
   return ['--rto', `${rtoMs}ms`, ...(rpoMs === undefined ? [] : ['--rpo', `${rpoMs}ms`])];
 }
 
 describe.concurrent('a mistake in a sound configuration', () => {
-  it.for(PLANTS)('$rule is forecast and found, and its fix proven', async (plant, { expect }) => {
+  it.for(OTHER_PLANTS)('$rule is forecast and found, and its fix proven', async (plant, { expect }) => {
     const { run, directory } = startAudit(plant.rule, plant, [
       ...objectivesOf(plant.objectives),
       '--drills',
@@ -54,18 +57,6 @@ it('a node that pg_hba lacks fails the audit, and the runbook mends the running 
 });
 
 describe('the sound configuration', () => {
-  it('passes the drills that decide its RPO', async ({ expect }) => {
-    const drills = 'every-node-leads,diverged-leader-returns,patroni-frozen,silent-cut';
-    const { stdout, stderr, exitCode } = await startAudit('passes', {}, ['--rpo', '0', '--drills', drills]).run;
-    const { objectives, findings, warnings } = JSON.parse(stdout) as AuditResult;
-    expect({ findings, warnings }, stderr).toEqual({ findings: [], warnings: [] });
-    expect(
-      objectives.map(({ state, forecast }) => `${forecast?.state} ${state}`),
-      stderr,
-    ).toEqual(['met met', 'met met', 'met met']);
-    expect(exitCode).toBe(0);
-  });
-
   it('passes, with the stalled disk apart, in an audit that is interrupted and resumed', async ({ expect }) => {
     const { run, directory } = startAudit('sound', {}, objectivesOf());
     await said(run, /^\[1\/13\]/m);
@@ -76,9 +67,10 @@ describe('the sound configuration', () => {
     expect(before.length).toBeGreaterThan(0);
 
     const { stdout, stderr, exitCode } = await startCli(['audit', '--resume', directory, '--json']);
-    const { findings, warnings, drills } = JSON.parse(stdout) as AuditResult;
+    const { findings, warnings, drills, objectives } = JSON.parse(stdout) as AuditResult;
     expect(findings, stderr).toMatchObject([{ harm: { drill: 'disk-stalls' }, others: [], isUnreachable: true }]);
     expect(warnings).toEqual([]);
+    expect(objectives.map(({ state, forecast }) => `${forecast?.state} ${state}`)).toEqual(Array(3).fill('met met'));
     expect(
       drills.filter(({ state }) => state === 'passed'),
       stderr,

@@ -1,12 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, vi } from 'vitest';
+import type { ShownPlan } from '../../src/audit/game-day/plan-page.js';
 import type { AuditResult, DrillOutcome } from '../../src/audit/result.js';
 import { isMisplaced } from '../../src/history/placement.js';
 import type { Lab } from '../../src/targets/lab/lab.js';
 import { arrangeLab } from './support/arrange-lab.js';
-import { startCli } from './support/cli.js';
-import { sshOptions, startDrill, withLab } from './support/lab.js';
+import { REPORTS, startCli } from './support/cli.js';
+import { leaderOf, patronictl, sshOptions, startDrill, troubleOf, withLab } from './support/lab.js';
 import { auditWithoutRules } from './support/without-rules.js';
 
 const LOOP_WAIT_MS = 10_000;
@@ -34,6 +35,27 @@ async function runGameDay(lab: Lab, ...options: string[]): Promise<AuditResult> 
   return JSON.parse(stdout) as AuditResult;
 }
 
+/** The plan changes nothing, the game day follows it, and the lab ends as it began. */
+async function runPlannedGameDay(lab: Lab): Promise<AuditResult> {
+  const leader = await leaderOf(lab);
+  const options = [...sshOptions(lab), '--via', lab.via ?? '', ...RTO, '--out', join(REPORTS, lab.name), '--json'];
+  const planned = await startCli(['drill', ...options]);
+  expect(planned.exitCode, planned.stderr).toBe(0);
+  // The timeline of every member.
+  expect((await patronictl(lab, 'list -f tsv')).match(/\t(running|streaming)\t1\b/g)).toHaveLength(3);
+
+  const result = await runGameDay(lab);
+  const { drills } = JSON.parse(planned.stdout) as ShownPlan;
+  // Without a watchdog, nothing ends the PostgreSQL of a Patroni that hangs.
+  const expected = drills.map(({ name }) => [name, name === 'patroni-frozen' ? 'harm' : 'passed']);
+  expect.soft(result.drills.map(({ name, state }) => [name, state])).toEqual(expected);
+  expect
+    .soft(result.objectives.filter(({ state }) => state !== 'met'))
+    .toMatchObject([{ name: 'one-primary', state: 'missed' }]);
+  expect.soft([await leaderOf(lab), await troubleOf(lab)]).toEqual([leader, []]);
+  return result;
+}
+
 /** A game day moves no role. Where a drill has met another placement than its own, the test arranges that one. */
 async function runInPlacement(lab: Lab, drill: DrillOutcome): Promise<DrillOutcome[]> {
   if (!drill.placement?.roles.some(isMisplaced)) return [drill];
@@ -47,7 +69,7 @@ function drillLab(): Promise<{ stack: string; real: AuditResult; placed: DrillOu
     vi.stubEnv('PGPASSFILE', lab.passwordFile);
     const path = join(lab.folder, 'stack.yaml');
     expect((await startCli(['import', ...sshOptions(lab), '-o', path])).exitCode).toBe(0);
-    const real = await runGameDay(lab);
+    const real = await runPlannedGameDay(lab);
     const placed: DrillOutcome[] = [];
     for (const drill of real.drills) placed.push(...(await runInPlacement(lab, drill)));
     return { stack: readFileSync(path, 'utf8'), real, placed };
@@ -62,7 +84,6 @@ it(
     const { stack, real, placed } = await drillLab();
     const { result: twin } = await auditWithoutRules('agrees', { '--stack stack.yaml': stack }, RTO);
     expect.soft(statesOf(twin)).toEqual(statesOf(real));
-    expect.soft(Object.values(statesOf(real))).not.toContain('unknown');
     expect.soft(JSON.stringify(real)).toContain('The host gave up any virtual IP');
 
     expect.soft(listPlacements(twin.drills)).toContain('holder-dies virtualIp same-host');

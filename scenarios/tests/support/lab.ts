@@ -84,3 +84,7 @@ export async function troubleOf(lab: Lab): Promise<string[]> {
   const isWhole = /\tLeader\trunning/.test(members) && members.match(/\tstreaming/g)?.length === 2;
   return [...left.filter(Boolean), ...(isWhole ? [] : [`not whole: ${members}`])];
 }
+
+export async function leaderOf(lab: Lab): Promise<string | undefined> {
+  return /\t(db\d)\t\S+\tLeader\t/.exec(await patronictl(lab, 'list -f tsv'))?.[1];
+}
