@@ -55,19 +55,10 @@ const WITH_MOCKS = [
   'src/run/state/restore-routes.test.ts',
 ];
 /** These files divide their scenarios among the shards, or look for what the others left. */
-const IN_EACH_SHARD = tests('catalogue', 'release-images', 'published-bugs', 'exclusive');
+const IN_EACH_SHARD = tests('catalogue', 'published-bugs', 'exclusive');
 /** The slowest files, which begin first. A clean checkout has no durations of earlier runs. */
 const LONGEST = [
-  ...tests(
-    'published-bugs',
-    'campaign-workers',
-    'kill-9',
-    'release-images',
-    'hatest',
-    'campaign',
-    'commands',
-    'targets',
-  ),
+  ...tests('published-bugs', 'campaign-workers', 'kill-9', 'hatest', 'campaign', 'commands', 'targets'),
   ...['every-case', 'tests/cases', 'report/browser', 'audit/audit', 'tests/way', 'same-answer', 'checks/index'].map(
     (name) => `${name}.test.ts`,
   ),

@@ -84,7 +84,7 @@ export const GROUPS: Readonly<Record<string, Group>> = {
   engines: { code: ['src/infra/docker/', 'src/infra/setup/'], files: ['rootless', 'docker-context', 'debian-11'] },
   versions: {
     code: ['src/infra/images/', 'src/cluster/components/known-bugs/', 'scenarios/track-record/'],
-    files: ['versions', 'release-images', 'published-bugs'],
+    files: ['versions', 'published-bugs'],
   },
   topologies: { code: ['src/cluster/components/', 'compose/topologies/'], files: ['catalogue'] },
   manual: { code: ['docs/guides/tutorial.md', '.ci/report'], files: ['tutorial', 'ci-report'] },

@@ -77,7 +77,8 @@ export const SETTING_PROCEDURES = {
   'check-timeline': {
     action: 'turn on `check_timeline` with `patronictl edit-config`',
     needs: 'Use that setting only if you would rather wait for a node than lose writes.',
-    costs: 'The cluster has no leader while only nodes of an older timeline run.',
+    costs:
+      'The cluster has no leader while only nodes of an older timeline run. Up to Patroni 4.1.5, such a node can also block the election, if it has the most WAL.',
     tried: [{ trial: 'check-timeline', has: 'check_timeline=true' }],
   },
   'more-wal-senders': {

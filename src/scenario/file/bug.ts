@@ -5,13 +5,17 @@ import { KNOWN_BUGS } from '../../cluster/components/known-bugs/table.js';
 /** Tag of the scenarios that reproduce a published bug. They are no part of the catalogue. */
 export const TRACK_RECORD = 'track-record';
 
-/** A published bug that a scenario reproduces: it fails on one Debian release and passes on another. */
+const release = z.union([z.enum(SUITES), z.string().regex(/^\d+\.\d+\.\d+$/)], {
+  error: `expected a Debian release (${SUITES.join(', ')}) or a release of Patroni, such as 4.1.6`,
+});
+
+/** A published bug that a scenario reproduces: it fails on one release and passes on another. */
 const writtenBug = z.strictObject({
   numbers: z
     .array(z.int().positive())
     .describe("Numbers of the report and of the change that fixed it, in Patroni's repository."),
-  presentIn: z.enum(SUITES).describe('A Debian release that has the bug: bookworm.'),
-  absentIn: z.enum(SUITES).describe('One that has not: trixie.'),
+  presentIn: release.describe('A release of Debian or of Patroni that has the bug: bookworm, 4.1.5.'),
+  absentIn: release.describe('One that has not: trixie, 4.1.6.'),
   fails: z
     .array(z.string())
     .min(1)

@@ -9,12 +9,21 @@ import { packageRoot, scenariosDirectory } from '../../../core/paths.js';
 import type { RunResult } from '../../../verdict/judge/run-result.js';
 import { loadScenarios } from '../../../scenario/file/find.js';
 import { writeSections } from '../write-page.js';
-import { addRuns, classifyRound, headline, recordTable, type Bug, type Measured, type Results } from './record.js';
+import {
+  addRuns,
+  classifyRound,
+  headline,
+  recordTable,
+  selectRelease,
+  type Bug,
+  type Measured,
+  type Results,
+} from './record.js';
 
 const PAGE = 'scenarios/track-record/README.md';
 
 /**
- * Runs the scenarios of scenarios/track-record on the Debian release that has the bug and on one that has not, and
+ * Runs the scenarios of scenarios/track-record on the release that has the bug and on one that has not, and
  * writes its README.md. Usage: `npm run track-record -- --anew` for the whole record, `npm run track-record
  * -- reinit-stopped --runs 3` for three more runs of one bug, `npm run track-record -- --table` for only the table.
  */
@@ -63,7 +72,7 @@ if (failures.length > 0) {
  */
 async function measure({ name, bug, suite }: { name: string; bug: Bug; suite: string }): Promise<void> {
   const out = join(OUT, suite);
-  const args = ['campaign', name, '--suite', suite, '--runs', values.runs, '--out', out, '--json'];
+  const args = ['campaign', name, ...selectRelease(suite), '--runs', values.runs, '--out', out, '--json'];
   const cli = join(packageRoot(), 'dist', 'cli', 'main.js');
   const { stdout } = await execa('node', [cli, ...args], { stderr: 'inherit', reject: false });
   const campaign = JSON.parse(stdout) as CampaignResult | { error: { message: string } };

@@ -1,5 +1,6 @@
 import { referencesOf } from '../../../cluster/components/known-bugs/bug.js';
 import { KNOWN_BUGS } from '../../../cluster/components/known-bugs/table.js';
+import { SUITES } from '../../../core/packages.js';
 import type { Scenario } from '../../../scenario/file/schema.js';
 import { outcomeOf } from '../../../verdict/judge/cluster/bug-outcome.js';
 import type { RunResult } from '../../../verdict/judge/run-result.js';
@@ -7,7 +8,16 @@ import { markdownTable } from '../readme-sections.js';
 
 export type Bug = NonNullable<Scenario['bug']>;
 
-/** What all runs of a scenario on one Debian release showed, as results.json keeps it. */
+function isDebian(release: string): boolean {
+  return SUITES.some((suite) => suite === release);
+}
+
+/** The options of `run` and `campaign` that choose a release of Debian or of Patroni. */
+export function selectRelease(release: string): string[] {
+  return isDebian(release) ? ['--suite', release] : ['--versions', `patroni=${release}`];
+}
+
+/** What all runs of a scenario on one release showed, as results.json keeps it. */
 export interface Measured {
   /** Runs that failed in a check that the bug turns red. */
   reproduced: number;
@@ -23,7 +33,7 @@ export interface Measured {
   date: string;
 }
 
-/** Scenario → Debian release → its runs. */
+/** Scenario → release → its runs. */
 export type Results = Readonly<Record<string, Readonly<Record<string, Measured>>>>;
 
 /** What a round of a campaign says about the bug. `run` is the round's first run, and `verdict` is the campaign's. */
@@ -65,10 +75,10 @@ export function recordTable(entries: readonly Entry[], results: Results): string
   const rows = entries.map(({ name, title, bug }) => {
     const [present, absent] = [bug.presentIn, bug.absentIn].map((suite) => results[name]?.[suite]);
     return [
-      (bug.numbers.length > 0 ? bug.numbers.map(issueLink) : commitLinks(name)).join(', '),
+      (bug.numbers.length > 0 ? bug.numbers.map(issueLink) : listOtherLinks(name, bug)).join(', '),
       `[${title}](${name}.yaml)`,
-      `${bug.presentIn}: ${rateText(present)}`,
-      `${bug.absentIn}: ${rateText(absent)}`,
+      describeCell(bug.presentIn, present),
+      describeCell(bug.absentIn, absent),
       `\`${name}\``,
     ];
   });
@@ -80,10 +90,17 @@ function issueLink(number: number): string {
   return `[#${number}](https://github.com/patroni/patroni/issues/${number})`;
 }
 
-function commitLinks(id: string): string[] {
+/** The commits that fixed a bug, or else the release of Patroni that did. */
+function listOtherLinks(id: string, { absentIn }: Bug): string[] {
+  if (!isDebian(absentIn))
+    return [`[Patroni ${absentIn}](https://github.com/patroni/patroni/releases/tag/v${absentIn})`];
   return KNOWN_BUGS.filter((bug) => bug.id === id)
     .flatMap(referencesOf)
     .map(({ name, url }) => `[${name}](${url})`);
+}
+
+function describeCell(release: string, measured: Measured | undefined): string {
+  return `${isDebian(release) ? `${release}: ` : ''}${rateText(measured)}`;
 }
 
 /** "**5 of 5**, 2 on a busy machine, Patroni 3.0.2" */
