@@ -2,14 +2,16 @@
 name: sync-priority-ignored
 title: failover_priority is ignored between two synchronous standbys
 act: >
-  If you prefer another node as the leader, {do:switchover}. Upgrade Patroni to a release that includes the fix for
-  this bug (patroni#3498).
+  If you prefer another node as the leader, {do:switchover}. Upgrade Patroni to 4.0.8, 4.1.1 or later, which
+  have the fix for this bug (patroni#3498).
 description: >
   Both standbys have all WAL when the leader stops. The preferred one cannot reach the DCS for a moment, so it loses
-  any plain race. The other should wait for it, and does so with `--replication async`. Here it takes the key.
+  any plain race. The other should wait for it, and does so with `--replication async`. Here it takes the key. On a
+  release with the fix, the preferred standby wins, so this scenario fails there.
 reference: patroni#3496
 hazard: >
-  With synchronous_node_count above 1, the quickest synchronous standby wins, whatever its failover_priority.
+  Before Patroni 4.0.8 and 4.1.1, with synchronous_node_count above 1, the quickest synchronous standby wins, whatever
+  its failover_priority.
 tags: [incident, hazard, leader, failover]
 stack:
   replication: two-standbys
