@@ -12,7 +12,7 @@ import { choosePorts } from '../../cluster/topology/ports.js';
 import { startProject } from '../../infra/docker/compose-file.js';
 import { containersOf } from '../compose/containers.js';
 import { startTimeoutMs } from '../compose/project.js';
-import { requireOwnCgroup } from './cgroup.js';
+import { requireCpuController, requireOwnCgroup } from './cgroup.js';
 import { filesOf, writeProject } from './files.js';
 import type { LabProgress } from './image.js';
 import { ensureKubeImage, kubeLabSource } from './kube-image.js';
@@ -67,6 +67,7 @@ export async function startKubeLab(engine: Engine, name: string, progress: LabPr
     );
     await startProject({ path: files.composeFile, project, services: {} }, engine, { signal, imageTag: '' });
     for (const { id } of await containersOf(engine, project)) await requireOwnCgroup(docker, id);
+    await requireCpuController(docker, control);
     const secret = (): string => randomBytes(18).toString('hex');
     const environment = { ADMIN_TOKEN: secret(), DRILL_TOKEN: secret(), SUPERUSER_PASSWORD: secret() };
     const ca = await execute(docker, control, ['/opt/lab/configure'], {
