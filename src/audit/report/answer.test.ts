@@ -68,8 +68,8 @@ describe('the headline', () => {
 
   it('names the worst case, by which the RTO is decided, and the drill that has it', async () => {
     const { drills, ...result } = await audited({ 'host-dies': { downMs: 20_000 }, 'silent-cut': { downMs: 21_000 } });
-    const { measures } = drills.find(({ name }) => name === 'host-dies');
-    measures.find(({ kind }) => kind === 'outage').worstMs = 31_700;
+    const measures = drills.flatMap((drill) => (drill.name === 'host-dies' ? drill.measures : []));
+    for (const one of measures) if (one.kind === 'outage') one.worstMs = 31_700;
     expect(headlineOf({ ...result, drills })).toMatch(
       /the death .* 20\.0 s, or 31\.7 s with the worst timing \(RTO 45 s\)/,
     );
