@@ -5,7 +5,7 @@ import { startCluster } from '../../src/commands/library/start-cluster.js';
 import { readHistory } from '../../src/history/read.js';
 import { connectEngine } from '../../src/infra/docker/engine.js';
 import { runHelper } from '../../src/infra/docker/helper-container.js';
-import { parseRunLabel, PROJECT, PROJECT_LABEL, RUN_LABEL } from '../../src/infra/docker/labels.js';
+import { parseRunLabel, RUN_LABEL } from '../../src/infra/docker/labels.js';
 import { findImages } from '../../src/infra/images/images.js';
 import { REPORTS } from './support/cli.js';
 
@@ -32,23 +32,19 @@ it('a cut follows its peer to another address, and a fault that something else e
   const replica = docker.getContainer(ofReplica.Id);
   const [image, runId] = [(await findImages(engine)).names.tools, ofReplica.Labels[RUN_LABEL] ?? ''];
   const [network = ''] = Object.keys(ofReplica.NetworkSettings.Networks);
-  /** Runs `start` while another container has the lowest free address. */
-  const atAnotherAddress = async (start: () => Promise<unknown>): Promise<void> => {
-    const Labels = { [PROJECT_LABEL]: PROJECT, [RUN_LABEL]: runId };
-    const HostConfig = { NetworkMode: network };
-    const other = await docker.createContainer({ Image: image, Entrypoint: ['sleep', '60'], Labels, HostConfig });
-    try {
-      await other.start();
-      await start();
-    } finally {
-      await other.remove({ force: true });
-    }
+  const firstAddress = ofReplica.NetworkSettings.Networks[network]?.IPAddress ?? '';
+  /** A stack's nodes have fixed addresses, but those of a user's project need not. The replica must be down. */
+  const moveReplica = async (IPv4Address: string): Promise<void> => {
+    await docker.getNetwork(network).disconnect({ Container: ofReplica.Id });
+    const EndpointConfig = { IPAMConfig: { IPv4Address }, Aliases: [target] };
+    await docker.getNetwork(network).connect({ Container: ofReplica.Id, EndpointConfig });
   };
   const cut = () => cluster.inject({ fault: 'partition', target: leader, from: target });
 
   await cut();
   await cluster.inject({ fault: 'kill', target, id: 'dead' });
-  await atAnotherAddress(() => cluster.heal('dead'));
+  await moveReplica(firstAddress.replace(/\d+$/, '100'));
+  await cluster.heal('dead');
   const connect = `timeout 2 bash -c ': < /dev/tcp/${leader}/5432' || echo "ended with $?"`;
   await cluster.step({ exec: connect, target, expect: { output: 'ended with 124' } });
   await cluster.heal();
@@ -58,8 +54,9 @@ it('a cut follows its peer to another address, and a fault that something else e
   await cluster.heal();
 
   await cut();
-  // Docker gives it its first address back, and Podman the next one.
-  await replica.restart({ t: 0 });
+  await replica.stop({ t: 0 });
+  await moveReplica(firstAddress);
+  await replica.start();
   await cluster.heal();
 
   await cluster.inject({ fault: 'kill', target });
