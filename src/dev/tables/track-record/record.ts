@@ -1,6 +1,6 @@
 import { referencesOf } from '../../../cluster/components/known-bugs/bug.js';
 import { KNOWN_BUGS } from '../../../cluster/components/known-bugs/table.js';
-import { SUITES } from '../../../core/packages.js';
+import { isSuite } from '../../../core/packages.js';
 import type { Scenario } from '../../../scenario/file/schema.js';
 import { outcomeOf } from '../../../verdict/judge/cluster/bug-outcome.js';
 import type { RunResult } from '../../../verdict/judge/run-result.js';
@@ -8,13 +8,9 @@ import { markdownTable } from '../readme-sections.js';
 
 export type Bug = NonNullable<Scenario['bug']>;
 
-function isDebian(release: string): boolean {
-  return SUITES.some((suite) => suite === release);
-}
-
 /** The options of `run` and `campaign` that choose a release of Debian or of Patroni. */
 export function selectRelease(release: string): string[] {
-  return isDebian(release) ? ['--suite', release] : ['--versions', `patroni=${release}`];
+  return isSuite(release) ? ['--suite', release] : ['--versions', `patroni=${release}`];
 }
 
 /** What all runs of a scenario on one release showed, as results.json keeps it. */
@@ -92,7 +88,7 @@ function issueLink(number: number): string {
 
 /** The commits that fixed a bug, or else the release of Patroni that did. */
 function listOtherLinks(id: string, { absentIn }: Bug): string[] {
-  if (!isDebian(absentIn))
+  if (!isSuite(absentIn))
     return [`[Patroni ${absentIn}](https://github.com/patroni/patroni/releases/tag/v${absentIn})`];
   return KNOWN_BUGS.filter((bug) => bug.id === id)
     .flatMap(referencesOf)
@@ -100,7 +96,7 @@ function listOtherLinks(id: string, { absentIn }: Bug): string[] {
 }
 
 function describeCell(release: string, measured: Measured | undefined): string {
-  return `${isDebian(release) ? `${release}: ` : ''}${rateText(measured)}`;
+  return `${isSuite(release) ? `${release}: ` : ''}${rateText(measured)}`;
 }
 
 /** "**5 of 5**, 2 on a busy machine, Patroni 3.0.2" */
