@@ -30,9 +30,8 @@ function listPlacements(drills: readonly DrillOutcome[]): string[] {
   return all.toSorted();
 }
 
-async function runGameDay(lab: Lab, ...options: string[]): Promise<AuditResult> {
-  const { stdout } = await startDrill(lab, ['drill', '--via', lab.via ?? '', ...RTO, ...options, '--json']);
-  return JSON.parse(stdout) as AuditResult;
+function startGameDay(lab: Lab, ...options: string[]) {
+  return startDrill(lab, ['drill', '--via', lab.via ?? '', ...RTO, ...options, '--json']);
 }
 
 /** The plan changes nothing, the game day follows it, and the lab ends as it began. */
@@ -44,7 +43,8 @@ async function runPlannedGameDay(lab: Lab): Promise<AuditResult> {
   // The timeline of every member.
   expect((await patronictl(lab, 'list -f tsv')).match(/\t(running|streaming)\t1\b/g)).toHaveLength(3);
 
-  const result = await runGameDay(lab);
+  const { stdout, exitCode } = await startGameDay(lab);
+  const result = JSON.parse(stdout) as AuditResult;
   const { drills } = JSON.parse(planned.stdout) as ShownPlan;
   // Without a watchdog, nothing ends the PostgreSQL of a Patroni that hangs.
   const expected = drills.map(({ name }) => [name, name === 'patroni-frozen' ? 'harm' : 'passed']);
@@ -52,7 +52,7 @@ async function runPlannedGameDay(lab: Lab): Promise<AuditResult> {
   expect
     .soft(result.objectives.filter(({ state }) => state !== 'met'))
     .toMatchObject([{ name: 'one-primary', state: 'missed' }]);
-  expect.soft([await leaderOf(lab), await troubleOf(lab)]).toEqual([leader, []]);
+  expect.soft([exitCode, await leaderOf(lab), await troubleOf(lab)]).toEqual([1, leader, []]);
   return result;
 }
 
@@ -60,7 +60,8 @@ async function runPlannedGameDay(lab: Lab): Promise<AuditResult> {
 async function runInPlacement(lab: Lab, drill: DrillOutcome): Promise<DrillOutcome[]> {
   if (!drill.placement?.roles.some(isMisplaced)) return [drill];
   await arrangeLab(lab, drill.placement);
-  return (await runGameDay(lab, '--drills', drill.name)).drills.filter(({ name }) => name === drill.name);
+  const { stdout } = await startGameDay(lab, '--drills', drill.name);
+  return (JSON.parse(stdout) as AuditResult).drills.filter(({ name }) => name === drill.name);
 }
 
 /** The stack file of the lab, its game day, and each drill in its own placement. */
