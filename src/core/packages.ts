@@ -43,7 +43,7 @@ export type Origin = string;
 /** Where the releases are fetched that Debian lacks. */
 export const RELEASE_SOURCES = { patroni: 'PyPI', postgresql: 'conda-forge' } as const;
 
-export function isSuite(origin: string | undefined): origin is Suite {
+export function isSuite(origin: Origin | undefined): origin is Suite {
   return SUITES.some((suite) => suite === origin);
 }
 
