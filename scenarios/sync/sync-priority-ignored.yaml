@@ -6,12 +6,12 @@ act: >
   have the fix for this bug (patroni#3498).
 description: >
   Both standbys have all WAL when the leader stops. The preferred one cannot reach the DCS for a moment, so it loses
-  any plain race. The other should wait for it, and does so with `--replication async`. Here it takes the key. On a
-  release with the fix, the preferred standby wins, so this scenario fails there.
+  any plain race. The other should wait for it, and does so with `--replication async`. Here it takes the key.
 reference: patroni#3496
 hazard: >
   Before Patroni 4.0.8 and 4.1.1, with synchronous_node_count above 1, the quickest synchronous standby wins, whatever
   its failover_priority.
+hazardFixedIn: [4.0.8, 4.1.1]
 tags: [incident, hazard, leader, failover]
 stack:
   replication: two-standbys

@@ -22,6 +22,7 @@ import { createRunDirectory, type RunDirectory } from './output/directory.js';
 import { readAllLedgers } from './load/final-read.js';
 import { awaitLoopPhase, followHaLoop, type HaCycleContext } from './steps/ha-cycle.js';
 import { requireFit } from '../targets/shared/use-project.js';
+import { requireHazard } from '../scenario/file/fixed-hazard.js';
 import { requirePremise } from '../scenario/file/premise.js';
 import { hasUsersProxy } from '../scenario/file/users-proxy.js';
 import { awaitReads, awaitRoutes, safeRoutes } from './load/route-proof.js';
@@ -153,6 +154,7 @@ class Run implements RunState {
     const { scenario, settings, engine, images, project } = this.options;
     requirePremise(scenario);
     requireVersions(this.options);
+    requireHazard(scenario, settings.packages);
     requireServicesAllowed(scenario, this.options);
     await requireFit(scenario);
     const protection = project && (await protectState(this, project));

@@ -51,6 +51,13 @@ const plainSchema = z.strictObject({
       'A known gap that the scenario shows: what it means in production and which setting closes it. The report ' +
         'says so.',
     ),
+  hazardFixedIn: z
+    .array(z.string().regex(/^\d+\.\d+\.\d+$/, 'expected a release of Patroni, such as 4.1.1'))
+    .optional()
+    .describe(
+      'The first release of Patroni without the hazard in each branch, oldest first: [4.0.8, 4.1.1]. The scenario is ' +
+        'skipped on these and on later ones.',
+    ),
   bug: bugSchema.optional(),
   stack: z
     .strictObject({
