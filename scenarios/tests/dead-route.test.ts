@@ -4,7 +4,7 @@ import type { AuditResult } from '../../src/audit/result.js';
 import type { Lab } from '../../src/targets/lab/lab.js';
 import type { RunResult } from '../../src/verdict/judge/run-result.js';
 import { startCli } from './support/cli.js';
-import { labDown, labUp, onHost, patronictl, sshOptions, startDrill, troubleOf } from './support/lab.js';
+import { labDown, labUp, leaderOf, onHost, patronictl, sshOptions, startDrill, troubleOf } from './support/lab.js';
 
 const NAME = 'dead-route';
 const PORT = 5010;
@@ -20,7 +20,7 @@ let plan: ShownPlan & { withConsent: ShownPlan };
 /** Beside the port of our load, db1's HAProxy gets one for an application. Only two members are behind it. */
 beforeAll(async () => {
   lab = await labUp({ name: NAME });
-  first = await findLeader();
+  first = (await leaderOf(lab)) ?? '';
   others = lab.hosts.map(({ name }) => name).filter((name) => name !== first);
   const [served = '', unserved = ''] = others;
   consent = `${lab.cluster},route:${unserved}`;
@@ -56,10 +56,6 @@ setsid sh -c 'while sleep 0.5; do
   psql -h 127.0.0.1 -p ${PORT} -U postgres -c "SELECT pg_current_xact_id()" && date +%s%3N >> /run/writes
 done' >/dev/null 2>&1 </dev/null &`;
 
-async function findLeader(): Promise<string> {
-  return /\t(db\d)\t.*\tLeader\t/.exec(await patronictl(lab, 'list -f tsv'))?.[1] ?? '';
-}
-
 /** Returns the times of the client's writes, and last the time now. */
 async function readWrites(): Promise<number[]> {
   return (await onHost(lab, 'db1', 'cat /run/writes; date +%s%3N')).split('\n').map(Number);
@@ -92,7 +88,7 @@ it('the plan names the route, and neither `drill` nor `run` promotes that member
   );
   const refused = JSON.parse((await startDrill(lab, ['run', 'switchover', '--json'])).stdout) as RunResult;
   expect([refused.verdict, refused.cause]).toEqual(['skipped', expect.stringContaining(`route:${others[1]}`)]);
-  expect(await findLeader()).toBe(first);
+  expect(await leaderOf(lab)).toBe(first);
 });
 
 it('a client of that route is down no longer than the plan says', async () => {
@@ -116,7 +112,7 @@ it('also when Ctrl-C stops the drills under that leader', async () => {
   await expect.poll(askRecovery, { timeout: 180_000, interval: 200 }).toBe('f');
   drill.kill('SIGINT');
   const { exitCode, stderr } = await drill;
-  expect([exitCode, await findLeader()], stderr).toEqual([130, first]);
+  expect([exitCode, await leaderOf(lab)], stderr).toEqual([130, first]);
   expect(stderr).toMatch(/SIGINT[^]*Switching back to db\d, since clients are cut off/);
   await expect.poll(isServed, POLL).toBe(true);
   expect(await readOutageMs()).toBeLessThanOrEqual(plannedMs);

@@ -9,14 +9,13 @@ import { PROJECT, PROJECT_LABEL, RUN_LABEL } from '../../src/infra/docker/labels
 import type { Lab } from '../../src/targets/lab/lab.js';
 import type { RunResult } from '../../src/verdict/judge/run-result.js';
 import { REPORTS } from './support/cli.js';
-import { labDown, labUp, onHost, patronictl, startDrill, troubleOf } from './support/lab.js';
+import { labDown, labUp, leaderOf, onHost, patronictl, startDrill, troubleOf } from './support/lab.js';
 
 let lab: Lab;
 beforeAll(async () => {
   // This unit leaves a killed Patroni down.
   lab = await labUp({ name: 'outage', unit: 'patroni@' });
-  if (!/\tdb1\t\S+\tLeader\t/.test(await patronictl(lab, 'list -f tsv')))
-    await patronictl(lab, 'switchover --candidate db1 --force');
+  if ((await leaderOf(lab)) !== 'db1') await patronictl(lab, 'switchover --candidate db1 --force');
   await vi.waitUntil(async () => (await troubleOf(lab)).length === 0, { timeout: 90_000, interval: 2000 });
 });
 afterAll(() => labDown('outage'));

@@ -1,7 +1,7 @@
 import { waitFor, type Seen } from '../../../src/core/wait.js';
 import type { Placement } from '../../../src/history/placement.js';
 import type { Lab } from '../../../src/targets/lab/lab.js';
-import { onHost, patronictl } from './lab.js';
+import { leaderOf, onHost } from './lab.js';
 
 const TLS = '/etc/etcd/tls';
 const ETCDCTL = `sudo -n etcdctl --cacert ${TLS}/ca.crt --cert ${TLS}/host.crt --key ${TLS}/host.key`;
@@ -9,7 +9,7 @@ const ETCDCTL = `sudo -n etcdctl --cacert ${TLS}/ca.crt --cert ${TLS}/host.crt -
 /** Gives a healthy lab of the shape `production` a placement, with an administrator's commands. */
 export async function arrangeLab(lab: Lab, { target, roles }: Placement): Promise<void> {
   const names = lab.hosts.map(({ name }) => name);
-  const [, leader = ''] = /\t(db\d)\t.*\tLeader\t/.exec(await patronictl(lab, 'list -f tsv')) ?? [];
+  const leader = (await leaderOf(lab)) ?? '';
   const standby = names.find((name) => name !== leader) ?? '';
   const [same, other] = target === 'leader' ? [leader, standby] : [standby, leader];
   for (const { role, wanted } of roles.filter((one) => one.wanted !== undefined))
