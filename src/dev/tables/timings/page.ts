@@ -1,3 +1,4 @@
+import { cpus } from 'node:os';
 import type { CampaignResult, Cell, Measure } from '../../../commands/campaign/campaign.js';
 import { describeLosses } from '../../../commands/campaign/lost-writes.js';
 import { valuesOf } from '../../../commands/campaign/measures.js';
@@ -41,8 +42,16 @@ export function tabulateTimings(results: Results): Record<string, string> {
       ['timers', TIMERS_TITLE, 'outage', 'range', 'Pigsty calculates', ...cut],
       TIMERS.map((timers) => describeTimers(timers, results)),
     ),
-    versions: `The figures were measured with ${first?.versions ? formatVersions(first.versions) : 'unknown'}, on ${first?.cores} cores.`,
+    versions: first ? describeConditions(first) : '',
   };
+}
+
+/** A campaign does not store the model of the processor. This command runs the campaigns on its own machine. */
+function describeConditions({ versions, cores, harnessVersion, startedAt }: CampaignResult): string {
+  return (
+    `The figures were measured with patroni-chaos ${harnessVersion} on ${startedAt.slice(0, 10)}, on ${cores} cores ` +
+    `(${cpus()[0]?.model}), with ${versions ? formatVersions(versions) : 'unknown versions'}.`
+  );
 }
 
 function tabulateOutages(what: string, rows: readonly Row[], results: Results): string {
