@@ -60,6 +60,26 @@ it('the same outage fails a cluster in failsafe mode', async () => {
   expect(cause).toMatch(/^Writes were down for /);
 });
 
+describe('three writes that the HAProxy of a healed host sends to a replica before its first check', () => {
+  const { scenario, events } = stored('proxy-start');
+
+  it('pass a built-in scenario, as they do with --rto and in a drill, and are told', () => {
+    const { verdict, checks } = judge(scenario, events);
+    expect(verdict).toBe('pass');
+    expect(checks.find(({ name }) => name === 'misroutes')?.measured).toBe("0, beside 3 at a proxy's start");
+  });
+
+  it("fail a scenario of the user's that allows no misroute", () => {
+    expect(judge({ ...scenario, isBuiltIn: undefined }, events).cause).toContain('sent 3 write sessions');
+  });
+
+  it('fail if a replica got one before the fault too', () => {
+    const misroute = events.find((one) => one.kind === 'write' && one.node === 'db3');
+    const early = { ...misroute, id: -1, t: 6000, startMs: 5990, seq: 1e6 };
+    expect(judge(scenario, [...events, early]).cause).toContain('sent 1 write session');
+  });
+});
+
 describe('reads that all fail while etcd has no quorum', () => {
   const { events, scenario } = stored('etcd-quorum-loss');
   const { effectiveAtMs, healedAtMs } = judge(scenario, events).faults[0] ?? {};

@@ -15,12 +15,13 @@ interface EarlyMisroutes {
 }
 
 /**
- * Finds the misroutes of a drill or a worst case that came while a proxy started again, if they lasted no longer than an outage may.
+ * Finds the misroutes that came while a proxy started again, if they lasted no longer than an outage may. A scenario
+ * that was written for this very stack has its own limit for them.
  * A check that replicas pass is a lasting mistake, whenever it shows.
  */
 export function findEarlyMisroutes({ facts, injections, misroutes, scenario }: Analysis): EarlyMisroutes | undefined {
   const { config, start } = facts;
-  if (!(scenario.expect.drill ?? scenario.isWorstCase) || !config) return undefined;
+  if (!(scenario.expect.drill ?? scenario.isWorstCase ?? scenario.isBuiltIn) || !config) return undefined;
   const router = routerModelOf(config);
   if (!router.writePolicy(config).leaderOnly) return undefined;
   const proxies = (start?.nodes ?? []).filter(({ role }) => role in PROXY_MODELS).map(({ name }) => name);
