@@ -45,7 +45,7 @@ it('it fails once the bound is too tight', async () => {
   writeFileSync(file, readFileSync(file, 'utf8').replace('< 30s', '< 5s'));
   const { exitCode, all } = await runIn(project, 'npm', 'test', '--', '-t', 'leader-dies');
   expect(exitCode, all).toBe(1);
-  expect(all).toContain('leader-dies: fail');
+  expect(all.replaceAll(/\s+/g, ' ')).toMatch(/FAIL leader-dies: Writes were down for .* limit is 5 s/);
   expect(readResult('leader-dies').checks.filter(({ verdict }) => verdict === 'fail')).toMatchObject([
     { name: 'write-outage' },
   ]);
