@@ -70,7 +70,9 @@ describe('the sound configuration', () => {
     const { findings, warnings, drills, objectives } = JSON.parse(stdout) as AuditResult;
     expect(findings, stderr).toMatchObject([{ harm: { drill: 'disk-stalls' }, others: [], isUnreachable: true }]);
     expect(warnings).toEqual([]);
-    expect(objectives.map(({ state, forecast }) => `${forecast?.state} ${state}`)).toEqual(Array(3).fill('met met'));
+    expect(objectives.map(({ name, state, forecast }) => [name, forecast?.state, state])).toEqual(
+      ['rto', 'rpo', 'one-primary', 'integrity'].map((name) => [name, 'met', 'met']),
+    );
     expect(
       drills.filter(({ state }) => state === 'passed'),
       stderr,
