@@ -1,11 +1,12 @@
 import { expect, it } from 'vitest';
+import type { Packages } from '../../core/packages.js';
 import { loadScenarios } from './find.js';
 import { requireHazard } from './fixed-hazard.js';
 
 const all = await loadScenarios();
-const attempt = (name, packages) => () =>
+const attempt = (name: string, packages?: Packages) => () =>
   requireHazard(all.find(({ scenario }) => scenario.name === name).scenario, packages);
-const on = (patroni) => ({ suite: 'trixie', versions: { patroni } });
+const on = (patroni: string): Packages => ({ suite: 'trixie', versions: { patroni } });
 
 it.each(['4.0.8', '4.1.1', '4.1.6', '5.0.0'])(
   'skips the demonstration of a bug on %s, which has the fix',
