@@ -5,9 +5,10 @@ import { KNOWN_BUGS } from '../../cluster/components/known-bugs/table.js';
 /** Tag of the scenarios that reproduce a published bug. They are no part of the catalogue. */
 export const TRACK_RECORD = 'track-record';
 
-const release = z.union([z.enum(SUITES), z.string().regex(/^\d+\.\d+\.\d+$/)], {
-  error: `expected a Debian release (${SUITES.join(', ')}) or a release of Patroni, such as 4.1.6`,
-});
+export const PATRONI_RELEASE = /^\d+\.\d+\.\d+$/;
+
+const NO_RELEASE = `expected a Debian release (${SUITES.join(', ')}) or a release of Patroni, such as 4.1.6`;
+const release = z.union([z.enum(SUITES), z.string().regex(PATRONI_RELEASE, NO_RELEASE)], { error: NO_RELEASE });
 
 /** A published bug that a scenario reproduces: it fails on one release and passes on another. */
 const writtenBug = z.strictObject({

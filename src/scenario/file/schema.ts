@@ -12,7 +12,7 @@ import { withPgbouncerSettings } from '../../cluster/topology/programs/pgbouncer
 import { packagesShape } from '../../cluster/topology/packages.js';
 import { projectSchema } from '../../cluster/topology/project.js';
 import { REPLICATION_MODES } from '../../cluster/topology/replication-modes.js';
-import { bugSchema } from './bug.js';
+import { bugSchema, PATRONI_RELEASE } from './bug.js';
 import { clientsSchema } from '../clients/schema.js';
 import { placementSchema } from './placement.js';
 import { expectedClientsSchema } from './expected-clients.js';
@@ -52,7 +52,7 @@ const plainSchema = z.strictObject({
         'says so.',
     ),
   hazardFixedIn: z
-    .array(z.string().regex(/^\d+\.\d+\.\d+$/, 'expected a release of Patroni, such as 4.1.1'))
+    .array(z.string().regex(PATRONI_RELEASE, 'expected a release of Patroni, such as 4.1.1'))
     .optional()
     .describe(
       'The first release of Patroni without the hazard in each branch, oldest first: [4.0.8, 4.1.1]. The scenario is ' +
