@@ -3,6 +3,7 @@ import { gunzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import type { HistoryEvent } from '../../history/events.js';
 import { judge } from '../../verdict/judge/judge.js';
+import { formatResult } from '../../verdict/report/result/result.js';
 import { findScenario } from '../../scenario/file/find.js';
 import { loadScenarioFile } from '../../scenario/file/load.js';
 import { scenarioSchema, type Scenario } from '../../scenario/file/schema.js';
@@ -64,9 +65,12 @@ describe('three writes that the HAProxy of a healed host sends to a replica befo
   const { scenario, events } = stored('proxy-start');
 
   it('pass a built-in scenario, as they do with --rto and in a drill, and are told', () => {
-    const { verdict, checks } = judge(scenario, events);
-    expect(verdict).toBe('pass');
-    expect(checks.find(({ name }) => name === 'misroutes')?.measured).toBe("0, beside 3 at a proxy's start");
+    const result = judge(scenario, events);
+    expect(result.verdict).toBe('pass');
+    expect(result.checks.find(({ name }) => name === 'misroutes')?.measured).toBe("0, beside 3 at a proxy's start");
+    expect(formatResult(result, {}, { width: 200, color: false })).toMatch(
+      /Note +While a proxy started, 3 write sessions reached a replica within \d+ ms\./,
+    );
   });
 
   it("fail a scenario of the user's that allows no misroute", () => {

@@ -36,6 +36,7 @@ import {
 } from './routes/clients.js';
 import { describeDamage } from './writes/power-loss.js';
 import { describeOwnProxy } from './routes/own-proxy.js';
+import { describeEarlyMisroutes } from './routes/proxy-start.js';
 import { describeHeldShutdown } from './failover/held-shutdown.js';
 import { describeHarmlessCut } from './failover/harmless-cut.js';
 import { describeHoldups } from './failover/holdups.js';
@@ -244,6 +245,7 @@ function listDetails(analysis: Analysis, verdict: Verdict, checks: readonly Chec
     describeCancelled(analysis.cancelled),
     describeOwnProxy(facts, analysis.leadership.causedBy, analysis.ledger.lost),
     verdict === 'pass' && describeAllowedLoss(analysis),
+    verdict === 'pass' && describeEarlyMisroutes(analysis),
     describeDamage(analysis),
     describeSites(analysis),
     describeUnprotectedCommits(facts),

@@ -1,4 +1,5 @@
 import { PROXY_MODELS, routerModelOf } from '../../../cluster/components/router-models.js';
+import { formatDuration, plural } from '../../../core/units.js';
 import type { Write } from '../../../history/events.js';
 import { faultOf } from '../../../scenario/faults/registry.js';
 import type { Analysis } from '../analysis.js';
@@ -37,6 +38,14 @@ export function findEarlyMisroutes({ facts, injections, misroutes, scenario }: A
   });
   if (bursts.length === 0) return undefined;
   return { writes: [...new Set(bursts.flatMap(({ writes }) => writes))], ms: Math.max(...bursts.map(({ ms }) => ms)) };
+}
+
+/** A pass would otherwise hide these misroutes. */
+export function describeEarlyMisroutes(analysis: Analysis): string | undefined {
+  const early = findEarlyMisroutes(analysis);
+  if (!early) return undefined;
+  const sessions = plural(early.writes.length, 'write session');
+  return `While a proxy started, ${sessions} reached a replica within ${formatDuration(early.ms)}.`;
 }
 
 /** From when on the program that a fault has ended can run again. Undefined for a fault that ends none. */
