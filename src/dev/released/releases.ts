@@ -14,6 +14,7 @@ export const RELEASES: readonly string[] = [
   '4a6b0fd6',
   '0ee088fb',
   '10c6b741',
+  '8f677a18',
 ];
 
 export function storedPath(release: string, file: string): string {

@@ -121,6 +121,16 @@ it('a run of 10c6b741 keeps its worst case and the check of its files, without t
   expect(fieldsLost(before, now)).toEqual([]);
 });
 
+it('a run of 8f677a18 keeps the figures of its outages', async () => {
+  const { run } = unpackRun('8f677a18', 'limits');
+  expect((await rejudgeCommand(run)).exitCode).toBe(0);
+  const before = storedJson('8f677a18', 'limits/run.json') as RunResult;
+  const now = JSON.parse(readFileSync(join(run, 'run.json'), 'utf8')) as RunResult;
+  expect(now.outages).toHaveLength(1);
+  expect(now.outages).toMatchObject(before.outages ?? []);
+  expect(fieldsLost(before, now)).toEqual([]);
+});
+
 it('the documents of 9d1bcd09 keep the version that recorded them', async () => {
   const { run } = unpackRun('9d1bcd09');
   await rejudgeCommand(run);
