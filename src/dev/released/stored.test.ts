@@ -51,12 +51,18 @@ function unpackRun(release: string, folder = '.') {
   return { reports, run };
 }
 
+/** The stored result of a run that passed, and the one that it gets today. */
+async function judgeAgain(release: string, folder = '.') {
+  const { run } = unpackRun(release, folder);
+  expect((await rejudgeCommand(run)).exitCode).toBe(0);
+  const before = storedJson(release, `${folder}/run.json`) as RunResult;
+  const now = JSON.parse(readFileSync(join(run, 'run.json'), 'utf8')) as RunResult;
+  return { before, now };
+}
+
 describe.each(RELEASES)('what %s stored', (release) => {
   it('a run is judged as it was, with every field and check', async () => {
-    const { run } = unpackRun(release);
-    expect((await rejudgeCommand(run)).exitCode).toBe(0);
-    const before = storedJson(release, 'run.json') as RunResult;
-    const now = JSON.parse(readFileSync(join(run, 'run.json'), 'utf8')) as RunResult;
+    const { before, now } = await judgeAgain(release);
     const { schemaVersion, leader, timings } = before;
     // 0626619 wrongly counted the 17 attempts that the harness itself had called off.
     const writes = { ...before.writes, ...(release === '0626619' ? { attempted: 118, rejected: 29 } : {}) };
@@ -89,19 +95,13 @@ describe.each(RELEASES)('what %s stored', (release) => {
 });
 
 it('a run of 4a6b0fd6 with a service is judged as it was, although it has no proof of recovery', async () => {
-  const { run } = unpackRun('4a6b0fd6', 'service');
-  expect((await rejudgeCommand(run)).exitCode).toBe(0);
-  const before = storedJson('4a6b0fd6', 'service/run.json') as RunResult;
-  const now = JSON.parse(readFileSync(join(run, 'run.json'), 'utf8')) as RunResult;
+  const { before, now } = await judgeAgain('4a6b0fd6', 'service');
   expect(now.clients).toMatchObject(before.clients ?? []);
   expect(fieldsLost(before, now)).toEqual([]);
 });
 
 it('a run of 0ee088fb with --config, --rto and --rpo is judged as it was, and keeps those options', async () => {
-  const { run } = unpackRun('0ee088fb', 'limits');
-  expect((await rejudgeCommand(run)).exitCode).toBe(0);
-  const before = storedJson('0ee088fb', 'limits/run.json') as RunResult;
-  const now = JSON.parse(readFileSync(join(run, 'run.json'), 'utf8')) as RunResult;
+  const { before, now } = await judgeAgain('0ee088fb', 'limits');
   expect(now).toMatchObject({
     userOptions: { config: ['db1.yml'], rtoMs: 30_000, rpoMs: 0 },
     writes: before.writes,
@@ -111,10 +111,7 @@ it('a run of 0ee088fb with --config, --rto and --rpo is judged as it was, and ke
 });
 
 it('a run of 10c6b741 keeps its worst case and the check of its files, without those files', async () => {
-  const { run } = unpackRun('10c6b741', 'limits');
-  expect((await rejudgeCommand(run)).exitCode).toBe(0);
-  const before = storedJson('10c6b741', 'limits/run.json') as RunResult;
-  const now = JSON.parse(readFileSync(join(run, 'run.json'), 'utf8')) as RunResult;
+  const { before, now } = await judgeAgain('10c6b741', 'limits');
   // That release left out what the run had not used of the leader key's lifetime.
   expect(now.timings.worstCase?.outageMs).toBeCloseTo(24_046 + 587, 0);
   expect(now.checks.find(({ name }) => name === 'configuration')?.verdict).toBe('pass');
@@ -122,10 +119,7 @@ it('a run of 10c6b741 keeps its worst case and the check of its files, without t
 });
 
 it('a run of 8f677a18 keeps the figures of its outages', async () => {
-  const { run } = unpackRun('8f677a18', 'limits');
-  expect((await rejudgeCommand(run)).exitCode).toBe(0);
-  const before = storedJson('8f677a18', 'limits/run.json') as RunResult;
-  const now = JSON.parse(readFileSync(join(run, 'run.json'), 'utf8')) as RunResult;
+  const { before, now } = await judgeAgain('8f677a18', 'limits');
   expect(now.outages).toHaveLength(1);
   expect(now.outages).toMatchObject(before.outages ?? []);
   expect(fieldsLost(before, now)).toEqual([]);
