@@ -140,6 +140,7 @@ async function lookOnce(
     ...credentialsOf(logins),
     ...pollersOf({ nodes, routes }, ({ ref }) => remoteOf(ref)),
     patroniRemotes: new Map(members.map(({ node, host }) => [node.name, host.remote])),
+    patroniConfigs: members.map(({ values }) => values),
     network: await networkOf(engine, members),
     description: {
       ...describeProject({ ...options, file: file.path }, { nodes, routes }, logins.load, logins.superuser.user),

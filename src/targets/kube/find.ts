@@ -127,6 +127,7 @@ export async function findOnPods(named: NamedPods): Promise<FoundProject> {
     ...{ scope, nodes, settings, ignored, unready: [], routeNotes, ...credentialsOf(logins) },
     way: { addresses: new Map(), virtualIps: [], role: logins.role },
     patroniRemotes: new Map(members.map(({ node, host }) => [node.name, host.remote])),
+    patroniConfigs: members.map(({ values }) => values),
     network: { name: scope, subnet: '', gateway: '', hasIpv6: false },
     description: { ...description, ...identity, hosts: own.map((node) => node.name), namespace: access.namespace },
     lines: [...own.map((node) => node.name), `keys in ${kind}`],

@@ -130,6 +130,8 @@ export interface FoundProject extends Pick<
   pollers?: string[];
   /** The way to where each member's Patroni runs, which on a host may be a container. */
   patroniRemotes?: ReadonlyMap<string, Pick<Remote, 'exec'>>;
+  /** Each member's own configuration, from which a run learns what to mask. It holds secrets. */
+  patroniConfigs?: readonly unknown[];
   slotReaders?: readonly (() => Promise<ProxySlots>)[];
   /** What else a person should know before the first fault. */
   remarks?: string[];

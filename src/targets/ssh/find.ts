@@ -127,6 +127,7 @@ async function findAmong(hosts: readonly Host[], named: NamedHosts): Promise<Fou
     ...credentialsOf(logins),
     ...pollersOf({ nodes, routes }, ({ ref }) => sshRemote(ref)),
     patroniRemotes: new Map(members.map(({ node, host }) => [node.name, host.remote])),
+    patroniConfigs: members.map(({ values }) => values),
     network: { name: scope, subnet: '', gateway: '', hasIpv6: false },
     description: { ...description, ...identity, hosts: hosts.map(({ name }) => name) },
     lines: nodes.map(({ name, role, program }) => `${name}: ${program?.unit ?? program?.controls?.title ?? role}`),
