@@ -191,6 +191,7 @@ export interface DcsKey extends Base {
   kind: 'dcs-key';
   key: string;
   op: 'put' | 'delete';
+  /** It is masked, so it must never be written back to a DCS. */
   value?: string;
 }
 

@@ -1,4 +1,4 @@
-import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -27,6 +27,20 @@ describe('a history on disk', () => {
       { id: 1, ...phase(1), harnessVersion: packageVersion() },
       { id: 2, ...phase(2.001) },
     ]);
+  });
+
+  it('has no secret, and neither have the events in memory, while the recorded object keeps its own', async () => {
+    const file = join(directory, 'history.ndjson');
+    const recorder = new Recorder(file, unexpected);
+    recorder.mask.keepNames(['prod-db1']).addSecrets(['Sw0rdfish', 'prod-db1', 'leftovers', 'leader']);
+    const items = ['the leader prod-db1 refused Sw0rdfish', 'no answer from https://a.example/?sig=abc: \u202egnp'];
+    recorder.record({ kind: 'leftovers', t: 1, unc: 0, src: 'runner', items });
+    await recorder.close();
+    const masked = ['the leader prod-db1 refused [hidden]', 'no answer from https://a.example/?[hidden]: \u202egnp'];
+    expect(recorder.events).toMatchObject([{ kind: 'leftovers', items: masked }]);
+    expect(await readHistory(file)).toEqual(recorder.events);
+    expect(readFileSync(file, 'utf8')).toContain(String.raw`\u202egnp`);
+    expect(items[0]).toContain('Sw0rdfish');
   });
 
   it('whose last line was cut off by a kill is read up to there', async () => {

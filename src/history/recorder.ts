@@ -2,16 +2,21 @@ import { createWriteStream, type WriteStream } from 'node:fs';
 import { once } from 'node:events';
 import { packageVersion } from '../core/paths.js';
 import { EnvironmentError, messageOf } from '../core/errors.js';
+import { escapeReordering } from '../core/reordering.js';
+import { Mask } from '../core/secrets/mask.js';
 import type { HistoryEvent, NewEvent } from './events.js';
+import { maskEvent } from './mask-event.js';
 
 const FLUSH_EVERY_MS = 200;
 
 /**
- * Numbers events, keeps them, and writes them as NDJSON. Events are on disk within 200 ms, so the history of a killed
- * harness can still be judged.
+ * Numbers and masks events, keeps them, and writes them as NDJSON. Events are on disk within 200 ms, so the history of a
+ * killed harness can still be judged.
  */
 export class Recorder {
   readonly events: HistoryEvent[] = [];
+  /** Every event passes it before it is kept, written or shown. */
+  readonly mask = new Mask();
   private readonly listeners = new Set<(event: HistoryEvent) => void>();
   private readonly stream: WriteStream;
   private readonly timer: NodeJS.Timeout;
@@ -32,6 +37,7 @@ export class Recorder {
     const numbered: HistoryEvent = { id: this.events.length + 1, ...event };
     if (numbered.id === 1) numbered.harnessVersion = packageVersion();
     roundTimes(numbered);
+    maskEvent(numbered, this.mask);
     this.events.push(numbered);
     this.pending.push(JSON.stringify(numbered));
     for (const listener of this.listeners) listener(numbered);
@@ -54,7 +60,7 @@ export class Recorder {
 
   private flush(): void {
     if (this.pending.length === 0 || this.failure) return;
-    this.stream.write(this.pending.join('\n') + '\n');
+    this.stream.write(escapeReordering(this.pending.join('\n')) + '\n');
     this.pending = [];
   }
 

@@ -1,5 +1,6 @@
 import type { NewEvent } from '../../history/events.js';
 import type { DcsKey } from './dcs.js';
+import { maskDcsValue } from './patroni/secret-settings.js';
 
 /** A key as a read shows it. */
 export interface DcsRevision extends DcsKey {
@@ -106,14 +107,15 @@ export class DcsKeys {
 /** Keys that Patroni writes in every HA loop, with its position. Not worth an event. */
 const CHATTER = new Set(['status', 'optime/leader']);
 
-/** The event that a change is recorded as; null for one that is not worth it. */
+/** The event that a change is recorded as, without secrets; null for one that is not worth it. */
 export function eventOfChange(
   { key, value, revision }: Change,
   base: { t: number; unc: number; src: string },
 ): NewEvent | null {
   if (CHATTER.has(key)) return null;
   const op = value === null ? 'delete' : 'put';
-  if (key !== 'leader') return { kind: 'dcs-key', ...base, key, op, ...(value === null ? {} : { value }) };
+  if (key !== 'leader')
+    return { kind: 'dcs-key', ...base, key, op, ...(value === null ? {} : { value: maskDcsValue(key, value) }) };
   const holder = value === null ? {} : { holder: value };
   return { kind: 'leader-key', ...base, op, ...holder, revision: String(revision) };
 }

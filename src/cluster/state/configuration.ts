@@ -1,5 +1,5 @@
-import { createHmac, randomBytes } from 'node:crypto';
 import { posix } from 'node:path';
+import { digestSecret } from '../../core/secrets/hidden.js';
 import { isSameValue, type ServerParameter } from '../components/patroni/postgres-value.js';
 import type { Query } from './queries.js';
 import type { Configuration } from './reading.js';
@@ -41,7 +41,6 @@ const BY_ROLE =
   /^(primary_(conninfo|slot_name)|synchronous_standby_names|recovery_.*|restore_command|archive_cleanup_command|promote_trigger_file)$/;
 /** An extension or an application may keep anything in a setting with a dot. */
 const MAY_BE_SECRET = /command|conninfo|passphrase|\./;
-const DIGEST_KEY = randomBytes(16);
 /** What pg_file_settings says both of a wrong value and of one that needs a restart. */
 const NOT_APPLIED = 'setting could not be applied';
 
@@ -116,5 +115,5 @@ export function dropDigest(value: unknown): unknown {
 }
 
 function digestOf(value: string): string {
-  return value === '' ? '' : `(hidden ${createHmac('sha256', DIGEST_KEY).update(value).digest('hex').slice(0, 6)})`;
+  return value === '' ? '' : digestSecret(value);
 }

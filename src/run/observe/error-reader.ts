@@ -1,8 +1,7 @@
 import type { LogError } from '../../history/log-error.js';
 import { parseLogEntry, type LogEntry } from './log-entry.js';
 import { tagOf } from './log-tags.js';
-import { formatMessage } from './mask-secrets.js';
-import { maskCommand } from '../../core/mask-command.js';
+import { formatMessage } from './quoted-text.js';
 
 export type LogPosition = Pick<LogError, 't' | 'unc' | 'src' | 'node' | 'lineNumber' | 'source'>;
 export type ReadError = Omit<LogError, 'id' | 'kind' | 'count'>;
@@ -99,11 +98,7 @@ export class ErrorReader {
     if (ofTool.length > 0) this.report({ program: 'command', parts: ofTool.slice(0, 1), at });
     else if (level === 'INFO' && FAILED_COMMAND.test(message)) {
       const said = this.output && at.t - this.output.t < REASON_WITHIN_MS ? this.output.text : '';
-      this.report({
-        program: 'command',
-        parts: [message, maskCommand(said, /`(.*)`/.exec(message)?.[1] ?? '', {})],
-        at,
-      });
+      this.report({ program: 'command', parts: [message, said], at });
     } else if (['ERROR', 'CRITICAL', 'FATAL'].includes(level)) {
       this.open.set(program, { program, parts: [message], at });
       for (const line of detail?.split('\n') ?? []) this.readOutput(line, at);

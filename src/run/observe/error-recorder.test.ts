@@ -1,6 +1,9 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { Mask } from '../../core/secrets/mask.js';
 import type { LogError } from '../../history/log-error.js';
+import { LogMask } from './mask-log.js';
+import { maskEvent } from '../../history/mask-event.js';
 import { ErrorRecorder } from './error-recorder.js';
 
 const PG = '2026-01-01 10:00:00.123 UTC [42] ';
@@ -15,9 +18,14 @@ const trace = (file: string, exception: string): string[] => [
 
 function record(lines: readonly string[]): LogError[] {
   const events: LogError[] = [];
-  const recorder = new ErrorRecorder((event) => void events.push(event as LogError));
+  const mask = new Mask();
+  const recorder = new ErrorRecorder((event) => {
+    maskEvent(event as LogError, mask);
+    events.push(event as LogError);
+  });
+  const log = new LogMask({ isDatabase: true, members: [], mask, isUsers: true });
   for (const [index, line] of lines.entries())
-    recorder.read(line, { t: 10 * index, unc: 0, src: 'log:db2', node: 'db2', lineNumber: index + 1 });
+    recorder.read(log.maskLine(line), { t: 10 * index, unc: 0, src: 'log:db2', node: 'db2', lineNumber: index + 1 });
   recorder.flush();
   return events;
 }

@@ -16,6 +16,8 @@ const PLAIN =
 /** csvlog has the pid in its fourth column, and level, SQLSTATE, message and detail side by side. */
 const CSV =
   /^[\d-]{10} [\d:.]+ [\w+-]+,[^,]*,[^,]*,(\d+),.*?,([A-Z]+),[\dA-Z]{5},"((?:[^"]|"")*)(?:","((?:[^"]|"")*))?/;
+/** pgBackRest and WAL-G log at INFO too, into the same output. */
+export const OF_BACKUP_TOOL = /\bP\d{2,3} +[A-Z]+: |^[A-Z]+: \d{4}\//;
 const text = z.string().optional().catch(undefined);
 const jsonSchema = z.object({
   message: text,

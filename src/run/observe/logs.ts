@@ -3,6 +3,8 @@ import { join } from 'node:path';
 import { finished } from 'node:stream/promises';
 import type { Clock, ClockOffset } from '../../core/clock.js';
 import { messageOf } from '../../core/errors.js';
+import { escapeReordering } from '../../core/reordering.js';
+import { Mask } from '../../core/secrets/mask.js';
 import { sleep } from '../../core/wait.js';
 import type { NewEvent, RecordEvent } from '../../history/events.js';
 import { formatStamp } from '../../infra/docker/container-log.js';
@@ -12,7 +14,7 @@ import type { LogSource } from '../../cluster/components/log-source.js';
 import { followLog, readerOf } from '../../targets/inspect/logs/follow.js';
 import { type LogLine, type Remote, type RemoteOf } from '../../infra/remote/remote.js';
 import { tagOf } from './log-tags.js';
-import { maskSecrets } from './mask-secrets.js';
+import { LogMask } from './mask-log.js';
 import { readRecoveryLine } from '../../history/data.js';
 import { outputLogOf } from '../../targets/inspect/logs/sources.js';
 import { ErrorRecorder } from './error-recorder.js';
@@ -33,6 +35,8 @@ export interface LogOptions {
   node: StackNode;
   /** The names of the cluster's members. */
   members?: readonly string[];
+  /** Knows the secrets of the cluster. Without it, only the places where a secret can stand are masked. */
+  mask?: Mask | undefined;
   /** Where the file with all lines goes. */
   logsDir: string;
   clock: Clock;
@@ -74,6 +78,7 @@ export class LogObserver implements Observer {
   private readonly errors: ErrorRecorder;
   private readonly messages: MessageRecorder;
   private readonly titles = new Map<LogSource | undefined, string>();
+  private readonly masks = new Map<LogSource | undefined, LogMask>();
   private writtenLines = 0;
 
   constructor(private readonly options: LogOptions) {
@@ -191,9 +196,10 @@ export class LogObserver implements Observer {
   private line({ wallMs, uncMs = 0, text: raw }: LogLine, { offset, unc }: ClockOffset, source?: LogSource): void {
     this.hasLines = true;
     if (this.file.writableEnded || this.isCopy(raw, source)) return;
+    const masked = this.findMask(source).maskLine(raw);
     // Only the nodes of a user's cluster have `logs`.
-    const text = this.options.node.logs ? maskSecrets(raw) : raw;
-    this.file.write(`${formatStamp(wallMs)} ${text}\n`);
+    const text = this.options.node.logs ? masked : raw;
+    this.file.write(`${formatStamp(wallMs)} ${escapeReordering(text)}\n`);
     const { clock, node, record, readLine } = this.options;
     const { name } = node;
     const at = { t: clock.fromWall(wallMs - offset), unc: unc + uncMs, src: `log:${name}` };
@@ -201,10 +207,10 @@ export class LogObserver implements Observer {
     const title = this.titles.get(source);
     const place = { node: name, lineNumber: this.writtenLines + 1, ...(title !== undefined && { source: title }) };
     this.writtenLines += text.split('\n').length;
-    // A masked line of CSV or JSON no longer parses, so the recorder masks what it takes.
-    this.messages.read(raw, { ...at, ...place });
+    this.messages.read(masked, { ...at, ...place });
     if (node.role === 'patroni') {
-      this.errors.read(raw, { ...at, ...place });
+      this.errors.read(masked, { ...at, ...place });
+      // Only the statement tells whose error it is.
       this.options.statementErrors?.read(raw, { ...at, ...place });
     }
     const change = readLine(text);
@@ -215,6 +221,15 @@ export class LogObserver implements Observer {
     if (t - (this.lastTagged.get(tag) ?? Number.NEGATIVE_INFINITY) < SAME_TAG_EVERY_MS && REPEATING.has(tag)) return;
     this.lastTagged.set(tag, t);
     record({ kind: 'log', ...at, node: name, tag, line: text });
+  }
+
+  private findMask(source: LogSource | undefined): LogMask {
+    const known = this.masks.get(source);
+    if (known) return known;
+    const { node, members = [], mask = new Mask() } = this.options;
+    const created = new LogMask({ mask, members, isDatabase: node.role === 'patroni', isUsers: Boolean(node.logs) });
+    this.masks.set(source, created);
+    return created;
   }
 
   private isCopy(text: string, source: LogSource | undefined): boolean {

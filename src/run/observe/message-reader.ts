@@ -1,7 +1,8 @@
+import { HIDDEN } from '../../core/secrets/hidden.js';
 import type { LogMessage } from '../../history/log-message.js';
 import { EXCEPTION, type LogPosition } from './error-reader.js';
-import { isCsvLine, parseLogEntry, type LogEntry } from './log-entry.js';
-import { formatMessage, HIDDEN, maskSecrets, maskValues } from './mask-secrets.js';
+import { isCsvLine, OF_BACKUP_TOOL, parseLogEntry, type LogEntry } from './log-entry.js';
+import { cutAtValue, formatMessage } from './quoted-text.js';
 
 export interface ReadMessage extends Pick<LogMessage, 'program' | 'level' | 'message'> {
   at: LogPosition;
@@ -10,8 +11,6 @@ export interface ReadMessage extends Pick<LogMessage, 'program' | 'level' | 'mes
 }
 
 const LONGEST_LINE = 2000;
-/** pgBackRest and WAL-G log at INFO too, into the same output. */
-const OF_BACKUP_TOOL = /\bP\d{2,3} +[A-Z]+: |^[A-Z]+: \d{4}\//;
 /** The further lines of a tool's output, which Patroni passes on without a prefix. */
 const OF_TOOL = /^pg_\w+: /;
 /** A member's status or the parameters of a request. They are long, and can hold the user's own values. */
@@ -24,7 +23,7 @@ const OF_TRACEBACK = /^(?:Traceback \(most|During handling of the above|The abov
 const PREFIX =
   /^(?:[\d/:.,TZ+-]{6,}|[A-Z][a-z]{2} [A-Z][a-z]{2} [\d :]+:|\[[^\]]{0,80}\]|<\d+>|\(\d+\) :|[A-Z] \||(?:DEBUG|INFO|WARN(?:ING)?|ERROR)\b:?|[ -])+/;
 
-/** Turns the lines of one log into messages, without their prefixes and their secrets. */
+/** Turns the masked lines of one log into messages, without their prefixes. */
 export class MessageReader {
   /** The last message of PostgreSQL, which a DETAIL may still follow. */
   private open: (ReadMessage & Pick<LogEntry, 'pid'>) | undefined;
@@ -60,7 +59,7 @@ export class MessageReader {
     if (level === 'DETAIL' && pid === this.open?.pid) this.addDetail(message);
     if (ATTACHED.includes(level)) return;
     this.flush();
-    const text = this.format(maskValues(message));
+    const text = this.format(cutAtValue(message));
     if (text === '') return;
     this.open = { program: 'postgresql', level: classifyLevel(level), message: text, at, isDecision: false, pid };
     if (detail !== undefined) this.addDetail(detail);
@@ -69,7 +68,7 @@ export class MessageReader {
   /** The detail of an error can hold a row of the user's. ErrorReader keeps that of the server's own errors. */
   private addDetail(detail: string): void {
     if (!this.open || this.open.level === 'error') return;
-    const text = this.format(maskValues(detail));
+    const text = this.format(cutAtValue(detail));
     if (/[^:]$/.test(text) && !text.includes(HIDDEN)) this.open.message = this.format(`${this.open.message}: ${text}`);
   }
 
@@ -88,7 +87,7 @@ export class MessageReader {
     if (OF_TRACEBACK.test(line) || EXCEPTION.test(line)) return;
     const isDecision = this.node.isDatabase && OF_TOOL.test(line);
     const [prefix = ''] = PREFIX.exec(line) ?? [];
-    const text = isDecision ? line : maskSecrets(line.slice(prefix.length));
+    const text = isDecision ? line : line.slice(prefix.length);
     this.report(text, { program: 'other', level: classifyLevel(prefix), at, isDecision });
   }
 

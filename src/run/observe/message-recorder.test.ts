@@ -1,6 +1,8 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { Mask } from '../../core/secrets/mask.js';
 import type { LogMessage } from '../../history/log-message.js';
+import { LogMask } from './mask-log.js';
 import { MessageRecorder } from './message-recorder.js';
 
 const INFO = '2026-01-01 10:00:00,123 INFO: ';
@@ -10,8 +12,15 @@ function record(lines: readonly string[], { isDatabase = true, everyMs = 10 } = 
   const events: LogMessage[] = [];
   const node = { isDatabase, members: ['db-1', 'db-2'] };
   const recorder = new MessageRecorder((event) => void events.push(event as LogMessage), node);
+  const log = new LogMask({ ...node, mask: new Mask(), isUsers: true });
   for (const [index, line] of lines.entries())
-    recorder.read(line, { t: everyMs * index, unc: 0, src: 'log:db-2', node: 'db-2', lineNumber: index + 1 });
+    recorder.read(log.maskLine(line), {
+      t: everyMs * index,
+      unc: 0,
+      src: 'log:db-2',
+      node: 'db-2',
+      lineNumber: index + 1,
+    });
   recorder.flush();
   return events;
 }

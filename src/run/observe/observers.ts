@@ -1,6 +1,7 @@
 import type { Clock } from '../../core/clock.js';
 import type { EnvironmentError } from '../../core/errors.js';
 import { Cleanup } from '../../core/cleanup.js';
+import type { Mask } from '../../core/secrets/mask.js';
 import type { PollRate } from '../../history/poll-rate.js';
 import type { RecordEvent } from '../../history/events.js';
 import { RESOLUTION_MS, watchLoopDelay } from '../../history/loop-delay.js';
@@ -34,6 +35,7 @@ export interface ObserverHooks {
   /** How often to look. If absent, always as often as possible. */
   pollRate?: PollRate;
   hasService?: boolean;
+  mask?: Mask;
 }
 
 /** Of a cluster that is not ours the DCS may be out of reach: then its members are asked which one leads. */
@@ -54,7 +56,7 @@ export async function startObservers(
   logsDir: string,
   clock: Clock,
   record: RecordEvent,
-  { engineLost, reportAccepted, routes, pollRate, hasService }: ObserverHooks,
+  { engineLost, reportAccepted, routes, pollRate, hasService, mask }: ObserverHooks,
 ): Promise<Cleanup> {
   const cleanup = new Cleanup();
   try {
@@ -69,6 +71,7 @@ export async function startObservers(
         remoteOf: remotes.remoteOf,
         node,
         members,
+        mask,
         logsDir,
         clock,
         record,

@@ -1,0 +1,138 @@
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { listArguments } from '../../core/secrets/commands.js';
+import { Mask } from '../../core/secrets/mask.js';
+import { parseLogEntry } from './log-entry.js';
+import { LogMask } from './mask-log.js';
+import { formatMessage } from './quoted-text.js';
+
+const STAMP = '2026-03-01 10:00:00.123 UTC';
+const PATRONI = '2026-03-01 10:00:00,123';
+const CSV = `${STAMP},,,7,,6.2a,1,,2026-03-01 10:00:00 UTC,,0,`;
+
+/** Masks the lines of a log on a cluster that has `command` in a setting. */
+function maskLines(lines: readonly string[], command = ''): string[] {
+  const mask = new Mask().keepNames(['pg17-db1']).addSecrets(listArguments(command));
+  const log = new LogMask({ mask, members: ['db1'], isDatabase: true, isUsers: true });
+  return lines.map((line) => log.maskLine(line));
+}
+
+const maskSecrets = (line: string): string => maskLines([line]).join();
+
+it.each([
+  `${STAMP} [7] LOG:  statement: ALTER ROLE app PASSWORD 'X'`,
+  `${STAMP} [7] LOG:  duration: 120.5 ms  execute <unnamed>: SELECT login($1) -- X`,
+  `${STAMP} [7] DETAIL:  parameters: $1 = 'X'`,
+  `${STAMP} [7] ERROR:  syntax error at or near "'X'"`,
+  `${STAMP} [7] LOG:  parameter "primary_conninfo" changed to "user=r password=X host=db1"`,
+  `${STAMP},"dba","app",7,"[local]",1,2,"CREATE ROLE",,,0,ERROR,42710,"role exists",,,,,,"create role failsafe password $$X$$",,`,
+  `${STAMP},"dba","app",7,,,,,,,0,ERROR,23505,"failsafe",,,,,,"insert into logins values ('bob', 'X')",,`,
+  '{"timestamp":"2026-03-01","message":"role exists","statement":"call set_login(X)"}',
+  '\tX',
+  "  'X';",
+  "patroni.service: Ignoring invalid environment assignment 'X'.",
+  "2026-03-01 10:00:00,123 DEBUG: settings {'username': 'r', 'password': 'X'}",
+  `${STAMP} [7] DETAIL:  The failed archive command was: PGPASSWORD=X push --to s3://id:X@store/wal`,
+  'connecting to https://operator:X@db1:8008/',
+])('hides the password of %s', (line) => {
+  fc.assert(
+    fc.property(fc.stringMatching(/^[a-z0-9!%/@ ]{0,8}$/), (rest) => {
+      const secret = `hunter2${line.includes('://') ? rest.replaceAll(' ', '') : rest}tail`;
+      expect(maskSecrets(line.replaceAll('X', secret))).not.toMatch(/hunter2|tail/);
+    }),
+    { seed: 1, numRuns: 20 },
+  );
+});
+
+it.each([
+  `${STAMP} [7] FATAL:  password authentication failed for user "replicator"`,
+  `${STAMP} [7] FATAL:  requested timeline 3 is not a child of this server's history`,
+  `${STAMP} [7] LOG:  started streaming WAL from primary at 0/3000000 on timeline 2`,
+  "2026-03-01 10:00:00,123 INFO: trying to bootstrap from leader 'db1'",
+  'Server writes/db1 is DOWN, reason: Layer7 wrong status, code: 503, info: "Service Unavailable"',
+  `${STAMP} [7] LOG:  could not bind IPv4 address "0.0.0.0": Address already in use`,
+  "etcd.service: Failed with result 'signal'.",
+  "patroni@17-demo.service: State 'stop-sigterm' timed out. Killing.",
+  "[ALERT]    (312) : proxy 'writes' has no server available!",
+])('keeps %s', (line) => {
+  expect(maskSecrets(line)).toBe(line);
+});
+
+it('keeps the star that stands for any standby', () => {
+  const message = "Assigning synchronous standby status to ['*']";
+  expect(formatMessage(message)).toBe(message);
+});
+
+it.each([
+  [`${STAMP} [7] DETAIL:  The failed archive command was: sshpass -p X scp a b:/wal`, 'was: sshpass [hidden]'],
+  [`${STAMP} [7] ERROR:  program "curl -u bob:X https://files.example/" failed`, 'program "curl [hidden]" failed'],
+  [
+    `${STAMP} [7] WARNING:  recovery_end_command "A=X notify X": exit code 1`,
+    '"[hidden] notify [hidden]": exit code 1',
+  ],
+  [`${STAMP} [7] LOG:  parameter "archive_command" changed to "push X"`, 'changed to "push [hidden]"'],
+  [`${STAMP} [7] LOG:  parameter "app.signing" changed to "X"`, 'changed to "[hidden]"'],
+  [`${STAMP} [7] DETAIL:  Key (login)=(X) already exists.`, 'Key (login)=[hidden]'],
+  [`${PATRONI} ERROR: Failed to execute ['/bin/notify', 'X', 'on_stop']`, "['/bin/notify', [hidden]]"],
+  [`${PATRONI} INFO: Terminating ['push X']`, "['push', [hidden]]"],
+  [`${PATRONI} ERROR: Exception when calling \`fence X\`: OSError(2)`, '`fence [hidden]`: OSError(2)'],
+  [
+    `${PATRONI} ERROR: Error creating replica using method s3: fetch X exited with code=1`,
+    '[hidden] exited with code=1',
+  ],
+  ['ERROR: 2026/03/01 10:00:00.1 Put "https://s3.example/wal?Sig=X": i/o timeout', '/wal?[hidden]": i/o timeout'],
+  ['GET /primary?sig=X HTTP/1.0', 'GET /primary?[hidden] HTTP/1.0'],
+  ['+ export DB_LOGIN=X', '+ export [hidden]'],
+  ['++ log X ERROR: now', '++ log [hidden]'],
+])('hides the secret in %s, and keeps the rest', (line, rest) => {
+  const masked = maskSecrets(line.replaceAll(/\bX\b/g, 'swordfish'));
+  expect(masked).not.toContain('swordfish');
+  expect(masked).toContain(rest);
+});
+
+it('leaves a line of JSON or CSV in its form', () => {
+  const [message, detail] = ['archive command failed', 'The failed archive command was: push "swordfish"'];
+  const json = JSON.stringify({ error_severity: 'LOG', message, detail, statement: 'swordfish' });
+  const csv = `${CSV}LOG,00000,"${message}","${detail.replaceAll('"', '""')}",,,,,"SELECT`;
+  const masked = maskLines([json, csv, 'swordfish', 'swordfish",,,"","archiver"', 'cp: no space']);
+  const entry = { level: 'LOG', message, detail: 'The failed archive command was: push [hidden]' };
+  expect(masked.slice(0, 2).map(parseLogEntry)).toMatchObject([entry, entry]);
+  expect(masked.join()).not.toContain('swordfish');
+  expect(masked.at(-1)).toBe('cp: no space');
+});
+
+it.each([
+  ['push X', 'cannot log in with X: denied'],
+  ['LOGIN=X push', 'ERROR: cannot log in with X: denied'],
+  ['push --login=bob:X %p', '2026-03-01 10:00:00.123 P00   INFO: login X: denied'],
+  ['test -f %p && push -sX', 'unknown option -sX: denied'],
+  ['sh -c "push \'X\'"', "unknown login 'X': denied"],
+  ['cp %p /archive/X/%f', "cp: cannot create regular file '/archive/X/000000010000000000000003': denied"],
+  ['curl https://hooks.example/services/X', 'no hook at https://hooks.example/services/X: denied'],
+])('hides what %s repeats of its arguments, and keeps the reason', (command, line) => {
+  const holds = (rest: string): void => {
+    const secret = `swordfish${rest}`;
+    const [masked] = maskLines([line.replace('X', secret)], command.replace('X', secret));
+    expect(masked).not.toContain('swordfish');
+    expect(masked).toMatch(/: denied$/);
+  };
+  fc.assert(fc.property(fc.stringMatching(/^[a-zA-Z0-9+_.!*-]{0,8}[a-z0-9]$/), holds), { seed: 1, numRuns: 50 });
+});
+
+it('learns the arguments of a command that is set during the run', () => {
+  const lines = [`${STAMP} [7] LOG:  parameter "archive_command" changed to "push swordfish"`, 'refused swordfish'];
+  expect(maskLines(lines)[1]).toBe('refused [hidden]');
+});
+
+it.each([
+  `${PATRONI} INFO: promoted self to leader by acquiring session lock`,
+  'INFO: no action. I am (pg17-db1), the leader with the lock',
+  'ERROR: failed to update leader lock',
+  `${STAMP} [7] LOG:  could not open file "/var/lib/postgresql/17/main/base": No space left on device`,
+  'pg_rewind: servers diverged at WAL location 0/3000000 on timeline 1',
+  "patroni.service: State 'stop-sigterm' timed out. Killing.",
+  'Server writes/pg17-db1 is DOWN',
+])('keeps %s, whichever words a command has', (line) => {
+  const words = 'promoted leader lock pg17-db1 pg17-db /var/lib/postgresql/17/main pg_rewind servers timed patroni';
+  expect(maskLines([line], `notify ${words}`)).toEqual([line]);
+});
