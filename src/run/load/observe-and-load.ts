@@ -17,6 +17,7 @@ import type { ReadyStack } from '../parts/part.js';
 import { hasUsersProxy } from '../../scenario/file/users-proxy.js';
 import { awaitBaseline } from './steady.js';
 import { workloadOf } from './targets.js';
+import { learnSecrets } from '../observe/learn-secrets.js';
 import { stamp, type RunState } from '../run-state.js';
 import { CONTAINERS } from '../../targets/stack/effects.js';
 import { openSuperuserSession } from './superuser-session.js';
@@ -31,7 +32,8 @@ const WRITERS_APART = 1000;
 export async function observeAndLoad(run: RunState, stack: ReadyStack) {
   const { scenario, seed, settings } = run.options;
   const { cluster, journal, targets, remotes } = stack;
-  const { record } = run.recorder;
+  const { record, mask } = run.recorder;
+  await learnSecrets(run, stack);
   const clocks = await Promise.all(
     cluster.nodes.map(async ({ name, ref }) => [name, await remotes.remoteOf(ref).clock()] as const),
   );
@@ -48,6 +50,7 @@ export async function observeAndLoad(run: RunState, stack: ReadyStack) {
     reportAccepted: (report: AcceptedConnections) => workload?.reportAccepted(report),
     routes: scenario.stack.routes,
     hasService: hasService(scenario.clients),
+    mask,
   };
   let workload: Workload | null = null;
   const observers = await startObservers(remotes, cluster, logsDir, run.clock, record, hooks);
