@@ -2,6 +2,7 @@
 import { CommanderError } from 'commander';
 import { formatJson } from './json-output.js';
 import { ChaosError, ExitCode, messageOf } from '../core/errors.js';
+import { escapeReordering } from '../core/reordering.js';
 import { pathHint } from './path-hint.js';
 import { program } from './program.js';
 import { namesHosts, withNamedConsent } from './options/ssh-options.js';
@@ -9,6 +10,13 @@ import { formatError } from './messages.js';
 
 // A terminal that is closed, or a `tee` that dies of the same Ctrl-C, must not end a run before it has healed.
 for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);
+
+// Every command prints names and messages of the user's cluster somewhere.
+for (const stream of [process.stdout, process.stderr]) {
+  const write = stream.write.bind(stream) as (chunk: unknown, ...rest: unknown[]) => boolean;
+  stream.write = (chunk: unknown, ...rest: unknown[]): boolean =>
+    write(typeof chunk === 'string' ? escapeReordering(chunk) : chunk, ...rest);
+}
 
 async function main(): Promise<ExitCode> {
   let exitCode: ExitCode = ExitCode.pass;

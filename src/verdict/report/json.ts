@@ -1,6 +1,7 @@
+import { escapeReordering } from '../../core/reordering.js';
 import type { RunResult } from '../judge/run-result.js';
 
 /** Renders run.json. */
 export function renderJson(result: RunResult): string {
-  return `${JSON.stringify(result, null, 2)}\n`;
+  return `${escapeReordering(JSON.stringify(result, null, 2))}\n`;
 }

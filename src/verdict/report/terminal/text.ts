@@ -1,4 +1,5 @@
 import pc from 'picocolors';
+import { escapeReordering } from '../../../core/reordering.js';
 
 export type Colors = ReturnType<typeof pc.createColors>;
 
@@ -17,7 +18,7 @@ export function oneLine(text: string): string {
 
 /** As `oneLine`, but keeps spaces at both ends. */
 export function printable(text: string): string {
-  return text.replace(ANSI, '').replace(CONTROL, ' ');
+  return escapeReordering(text.replace(ANSI, '').replace(CONTROL, ' '));
 }
 
 /** The characters of a text. A surrogate pair is one, so that cutting never splits it. */
