@@ -1,3 +1,4 @@
+import { escapeReordering } from '../../core/reordering.js';
 import type { VersionStamp } from '../../core/harness-version.js';
 import type { Check, RunResult } from '../judge/run-result.js';
 import { tellingCheck } from '../judge/verdict.js';
@@ -149,7 +150,7 @@ const ENTITIES: Readonly<Record<string, string>> = {
 };
 
 function xml(text: string): string {
-  return text
+  return escapeReordering(text)
     .replace(FORBIDDEN, '')
     .replace(/\p{Surrogate}/gu, '\ufffd')
     .replace(/[&<>"'\n\r\t]/g, (character) => ENTITIES[character] ?? character);
