@@ -36,8 +36,12 @@ const LISTED_COMMAND = /((?:execute|Terminating|Killed|calling:) \[|call\(\[)(['
 
 /** Hides the password and the query of each URL. */
 export function maskUrls(text: string): string {
-  const withoutLogins = text.includes('@') ? text.replace(URL_LOGIN, `$1$2${HIDDEN}@`) : text;
-  return text.includes('?') ? withoutLogins.replace(URL_QUERY, `$1${HIDDEN}`) : withoutLogins;
+  return maskQueries(text.includes('@') ? text.replace(URL_LOGIN, `$1$2${HIDDEN}@`) : text);
+}
+
+/** Hides the query of each URL, and of each path of a request. */
+export function maskQueries(text: string): string {
+  return text.includes('?') ? text.replace(URL_QUERY, `$1${HIDDEN}`) : text;
 }
 
 /** Hides what a program's message quotes of commands, statements, URLs, and settings that are named like a secret. */

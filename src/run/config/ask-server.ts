@@ -1,6 +1,7 @@
 import type { ConfigPatch } from '../../cluster/components/patroni/change-config.js';
 import { RECOVERY_PARAMETER } from '../../cluster/components/patroni/parameters.js';
 import { tryPyYaml } from '../../cluster/components/patroni/pyyaml.js';
+import { maskParameter } from '../../cluster/components/patroni/secret-settings.js';
 import { parseBoolean, scalarText, sectionOf, type Mapping } from '../../cluster/components/patroni/values.js';
 import type { Session } from '../../scenario/workload/session.js';
 import { askParameters, parameterProblem } from './pass-through-settings.js';
@@ -70,7 +71,8 @@ async function unappliedParameters(session: Session, wanted: Mapping): Promise<U
     const { name, pending } = row;
     const line = lines.find((one) => one.name === name.toLowerCase());
     const isAltered = line?.sourcefile.endsWith('postgresql.auto.conf') === true;
-    const altered = { state: 'never', text: `ALTER SYSTEM overrides ${name} (${line?.setting})` } as const;
+    const shown = maskParameter(name, line?.setting ?? '');
+    const altered = { state: 'never', text: `ALTER SYSTEM overrides ${name} (${shown})` } as const;
     const restart = { state: 'pending-restart', text: name } as const;
     if (wanted[name] === null) return isAltered ? [altered] : pending === true ? [restart] : [];
     const value = scalarText(wanted[name]);
@@ -81,7 +83,7 @@ async function unappliedParameters(session: Session, wanted: Mapping): Promise<U
     if (isWritten && line.error === null && OF_SESSION.includes(line.source ?? '')) return [];
     if (isAltered && !isWritten) return [altered];
     if (isWritten && line.source === 'database') return [{ state: 'never', text: `ALTER DATABASE overrides ${name}` }];
-    const written = line ? `Patroni has written ${line.setting}` : 'Patroni has not written it';
+    const written = line ? `Patroni has written ${shown}` : 'Patroni has not written it';
     const why = isWritten ? line.error : `${written}, see its log`;
     return [{ state: 'not-yet', text: why === null ? problem : `${problem} (${why})` }];
   });

@@ -1,3 +1,4 @@
+import { maskParameter } from '../../cluster/components/patroni/secret-settings.js';
 import { UsageError } from '../../core/errors.js';
 import { retry } from '../../core/wait.js';
 import { patroniStatus, rawPatroniConfig } from '../../cluster/components/patroni/client.js';
@@ -113,10 +114,11 @@ export function valueInForce(row: Row, wanted: string | number | boolean): strin
 /** Describes what is wrong with one parameter; empty if the server runs the value as written. */
 export function parameterProblem(row: Row, wanted: string | number | boolean): string[] {
   const { name, pending, shown } = row;
-  const expected = `expected ${name} ${String(wanted)}`;
+  const expected = `expected ${name} ${maskParameter(name, String(wanted))}`;
   if (shown === null) return [`${expected}, PostgreSQL knows no such parameter`];
-  if (pending === true) return [`${expected}, it waits for a restart of PostgreSQL, with ${shown} in force`];
-  return isInForce(row, wanted) ? [] : [`${expected}, PostgreSQL runs ${shown}`];
+  const running = maskParameter(name, shown);
+  if (pending === true) return [`${expected}, it waits for a restart of PostgreSQL, with ${running} in force`];
+  return isInForce(row, wanted) ? [] : [`${expected}, PostgreSQL runs ${running}`];
 }
 
 function isInForce({ name, setting, unit, vartype, shown }: Row, wanted: string | number | boolean): boolean {

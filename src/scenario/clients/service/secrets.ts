@@ -1,3 +1,5 @@
+import { escapeReordering } from '../../../core/reordering.js';
+import { maskQueries } from '../../../core/secrets/places.js';
 import type { ServiceKeys } from './schema.js';
 import { expandVariables, listVariables } from './template.js';
 import { DATABASE_VARIABLE, type Variables } from './variables.js';
@@ -23,7 +25,8 @@ export function createMask({ url = '', headers = {}, body, env = {} }: ServiceKe
   const secrets = [...known.map(lookUp), ...suspects, login, Buffer.from(login).toString('base64')];
   const forms = secrets.flatMap(listEncodings).filter(Boolean);
   const longestFirst = [...new Set(forms)].sort((a, b) => b.length - a.length);
-  return (text) => longestFirst.reduce((masked, secret) => masked.replaceAll(secret, '***'), text);
+  return (text) =>
+    escapeReordering(maskQueries(longestFirst.reduce((masked, secret) => masked.replaceAll(secret, '***'), text)));
 }
 
 function listEncodings(value: string): string[] {

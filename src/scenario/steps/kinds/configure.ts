@@ -1,6 +1,8 @@
 import { z } from 'zod';
 import { targetSchema } from '../../faults/target-schema.js';
 import { listPassThrough } from '../../../cluster/topology/pass-through-settings.js';
+import { isCommandSetting } from '../../../cluster/components/patroni/secret-settings.js';
+import { hideArguments } from '../../../core/secrets/commands.js';
 import { defineStep } from '../define-step.js';
 import { holdAndId, timeoutSchema } from '../fields.js';
 
@@ -31,6 +33,10 @@ const schema = z
 
 export type ConfigureStep = z.infer<typeof schema>;
 
+function describeSetting([name, value]: [string, string]): string {
+  return `${name.replace('postgresql.parameters.', '')}: ${isCommandSetting(name) ? hideArguments(value) : value}`;
+}
+
 export const configure = defineStep({
   key: 'configure',
   schema,
@@ -39,7 +45,7 @@ export const configure = defineStep({
     return {
       hold: { key: 'hold', until: hold },
       action: {
-        label: settings.map(([name, value]) => `${name.replace('postgresql.parameters.', '')}: ${value}`).join(', '),
+        label: settings.map(describeSetting).join(', '),
         effect: 'change',
         id,
         target,
