@@ -129,6 +129,7 @@ class Run implements RunState {
       this.started.abort();
       const explained = await explainFailedStart(this, thrown, this.cluster).catch(() => thrown);
       failure = explainByMachine(explained, this.recorder.events, this.clock.now());
+      failure.message = this.recorder.mask.maskMessage(failure.message);
       const reason = abortReason(failure, this.recorder.events);
       this.record({
         kind: 'aborted',
