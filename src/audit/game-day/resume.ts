@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { flatSettings } from '../../deployment/programs/patroni/flat-settings.js';
+import { maskTags } from '../../cluster/components/patroni/secret-settings.js';
 import { dropDigest } from '../../cluster/state/configuration.js';
 import type { StateReading } from '../../cluster/state/reading.js';
 import { differencesOf } from '../../cluster/state/registry.js';
@@ -33,7 +34,8 @@ function redact({ dcs, ...rest }: StateReading): StateReading {
   const sections = Object.entries(dcs?.config ?? {}).map(
     ([key, value]) => [key, key.endsWith('slots') ? value : flatSettings({ [key]: value })] as const,
   );
-  const plain = { ...rest, dcs: dcs && { ...dcs, config: Object.fromEntries(sections) } };
+  const members = dcs?.members.map((member) => ({ ...member, tags: maskTags(member.tags) }));
+  const plain = { ...rest, dcs: dcs && { ...dcs, members, config: Object.fromEntries(sections) } };
   return JSON.parse(JSON.stringify(plain), (_key, value: unknown) => dropDigest(value)) as StateReading;
 }
 
