@@ -79,7 +79,7 @@ it('keeps a private copy, and names the lost line and the copy afterwards', asyn
   expect(differencesOf(before, before)).toEqual([]);
   expect(differencesOf(before, await read({})).map(({ text }) => text)).toEqual([
     'pg_hba.conf on db1 now lacks the line "local all app peer".',
-    `Copies of the earlier files are in ${copies}`,
+    `Copies of the earlier files, with their secrets, are in ${copies}`,
   ]);
 });
 

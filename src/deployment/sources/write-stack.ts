@@ -14,6 +14,7 @@ export function renderStack({ stack, members, legend }: ImportedStack, command: 
     `Written by: ${command}`,
     'Run a scenario on it: patroni-chaos run leader-kill --config THIS-FILE',
     'Its keys are those of `stack:` in a scenario. Change what you like.',
+    'It copies your settings, so it can hold secrets, although passwords and commands are left out.',
     ...members.map(({ name, node }) => `${name} is ${node}`),
   ];
   const comment = lines.map((line) => `# ${masked(line).replaceAll(/\s+/g, ' ')}\n`).join('');

@@ -4,9 +4,11 @@ import { EnvironmentError, messageOf } from '../../core/errors.js';
 import type { Scenario } from '../../scenario/file/schema.js';
 import type { RunDirectory } from './directory.js';
 
+const UNMASKED = '# This copy is not masked. It holds any secret that your scenario or your options have.\n';
+
 /** Writes the scenario as it was run, with all defaults filled in. */
 export async function writeScenario(directory: Pick<RunDirectory, 'file'>, scenario: Scenario): Promise<void> {
-  await write(directory.file('scenario.yaml'), stringify(scenario));
+  await write(directory.file('scenario.yaml'), UNMASKED + stringify(scenario));
 }
 
 /** @throws EnvironmentError `REPORT_WRITE` */

@@ -31,7 +31,10 @@ export const drift: StateKind = {
         (reloads.includes(name) && own?.changes.length) || (replaces.includes(name) && own?.unshared.length),
     )?.drift;
     return copied
-      ? [...stakes, { text: `Copies of the files that can be overwritten are in ${copied.copies}` }]
+      ? [
+          ...stakes,
+          { text: `Copies of the files that can be overwritten, with their secrets, are in ${copied.copies}` },
+        ]
       : stakes;
   },
   compare: (before, after) => {
@@ -60,7 +63,7 @@ export const drift: StateKind = {
     });
     return [
       ...new Set(lines.map(({ text }) => text)),
-      ...[...copies].map((path) => `Copies of the earlier files are in ${path}`),
+      ...[...copies].map((path) => `Copies of the earlier files, with their secrets, are in ${path}`),
     ];
   },
 };
