@@ -213,7 +213,8 @@ export class LogObserver implements Observer {
       // Only the statement tells whose error it is.
       this.options.statementErrors?.read(raw, { ...at, ...place });
     }
-    const change = readLine(text);
+    // A change has only names and states, which no secret may blank out.
+    const change = readLine(raw);
     if (change) record({ ...change, ...at });
     if (readRecoveryLine(text)) record({ kind: 'recovery-log', ...at, node: name, line: text });
     const tag = tagOf(text);

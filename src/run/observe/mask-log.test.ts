@@ -132,7 +132,9 @@ it.each([
   'pg_rewind: servers diverged at WAL location 0/3000000 on timeline 1',
   "patroni.service: State 'stop-sigterm' timed out. Killing.",
   'Server writes/pg17-db1 is DOWN',
+  'waiting for checkpoint',
 ])('keeps %s, whichever words a command has', (line) => {
-  const words = 'promoted leader lock pg17-db1 pg17-db /var/lib/postgresql/17/main pg_rewind servers timed patroni';
+  const words =
+    'checkpoint promoted leader lock pg17-db1 pg17-db /var/lib/postgresql/17/main pg_rewind servers timed patroni';
   expect(maskLines([line], `notify ${words}`)).toEqual([line]);
 });

@@ -3,6 +3,7 @@ import { listArguments } from '../../core/secrets/commands.js';
 import { HIDDEN } from '../../core/secrets/hidden.js';
 import type { Mask } from '../../core/secrets/mask.js';
 import { maskPlaces, SECRET_NAME } from '../../core/secrets/places.js';
+import { readRecoveryLine } from '../../history/data.js';
 import { EXCEPTION } from './error-reader.js';
 import { isCsvLine, OF_BACKUP_TOOL, parseLogEntry, type LogEntry } from './log-entry.js';
 import { tagOf } from './log-tags.js';
@@ -106,9 +107,9 @@ export class LogMask {
     if (entry?.program === 'postgresql') return findServerAuthor(entry.level);
     if (!this.options.isDatabase) return 'server';
     if (OF_PATRONI.test(line)) return 'patroni';
-    if (!entry) return OF_SYSTEM.test(line) || EXCEPTION.test(line) || tagOf(line) ? 'server' : 'command';
+    if (!entry) return OF_SYSTEM.test(line) || EXCEPTION.test(line) || isJudged(line) ? 'server' : 'command';
     if (OF_BACKUP_TOOL.test(line)) return 'command';
-    return entry.level === 'INFO' || tagOf(line) ? 'server' : 'command';
+    return entry.level === 'INFO' || isJudged(line) ? 'server' : 'command';
   }
 
   /** Patroni's lines, and the messages that the judge reads, keep their quotes. */
@@ -133,6 +134,10 @@ export class LogMask {
     const command = isCommandSetting(name) ? value : SCRIPT.exec(text)?.[1];
     if (command !== undefined) this.options.mask.addSecrets(listArguments(command));
   }
+}
+
+function isJudged(line: string): boolean {
+  return tagOf(line) !== null || readRecoveryLine(line) !== null;
 }
 
 function findServerAuthor(level: string): Author {
