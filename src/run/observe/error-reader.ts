@@ -1,5 +1,5 @@
 import type { LogError } from '../../history/log-error.js';
-import { parseLogEntry, type LogEntry } from './log-entry.js';
+import { OF_TRACE, parseLogEntry, type LogEntry } from './log-entry.js';
 import { tagOf } from './log-tags.js';
 import { formatMessage } from './quoted-text.js';
 
@@ -66,7 +66,7 @@ export class ErrorReader {
     const entry = parseLogEntry(line);
     if (entry?.program === 'postgresql') this.readPostgresql(entry, at);
     else if (entry) this.readPatroni(entry, at);
-    else if (!line.startsWith('\t')) this.readOutput(line, at);
+    else if (!line.startsWith('\t') && !OF_TRACE.test(line)) this.readOutput(line, at);
   }
 
   /** Reports the errors that could still have been continued. */

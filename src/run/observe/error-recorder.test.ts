@@ -56,7 +56,7 @@ it.each([
   ['pg_basebackup: error: FATAL: no', ['pg_basebackup: error: FATAL:  no']],
   [
     'script `/bin/fence [hidden]` exited with 3: no BMC',
-    ['no BMC', `${PATRONI}INFO: script \`/bin/fence x\` exited with 3`],
+    ['no BMC', '+ exit 3', `${PATRONI}INFO: script \`/bin/fence x\` exited with 3`],
   ],
 ])('finds %s', (message, lines) => expect(record(lines)).toMatchObject([{ message }]));
 

@@ -18,6 +18,8 @@ const CSV =
   /^[\d-]{10} [\d:.]+ [\w+-]+,[^,]*,[^,]*,(\d+),.*?,([A-Z]+),[\dA-Z]{5},"((?:[^"]|"")*)(?:","((?:[^"]|"")*))?/;
 /** pgBackRest and WAL-G log at INFO too, into the same output. */
 export const OF_BACKUP_TOOL = /\bP\d{2,3} +[A-Z]+: |^[A-Z]+: \d{4}\//;
+/** A command as `set -x` prints it. Its arguments are masked, so it tells little. */
+export const OF_TRACE = /^\++ /;
 const text = z.string().optional().catch(undefined);
 const jsonSchema = z.object({
   message: text,
@@ -34,7 +36,7 @@ const jsonSchema = z.object({
 
 /** Parses a line of a plain, CSV or JSON log. Returns null for a continuation, and for the output of a command. */
 export function parseLogEntry(line: string): LogEntry | null {
-  if (/^\s/.test(line)) return null;
+  if (/^\s/.test(line) || OF_TRACE.test(line)) return null;
   if (line.startsWith('{')) return parseJson(line);
   return parseCsv(line) ?? parsePlain(line);
 }

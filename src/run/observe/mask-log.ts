@@ -90,15 +90,14 @@ export class LogMask {
   }
 
   private maskPlain(line: string): string {
-    // A shell's trace can have the name of a level among its arguments.
-    const entry = line.startsWith('+') ? null : parseLogEntry(line);
+    const entry = parseLogEntry(line);
     const author = this.findAuthor(entry, line);
     if (!entry || !line.endsWith(entry.message)) return this.maskText(line, author);
     const messageAt = line.length - entry.message.length;
     const levelAt = line.lastIndexOf(entry.level, messageAt - entry.level.length);
     const head = line.slice(0, levelAt);
     const maskedHead = author === 'command' ? this.maskText(head, author) : this.options.mask.maskMessage(head);
-    const message = WITH_SQL.test(entry.level) ? HIDDEN : this.maskText(entry.message, author);
+    const message = WITH_SQL.test(entry.level) && entry.message !== '' ? HIDDEN : this.maskText(entry.message, author);
     return maskedHead + line.slice(levelAt, messageAt) + message;
   }
 

@@ -1,7 +1,7 @@
 import { HIDDEN } from '../../core/secrets/hidden.js';
 import type { LogMessage } from '../../history/log-message.js';
 import { EXCEPTION, type LogPosition } from './error-reader.js';
-import { isCsvLine, OF_BACKUP_TOOL, parseLogEntry, type LogEntry } from './log-entry.js';
+import { isCsvLine, OF_BACKUP_TOOL, OF_TRACE, parseLogEntry, type LogEntry } from './log-entry.js';
 import { cutAtValue, formatMessage } from './quoted-text.js';
 
 export interface ReadMessage extends Pick<LogMessage, 'program' | 'level' | 'message'> {
@@ -84,7 +84,7 @@ export class MessageReader {
   }
 
   private readOutput(line: string, at: LogPosition): void {
-    if (OF_TRACEBACK.test(line) || EXCEPTION.test(line)) return;
+    if (OF_TRACEBACK.test(line) || OF_TRACE.test(line) || EXCEPTION.test(line)) return;
     const isDecision = this.node.isDatabase && OF_TOOL.test(line);
     const [prefix = ''] = PREFIX.exec(line) ?? [];
     const text = isDecision ? line : line.slice(prefix.length);

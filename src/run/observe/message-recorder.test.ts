@@ -65,6 +65,10 @@ it.each([
   ]);
 });
 
+it('leaves out the trace of a shell, and a statement that begins on the next line', () => {
+  expect(record(['+ export A=b', `${POSTGRES}STATEMENT:`, '\tSELECT 1'])).toEqual([]);
+});
+
 it('joins a detail to its message, and leaves a traceback to the errors', () => {
   const lines = [`${POSTGRES}WARNING:  recovery has paused`, `${POSTGRES}DETAIL:  max_connections = 50 is lower`];
   const traceback = ['Traceback (most recent call last):', '  File "ha.py", line 1', 'KeyError: x'];
