@@ -43,6 +43,10 @@ export const GROUPS: Readonly<Record<string, Group>> = {
     ],
     files: ['hosts', 'hosts-outage', 'hosts-production', 'containers'],
   },
+  secrets: {
+    code: ['src/core/secrets/', 'src/run/observe/', 'src/history/', 'src/cluster/components/patroni/'],
+    files: ['secrets'],
+  },
   pods: { code: ['src/targets/kube/', 'src/targets/scripts/', 'src/targets/shared/'], files: ['kube'] },
   compose: {
     code: ['src/targets/compose/', 'src/targets/find/', 'src/targets/shared/'],
