@@ -14,7 +14,7 @@ export const HOLDUP_LINES = {
   unreachable: /[Mm]ember (?<about>\S+) is not reachable/,
   'primary-alive': /Primary \((?<other>\S+)\) is still alive/,
   behind: /Wal position of (?<other>\S+) is ahead of my/,
-  priority: /(?<other>[^\s"]+) has equally tolerable WAL position and priority/,
+  priority: /(?<![^\s"])(?<other>[^\s"]+) has equally tolerable WAL position and priority/,
   'no-quorum': /Quorum requirement \d+ can not be reached/,
   'start-failed': /failed to start postgres|trying and failing to start postgres/,
   'single-user': /doing crash recovery in a single user mode/,
