@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { readDynamicConfig } from './dynamic-config.js';
-import { listSecrets, maskDcsValue } from './secret-settings.js';
+import { listSecrets, maskDcsValue, maskParameter } from './secret-settings.js';
 
 const maskConfig = (config: object): unknown => JSON.parse(maskDcsValue('config', JSON.stringify(config)));
 const withCommand = (command: string): object => ({ postgresql: { parameters: { archive_command: command } } });
@@ -65,3 +65,11 @@ it("lists a file's passwords and arguments, and no program, option or name", () 
   };
   expect(new Set(listSecrets({ scope: 'staging', postgresql }))).toEqual(new Set(['first', 'second', 'pw', 'third']));
 });
+
+it.each([
+  ['archive_command', 'push swordfish', 'push [hidden]'],
+  ['archive_command', '(disabled)', '(disabled)'],
+  ['app.jwt', 'swordfish', '[hidden]'],
+  ['pg_stat_statements.max', '5000', '5000'],
+  ['wal_level', 'logical', 'logical'],
+])('shows %s = %s as %s', (name, value, shown) => expect(maskParameter(name, value)).toBe(shown));

@@ -32,7 +32,8 @@ export function maskSetting(path: Path, text: string): string {
 
 /** As `maskSetting`, for a parameter of PostgreSQL. A command keeps its program, and a small number stays. */
 export function maskParameter(name: string, text: string): string {
-  if (/^\d{1,6}[a-zA-Z]{0,3}$/.test(text)) return text;
+  // That is what PostgreSQL shows as archive_command while archive_mode is off.
+  if (text === '(disabled)' || /^\d{1,6}[a-zA-Z]{0,3}$/.test(text)) return text;
   return isCommandSetting(name) ? hideArguments(text) : maskSetting(['postgresql', 'parameters', name], text);
 }
 
