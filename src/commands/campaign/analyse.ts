@@ -3,8 +3,8 @@ import { packageVersion } from '../../core/paths.js';
 import { effectsOf } from './effects.js';
 import { compareHosts, withoutOddHosts } from './hosts.js';
 import { listMeasures, measured, type Measured } from './measures.js';
-import { quantile, quantileInterval } from './stats/quantile.js';
-import { isBusy, neverCameBack } from './round.js';
+import { summarize } from './stats/summary.js';
+import { isBusy, isUnended, neverCameBack } from './round.js';
 import { routeDistributionsOf } from './route-analysis.js';
 import { summarizeCampaign } from './headline.js';
 import { commonVersions } from './versions.js';
@@ -91,27 +91,14 @@ function countsOf(rounds: readonly Round[], asked: number): Counts {
     replaced: rounds.flatMap(({ replaced = [] }) => replaced).length,
     confirmations: rounds.flatMap(({ confirmations = [] }) => confirmations).length,
     neverBack: rounds.filter(neverCameBack).length,
+    ...(rounds.some(isUnended) && { unended: rounds.filter(isUnended).length }),
   };
 }
 
 function distributionOf(rounds: readonly Round[], measure: Measure): Distribution | null {
   const all = rounds.filter(({ leftOut }) => leftOut === null).flatMap((round) => measured(round, measure) ?? []);
-  const values = all.map(({ measuredMs }) => measuredMs);
-  const p50Ms = quantile(values, 0.5);
-  const p95Ms = quantile(values, 0.95);
-  if (p50Ms === null || p95Ms === null) return null;
-  return {
-    measure,
-    n: values.length,
-    minMs: Math.min(...values),
-    p50Ms,
-    p50Interval: quantileInterval(values, 0.5),
-    p95Ms,
-    p95Interval: quantileInterval(values, 0.95),
-    maxMs: Math.max(...values),
-    predicted: predictedOf(all),
-    outside: all.filter(isOutside).length,
-  };
+  const summary = summarize(all.map(({ measuredMs: value, isLowerBound }) => ({ value, isLowerBound })));
+  return summary && { measure, ...summary, predicted: predictedOf(all), outside: all.filter(isOutside).length };
 }
 
 /**

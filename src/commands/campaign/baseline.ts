@@ -13,15 +13,23 @@ import { settingLabel } from './matrix.js';
 import { allowedMs, findWorst, judgeShift, type MaxRegression } from './regression.js';
 import { deductLoadDelay } from './load-delay.js';
 import { compareLosses, describeLosses } from './lost-writes.js';
-import { chooseTotal, valuesOf } from './measures.js';
+import { chooseTotal, listSamples, valuesOf } from './measures.js';
 import { hasNoTimings, isBusy, neverCameBack } from './round.js';
 import { excludesZero, quantile } from './stats/quantile.js';
 import type { Shift } from './stats/shift.js';
-import { describeChange, nameTotal, formatInterval, formatP, formatSampleSizes } from './format-measures.js';
+import {
+  describeChange,
+  nameTotal,
+  NO_LENGTH,
+  formatShiftInterval,
+  formatP,
+  formatSampleSizes,
+} from './format-measures.js';
 import { commonVersions } from './versions.js';
 import { markIncomparableRounds, NO_CUT } from './comparable-rounds.js';
 import { describeLoad, findSettledLoad } from './settled-load.js';
 import type { Campaign, Cell, CellComparison, Comparison, ComparisonOutcome, Round, Total } from './campaign.js';
+import { summarize } from './stats/summary.js';
 
 /** What two campaigns must have in common to be compared. */
 export type Subject = Pick<
@@ -259,6 +267,7 @@ function compareCell(after: Cell, before: Cell, max: MaxRegression, comparisons:
     rounds: now.length,
     baselineP50Ms,
     p50Ms: quantile(now, 0.5),
+    ...listOpenMedians(before, after, measure),
     measure,
     outageOutcome: found,
     lossOutcome,
@@ -269,6 +278,12 @@ function compareCell(after: Cell, before: Cell, max: MaxRegression, comparisons:
     sentence: `${where}${findings.map(({ text }) => text).join('. ')} (${numbers}).`,
     summary: `${where}${findings.find((one) => one.outcome === outcome)?.text}.`,
   };
+}
+
+function listOpenMedians(before: Cell, after: Cell, measure: Total): Pick<CellComparison, 'lowerBounds'> {
+  const isOpen = (cell: Cell) => summarize(listSamples(cell, measure))?.lowerBounds?.includes('p50Ms');
+  const lowerBounds = (['baselineP50Ms', 'p50Ms'] as const).filter((name) => isOpen(name === 'p50Ms' ? after : before));
+  return lowerBounds.length > 0 ? { lowerBounds } : {};
 }
 
 /** The rounds without a length that may hide a regression. The other rounds cannot show that all is well then. */
@@ -292,11 +307,11 @@ function describeComparison(
   { measure, rounds, before, hasOthers }: { measure: Total; rounds: number; before: number; hasOthers: boolean },
 ): { summary: string; numbers: string } {
   const sizes = formatSampleSizes(rounds, before);
+  if (shift?.hasLowerBounds && outcome === 'inconclusive')
+    return { summary: `Not compared with the baseline: ${NO_LENGTH}`, numbers: sizes };
   if (shift?.interval.low == null) return { summary: 'Not compared with the baseline', numbers: sizes };
-  const change = excludesZero(shift.interval)
-    ? `${describeChange(measure, shift.estimate)} than in the baseline`
-    : null;
-  const numbers = `95 % CI ${formatInterval(shift.interval)}, ${sizes}, p ${formatP(shift.p)}`;
+  const change = excludesZero(shift.interval) ? `${describeChange(measure, shift)} than in the baseline` : null;
+  const numbers = `95 % CI ${formatShiftInterval(shift)}, ${sizes}, p ${formatP(shift.p)}`;
   const limit = `the ${formatDuration(allowed)} that are allowed`;
   switch (outcome) {
     case 'regression':

@@ -21,10 +21,14 @@ const phaseSchema = z.object({
   predictedMaxMs: z.number().nullable(),
 });
 
+/** As `end` of an outage in run.json: the requests did not come back by themselves, so the outage is a lower bound. */
+const outageEndSchema = z.string().optional();
+
 const clientSchema = z.object({
   name: z.string(),
   state: z.string(),
   outageMs: z.number(),
+  outageEnd: outageEndSchema,
   excessMs: z.number(),
   lost: z.int().nullable(),
   doubled: z.int().nullable(),
@@ -33,6 +37,9 @@ const clientSchema = z.object({
 const routeSchema = z.object({
   /** Null: writes never came back. */
   writeOutageMs: z.number().nullable(),
+  outageEnd: outageEndSchema,
+  /** With `outageEnd`: for how long writes were seen to be down. */
+  leastOutageMs: z.number().optional(),
   readOutageMs: z.number().nullable(),
   routingMs: z.number().nullable(),
   openMs: z.number().nullable(),
@@ -131,6 +138,7 @@ const attemptSchema = z.object({
   loweredWritesPerSecond: z.int().positive().optional(),
   leader: z.object({ before: z.string().nullable(), after: z.string().nullable() }),
   writeOutageMs: z.number().nullable(),
+  outageEnd: outageEndSchema,
   /** All of them, as in run.json; `writeOutageMs` is the main one. Absent in older campaigns. */
   writeOutages: z
     .object({ count: z.int(), longestMs: z.number(), totalMs: z.number(), downAtEnd: z.boolean() })
@@ -259,6 +267,9 @@ export type Measure = Total | PhaseName;
 /** What a comparison is decided by: `harmlessCut` where it was measured, `downtime` if a round had several outages. */
 export type Total = 'writeOutage' | 'downtime' | 'harmlessCut';
 
+export const STATISTICS = ['minMs', 'p50Ms', 'p95Ms', 'maxMs'] as const;
+export type Statistic = (typeof STATISTICS)[number];
+
 export interface Distribution {
   measure: Measure;
   /** Rounds that count and have this measure. */
@@ -270,6 +281,8 @@ export interface Distribution {
   p95Ms: number;
   p95Interval: ConfidenceInterval;
   maxMs: number;
+  /** The statistics that an outage which did not end by itself can raise. Absent if there are none. */
+  lowerBounds?: Statistic[];
   predicted: { minMs: number | null; maxMs: number | null } | null;
   /** Rounds outside the predicted range. */
   outside: number;
@@ -292,6 +305,8 @@ export interface Counts {
   confirmations: number;
   /** Failed rounds in which writes never came back. */
   neverBack: number;
+  /** Rounds whose outage did not end by itself, for whatever reason. Absent if there are none. */
+  unended?: number;
 }
 
 /** The effect of another value of a setting, averaged over the other settings of the matrix. */
@@ -330,6 +345,8 @@ export interface CellComparison {
   rounds: number;
   baselineP50Ms: number | null;
   p50Ms: number | null;
+  /** As in a distribution. */
+  lowerBounds?: ('baselineP50Ms' | 'p50Ms')[];
   measure: Total;
   /** Of `measure` alone. */
   outageOutcome: ComparisonOutcome;

@@ -1,6 +1,6 @@
 import { formatDuration } from '../../core/units.js';
 import type { Attempt, Campaign, Cell, ClientComparison, ComparisonOutcome, Round } from './campaign.js';
-import { formatChange } from './format-measures.js';
+import { formatChange, NO_LENGTH } from './format-measures.js';
 import { compareLosses, describeLosses } from './lost-writes.js';
 import { listSamples, valuesOf } from './measures.js';
 import { allowedMs, findWorst, judgeShift, type MaxRegression } from './regression.js';
@@ -27,7 +27,7 @@ function viewFromClient(cell: Cell, name: string, condition: (client: RoundClien
   const view = ({ writeOutages: _all, harmlessCut: _cut, ...attempt }: Attempt): Attempt[] => {
     const client = attempt.clients?.find((one) => one.name === name);
     if (!client || !condition(client)) return [];
-    return [{ ...attempt, writeOutageMs: client.outageMs, lostWrites: client.lost ?? 0 }];
+    return [{ ...attempt, writeOutageMs: client.outageMs, outageEnd: client.outageEnd, lostWrites: client.lost ?? 0 }];
   };
   const rounds = cell.rounds.flatMap((round) => {
     const others = { replaced: round.replaced?.flatMap(view), confirmations: round.confirmations?.flatMap(view) };
@@ -88,6 +88,8 @@ function compareOutage({ name, comparisons, ...cells }: Sides, max: MaxRegressio
         outcome: 'none',
         text: `The outage of ${name} was not compared: it recovered in too few rounds of the baseline`,
       };
+    if (shift?.hasLowerBounds && judgeShift(shift, allowed) === 'inconclusive')
+      return { outcome: 'inconclusive', text: `The outage of ${name} was not compared: ${NO_LENGTH}` };
     if (shift?.interval.low == null)
       return {
         outcome: 'inconclusive',
@@ -97,7 +99,7 @@ function compareOutage({ name, comparisons, ...cells }: Sides, max: MaxRegressio
     const limit = `the ${formatDuration(allowed)} that are allowed`;
     const texts = {
       none: `Any change of the outage of ${name} is within ${limit}`,
-      regression: `The outage of ${name} was ${formatChange(shift.estimate)} than in the baseline, more than ${limit}`,
+      regression: `The outage of ${name} was ${formatChange(shift.estimate, shift.hasLowerBounds)} than in the baseline, more than ${limit}`,
       inconclusive: `More rounds are needed to tell whether the outage of ${name} grew by more than ${limit}`,
     };
     return { outcome, text: texts[outcome] };

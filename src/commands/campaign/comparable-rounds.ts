@@ -1,7 +1,7 @@
 import { median } from '../../core/median.js';
 import { isCutMeasured } from '../../verdict/judge/failover/harmless-cut.js';
 import type { Campaign, Cell, Round } from './campaign.js';
-import { isBusy } from './round.js';
+import { isBusy, isUnended, NO_END } from './round.js';
 import { describeLoad, findSettledLoad } from './settled-load.js';
 import { withoutOtherVersions } from './versions.js';
 
@@ -16,8 +16,13 @@ export function markIncomparableRounds(campaign: Pick<Campaign, 'cells' | 'versi
     const usualFailovers = median(cell.rounds.flatMap(({ failovers }) => failovers ?? []));
     const mark = (round: Round): Round =>
       round.leftOut === null ? { ...round, ...findReason(round, settled, usualFailovers) } : round;
-    return { ...cell, rounds: cell.rounds.map(mark) };
+    return { ...cell, rounds: cell.rounds.map(mark).map(countUnended) };
   });
+}
+
+/** Without the rounds in which writes never came back, a median would be too short. They count as lower bounds. */
+function countUnended(round: Round): Round {
+  return round.leftOut === NO_END && isUnended(round) && !round.harmlessCut ? { ...round, leftOut: null } : round;
 }
 
 function findReason(round: Round, settled: number | undefined, usualFailovers: number): Partial<Round> {

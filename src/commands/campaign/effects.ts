@@ -5,7 +5,8 @@ import type { Shift } from './stats/shift.js';
 import {
   describeChange,
   formatChange,
-  formatInterval,
+  formatShiftInterval,
+  NO_LENGTH,
   formatSampleSizes,
   MEASURE_LABELS,
   nameTotal,
@@ -80,11 +81,12 @@ function describeEffect(
 ): string {
   const whole = changes[total];
   const count = (side: keyof Pair): number => pairs.flatMap((pair) => valuesOf(pair[side], 'writeOutage')).length;
+  if (whole?.hasLowerBounds && whole.interval.low === null) return `not compared (${NO_LENGTH})`;
   if (whole?.interval.low == null) return `not compared (${formatSampleSizes(count('after'), count('before'))})`;
   const over = averaged.length > 0 ? `, ${averaged.join(' and ')} averaged` : '';
-  const certain = `95 % CI ${formatInterval(whole.interval)}${over}`;
+  const certain = `95 % CI ${formatShiftInterval(whole)}${over}`;
   if (!excludesZero(whole.interval)) return `no change of ${nameTotal(total)} was found (${certain})`;
-  return `${describeChange(total, whole.estimate)} (${certain})${mostlyIn(changes, whole)}`;
+  return `${describeChange(total, whole)} (${certain})${mostlyIn(changes, whole)}`;
 }
 
 /** The phase that changed most, if it explains at least half of the whole change; else empty. */

@@ -2,7 +2,11 @@ import { formatDuration } from '../../core/units.js';
 import { formatOutages } from '../../verdict/judge/outage/outage-totals.js';
 import { duration, formatCount } from '../../verdict/report/format.js';
 import { excludesZero, type ConfidenceInterval } from './stats/quantile.js';
-import type { CampaignResult, Counts, Measure, Round, Total } from './campaign.js';
+import type { CampaignResult, Counts, Measure, Round, Statistic, Total } from './campaign.js';
+import { formatLength } from '../../verdict/report/lower-bounds.js';
+import { isUnended } from './round.js';
+import type { Shift } from './stats/shift.js';
+import type { Summary } from './stats/summary.js';
 
 /** The vocabulary of the campaign's reports. */
 
@@ -21,14 +25,14 @@ export const MEASURE_LABELS: Readonly<Record<Measure, string>> = {
 };
 
 /** "9.80 s longer", "120 ms shorter", "as long". */
-export function formatChange(ms: number): string {
+export function formatChange(ms: number, isLowerBound = false): string {
   if (ms === 0) return 'as long';
-  return `${formatDuration(Math.abs(ms))} ${ms > 0 ? 'longer' : 'shorter'}`;
+  return `${isLowerBound ? 'at least ' : ''}${formatDuration(Math.abs(ms))} ${ms > 0 ? 'longer' : 'shorter'}`;
 }
 
 /** "writes were down 9.80 s longer". */
-export function describeChange(measure: Total, ms: number): string {
-  return `${measure === 'harmlessCut' ? 'the longest harmless cut was' : 'writes were down'} ${formatChange(ms)}`;
+export function describeChange(measure: Total, { estimate, hasLowerBounds }: Shift): string {
+  return `${measure === 'harmlessCut' ? 'the longest harmless cut was' : 'writes were down'} ${formatChange(estimate, hasLowerBounds)}`;
 }
 
 /** "the write outage", for all outages too. */
@@ -47,6 +51,24 @@ export function formatDifference(ms: number, interval: ConfidenceInterval, none 
   if (excludesZero(interval)) return signed(ms);
   return interval.low === null ? NO_FIGURE : none;
 }
+
+/** A shift in a table: "+9.80 s", "at least +9.80 s", or `none`. */
+export function formatShift({ estimate, interval, hasLowerBounds }: Shift, none?: string): string {
+  return `${hasLowerBounds && excludesZero(interval) ? 'at least ' : ''}${formatDifference(estimate, interval, none)}`;
+}
+
+/** The interval of a shift. It has one end only if a side has lower bounds. */
+export function formatShiftInterval({ estimate, interval, hasLowerBounds }: Shift): string {
+  if (!hasLowerBounds || interval.high === null) return formatInterval(interval);
+  return estimate > 0 ? formatInterval({ ...interval, high: null }) : `≤ ${signed(interval.high)}`;
+}
+
+/** A statistic of some rounds: "22.4 s", "at least 34.0 s", or a dash. */
+export function formatStatistic(summary: Summary | null | undefined, name: Statistic): string {
+  return formatLength(summary?.[name], summary?.lowerBounds?.includes(name));
+}
+
+export const NO_LENGTH = 'an outage that did not end by itself has no length';
 
 /** "3 rounds against 12". */
 export function formatSampleSizes(rounds: number, others: number): string {
@@ -86,8 +108,9 @@ export function formatCounts(counts: Counts): string {
 }
 
 /** The write outages of a round, as the report of its run has them. An older campaign has only the main one. */
-export function formatRoundOutages({ writeOutages, writeOutageMs }: Round): string {
-  return writeOutages ? formatOutages(writeOutages) : duration(writeOutageMs);
+export function formatRoundOutages(round: Round): string {
+  const { writeOutages, writeOutageMs } = round;
+  return `${isUnended(round) ? 'at least ' : ''}${writeOutages ? formatOutages(writeOutages) : duration(writeOutageMs)}`;
 }
 
 /** Why a round did not pass, and why its times do not count; empty where neither is so. */

@@ -7,14 +7,14 @@ import type { CampaignResult, Cell } from './campaign.js';
 import { listClientNames, viewClientLosses, viewClientOutages } from './client-comparison.js';
 import { NO_CUT } from './comparable-rounds.js';
 import { describeExtraOutages } from './extra-outages.js';
-import { formatCounts, hasFurtherOutages, listMedians } from './format-measures.js';
+import { formatCounts, formatStatistic, hasFurtherOutages, listMedians, NO_LENGTH } from './format-measures.js';
 import { findOutageLimitMs, foldLimits, type CampaignLimit } from './limits.js';
 import { describeBusyMisses } from './load-delay.js';
 import { describeLosses } from './lost-writes.js';
-import { valuesOf } from './measures.js';
+import { listSamples } from './measures.js';
 import { describeRoutesDown } from './route-analysis.js';
 import { describeLoad, findSettledLoad } from './settled-load.js';
-import { quantile } from './stats/quantile.js';
+import { summarize } from './stats/summary.js';
 
 /** Its cells have the reasons for which rounds are left out. */
 type Result = Omit<CampaignResult, 'headline' | 'details'>;
@@ -23,18 +23,19 @@ type Result = Omit<CampaignResult, 'headline' | 'details'>;
 export function summarizeCampaign(result: Result): Pick<CampaignResult, 'headline' | 'details'> {
   const { verdict, counts, comparison, analysis, cells, stoppedBy, baselineNotSaved } = result;
   const compared = comparison?.cells.find(({ outcome }) => outcome === comparison.outcome)?.summary;
-  const neverBack = counts.neverBack > 0 && `Writes never came back in ${formatCount(counts.neverBack, 'round')}.`;
+  const neverBack = describeUnended(result);
   const [routesDown] = describeRoutesDown(analysis);
   const notSaved = baselineNotSaved !== undefined && `${baselineNotSaved}.`;
   const uncompared = describeUncompared(result);
   const [outage, clients] = [describeOutage(result), cells.flatMap(describeClients)];
   const { sentence: missed, isPredictionOnly } = describeMiss(result);
+  const hasMissedOutage = foldLimits(cells).some((one) => one.check === 'write-outage' && one.verdict === 'fail');
   const regression = comparison?.outcome === 'regression' && compared;
   const ended = stoppedBy ?? cells.flatMap(({ rounds }) => rounds).find((round) => round.verdict === 'error')?.cause;
   const openMisses = cells.flatMap((cell) => describeBusyMisses(cell, 'inconclusive'));
   const leading = {
     error: [`The campaign had an error: ${firstLine(ended ?? '').replace(/\.?$/, '.')}`],
-    fail: [neverBack, isPredictionOnly && regression, missed, regression],
+    fail: [(counts.neverBack > 0 || hasMissedOutage) && neverBack, isPredictionOnly && regression, missed, regression],
     inconclusive: [
       notSaved,
       uncompared,
@@ -61,6 +62,12 @@ export function summarizeCampaign(result: Result): Pick<CampaignResult, 'headlin
     ...describeRepeats(cells.flatMap(({ rounds }) => rounds)),
   ];
   return { headline, details: details.filter((text) => text && text !== headline).join(' ') };
+}
+
+function describeUnended({ counts: { neverBack, unended = 0, done } }: Result): string | false {
+  if (unended > neverBack)
+    return `Writes did not come back by themselves in ${unended} of ${formatCount(done, 'round')}.`;
+  return neverBack > 0 && `Writes never came back in ${formatCount(neverBack, 'round')}.`;
 }
 
 /** Why rounds failed. `isPredictionOnly`: they missed nothing but the outage that the settings predict. */
@@ -103,6 +110,8 @@ function describeUncompared({ analysis, effects }: Result): string | false {
   if (effects.every(({ isDifferent }) => isDifferent !== null)) return false;
   const empty = analysis.filter(({ counts }) => counts.counted === 0).map(({ cell }) => cell);
   const isSome = empty.length > 0 && empty.length < analysis.length;
+  if (effects.some(({ changes, measure, isDifferent }) => isDifferent === null && changes[measure]?.hasLowerBounds))
+    return `The comparison has no answer: ${NO_LENGTH}.`;
   const why = isSome ? `no round of ${formatList(empty)} counts` : 'it needs more rounds';
   return `The comparison has no answer: ${why}.`;
 }
@@ -110,7 +119,7 @@ function describeUncompared({ analysis, effects }: Result): string | false {
 /** The service or driver with the longest outage, and any that lost writes. The table of clients has all. */
 function describeClients(cell: Cell): string[] {
   const clients = listClientNames({ cells: [cell] }).map((name) => {
-    const outages = valuesOf(viewClientOutages(cell, name), 'writeOutage');
+    const outages = summarize(listSamples(viewClientOutages(cell, name), 'writeOutage'));
     const lossy = viewClientLosses(cell, name);
     const lost = lossy.rounds.some(({ lostWrites }) => lostWrites > 0)
       ? `, and lost writes (${describeLosses(lossy)})`
@@ -118,11 +127,11 @@ function describeClients(cell: Cell): string[] {
     const stuck = cell.rounds.filter((round) =>
       round.clients?.some((one) => one.name === name && one.state !== 'recovered' && one.state !== 'unknown'),
     ).length;
-    const medianMs = stuck > 0 ? Number.MAX_VALUE : (quantile(outages, 0.5) ?? -1);
+    const medianMs = stuck > 0 ? Number.MAX_VALUE : (outages?.p50Ms ?? -1);
     const outage =
       stuck > 0
         ? `did not recover in ${stuck} of ${formatCount(cell.rounds.length, 'round')}`
-        : `was down for ${duration(medianMs)} in the median and ${duration(Math.max(...outages))} at most`;
+        : `was down for ${formatStatistic(outages, 'p50Ms')} in the median and ${formatStatistic(outages, 'maxMs')} ${outages?.lowerBounds ? 'in the worst round' : 'at most'}`;
     return { medianMs, lost, text: `${cell.name ? `With ${cell.name}, the` : 'The'} client ${name} ${outage}${lost}.` };
   });
   return clients
@@ -151,23 +160,27 @@ function describeOutage({ analysis, effects, cells, verdict }: Result): string {
     const lacksCuts = cells.some(({ rounds }) => rounds.some(({ leftOut }) => leftOut === NO_CUT));
     return `No round measured a ${lacksCuts ? 'harmless cut' : 'write outage'}.`;
   }
-  const { measure, p50Ms, minMs, maxMs, n } = best.outage;
+  const { measure, minMs, maxMs, n, lowerBounds } = best.outage;
   const isCut = measure === 'harmlessCut';
   if (ordered.length === analysis.length && ordered.every(({ outage }) => outage.maxMs === 0))
     return isCut ? 'No cut was harmless.' : 'Writes were never down.';
   const what = isCut ? 'The longest harmless cut was' : 'Writes were down for';
   if (analysis.length === 1) {
     const limitMs = findOutageLimitMs(cells);
-    const isWithin = verdict === 'pass' && limitMs !== undefined && maxMs <= limitMs;
-    const extreme = isCut ? `at least ${duration(minMs)}` : `at most ${duration(maxMs)}`;
+    const isWithin = verdict === 'pass' && !lowerBounds && limitMs !== undefined && maxMs <= limitMs;
+    const extreme = isCut
+      ? `at least ${duration(minMs)}`
+      : lowerBounds
+        ? `at least ${duration(maxMs)} in the worst`
+        : `at most ${duration(maxMs)}`;
     const spread = n > 1 ? ` in the median of ${n} rounds, and ${extreme}` : '';
-    return `${what} ${duration(p50Ms)}${spread}${isWithin ? `, within the limit of ${formatDuration(limitMs)}` : ''}.`;
+    return `${what} ${formatStatistic(best.outage, 'p50Ms')}${spread}${isWithin ? `, within the limit of ${formatDuration(limitMs)}` : ''}.`;
   }
-  const describe = ({ cell, outage }: typeof best) => `${duration(outage.p50Ms)} with ${cell}`;
+  const describe = ({ cell, outage }: typeof best) => `${formatStatistic(outage, 'p50Ms')} with ${cell}`;
   if (best === worst) return `${what} ${describe(best)}, in the median.`;
   if (effects.some(({ isDifferent }) => isDifferent))
     return `${what} ${describe(best)} and ${describe(worst)}, in the median.`;
-  const medians = [...new Set([best, worst].map(({ outage }) => duration(outage.p50Ms)))].join(' to ');
+  const medians = [...new Set([best, worst].map(({ outage }) => formatStatistic(outage, 'p50Ms')))].join(' to ');
   const isCompared = effects.length > 0 && effects.every(({ isDifferent }) => isDifferent === false);
   return `${what} ${medians} in the median${isCompared ? ', and no difference between the settings was found' : ''}.`;
 }

@@ -3,8 +3,8 @@ import { grouped } from '../../verdict/judge/events/grouped.js';
 import type { Limit } from '../../verdict/report/document/model.js';
 import { formatCount } from '../../verdict/report/format.js';
 import type { Cell, Comparison, ComparisonOutcome, Round, RoundLimit } from './campaign.js';
-import { formatDifference, formatInterval, MEASURE_LABELS } from './format-measures.js';
-import { COURSE_CHECKS, wasJudged } from './round.js';
+import { formatShift, formatShiftInterval, MEASURE_LABELS } from './format-measures.js';
+import { COURSE_CHECKS, isUnended, wasJudged } from './round.js';
 import type { Shift } from './stats/shift.js';
 
 /** A limit of a campaign holds for every round. The judge has decided each one, so nothing is compared here. */
@@ -50,7 +50,7 @@ export function foldLimits(cells: readonly Cell[]): CampaignLimit[] {
 
 /** The figure by which the worst round of a limit is found; undefined if a round stores none. */
 function rank({ check, name }: RoundLimit, round: Round): number | undefined {
-  if (check === 'write-outage') return round.writeOutageMs ?? Number.MAX_VALUE;
+  if (check === 'write-outage') return isUnended(round) ? Number.MAX_VALUE : (round.writeOutageMs ?? Number.MAX_VALUE);
   if (check === 'lost-writes') return round.lostWrites;
   if (check === 'rejoin') return round.phases.rejoin?.measuredMs;
   const figures = round.clients?.flatMap((client): [string, number][] => [
@@ -77,7 +77,7 @@ export function listBaselineLimits(comparison: Comparison | null): Limit[] {
     measured:
       shift?.interval.low == null
         ? 'not compared'
-        : `${formatDifference(shift.estimate, shift.interval, 'no change')} (95 % CI ${formatInterval(shift.interval)})`,
+        : `${formatShift(shift, 'no change')} (95 % CI ${formatShiftInterval(shift)})`,
   });
   return (comparison?.cells ?? []).flatMap((one) => {
     const { cell, measure, changes, allowedMs, outageOutcome, clients = [] } = one;

@@ -1,6 +1,6 @@
 import { formatDuration } from '../../core/units.js';
 import type { Attempt, Cell, Round } from './campaign.js';
-import { COURSE_CHECKS } from './round.js';
+import { COURSE_CHECKS, isUnended } from './round.js';
 
 /**
  * The most that good repeats can blame on a busy machine. An outage consists mostly of timers, which load does not
@@ -53,7 +53,8 @@ export function describeBusyMisses({ name, rounds }: Cell, verdict: 'pass' | 'in
 /** A busy round without the time that its repeat can blame on load. Its lost writes and failed recoveries stay. */
 export function deductLoadDelay(round: Round): Round {
   const [repeat] = round.confirmations ?? [];
-  if (!repeat) return round;
+  // No delay can be deducted from an outage that has no length.
+  if (!repeat || isUnended(round)) return round;
   const deduct = (ms: number, repeatedMs = ms): number => Math.max(repeatedMs, ms - LOAD_DELAY_MS);
   const { writeOutageMs, writeOutages, clients } = round;
   const deducted: Round = { ...repeat, lostWrites: round.lostWrites, replaced: listOtherAttempts(round) };

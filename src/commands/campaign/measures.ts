@@ -1,6 +1,7 @@
 import { isCutMeasured } from '../../verdict/judge/failover/harmless-cut.js';
 import { MEASURES, type Cell, type Measure, type Round, type Total } from './campaign.js';
 import type { Sample } from './stats/compare.js';
+import { isUnended } from './round.js';
 
 /** The values of a measure (ms) in the rounds that count, in the order of the rounds. */
 export function valuesOf(cell: Pick<Cell, 'rounds'>, measure: Measure): number[] {
@@ -10,8 +11,10 @@ export function valuesOf(cell: Pick<Cell, 'rounds'>, measure: Measure): number[]
 /** The same values. Rounds with one key had their fault at the same point of the HA loop. */
 export function listSamples({ rounds }: Pick<Cell, 'rounds'>, measure: Measure): Sample[] {
   return rounds.flatMap((round) => {
-    const value = round.leftOut === null ? measured(round, measure)?.measuredMs : undefined;
-    return value === undefined ? [] : [{ key: `${round.seed} ${round.loopShare}`, value }];
+    const found = round.leftOut === null ? measured(round, measure) : null;
+    if (!found) return [];
+    const { measuredMs: value, isLowerBound } = found;
+    return [{ key: `${round.seed} ${round.loopShare}`, value, ...(isLowerBound && { isLowerBound }) }];
   });
 }
 
@@ -34,6 +37,8 @@ export interface Measured {
   measuredMs: number;
   predictedMinMs: number | null;
   predictedMaxMs: number | null;
+  /** The outage did not end by itself. */
+  isLowerBound?: true;
 }
 
 /** One measure of a round; null where it was not measured. */
@@ -43,15 +48,21 @@ export function measured(round: Round, measure: Measure): Measured | null {
     if (!cut || !isCutMeasured(cut)) return null;
     return { measuredMs: cut.longestMs ?? 0, predictedMinMs: cut.predictedMs, predictedMaxMs: null };
   }
-  if (measure === 'downtime') {
+  const isOpen = isUnended(round);
+  // Our heal has ended one of the phases of such an outage.
+  if (measure !== 'writeOutage' && measure !== 'downtime')
+    return isOpen && measure !== 'rejoin' ? null : (round.phases[measure] ?? null);
+  const { writeOutageMs, writeOutages } = round;
+  const mainMs = writeOutageMs ?? (isOpen ? writeOutages?.longestMs : undefined);
+  if (mainMs === undefined) return null;
+  const predicted = measure === 'writeOutage' ? round.writeOutagePredicted : null;
+  return {
     // An older campaign has only the main outage.
-    const measuredMs = round.writeOutageMs === null ? null : (round.writeOutages?.totalMs ?? round.writeOutageMs);
-    return measuredMs === null ? null : { measuredMs, predictedMinMs: null, predictedMaxMs: null };
-  }
-  if (measure !== 'writeOutage') return round.phases[measure] ?? null;
-  const { writeOutageMs: measuredMs, writeOutagePredicted: predicted } = round;
-  if (measuredMs === null) return null;
-  return { measuredMs, predictedMinMs: predicted?.minMs ?? null, predictedMaxMs: predicted?.maxMs ?? null };
+    measuredMs: measure === 'writeOutage' ? mainMs : (writeOutages?.totalMs ?? mainMs),
+    predictedMinMs: predicted?.minMs ?? null,
+    predictedMaxMs: predicted?.maxMs ?? null,
+    ...(isOpen && { isLowerBound: true }),
+  };
 }
 
 /** The figure that stands for a cell in tables and charts. */

@@ -44,7 +44,7 @@ export function judgeShift(
   if (from === null || to === null) return 'inconclusive';
   const [low, high] = isShorterWorse ? [-to, -from] : [from, to];
   // `<=`: a shift of zero is no regression even if nothing is allowed.
-  if (high <= allowed) return 'none';
+  if (high <= allowed && !(shift?.hasLowerBounds && low > 0)) return 'none';
   return low > allowed ? 'regression' : 'inconclusive';
 }
 

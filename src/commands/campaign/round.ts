@@ -13,6 +13,7 @@ import { wallMsOf } from '../../infra/docker/container-log.js';
 import type { Campaign, Round, RoundLimit, RoundRoute } from './campaign.js';
 import type { ClientOutcome } from '../../verdict/judge/routes/clients.js';
 import type { RoundPlan } from './schedule.js';
+import { findClientEnd, findRouteEnd } from '../../verdict/report/lower-bounds.js';
 
 /** Why a round is left out whose outage has no end. Its other routes may have come back. */
 export const NO_END = 'the write outage did not end, or could not be measured';
@@ -70,7 +71,12 @@ function listLoadDoubts(checks: readonly Check[]): NonNullable<Round['doubts']> 
     });
 }
 
-/** Whether writes were still down when the round ended. It has no length then, and is in no distribution. */
+/** Whether the writes of a round did not come back by themselves. What it has measured is then a lower bound. */
+export function isUnended({ outageEnd, writeOutages }: Pick<Round, 'outageEnd' | 'writeOutages'>): boolean {
+  return outageEnd !== undefined || writeOutages?.downAtEnd === true;
+}
+
+/** Whether writes were still down when the round ended. */
 export function neverCameBack(round: Pick<Round, 'verdict' | 'writeOutageMs' | 'leftOut'>): boolean {
   return round.verdict === 'fail' && round.writeOutageMs === null && !hasNoTimings(round);
 }
@@ -115,6 +121,7 @@ export function roundOf(
     ...(timings.loweredWritesPerSecond !== undefined && { loweredWritesPerSecond: timings.loweredWritesPerSecond }),
     leader: { before: leader.before, after: leader.after },
     writeOutageMs: timings.writeOutageMs,
+    ...keepEnd(findRouteEnd(result)),
     writeOutages: totalsOf(timings),
     writeOutagePredicted: timings.writeOutagePredicted,
     ...(timings.harmlessCut && { harmlessCut: timings.harmlessCut }),
@@ -123,9 +130,9 @@ export function roundOf(
     staleWrites: result.splitBrain.staleWrites,
     conditions: result.conditions,
     ...(result.data && { data: result.data }),
-    ...(result.clients ? { clients: result.clients.map(clientOf) } : {}),
+    ...(result.clients ? { clients: result.clients.map((client) => clientOf(client, result)) } : {}),
     ...(result.routes
-      ? { routes: Object.fromEntries(result.routes.map((route) => [route.name, routeOf(route)])) }
+      ? { routes: Object.fromEntries(result.routes.map((route) => [route.name, routeOf(route, result)])) }
       : {}),
   };
 }
@@ -156,14 +163,20 @@ function listRows({ limits = [], ...check }: Check): RoundLimit[] {
   }));
 }
 
-function clientOf({ name, state, outageMs, excessMs, lost, doubled }: ClientOutcome) {
-  return { name, state, outageMs, excessMs, lost, doubled };
+function clientOf({ name, state, outageMs, excessMs, lost, doubled }: ClientOutcome, result: RunResult) {
+  return { name, state, outageMs, ...keepEnd(findClientEnd(result, name)), excessMs, lost, doubled };
 }
 
-function routeOf(route: RouteOutcome): RoundRoute {
+function keepEnd(outageEnd: string | undefined): Pick<Round, 'outageEnd'> {
+  return outageEnd === undefined ? {} : { outageEnd };
+}
+
+function routeOf(route: RouteOutcome, result: RunResult): RoundRoute {
   const { writeOutageMs, readOutageMs = null, routing, steady, newLeader, misroutes, reads, stillHung } = route;
+  const [outageEnd, seen] = [findRouteEnd(result, route.name), route.writeOutage];
   return {
     writeOutageMs,
+    ...(outageEnd && { outageEnd, leastOutageMs: seen ? seen.toMs - seen.fromMs : 0 }),
     readOutageMs,
     routingMs: routing?.measuredMs ?? null,
     openMs: steady?.openMs ?? null,

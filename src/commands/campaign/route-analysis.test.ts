@@ -66,7 +66,9 @@ describe('the routes of a campaign', () => {
 
   it('are named by the headline if they never came back, although every round passed', () => {
     const { headline } = analyse(campaignByHand([cellByHand(rounds)], { routes: ['best', 'slower', 'far', 'away'] }));
-    expect(headline).toMatch(/^Writes never came back on far \(1 of 6 rounds\) and away \(6 of 6 rounds\)\.$/);
+    expect(headline).toMatch(
+      /^Writes did not come back by themselves on far \(1 of 6 rounds\) and away \(6 of 6 rounds\)\.$/,
+    );
   });
 
   it('have totals of what should not happen', () => {

@@ -7,10 +7,12 @@ import { NO_END } from './round.js';
 /** One route over the rounds of a cell. Every round saw all routes at once, so its differences are paired. */
 export interface RouteDistribution {
   name: string;
-  /** Rounds that count, and those of them in which writes came back. */
+  /** Rounds that count, and those of them in which writes came back by themselves. */
   rounds: number;
   back: number;
   p50Ms: number | null;
+  /** Where outages that did not end by themselves leave the median unknown: the least that it can be. */
+  leastP50Ms?: number;
   p50Interval: ConfidenceInterval;
   /** How much longer than on the best route of the cell: the median over the rounds. Null for the best itself. */
   behindBest: { ms: number; interval: ConfidenceInterval } | null;
@@ -56,7 +58,7 @@ export function describeRoutesDown(cells: readonly { routes?: readonly RouteDist
     const back = own.reduce((sum, route) => sum + route.back, 0);
     return back === rounds ? [] : [`${name} (${rounds - back} of ${plural(rounds, 'round')})`];
   });
-  return down.length === 0 ? [] : [`Writes never came back on ${formatList(down)}.`];
+  return down.length === 0 ? [] : [`Writes did not come back by themselves on ${formatList(down)}.`];
 }
 
 function lengthOf({ p50Ms }: RouteDistribution): number {
@@ -70,11 +72,14 @@ function distributionOf(name: string, rounds: readonly Round[]): RouteDistributi
   const sum = (of: (route: RoundRoute) => number) => seen.reduce((total, route) => total + of(route), 0);
   const outages = seen.map(outageOf);
   const { low, high } = quantileInterval(outages, 0.5);
+  const p50Ms = finite(quantile(outages, 0.5));
+  const leastP50Ms = median(({ leastOutageMs, writeOutageMs }) => leastOutageMs ?? writeOutageMs ?? 0);
   return {
     name,
     rounds: seen.length,
     back: seen.map(outageOf).filter(Number.isFinite).length,
-    p50Ms: finite(quantile(outages, 0.5)),
+    p50Ms,
+    ...(p50Ms === null && leastP50Ms ? { leastP50Ms } : {}),
     p50Interval: { low: finite(low), high: finite(high) },
     behindBest: null,
     isBest: false,
@@ -95,15 +100,15 @@ function finite(ms: number | null): number | null {
 
 function differenceOf(name: string, best: string, rounds: readonly Round[]): RouteDistribution['behindBest'] {
   const differences = rounds.flatMap(({ routes }) => {
-    const [own, other] = [routes?.[name], routes?.[best]?.writeOutageMs];
-    return own === undefined || other == null ? [] : [outageOf(own) - other];
+    const [own, other] = [routes?.[name], routes?.[best]];
+    return own && other && Number.isFinite(outageOf(other)) ? [outageOf(own) - outageOf(other)] : [];
   });
   const ms = finite(quantile(differences, 0.5));
   const { low, high } = quantileInterval(differences, 0.5);
   return ms === null ? null : { ms, interval: { low: finite(low), high: finite(high) } };
 }
 
-/** Writes that never came back were down for longer than all others. */
-function outageOf({ writeOutageMs }: RoundRoute): number {
-  return writeOutageMs ?? Number.POSITIVE_INFINITY;
+/** Writes that did not come back by themselves were down for longer than all others. */
+function outageOf({ writeOutageMs, outageEnd }: RoundRoute): number {
+  return outageEnd === undefined ? (writeOutageMs ?? Number.POSITIVE_INFINITY) : Number.POSITIVE_INFINITY;
 }

@@ -1,5 +1,5 @@
 import type { DurationRange } from '../../core/units.js';
-import type { FailoverTimings, RunResult } from '../judge/run-result.js';
+import type { FailoverTimings, PhaseName, RunResult } from '../judge/run-result.js';
 import { numbers, onPage, small, soft, strong, type Block, type Section, type Span } from './document/model.js';
 import { linkEvents, type Shown } from './evidence.js';
 import { duration, MILESTONE_LABELS, moment, PHASE_LABELS, phaseBounds, range } from './format.js';
@@ -8,16 +8,20 @@ import { describeOmittedFailovers, shownFailovers } from './shape/failovers.js';
 import { milestonesSeen, phasesSeen } from './shape/milestones-and-phases.js';
 import { waterfall } from './svg/waterfall.js';
 import { phaseLines } from './terminal/bars.js';
+import { formatLength, isOutageOpen, listHealedPhases } from './lower-bounds.js';
 
 /** The phases of each failover beside their predictions, and the predictions for other settings. */
 export function phasesSection(result: RunResult): Section {
-  const failovers = forEachFailover(result, (timings) => [
-    waterfall(timings, result.limitsMs?.writeOutage),
-    { draw: (width, colors) => phaseLines(timings, width, colors) },
-    { only: ['markdown'], blocks: tabulatePhases(timings) },
-    strong(timings.dominant?.sentence ?? ''),
-    listDeviations(timings),
-  ]);
+  const failovers = forEachFailover(result, (timings) => {
+    const open = { isOutageOpen: isOutageOpen(result, timings), phases: listHealedPhases(result, timings) };
+    return [
+      waterfall(timings, result.limitsMs?.writeOutage, open),
+      { draw: (width, colors) => phaseLines(timings, width, colors, open.phases) },
+      { only: ['markdown'], blocks: tabulatePhases(timings, open.phases) },
+      // Both compare lengths.
+      !open.isOutageOpen && [strong(timings.dominant?.sentence ?? ''), listDeviations(timings)],
+    ];
+  });
   const blocks = [failovers, soft(describeOmittedFailovers(result)), describeOtherSettings(result)];
   return { id: 'anatomy', title: 'Where the time went', blocks };
 }
@@ -29,12 +33,12 @@ function forEachFailover(result: RunResult, describe: (timings: FailoverTimings)
   );
 }
 
-function tabulatePhases(timings: FailoverTimings): Block {
+function tabulatePhases(timings: FailoverTimings, healed: readonly PhaseName[]): Block {
   const isPredicted = hasRanges(timings);
   const cells = phasesSeen(timings).map(({ name, measuredMs, predictedMinMs, predictedMaxMs }) => [
     name,
     PHASE_LABELS[name],
-    duration(measuredMs),
+    formatLength(measuredMs, healed.includes(name)),
     ...(isPredicted ? [range(predictedMinMs, predictedMaxMs)] : []),
   ]);
   return { columns: ['phase', '', 'measured', ...(isPredicted ? ['predicted'] : [])], cells };

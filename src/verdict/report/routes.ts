@@ -5,6 +5,7 @@ import { footnote, type Block } from './document/model.js';
 import type { Column } from './html/parts.js';
 import { routesPicture } from './svg/routes.js';
 import { count, duration, formatCount, formatOutage, range, tenths } from './format.js';
+import { findRouteEnd, formatLength } from './lower-bounds.js';
 
 const COLUMNS: readonly Column[] = [
   { title: 'route', whole: true },
@@ -37,13 +38,15 @@ export function routesSection(result: RunResult): Block {
 }
 
 /** The cells of each route, the shortest outage first. Empty for a run with one route. */
-export function routeRows({ routes = [], timings }: RunResult): string[][] {
+export function routeRows(result: RunResult): string[][] {
+  const { routes = [], timings } = result;
   const promotedMs = timings.milestones.T6?.atMs;
+  const isOpen = ({ name }: RouteOutcome): boolean => findRouteEnd(result, name) !== undefined;
   return routes.map((route) => [
     route.isOfLoad ? `${route.name} (load)` : route.name,
-    formatRouteOutage(route),
-    route.writeOutageMs ? range(route.writeOutageBetween.minMs, route.writeOutageBetween.maxMs) : '–',
-    formatDifference(route),
+    formatRouteOutage(route, isOpen(route)),
+    route.writeOutageMs && !isOpen(route) ? range(route.writeOutageBetween.minMs, route.writeOutageBetween.maxMs) : '–',
+    isOpen(route) ? '–' : formatDifference(route),
     formatAfter(promotedMs, route.milestones.T8?.atMs),
     formatErrors(route),
     count(route.sessionsHung),
@@ -78,8 +81,8 @@ function formatUpTo(ms: number | null): string {
   return ms === null ? '' : ` (≤ ${duration(ms)})`;
 }
 
-function formatRouteOutage({ writeOutageMs, writes }: RouteOutcome): string {
-  if (writeOutageMs !== null) return formatOutage(writeOutageMs);
+function formatRouteOutage({ writeOutageMs, writes }: RouteOutcome, isOpen: boolean): string {
+  if (writeOutageMs !== null) return isOpen ? formatLength(writeOutageMs, true) : formatOutage(writeOutageMs);
   return writes.acknowledged === 0 ? 'no write' : 'never back';
 }
 

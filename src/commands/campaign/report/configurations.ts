@@ -1,9 +1,8 @@
 import { formatBound } from '../../../core/units.js';
 import { numbers, type Table } from '../../../verdict/report/document/model.js';
-import { duration } from '../../../verdict/report/format.js';
 import type { Campaign, CampaignResult, Cell, Round } from '../campaign.js';
 import { listClientNames, viewClientLosses } from '../client-comparison.js';
-import { hasFurtherOutages, MEASURE_LABELS } from '../format-measures.js';
+import { formatStatistic, hasFurtherOutages, MEASURE_LABELS } from '../format-measures.js';
 import { describeLosses } from '../lost-writes.js';
 import { chooseMain } from '../measures.js';
 
@@ -70,8 +69,8 @@ export function tabulateConfigurations({ cells, analysis }: CampaignResult): Tab
     const busy = counts?.busy ? `, ${counts.busy} busy` : '';
     return [
       cells.length > 1 && cell.name,
-      duration(outage?.p50Ms),
-      hasFurtherOutages(analysis) && duration(downtime?.p50Ms),
+      formatStatistic(outage, 'p50Ms'),
+      hasFurtherOutages(analysis) && formatStatistic(downtime, 'p50Ms'),
       describeAllLosses(cell),
       formatTimers(cell),
       `${counts?.counted ?? 0}${busy}`,

@@ -1,6 +1,7 @@
 import { PHASES } from '../../../verdict/judge/run-result.js';
 import type { Campaign, Cell, Round } from '../campaign.js';
 import { measured } from '../measures.js';
+import { isUnended } from '../round.js';
 
 type Value = string | number | boolean | null | undefined;
 type Column = readonly [name: string, read: (round: Round, cell: Cell, campaign: Campaign) => Value];
@@ -15,7 +16,7 @@ const COLUMNS: readonly Column[] = [
   ['counted', ({ leftOut }) => leftOut === null],
   ['busy_machine', ({ isMachineBusy = false }) => isMachineBusy],
   ['write_outage_ms', ({ writeOutageMs }) => writeOutageMs],
-  ['downtime_ms', (round) => measured(round, 'downtime')?.measuredMs],
+  ['downtime_ms', (round) => (round.writeOutageMs === null ? null : measured(round, 'downtime')?.measuredMs)],
   ...PHASES.map((phase): Column => [`${phase}_ms`, ({ phases }) => phases[phase]?.measuredMs]),
   ['harmless_cut_ms', (round) => measured(round, 'harmlessCut')?.measuredMs],
   ['lost_writes', ({ lostWrites }) => lostWrites],
@@ -23,6 +24,8 @@ const COLUMNS: readonly Column[] = [
   ['since_ha_cycle_ms', ({ sinceLoopMs }) => sinceLoopMs],
   ['host', ({ host }) => host],
   ['cause', ({ cause, leftOut }) => cause ?? leftOut],
+  ['outage_end', (round) => round.outageEnd ?? (isUnended(round) ? 'never' : null)],
+  ['write_outage_at_least_ms', (round) => (isUnended(round) ? measured(round, 'writeOutage')?.measuredMs : null)],
 ];
 
 /** One line for each round, as RFC 4180 has it. The mark at its start tells Excel that it is UTF-8. */

@@ -23,8 +23,9 @@ import {
 import {
   describeCause,
   formatBounds,
-  formatDifference,
-  formatInterval,
+  formatShift,
+  formatShiftInterval,
+  formatStatistic,
   formatP,
   formatRoundOutages,
   MEASURE_LABELS,
@@ -114,7 +115,7 @@ function cards({ counts, analysis, cells }: CampaignResult): Card[] {
   };
   const outage = analysis[0]?.distributions.find(({ measure }) => measure === 'writeOutage');
   if (!outage) return [lost, passed];
-  const { n, p50Ms, p50Interval, p95Ms, p95Interval, maxMs, predicted } = outage;
+  const { n, p50Interval, p95Interval, predicted } = outage;
   const note = p50Interval.low === null ? `of ${formatCount(n, 'round')}` : `95 % CI ${formatBounds(p50Interval)}`;
   const limitMs = findOutageLimitMs(cells);
   const bound =
@@ -122,11 +123,22 @@ function cards({ counts, analysis, cells }: CampaignResult): Card[] {
       ? `predicted ${range(predicted?.minMs, predicted?.maxMs)}`
       : `limit: ${formatDuration(limitMs)}`;
   return [
-    { name: 'median write outage', value: duration(p50Ms), note },
+    { name: 'median write outage', value: formatStatistic(outage, 'p50Ms'), note },
     ...(supportsP95(outage)
-      ? [{ name: '95th percentile', value: duration(p95Ms), note: `95 % CI ${formatBounds(p95Interval)}` }]
+      ? [
+          {
+            name: '95th percentile',
+            value: formatStatistic(outage, 'p95Ms'),
+            note: `95 % CI ${formatBounds(p95Interval)}`,
+          },
+        ]
       : []),
-    { name: 'longest write outage', value: duration(maxMs), note: bound, tone: toneOf('write-outage') },
+    {
+      name: 'longest write outage',
+      value: formatStatistic(outage, 'maxMs'),
+      note: bound,
+      tone: toneOf('write-outage'),
+    },
     lost,
     passed,
   ];
@@ -160,11 +172,11 @@ function listChanges({
 function effectsOf(result: CampaignResult): Block {
   const { effects } = result;
   const cells = effects.flatMap(({ setting, from, to, ...effect }) =>
-    listChanges(effect).map(({ measure, estimate, interval }) => [
+    listChanges(effect).map(({ measure, ...change }) => [
       measure === chooseMain(result.cells) ? `${setting} ${from} → ${to}` : '',
       MEASURE_LABELS[measure],
-      formatDifference(estimate, interval),
-      formatInterval(interval),
+      formatShift(change),
+      formatShiftInterval(change),
     ]),
   );
   const columns = ['setting', 'of', ...numbers('difference', '95 % CI')];
@@ -179,10 +191,10 @@ function comparisonOf(result: CampaignResult): Block {
   if (!comparison) return false;
   const { cells, baseline, baselineStartedAt, maxRegression, outcome } = comparison;
   const rows = cells.flatMap(({ cell, ...compared }) =>
-    listChanges(compared).map(({ measure, estimate, interval, p }) => {
+    listChanges(compared).map(({ measure, ...change }) => {
       const now = analysis.find((one) => one.cell === cell)?.distributions.find((one) => one.measure === measure);
-      const shift = [formatDifference(estimate, interval), formatInterval(interval), formatP(p).replace('= ', '')];
-      return [cells.length > 1 && cell, MEASURE_LABELS[measure], duration(now?.p50Ms), ...shift];
+      const shift = [formatShift(change), formatShiftInterval(change), formatP(change.p).replace('= ', '')];
+      return [cells.length > 1 && cell, MEASURE_LABELS[measure], formatStatistic(now, 'p50Ms'), ...shift];
     }),
   );
   const tone = ({ regression: 'fail', none: 'pass', inconclusive: 'inconclusive' } as const)[outcome];
@@ -207,12 +219,12 @@ function distributions({ analysis }: CampaignResult): Block {
       analysis.length > 1 && index === 0 && cell,
       MEASURE_LABELS[d.measure],
       String(d.n),
-      duration(d.minMs),
-      duration(d.p50Ms),
+      formatStatistic(d, 'minMs'),
+      formatStatistic(d, 'p50Ms'),
       d.p50Interval.low !== null && formatBounds(d.p50Interval),
-      supportsP95(d) && duration(d.p95Ms),
+      supportsP95(d) && formatStatistic(d, 'p95Ms'),
       supportsP95(d) && formatBounds(d.p95Interval),
-      duration(d.maxMs),
+      formatStatistic(d, 'maxMs'),
       d.predicted !== null && range(d.predicted.minMs, d.predicted.maxMs),
     ]),
   );

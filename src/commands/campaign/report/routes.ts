@@ -5,6 +5,7 @@ import type { RouteDistribution } from '../route-analysis.js';
 import type { CampaignResult } from '../campaign.js';
 import { excludesZero } from '../stats/quantile.js';
 import { routeStrips } from './strip.js';
+import { formatLength } from '../../../verdict/report/lower-bounds.js';
 
 /** What the tables of all reports of a campaign show of its routes. */
 export const CAMPAIGN_ROUTE_COLUMNS = [
@@ -35,7 +36,7 @@ export function campaignRouteRows(routes: readonly RouteDistribution[]): string[
   return routes.map((route) => [
     route.name,
     route.back < route.rounds ? `${route.back} of ${route.rounds} came back` : String(route.rounds),
-    duration(route.p50Ms),
+    formatLength(route.p50Ms ?? route.leastP50Ms, route.p50Ms === null),
     formatBounds(route.p50Interval),
     route.isBest && isRanked
       ? 'best'

@@ -11,9 +11,15 @@ import {
   type Limit,
   type Table,
 } from '../../../verdict/report/document/model.js';
-import { duration, formatProfile, formatVersions, VERDICT_LABELS } from '../../../verdict/report/format.js';
+import { formatProfile, formatVersions, VERDICT_LABELS } from '../../../verdict/report/format.js';
 import type { CampaignResult, Effect } from '../campaign.js';
-import { describeChange, formatChange, MEASURE_LABELS, hasFurtherOutages } from '../format-measures.js';
+import {
+  describeChange,
+  formatChange,
+  formatStatistic,
+  MEASURE_LABELS,
+  hasFurtherOutages,
+} from '../format-measures.js';
 import { asCounted } from '../hosts.js';
 import { foldLimits, listBaselineLimits } from '../limits.js';
 import { formatDate } from './head.js';
@@ -57,12 +63,15 @@ function describeEffects(effects: readonly (Effect & { scenario: string })[]): s
   const found = effects.filter(({ isDifferent }) => isDifferent);
   const changes = found
     .filter(({ measure }) => measure !== 'harmlessCut')
-    .map(({ scenario, measure, changes: all }) => `${formatChange(all[measure]?.estimate ?? 0)} in ${scenario}`);
+    .map(
+      ({ scenario, measure, changes: all }) =>
+        `${formatChange(all[measure]?.estimate ?? 0, all[measure]?.hasLowerBounds)} in ${scenario}`,
+    );
   const clauses = [
     changes.length > 0 && `writes were down ${formatList(changes)}`,
-    ...found.map(({ changes: { harmlessCut } }) => harmlessCut && describeChange('harmlessCut', harmlessCut.estimate)),
+    ...found.map(({ changes: { harmlessCut } }) => harmlessCut && describeChange('harmlessCut', harmlessCut)),
     name(false) !== '' && `no difference was found in ${name(false)}`,
-    name(null) !== '' && `too few rounds count in ${name(null)}`,
+    name(null) !== '' && `there is no answer in ${name(null)}`,
   ];
   const [{ setting, from, to }] = effects as [Effect & { scenario: string }];
   return `With ${setting} ${to} instead of ${from}, ${clauses.filter(Boolean).join('; ')}.`;
@@ -72,12 +81,12 @@ function describeRange(campaigns: readonly CampaignResult[]): string {
   const medians = campaigns
     .flatMap(({ scenario, analysis }) =>
       analysis.flatMap(({ distributions }) =>
-        distributions.filter(({ measure }) => measure === 'writeOutage').map(({ p50Ms }) => ({ scenario, p50Ms })),
+        distributions.filter(({ measure }) => measure === 'writeOutage').map((one) => ({ scenario, ...one })),
       ),
     )
     .sort((a, b) => a.p50Ms - b.p50Ms);
   const ends = new Set(
-    [medians[0], medians.at(-1)].flatMap((one) => (one ? `${duration(one.p50Ms)} in ${one.scenario}` : [])),
+    [medians[0], medians.at(-1)].flatMap((one) => (one ? `${formatStatistic(one, 'p50Ms')} in ${one.scenario}` : [])),
   );
   if (ends.size === 0) return 'No round measured a write outage.';
   return `Writes were down for ${[...ends].join(' and ')}, in the median.`;
@@ -176,12 +185,12 @@ function describeCell({ cells, analysis }: CampaignResult, index: number): Recor
   const find = (name: string) => distributions.find(({ measure }) => measure === name);
   const [outage, downtime] = [find(chooseMain(cells)), find('downtime')];
   const remarks = [
-    hasFurtherOutages(analysis) && `${duration(downtime?.p50Ms)} with all outages`,
+    hasFurtherOutages(analysis) && `${formatStatistic(downtime, 'p50Ms')} with all outages`,
     counts?.neverBack ? `writes never came back in ${counts.neverBack}` : '',
     cells[index] && `lost writes: ${describeAllLosses(cells[index])}`,
     counts?.busy ? `${counts.busy} busy` : '',
   ];
-  return { median: duration(outage?.p50Ms), remarks: remarks.filter(Boolean).join('; ') };
+  return { median: formatStatistic(outage, 'p50Ms'), remarks: remarks.filter(Boolean).join('; ') };
 }
 
 /** The cells of all campaigns as those of one, with paths from the directory of the series. */

@@ -6,13 +6,14 @@ import { formatDuration } from '../../../core/units.js';
 import { findOutageLimitMs } from '../limits.js';
 import { measured } from '../measures.js';
 import type { CampaignResult, Distribution, Measure, Round } from '../campaign.js';
-import { formatBounds, MEASURE_LABELS } from '../format-measures.js';
-import { isBusy } from '../round.js';
+import { formatBounds, formatStatistic, MEASURE_LABELS } from '../format-measures.js';
+import { isBusy, isUnended } from '../round.js';
 import { supportsP95 } from '../sample-size.js';
 import { countsForRoutes, type RouteDistribution } from '../route-analysis.js';
+import { formatLength } from '../../../verdict/report/lower-bounds.js';
 
 /** One row of a strip plot: the rounds of one cell, or of one route. */
-interface Row extends Partial<Pick<Distribution, 'predicted'>> {
+interface Row extends Partial<Pick<Distribution, 'predicted' | 'lowerBounds'>> {
   p95Ms?: number | null;
   /** The upper limit of every round. */
   limitMs?: number | undefined;
@@ -64,13 +65,14 @@ export function stripPlot({ cells, analysis }: Plotted, measure: Measure): Marku
       const empty = { p50Ms: null, p50Interval: { low: null, high: null }, remarks: [], note: 'no round counts' };
       return [{ ...empty, name: name || MEASURE_LABELS[measure], dots, label: `${name}: no round counts` }];
     }
-    const { n, p50Ms, p50Interval, maxMs, predicted, outside } = distribution;
+    const { n, p50Interval, predicted, outside } = distribution;
+    const [median, longest] = [formatStatistic(distribution, 'p50Ms'), formatStatistic(distribution, 'maxMs')];
     const p95Ms = supportsP95(distribution) ? distribution.p95Ms : null;
     const expected = predicted ? `predicted ${range(predicted.minMs, predicted.maxMs)}` : '';
     const label =
-      `${MEASURE_LABELS[measure]} ${name}: ${formatCount(n, 'round')}, median ${duration(p50Ms)}, ` +
-      `${p95Ms === null ? '' : `95th percentile ${duration(p95Ms)}, `}longest ${duration(maxMs)}${expected && `; ${expected}`}`;
-    const note = `${formatCount(n, 'round')}, at most ${duration(maxMs)}`;
+      `${MEASURE_LABELS[measure]} ${name}: ${formatCount(n, 'round')}, median ${median}, ` +
+      `${p95Ms === null ? '' : `95th percentile ${duration(p95Ms)}, `}longest ${longest}${expected && `; ${expected}`}`;
+    const note = `${formatCount(n, 'round')}, longest ${longest}`;
     const bounds = p50Interval.low === null ? [] : [formatBounds(p50Interval)];
     const remarks = [...bounds, outside > 0 ? `${expected}, ${outside} outside` : expected].filter(Boolean);
     const limitMs = measure === 'writeOutage' ? findOutageLimitMs([{ rounds }]) : undefined;
@@ -152,7 +154,7 @@ function rowMarkup(row: Row, axis: Axis, ticks: readonly number[]): Markup {
     ms == null
       ? NOTHING
       : markup`<line class="${kind}" x1="${x(ms)}%" x2="${x(ms)}%" y1="${inset}"
-y2="${HEIGHT - inset}"><title>${title} ${duration(ms)}</title></line>`;
+y2="${HEIGHT - inset}"><title>${title} ${formatLength(ms, kind !== 'limit' && row.lowerBounds?.includes(kind === 'p95' ? 'p95Ms' : 'p50Ms'))}</title></line>`;
   const { low, high } = p50Interval;
   const drawing = [
     ...ticks.map((tick) => markup`<line class="grid" x1="${x(tick)}%" x2="${x(tick)}%" y1="0" y2="100%"/>`),
@@ -167,7 +169,7 @@ y2="${HEIGHT - inset}"><title>${title} ${duration(ms)}</title></line>`;
     ...dots.map(({ round, ms }) => dot(round, ms, axis)),
   ];
   return markup`<div class="row"><div class="name"><b>${name}</b><small>${note}</small></div>${strip(HEIGHT, label, drawing)}
-<div class="value"><b>${duration(p50Ms)}</b>${remarks.map((text) => markup`<small>${text}</small>`)}</div></div>
+<div class="value"><b>${formatLength(p50Ms, row.lowerBounds?.includes('p50Ms'))}</b>${remarks.map((text) => markup`<small>${text}</small>`)}</div></div>
 `;
 }
 
@@ -185,7 +187,7 @@ function predictedBand(predicted: Row['predicted'], axis: Axis): Markup {
 
 function dot(round: Round, ms: number, axis: Axis): Markup {
   const y = 9 + ((round.round * 2) % LANES) * ((HEIGHT - 18) / (LANES - 1));
-  const title = `round ${round.round} (seed ${round.seed}): ${duration(ms)}, ${VERDICT_LABELS[round.verdict]}${isBusy(round) ? ', busy machine' : ''}`;
+  const title = `round ${round.round} (seed ${round.seed}): ${formatLength(ms, isUnended(round))}, ${VERDICT_LABELS[round.verdict]}${isBusy(round) ? ', busy machine' : ''}`;
   return markup`<a href="${round.directory}/report.html" aria-label="${title}"><circle class="dot ${round.verdict}${isBusy(round) ? ' busy' : ''}"
 cx="${percent(ms, axis)}%" cy="${y}" r="4"><title>${title}</title></circle></a>`;
 }

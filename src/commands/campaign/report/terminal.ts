@@ -1,7 +1,7 @@
 import asciichart from 'asciichart';
 import { locatePackage } from '../../../core/paths.js';
 import { excludesZero, sorted } from '../stats/quantile.js';
-import { duration, range, VERDICT_LABELS } from '../../../verdict/report/format.js';
+import { range, VERDICT_LABELS } from '../../../verdict/report/format.js';
 import { partsOf, soft, strong, type Block } from '../../../verdict/report/document/model.js';
 import { joinGroups, toLines, type Screen } from '../../../verdict/report/document/terminal.js';
 import {
@@ -18,7 +18,7 @@ import type { Colors } from '../../../verdict/report/terminal/text.js';
 import { chooseMain, valuesOf } from '../measures.js';
 import type { CampaignResult, Cell, Distribution } from '../campaign.js';
 import { asCounted } from '../hosts.js';
-import { formatBounds, MEASURE_LABELS } from '../format-measures.js';
+import { formatBounds, formatStatistic, MEASURE_LABELS } from '../format-measures.js';
 import type { RouteDistribution } from '../route-analysis.js';
 import { CAMPAIGN_ROUTE_COLUMNS, campaignRouteRows } from './routes.js';
 import { clientTable } from './clients.js';
@@ -26,7 +26,7 @@ import { describeHead } from './head.js';
 import { describeAllLosses, tabulateConfigurations } from './configurations.js';
 import { describeMethod } from './notes.js';
 import { omitModel } from './omit-model.js';
-import { isBusy } from '../round.js';
+import { isBusy, isUnended } from '../round.js';
 import { describeShortfall, supportsP95 } from '../sample-size.js';
 import { describeCampaignData } from './data.js';
 import { differenceLines } from '../../../verdict/report/differences.js';
@@ -65,7 +65,11 @@ export function renderCampaignSummary(all: CampaignResult, options: SummaryOptio
     ]),
     ...result.cells.map((one, index) => [
       ...lines(distributionTable(one, result.analysis[index]?.distributions ?? [])),
-      ...chartLines(chooseMain([one]) === 'writeOutage' ? valuesOf(one, 'writeOutage') : [], width, c),
+      ...chartLines(
+        chooseMain([one]) === 'writeOutage' && !one.rounds.some(isUnended) ? valuesOf(one, 'writeOutage') : [],
+        width,
+        c,
+      ),
     ]),
     ...result.analysis.map(({ cell: name, routes = [] }) => routeLines(name, routes, width, c)),
     lines(clientTable(result)),
@@ -84,7 +88,12 @@ export function renderCampaignSummary(all: CampaignResult, options: SummaryOptio
 function distributionTable({ name }: Cell, distributions: readonly Distribution[]): Block {
   const cells = distributions.map((d) => {
     const bounds = d.p50Interval.low !== null && formatBounds(d.p50Interval);
-    const numbers = [duration(d.p50Ms), bounds, supportsP95(d) && duration(d.p95Ms), duration(d.maxMs)];
+    const numbers = [
+      formatStatistic(d, 'p50Ms'),
+      bounds,
+      supportsP95(d) && formatStatistic(d, 'p95Ms'),
+      formatStatistic(d, 'maxMs'),
+    ];
     return [MEASURE_LABELS[d.measure], ...numbers, d.predicted !== null && range(d.predicted.minMs, d.predicted.maxMs)];
   });
   return cells.length > 0 && [strong(name), { columns: ['', 'median', '95 % CI', 'p95', 'max', 'predicted'], cells }];

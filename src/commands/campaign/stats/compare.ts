@@ -1,4 +1,4 @@
-import { CONFIDENCE } from './quantile.js';
+import { CONFIDENCE, excludesZero } from './quantile.js';
 import { shiftOf, type Shift } from './shift.js';
 import { estimateBySignedRanks } from './signed-rank.js';
 import { estimateByMeans, type Term } from './student.js';
@@ -7,6 +7,8 @@ import { estimateByMeans, type Term } from './student.js';
 export interface Sample {
   key: string;
   value: number;
+  /** The true value may be larger by any amount. */
+  isLowerBound?: true | undefined;
 }
 
 /** Two sets of rounds that differ only in what is being compared. */
@@ -21,9 +23,18 @@ const LEAST_PAIRS = 4;
 /**
  * The shift from `before` to `after`. Its interval is one of `comparisons` that all hold together with 95 % confidence
  * (Bonferroni). The numbers of rounds alone choose the method, so the values cannot choose a kind one.
+ * A side with a lower bound can only be shown to be the larger one: any other shift has no interval.
  * Null where no stratum has values on both sides.
  */
 export function compareRounds(strata: readonly Sides[], comparisons = 1): Shift | null {
+  const shift = estimateShift(strata, comparisons);
+  const isOpen = (side: keyof Sides): boolean => strata.some((one) => one[side].some((value) => value.isLowerBound));
+  if (!shift || !(isOpen('before') || isOpen('after'))) return shift;
+  const holds = excludesZero(shift.interval) && !isOpen(shift.estimate > 0 ? 'before' : 'after');
+  return { ...shift, ...(!holds && { interval: { low: null, high: null }, p: null }), hasLowerBounds: true };
+}
+
+function estimateShift(strata: readonly Sides[], comparisons: number): Shift | null {
   const confidence = 1 - (1 - CONFIDENCE) / comparisons;
   const tail = (1 - confidence) / 2;
   const values = strata

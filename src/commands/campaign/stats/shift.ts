@@ -18,6 +18,8 @@ export interface Shift {
   method?: 'signed-rank' | 'student';
   /** How many matched rounds were compared in pairs. Absent where none were. */
   pairs?: number;
+  /** Some values are lower bounds. With an interval, the true shift is at least this far from zero. */
+  hasLowerBounds?: true;
 }
 
 /**

@@ -9,6 +9,7 @@ import { isCore, nameRow, tabulatePromises } from './promises.js';
 import { runIndex, verdictOf, type Found, type FoundRun, type Group, type Row, type RunIndex } from './run-index.js';
 import { describeSubject, formatLimits, isAcceptanceTest, listDifferences, nameConfiguration } from './subject.js';
 import { describeEarlier, describeSpan, headlineOf, isPassAssumed, surroundings, totals } from './totals.js';
+import { formatLength } from '../lower-bounds.js';
 
 /** The tables of all groups have the same columns. */
 const STYLE = `
@@ -67,14 +68,15 @@ function listPromises(rows: readonly Row[]): Block {
 }
 
 function cards(index: RunIndex): Card[] {
-  const { acknowledged, lost, lostBeyond, stale, staleBeyond, longest, unmeasured, durationMs } = totals(index);
+  const { acknowledged, lost, lostBeyond, stale, staleBeyond, longest, ...more } = totals(index);
+  const { hasOpenOutage, unmeasured, durationMs } = more;
   const runs = index.rows.filter(({ isPlanted }) => !isPlanted);
   const tone = runs.every(({ isAsExpected }) => isAsExpected) ? undefined : 'fail';
   return [
     { name: 'passed', value: formatPassed(runs), note: 'runs', tone },
     {
       name: 'longest write outage',
-      value: longest ? duration(longest.ms) : unmeasured > 0 ? 'unknown' : 'none',
+      value: longest ? formatLength(longest.ms, hasOpenOutage) : unmeasured > 0 ? 'unknown' : 'none',
       note: [longest?.scenario, unmeasured > 0 && `not measured in ${formatCount(unmeasured, 'run')}`]
         .filter(Boolean)
         .join('; '),

@@ -2,6 +2,7 @@ import { totalsOf } from '../../judge/outage/outage-totals.js';
 import type { RunResult, Verdict } from '../../judge/run-result.js';
 import { count, duration, formatCount, formatVersions } from '../format.js';
 import type { Row, RunIndex } from './run-index.js';
+import { findRouteEnd } from '../lower-bounds.js';
 
 /** "55 of 58 runs passed: 2 fail, 1 inconclusive.", followed by other important facts. */
 export function headlineOf(index: RunIndex): string {
@@ -62,6 +63,8 @@ export interface Totals {
   stale: number;
   staleBeyond: number;
   longest: { ms: number; scenario: string } | null;
+  /** Some outage did not end by itself, so the longest is a lower bound. */
+  hasOpenOutage: boolean;
   /** Number of runs with a load whose write outage is unknown. */
   unmeasured: number;
   durationMs: number;
@@ -84,6 +87,7 @@ export function totals(index: RunIndex): Totals {
     stale: sum(({ splitBrain }) => splitBrain.staleWrites),
     staleBeyond: failing('stale-writes'),
     longest: outages.sort((a, b) => b.ms - a.ms)[0] ?? null,
+    hasOpenOutage: results.some((result) => !result.interrupted && findRouteEnd(result) !== undefined),
     unmeasured: results.filter(
       ({ timings, writes, interrupted }) => writes.attempted > 0 && (interrupted || !totalsOf(timings)),
     ).length,

@@ -43,7 +43,11 @@ export function marksOf(result: RunResult): Mark[] {
   const causesMs = shownFailovers(result).map(({ timings }) => timings.milestones.T0?.atMs);
   for (const { name, node = '', beganAtMs } of result.steps ?? [])
     if (causesMs.includes(beganAtMs)) marks.push({ atMs: beganAtMs, label: `${name} ${node}`, kind: 'fault' });
-  for (const atMs of writesBack(result)) marks.push({ atMs, label: 'writes back', kind: 'write' });
+  const healed = result.outages?.filter(({ kind, end }) => kind === 'route' && end !== undefined) ?? [];
+  for (const atMs of writesBack(result)) {
+    const isHealed = healed.some(({ toMs }) => toMs === atMs);
+    marks.push({ atMs, label: isHealed ? 'back after heal' : 'writes back', kind: 'write' });
+  }
   const { writeOutage } = result.timings;
   if (writeOutage && totalsOf(result.timings)?.downAtEnd)
     marks.push({ atMs: writeOutage.toMs, label: 'writes still down', kind: 'fault' });

@@ -9,9 +9,11 @@ import type { Segment } from '../shape/segments.js';
 import { ticksOf } from '../shape/window.js';
 import { describeLane, ribbon, tickLabels, type Axis } from './lane.js';
 import { windowOver } from './routes.js';
+import { findClientEnd } from '../lower-bounds.js';
 
 /** Every client on one axis, for all the time that they were watched: outages, failed requests and lost writes. */
-export function clientsPicture({ clients = [], faults }: RunResult, events: readonly HistoryEvent[]): Markup {
+export function clientsPicture(result: RunResult, events: readonly HistoryEvent[]): Markup {
+  const { clients = [], faults } = result;
   const writes = grouped(
     events.filter((event) => event.kind === 'client-write'),
     ({ client }) => client,
@@ -31,7 +33,10 @@ export function clientsPicture({ clients = [], faults }: RunResult, events: read
   const axis: Axis = { ...window, shades: [], ticks: ticksOf(window, 9), lines };
   const rows = watched.map(({ client, own, fromMs, toMs }) => {
     const up: Segment = { state: 'up', label: '', detail: '', fromMs, toMs };
-    const lane = { name: client.name, segments: [up, ...listOutageSegments(client)] };
+    const lane = {
+      name: client.name,
+      segments: [up, ...listOutageSegments(client, findClientEnd(result, client.name) !== undefined)],
+    };
     const failedAtMs = own.filter(({ outcome }) => outcome === 'rejected' || outcome === 'indeterminate');
     const marks = [
       ...mergeMarks(
@@ -82,7 +87,7 @@ function mergeMarks(timesMs: readonly number[], state: 'failed' | 'lost', { from
   return marks;
 }
 
-function listOutageSegments({ outages, excess }: ClientOutcome): Segment[] {
+function listOutageSegments({ outages, excess }: ClientOutcome, isOpen: boolean): Segment[] {
   const segments = outages.flatMap((outage) => {
     const own = excess.filter(({ fromMs, toMs }) => fromMs >= outage.fromMs && toMs <= outage.toMs);
     // The parts between these edges are in turn the cluster's and the client's own.
@@ -90,7 +95,9 @@ function listOutageSegments({ outages, excess }: ClientOutcome): Segment[] {
     return edges.map((fromMs, index): Segment => {
       const toMs = edges[index + 1] ?? outage.toMs;
       if (index % 2 === 0) return { state: 'down', label: 'down', detail: '', fromMs, toMs };
-      const label = outage.isOpen && toMs === outage.toMs ? 'not recovered' : `+${duration(toMs - fromMs)}`;
+      const isLast = toMs === outage.toMs;
+      const added = `${isOpen && isLast ? 'at least ' : ''}+${duration(toMs - fromMs)}`;
+      const label = outage.isOpen && isLast ? 'not recovered' : added;
       return { state: 'starting', label, detail: 'while the cluster took writes', fromMs, toMs };
     });
   });

@@ -6,9 +6,11 @@ import { laneRow } from '../html/parts.js';
 import type { Lane, Segment } from '../shape/segments.js';
 import { ticksOf } from '../shape/window.js';
 import { describeLane, ribbon, tickLabels, type Axis } from './lane.js';
+import { findRouteEnd, formatLength } from '../lower-bounds.js';
 
 /** The write outage of every route on one axis, the shortest first. Nothing where no route had one. */
-export function routesPicture({ routes = [], timings, faults }: RunResult): Markup {
+export function routesPicture(result: RunResult): Markup {
+  const { routes = [], timings, faults } = result;
   const outages = routes.flatMap(({ writeOutage }) => writeOutage ?? []);
   if (outages.length === 0) return NOTHING;
   const promotedMs = timings.milestones.T6?.atMs;
@@ -24,7 +26,7 @@ export function routesPicture({ routes = [], timings, faults }: RunResult): Mark
     ],
   };
   const rows = routes.map((route) => {
-    const lane = laneOf(route, promotedMs);
+    const lane = laneOf(route, findRouteEnd(result, route.name) !== undefined, promotedMs);
     return laneRow(route.name, ribbon(lane, axis), describeLane(lane));
   });
   return markup`<div class="lanes routes">${rows}${laneRow('', tickLabels(axis, 'seconds since the run began'))}</div>
@@ -40,15 +42,21 @@ export function windowOver(outages: readonly Interval[]): Interval {
   return { fromMs: fromMs - roomMs, toMs: toMs + roomMs };
 }
 
-function laneOf({ name, writeOutage, writeOutageMs }: RouteOutcome, promotedMs = Infinity): Lane {
+function laneOf({ name, writeOutage, writeOutageMs }: RouteOutcome, isOpen: boolean, promotedMs = Infinity): Lane {
   if (!writeOutage) return { name, segments: [] };
   const { fromMs, toMs } = writeOutage;
   const betweenMs = Math.min(toMs, Math.max(fromMs, promotedMs));
   const parts: Segment[] = [
-    { state: 'down', label: 'down', detail: '', fromMs, toMs: betweenMs },
+    {
+      state: 'down',
+      label: isOpen && betweenMs === toMs ? `down for ${formatLength(toMs - fromMs, true)}` : 'down',
+      detail: '',
+      fromMs,
+      toMs: betweenMs,
+    },
     {
       state: 'starting',
-      label: writeOutageMs === null ? 'never back' : `+${duration(toMs - betweenMs)}`,
+      label: writeOutageMs === null ? 'never back' : `${isOpen ? 'at least ' : ''}+${duration(toMs - betweenMs)}`,
       detail: 'after the promotion',
       fromMs: betweenMs,
       toMs,

@@ -11,6 +11,7 @@ import { ticksOf } from '../shape/window.js';
 import { asPredicted, phaseBounds, duration, moment, PHASE_LABELS, range } from '../format.js';
 import { hasRanges } from '../omit-model.js';
 import { percent, strip, tickLabels } from './lane.js';
+import { formatLength } from '../lower-bounds.js';
 
 /** The milestones at the ends of each phase. The rejoin has only T9: it begins its own duration earlier. */
 const ENDS: Readonly<Record<PhaseName, readonly [MilestoneName, ...MilestoneName[]]>> = {
@@ -35,6 +36,14 @@ interface Row {
   whole: boolean;
   /** The scenario's limit for this duration. */
   limitMs?: number | undefined;
+  /** It did not end by itself. */
+  isLowerBound: boolean;
+}
+
+/** What did not end by itself. */
+export interface OpenParts {
+  isOutageOpen: boolean;
+  phases: readonly PhaseName[];
 }
 
 interface Scale {
@@ -44,8 +53,8 @@ interface Scale {
 }
 
 /** The outage with its phases below, each at its start, in seconds after the fault took effect. */
-export function waterfall(timings: FailoverTimings, limitMs?: number): Markup {
-  const rows = [...wholeOutage(timings, limitMs), ...phaseRows(timings)];
+export function waterfall(timings: FailoverTimings, limitMs: number | undefined, open: OpenParts): Markup {
+  const rows = [...wholeOutage(timings, limitMs, open.isOutageOpen), ...phaseRows(timings, open.phases)];
   if (rows.length === 0) return markup`<p class="empty">There was no failover to break down into phases.</p>`;
   const firstMs = Math.min(...rows.map((row) => row.fromMs));
   const originMs = timings.milestones.T0?.atMs ?? firstMs;
@@ -69,11 +78,11 @@ class="key whisker"></span> uncertainty</span> ${isLimitDrawn ? LIMIT_KEY : NOTH
 const PREDICTED_KEY = markup`<span class="item"><span class="key predicted"></span> predicted from the effective settings</span> `;
 const LIMIT_KEY = markup`<span class="item"><span class="key limit"></span> limit</span> `;
 
-function wholeOutage(timings: FailoverTimings, limitMs: number | undefined): Row[] {
+function wholeOutage(timings: FailoverTimings, limitMs: number | undefined, isLowerBound: boolean): Row[] {
   const { writeOutage, writeOutageMs, writeOutageBetween: between, writeOutagePredicted: predicted } = timings;
-  if (writeOutage === null || writeOutageMs === null) return [];
+  if (writeOutage === null) return [];
   const timing: PhaseTiming = {
-    measuredMs: writeOutageMs,
+    measuredMs: writeOutageMs ?? writeOutage.toMs - writeOutage.fromMs,
     uncertaintyMs: 0,
     predictedMinMs: predicted?.minMs ?? null,
     predictedMaxMs: predicted?.maxMs ?? null,
@@ -82,14 +91,15 @@ function wholeOutage(timings: FailoverTimings, limitMs: number | undefined): Row
   return [
     {
       name: 'writes down',
-      text: 'T1–T8 · last write → first write',
+      text: isLowerBound ? 'they did not come back by themselves' : 'T1–T8 · last write → first write',
       sources: sourcesOf(timings, ['T1', 'T8']),
       timing,
       between: between ?? phaseBounds(timing),
-      off: between ? `(the cluster itself ${formatEstimate(between)})` : '',
+      off: between && !isLowerBound ? `(the cluster itself ${formatEstimate(between)})` : '',
       fromMs: writeOutage.fromMs,
       whole: true,
       limitMs,
+      isLowerBound,
     },
   ];
 }
@@ -97,7 +107,7 @@ function wholeOutage(timings: FailoverTimings, limitMs: number | undefined): Row
 /**
  * Phases adjoin: each starts where the previous one ends, since the judge moves milestones that overtook each other.
  */
-function phaseRows(timings: FailoverTimings): Row[] {
+function phaseRows(timings: FailoverTimings, healed: readonly PhaseName[]): Row[] {
   const rows: Row[] = [];
   let follows: number | undefined;
   for (const name of PHASES) {
@@ -120,6 +130,7 @@ function phaseRows(timings: FailoverTimings): Row[] {
       off: `± ${duration(timing.uncertaintyMs)}`,
       fromMs,
       whole: false,
+      isLowerBound: healed.includes(name),
     });
     follows = fromMs + timing.measuredMs;
   }
@@ -144,7 +155,8 @@ function rowMarkup(row: Row, scale: Scale, isPredicted: boolean): Markup {
   const { measuredMs, predictedMinMs: min, predictedMaxMs: max, rule } = timing;
   const verdict = asPredicted(timing, between);
   const predicted = verdict === null ? 'no rule bounds it' : `${formatDeviation(verdict)}${range(min, max)}`;
-  const measured = `${name}: ${duration(measuredMs)} ${off}`;
+  const length = formatLength(measuredMs, row.isLowerBound);
+  const measured = `${name}: ${length} ${off}`;
   const lines = [
     ...(isPredicted ? [`${measured}, predicted ${range(min, max)}`, `Rule: ${rule}`] : [measured]),
     `Seen: ${row.sources}`,
@@ -158,7 +170,7 @@ function rowMarkup(row: Row, scale: Scale, isPredicted: boolean): Markup {
   const tip = lines.map((line) => markup`<span>${line}</span>`);
   return markup`<div class="row${whole ? ' whole' : ''}" tabindex="0">${[
     markup`<div class="name"><b>${name}</b><small>${text}</small></div>${picture}`,
-    markup`<div class="value${state}"><b>${duration(measuredMs)}</b>${limit}<small>${isPredicted ? predicted : ''}</small></div>`,
+    markup`<div class="value${state}"><b>${length}</b>${limit}<small>${isPredicted ? predicted : ''}</small></div>`,
     markup`<div class="tip">${tip}</div>`,
   ]}</div>
 `;

@@ -1,4 +1,4 @@
-import type { FailoverTimings, PhaseTiming } from '../../judge/run-result.js';
+import type { FailoverTimings, PhaseName, PhaseTiming } from '../../judge/run-result.js';
 import { phasesSeen } from '../shape/milestones-and-phases.js';
 import { asPredicted, duration, range } from '../format.js';
 import { hasRanges } from '../omit-model.js';
@@ -12,7 +12,12 @@ const LEGEND = '█ measured  [··] predicted';
 const EIGHTHS = ['', '▏', '▎', '▍', '▌', '▋', '▊', '▉'];
 
 /** The phases of a failover: measured and predicted duration, and a bar with the predicted range in brackets. */
-export function phaseLines(timings: Pick<FailoverTimings, 'phases'>, width: number, c: Colors): string[] {
+export function phaseLines(
+  timings: Pick<FailoverTimings, 'phases'>,
+  width: number,
+  c: Colors,
+  healed: readonly PhaseName[] = [],
+): string[] {
   const phases = phasesSeen(timings);
   if (phases.length === 0) return [];
   const isPredicted = hasRanges(timings);
@@ -27,7 +32,7 @@ export function phaseLines(timings: Pick<FailoverTimings, 'phases'>, width: numb
     const verdict = asPredicted(phase);
     const sign = verdict === 'longer' ? '↑' : verdict === 'shorter' ? '↓' : ' ';
     const numbers =
-      `  ${cell(phase.name, NAME)}${cellRight(duration(phase.measuredMs), MEASURED)}${sign} ` +
+      `  ${cell(phase.name, NAME)}${cellRight(`${healed.includes(phase.name) ? '≥ ' : ''}${duration(phase.measuredMs)}`, MEASURED)}${sign} ` +
       (isPredicted ? cell(rangeOf(phase), predicted) : '');
     const bar = room >= NARROWEST ? phaseBar(phase, room, longest) : '';
     const paint = sign === ' ' ? c.cyan : c.yellow;
