@@ -31,6 +31,10 @@ export interface ProgramsInForce {
     answersHigher?: boolean;
     gratuitousArp?: boolean;
     vipManagerIntervalMs?: number;
+    /** By the user's own files: the pause between two looks, and the time from a good one until it has the address. */
+    admission?: { intervalMs: number; confirmMs: number };
+    /** It is not known whether the user's vip-manager watches etcd, or polls it. */
+    isReleaseUnknown?: true;
   };
   /** Absent where there is no logical subscriber. `slot`: what keeps its slot through a failover. */
   subscriber?: { slot: string };
@@ -87,6 +91,8 @@ export interface EffectiveConfig extends Base, ProgramsInForce {
     failsafeMode: boolean;
     /** primary_race_backoff, where it is in force. */
     raceBackoffMs?: number;
+    /** PostgreSQL's wal_receiver_status_interval, where the stack sets it. */
+    statusIntervalMs?: number;
     /** Running replicas whose tags keep them from confirming a commit in strict mode. Only `watch` records it. */
     unconfirmingReplicas?: number;
   };

@@ -288,7 +288,7 @@ export interface Bootstrap extends Base {
 /** A wait of the runner for a state of the cluster, and whether it was reached. */
 export interface Waited extends Base {
   kind: 'waited';
-  /** `failover`, `recovered`, `routes`, `reads`, `caught-up`, `consumer-caught-up`, `worst-moment`, `standby-ahead`. */
+  /** `failover`, `recovered`, `routes`, `reads`, `caught-up`, `consumer-caught-up`, `worst-moment`, `hold`. */
   what: string;
   fromMs: number;
   reached: boolean;

@@ -45,9 +45,12 @@ import { protectState } from './state/protect.js';
 import { listLastingParameters } from './steps/change.js';
 import { followNewLeaders } from './state/new-leaders.js';
 import { awaitPreemption } from './steps/await-preemption.js';
-import { outlastOutage, outlastRto } from './load/outlast-rto.js';
+import { areWritesDown, awaitAnswers, findMeasuredUntilMs, outlastOutage, outlastRto } from './load/outlast-rto.js';
 import { createAimer } from './steps/aim.js';
 import { VerdictFollower } from './steps/follow-verdict.js';
+
+/** A route without an acknowledged write for this long is down, even under the slowest load. */
+const SILENT_MS = 3000;
 
 export interface RunOutcome {
   result: RunResult;
@@ -211,6 +214,7 @@ class Run implements RunState {
       await awaitPreemption(this, cluster);
       return awaitRecovered();
     };
+    const patient = { ...context, view: this.view, listUnanswered: workload.listUnanswered };
     const steps = this.options.liveSteps?.(this, targets) ?? scenario.steps;
     await runRounds(
       { ...scenario, steps },
@@ -221,9 +225,10 @@ class Run implements RunState {
         view: this.view,
         loop: followHaLoop(loop),
         awaitRecovered: awaitSettled,
-        outlastRto: () => outlastRto(scenario, { ...context, view: this.view }),
+        outlastRto: () => outlastRto(scenario, patient),
         aimer: createAimer(this.options, { ...loop, view: this.view, record }),
-        outlastOutage: () => outlastOutage(scenario, { ...context, view: this.view, loop: followHaLoop(loop) }),
+        outlastOutage: (isUntilFailover) =>
+          outlastOutage(scenario, { ...patient, loop: followHaLoop(loop) }, isUntilFailover),
         readNewLeader,
       },
     );
@@ -235,15 +240,18 @@ class Run implements RunState {
     if (isWhole && hasReplica && hasUsersProxy(scenario.stack)) await awaitReads(readBefore, this.view, context);
     await awaitRoutes(safeRoutes(scenario.stack, cluster.topology), this.view, 'routes', context);
     await sleep(scenario.after.ms, this.signal);
+    if (isWhole) await awaitAnswers(scenario, patient);
     await readNewLeader?.();
     for (const part of parts) await part.beforeDrain?.(loaded);
 
     this.enter('drain');
     await workload.drain();
-    await withoutApplyDelay(settings, targets, () => awaitCaughtUp(targets, context));
+    // These have had all the time of the recovery.
+    const down = isWhole ? [] : [...this.view.silentNodes];
+    await withoutApplyDelay(settings, targets, () => awaitCaughtUp(targets, context, down));
 
     this.enter('final-read');
-    await readAllLedgers(targets, this.clock, this.record, listLastingParameters(this.options));
+    await readAllLedgers(targets, this.clock, this.record, listLastingParameters(this.options), down);
     for (const part of parts) await part.afterFinalRead?.(loaded);
     const items = await injector.leftovers();
     this.record({ kind: 'leftovers', ...stamp(this, 'runner'), items });
@@ -257,7 +265,11 @@ class Run implements RunState {
     if (scenario.expect.drill) return undefined;
     const follower = new VerdictFollower(scenario, this.recorder, this.clock, timers);
     this.recorder.subscribe(follower.follow);
-    return async (what) => (!project || what === 'failover') && follower.isDecided();
+    // A missed limit is still measured, but not at the cost of a user's cluster.
+    const isMeasuring = (): boolean =>
+      areWritesDown(this.view, this.clock.now() - SILENT_MS, this.view.safeRoutes) &&
+      this.clock.now() < findMeasuredUntilMs(scenario, this.view, this.view.safeRoutes);
+    return async (what) => (project ? what === 'failover' : !isMeasuring()) && follower.isDecided();
   }
 
   private enter(phase: RunPhase, loopOffsetMs?: number): void {

@@ -10,7 +10,7 @@ import { resolveStack, type ResolvedStack } from '../../cluster/topology/resolve
 import { usesSetting, type Topology } from '../../cluster/topology/topology.js';
 import type { EffectiveConfig } from '../../history/events.js';
 import type { FailureMode } from '../../history/failure-mode.js';
-import { dcsInForce, programsInForce } from '../../run/config/effective.js';
+import { dcsInForce, programsInForce, readStatusInterval } from '../../run/config/effective.js';
 import { patroniInForce } from '../../run/config/in-force.js';
 import { hasAddedProxy } from '../../scenario/file/added-proxy.js';
 import { writtenIn } from '../../verdict/judge/cluster/configuration.js';
@@ -85,14 +85,17 @@ function expectedConfig(stack: Stack, { topology, settings }: ResolvedStack, ver
   const hosts = membersAt(topology.services).length;
   return {
     ...{ kind: 'config', id: 0, t: 0, unc: 0, src: 'audit' },
-    patroni: patroniInForce(readDynamicConfig({ ...stack.patroni, ...dynamicConfig(settings) }), version),
+    patroni: {
+      ...patroniInForce(readDynamicConfig({ ...stack.patroni, ...dynamicConfig(settings) }), version),
+      ...readStatusInterval(stack),
+    },
     route: { name, router: topology.routes[name]?.router ?? name, write: '', read: '', hosts },
     ...dcsInForce(
       settings,
       topology,
       stack.project || !usesSetting(topology, 'etcdElectionMs') ? stack.settings : undefined,
     ),
-    ...programsInForce(settings, topology, stack.haproxy),
+    ...programsInForce(settings, topology, stack),
   };
 }
 

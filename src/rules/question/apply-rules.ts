@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { Duration } from '../../core/duration.js';
+import { timeout } from '../../core/timeouts.js';
 import { ANSWERS_FILE } from '../../deployment/input/answers.js';
 import type { Input } from '../../deployment/input/input.js';
 import { findPart } from '../../scenario/faults/selectors.js';
@@ -46,7 +47,9 @@ function arrangeWorstCase(question: Question): void {
   if (firstLeader !== undefined) scenario.stack = { ...scenario.stack, firstLeader };
   const placement = hasSharedHosts(scenario.stack) ? findWorstPlacement(question) : undefined;
   if (placement) scenario.placement ??= placement;
-  const waitS = Math.ceil(findFailoverWaitMs(standard) / 1000);
+  // An outage that misses the RTO is still measured, up to twice the RTO.
+  const twiceMs = Math.min(2 * (scenario.userOptions?.rtoMs ?? 0), timeout('failover'));
+  const waitS = Math.ceil(Math.max(findFailoverWaitMs(standard), twiceMs) / 1000);
   scenario.failoverTimeout ??= new Duration(1000 * waitS, `${waitS}s`);
 }
 

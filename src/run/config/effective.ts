@@ -1,3 +1,5 @@
+import { parseInteger } from '../../cluster/components/patroni/values.js';
+import { readAdmission } from '../../cluster/topology/programs/admission.js';
 import { retry } from '../../core/wait.js';
 import type { ProgramsInForce } from '../../history/effective-config.js';
 import type { EffectiveConfig } from '../../history/events.js';
@@ -22,9 +24,10 @@ import { clientOf } from '../load/targets.js';
  */
 export async function effectiveConfig(
   cluster: Cluster,
-  { stack: { routes, project, settings: found, haproxy }, load }: Pick<Scenario, 'stack' | 'load'>,
+  { stack, load }: Pick<Scenario, 'stack' | 'load'>,
   settings: StackSettings,
 ): Promise<Omit<EffectiveConfig, 'kind' | 'id' | 't' | 'unc' | 'src'>> {
+  const { routes, project, settings: found } = stack;
   const [member] = patroniNodes(cluster);
   if (!member) throw new Error('a stack without a Patroni node');
   refuseUnknownSettings(settings, cluster);
@@ -32,9 +35,9 @@ export async function effectiveConfig(
   // Only our own images have the workaround.
   const unset = project && { haproxyWorkaround: undefined };
   const inForceOn = ({ route }: Pick<ReturnType<typeof loadRoute>, 'route'>) =>
-    programsInForce({ ...settingsOnRoute(settings, route), ...unset }, cluster.topology, haproxy);
+    programsInForce({ ...settingsOnRoute(settings, route), ...unset }, cluster.topology, stack);
   return {
-    patroni: patroniInForce(config, cluster.versions.patroni),
+    patroni: { ...patroniInForce(config, cluster.versions.patroni), ...readStatusInterval(stack) },
     ...(cluster.pooler && { pooler: cluster.pooler }),
     ...dcsInForce(settings, cluster.topology, project && found),
     ...inForceOn(loadRoute(cluster, routes)),
@@ -60,13 +63,26 @@ export function dcsInForce(
   return Object.keys(dcs).length === 0 ? {} : { dcs };
 }
 
-/** What the programs beside Patroni run with. `proxyFile` is the text of a user's haproxy.cfg. */
-export function programsInForce(settings: SettingOverrides, topology: Topology, proxyFile?: string): ProgramsInForce {
+/** What the programs beside Patroni run with, by the settings and by the user's own files. */
+export function programsInForce(
+  settings: SettingOverrides,
+  topology: Topology,
+  { haproxy: proxyFile, programs: own = [] }: Pick<Scenario['stack'], 'haproxy' | 'programs'> = {},
+): ProgramsInForce {
   const inForce = SETTING_ROWS.filter(([name, row]) => row.historyKey !== undefined && usesSetting(topology, name));
   const components = new Set(inForce.map(([, { component }]) => component));
   const others = [...components].filter((component) => component !== 'patroni');
   const ask: Ask = (name) => (usesSetting(topology, name) ? settings[name] : undefined);
   const programs: ProgramsInForce = Object.fromEntries(others.map((one) => [one, valuesInForce(one, ask)]));
   if (programs.haproxy && proxyFile !== undefined) Object.assign(programs.haproxy, readCheckTiming(proxyFile));
+  if (programs.vip) Object.assign(programs.vip, readAdmission(own));
   return programs;
+}
+
+/** The longest wal_receiver_status_interval of any node, if the stack sets one. */
+export function readStatusInterval({ postgresql, local = {} }: Scenario['stack']): { statusIntervalMs?: number } {
+  const written = [postgresql, ...Object.values(local).map(({ parameters }) => parameters)];
+  const seconds = written.flatMap((one) => parseInteger(one?.['wal_receiver_status_interval'], 's') ?? []);
+  if (seconds.length === 0) return {};
+  return { statusIntervalMs: seconds.includes(0) ? 0 : 1000 * Math.max(...seconds) };
 }

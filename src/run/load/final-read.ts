@@ -31,15 +31,17 @@ interface DuplicateRow {
 /**
  * Reads the whole ledger of every member and consumer, and records it. One that cannot be read is recorded as such.
  * `parameters`: those of the scenario, whose values on each member are recorded with it.
+ * `down`: the members that are known to be down. They get only one attempt.
  */
 export async function readAllLedgers(
   { direct, consumers }: Pick<Targets, 'direct' | 'consumers'>,
   clock: Clock,
   record: RecordEvent,
   parameters?: PassThroughSettings['postgresql'],
+  down: readonly string[] = [],
 ): Promise<void> {
   const members = Object.entries(direct).map(async ([node, target]) =>
-    record(await readMember(node, target, clock, parameters)),
+    record(await readMember(node, target, clock, parameters, down.includes(node))),
   );
   const others = consumers.map(async ({ node, session }) => record(await readConsumer(node, session, clock)));
   await Promise.all([...members, ...others]);
@@ -59,12 +61,13 @@ async function readMember(
   target: SessionTarget,
   clock: Clock,
   parameters: PassThroughSettings['postgresql'] = {},
+  isDown = false,
 ): Promise<MemberRead> {
   const base = () => ({ kind: 'final-read' as const, t: clock.now(), unc: 0, src: 'final-read', node });
   let session: Session | null = null;
   try {
     const open = () => Session.open({ ...withPatience(target), statementTimeoutMs: timeout('finalRead') });
-    session = await retry(`a session on ${node} for its last read`, open);
+    session = await (isDown ? open() : retry(`a session on ${node} for its last read`, open));
     const ask = <R extends object>(name: string, text: string) =>
       (session as Session).query<R>({ name, text, values: [] });
     const [counts] = await ask<CountRow>('counts', SELECT_COUNTS);

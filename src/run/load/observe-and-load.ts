@@ -121,6 +121,7 @@ async function startLoads(config: WorkloadConfig, run: RunState, cluster: Cluste
     drain: async () => {
       await Promise.all([workload.drain(), ...clients.map((client) => client.stop())]);
     },
+    listUnanswered: workload.listUnanswered,
     reportAccepted: (report) => workload.reportAccepted(report),
     setRates: (rates) => workload.setRates(rates),
     kill: () => workload.kill(),

@@ -12,10 +12,16 @@ export class ClusterView {
   lastLeader: string | null = null;
   /** The one that led before it. Before the first change of a round, the same one. */
   oldLeader: string | null = null;
+  /** When the leader key last went to another node. */
+  leaderChangedAt = 0;
   /** The last acknowledged write of the load. */
   lastWrite: { t: number; node: string; timeline: number } | null = null;
   /** When each session, on any route, last had a write acknowledged, by its number. */
   readonly lastWriteOf = new Map<number, number>();
+  /** When each driver or service last had a request answered well, by its name. */
+  readonly lastOfClient = new Map<string, number>();
+  /** The members whose PostgreSQL did not answer its last probe. */
+  readonly silentNodes = new Set<string>();
   /** When a read of the load was last answered, in ms: by any node, and by a replica. Absent: never. */
   lastRead: { readonly any?: number; readonly replica?: number } = {};
   firstWriteAt: number | null = null;
@@ -33,6 +39,8 @@ export class ClusterView {
   refusedAt: number | null = null;
   /** The routes beside that of the load. */
   extraRoutes: readonly string[] = [];
+  /** Those of them that have no known hazard, and so follow a failover. */
+  safeRoutes: readonly string[] = [];
   private members = 0;
   /** By route beside that of the load: the last write acknowledged there. */
   readonly lastOnRoute = new Map<string, { t: number; node: string }>();
@@ -48,7 +56,13 @@ export class ClusterView {
     if (event.kind === 'run-start') this.members = membersAt(event.nodes).length;
     if (event.kind === 'config') this.awaitsOldLeader = awaitsOldLeader(event.patroni, this.members);
     if (event.kind === 'log' && event.tag === 'demoting') this.demotedAt.set(event.node, event.t);
-    if (event.kind === 'config' && event.routes) this.extraRoutes = event.routes.map(({ name }) => name);
+    if (event.kind === 'config' && event.routes) {
+      this.extraRoutes = event.routes.map(({ name }) => name);
+      this.safeRoutes = event.routes.filter(({ hazard }) => hazard === undefined).map(({ name }) => name);
+    }
+    if (event.kind === 'client-write' && event.outcome === 'ok') this.lastOfClient.set(event.client, event.t);
+    if (event.kind === 'probe' && event.outcome !== 'ok') this.silentNodes.add(event.target);
+    if (event.kind === 'probe' && event.outcome === 'ok') this.silentNodes.delete(event.target);
     if (event.kind === 'fault' && event.stage === 'effective') {
       this.lastFaultAt = event.t;
       this.refusedAt = event.outcome === 'refused' ? event.t : null;
@@ -61,6 +75,7 @@ export class ClusterView {
       if (this.leader !== null && this.leader !== this.lastLeader) {
         this.oldLeader = this.lastLeader ?? this.leader;
         this.lastLeader = this.leader;
+        this.leaderChangedAt = event.t;
       }
     }
     if (event.kind === 'write' && event.outcome === 'ok') this.lastWriteOf.set(event.writer, event.t);

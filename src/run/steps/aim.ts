@@ -1,12 +1,10 @@
 import type { StackNode } from '../../cluster/components/cluster.js';
 import { sleep } from '../../core/wait.js';
-import { traitsOf } from '../../scenario/faults/registry.js';
 import type { FaultStep } from '../../scenario/file/schema.js';
 import { findNextCycleMs } from '../../verdict/judge/failover/harmless-cut.js';
 import type { ClusterView } from '../observe/view.js';
 import { awaitCycleEnd, type HaCycleContext } from './ha-cycle.js';
 import { planAims, type Aim } from './plan-aims.js';
-import { prepareStandbyRace } from './standby-race.js';
 import type { RunOptions } from '../run-state.js';
 import type { RecordEvent } from '../../history/events.js';
 
@@ -27,12 +25,7 @@ export function createAimer({ scenario, settings, loopShare }: RunOptions, conte
     primaryStartTimeoutMs: 1000 * settings.primaryStartTimeout,
     synchronousMode: settings.synchronousMode !== false,
   };
-  const aims = planAims(scenario.steps, inForce, loopShare !== undefined);
-  const killsLeader = (step: FaultStep): boolean =>
-    traitsOf(step).container === 'ended' && traitsOf(step).failureMode(inForce) === 'gone';
-  // Only a test cluster gets more than the fault that was asked for.
-  const hasRace = settings.synchronousModeStrict && !context.cluster.isUserProject;
-  return new Aimer(aims, context, (step) => hasRace && killsLeader(step));
+  return new Aimer(planAims(scenario.steps, inForce, loopShare !== undefined), context);
 }
 
 /** Lets the faults of a worst case wait for their moment. */
@@ -44,7 +37,6 @@ export class Aimer {
   constructor(
     private readonly aims: ReadonlyMap<FaultStep, Aim>,
     private readonly context: AimContext,
-    private readonly racesStandbys: (step: FaultStep) => boolean,
   ) {}
 
   /**
@@ -54,12 +46,9 @@ export class Aimer {
   async awaitMoment(step: FaultStep, targets: readonly StackNode[]): Promise<void> {
     const aim = this.aims.get(step);
     if (!aim) return;
-    const leader = targets.find(({ name }) => name === this.context.view.leader);
-    const race = leader && this.racesStandbys(step) ? await prepareStandbyRace(leader, this.context) : undefined;
     const wait = this.waits.get(aim) ?? this.wait(aim, targets).finally(() => this.waits.delete(aim));
     this.waits.set(aim, wait);
     await wait;
-    await race?.();
   }
 
   private async wait({ moment, leadMs, isDue }: Aim, [target]: readonly StackNode[]): Promise<void> {

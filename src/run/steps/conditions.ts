@@ -185,13 +185,15 @@ async function notRoutedTo(leader: string, cluster: Cluster, needsReads: boolean
 
 /**
  * Waits until every replica has replayed all that the leader has written, and every consumer has it too. The load must
- * have ended; other clients may go on writing. Returns whether that was reached.
+ * have ended; other clients may go on writing. Returns whether that was reached. The members in `down` are left out.
  */
 export async function awaitCaughtUp(
   { direct: all, consumers }: Pick<Targets, 'direct' | 'consumers'>,
   context: ConditionContext,
+  down: readonly string[] = [],
 ): Promise<boolean> {
-  const direct = Object.fromEntries(Object.entries(all).filter(([name]) => name !== context.stuckNode?.()));
+  const left = [context.stuckNode?.(), ...down];
+  const direct = Object.fromEntries(Object.entries(all).filter(([name]) => !left.includes(name)));
   const members = await awaitCondition('caught-up', 'caughtUp', caughtUp(direct), context);
   if (consumers.length === 0) return members;
   let goal: number | undefined;

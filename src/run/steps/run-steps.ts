@@ -3,7 +3,7 @@ import type { StackNode } from '../../cluster/components/cluster.js';
 import type { Injector } from '../../scenario/faults/injector.js';
 import type { Scenario, Step } from '../../scenario/file/schema.js';
 import { singleSteps, waitsForFailover, type SingleStep } from '../../scenario/file/steps.js';
-import { isLasting } from '../../scenario/file/worst-case.js';
+import { BRIEF_BELOW_MS, canLast, isLasting } from '../../scenario/file/worst-case.js';
 import type { Action, Actions } from '../../scenario/steps/actions.js';
 import type { StepRunner } from '../../scenario/steps/define-step.js';
 import type { Hold } from '../../scenario/steps/fields.js';
@@ -20,15 +20,18 @@ export interface StepContext extends ConditionContext {
   loop: HaLoop;
   /** Waits for a whole cluster (conditions.ts), and returns whether it came. */
   awaitRecovered: () => Promise<boolean>;
-  /** With `--rto`: waits after a failover while sessions may still hang. */
+  /** With a limit: waits after a failover while sessions may still hang. */
   outlastRto?: (() => Promise<void>) | undefined;
   /** In a worst case: waits for the worst moment of a fault. */
   aimer?: Aimer | undefined;
-  /** In a worst case with `--rto`: waits before a heal, while writes are down and may still return by themselves. */
-  outlastOutage?: (() => Promise<void>) | undefined;
+  /** With a limit: waits before a heal, while writes are down and may still return by themselves. */
+  outlastOutage?: ((isUntilFailover: boolean) => Promise<void>) | undefined;
   /** Of a user's cluster: reads its state if the leader is new, and returns whether further steps may run. */
   readNewLeader?: (() => Promise<boolean>) | undefined;
 }
+
+/** A fault that is held this much longer than its `hold` says so in the history. */
+const NOTABLE_MS = 2000;
 
 /** The next step is asked for when the one before it is over. It may not be known earlier. */
 type Steps = Iterable<Step> | AsyncIterable<Step>;
@@ -53,10 +56,25 @@ async function runSteps(steps: Steps, context: StepContext): Promise<void> {
   let last = now(context);
   let changedMs = last.atMs;
   let wasAwaited = false;
-  let hasLastingFault = false;
+  /** From when on a fault since the last heal counts as lasting. */
+  let lastsFromMs = Infinity;
   const outlastOutage = async (): Promise<void> => {
-    if (hasLastingFault && context.injector.hasLastingFault) await context.outlastOutage?.();
-    hasLastingFault = false;
+    const { clock, injector, record } = context;
+    const fromMs = clock.now();
+    if ((wasAwaited || fromMs >= lastsFromMs) && injector.hasLastingFault) await context.outlastOutage?.(wasAwaited);
+    lastsFromMs = Infinity;
+    const t = clock.now();
+    if (wasAwaited || t - fromMs < NOTABLE_MS) return;
+    record({
+      kind: 'waited',
+      t,
+      unc: 0,
+      src: 'runner',
+      what: 'hold',
+      fromMs,
+      reached: true,
+      saw: 'requests were down',
+    });
   };
   const rest = { isSkipped: false };
   const runner: Omit<StepRunner, 'action'> = {
@@ -64,10 +82,11 @@ async function runSteps(steps: Steps, context: StepContext): Promise<void> {
       const before = now(context);
       [last, changedMs] = [before, before.atMs];
       if (step.repeat) return lengthenFault(step, numbers.get(step), context);
-      hasLastingFault ||= isLasting(step);
       const awaitMoment = async (targets: readonly StackNode[]): Promise<void> =>
         context.aimer?.awaitMoment(step, targets);
       const heldFromMs = await context.injector.inject(step, numbers.get(step), awaitMoment);
+      if (canLast(step))
+        lastsFromMs = Math.min(lastsFromMs, context.view.lastFaultAt + (isLasting(step) ? 0 : BRIEF_BELOW_MS));
       await hold(step.hold, { ...before, heldFromMs }, context);
     },
     heal: async (what) => {

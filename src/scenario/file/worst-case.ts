@@ -21,10 +21,14 @@ export const BRIEF_BELOW_MS = 10_000;
 
 /** Whether the fault stands for one that stays until a person repairs it. */
 export function isLasting(step: FaultStep): boolean {
-  const { healable, killsOnce = 'container' } = traitsOf(step);
-  // A process that was killed once is left to its supervisor.
-  if (!healable || killsOnce !== 'container' || step.repeat !== undefined) return false;
+  if (!canLast(step)) return false;
   return step.hold instanceof Duration ? step.hold.ms >= BRIEF_BELOW_MS : step.hold === 'until-failover';
+}
+
+/** Whether the fault stays until its heal. A process that was killed once is left to its supervisor. */
+export function canLast(step: FaultStep): boolean {
+  const { healable, killsOnce = 'container' } = traitsOf(step);
+  return healable && killsOnce === 'container' && step.repeat === undefined;
 }
 
 /** Returns the faults, each with all the time until its heal as its hold. A fault stays while later steps wait. */

@@ -79,6 +79,8 @@ export interface LoadContext {
   ticker?: Ticker;
   /** Raised while operations fail or hang. */
   pollRate?: PollRate | undefined;
+  /** Gets the connections without a timeout of every port. */
+  untimed?: UntimedConnections[] | undefined;
 }
 
 /** The fields that every operation event has, whatever its outcome. */

@@ -41,7 +41,8 @@ export type ToWorkload =
   /** Something happens: poll fast for this long. */
   | { do: 'speed-up'; forMs: number };
 export type FromWorkload =
-  | { events: NewEvent[] }
+  /** `unanswered`: when each connection without a timeout began that still waits. */
+  | { events: NewEvent[]; unanswered: number[] }
   | { drained: true }
   /** Something happens that the loads have seen first: operations hang. */
   | { spedUp: true };

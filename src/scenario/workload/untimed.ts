@@ -10,6 +10,13 @@ const MOST_WAITING = { ofOutage: 3, ofRun: 9 };
 /** The pause before an attempt grows with the outage: an answer costs the server a process. */
 const PAUSE_MS = { min: 200, max: 1000, share: 0.1 };
 
+interface UntimedContext {
+  clock: Pick<Clock, 'now'>;
+  record: RecordEvent;
+  /** Gets the connections of every port. */
+  untimed?: UntimedConnections[] | undefined;
+}
+
 /**
  * Connects during outages like a client without a timeout. The load gives up and tries again, and so hides a
  * connection that is never answered.
@@ -23,8 +30,15 @@ export class UntimedConnections {
   constructor(
     private readonly endpoint: Endpoint,
     private readonly port: UntimedConnect['port'],
-    private readonly context: { clock: Pick<Clock, 'now'>; record: RecordEvent },
-  ) {}
+    private readonly context: UntimedContext,
+  ) {
+    context.untimed?.push(this);
+  }
+
+  /** When each of those began that still wait. */
+  listWaiting(): number[] {
+    return [...this.waiting.values()];
+  }
 
   /** Called on every beat of the load. */
   tick(nowMs: number, isOutage: boolean): void {

@@ -14,6 +14,7 @@ import type { FromWorkload, Rates, ToWorkload, WorkloadConfig } from './protocol
 import { routeLoads } from './route-loads.js';
 import { ProxyReachability } from './proxy-reachability.js';
 import { Ticker } from './ticker.js';
+import type { UntimedConnections } from './untimed.js';
 import { cacheScramKeys } from './scram-cache.js';
 
 cacheScramKeys();
@@ -33,6 +34,7 @@ function main(port: NonNullable<typeof parentPort>): void {
   const pollRate = config.slowsWhenIdle ? new PollRate(clock) : undefined;
   const reachability = new ProxyReachability();
   const ownWal = new OwnWal();
+  const untimed: UntimedConnections[] = [];
   const record = (event: NewEvent) => {
     batch.push(event);
     if (event.kind === 'direct-write' && event.outcome === 'ok') reachability.takesWrites(event.target, event.t);
@@ -41,7 +43,7 @@ function main(port: NonNullable<typeof parentPort>): void {
   };
   const send = (message: FromWorkload) => port.postMessage(message);
   const flush = () => {
-    if (batch.length > 0) send({ events: batch });
+    if (batch.length > 0) send({ events: batch, unanswered: untimed.flatMap((one) => one.listWaiting()) });
     batch = [];
   };
   const lateness = new LoopLateness();
@@ -56,6 +58,7 @@ function main(port: NonNullable<typeof parentPort>): void {
     ticker,
     pollRate,
     ownWal,
+    untimed,
   };
   const writes = writeLoad(config, context);
   const loads: Load[] = [writes, ...routeLoads(config, context)];

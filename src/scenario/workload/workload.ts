@@ -10,6 +10,8 @@ import type { FromWorkload, Rates, ToWorkload, WorkloadConfig } from './protocol
 export interface Workload {
   /** Starts nothing more and waits until every attempt has its outcome and has been recorded. */
   drain(): Promise<void>;
+  /** When each connection without a timeout began that still waits for its answer. */
+  listUnanswered: () => readonly number[];
   /** Passes on how many connections the proxy has accepted. */
   reportAccepted(report: AcceptedConnections): void;
   /** Changes the rates of the load. Those of extra routes stay. */
@@ -32,8 +34,10 @@ export function startWorkload(
   const worker = startWorker('worker', import.meta.url, { workerData, name: 'workload' });
   const send = (message: ToWorkload) => worker.postMessage(message);
   pollRate?.onSpeedUp((forMs) => send({ do: 'speed-up', forMs }));
+  let unanswered: readonly number[] = [];
   const drained = new Promise<void>((resolve, reject) => {
     worker.on('message', (message: FromWorkload) => {
+      if ('events' in message) unanswered = message.unanswered;
       if ('events' in message) for (const event of message.events) record(event);
       else if ('spedUp' in message) pollRate?.speedUp();
       else resolve();
@@ -52,6 +56,7 @@ export function startWorkload(
       send({ do: 'drain' });
       await within(drained, 'the drain of the workload', timeout('drain'));
     },
+    listUnanswered: () => unanswered,
     reportAccepted: (report) => send({ do: 'route', report }),
     setRates: (rates) => send({ do: 'set-rates', rates }),
     kill: async () => {

@@ -142,6 +142,8 @@ export function describeEvent(event: HistoryEvent): string {
     case 'ha-cycle':
       return `${event.node} has renewed the leader key`;
     case 'waited':
+      if (event.what === 'hold')
+        return `held the fault for ${duration(event.t - event.fromMs)} more, since ${event.saw}`;
       return (
         `${event.reached ? 'reached' : 'gave up waiting for'} ${event.what} after ` +
         `${duration(event.t - event.fromMs)}${event.reached ? '' : `, last saw: ${event.saw}`}`

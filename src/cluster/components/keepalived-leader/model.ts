@@ -42,5 +42,6 @@ export const KEEPALIVED_LEADER_MODEL = leaderModel('keepalived on the leader', r
     title: 'keepalived',
     intervalMs: vipMs(config, 'checkIntervalMs'),
     confirmMs: predictMasterDownMs(vipMs(config, 'advertIntMs'), PRIORITY, VRRP_VERSION.latest),
+    ...config.vip?.admission,
   }),
 });

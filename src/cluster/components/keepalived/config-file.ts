@@ -44,6 +44,8 @@ export interface VrrpInstance extends Position {
   /** keepalived does not start without it. */
   routerId: Written | undefined;
   advertMs: Valued<number>;
+  /** How many adverts a backup has to miss before it takes the address. */
+  downAdverts: Valued<number>;
   version: Valued<number>;
   /** Both are undefined where keepalived ignores them: with version 3, in strict mode, or where one is missing. */
   authType: Written | undefined;
@@ -144,6 +146,7 @@ function instanceOf(head: Statement, all: readonly Statement[]): VrrpInstance {
     priority,
     routerId: own.text('virtual_router_id'),
     advertMs: own.number('advert_int', 1000, [0.01, 255], 1000),
+    downAdverts: own.number('down_timer_adverts', 3, [1, 100]),
     version,
     authType,
     authPass: password && { ...password, value: password.value.slice(0, 8) },

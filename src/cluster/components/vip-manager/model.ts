@@ -21,7 +21,12 @@ function routing(config: EffectiveConfig): Bound {
 }
 
 function polling(config: EffectiveConfig): Polling {
-  return { title: 'vip-manager', intervalMs: vipMs(config, 'vipManagerIntervalMs'), confirmMs: 0 };
+  return {
+    title: 'vip-manager',
+    intervalMs: vipMs(config, 'vipManagerIntervalMs'),
+    confirmMs: 0,
+    ...config.vip?.admission,
+  };
 }
 
 /** vip-manager on the PostgreSQL nodes: the one whose name is in the leader key has the address. */

@@ -22,11 +22,11 @@ export function predictAddressTimes(
 }
 
 function timesOf(router: Router): AddressTimes {
-  const { advertMs, priority, version, preemptDelayMs } = router;
+  const { advertMs, downAdverts, priority, version, preemptDelayMs } = router;
   const tracks = tracksOf(router);
   const checksMs = (count: 'rise' | 'fall'): number =>
     Math.max(0, ...tracks.map((track) => track.intervalMs.value * track[count].value));
-  const silenceMs = predictMasterDownMs(advertMs.value, priority.value, version.value);
+  const silenceMs = predictMasterDownMs(advertMs.value, priority.value, version.value, downAdverts.value);
   // A host whose weight has fallen goes on as the master, until another one preempts.
   const delayMs = tracks.some(({ weight }) => weight.value !== 0) ? preemptDelayMs.value : 0;
   const parts = [

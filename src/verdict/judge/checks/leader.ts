@@ -13,7 +13,7 @@ import { isForced } from '../failover/forced.js';
 export const leader = defineCheck({
   name: 'leader',
   rank: 160,
-  tags: ['rehearsal', 'limit'],
+  tags: ['rehearsal', 'limit', 'ends-run'],
   keysOfAllSteps: ['leader', 'winner'],
   machineCanExplain: true,
   waitsFor: ['failover'],

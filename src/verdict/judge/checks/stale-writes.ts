@@ -22,7 +22,7 @@ import { listRestarts } from '../events/restarts.js';
 export const staleWrites = defineCheck({
   name: 'stale-writes',
   rank: 30,
-  tags: ['split-brain', 'ledger', 'limit'],
+  tags: ['split-brain', 'ledger', 'limit', 'ends-run'],
   machineCanExplain: false,
   hazard: (analysis) => (analysis.scenario.expect.staleWrites.holds(0) ? hazardOfStaleWrites(analysis) : undefined),
   needs: { acknowledgedWrites: true, sight: ['answers'] },
