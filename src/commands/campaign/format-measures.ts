@@ -110,7 +110,8 @@ export function formatCounts(counts: Counts): string {
 /** The write outages of a round, as the report of its run has them. An older campaign has only the main one. */
 export function formatRoundOutages(round: Round): string {
   const { writeOutages, writeOutageMs } = round;
-  return `${isUnended(round) ? 'at least ' : ''}${writeOutages ? formatOutages(writeOutages) : duration(writeOutageMs)}`;
+  if (!writeOutages) return formatLength(writeOutageMs, isUnended(round));
+  return formatOutages({ ...writeOutages, ...(isUnended(round) && { isAtLeast: true }) });
 }
 
 /** Why a round did not pass, and why its times do not count; empty where neither is so. */

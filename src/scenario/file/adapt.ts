@@ -8,7 +8,7 @@ import { findPart } from '../faults/selectors.js';
 import { stepTraits } from '../steps/registry.js';
 import { createCase, findFailureMode, leavesPatroniDown, listDepartures, losesDcs, type Case } from './departures.js';
 import { findMissingPremise } from './premise.js';
-import type { Scenario } from './schema.js';
+import type { Adaptation, Scenario } from './schema.js';
 import { singleSteps, waitsForFailover, type SingleStep } from './steps.js';
 import { DEMOTED_WITHIN_MS, findReactionMs, isLasting } from './worst-case.js';
 
@@ -34,8 +34,13 @@ export async function readSettings({ stack }: Scenario): Promise<TableSettings> 
 }
 
 /** Notes a change for the report. `why` is a sentence without its full stop. */
-function noteAdaptation(scenario: Scenario, why: string, changes: readonly string[]): void {
-  if (changes.length > 0) scenario.adapted = [...(scenario.adapted ?? []), { what: changes.join('; '), why }];
+function noteAdaptation(
+  scenario: Scenario,
+  why: string,
+  changes: readonly string[],
+  more: Partial<Adaptation> = {},
+): void {
+  if (changes.length > 0) scenario.adapted = [...(scenario.adapted ?? []), { what: changes.join('; '), why, ...more }];
 }
 
 /** By then Patroni has acted on any fault: the leader key has expired, or the leader has given up on its DCS. */
@@ -70,7 +75,9 @@ function byTimers(found: Case): void {
     return holdFor(scenario, step, Math.max(longerMs, isOfDcs ? reactionMs(own, dcs) + DEMOTED_WITHIN_MS : 0));
   });
   const timers = `ttl ${own.ttl}, loop_wait ${own.loopWait} and retry_timeout ${own.retryTimeout}`;
-  noteAdaptation(scenario, `With ${timers}, Patroni may take ${reactionMs(own, dcs) / 1000} s to act`, changes);
+  noteAdaptation(scenario, `With ${timers}, Patroni may take ${reactionMs(own, dcs) / 1000} s to act`, changes, {
+    holdsLonger: true,
+  });
 }
 
 /** Makes a fault last until Patroni has acted on it, whatever it does. */

@@ -44,7 +44,7 @@ export const builtInShape = {
     .meta({ readOnly: true })
     .describe('Why the scenario does not apply to the configuration, and is skipped: written by the harness.'),
   adapted: z
-    .array(z.strictObject({ what: z.string(), why: z.string() }))
+    .array(z.strictObject({ what: z.string(), why: z.string(), holdsLonger: z.literal(true).optional() }))
     .optional()
     .meta({ readOnly: true })
     .describe("How it was fitted to the user's cluster: written by the harness, for `replay`."),

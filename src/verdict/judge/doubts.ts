@@ -74,7 +74,9 @@ export function isDispensable(
 }
 
 /** The run stops waiting once its verdict is certain, so what it had waited for might still have come. */
-function findCutShort({ waitsFor = [] }: CheckDefinition, { verdict }: Finding, { facts }: Analysis): Doubt[] {
-  const isCutShort = verdict !== 'pass' && vainWaits(facts, waitsFor).some((wait) => wait.isCutShort);
+function findCutShort({ waitsFor = [] }: CheckDefinition, finding: Finding, { facts }: Analysis): Doubt[] {
+  // A limit that is over stays missed, however long the run waits.
+  if (finding.verdict === 'pass' || finding.isCertain || finding.excessMs !== undefined) return [];
+  const isCutShort = vainWaits(facts, waitsFor).some((wait) => wait.isCutShort);
   return isCutShort ? [{ kind: 'abort', reason: CUT_SHORT }] : [];
 }

@@ -1,13 +1,11 @@
-import { wasTimedWhileBusy } from './harness/busy-timings.js';
 import { Comparison } from '../../core/comparison.js';
-import { findCheck, hasTag } from './checks/index.js';
-import { tellingCheck } from './verdict.js';
-import { formatBound, formatDuration } from '../../core/units.js';
+import { findCheck } from './checks/index.js';
+import { formatDuration } from '../../core/units.js';
 import type { Analysis } from './analysis.js';
 import { endedUnread, neverBegan } from './events/facts.js';
 import { sawLeaderKey } from './failover/leader.js';
 import { findPromotedWithoutKey } from './failover/promotion.js';
-import { describeAllowedLoss, expectedOf as expectedLoss } from './checks/lost-writes.js';
+import { describeAllowedLoss } from './checks/lost-writes.js';
 import { lastLeader } from './failover/failovers.js';
 import { describeUnpromoted, listTakeovers } from './failover/succession.js';
 import { formatList, plural, sentence } from './checks/check.js';
@@ -27,37 +25,25 @@ import { describeSlowWork } from './rejoin/data.js';
 import { describeArchive } from './writes/archive.js';
 import { describeResets } from './cluster/watchdog.js';
 import { describeUnit } from './cluster/supervisor.js';
-import {
-  describeClient,
-  describeClients,
-  describeUncheckedData,
-  describeWorstService,
-  listServiceNotes,
-} from './routes/clients.js';
+import { describeClients, describeUncheckedData, describeWorstService, listServiceNotes } from './routes/clients.js';
 import { describeDamage } from './writes/power-loss.js';
 import { describeOwnProxy } from './routes/own-proxy.js';
 import { describeEarlyMisroutes } from './routes/proxy-start.js';
 import { describeHeldShutdown } from './failover/held-shutdown.js';
 import { describeHarmlessCut } from './failover/harmless-cut.js';
 import { describeHoldups } from './failover/holdups.js';
+import { describeLongerHold } from './events/longer-hold.js';
 import { describeCancelled } from './writes/cancelled-commits.js';
-import { findEndlessOutage } from './outage/endless.js';
-import { findWorstCase } from './outage/summaries.js';
 
 /** A healthy replica can be a few seconds behind while it turns to a new leader. */
 const BADLY_STALE_MS = 5000;
-
-/** A failed check is named with its values only if they leave the headline short. */
-const LONGEST_VALUES = 80;
-/** The checks that have a clause of their own in the headline. A failed test has its own heading. */
-const HEADLINE_CHECKS = ['write-outage', 'lost-writes', 'assertions'];
 
 type Summary = Pick<RunResult, 'headline' | 'details' | 'notes'>;
 
 /** A sentence of the details. A `usual` one says what a result's measurements show anyway. */
 type Detail = string | { usual: string };
 
-/** The result in one sentence, and what else happened in a few more. */
+/** What happened beside the heading, in a few sentences. A run without a measurement gets its headline here too. */
 export function summarizeRun(analysis: Analysis, verdict: Verdict, checks: readonly Check[]): Summary {
   const { facts, ledger, splitBrain } = analysis;
   const summarize = (headline: string, ...details: (string | false | null)[]): Summary => ({
@@ -84,12 +70,11 @@ export function summarizeRun(analysis: Analysis, verdict: Verdict, checks: reado
     );
   if (neverBegan(facts))
     return summarize(facts.aborted?.noCluster ? 'This configuration formed no cluster.' : 'The run never began.');
-  const machine = machineSentence(analysis, verdict, checks);
-  const [result, details] = describeResult(analysis, verdict, checks, machine !== '');
+  const [headline, details] = describeResult(analysis, verdict, checks);
   const texts = details.map((one) => (typeof one === 'string' ? one : one.usual));
   const notes = details.filter((one) => typeof one === 'string').filter(Boolean);
   return {
-    ...(machine === '' ? summarize(result, ...texts) : summarize(machine, result, ...texts)),
+    ...summarize(headline, ...texts),
     ...(notes.length > 0 && { notes }),
   };
 }
@@ -103,116 +88,15 @@ export function findOutageLimitMs(analysis: Analysis, checks: readonly Check[]):
   return limit instanceof Comparison && limit.operator.startsWith('<') ? limit.value : undefined;
 }
 
-/** The sentence and the details. `isMachineNamed`: a sentence before them tells of the machine. */
-function describeResult(
-  analysis: Analysis,
-  verdict: Verdict,
-  checks: readonly Check[],
-  isMachineNamed: boolean,
-): [result: string, details: Detail[]] {
-  const { facts, splitBrain } = analysis;
+/** The headline is empty where there is an outage to tell, which heading/heading.ts does. */
+function describeResult(analysis: Analysis, verdict: Verdict, checks: readonly Check[]): [string, Detail[]] {
+  const { facts } = analysis;
   // A session that only reads can still tell which node took over.
   if (facts.writes.length === 0 && analysis.leadership.change)
     return ['Nothing was written.', [describeLeader(analysis)]];
   if (facts.acks.length === 0)
     return ['No write was acknowledged in the whole run.', [describeCancelled(analysis.cancelled)]];
-  const outages = analysis.outage.all;
-  const isBusy = !isMachineNamed && outages.length > 0 && wasTimedWhileBusy(analysis.machine, outages);
-  const remarks = [
-    describeWorstOutage(analysis),
-    describeOutageLimit(analysis, checks),
-    isBusy && 'on a busy machine',
-  ].filter(Boolean);
-  const clauses = [
-    splitBrain.all.witness && 'two nodes took writes (split-brain)',
-    describeWorstClient(analysis),
-    describeEndlessOutage(analysis) ??
-      describeOutage(analysis) + (remarks.length === 0 ? '' : ` (${remarks.join(', ')})`),
-    analysis.hungPools.some(({ pool, stall }) => pool === 'writer' && stall) && 'open sessions hung',
-    describeLoss(analysis) + describeLossLimit(analysis, checks),
-  ].filter((clause) => typeof clause === 'string');
-  const measured = `${clauses.slice(0, -1).join(', ')}, and ${clauses.at(-1)}`;
-  const result = isMachineNamed ? measured : addOpenCheck(measured, analysis, verdict, checks);
-  return [sentence(result), listDetails(analysis, verdict, checks)];
-}
-
-/** Names the check that has decided against a pass, unless `measured` tells of it. */
-function addOpenCheck(measured: string, analysis: Analysis, verdict: Verdict, checks: readonly Check[]): string {
-  const { splitBrain, clients } = analysis;
-  if (verdict !== 'fail' && verdict !== 'inconclusive') return measured;
-  if (verdict === 'inconclusive') {
-    const doubted = clients.find(({ service }) => service?.doubt);
-    if (doubted) return `${measured}, but the service ${doubted.name} is undecided: it ${doubted.service?.doubt?.text}`;
-    const undecided = tellingCheck(verdict, checks);
-    if (undecided?.name === 'configuration') return `${measured}, but the run cannot vouch for your cluster`;
-    return undecided ? `${measured}, but the check “${undecided.name}” is undecided` : measured;
-  }
-  const isServiceDown = clients.some(
-    ({ service, state }) => service && (state === 'broken' || state === 'not-recovered'),
-  );
-  const isTold = ({ name }: Check): boolean =>
-    HEADLINE_CHECKS.includes(name) ||
-    (name === 'clients' && isServiceDown) ||
-    (hasTag(name, 'split-brain') && Boolean(splitBrain.all.witness));
-  const failed = tellingCheck(
-    verdict,
-    checks.filter((check) => !isTold(check)),
-  );
-  if (!failed) return measured;
-  if (failed.name === 'configuration') {
-    const isOnlyFailure = checks.every((check) => check === failed || check.verdict !== 'fail');
-    return isOnlyFailure ? `${failed.measured}; in this run, ${measured}` : measured;
-  }
-  const limit = failed.limits?.find((one) => one.verdict === 'fail') ?? failed;
-  if (checks.some((check) => check.verdict === 'fail' && isTold(check)))
-    return `${measured}; the check “${limit.name}” failed too`;
-  const values = ` (expected: ${limit.expected}, measured: ${limit.measured})`;
-  return `the check “${limit.name}” failed${values.length <= LONGEST_VALUES ? values : ''}; ${measured}`;
-}
-
-/** The outage that is nearest to the user: that of the worst service, or else of the worst driver. */
-function describeWorstClient({ clients }: Analysis): string | null {
-  // A service that never noticed the outage may not use this database.
-  const known = clients.filter(
-    ({ state, service }) => state !== 'unknown' && !(state === 'recovered' && (service?.unnoticed || service?.doubt)),
-  );
-  const worst = known.find(({ service }) => service) ?? known[0];
-  if (!worst) return null;
-  const { state, outageMs, downtime } = worst;
-  const longestMs = downtime?.ms ?? outageMs;
-  const total = outageMs - longestMs < SHORT_PAUSE_MS ? '' : ` at once and for ${formatDuration(outageMs)} in all`;
-  const length = outageMs === 0 ? 'was never down' : `was down for ${formatDuration(longestMs)}${total}`;
-  const what = state === 'recovered' ? length : state === 'broken' ? describeClient(worst) : 'did not recover';
-  return `the ${worst.service ? 'service' : 'client'} ${worst.name} ${what}`;
-}
-
-function describeEndlessOutage(analysis: Analysis): string | undefined {
-  const unended = analysis.outage.neverEnded ? null : findEndlessOutage(analysis);
-  if (!unended) return undefined;
-  return `writes stayed down until the fault was healed after ${formatDuration(unended.healMs - unended.fromMs)} (an endless outage)`;
-}
-
-function describeWorstOutage(analysis: Analysis): string {
-  const worst = findWorstCase(analysis);
-  return worst ? `${formatDuration(worst.outageMs)} with the worst timing of ${worst.of}` : '';
-}
-
-function describeOutageLimit(analysis: Analysis, checks: readonly Check[]): string {
-  const check = findCheck(checks, 'write-outage');
-  const limitMs = findOutageLimitMs(analysis, checks);
-  if (!check || check.hazard) return '';
-  const relation = { pass: 'within the limit of', fail: 'over the limit of', inconclusive: 'the limit is' };
-  if (limitMs !== undefined) return `${relation[check.verdict]} ${formatBound(limitMs)}`;
-  if (check.verdict !== 'fail') return '';
-  return analysis.scenario.expect.writeOutage === 'predicted'
-    ? 'not as the settings predict'
-    : `expected: ${check.expected}`;
-}
-
-function describeLossLimit(analysis: Analysis, checks: readonly Check[]): string {
-  const check = findCheck(checks, 'lost-writes');
-  if (check?.verdict !== 'fail') return '';
-  return expectedLoss(analysis) instanceof Comparison ? ` (expected: ${check.expected})` : ' (more than allowed)';
+  return ['', listDetails(analysis, verdict, checks)];
 }
 
 /** All that the headline has no room for: what else the load and the clients suffered, then leader and rejoin. */
@@ -225,6 +109,8 @@ function listDetails(analysis: Analysis, verdict: Verdict, checks: readonly Chec
   const stalled = analysis.hungPools.find(({ pool, stall }) => pool === 'writer' && stall);
   const hung = analysis.unanswered?.text;
   const happened = [
+    describeLongerHold(analysis),
+    { usual: sentence(describeLoss(analysis)) },
     { usual: describeWorstService(analysis.clients) },
     ...listServiceNotes(analysis.clients),
     describeHarmlessCut(analysis.harmlessCut),
@@ -272,32 +158,6 @@ function describeLoweredLoad({ facts: { start, loweredLoad } }: Analysis): strin
   if (!start || !loweredLoad) return '';
   const rates = `from ${start.load.writesPerSecond} to ${loweredLoad.writesPerSecond} writes/s`;
   return `The load was lowered ${rates} to suit this machine.`;
-}
-
-/** Empty where the machine kept up, where the run passed, and where the failure is proof under any load. */
-function machineSentence({ machine }: Analysis, verdict: Verdict, checks: readonly Check[]): string {
-  const explained = checks.some(({ explainedByMachine }) => explainedByMachine);
-  const blamed = verdict === 'inconclusive' && explained;
-  const why =
-    machine.spells.length > 0 || machine.unknownMs === 0
-      ? 'The machine could not keep up'
-      : "The engine's load is unknown";
-  return blamed ? `${why}, so this run says nothing certain of the cluster.` : '';
-}
-
-function describeOutage({ outage: { all, failures }, clients }: Analysis): string {
-  const writes = clients.length === 0 ? 'writes' : 'writes to the cluster';
-  if (all.length === 0)
-    return `${writes} were never down${failures.count === 0 ? '' : `, yet ${plural(failures.count, 'write')} failed`}`;
-  const { count, longestMs, totalMs, downAtEnd } = outageTotals(all);
-  const length = formatDuration(longestMs);
-  if (failures.count === 0 && !all.some(({ isRestart }) => isRestart) && longestMs < SHORT_PAUSE_MS)
-    return `${writes} paused for at most ${length} without an error`;
-  if (count === 1) return `${writes} were ${downAtEnd ? 'still down after' : 'down for'} ${length}`;
-  const end = downAtEnd ? ', were still down at the end' : '';
-  const total = formatDuration(totalMs);
-  if (total === length) return `${writes} were down for ${length} in ${count} outages${end}`;
-  return `${writes} were down for ${length} in the longest of ${count} outages and for ${total} in all${end}`;
 }
 
 function describeReadOutage({ facts, readOutage }: Analysis): string {

@@ -13,6 +13,8 @@ import { conditionsOf } from './cluster/conditions.js';
 import { neverBegan, phaseStart, type Facts } from './events/facts.js';
 import { harnessLoadOf } from './harness/harness-load.js';
 import { findOutageLimitMs, summarizeRun } from './headline.js';
+import { describeTest, writeHeadline } from './heading/heading.js';
+import { tellWrites } from './heading/tell-outage.js';
 import { countEvidenceOf } from './events/evidence.js';
 import { summaryOf } from './events/injections.js';
 import { totalOf } from './outage/outage.js';
@@ -44,6 +46,7 @@ import { pickWorse } from './limits/objectives.js';
 import { listOutageSummaries } from './outage/summaries.js';
 import { listNotTested } from './not-tested.js';
 
+const UNSUMMARIZED = 'The run could not be summarized.';
 const UNEXPLAINED: Explanation = {};
 const UNKNOWN_LEADER = { before: null, after: null, timelineBefore: null, timelineAfter: null };
 
@@ -79,13 +82,11 @@ export function judge(written: Scenario, events: readonly HistoryEvent[], harnes
   const { cause: wholeCause, remedy } = joinCauses(cause ?? '', explained.causes ?? []);
   const missed = verdict === 'pass' ? [] : listMissed(checks);
   const decisions = orElse(() => collectDecisions(analysis, missed, `${wholeCause} ${remedy}`), undefined);
-  const summary = orElse(() => summarizeRun(analysis, verdict, checks), {
-    headline: 'The run could not be summarized.',
-  });
+  const summary = orElse(() => summarizeRun(analysis, verdict, checks), { headline: UNSUMMARIZED });
   const openPoints = aborted ? {} : orElse(() => listOpenPoints(analysis, checks, explained.causes), {});
   const notTested = [...(openPoints.notTested ?? []), ...orElse(() => listNotTested(analysis), [])];
   const cutOff = describeCutOff(compared?.differences);
-  return {
+  const result: RunResult = {
     schemaVersion: 1,
     ...(harnessVersion !== undefined && stampVersion(harnessVersion, events.slice(0, 1))),
     scenario: scenario.name,
@@ -101,7 +102,7 @@ export function judge(written: Scenario, events: readonly HistoryEvent[], harnes
     ...packagesOfRun(scenario.stack),
     verdict,
     ...summary,
-    ...(cutOff !== undefined && { headline: `${cutOff} ${summary.headline}` }),
+    ...(cutOff !== undefined && { headline: `${cutOff} ${summary.headline}`.trim() }),
     ...(outageLimitMs !== undefined && { limitsMs: { writeOutage: outageLimitMs } }),
     cause: cause && wholeCause,
     ...explained,
@@ -166,6 +167,15 @@ export function judge(written: Scenario, events: readonly HistoryEvent[], harnes
     ...orElse<Pick<RunResult, 'evidence'>>(() => ({ evidence: countEvidenceOf(analysis) }), {}),
     harness: harnessOf(analysis),
   };
+  return { ...result, ...orElse(() => headResult(result), { headline: UNSUMMARIZED }) };
+}
+
+/** A test's own result leads, so the outage then opens the details. */
+function headResult(result: RunResult): Pick<RunResult, 'headline' | 'details'> {
+  const headline = writeHeadline(result).text;
+  if (describeTest(result) === null) return { headline };
+  const details = [result.headline || tellWrites(result)?.sentence, result.details].filter(Boolean).join(' ');
+  return { headline, details };
 }
 
 /** The failed checks, or else those whose failure is in doubt. */

@@ -1,8 +1,6 @@
-import { formatBound } from '../../core/units.js';
-import { predictionInput, type Analysis } from './analysis.js';
-import { estimateRewindWaitMs } from './bounds/standby-reply.js';
-import { findStandbyWaitMs } from './bounds/takeover.js';
-import { findAwaitedRewind } from './outage/standby-rewind.js';
+import { routerModelOf } from '../../cluster/components/router-models.js';
+import { traitsOf } from '../../scenario/faults/registry.js';
+import type { Analysis } from './analysis.js';
 
 /** Something that can go wrong in this failure, and that the run has not met. A pass says nothing about it. */
 export interface NotTested {
@@ -15,22 +13,45 @@ export interface NotTested {
 
 /** Lists what the run itself knows to lie beyond its worst case. */
 export function listNotTested(analysis: Analysis): NotTested[] {
-  const texts = [describeStandbyWait(analysis), describeLaggingReplica(analysis), describeMissedAim(analysis)];
-  return texts.flatMap((text) => (text === undefined ? [] : { text }));
+  const describers = [describeLaggingReplica, describeMomentOfLoss, describeMissedAim, describeChecks, describeAddress];
+  return describers.map((describe) => describe(analysis)).flatMap((text) => (text === undefined ? [] : { text }));
 }
 
-/** Whether the other standby is ahead depends on the last packets of the dying leader. */
-function describeStandbyWait(analysis: Analysis): string | undefined {
-  const { facts, limits, predictions, leadership } = analysis;
-  if (!limits.writeOutage?.isWorstCase || !facts.config || !predictions || !leadership.change) return undefined;
-  // A leader that shuts down first sends all its WAL to every standby.
-  if (predictions.mode === 'graceful' || predictions.mode === 'switchover') return undefined;
-  const waits = findStandbyWaitMs(predictionInput(analysis, facts.config, predictions.mode)) > 0;
-  // With quorum commit, the standby that is ahead is promoted.
-  if (!waits || findAwaitedRewind(analysis) || facts.config.patroni.quorumCommit) return undefined;
-  const waitMs = estimateRewindWaitMs(facts.config.patroni.loopWaitMs);
-  return `A standby that is ahead of the new leader. Commits then wait for its rewind, which can add ${formatBound(waitMs)}.`;
+/** Patroni needs at least this long to answer again after a restart. */
+const RESTART_MS = 2000;
+
+/** Whether a router's checks fall into a restart of Patroni is luck. */
+function describeChecks({ facts, limits, injections, leadership, outage }: Analysis): string | undefined {
+  const { config } = facts;
+  const kill = injections.find(({ step, node }) => step && traitsOf(step).killsPatroni && node === leadership.before);
+  if (!limits.writeOutage?.isWorstCase || !config || !kill || outage.all.length > 0) return undefined;
+  const views = facts.members.filter(({ node, t }) => node === kill.node && t > kill.beganMs);
+  const goneAt = views.findIndex(({ reachable }) => !reachable);
+  const backMs = goneAt < 0 ? undefined : views.slice(goneAt).find(({ reachable }) => reachable)?.t;
+  const awayMs = Math.max(RESTART_MS, (backMs ?? 0) - kill.beganMs);
+  const router = routerModelOf(config);
+  const polling = router.polling?.(config);
+  if (!polling || router.untilGivenUp(config, 'refused').minMs > awayMs) return undefined;
+  return `Checks of ${polling.title} that fall into Patroni's restart. They can take the leader off the route for a while.`;
 }
+
+function describeAddress({ facts, limits, leadership }: Analysis): string | undefined {
+  if (!limits.writeOutage?.isWorstCase || !facts.config?.vip?.isReleaseUnknown || !leadership.change) return undefined;
+  return "vip-manager's interval, since its release is unknown. One before 2.3 waits that long between two looks at etcd.";
+}
+
+/** A loss has no worst case. A leader that is cut off takes writes for up to loop_wait longer, by the moment of the cut. */
+function describeMomentOfLoss({ facts, scenario, ledger }: Analysis): string | undefined {
+  const rpoMs = scenario.userOptions?.rpoMs ?? scenario.expect.drill?.rpo?.ms ?? 0;
+  const lastMs = ledger.lost.reduce((latest, { t }) => Math.max(latest, t), 0);
+  const wentOnMs = lastMs - (facts.firstFaultMs ?? Infinity);
+  if (!facts.config || wentOnMs < WENT_ON_MS || wentOnMs + facts.config.patroni.loopWaitMs <= rpoMs || rpoMs === 0)
+    return undefined;
+  return "The loss at another moment of the leader's HA loop. It can be up to loop_wait longer than this run measured.";
+}
+
+/** A leader that acknowledges writes this long after the fault has outlived it. */
+const WENT_ON_MS = 1000;
 
 function describeLaggingReplica({ facts, scenario, leadership }: Analysis): string | undefined {
   const rpoMs = scenario.userOptions?.rpoMs ?? scenario.expect.drill?.rpo?.ms ?? 0;

@@ -92,7 +92,7 @@ export interface Timings {
   longestWriteMs?: number;
   /** With a limit: the longest outage plus the part of each timer that the run happened not to use. */
   worstCase?: { outageMs: number; of: string };
-  /** With a limit: writes came back only because the fault was healed. */
+  /** Writes came back only because the fault was healed, and the scenario does not allow for that. */
   isEndless?: true;
   /** A busy machine may have distorted these times. Absent in older runs, and where its load was not measured. */
   isMachineBusy?: boolean;
@@ -126,6 +126,8 @@ export interface OutageTotals {
   totalMs: number;
   /** Whether the last outage was still going on when the load ended; its length is then what was seen of it. */
   downAtEnd: boolean;
+  /** One of them did not end by itself, so these lengths are only lower bounds. Absent in older runs. */
+  isAtLeast?: true;
 }
 
 /** How long a failover took and why. */

@@ -55,9 +55,12 @@ function writeTimings({ outage, facts, machine }: Analysis): Partial<Timings> {
 }
 
 function worstCaseTimings(analysis: Analysis): Partial<Timings> {
-  if (findEndlessOutage(analysis)) return { isEndless: true };
   const worstCase = findWorstCase(analysis);
-  return worstCase ? { worstCase } : {};
+  const isAtLeast = analysis.routeOutages[0].records.some(({ end }) => end);
+  return {
+    ...(isAtLeast && { writeOutages: { ...outageTotals(analysis.outage.all), isAtLeast } }),
+    ...(findEndlessOutage(analysis) ? { isEndless: true } : worstCase && { worstCase }),
+  };
 }
 
 function readTimings({ readOutage: { succeeded, neverEnded, main } }: Analysis): Partial<Timings> {

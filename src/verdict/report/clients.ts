@@ -1,3 +1,4 @@
+import { findClientEnd, formatLength } from './lower-bounds.js';
 import type { ClientOutcome } from '../judge/routes/clients.js';
 import type { RunResult } from '../judge/run-result.js';
 import { count, duration, formatOutage } from './format.js';
@@ -51,10 +52,10 @@ export function tabulateClients(result: RunResult): Block {
 }
 
 /** The cells of each client, the worst first. */
-export function clientRows({ clients = [] }: RunResult): Block[][] {
-  return clients.map((client) => [
+export function clientRows(result: RunResult): Block[][] {
+  return (result.clients ?? []).map((client) => [
     client.name,
-    ...formatOutageCells(client),
+    ...formatOutageCells(client, result),
     count(client.errors),
     duration(client.longestHangMs),
     count(client.service?.checksData === false ? null : client.inDoubt),
@@ -62,10 +63,12 @@ export function clientRows({ clients = [] }: RunResult): Block[][] {
   ]);
 }
 
-export function formatOutageCells({ state, outageMs, excessMs, outlastedFault }: ClientOutcome): string[] {
+export function formatOutageCells(client: ClientOutcome, result: RunResult): string[] {
+  const { name, state, outageMs, excessMs, outlastedFault } = client;
   if (state === 'broken' || state === 'unknown') return [state, '–'];
   if (state === 'not-recovered') return [`> ${duration(outageMs)}`, `> ${duration(excessMs)}`];
-  return [formatOutage(outageMs) + (outlastedFault ? '*' : ''), outageMs === 0 ? '–' : `+${duration(excessMs)}`];
+  const length = findClientEnd(result, name) ? formatLength(outageMs, true) : formatOutage(outageMs);
+  return [length + (outlastedFault ? '*' : ''), outageMs === 0 ? '–' : `+${duration(excessMs)}`];
 }
 
 /** Explains the signs that the table has. */

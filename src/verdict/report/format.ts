@@ -128,11 +128,6 @@ export function describeMeans({ means, hadDiverged }: RunResult['rejoin']): stri
   return hadDiverged ? 'pg_rewind or base backup' : REJOIN_LABELS[means];
 }
 
-/** Whether the run was interrupted or ended before its load, so that its report has no measurements to show. */
-export function hasOnlyCause({ checks, writes, cause, interrupted, noCluster }: RunResult): boolean {
-  return interrupted || noCluster !== undefined || (cause !== null && checks.length === 0 && writes.attempted === 0);
-}
-
 /** A run that was cut short shows only the checks whose failure is proven. */
 export function omitUnproven(result: RunResult): RunResult {
   return { ...result, hazard: null, checks: result.checks.filter(({ verdict }) => verdict === 'fail') };

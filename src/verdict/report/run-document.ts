@@ -12,16 +12,7 @@ import { toMarkdown } from './document/markdown.js';
 import { coded, onPage, soft, strong, numbers } from './document/model.js';
 import type { Block, Document, Section, Span, Text } from './document/model.js';
 import { collectEvidence, evidenceSection, type Shown } from './evidence.js';
-import {
-  duration,
-  formatProfile,
-  formatVersions,
-  hasOnlyCause,
-  omitUnproven,
-  VERDICT_LABELS,
-  CHECK_MARK,
-  moment,
-} from './format.js';
+import { duration, formatProfile, formatVersions, omitUnproven, VERDICT_LABELS, CHECK_MARK, moment } from './format.js';
 import { omitModel } from './omit-model.js';
 import { Markup } from './html/escape.js';
 import { operations } from './html/operations.js';
@@ -38,7 +29,8 @@ import { describeStep } from '../../history/step-stage.js';
 import type { StepSummary } from '../judge/events/step-summaries.js';
 import { timeline } from './svg/timeline.js';
 import { chartLines } from './terminal/chart.js';
-import { describeTest, formatTestError } from './test-errors.js';
+import { describeTest, hasOnlyCause } from '../judge/heading/heading.js';
+import { formatTestError } from './test-errors.js';
 import { waySection } from './way.js';
 
 export interface RunDocumentOptions extends Pick<ResultContext, 'reproduce' | 'retry' | 'packageFolder'> {
@@ -118,7 +110,8 @@ export function wasMeasured(result: RunResult, events: readonly HistoryEvent[]):
 function accountSection(result: RunResult): Section {
   const { headline, details = '', act, verdict, isApplicationTest } = result;
   const blocks: Block = [
-    describeTest(result) === null ? details : `${headline} ${details}`,
+    // Releases before 0.15.0 kept the outage of a test in its headline.
+    [null, headline].includes(describeTest(result)) ? details : `${headline} ${details}`,
     // After any other verdict it is part of the result.
     act && verdict === 'pass' && !isApplicationTest ? labelled('On call:', coded(act)) : false,
   ];

@@ -1,5 +1,6 @@
 import type { ClientOutcome } from '../judge/routes/clients.js';
 import type { RunResult, Verdict } from '../judge/run-result.js';
+import { findRouteEnd } from './lower-bounds.js';
 import { clientFootnotes, formatOutageCells } from './clients.js';
 import { numbers, small, strong, verdictMark, type Block, type Section } from './document/model.js';
 import { count, duration, formatOutage } from './format.js';
@@ -17,10 +18,11 @@ export function listServiceChecklists<Run extends { result: RunResult }>(
     const cells = runs.flatMap((run): Block[][] => {
       const client = run.result.clients?.find((one) => one.name === name);
       if (!client) return [];
-      const [outage] = formatOutageCells(client);
+      const [outage] = formatOutageCells(client, run.result);
       const times = [
         hasLongExcess(client) ? strong(`${outage} !`) : outage,
-        formatOutage(run.result.timings.writeOutageMs),
+        (findRouteEnd(run.result) && run.result.timings.writeOutageMs ? 'at least ' : '') +
+          formatOutage(run.result.timings.writeOutageMs),
       ];
       return [
         [verdictMark(findVerdict(client, run.result)), link(run), ...times, count(client.errors), count(client.lost)],

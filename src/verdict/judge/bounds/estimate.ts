@@ -15,6 +15,6 @@ const PROMOTION_MS = 500;
 export function estimateWorstCaseMs(input: PredictionInput, { followMs = 0, waitsForRewind = false } = {}): number {
   const { intervalMs = 0, confirmMs = 0, retryMs = 0 } = routerModelOf(input.config).polling?.(input.config) ?? {};
   const electionMs = takeoverOf(input).election.maxMs - MEMBERS_ANSWER_MS;
-  const promotedMs = PROMOTION_MS + (waitsForRewind ? estimateRewindWaitMs(input.config.patroni.loopWaitMs) : 0);
+  const promotedMs = PROMOTION_MS + (waitsForRewind ? estimateRewindWaitMs(input.config.patroni) : 0);
   return leaseOf(input).maxMs + electionMs + Math.max(promotedMs, intervalMs + confirmMs, followMs) + retryMs;
 }

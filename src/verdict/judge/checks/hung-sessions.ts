@@ -4,7 +4,8 @@ import type { Analysis } from '../analysis.js';
 import { describeHang, HANG_MS, longestHangOf, type Hang } from '../drill/hang.js';
 import { compareOutage, isUpperLimit, pickGravest } from '../outage/compare.js';
 import { findLongestDowntime } from '../outage/downtime.js';
-import { findPartialOutage, recordSessions } from '../outage/hung-sessions.js';
+import { findPartialOutage } from '../outage/hung-sessions.js';
+import { recordWait } from '../outage/record.js';
 import { durationOf } from '../outage/outage.js';
 import { applyWorstCase } from '../outage/route-records.js';
 import { listClientRecords } from '../routes/client-records.js';
@@ -42,12 +43,12 @@ function judgePools(analysis: Analysis, ofDrill?: Comparison): Finding[] {
     const limit = ofDrill ? port === 'write' && ofDrill : origin === 'user' && bound;
     if (!isUpperLimit(limit)) return [];
     return analysis.routeOutages.flatMap((route) => {
-      const partial = findPartialOutage(pool, route);
+      const partial = findPartialOutage(pool, route, analysis);
       if (!partial || (ofDrill && partial.isHang)) return [];
       const text = route.isOfLoad ? partial.text : `on the route ${route.name}, ${partial.text}`;
       const reason = `${text}, but ${limit.describeSource()} a ${port} outage ${limit.toString()}`;
       return applyWorstCase([partial.record], analysis).map((record): Finding => {
-        const finding = compareOutage(record, limit);
+        const finding = compareOutage(record, limit, 'sessions were down');
         return { ...finding, measured: text, ...(finding.verdict === 'fail' && { reason }) };
       });
     });
@@ -65,12 +66,17 @@ function judgeHang(hang: Hang, limit: Comparison | 'with-outage', analysis: Anal
   // A hang that misses the limit together with the outage is the outage's.
   const misses = (finding: Finding): boolean => finding.verdict === 'fail';
   const [load] = analysis.routeOutages;
-  if (!outlasts && load.records.map((record) => compareOutage(record, limit)).some(misses))
+  if (
+    !outlasts &&
+    applyWorstCase(load.records, analysis)
+      .map((record) => compareOutage(record, limit))
+      .some(misses)
+  )
     return pass(expected, length);
   const fromMs = analysis.facts.firstFaultMs ?? 0;
   const records = analysis.clients.flatMap((client) => listClientRecords(client, analysis));
-  if (!hang.client) records.push(recordSessions(load, { fromMs, toMs: fromMs + hang.ms }, []));
-  const finding = pickGravest(records.map((record) => compareOutage(record, limit)));
+  if (!hang.client) records.push(recordWait(load.name, { fromMs, toMs: fromMs + hang.ms }, []));
+  const finding = pickGravest(records.map((record) => compareOutage({ ...record, end: undefined }, limit)));
   if (!finding || finding.verdict === 'pass') return pass(expected, length);
   return { ...finding, ...(misses(finding) && { reason }) };
 }

@@ -75,6 +75,8 @@ function judgeSpan(analysis: Analysis, rpo: Comparison): Finding {
       analysis,
     ),
   );
+  // All older data went too, however short the run's own writes were.
+  if (analysis.ledger.isWiped) return fail(rpo.toString(), 'all data', describeLoss(analysis), firstIds(lost));
   const spanMs = Math.max(0, ...spansMs);
   const measured = formatLossSpan(lost.length, spanMs);
   if (rpo.holds(spanMs)) return pass(rpo.toString(), measured, firstIds(lost));

@@ -1,5 +1,7 @@
-import { neverAnsweredOf } from '../drill/hang.js';
-import { defineCheck, fail, pass, plural } from './check.js';
+import { listUnexcusedPlaces, neverAnsweredOf } from '../drill/hang.js';
+import { compareOutage, pickGravest } from '../outage/compare.js';
+import { findConnectionLimit, listHungConnections } from '../outage/unanswered.js';
+import { defineCheck, fail, inconclusive, pass, plural } from './check.js';
 import { isCutShort } from '../outage/downtime.js';
 
 const EXPECTED = 'every connection without a timeout is answered or closed';
@@ -18,6 +20,21 @@ export const neverAnswered = defineCheck({
     const { count } = neverAnsweredOf(analysis);
     const measured = `${count} of ${plural(tried, 'connection')} hung`;
     if (expectation === 'any') return pass(expectation, measured, evidence);
-    return count === 0 ? pass(EXPECTED, measured) : fail(EXPECTED, measured, text, evidence);
+    if (count === 0) return pass(EXPECTED, measured);
+    const limit = findConnectionLimit(analysis);
+    if (!limit) return fail(EXPECTED, measured, text, evidence);
+    const places = listUnexcusedPlaces(analysis).map(({ where }) => where);
+    const hangs = listHungConnections(analysis).filter(
+      ({ where, isStranded }) => places.includes(where) && !isStranded,
+    );
+    const finding = pickGravest(hangs.map(({ record }) => compareOutage(record, limit)));
+    const waited = `${measured}, for ${finding?.measured}`;
+    if (finding?.verdict === 'fail') return fail(limit.toString(), waited, text, evidence);
+    return inconclusive(
+      limit.toString(),
+      waited,
+      `${text} It is unknown whether the wait would have missed the limit`,
+      evidence,
+    );
   },
 });

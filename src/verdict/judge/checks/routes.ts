@@ -1,5 +1,6 @@
 import type { Analysis } from '../analysis.js';
 import { defineCheck, fail, formatList, inconclusive, pass, type Finding } from './check.js';
+import { CUT_SHORT, vainWaits } from '../events/waits.js';
 import { isCutShort } from '../outage/downtime.js';
 import { isUpperLimit, pickGravest } from '../outage/compare.js';
 import { findUserLimitMs, judgeRouteWrites } from '../routes/route-limits.js';
@@ -63,7 +64,10 @@ function judgeReturn(analysis: Analysis): Finding {
   const measured = `${judged.length - down.length} of ${judged.length} routes`;
   if (down.length === 0) return pass(EXPECTED, measured);
   const evidence = down.flatMap(({ outage }) => outage.main?.last.id ?? []);
-  return fail(EXPECTED, measured, `writes never came back on ${formatList(names)}`, evidence);
+  const reason = `writes never came back on ${formatList(names)}`;
+  if (vainWaits(analysis.facts, ['routes']).some((wait) => wait.isCutShort))
+    return inconclusive(EXPECTED, measured, `${CUT_SHORT}; found: ${reason}`, evidence);
+  return fail(EXPECTED, measured, reason, evidence);
 }
 
 type Routes = Analysis['routes'];

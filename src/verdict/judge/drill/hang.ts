@@ -3,6 +3,7 @@ import { longestWriteMs } from '../outage/longest-write.js';
 import { durationOf } from '../outage/outage.js';
 import { strandedAtMs } from '../routes/stranded.js';
 import { isCutShort } from '../outage/downtime.js';
+import type { Unanswered } from '../outage/unanswered.js';
 import { faultTimeOf } from './until-heal.js';
 import { FROZEN_CONNECTIONS } from '../../../cluster/components/known-bugs/table.js';
 
@@ -46,13 +47,18 @@ export function describeHang({ client }: Hang): string {
  * The connections without a timeout that never got an answer, but those that a virtual IP left behind, as it does in
  * every cluster. `bug` is a known one that explains some of them.
  */
-export function neverAnsweredOf({ scenario, unanswered }: Analysis): { count: number; bug?: string | undefined } {
-  // As in an audit, a bug of the test cluster's own HAProxy misses no RTO.
-  const ofTestCluster = scenario.stack.project || scenario.stack.versions?.['haproxy'] ? [] : [FROZEN_CONNECTIONS.id];
-  const excusedBugs = scenario.expect.drill ? (scenario.expect.drill.excusedBugs ?? []) : ofTestCluster;
-  const places = (unanswered?.places ?? []).filter(({ bug }) => bug === undefined || !excusedBugs.includes(bug));
+export function neverAnsweredOf(analysis: Analysis): { count: number; bug?: string | undefined } {
+  const places = listUnexcusedPlaces(analysis);
   return {
     count: places.reduce((sum, { hung, stranded = 0 }) => sum + hung - stranded, 0),
     bug: places.find(({ bug }) => bug)?.bug,
   };
+}
+
+/** The places where connections hung, without those that a bug of the test cluster explains. */
+export function listUnexcusedPlaces({ scenario, unanswered }: Analysis): Unanswered['places'] {
+  // As in an audit, a bug of the test cluster's own HAProxy misses no RTO.
+  const ofTestCluster = scenario.stack.project || scenario.stack.versions?.['haproxy'] ? [] : [FROZEN_CONNECTIONS.id];
+  const excusedBugs = scenario.expect.drill ? (scenario.expect.drill.excusedBugs ?? []) : ofTestCluster;
+  return (unanswered?.places ?? []).filter(({ bug }) => bug === undefined || !excusedBugs.includes(bug));
 }

@@ -152,7 +152,7 @@ function proxyLeads(facts: Facts, { taken, before: old }: Leadership, writtenMs:
 }
 
 /** Whether a proxy chose the server for the route at that time. Of several, it is the one whose host had the address. */
-function routesAt(facts: Facts, ms: number): (proxy: string) => boolean {
+export function routesAt(facts: Facts, ms: number): (proxy: string) => boolean {
   const { config, start } = facts;
   const only =
     (config && routerModelOf(config).routedBy?.(config)) ?? arrivals(facts).findLast(({ t }) => t <= ms)?.node;

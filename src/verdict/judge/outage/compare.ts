@@ -21,23 +21,21 @@ export function compareOutage(record: OutageRecord, limit: Comparison, subject =
   const isCertain = !limit.holds(floorMs);
   const delay = findDelay(record);
   const unended = { isCertain, delay: delayOfAbsence(delay.during) };
-  if (end?.kind === 'never')
-    return { ...fail(expected, `> ${formatDuration(measuredMs)}`, 'writes never came back', evidence), ...unended };
-  const untilHeal = end && 'healMs' in end ? formatDuration(end.healMs - record.fromMs) : '';
+  const length = `${end ? 'at least ' : ''}${formatDuration(measuredMs)}`;
+  if (end?.kind === 'never') return { ...fail(expected, length, 'writes never came back', evidence), ...unended };
+  const untilHeal = `${length}, until patroni-chaos healed the fault`;
   if (end?.kind === 'endless') {
-    const reason = `writes came back only because patroni-chaos healed the fault, after ${untilHeal}. The outage is endless, and misses any RTO`;
-    const measured = `endless: down until the fault was healed, after ${untilHeal}`;
-    return { ...fail(expected, measured, reason, evidence), ...unended };
+    const reason = `${subject} for ${untilHeal}. An outage that does not end by itself misses any limit`;
+    return { ...fail(expected, untilHeal, reason, evidence), ...unended };
   }
 
   const unusedMs = worstMs - measuredMs;
   const atWorst = `${formatDuration(worstMs)} with the worst timing of ${nameUnusedTimers(summary)}`;
-  const measured = formatMeasurement(record, measuredMs) + (unusedMs < LEAST_UNUSED_MS ? '' : `, and ${atWorst}`);
+  const measured = formatMeasurement(record, length) + (unusedMs < LEAST_UNUSED_MS ? '' : `, and ${atWorst}`);
   const leastMs = Math.max(between.minMs + unusedMs, floorMs);
   if (!limit.holds(leastMs)) {
     const worse = limit.holds(between.minMs) && unusedMs >= LEAST_UNUSED_MS ? `, which would be ${atWorst}` : '';
     const allowed = `${limit.describeSource()} ${OPERATOR_LABELS[limit.operator]} ${formatDuration(limit.value)}`;
-    const length = `${end?.kind === 'cut-short' ? 'at least ' : ''}${formatDuration(measuredMs)}`;
     const miss = fail(expected, measured, `${subject} for ${length}${worse}, but ${allowed}`, evidence);
     const finding = { ...miss, excessMs: leastMs - limit.value, isCertain, delay };
     if (lateMs === undefined || isCertain) return finding;
@@ -45,8 +43,8 @@ export function compareOutage(record: OutageRecord, limit: Comparison, subject =
   }
   if (end?.kind === 'cut-short') return inconclusive(expected, measured, 'the run was aborted', evidence);
   if (end?.kind === 'healed') {
-    const reason = 'writes were still down when the fault was healed, so it is unknown when they would have come back';
-    return inconclusive(expected, `down until the fault was healed, after ${untilHeal}`, reason, evidence);
+    const reason = `${subject} until the fault was healed, so it is unknown how long that would have lasted`;
+    return inconclusive(expected, untilHeal, reason, evidence);
   }
   if (!limit.holds(between.maxMs + unusedMs))
     return inconclusive(expected, measured, lateMs === undefined ? WITHIN_ERROR : describeLateness(lateMs), evidence);
@@ -69,8 +67,7 @@ export function describeLateness(lateMs: number): string {
   return `the harness itself was late (${lateMs.toFixed(0)} ms)`;
 }
 
-function formatMeasurement({ kind, parts, between, end }: OutageRecord, measuredMs: number): string {
-  const length = `${end?.kind === 'cut-short' ? 'at least ' : ''}${formatDuration(measuredMs)}`;
+function formatMeasurement({ kind, parts, between, end }: OutageRecord, length: string): string {
   if (parts.length > 1) return `${length} in ${parts.length} outages`;
-  return kind === 'route' && end?.kind !== 'cut-short' ? `${length} (${formatClusterOutage(between)})` : length;
+  return kind === 'route' && !end ? `${length} (${formatClusterOutage(between)})` : length;
 }

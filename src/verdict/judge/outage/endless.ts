@@ -1,50 +1,69 @@
 import { routerModelOf } from '../../../cluster/components/router-models.js';
 import type { Write } from '../../../history/events.js';
-import { findReactionMs, isLasting } from '../../../scenario/file/worst-case.js';
+import { BRIEF_BELOW_MS, canLast, findReactionMs, isLasting } from '../../../scenario/file/worst-case.js';
 import type { Analysis } from '../analysis.js';
 import { BEFORE_HEAL_MS } from '../drill/until-heal.js';
 import type { Facts } from '../events/facts.js';
 import { findCutOffMs, type Downtime } from './downtime.js';
 import type { Outage } from './outage.js';
-import type { OutageEnd } from './record.js';
+import type { HealEnd, OutageEnd, OutageRecord } from './record.js';
+import type { Interval } from '../run-result.js';
 
 /** Patroni's promotion and the route need this long once a key has expired. */
 const FOLLOW_UP_MS = 5000;
 
 /** Says why an outage did not end by itself; undefined if it did. `facts` are those of its route. */
 export function findOutageEnd(downtime: Downtime, facts: Facts, analysis: Analysis): OutageEnd | undefined {
-  if (downtime.first !== null) return findHeal(downtime, facts, analysis);
+  if (downtime.first !== null) return findHeal(downtime.parts, analysis, facts);
   const hasStopped = findCutOffMs(facts) < Infinity || facts.waits.some(({ isCutShort }) => isCutShort);
   return { kind: hasStopped ? 'cut-short' : 'never' };
 }
 
 /**
- * An outage that was still going on when we healed its fault would last, in production, until a person acts. That
- * counts only if the limit is a worst case. A drill has the check `writes-return` for the same question.
+ * An outage that was still going on when we healed its fault would last, in production, until a person acts. The heal is
+ * part of the failure only where that is meant to pass: a brief fault, or a supervisor that starts its program again.
  */
-function findHeal({ parts }: Downtime, { config }: Facts, analysis: Analysis): OutageEnd | undefined {
-  const { limits, scenario, injections, failovers, facts } = analysis;
-  const isRestarted = scenario.departures?.some(({ kind }) => kind === 'restart');
-  if (!limits.writeOutage?.isWorstCase || scenario.expect.drill || isRestarted || !config) return undefined;
+export function findHeal(
+  parts: readonly Interval[],
+  analysis: Analysis,
+  { config } = analysis.facts,
+): HealEnd | undefined {
+  const { scenario, injections, failovers, facts } = analysis;
+  if (scenario.departures?.some(({ kind }) => kind === 'restart') || !config) return undefined;
   const router = routerModelOf(config);
   const routingMs = router.routing(config).maxMs + router.attempt(config, 'gone').maxMs;
-  const heals = injections.flatMap(({ step, beganMs, healing }): OutageEnd[] => {
-    if (!step || !isLasting(step) || !healing || healing.t >= findCutOffMs(facts)) return [];
+  const heals = injections.flatMap(({ step, beganMs, effective, healing }): HealEnd[] => {
+    if (!step || !canLast(step) || !healing || healing.t >= findCutOffMs(facts)) return [];
     const healMs = healing.t;
-    if (!parts.some(({ fromMs, toMs }) => fromMs < healMs - BEFORE_HEAL_MS && toMs >= healMs)) return [];
+    const part = parts.find(({ fromMs, toMs }) => fromMs < healMs - BEFORE_HEAL_MS && toMs >= healMs);
+    if (!part) return [];
+    const isUntilFailover = facts.waits.some(({ what, t }) => what === 'failover' && t > part.fromMs && t <= healMs);
+    if (!isUntilFailover && !isLasting(step) && healMs - (effective?.t ?? beganMs) < BRIEF_BELOW_MS) return [];
     // The route may still have been on its way to a new leader.
     const isFollowing = failovers.some(
       ({ milestones: { T4 } }) => T4 && T4.atMs < healMs && T4.atMs + routingMs > healMs,
     );
     const hadTime = healMs - beganMs >= findReactionMs(config.patroni) + FOLLOW_UP_MS && !isFollowing;
-    return [{ kind: hadTime ? 'endless' : 'healed', healMs }];
+    return [{ kind: hadTime ? 'endless' : 'healed', healMs, isUntilFailover }];
   });
   return heals.find(({ kind }) => kind === 'endless') ?? heals[0];
 }
 
+/**
+ * Returns the end of an outage as the limit in force sees it. A scenario's own limit allows for the heal of a fault with a
+ * fixed hold, and an RTO never does. A drill has the check `writes-return` for the same question.
+ */
+export function findJudgedEnd({ end }: OutageRecord, { limits, scenario }: Analysis): OutageEnd | undefined {
+  if (!end || !('healMs' in end)) return end;
+  return !scenario.expect.drill && (limits.writeOutage?.isOption || end.isUntilFailover) ? end : undefined;
+}
+
 /** Returns the outage of the load that only our heal has ended, after the cluster had had time to act. */
-export function findEndlessOutage({ routeOutages: [load] }: Analysis): { fromMs: number; healMs: number } | undefined {
-  return load.records.flatMap(({ fromMs, end }) => (end?.kind === 'endless' ? { fromMs, healMs: end.healMs } : []))[0];
+export function findEndlessOutage(analysis: Analysis): { fromMs: number; healMs: number } | undefined {
+  return analysis.routeOutages[0].records.flatMap((record) => {
+    const end = findJudgedEnd(record, analysis);
+    return end?.kind === 'endless' ? { fromMs: record.fromMs, healMs: end.healMs } : [];
+  })[0];
 }
 
 /** Whether the outage was going on when we began to heal some fault. */

@@ -12,7 +12,8 @@ import { findClientOutages } from './recovery.js';
 import { ROUTE_LOAD } from '../../../core/connection-bounds.js';
 import type { Facts } from '../events/facts.js';
 import { readOutageOf } from '../reads/read-outage.js';
-import type { OutageRecord } from './record.js';
+import { findHeal } from './endless.js';
+import { recordWait, type OutageRecord } from './record.js';
 import { shareTimers, type RouteOutages } from './route-records.js';
 
 /** The sessions of one pool that still waited for an answer when others worked again. */
@@ -56,7 +57,11 @@ export interface PartialOutage {
 }
 
 /** Null if the pool did as well as its port. The port's outage ends with the first success of any session. */
-export function findPartialOutage(pool: HungPool['pool'], route: RouteOutages): PartialOutage | null {
+export function findPartialOutage(
+  pool: HungPool['pool'],
+  route: RouteOutages,
+  analysis: Analysis,
+): PartialOutage | null {
   const { facts } = route;
   const [all, outages] = pool === 'writer' ? [facts.writes, route.outage.all] : [facts.reads, readOutageOf(facts).all];
   const size = route.isOfLoad ? countSessions(pool, facts) : ROUTE_LOAD[pool === 'writer' ? 'sessions' : 'readers'];
@@ -73,22 +78,25 @@ export function findPartialOutage(pool: HungPool['pool'], route: RouteOutages): 
     // These failures go on from the failover, whereas a hang ends with a timeout of its own.
     const shared = pool === 'writer' && shareTimers([failing], route);
     return {
-      record: { ...recordSessions(route, failing, firstIds(failures.toReversed())), ...shared },
+      record: {
+        ...recordWait(route.name, failing, firstIds(failures.toReversed())),
+        ...shared,
+        end: findHeal([failing], analysis, facts),
+      },
       isHang: false,
       text,
     };
   }
   if (!hang) return null;
   const worst = longest([hang, findStall(hangs, own, size) ?? hang]) ?? hang;
-  const text = `${new Set(hangs.map(findSlot)).size} of ${plural(size, pool)} hung for up to ${formatDuration(durationOf(worst))}`;
-  return { record: recordSessions(route, worst, firstIds(hangs)), isHang: true, text };
-}
-
-/** The record of a time in which some sessions of a route did not work. */
-export function recordSessions({ name }: RouteOutages, time: Interval, evidence: number[]): OutageRecord {
-  const between = { minMs: durationOf(time), maxMs: durationOf(time) };
-  const { fromMs, toMs } = time;
-  return { sender: name, kind: 'sessions', fromMs, toMs, parts: [time], between, timers: [], workMs: 0, evidence };
+  // With an RTO, the load gives a statement up only once that is over.
+  const isGivenUp = hangs.some(
+    ({ code, startMs, t }) => code === 'TIMEOUT' && t - startMs > (analysis.scenario.userOptions?.rtoMs ?? Infinity),
+  );
+  const end = findHeal([worst], analysis, facts) ?? (isGivenUp ? { kind: 'cut-short' } : undefined);
+  const length = `${end ? 'at least' : 'up to'} ${formatDuration(durationOf(worst))}`;
+  const text = `${new Set(hangs.map(findSlot)).size} of ${plural(size, pool)} hung for ${length}`;
+  return { record: { ...recordWait(route.name, worst, firstIds(hangs)), end }, isHang: true, text };
 }
 
 function countSessions(pool: HungPool['pool'], { start }: Facts): number {
@@ -122,7 +130,8 @@ function findHungPool(
   const stall = findStall(hangs, own, size);
   if (!stall && longestMs < NOTABLE_MS) return null;
   const { cause, ...signs } = explainHang(worst, own, analysis);
-  const text = `${hung} of ${plural(size, pool)} hung for up to ${formatDuration(longestMs)} while new sessions worked, ${cause}.`;
+  const bound = findHeal([{ fromMs: worst.startMs, toMs: worst.t }], analysis) ? 'at least' : 'up to';
+  const text = `${hung} of ${plural(size, pool)} hung for ${bound} ${formatDuration(longestMs)} while new sessions worked, ${cause}.`;
   return { pool, size, hung, longestMs, stall, ...signs, text, evidence: firstIds(hangs) };
 }
 

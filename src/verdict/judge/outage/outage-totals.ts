@@ -16,7 +16,8 @@ export function outageTotals(outages: readonly Outage[]): OutageTotals {
 
 /** The totals of a run.json, including one from before it contained them; null where no write was acknowledged. */
 export function totalsOf(timings: Timings): OutageTotals | null {
-  if (timings.writeOutages !== undefined) return timings.writeOutages;
+  if (timings.writeOutages !== undefined)
+    return timings.writeOutages && { ...timings.writeOutages, ...(timings.isEndless && { isAtLeast: true }) };
   const { writeOutage: main, writeOutageMs, otherWriteOutages: others = [], otherWriteOutagesMs = 0 } = timings;
   if (main === null && writeOutageMs === null) return null;
   const all = [...(main ? [main] : []), ...others];
@@ -39,11 +40,13 @@ export function formatOutages(totals: OutageTotals, detail = ''): string {
 }
 
 /** The parts of `formatOutages`: the longest outage first. */
-export function describeOutages({ count, longestMs, totalMs, downAtEnd }: OutageTotals): string[] {
+export function describeOutages(totals: OutageTotals): string[] {
+  const { count, longestMs, totalMs, downAtEnd } = totals;
   if (count === 0) return ['none'];
+  const bound = downAtEnd || totals.isAtLeast ? 'at least ' : '';
   return [
-    formatDuration(longestMs),
-    ...(count > 1 ? [`${count} outages, ${formatDuration(totalMs)} in all`] : []),
+    bound + formatDuration(longestMs),
+    ...(count > 1 ? [`${count} outages, ${bound}${formatDuration(totalMs)} in all`] : []),
     ...(downAtEnd ? ['still down when the load ended'] : []),
   ];
 }

@@ -9,7 +9,7 @@ import type { Timer } from './timers.js';
 export interface OutageRecord extends Interval {
   /** The name of a route, a driver or a service. */
   sender: string;
-  /** `sessions`: some sessions of a route's pool, while others worked. */
+  /** `sessions`: some sessions of a route's pool, or a connection without a timeout, while others worked. */
   kind: 'route' | 'sessions' | 'driver' | 'service';
   /** The outages that followed each other so closely that they count as one. */
   parts: readonly Interval[];
@@ -33,8 +33,17 @@ export interface OutageRecord extends Interval {
  * - `cut-short`: they were still down when the run stopped watching.
  * - `endless`: only our heal ended the outage, after the cluster had had time to act.
  * - `healed`: our heal came sooner than that.
+ *
+ * With any of them, the outage has no length: it took at least as long as was measured.
  */
-export type OutageEnd = { kind: 'never' | 'cut-short' } | { kind: 'endless' | 'healed'; healMs: number };
+export type OutageEnd = { kind: 'never' | 'cut-short' } | HealEnd;
+
+export interface HealEnd {
+  kind: 'endless' | 'healed';
+  healMs: number;
+  /** The scenario has waited for a failover in it, so its author did not plan for the heal to end it. */
+  isUntilFailover: boolean;
+}
 
 /** A record as run.json has it. */
 export interface OutageSummary extends Pick<OutageRecord, 'sender' | 'kind' | 'fromMs' | 'toMs'> {
@@ -66,6 +75,13 @@ export function summarizeOutage(record: OutageRecord): OutageSummary {
 export function nameUnusedTimers({ unused }: OutageSummary): string {
   const notable = unused.filter(({ ms }) => ms >= LEAST_UNUSED_MS);
   return formatList([...new Set((notable.length > 0 ? notable : unused).map(({ of }) => of))]);
+}
+
+/** The record of a single wait, such as that of one session. It depends on no timer. */
+export function recordWait(sender: string, { fromMs, toMs }: Interval, evidence: number[]): OutageRecord {
+  const between = { minMs: toMs - fromMs, maxMs: toMs - fromMs };
+  const parts = [{ fromMs, toMs }];
+  return { sender, kind: 'sessions', fromMs, toMs, parts, between, timers: [], workMs: 0, evidence };
 }
 
 /** The record for a limit that is about this run alone. */

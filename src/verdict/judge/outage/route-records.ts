@@ -1,4 +1,5 @@
 import { routeOf } from '../../../history/route.js';
+import { traitsOf } from '../../../scenario/faults/registry.js';
 import type { Analysis } from '../analysis.js';
 import type { Facts } from '../events/facts.js';
 import { listRestarts } from '../events/restarts.js';
@@ -6,10 +7,10 @@ import { isForced } from '../failover/forced.js';
 import { harnessHealthOf, type HarnessHealth } from '../harness/harness.js';
 import type { Interval } from '../run-result.js';
 import { boundDowntime, listDowntimes, type Downtime } from './downtime.js';
-import { findOutageEnd } from './endless.js';
+import { findJudgedEnd, findOutageEnd } from './endless.js';
 import { overlapMs } from './outage.js';
 import { dropUnused, summarizeOutage, type OutageRecord } from './record.js';
-import { findAwaitedRewind, measureStandbyReply } from './standby-rewind.js';
+import { addStandbyWait, findAwaitedRewind } from './standby-rewind.js';
 import { listTimers } from './timers.js';
 import type { WriteOutage } from './write-outage.js';
 
@@ -57,12 +58,14 @@ function recordDowntime(
   const failovers = analysis.failovers.filter(({ milestones }) => isWithin(milestones.T4?.atMs));
   const hasRestarted =
     analysis.predictions?.mode === 'crash-in-place' ||
-    listRestarts(facts).some((one) => one.isInPlace && overlapMs(one, downtime) > 0);
+    listRestarts(facts).some((one) => one.isInPlace && overlapMs(one, downtime) > 0) ||
+    analysis.injections.some(
+      ({ step, beganMs, healing }) =>
+        step && traitsOf(step).killsPatroni && overlapMs({ fromMs: beganMs, toMs: healing?.t ?? toMs }, downtime) > 0,
+    );
   const hasRewound = isWithin(findAwaitedRewind(analysis)?.t);
   const forced = failovers.filter((one) => isForced(one) && one.leadership.change);
-  const timers = parts.flatMap((part) =>
-    [...listTimers(part, facts, analysis), measureStandbyReply(analysis, part) ?? []].flat(),
-  );
+  const timers = parts.flatMap((part) => addStandbyWait(listTimers(part, facts, analysis), part, analysis));
   // A router's timers run after any failover, also after one that a stall has set off.
   const isOfFault = forced.length > 0 || timers.some(({ used, isOfRouter }) => used && !isOfRouter);
   const leastMs = forced.reduce((sum, { predictions }) => sum + (predictions?.outage.minMs ?? 0), 0);
@@ -99,11 +102,10 @@ export function shareTimers(
   };
 }
 
-/** Returns a route's records as the limit in force sees them: a scenario's own limit is about this run alone. */
-export function applyWorstCase(records: readonly OutageRecord[], { limits }: Analysis): readonly OutageRecord[] {
-  if (limits.writeOutage?.isWorstCase) return records;
+/** Returns records as the limit in force sees them: a scenario's own limit is about this run alone. */
+export function applyWorstCase(records: readonly OutageRecord[], analysis: Analysis): readonly OutageRecord[] {
   return records.map((record) => ({
-    ...dropUnused(record),
-    ...(record.end && 'healMs' in record.end && { end: undefined }),
+    ...(analysis.limits.writeOutage?.isWorstCase ? record : dropUnused(record)),
+    end: findJudgedEnd(record, analysis),
   }));
 }

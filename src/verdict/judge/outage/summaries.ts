@@ -1,16 +1,23 @@
 import type { Analysis } from '../analysis.js';
-import { listClientRecords } from '../routes/client-records.js';
+import { listClientRecords, recordLongestHang } from '../routes/client-records.js';
 import type { Timings } from '../run-result.js';
+import { findPartialOutage } from './hung-sessions.js';
 import { LEAST_UNUSED_MS, nameUnusedTimers, summarizeOutage, type OutageSummary } from './record.js';
 
 /** How many outages of one sender run.json lists. Alternating routing causes thousands. */
 const MOST_LISTED = 20;
 
-/** Returns the records of all routes, drivers and services for run.json. Each sender's longest is its first. */
+/** Returns the records of all routes, drivers, services and sessions for run.json. Each sender's longest is its first. */
 export function listOutageSummaries(analysis: Analysis): OutageSummary[] {
   const ofRoutes = analysis.routeOutages.map(({ records }) => records);
   const ofClients = analysis.clients.map((client) => listClientRecords(client, analysis));
-  return [...ofRoutes, ...ofClients].flatMap((records) => records.slice(0, MOST_LISTED).map(summarizeOutage));
+  const ofSessions = [
+    ...analysis.routeOutages.map((route) => findPartialOutage('writer', route, analysis)?.record),
+    ...analysis.clients.map((client) => recordLongestHang(client, analysis)).filter((record) => record?.end),
+  ].flatMap((record) => (record ? [[record]] : []));
+  return [...ofRoutes, ...ofClients, ...ofSessions].flatMap((records) =>
+    records.slice(0, MOST_LISTED).map(summarizeOutage),
+  );
 }
 
 /** Returns the worst case of the load's route; undefined if the run has measured just that. */

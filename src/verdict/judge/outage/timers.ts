@@ -10,6 +10,7 @@ import type { Facts } from '../events/facts.js';
 import type { Injection } from '../events/injections.js';
 import type { FailoverFacts } from '../failover/failovers.js';
 import { isForced } from '../failover/forced.js';
+import { routesAt } from '../failover/milestones.js';
 import type { FailureMode } from '../failover/predictions.js';
 import { MEMBER_TIMEOUT_MS } from '../harness/load-doubt.js';
 import type { Interval } from '../run-result.js';
@@ -197,7 +198,10 @@ function measureRouter({ facts, config, outage }: Seen): Timer[] {
   const router = routerModelOf(config);
   const [node, polling] = [first?.node, router.polling?.(config)];
   if (!polling || node === undefined) return [];
-  const views = facts.proxyServers.filter((one) => one.backend === 'postgres_rw' && one.server === node);
+  const isOfRoute = routesAt(facts, toMs);
+  const views = facts.proxyServers.filter(
+    ({ backend, server, proxy }) => backend === 'postgres_rw' && server === node && isOfRoute(proxy),
+  );
   const admitted = router.movesAddress
     ? facts.vipMoves.find((one) => isInside(one.t, outage) && one.held && one.node === node)
     : views.find((one, index) => isInside(one.t, outage) && one.up && views[index - 1]?.up === false);

@@ -1,6 +1,7 @@
 import type { FoundBug } from '../../../cluster/components/known-bugs/find.js';
 import { FROZEN_CONNECTIONS } from '../../../cluster/components/known-bugs/table.js';
 import { routerModelOf } from '../../../cluster/components/router-models.js';
+import type { Comparison } from '../../../core/comparison.js';
 import { formatDuration } from '../../../core/units.js';
 import type { ConnectAttempt, EffectiveConfig, ProxyServer, UntimedConnect } from '../../../history/events.js';
 import { configOn, isProxyOf, routeOf } from '../../../history/route.js';
@@ -9,13 +10,16 @@ import { formatList, plural } from '../checks/check.js';
 import type { Facts } from '../events/facts.js';
 import { grouped } from '../events/grouped.js';
 import { STRANDED, strandedAtMs } from '../routes/stranded.js';
+import { isUpperLimit } from './compare.js';
+import { findHeal, findJudgedEnd } from './endless.js';
+import { recordWait, type OutageRecord } from './record.js';
 import { departureDuring, SHUTDOWN_MS } from './marked-down.js';
 import { bugsInForce } from '../cluster/software.js';
 
 /** What became of the connections without a timeout that were begun during outages. */
 export interface Unanswered {
   tried: number;
-  /** Those that were neither answered nor closed, although later ones on their route had long got through. */
+  /** Those that waited on while later ones got through: to the end, until a heal, or for longer than the RTO. */
   hung: number;
   /** `bug`: the known bug that explains them. `stranded`: how many of them a virtual IP left behind. */
   places: { route: string; where: string; hung: number; bug?: string; stranded?: number }[];
@@ -28,6 +32,8 @@ export interface Unanswered {
 
 /** After the recovery, TCP and the proxy may take this long for their next attempt. */
 const RETRY_MS = 5000;
+/** Connections do not notice a recovery at the same instant. */
+const SPREAD_MS = 1000;
 /** How far the time of a line in HAProxy's log may be off. */
 const LOG_ERROR_MS = 100;
 /** With more places than this, the sentence gives their number. */
@@ -80,8 +86,9 @@ export function freezeOf(attempt: Attempt, analysis: Analysis): Freeze | undefin
   return gone && { found, markedDown: gone, isInferred: true };
 }
 
-interface Hang {
+export interface Hang {
   id: number;
+  record: OutageRecord;
   route: string;
   where: string;
   afterMs: number;
@@ -91,21 +98,48 @@ interface Hang {
   isStranded: boolean;
 }
 
+/** The RTO, which limits the wait of such a connection too. Undefined without one, and for one of 0. */
+export function findConnectionLimit({ scenario, limits }: Analysis): Comparison | undefined {
+  const limit = scenario.expect.drill?.hungSessions ?? (limits.writeOutage?.isOption && limits.writeOutage.bound);
+  return isUpperLimit(limit) && limit.value > 0 ? limit : undefined;
+}
+
+/** Returns the connections that did not get their answer by themselves, or too late. */
+export function listHungConnections(analysis: Analysis): Hang[] {
+  const limit = findConnectionLimit(analysis);
+  return analysis.facts.untimed.flatMap((attempt) => {
+    const { outcome, startMs, t } = attempt;
+    const mayHang = outcome === 'unanswered' || (limit !== undefined && t - startMs > SPREAD_MS);
+    const hang = mayHang ? hangOf(attempt, analysis) : undefined;
+    if (!hang || outcome === 'unanswered') return hang ?? [];
+    // If the route itself was down for too long, the miss is the route's.
+    const isLate = !limit?.holds(t - startMs) && limit?.holds(t - startMs - hang.afterMs);
+    return isLate || hang.record.end ? hang : [];
+  });
+}
+
 function hangOf(attempt: UntimedConnect, analysis: Analysis): Hang | undefined {
-  const { id, startMs, t, port, route } = attempt;
+  const { id, startMs, t, port, route, outcome } = attempt;
   const { facts } = analysis;
   const config = configOf(facts, route);
   const load = facts.extraRoutes.find(({ record }) => record.name === route) ?? facts;
   const freeze = freezeOf(attempt, analysis);
   const sinceMs = freeze && !freeze.isInferred ? freeze.markedDown.t : startMs;
   const back = (port === 'write' ? load.acks : load.reads).find((one) => one.outcome === 'ok' && one.startMs > sinceMs);
-  if (!config || !back || t - back.t < (freeze && !freeze.isInferred ? 0 : RETRY_MS)) return undefined;
+  const isFrozen = outcome === 'unanswered' && freeze !== undefined;
+  const leastMs = outcome !== 'unanswered' ? SPREAD_MS : freeze && !freeze.isInferred ? 0 : RETRY_MS;
+  if (!config || !back || t - back.t < leastMs) return undefined;
   const [record, router] = [routeOf(config), routerModelOf(config)];
   const where = `${route === undefined ? router.title : `route ${route}`} (${router.describeEndpoint(record[port])})`;
   const isInFault = analysis.injections.some((one) => one.beganMs <= startMs && startMs <= (one.healed?.t ?? Infinity));
   const leftMs = record[port].includes(':') ? strandedAtMs(attempt, facts) : undefined;
   const isStranded = leftMs !== undefined && leftMs < (freeze?.markedDown.t ?? Infinity);
-  const seen = { id, route: record.name, where, afterMs: t - back.t, isStranded };
+  const wait = recordWait(record.name, { fromMs: startMs, toMs: t }, [id]);
+  const heal = findHeal(wait.parts, analysis);
+  // A heal can free only a connection that was already waiting beside a working route.
+  if (heal && heal.healMs > back.t) wait.end = findJudgedEnd({ ...wait, end: { ...heal, kind: 'healed' } }, analysis);
+  if (outcome === 'unanswered') wait.end = { kind: isFrozen ? 'never' : 'cut-short' };
+  const seen = { id, record: wait, route: record.name, where, afterMs: t - back.t, isStranded };
   return isStranded
     ? { ...seen, freeze: undefined, why: STRANDED }
     : { ...seen, freeze, why: isInFault ? router.whyHangs : undefined };
@@ -115,7 +149,7 @@ function hangOf(attempt: UntimedConnect, analysis: Analysis): Hang | undefined {
 export function unansweredOf(analysis: Analysis): Unanswered | null {
   const { untimed } = analysis.facts;
   if (untimed.length === 0) return null;
-  const hangs = untimed.flatMap((one) => (one.outcome === 'unanswered' ? (hangOf(one, analysis) ?? []) : []));
+  const hangs = listHungConnections(analysis);
   const bugOf = (some: readonly Hang[]): Pick<Unanswered, 'bug'> =>
     some.some(({ freeze }) => freeze) && some.every(({ freeze, isStranded }) => freeze ?? isStranded)
       ? { bug: FROZEN_CONNECTIONS.id }
@@ -144,7 +178,11 @@ function describeHangs(hangs: readonly Hang[], places: Unanswered['places']): st
   const share = frozen.length < hangs.length ? `${frozen.length} of them ` : '';
   const byDesign = hangs.every((one) => one.why) ? `since ${hangs[0]?.why}` : 'for an unknown reason';
   const why = frozen[0] ? `${share}by ${describeFreeze(frozen[0])}` : byDesign;
-  return `${plural(hangs.length, 'connection')} without a timeout still hung at ${where} ${after} after the recovery, ${why}.`;
+  const connections = `${plural(hangs.length, 'connection')} without a timeout`;
+  if (hangs.some(({ record }) => record.end))
+    return `${connections} still hung at ${where} ${after} after the recovery, ${why}.`;
+  const longest = formatDuration(Math.max(...hangs.map(({ record }) => record.toMs - record.fromMs)));
+  return `${connections} waited for up to ${longest} at ${where}, while new ones got through.`;
 }
 
 export function describeFreeze({ found: { release, presence } }: Freeze): string {

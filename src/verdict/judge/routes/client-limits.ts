@@ -11,7 +11,9 @@ import { describeClient, type ClientOutcome } from './clients.js';
 import { quoteLastErrors, staysDown } from './services.js';
 import type { Delay } from '../harness/load-doubt.js';
 import { compareOutage, pickGravest } from '../outage/compare.js';
-import { listClientRecords } from './client-records.js';
+import { findJudgedEnd } from '../outage/endless.js';
+import type { OutageRecord } from '../outage/record.js';
+import { listClientRecords, recordLongestHang } from './client-records.js';
 
 /** One thing that is expected of a client, beside what was measured. */
 export interface ClientLimit {
@@ -39,9 +41,6 @@ export interface Miss {
   excessMs?: number | undefined;
 }
 
-/** A request that ends sooner has not hung, whatever the limit. */
-const LEAST_HANG_MS = 1000;
-
 type Expected = NonNullable<Scenario['expect']['clients']>[string];
 
 /** The limits that apply to a client. The first one that it has missed is the gravest. */
@@ -58,7 +57,7 @@ export function listClientLimits(client: ClientOutcome, analysis: Analysis): Cli
   const limits = [
     ...(explainsLoss ? [recovery, loss, doubled] : [loss, doubled, recovery]),
     judgeOutage('outage', client, expected.outage, analysis),
-    judgeHang(client, usersLimit),
+    judgeHang(client, usersLimit, analysis),
     judgeEarlierOutage(client, usersLimit),
     judgeOutage('excess', client, expected.excess, analysis),
     judgeTime('longestHang', client.longestHangMs, expected.longestHang),
@@ -150,31 +149,56 @@ function judgeOutage(
   const judged = isRto
     ? judgeDowntime(client, limit, analysis)
     : judgeTime(name, name === 'outage' ? client.outageMs : client.excessMs, limit);
-  if (!judged || client.state === 'recovered' || limit === 'any' || limit?.holds(Infinity)) return judged;
-  return { ...judged, measured: `> ${judged.measured}`, miss: describeStayingDown(client, false) };
+  if (!judged || !(limit instanceof Comparison) || limit.holds(Infinity)) return judged;
+  if (client.state !== 'recovered') {
+    const measured = `at least ${formatDuration(name === 'outage' ? client.outageMs : client.excessMs)}`;
+    return { ...judged, measured, miss: describeStayingDown(client, false) };
+  }
+  if (isRto || judged.miss || !findUsersLimit(limit, analysis)) return judged;
+  const healed = listJudgedRecords(client, analysis).filter(({ end }) => end);
+  return compareRecords(name, healed, limit, 'was down') ?? judged;
+}
+
+function listJudgedRecords(client: ClientOutcome, analysis: Analysis): OutageRecord[] {
+  return listClientRecords(client, analysis).map((record) => ({ ...record, end: findJudgedEnd(record, analysis) }));
 }
 
 /** An RTO limits the outage of each failure. An `outage` that the scenario writes limits their sum. */
 function judgeDowntime(client: ClientOutcome, rto: Comparison, analysis: Analysis): ClientLimit | null {
   // A length could never be shown to be 0.
   if (rto.value === 0) return judgeTime('outage', client.outageMs, rto);
-  const finding = pickGravest(listClientRecords(client, analysis).map((one) => compareOutage(one, rto, 'was down')));
-  if (!finding) return judgeTime('outage', 0, rto);
+  return compareRecords('outage', listJudgedRecords(client, analysis), rto, 'was down') ?? judgeTime('outage', 0, rto);
+}
+
+function compareRecords(
+  name: string,
+  records: readonly OutageRecord[],
+  bound: Comparison,
+  subject: string,
+): ClientLimit | null {
+  const finding = pickGravest(records.map((one) => compareOutage(one, bound, subject)));
+  if (!finding) return null;
   const { verdict, expected, measured, reason = '', excessMs, delay, isCertain } = finding;
-  const limit = { name: 'outage', expected, measured };
+  const limit = { name, expected, measured };
   if (verdict === 'pass') return limit;
   if (verdict === 'fail')
     return { ...limit, miss: { text: reason, isProof: false, harm: 'hang', excessMs, delay, isCertain } };
   return {
     ...limit,
-    miss: { text: `${describeMiss('outage', measured, rto)}, and ${reason}`, isProof: false, isUnclear: true },
+    miss: { text: `${describeMiss(name, measured, bound)}, and ${reason}`, isProof: false, isUnclear: true },
   };
 }
 
 /** A user's upper limit on the outage also holds for each single request, even if others were answered meanwhile. */
-function judgeHang({ longestHangMs, service }: ClientOutcome, limit: Comparison | undefined): ClientLimit | null {
-  const usualMs = service?.recovery?.before.meanMs ?? 0;
-  return longestHangMs < usualMs + LEAST_HANG_MS ? null : judgeTime('longestHang', longestHangMs, limit);
+function judgeHang(client: ClientOutcome, limit: Comparison | undefined, analysis: Analysis): ClientLimit | null {
+  const record = recordLongestHang(client, analysis);
+  if (!record || !limit) return null;
+  return compareRecords(
+    'longestHang',
+    [{ ...record, end: findJudgedEnd(record, analysis) }],
+    limit,
+    'had a request hang',
+  );
 }
 
 /** No failure has caused such an outage, but a run with it does not show that the limit holds. */

@@ -7,7 +7,7 @@ import { formatList, plural } from '../checks/check.js';
 import { phaseStart } from '../events/facts.js';
 import { grouped } from '../events/grouped.js';
 import { groupByFailure } from '../outage/downtime.js';
-import { totalOf } from '../outage/outage.js';
+import { durationOf, longest, totalOf } from '../outage/outage.js';
 import {
   assessRecovery,
   THROTTLED,
@@ -60,6 +60,8 @@ export interface ClientOutcome extends Pick<ClientStart, 'route' | 'settings'> {
   /** The most frequent error. */
   usualError: string | null;
   longestHangMs: number;
+  /** When that was. `isUnanswered`: the run ended first. Absent in older runs. */
+  longestHang?: Interval & { isUnanswered?: true };
   /** Writes of which the client cannot know whether they were committed. */
   inDoubt: number;
   /** Null where the final leader could not be read, and for a service whose data is not checked. */
@@ -246,17 +248,25 @@ function outlastsFault({ fromMs, toMs }: Interval, writes: ClientWrite[], { inje
   });
 }
 
-type Failures = Pick<ClientOutcome, 'errors' | 'usualError' | 'longestHangMs' | 'inDoubt'>;
+type Failures = Pick<ClientOutcome, 'errors' | 'usualError' | 'longestHangMs' | 'longestHang' | 'inDoubt'>;
 
 function failuresOf(all: readonly ClientRequest[], { fromMs, toMs }: Interval): Failures {
   const writes = all.filter(({ t, startMs }) => t >= fromMs && (t <= toMs || toMs - startMs >= HUNG_MS));
   const errors = writes.filter(({ outcome }) => outcome === 'rejected' || outcome === 'indeterminate');
   const kinds = grouped(errors, ({ code, message = '' }) => `${code} ${message.replace(/\d+/g, '')}`);
   const [usual] = [...kinds.values()].sort((a, b) => b.length - a.length)[0] ?? [];
+  const hang = longest(
+    writes.map(({ t, startMs, outcome }) => ({
+      fromMs: startMs,
+      toMs: Math.min(t, toMs),
+      ...((outcome === 'unanswered' || t > toMs) && { isUnanswered: true as const }),
+    })),
+  );
   return {
     errors: errors.length,
     usualError: usual ? usual.message?.split('\n')[0] || (usual.code ?? null) : null,
-    longestHangMs: writes.reduce((most, { t, startMs }) => Math.max(most, Math.min(t, toMs) - startMs), 0),
+    longestHangMs: Math.max(0, hang ? durationOf(hang) : 0),
+    ...(hang && { longestHang: hang }),
     inDoubt: writes.filter(({ outcome }) => outcome === 'indeterminate' || outcome === 'unanswered').length,
   };
 }
@@ -281,7 +291,7 @@ export function describeClient(client: ClientOutcome): string {
   if (outageMs === 0) return 'was never down';
   const heal = outlastedFault ? ', and was still down when the fault was healed' : '';
   const own = client.service ? 'of it while the cluster was up' : 'longer than the cluster';
-  return `was down for ${formatDuration(outageMs)}, ${formatDuration(excessMs)} ${own}${heal}`;
+  return `was down for ${outlastedFault ? 'at least ' : ''}${formatDuration(outageMs)}, ${formatDuration(excessMs)} ${own}${heal}`;
 }
 
 /** The sentences of the headline about drivers, and about the writes that any client doubled. */

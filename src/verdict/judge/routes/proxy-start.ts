@@ -20,14 +20,23 @@ interface EarlyMisroutes {
  * that was written for this very stack has its own limit for them.
  * A check that replicas pass is a lasting mistake, whenever it shows.
  */
-export function findEarlyMisroutes({ facts, injections, misroutes, scenario }: Analysis): EarlyMisroutes | undefined {
-  const { config, start } = facts;
-  if (!(scenario.expect.drill ?? scenario.isWorstCase ?? scenario.isBuiltIn) || !config) return undefined;
+export function findEarlyMisroutes(analysis: Analysis): EarlyMisroutes | undefined {
+  const { scenario, routes } = analysis;
+  if (!(scenario.expect.drill ?? scenario.isWorstCase ?? scenario.isBuiltIn)) return undefined;
+  const bursts = (routes.length === 0 ? [analysis] : routes).flatMap((route) => listBursts(route, analysis));
+  if (bursts.length === 0) return undefined;
+  return { writes: [...new Set(bursts.flatMap(({ writes }) => writes))], ms: Math.max(...bursts.map(({ ms }) => ms)) };
+}
+
+function listBursts(
+  { facts: { config, start }, misroutes }: Pick<Analysis, 'facts' | 'misroutes'>,
+  { injections, scenario }: Analysis,
+): EarlyMisroutes[] {
   const router = routerModelOf(config);
-  if (!router.writePolicy(config).leaderOnly) return undefined;
+  if (!config || !router.writePolicy(config).leaderOnly) return [];
   const proxies = (start?.nodes ?? []).filter(({ role }) => role in PROXY_MODELS).map(({ name }) => name);
   const limit = scenario.expect.writeOutage;
-  const bursts = injections.flatMap((injection) => {
+  return injections.flatMap((injection) => {
     const fromMs = proxies.includes(injection.node) ? findRestartMs(injection) : undefined;
     if (fromMs === undefined) return [];
     const toMs = (injection.healed?.t ?? fromMs) + START_MS + router.noticeMs(config);
@@ -36,8 +45,6 @@ export function findEarlyMisroutes({ facts, injections, misroutes, scenario }: A
     const isShort = typeof limit === 'string' ? limit !== 'none' : limit.holds(ms);
     return writes.length > 0 && isShort ? [{ writes, ms }] : [];
   });
-  if (bursts.length === 0) return undefined;
-  return { writes: [...new Set(bursts.flatMap(({ writes }) => writes))], ms: Math.max(...bursts.map(({ ms }) => ms)) };
 }
 
 /** A pass would otherwise hide these misroutes. */

@@ -5,7 +5,7 @@ import type { Measurement } from '../document/model.js';
 import { count, describeDual, describeMeans, duration, formatLeaders, formatReadOutage } from '../format.js';
 import { formatCount, isLedgerOpen, leadsAgain, sawTooLittle } from '../format.js';
 import { isLimit, listNodeQuotes } from '../limits.js';
-import type { Headline } from './headline.js';
+import type { Headline } from '../../judge/heading/heading.js';
 import { tellClientOutage, tellWriteOutage } from './outages.js';
 
 /** The rows of a pass, and the further failed checks of any result. The report has all checks. */

@@ -101,7 +101,7 @@ function describeWriteOutage(result: RunResult): string {
   const hasFailed = (name: string): boolean => pickNamed(result, name)[0]?.verdict === 'fail';
   // The outage of new sessions would look like a figure within the limit.
   if (hasFailed('hung-sessions') && !hasFailed('write-outage')) return 'hung';
-  if (timings.isEndless || totals?.downAtEnd) return 'endless';
+  if (totals?.isAtLeast ?? totals?.downAtEnd) return `≥ ${formatOutage(totals.longestMs)}`;
   return formatOutage(timings.worstCase?.outageMs ?? totals?.longestMs ?? null);
 }
 

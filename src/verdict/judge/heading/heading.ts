@@ -1,11 +1,11 @@
 import { describeCutOff } from '../../../history/cluster-state.js';
-import { sentence } from '../../judge/checks/check.js';
-import { findDefinition, hasTag, type CheckName } from '../../judge/checks/index.js';
-import type { ClientOutcome } from '../../judge/routes/clients.js';
-import type { Check, RunResult } from '../../judge/run-result.js';
-import { tellingCheck } from '../../judge/verdict.js';
-import { describeTest } from '../test-errors.js';
-import { tellClientOutage, tellWriteOutage } from './outages.js';
+import { sentence } from '../checks/check.js';
+import { findDefinition, hasTag, type CheckName } from '../checks/index.js';
+import type { ClientOutcome } from '../routes/clients.js';
+import type { Check, RunResult } from '../run-result.js';
+import { tellingCheck } from '../verdict.js';
+import { firstLine } from '../../../core/errors.js';
+import { tellClient, tellWrites } from './tell-outage.js';
 
 export interface Headline {
   text: string;
@@ -26,7 +26,7 @@ const FAILURES: Readonly<Partial<Record<CheckName, (result: RunResult) => string
   'failed-writes': ({ writes }) => writes.rejected + writes.indeterminate > 0 && 'Writes failed.',
   misroutes: ({ misroutes }) => misroutes.writeSessionsOnReplica > 0 && 'Writes were sent to a replica.',
   'hung-sessions': () => 'Open sessions hung.',
-  'never-answered': () => 'Some connections were never answered.',
+  'never-answered': () => 'Some connections were not answered in time.',
   routes: () => 'A further route to the cluster missed its limit.',
   steps: () => 'A step did not end as the scenario expects.',
 };
@@ -34,18 +34,33 @@ const FAILURES: Readonly<Partial<Record<CheckName, (result: RunResult) => string
 const LOSS = 'Acknowledged writes were lost.';
 const SPLIT_BRAIN = 'Two nodes took writes (split-brain).';
 
-/** The answer in a sentence or two: what has failed, and the outage that is nearest to the user beside its limit. */
-export function writeHeadline(result: RunResult, isMeasured: boolean): Headline {
+/** Whether the run ended so early that only its cause is worth telling. */
+export function hasOnlyCause({ checks, writes, cause, interrupted, noCluster }: RunResult): boolean {
+  return interrupted || noCluster !== undefined || (cause !== null && checks.length === 0 && writes.attempted === 0);
+}
+
+/** The result of a user's test; null if there is none, or the cluster's result has to lead. */
+export function describeTest({ isApplicationTest, verdict, testErrors: [first] = [] }: RunResult): string | null {
+  if (isApplicationTest && verdict === 'pass') return 'The test reported no error, and the cluster passed its checks.';
+  if (!first) return null;
+  return `${first.isUncaught ? 'An uncaught error would have ended the application' : 'The test failed'}: ${firstLine(first.message)}`;
+}
+
+/**
+ * The answer in a sentence or two: what has failed, and the outage that is nearest to the user beside its limit. Every
+ * output takes its heading from here. A run without a measurement has its own sentence in `headline` already.
+ */
+export function writeHeadline(result: RunResult, isMeasured = !hasOnlyCause(result)): Headline {
   const test = describeTest(result);
-  const writes = isMeasured ? tellWriteOutage(result) : undefined;
-  if (test !== null || !writes || result.verdict === 'error' || result.verdict === 'skipped')
-    return { text: test ?? result.headline };
+  const writes = isMeasured ? tellWrites(result) : undefined;
+  const isUnjudged = result.verdict === 'error' || result.verdict === 'skipped';
+  if (test !== null || !writes || (isUnjudged && result.headline !== '')) return { text: test ?? result.headline };
   const failed = result.checks.filter(({ verdict }) => verdict === 'fail');
   const has = (name: CheckName): boolean => failed.some((check) => check.name === name);
   const client = findNearestClient(result, has('clients'));
   const isOutageTold = result.verdict !== 'fail' || has('write-outage') || has('clients');
   const tells = !isOutageTold ? undefined : client && (has('clients') || !has('write-outage')) ? client : 'writes';
-  const outage = tells === 'writes' ? writes : tells && tellClientOutage(tells, result);
+  const outage = tells === 'writes' ? writes : tells && tellClient(tells, result);
   const harms = [result.splitBrain.staleWrites > 0 && SPLIT_BRAIN, hasLoss(result) && LOSS];
   const others = failed.filter(({ name }) => name !== 'write-outage' && !(name === 'clients' && client));
   const deciding = tellingCheck('fail', others);
@@ -57,7 +72,7 @@ export function writeHeadline(result: RunResult, isMeasured: boolean): Headline 
       ? [failure, ...harms, outage?.sentence]
       : [outage?.sentence, ...harms, describeDoubt(result)];
   const text = [...new Set([describeCutOff(result.differences), ...sentences])].filter(Boolean).join(' ');
-  return { text: text || result.headline, tells };
+  return { text: text || writes.sentence, tells };
 }
 
 /** The worst service, or else the worst driver. After a failure, it is one that has missed a limit. */
