@@ -3,6 +3,7 @@ import { gunzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { HistoryEvent } from '../../history/events.js';
+import { tellWrites } from '../../verdict/judge/heading/tell-outage.js';
 import { judge } from '../../verdict/judge/judge.js';
 import type { RunResult } from '../../verdict/judge/run-result.js';
 import { formatReadOutage } from '../../verdict/report/format.js';
@@ -54,18 +55,20 @@ const OBSERVERS = {
 } satisfies Record<string, Observer>;
 
 /** Each clause of the prose and each verdict, but for those that say unknown. Another observer may give other times. */
-function claimsOf({ headline, details = '', timings, checks, rejoin, act, leader, holdups = [] }: RunResult): string[] {
-  const clauses = [headline, details, timings.dominant?.sentence ?? '', act ?? '']
+function claimsOf(result: RunResult): string[] {
+  const { headline, details = '', timings, checks, rejoin, act, leader, holdups = [] } = result;
+  // The rest of a heading only picks from the checks, which are compared as data.
+  const clauses = [tellWrites(result)?.sentence ?? headline, details, timings.dominant?.sentence ?? '', act ?? '']
     .flatMap((text) =>
       text
         .replace(/\b\d[\d.]*( m?s\b)?/g, 'N')
-        .replace(/, on a busy machine| \(on a busy machine\)|, but the check \S+ is undecided/g, '')
+        .replace(/ on a busy machine/g, '')
         .replace(/, then (patroni\d)/g, ', $1 took over')
         // The prose groups the nodes by their holdups, so these are compared as data.
         .replace(/Meanwhile .*?\. (?=[A-Z]|patroni|db\d)/, '')
         .split(/[.;](?: |$)/),
     )
-    .filter((sentence) => !/unknown|says nothing certain/.test(sentence))
+    .filter((sentence) => !/unknown/.test(sentence))
     .flatMap((sentence) => sentence.split(/[:,] /));
   const isRepaired = rejoin.means === 'rewind' || rejoin.means === 'basebackup' || rejoin.hadDiverged;
   return [
@@ -93,7 +96,12 @@ it.for([...RUNS.keys()])('%s without an observer makes no other claim', { timeou
     const left = judged(name, (event) => OBSERVERS[observer](event) && isOfNode(event));
     expect(claimsOf(left).filter((claim) => !claims.includes(claim))).toEqual([]);
   });
-  fc.assert(property, { seed: 1, numRuns: 30, examples: observers.map((one): [typeof one, string] => [one, 'all']) });
+  fc.assert(property, {
+    seed: 1,
+    includeErrorInReport: true,
+    numRuns: 30,
+    examples: observers.map((one): [typeof one, string] => [one, 'all']),
+  });
 });
 
 describe('without logs', () => {

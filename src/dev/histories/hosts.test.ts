@@ -36,7 +36,8 @@ it('a host that is cut off takes writes through its own HAProxy, and its log sho
     'db2-haproxy db2',
   ]);
   expect(checks.find(({ name }) => name === 'write-outage')?.expected).toBe('2.50 s … 27.4 s (predicted)');
-  expect(headline).toContain('69 acknowledged writes were lost');
+  expect(headline).toContain('Acknowledged writes were lost.');
+  expect(details).toContain('69 acknowledged writes were lost');
   expect(details).toContain(
     'The load still reached db2 through db2-haproxy on the same host, and wrote there for 7.07 s',
   );

@@ -21,7 +21,7 @@ import {
 } from './cases.js';
 import { addHarm, listHit } from './harms.js';
 import { law } from './law.js';
-import { CLIENTS, loadRecording, ROUTES } from './recordings.js';
+import { appendEvents, CLIENTS, loadRecording, ROUTES } from './recordings.js';
 import { buildHistory, judgeRun, loads, setLoad, setups, type Setup } from './testing/setups.js';
 import { delayFault, swapRoutes } from './changes.js';
 
@@ -68,10 +68,10 @@ describe('harm beyond a limit never passes, and the report gives its size', () =
     const one = exceedLimit(drawn);
     const result = judgeCase(one);
     expect(result.verdict, explain(result)).toBe('fail');
-    expect(result.headline).toMatch(one.harm.kind === 'second primary' ? /split-brain/ : /\d+ acknowledged write/);
+    expect(result.headline).toMatch(one.harm.kind === 'second primary' ? /split-brain/ : /writes were lost/);
     if (one.harm.kind !== 'dropped') return;
     const dropped = listHit(one.sound, one.harm).filter(({ outcome }) => outcome === 'ok');
-    expect(Number(/(\d+) acknowledged write/.exec(result.headline)?.[1])).toBeGreaterThanOrEqual(dropped.length);
+    expect(Number(/(\d+) acknowledged write/.exec(result.details ?? '')?.[1])).toBeGreaterThanOrEqual(dropped.length);
   });
 });
 
@@ -189,6 +189,21 @@ describe('no verdict changes', () => {
   );
 });
 
+describe('the early end', () => {
+  const cases = fc.tuple(draw(['outage'], ROUTES), fc.constantFrom('failover', 'recovered', 'routes', 'reads'));
+  law('changes no verdict and no cause', { of: cases, count: 6 }, ([drawn, what]) => {
+    const { setup, harmed, limits, ...one } = exceedLimit(drawn);
+    fc.pre(!precedesFault({ setup, harmed, limits, ...one }));
+    const t = harmed.findLast((event) => event.kind === 'phase' && event.phase === 'drain')?.t ?? 0;
+    const wait = { kind: 'waited', t, unc: 0, src: 'runner', what, fromMs: t - 1, reached: false, saw: 'nothing' };
+    const [waited, cut] = [wait, { ...wait, isCutShort: true }].map((event) => {
+      const { verdict, causes = [] } = judgeRun(setup, appendEvents(harmed, [event]), limits);
+      return { verdict, causes: causes.map(({ check, text }) => ({ check, text })) };
+    });
+    expect([cut, waited?.verdict]).toEqual([waited, 'fail']);
+  });
+});
+
 describe('a client is judged by evidence about that client', () => {
   const ofClients = draw([...DOWNTIMES, 'dropped', 'stranded', 'throttled', 'cached'], CLIENTS);
   law('one client’s harm changes no other client’s result', { of: ofClients, count: 8 }, (drawn) => {
@@ -234,11 +249,11 @@ describe('a client is judged by evidence about that client', () => {
     const sound = buildHistory(drawn.setup);
     const result = judgeRun(drawn.setup, addHarm(sound, { ...drawn, lengthMs: Infinity }), findSafeLimits(sound));
     expect(result.verdict, explain(result)).toBe('inconclusive');
-    expect(result.headline).toMatch(new RegExp(`${drawn.victim} .*database`));
+    expect(result.cause).toMatch(new RegExp(`${drawn.victim} .*database`));
   });
 });
 
-const TELLS_OF_FAILURE = /over the limit|failed|\(expected: |more than allowed|did not recover|split-brain|still down/;
+const TELLS_OF_FAILURE = /missed its limit|too long|hung|did not recover|not come back|split-brain|verdict/;
 
 law(
   'the headline, the checks, JSON, JUnit and the exit code agree',
@@ -260,8 +275,8 @@ law(
     );
     expect(printRun(result, one)).toBe(printRun(judged, one));
     expect(printRun(result, one)).toMatch(new RegExp(`${verdict.toUpperCase()} ${result.scenario}: `));
-    if (verdict === 'fail') expect(headline).toMatch(TELLS_OF_FAILURE);
-    if (verdict === 'inconclusive') expect(headline).toMatch(/undecided|nothing certain/);
+    expect(printRun(result, one)).toContain(`${result.scenario}: ${headline}`);
+    if (verdict === 'inconclusive') expect(headline).toMatch(/a verdict\.$/);
     if (verdict !== 'pass') return;
     expect(headline).not.toMatch(TELLS_OF_FAILURE);
     expect(checks.flatMap(({ limits = [] }) => limits).filter((row) => row.verdict !== 'pass')).toEqual([]);

@@ -3,65 +3,116 @@ import { simulateTime } from '../../core/testing/simulate-time.js';
 import type { ScenarioInput } from '../../scenario/file/schema.js';
 import { scenario } from '../../verdict/judge/testing/cases.js';
 import { ClusterView } from '../observe/view.js';
-import { makePatient, outlastOutage, outlastRto } from './outlast-rto.js';
+import { awaitAnswers, makePatient, outlastOutage, outlastRto } from './outlast-rto.js';
 
 it.each([
   [undefined, '30s', 30_000],
   [20_000, '30s', 30_000],
   [45_000, '30s', 47_000],
   [45_000, '2s', 2000],
+  [600_000, '30s', 602_000],
 ])('with an RTO of %s ms, a timeout of %s becomes %i ms', (rtoMs, statementTimeout, expectedMs) => {
   expect(makePatient(scenario({ userOptions: { rtoMs }, load: { statementTimeout } })).statementTimeout.ms).toBe(
     expectedMs,
   );
 });
 
+const RTO = { userOptions: { rtoMs: 45_000 } };
+const LOOP = { ttlMs: 20_000, loopWaitMs: 1000 };
+
+/** A run at `fromMs`, whose fault came at 0. `tick` sees each later moment. */
+function watch(fromMs: number, tick: (nowMs: number, view: ClusterView) => void = () => undefined, waiting = () => []) {
+  simulateTime();
+  const view = new ClusterView();
+  let nowMs = fromMs;
+  const now = (): number => {
+    nowMs += 50;
+    tick(nowMs, view);
+    return nowMs;
+  };
+  const context = { view, clock: { now }, signal: new AbortController().signal, loop: LOOP, listUnanswered: waiting };
+  return { view, context: context as never, endS: () => Math.round(nowMs / 1000) };
+}
+
+function write(view: ClusterView, t: number, writers: number[], route?: string) {
+  for (const writer of writers) view.follow({ kind: 'write', outcome: 'ok', t, writer, route } as never);
+}
+
+function failOver(view: ClusterView) {
+  view.follow({ kind: 'leader-key', op: 'put', holder: 'patroni1', t: 0 } as never);
+  view.follow({ kind: 'leader-key', op: 'put', holder: 'patroni2', t: 22_000 } as never);
+}
+
 it.each<[string, Partial<ScenarioInput>, number[], number]>([
-  ['ends at once without an RTO', { userOptions: {} }, [], 25],
+  ['ends at once without a limit', { userOptions: {} }, [], 25],
   ['ends when all sessions have written', {}, [0, 1], 25],
   ['outlasts the RTO while one session hangs', {}, [0, 2], 47],
   ['outlasts the RTO with a client', { clients: 'all' }, [0, 1], 47],
 ])('after a failover at 25 s, the fault %s', async (_name, change, writers, endS) => {
-  simulateTime();
-  const view = new ClusterView();
-  for (const writer of writers) view.lastWriteOf.set(writer, 25_200);
-  let nowMs = 25_000;
-  const context = { view, clock: { now: () => (nowMs += 100) }, signal: new AbortController().signal };
-  await outlastRto(scenario({ userOptions: { rtoMs: 45_000 }, load: { writers: 2 }, ...change }), context as never);
-  expect(Math.round(nowMs / 1000)).toBe(endS);
+  const run = watch(25_000);
+  failOver(run.view);
+  write(run.view, 25_000, writers);
+  await outlastRto(scenario({ ...RTO, load: { writers: 2 }, ...change }), run.context);
+  expect(run.endS()).toBe(endS);
+});
+
+it.each([
+  ['until it is answered', 35_600, 36],
+  ['until it has waited beyond the RTO', Infinity, 50],
+])('a connection that has waited since 3 s is awaited %s', async (_name, answeredMs, endS) => {
+  let waiting = [3000];
+  const run = watch(
+    28_000,
+    (nowMs) => (waiting = nowMs < answeredMs ? waiting : []),
+    () => waiting,
+  );
+  await awaitAnswers(scenario(RTO), run.context);
+  expect(run.endS()).toBe(endS);
 });
 
 it.each([
   ['until that route takes writes', 36_000, 36],
   ['until the RTO is over', Infinity, 47],
 ])('with a second route that is still down, the fault lasts %s', async (_name, backMs, endS) => {
-  simulateTime();
-  const asked = scenario({ isWorstCase: true, userOptions: { rtoMs: 45_000 }, load: { writers: 1 } });
+  const asked = scenario({ isWorstCase: true, ...RTO, load: { writers: 1 } });
   for (const outlast of [outlastRto, outlastOutage]) {
-    const view = new ClusterView();
-    view.extraRoutes = ['libpq'];
-    let nowMs = 25_000;
-    const write = (writer: number, route?: string) =>
-      view.follow({ kind: 'write', outcome: 'ok', t: nowMs, writer, route } as never);
-    const now = (): number => {
-      nowMs += 250;
-      write(0);
-      if (nowMs >= backMs) for (const writer of [1000, 1001, 1002]) write(writer, 'libpq');
-      return nowMs;
-    };
-    const loop = { ttlMs: 20_000, loopWaitMs: 1000 };
-    await outlast(asked, { view, clock: { now }, signal: new AbortController().signal, loop } as never);
-    expect(Math.round(nowMs / 1000)).toBe(endS);
+    const run = watch(25_000, (nowMs, view) => {
+      write(view, nowMs, [0]);
+      if (nowMs >= backMs) write(view, nowMs, [1000, 1001, 1002], 'libpq');
+    });
+    run.view.extraRoutes = ['libpq'];
+    await outlast(asked, run.context, false);
+    expect(run.endS()).toBe(endS);
   }
 });
 
 it('a leader that took writes for 10 s more keeps its fault until the RTO is over for them', async () => {
-  simulateTime();
-  const view = new ClusterView();
-  view.follow({ kind: 'write', outcome: 'ok', t: 10_000, writer: 0 } as never);
-  let nowMs = 30_000;
-  const loop = { ttlMs: 30_000, loopWaitMs: 10_000 };
-  const context = { view, clock: { now: () => (nowMs += 250) }, signal: new AbortController().signal, loop };
-  await outlastOutage(scenario({ isWorstCase: true, userOptions: { rtoMs: 45_000 } }), context as never);
-  expect(Math.round(nowMs / 1000)).toBe(57);
+  const run = watch(30_000);
+  write(run.view, 10_000, [0]);
+  await outlastOutage(scenario({ isWorstCase: true, ...RTO }), run.context, false);
+  expect(run.endS()).toBe(57);
+});
+
+it('a fault with a fixed hold lasts until the RTO is over while open sessions hang', async () => {
+  const run = watch(30_000, (nowMs, view) => write(view, nowMs, [2]));
+  await outlastOutage(scenario({ ...RTO, load: { writers: 2 } }), run.context, false);
+  expect(run.endS()).toBe(47);
+});
+
+it.each<[string, Partial<ScenarioInput>, number]>([
+  ["twice the scenario's limit", {}, 60],
+  ['twice the RTO', RTO, 90],
+  ['failoverTimeout, if that is sooner', { failoverTimeout: '40s' }, 40],
+  ['the RTO, even beyond failoverTimeout', { ...RTO, failoverTimeout: '40s' }, 47],
+])('while writes are down, a fault that waits for a failover lasts for %s', async (_name, more, endS) => {
+  const run = watch(31_000);
+  await outlastOutage(scenario(more, { writeOutage: '< 30s' }), run.context, true);
+  expect(run.endS()).toBe(endS);
+});
+
+it("a user's cluster is not broken for longer to measure a miss", async () => {
+  const run = watch(31_000);
+  const asked = scenario(RTO);
+  await outlastOutage({ ...asked, stack: { ...asked.stack, project: {} as never } }, run.context, true);
+  expect(run.endS()).toBe(31);
 });

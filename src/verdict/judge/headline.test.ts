@@ -27,7 +27,9 @@ describe('the headline', () => {
   });
   it('names a read outage', () => {
     expect(readsDown(12_000, 29_000)).toContain('Reads were down for 17.0 s.');
-    expect(readsDown(30_000, AT.drain)).toMatch(/Reads were down for 15\.0 s; still down when the load ended\./);
+    expect(readsDown(30_000, AT.drain)).toMatch(
+      /Reads were down for at least 15\.0 s; still down when the load ended\./,
+    );
     expect(readsDown(0, AT.drain)).toContain('No read succeeded.');
   });
   it.each([

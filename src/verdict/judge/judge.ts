@@ -170,12 +170,12 @@ export function judge(written: Scenario, events: readonly HistoryEvent[], harnes
   return { ...result, ...orElse(() => headResult(result), { headline: UNSUMMARIZED }) };
 }
 
-/** A test's own result leads, so the outage then opens the details. */
+/** What the heading has pushed aside opens the details: why a run was aborted, or the outage beside a test's result. */
 function headResult(result: RunResult): Pick<RunResult, 'headline' | 'details'> {
   const headline = writeHeadline(result).text;
-  if (describeTest(result) === null) return { headline };
-  const details = [result.headline || tellWrites(result)?.sentence, result.details].filter(Boolean).join(' ');
-  return { headline, details };
+  const aside = result.headline || (describeTest(result) !== null && tellWrites(result)?.sentence);
+  if (!aside || headline.includes(aside)) return { headline };
+  return { headline, details: [aside, result.details].filter(Boolean).join(' ') };
 }
 
 /** The failed checks, or else those whose failure is in doubt. */

@@ -119,12 +119,12 @@ describe('beside busy neighbours', () => {
   const found = (builder: HistoryBuilder) => judge(scenario(), builder.events());
   const writeOutage = (result: RunResult) => result.checks.find(({ name }) => name === 'write-outage');
 
-  it('a failure that the machine may explain is inconclusive, and the report begins with that', () => {
+  it('a failure that the machine may explain is inconclusive, and the heading says so', () => {
     expect(found(tooSlow())).toMatchObject({ verdict: 'fail', cause: expect.stringMatching(/longer than/) as string });
     const result = found(tooSlow().machine(busy));
     expect(result.verdict).toBe('inconclusive');
-    expect(tellRun(result)).toMatch(
-      /^The machine could not keep up, so this run says nothing certain of the cluster\. Writes were down/,
+    expect(result.headline).toBe(
+      'Writes were down for 21.1 s on a busy machine. The machine was too busy for a verdict.',
     );
     expect(result.cause).toBe(
       'The machine could not keep up: no core was to spare for 35.0 s of 35.0 s, which may explain write-outage. ' +
@@ -134,7 +134,7 @@ describe('beside busy neighbours', () => {
     expect(result.harness.machine).toMatchObject({ measuredMs: 35_000, saturatedMs: 35_000, spells, idleShare: 0 });
   });
   it('a run that passes says that its outage was on a busy machine', () => {
-    expect(tellRun(found(leaderKill().machine(busy)))).toMatch(/^Writes were down for [\d.]+ s \(on a busy machine\)/);
+    expect(tellRun(found(leaderKill().machine(busy)))).toMatch(/^Writes were down for [\d.]+ s on a busy machine/);
     expect(tellRun(found(leaderKill().machine({ from: AT.killed, to: AT.killed + 5_000 })))).not.toMatch(/machine/);
   });
   describe('with the engine on another machine', () => {
@@ -152,7 +152,7 @@ describe('beside busy neighbours', () => {
     it('does not take an unknown load for idle, nor call it busy', () => {
       const result = found(tooSlow().machine(busy, unknown));
       expect(result.verdict).toBe('inconclusive');
-      expect(tellRun(result)).toMatch(/^The engine's load is unknown, so this run says nothing certain/);
+      expect(result.headline).toBe('Writes were down for 21.1 s. This run cannot give a verdict.');
       expect(result.cause).toBe(
         "The machine may not have kept up: the engine's load is unknown for 35.0 s of 35.0 s, which may explain write-outage. " +
           FOUND,
@@ -229,7 +229,7 @@ describe('a load that the machine does not carry', () => {
 
   it('is inconclusive, and says what it carries', () => {
     expect(result.verdict).toBe('inconclusive');
-    expect(tellRun(result)).toBe('This machine cannot sustain the load of the scenario: no fault was injected.');
+    expect(result.details).toBe('This machine cannot sustain the load of the scenario: no fault was injected.');
     expect(result.cause).toBe(`T${message.slice(1)}.`);
   });
   it('does not blame the leader for rows that nobody asked it for', () => {
@@ -248,7 +248,7 @@ it('a run that has lost a host during its faults is inconclusive, and does not b
   const builder = leaderKill().add({ ...base, reason: 'inconclusive', message: 'db1 was unreachable for too long' });
   expect(judge(scenario({}, { leader: 'stays' }), builder.events())).toMatchObject({
     verdict: 'inconclusive',
-    headline: 'The run was aborted after its faults had begun.',
+    details: 'The run was aborted after its faults had begun.',
     cause: expect.stringContaining('unreachable for too long') as string,
   });
 });
@@ -258,7 +258,7 @@ it('a run that was broken off during its faults does not say that none was injec
   const builder = leaderKill().add({ ...base, reason: 'inconclusive', message: 'this machine could not keep up' });
   const result = judge(scenario({}, { leader: 'stays' }), builder.events());
   expect(result.verdict).toBe('inconclusive');
-  expect(tellRun(result)).toBe('This machine could not keep up: the run was aborted during its faults.');
+  expect(result.details).toBe('This machine could not keep up: the run was aborted during its faults.');
   const leader = result.checks.find(({ name }) => name === 'leader');
   expect(leader?.verdict).toBe('inconclusive');
   expect(leader?.reason).toMatch(/^the run was aborted during its faults; found: /);
@@ -275,7 +275,7 @@ describe('in one sentence', () => {
   it('writes that were lost', () => {
     const result = judge(scenario(), leaderKill({ lost: 37 }).events());
     expect(result.cause).toMatch(/^37 acknowledged writes are missing: patroni1/);
-    expect(tellRun(result)).toContain('37 acknowledged writes were lost (expected: 0).');
+    expect(tellRun(result)).toContain('37 acknowledged writes were lost.');
     expect(result).toMatchObject({ verdict: 'fail', writes: { lost: 37 } });
   });
   it('a leader that was not fenced', () => {

@@ -15,10 +15,10 @@ describe('a client in the reports', () => {
     const allowed = scenario({}, { clients: { shop: { lost: 2, doubled: 1 } } });
     const result = judge(allowed, withClient({ lost: 2, isDoubled: true }).events());
     expect(clientRows(result)).toEqual([
-      ['shop', '30.0 s*', '+8.90 s', '1', '29.8 s', '1', strong('2', 'fail'), strong('1', 'fail')],
+      ['shop', 'at least 30.0 s*', '+8.90 s', '1', '29.8 s', '1', strong('2', 'fail'), strong('1', 'fail')],
     ]);
     expect(result).toMatchObject({ verdict: 'pass', writes: { lost: 0, unexpected: 0, duplicated: 0 } });
-    expect(tellRun(result)).toContain('The client shop was down for 30.0 s, 8.90 s longer than the cluster');
+    expect(tellRun(result)).toContain('The client shop was down for at least 30.0 s, 8.90 s longer than the cluster');
     expect(tellRun(result)).toMatch(/2 acknowledged writes were lost\..*Of the lost writes, 2 came from shop\./);
   });
 

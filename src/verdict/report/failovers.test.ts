@@ -50,7 +50,7 @@ describe('a run of two failovers', () => {
     const phrase = '21.1 s; 2 outages, 42.1 s in all';
     for (const text of [html, markdown, terminal, junit])
       expect(text.replace(/\s+/g, ' ')).toMatch(/Writes were down for 21\.1 s\..*2 outages, 42\.1 s in all/);
-    expect(json).toContain('down for 21.1 s in the longest of 2 outages and for 42.1 s in all');
+    expect(JSON.parse(json)).toMatchObject({ headline: 'Writes were down for 21.1 s.' });
     expect(junit).toContain(`<property name="write-outages" value="${phrase}"/>`);
     expect(terminal).toMatch(/✓ write-outage\s+expected any\s+measured 21\.1 s \(.*\); 2 outages, 42\.1 s in\s+all/);
     expect(JSON.parse(json)).toMatchObject({ timings: { writeOutages: { count: 2, downAtEnd: false } } });
@@ -82,8 +82,7 @@ describe('writes that were still down when the load ended', () => {
   const { result, html, terminal } = reportsOf(builder);
 
   it('are told so by the headline, and marked so, not as back', () => {
-    const phrase =
-      'Writes were down for 33.0 s in the longest of 2 outages and for 54.1 s in all, were still down at the end';
+    const phrase = 'Writes had not come back when the run ended, and were down for at least 33.0 s.';
     expect(result.headline).toContain(phrase);
     const marks = marksOf(result).filter(({ label }) => label.startsWith('writes'));
     expect(marks.map(({ label, atMs }) => [label, atMs])).toEqual([

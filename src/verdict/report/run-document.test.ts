@@ -13,9 +13,9 @@ describe('a missed limit of 15 s in a run that lost a write too', () => {
   const events = leaderKill({ lost: 1 }).events();
   const result = judge(scenario({}, { writeOutage: '< 15s', lostWrites: 0 }), events);
 
-  it('is in the headline, which is one sentence', () => {
+  it('is in the headline of run.json', () => {
     expect(result.headline).toBe(
-      'Writes were down for 21.1 s (over the limit of 15 s), and 1 acknowledged write was lost (expected: 0).',
+      "Acknowledged writes were lost. Writes were down for 21.1 s. The scenario's limit is 15 s.",
     );
   });
 

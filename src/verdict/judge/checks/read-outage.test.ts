@@ -100,9 +100,9 @@ it('a run without readers has no read outage to judge', () => {
   expect(readOutage.judge(analyseFor({}, history().start({ readsPerSecond: 0 })))).toBeNull();
 });
 
-it('reads that came back too late are undecided if the wait for them was cut short', () => {
+it('reads that came back too late fail even if the wait for them was cut short', () => {
   const run = wait(failReads(13_000), 'reads', { isCutShort: true });
-  expect(runCheck(readOutage, analyseFor({ readOutage: '< 1s' }, run)).verdict).toBe('inconclusive');
+  expect(runCheck(readOutage, analyseFor({ readOutage: '< 1s' }, run)).verdict).toBe('fail');
 });
 
 it.each([

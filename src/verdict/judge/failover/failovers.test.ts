@@ -75,15 +75,13 @@ describe('the failovers of a run', () => {
     expect([first?.milestones.T9?.atMs, second?.milestones.T9?.atMs]).toEqual([60_000, 62_000]);
   });
 
-  it('leave timings to the first one, and the headline to all', () => {
+  it('leave timings to the first one, and the headline to the longest', () => {
     const { timings, failovers, headline, details, verdict } = judge(TWO_FAILOVERS, twoFailovers().events());
     expect(verdict).toBe('pass');
     expect(timings.milestones).toEqual(failovers?.[0]?.milestones);
     expect(timings.phases).toEqual(failovers?.[0]?.phases);
     expect(timings.writeOutages).toEqual({ count: 2, longestMs: 21_110, totalMs: 42_120, downAtEnd: false });
-    expect(headline).toMatch(
-      /^Writes were down for 21\.1 s in the longest of 2 outages and for 42\.1 s in all, and no/,
-    );
+    expect(headline).toMatch(/^Writes were down for 21\.1 s\./);
     expect(details).toMatch(/patroni2 took over, then patroni3; patroni1 came back by unknown means in 4\.00 s\./);
   });
 
@@ -112,7 +110,7 @@ describe('the failovers of a run', () => {
     expect(Object.keys(result.failovers?.[1]?.milestones ?? {}).sort()).toEqual(['T0', 'T1', 'T2', 'T3']);
     expect(result.timings.writeOutages).toMatchObject({ count: 2, downAtEnd: true });
     expect(tellRun(result)).toMatch(
-      /writes were down for 33\.0 s in the longest of 2 outages and for 54\.1 s in all, were still down at the end/i,
+      /Writes had not come back when the run ended, and were down for at least 33\.0 s\./,
     );
     expect(tellRun(result)).toContain('No node took over from patroni2.');
   });
@@ -128,9 +126,7 @@ describe('the failovers of a run', () => {
       .fails({ from: 40_000, to: AT.drain });
     const { timings, failovers, headline } = judge(scenario(), builder.events());
     expect(timings).toMatchObject({ writeOutageMs: null, writeOutages: { count: 2, downAtEnd: true } });
-    expect(headline).toMatch(
-      /writes were down for 21\.1 s in the longest of 2 outages and for [\d.]+ s in all, were still down/i,
-    );
+    expect(headline).toMatch(/Writes had not come back when the run ended, and were down for at least 21\.1 s\./);
     expect([timings.milestones.T1?.atMs, timings.milestones.T8?.atMs]).toEqual([AT.killed - 10, AT.firstAck]);
     expect(timings.dominant?.phase).toBe('detection');
     const writeOutage = { fromMs: AT.killed - 10, toMs: AT.firstAck };

@@ -78,7 +78,7 @@ describe('where no node takes over', () => {
   it('writes count as lost only if every data directory is empty', () => {
     const wiped = (nodes: string[]): RunResult =>
       judged(saying(leaderless(), nodes, ['INFO: waiting for leader to bootstrap']));
-    expect(tellRun(wiped(['patroni2', 'patroni3']))).toContain('whether writes were lost is unknown');
+    expect(tellRun(wiped(['patroni2', 'patroni3']))).toContain('Whether writes were lost is unknown');
     const { writes, checks } = wiped(['patroni1', 'patroni2', 'patroni3']);
     expect([writes.lost, checks.find(({ name }) => name === 'lost-writes')?.verdict]).toEqual([899, 'fail']);
   });

@@ -112,9 +112,11 @@ function describeLeader({ leader, failovers = [] }: RunResult): string {
   return 'The leader changed, and not as the scenario expects.';
 }
 
-function describeDoubt({ verdict, checks, questions = [] }: RunResult): string | false {
+function describeDoubt({ verdict, checks, questions = [], harness }: RunResult): string | false {
   if (verdict !== 'inconclusive') return false;
-  if (checks.some(({ explainedByMachine }) => explainedByMachine)) return 'The machine was too busy for a verdict.';
+  const isLoadUnknown = harness.machine?.unknownMs !== undefined && harness.machine.spells.length === 0;
+  if (!isLoadUnknown && checks.some(({ explainedByMachine }) => explainedByMachine))
+    return 'The machine was too busy for a verdict.';
   if (questions.length === 0) return 'This run cannot give a verdict.';
   return `The verdict depends on your answer${questions.length > 1 ? 's' : ''} below.`;
 }

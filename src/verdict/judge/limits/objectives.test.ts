@@ -35,15 +35,13 @@ describe('--rto', () => {
   });
 
   it.each<[number, Expect['clients'], string]>([
-    [35_000, {}, 'pass'],
+    [35_000, {}, 'inconclusive'],
     [25_000, {}, 'fail'],
     [25_000, { shop: { outage: 'any' } }, 'fail'],
     [35_000, { all: { outage: '< 25s' } }, 'fail'],
-  ])('of %i ms holds for a client that was down for 30 s, beside %o', (rtoMs, clients, verdict) => {
+  ])('of %i ms is not met by a client that was down for 30 s, until the heal, beside %o', (rtoMs, clients, verdict) => {
     const result = judge(scenario({ userOptions: { rtoMs } }, { clients }), withClient().events());
-    expect(result.checks.filter((check) => check.verdict !== 'pass').map(({ name }) => name)).toEqual(
-      verdict === 'pass' ? [] : ['clients'],
-    );
+    expect(result.checks.filter((check) => check.verdict !== 'pass').map(({ name }) => name)).toEqual(['clients']);
     expect([result.verdict, result.userOptions]).toEqual([verdict, { rtoMs }]);
   });
 

@@ -3,17 +3,19 @@ import { Comparison } from '../../../core/comparison.js';
 import { FIRST_CLIENT_WRITER } from '../../../history/client.js';
 import type { ScenarioInput } from '../../../scenario/file/schema.js';
 import { judge } from '../judge.js';
-import { AT, leaderKill, scenario } from '../testing/cases.js';
+import { AT, leaderKill, scenario, steady } from '../testing/cases.js';
 import { checkOf } from '../testing/check-of.js';
 import type { HistoryBuilder } from '../testing/history.js';
 import { span } from '../testing/parts.js';
 import { onTwoRoutes } from '../testing/red-routes.js';
 import { askWorstCase, FAULT_MS, timeOutage, type Timing } from '../testing/timed-outage.js';
 import { compareOutage, pickGravest } from './compare.js';
-import { dropUnused } from './record.js';
+import { dropUnused, recordWait } from './record.js';
 
 const check = (rtoMs: number, builder: HistoryBuilder = timeOutage(), more: Partial<ScenarioInput> = {}) =>
   checkOf('write-outage', askWorstCase(rtoMs, {}, more), builder);
+const wait = (builder: HistoryBuilder, what: string, more = {}) =>
+  builder.add({ kind: 'waited', t: 44_000, fromMs: 40_000, what, reached: false, saw: 'nothing', ...more });
 const saturate = (builder: HistoryBuilder) => builder.machine({ from: FAULT_MS, to: 60_000 });
 
 describe('an outage of 34.3 s, with a floor of 38.5 s and a worst case of 38.8 s', () => {
@@ -29,9 +31,7 @@ describe('an outage of 34.3 s, with a floor of 38.5 s and a worst case of 38.8 s
 
   it('gives both figures, and by how much the limit is missed', () => {
     const { headline, timings } = judge(askWorstCase(36_000), timeOutage().events());
-    expect(headline).toMatch(
-      /down for 34\.3 s \(38\.8 s with the worst timing of the leader key and HAProxy's checks, /,
-    );
+    expect(headline).toBe('Writes were down for 34.3 s, and at worst 38.8 s. Your limit is 36 s.');
     expect(timings.worstCase).toEqual({ outageMs: 38_800, of: "the leader key and HAProxy's checks" });
     expect(check(36_000)).toMatchObject({
       excessMs: expect.closeTo(2600, -2) as number,
@@ -91,6 +91,13 @@ it('takes the failure with the longest worst case, and not the longest measureme
   expect(check(37_000, twice, { departures: [{ kind: 'restart', why: '' }] }).verdict).toBe('fail');
 });
 
+it('a limit within the error of the worst case is undecided', () => {
+  const record = { ...recordWait('haproxy', span(0, 10_000), []), timers: [{ of: 'the key', unusedMs: 2000 }] };
+  const compare = (ms: number) =>
+    compareOutage({ ...record, between: { minMs: 9800, maxMs: 10_000 } }, new Comparison('<=', ms, `${ms}ms`)).verdict;
+  expect([11_700, 11_900, 12_000].map(compare)).toEqual(['fail', 'inconclusive', 'pass']);
+});
+
 describe('an outage that the heal ends', () => {
   const healedAt = (healing: number, more: Timing = {}) => timeOutage({ healing, firstWrite: healing + 3000, ...more });
 
@@ -98,9 +105,12 @@ describe('an outage that the heal ends', () => {
     const { checks, headline, timings } = judge(askWorstCase(600_000), healedAt(45_100).events());
     expect(checks.find(({ name }) => name === 'write-outage')).toMatchObject({
       verdict: 'fail',
-      measured: 'endless: down until the fault was healed, after 45.1 s',
+      measured: 'at least 48.1 s, until patroni-chaos healed the fault',
     });
-    expect([headline, timings.isEndless]).toEqual([expect.stringContaining('(an endless outage)'), true]);
+    expect(headline).toBe(
+      'Writes did not come back until patroni-chaos healed the fault, and were down for at least 48.1 s. Your limit is 600 s.',
+    );
+    expect(timings).toMatchObject({ isEndless: true, writeOutages: { isAtLeast: true } });
   });
 
   it.each<[string, HistoryBuilder]>([
@@ -111,10 +121,40 @@ describe('an outage that the heal ends', () => {
     expect(check(40_000, builder).verdict).toBe('fail');
   });
 
-  it('is only an outage if the fault is meant to be brief, or the limit is no worst case', () => {
+  it('has a length if the fault is meant to be brief', () => {
     const step = { fault: 'kill', target: 'leader', hold: '5s' };
-    expect(checkOf('write-outage', askWorstCase(600_000, { step }), healedAt(46_000)).verdict).toBe('pass');
-    expect(check(600_000, healedAt(46_000), { isWorstCase: undefined }).verdict).toBe('pass');
+    const brief = timeOutage({ step, keyGone: null, healing: 5000, firstWrite: 8000 });
+    const { checks, headline } = judge(askWorstCase(60_000, { step }), brief.events());
+    expect([checks.find(({ name }) => name === 'write-outage')?.verdict, headline]).toEqual([
+      'pass',
+      expect.stringContaining('Writes were down for 8.00 s.'),
+    ]);
+  });
+
+  it("meets no RTO in the user's own scenario either", () => {
+    expect(check(600_000, healedAt(46_000), { isWorstCase: undefined }).verdict).toBe('fail');
+  });
+
+  it.each([
+    ['with a fixed hold', '46s', 'pass'],
+    ['that has waited for a failover', 'until-failover', 'fail'],
+  ])("is a lower bound under the scenario's own limit, for a fault %s", (_what, hold, verdict) => {
+    const step = { fault: 'kill', target: 'leader', hold };
+    const builder = healedAt(46_000, { step });
+    if (hold === 'until-failover') wait(builder, 'failover', { t: FAULT_MS + 45_900, reached: false });
+    const own = scenario({ steps: [step, { heal: 'all' }] }, { leader: 'any', writeOutage: '< 60s', timeline: 'any' });
+    const { checks, headline } = judge(own, builder.events());
+    expect(checks.find(({ name }) => name === 'write-outage')?.verdict).toBe(verdict);
+    expect(headline).toContain(
+      'did not come back until patroni-chaos healed the fault, and were down for at least 49.0 s',
+    );
+  });
+
+  it('gives the true length of a fault that was held longer', () => {
+    const builder = wait(healedAt(58_000), 'hold', { t: FAULT_MS + 57_990, reached: true });
+    expect(judge(askWorstCase(45_000), builder.events()).notes?.[0]).toMatch(
+      /^The fault lasted 58\.0 s, .* your limit/,
+    );
   });
 });
 
@@ -159,14 +199,53 @@ describe('every sender', () => {
     ['libpq', FAULT_MS, 39_900, 'pass'],
     ['haproxy', 40_000, 7400, 'pass'],
   ])('gives a service on %s, down from %i ms on, a worst case of %i ms', (route, fromMs, worstMs, verdict) => {
-    const { outages, checks } = judge(askWorstCase(40_500), serve(timeOutage(), route, fromMs, 47_200).events());
+    const { outages, checks } = judge(
+      askWorstCase(40_500),
+      serve(timeOutage({ healing: 39_000 }), route, fromMs, 47_200).events(),
+    );
     expect(outages?.find(({ kind }) => kind === 'service')).toMatchObject({ sender: 'app', worstMs });
     expect(checks.find(({ name }) => name === 'clients')?.verdict).toBe(verdict);
+  });
+
+  it('gives a service that only the heal has freed no length, and no pass', () => {
+    const { outages, checks, headline } = judge(
+      askWorstCase(90_000),
+      serve(timeOutage(), 'haproxy', FAULT_MS, 47_400).events(),
+    );
+    expect(outages?.find(({ kind }) => kind === 'service')?.end).toBe('healed');
+    expect(checks.find(({ name }) => name === 'clients')?.verdict).toBe('inconclusive');
+    expect(headline).toMatch(/^The service app did not come back until .* healed the fault, and was down for at least/);
+  });
+
+  it.each([
+    ['by itself', 50_000, 'pass'],
+    ['by the heal', 55_100, 'inconclusive'],
+  ])('compares a session that hung and was freed %s', (_how, t, verdict) => {
+    const hang = { kind: 'write', t, unc: 0, src: 'writer', startMs: FAULT_MS, writer: 3, seq: 9999, stage: 'execute' };
+    const builder = timeOutage({ healing: 45_000 }).add({ ...hang, outcome: 'indeterminate' } as never);
+    const { checks } = judge(askWorstCase(90_000), withPools(builder));
+    expect(checks.find(({ name }) => name === 'hung-sessions')?.verdict).toBe(verdict);
+  });
+
+  it.each([
+    ['answered within the limit', 60_000, 'ok', 50_000, 'pass'],
+    ['answered after the limit', 39_500, 'ok', 50_000, 'fail'],
+    ['closed by the heal', 60_000, 'failed', 55_100, 'inconclusive'],
+    ['still waiting before the limit', 60_000, 'unanswered', 60_000, 'inconclusive'],
+    ['still waiting after the limit', 45_000, 'unanswered', 60_000, 'fail'],
+  ])('compares a connection without a timeout that was %s', (_how, rtoMs, outcome, t, verdict) => {
+    const attempt = { kind: 'untimed-connect', unc: 0, src: 'untimed', port: 'write', startMs: 10_300, t, outcome };
+    const builder = timeOutage({ healing: 45_000 }).add(attempt as never);
+    expect(checkOf('never-answered', askWorstCase(rtoMs), builder).verdict).toBe(verdict);
+  });
+
+  it('fails a second route that is over its limit, even if the run then stopped waiting for it', () => {
+    const builder = wait(onTwoRoutes({ backMs: null }), 'routes', { isCutShort: true });
+    expect(checkOf('routes', askWorstCase(30_000), builder).verdict).toBe('fail');
   });
 });
 
 describe('what a pass has not tested', () => {
-  const strict = { config: { patroni: { synchronousMode: true, synchronousModeStrict: true } } };
   const list = (builder: HistoryBuilder, more: Partial<ScenarioInput> = {}) =>
     judge(askWorstCase(60_000, {}, more), builder.events()).notTested?.map(({ text }) => text);
   const missed = {
@@ -179,10 +258,17 @@ describe('what a pass has not tested', () => {
     reached: false,
   } as const;
 
-  it("is strict mode's wait for a standby that must rewind, with its size", () => {
-    expect(list(timeOutage(strict))).toEqual([expect.stringMatching(/ahead of the new leader.*can add 15 s\.$/)]);
-    expect(list(timeOutage(strict).log(42_000, 'patroni3', 'rewind-start'))).toBeUndefined();
-    expect(list(timeOutage({ config: { patroni: { synchronousMode: true } } }))).toBeUndefined();
+  it.each([
+    [1, [expect.stringMatching(/^Checks of HAProxy that fall into Patroni's restart/)]],
+    [3, undefined],
+  ])("is the phase of the proxy's checks after a restart of Patroni, with fall %i", (fall, texts) => {
+    const step = { fault: 'process', target: 'leader', process: 'patroni', signal: 'kill', hold: '15s' };
+    const times = { injecting: 9950, effective: 10_000, healing: 15_000, healed: 15_100 };
+    const builder = steady()
+      .without(({ kind }) => kind === 'config')
+      .config({ haproxy: { interMs: 3000, fastinterMs: 3000, fall } })
+      .fault({ ...step, node: 'patroni1' }, times);
+    expect(judge(askWorstCase(5000, { step }), builder.events()).notTested?.map(({ text }) => text)).toEqual(texts);
   });
 
   it('is a lagging replica, where an asynchronous cluster has met an RPO above 0', () => {

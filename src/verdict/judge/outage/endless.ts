@@ -23,15 +23,12 @@ export function findOutageEnd(downtime: Downtime, facts: Facts, analysis: Analys
  * An outage that was still going on when we healed its fault would last, in production, until a person acts. The heal is
  * part of the failure only where that is meant to pass: a brief fault, or a supervisor that starts its program again.
  */
-export function findHeal(
-  parts: readonly Interval[],
-  analysis: Analysis,
-  { config } = analysis.facts,
-): HealEnd | undefined {
+function findHeal(parts: readonly Interval[], analysis: Analysis, { config } = analysis.facts): HealEnd | undefined {
   const { scenario, injections, failovers, facts } = analysis;
-  if (scenario.departures?.some(({ kind }) => kind === 'restart') || !config) return undefined;
+  if (scenario.departures?.some(({ kind }) => kind === 'restart')) return undefined;
   const router = routerModelOf(config);
-  const routingMs = router.routing(config).maxMs + router.attempt(config, 'gone').maxMs;
+  const routingMs = config ? router.routing(config).maxMs + router.attempt(config, 'gone').maxMs : 0;
+  const reactionMs = config ? findReactionMs(config.patroni) : Infinity;
   const heals = injections.flatMap(({ step, beganMs, effective, healing }): HealEnd[] => {
     if (!step || !canLast(step) || !healing || healing.t >= findCutOffMs(facts)) return [];
     const healMs = healing.t;
@@ -43,10 +40,16 @@ export function findHeal(
     const isFollowing = failovers.some(
       ({ milestones: { T4 } }) => T4 && T4.atMs < healMs && T4.atMs + routingMs > healMs,
     );
-    const hadTime = healMs - beganMs >= findReactionMs(config.patroni) + FOLLOW_UP_MS && !isFollowing;
+    const hadTime = healMs - beganMs >= reactionMs + FOLLOW_UP_MS && !isFollowing;
     return [{ kind: hadTime ? 'endless' : 'healed', healMs, isUntilFailover }];
   });
   return heals.find(({ kind }) => kind === 'endless') ?? heals[0];
+}
+
+/** The same for a single wait beside a route that works. A timeout of its own may have been about to end it. */
+export function findFreeingHeal(wait: readonly Interval[], analysis: Analysis): HealEnd | undefined {
+  const heal = findHeal(wait, analysis);
+  return heal && { ...heal, kind: 'healed' };
 }
 
 /**

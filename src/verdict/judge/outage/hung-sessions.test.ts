@@ -47,7 +47,7 @@ describe('writers that hang', () => {
     ['shutdown-sessions', 'nothing closed the sessions to patroni1 after its fault'],
   ] as const)('are in the headline, with on-marked-down "%s"', ([setting, cause]) => {
     expect(tellRun(judge(scenario(), hang(10, 34_000, setting)))).toContain(
-      `10 of 10 writers hung for up to 34.0 s while new sessions worked, since ${cause}.`,
+      `10 of 10 writers hung for at least 34.0 s while new sessions worked, since ${cause}.`,
     );
   });
 
@@ -88,13 +88,13 @@ it("counts only the pool's failed writes, and stores all attempts", () => {
 });
 
 it.for([
-  ['patroni1', 'fail', 'Writes were down for 200 ms'],
-  ['patroni2', 'pass', 'writes were never down'],
-] as const)('judges a short pause in which %s restarted: %s', ([node, verdict, text]) => {
+  ['patroni1', 'fail', 200],
+  ['patroni2', 'pass', undefined],
+] as const)('judges a short pause in which %s restarted: %s', ([node, verdict, ms]) => {
   const builder = steady().without(({ kind, t }) => kind === 'write' && t > 10_000 && t < 10_200);
   const result = judge(STEADY_SCENARIO, builder.log(10_010, node, 'shutdown').log(10_190, node, 'accepting').events());
   expect(findCheck(result, 'write-outage')?.verdict).toBe(verdict);
-  expect(tellRun(result)).toContain(text);
+  expect(result.outages?.[0]?.measuredMs).toBe(ms);
 });
 
 it.for([

@@ -12,7 +12,7 @@ import { findClientOutages } from './recovery.js';
 import { ROUTE_LOAD } from '../../../core/connection-bounds.js';
 import type { Facts } from '../events/facts.js';
 import { readOutageOf } from '../reads/read-outage.js';
-import { findHeal } from './endless.js';
+import { findFreeingHeal } from './endless.js';
 import { recordWait, type OutageRecord } from './record.js';
 import { shareTimers, type RouteOutages } from './route-records.js';
 
@@ -81,7 +81,7 @@ export function findPartialOutage(
       record: {
         ...recordWait(route.name, failing, firstIds(failures.toReversed())),
         ...shared,
-        end: findHeal([failing], analysis, facts),
+        end: findFreeingHeal([failing], analysis),
       },
       isHang: false,
       text,
@@ -93,7 +93,7 @@ export function findPartialOutage(
   const isGivenUp = hangs.some(
     ({ code, startMs, t }) => code === 'TIMEOUT' && t - startMs > (analysis.scenario.userOptions?.rtoMs ?? Infinity),
   );
-  const end = findHeal([worst], analysis, facts) ?? (isGivenUp ? { kind: 'cut-short' } : undefined);
+  const end = findFreeingHeal([worst], analysis) ?? (isGivenUp ? { kind: 'cut-short' } : undefined);
   const length = `${end ? 'at least' : 'up to'} ${formatDuration(durationOf(worst))}`;
   const text = `${new Set(hangs.map(findSlot)).size} of ${plural(size, pool)} hung for ${length}`;
   return { record: { ...recordWait(route.name, worst, firstIds(hangs)), end }, isHang: true, text };
@@ -130,7 +130,7 @@ function findHungPool(
   const stall = findStall(hangs, own, size);
   if (!stall && longestMs < NOTABLE_MS) return null;
   const { cause, ...signs } = explainHang(worst, own, analysis);
-  const bound = findHeal([{ fromMs: worst.startMs, toMs: worst.t }], analysis) ? 'at least' : 'up to';
+  const bound = findFreeingHeal([{ fromMs: worst.startMs, toMs: worst.t }], analysis) ? 'at least' : 'up to';
   const text = `${hung} of ${plural(size, pool)} hung for ${bound} ${formatDuration(longestMs)} while new sessions worked, ${cause}.`;
   return { pool, size, hung, longestMs, stall, ...signs, text, evidence: firstIds(hangs) };
 }

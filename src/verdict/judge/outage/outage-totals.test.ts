@@ -15,7 +15,8 @@ it.each([
   [totals({}), '', '23.3 s'],
   [totals({ count: 5, totalMs: 45_800 }), '', '23.3 s; 5 outages, 45.8 s in all'],
   [totals({ count: 5, totalMs: 45_800 }), 'seen', '23.3 s (seen); 5 outages, 45.8 s in all'],
-  [totals({ downAtEnd: true }), '', '23.3 s; still down when the load ended'],
+  [totals({ downAtEnd: true }), '', 'at least 23.3 s; still down when the load ended'],
+  [totals({ count: 2, totalMs: 30_000, isAtLeast: true }), '', 'at least 23.3 s; 2 outages, at least 30.0 s in all'],
 ])('%j with "%s" is worded %s', (given, detail, words) => expect(formatOutages(given, detail)).toBe(words));
 
 it.each([

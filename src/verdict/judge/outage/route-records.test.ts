@@ -27,6 +27,29 @@ describe('the records of a route', () => {
     expect(listRecords(restarted).map(({ workMs }) => workMs)).toEqual([3000, 3000, 0]);
   });
 
+  it("allow for the work of Patroni's own restart", () => {
+    const step = { fault: 'process', target: 'leader', process: 'patroni', signal: 'kill', hold: '15s' };
+    const events = timeOutage({ step, keyGone: null, firstWrite: 5600, healing: 15_000 }).events();
+    expect(analyse(askWorstCase(5000, { step }), events).routeOutages[0].records[0].workMs).toBe(3000);
+  });
+
+  it('take the checks of the proxy that served the load', () => {
+    const early = {
+      kind: 'proxy-server',
+      unc: 0,
+      src: 'other',
+      proxy: 'other',
+      backend: 'postgres_rw',
+      server: 'patroni2',
+    };
+    const route = { name: 'haproxy', router: 'haproxy', write: '5000', read: '5001', service: 'haproxy1' };
+    const alone = () => timeOutage({ config: { route } });
+    const builder = alone()
+      .add({ ...early, t: 600, up: false })
+      .add({ ...early, t: 41_000, up: true });
+    expect(listRecords(builder)[0].timers).toEqual(listRecords(alone())[0].timers);
+  });
+
   it('blame the fault for a failover that it forced, also if the end of the key was not seen', () => {
     const whole = analyse(askWorstCase(60_000), timeOutage().events());
     const failovers = whole.failovers.map((one) => ({ ...one, milestones: { T4: one.milestones.T4 } }));
@@ -58,7 +81,10 @@ it.each([
 
 it("a scenario's own limit does not ask whether the heal ended an outage, only whether it ended", () => {
   const records = [{ kind: 'endless', healMs: 1 }, { kind: 'never' }].map((end) => ({ timers: [], end }));
-  expect(applyWorstCase(records, { limits: {} }).map(({ end }) => end?.kind)).toEqual([undefined, 'never']);
+  expect(applyWorstCase(records, { limits: {}, scenario: { expect: {} } }).map(({ end }) => end?.kind)).toEqual([
+    undefined,
+    'never',
+  ]);
 });
 
 it("each route is measured once, the load's first", () => {

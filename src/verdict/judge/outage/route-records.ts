@@ -1,7 +1,9 @@
 import { routeOf } from '../../../history/route.js';
 import { traitsOf } from '../../../scenario/faults/registry.js';
+import { canLast } from '../../../scenario/file/worst-case.js';
 import type { Analysis } from '../analysis.js';
 import type { Facts } from '../events/facts.js';
+import type { Injection } from '../events/injections.js';
 import { listRestarts } from '../events/restarts.js';
 import { isForced } from '../failover/forced.js';
 import { harnessHealthOf, type HarnessHealth } from '../harness/harness.js';
@@ -59,10 +61,7 @@ function recordDowntime(
   const hasRestarted =
     analysis.predictions?.mode === 'crash-in-place' ||
     listRestarts(facts).some((one) => one.isInPlace && overlapMs(one, downtime) > 0) ||
-    analysis.injections.some(
-      ({ step, beganMs, healing }) =>
-        step && traitsOf(step).killsPatroni && overlapMs({ fromMs: beganMs, toMs: healing?.t ?? toMs }, downtime) > 0,
-    );
+    analysis.injections.some((one) => restartsPatroni(one, downtime));
   const hasRewound = isWithin(findAwaitedRewind(analysis)?.t);
   const forced = failovers.filter((one) => isForced(one) && one.leadership.change);
   const timers = parts.flatMap((part) => addStandbyWait(listTimers(part, facts, analysis), part, analysis));
@@ -84,6 +83,12 @@ function recordDowntime(
     evidence: first ? [last.id, first.id] : [last.id],
   };
   return analysis.limits.writeOutage?.isWorstCase ? record : dropUnused(record);
+}
+
+/** Whether Patroni's supervisor had to start it again during the outage. */
+function restartsPatroni({ step, beganMs, healing }: Injection, downtime: Interval): boolean {
+  if (!step || !traitsOf(step).killsPatroni || canLast(step)) return false;
+  return overlapMs({ fromMs: beganMs, toMs: healing?.t ?? Infinity }, downtime) > 0;
 }
 
 /** What a client or a session takes over from its route, if it was down for most of the route's outage. */

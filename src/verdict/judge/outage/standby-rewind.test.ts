@@ -17,18 +17,29 @@ it('in strict mode, a result tells of the wait for a standby that had to rewind'
   );
 });
 
-it('a run without that wait names it as not tested, with its size', () => {
-  const { checks, notTested } = judge(askWorstCase(40_000), timeOutage({ config }).events());
-  expect(checks.find(({ name }) => name === 'write-outage').verdict).toBe('pass');
-  expect(notTested).toMatchObject([{ text: expect.stringMatching(/rewind, which can add 15 s/) as string }]);
+// The promotion is at 30.5 s, and the key has left 2.5 s unused. HAProxy's checks run meanwhile.
+it.each([
+  [{}, 48_000],
+  [{ statusIntervalMs: 1000 }, 46_500],
+  [{ synchronousModeStrict: false }, 38_800],
+  [{ quorumCommit: true }, 38_800],
+])('a run without that wait, with %j, has a worst case of %i ms', (more, worstMs) => {
+  const events = timeOutage({ config: { patroni: { ...config.patroni, ...more } } }).events();
+  expect(judge(askWorstCase(60_000), events).outages[0].worstMs).toBeCloseTo(worstMs, -2);
 });
 
-it.each([
-  [2000, '8.5 s'],
-  [20_000, '32.5 s'],
-])("that size is the estimate's, with a loop_wait of %i ms", (loopWaitMs, size) => {
-  const events = timeOutage({ config: { patroni: { ...config.patroni, loopWaitMs } } }).events();
-  expect(judge(askWorstCase(90_000), events).notTested[0].text).toContain(`which can add ${size}`);
+it('no commit waits where a second standby is synchronous too', () => {
+  const value = JSON.stringify({ leader: 'patroni1', sync_standby: 'patroni2,patroni3' });
+  const builder = timeOutage({ config }).add({
+    kind: 'dcs-key',
+    t: 700,
+    unc: 0,
+    src: 'etcd',
+    key: 'sync',
+    op: 'put',
+    value,
+  });
+  expect(judge(askWorstCase(60_000), builder.events()).outages[0].worstMs).toBeCloseTo(38_800, -2);
 });
 
 it.each([

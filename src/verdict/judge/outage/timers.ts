@@ -198,10 +198,11 @@ function measureRouter({ facts, config, outage }: Seen): Timer[] {
   const router = routerModelOf(config);
   const [node, polling] = [first?.node, router.polling?.(config)];
   if (!polling || node === undefined) return [];
+  const all = facts.proxyServers.filter((one) => one.backend === 'postgres_rw' && one.server === node);
+  // Another proxy may have admitted the node sooner, and serves nobody. On a user's own address, any may be the one.
   const isOfRoute = routesAt(facts, toMs);
-  const views = facts.proxyServers.filter(
-    ({ backend, server, proxy }) => backend === 'postgres_rw' && server === node && isOfRoute(proxy),
-  );
+  const own = all.filter(({ proxy }) => isOfRoute(proxy));
+  const views = own.length > 0 ? own : all;
   const admitted = router.movesAddress
     ? facts.vipMoves.find((one) => isInside(one.t, outage) && one.held && one.node === node)
     : views.find((one, index) => isInside(one.t, outage) && one.up && views[index - 1]?.up === false);

@@ -11,7 +11,7 @@ import type { Facts } from '../events/facts.js';
 import { grouped } from '../events/grouped.js';
 import { STRANDED, strandedAtMs } from '../routes/stranded.js';
 import { isUpperLimit } from './compare.js';
-import { findHeal, findJudgedEnd } from './endless.js';
+import { findFreeingHeal, findJudgedEnd } from './endless.js';
 import { recordWait, type OutageRecord } from './record.js';
 import { departureDuring, SHUTDOWN_MS } from './marked-down.js';
 import { bugsInForce } from '../cluster/software.js';
@@ -135,9 +135,9 @@ function hangOf(attempt: UntimedConnect, analysis: Analysis): Hang | undefined {
   const leftMs = record[port].includes(':') ? strandedAtMs(attempt, facts) : undefined;
   const isStranded = leftMs !== undefined && leftMs < (freeze?.markedDown.t ?? Infinity);
   const wait = recordWait(record.name, { fromMs: startMs, toMs: t }, [id]);
-  const heal = findHeal(wait.parts, analysis);
+  const heal = findFreeingHeal(wait.parts, analysis);
   // A heal can free only a connection that was already waiting beside a working route.
-  if (heal && heal.healMs > back.t) wait.end = findJudgedEnd({ ...wait, end: { ...heal, kind: 'healed' } }, analysis);
+  if (heal && heal.healMs > back.t) wait.end = findJudgedEnd({ ...wait, end: heal }, analysis);
   if (outcome === 'unanswered') wait.end = { kind: isFrozen ? 'never' : 'cut-short' };
   const seen = { id, record: wait, route: record.name, where, afterMs: t - back.t, isStranded };
   return isStranded

@@ -1,7 +1,7 @@
 import { modelOf } from '../../../cluster/components/router-models.js';
 import type { Analysis } from '../analysis.js';
 import { groupByFailure } from '../outage/downtime.js';
-import { findHeal } from '../outage/endless.js';
+import { findFreeingHeal } from '../outage/endless.js';
 import { totalOf } from '../outage/outage.js';
 import { recordWait, type OutageEnd, type OutageRecord } from '../outage/record.js';
 import type { Interval } from '../run-result.js';
@@ -42,13 +42,13 @@ export function recordLongestHang(client: ClientOutcome, analysis: Analysis): Ou
   const { name, longestHang: hang, longestHangMs, service, evidence } = client;
   if (!hang || longestHangMs < (service?.recovery?.before.meanMs ?? 0) + LEAST_HANG_MS) return undefined;
   const route = analysis.routeOutages.find((one) => one.name === client.route) ?? analysis.routeOutages[0];
-  const heal = findHeal([hang], analysis);
+  const heal = findFreeingHeal([hang], analysis);
   // Load can delay a request that ends with the route's outage. One that outlasts it has a timer of its own.
   const isOfRoute = route.records.some(({ toMs }) => Math.abs(toMs - hang.toMs) < LEAST_HANG_MS);
   return {
     ...recordWait(name, hang, evidence),
     ...(isOfRoute && { workMs: shareTimers([hang], route).workMs }),
-    end: hang.isUnanswered ? { kind: 'cut-short' } : heal && { ...heal, kind: 'healed' },
+    end: hang.isUnanswered ? { kind: 'cut-short' } : heal,
   };
 }
 
@@ -60,9 +60,8 @@ function findEnd(
   analysis: Analysis,
 ): OutageEnd | undefined {
   if (state === 'not-recovered' && parts.at(-1) === outages.at(-1)) return { kind: 'cut-short' };
-  const heal = findHeal(parts, analysis);
+  const heal = findFreeingHeal(parts, analysis);
   if (!heal) return undefined;
   const shared = ofRoute.find(({ end }) => end && 'healMs' in end && end.healMs === heal.healMs);
-  // Its own timeout may have been about to end its wait.
-  return shared?.end ?? (outlastedFault ? { ...heal, kind: 'healed' } : undefined);
+  return shared?.end ?? (outlastedFault ? heal : undefined);
 }

@@ -48,7 +48,7 @@ function judgeShop(
 it("leads with the service's outage, and claims nothing of its data", () => {
   const result = judgeShop(isClusterUp);
   expect(result.verdict).toBe('pass');
-  expect(tellRun(result)).toMatch(/^The service shop was down for 21.2 s, .* The data of shop was not checked/);
+  expect(tellRun(result)).toMatch(/^The service shop was down for 21.2 s\. .* The data of shop was not checked/);
   expect(clientRows(result)[0]?.slice(-3)).toEqual(['–', '–', '–']);
 });
 
