@@ -77,12 +77,11 @@ function buildScript(page: string): string {
   return `set -ev\n${checked}`;
 }
 
-/** A busy machine is named in a headline, and can add a short second outage to it. */
+/** A busy machine is named in a headline. */
 function withoutFigures(output: string): string {
   return stripVTControlCharacters(output)
     .replace(/\d+(\.\d+)?( m?s\b)?/g, 'N')
     .replace(/\s+/g, ' ')
-    .replaceAll(' in the longest of N outages and for N in all', '')
-    .replaceAll(', on a busy machine', '')
+    .replaceAll(' on a busy machine', '')
     .trim();
 }

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { Comparison } from '../../../core/comparison.js';
 import { FIRST_CLIENT_WRITER } from '../../../history/client.js';
 import type { ScenarioInput } from '../../../scenario/file/schema.js';
+import { WITHIN_ERROR } from '../checks/check.js';
 import { judge } from '../judge.js';
 import { AT, leaderKill, scenario, steady } from '../testing/cases.js';
 import { checkOf } from '../testing/check-of.js';
@@ -94,8 +95,12 @@ it('takes the failure with the longest worst case, and not the longest measureme
 it('a limit within the error of the worst case is undecided', () => {
   const record = { ...recordWait('haproxy', span(0, 10_000), []), timers: [{ of: 'the key', unusedMs: 2000 }] };
   const compare = (ms: number) =>
-    compareOutage({ ...record, between: { minMs: 9800, maxMs: 10_000 } }, new Comparison('<=', ms, `${ms}ms`)).verdict;
-  expect([11_700, 11_900, 12_000].map(compare)).toEqual(['fail', 'inconclusive', 'pass']);
+    compareOutage({ ...record, between: { minMs: 9800, maxMs: 10_000 } }, new Comparison('<=', ms, `${ms}ms`));
+  expect([11_700, 11_900, 12_000].map(compare)).toMatchObject([
+    { verdict: 'fail' },
+    { verdict: 'inconclusive', reason: WITHIN_ERROR },
+    { verdict: 'pass' },
+  ]);
 });
 
 describe('an outage that the heal ends', () => {

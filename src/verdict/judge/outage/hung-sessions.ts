@@ -13,7 +13,7 @@ import { ROUTE_LOAD } from '../../../core/connection-bounds.js';
 import type { Facts } from '../events/facts.js';
 import { readOutageOf } from '../reads/read-outage.js';
 import { findFreeingHeal } from './endless.js';
-import { recordWait, type OutageRecord } from './record.js';
+import { recordWait, type OutageEnd, type OutageRecord } from './record.js';
 import { shareTimers, type RouteOutages } from './route-records.js';
 
 /** The sessions of one pool that still waited for an answer when others worked again. */
@@ -89,14 +89,17 @@ export function findPartialOutage(
   }
   if (!hang) return null;
   const worst = longest([hang, findStall(hangs, own, size) ?? hang]) ?? hang;
-  // With an RTO, the load gives a statement up only once that is over.
-  const isGivenUp = hangs.some(
-    ({ code, startMs, t }) => code === 'TIMEOUT' && t - startMs > (analysis.scenario.userOptions?.rtoMs ?? Infinity),
-  );
-  const end = findFreeingHeal([worst], analysis) ?? (isGivenUp ? { kind: 'cut-short' } : undefined);
+  const end = findHangEnd(worst, hangs, analysis);
   const length = `${end ? 'at least' : 'up to'} ${formatDuration(durationOf(worst))}`;
   const text = `${new Set(hangs.map(findSlot)).size} of ${plural(size, pool)} hung for ${length}`;
   return { record: { ...recordWait(route.name, worst, firstIds(hangs)), end }, isHang: true, text };
+}
+
+/** Undefined if the hang ended by itself. With an RTO, the load gives a statement up only once that is over. */
+function findHangEnd(hang: Interval, hangs: readonly Operation[], analysis: Analysis): OutageEnd | undefined {
+  const rtoMs = analysis.scenario.userOptions?.rtoMs ?? Infinity;
+  const isGivenUp = hangs.some(({ code, startMs, t }) => code === 'TIMEOUT' && t - startMs > rtoMs);
+  return findFreeingHeal([hang], analysis) ?? (isGivenUp ? { kind: 'cut-short' } : undefined);
 }
 
 function countSessions(pool: HungPool['pool'], { start }: Facts): number {
@@ -130,7 +133,7 @@ function findHungPool(
   const stall = findStall(hangs, own, size);
   if (!stall && longestMs < NOTABLE_MS) return null;
   const { cause, ...signs } = explainHang(worst, own, analysis);
-  const bound = findFreeingHeal([{ fromMs: worst.startMs, toMs: worst.t }], analysis) ? 'at least' : 'up to';
+  const bound = findHangEnd({ fromMs: worst.startMs, toMs: worst.t }, hangs, analysis) ? 'at least' : 'up to';
   const text = `${hung} of ${plural(size, pool)} hung for ${bound} ${formatDuration(longestMs)} while new sessions worked, ${cause}.`;
   return { pool, size, hung, longestMs, stall, ...signs, text, evidence: firstIds(hangs) };
 }
