@@ -5,7 +5,7 @@ import { findLastingReadOutage, READS_FOLLOW_MS } from '../drill/until-heal.js';
 import { hits } from '../events/injections.js';
 import { explainStall } from '../harness/machine.js';
 import { durationOf } from '../outage/outage.js';
-import { hadNoReaders } from '../reads/reads.js';
+import { hadNoReaders, hasReadRoute } from '../reads/reads.js';
 import { defineCheck, fail, inconclusive, pass, WITHIN_ERROR, type Finding } from './check.js';
 import { judgeDuration } from './durations.js';
 import type { Facts } from '../events/facts.js';
@@ -70,7 +70,7 @@ export function judgeReads(facts: Facts, analysis: Analysis): Finding | null {
     return { ...fail(expected, `> ${text}`, what, evidence), harms: ['failed-check'], delay: delayOfAbsence(during) };
   }
   if (expectation === 'any') return pass(expected, text, evidence);
-  const reason = `reads on the read-only port were ${main ? `down for ${text}` : 'never down'}`;
+  const reason = `reads${hasReadRoute(facts) ? ' on the read-only port' : ''} were ${main ? `down for ${text}` : 'never down'}`;
   const minMs = outage.mayBeOurs ? 0 : Math.max(0, lengthMs - error);
   const between = { minMs, maxMs: lengthMs + error };
   if (expectation !== 'none') {

@@ -4,7 +4,7 @@ import { findScenario } from '../../../scenario/file/find.js';
 import { scenarioSchema } from '../../../scenario/file/schema.js';
 import { loadToRun } from '../../../scenario/file/to-run.js';
 import { analyse } from '../analysis.js';
-import { leaderKill } from '../testing/cases.js';
+import { AT, leaderKill } from '../testing/cases.js';
 
 /** The limits of leader-network-loss on a user's files, where patroni1 is hit and patroni2 takes over. */
 async function listInForce(events: HistoryEvent[], stack: object = {}): Promise<Record<string, unknown>> {
@@ -26,6 +26,13 @@ it.each<[roCheck: string, answeredBy: string, inRecovery: boolean, limit: string
     .events()
     .map((event) => (event.kind === 'read' ? { ...event, node, inRecovery } : event));
   expect(await listInForce(events)).toMatchObject({ readOutage: limit });
+});
+
+it('sets no limit on reads without a port of their own, although the demoted leader has answered some', async () => {
+  const events = leaderKill({ config: { haproxy: { roCheck: 'GET /primary' } } })
+    .events()
+    .map((event) => (event.kind === 'read' ? { ...event, node: 'patroni3', inRecovery: event.t > AT.killed } : event));
+  expect(await listInForce(events)).toMatchObject({ readOutage: 'any' });
 });
 
 it.each([{ topology: 'minimal' }, { routes: 'libpq' }])(

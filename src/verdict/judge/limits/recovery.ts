@@ -7,6 +7,7 @@ import { configurationOfRun, writtenIn } from '../cluster/configuration.js';
 import type { Facts } from '../events/facts.js';
 import { injectionsOf } from '../events/injections.js';
 import { failoverLimitMs } from '../outage/promised-outage.js';
+import { hasReadRoute } from '../reads/reads.js';
 import { ANY_RETURN } from './demonstrations.js';
 import type { Replacement } from './limit.js';
 
@@ -35,6 +36,7 @@ function predictReadOutage(scenario: Scenario, facts: Facts): Replacement {
   const isUpperLimit = readOutage instanceof Comparison && readOutage.holds(0);
   if (!config || !configuration || !isUpperLimit || beyondDcs.some(({ target }) => target !== 'leader'))
     return allowAny('The figure for reads was written for our test cluster');
+  if (!hasReadRoute(facts)) return allowAny('Your reads go to the leader, so they are down whenever writes are');
 
   const router = routerModelOf(config);
   const { text: check, replicasOnly } = router.readPolicy(config);

@@ -16,6 +16,14 @@ export function hadNoReaders({ start }: Pick<Facts, 'start'>): boolean {
 }
 
 /**
+ * Whether reads have a route of their own, which leads to replicas. Without one they go where writes go. Only the time
+ * before the first fault tells, since a demoted leader answers as a replica does.
+ */
+export function hasReadRoute({ reads, firstFaultMs }: Pick<Facts, 'reads' | 'firstFaultMs'>): boolean {
+  return reads.some(({ inRecovery, t }) => inRecovery === true && t < (firstFaultMs ?? Infinity));
+}
+
+/**
  * The counts of the reads and their worst staleness. A read's staleness is how long the first write that it did not see
  * had been acknowledged when the read began. No verdict depends on it: a replica may lag on a healthy cluster.
  */
