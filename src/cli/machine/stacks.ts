@@ -174,13 +174,13 @@ async function chooseStack({
   const choices = await resolveChoices(asked, { log: notify });
   if (scenario !== undefined)
     return loadToRun(await findScenario(scenario), { ...choices, ...pinned, needsProxy: true });
-  const { stack: _name, consultRules: _consultRules, userStack, settings: set, userOptions, ...others } = choices;
-  const { data, extension, locale, ...chosen } = others;
+  const { stack: _name, consultRules: _consultRules, userStack, userOptions, ...others } = choices;
+  const { data, extension, locale, settings, furtherSettings, ...chosen } = others;
   const own = userStack ? addProxy(userStack) : await stackFrom({}, '');
   if (chosen.replication) own.settings = withoutReplication(own.settings);
   const given = Object.fromEntries(Object.entries({ ...chosen, ...pinned }).filter(([, value]) => value !== undefined));
   const merged = withDataChoices({ ...own, ...given, ...mergeVersions(own, chosen) }, { data, extension, locale });
-  const stack = await withDumpNeeds(set ? await applySettings(makeBareScenario(merged), set, true) : merged);
+  const stack = await withDumpNeeds(await applySettings(makeBareScenario(merged), { settings, furtherSettings }, true));
   return { stack, userOptions };
 }
 

@@ -14,7 +14,7 @@ import { checkCampaign } from '../campaign/check-campaign.js';
 import { formatSharedChoices } from '../campaign/report/command.js';
 import { clusterScenario } from '../library/cluster-scenario.js';
 import { resolveChoices } from './choices.js';
-import { parseSet } from './matrix-option.js';
+import { parseSet } from './set-option.js';
 import type { StackOptions } from './parts.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'choices-'));
@@ -111,7 +111,10 @@ describe('--set', () => {
       fc.constantFrom('', 's'),
       fc.constantFrom(',', ', ', ' '),
       (written, seconds, unit, comma) => {
-        const found = parseSet([`${written}=${seconds}${unit}${comma}ttl=40`]).map((one) => [one.name, one.values]);
+        const found = parseSet([`${written}=${seconds}${unit}${comma}ttl=40`]).dimensions.map((one) => [
+          one.name,
+          one.values,
+        ]);
         expect(found).toEqual([
           ['loopWait', [seconds]],
           ['ttl', [40]],
@@ -121,7 +124,47 @@ describe('--set', () => {
     fc.assert(check, { seed: 1, numRuns: 30 });
   });
 
+  it.each<[string, object, string]>([
+    ['use_pg_rewind=false', { patroni: { postgresql: { use_pg_rewind: false } } }, 'use_pg_rewind=off'],
+    ['postgresql.use_slots=no', { patroni: { postgresql: { use_slots: false } } }, 'use_slots=off'],
+    ['checkTimeline=on', { patroni: { check_timeline: true } }, 'check_timeline=on'],
+    ['member_slots_ttl=2min', { patroni: { member_slots_ttl: 120 } }, 'member_slots_ttl=120'],
+    ['postgresql.parameters.work_mem=8MB', { postgresql: { work_mem: '8MB' } }, 'postgresql.parameters.work_mem=8MB'],
+  ])('takes %s', async (pair, stack, recorded) => {
+    const { scenario, reproduce } = await prepare({ set: [`loop_wait=1,${pair}`] });
+    expect(scenario.stack).toMatchObject({ ...stack, settings: { loopWait: 1 } });
+    expect(reproduce).toContain(`--set ${recorded}`);
+  });
+
+  it("wins over a node's own file", async () => {
+    const config = [write('own/patroni.yml', PATRONI.replace('data_dir', 'use_pg_rewind: true, data_dir'))];
+    const findRule = async (set: string[]) => {
+      const { stack, filesSay } = (await prepare({ config, set }, 'leader-network-loss')).scenario;
+      return [
+        JSON.stringify(stack).includes('"use_pg_rewind":true'),
+        filesSay.warnings.find(({ rule }) => rule === 'no-rewind'),
+      ];
+    };
+    expect(await findRule([])).toEqual([true, undefined]);
+    expect(await findRule(['use_pg_rewind=off'])).toMatchObject([
+      false,
+      { lines: ['--set use_pg_rewind=off'], fix: { set: ['use_pg_rewind=on'] } },
+    ]);
+  });
+
+  it('shows the rules a parameter of PostgreSQL', async () => {
+    const listRules = async (set: string[]) =>
+      (await prepare({ config: [patroni], set })).scenario.filesSay.untested.map(({ detail }) => detail).join();
+    expect(await listRules([])).not.toContain('fsync');
+    expect(await listRules(['postgresql.parameters.fsync=off'])).toContain('fsync');
+  });
+
   it.each<[StackOptions, RegExp]>([
+    [{ set: ['use_pg_rewind=maybe'] }, /expected on or off, got maybe/],
+    [{ set: ['use_pg_rewnd=on'] }, /did you mean use_pg_rewind/],
+    [{ set: ['member_slots_ttl=long'] }, /expected whole seconds/],
+    [{ set: ['use_slots=on,postgresql.use_slots=off'] }, /each setting once/],
+    [{ set: ['postgresql.parameters.port=1'] }, /^--set: .*Patroni ignores it/],
     [{ set: ['ttl'] }, /one setting with one value/],
     [{ set: ['ttl=20,30'] }, /one setting with one value/],
     [{ set: ['tll=20'] }, /did you mean ttl/],

@@ -1,11 +1,13 @@
 import { existsSync, statSync } from 'node:fs';
+import { formatSetPair } from '../../cluster/components/patroni/further-settings.js';
 import { settingLabel, type SettingOverrides } from '../../cluster/components/settings.js';
 import { UsageError } from '../../core/errors.js';
 import type { Scenario } from '../../scenario/file/schema.js';
 import { readStackInput } from '../../scenario/file/stack-file.js';
 import type { Choices } from '../../scenario/file/to-run.js';
 import type { UserOptions } from '../../scenario/file/user-options.js';
-import { applyConfiguration, isWhole, parseSet } from './matrix-option.js';
+import { applyConfiguration, isWhole } from './matrix-option.js';
+import { parseSet } from './set-option.js';
 import type { StackOptions } from './parts.js';
 import type { ReadOptions } from '../../deployment/input/read-config.js';
 import type { Provide } from '../../deployment/input/substitutes.js';
@@ -27,7 +29,7 @@ export async function resolveChoices(
   { config, set = [], rtoMs, rpoMs, ...given }: StackOptions & Choices,
   options: ResolveOptions = {},
 ): Promise<Choices> {
-  const dimensions = parseSet(set);
+  const { dimensions, further } = parseSet(set);
   const whole = dimensions.filter(isWhole);
   const twice = whole.find(({ name }) => Reflect.get(given, name) !== undefined);
   if (twice) refuseBoth(`--${twice.name}`, `--set ${twice.name}=…`);
@@ -43,13 +45,16 @@ export async function resolveChoices(
   if (choices.topology !== undefined) await loadTopology(choices.topology);
   const own = paths.length > 0 && !choices.userStack ? await readStack(paths, choices, options) : undefined;
   const settings = dimensions.filter((one) => !isWhole(one));
-  const recorded = dimensions.filter((one) => !isWhole(one) || one.name === 'topology');
+  const recorded = dimensions
+    .filter((one) => !isWhole(one) || one.name === 'topology')
+    .map(({ name, labels }) => `${settingLabel(name)}=${labels.join()}`)
+    .concat(further.map(formatSetPair));
   const userOptions: UserOptions = {
     ...choices.userOptions,
     ...(own?.isImported && { config: [...paths], ...(choices.profile !== undefined && { profile: choices.profile }) }),
     ...(own?.isImported &&
       (choices.suite ?? choices.versions ?? choices.patroniSource) === undefined && { hasReleasesOfFiles: true }),
-    ...(recorded.length > 0 && { set: recorded.map(({ name, labels }) => `${settingLabel(name)}=${labels.join()}`) }),
+    ...(recorded.length > 0 && { set: recorded }),
     ...(rtoMs !== undefined && { rtoMs }),
     ...(rpoMs !== undefined && { rpoMs }),
   };
@@ -62,6 +67,7 @@ export async function resolveChoices(
     ...(settings.length > 0 && {
       settings: Object.fromEntries(settings.map(({ name, values }) => [name, values[0]])) as SettingOverrides,
     }),
+    ...(further.length > 0 && { furtherSettings: further }),
     ...(Object.keys(userOptions).length > 0 && { userOptions }),
   };
 }

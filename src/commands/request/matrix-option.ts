@@ -1,3 +1,4 @@
+import { findFurtherPath } from '../../cluster/components/patroni/further-settings.js';
 import { SETTINGS, HAPROXY_TIME, type Setting } from '../../cluster/components/settings-table.js';
 import { SETTING_NAMES, settingLabel, settingsSchema, type SettingName } from '../../cluster/components/settings.js';
 import { describeOrigins, parseOrigin, PROGRAMS } from '../../cluster/topology/origins.js';
@@ -57,12 +58,19 @@ export interface Dimension {
 }
 
 /**
- * Parses `ttl=20,30 loop_wait=2,10`; accepts both `loop_wait` and `loopWait`.
+ * Parses `ttl=20,30 loop_wait=2,10`; accepts both `loop_wait` and `loopWait`. `otherNames` are those that the
+ * caller takes itself, for the message about an unknown one.
  * @throws UsageError `MATRIX_INVALID` with every mistake found.
  */
-export function parseMatrix(items: readonly string[], hint = MATRIX_HINT): Dimension[] {
+export function parseMatrix(
+  items: readonly string[],
+  hint = MATRIX_HINT,
+  otherNames: readonly string[] = [],
+): Dimension[] {
   const problems: string[] = [];
-  const dimensions = items.flatMap((item) => parseDimension(item, (problem) => void problems.push(problem)));
+  const dimensions = items.flatMap((item) =>
+    parseDimension(item, (problem) => void problems.push(problem), otherNames),
+  );
   const names = dimensions.map(({ name }) => name);
   const twice = names.filter((name, index) => names.indexOf(name) !== index);
   problems.push(...twice.map((name) => `expected each setting once, got ${settingLabel(name)} again`));
@@ -70,26 +78,14 @@ export function parseMatrix(items: readonly string[], hint = MATRIX_HINT): Dimen
   return dimensions;
 }
 
-/** Parses the values of `--set`. Each is `name=value`, or several with commas between them. @throws as parseMatrix */
-export function parseSet(items: readonly string[]): Dimension[] {
-  const hint = 'Example: patroni-chaos run leader-kill --set ttl=20,loop_wait=2,retry_timeout=6';
-  const pairs = items.flatMap((item) => item.trim().split(/[\s,]+(?=[a-z][\w-]*\s*=)/i));
-  const bad = pairs.find((pair) => !/^[a-z][\w-]*\s*=[^,]+$/i.test(pair));
-  if (bad === undefined)
-    return parseMatrix(
-      pairs.map((pair) => pair.replace(/\s*=/, '=')),
-      hint,
-    );
-  throw new UsageError(`--set: expected one setting with one value, such as loop_wait=5, got ${bad || 'nothing'}`, {
-    code: 'MATRIX_INVALID',
-    hint: /=.+,/.test(bad) ? `To compare values: patroni-chaos campaign leader-kill --matrix ${bad}` : hint,
-  });
-}
-
 const MATRIX_HINT = 'Example: patroni-chaos campaign leader-kill --matrix ttl=30,40 loop_wait=2,10';
 
-function parseDimension(item: string, addProblem: (problem: string) => void): Dimension[] {
-  const [, written = '', list = ''] = /^([a-z][\w-]*)=(.*)$/i.exec(item) ?? [];
+function parseDimension(
+  item: string,
+  addProblem: (problem: string) => void,
+  otherNames: readonly string[],
+): Dimension[] {
+  const [, written = '', list = ''] = /^([a-z][\w.-]*)=(.*)$/i.exec(item) ?? [];
   if (written === '') {
     addProblem(`expected a setting with its values, name=value,value, got ${item}`);
     return [];
@@ -98,8 +94,13 @@ function parseDimension(item: string, addProblem: (problem: string) => void): Di
   const whole = WHOLE_NAMES.find((known) => known === (written === 'config' ? 'stack' : written));
   if (whole) return [parseWhole(whole, texts, addProblem)];
   const name = SETTING_NAMES.find((known) => known === written || settingLabel(known) === written.replaceAll('-', '_'));
+  if (!name && findFurtherPath(written)) {
+    const otherwise = 'Give it to --set, or compare two files with --matrix config=A,B';
+    addProblem(`expected a setting that a matrix can vary, got ${written}. ${otherwise}`);
+    return [];
+  }
   if (!name) {
-    const labels = [...SETTING_NAMES.map(settingLabel), ...WHOLE_NAMES];
+    const labels = [...SETTING_NAMES.map(settingLabel), ...otherNames, ...WHOLE_NAMES];
     const near = didYouMean(written, labels);
     addProblem(`expected a setting${near ? '' : ` (${labels.join(', ')})`}, got ${written}${near}`);
     return [];

@@ -42,6 +42,7 @@ export type StackOptions = Omit<
   | 'minorUpgrade'
   | 'topology'
   | 'settings'
+  | 'furtherSettings'
   | 'userOptions'
   | 'consultRules'
 > & {

@@ -10,6 +10,7 @@ import { listFaults } from '../../scenario/file/steps.js';
 import { hasSharedHosts } from '../../scenario/file/worst-case.js';
 import { readAcceptances } from '../weigh/acceptances.js';
 import { listUntestedParts } from '../weigh/untested.js';
+import { applySet } from './apply-set.js';
 import { listFileDoubts } from './list-doubts.js';
 import { listAccepted, listUntested } from './list-untested.js';
 import { listFileWarnings } from './list-warnings.js';
@@ -24,7 +25,8 @@ import { findWorstLeader, placeWithDcsLeader } from './worst-placement.js';
  * @throws UsageError for a bad file of answers
  */
 export async function applyRules(scenario: Scenario, read: Omit<Input, 'stack'> = {}): Promise<void> {
-  const input: Input = { ...read, stack: scenario.stack };
+  const ofFiles: Input = { ...read, stack: scenario.stack };
+  const input = scenario.userOptions?.set ? applySet(ofFiles) : ofFiles;
   const answersFile = read.answersFile ?? ANSWERS_FILE;
   const acceptFile = !input.stack.project && existsSync(answersFile) ? [answersFile] : [];
   const parts = listUntestedParts(input).map(({ name }) => name);

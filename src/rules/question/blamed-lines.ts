@@ -1,3 +1,4 @@
+import { formatSetName } from '../../cluster/components/patroni/further-settings.js';
 import { listLines } from '../../deployment/input/list-lines.js';
 import type { Warning } from '../rule.js';
 import type { Question } from './question.js';
@@ -6,7 +7,7 @@ import type { Question } from './question.js';
 export function listBlamedLines({ cause, otherCauses = [], fix }: Warning, { input, scenario }: Question): string[] {
   const blamed = cause ?? fix?.edits[0];
   if (!blamed) return [];
-  const name = blamed.of === 'dynamic' ? blamed.path.join('.') : undefined;
+  const name = blamed.of === 'dynamic' ? formatSetName(blamed.path) : undefined;
   const set = scenario.userOptions?.set?.find((one) => one.split('=')[0] === name);
   if (set !== undefined) return [`--set ${set}`];
   const lines = [blamed, ...otherCauses].flatMap((setting) => listLines(input, setting));

@@ -1,4 +1,5 @@
 import { patroniSettingOf } from '../../cluster/components/patroni/dynamic-settings.js';
+import { findFurtherPath, formatSetPair } from '../../cluster/components/patroni/further-settings.js';
 import { changing, type Edit } from '../../cluster/source/edit.js';
 import { formatList } from '../../deployment/describe.js';
 import { listTexts, type Precondition } from '../../deployment/fix.js';
@@ -37,9 +38,10 @@ export function describeFix(warning: Warning, question: Question): FixAdvice {
 
 /** `--set` takes Patroni's dynamic settings. Those of HAProxy and etcd stay as the user's files have them. */
 function formatSetOption(edit: Edit): string[] {
-  if (edit.of !== 'dynamic' || !patroniSettingOf(edit.path.join('.'))) return [];
+  if (edit.of !== 'dynamic') return [];
   const { path, value } = edit;
-  return [`${path.join('.')}=${typeof value === 'boolean' ? (value ? 'on' : 'off') : value}`];
+  const isTaken = patroniSettingOf(path.join('.')) ?? findFurtherPath(path.join('.'));
+  return isTaken && typeof value !== 'object' ? [formatSetPair({ path, value })] : [];
 }
 
 /**

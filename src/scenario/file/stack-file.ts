@@ -9,11 +9,23 @@ import { withDataPaths } from './data-files.js';
 import { refuseOtherFile } from './other-file.js';
 import { resolveFolders } from '../clients/service/options.js';
 import { isVersionPath, resolveBinaries } from '../../cluster/topology/origins.js';
+import type { FurtherSetting } from '../../cluster/components/patroni/further-settings.js';
+import { valueAt, withValue } from '../../cluster/components/patroni/node-config.js';
 import { SETTING_NAMES, settingLabel, type SettingOverrides } from '../../cluster/components/settings.js';
 import { chosenSettings, contradictions } from '../../cluster/topology/replication.js';
 import { UsageError } from '../../core/errors.js';
 
 const INVALID = 'STACK_INVALID';
+/** Below `postgresql` a node's own value would win, so that is changed too. */
+function applyFurtherSetting(stack: Scenario['stack'], { path, value }: FurtherSetting): Scenario['stack'] {
+  const [section, ...below] = path;
+  const shared = below[0] === 'parameters' ? ['postgresql', ...below.slice(1)] : ['patroni', ...path];
+  const ofNodes = Object.keys(section === 'postgresql' ? (stack.local ?? {}) : {})
+    .map((node) => ['local', node, ...below])
+    .filter((own) => valueAt(stack, own) !== undefined);
+  return [shared, ...ofNodes].reduce((before, own) => withValue(before, own, value) as Scenario['stack'], stack);
+}
+
 /** A scenario that asks nothing of its stack. */
 const ANY = { name: 'any', title: 'any', expect: { leader: 'any', writeOutage: 'any' } };
 const START = { line: 1, column: 1 };
@@ -60,20 +72,27 @@ export async function stackFrom(written: object, file: string): Promise<Scenario
   return parseStack(stringify(written), file);
 }
 
+interface SetOption {
+  settings?: SettingOverrides | undefined;
+  furtherSettings?: readonly FurtherSetting[] | undefined;
+}
+
 /**
  * Returns the stack of a scenario with the settings of `--set`.
  * @throws UsageError `SETTINGS_REFUSED` if the scenario could not run with them.
  */
 export async function applySettings(
   scenario: Scenario,
-  settings: SettingOverrides,
+  { settings = {}, furtherSettings = [] }: SetOption,
   checksVersions: boolean,
 ): Promise<Scenario['stack']> {
+  if (Object.keys(settings).length + furtherSettings.length === 0) return scenario.stack;
   const { replication, ...withoutMode } = scenario.stack;
-  const stack =
+  const withTable =
     contradictions({ replication, settings }).length === 0
       ? { ...scenario.stack, settings: { ...scenario.stack.settings, ...settings } }
       : { ...withoutMode, settings: { ...chosenSettings(scenario.stack), ...settings } };
+  const stack = furtherSettings.reduce(applyFurtherSetting, withTable);
   const problems = await problemsOnStack({ ...scenario, stack }, NOWHERE, checksVersions);
   if (problems.length === 0) return stack;
   const names = new RegExp(`\\b(?:${SETTING_NAMES.join('|')})\\b`, 'g');

@@ -11,6 +11,7 @@ import { applySettings, loadStackFile } from './stack-file.js';
 import { ADDED_ROUTE } from './added-proxy.js';
 import { adaptToConfiguration, readSettings } from './adapt.js';
 import { makeWorstCase } from './worst-case.js';
+import type { FurtherSetting } from '../../cluster/components/patroni/further-settings.js';
 import type { SettingOverrides } from '../../cluster/components/settings.js';
 import type { UserOptions } from './user-options.js';
 
@@ -21,6 +22,7 @@ export interface Choices extends Chosen {
   topology?: string | undefined;
   /** Those of `--set`. They win over the scenario's, and over the user's own files. */
   settings?: SettingOverrides | undefined;
+  furtherSettings?: readonly FurtherSetting[] | undefined;
   userOptions?: UserOptions | undefined;
   profile?: string | undefined;
   /** `all`, or names of routes with commas between them. */
@@ -40,7 +42,7 @@ const ALL_ROUTES = 'all';
  */
 export async function loadToRun(
   source: string | ScenarioInput,
-  { profile, routes, stack, settings, userOptions, consultRules, ...chosen }: Choices,
+  { profile, routes, stack, settings, furtherSettings, userOptions, consultRules, ...chosen }: Choices,
 ): Promise<Scenario> {
   const userStack = chosen.userStack ?? (stack === undefined ? undefined : await loadStackFile(stack));
   // A run with versions that the command chose is skipped instead, so that its other runs go on.
@@ -52,13 +54,14 @@ export async function loadToRun(
     ? loadScenarioFile(source, options)
     : scenarioFrom(source, options));
   if (profile !== undefined) scenario.stack.profile = profile;
-  if (settings) scenario.stack = await applySettings(scenario, settings, options.checksVersions);
+  scenario.stack = await applySettings(scenario, { settings, furtherSettings }, options.checksVersions);
   if (userOptions) scenario.userOptions = { ...scenario.userOptions, ...userOptions };
   const { rtoMs, rpoMs } = scenario.userOptions ?? {};
   if (builtIn && (rtoMs ?? rpoMs) !== undefined) makeWorstCase(scenario);
   // A figure for reads holds only on the route for which it was written.
   const isOnOtherRoute = routes !== undefined || scenario.stack.topology !== builtIn?.stack.topology;
-  const isOtherCluster = userStack !== undefined || (isOnOtherRoute && typeof builtIn?.expect.readOutage === 'object');
+  const isOtherCluster =
+    (userStack ?? furtherSettings) !== undefined || (isOnOtherRoute && typeof builtIn?.expect.readOutage === 'object');
   // A scenario for a running cluster was adapted when it was read.
   if (builtIn && !scenario.stack.project && (isOtherCluster || (await hasOtherSettings(scenario, builtIn))))
     await adaptToConfiguration(scenario, builtIn);
