@@ -155,8 +155,8 @@ describe('--set', () => {
   it('shows the rules a parameter of PostgreSQL', async () => {
     const listRules = async (set: string[]) =>
       (await prepare({ config: [patroni], set })).scenario.filesSay.untested.map(({ detail }) => detail).join();
-    expect(await listRules([])).not.toContain('fsync');
-    expect(await listRules(['postgresql.parameters.fsync=off'])).toContain('fsync');
+    expect(await listRules([])).not.toMatch(/fsync/i);
+    expect(await listRules(['postgresql.parameters.fsync=off'])).toMatch(/fsync/i);
   });
 
   it.each<[StackOptions, RegExp]>([
