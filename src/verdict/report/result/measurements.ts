@@ -95,12 +95,16 @@ function listOutages(result: RunResult, { tells }: Headline): Measurement[] {
   return [...ofClients, { ...writes.row, ...(isLimitTold && result.limitsMs && { limit: undefined }) }];
 }
 
-/** Without this row, a run that only the files have failed would show nothing but ticks. */
-function listRulings({ checks }: RunResult): Measurement[] {
+/** A limit that only the files have missed gets a row too. Its measurement has a tick. */
+function listRulings({ checks, causes = [] }: RunResult): Measurement[] {
   const failed = checks.filter(({ verdict }) => verdict === 'fail');
-  const isOnlyFailure = failed.length === 1 && failed[0]?.name === 'configuration';
-  const text = 'this run was lucky; another can miss the limit';
-  return isOnlyFailure ? [{ name: 'configuration', verdict: 'fail', text }] : [];
+  if (!failed.some(({ name }) => name === 'configuration')) return [];
+  const limits = causes.flatMap(({ check, mistake }) => (check === 'configuration' && mistake?.rulesOut) || []);
+  const texts =
+    failed.length === 1
+      ? ['this run was lucky; another can miss the limit']
+      : [...new Set(limits)].map((limit) => `rules out ${limit}`);
+  return texts.map((text) => ({ name: 'configuration', verdict: 'fail', text }));
 }
 
 /** The check that decides tells what it found. Those that follow from it have only their values. */
