@@ -12,6 +12,8 @@ import { readAcceptances } from '../weigh/acceptances.js';
 import { listUntestedParts } from '../weigh/untested.js';
 import { applySet } from './apply-set.js';
 import { listFileDoubts } from './list-doubts.js';
+import { listUnsaved } from './list-unsaved.js';
+import { findReachableRtoMs } from './reachable-rto.js';
 import { listAccepted, listUntested } from './list-untested.js';
 import { listFileWarnings } from './list-warnings.js';
 import { formQuestion, type Question } from './question.js';
@@ -24,19 +26,20 @@ import { findWorstLeader, placeWithDcsLeader } from './worst-placement.js';
  * the worst placement of the roles. `read` is what was read of the user's files; the scenario's stack overrules it.
  * @throws UsageError for a bad file of answers
  */
-export async function applyRules(scenario: Scenario, read: Omit<Input, 'stack'> = {}): Promise<void> {
+export async function applyRules(scenario: Scenario, read: Partial<Input> = {}): Promise<void> {
   const ofFiles: Input = { ...read, stack: scenario.stack };
   const input = scenario.userOptions?.set ? applySet(ofFiles) : ofFiles;
   const answersFile = read.answersFile ?? ANSWERS_FILE;
   const acceptFile = !input.stack.project && existsSync(answersFile) ? [answersFile] : [];
   const parts = listUntestedParts(input).map(({ name }) => name);
   const accepted = await readAcceptances({ acceptFile }, parts, true);
-  const question = await formQuestion(scenario, { ...input, answersFile, accepted });
+  const formed = await formQuestion(scenario, { ...input, answersFile, accepted });
+  const question = { ...formed, reachableRtoMs: await findReachableRtoMs(formed) };
   scenario.filesSay = {
     warnings: listFileWarnings(question),
     doubts: listFileDoubts(question),
     settingLines: listSettingLines(input),
-    untested: listUntested(question),
+    untested: [...(await listUnsaved(scenario, read.stack)), ...listUntested(question)],
     accepted: listAccepted(question),
   };
   // On a real cluster, each move would be one more switchover.

@@ -16,10 +16,16 @@ export function classifyFailure(scenario: Scenario, standard: Standard): Failure
   if (cutsReplication && found.has('leader-gone')) found.add('divergence');
   if (scenario.steps.some((step) => 'lead' in step)) found.add('handover');
   if (found.has('host-lost') && hasDcsBesideNodes(scenario)) found.add('dcs-member-gone');
-  const situations = [...found];
+  return describeFailure([...found], standard);
+}
+
+/** Returns the one failure that brings about these situations. */
+export function describeFailure(situations: readonly Situation[], standard: Standard): Failure {
   // Failsafe mode keeps a leader without its DCS, but elects no new one.
   const lacksElection =
-    found.has('leader-gone') && found.has('dcs-member-gone') && !standard.promises.dcsSurvivesMember;
+    situations.includes('leader-gone') &&
+    situations.includes('dcs-member-gone') &&
+    !standard.promises.dcsSurvivesMember;
   const isSurvived = !lacksElection && situations.every((one) => survives(one, standard));
   return { situations, isSurvived, isOnlyOne: true };
 }

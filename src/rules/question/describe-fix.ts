@@ -6,6 +6,8 @@ import { listTexts, type Precondition } from '../../deployment/fix.js';
 import { enactmentOf, type Enactment } from '../../deployment/input/enactment.js';
 import { labelOf } from '../../deployment/input/input.js';
 import type { FixAdvice } from '../../scenario/file/files-say.js';
+import { formatBound } from '../../core/units.js';
+import { slowFailover } from '../kinds/slow-failover.js';
 import type { Warning } from '../rule.js';
 import { describeAssumption } from '../weigh/assumptions.js';
 import { listBlamedLines } from './blamed-lines.js';
@@ -16,7 +18,9 @@ import type { Question } from './question.js';
 export function describeFix(warning: Warning, question: Question): FixAdvice {
   const { about, fix, whyNoFix = '', restsOn } = warning;
   const manual = `docs/reference/rules.md#${about}`;
-  if (!fix) return { changes: [whyNoFix], manual };
+  const rtoMs = about === slowFailover.name && warning.rulesOutIn ? question.reachableRtoMs : undefined;
+  const raise = rtoMs ? [`Raise your RTO to ${formatBound(rtoMs)}, since the outage can still take that long.`] : [];
+  if (!fix) return { changes: [whyNoFix, ...raise], ...(rtoMs && { rtoMs }), manual };
   const { input } = question;
   // The question asks for that assumption.
   const preconditions = fix.preconditions.filter(({ text }) => !restsOn || text !== describeAssumption(restsOn));
@@ -25,7 +29,8 @@ export function describeFix(warning: Warning, question: Question): FixAdvice {
   const set = input.stack.project ? [] : fix.edits.flatMap(formatSetOption);
   const edits = changing(fix.edits);
   return {
-    changes: describeEdits(edits, listBlamedLines(warning, question), input),
+    changes: [...describeEdits(edits, listBlamedLines(warning, question), input), ...raise],
+    ...(rtoMs && { rtoMs }),
     checkFirst: listWith('unverified', 'checked-by-steps'),
     caveats: listWith('caveat'),
     cost: fix.cost,

@@ -6,30 +6,45 @@ import { sentence } from '../../verdict/judge/checks/check.js';
 import { grouped } from '../../verdict/judge/events/grouped.js';
 import type { Input } from '../../deployment/input/input.js';
 import type { Warning } from '../rule.js';
-import { showsIn } from '../weigh/failure.js';
+import { isExpectedIn, showsIn } from '../weigh/failure.js';
 import type { UntestedPart } from '../weigh/standard.js';
 import { listOpenParts, listUntestedParts } from '../weigh/untested.js';
 import { listPartLines } from './ask.js';
 import { listBlamedLines } from './blamed-lines.js';
+import { findRisk } from './list-risks.js';
 import type { Question } from './question.js';
 
-/** Returns the known weaknesses in this failure that a run need not meet, and the routes that its load does not take. */
+/** Returns the known weaknesses that a run need not meet, and the routes that its load does not take. */
 export function listUntested(question: Question): FileRemark[] {
   const { warnings, input } = question;
-  const weaknesses = warnings
-    .filter((warning) => warning.accepted === undefined && concernsFailure(warning, question))
-    .map((warning) => ({
-      rule: warning.about,
-      text: `${warning.title}.`,
-      detail: sentence(warning.text),
-      at: listBlamedLines(warning, question),
-    }));
+  const weaknesses = warnings.flatMap(
+    (warning) => findRisk(warning, question) ?? findWeakness(warning, question) ?? [],
+  );
   const routes = listOpenParts(input).filter((part) => isBesideProxy(part, input));
   const ofRoutes = [...grouped(routes, ({ otherRoute }) => otherRoute)].map(([route, same]) => ({
     text: `Clients that connect through ${route}.`,
     at: listPartLines(same),
   }));
   return [...weaknesses, ...ofRoutes];
+}
+
+function findWeakness(warning: Warning, question: Question): FileRemark | undefined {
+  const { failure, standard } = question;
+  const { about, title, text, accepted, symptoms = [], canMissRto, isRefinement, severity } = warning;
+  const { rtoMs, rpoMs } = standard.objectives;
+  // A second failure can then lose writes, which a pass with an RPO has to say.
+  const weakensRpo = rpoMs !== undefined && isRefinement === true && severity === 'data-loss';
+  if (accepted !== undefined || !(weakensRpo || concernsFailure(warning, question))) return undefined;
+  const detail = sentence(text, ['fsync', 'ttl', 'etcd', 'keepalived']);
+  const isExpected = symptoms.some((one) => one.lastsUntilHeal && isExpectedIn(failure, one));
+  return {
+    rule: about,
+    // The rule's own sentence has the size of the harm.
+    ...(weakensRpo || (canMissRto && rtoMs !== undefined) ? { text: detail } : { text: `${title}.`, detail }),
+    at: listBlamedLines(warning, question),
+    ...(weakensRpo && { isOfPass: true }),
+    ...(isExpected && { isExpected }),
+  };
 }
 
 /** Returns what the user has accepted, as far as it is about this cluster and this failure. */

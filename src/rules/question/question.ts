@@ -16,6 +16,8 @@ export interface Question {
   warnings: readonly Warning[];
   /** The objectives that a pass of the run would claim to be met. */
   asked: readonly ObjectiveName[];
+  /** The RTO that the fixed files meet, where they still miss the user's. */
+  reachableRtoMs?: number | undefined;
 }
 
 /** Applies the rules to the user's cluster as an audit does, for the one failure of the scenario. */

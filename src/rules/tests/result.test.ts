@@ -11,7 +11,7 @@ import { scenarioSchema, type Scenario } from '../../scenario/file/schema.js';
 import { loadToRun } from '../../scenario/file/to-run.js';
 import { judge } from '../../verdict/judge/judge.js';
 import type { RunResult } from '../../verdict/judge/run-result.js';
-import { leaderKill } from '../../verdict/judge/testing/cases.js';
+import { AT, leaderKill } from '../../verdict/judge/testing/cases.js';
 import { renderJUnit } from '../../verdict/report/junit.js';
 import { formatResult } from '../../verdict/report/result/result.js';
 import { renderMarkdown } from '../../verdict/report/run-document.js';
@@ -93,6 +93,17 @@ describe('a fix', () => {
     ).toBeUndefined();
   });
 
+  it('raises an RTO that no timers meet, to one with which the files do not fail', async () => {
+    const folder = write(all(ASYNCHRONOUS, replace(/ttl: \d+/g, 'ttl: 30')));
+    const { text } = await run(folder, { rtoMs: 15_000, rpoMs: 0 });
+    expect(text).toMatch(
+      /✗ write outage .*✗ configuration rules out an RPO of 0|✗ configuration rules out an RPO of 0 ✗ write/,
+    );
+    const [, rto, set = ''] = /Raise your RTO to (\d+) s.* --rto \1s --rpo 0 --set (\S+)/.exec(text) ?? [];
+    const scenario = await prepare(folder, { rtoMs: 1000 * Number(rto), rpoMs: 0, set: [set] });
+    expect(await describeForegone({ scenario }, SCREEN)).toBeUndefined();
+  });
+
   it("replaces the user's own --set", async () => {
     const { text } = await run(write(drop('strict')), { ...LIMITS, set: ['synchronous_mode=off', 'loop_wait=1'] });
     expect(text).toMatch(/\(--set synchronous_mode=off\).* --set synchronous_mode=on,loop_wait=1 /);
@@ -154,8 +165,20 @@ describe('a question', () => {
     await expect(prepare(folder)).rejects.toThrow(/audit-answers.yaml:1:1: expected your own reason .* placeholder/);
   });
 
-  it('is asked after a failure too, since the next run would be undecided', async () => {
-    expect((await run(write(all(ASYNCHRONOUS, LOOPBACK)))).text).toMatch(/^FAIL .* Fix .* Question .* Then run /);
+  it('is only announced after a failure, which no answer can change', async () => {
+    const folder = write(all(ASYNCHRONOUS, LOOPBACK));
+    const { text, result } = await run(folder);
+    const foregone = await describeForegone({ scenario: await prepare(folder) }, { ...SCREEN, width: 1000 });
+    for (const shown of [text, foregone]) {
+      expect(shown).toMatch(/Later +Once this is fixed, a pass may need your answer to 1 question/);
+      expect(shown).not.toContain('Question');
+    }
+    expect(result.laterQuestions?.[0]?.text).toContain("HAProxy's own host");
+  });
+
+  it('is not asked about the number of nodes if the limit is missed with any number', async () => {
+    const file = join(write(drop('synchronous_mode_strict')), 'db1.yml');
+    expect((await prepare(file, { rtoMs: 15_000 })).filesSay.doubts.flatMap(({ affects }) => affects)).toEqual([]);
   });
 
   it('about an unread file comes with the fix of the failure that its answer would leave', async () => {
@@ -209,8 +232,47 @@ describe('what a run has not tested', () => {
     expect(countLines(screen), screen).toBeLessThanOrEqual(12);
   });
 
-  it('leaves out the weaknesses of other failures', async () => {
-    expect((await run(write(drop('failsafe_mode')))).result.notTested).toBeUndefined();
+  it('has a weakness in another failure only if that misses a limit of the user', async () => {
+    const folder = write(drop('failsafe_mode'));
+    expect((await run(folder, { rpoMs: 0 })).result.notTested).toBeUndefined();
+    expect((await run(folder)).text).toMatch(
+      /^PASS .*Not tested failsafe_mode is off.* stay down until .* misses your RTO.* To see it patroni-chaos run etcd-quorum-loss /,
+    );
+  });
+
+  it('gives the size of a hang, its fix and the command that tests it', async () => {
+    const { text } = await run(write(replace(' on-marked-down shutdown-sessions', '')));
+    expect(text).toMatch(/^PASS .*Not tested .*until timeout server, 30 min.* Fix .*shutdown-sessions.* Cost /);
+    expect(text).toContain('To see it patroni-chaos run leader-network-loss --config . --rto 45s --rpo 0 ');
+  });
+
+  it('says that an RPO of 0 holds for one failure only, without strict mode', async () => {
+    const folder = write(drop('strict'));
+    expect((await run(folder)).text).toMatch(/^PASS .*Not tested .*an RPO of 0 holds for one failure only/);
+    expect((await run(folder, { rtoMs: 45_000 })).text).not.toContain('one failure only');
+  });
+
+  it('is not what the run has just shown', async () => {
+    const scenario = await prepare(write(drop('failsafe_mode')), {}, 'etcd-quorum-loss');
+    const untilHeal = FLAWLESS.filter(({ kind, t }) => kind !== 'write' || t < AT.killed || t > AT.healed + 1000);
+    const weakness = [{ text: 'Writes stop while the DCS is down.' }];
+    expect(judge(scenario, FLAWLESS).notTested).toMatchObject(weakness);
+    const { seen, notTested } = judge(scenario, untilHeal);
+    expect({ seen, notTested }).toMatchObject({ seen: weakness, notTested: undefined });
+  });
+
+  it.each<[object, string | undefined]>([
+    [{ set: ['ttl=25,loop_wait=2,use_pg_rewind=on'] }, 'ttl=25'],
+    [
+      { set: ['check_timeline=on,postgresql.parameters.work_mem=8MB'] },
+      'check_timeline=on and postgresql.parameters.work_mem=8MB',
+    ],
+    [{ replication: 'async' }, 'synchronous_mode=off and synchronous_mode_strict=off'],
+    [{ set: ['ttl=20'] }, undefined],
+  ])('is the files themselves after a pass with %j', async (options, lacking) => {
+    const { text } = await run(write(), { rtoMs: 45_000, ...options });
+    expect(text).toMatch(/^PASS/);
+    expect(/they still lack (.*?)\. Change them/.exec(text)?.[1]).toBe(lacking);
   });
 
   it("has Consul's DNS beside a proxy, which is a question without that proxy or if it needs the DNS", async () => {

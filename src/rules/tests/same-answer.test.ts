@@ -60,6 +60,28 @@ it.each(Object.entries<Case>(CASES))('%s gets the same answer from run as from t
   if (other) expect([ofAudit, await askRun(other, input, objectives)]).toEqual(['fail', 'inconclusive']);
 });
 
+it.each(Object.entries<Case>(CASES))(
+  '%s: no pass hides what the audit holds against its limits',
+  async (_name, variation) => {
+    const { objectives = OBJECTIVES } = variation;
+    const input = await readInput(writeCluster(createFolder(), variation));
+    const held = objectivesOf(await planAudit(input, objectives), [], true)
+      .filter(({ limit }) => limit !== null)
+      .flatMap(({ ruledOutBy = [] }) => ruledOutBy);
+    // Hardly any warning concerns this failure.
+    const { filesSay } = await loadToRun(await findScenario('replica-lag'), {
+      userStack: { ...input.stack, file: 'cluster' },
+      userOptions: objectives,
+      consultRules: (one) => applyRules(one, input),
+    });
+    const named = [
+      ...filesSay.untested.filter(({ risk }) => risk),
+      ...filesSay.warnings.filter(({ rulesOut, isForecast }) => rulesOut === 'rto' || rulesOut === 'rpo' || isForecast),
+    ];
+    expect([...new Set(named.map(({ rule }) => rule))].toSorted()).toEqual([...new Set(held)].toSorted());
+  },
+);
+
 const ASYNCHRONOUS: Variation = { change: drop('synchronous_mode') };
 
 it.each([

@@ -176,6 +176,10 @@ function compareOutcomes(
 ): Alternatives[] {
   const listRuling = ({ warnings, standard }: Outcome): Warning[] =>
     warnings.filter((one) => wouldFail(one, objective, standard, listFailures(standard)));
+  const printRuling = (one: Outcome): string =>
+    JSON.stringify(listRuling(one).map(({ about, restsOn }) => [about, restsOn]));
+  // The same warnings stand against it with every value, so no answer changes anything.
+  if (new Set(outcomes.map(printRuling)).size === 1) return [{ option: unknown.option, objective, text: undefined }];
   const missed = outcomes.filter((one) => listRuling(one).some(({ restsOn }) => !restsOn));
   const clear = outcomes.filter((one) => listRuling(one).length === 0);
   // With some value, another doubt decides.

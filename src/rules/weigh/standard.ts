@@ -10,7 +10,7 @@ export interface Alternatives {
   /** The option that tells the value. */
   option: string;
   objective: ObjectiveName;
-  /** Undefined where no value misses the objective. */
+  /** Undefined where all values have the same result. */
   text: string | undefined;
 }
 
@@ -18,7 +18,7 @@ export interface Alternatives {
 export interface Untested extends NextStep {
   part: ClusterPart;
   kind: Difference['kind'];
-  /** The objectives that the files miss with no possible value of its unknown. Only drills need that value. */
+  /** The objectives for which all possible values of its unknown have the same result. Only drills need that value. */
   agreed?: readonly ObjectiveName[];
   /** The names with which the user may accept it. Absent if it visibly changes a setting. */
   acceptable?: readonly string[] | undefined;

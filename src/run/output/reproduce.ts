@@ -61,7 +61,8 @@ export function formatRetry(
   const given = [...(userOptions.set ?? []), ...fixes.flatMap(({ set = [] }) => set)];
   const byName = new Map(given.map((one) => [one.split('=')[0], one]));
   const ofFiles = userOptions.hasReleasesOfFiles && { suite: undefined, suites: undefined, origins: undefined };
-  const choices = formatChoices({ ...run, ...ofFiles, userOptions: { ...userOptions, set: undefined } });
+  const rtoMs = fixes.find((fix) => fix.rtoMs !== undefined)?.rtoMs ?? userOptions.rtoMs;
+  const choices = formatChoices({ ...run, ...ofFiles, userOptions: { ...userOptions, rtoMs, set: undefined } });
   const set = byName.size > 0 ? ` --set ${shellQuoted([...byName.values()].join())}` : '';
   return `patroni-chaos run ${which}${choices}${run.needsAttach ? ' --attach' : ''}${set}`;
 }

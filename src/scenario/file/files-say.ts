@@ -19,6 +19,7 @@ const fixSchema = z.strictObject({
   caveats: z.array(z.string()).optional().describe('Where one of these is false, the fix does not help.'),
   cost: z.string().optional(),
   set: z.array(z.string()).optional().describe('Those changes that `--set` can make: ttl=20.'),
+  rtoMs: z.number().optional().describe("The RTO that the fixed files meet, where they still miss the user's."),
   needsEdit: z.literal(true).optional().describe('It has further changes.'),
   apply: z.array(z.string()).optional().describe('What puts it in force on a running cluster.'),
   manual: z.string().optional().describe('The page that explains it: docs/reference/rules.md#asynchronous.'),
@@ -39,6 +40,12 @@ const remarkSchema = z.strictObject({
   text: z.string(),
   detail: z.string().optional(),
   at: lines,
+  isOfPass: z.literal(true).optional().describe('Only a pass needs it.'),
+  isExpected: z.literal(true).optional().describe('It keeps writes down until this failure is healed.'),
+  risk: z
+    .strictObject({ text: z.string(), fix: fixSchema, command: z.string().optional() })
+    .optional()
+    .describe("It misses one of the user's limits in another failure, which `command` tests."),
 });
 
 const acceptanceSchema = z.strictObject({ name: z.string(), reason: z.string(), at: lines });

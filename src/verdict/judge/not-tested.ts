@@ -1,5 +1,6 @@
 import { routerModelOf } from '../../cluster/components/router-models.js';
 import { traitsOf } from '../../scenario/faults/registry.js';
+import type { FileRemark } from '../../scenario/file/files-say.js';
 import type { Analysis } from './analysis.js';
 
 /** Something that can go wrong in this failure, and that the run has not met. A pass says nothing about it. */
@@ -9,6 +10,8 @@ export interface NotTested {
   detail?: string | undefined;
   /** The user's lines that it comes from: "db3.yml:27". */
   at?: string[] | undefined;
+  /** It misses one of the user's limits in another failure. */
+  risk?: FileRemark['risk'];
 }
 
 /** Lists what the run itself knows to lie beyond its worst case. */

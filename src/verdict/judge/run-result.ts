@@ -394,6 +394,10 @@ export interface RunResult extends PackagesOfRun, VersionStamp {
   causes?: Cause[];
   /** What only the user can tell. While one is open, no run on these files passes. */
   questions?: OpenQuestion[];
+  /** Those of a failed run, whose verdict no answer can change. */
+  laterQuestions?: OpenQuestion[];
+  /** The weaknesses of the user's files that this run has shown, without missing a limit by them. */
+  seen?: NotTested[];
   /** The warnings and untested parts that the user's answers have accepted. */
   accepted?: Acceptance[];
   /** Absent where no log was followed. */

@@ -1,15 +1,17 @@
-import type { FileDoubt, OpenQuestion } from '../../../scenario/file/files-say.js';
+import type { FileDoubt, FileRemark, OpenQuestion } from '../../../scenario/file/files-say.js';
 import type { Analysis } from '../analysis.js';
 import { sentence } from '../checks/check.js';
 import { canTurnPass, listRulings } from '../checks/configuration.js';
 import { findCheck } from '../checks/index.js';
 import type { Cause } from '../explain-cause.js';
+import type { NotTested } from '../not-tested.js';
+import { spansHeal } from '../outage/endless.js';
 import type { Check, RunResult } from '../run-result.js';
 import { findMistake, listPossibleCauses } from './files-say.js';
 
-type OpenPoints = Pick<RunResult, 'questions' | 'notTested' | 'accepted'>;
+type OpenPoints = Pick<RunResult, 'questions' | 'laterQuestions' | 'notTested' | 'seen' | 'accepted'>;
 
-/** Returns what the user's files leave open after this run. A failed run asks too, or the next one would be undecided. */
+/** Returns what the user's files leave open after this run. After a failure, no answer can change the verdict. */
 export function listOpenPoints(
   analysis: Analysis,
   checks: readonly Check[],
@@ -44,14 +46,21 @@ export function listOpenPoints(
   );
   const questions = [...ofOpen, ...ofBehind, ...asked.flatMap(({ question }) => question ?? [])];
   const told = new Set([...named, ...[...open, ...behind, ...asked].map(({ rule }) => rule)]);
-  const notTested = untested
-    .filter(({ rule }) => rule === undefined || !told.has(rule))
-    .map(({ text, detail, at }) => ({ text, ...(detail && { detail }), ...(at?.length && { at }) }));
+  const hasFailed = checks.some(({ verdict }) => verdict === 'fail');
+  const remarks = untested.filter(({ rule, isOfPass }) => !(rule && told.has(rule)) && !(isOfPass && hasFailed));
+  const lastedUntilHeal = analysis.outage.all.some((one) => spansHeal(one, analysis));
+  const seen = remarks.filter(({ isExpected }) => isExpected && lastedUntilHeal);
+  const notTested = remarks.filter((one) => !seen.includes(one));
   return {
-    ...(questions.length > 0 && { questions }),
-    ...(notTested.length > 0 && { notTested }),
+    ...(questions.length > 0 && (hasFailed ? { laterQuestions: questions } : { questions })),
+    ...(seen.length > 0 && { seen: seen.map(toNotTested) }),
+    ...(notTested.length > 0 && { notTested: notTested.map(toNotTested) }),
     ...(accepted.length > 0 && { accepted }),
   };
+}
+
+function toNotTested({ text, detail, at, risk }: FileRemark): NotTested {
+  return { text, ...(detail && { detail }), ...(at?.length && { at }), ...(risk && { risk }) };
 }
 
 /** The doubt of an older run has only its two sentences. */

@@ -5,7 +5,7 @@ import { splitMistake } from '../../judge/explain-cause.js';
 import type { Row } from '../document/model.js';
 import { toLines, type Screen } from '../document/terminal.js';
 import type { ResultContext } from './context.js';
-import { listMistakeRows, listNextSteps, listQuestionRows } from './fixes.js';
+import { announceQuestions, listMistakeRows, listNextSteps, listQuestionRows } from './fixes.js';
 
 /** What the user's files decide about a scenario without any run. */
 export interface Foregone {
@@ -26,18 +26,21 @@ export function findForegone(scenario: Scenario): Foregone | undefined {
   const { warnings = [], doubts = [] } = scenario.filesSay ?? {};
   const missing = warnings.filter(({ rulesOut, isLikelyMiss, isForecast }) => rulesOut ?? isLikelyMiss ?? isForecast);
   const causes = missing.map((warning) => splitMistake(warning, scenario));
-  const questions = doubts
+  const open = doubts
     .filter(({ affects, addsMs }) => affects.length > 0 && addsMs === undefined)
     .flatMap(listQuestions);
-  if (causes.length + questions.length === 0) return undefined;
+  if (causes.length + open.length === 0) return undefined;
+  const fails = missing.some(({ rulesOut }) => rulesOut);
+  const [questions, later] = fails ? [[], open] : [open, []];
   const fixes = causes.flatMap((cause) => cause.fixes ?? []);
   return {
-    verdict: missing.some(({ rulesOut }) => rulesOut) ? 'fail' : missing.length > 0 ? 'likely-fail' : 'inconclusive',
+    verdict: fails ? 'fail' : missing.length > 0 ? 'likely-fail' : 'inconclusive',
     fixes,
     rows: (context) => [
       ...causes.flatMap(listMistakeRows),
       ...questions.flatMap(listQuestionRows),
       ...listNextSteps(fixes, questions, context),
+      announceQuestions(later),
     ],
   };
 }

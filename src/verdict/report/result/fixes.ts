@@ -1,3 +1,4 @@
+import { plural } from '../../../core/units.js';
 import type { Answer, FixAdvice, OpenQuestion } from '../../../scenario/file/files-say.js';
 import { sentence } from '../../judge/checks/check.js';
 import type { Cause } from '../../judge/explain-cause.js';
@@ -32,6 +33,14 @@ export function listQuestionRows({ text, at, ifSo, fix, ifNot }: OpenQuestion): 
     ...(fix ? listFixRows(fix, 'If so') : [answer(ifNot ? 'If so' : 'Answer', ifSo)]),
     answer('If not', ifNot),
   ];
+}
+
+/** A failure stands whatever the answers are, so it only announces its questions. */
+export function announceQuestions({ length }: readonly OpenQuestion[]): Row {
+  return label(
+    'Later',
+    length > 0 && `Once this is fixed, a pass may need your answer to ${plural(length, 'question')}.`,
+  );
 }
 
 /** How to try all fixes at once, and what a running cluster needs for them. */

@@ -1,17 +1,19 @@
 import { ADDED_ROUTE, hasAddedProxy } from '../../../scenario/file/added-proxy.js';
+import type { NotTested } from '../../judge/not-tested.js';
 import type { RunResult } from '../../judge/run-result.js';
 import { describeDeadCommands } from '../dead-commands.js';
 import type { Row } from '../document/model.js';
 import { tellingBugs } from '../known-bugs.js';
 import { describeUntried } from '../placement.js';
 import type { ResultContext } from './context.js';
-import { addLines, label, linkManual, shorten } from './lines.js';
+import { listFixRows } from './fixes.js';
+import { addLines, command, label, linkManual, shorten } from './lines.js';
 
 const MOST_REMARKS = 3;
 
 /** What qualifies the verdict: where the load went, what was assumed, and what the run did not try. */
 export function listRemarkRows(result: RunResult, context: ResultContext): Row[] {
-  const { notes = [], differences = [], placement, hazard, restart, act } = result;
+  const { notes = [], differences = [], seen = [], placement, hazard, restart, act } = result;
   const untried = placement ? describeUntried(placement) : [];
   return [
     // Never shortened: the user has to act on each.
@@ -28,6 +30,7 @@ export function listRemarkRows(result: RunResult, context: ResultContext): Row[]
       ],
       MOST_REMARKS,
     ),
+    label('Seen', ...seen.map(({ text, detail = text, at }) => addLines(detail, at))),
     label('Route', describeRoute(result)),
     ...listScopeRows({ ...result, notTested: [...(result.notTested ?? []), ...untried.map((text) => ({ text }))] }),
   ];
@@ -35,14 +38,26 @@ export function listRemarkRows(result: RunResult, context: ResultContext): Row[]
 
 /** What a pass does not cover. */
 export function listScopeRows({ accepted = [], notTested = [] }: Pick<RunResult, 'accepted' | 'notTested'>): Row[] {
+  const plain = notTested.filter(({ risk }) => !risk);
   return [
     label('Accepted', ...accepted.map(({ name, reason, at = [] }) => `${addLines(name, at.slice(0, 1))}: ${reason}`)),
     shorten(
       'Not tested',
-      notTested.map(({ text, at }) => addLines(text, at)),
+      plain.map(({ text, at }) => addLines(text, at)),
       MOST_REMARKS,
-      notTested.map(({ text, detail = text, at }) => addLines(detail, at)),
+      plain.map(({ text, detail = text, at }) => addLines(detail, at)),
     ),
+    ...notTested.flatMap(listRiskRows),
+  ];
+}
+
+/** Never shortened: each misses a limit that this run has met. */
+function listRiskRows({ text, at, risk }: NotTested): Row[] {
+  if (!risk) return [];
+  return [
+    label('Not tested', `${addLines(text, at)} ${risk.text}`),
+    ...listFixRows(risk.fix),
+    ['To see it', risk.command !== undefined && command(risk.command)],
   ];
 }
 

@@ -8,7 +8,7 @@ import { painter } from '../terminal/checks.js';
 import { colorsFor, oneLine, wrap } from '../terminal/text.js';
 import { listCauseRows, listDoubtRows, listFixes, listLogRows } from './causes.js';
 import type { ResultContext } from './context.js';
-import { listNextSteps, listQuestionRows } from './fixes.js';
+import { announceQuestions, listNextSteps, listQuestionRows } from './fixes.js';
 import { hasOnlyCause, writeHeadline } from '../../judge/heading/heading.js';
 import { command, copyable, linkManual, onScreen } from './lines.js';
 import { listMeasurements, listProven } from './measurements.js';
@@ -35,6 +35,7 @@ export function drawResult(judged: RunResult, context: ResultContext, isMeasured
     ...listLogRows(result),
     ...questions.flatMap(listQuestionRows),
     ...listNextSteps(fixes, questions, context),
+    announceQuestions(result.laterQuestions ?? []),
     [
       'Hint',
       hint?.split('\n').map((line) => (line.startsWith(' ') ? copyable(line.trim()) : linkManual(line, context))),

@@ -1,0 +1,28 @@
+import { changing } from '../../cluster/source/edit.js';
+import { UsageError } from '../../core/errors.js';
+import { withEdits } from '../../deployment/input/edit-stack.js';
+import { slowFailover } from '../kinds/slow-failover.js';
+import type { Warning } from '../rule.js';
+import { warningsOf } from '../weigh/configuration.js';
+import { isRuledOutIn, wouldFail } from '../weigh/failure.js';
+import type { Question } from './question.js';
+
+/** Returns the RTO that the timers meet after all fixes, if they then still miss the user's. */
+export async function findReachableRtoMs(question: Question): Promise<number | undefined> {
+  const { input, standard, failure, warnings, asked } = question;
+  const isTooSlow = (one: Warning): boolean => one.about === slowFailover.name && isRuledOutIn(one, failure);
+  const timers = warnings.find(isTooSlow);
+  // What a step by hand gains is unknown.
+  if (!timers || (!timers.isUnreachable && timers.fix?.edits.some(({ of }) => of === 'hand'))) return undefined;
+  const deciding = warnings.filter((one) => asked.some((name) => wouldFail(one, name, standard, [failure])));
+  const edits = changing(deciding.flatMap(({ fix }) => fix?.edits ?? []));
+  try {
+    const stack = await withEdits(input.stack, edits);
+    const outageMs = (await warningsOf({ ...input, stack }, standard.objectives)).find(isTooSlow)?.outageMs;
+    return outageMs === undefined ? undefined : 1000 * Math.ceil(outageMs / 1000);
+  } catch (error) {
+    // Some fixes exist only for the user's files, and not for a stack.
+    if (error instanceof UsageError) return undefined;
+    throw error;
+  }
+}
