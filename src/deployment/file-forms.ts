@@ -53,3 +53,13 @@ export function hasAny(keys: readonly string[], ...wanted: string[]): boolean {
 export function hasAll(keys: readonly string[], ...wanted: string[]): boolean {
   return wanted.every((key) => keys.includes(key));
 }
+
+/** Whether two texts differ only in comments, empty lines and the spaces within a line. Indentation counts, as in YAML. */
+export function saySame(one: string, other: string): boolean {
+  const reduce = (text: string): string =>
+    withoutComments(text)
+      .split('\n')
+      .flatMap((line) => line.trimEnd().replaceAll(/(?<=\S)\s+/g, ' ') || [])
+      .join('\n');
+  return reduce(one) === reduce(other);
+}

@@ -173,9 +173,9 @@ configs:
       {
         'compose.yaml': '',
         'a/compose.yaml': compose(PLAIN.replace('./', '../')),
-        'a/compose.cpu.yaml': 'services:\n  db1: { cpus: 1 }\n',
+        'a/compose.own.yaml': 'services:\n  db1: { command: patroni }\n',
       },
-      ['a/compose.cpu.yaml:1 compose.cpu.yaml'],
+      ['a/compose.own.yaml:1 compose.own.yaml'],
     ],
     ['an unknown proxy', { 'compose.yaml': compose(PLAIN, '  pool: { image: pgcat }') }, ['compose.yaml:5 pool']],
     ['a user that is named after a program', withScript('setpriv --reuid patroni --regid etcd patroni /p.yml'), []],
@@ -493,5 +493,15 @@ include: ["http://${address}/a.git", "oci://${address}/a", "\${FAR}"]
       '.env': `A=\`${touch}\`\nFAR=http://${address}/c.git\nDOCKER_HOST=tcp://${address}\n`,
     });
     expect([readdirSync(marks), connections, runs, unread[0]]).toEqual([[], 0, BOTH, 'compose.yaml:7 include']);
+  });
+});
+
+describe.skipIf((await composeVersionOfCommand()) === null)('a further Compose file of the project', () => {
+  it.each([
+    ['deploy: { resources: { limits: { cpus: "1.0" } } }', []],
+    ['labels: { team: shop }, logging: { driver: local }', []],
+    ['environment: { PATRONI_ETCD3_HOSTS: "a:2379,b:2379" }', ['compose.more.yml:1 compose.more.yml']],
+  ])('with %s raises the doubts %j', async (keys, unread) => {
+    expect((await read({ 'compose.more.yml': `services:\n  db1: { ${keys} }\n` })).unread).toEqual(unread);
   });
 });

@@ -5,6 +5,7 @@ import { UsageError } from '../../../core/errors.js';
 import { shellQuoted } from '../../../core/shell.js';
 import { readUserTextOrLatin1 } from '../../../core/user-text.js';
 import { DEFAULT_FILES, withOverride } from '../../../infra/docker/compose-file.js';
+import { findDifferingPrograms } from '../compare-twins.js';
 import type { Project, Repository } from '../folder/deployment-tool.js';
 import type { Boundary } from './boundary.js';
 import { describeDefaults, findExample } from './defaults.js';
@@ -15,7 +16,13 @@ import { describeDeployment, findPlace, describeUnread, isNode, readClusters, ty
 import { readServices, type Service } from './read-services.js';
 import { getChild, parseTree, type Tree } from './yaml-tree.js';
 
-type Choice = Cluster & Pick<Project, 'choice'>;
+type Choice = Cluster &
+  Pick<Project, 'choice'> & {
+    /** Reads its project with one more Compose file on top. */
+    readMerged: (path: string) => Promise<Cluster[]>;
+    /** The cluster as that reading has it, without the differences that were added later. */
+    asRead: Cluster;
+  };
 
 const isDefault = ({ path }: ComposeFile): boolean => DEFAULT_FILES.includes(basename(path));
 
@@ -53,12 +60,13 @@ export async function readProjects(
         (image) => findBuilder(image, others, envFile, boundary),
         givenNodes,
       );
-      const readWith = async (example: string): Promise<Cluster[]> =>
+      const readAgain = async (merged: readonly string[], variables: readonly string[]): Promise<Cluster[]> =>
         readClusters(
-          await readServices(paths, [example], boundary),
-          (image) => findBuilder(image, others, [example], boundary),
+          await readServices(merged, variables, boundary),
+          (image) => findBuilder(image, others, variables, boundary),
           givenNodes,
         );
+      const readWith = (example: string): Promise<Cluster[]> => readAgain(paths, [example]);
       for (const path of project.used) read.add(path);
       for (const one of clusters.filter(({ scope }) => (cluster ?? scope) === scope))
         found.push({
@@ -67,6 +75,8 @@ export async function readProjects(
             ...one.differences,
             ...(await describeDefaults(one, envFile.length > 0 ? undefined : findExample(paths, boundary), readWith)),
           ],
+          asRead: one,
+          readMerged: (path) => readAgain([...paths, path], envFile),
           choice: [...paths, ...(clusters.length > 1 ? ['--cluster', one.scope] : [])].map(shellQuoted).join(' '),
         });
     } catch (error) {
@@ -77,13 +87,19 @@ export async function readProjects(
   }
   if (errors[0] && found.length < 2) throw errors[0];
   const isPart = ({ used: [first = ''] }: Choice): boolean => found.some(({ used }) => used.indexOf(first) > 0);
-  return joinHosts(found.filter((one) => !isPart(one))).map((one) => ({
-    tool: 'compose',
-    choice: one.choice,
-    place: findPlace(one),
-    used: [...one.used, ...one.launches.flatMap((launch) => [...launch.used, ...launch.files.map(({ path }) => path)])],
-    deployed: describeDeployment({ ...one, differences: [...one.differences, ...findAdditions(one, files)] }),
-  }));
+  const projects: Project[] = [];
+  for (const one of joinHosts(found.filter((choice) => !isPart(choice))))
+    projects.push({
+      tool: 'compose',
+      choice: one.choice,
+      place: findPlace(one),
+      used: [
+        ...one.used,
+        ...one.launches.flatMap((launch) => [...launch.used, ...launch.files.map(({ path }) => path)]),
+      ],
+      deployed: describeDeployment({ ...one, differences: [...one.differences, ...(await findAdditions(one, files))] }),
+    });
+  return projects;
 }
 
 /** Returns the service that builds an image, if only one of these files has such a service. */
@@ -181,27 +197,35 @@ function joinHosts(all: readonly Choice[]): readonly Choice[] {
 }
 
 /** Returns the other Compose files that change a cluster's services, or that have a program which it lacks. */
-function findAdditions(cluster: Cluster, files: readonly ComposeFile[]): Difference[] {
+async function findAdditions(cluster: Choice, files: readonly ComposeFile[]): Promise<Difference[]> {
   const { launches, used } = cluster;
   if (files.some(({ path, isNamed }) => isNamed && path === used[0]) && files.some(({ isNamed }) => !isNamed))
     return [];
-  return files
-    .filter(({ path }) => !used.includes(path))
-    .flatMap((file) => {
-      const { path, text } = file;
-      const programs = [...text.matchAll(/^ *image: *["']?([^\s"']+)/gm)].flatMap(
-        ([, image = '']) => parseImageName(image).program ?? [],
-      );
-      const lacking = programs.find(
-        (program) => !file.showsPatroni && !launches.some((one) => one.program === program),
-      );
-      const unread = {
-        path,
-        line: 1,
-        name: basename(path),
-        why: 'it may add to the project; name the Compose files that you use',
-      };
-      if (overrides(file, cluster) || redefines(file, cluster)) return describeUnread(unread);
-      return lacking ? describeUnread(unread, PROGRAMS[lacking].affects) : [];
-    });
+  const additions: Difference[] = [];
+  for (const file of files.filter(({ path }) => !used.includes(path))) {
+    const { path, text } = file;
+    const programs = [...text.matchAll(/^ *image: *["']?([^\s"']+)/gm)].flatMap(
+      ([, image = '']) => parseImageName(image).program ?? [],
+    );
+    const lacking = programs.find((program) => !file.showsPatroni && !launches.some((one) => one.program === program));
+    const why = 'it may add to the project; name the Compose files that you use';
+    const unread = { path, line: 1, name: basename(path), why };
+    if (overrides(file, cluster) || redefines(file, cluster)) {
+      // A file that can run alone may be meant to replace the project, and not to add to it.
+      if (!isOverride(file)) additions.push(describeUnread(unread));
+      else if (await hasEffect(path, cluster)) additions.push({ ...describeUnread(unread), file: path });
+    } else if (lacking) additions.push(describeUnread(unread, PROGRAMS[lacking].affects));
+  }
+  return additions;
+}
+
+/** Whether the project makes another twin with this file on top. Limits of CPU, labels and logging change nothing. */
+async function hasEffect(path: string, { asRead, readMerged }: Choice): Promise<boolean> {
+  try {
+    const merged = (await readMerged(path)).find(({ scope }) => scope === asRead.scope);
+    return !merged || (await findDifferingPrograms(describeDeployment(asRead), describeDeployment(merged))).length > 0;
+  } catch (error) {
+    if (error instanceof UsageError) return true;
+    throw error;
+  }
 }

@@ -7,7 +7,7 @@ import type { Entry } from './walk.js';
 /** Proxies for PostgreSQL that the twin cannot run. */
 export const OTHER_PROXY = /(pgpool|pgcat|pgdog|odyssey)(?!.*exporter)/;
 export const UNKNOWN_PROXY: { why: string; option: string } = {
-  why: 'the audit does not know this kind of proxy',
+  why: 'patroni-chaos cannot run this kind of proxy',
   option: DRILL_OPTION,
 };
 

@@ -1,5 +1,6 @@
 import { basename, dirname, sep } from 'node:path';
-import { hasStatements } from '../../../cluster/source/placeholders.js';
+import { hasStatements, placeholderIn } from '../../../cluster/source/placeholders.js';
+import { saySame, withoutComments } from '../../file-forms.js';
 import { raiseDoubt, type Found, type Leave } from './file-list.js';
 
 /**
@@ -28,22 +29,32 @@ export function draftOf({ path, text, below }: Pick<Found, 'path' | 'text'> & { 
   return isAmongTemplates ? 'a template' : DRAFTS.find(([, ending]) => ending.test(basename(path).toLowerCase()))?.[0];
 }
 
+/** Whether a file is a template without a placeholder, so that every host gets it as it is. */
+export function isPlainTemplate({ draft, text }: { draft: string | undefined; text: string }): boolean {
+  return draft === 'a template' && placeholderIn(withoutComments(text)) === undefined;
+}
+
 /**
  * The files of one kind that a program runs. Without any, its likeliest drafts stand in for them: those that were named,
- * or with `takesDrafts` all. A reader refuses a template with statements, so that is taken only if it was named.
+ * and those that `takes` allows. A reader refuses a template with statements, so that is taken only if it was named.
  */
 export function withoutDrafts<File extends Found & { kind: string; draft: string | undefined }>(
   files: readonly File[],
-  takesDrafts: boolean,
+  takes: 'drafts' | 'plain-templates' | 'named',
   leave: Leave,
 ): File[] {
   const ranks = [undefined, ...DRAFTS.map(([why]) => why), WITH_STATEMENTS];
-  const mayBeTaken = ({ draft, isNamed }: File): boolean =>
-    draft === undefined || isNamed || (takesDrafts && ranks.indexOf(draft) <= 2);
+  const isAllowed = (file: File): boolean =>
+    takes === 'drafts' ? ranks.indexOf(file.draft) <= 2 : takes === 'plain-templates' && isPlainTemplate(file);
+  const mayBeTaken = (file: File): boolean => file.draft === undefined || file.isNamed || isAllowed(file);
   const best = ranks.findIndex((rank) => files.some((one) => one.draft === rank && mayBeTaken(one)));
   const taken = files.filter((one) => ranks.indexOf(one.draft) === best && mayBeTaken(one));
-  for (const { path, kind, draft = '' } of files.filter((file) => !taken.includes(file)))
-    leave({ path }, draft, draft.startsWith('a template') && kind !== 'envFile' ? raiseDoubt(kind) : undefined);
+  for (const { path, kind, text, draft = '' } of files.filter((file) => !taken.includes(file))) {
+    const mayCount =
+      draft.startsWith('a template') && kind !== 'envFile' && !taken.some((one) => saySame(one.text, text));
+    const canBeNamed = best !== 0 && draft !== WITH_STATEMENTS;
+    leave({ path }, draft, mayCount ? { ...raiseDoubt(kind), ...(canBeNamed && { file: path }) } : undefined);
+  }
   return taken;
 }
 

@@ -56,7 +56,7 @@ export interface Found {
 }
 
 /** What a file that is left may overrule, and the option that settles it. */
-export type Doubt = Pick<Difference, 'affects' | 'overrules' | 'option'>;
+export type Doubt = Pick<Difference, 'affects' | 'overrules' | 'option' | 'file'>;
 
 export type Leave = (file: { path: string }, why: string, doubt?: Doubt) => void;
 

@@ -15,6 +15,9 @@ import {
   type Leave,
   type TakenFile,
 } from './file-list.js';
+import { isPlainTemplate } from './drafts.js';
+import { describeUnreadPatroni } from './unread-patroni.js';
+import { isFile } from './walk.js';
 import { dropPrograms, fillNodes, lacksFile, printNodeFiles } from './fill-gaps.js';
 import { LooseChoice } from './loose-files.js';
 import { survey, type Survey } from './survey.js';
@@ -68,28 +71,32 @@ export async function findSources(options: FileOptions): Promise<FoundSources> {
   const unlisted = found.paths.filter((path) => !listed.has(resolve(path)));
   const named = unlisted.filter((path) => roots.some((one) => resolve(one) === resolve(path)));
   left.push(...named.map((path) => ({ path, why: "not a file of the cluster's programs" })));
-  const lacksNodes =
-    left.some(({ doubt }) => doubt?.affects === 'cluster') &&
-    !taken.some(({ kind }) => /^(patroni|showConfig|stack)$/.test(kind));
+  const hasNodes = taken.some(({ kind }) => /^(patroni|showConfig|stack)$/.test(kind));
+  const lacksNodes = !hasNodes && left.some(({ doubt }) => doubt?.affects === 'cluster');
   if (roots.length > 0 && url === undefined && !project && (!choice.hasCluster || lacksNodes))
     throw describeNothing(
       roots,
       [...left, ...taken.map(({ path }) => ({ path, why: 'it shows no Patroni' }))],
       found.hints,
     );
-  const drafts = found.candidates.flatMap(({ path, kind, draft, isNamed }) =>
+  const drafts = found.candidates.flatMap(({ path, kind, draft, text, isNamed }) =>
     draft &&
+    !isPlainTemplate({ draft, text }) &&
     !isNamed &&
     isTaken({ path }) &&
     ![options[kind as FileKind]].flat().some((one) => one && resolve(one) === resolve(path))
       ? {
           path,
           why: `it is ${draft}, so the deployed file may differ; name the file if it runs as it is`,
-          doubt: raiseDoubt(kind),
+          doubt: { ...raiseDoubt(kind), file: path },
         }
       : [],
   );
   const differences = [...left, ...drafts].flatMap(describeDoubt);
+  // A user who names only a proxy's file asks for Patroni's defaults. In a folder, any other file may have its settings.
+  const isAllNamed = left.length === 0 && roots.every(isFile);
+  if (!hasNodes && !choice.hasPatroniVariables && url === undefined && !isAllNamed)
+    differences.unshift(describeUnreadPatroni([...left.map(({ path }) => path), ...unlisted]));
   const kindsNotGiven = FILE_KINDS.filter(
     (kind) =>
       !taken.some((one) => one.kind === kind) &&

@@ -7,6 +7,7 @@ import { refuseStatements } from '../../../cluster/source/placeholders.js';
 import type { Launch } from '../../../cluster/source/source.js';
 import { nearestTo } from '../../../core/nearest-path.js';
 import { readUserTextOrLatin1 } from '../../../core/user-text.js';
+import { saySame } from '../../file-forms.js';
 import { findUnitProxy } from '../proxy-units.js';
 import { nodesOf, oneCluster, type Node } from './clusters.js';
 import { withoutDrafts } from './drafts.js';
@@ -36,6 +37,8 @@ export class LooseChoice {
   readonly sources: FoundSources['sources'] = {};
   /** Whether there is anything to audit. */
   hasCluster = false;
+  /** Whether a file has variables of Patroni itself. */
+  hasPatroniVariables = false;
   private readonly texts: { text: string }[] = [];
 
   constructor(
@@ -56,8 +59,9 @@ export class LooseChoice {
     const of = (kind: Candidate['kind']): Promise<Candidate[]> => {
       const own = files.filter((one) => one.kind === kind);
       const option = (OPTIONS as Partial<Record<string, string>>)[kind];
-      if (option === undefined || this.given(kind as FileKind).length === 0)
-        return readWhole(withoutDrafts(own, takesDrafts, this.leave));
+      const isGivenToo = this.given(kind as FileKind).length > 0;
+      const takes = takesDrafts ? 'drafts' : isGivenToo ? 'named' : 'plain-templates';
+      if (option === undefined || !isGivenToo) return readWhole(withoutDrafts(own, takes, this.leave));
       for (const file of own) this.leave(file, `${option} names another`);
       return Promise.resolve([]);
     };
@@ -87,7 +91,7 @@ export class LooseChoice {
     const own = all.filter(({ kind }) => kind === 'patroni');
     const hasOthers = url !== undefined || this.given('patroni').length > 0;
     const takesDrafts = !hasOthers && own.every(({ draft }) => draft !== undefined);
-    const whole = await readWhole(withoutDrafts(own, takesDrafts, this.leave));
+    const whole = await readWhole(withoutDrafts(own, takesDrafts ? 'drafts' : 'named', this.leave));
     // An audit without the nodes' files would look sound.
     for (const { text, path } of takesDrafts && whole.length === 0 ? own : [])
       refuseStatements(text, path, 'IMPORT_PATRONI', renderingHint(text, PATRONI_FILE));
@@ -115,7 +119,9 @@ export class LooseChoice {
     const given = await this.readGiven(FILE_KINDS.filter((kind) => kind !== 'envFile' && own.length > 0));
     const isUsed = usedBy([...this.texts, ...given]);
     const used = own.filter((file) => namesIn(file).some(isUsed));
-    const plain = await readWhole(withoutDrafts(used, takesDrafts && chosen.length === 0, this.leave));
+    const plain = await readWhole(
+      withoutDrafts(used, takesDrafts && chosen.length === 0 ? 'drafts' : 'named', this.leave),
+    );
     const named = used.length === 0 ? [] : await readWhole(chosen);
     const hosts = ['etcd', 'keepalived', 'vipManager'].map((kind) =>
       this.taken.flatMap((one) => (one.kind === kind && !one.includedBy ? one.path : [])),
@@ -128,7 +134,8 @@ export class LooseChoice {
     if (paths.length > 0) this.sources.envFile = paths;
     const namesNode = (file: Found): boolean =>
       namesIn(file).some((name) => /^PATRONI_(SCOPE|CONFIGURATION)$/.test(name));
-    this.hasCluster ||= [...plain, ...chosen].some(namesNode);
+    this.hasPatroniVariables = [...plain, ...chosen].some(namesNode);
+    this.hasCluster ||= this.hasPatroniVariables;
   }
 
   /** A stack file holds a whole cluster, so it counts only alone. */
@@ -185,8 +192,9 @@ export class LooseChoice {
     const mains = items.flatMap((item): Found[] => (Array.isArray(item) ? item.slice(0, 1) : [item]));
     const variants = mains.filter((file) => {
       const usual = mains.find(({ path }) => basename(path) === usualName && dirname(path) === dirname(file.path));
-      const isVariant = usual && !file.isNamed && usual.text !== file.text;
-      if (isVariant) this.leave(file, `it differs from ${usual.path}; name the files that run`, raiseDoubt('haproxy'));
+      const isVariant = usual && !file.isNamed && !saySame(usual.text, file.text);
+      const doubt = { ...raiseDoubt('haproxy'), file: file.path };
+      if (isVariant) this.leave(file, `it differs from ${usual.path}; name the files that run`, doubt);
       return isVariant;
     });
     return items.filter((_item, index) => !variants.some((file) => file === mains[index]));
