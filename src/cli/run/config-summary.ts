@@ -11,6 +11,8 @@ import { writtenIn } from '../../verdict/judge/cluster/configuration.js';
 import { clip } from '../../verdict/report/terminal/text.js';
 import { measureStderr } from '../messages.js';
 
+const DYNAMIC_CONFIG = 'dynamic configuration';
+
 /**
  * Says in at most five lines which cluster is made of a user's configuration, and what it may not have in common with
  * theirs. `details` names the place that lists everything: "the report".
@@ -41,12 +43,17 @@ export function summarizeConfig(
     [`${title} (details in ${details}):`, clip(`${title}:`, width)].find((line) => line.length <= width),
     `  ${describeShape(stack, resolved)}`,
     `  Versions: ${describeVersions(stack, assumed.includes('versions'))}`,
-    ...list(
-      'Assumed',
-      assumed.filter((subject) => subject !== 'versions'),
-    ),
+    ...list('Assumed', [
+      ...(hasDefaultsOfPatroni(stack) ? ["Patroni's default settings"] : []),
+      ...assumed.filter((subject) => subject !== 'versions' && subject !== DYNAMIC_CONFIG),
+    ]),
     ...list('Changed or left out', sorted.filter((one) => !isAssumed(one)).map(locate)),
   ].join('\n');
+}
+
+/** Whether no file of the user has Patroni's dynamic configuration. */
+export function hasDefaultsOfPatroni({ changes = [] }: Scenario['stack']): boolean {
+  return changes.some(({ was, kind }) => was === DYNAMIC_CONFIG && kind === 'premise');
 }
 
 function describeShape(stack: Scenario['stack'], { topology, settings }: ResolvedStack): string {

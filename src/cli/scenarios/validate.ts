@@ -16,7 +16,7 @@ import { resolveChoices } from '../../commands/request/choices.js';
 import { loadToRun, type Choices } from '../../scenario/file/to-run.js';
 import { describeForegone } from '../run/foregone.js';
 import { printMessage, terminalWidth, useColor } from '../run/screen.js';
-import { summarizeConfig } from '../run/config-summary.js';
+import { hasDefaultsOfPatroni, summarizeConfig } from '../run/config-summary.js';
 import { resolveStack } from '../../cluster/topology/resolve-stack.js';
 import { describeUntestedVersions, describeUnsupportedPair } from '../../cluster/components/patroni/versions.js';
 
@@ -77,6 +77,8 @@ async function validateFile(name: string, path: string, choices: Choices): Promi
     .map((warning) => ({ ...source.atKey([...root, ...warning.path]), message: warning.message }))
     .toSorted((a, b) => a.line - b.line || a.column - b.column)
     .map(({ line, column, message }) => `${path}:${line}:${column}: warning: ${message}`);
+  if (scenario && hasDefaultsOfPatroni(stack))
+    warnings.push(`${name}: warning: your files have no bootstrap.dcs, so Patroni's defaults are used`);
   // The catalogue's own releases are known to exist.
   const asksForReleases = path === name || choices.versions !== undefined;
   const foregone = scenario && (await describeDecided(scenario, path, choices));

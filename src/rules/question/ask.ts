@@ -1,4 +1,7 @@
-import { DRILL_OPTION } from '../../cluster/source/facts.js';
+import { DRILL_OPTION, NODES_OPTION } from '../../cluster/source/facts.js';
+import { shellQuoted } from '../../core/shell.js';
+import { UNREAD_PATRONI } from '../../deployment/sources/folder/unread-patroni.js';
+import { findOverruling, isLeftOut } from '../weigh/untested.js';
 import { formatList } from '../../deployment/describe.js';
 import { ANSWERS_FILE, isAnswerable } from '../../deployment/input/answers.js';
 import type { Answer, OpenQuestion } from '../../scenario/file/files-say.js';
@@ -16,6 +19,8 @@ import type { Question } from './question.js';
 const DRILL: Answer = {
   text: 'Only your running cluster can tell. `patroni-chaos drill` tests it, and breaks it to do so.',
 };
+
+const MEASURE_WITHOUT = 'measure without it';
 
 /** The lines of one name that the twin treats alike. */
 interface Subject extends UntestedPart {
@@ -37,7 +42,7 @@ const ASSUMPTIONS: Readonly<Record<string, Ask>> = {
   'node-count': (subject, question) => ({
     text: 'Does your cluster have three Patroni nodes? Your files do not tell, and the result depends on it.',
     ifSo: state('--nodes 3', question) ?? accept(subject.name, 'there are three nodes', question),
-    ifNot: { text: 'Give --config a folder with the file of each node.' },
+    ifNot: state(NODES_OPTION, question) ?? { text: 'Give --config a folder with the file of each node.' },
   }),
   'data-checksums': (subject, question) => ({
     text: 'Does `SHOW data_checksums` say on? Without checksums or wal_log_hints, pg_rewind cannot run.',
@@ -58,15 +63,22 @@ export function askAboutParts(parts: readonly UntestedPart[], question: Question
     if (!first) return [];
     const detail = first.why.replace(/^(assumed|left out|not read|not filled in|changed|added): /, '');
     const subject = { ...first, named: nameParts(same), detail };
-    const ask = first.kind === 'assumed' ? (ASSUMPTIONS[first.name] ?? askAssumed) : askLeftOut;
-    return ask(subject, question);
+    return chooseAsk(first)(subject, question);
   });
+}
+
+function chooseAsk(part: UntestedPart): Ask {
+  if (part.kind === 'assumed') return ASSUMPTIONS[part.name] ?? askAssumed;
+  if (part.kind !== 'unread' || isLeftOut(part)) return askUntested;
+  return part.name === UNREAD_PATRONI ? askForPatroni : askUnread;
 }
 
 /** "on_start and on_stop (db1.yml:30 and db2.yml:30)" */
 function nameParts(parts: readonly UntestedPart[]): string {
   const lines = listPartLines(parts);
   const first = [...grouped(lines, dropLine).values()].flatMap(([line]) => line ?? []);
+  // A whole file needs no line.
+  if (parts.every(({ was, at }) => `/${at}`.endsWith(`/${was}:1`))) return formatList(first.map(dropLine));
   return formatList(parts.map(({ was }) => was)) + (first.length > 0 ? ` (${formatList(first)})` : '');
 }
 
@@ -78,33 +90,70 @@ function askAssumed({ name, named, detail, option, changesSettings }: Subject, q
   const fact = state(option, question);
   return {
     text: `Is this assumption about ${named} true? ${sentence(detail)}`,
-    ifSo: changesSettings ? (fact ?? DRILL) : accept(name, 'the assumption is true', question),
+    ifSo: changesSettings ? (fact ?? readCluster(option)) : accept(name, 'the assumption is true', question),
     ifNot: fact ?? { text: 'Correct your files, so that they show what your cluster runs with.' },
   };
 }
 
-function askLeftOut({ name, named, detail, kind, option, changesSettings }: Subject, question: Question): OpenQuestion {
-  const fact = state(option, question);
+/** The twin cannot run the part as the user has it. Whatever it does, the user can choose a verdict that leaves it out. */
+function askUntested(subject: Subject, question: Question): OpenQuestion {
+  const { name, named, detail, option } = subject;
+  const [text, reason] = isLeftOut(subject)
+    ? [`Do you want a verdict without ${named}? The test cluster lacks it: ${detail}.`, MEASURE_WITHOUT]
+    : [
+        `Do you want a verdict although the test cluster differs in ${named}? ${sentence(detail)}`,
+        'measure with this difference',
+      ];
+  const ofCallbacks = ' If a callback leads your clients to the new leader, their outage is then not measured.';
+  return {
+    text: name === 'callbacks' ? text + ofCallbacks : text,
+    ifSo: accept(name, reason, question),
+    ifNot: state(option, question) ?? (option?.startsWith('--ssh') ? readCluster(option) : DRILL),
+  };
+}
+
+function askUnread(subject: Subject, question: Question): OpenQuestion {
+  const { name, named, detail, changesSettings } = subject;
+  const ifSo = supplyUnread(subject, question);
   if (changesSettings)
-    return {
-      text: `Which settings does ${named} put in force? Your files do not show them: ${detail}.`,
-      ifSo: fact ?? DRILL,
-    };
-  const text =
-    name === 'callbacks'
-      ? `Do your clients need a callback to reach the new leader, say to move a virtual IP? The test runs none of your scripts: ${named}.`
-      : kind === 'unread'
-        ? `Does ${named} change a setting that matters in this failure? It was not read: ${detail}.`
-        : `Does ${named} play a part in this failure? It was not tested: ${detail}.`;
-  const otherwise =
-    kind === 'unread' ? { text: 'Write those settings into the files that you give to --config.' } : DRILL;
-  return { text, ifSo: fact ?? otherwise, ifNot: accept(name, 'it plays no part in a failover', question) };
+    return { text: `Which settings does ${named} put in force? Your files do not show them: ${detail}.`, ifSo };
+  return {
+    text: `Does ${named} change a setting that matters in this failure? It was not read: ${detail}.`,
+    ifSo,
+    ifNot: accept(name, 'it changes no setting that matters', question),
+  };
+}
+
+function askForPatroni(subject: Subject, question: Question): OpenQuestion {
+  return {
+    text: `Does your Patroni have settings of its own, such as ttl? The test cluster has Patroni's defaults, since ${subject.detail}.`,
+    ifSo: { text: `Put the patroni.yml of each node beside your other files. Or ${describeImport(subject.option)}` },
+    ifNot: accept(subject.name, "our cluster has Patroni's defaults", question),
+  };
+}
+
+/** The step after which an unread part is read. */
+function supplyUnread({ file, option }: UntestedPart, question: Question): Answer {
+  if (file === undefined || !question.input.imported) return state(option, question) ?? readCluster(option);
+  return {
+    text: 'Replace it by the file as your hosts have it. If they have it as it is, add this to your command:',
+    line: `--config ${shellQuoted(file)}`,
+  };
+}
+
+function readCluster(option: string | undefined): Answer {
+  return { text: `Give --config only the files as your hosts have them. Or ${describeImport(option)}` };
+}
+
+function describeImport(option: string | undefined): string {
+  const place = option?.startsWith('--kube') ? option : '--ssh HOSTS';
+  return `read the running cluster with \`patroni-chaos import ${place} -o stack.yaml\`, and use \`--config stack.yaml\`.`;
 }
 
 export function askForDynamicConfig(question: Question): OpenQuestion {
   return {
     text: 'Do commits wait for a standby? Your files have no bootstrap.dcs, so `synchronous_mode` is unknown.',
-    ifSo: state('--show-config FILE', question) ?? DRILL,
+    ifSo: state('--show-config FILE', question) ?? readCluster(undefined),
     ifNot: { text: 'A failover can lose writes. Add `--set synchronous_mode=on` to try synchronous replication.' },
   };
 }
@@ -114,12 +163,19 @@ export function askAboutAssumption(warning: Warning, question: Question): OpenQu
   const { about, text, restsOn } = warning;
   const { subject = '', assumed = '', option = '' } = restsOn ?? {};
   const [, accepted] = /^--accept (.*)=/.exec(option) ?? [];
+  const unread = findOverruling(question.input, warning);
   const denial = accepted === about ? accept(about, 'the assumption is not true', question) : state(option, question);
   return {
     text: `If ${subject} is as assumed (${assumed}), is this true of your cluster? ${sentence(text, ['pg_hba'])}`,
     at: listBlamedLines(warning, question),
     fix: describeFix(warning, question),
-    ifNot: denial ?? (accepted === undefined ? DRILL : { text: 'Give --config the files that are missing.' }),
+    ifNot:
+      denial ??
+      (unread && !isLeftOut(unread)
+        ? supplyUnread(unread, question)
+        : option === DRILL_OPTION
+          ? DRILL
+          : readCluster(option)),
   };
 }
 

@@ -8,11 +8,15 @@ import type { Input } from '../../deployment/input/input.js';
 import type { Warning } from '../rule.js';
 import { isExpectedIn, showsIn } from '../weigh/failure.js';
 import type { UntestedPart } from '../weigh/standard.js';
-import { listOpenParts, listUntestedParts } from '../weigh/untested.js';
+import { isLeftOut, lacksDynamicConfig, listOpenParts, listUntestedParts } from '../weigh/untested.js';
 import { listPartLines } from './ask.js';
 import { listBlamedLines } from './blamed-lines.js';
 import { findRisk } from './list-risks.js';
 import type { Question } from './question.js';
+
+const ON_DEFAULTS: FileRemark = {
+  text: "Your own timers and replication mode. Your files have no bootstrap.dcs, so Patroni's defaults were used.",
+};
 
 /** Returns the known weaknesses that a run need not meet, and the routes that its load does not take. */
 export function listUntested(question: Question): FileRemark[] {
@@ -25,7 +29,7 @@ export function listUntested(question: Question): FileRemark[] {
     text: `Clients that connect through ${route}.`,
     at: listPartLines(same),
   }));
-  return [...weaknesses, ...ofRoutes];
+  return [...(lacksDynamicConfig(input) ? [ON_DEFAULTS] : []), ...weaknesses, ...ofRoutes];
 }
 
 function findWeakness(warning: Warning, question: Question): FileRemark | undefined {
@@ -51,15 +55,24 @@ function findWeakness(warning: Warning, question: Question): FileRemark | undefi
 export function listAccepted(question: Question): Acceptance[] {
   const warnings = question.warnings
     .filter((warning) => concernsFailure(warning, question))
-    .map((warning) => ({ name: warning.about, reason: warning.accepted, at: listBlamedLines(warning, question) }));
+    .map((warning) => ({
+      name: warning.about,
+      reason: warning.accepted,
+      at: listBlamedLines(warning, question),
+      isLeftOut: false,
+    }));
   const parts = listUntestedParts(question.input).map((part) => ({
     name: part.name,
     reason: part.accepted,
     at: listPartLines([part]),
+    isLeftOut: isLeftOut(part),
   }));
   return [...grouped([...parts, ...warnings], ({ name }) => name)].flatMap(([name, same]) => {
     const reason = same[0]?.reason;
-    return reason === undefined ? [] : { name, reason, at: [...new Set(same.flatMap(({ at }) => at))] };
+    const at = [...new Set(same.flatMap((one) => one.at))];
+    return reason === undefined
+      ? []
+      : { name, reason, at, ...(same.some((one) => one.isLeftOut) && { isLeftOut: true }) };
   });
 }
 

@@ -191,6 +191,50 @@ describe('a question', () => {
     expect(text).toMatch(/^INCONCLUSIVE .*Question Does setup.sh.*The timers are too long.* If so Set ttl: /);
   });
 
+  it('keeps a pass from a folder without a setting of Patroni, and names the files that were left', async () => {
+    const folder = write();
+    for (const n of [1, 2, 3]) rmSync(join(folder, `db${n}.yml`));
+    writeFileSync(join(folder, 'site.yml'), '- name: Start Patroni\n  docker_container: { env: { TTL: 120 } }\n');
+    const asked = await run(folder, { rtoMs: 45_000 });
+    expect(asked.text).toMatch(/^INCONCLUSIVE .*no setting of Patroni could be read.*left unread: site.yml\./);
+    const onDefaults = /^PASS .*Not tested .*Patroni's defaults were used/;
+    expect((await run(join(folder, 'haproxy.cfg'), { rtoMs: 45_000 })).text).toMatch(onDefaults);
+    answer(folder, asked, 'If not');
+    expect((await run(folder, { rtoMs: 45_000 })).text).toMatch(onDefaults);
+  });
+
+  it.each([
+    ['pgpool.conf', "backend_hostname0 = 'db1'\n", (text: string) => text],
+    ['pre_promote', '', above('data_dir', 'pre_promote: /bin/fence')],
+  ])('offers to measure without %s, and the pass says so', async (name, text, change) => {
+    const folder = write(change);
+    if (text) writeFileSync(join(folder, name), text);
+    const asked = await run(folder);
+    expect(asked.text).toMatch(/^INCONCLUSIVE .*Question Do you want a verdict without .* If not .*drill/);
+    answer(folder, asked, 'If so');
+    expect((await run(folder)).text).toMatch(new RegExp(`^PASS .* Measured without ${name}\\. .*Left out ${name}`));
+  });
+
+  it('is not asked about a template without a placeholder, nor about files that say the same', async () => {
+    const folder = write();
+    const [proxy, text] = [join(folder, 'haproxy.cfg'), readFileSync(join(folder, 'haproxy.cfg'), 'utf8')];
+    writeFileSync(`${proxy}.j2`, `# {{ ansible_managed }}\n${text}`);
+    writeFileSync(join(folder, 'haproxy-lb2.cfg'), `# lb2\n${text.replaceAll(' check ', '  check ')}\n`);
+    expect((await run(folder)).result.verdict).toBe('pass');
+    for (const file of [proxy, join(folder, 'haproxy-lb2.cfg')]) rmSync(file);
+    expect((await prepare(folder)).stack.haproxy).toContain('shutdown-sessions');
+    expect((await run(folder)).result.verdict).toBe('pass');
+  });
+
+  it('about a template with a placeholder prints the option with which it is read', async () => {
+    const folder = write();
+    const proxy = join(folder, 'haproxy.cfg');
+    writeFileSync(`${proxy}.j2`, readFileSync(proxy, 'utf8').replace('192.0.2.13', '{{ db3 }}'));
+    rmSync(proxy);
+    expect((await run(folder)).text).toMatch(/^INCONCLUSIVE .*Does haproxy.cfg.j2 change.* --config haproxy.cfg.j2 /);
+    expect((await run(folder, { ...LIMITS, config: [folder, `${proxy}.j2`] })).result.verdict).toBe('pass');
+  });
+
   it('names the key in which bootstrap.dcs differs', async () => {
     const { text } = await run(write(drop('synchronous_mode_strict', 'db2.yml', 'db3.yml')));
     expect(text).toMatch(
@@ -280,9 +324,9 @@ describe('what a run has not tested', () => {
     expect((await run(folder)).text).toMatch(/^PASS .*Not tested Clients that connect through Consul's DNS/);
     const proxy = join(folder, 'haproxy.cfg');
     writeFileSync(proxy, readFileSync(proxy, 'utf8').replace('192.0.2.13:', 'db3.shop.service.consul:'));
-    expect((await run(folder)).text).toMatch(/Question Does consul.register_service/);
+    expect((await run(folder)).text).toMatch(/Question .* without consul.register_service/);
     rmSync(proxy);
-    expect((await run(folder)).text).toMatch(/^INCONCLUSIVE .*Question Does consul.register_service/);
+    expect((await run(folder)).text).toMatch(/^INCONCLUSIVE .*Question .* without consul.register_service/);
   });
 });
 

@@ -92,5 +92,5 @@ export function listQuestions(steps: readonly OpenStep[], input: Input, objectiv
 /** Returns an option as a line of the file of answers. */
 export function formatAnswer(option: string): string {
   const line = option.replace(/[ =](?=[^ =]+$)/, ': ');
-  return line.replace(/^--accept (.*)/, '$1  # only if it changes nothing in a failover');
+  return line.replace(/^--accept (.*)/, '$1  # the verdict then does not cover it');
 }

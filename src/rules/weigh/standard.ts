@@ -45,7 +45,7 @@ export interface Standard {
 
 /** A difference between the cluster and its twin that leaves objectives undecided, unless the user accepts it. */
 export interface UntestedPart
-  extends NextStep, Pick<Untested, 'kind'>, Pick<Change, 'overrules' | 'changesSettings' | 'otherRoute'> {
+  extends NextStep, Pick<Untested, 'kind'>, Pick<Change, 'overrules' | 'changesSettings' | 'otherRoute' | 'file'> {
   /** Its name for `--accept`. Several lines can share one. */
   name: string;
   at: string;

@@ -73,6 +73,7 @@ export function listUntestedParts(input: Input): UntestedPart[] {
         overrules,
         changesSettings,
         otherRoute: difference.otherRoute,
+        file: difference.file,
         accepted: Object.hasOwn(accepted, name) ? accepted[name] : undefined,
       };
     });
@@ -115,7 +116,7 @@ export function describeNext({ name, kind, changesSettings }: UntestedPart, step
 }
 
 /** Without any file, Patroni's defaults are what is audited, so nothing is lacking. */
-function lacksDynamicConfig({ imported, stack }: Input): boolean {
+export function lacksDynamicConfig({ imported, stack }: Input): boolean {
   const { patroni, nodes, haproxy } = imported?.deployment ?? {};
   return !stack.project && patroni?.dynamic?.keys.length === 0 && (!!nodes?.files.size || !!haproxy?.instances[0]);
 }
@@ -151,8 +152,7 @@ export function markAssumed(input: Input, warning: Warning, objectives: Objectiv
   const blamed = cause ?? fix?.edits[0];
   if (lacksDynamicConfig(input) && blamed?.of === 'dynamic' && placeOf(input, blamed) === null)
     return { ...warning, isGuess: true, rulesOut: undefined, restsOn: DEFAULTS };
-  const unread =
-    listOpenParts(input).find((part) => mayOverrule(part, warning, input)) ?? findHiddenVariables(input, warning);
+  const unread = findOverruling(input, warning) ?? findHiddenVariables(input, warning);
   const assumption =
     warning.restsOn ??
     (unread && { subject: `the effect of ${describeSubjects([unread])}`, assumed: 'none', option: unread.option });
@@ -173,6 +173,16 @@ export function markAssumed(input: Input, warning: Warning, objectives: Objectiv
     restsOn,
     fix: fix && { ...fix, preconditions: [...fix.preconditions, requirement(describeAssumption(restsOn))] },
   };
+}
+
+/** Returns the unread part that may make a warning wrong. */
+export function findOverruling(input: Input, warning: Warning): UntestedPart | undefined {
+  return listOpenParts(input).find((part) => mayOverrule(part, warning, input));
+}
+
+/** Whether the twin runs without a part, which no file or answer can change. */
+export function isLeftOut({ kind, option }: UntestedPart): boolean {
+  return kind === 'left-out' || (kind === 'unread' && option === DRILL_OPTION);
 }
 
 /** A cluster that runs has working addresses and logins. If its files lack them, its unread variables may have them. */

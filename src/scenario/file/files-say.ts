@@ -48,7 +48,12 @@ const remarkSchema = z.strictObject({
     .describe("It misses one of the user's limits in another failure, which `command` tests."),
 });
 
-const acceptanceSchema = z.strictObject({ name: z.string(), reason: z.string(), at: lines });
+const acceptanceSchema = z.strictObject({
+  name: z.string(),
+  reason: z.string(),
+  at: lines,
+  isLeftOut: z.literal(true).optional().describe('The test cluster runs without it.'),
+});
 
 const warningSchema = z.strictObject({
   rule: z.string(),

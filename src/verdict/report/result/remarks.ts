@@ -1,4 +1,7 @@
+import { modelOf } from '../../../cluster/components/router-models.js';
 import { ADDED_ROUTE, hasAddedProxy } from '../../../scenario/file/added-proxy.js';
+import type { Acceptance } from '../../../scenario/file/files-say.js';
+import { formatList } from '../../judge/checks/check.js';
 import type { NotTested } from '../../judge/not-tested.js';
 import type { RunResult } from '../../judge/run-result.js';
 import { describeDeadCommands } from '../dead-commands.js';
@@ -10,6 +13,7 @@ import { listFixRows } from './fixes.js';
 import { addLines, command, label, linkManual, shorten } from './lines.js';
 
 const MOST_REMARKS = 3;
+const DIRECT = 'The load connected directly to the members.';
 
 /** What qualifies the verdict: where the load went, what was assumed, and what the run did not try. */
 export function listRemarkRows(result: RunResult, context: ResultContext): Row[] {
@@ -36,11 +40,19 @@ export function listRemarkRows(result: RunResult, context: ResultContext): Row[]
   ];
 }
 
+/** A heading is quoted alone, so that of a pass names the parts which the run went without. */
+export function qualifyHeadline(text: string, { verdict, accepted = [] }: RunResult): string {
+  const names = accepted.flatMap(({ name, isLeftOut }) => (isLeftOut ? name : []));
+  return verdict === 'pass' && names.length > 0 ? `${text} Measured without ${formatList(names)}.` : text;
+}
+
 /** What a pass does not cover. */
 export function listScopeRows({ accepted = [], notTested = [] }: Pick<RunResult, 'accepted' | 'notTested'>): Row[] {
+  const describe = ({ name, reason, at = [] }: Acceptance): string => `${addLines(name, at.slice(0, 1))}: ${reason}`;
   const plain = notTested.filter(({ risk }) => !risk);
   return [
-    label('Accepted', ...accepted.map(({ name, reason, at = [] }) => `${addLines(name, at.slice(0, 1))}: ${reason}`)),
+    label('Left out', ...accepted.filter(({ isLeftOut }) => isLeftOut).map(describe)),
+    label('Accepted', ...accepted.filter(({ isLeftOut }) => !isLeftOut).map(describe)),
     shorten(
       'Not tested',
       plain.map(({ text, at }) => addLines(text, at)),
@@ -66,6 +78,8 @@ function describeRoute(result: RunResult): string | false {
   const { route, projectOptions } = result;
   if (hasAddedProxy(result) && route?.name === ADDED_ROUTE)
     return 'Through an HAProxy of ours, since your files name no proxy.';
+  const isDirect = route !== undefined && modelOf(route.router)?.isDirect === true;
+  if (isDirect && result.accepted?.some(({ isLeftOut }) => isLeftOut)) return DIRECT;
   if (projectOptions === undefined || !route) return false;
-  return route.write.includes(':') ? `Writes went to ${route.write}.` : 'The load connected directly to the members.';
+  return route.write.includes(':') ? `Writes went to ${route.write}.` : DIRECT;
 }

@@ -12,7 +12,7 @@ import { announceQuestions, listNextSteps, listQuestionRows } from './fixes.js';
 import { hasOnlyCause, writeHeadline } from '../../judge/heading/heading.js';
 import { command, copyable, linkManual, onScreen } from './lines.js';
 import { listMeasurements, listProven } from './measurements.js';
-import { listRemarkRows } from './remarks.js';
+import { listRemarkRows, qualifyHeadline } from './remarks.js';
 
 /** The result of a run, as a terminal, a failed test, JUnit and the top of the report show it. */
 export interface DrawnResult {
@@ -45,7 +45,7 @@ export function drawResult(judged: RunResult, context: ResultContext, isMeasured
     ['Report', report !== undefined && copyable(report)],
   ];
   return {
-    headline: headline.text,
+    headline: qualifyHeadline(headline.text, result),
     groups: [{ measurements: isMeasured ? listMeasurements(result, headline) : listProven(result) }, { rows }],
   };
 }
