@@ -64,6 +64,24 @@ it('tells a pass in at most 12 lines, with each figure once', async () => {
   expect(screen).not.toMatch(/On call|Not tested|[a-z][A-Z]/);
 });
 
+describe('the nodes', () => {
+  it("have the user's names in the result, and the run's own in its fields", async () => {
+    const { result, screen } = await run(write());
+    expect(screen).toContain('replaced by db2');
+    expect(screen).not.toMatch(/patroni\d/);
+    expect(result).toMatchObject({ leader: { after: 'patroni2' }, nodeNames: { patroni2: 'db2' } });
+    expect(renderMarkdown(result, FLAWLESS)).toContain('db1 is patroni1, db2 is patroni2');
+  });
+
+  it('are renamed once where the names of the user are like ours', async () => {
+    const countFromZero: Change = (text) =>
+      text.replaceAll(/\bdb(\d)/g, (_all, n: string) => `patroni${Number(n) - 1}`);
+    expect((await run(write(countFromZero))).text).toContain('replaced by patroni1;');
+    const { text } = await run(write(all(countFromZero, replace('nofailover: false', 'nofailover: true'))));
+    expect(text).toMatch(/Reload Patroni on patroni0 and patroni1 /);
+  });
+});
+
 describe('a fix', () => {
   it('reloads every node before it restarts any', async () => {
     const { filesSay } = await prepare(write(replace('/run/postgresql', "'.'")));

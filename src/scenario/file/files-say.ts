@@ -91,6 +91,7 @@ export const filesSaySchema = z
       .record(z.string(), z.array(z.string()))
       .optional()
       .describe('The lines that set a limit or a timer.'),
+    nodeNames: z.record(z.string(), z.string()).optional().describe("The user's name for each node: patroni1: db1."),
     untested: z.array(remarkSchema).optional().describe('Weaknesses in this failure that a run need not meet.'),
     accepted: z.array(acceptanceSchema).optional().describe("The user's acceptances that concern this failure."),
   })

@@ -132,6 +132,7 @@ export function judge(written: Scenario, events: readonly HistoryEvent[], harnes
     ...(untestedVersions && { untestedVersions }),
     ...(restart && { restart }),
     ...(scenario.stack.file === undefined ? {} : { stackFile: scenario.stack.file }),
+    ...(scenario.filesSay?.nodeNames && { nodeNames: scenario.filesSay.nodeNames }),
     ...(scenario.userOptions && { userOptions: scenario.userOptions }),
     ...(scenario.stack.project === undefined ? {} : { projectOptions: scenario.stack.project.options }),
     ...(scenario.stack.project && facts.vipMoves.length > 0 && { virtualIps: holdingsOf(facts) }),

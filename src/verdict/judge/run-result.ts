@@ -398,6 +398,8 @@ export interface RunResult extends PackagesOfRun, VersionStamp {
   laterQuestions?: OpenQuestion[];
   /** The weaknesses of the user's files that this run has shown, without missing a limit by them. */
   seen?: NotTested[];
+  /** The user's name for each node of the test cluster. All other fields have the latter's own names. */
+  nodeNames?: Record<string, string>;
   /** The warnings and untested parts that the user's answers have accepted. */
   accepted?: Acceptance[];
   /** Absent where no log was followed. */

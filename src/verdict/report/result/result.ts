@@ -4,13 +4,14 @@ import { isAboutApplication, omitNotes } from '../application.js';
 import type { Block, Row } from '../document/model.js';
 import { joinGroups, toLines, type Screen } from '../document/terminal.js';
 import { omitUnproven, VERDICT_LABELS } from '../format.js';
+import { describeNodeNames, renameNodes } from '../node-names.js';
 import { painter } from '../terminal/checks.js';
 import { colorsFor, oneLine, wrap } from '../terminal/text.js';
 import { listCauseRows, listDoubtRows, listFixes, listLogRows } from './causes.js';
 import type { ResultContext } from './context.js';
 import { announceQuestions, listNextSteps, listQuestionRows } from './fixes.js';
 import { hasOnlyCause, writeHeadline } from '../../judge/heading/heading.js';
-import { command, copyable, linkManual, onScreen } from './lines.js';
+import { command, copyable, inReport, linkManual, onScreen } from './lines.js';
 import { listMeasurements, listProven } from './measurements.js';
 import { listRemarkRows, qualifyHeadline } from './remarks.js';
 
@@ -23,7 +24,7 @@ export interface DrawnResult {
 
 /** `isMeasured`: the run got far enough for its figures to mean something. */
 export function drawResult(judged: RunResult, context: ResultContext, isMeasured = !hasOnlyCause(judged)): DrawnResult {
-  const relevant = isAboutApplication(judged) ? omitNotes(judged) : judged;
+  const relevant = renameNodes(isAboutApplication(judged) ? omitNotes(judged) : judged);
   const result = isMeasured ? relevant : omitUnproven(relevant);
   const { questions = [] } = result;
   const headline = writeHeadline(result, isMeasured);
@@ -42,6 +43,7 @@ export function drawResult(judged: RunResult, context: ResultContext, isMeasured
     ],
     ['Inspect', onScreen(suggestInspection(result, context))],
     ...listRemarkRows(result, context),
+    ['Nodes', inReport(describeNodeNames(result))],
     ['Report', report !== undefined && copyable(report)],
   ];
   return {
