@@ -2,7 +2,7 @@ import { type Command, Option } from 'commander';
 import { SOURCE_FILES } from '../options/options.js';
 import { addSshOptions } from '../options/ssh-options.js';
 import { addKubeOptions } from '../options/kube-options.js';
-import { parseExtraVars, parseNodes, parseWatchdog } from '../../deployment/input/parse-facts.js';
+import { parseEntry, parseExtraVars, parseNodes, parseWatchdog } from '../../deployment/input/parse-facts.js';
 
 const OTHER_SOURCES = [...SOURCE_FILES, 'stack', 'compose'];
 
@@ -25,6 +25,9 @@ function addFactOptions(command: Command, conflicts: readonly string[]): Command
     .addOption(option('--nodes <n>', 'the number of nodes, where the files do not tell').argParser(parseNodes))
     .addOption(
       option('--watchdog <present|absent>', 'whether Patroni can open a watchdog device').argParser(parseWatchdog),
+    )
+    .addOption(
+      option('--entry <haproxy|pgbouncer>', 'which of the two the applications connect to').argParser(parseEntry),
     )
     .addOption(
       option('--extra-vars <name=value>', 'a variable or fact of Ansible; it is stored, so give no secret').argParser(

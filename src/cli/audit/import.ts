@@ -35,9 +35,9 @@ export async function importCommand(url: string | undefined, given: ImportComman
     throw new UsageError(`expected the files of a cluster, got the stack file ${sources.stack}`, {
       hint: 'It needs no import: give it to `run` as --config FILE, or to `audit` as --stack FILE.',
     });
-  const { via, running, watchdog, nodes } = options;
+  const { via, running, watchdog, nodes, entry } = options;
   const { imported, stack } = await importCluster(
-    { ...sources, rest, hosts, via, running, watchdog, nodes },
+    { ...sources, rest, hosts, via, running, watchdog, nodes, entry },
     { chosen: {}, provide: (packages) => provideReleases(packages, notify) },
   );
   const summary = summarizeConfig({ stack }, await resolveStack(stack), 'the stack file');
@@ -62,7 +62,7 @@ export async function importCommand(url: string | undefined, given: ImportComman
 }
 
 function commandOf(rest: HttpEndpoint | undefined, options: ImportCommandOptions): string {
-  const { ssh, kube, cluster, via, watchdog, nodes } = options;
+  const { ssh, kube, cluster, via, watchdog, nodes, entry } = options;
   const running = Object.entries(options.running ?? {}).map((pair) => pair.join('='));
   const files = Object.fromEntries(SOURCE_FILES.map((name) => [name, options[name]]));
   const flags = formatFlags({
@@ -73,6 +73,7 @@ function commandOf(rest: HttpEndpoint | undefined, options: ImportCommandOptions
     via,
     watchdog,
     nodes: nodes?.toString(),
+    entry,
     running,
   });
   return ['patroni-chaos import', rest && 'URL', ...(options.paths ?? []).map(shellQuoted), flags]

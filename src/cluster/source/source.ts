@@ -93,6 +93,8 @@ export interface Source {
   isComplete: boolean;
   /** As the user has stated it. The nodes without a launch are like those with one. */
   nodeCount?: number | undefined;
+  /** The program that the applications connect to, as the user has stated it. */
+  entry?: 'haproxy' | 'pgbouncer' | undefined;
   /** The voting members of Consul or ZooKeeper, which have no launches. */
   dcsHosts?: readonly SourceHost[] | undefined;
   /** The agents of Consul whose whole configuration was read. */

@@ -40,7 +40,8 @@ async function readRoutes(scope: string, options: TargetOptions): Promise<Routes
   const { runningProject } = addProjectSource<TargetOptions & SourceOptions>(options);
   const place = { ...partOf(PLACE, options), via: undefined, runningProject };
   try {
-    const input = await readInput({ ...place, cluster: scope });
+    // Applications may use a PgBouncer that bypasses HAProxy, so its route counts too.
+    const input = await readInput({ ...place, cluster: scope, entry: 'pgbouncer' });
     const warnings = (await warningsOf(input, {})).filter(({ isGuess }) => !isGuess);
     return {
       deadRoutes: warnings.flatMap(({ about, deadRoutes = [] }) => deadRoutes.map((one) => ({ ...one, rule: about }))),

@@ -7,7 +7,7 @@ import { z } from 'zod';
 import { didYouMean } from '../../core/nearest.js';
 import { refusal, type YamlSource } from '../../core/yaml/source.js';
 import { namesPlace } from '../../targets/place.js';
-import { parseExtraVars, parseNodes, parseRunning, parseWatchdog } from './parse-facts.js';
+import { parseEntry, parseExtraVars, parseNodes, parseRunning, parseWatchdog } from './parse-facts.js';
 import { readUserText } from '../../core/user-text.js';
 import { readYaml } from '../../core/yaml/read.js';
 
@@ -34,6 +34,7 @@ const addFile =
 const FACTS: Readonly<Record<string, AddFact>> = {
   '--watchdog': (text) => ({ watchdog: parseWatchdog(text) }),
   '--nodes': (text) => ({ nodes: parseNodes(text) }),
+  '--entry': (text) => ({ entry: parseEntry(text) }),
   '--running': (text, { running }) => ({ running: parseRunning(text, running) }),
   '--extra-vars': (text, { extraVars }) => ({ extraVars: parseExtraVars(text, extraVars) }),
   '--cluster': (cluster) => ({ cluster }),

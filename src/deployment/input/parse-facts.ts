@@ -13,6 +13,12 @@ export function parseWatchdog(text: string): NonNullable<Facts['watchdog']> {
   throw new InvalidArgumentError('Expected present or absent.');
 }
 
+export function parseEntry(text: string): NonNullable<Facts['entry']> {
+  const word = text.trim().toLowerCase();
+  if (word === 'haproxy' || word === 'pgbouncer') return word;
+  throw new InvalidArgumentError('Expected haproxy or pgbouncer.');
+}
+
 export function parseNodes(text: string): number {
   if (/^\d+$/.test(text.trim()) && Number(text) >= 1 && Number(text) <= MOST_NODES) return Number(text);
   throw new InvalidArgumentError(`Expected a number from 1 to ${MOST_NODES}.`);

@@ -1,5 +1,6 @@
 import { DRILL_OPTION, NODES_OPTION } from '../../cluster/source/facts.js';
 import { shellQuoted } from '../../core/shell.js';
+import { CLIENT_PORT } from '../../deployment/programs/pgbouncer/on-route.js';
 import { UNREAD_PATRONI } from '../../deployment/sources/folder/unread-patroni.js';
 import { findOverruling, isLeftOut } from '../weigh/untested.js';
 import { formatList } from '../../deployment/describe.js';
@@ -43,6 +44,12 @@ const ASSUMPTIONS: Readonly<Record<string, Ask>> = {
     text: 'Does your cluster have three Patroni nodes? Your files do not tell, and the result depends on it.',
     ifSo: state('--nodes 3', question) ?? accept(subject.name, 'there are three nodes', question),
     ifNot: state(NODES_OPTION, question) ?? { text: 'Give --config a folder with the file of each node.' },
+  }),
+  [CLIENT_PORT]: (subject, question) => ({
+    text: `Is it true that ${subject.detail}?`,
+    at: listPartLines([subject]),
+    ifSo: state('--entry haproxy', question),
+    ifNot: state('--entry pgbouncer', question),
   }),
   'data-checksums': (subject, question) => ({
     text: 'Does `SHOW data_checksums` say on? Without checksums or wal_log_hints, pg_rewind cannot run.',

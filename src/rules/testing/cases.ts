@@ -325,6 +325,7 @@ export const CASES = {
   paused: { change: above('ttl', 'pause: true'), rules: ['pause'], at: ['db1.yml', 'pause'], rulesOut: 'rto' },
   'pgbouncer-fixed-node': {
     pgbouncer: '[databases]\nshop = host=192.0.2.11 port=5432\n[pgbouncer]\nlisten_addr = *\nlisten_port = 6432\n',
+    entry: 'pgbouncer',
     rules: ['pooler-fixed-node'],
     at: ['pgbouncer.ini', 'host='],
     says: 'stays with db1',

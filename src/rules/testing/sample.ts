@@ -15,6 +15,7 @@ export interface Variation {
   /** The texts of further files. */
   env?: string;
   pgbouncer?: string;
+  entry?: 'pgbouncer';
   objectives?: Objectives;
 }
 
@@ -23,6 +24,7 @@ export interface ClusterFiles {
   haproxy: string;
   envFile?: string[];
   pgbouncer?: string;
+  entry?: 'pgbouncer';
 }
 
 /** In the named files, or else in all. */
@@ -54,7 +56,7 @@ export function readPort(...check: string[]): Change {
 /** Writes the files of the sample, or of a variation, and returns their paths as options of an audit. */
 export function writeCluster(
   directory: string,
-  { change = all(), nodes = 3, env, pgbouncer }: Variation = {},
+  { change = all(), nodes = 3, env, pgbouncer, entry }: Variation = {},
 ): ClusterFiles {
   const write = (file: string, text = change(sampleText(file), file)): string => {
     writeFileSync(join(directory, file), text);
@@ -65,6 +67,7 @@ export function writeCluster(
     haproxy: write('haproxy.cfg'),
     ...(env === undefined ? {} : { envFile: [write('etcd.env', env)] }),
     ...(pgbouncer === undefined ? {} : { pgbouncer: write('pgbouncer.ini', pgbouncer) }),
+    ...(entry && { entry }),
   };
 }
 

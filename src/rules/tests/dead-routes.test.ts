@@ -6,7 +6,7 @@ import { readWay, WAYS } from '../testing/ways.js';
 type Way = keyof typeof WAYS;
 
 async function listDeadRoutes(way: Way, planted: Replacement[]): Promise<string[]> {
-  const warnings = await warningsOf(await readWay(WAYS[way], planted), {});
+  const warnings = await warningsOf(await readWay(WAYS[way], planted, { entry: 'pgbouncer' }), {});
   const certain = warnings.filter(({ isGuess }) => !isGuess).flatMap(({ deadRoutes = [] }) => deadRoutes);
   return certain.map(({ route, leaders }) => `${route}: ${leaders.join(', ')}`);
 }

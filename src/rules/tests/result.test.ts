@@ -253,6 +253,30 @@ describe('a question', () => {
     expect((await run(folder, { ...LIMITS, config: [folder, `${proxy}.j2`] })).result.verdict).toBe('pass');
   });
 
+  const pooler = (entry: string): string => `[databases]\nshop = ${entry}\n[pgbouncer]\nlisten_addr = *\n`;
+
+  it('is not asked about the PgBouncers of the nodes, to which nothing leads', async () => {
+    const folder = write();
+    writeFileSync(join(folder, 'pgbouncer-lb.ini'), pooler('host=127.0.0.1 port=5000'));
+    for (const n of [1, 2, 3]) writeFileSync(join(folder, `pgbouncer-db${n}.ini`), pooler('host=127.0.0.1 port=5432'));
+    expect((await prepare(folder)).stack.programs?.filter(({ program }) => program === 'pgbouncer')).toMatchObject([
+      { host: 'proxy1' },
+    ]);
+    expect((await run(folder)).result.verdict).toBe('pass');
+  });
+
+  it.each([
+    ['If so', /^PASS/],
+    ['If not', /^FAIL .*PgBouncer stays with db1/],
+  ])("asks for the applications' port if PgBouncer bypasses HAProxy, and decides: %s", async (label, verdict) => {
+    const folder = write();
+    writeFileSync(join(folder, 'pgbouncer.ini'), pooler('host=192.0.2.11 port=5432'));
+    const asked = await run(folder);
+    expect(asked.text).toMatch(/^INCONCLUSIVE .*HAProxy's port 5000, and not to PgBouncer's port 6432/);
+    answer(folder, asked, label);
+    expect((await run(folder)).text).toMatch(verdict);
+  });
+
   it('names the key in which bootstrap.dcs differs', async () => {
     const { text } = await run(write(drop('synchronous_mode_strict', 'db2.yml', 'db3.yml')));
     expect(text).toMatch(

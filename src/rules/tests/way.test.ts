@@ -467,7 +467,14 @@ const MISTAKES: Mistake[] = [
     'writes-to-replicas h2.cfg:3 fails',
     'binds port 5000',
   ],
-  ['names a node', 'central', [['p', '30 port=5000', '11']], 'pooler-fixed-node p.ini:2 fails', 'stays with db1'],
+  [
+    'names a node',
+    'central',
+    [['p', '30 port=5000', '11']],
+    'pooler-fixed-node p.ini:2 fails',
+    'stays with db1',
+    { entry: 'pgbouncer' },
+  ],
   [
     'names a node, without HAProxy',
     'central',

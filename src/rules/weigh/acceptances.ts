@@ -31,7 +31,7 @@ interface Known {
 const PLACEHOLDER = /^((your |my |the |a )?reason( here)?|why|todo|tbd|fixme|x{3,}|[.…?_-]+|<.*>)\.?$/i;
 
 /** Facts that a user may write without the dashes of their options. */
-const BARE_FACT = /^(watchdog|nodes|running|extra-vars|show-config)( |$)/;
+const BARE_FACT = /^(watchdog|nodes|entry|running|extra-vars|show-config)( |$)/;
 
 /**
  * Of two reasons for one name, that of `--accept` or of the later file counts. `mayBeSettled`: an accepted part need not

@@ -10,7 +10,7 @@ import type { Input } from '../../deployment/input/input.js';
 /** What a user can do about a doubt. A step is one that works with the source that was given. */
 
 /** The facts that a word states. A file is no short answer, and its copy often leaves further doubts. */
-const SHORT_FACT = /^--(watchdog|nodes|running|extra-vars) /;
+const SHORT_FACT = /^--(watchdog|nodes|entry|running|extra-vars) /;
 const MOST_QUESTIONS = 5;
 /** Settings that differ among the hosts, while `--extra-vars` gives all of them one value. */
 const OF_ONE_HOST = /^\s*name:|connect_address|listen|advertise|ETCD_NAME/i;
@@ -27,7 +27,7 @@ export function chooseStep({ option, kind = 'assumed' }: Doubt, input: Input, ob
   };
   if (option === DRILL_OPTION || (option === undefined && kind !== 'unread' && kind !== 'assumed')) return drill;
   const [flag = ''] = option?.split(' ') ?? [];
-  if (flag === '--running' || flag === '--accept') return { option };
+  if (flag === '--running' || flag === '--entry' || flag === '--accept') return { option };
   if (isRunning) {
     if (flag === '--dsn' || (option === '--ssh HOST' && input.place?.ssh !== undefined)) return { option };
     return kind === 'assumed' ? drill : {};

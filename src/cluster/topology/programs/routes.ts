@@ -1,6 +1,7 @@
 import { LOAD_DATABASES, parsePgbouncerConfig } from '../../components/pgbouncer/config-file.js';
 import type { RouterName } from '../../components/router-models.js';
 import type { TopologyRoute } from '../../components/topology-routes.js';
+import { USUAL_PORTS } from '../../components/usual-ports.js';
 import { VIP_PLACE } from '../twin/variables.js';
 import type { ProgramContainer } from './containers.js';
 import type { Program } from './program.js';
@@ -39,9 +40,11 @@ export function routesOf(way: ClientPath, containers: readonly ProgramContainer[
   const isPoolerAtAddress = way.upstream !== undefined && way.atAddress === 'pgbouncer';
   const inner = innerRoute(isPoolerAtAddress ? { ...way, movers: [] } : way, proxies);
   if (way.upstream === undefined) return { ...inner, libpq: LIBPQ };
-  const hasReads = way.poolers.every(({ file = '' }) => parsePgbouncerConfig(file).read?.name === LOAD_DATABASES.read);
+  const configs = way.poolers.map(({ file = '' }) => parsePgbouncerConfig(file));
+  const hasReads = configs.every(({ read }) => read?.name === LOAD_DATABASES.read);
   const nodes = way.upstream.filter((host) => host.startsWith('patroni'));
-  const [router, hosts] = frontOf(way, proxies, nodes);
+  const isPastProxy = nodes.length > 0 && configs.every(({ write }) => write?.port === USUAL_PORTS.postgres);
+  const [router, hosts] = frontOf(way, isPastProxy ? [] : proxies, nodes);
   const front: TopologyRoute = {
     router,
     ...servedBy(poolers),

@@ -1,4 +1,6 @@
 import { decidedText } from '../../../cluster/source/addresses.js';
+import type { Facts } from '../../../cluster/source/facts.js';
+import { keepOnRoute } from './on-route.js';
 import type { Hosts } from '../../hosts.js';
 import type { Assumption } from '../../../cluster/source/origin.js';
 import type { Findings, Section } from '../../../cluster/source/section.js';
@@ -11,7 +13,7 @@ import type { Entry, Pooler, PoolerConfig } from './config.js';
 import { entriesOfLoad, FOR_READS, guessHosts, hostAt, hostsWith, serversOf, type Surroundings } from './place.js';
 import { formatPlace, type PgbouncerSource } from './source.js';
 
-interface Context extends Surroundings {
+interface Context extends Surroundings, Pick<Facts, 'entry'> {
   hosts: Hosts;
   /** The other programs of the client path, on their hosts. */
   programs: readonly Program[];
@@ -42,8 +44,7 @@ export function resolveInstances(sources: readonly PgbouncerSource[], context: C
     context,
     placed.map(({ host }) => host.value),
   );
-  const haveSameText = new Set(sources.map(({ text }) => text)).size === 1;
-  const instances = placed.map(({ host, launch, isCopy, source, isBeside, owner }) => {
+  const all = placed.map(({ host, launch, isCopy, source, isBeside, owner }) => {
     const { value, origin } = host;
     const sockets = findSocketDirectories(value, context);
     const isPlaced = origin.kind !== 'assumption';
@@ -51,7 +52,12 @@ export function resolveInstances(sources: readonly PgbouncerSource[], context: C
       { ...context, source, isBeside, owner, host: value, isPlaced, spareHost, commonPort, sockets },
       context,
     );
-    if (!isPlaced && !haveSameText) config.restsOn ??= origin;
+    return { host, launch, isCopy, config, source };
+  });
+  const kept = keepOnRoute(all, context);
+  const haveSameText = new Set(kept.map(({ source }) => source.text)).size === 1;
+  const instances = kept.map(({ host, launch, isCopy, config }) => {
+    if (host.origin.kind === 'assumption' && !haveSameText) config.restsOn ??= host.origin;
     return { host, launch, isCopy, config };
   });
   if (instances[0]) noteAssumptions(instances[0].config, context);

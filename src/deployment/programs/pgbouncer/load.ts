@@ -53,6 +53,7 @@ export function resolvePgbouncer(loading: Omit<Loading, 'pgbouncer'>): Pgbouncer
     ],
     dynamic: patroni.dynamic,
     isComplete: source.isComplete,
+    entry: source.entry,
     release: source.releases?.pgbouncer,
   });
   return { instances, suite: nodes.packages.suite, places: nodes.network.standIns.places };

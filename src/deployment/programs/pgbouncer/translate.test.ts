@@ -64,7 +64,6 @@ describe('the host of PgBouncer, and where it connects', () => {
     ['host=db1,db2', 6432, ON_NODES, 'patroni1.twin,patroni2.twin', 5432],
     ['host=127.0.0.1 port=5000', 5432, ['proxy1'], 'proxy1.twin', 5000],
     ['host=192.0.2.30 port=5000', 5432, ['proxy2'], 'proxy1.twin', 5000],
-    ['host=192.0.2.11', 5432, ['proxy2'], 'patroni1.twin', 5432],
     ['host=192.0.2.12', 0, ['proxy1'], 'patroni2.twin', 5432],
     // Mistakes.
     ['host=192.0.2.30 port=5001', 5432, ['proxy2'], 'proxy1.twin', 5001],
@@ -84,6 +83,7 @@ describe('the host of PgBouncer, and where it connects', () => {
     ['host=lb.example port=7777', 5432],
     ['host=192.0.2.99', 6432],
     ['host=192.0.2.11', 6432],
+    ['host=192.0.2.11', 5432],
     ['host=127.0.0.1', 0],
   ])('vouches for nothing with %s and HAProxy to %i', async (options, serverPort) => {
     const { replaced, stack } = await twinOf(ini(`shop = ${options}`), { serverPort });
