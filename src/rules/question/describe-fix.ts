@@ -19,7 +19,9 @@ export function describeFix(warning: Warning, question: Question): FixAdvice {
   const { about, fix, whyNoFix = '', restsOn } = warning;
   const manual = `docs/reference/rules.md#${about}`;
   const rtoMs = about === slowFailover.name && warning.rulesOutIn ? question.reachableRtoMs : undefined;
-  const raise = rtoMs ? [`Raise your RTO to ${formatBound(rtoMs)}, since the outage can still take that long.`] : [];
+  const raise = rtoMs
+    ? [`Raise your RTO to ${formatBound(rtoMs)}, since the outage can still take almost that long.`]
+    : [];
   if (!fix) return { changes: [whyNoFix, ...raise], ...(rtoMs && { rtoMs }), manual };
   const { input } = question;
   // The question asks for that assumption.

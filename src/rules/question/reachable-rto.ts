@@ -7,6 +7,9 @@ import { warningsOf } from '../weigh/configuration.js';
 import { isRuledOutIn, wouldFail } from '../weigh/failure.js';
 import type { Question } from './question.js';
 
+/** The estimate has nothing to spare: with an RTO of 23 s, a run's worst case was 22.8 s. */
+const MARGIN_MS = 1000;
+
 /** Returns the RTO that the timers meet after all fixes, if they then still miss the user's. */
 export async function findReachableRtoMs(question: Question): Promise<number | undefined> {
   const { input, standard, failure, warnings, asked } = question;
@@ -19,7 +22,7 @@ export async function findReachableRtoMs(question: Question): Promise<number | u
   try {
     const stack = await withEdits(input.stack, edits);
     const outageMs = (await warningsOf({ ...input, stack }, standard.objectives)).find(isTooSlow)?.outageMs;
-    return outageMs === undefined ? undefined : 1000 * Math.ceil(outageMs / 1000);
+    return outageMs === undefined ? undefined : 1000 * Math.ceil((outageMs + MARGIN_MS) / 1000);
   } catch (error) {
     // Some fixes exist only for the user's files, and not for a stack.
     if (error instanceof UsageError) return undefined;
