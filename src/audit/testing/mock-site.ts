@@ -35,7 +35,7 @@ export type Files = Record<string, string>;
 export interface Site {
   files: Files;
   hosts: Files;
-  options: Pick<InputOptions, 'patroni' | 'envFile' | 'showConfig' | 'pgbouncer'> & { haproxy?: string[] };
+  options: Pick<InputOptions, 'patroni' | 'envFile' | 'showConfig' | 'pgbouncer' | 'entry'> & { haproxy?: string[] };
   objectives?: Variation['objectives'];
 }
 
@@ -70,6 +70,7 @@ export function sample(variation: Variation): Site {
       haproxy: ['haproxy.cfg'],
       envFile: envFile && ['etcd.env'],
       pgbouncer: pgbouncer && 'pgbouncer.ini',
+      entry: variation.entry,
     },
     objectives: variation.objectives,
   };
@@ -94,7 +95,8 @@ export interface AuditedSite {
 export function readSite({ options }: Site, folder: string): Promise<Plan['input']> {
   const locate = (name: string | readonly string[] | undefined): unknown =>
     typeof name === 'string' ? join(folder, name) : name?.map(locate);
-  return readInput(Object.fromEntries(Object.entries(options).map(([key, name]) => [key, locate(name)])));
+  const { entry, ...files } = options;
+  return readInput({ ...Object.fromEntries(Object.entries(files).map(([key, name]) => [key, locate(name)])), entry });
 }
 
 export async function auditSite(site: Site, prepare?: (base: string) => void): Promise<AuditedSite> {

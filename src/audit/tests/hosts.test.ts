@@ -30,8 +30,8 @@ import fc from 'fast-check';
 
 type Sample = Awaited<ReturnType<typeof sampleHosts>>;
 
-async function auditOf({ hosts, directory }: Sample, cluster?: string) {
-  const imported = await importWithDefaults({ hosts: await readHosts(hosts, { cluster }) });
+async function auditOf({ hosts, directory }: Sample, cluster?: string, entry?: 'pgbouncer') {
+  const imported = await importWithDefaults({ hosts: await readHosts(hosts, { cluster }), entry });
   const stack = await parseImported(imported, {});
   const plan = await planAudit({ stack, imported, running: imported.running }, {});
   const request = { ssh: ['db1'], seed: 1, startedAt: new Date().toISOString() };
@@ -249,7 +249,7 @@ it("reads PgBouncer's includes, and gives each host its own file", async () => {
     ],
   });
   writeFileSync(join(sample.directory, 'db3/databases.ini'), '; Another one.\nshop = host=192.0.2.11');
-  const { stack } = await auditOf(sample);
+  const { stack } = await auditOf(sample, undefined, 'pgbouncer');
   expect(stack.settings).toMatchObject({ pgbouncerPoolMode: 'transaction' });
   expect(
     stack.programs?.flatMap(({ host, file }) => file?.match(/host=\S+/)?.map((to) => `${host} ${to}`) ?? []),

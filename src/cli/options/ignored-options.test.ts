@@ -26,6 +26,7 @@ const PAIRS = [
   ['patroni=4.0.7', 'haproxy=3.0.11'],
   ['2', '3'],
   ['present', 'absent'],
+  ['haproxy', 'pgbouncer'],
 ];
 
 /** Two values that the option takes. */

@@ -68,7 +68,10 @@ export function askAboutParts(parts: readonly UntestedPart[], question: Question
   return [...grouped(parts, ({ name, why }) => `${name} ${why}`).values()].flatMap((same) => {
     const [first] = same;
     if (!first) return [];
-    const detail = first.why.replace(/^(assumed|left out|not read|not filled in|changed|added): /, '');
+    const detail = first.why.replace(
+      /^(assumed|left out|not read|not filled in|changed|added|kept, but in no drill): /,
+      '',
+    );
     const subject = { ...first, named: nameParts(same), detail };
     return chooseAsk(first)(subject, question);
   });

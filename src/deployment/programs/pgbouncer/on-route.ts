@@ -21,6 +21,8 @@ export function keepOnRoute(all: readonly Given[], context: Context): Given[] {
   const { haproxy, plan, entry, findings } = context;
   const servers = haproxy && (plan?.servers.get(haproxy.write.back) ?? serversOf(context));
   if (!haproxy || servers?.some(({ reaches }) => reaches === 'pooler' || reaches === 'closed')) return [...all];
+  // Then the applications use those of the nodes, of which one leads to another node.
+  if (entry === 'pgbouncer' && all.every(({ host }) => host.value.startsWith('patroni'))) return [...all];
   const apart = entry === 'pgbouncer' ? [] : all.filter(bypassesProxy);
   for (const one of apart) {
     const at = locateEntry(one);
