@@ -14,8 +14,8 @@ export function parseWatchdog(text: string): NonNullable<Facts['watchdog']> {
 }
 
 export function parseEntry(text: string): NonNullable<Facts['entry']> {
-  const word = text.trim().toLowerCase();
-  if (word === 'haproxy' || word === 'pgbouncer') return word;
+  const entry = (['haproxy', 'pgbouncer'] as const).find((one) => one === text.trim().toLowerCase());
+  if (entry) return entry;
   throw new InvalidArgumentError('Expected haproxy or pgbouncer.');
 }
 

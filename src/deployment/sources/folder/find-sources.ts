@@ -35,6 +35,8 @@ export type FileOptions = Partial<Record<FileKind, string | readonly string[] | 
   inventory?: string | readonly string[] | undefined;
   extraVars?: Repository['extraVars'];
   url?: string | undefined;
+  /** It may lie among the cluster's files, and is none of them. */
+  answersFile?: string | undefined;
 };
 
 export interface FoundSources {
@@ -95,8 +97,9 @@ export async function findSources(options: FileOptions): Promise<FoundSources> {
   const differences = [...left, ...drafts].flatMap(describeDoubt);
   // A user who names only a proxy's file asks for Patroni's defaults. In a folder, any other file may have its settings.
   const isAllNamed = left.length === 0 && roots.every(isFile);
+  const unread = [...left.map(({ path }) => path), ...unlisted].filter((path) => path !== options.answersFile);
   if (!hasNodes && !choice.hasPatroniVariables && url === undefined && !isAllNamed)
-    differences.unshift(describeUnreadPatroni([...left.map(({ path }) => path), ...unlisted]));
+    differences.unshift(describeUnreadPatroni(unread));
   const kindsNotGiven = FILE_KINDS.filter(
     (kind) =>
       !taken.some((one) => one.kind === kind) &&

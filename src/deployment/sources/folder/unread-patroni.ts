@@ -1,5 +1,3 @@
-import { basename } from 'node:path';
-import { ANSWERS_FILE } from '../../input/answers.js';
 import type { Difference } from '../../../cluster/topology/changes.js';
 import { formatList } from '../../describe.js';
 import { askForFile } from './file-list.js';
@@ -11,9 +9,7 @@ const MOST_NAMED = 6;
 /** Returns the doubt about files among which none has a setting of Patroni that we can read. */
 export function describeUnreadPatroni(unread: readonly string[]): Difference {
   const rank = (path: string): number => (/patroni|spilo/i.test(path) ? 0 : 1);
-  const paths = [...new Set(unread)]
-    .filter((path) => basename(path) !== ANSWERS_FILE)
-    .toSorted((a, b) => rank(a) - rank(b));
+  const paths = [...new Set(unread)].toSorted((a, b) => rank(a) - rank(b));
   const more = paths.length > MOST_NAMED ? [`${paths.length - MOST_NAMED} more`] : [];
   const left = paths.length > 0 ? `; left unread: ${formatList([...paths.slice(0, MOST_NAMED), ...more])}` : '';
   return {
