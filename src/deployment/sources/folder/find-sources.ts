@@ -16,7 +16,7 @@ import {
   type TakenFile,
 } from './file-list.js';
 import { isPlainTemplate } from './drafts.js';
-import { describeUnreadPatroni } from './unread-patroni.js';
+import { describeUnreadPatroni, findUnreadDynamicConfig } from './unread-patroni.js';
 import { isFile } from './walk.js';
 import { dropPrograms, fillNodes, lacksFile, printNodeFiles } from './fill-gaps.js';
 import { LooseChoice } from './loose-files.js';
@@ -68,12 +68,23 @@ export async function findSources(options: FileOptions): Promise<FoundSources> {
       if (file.kind !== 'includer')
         leave(file, file.draft === 'an example' ? file.draft : 'it is not deployed with this cluster');
   }
+  const hasNodes = taken.some(({ kind }) => /^(patroni|showConfig|stack)$/.test(kind));
+  const showsPatroni = hasNodes || choice.hasPatroniVariables;
+  for (const path of showsPatroni && !project && url === undefined ? findUnreadDynamicConfig(found, taken) : []) {
+    const note = {
+      path,
+      why: "it has Patroni's dynamic settings, in a form that cannot be read",
+      doubt: raiseDoubt('showConfig'),
+    };
+    const earlier = notes.find((one) => one.path === path);
+    if (!earlier) notes.push(note);
+    else if (!earlier.doubt) Object.assign(earlier, note);
+  }
   const left = notes.filter((file) => !isTaken(file));
   const listed = new Set([...taken, ...left].map(({ path }) => resolve(path)));
   const unlisted = found.paths.filter((path) => !listed.has(resolve(path)));
   const named = unlisted.filter((path) => roots.some((one) => resolve(one) === resolve(path)));
   left.push(...named.map((path) => ({ path, why: "not a file of the cluster's programs" })));
-  const hasNodes = taken.some(({ kind }) => /^(patroni|showConfig|stack)$/.test(kind));
   const lacksNodes = !hasNodes && left.some(({ doubt }) => doubt?.affects === 'cluster');
   if (roots.length > 0 && url === undefined && !project && (!choice.hasCluster || lacksNodes))
     throw describeNothing(
@@ -98,8 +109,7 @@ export async function findSources(options: FileOptions): Promise<FoundSources> {
   // A user who names only a proxy's file asks for Patroni's defaults. In a folder, any other file may have its settings.
   const isAllNamed = left.length === 0 && roots.every(isFile);
   const unread = [...left.map(({ path }) => path), ...unlisted].filter((path) => path !== options.answersFile);
-  if (!hasNodes && !choice.hasPatroniVariables && url === undefined && !isAllNamed)
-    differences.unshift(describeUnreadPatroni(unread));
+  if (!showsPatroni && url === undefined && !isAllNamed) differences.unshift(describeUnreadPatroni(unread));
   const kindsNotGiven = FILE_KINDS.filter(
     (kind) =>
       !taken.some((one) => one.kind === kind) &&

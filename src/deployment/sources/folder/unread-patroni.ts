@@ -1,6 +1,9 @@
 import type { Difference } from '../../../cluster/topology/changes.js';
 import { formatList } from '../../describe.js';
-import { askForFile } from './file-list.js';
+import { withoutComments } from '../../file-forms.js';
+import { draftOf } from './drafts.js';
+import { askForFile, type TakenFile } from './file-list.js';
+import type { Survey } from './survey.js';
 
 export const UNREAD_PATRONI = 'patroni-settings';
 
@@ -22,4 +25,21 @@ export function describeUnreadPatroni(unread: readonly string[]): Difference {
     name: UNREAD_PATRONI,
     option: askForFile('patroni'),
   };
+}
+
+const DYNAMIC_SETTINGS = /\bbootstrap["']?:[^]*\bdcs["']?:|\bpatronictl\b.*\bedit-config\b/;
+
+/**
+ * Returns the YAML files, such as tasks of Ansible, that hold the dynamic configuration which the files that were read
+ * lack. Patroni's defaults would otherwise stand in for it.
+ */
+export function findUnreadDynamicConfig({ files, candidates }: Survey, taken: readonly TakenFile[]): string[] {
+  const hasSettings = ({ text }: { text: string }): boolean => DYNAMIC_SETTINGS.test(withoutComments(text));
+  const mayHaveThem = ({ path, kind }: TakenFile): boolean => {
+    const file = candidates.find((one) => one.path === path);
+    return /^(showConfig|stack)$/.test(kind) || (file ? hasSettings(file) : /^(patroni|envFile)$/.test(kind));
+  };
+  if (taken.some(mayHaveThem)) return [];
+  const others = files.filter(({ path }) => !candidates.some((one) => one.path === path));
+  return others.filter((file) => hasSettings(file) && draftOf(file) === undefined).map(({ path }) => path);
 }
