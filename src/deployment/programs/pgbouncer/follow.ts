@@ -209,7 +209,10 @@ function followEntry(entry: Entry, { files, pooler, call, connect }: Visit): Sto
   // PgBouncer tries the next host of its list.
   const running = stops.filter((some) => some.every((stop) => isFlaw(stop) || stop.end !== 'dead'));
   const isChosen = (to: string): boolean => /^(patroni|proxy)/.test(to) && !isSameHost(to, host, files.layout);
-  const isCentral = call.trail.length === 0 && call.to !== VIRTUAL_IP && !targets.includes(VIRTUAL_IP);
+  // The PgBouncers of the nodes are only the second hop where another one leads to them.
+  const isBehind =
+    pooler.config.isBeside && files.deployment.pgbouncer.instances.some(({ config }) => !config.isBeside);
+  const isCentral = !isBehind && call.trail.length === 0 && call.to !== VIRTUAL_IP && !targets.includes(VIRTUAL_IP);
   const isPinnedTo = ({ end, host: to, program }: DeadEnd): boolean =>
     end === 'replica'
       ? isCentral || targets.some(isChosen)
