@@ -161,6 +161,7 @@ describe('--set', () => {
 
   it.each<[StackOptions, RegExp]>([
     [{ set: ['use_pg_rewind=maybe'] }, /expected on or off, got maybe/],
+    [{ set: ['slots.orders.type=physical'] }, /other settings go under stack.patroni/],
     [{ set: ['use_pg_rewnd=on'] }, /did you mean use_pg_rewind/],
     [{ set: ['member_slots_ttl=long'] }, /expected whole seconds/],
     [{ set: ['use_slots=on,postgresql.use_slots=off'] }, /each setting once/],

@@ -102,7 +102,8 @@ function parseDimension(
   if (!name) {
     const labels = [...SETTING_NAMES.map(settingLabel), ...otherNames, ...WHOLE_NAMES];
     const near = didYouMean(written, labels);
-    addProblem(`expected a setting${near ? '' : ` (${labels.join(', ')})`}, got ${written}${near}`);
+    const elsewhere = near ? '' : ". Patroni's other settings go under stack.patroni in a scenario, or into your files";
+    addProblem(`expected a setting${near ? '' : ` (${labels.join(', ')})`}, got ${written}${near}${elsewhere}`);
     return [];
   }
   const given = texts.map((text) => {

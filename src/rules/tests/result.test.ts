@@ -122,6 +122,12 @@ describe('a fix', () => {
     expect(await describeForegone({ scenario }, SCREEN)).toBeUndefined();
   });
 
+  it('can be tried although the files name their synchronous standbys', async () => {
+    const folder = write(all(ASYNCHRONOUS, above('max_connections', "synchronous_standby_names: 'ANY 1 (*)'")));
+    const [, set = ''] = /Try .* --set (\S+)/.exec((await run(folder)).text) ?? [];
+    expect((await run(folder, { ...LIMITS, set: [set] })).result.verdict).toBe('pass');
+  });
+
   it("replaces the user's own --set", async () => {
     const { text } = await run(write(drop('strict')), { ...LIMITS, set: ['synchronous_mode=off', 'loop_wait=1'] });
     expect(text).toMatch(/\(--set synchronous_mode=off\).* --set synchronous_mode=on,loop_wait=1 /);
@@ -221,6 +227,15 @@ describe('a question', () => {
     expect((await run(folder, { rtoMs: 45_000 })).text).toMatch(onDefaults);
   });
 
+  it('is asked about a task with dynamic settings only if the files of the nodes have none', async () => {
+    const task = '- name: Set the timers\n  command: patronictl edit-config --force -s ttl=120\n';
+    const [sound, bare] = [write(), write((text) => text.replace(/^bootstrap:\n( .*\n|\n)*/m, ''))];
+    const ask = async (folder: string): Promise<string> => JSON.stringify((await prepare(folder)).filesSay.doubts);
+    for (const folder of [sound, bare]) writeFileSync(join(folder, 'timers.yml'), task);
+    expect(await ask(bare)).toMatch(/Does \S*timers.yml change a setting.*--show-config: /);
+    expect(await ask(sound)).toBe('[]');
+  });
+
   it.each([
     ['pgpool.conf', "backend_hostname0 = 'db1'\n", (text: string) => text],
     ['pre_promote', '', above('data_dir', 'pre_promote: /bin/fence')],
@@ -263,6 +278,16 @@ describe('a question', () => {
       { host: 'proxy1' },
     ]);
     expect((await run(folder)).result.verdict).toBe('pass');
+  });
+
+  it('blames only the first of two PgBouncers in a row for staying with a node', async () => {
+    const folder = write();
+    writeFileSync(join(folder, 'pgbouncer-lb.ini'), pooler('host=192.0.2.11 port=6432'));
+    for (const n of [1, 2, 3]) writeFileSync(join(folder, `pgbouncer-db${n}.ini`), pooler('host=127.0.0.1 port=5432'));
+    writeFileSync(join(folder, 'audit-answers.yaml'), '--entry: pgbouncer\n');
+    const { text } = await run(folder);
+    expect(text).toContain('PgBouncer stays with db1 (pgbouncer-lb.ini:2)');
+    expect(text).not.toContain('pgbouncer-db');
   });
 
   it.each([

@@ -16,6 +16,7 @@ import { chosenSettings, contradictions } from '../../cluster/topology/replicati
 import { UsageError } from '../../core/errors.js';
 
 const INVALID = 'STACK_INVALID';
+
 /** Below `postgresql` a node's own value would win, so that is changed too. */
 function applyFurtherSetting(stack: Scenario['stack'], { path, value }: FurtherSetting): Scenario['stack'] {
   const [section, ...below] = path;
@@ -24,6 +25,12 @@ function applyFurtherSetting(stack: Scenario['stack'], { path, value }: FurtherS
     .map((node) => ['local', node, ...below])
     .filter((own) => valueAt(stack, own) !== undefined);
   return [shared, ...ofNodes].reduce((before, own) => withValue(before, own, value) as Scenario['stack'], stack);
+}
+
+/** In synchronous mode Patroni writes its own. */
+function dropStandbyNames(stack: Scenario['stack']): Scenario['stack'] {
+  const { synchronous_standby_names: names, ...postgresql } = stack.postgresql ?? {};
+  return names === undefined ? stack : { ...stack, postgresql };
 }
 
 /** A scenario that asks nothing of its stack. */
@@ -92,7 +99,10 @@ export async function applySettings(
     contradictions({ replication, settings }).length === 0
       ? { ...scenario.stack, settings: { ...scenario.stack.settings, ...settings } }
       : { ...withoutMode, settings: { ...chosenSettings(scenario.stack), ...settings } };
-  const stack = furtherSettings.reduce(applyFurtherSetting, withTable);
+  const stack = furtherSettings.reduce(
+    applyFurtherSetting,
+    settings.synchronousMode ? dropStandbyNames(withTable) : withTable,
+  );
   const problems = await problemsOnStack({ ...scenario, stack }, NOWHERE, checksVersions);
   if (problems.length === 0) return stack;
   const names = new RegExp(`\\b(?:${SETTING_NAMES.join('|')})\\b`, 'g');
