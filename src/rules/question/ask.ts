@@ -109,7 +109,7 @@ function askAssumed({ name, named, detail, option, changesSettings }: Subject, q
 function askUntested(subject: Subject, question: Question): OpenQuestion {
   const { name, named, detail, option } = subject;
   const [text, reason] = isLeftOut(subject)
-    ? [`Do you want a verdict without ${named}? The test cluster lacks it: ${detail}.`, MEASURE_WITHOUT]
+    ? [`Do you want a verdict without ${named}? It cannot be tested here: ${detail}.`, MEASURE_WITHOUT]
     : [
         `Do you want a verdict although the test cluster differs in ${named}? ${sentence(detail)}`,
         'measure with this difference',
@@ -146,13 +146,13 @@ function askForPatroni(subject: Subject, question: Question): OpenQuestion {
 function supplyUnread({ file, option }: UntestedPart, question: Question): Answer {
   if (file === undefined || !question.input.imported) return state(option, question) ?? readCluster(option);
   return {
-    text: 'Replace it by the file as your hosts have it. If they have it as it is, add this to your command:',
+    text: 'If your hosts have another version of it, put that in its place. Otherwise add this to your command:',
     line: `--config ${shellQuoted(file)}`,
   };
 }
 
 function readCluster(option: string | undefined): Answer {
-  return { text: `Give --config only the files as your hosts have them. Or ${describeImport(option)}` };
+  return { text: `Give --config the files as your hosts have them, and no others. Or ${describeImport(option)}` };
 }
 
 function describeImport(option: string | undefined): string {
