@@ -107,7 +107,10 @@ function listDetails(analysis: Analysis, verdict: Verdict, checks: readonly Chec
   const holdups = findCheck(checks, 'leader')?.verdict === 'fail' ? '' : describeHoldups(analysis.holdups, facts);
   const meanwhile = `Meanwhile ${holdups}.`;
   const stalled = analysis.hungPools.find(({ pool, stall }) => pool === 'writer' && stall);
-  const hung = analysis.unanswered?.text;
+  const { text: unanswered } = analysis.unanswered ?? {};
+  // The reason of that check has it.
+  const hung =
+    unanswered && findCheck(checks, 'never-answered')?.verdict === 'fail' ? { usual: unanswered } : unanswered;
   const happened = [
     describeLongerHold(analysis),
     { usual: sentence(describeLoss(analysis)) },

@@ -229,7 +229,7 @@ describe('a load that the machine does not carry', () => {
 
   it('is inconclusive, and says what it carries', () => {
     expect(result.verdict).toBe('inconclusive');
-    expect(result.details).toBe('This machine cannot sustain the load of the scenario: no fault was injected.');
+    expect(result.headline).toBe('This machine cannot sustain the load of the scenario: no fault was injected.');
     expect(result.cause).toBe(`T${message.slice(1)}.`);
   });
   it('does not blame the leader for rows that nobody asked it for', () => {

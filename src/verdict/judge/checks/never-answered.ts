@@ -6,6 +6,8 @@ import { isCutShort } from '../outage/downtime.js';
 
 const EXPECTED = 'every connection without a timeout is answered or closed';
 
+const ON_TIMEOUTS = 'An application with a connect timeout gives up and connects again.';
+
 /** Whether an application without timeouts would still hang after the recovery. */
 export const neverAnswered = defineCheck({
   name: 'never-answered',
@@ -28,13 +30,15 @@ export const neverAnswered = defineCheck({
       ({ where, isStranded }) => places.includes(where) && !isStranded,
     );
     const finding = pickGravest(hangs.map(({ record }) => compareOutage(record, limit)));
-    const waited = `${measured}, for ${finding?.measured}`;
-    if (finding?.verdict === 'fail') return fail(limit.toString(), waited, text, evidence);
-    return inconclusive(
-      limit.toString(),
-      waited,
-      `${text} It is unknown whether the wait would have missed the limit`,
-      evidence,
-    );
+    const [expected, waited] = [limit.toString(), `${measured}, for ${finding?.measured}`];
+    if (finding?.verdict !== 'fail')
+      return inconclusive(
+        expected,
+        waited,
+        `${text} It is unknown whether the wait would have missed the limit`,
+        evidence,
+      );
+    const miss = `The longest wait took ${finding.measured}, but ${limit.describeSource()} ${expected}.`;
+    return fail(expected, waited, `${text} ${miss} ${ON_TIMEOUTS}`, evidence);
   },
 });

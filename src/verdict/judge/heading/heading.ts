@@ -1,5 +1,5 @@
 import { describeCutOff } from '../../../history/cluster-state.js';
-import { sentence } from '../checks/check.js';
+import { formatList, sentence } from '../checks/check.js';
 import { findDefinition, hasTag, type CheckName } from '../checks/index.js';
 import type { ClientOutcome } from '../routes/clients.js';
 import type { Check, RunResult } from '../run-result.js';
@@ -18,8 +18,8 @@ const FAILURES: Readonly<Partial<Record<CheckName, (result: RunResult) => string
   'lost-writes': (result) => hasLoss(result) && LOSS,
   leader: describeLeader,
   timeline: describeLeader,
-  rejoin: ({ rejoin: { node, ms } }) =>
-    node !== null && `${node} did not come back${ms === null ? '' : ' as expected'}.`,
+  rejoin: ({ rejoin: { node, ms }, nodeNames }) =>
+    node !== null && `${nodeNames?.[node] ?? node} did not come back${ms === null ? '' : ' as expected'}.`,
   convergence: () => 'A node did not recover fully.',
   'read-outage': ({ timings }) => timings.readOutageMs !== 0 && 'Reads were down for too long.',
   'stale-reads': () => 'Reads were not as fresh as expected.',
@@ -53,7 +53,8 @@ export function describeTest({ isApplicationTest, verdict, testErrors: [first] =
 export function writeHeadline(result: RunResult, isMeasured = !hasOnlyCause(result)): Headline {
   const test = describeTest(result);
   const writes = isMeasured ? tellWrites(result) : undefined;
-  const isUnjudged = result.verdict === 'error' || result.verdict === 'skipped';
+  const hadNoSteps = result.verdict === 'inconclusive' && result.harness.phasesMs.faults === undefined;
+  const isUnjudged = result.verdict === 'error' || result.verdict === 'skipped' || hadNoSteps;
   if (test !== null || !writes || (isUnjudged && result.headline !== '')) return { text: test ?? result.headline };
   const failed = result.checks.filter(({ verdict }) => verdict === 'fail');
   const has = (name: CheckName): boolean => failed.some((check) => check.name === name);
@@ -70,7 +71,7 @@ export function writeHeadline(result: RunResult, isMeasured = !hasOnlyCause(resu
   const sentences =
     result.verdict === 'fail'
       ? [failure, ...harms, outage?.sentence]
-      : [outage?.sentence, ...harms, describeDoubt(result)];
+      : [outage?.sentence, ...harms, describeDoubt(result), describeLeftOut(result)];
   const text = [...new Set([describeCutOff(result.differences), ...sentences])].filter(Boolean).join(' ');
   return { text: text || writes.sentence, tells };
 }
@@ -102,14 +103,20 @@ function describeFailure({ name }: Check, result: RunResult): string {
   return own || 'The run did not go as the scenario expects.';
 }
 
-function describeLeader({ leader, failovers = [] }: RunResult): string {
+function describeLeader({ leader, failovers = [], nodeNames }: RunResult): string {
   const { before, after, timelineBefore, timelineAfter } = leader;
   if (after === null) return 'No node took over.';
   if (after === before && failovers.every(({ leaderAfter }) => leaderAfter === before))
     return timelineAfter === timelineBefore
       ? 'No failover happened.'
-      : `No other node took over, but ${after} was promoted again.`;
+      : `No other node took over, but ${nodeNames?.[after] ?? after} was promoted again.`;
   return 'The leader changed, and not as the scenario expects.';
+}
+
+/** A heading is quoted alone, so that of a pass names the parts which the run went without. */
+function describeLeftOut({ verdict, accepted = [] }: RunResult): string | false {
+  const names = accepted.flatMap(({ name, isLeftOut }) => (isLeftOut ? name : []));
+  return verdict === 'pass' && names.length > 0 && `Measured without ${formatList(names)}.`;
 }
 
 function describeDoubt({ verdict, checks, questions = [], harness }: RunResult): string | false {

@@ -1,7 +1,6 @@
 import { modelOf } from '../../../cluster/components/router-models.js';
 import { ADDED_ROUTE, hasAddedProxy } from '../../../scenario/file/added-proxy.js';
 import type { Acceptance } from '../../../scenario/file/files-say.js';
-import { formatList } from '../../judge/checks/check.js';
 import type { NotTested } from '../../judge/not-tested.js';
 import type { RunResult } from '../../judge/run-result.js';
 import { describeDeadCommands } from '../dead-commands.js';
@@ -38,12 +37,6 @@ export function listRemarkRows(result: RunResult, context: ResultContext): Row[]
     label('Route', describeRoute(result)),
     ...listScopeRows({ ...result, notTested: [...(result.notTested ?? []), ...untried.map((text) => ({ text }))] }),
   ];
-}
-
-/** A heading is quoted alone, so that of a pass names the parts which the run went without. */
-export function qualifyHeadline(text: string, { verdict, accepted = [] }: RunResult): string {
-  const names = accepted.flatMap(({ name, isLeftOut }) => (isLeftOut ? name : []));
-  return verdict === 'pass' && names.length > 0 ? `${text} Measured without ${formatList(names)}.` : text;
 }
 
 /** What a pass does not cover. */

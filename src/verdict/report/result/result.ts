@@ -13,7 +13,7 @@ import { announceQuestions, listNextSteps, listQuestionRows } from './fixes.js';
 import { hasOnlyCause, writeHeadline } from '../../judge/heading/heading.js';
 import { command, copyable, inReport, linkManual, onScreen } from './lines.js';
 import { listMeasurements, listProven } from './measurements.js';
-import { listRemarkRows, qualifyHeadline } from './remarks.js';
+import { listRemarkRows } from './remarks.js';
 
 /** The result of a run, as a terminal, a failed test, JUnit and the top of the report show it. */
 export interface DrawnResult {
@@ -27,7 +27,6 @@ export function drawResult(judged: RunResult, context: ResultContext, isMeasured
   const relevant = renameNodes(isAboutApplication(judged) ? omitNotes(judged) : judged);
   const result = isMeasured ? relevant : omitUnproven(relevant);
   const { questions = [] } = result;
-  const headline = writeHeadline(result, isMeasured);
   const fixes = listAllFixes(result);
   const { hint, report } = context;
   const rows: Row[] = [
@@ -47,8 +46,11 @@ export function drawResult(judged: RunResult, context: ResultContext, isMeasured
     ['Report', report !== undefined && copyable(report)],
   ];
   return {
-    headline: qualifyHeadline(headline.text, result),
-    groups: [{ measurements: isMeasured ? listMeasurements(result, headline) : listProven(result) }, { rows }],
+    headline: writeHeadline(judged, isMeasured).text,
+    groups: [
+      { measurements: isMeasured ? listMeasurements(result, writeHeadline(result, true)) : listProven(result) },
+      { rows },
+    ],
   };
 }
 
