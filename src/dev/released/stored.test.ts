@@ -52,9 +52,9 @@ function unpackRun(release: string, folder = '.') {
 }
 
 /** The stored result of a run that passed, and the one that it gets today. */
-async function judgeAgain(release: string, folder = '.') {
+async function judgeAgain(release: string, folder = '.', exitCode = 0) {
   const { run } = unpackRun(release, folder);
-  expect((await rejudgeCommand(run)).exitCode).toBe(0);
+  expect((await rejudgeCommand(run)).exitCode).toBe(exitCode);
   const before = storedJson(release, `${folder}/run.json`) as RunResult;
   const now = JSON.parse(readFileSync(join(run, 'run.json'), 'utf8')) as RunResult;
   return { before, now };
@@ -111,9 +111,9 @@ it('a run of 0ee088fb with --config, --rto and --rpo is judged as it was, and ke
 });
 
 it('a run of 10c6b741 keeps its worst case and the check of its files, without those files', async () => {
-  const { before, now } = await judgeAgain('10c6b741', 'limits');
-  // That release left out what the run had not used of the leader key's lifetime.
-  expect(now.timings.worstCase?.outageMs).toBeCloseTo(24_046 + 587, 0);
+  const { before, now } = await judgeAgain('10c6b741', 'limits', 1);
+  // Its pass at 30 s was wrong: it left out the unused lifetime of the leader key, and strict mode's wait for a rewind.
+  expect(now.timings.worstCase?.outageMs).toBeCloseTo(31_300, -2);
   expect(now.checks.find(({ name }) => name === 'configuration')?.verdict).toBe('pass');
   expect(fieldsLost(before, now)).toEqual([]);
 });
@@ -121,7 +121,10 @@ it('a run of 10c6b741 keeps its worst case and the check of its files, without t
 it('a run of 8f677a18 keeps the figures of its outages', async () => {
   const { before, now } = await judgeAgain('8f677a18', 'limits');
   expect(now.outages).toHaveLength(1);
-  expect(now.outages).toMatchObject(before.outages ?? []);
+  // Its standby was back 265 ms sooner than it can be, which the worst case now counts too.
+  const [{ floorMs, worstMs, unused: _unused, ...measured }] = before.outages;
+  const later = (ms: number) => expect.closeTo(ms + 265, 0);
+  expect(now.outages).toMatchObject([{ ...measured, floorMs: later(floorMs), worstMs: later(worstMs) }]);
   expect(fieldsLost(before, now)).toEqual([]);
 });
 

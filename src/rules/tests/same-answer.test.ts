@@ -113,7 +113,7 @@ describe('run --config', () => {
   it('fails --rpo 0 for a dead leader of an asynchronous cluster, with the line and the fix', async () => {
     const { verdict, headline, cause, remedy } = judge(await prepare('leader-kill', write(ASYNCHRONOUS)), FLAWLESS);
     expect(verdict).toBe('fail');
-    expect(headline).toMatch(/db1.yml:\d+ rules out an RPO of 0; in this run, writes were down for 21.1 s/);
+    expect(headline).toBe('Your configuration rules out an RPO of 0.');
     expect(cause).toMatch(/db1.yml:\d+: replication is asynchronous/);
     expect(remedy).toMatch(/`synchronous_mode: true`.* What it costs: Each commit waits for a standby/);
   });

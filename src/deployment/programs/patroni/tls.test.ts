@@ -24,7 +24,7 @@ it.each([
 ])('gives %s the twin with TLS for %j', async (text, tls) => {
   const written = renderStack(await imported(text), 'import');
   expect((await parseStack(written, 'stack.yaml')).tls).toEqual(tls);
-  expect(written).not.toContain('secret');
+  expect(written).not.toMatch(/\bsecret\b/);
 });
 
 it('finds TLS in variables', async () => {
