@@ -99,7 +99,7 @@ function describeCutOff({ drills }: ShownPlan): string[] {
   return [
     `dead route: one that is named under the cluster's state. A drill usually cuts it off for about ${roughly(Math.max(...usual))}, ` +
       'and for longer if the load uses it too. If switching back is not safe, the drills stop, and it stays down until you ' +
-      'run the command that the verdict gives.',
+      'have taken the steps that the verdict gives.',
   ];
 }
 

@@ -32,7 +32,16 @@ export interface DeadRoutes {
   /** Each with the rule that warns of it. */
   routes: readonly (DeadRoute & { rule: string })[];
   /** Why the run before this reading has not switched back to the first leader. */
-  whyNotRestored?: string | undefined;
+  whyNotRestored?: readonly Obstacle[] | undefined;
+}
+
+/** What a run has found against a switchover. `rows`: the first leader lacks some. `fault`: one may be left. */
+export interface Obstacle {
+  kind: 'archive' | 'rows' | 'fault' | 'other';
+  /** As a clause. */
+  text: string;
+  /** What a switchover can destroy without the user's consent, in sentences. */
+  risks?: readonly string[];
 }
 
 /** Who else uses the DCS, by the names that consent to a fault on it. */

@@ -1,6 +1,6 @@
 import type { Cluster } from '../../cluster/components/cluster.js';
 import type { Stake } from '../../cluster/state/kind.js';
-import type { StateReading } from '../../cluster/state/reading.js';
+import type { Obstacle, StateReading } from '../../cluster/state/reading.js';
 import { differencesOf, refuseState } from '../../cluster/state/registry.js';
 import { timeout } from '../../core/timeouts.js';
 import { isLacking, stakesOf, whyNotConsented } from '../../targets/shared/stakes.js';
@@ -46,7 +46,7 @@ export async function protectState(run: RunState, project: FoundProject): Promis
   stateListener?.onStakes(stakes);
   const refusal = whyNotConsented(stakes, scenario, project);
   if (refusal) throw refusal;
-  let whyNotRestored: string | undefined;
+  let whyNotRestored: Obstacle[] | undefined;
   run.cleanup.add("the reading of the cluster's state", async () => {
     // After Ctrl-C, members may still be starting.
     const isWhole = (state: StateReading): boolean =>

@@ -1,5 +1,5 @@
 import { beforeEach, expect, it, vi } from 'vitest';
-import type { MemberReading } from '../../cluster/state/reading.js';
+import type { MemberReading, Obstacle } from '../../cluster/state/reading.js';
 import { buildArchiver, readingOf } from '../../cluster/state/testing/reading.js';
 import { InterruptedError, NotPossibleError } from '../../core/errors.js';
 import { buildScenario, buildStaging } from '../../targets/ssh/testing/staging.js';
@@ -23,7 +23,7 @@ interface Ending {
 beforeEach(() => void switchOver.mockReset().mockResolvedValue({ via: [] }));
 
 /** Ends a run that began under db1, which archives. Every deadline has passed at its first check. */
-function endRun({ leader = 'db3', parts, events = [], abortedBy }: Ending): Promise<string | undefined> {
+function endRun({ leader = 'db3', parts, events = [], abortedBy }: Ending): Promise<Obstacle[]> {
   stateOf.mockResolvedValue({ ...readingOf({ db1: STREAMS, db2: STREAMS, ...parts }, { leader }), deadRoutes });
   const project = { ...buildStaging({ consent: ['staging', 'route:db3'] }), deadRoutes: deadRoutes.routes };
   let nowMs = 0;
@@ -39,13 +39,13 @@ function endRun({ leader = 'db3', parts, events = [], abortedBy }: Ending): Prom
 it.each([{}, { abortedBy: new InterruptedError('SIGINT') }])(
   'switches back to the first leader: %o',
   async (ending) => {
-    expect(await endRun(ending)).toBeUndefined();
+    expect(await endRun(ending)).toEqual([]);
     expect(switchOver.mock.calls).toMatchObject([[{ name: 'db1' }, { signal: { aborted: false } }]]);
   },
 );
 
 it('leaves a leader that serves every route', async () => {
-  expect(await endRun({ leader: 'db2' })).toBeUndefined();
+  expect(await endRun({ leader: 'db2' })).toEqual([]);
   expect(switchOver).not.toHaveBeenCalled();
 });
 
@@ -54,19 +54,28 @@ const CACHE = { kind: 'table', database: 'shop', name: 'cache', owner: null, cou
 
 it.each<[string, Ending]>([
   ['db2 does not replicate', { parts: { db2: { receiver: null } } }],
-  ['gap in the archive', { events: [{ kind: 'archiver-read', node: 'db3', outcome: 'fails' }] }],
+  ['db3 has not archived its WAL', { events: [{ kind: 'archiver-read', node: 'db3', outcome: 'fails' }] }],
   ['db1 lacks rows that db3 has', { events: [readRows('db3', 9), readRows('db1', 8)] }],
   ['a fault could not be undone', { events: [{ kind: 'fault', injection: 1, stage: 'healing' }] }],
   ['aborted by an error', { abortedBy: new NotPossibleError('another run has it') }],
   ['needs consent for table:shop.cache', { parts: { db3: { unlogged: [CACHE] } } }],
 ])('does not switch back, and says why: %s', async (reason, ending) => {
-  expect(await endRun(ending)).toContain(reason);
+  expect(await endRun(ending)).toMatchObject([{ text: expect.stringContaining(reason) as string }]);
   expect(switchOver).not.toHaveBeenCalled();
 });
 
 it("passes on Patroni's refusal", async () => {
   switchOver.mockResolvedValue({ via: [], failure: { kind: 'no-lead', text: 'Patroni answered "no"' } });
-  expect(await endRun({})).toBe('Patroni answered "no"');
+  expect(await endRun({})).toEqual([{ kind: 'other', text: 'Patroni answered "no"' }]);
+});
+
+it('names every obstacle, and asks for no consent to a gap in the archive', async () => {
+  const parts = {
+    db2: { receiver: null },
+    db3: { archiver: buildArchiver({ lastFailedAgoMs: 1, lastFailedWal: 'A' }) },
+  };
+  const obstacles = await endRun({ parts, events: [readRows('db3', 9), readRows('db1', 8)] });
+  expect(obstacles.map(({ kind }) => kind)).toEqual(['rows', 'other', 'archive']);
 });
 
 it('a route that stays dead ends the command', () => {

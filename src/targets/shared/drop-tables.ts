@@ -1,11 +1,11 @@
 import type { Endpoint } from '../../core/http.js';
 import { queryOnce } from '../../core/postgres.js';
-import { shellQuoted } from '../../core/shell.js';
 import { timeout } from '../../core/timeouts.js';
 import { waitFor } from '../../core/wait.js';
 import { DROP_OWN } from '../../scenario/workload/tables.js';
 import { defineUndo, nothingLeft } from '../../scenario/faults/undo/define-undo.js';
 import type { PublishedPort } from '../../cluster/components/cluster.js';
+import { adviseSwitchover } from '../../cluster/state/switch-back.js';
 import { reached } from '../inspect/answer.js';
 
 export interface DropTables {
@@ -52,11 +52,12 @@ export const dropTables = defineUndo<DropTables>({
   leftover: nothingLeft,
 });
 
-/** A heal makes no switchover, since that is an outage which its user has not asked for. */
+/** A heal makes no switchover, since that is an outage which its user has not asked for. Nor does it read the members. */
 function describeMove(lead: DropTables['lead'], primary: string | undefined): string {
   if (!lead || primary === undefined || primary === lead.member) return '';
-  const command = `patronictl switchover ${shellQuoted(lead.scope)} --candidate ${shellQuoted(lead.member)}`;
-  return `\n${primary} remains the primary. ${lead.member} was the primary before: \`${command}\` switches back`;
+  const { scope, member: candidate } = lead;
+  const advice = adviseSwitchover({ scope, candidate, leader: { name: primary }, isCandidateReady: false });
+  return `\n${primary} remains the primary, and ${candidate} was the primary before. You can switch back. ${advice}`;
 }
 
 async function dropAt(

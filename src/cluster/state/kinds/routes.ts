@@ -1,10 +1,10 @@
-import { shellQuoted } from '../../../core/shell.js';
 import { ROUTES_KIND } from '../../../history/cluster-state.js';
 import { readDynamicConfig } from '../../components/patroni/dynamic-config.js';
 import { wayToLead } from '../../components/patroni/handover.js';
 import { readTags } from '../../components/patroni/tags.js';
 import { consentName, type Impact, type Stake, type StateKind } from '../kind.js';
-import type { DcsState, DeadRoutes, StateReading } from '../reading.js';
+import type { DcsState, DeadRoutes, Obstacle, StateReading } from '../reading.js';
+import { adviseSwitchover } from '../switch-back.js';
 
 type WarnedRoute = DeadRoutes['routes'][number];
 
@@ -17,15 +17,15 @@ export const routes: StateKind = {
     if (!first || !after.dcs?.leader || !after.deadRoutes) return [];
     const lost = findLostRoutes(after, first);
     if (lost.length === 0) return [];
-    const { scope, whyNotRestored } = after.deadRoutes;
+    const { leader } = after.dcs;
+    const { scope, whyNotRestored: obstacles = [] } = after.deadRoutes;
     const candidate = findCandidate(after, after.dcs, first);
-    const command = `\`patronictl switchover ${shellQuoted(scope)} --candidate ${shellQuoted(candidate ?? first)}\``;
-    const sentences = [
-      `Clients of ${formatRoutes(lost)} are still cut off, since ${after.dcs.leader} is the leader.`,
-      ...(whyNotRestored === undefined ? [] : [`The first leader was not restored: ${whyNotRestored}.`]),
-      candidate === undefined ? `Once ${first} can take over, ${command} ends that.` : `${command} ends that.`,
-    ];
-    return [sentences.join(' ')];
+    const why = obstacles.length > 0 ? ` The first leader was not restored: ${formatObstacles(obstacles)}.` : '';
+    const advice = adviseSwitchover({
+      ...{ scope, obstacles, candidate: candidate ?? first, isCandidateReady: candidate !== undefined },
+      leader: after.members.find(({ name }) => name === leader) ?? { name: leader },
+    });
+    return [`Clients of ${formatRoutes(lost)} are still cut off, since ${leader} is the leader.${why} ${advice}`];
   },
 };
 
@@ -84,6 +84,10 @@ export function isStreaming({ members }: StateReading, member: string): boolean 
 
 export function listDelayedMembers({ members }: StateReading): string[] {
   return members.filter(({ server }) => server?.applyDelayMs).map(({ name }) => name);
+}
+
+function formatObstacles(obstacles: readonly Obstacle[]): string {
+  return [...new Set(obstacles.map(({ text }) => text))].join(', and ');
 }
 
 function formatRoutes(dead: readonly WarnedRoute[]): string {
