@@ -7,24 +7,50 @@ const NOTABLE_SHARE = 0.1;
 /** The connections that a user's HAProxy holds. `ProxyRoom` stops before a run that could fill it. */
 export const proxy: StateKind = {
   name: 'proxy',
-  stakes: ({ proxies = [] }, { disconnects }) =>
-    proxies.flatMap((one) => foretell(one, disconnects.length > 0)).map((text) => ({ text })),
+  stakes: ({ proxies = [] }, { disconnects }) => {
+    const losesServer = disconnects.length > 0;
+    const uncounted = proxies.filter((one) => losesServer && one.mayLeak && !findTightest(one));
+    const caveats = groupByReason(uncounted).map(
+      ({ names, reason }) =>
+        `HAProxy on ${names} may keep dead connections after each failure of a server. Its connection count cannot be read (${reason}), so the harness cannot stop before HAProxy refuses clients. Reload it afterwards.`,
+    );
+    return [...caveats, ...proxies.flatMap((one) => foretell(one, losesServer))].map((text) => ({ text }));
+  },
   compare: ({ proxies: before = [] }, { proxies: after = [] }) => {
-    const lines = after.flatMap((is) => {
-      const was = before.find(({ name }) => name === is.name);
-      return was ? describeChange(was, is) : [];
-    });
+    const pairs = after.flatMap((is) =>
+      before
+        .filter(({ name }) => name === is.name)
+        .map((was) => ({ was, is, name: is.name, whyUnknown: is.whyUnknown ?? was.whyUnknown })),
+    );
+    const lines = [
+      ...pairs.flatMap(({ was, is, whyUnknown }) => (whyUnknown === undefined ? describeChange(was, is) : [])),
+      ...groupByReason(pairs.filter(({ was, whyUnknown }) => was.mayLeak && whyUnknown !== undefined)).map(
+        ({ names, reason }) => `Unknown: could not count the connections in HAProxy on ${names} (${reason}).`,
+      ),
+    ];
     return lines.length > 0 ? [[...lines, FREE_SLOTS].join(' ')] : [];
   },
 };
 
-function foretell({ name, mayLeak, limits, whyUnknown }: ProxySlots, losesServer: boolean): string[] {
-  const tightest = limits.toSorted((a, b) => a.limit - a.taken - (b.limit - b.taken)).find(({ of }) => of !== 'server');
+/** The proxies that cannot be counted for the same reason share one caveat. */
+function groupByReason(
+  proxies: readonly { name: string; whyUnknown?: string | undefined }[],
+): { names: string; reason: string | undefined }[] {
+  return [...new Set(proxies.map(({ whyUnknown }) => whyUnknown))].map((reason) => ({
+    names: proxies.flatMap(({ name, whyUnknown }) => (whyUnknown === reason ? name : [])).join(', '),
+    reason,
+  }));
+}
+
+function findTightest({ limits }: ProxySlots): SlotLimit | undefined {
+  return limits.toSorted((a, b) => a.limit - a.taken - (b.limit - b.taken)).find(({ of }) => of !== 'server');
+}
+
+function foretell(slots: ProxySlots, losesServer: boolean): string[] {
+  const { name, mayLeak } = slots;
+  const tightest = findTightest(slots);
+  if (!tightest) return [];
   const leaks = mayLeak && losesServer;
-  if (!tightest) {
-    const text = `HAProxy on ${name} may keep dead connections after each failure of a server. Its connection count cannot be read (${whyUnknown}), so the harness cannot stop before HAProxy refuses clients. Reload it afterwards.`;
-    return leaks ? [text] : [];
-  }
   const dead = `Each failure of a server can leave dead connections in HAProxy, also those of your applications, until you reload it. The harness starts no run that could exhaust its maxconn.`;
   return [
     ...(leaks ? [dead] : []),
@@ -33,9 +59,6 @@ function foretell({ name, mayLeak, limits, whyUnknown }: ProxySlots, losesServer
 }
 
 function describeChange(was: ProxySlots, is: ProxySlots): string[] {
-  const whyUnknown = is.whyUnknown ?? was.whyUnknown;
-  if (whyUnknown !== undefined)
-    return was.mayLeak ? [`Unknown: could not count the connections in HAProxy on ${is.name} (${whyUnknown}).`] : [];
   const [fullest] = is.limits
     .map((now) => ({ now, then: takenIn(was, now) ?? now.taken }))
     .filter(({ now, then }) => now.of !== 'server' && now.taken - then > (is.mayLeak ? 0 : NOTABLE_SHARE * now.limit))
