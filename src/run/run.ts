@@ -42,6 +42,7 @@ import { startActions } from './steps/start-actions.js';
 import { requireCommandsAllowed, requireServicesAllowed } from '../scenario/file/commands.js';
 import { NoClusterError } from '../targets/stack/no-cluster.js';
 import { protectState } from './state/protect.js';
+import { keepApart } from './state/keep-apart.js';
 import { listLastingParameters } from './steps/change.js';
 import { followNewLeaders } from './state/new-leaders.js';
 import { awaitPreemption } from './steps/await-preemption.js';
@@ -202,6 +203,8 @@ class Run implements RunState {
     await awaitRoutes(scenario.stack.routes, this.view, 'firstWrite', context);
     for (const part of parts) await part.loadStarted?.(loaded);
     await runSteadyPhase(this, workload);
+    // The run before this one had left a whole cluster when this run's clock began.
+    if (project && this.options.stateListener?.hasRun) await keepApart(this, 0);
     for (const part of parts) await part.beforeFaults?.(loaded);
     const loopOffsetMs = await awaitLoopPhase(this.view.leader, this.options.loopShare, loop);
 

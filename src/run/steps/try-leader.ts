@@ -10,6 +10,7 @@ import { layoutSchema } from '../../cluster/topology/layout.js';
 import { explainLog, refusalIn } from '../../cluster/topology/twin/log-causes.js';
 import { recovery } from './conditions.js';
 import type { RunState } from '../run-state.js';
+import { keepApart } from '../state/keep-apart.js';
 import { switchOver, type SwitchContext, type Switched } from './switch-over.js';
 
 type Run = Pick<RunState, 'clock' | 'view' | 'signal' | 'recorder'> &
@@ -32,7 +33,7 @@ export async function tryLeader(run: Run, node: StackNode, timeoutMs: number): P
   if (view.leader !== node.name) await whyNotWhole();
   const awaitWhole = async (): Promise<boolean> => (await whyNotWhole()) === null || astray.length === 0;
   const handOver = (): Promise<Switched> =>
-    cluster.isUserProject ? switchOver(node, { ...run, timeoutMs, awaitWhole }) : forceOver(run, node, timeoutMs);
+    cluster.isUserProject ? switchApart(run, node, { timeoutMs, awaitWhole }) : forceOver(run, node, timeoutMs);
   const { via, failure }: Switched = view.leader === node.name || astray.length > 0 ? { via: [] } : await handOver();
   const detour = via.length === 0 ? '' : ` (the primary role went to ${via.join(', then to ')} first)`;
   if (failure) {
@@ -57,6 +58,23 @@ export async function tryLeader(run: Run, node: StackNode, timeoutMs: number): P
   const layout = layoutSchema.parse(cluster.topology.twin?.layout ?? {});
   const cause = explainLog(lines, { layout, node: stuck, leader: view.leader });
   return { outcome, problem: { kind: 'stuck', node: stuck, logLine: refusalIn(lines), ...cause } };
+}
+
+/** On a user's cluster, clients are served for a while before each switchover that follows another outage. */
+async function switchApart(
+  run: Run,
+  node: StackNode,
+  { timeoutMs, awaitWhole }: Pick<SwitchContext, 'timeoutMs' | 'awaitWhole'>,
+): Promise<Switched> {
+  const isEarlier = (event: HistoryEvent): boolean =>
+    event.kind === 'fault' || (event.kind === 'step' && event.stage === 'ended');
+  if (run.recorder.events.some(isEarlier)) await keepApart(run, run.clock.now());
+  const awaitServed = async (): Promise<boolean> => {
+    if (!(await awaitWhole())) return false;
+    await keepApart(run, run.clock.now());
+    return true;
+  };
+  return switchOver(node, { ...run, timeoutMs, awaitWhole: awaitServed });
 }
 
 /** On a stack of our own, every node can be tried: /failover also takes one that is no synchronous standby. */

@@ -16,7 +16,7 @@ export interface Downtime extends Outage<Write> {
 }
 
 /** Writes have recovered once they have been back for this long, or for longer than they were down. */
-const RECOVERED_MS = 5000;
+export const RECOVERED_MS = 5000;
 /** A step can see that writes are back, and the next one begin, this long before the load does. */
 const STEP_AHEAD_MS = 1000;
 

@@ -1,0 +1,17 @@
+import { routerModelOf } from '../../cluster/components/router-models.js';
+import { sleep } from '../../core/wait.js';
+import { RECOVERED_MS } from '../../verdict/judge/outage/downtime.js';
+import type { RunState } from '../run-state.js';
+
+/**
+ * Waits until the next outage of a user's cluster would be a separate one for every client. The cluster has served the
+ * load since `sinceMs`, but another proxy can find a new leader a whole round of checks later.
+ */
+export async function keepApart(
+  { clock, recorder, signal }: Pick<RunState, 'clock' | 'recorder' | 'signal'>,
+  sinceMs: number,
+): Promise<void> {
+  const config = recorder.events.find((event) => event.kind === 'config');
+  const routingMs = config ? routerModelOf(config).routing(config).maxMs : 0;
+  await sleep(Math.max(0, sinceMs + routingMs + RECOVERED_MS - clock.now()), signal);
+}
