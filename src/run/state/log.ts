@@ -7,6 +7,12 @@ import type { StateListener } from './protect.js';
 
 export const ROUTE_DOWN = 'ROUTE_DOWN';
 
+const HEALS = {
+  undone: 'The fault is undone.',
+  none: 'No fault is in force.',
+  failed: 'A fault could not be undone: run `patroni-chaos heal` afterwards.',
+} as const;
+
 /** The state of a user's cluster over all runs of one command. */
 export class StateLog implements StateListener {
   private readonly announced = new Set<string>();
@@ -47,6 +53,10 @@ export class StateLog implements StateListener {
   onStakes(stakes: readonly Stake[]): void {
     for (const { text } of stakes) if (!this.announced.has(text)) this.log(text);
     this.markAnnounced(stakes);
+  }
+
+  onHeal(outcome: keyof typeof HEALS): void {
+    this.log(`${HEALS[outcome]} Waiting for the members, to report their state.`);
   }
 
   onRestore(leader: string, first: string): void {

@@ -14,6 +14,8 @@ export interface StateListener {
   readonly hasRun: boolean;
   /** Called before a run is allowed or refused. */
   onStakes: (stakes: readonly Stake[]) => void;
+  /** Called after Ctrl-C, as soon as the heal is over. `none`: no fault was in force. */
+  onHeal: (outcome: 'undone' | 'none' | 'failed') => void;
   /** Called before a switchover that ends the outage of a route. */
   onRestore: (leader: string, first: string) => void;
   /** Called at the end of a run that was allowed, however it has ended. */

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { nodeOf } from '../../cluster/components/cluster.js';
 import { seededRandom } from '../../core/random.js';
+import { healAtEnd } from '../state/heal-at-end.js';
 import { Actions, type ActionContext } from '../../scenario/steps/actions.js';
 import { startSurge } from '../../scenario/workload/surge.js';
 import { delayedMembers, withoutApplyDelay } from '../config/apply-delay.js';
@@ -48,6 +49,6 @@ export function startActions(run: RunState, stack: LoadedStack, readNewLeader?: 
       ),
   };
   const actions = new Actions(context, stack.injector, stack.journal, run.record);
-  run.cleanup.add('the faults', () => actions.heal('all'));
+  run.cleanup.add('the faults', () => healAtEnd(run, actions, stack));
   return actions;
 }
