@@ -32,6 +32,8 @@ export interface Measure {
   isForced?: boolean;
   /** Only the heal ended it, so in production it lasts until a person acts. */
   lastsUntilHeal?: boolean;
+  /** Of another `outage` that was going on when the heal began: `value` is only the least that it takes. */
+  isHealed?: true;
   /** Of `misroutes` that came only before a proxy's first checks, and for no longer than an outage may last. */
   isAtProxyStart?: true;
   /** Of an `outage` whose end the run did not see. */
@@ -263,6 +265,21 @@ export interface Runbook {
   repeated?: DrillOutcome[];
 }
 
+/** How a game day has ended before its last drill. */
+export interface EarlyStop {
+  /** The last drill that has hit the cluster since the command began. */
+  drill?: string | undefined;
+  /** By Ctrl-C or another signal. */
+  isInterrupted?: boolean;
+  /** That drill had not come to its end. */
+  wasUnderWay?: boolean;
+  hasFaultLeft?: boolean;
+  /** Those that neither lead nor stream. `isRunning`: its PostgreSQL answers. */
+  membersDown?: { name: string; isRunning: boolean }[] | undefined;
+  /** What the run of that drill advises for them. */
+  remedy?: string | undefined;
+}
+
 /** What a team files of drills on its own cluster, beside their results. */
 export interface DrillRecord {
   /** Its scope. */
@@ -282,6 +299,8 @@ export interface DrillRecord {
   /** What is different in that state after the latest run. Absent until a run has ended. */
   differences?: Difference[] | undefined;
   leftOut: { name: string; reason: string }[];
+  /** Absent while the drills go on, and once all have run. */
+  stop?: EarlyStop | undefined;
   /** The cluster's last drill in the same folder. `outages`: by the name of a drill, in a few words. */
   last?:
     | {

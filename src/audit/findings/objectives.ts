@@ -187,20 +187,24 @@ function byLength(a: Measure, b: Measure): number {
   );
 }
 
+/** Any drill can miss any objective, so one that was planned and has no result leaves them all open. */
+export function listOpenDrills(objective: ObjectiveName, outcomes: readonly DrillOutcome[]): DrillOutcome[] {
+  return outcomes.filter(({ name, measures }) => {
+    const own = measures.filter(({ kind }) => HARMS_OF[objective].includes(kind));
+    return isDeciding(name) && (own.length === 0 || own.some(({ doubt }) => doubt !== undefined));
+  });
+}
+
 /** Names the drills that should have measured an objective, and have not. */
 function missingDrills(objective: ObjectiveName, plan: Plan, outcomes: readonly DrillOutcome[]): string | undefined {
   const fitting = [...plan.drills, ...plan.leftOut];
   const isNamed = ({ neededBy }: Drill): boolean => neededBy.includes(objective);
   // A single node has none of the drills with a replica.
   const needed = fitting.filter((drill) => (fitting.some(isNamed) ? isNamed(drill) : drill.isBasic));
-  // Any drill can miss any objective, so one that was planned and has no result leaves them all open.
-  const open = outcomes.filter(({ name, measures }) => {
-    const own = measures.filter(({ kind }) => HARMS_OF[objective].includes(kind));
-    return isDeciding(name) && (own.length === 0 || own.some(({ doubt }) => doubt !== undefined));
-  });
+  const open = listOpenDrills(objective, outcomes);
   const missing = [...open, ...needed.filter(({ name }) => !outcomes.some((one) => one.name === name))];
   if (missing.length === 0) return undefined;
-  if (outcomes.every(({ run }) => run === null)) return 'No drill has run.';
+  if (outcomes.every(({ run, runs = [] }) => run === null && runs.length === 0)) return 'No drill has run.';
   const names = missing.map(({ name }) => name);
   return `No result of ${names.length > 4 ? `${names.slice(0, 3).join(', ')} and ${names.length - 3} more drills` : names.join(', ')}.`;
 }

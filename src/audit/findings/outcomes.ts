@@ -38,7 +38,7 @@ export function outcomeOf({ name, title }: Drill, ending: Ending | undefined): D
   const runs = all.map(({ run, result: { verdict, cause } }) => ({ run, verdict, cause: cause && named(cause) }));
   const harms = all.flatMap(({ measures }) => measures.filter(({ isHarm }) => isHarm));
   const last = all.findLast(({ result }) => !result.interrupted) ?? (harms.length > 0 ? all.at(-1) : undefined);
-  if (!last) return { ...without, state: 'not-run', runs };
+  if (!last) return { ...without, state: 'not-run', reason: 'Interrupted, and not judged.', runs };
   const { result } = last;
   const earlier = harms.filter(({ run }) => run !== last.run);
   const own = last.measures.filter(({ isHarm, kind }) => isHarm || !earlier.some((harm) => harm.kind === kind));

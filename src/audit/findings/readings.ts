@@ -30,9 +30,8 @@ function counted(kind: HarmKind, value: number, unit: 'writes' | 'sessions', tex
 
 function timed(kind: HarmKind, value: number, lastsUntilHeal: boolean, what: string): Reading {
   const length = formatDuration(value);
-  const text = lastsUntilHeal ? `${what} for as long as the fault lasted (${length})` : `${what} for ${length}`;
-  const short = lastsUntilHeal ? `${length}, until the heal` : length;
-  return { kind, value, unit: 'ms', short, text, lastsUntilHeal };
+  const short = lastsUntilHeal ? `at least ${length}, until the heal` : length;
+  return { kind, value, unit: 'ms', short, text: `${what} for ${short}`, lastsUntilHeal };
 }
 
 export function splitBrain({ splitBrain: { staleWrites, routedStaleWrites, unit }, checks }: RunResult): Reading {
@@ -66,14 +65,19 @@ export function misroutes(
 /** Outages that add less than this to a harmless one are listed as further ones. */
 const HICCUPS_MS = 1000;
 
-export function outage({ timings: { writeOutages, worstCase }, rejoin, drill }: RunResult, isHarm: boolean): Reading {
+export function outage({ timings, rejoin, drill, outages: records }: RunResult, isHarm: boolean): Reading {
+  const { writeOutages, worstCase } = timings;
   if (!writeOutages) return occurred('outage', false, 'unknown', 'it is unknown for how long writes were down');
   const { count, longestMs, totalMs } = writeOutages;
   const { downtime, lastsUntilHeal = false, unended } = drill ?? {};
+  const end = records?.[0]?.end;
+  // The heal may have come when writes were about to return, so this claims less than `lastsUntilHeal`.
+  const isHealed = !lastsUntilHeal && (end === 'endless' || end === 'healed');
   const isSummed = downtime && (isHarm || downtime.ms >= longestMs + HICCUPS_MS);
   const { ms, outages } = isSummed ? downtime : { ms: longestMs, outages: 1 };
   const reading: Reading = {
-    ...timed('outage', ms, lastsUntilHeal, 'writes were down'),
+    ...timed('outage', ms, lastsUntilHeal || isHealed, 'writes were down'),
+    ...(isHealed && { lastsUntilHeal, isHealed }),
     ...(count > outages && { further: { count: count - outages, totalMs: totalMs - ms } }),
     ...(unended && { unended }),
   };

@@ -8,6 +8,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import type { StackNode } from '../../cluster/components/cluster.js';
 import type { SettingOverrides } from '../../cluster/components/settings.js';
 import { EnvironmentError, InterruptedError } from '../../core/errors.js';
+import { describeDrill } from '../report/words.js';
 import type { Executor } from '../../run/jobs/job.js';
 import { describeProject } from '../../targets/find/describe.js';
 import { onPods } from '../../targets/kube/effects.js';
@@ -15,6 +16,11 @@ import type { FoundProject } from '../../targets/shared/target.js';
 import { onHosts } from '../../targets/ssh/effects.js';
 import type { DrillHost } from '../../targets/ssh/hosts.js';
 import { readInput, type Input } from '../../deployment/input/input.js';
+import type { StateReading } from '../../cluster/state/reading.js';
+import { readingOf } from '../../cluster/state/testing/reading.js';
+import { StateLog } from '../../run/state/log.js';
+import { renderTerminal } from '../report/terminal.js';
+import type { AuditResult } from '../result.js';
 import { compactLists } from '../report/compact.js';
 import type { AuditRequest } from '../input/request.js';
 import { AuditStore } from '../twin/store.js';
@@ -190,6 +196,16 @@ describe('the plan', () => {
     ]);
   });
 
+  it.each([
+    [45_000, /dcs-lost .* ≤ 77 s +≤ 1\d\d s, until the heal/, /dcs-member-lost .* ≤ 77 s +none/],
+    [300_000, /dcs-lost .* ≤ 330 s +≤ 3[6-9]\d s, until the heal/, /silent-cut .* ≤ 610 s +≤ \d\d s/],
+  ])('says how long each fault and outage can last with an RTO of %i ms', async (rtoMs, ...rows) => {
+    const blocks = planBlocks(shownPlanOf(await plan({}, { rtoMs })));
+    const text = blocks.flatMap((block) => toLines(block, { width: 120, color: false })).join('\n');
+    for (const row of rows) expect(text).toMatch(row);
+    expect(text).toMatch(/switchover +the leader +≤ \d+ s +kept/);
+  });
+
   it('keeps the DCS away until a leader in failsafe mode would have been seen to give up', async () => {
     expect((await stepsOf('dcs-lost', { settings: { failsafeMode: true } }))?.[0]).toMatchObject({ hold: '48s' });
   });
@@ -250,6 +266,8 @@ describe('the drills', () => {
     /** What a run shows, beside no harm. */
     shows?: (name: string) => Shown;
     findsAfter?: (name: string | undefined) => void;
+    /** The readings of the cluster's state before the first run, and after each. */
+    readings?: [StateReading, StateReading];
   }
 
   /** Made-up runs on a cluster whose REST API tells the leader. Each failover moves the lead to db3. */
@@ -267,11 +285,17 @@ describe('the drills', () => {
       startedAt: given.startedAt ?? REQUEST.startedAt,
     };
     const planned = await plan({ restPort: (server.address() as AddressInfo).port }, request, {}, given.read);
+    const state = given.readings && new StateLog(() => undefined);
+    if (given.readings) {
+      planned.state = given.readings[0];
+      state?.onReadings(...given.readings);
+    }
     const store = given.store ?? (await AuditStore.create(out, request, 'drill'));
     const ran: string[] = [];
     const findProject = () => (findsAfter?.(ran.at(-1)), Promise.resolve(planned.found));
     const executor: Executor = {
       findProject,
+      ...(state && { state }),
       runAll: async (jobs, { onEnd }) => {
         for (const job of jobs) {
           await findProject();
@@ -287,14 +311,18 @@ describe('the drills', () => {
     const record = { cluster: 'staging', place: 'db1', settings, way: [], leftOut: planned.whyLeftOut };
     const last = findLast(store.path, 'drill', { ...record, startedAt: request.startedAt });
     const one = new ClusterDrills(planned, request, store, { ...record, leader: { before: 'db2', after: null } }, last);
-    const finished = given.store && (await one.listFinished());
+    const earlier = given.store ? await one.listFinished() : [];
+    const finished = earlier.map(({ name }) => name);
     const quiet = () => undefined;
     const leftMs: (number | undefined)[] = [];
     const failure = await one
       .runOn(executor, { onStage: quiet, onRun: (_key, _text, _run, ms) => leftMs.push(ms) })
       .catch((error: unknown) => error);
-    return { out, store, ran, failure, planned, leftMs, finished, result: await one.write() };
+    return { out, store, ran, failure, planned: { ...planned, earlier, finished }, leftMs, result: await one.write() };
   }
+
+  const printEnding = (result: AuditResult): string =>
+    renderTerminal(result, { width: 500, color: false, report: 'report.html' });
 
   it('run mildest first, hand the lead back, and leave undecided what needs a drill that is left out', async () => {
     const { ran, result, store } = await day();
@@ -397,9 +425,85 @@ describe('the drills', () => {
     expect(failure).toMatchObject({
       code: 'CLUSTER_BROKEN',
       message: expect.stringMatching(/after leader-stops.*its timeline has diverged/) as string,
-      hint: expect.stringContaining('patronictl reinit staging') as string,
+      hint: expect.not.stringContaining('reinit') as string,
     });
     expect(result).toMatchObject({ state: 'incomplete', verdict: 'fail', record: { leader: { after: null } } });
+  });
+
+  describe('end with what matters', () => {
+    const STREAMS = { receiver: { status: 'streaming', silentMs: 0 } };
+    const WHOLE = readingOf({ db1: STREAMS, db3: STREAMS }, { leader: 'db2' });
+    const UNDER_DB3 = readingOf({ db1: STREAMS }, { leader: 'db3' });
+    const DB2_DOWN = { ...UNDER_DB3, members: UNDER_DB3.members.filter(({ name }) => name !== 'db2') };
+
+    it('each missed objective, and no length for an outage that the heal has ended', async () => {
+      const shows = (name: string): Shown =>
+        ({ 'dcs-lost': { downMs: 63_600, untilHeal: true }, 'patroni-frozen': { stale: 3 } })[name] ?? {};
+      const { result, store } = await day({ drills: 'dcs-lost,patroni-frozen', shows });
+      expect(printEnding(result)).toMatch(
+        /FAIL A hung Patroni let a second primary.* Also missed: RTO 45 s \(at least 63\.6 s, until the heal, in dcs-lost\)/,
+      );
+      const pages = ['report.md', 'report.html'].map((name) => readFileSync(join(store.path, name), 'utf8'));
+      for (const text of [printEnding(result), ...pages]) expect(text).not.toMatch(/(?<!at least )63\.6 s/);
+    });
+
+    it('the worst case that was compared with the RTO, beside a much shorter measurement', async () => {
+      const shown = { downMs: 2000, worstMs: 20_559, stale: 3 };
+      const { result, store } = await day({
+        drills: 'silent-cut',
+        shows: (name) => (name === 'silent-cut' ? shown : {}),
+      });
+      const figure = '2.00 s (20.6 s at worst)';
+      expect(result.drills.map(describeDrill)[0]).toMatch(/old leader took.*20\.6 s with the worst timing/);
+      expect(readFileSync(join(store.path, 'report.md'), 'utf8')).toContain(`| ${figure}`);
+      expect(readFileSync(join(store.path, 'report.html'), 'utf8')).toContain(`>${figure}</text>`);
+      expect(printEnding(result)).toContain(`So far: ${figure} in silent-cut.`);
+    });
+
+    it.for([
+      [DB2_DOWN, 'Reinitialize it.', /db2 is still down\.\n.*For db2: Reinitialize it\./],
+      [UNDER_DB3, undefined, /db2 does not replicate\.\n.*Read the logs of db2/],
+    ] as const)('a member that is still down, with the remedy of its run or none', async ([after, remedy, text]) => {
+      const shown = { staysOut: true, other: { remedy } as never };
+      const { result } = await day({
+        readings: [WHOLE, after],
+        shows: (name) => (name === 'leader-stops' ? shown : {}),
+      });
+      expect(printEnding(result)).toMatch(text);
+      expect(printEnding(result)).toContain('Stopped early after leader-stops. 1 drill did not run.');
+      expect(printEnding(result)).not.toContain('have not ended');
+    });
+
+    it('the drill that Ctrl-C has interrupted, unless its fault had not begun', async () => {
+      const shown = { brokenOff: 'interrupted', brokenOffMs: 10_000, downMs: 24_000, healMs: 10_000 } as const;
+      const { result } = await day({ drills: 'silent-cut', readings: [WHOLE, DB2_DOWN], shows: () => shown });
+      expect(printEnding(result)).toMatch(
+        /db2 is still down\.\nInterrupted during silent-cut, whose outage and lost writes were not judged.*db2 may still rejoin/,
+      );
+      expect(printEnding(result)).not.toContain('No drill has run');
+
+      const early = { brokenOff: 'interrupted', isEarly: true } as const;
+      const between = await day({ shows: (name) => (name === 'leader-stops' ? early : {}) });
+      expect(printEnding(between.result)).toContain('Interrupted after switchover. 2 drills did not run.');
+    });
+  });
+
+  it('repeat the drill that has stopped the day, but not after it has done so twice', async () => {
+    const drills = 'every-node-leads,host-dies';
+    const stops: Shown = { checks: { archiving: 'fail', 'write-outage': 'inconclusive' } };
+    const shows = (name: string): Shown => (name === 'every-node-leads' ? stops : {});
+    const repaired = await day({ drills, store: (await day({ drills, shows })).store });
+    expect(repaired.ran).toEqual(['every-node-leads', 'host-dies', 'lead to db2']);
+    expect(repaired.result.objectives[0]?.reason).not.toContain('every-node-leads');
+
+    const { store } = await day({ drills, shows });
+    expect((await day({ drills, shows, store })).ran).toEqual(['every-node-leads']);
+    const third = await day({ drills, shows, store });
+    expect(third.ran).toEqual(['host-dies', 'lead to db2']);
+    expect(shownPlanOf(third.planned).objectives).toMatchObject([
+      { state: 'undecided', reason: 'It needs a result of every-node-leads, which will not run again.' },
+      ...[{}, {}, { state: 'missed' }],
+    ]);
   });
 
   it('stop after one that leaves the service down, and still hand the lead back', async () => {
@@ -446,11 +550,9 @@ describe('the drills', () => {
     const drills = 'switchover,host-dies';
     const { ran, failure, store } = await day({ drills, shows: () => shown });
     expect([ran, failure]).toMatchObject([['switchover'], { code: 'UNPREDICTED_HARM' }]);
-    const { finished = [], planned, ...second } = await day({ drills, store });
+    const { planned, ...second } = await day({ drills, store });
     expect(second.ran).toEqual(['host-dies', 'lead to db2']);
-    expect(JSON.stringify(planBlocks(shownPlanOf({ ...planned, finished })))).toContain(
-      '1 drill ran earlier. 1 more drill on',
-    );
+    expect(JSON.stringify(planBlocks(shownPlanOf(planned)))).toContain('1 drill ran earlier. 1 more drill on');
   });
 
   it('go on after lost writes and a second primary that the plan has predicted', async () => {

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { ChaosError, EnvironmentError, ExitCode } from '../../core/errors.js';
+import { ChaosError, EnvironmentError, ExitCode, InterruptedError } from '../../core/errors.js';
 import { shownPath } from '../../core/shown-path.js';
 import type { Executor } from '../../run/jobs/job.js';
 import { isProxyFull } from '../../run/state/proxy-room.js';
@@ -8,10 +8,11 @@ import { Audit } from '../audit.js';
 import type { ClusterHost, ClusterPicture } from '../cluster/describe.js';
 import { resultsOf } from '../findings/outcomes.js';
 import type { AuditRequest } from '../input/request.js';
-import type { AuditResult, DrillRecord } from '../result.js';
+import type { AuditResult, DrillOutcome, DrillRecord, EarlyStop, Measure } from '../result.js';
 import { runStage, type StageContext, type StageListener, type Task } from '../twin/stage.js';
 import type { AuditStore, KeptRun } from '../twin/store.js';
-import { headlineOf } from '../report/headline.js';
+import { describeMembersDown } from '../report/early-stop.js';
+import { describeOtherMisses, headlineOf } from '../report/headline.js';
 import { forecastOf, predictsSecondPrimary } from './forecast.js';
 import { membersOf, type DrillPlan } from './plan.js';
 import { compareWithLast, type LastDrill } from './record.js';
@@ -23,17 +24,22 @@ import { loss, splitBrain } from '../findings/readings.js';
 import { compareAcross, loadReadings, mergePlans, storeReading } from './resume.js';
 import { REPAIR_ARCHIVE } from '../../verdict/judge/writes/archive.js';
 import { describeUnnoticed } from '../../verdict/judge/routes/services.js';
+import type { RunResult } from '../../verdict/judge/run-result.js';
 import { hasTag } from '../../verdict/judge/checks/index.js';
-import { expandProcedures } from '../../cluster/procedures/expand.js';
+import { findRejoinRemedy, listMembersDown } from './stop.js';
 
 /** A harm after which a member is out of the cluster, or its data is in doubt. */
-const BREAKING = ['stuck', 'failed-check'];
+function isDamage({ kind, isHarm, check = '' }: Measure): boolean {
+  return isHarm && ['stuck', 'failed-check'].includes(kind) && !hasTag(check, 'read-route');
+}
 
 /** The audit's drills on the user's own cluster, one after another. No setting is changed, so no fix is tried. */
 export class ClusterDrills extends Audit {
   private readonly record: DrillRecord;
   private stateLog: Executor['state'];
   private readonly earlierReadings: readonly StateReading[];
+  /** The last drill that has hit the cluster in this process. */
+  private latest: string | undefined;
 
   constructor(
     private readonly plan: DrillPlan,
@@ -49,22 +55,32 @@ export class ClusterDrills extends Audit {
   }
 
   /** The planned drills that their stored runs have answered. */
-  async listFinished(): Promise<string[]> {
+  async listFinished(): Promise<DrillOutcome[]> {
     const finished: string[] = [];
     for (const { key, scenario, take } of await this.listTasks()) {
       const runs = await this.store.keptRuns(key, scenario.expect);
       const last = runs.at(-1);
       if (last && !take(runs, last).isOpen) finished.push(key);
     }
-    return finished;
+    return this.known.drills.filter(({ name }) => finished.includes(name));
   }
 
-  /** A drill that was refused, as for lack of consent, is tried again after `--resume`. */
+  /** `--resume` repeats a drill that was refused, as for lack of consent, and one whose damage has stopped the day. */
   private async listTasks(): Promise<Task[]> {
     return (await this.drillTasks()).map((task) => ({
       ...task,
-      take: (runs, last) => ({ ...task.take(runs, last), ...(last.result.verdict === 'skipped' && { isOpen: true }) }),
+      take: (runs, last) => {
+        const taken = task.take(runs, last);
+        return last.result.verdict === 'skipped' || this.hasStoppedOnce(task.key) ? { ...taken, isOpen: true } : taken;
+      },
     }));
+  }
+
+  /** A drill that does its damage every time must not keep the later drills from ever running. */
+  private hasStoppedOnce(name: string): boolean {
+    const { measures = [] } = this.known.drills.find((one) => one.name === name) ?? {};
+    const damaging = new Set(measures.filter(isDamage).map(({ run }) => run));
+    return damaging.size === 1 && damaging.has(this.lastRunOf(name)?.run);
   }
 
   /**
@@ -73,6 +89,28 @@ export class ClusterDrills extends Audit {
    * what was measured.
    */
   async runOn(executor: Executor, listener: StageListener): Promise<void> {
+    try {
+      await this.runAll(executor, listener);
+    } catch (error) {
+      this.record.stop = this.readStop(error instanceof InterruptedError);
+      throw error;
+    }
+  }
+
+  private readStop(isInterrupted: boolean): EarlyStop {
+    const { latest: drill, plan, stateLog } = this;
+    const result = this.lastRunOf(drill)?.result;
+    const membersDown = plan.state && stateLog?.latest && listMembersDown(plan.state, stateLog.latest);
+    return {
+      ...{ drill, isInterrupted, membersDown },
+      wasUnderWay: result?.drill?.brokenOff !== undefined && hasHit(result),
+      hasFaultLeft:
+        result?.faults.some((one) => typeof one.healingAtMs === 'number' && one.healedAtMs === null) ?? false,
+      remedy: result && membersDown?.length ? findRejoinRemedy(result) : undefined,
+    };
+  }
+
+  private async runAll(executor: Executor, listener: StageListener): Promise<void> {
     const { known, store, plan } = this;
     this.stateLog = executor.state;
     executor.state?.markAnnounced(plan.stakes);
@@ -80,27 +118,30 @@ export class ClusterDrills extends Audit {
     if (plan.state) await storeReading(store.path, plan.state);
     await this.recall([plan.closing]);
     await this.write();
-    let latest: string | undefined;
     const context: StageContext = {
       ...{ executor, store, seed: this.request.seed, mode: 'real' },
-      listener: { ...listener, onRun: (key, ...rest) => listener.onRun((latest = key), ...rest) },
+      listener: { ...listener, onRun: (key, ...rest) => listener.onRun((this.latest = key), ...rest) },
+      onInterrupt: (key) => {
+        if (hasHit(this.lastRunOf(key)?.result)) this.latest = key;
+      },
       usualMs: plan.planned.reduce((sum, { forecast }) => sum + forecast.usualMs, 0) / plan.planned.length,
       afterRun: () => this.write(),
-      isFutile: () => (this.damageBy(latest) ?? this.findUnpredicted(latest)) !== undefined,
+      isFutile: () => (this.damageBy(this.latest) ?? this.findUnpredicted(this.latest)) !== undefined,
     };
     let down: string | undefined;
     try {
       await this.runDrills({
         ...context,
-        isFutile: () => context.isFutile() || this.findServiceDown(latest) !== undefined,
+        isFutile: () => context.isFutile() || this.findServiceDown(this.latest) !== undefined,
       });
-      down = this.findServiceDown(latest);
+      down = this.findServiceDown(this.latest);
       if (!context.isFutile()) await this.returnLead(context, down !== undefined);
     } catch (error) {
-      if (isProxyFull(error) || !(error instanceof EnvironmentError) || latest === undefined) throw error;
+      if (isProxyFull(error) || !(error instanceof EnvironmentError) || this.latest === undefined) throw error;
       if (error.code === 'PROJECT_IN_USE' || error.code === ROUTE_DOWN) throw error;
-      throw this.broken(latest, error.message, error);
+      throw this.broken(this.latest, error.message, error);
     }
+    const { latest } = this;
     const ofArchive = this.lastRunOf(latest)?.result.checks.find(({ name }) => name === 'archiving');
     const damage = this.damageBy(latest);
     if (damage !== undefined && ofArchive?.verdict === 'fail') {
@@ -108,7 +149,7 @@ export class ClusterDrills extends Audit {
       throw new EnvironmentError(message, { code: 'ARCHIVE_FAILS', hint: REPAIR_ARCHIVE });
     }
     if (latest !== undefined && damage !== undefined) {
-      if (this.lastRunOf(latest)?.result.harness.phasesMs['faults'] !== undefined) throw this.broken(latest, damage);
+      if (hasHit(this.lastRunOf(latest)?.result)) throw this.broken(latest, damage);
       const message = `${latest} ended before its fault, so no further drill has run: ${damage}`;
       throw new EnvironmentError(message, { code: 'STACK_UNFIT' });
     }
@@ -171,7 +212,8 @@ export class ClusterDrills extends Audit {
     const own = { ...result, ...drills, record, limits, cluster: result.cluster && withoutGuesses(result.cluster) };
     const compared = last && compareWithLast(own, last, plan.standard.promises.spreadMs);
     const unnoticed = describeUnnoticed(runs.flatMap(({ clients = [] }) => clients));
-    const headline = [describeCutOff(record.differences) ?? [], headlineOf(own), unnoticed].flat().join(' ');
+    const sentences = [headlineOf(own), describeOtherMisses(own), describeMembersDown(record.stop), unnoticed];
+    const headline = [describeCutOff(record.differences) ?? [], ...sentences].flat().join(' ');
     return { ...own, headline, record: { ...record, last: compared } };
   }
 
@@ -195,10 +237,7 @@ export class ClusterDrills extends Audit {
     const last = this.lastRunOf(name);
     if (last?.result.drill?.brokenOff !== undefined && ['error', 'fail'].includes(last.result.verdict))
       return last.result.drill.brokenOff;
-    const damage = outcome?.measures.find(
-      ({ kind, isHarm, run, check = '' }) =>
-        isHarm && run === last?.run && BREAKING.includes(kind) && !hasTag(check, 'read-route'),
-    );
+    const damage = outcome?.measures.find((one) => one.run === last?.run && isDamage(one));
     return damage?.reason?.replace(/\.$/, '') ?? damage?.text;
   }
 
@@ -223,10 +262,7 @@ export class ClusterDrills extends Audit {
     const report = shownPath(join(this.store.path, this.lastRunOf(name)?.run ?? '', 'report.html'));
     return new EnvironmentError(`${cluster} may be broken after ${name}, so no further drill has run: ${why}`, {
       code: 'CLUSTER_BROKEN',
-      hint:
-        '`patroni-chaos heal` undoes what is left of our faults. Then see `patronictl list`, and the logs in ' +
-        `${report}. ${expandProcedures('If a replica cannot follow, {do:reinit}.')} ` +
-        `The command is \`patronictl reinit ${cluster} MEMBER\`.`,
+      hint: `\`patroni-chaos heal\` undoes what is left of our faults. Then see \`patronictl list\`, and the cause and the logs in ${report}.`,
       cause,
     });
   }
@@ -255,6 +291,11 @@ export class ClusterDrills extends Audit {
     if (record.leader.after !== plan.leader)
       record.leader.whyNotBack = `The switchover back: ${why.replace(/\.?$/, '.')}`;
   }
+}
+
+/** Whether a run has come as far as its fault. */
+function hasHit(result: RunResult | undefined): boolean {
+  return result?.harness.phasesMs['faults'] !== undefined;
 }
 
 /** A twin needs what the files do not tell, such as members of the DCS at no known address. A drill has the real ones. */

@@ -13,12 +13,18 @@ import { primaryOf, type Stake } from '../../cluster/state/kind.js';
 import type { StateReading } from '../../cluster/state/reading.js';
 import { timeout } from '../../core/timeouts.js';
 import { REINIT, STAYS_OUT } from '../../cluster/state/kinds/rebuild.js';
+import { findLongestHoldMs } from '../../run/steps/longest-hold.js';
+import { RECOVERED_MS } from '../../verdict/judge/outage/downtime.js';
 import { noRewind } from '../../rules/kinds/no-rewind.js';
 
 /** What the settings say of a drill, before it runs. */
 export interface Forecast {
   /** The longest write outage; null where only the heal ends it. */
   outageMs: number | null;
+  /** The longest write outage where `outageMs` is null: the fault, and then a failover. */
+  untilHealMs?: number;
+  /** The longest that its fault stays in force, which a higher RTO can lengthen. 0 if the fault ends by itself. */
+  faultMs: number;
   canLoseWrites: boolean;
   /** How long the drill takes, roughly. */
   usualMs: number;
@@ -57,10 +63,16 @@ export async function forecastOf(
     return sum + (typeof until === 'object' ? until.ms : 0);
   }, 0);
   const movesMs = isAbrupt ? patroni.ttlMs + REJOIN_MS : Math.max(turns, Number(mode !== null)) * REJOIN_MS;
+  const apartMs = Math.max(0, turns - 1) * (RECOVERED_MS + 2 * (configuration.proxy?.interMs ?? 0));
+  const faultMs = findLongestHoldMs(scenario);
+  const afterHealMs = configuration.failoverMs ?? patroni.ttlMs + patroni.loopWaitMs;
   return {
-    outageMs: drill.isSurvived && Number.isFinite(boundMs) ? boundMs : null,
+    ...(drill.isSurvived && Number.isFinite(boundMs)
+      ? { outageMs: boundMs }
+      : { outageMs: null, untilHealMs: faultMs + afterHealMs }),
+    faultMs,
     canLoseWrites: canLoseWrites || (isAbrupt && !promises.keepsWrites) || (mode === 'crash-in-place' && !commitsWait),
-    usualMs: AROUND_MS + heldMs + movesMs + patroni.loopWaitMs * Math.max(1, turns),
+    usualMs: AROUND_MS + heldMs + movesMs + apartMs + patroni.loopWaitMs * Math.max(1, turns),
   };
 }
 

@@ -2,9 +2,9 @@ import { formatBound } from '../../core/units.js';
 import { grouped } from '../../verdict/judge/events/grouped.js';
 import { coded, strong, type Block } from '../../verdict/report/document/model.js';
 import { formatCount, roughly } from '../../verdict/report/format.js';
-import { objectivesOf, undecidedBy } from '../findings/objectives.js';
+import { listOpenDrills, objectivesOf, undecidedBy } from '../findings/objectives.js';
 import { byReason } from '../report/drill-table.js';
-import { nameOfObjective, sentence } from '../report/words.js';
+import { describeState, nameOfObjective, sentence } from '../report/words.js';
 import type { DrillRecord } from '../result.js';
 import { predictsSecondPrimary, type Forecast } from './forecast.js';
 import type { DrillPlan } from './plan.js';
@@ -44,10 +44,16 @@ export function shownPlanOf(plan: DrillPlan, given = plan.found.target.consent):
   const planned = plan.planned.filter(({ drill }) => !finished.includes(drill.name));
   const scenarios = plan.planned.map(({ scenario }) => scenario);
   const undecided = undecidedBy(plan);
+  const sofar = plan.earlier.length > 0 ? objectivesOf(plan, plan.earlier) : [];
   const objectives = objectivesOf(plan, []).map((objective): ShownPlan['objectives'][number] => {
     const name = nameOfObjective(objective);
     const ruling = warnings.find(({ rulesOut, restsOn }) => rulesOut === objective.name && !restsOn);
     if (ruling) return { name, state: 'missed', reason: sentence(ruling.text) };
+    const missed = sofar.find((one) => one.name === objective.name && one.state === 'missed');
+    if (missed) return { name, state: 'missed', reason: sentence(describeState(missed)) };
+    const open = listOpenDrills(objective.name, plan.earlier).map((drill) => drill.name);
+    if (open.length > 0)
+      return { name, state: 'undecided', reason: `It needs a result of ${open.join(', ')}, which will not run again.` };
     const reason = objective.doubtedBy
       ? objective.reason
       : undecided.find((one) => one.name === objective.name)?.reason;
@@ -89,8 +95,20 @@ function describeOutage(drill: ShownPlan['drills'][number]): string {
   return drill.cutOff ? `${served}; dead route ≤ ${formatMinutes(drill.cutOff.mostMs)}` : served;
 }
 
+function formatMost(ms: number): string {
+  return `≤ ${formatBound(Math.ceil(ms / 1000) * 1000)}`;
+}
+
 function formatMinutes(ms: number): string {
   return `${Math.ceil(ms / 60_000)} min`;
+}
+
+function describeHolds({ drills }: ShownPlan): string[] {
+  if (drills.every(({ faultMs }) => faultMs === 0)) return [];
+  return [
+    'fault: the longest time until we heal it. If the cluster does worse than predicted, or sessions hang, clients are ' +
+      'down that long. Most faults must be able to outlast your RTO, so a higher --rto lengthens them.',
+  ];
 }
 
 function describeCutOff({ drills }: ShownPlan): string[] {
@@ -103,9 +121,9 @@ function describeCutOff({ drills }: ShownPlan): string[] {
   ];
 }
 
-function describeServedOutage({ outageMs, movesVirtualIp }: ShownPlan['drills'][number]): string {
-  if (outageMs === null) return 'until the heal';
-  if (outageMs > 0) return `≤ ${formatBound(Math.ceil(outageMs / 1000) * 1000)}`;
+function describeServedOutage({ outageMs, untilHealMs = 0, movesVirtualIp }: ShownPlan['drills'][number]): string {
+  if (outageMs === null) return `${formatMost(untilHealMs)}, until the heal`;
+  if (outageMs > 0) return formatMost(outageMs);
   return movesVirtualIp ? 'if the IP moves' : 'none';
 }
 
@@ -153,6 +171,7 @@ export function planBlocks(plan: ShownPlan): Block[] {
   const cells = drills.map((drill) => [
     drill.name,
     drill.hits,
+    drill.faultMs > 0 ? formatMost(drill.faultMs) : '',
     describeOutage(drill),
     drill.losesOnlyState ? 'kept*' : drill.canLoseWrites ? { text: 'can lose', tone: 'fail' as const } : 'kept',
   ]);
@@ -164,11 +183,18 @@ export function planBlocks(plan: ShownPlan): Block[] {
   return [
     strong(describeExtent(plan)),
     drills.length > 0 && {
-      columns: [{ title: 'drill', whole: true }, 'hits', 'outage', { title: 'writes', whole: true }],
+      columns: [
+        { title: 'drill', whole: true },
+        'hits',
+        { title: 'fault', whole: true },
+        'outage',
+        { title: 'writes', whole: true },
+      ],
       cells,
     },
     {
       list: [
+        ...describeHolds(plan),
         ...describeCutOff(plan),
         ...describeRisks(plan),
         ...way.map(sentence),

@@ -18,7 +18,7 @@ import { entranceOf } from '../../deployment/input/entrance.js';
 import type { Input, Stack } from '../../deployment/input/input.js';
 import { chooseDrills, type Plan } from '../plan/plan.js';
 import type { AuditRequest } from '../input/request.js';
-import type { DrillRecord } from '../result.js';
+import type { DrillOutcome, DrillRecord } from '../result.js';
 import { assumeConsent, findNeighbours } from '../../targets/shared/consent.js';
 import { seconds } from '../drills/parts.js';
 import { entranceOn, findSharedProxy, obstacleAtEntrance } from './entrance.js';
@@ -59,6 +59,8 @@ export interface DrillPlan extends Plan {
   state?: StateReading | undefined;
   /** The drills that have their result from before `--resume`. They need no consent. */
   finished: readonly string[];
+  /** Their results. */
+  earlier: readonly DrillOutcome[];
 }
 
 const ONLY_ON_TWIN = 'Only `audit` does this, on a twin.';
@@ -83,12 +85,13 @@ export async function planDrills(
     members,
     leader: now,
     state,
-    finished = [],
-  }: Awaited<ReturnType<typeof membersOf>> & Partial<Pick<DrillPlan, 'state' | 'finished'>>,
+    earlier = [],
+  }: Awaited<ReturnType<typeof membersOf>> & Partial<Pick<DrillPlan, 'state' | 'earlier'>>,
   read: Input | undefined,
   request: AuditRequest,
 ): Promise<DrillPlan> {
   if (state) refuseState(state, found.scope);
+  const finished = earlier.map(({ name }) => name);
   const usersStack = stackOfProject({ ...found, settings: { ...pickDcsSettings(read), ...found.settings } });
   const objectives = { rtoMs: request.rtoMs, rpoMs: request.rpoMs };
   const ofCluster = await configurationOfCluster(usersStack, members, read);
@@ -143,6 +146,7 @@ export async function planDrills(
   const inOrder = planned.map(({ drill }) => drill);
   return {
     ...{ input, standard, usersStack, found, leader, round, planned, whyLeftOut, stakes, state, finished, closing },
+    earlier,
     unmeasured: found.unmeasured,
     pollers: found.pollers,
     dnsName: found.dnsName,

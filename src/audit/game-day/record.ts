@@ -9,7 +9,7 @@ import type { FoundProject } from '../../targets/shared/target.js';
 import type { HarmKind } from '../../verdict/hazards/harms.js';
 import { formatDrillState, nameOfObjective, OBJECTIVE_STATES } from '../report/words.js';
 import type { AuditCommand } from '../input/request.js';
-import { allDrills, type AuditResult, type DrillOutcome, type DrillRecord } from '../result.js';
+import { allDrills, type AuditResult, type DrillOutcome, type DrillRecord, type Measure } from '../result.js';
 import { storedResult } from '../twin/store.js';
 
 /** Patroni's dynamic settings with its defaults, and those of the proxy. None has a secret. */
@@ -67,7 +67,7 @@ export function compareWithLast(
   const moved = now.drills.flatMap((drill) => {
     const earlier = then.drills.find(({ name }) => name === drill.name);
     const [is, was] = [outageOf(drill), earlier && outageOf(earlier)];
-    if (!is || !was || is.lastsUntilHeal || was.lastsUntilHeal || Math.abs(is.value - was.value) <= spreadMs) return [];
+    if (!is || !was || !hasLength(is) || !hasLength(was) || Math.abs(is.value - was.value) <= spreadMs) return [];
     return `${drill.name}: writes were down for ${formatDuration(is.value)}, was ${formatDuration(was.value)}`;
   });
   const nestedThen = then.record?.nestedSettings;
@@ -97,6 +97,10 @@ export function compareWithLast(
   }));
   const compared = { startedAt: then.startedAt, report, changes, outages: Object.fromEntries(outages), drills };
   return nestedThen ? compared : { ...compared, lacksNestedSettings: true };
+}
+
+function hasLength({ lastsUntilHeal, isHealed, unended }: Measure): boolean {
+  return !lastsUntilHeal && !isHealed && unended === undefined;
 }
 
 /** A nested setting has no default in the record, so one that appears or goes is a change too. */

@@ -3,6 +3,7 @@ import { cancelledIn, observationsOf } from '../findings/outcomes.js';
 import { allDrills } from '../result.js';
 import type { UntestedPart } from '../../rules/weigh/standard.js';
 import type { Judged } from '../findings/verdict.js';
+import { describeStop } from './early-stop.js';
 import { describeFiles } from './files.js';
 
 /** What qualifies the headline, in sentences that stand below it. Empty if nothing does. */
@@ -19,9 +20,10 @@ export function describeCaveats(judged: Judged): string {
     count > 0 && `${formatCount(count, 'commit')} returned without a standby after a cancel, ${fate}`,
     ...new Set(untestedParts.map(describeAccepted)),
     unmatched.length > 0 && `Accepted, but not found: ${unmatched.join(', ')}`,
-    state === 'incomplete' && `The ${record ? 'drills have' : 'audit has'} not ended`,
+    state === 'incomplete' && !record?.stop && `The ${record ? 'drills have' : 'audit has'} not ended`,
   ];
-  return sentences.flatMap((text) => (text ? `${text}.` : [])).join(' ');
+  const stop = record?.stop ? [describeStop(record.stop, judged)] : [];
+  return [...sentences.flatMap((text) => (text ? `${text}.` : [])), ...stop].join(' ');
 }
 
 function describeAccepted({ name, kind, accepted, changesSettings }: UntestedPart): string | undefined {

@@ -9,6 +9,7 @@ import type { AuditResult, Finding, FixStatus, ObjectiveOutcome, Remark } from '
 import { lacksSource } from '../findings/verdict.js';
 import {
   describeDrill,
+  describeFigure,
   describeState,
   isDecisive,
   listObjectives,
@@ -153,7 +154,14 @@ function describeFix({ cause, isUnreachable }: Finding): string {
 
 /** Each objective in a few words. */
 export function objectiveSummary(result: AuditResult): Block {
-  return [{ cards: objectiveCards(result, describeState) }, describeAfter(result.objectives)];
+  const describe = (objective: ObjectiveOutcome): string =>
+    [describeState(objective), result.record && describeSoFar(objective)].filter(Boolean).join(' ');
+  return [{ cards: objectiveCards(result, describe) }, describeAfter(result.objectives)];
+}
+
+/** The reason why the RTO is undecided has no figure. */
+function describeSoFar({ name, reason, worst }: ObjectiveOutcome): string | undefined {
+  return name === 'rto' && reason !== undefined && worst ? `So far: ${describeFigure(worst)}.` : undefined;
 }
 
 function describeAfter(objectives: readonly ObjectiveOutcome[]): string {

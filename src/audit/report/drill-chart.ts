@@ -1,4 +1,4 @@
-import { formatBound } from '../../core/units.js';
+import { formatBound, formatDuration } from '../../core/units.js';
 import { encodePath } from '../../verdict/report/document/model.js';
 import { count } from '../../verdict/report/format.js';
 import { markup, NOTHING, type Markup } from '../../verdict/report/html/escape.js';
@@ -7,7 +7,7 @@ import type { HarmKind } from '../../verdict/hazards/harms.js';
 import { drillNamed } from '../drills/registry.js';
 import type { DrillOutcome, Measure } from '../result.js';
 import { measureOf, missesObjective, type DrillRow } from './drill-rows.js';
-import { describeBriefly, describeDrill, formatDrillState } from './words.js';
+import { describeBriefly, describeDrill, formatDrillState, formatWithWorst } from './words.js';
 
 /** The chart of all drills. Each state has a shape or a pattern of its own, so it needs no colour. */
 
@@ -27,7 +27,7 @@ export const CHART_STYLE = `
 .chart .tick,.chart .compared text{font-size:11.5px;fill:var(--soft)}.chart a:hover text{text-decoration:underline}
 .chart text.harm,.chart .compared text.harm{fill:var(--bad);font-weight:700}.chart .end{text-anchor:end}
 .chart text.good{fill:var(--good)}.chart text.open{fill:var(--warn);font-weight:700}
-.bar{fill:var(--accent)}.bar.harm{fill:url(#hatched);stroke:var(--bad)}
+.bar{fill:var(--accent)}.bar.worst{opacity:.3}.bar.harm{fill:url(#hatched);stroke:var(--bad)}
 .bar.forced{fill:none;stroke:var(--soft);stroke-dasharray:3 2}.bar.compared{fill:var(--predicted-line)}
 #hatched rect{fill:var(--bad-bg)}#hatched line{stroke:var(--bad);stroke-width:5}
 .arrow{fill:var(--ink)}.limit{stroke:var(--ink);stroke-width:1.5;stroke-dasharray:5 3}
@@ -39,7 +39,8 @@ export function axisMsOf(rows: readonly DrillRow[], rtoMs: number | null): numbe
   const outages = rows.flatMap(({ drill, compared = [] }) =>
     [drill.measures, compared].flatMap((measures) => measureOf(measures, 'outage') ?? []),
   );
-  const longest = (some: readonly Measure[]): number => Math.max(1000, ...some.map(({ value }) => value));
+  const longest = (some: readonly Measure[]): number =>
+    Math.max(1000, ...some.map(({ value, worstMs = value }) => worstMs));
   const endedMs = Math.max((rtoMs ?? 0) * 1.1, longest(outages.filter(({ lastsUntilHeal }) => !lastsUntilHeal)));
   return Math.max(endedMs, Math.min(longest(outages), 2 * endedMs));
 }
@@ -100,8 +101,9 @@ function signOf(drill: DrillOutcome): { sign: string; tone: string; meaning: str
 function drawMeasures(measures: readonly Measure[], xOf: Scale, isCompared: boolean): Markup {
   const outage = measureOf(measures, 'outage');
   const end = xOf(outage?.value ?? 0);
-  const labelX = end + (outage?.lastsUntilHeal ? 16 : 6);
-  const length = outage ? `${outage.short}${outage.isForced ? ', forced' : ''}` : 'unknown';
+  const worstEnd = xOf(outage?.worstMs ?? outage?.value ?? 0);
+  const labelX = worstEnd + (outage?.lastsUntilHeal ? 16 : 6);
+  const length = outage ? `${formatLength(outage)}${outage.isForced ? ', forced' : ''}` : 'unknown';
   const [other] = otherHarms(measures).map(describeBriefly);
   const fits = other !== undefined && labelX + (length.length + other.length + 3) * CHARACTER <= X.labelsEnd;
   const counts = COUNTS.map(({ kind, sign, x }) => {
@@ -110,9 +112,20 @@ function drawMeasures(measures: readonly Measure[], xOf: Scale, isCompared: bool
     const amount = one.unit === 'writes' ? count(one.value) : '';
     return markup`<text class="end ${one.isHarm ? 'harm' : ''}" x="${x}" y="17">${sign} ${amount}${one.isForced ? ', forced' : ''}</text>`;
   });
-  return markup`${outage?.value ? drawBar(outage, end, isCompared) : null}
+  return markup`${outage?.value ? drawBar(outage, end, isCompared) : null}${isCompared ? null : drawWorst(end, worstEnd)}
 <text class="halo ${outage?.isHarm ? 'harm' : ''}" x="${labelX}" y="17">${length}</text>
 ${fits ? markup`<text class="halo harm end" x="${X.labelsEnd}" y="17">${other}</text>` : null}${counts}`;
+}
+
+/** The chart has no room for "until the heal". */
+function formatLength(outage: Measure): string {
+  return (outage.lastsUntilHeal || outage.isHealed) && !outage.unended
+    ? `at least ${formatDuration(outage.value)}`
+    : formatWithWorst(outage);
+}
+
+function drawWorst(from: number, to: number): Markup | null {
+  return to > from ? markup`<rect class="bar worst" x="${from}" y="6" width="${to - from}" height="14"/>` : null;
 }
 
 function drawBar(outage: Measure, end: number, isCompared: boolean): Markup {
@@ -145,8 +158,10 @@ function legendOf(rows: readonly DrillRow[], comparison: string): Markup {
   const outages = rows.flatMap(({ drill }) => measureOf(drill.measures, 'outage') ?? []).filter(({ value }) => value);
   const styles = new Set<string>(outages.map(styleOf));
   if (rows.some(({ compared }) => compared)) styles.add('compared');
+  if (outages.some(({ worstMs }) => worstMs !== undefined)) styles.add('worst');
   const meanings = {
     within: 'write outage',
+    worst: 'with the worst timing',
     harm: 'too long',
     forced: 'forced on purpose, and not part of the verdict',
     compared: comparison,

@@ -41,5 +41,6 @@ function rankOf(drill: DrillOutcome): number {
 }
 
 function outageMsOf({ measures }: DrillOutcome): number {
-  return measureOf(measures, 'outage')?.value ?? 0;
+  const outage = measureOf(measures, 'outage');
+  return outage?.worstMs ?? outage?.value ?? 0;
 }

@@ -7,7 +7,7 @@ import type { HarmKind } from '../../verdict/hazards/harms.js';
 import { allDrills, type AuditResult, type DrillOutcome, type Measure } from '../result.js';
 import { axisMsOf, describeCompared, drawDrills } from './drill-chart.js';
 import { drillRows, measureOf, nameOfComparison, type DrillRow } from './drill-rows.js';
-import { describeDrill, qualify, DRILL_TONES, formatDrillState, linkToRuns } from './words.js';
+import { describeDrill, qualify, DRILL_TONES, formatDrillState, formatWithWorst, linkToRuns } from './words.js';
 
 /** All drills at a glance: the chart, or in Markdown the table with bars. */
 export function overviewSection(result: AuditResult): Section {
@@ -73,7 +73,8 @@ function table(result: AuditResult, withBars: boolean): Block {
     row.compared ? describeCompared(row.compared) : false,
   ]);
   const open = rows.flatMap(({ drill: { name, reason } }) => (reason === undefined ? [] : { name, reason }));
-  const legend = withBars && rtoMs !== null && rows.length > 0 && small('A bar is the write outage, and ┃ the RTO.');
+  const legend =
+    withBars && rtoMs !== null && rows.length > 0 && small('A bar is the write outage at its worst, and ┃ the RTO.');
   return [{ columns, cells }, legend, { list: byReason(open) }, listScenarios(rows)];
 }
 
@@ -99,7 +100,7 @@ function textBar({ drill }: DrillRow, axisMs: number, rtoMs: number | null): Blo
   const cellsOf = (ms: number): number => Math.min(BAR, Math.ceil((ms / axisMs) * BAR));
   const limit = rtoMs === null ? BAR : Math.min(BAR - 1, cellsOf(rtoMs));
   // Rounding must not hide that an outage is beyond the mark.
-  const filled = Math.max(cellsOf(outage.value), outage.misses && rtoMs !== null ? limit + 1 : 0);
+  const filled = Math.max(cellsOf(outage.worstMs ?? outage.value), outage.misses && rtoMs !== null ? limit + 1 : 0);
   const bar = '█'.repeat(filled).padEnd(BAR, '░');
   return { text: rtoMs === null ? bar : `${bar.slice(0, limit)}┃${bar.slice(limit)}`, style: 'code' };
 }
@@ -122,7 +123,7 @@ function cellOf({ measures }: DrillOutcome, [main, ...others]: readonly [HarmKin
 }
 
 function describeAmount(measure: Measure): string {
-  return [qualify(measure.short, measure), measure.isForced && 'forced'].filter(Boolean).join(', ');
+  return [qualify(formatWithWorst(measure), measure), measure.isForced && 'forced'].filter(Boolean).join(', ');
 }
 
 function furtherOutages({ measures }: DrillOutcome): Block {

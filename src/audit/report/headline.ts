@@ -7,7 +7,7 @@ import { describeFailedCheck } from '../findings/readings.js';
 import { allDrills, type DrillOutcome, type ObjectiveOutcome, type Observation, type Remark } from '../result.js';
 import { lacksSource, verdictOf, type Judged } from '../findings/verdict.js';
 import { measureOf } from './drill-rows.js';
-import { listObjectives, nameOfObjective, qualify, sentence, shownObjectives } from './words.js';
+import { describeState, listObjectives, nameOfObjective, qualify, sentence, shownObjectives } from './words.js';
 
 type Headline = [first: string, second: string];
 
@@ -17,6 +17,20 @@ type Headline = [first: string, second: string];
  */
 export function headlineOf(judged: Judged): string {
   return (judged.state === 'static' ? summarizeFiles(judged) : summarizeDrills(judged)).map(sentence).join(' ');
+}
+
+/** The sentence with each missed objective that `headlineOf` does not name after drills. Empty if there is none. */
+export function describeOtherMisses({ objectives, state }: Judged): string[] {
+  const first = findGravestMiss(objectives);
+  const others = objectives.filter((one) => one.state === 'missed' && one.worst !== first);
+  // Without a measured miss, the headline has named what the settings rule out.
+  if (state === 'static' || others.length < (first ? 1 : 2)) return [];
+  const parts = others.map((one) => `${listObjectives([one])} (${describeState(one)})`);
+  return [`${first ? 'Also missed' : 'Missed'}: ${parts.join('; ')}.`];
+}
+
+function findGravestMiss(objectives: readonly ObjectiveOutcome[]): Observation | undefined {
+  return objectives.flatMap(({ worst }) => (worst?.misses ? worst : [])).toSorted(byGravity)[0];
 }
 
 function summarizeFiles(judged: Judged): Headline {
@@ -54,7 +68,7 @@ function summarizeRuledOut({ objectives, warnings, findings }: Judged): Headline
 
 function summarizeDrills(judged: Judged): Headline {
   const { objectives } = judged;
-  const [miss] = objectives.flatMap(({ worst }) => (worst?.misses ? worst : [])).toSorted(byGravity);
+  const miss = findGravestMiss(objectives);
   if (miss) return [describeHarm(miss, judged), pointToFinding(miss, judged)];
   const ruledOut = summarizeRuledOut(judged);
   if (ruledOut) return ruledOut;
@@ -116,7 +130,7 @@ function isEveryWriteKept(drills: readonly DrillOutcome[]): boolean {
 
 /** "the loss of the DCS stopped writes for 64.7 s (RTO 45 s)" */
 function describeHarm(harm: Observation, { objectives }: Judged): string {
-  const { kind, value, worstMs, unit, lastsUntilHeal, unended, sign, check } = harm;
+  const { kind, value, worstMs, unit, lastsUntilHeal, isHealed, unended, sign, check } = harm;
   const { failure } = drillNamed(harm.drill);
   const formatLimit = (name: ObjectiveOutcome['name']): string => {
     const objective = objectives.find((one) => one.name === name && one.limit !== null);
@@ -124,8 +138,8 @@ function describeHarm(harm: Observation, { objectives }: Judged): string {
   };
   const atWorst = worstMs === undefined ? '' : `, or ${formatDuration(worstMs)} with the worst timing`;
   const length = lastsUntilHeal
-    ? 'for as long as it lasted'
-    : `for ${unended ? 'at least ' : ''}${formatDuration(value)}${atWorst}${formatLimit('rto')}`;
+    ? `for as long as it lasted${formatLimit('rto')}`
+    : `for ${unended || isHealed ? 'at least ' : ''}${formatDuration(value)}${atWorst}${formatLimit('rto')}`;
   switch (kind) {
     case 'no-cluster':
       return `even before any fault, ${sign === 'no-way-in' ? 'clients did not reach the cluster' : 'the twin formed no working cluster'}`;

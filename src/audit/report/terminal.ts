@@ -1,4 +1,5 @@
 import { dirname, join } from 'node:path';
+import { ROUTES_KIND } from '../../history/cluster-state.js';
 import { small, strong, type Block } from '../../verdict/report/document/model.js';
 import { joinGroups, toLines, type Screen } from '../../verdict/report/document/terminal.js';
 import type { AuditResult } from '../result.js';
@@ -39,7 +40,8 @@ export function renderTerminal(result: AuditResult, { report, verbose, ...size }
   const alarm = runbook?.status === 'failed' && strong(describeRehearsal(runbook, null), 'fail');
   const fixed = [
     ...render([small(describeRest(result)), objectiveSummary(result), ...questionBlocks(result)]),
-    differenceLines(record ?? {}, screen),
+    // The headline begins with a route that is cut off.
+    differenceLines({ differences: record?.differences?.filter(({ kind }) => kind !== ROUTES_KIND) }, screen),
     ...render([alarm, ending]),
   ];
   return joinGroups([...compactLists(result, screen, MOST_LINES - heightOf(fixed, screen.width)), ...fixed]);

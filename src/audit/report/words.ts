@@ -107,10 +107,16 @@ const COUNTED: Readonly<Partial<Record<Measure['kind'], string>>> = {
   unanswered: 'never answered',
 };
 
-function describeFigure(worst: Observation): string {
+/** "160 ms (20.6 s at worst)". The worst case is what is compared with the RTO. */
+export function formatWithWorst({ short, worstMs }: Measure): string {
+  const worst = worstMs === undefined ? short : formatDuration(worstMs);
+  return worst === short ? short : `${short} (${worst} at worst)`;
+}
+
+export function describeFigure(worst: Observation): string {
   const what = worst.unit !== 'times' && COUNTED[worst.kind];
-  const atWorst = worst.worstMs !== undefined && `(${formatDuration(worst.worstMs)} at worst)`;
-  return qualify([worst.short, atWorst, what, `in ${worst.drill}`].filter(Boolean).join(' '), worst);
+  const length = `${formatWithWorst(worst)}${worst.unit === 'ms' && (worst.lastsUntilHeal || worst.isHealed) ? ',' : ''}`;
+  return qualify([length, what, `in ${worst.drill}`].filter(Boolean).join(' '), worst);
 }
 
 /** "lost: 79 writes" */
@@ -303,11 +309,13 @@ export function openDrills(result: AuditResult): DrillOutcome[] {
   return allDrills(result).filter(({ state }) => state === 'inconclusive' || state === 'error');
 }
 
-/** What a drill has measured: its harms, or else its handovers and its outage. What it forces is called so. */
+/** What a drill has measured: its harms and an outage's worst case, or else its handovers and its outage. What it forces is called so. */
 export function describeDrill({ state, reason, measures }: DrillOutcome): string {
   if (state !== 'harm' && state !== 'passed') return reason ?? '';
-  const isShown = ({ kind, isHarm, isForced }: Measure): boolean =>
-    state === 'harm' ? isHarm : !isForced && (kind === 'no-lead' || kind === 'outage');
+  const isShown = ({ kind, isHarm, isForced, worstMs, doubt }: Measure): boolean =>
+    state === 'harm'
+      ? isHarm || (worstMs !== undefined && !isForced && doubt === undefined)
+      : !isForced && (kind === 'no-lead' || kind === 'outage');
   const [shown = [], forced = []] = [measures.filter(isShown), measures.filter(({ isForced }) => isForced)].map(
     (some) => some.map((one) => qualify(one.text, one)),
   );

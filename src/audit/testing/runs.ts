@@ -56,6 +56,8 @@ export interface Shown {
   errorCode?: string;
   noCluster?: NoCluster;
   spoil?: (builder: HistoryBuilder) => HistoryBuilder;
+  /** The worst case of the write outage, in place of what the judge has found. */
+  worstMs?: number;
   /** Other verdicts of some checks, and other fields of the result. */
   checks?: Record<string, CheckVerdict>;
   other?: Partial<RunResult>;
@@ -209,6 +211,7 @@ function ended(
 
 export function runOf(scenario: Scenario, shown: Shown = {}, events = historyOf(scenario, shown)): RunResult {
   const result = judge(scenario, events);
+  if (shown.worstMs !== undefined) result.timings.worstCase = { outageMs: shown.worstMs, of: 'the leader key' };
   if (!shown.checks) return { ...result, ...shown.other };
   const given = Object.entries(shown.checks).map(([name, verdict]): Check => {
     return { name, verdict, expected: '', measured: '', evidence: [], reason: name };

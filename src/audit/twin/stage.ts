@@ -44,6 +44,8 @@ export interface StageContext {
   /** `parallel`: runs have others beside them. `real`: a repeat would break the user's cluster more often than announced. */
   mode: 'parallel' | 'serial' | 'real';
   afterRun: () => Promise<unknown>;
+  /** Called in place of `listener.onRun` for a run that Ctrl-C has ended. */
+  onInterrupt?: (key: string) => void;
   /** Whether further runs would show nothing. */
   isFutile: () => boolean;
 }
@@ -101,7 +103,10 @@ async function runTogether(tasks: readonly Task[], context: StageContext): Promi
   let reducedAtMs = 0;
   const onEnd: JobListener<Job & Task>['onEnd'] = async (task, { result, failure }) => {
     const { isOpen = true, isInDoubt = false, text = result.headline } = (await takeKept(task, store)) ?? {};
-    if (result.interrupted && failure) throw failure;
+    if (result.interrupted && failure) {
+      context.onInterrupt?.(task.key);
+      throw failure;
+    }
     const wasCrowded =
       mode === 'parallel' && (result.verdict !== 'error' || (result.harness.machine?.saturatedMs ?? 0) > 0);
     if (isInDoubt || (isOpen && (wasCrowded || isExcusedByMachine({ result, failure })))) spoilt.push(task);

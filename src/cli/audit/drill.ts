@@ -174,8 +174,8 @@ async function planOn(
   const [members, settings, state] = await Promise.all([membersOf(found), settingsOf(found), stateOf(found)]);
   const files = await readFiles(found, kept);
   const place = namesOfPlace(kept).toSorted().join(', ');
-  const planAfter = async (finished: readonly string[]): ReturnType<typeof planOn> => {
-    const now = { ...members, state, finished };
+  const planAfter = async (earlier: DrillPlan['earlier']): ReturnType<typeof planOn> => {
+    const now = { ...members, state, earlier };
     const plan = await planDrills(polled, now, files, kept);
     const lacking = lackingNames(plan.stakes, found.target.consent);
     const whole = lacking.length === 0 ? plan : await planDrills(assumeConsent(polled, lacking), now, files, kept);
