@@ -19,6 +19,16 @@ import { storedJson, storedPath } from './releases.js';
 
 const before = storedJson('a6696469', 'drill/drill.json') as AuditResult;
 
+/** That release gave a length to the outage that its heal had ended. */
+const reworded = JSON.parse(
+  JSON.stringify(before)
+    .replaceAll('"38.2 s, until the heal"', '"at least 38.2 s, until the heal"')
+    .replaceAll(
+      '"writes were down for as long as the fault lasted (38.2 s)"',
+      '"writes were down for at least 38.2 s, until the heal"',
+    ),
+) as AuditResult;
+
 /** A copy of the game day, as if it had begun here. */
 function unpack() {
   const path = join(mkdtempSync(join(tmpdir(), 'released-')), '20260101T000000Z-1');
@@ -60,11 +70,11 @@ it('the runs of a game day of a6696469 give the same results again, and their ow
     ...{ name, state },
     outage: measures.find(({ kind }) => kind === 'outage')?.text,
   });
-  expect(now.drills.map(gist)).toMatchObject([...before.drills.map(gist), { name: 'lead-returns', state: 'passed' }]);
+  expect(now.drills.map(gist)).toMatchObject([...reworded.drills.map(gist), { name: 'lead-returns', state: 'passed' }]);
   expect(now).toMatchObject({
     verdict: before.verdict,
     objectives: before.objectives.map(({ name, state }) => ({ name, state })),
-    findings: before.findings.map(({ harm, cause }) => ({ harm, cause: { rule: cause?.rule } })),
+    findings: reworded.findings.map(({ harm, cause }) => ({ harm, cause: { rule: cause?.rule } })),
   });
   expect(storedJson('a6696469', 'drill/runs/dcs-lost/run.json')).toMatchObject({ verdict: 'pass' });
   expect(readFileSync(join(path, 'runs/dcs-lost/report.md'), 'utf8')).toContain('FAIL');
