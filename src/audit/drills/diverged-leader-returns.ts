@@ -11,7 +11,7 @@ export const divergedLeaderReturns: DrillKind = {
   name: 'diverged-leader-returns',
   title: 'The leader dies ahead of its replicas, and returns',
   failure: 'a leader that failed ahead of its replicas',
-  hits: 'replication, then the leader',
+  hits: 'replication, then leader',
   harshness: 130,
   situations: ['leader-gone', 'divergence'],
   neededBy: ['rto', 'rpo', 'integrity'],

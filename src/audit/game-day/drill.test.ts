@@ -139,7 +139,7 @@ describe('the plan', () => {
     const patroni = { name: 'patroni', argv: ['patroni'], unit: 'patroni.service', dataDirectory: '/data' };
     const outage = async (programs: object[]) =>
       planBlocks(shownPlanOf(await plan({ host: { programs } as never }, { drills: 'standby-lost' })))[1];
-    expect(JSON.stringify(await outage([patroni, keepalived]))).toContain('if the IP moves');
+    expect(JSON.stringify(await outage([patroni, keepalived]))).toContain('if IP moves');
     expect(JSON.stringify(await outage([patroni]))).toContain('"none"');
   });
 
@@ -197,11 +197,13 @@ describe('the plan', () => {
   });
 
   it.each([
-    [45_000, /dcs-lost .* ≤ 77 s +≤ 1\d\d s, until the heal/, /dcs-member-lost .* ≤ 77 s +none/],
-    [300_000, /dcs-lost .* ≤ 330 s +≤ 3[6-9]\d s, until the heal/, /silent-cut .* ≤ 610 s +≤ \d\d s/],
+    [45_000, /dcs-lost .* ≤ 77 s +≤ 1\d\d s +kept/, /dcs-member-lost .* ≤ 77 s +none/],
+    [300_000, /dcs-lost .* ≤ 330 s +≤ 3[6-9]\d s +kept/, /silent-cut .* ≤ 610 s +≤ \d\d s/],
   ])('says how long each fault and outage can last with an RTO of %i ms', async (rtoMs, ...rows) => {
     const blocks = planBlocks(shownPlanOf(await plan({}, { rtoMs })));
-    const text = blocks.flatMap((block) => toLines(block, { width: 120, color: false })).join('\n');
+    const text = blocks.flatMap((block) => toLines(block, { width: 80, color: false })).join('\n');
+    expect(text).toContain('In dcs-lost, writes stay down until the heal.');
+    expect(text).not.toMatch(/.{81}/);
     for (const row of rows) expect(text).toMatch(row);
     expect(text).toMatch(/switchover +the leader +≤ \d+ s +kept/);
   });
@@ -495,6 +497,7 @@ describe('the drills', () => {
     const repaired = await day({ drills, store: (await day({ drills, shows })).store });
     expect(repaired.ran).toEqual(['every-node-leads', 'host-dies', 'lead to db2']);
     expect(repaired.result.objectives[0]?.reason).not.toContain('every-node-leads');
+    expect(printEnding(repaired.result)).toContain('every-node-leads passed when it was repeated, but the finding');
 
     const { store } = await day({ drills, shows });
     expect((await day({ drills, shows, store })).ran).toEqual(['every-node-leads']);

@@ -11,7 +11,7 @@ import type { AuditRequest } from '../input/request.js';
 import type { AuditResult, DrillOutcome, DrillRecord, EarlyStop, Measure } from '../result.js';
 import { runStage, type StageContext, type StageListener, type Task } from '../twin/stage.js';
 import type { AuditStore, KeptRun } from '../twin/store.js';
-import { describeMembersDown } from '../report/early-stop.js';
+import { describeMembersDown, describeRepeat } from '../report/early-stop.js';
 import { describeOtherMisses, headlineOf } from '../report/headline.js';
 import { forecastOf, predictsSecondPrimary } from './forecast.js';
 import { membersOf, type DrillPlan } from './plan.js';
@@ -71,6 +71,8 @@ export class ClusterDrills extends Audit {
       ...task,
       take: (runs, last) => {
         const taken = task.take(runs, last);
+        const outcome = this.known.drills.find(({ name }) => name === task.key);
+        if (outcome && describeRepeat(outcome)) taken.text = `passed this time; with its earlier run: ${taken.text}`;
         return last.result.verdict === 'skipped' || this.hasStoppedOnce(task.key) ? { ...taken, isOpen: true } : taken;
       },
     }));

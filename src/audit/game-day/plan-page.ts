@@ -89,10 +89,16 @@ export function shownPlanOf(plan: DrillPlan, given = plan.found.target.consent):
 
 const STATES = { open: 'the drills decide it', undecided: 'will be undecided', missed: 'is missed already' } as const;
 
-function describeOutage(drill: ShownPlan['drills'][number]): string {
-  const served = describeServedOutage(drill);
-  if (drill.cutOff === 'until-you-switch') return `${served}; dead route until you switch`;
-  return drill.cutOff ? `${served}; dead route ≤ ${formatMinutes(drill.cutOff.mostMs)}` : served;
+/** The table has to fit into 80 columns, so a route that the drill can cut off has a row of its own. */
+function buildRows(drill: ShownPlan['drills'][number]): Block[][] {
+  const { name, hits, faultMs, losesOnlyState, canLoseWrites, cutOff } = drill;
+  const writes = losesOnlyState ? 'kept*' : canLoseWrites ? { text: 'can lose', tone: 'fail' as const } : 'kept';
+  const row = [name, hits, faultMs > 0 ? formatMost(faultMs) : '', describeOutage(drill), writes];
+  if (!cutOff) return [row];
+  return [
+    row,
+    ['', 'dead route', '', cutOff === 'until-you-switch' ? 'no limit' : `≤ ${formatMinutes(cutOff.mostMs)}`, ''],
+  ];
 }
 
 function formatMost(ms: number): string {
@@ -105,14 +111,18 @@ function formatMinutes(ms: number): string {
 
 function describeHolds({ drills }: ShownPlan): string[] {
   if (drills.every(({ faultMs }) => faultMs === 0)) return [];
+  const unsurvived = drills.flatMap(({ name, outageMs }) => (outageMs === null ? name : []));
   return [
-    'fault: the longest time until we heal it. If the cluster does worse than predicted, or sessions hang, clients are ' +
-      'down that long. Most faults must be able to outlast your RTO, so a higher --rto lengthens them.',
+    ...(unsurvived.length > 0 ? [`In ${unsurvived.join(', ')}, writes stay down until the heal.`] : []),
+    'fault: the longest time until we heal it. Clients can be down that long if their sessions hang, if they use only ' +
+      'the host that is hit, or if the cluster does worse than predicted. A higher --rto lengthens most faults.',
   ];
 }
 
 function describeCutOff({ drills }: ShownPlan): string[] {
   const usual = drills.flatMap(({ cutOff }) => (typeof cutOff === 'object' ? cutOff.usualMs : []));
+  if (drills.some(({ cutOff }) => cutOff === 'until-you-switch'))
+    return ["dead route: one that is named under the cluster's state. It stays cut off until you switch over."];
   if (usual.length === 0) return [];
   return [
     `dead route: one that is named under the cluster's state. A drill usually cuts it off for about ${roughly(Math.max(...usual))}, ` +
@@ -121,10 +131,10 @@ function describeCutOff({ drills }: ShownPlan): string[] {
   ];
 }
 
-function describeServedOutage({ outageMs, untilHealMs = 0, movesVirtualIp }: ShownPlan['drills'][number]): string {
-  if (outageMs === null) return `${formatMost(untilHealMs)}, until the heal`;
+function describeOutage({ outageMs, untilHealMs = 0, movesVirtualIp }: ShownPlan['drills'][number]): string {
+  if (outageMs === null) return formatMost(untilHealMs);
   if (outageMs > 0) return formatMost(outageMs);
-  return movesVirtualIp ? 'if the IP moves' : 'none';
+  return movesVirtualIp ? 'if IP moves' : 'none';
 }
 
 function describeHandovers({ leader, whyNoReturn, mostSwitchovers }: ShownPlan): string[] {
@@ -168,13 +178,7 @@ function describeExtent({ cluster, drills, finished, usualMs, leader, whyNoRetur
 
 export function planBlocks(plan: ShownPlan): Block[] {
   const { way, drills, state, leftOut, objectives } = plan;
-  const cells = drills.map((drill) => [
-    drill.name,
-    drill.hits,
-    drill.faultMs > 0 ? formatMost(drill.faultMs) : '',
-    describeOutage(drill),
-    drill.losesOnlyState ? 'kept*' : drill.canLoseWrites ? { text: 'can lose', tone: 'fail' as const } : 'kept',
-  ]);
+  const cells = drills.flatMap(buildRows);
   const noted = drills.flatMap(({ name, notes }) => notes.map((note) => ({ name, note })));
   const notes = [...grouped(noted, ({ note }) => note)].map(([note, same]) => {
     const names = same.length > drills.length / 2 ? 'most drills' : same.map(({ name }) => name).join(', ');

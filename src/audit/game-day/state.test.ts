@@ -132,6 +132,6 @@ it('asks for consent to promote a member under which a route is dead, and says f
   const text = planBlocks(plan)
     .flatMap((block) => toLines(block, { width: 200, color: false }))
     .join('\n');
-  expect(text).toMatch(/standby-lost .* none +kept\n.*every-node-leads .*; dead route ≤ \d+ min/);
+  expect(text).toMatch(/standby-lost .* none +kept\n.*every-node-leads .*\n +dead route +≤ \d+ min/);
   expect(text).toContain('While db3 is the leader, clients of primary.staging.service.consul are cut off');
 });

@@ -3,7 +3,7 @@ import { cancelledIn, observationsOf } from '../findings/outcomes.js';
 import { allDrills } from '../result.js';
 import type { UntestedPart } from '../../rules/weigh/standard.js';
 import type { Judged } from '../findings/verdict.js';
-import { describeStop } from './early-stop.js';
+import { describeRepeat, describeStop } from './early-stop.js';
 import { describeFiles } from './files.js';
 
 /** What qualifies the headline, in sentences that stand below it. Empty if nothing does. */
@@ -14,6 +14,7 @@ export function describeCaveats(judged: Judged): string {
   const busy = allDrills(judged).filter(({ measures }) => measures.some(({ isMachineBusy }) => isMachineBusy));
   const sentences = [
     ...(state === 'static' ? describeCoverage(judged) : []),
+    ...(record ? judged.drills.map(describeRepeat) : []),
     describeWay(judged),
     busy.length > 0 &&
       `${formatCount(busy.length, 'drill')} ran on a busy machine, which can lengthen outages and add short ones`,

@@ -1,6 +1,6 @@
 import { formatCount } from '../../verdict/report/format.js';
 import type { Judged } from '../findings/verdict.js';
-import type { EarlyStop } from '../result.js';
+import type { DrillOutcome, EarlyStop } from '../result.js';
 
 /** For the headline: "db1 is still down." Empty if every member leads or streams. */
 export function describeMembersDown({ membersDown = [] }: EarlyStop = {}): string[] {
@@ -30,4 +30,10 @@ function describeNextStep({ membersDown = [], remedy, wasUnderWay }: EarlyStop):
   if (wasUnderWay)
     return `${names} may still rejoin without help: wait until \`patronictl list\` shows every replica streaming, or else read Patroni's log there.`;
   return `Read the logs of ${names} in the drill's report, and resume once \`patronictl list\` shows every replica streaming.`;
+}
+
+/** Undefined unless a drill with a finding has passed after `--resume`. Without a full stop. */
+export function describeRepeat({ name, state, runs = [] }: DrillOutcome): string | undefined {
+  if (state !== 'harm' || runs.at(-1)?.verdict !== 'pass') return undefined;
+  return `${name} passed when it was repeated, but the finding of its earlier run stands`;
 }
