@@ -463,10 +463,16 @@ describe('the drills', () => {
     });
 
     it.for([
-      [DB2_DOWN, 'Reinitialize it.', /db2 is still down\.\n.*For db2: Reinitialize it\./],
-      [UNDER_DB3, undefined, /db2 does not replicate\.\n.*Read the logs of db2/],
-    ] as const)('a member that is still down, with the remedy of its run or none', async ([after, remedy, text]) => {
-      const shown = { staysOut: true, other: { remedy } as never };
+      [
+        DB2_DOWN,
+        [17_000, 22_000, 27_000, 32_000, 37_000, 42_000, 47_000, 52_000],
+        /db2 is still down\.\n.*For db2: .*patronictl reinit/,
+      ],
+      [UNDER_DB3, [], /db2 does not replicate\.\n.*Read the logs of db2/],
+    ] as const)('a member that is still down, with the remedy of its run or none', async ([after, forkedMs, text]) => {
+      const spoil: Shown['spoil'] = (history) =>
+        [...forkedMs].reduce((sofar, ms) => sofar.log(ms, 'patroni1', 'timeline-forked'), history);
+      const shown = { staysOut: true, spoil, stall: { fromMs: 40_000, toMs: 40_000 } };
       const { result } = await day({
         readings: [WHOLE, after],
         shows: (name) => (name === 'leader-stops' ? shown : {}),

@@ -47,7 +47,7 @@ export function explainCause(analysis: Analysis, checks: readonly Check[], bugs:
     const proven = bugs.filter(({ isShown, mayExplain }) => isShown && mayExplain.includes(check.name));
     const explanation = [...sentences, ...proven.map(({ id }) => `That is the known bug ${id}.`)].join(' ');
     // An audit has the fixes of its rules, and a known bug has its own remedy.
-    const hasRemedy = remedies.length > 0 && !analysis.scenario.expect.drill && proven.length === 0;
+    const hasRemedy = remedies.length > 0 && !isLeftToAudit(check, analysis) && proven.length === 0;
     return {
       check: check.name,
       finding: sentence(check.reason ?? check.name, analysis.facts.patroniNodes),
@@ -57,6 +57,12 @@ export function explainCause(analysis: Analysis, checks: readonly Check[], bugs:
   });
   const links = all.flatMap((one) => one.links);
   return { causes: addMistakes(causes, failed, analysis), ...(links.length > 0 && { brokenLinks: links }) };
+}
+
+/** No fix of a rule brings back a member of the user's own cluster that a drill has left out. */
+function isLeftToAudit({ name }: Check, { scenario }: Analysis): boolean {
+  const isRepair = scenario.stack.project !== undefined && (name === 'old-leader' || name === 'rejoin');
+  return scenario.expect.drill !== undefined && !isRepair;
 }
 
 /**
