@@ -134,7 +134,7 @@ function outlivesKey(input: PredictionInput): boolean {
  * How long the first commits on a new leader may wait for a standby. With quorum commit too, Patroni promotes with
  * standbys still required (ha.py, process_sync_replication_prepromote).
  */
-export function findStandbyWaitMs({ config: { patroni }, members }: PredictionInput): number {
+function findStandbyWaitMs({ config: { patroni }, members }: PredictionInput): number {
   const waits = (patroni.synchronousModeStrict || patroni.quorumCommit) && !awaitsOldLeader(patroni, members);
   return waits ? patroni.loopWaitMs + STANDBY_RETRY_MS : 0;
 }

@@ -53,7 +53,7 @@ export function describeTest({ isApplicationTest, verdict, testErrors: [first] =
 export function writeHeadline(result: RunResult, isMeasured = !hasOnlyCause(result)): Headline {
   const test = describeTest(result);
   const writes = isMeasured ? tellWrites(result) : undefined;
-  const hadNoSteps = result.verdict === 'inconclusive' && result.harness.phasesMs.faults === undefined;
+  const hadNoSteps = result.verdict === 'inconclusive' && result.harness.phasesMs['faults'] === undefined;
   const isUnjudged = result.verdict === 'error' || result.verdict === 'skipped' || hadNoSteps;
   if (test !== null || !writes || (isUnjudged && result.headline !== '')) return { text: test ?? result.headline };
   const failed = result.checks.filter(({ verdict }) => verdict === 'fail');
