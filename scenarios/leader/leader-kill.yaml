@@ -2,7 +2,8 @@
 name: leader-kill
 title: The leader dies
 act: >
-  Nothing while it fails over. If the old leader does not stream again afterwards (`patronictl list`), {do:reinit}.
+  Nothing while it fails over. If the old leader stays out afterwards, and its log shows that pg_rewind has failed,
+  {do:reinit}.
 description: >
   The leader's container is killed (SIGKILL), as in a power loss: the leader key is not released, so the replicas wait
   for its ttl to run out before one of them promotes. The writes that had not reached that replica are lost, within the

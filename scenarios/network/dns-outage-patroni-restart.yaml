@@ -2,7 +2,7 @@
 name: dns-outage-patroni-restart
 title: Patroni restarts on the leader while DNS is down
 act: >
-  The old leader still takes writes, so {do:stop-old-primary} at once. Then repair DNS, and {do:watchdog}.
+  Act at once, since the old leader still takes writes: {do:stop-old-primary}. Afterwards repair DNS, and {do:watchdog}.
 description: >
   No name resolves in the leader's container, and Patroni is killed there. Its supervisor restarts it, but it has to
   resolve etcd's name again and cannot: it waits. The key expires, a replica is promoted, and PostgreSQL, which runs

@@ -2,8 +2,8 @@
 name: leader-network-loss-production
 title: The leader loses its network, production settings
 act: >
-  Nothing while it fails over. Once the network is back, wait two minutes for the old leader to stream again; only if
-  it does not, {do:reinit}.
+  Nothing while it fails over. If the old leader still stays out two minutes after the network is back, and its log
+  shows that pg_rewind has failed, {do:reinit}.
 description: >
   As leader-network-loss with Patroni's defaults (ttl 30, loop_wait 10, retry_timeout 10) and slower checks of HAProxy
   (inter 3s, fastinter 1s, fall 3, rise 4).

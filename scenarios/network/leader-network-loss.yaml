@@ -2,8 +2,8 @@
 name: leader-network-loss
 title: The leader loses its network
 act: >
-  Nothing while it fails over. Once the network is back, wait two minutes for the old leader to stream again; only if
-  it does not, {do:reinit}.
+  Nothing while it fails over. If the old leader still stays out two minutes after the network is back, and its log
+  shows that pg_rewind has failed, {do:reinit}.
 description: >
   The leader is cut off from every other member and from the proxy; packets vanish without an answer, and PostgreSQL on
   it keeps running. It has to demote itself before another node takes writes: that is what the stale writes check, by

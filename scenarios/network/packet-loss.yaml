@@ -2,7 +2,7 @@
 name: packet-loss
 title: The leader loses one packet in ten
 act: >
-  Repair the link, or {do:switchover}.
+  Repair the link. If you cannot, {do:switchover}.
 description: >
   Ten per cent of all packets from and to the leader vanish for 20 s. TCP retransmits them: writes are slower, but
   there is no failover and no write is lost.

@@ -2,7 +2,7 @@
 name: reinit-killed
 title: A replica dies while it is reinitialized
 act: >
-  Patroni does not retry by itself, so {do:reinit} again.
+  Patroni does not retry by itself, so {do:reinit}.
 description: >
   A replica takes a base backup when its host dies. What it had copied is neither empty nor a database. After the start
   Patroni says so in its log, and waits. A second reinit repairs it.

@@ -2,8 +2,8 @@
 name: cpu-starvation
 title: The leader gets next to no CPU
 act: >
-  Patroni often does not fail over by itself, so alert when the proxy's health check flaps. Give the leader more CPU,
-  or {do:power-off-leader}.
+  Patroni often does not fail over by itself, so alert when the proxy's health check flaps. Give the leader more CPU;
+  if you cannot, {do:power-off-leader}.
 description: >
   The leader's container may use 3 % of one core for 40 s, longer than the ttl: a noisy neighbour on an overbooked
   host. As a rule it goes on renewing its leader key, so no replica takes over. Now and then it is too slow for

@@ -2,7 +2,7 @@
 name: patroni-freeze
 title: Patroni freezes on the leader
 act: >
-  The old leader still takes writes, so {do:stop-old-primary} at once. Afterwards {do:watchdog}.
+  Act at once, since the old leader still takes writes: {do:stop-old-primary}. Afterwards {do:watchdog}.
 description: >
   SIGSTOP of Patroni on the leader, PostgreSQL left alone, no watchdog: the key expires, a replica is promoted, and
   the old primary still takes writes. The planted scenario frozen-patroni expects no stale write, and has to fail.

@@ -2,7 +2,8 @@
 name: patroni-kill-stays-down
 title: Patroni dies and stays down
 act: >
-  The old leader still takes writes, so start its Patroni at once, or {do:stop-old-primary}. Afterwards {do:watchdog}.
+  The old leader still takes writes, so start its Patroni at once; if you cannot, {do:stop-old-primary}.
+  Afterwards {do:watchdog}.
 description: >
   SIGKILL of Patroni on the leader, and it is not started again: PostgreSQL is an orphan that still takes writes. The
   key expires, a replica is promoted, and two nodes are writable until Patroni is back. HAProxy takes the node

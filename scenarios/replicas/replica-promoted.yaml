@@ -2,7 +2,7 @@
 name: replica-promoted
 title: A replica is promoted by mistake
 act: >
-  Patroni demotes the promoted replica, and rewinds it if use_pg_rewind is on. If it does not stream again
+  Patroni demotes the promoted replica, and rewinds it if use_pg_rewind is on. If it stays on its own timeline
   (`patronictl list`), {do:reinit}.
 description: >
   An administrator runs pg_ctl promote on a replica. Patroni finds a primary without the leader key, and has to demote

@@ -2,8 +2,8 @@
 name: rewind-impossible
 title: The old leader cannot be rewound
 act: >
-  If the old leader's last writes matter, {do:save-lost-writes}. If `patronictl list` keeps showing it as `running`
-  instead of `streaming`, {do:reinit}.
+  If the old leader's last writes matter, {do:save-lost-writes}. If its log shows that pg_rewind has
+  failed, {do:reinit}.
 description: >
   The leader dies with writes that no replica has, and comes back without a working pg_rewind. Patroni keeps its
   data directory (remove_data_directory_on_diverged_timelines is off): the node stays out, observed for 20 s, and

@@ -2,7 +2,7 @@
 name: wal-removed
 title: A replica comes back after its WAL was removed
 act: >
-  If the replica logs `has already been removed` every 5 s, {do:reinit}.
+  If the replica logs `has already been removed` every 5 s, and replays nothing from an archive, {do:reinit}.
 description: >
   Without replication slots the leader removes WAL that a stopped replica still needs. After its start the replica
   logs "started streaming" and fails at once, again and again. Patroni reports it as running, so HAProxy sends it

@@ -2,7 +2,8 @@
 name: site-loss
 title: The first site is lost, and returns as a standby
 act: >
-  {Do:promote-site}. When the lost site is back as a standby cluster and a replica there does not stream, {do:reinit}.
+  {Do:promote-site}. When the lost site is back as a standby cluster and a replica there stays on its old timeline,
+  {do:reinit}.
 description: >
   The link between the sites fails, and 3 s later the first site dies. The standby cluster is promoted without the
   writes of those seconds, even in synchronous mode. The first site gets `standby_cluster` while only its DCS runs,

@@ -2,8 +2,8 @@
 name: sync-priority-ignored
 title: failover_priority is ignored between two synchronous standbys
 act: >
-  If you prefer another node as the leader, {do:switchover}. Upgrade Patroni to 4.0.8, 4.1.1 or later, which
-  have the fix for this bug (patroni#3498).
+  Upgrade Patroni to 4.0.8, 4.1.1 or later, which have the fix for this bug (patroni#3498). If you prefer another
+  node as the leader, {do:switchover}.
 description: >
   Both standbys have all WAL when the leader stops. The preferred one cannot reach the DCS for a moment, so it loses
   any plain race. The other should wait for it, and does so with `--replication async`. Here it takes the key.

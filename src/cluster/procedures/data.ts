@@ -10,8 +10,8 @@ export const DATA_PROCEDURES = {
   },
   reinit: {
     action: 'reinitialize the node with `patronictl reinit`',
-    needs: 'First wait until any crash recovery or pg_rewind has ended.',
-    costs: 'A reinit erases the data directory, which may have the only copy of lost writes, and copies all data anew.',
+    first: 'let any crash recovery or pg_rewind end, save the writes that only this node has',
+    costs: 'A reinit erases the data directory, and copies all data anew.',
     tried: [
       { scenario: 'rewind-impossible', has: 'operation: reinit' },
       { scenario: 'wal-removed', has: 'operation: reinit' },
@@ -23,7 +23,7 @@ export const DATA_PROCEDURES = {
   },
   'move-data-aside': {
     action: 'stop Patroni on that node, move its data directory aside, and start Patroni',
-    needs: 'The leader must have the data that you want, and the disk needs room for a second copy.',
+    first: 'check that the leader has the data that you want and the disk has room for a second copy',
     costs: 'The node is out until Patroni has copied all data.',
     tried: [
       { scenario: 'rewind-source-freeze', has: 'mv "$PGDATA"' },
@@ -33,7 +33,7 @@ export const DATA_PROCEDURES = {
   resubscribe: {
     action:
       'disable the subscription, set its `slot_name` to `NONE`, drop it, empty its tables, and create it again with `create_slot = false`',
-    needs: "Its slot must first be declared under `slots` in Patroni's dynamic configuration, and exist on the leader.",
+    first: "declare its slot under `slots` in Patroni's dynamic configuration, wait until the leader has that slot",
     costs:
       'This erases the rows that only the subscriber has. Its tables are incomplete until every row is copied again.',
     tried: [{ trial: 'resubscribe', has: 'create_slot = false' }],
@@ -41,32 +41,31 @@ export const DATA_PROCEDURES = {
   'drop-slot': {
     action:
       "take the slot out of Patroni's `slots`, or drop it with `pg_drop_replication_slot()` if it is not listed there",
-    needs: 'Its consumer must be gone for good.',
+    first: 'make sure that the consumer is gone for good',
     costs: 'The consumer can never resume from its position, and needs a new copy of the data.',
     tried: [{ trial: 'drop-slot', has: 'pg_drop_replication_slot' }],
   },
   'rebuild-etcd': {
     action: 'rebuild etcd with empty data directories and a new `initial-cluster-token`',
-    needs: 'Rebuild etcd only if no majority of its members can be started with their data.',
+    first: "make sure that no majority of etcd's members can be started with their data",
     costs: 'The rebuild erases all keys, also those of other programs. Patroni writes its own again.',
     tried: [{ scenario: 'etcd-wiped-new-token', has: 'token: new' }],
   },
   'compact-etcd': {
     action: "compact etcd's history, defragment one member after the other, and run `etcdctl alarm disarm`",
-    needs: 'Every member must be running.',
+    first: 'check that every member of etcd is running',
     costs: 'Compaction erases the old revisions of all keys, and a member does not answer while it is defragmented.',
     tried: [{ scenario: 'etcd-quota', has: 'fault: etcd-quota' }],
   },
   'promote-site': {
     action: 'promote the surviving site by removing its `standby_cluster` setting',
-    needs: 'First fence the lost site. No Patroni may start there until its DCS has a `standby_cluster` setting.',
+    first: 'fence the lost site, so that no Patroni starts there before its DCS has a `standby_cluster` setting',
     costs: 'The promotion loses the writes that this site has not received, even in synchronous mode.',
     tried: [{ scenario: 'site-loss', has: 'fault: promote-site' }],
   },
   'rebuild-site': {
-    action:
-      'stop the returning site, add `standby_cluster` to its DCS, and start its nodes with empty data directories',
-    needs: 'If its writes matter, copy the data directory of its leader first.',
+    action: 'stop that site, add `standby_cluster` to its DCS, and start its nodes with empty data directories',
+    first: "copy the data directory of the returning site's leader if its writes matter",
     costs: 'This erases all data of that site.',
     tried: [{ scenario: 'site-returns-as-primary', has: 'rebuild: true' }],
   },

@@ -9,6 +9,12 @@ it('writes a procedure out in place, with its needs and costs after the first se
   );
 });
 
+it('puts what must precede a destructive step directly before its command', () => {
+  expect(expandProcedures('As a last resort, {do:force-failover}.')).toMatch(
+    /^As a last resort, first make sure that the old leader is down[^.]*, and then promote .*`\. A forced failover loses/,
+  );
+});
+
 it.each(['Call {name} about $& and {do:page-the-dba}.\n', '{do:constructor}', ''])("keeps a user's text %j", (text) => {
   expect(expandProcedures(text)).toBe(text);
 });

@@ -5,8 +5,8 @@ import { PROCEDURES } from './registry.js';
 export const REFERENCE = /\{([Dd])o:([a-z-]+)\}/g;
 
 /**
- * Replaces each reference by what `format` makes of the procedure's action. A reference to an unknown name stays as
- * it is, since it may be a user's own text.
+ * Replaces each reference by what `format` makes of the procedure's action, with what must precede it. A reference to
+ * an unknown name stays as it is, since it may be a user's own text.
  */
 export function replaceReferences(
   text: string,
@@ -15,9 +15,15 @@ export function replaceReferences(
   return text.replaceAll(REFERENCE, (reference, initial: string, name: string) => {
     const procedure = PROCEDURES.get(name);
     if (!procedure) return reference;
-    const { action } = procedure;
+    const action =
+      procedure.first === undefined ? procedure.action : `first ${procedure.first}, and then ${procedure.action}`;
     return format(initial === 'D' ? action.charAt(0).toUpperCase() + action.slice(1) : action, name, procedure);
   });
+}
+
+/** Whether the text advises a procedure that can destroy data, or moves the leader. */
+export function isDestructive(text: string): boolean {
+  return [...text.matchAll(REFERENCE)].some(({ 2: name = '' }) => PROCEDURES.get(name)?.first !== undefined);
 }
 
 /** Writes out each procedure that the text refers to. What it needs and costs follows the first sentence that names it. */
@@ -26,7 +32,7 @@ export function expandProcedures(text: string): string {
   const expandSentence = (sentence: string): string => {
     const notes: string[] = [];
     const expanded = replaceReferences(sentence, (action, name, { needs, costs }) => {
-      if (!explained.has(name)) notes.push(needs, costs);
+      if (!explained.has(name)) notes.push(...(needs === undefined ? [] : [needs]), costs);
       explained.add(name);
       return action;
     });

@@ -3,8 +3,8 @@ import type { Procedure } from './procedure.js';
 /** Procedures that stop, start or redirect a running program. */
 export const PROCESS_PROCEDURES = {
   switchover: {
-    action: 'switch over to a healthy replica (`patronictl switchover --candidate`)',
-    needs: 'The candidate must stream with little lag.',
+    action: 'switch over to that replica (`patronictl switchover --candidate`)',
+    first: 'check that a replica streams with little lag',
     costs: 'A switchover ends all sessions on the leader, and stops writes for seconds.',
     tried: [
       { scenario: 'switchover', has: 'operation: switchover' },
@@ -13,7 +13,7 @@ export const PROCESS_PROCEDURES = {
   },
   'force-failover': {
     action: 'promote a replica with `patronictl failover --candidate`',
-    needs: 'First make sure that the old leader is down, and that you cannot bring it back.',
+    first: 'make sure that the old leader is down and cannot be brought back',
     costs: 'A forced failover loses every write that this replica lacks, even in synchronous mode.',
     tried: [
       { trial: 'force-failover-lagging', has: 'patronictl failover --candidate' },
@@ -22,13 +22,13 @@ export const PROCESS_PROCEDURES = {
   },
   'stop-old-primary': {
     action: "stop the old leader's PostgreSQL with `pg_ctl stop -m immediate`",
-    needs: 'First check in `patronictl list` that another node is the leader.',
+    first: 'check in `patronictl list` that another node is the leader',
     costs: 'When the node rejoins, pg_rewind discards the writes that only it has.',
     tried: [{ trial: 'stop-old-primary', has: 'pg_ctl stop -m immediate' }],
   },
   'power-off-leader': {
     action: 'power off the host of the failing leader',
-    needs: 'Before a power-off, check that a replica may be promoted, or already has been.',
+    first: 'check that a replica may be promoted or already has been',
     costs: 'The failover waits up to `ttl`, and loses the writes that no replica has received.',
     tried: [
       { scenario: 'disk-stall-fenced', has: 'fault: power-loss' },

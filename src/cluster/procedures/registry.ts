@@ -18,6 +18,6 @@ export const PROCEDURES_BY_SUBJECT: Readonly<Record<string, Readonly<Record<stri
 export const PROCEDURES: ReadonlyMap<string, Procedure> = new Map(Object.entries(BY_NAME));
 
 /** For a rule whose fix is a procedure. The fix takes its needs and costs, and adds only what depends on the cluster. */
-export function getProcedure(name: keyof typeof BY_NAME): Procedure {
+export function getProcedure<Name extends keyof typeof BY_NAME>(name: Name): (typeof BY_NAME)[Name] {
   return BY_NAME[name];
 }

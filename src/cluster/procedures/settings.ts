@@ -62,7 +62,7 @@ export const SETTING_PROCEDURES = {
   },
   'clone-after-failed-rewind': {
     action: 'turn on `remove_data_directory_on_rewind_failure`',
-    needs: 'Use that setting only if you will never need the writes that a failover has lost.',
+    first: 'make sure that you will never need the writes that a failover has lost',
     costs: 'After any failed pg_rewind, Patroni then erases the data directory and copies all data anew.',
     tried: [{ trial: 'asynchronous', has: 'remove_data_directory_on_rewind_failure: true' }],
   },

@@ -67,11 +67,7 @@ describe('a failed run', () => {
   });
 
   it.for([
-    [
-      'rewind-lacks-wal',
-      /could not open file/,
-      /`patronictl reinit`.*`remove_data_directory_on_rewind_failure`.*`use_slots`/,
-    ],
+    ['rewind-lacks-wal', /could not open file/, /`use_slots`.*save the writes .*, and then .*`patronictl reinit`/],
     ['foreign-data', /system ID mismatch/, /^Patroni exits on the data of another cluster[^`]*$/],
   ] as const)('gives the remedy for the node that stays out in %s', ([name, cause, remedy]) => {
     const result = replay(`causes/${name}`);
@@ -317,7 +313,7 @@ describe('an incident from a public report', () => {
     expect(verdict).toBe('fail');
     expect(cause).toContain('the only synchronous standby, patroni3, had the tag nofailover');
     expect(remedy).toMatch(
-      /^Remove the tag `nofailover` from the synchronous standby, .* promoted at once\. Bring the old leader back\. As a last resort, .*even in synchronous mode\.$/,
+      /^Remove the tag `nofailover` from the synchronous standby, .* promoted at once\. Bring the old leader back\. As a last resort, first .*even in synchronous mode\.$/,
     );
   });
 
@@ -402,6 +398,39 @@ describe('commits that stall for 0.37 s', () => {
   it("are not blamed on the client's connection, since direct writes stalled too", () => {
     expect(replay(file).brokenLinks).toMatchObject([{ kind: 'commits-hang' }]);
   });
+});
+
+describe('advice that can destroy data', () => {
+  it('is not given for a history file that no primary wrote', () => {
+    const { verdict, cause, remedy } = replay('causes/stale-history-file');
+    expect([verdict, remedy]).toEqual(['fail', undefined]);
+    expect(cause).toMatch(/timeline 2, which no primary had\..*“requested timeline 2 is not a child of/);
+    expect(cause).not.toContain('diverged');
+  });
+
+  it('is not given for a replica that still replays WAL', () => {
+    const file = 'causes/slot-expires-in-maintenance';
+    const edit = mapEvents((event) =>
+      event.kind === 'probe' && event.target === 'patroni2' ? { ...event, lsn: `0/${Math.round(event.t)}` } : event,
+    );
+    expect(replay(file).remedy).toContain('`patronictl reinit`');
+    expect(replay(file, { edit }).remedy).toBeUndefined();
+  });
+
+  it('is not given while PostgreSQL goes on as a primary without its Patroni', () => {
+    const edit = mapEvents((event) =>
+      event.kind === 'probe' && event.target === 'patroni1' && event.t > 50_000 && event.t < 90_000
+        ? { ...event, outcome: 'ok', inRecovery: false }
+        : event,
+    );
+    const { remedy } = replay('causes/nofailover-sync-left', { edit });
+    expect(remedy).toMatch(/^Remove the tag `nofailover`/);
+    expect(remedy).not.toContain('patronictl failover');
+  });
+});
+
+it('a remedy promises no bound for commits that waited until the heal', () => {
+  expect(replay('causes/replay-hangs-remote-apply').remedy).toMatch(/^So that commits wait for no standby alone/);
 });
 
 it('a run that passes has neither a link nor a remedy', () => {

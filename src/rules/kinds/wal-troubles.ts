@@ -21,7 +21,7 @@ const replicaWithoutWal = troubleRule('replica-without-wal', 'replica', (trouble
   const title = 'A replica receives no WAL';
   const what = `${member} receives no WAL${usesArchive ? ' by streaming, at most whole files from the archive' : ''}`;
   const whyNoFix = expandProcedures(
-    'The log of its PostgreSQL says why. If the WAL that it needs is gone, {do:reinit}.',
+    'The log of its PostgreSQL says why. If neither the leader nor an archive has the WAL that it needs, {do:reinit}.',
   );
   if (isStandbyLeader)
     return { title, severity: 'data-loss', text: `${what}: the standby cluster falls behind its source`, whyNoFix };
@@ -45,7 +45,7 @@ const unusedSlot = troubleRule('unused-slot', 'slot', ({ member, slot, isOfMembe
   text: `the ${slot.type} slot ${slot.name} on ${member} holds ${formatBytes(slot.retainedBytes ?? 0)} of WAL, and nothing reads from it: the WAL grows until max_slot_wal_keep_size, or until the disk is full`,
   whyNoFix: isOfMember
     ? 'Patroni keeps it for a member: bring that member back, or take it out of the cluster.'
-    : expandProcedures('Start its consumer, or {do:drop-slot}.'),
+    : expandProcedures('Start its consumer. If you cannot, {do:drop-slot}.'),
 }));
 
 const failingArchive = troubleRule('failing-archive', 'archive', (trouble) => {

@@ -83,7 +83,9 @@ export const KNOWN_BUGS: readonly KnownBug[] = [
     effect: 'a replica that dies right after its base backup never streams again, and serves old rows',
     releases: seenSince('3.0.2', '3.3.10', '4.0.9', '4.1.3'),
     upstream: [3576, 3577],
-    workaround: expandProcedures('The fix needs PostgreSQL 15 or later. If a replica is stuck, {do:reinit}.'),
+    workaround: expandProcedures(
+      'The fix needs PostgreSQL 15 or later. If a replica died right after its base backup and is stuck since, {do:reinit}.',
+    ),
     command: 'explore --suite bookworm --for 60min --seed 2',
     fails: ['convergence', 'rejoin', 'stale-reads'],
     faults: [BASE_BACKUP],
@@ -186,7 +188,7 @@ export const KNOWN_BUGS: readonly KnownBug[] = [
     faults: [/ on replica/],
     sign: 'rewind-ruled-out-early',
     isSignProof: true,
-    workaround: expandProcedures('Until then, if a replica is stuck, {do:reinit}.'),
+    workaround: expandProcedures('Until then, if a crashed replica stays on the old timeline, {do:reinit}.'),
   },
   {
     id: 'postmaster-kill-timeline',
@@ -234,7 +236,7 @@ export const KNOWN_BUGS: readonly KnownBug[] = [
     faults: [/^pause on leader/, /^kill/],
     sign: 'old-leader-took-key-back',
     workaround: expandProcedures(
-      'The fix has a gap. If a leader was frozen for longer than ttl, do not resume it, but {do:power-off-leader}.',
+      'The fix has a gap. If a leader was frozen for longer than ttl, do not resume it. {Do:power-off-leader}.',
     ),
   },
   {

@@ -99,7 +99,7 @@ export const HARM_REMEDIES: readonly (Remedy<Analysis> & { checks: readonly Chec
     when: ({ hungPools }) => hungPools.some(({ pool, isKeptByProxy }) => pool === 'writer' && isKeptByProxy),
   },
   {
-    text: 'Save the rows that only such a replica has, and then {do:reinit}. So that Patroni promotes no node from an older timeline, {do:check-timeline}.',
+    text: 'So that Patroni promotes no node from an older timeline, {do:check-timeline}. Such a replica needs a new copy, so {do:reinit}.',
     checks: ['convergence'],
     when: (analysis) => findTwinTimeline(analysis)?.isProven === true,
   },

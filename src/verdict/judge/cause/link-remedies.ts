@@ -7,6 +7,7 @@ import { findBar, findSyncKey } from '../cluster/sync-key.js';
 import type { Injection } from '../events/injections.js';
 import { LEAST_TTL_MS } from '../failover/dominant-phase.js';
 import type { Holdup } from '../failover/holdups.js';
+import { isPrimary } from '../failover/leader.js';
 import { durationOf } from '../outage/outage.js';
 import type { LinkInRun } from './describe-link.js';
 import { listTaggedStandbys } from './election.js';
@@ -88,6 +89,7 @@ export const LINK_REMEDIES: readonly LinkRemedy[] = [
     when: (link) =>
       hasHoldup(link, ...BY_RULE) &&
       link.analysis.holdups.some(({ node, kind }) => node === link.leader && ['silent', 'empty-data'].includes(kind)) &&
+      !wasStillPrimary(link) &&
       listTried(link.analysis, 'failover').every(({ t }) => t < link.outage.fromMs),
   },
   {
@@ -104,7 +106,7 @@ export const LINK_REMEDIES: readonly LinkRemedy[] = [
     when: (link) => isPlannedStop(link) && hasLogged(link, /Demoting self \(graceful\)/),
   },
   {
-    text: 'Patroni starts a stopped PostgreSQL again for up to `primary_start_timeout`, and keeps the key meanwhile. To fail over at once, {do:fail-over-on-crash}.',
+    text: 'Patroni keeps the key while it starts a stopped PostgreSQL again. To fail over at once, {do:fail-over-on-crash}.',
     rule: 'slow-crash-recovery',
     leader: ['changes'],
     when: (link) =>
@@ -131,7 +133,7 @@ export const LINK_REMEDIES: readonly LinkRemedy[] = [
     when: (link) => link.patroni?.synchronousModeStrict === true && hasLostAllStandbys(link),
   },
   {
-    text: 'Commits wait for a synchronous standby until Patroni names another, which `wal_sender_timeout` and `ttl` bound. So that they wait for no standby alone, {do:quorum-commit}.',
+    text: 'So that commits wait for no standby alone, {do:quorum-commit}.',
     scenario: 'sync-standby-freeze',
     when: (link) => !link.patroni?.quorumCommit && hasLostSyncStandby(link) && !hasLostAllStandbys(link),
   },
@@ -147,7 +149,7 @@ export const LINK_REMEDIES: readonly LinkRemedy[] = [
     when: (link) => wasRefused(link, /pg_hba\.conf/),
   },
   {
-    text: "Patroni does not watch what the application's sessions are answered. Alert on this error, so that a person can decide on a switchover.",
+    text: "Patroni does not watch what the application's sessions are answered. Alert on this error.",
     leader: ['changes'],
     when: (link) =>
       ['refuses', 'connection-fails'].includes(link.kind) &&
@@ -249,6 +251,13 @@ function listHoldupsOfReplicas({ link, leader, analysis: { holdups } }: LinkInRu
 
 function hasHoldup(link: LinkInRun, ...kinds: Holdup['kind'][]): boolean {
   return listHoldupsOfReplicas(link).some((kind) => kinds.includes(kind));
+}
+
+/** PostgreSQL outlives a Patroni that is silent. A forced failover would then make a second primary. */
+function wasStillPrimary({ analysis: { facts }, leader, outage }: LinkInRun): boolean {
+  const lostMs = facts.leaderKeys.find(({ op, t }) => op === 'delete' && t > outage.fromMs)?.t ?? outage.fromMs;
+  const probe = facts.probesByNode.get(leader)?.find(({ startMs }) => startMs > lostMs);
+  return probe === undefined || isPrimary(probe);
 }
 
 function hasLostItsData({ analysis, leader }: LinkInRun): boolean {

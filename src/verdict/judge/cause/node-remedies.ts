@@ -1,10 +1,11 @@
-import { isTruthy, scalarText, sectionOf } from '../../../cluster/components/patroni/values.js';
+import { scalarText, sectionOf } from '../../../cluster/components/patroni/values.js';
 import type { LogLine, LogTag } from '../../../history/events.js';
 import type { Analysis } from '../analysis.js';
 import { configurationOfRun } from '../cluster/configuration.js';
 import { findTags } from '../cluster/sync-key.js';
 import { readDynamicConfig } from '../decisions/settings.js';
-import { obstacleOf, REPAIRED } from '../rejoin/stuck-node.js';
+import type { Facts } from '../events/facts.js';
+import { obstacleOf, REPAIRED, RETRIES_MS } from '../rejoin/stuck-node.js';
 import { listTried, type Remedy } from './remedy.js';
 
 /** A node that does not follow the leader at the end. */
@@ -14,6 +15,8 @@ interface AbsentNode {
   /** Its lines since the first step. */
   logs: LogLine[];
   obstacle: LogTag | undefined;
+  /** It met the obstacle in every attempt and got no further, or its pg_rewind failed, which Patroni tries only once. */
+  isStuck: boolean;
 }
 
 /** What pg_rewind says when the WAL since the last common checkpoint is gone. */
@@ -28,35 +31,21 @@ export const NODE_REMEDIES: readonly Remedy<AbsentNode>[] = [
     when: ({ analysis, node }) => /exceeds "?max_wal_senders/.test(findError(analysis, node)),
   },
   {
+    text: 'Patroni copies a node from a replica with the tag `clonefrom`, even if that is stale. {Do:untag-clonefrom}.',
+    when: (absent) => needsNewCopy(absent) && listStaleSources(absent).length > 0,
+  },
+  {
     text: '{Do:reinit}.',
-    when: ({ analysis, node, obstacle }) =>
-      obstacle !== undefined &&
-      obstacle !== 'slot-missing' &&
-      analysis.ledger.truth?.inRecovery === false &&
-      !findError(analysis, node).startsWith('pg_basebackup') &&
-      !findError(analysis, node).includes(OF_OTHER_CLUSTER) &&
-      !wasReinitialized(analysis, node) &&
-      listStaleSources(analysis, node).length === 0,
+    when: (absent) =>
+      needsNewCopy(absent) &&
+      !findError(absent.analysis, absent.node).startsWith('pg_basebackup') &&
+      !findError(absent.analysis, absent.node).includes(OF_OTHER_CLUSTER) &&
+      (!wasReinitialized(absent) || listStaleSources(absent).length > 0),
   },
   {
     text: 'Patroni exits on the data of another cluster, so it cannot be asked for a reinit. {Do:move-data-aside}.',
     when: ({ analysis, node }) =>
       findError(analysis, node).includes(OF_OTHER_CLUSTER) && analysis.ledger.truth?.inRecovery === false,
-  },
-  {
-    text: 'Patroni copies a node from a replica with the tag `clonefrom`, even if that is stale. {Do:untag-clonefrom}. Then {do:reinit}.',
-    when: ({ analysis, node, obstacle }) => obstacle !== undefined && listStaleSources(analysis, node).length > 0,
-  },
-  {
-    text: 'To have Patroni make a new copy by itself, {do:clone-after-failed-rewind}.',
-    hazard: 'failed-rewind',
-    when: ({ analysis: { scenario }, node, obstacle }) => {
-      const settings: Record<string, unknown> = {
-        ...sectionOf(scenario.stack.patroni?.['postgresql']),
-        ...scenario.stack.local?.[node],
-      };
-      return obstacle === 'rewind-failed' && !isTruthy(settings['remove_data_directory_on_rewind_failure']);
-    },
   },
   {
     text: 'To keep the WAL that is missing next time, {do:keep-wal}.',
@@ -83,10 +72,11 @@ export function chooseNodeRemedies(analysis: Analysis): Remedy[] {
   const sinceMs = facts.firstFaultMs ?? 0;
   return listAbsent(analysis).flatMap((node) => {
     const logs = facts.logs.filter((log) => log.node === node && log.t >= sinceMs);
-    const evidence = obstacleOf(facts, node, sinceMs)?.evidence ?? [];
-    const repair = logs.findLast(({ tag }) => tag === 'rewind-failed' || REPAIRED.includes(tag))?.tag;
-    const obstacle = repair === 'rewind-failed' ? repair : logs.findLast(({ id }) => evidence.includes(id))?.tag;
-    return NODE_REMEDIES.filter(({ when }) => when({ analysis, node, logs, obstacle }));
+    const { tag, isLasting = false } = obstacleOf(facts, node, sinceMs) ?? {};
+    const repair = logs.findLast((log) => log.tag === 'rewind-failed' || REPAIRED.includes(log.tag))?.tag;
+    const obstacle = repair === 'rewind-failed' ? repair : tag;
+    const isStuck = obstacle === 'rewind-failed' || (isLasting && !hasReplayedLately(facts, node));
+    return NODE_REMEDIES.filter(({ when }) => when({ analysis, node, logs, obstacle, isStuck }));
   });
 }
 
@@ -95,15 +85,27 @@ export function listAbsent({ nodeErrors, rejoin }: Analysis): string[] {
   return [...new Set(rejoin.node !== null && rejoin.obstacle ? [...nodes, rejoin.node] : nodes)];
 }
 
+/** Whether the node's own data keeps it out, and the final read has found a leader to copy from. */
+function needsNewCopy({ analysis, obstacle, isStuck }: AbsentNode): boolean {
+  const isOfData = obstacle !== undefined && obstacle !== 'slot-missing';
+  return isOfData && isStuck && analysis.ledger.truth?.inRecovery === false;
+}
+
+/** A node that cannot stream may still be catching up from the archive. */
+function hasReplayedLately({ probesByNode, load }: Facts, node: string): boolean {
+  const last = probesByNode.get(node)?.filter(({ t }) => t > load.toMs - RETRIES_MS && t <= load.toMs) ?? [];
+  return new Set(last.flatMap(({ lsn }) => lsn ?? [])).size > 1;
+}
+
 /** The other absent nodes from which Patroni may copy this one (dcs/__init__.py, get_clone_member). */
-function listStaleSources(analysis: Analysis, node: string): string[] {
+function listStaleSources({ analysis, node }: AbsentNode): string[] {
   const isSource = (other: string): boolean =>
     /^true$/i.test(scalarText(findTags(analysis, other, Infinity)['clonefrom']));
   return listAbsent(analysis).filter((other) => other !== node && isSource(other));
 }
 
 /** Whether the run has tried a reinit of the node, and has done nothing to it since. */
-function wasReinitialized(analysis: Analysis, node: string): boolean {
+function wasReinitialized({ analysis, node }: AbsentNode): boolean {
   const last = listTried(analysis, 'reinit').filter((one) => (one.node ?? node) === node);
   const hitMs = analysis.injections.findLast((one) => one.node === node)?.beganMs ?? 0;
   return last.some(({ t }) => t >= hitMs);

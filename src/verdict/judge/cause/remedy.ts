@@ -1,4 +1,4 @@
-import { expandProcedures, replaceReferences } from '../../../cluster/procedures/expand.js';
+import { expandProcedures, isDestructive, replaceReferences } from '../../../cluster/procedures/expand.js';
 import type { Procedure } from '../../../cluster/procedures/procedure.js';
 import type { FixAdvice } from '../../../scenario/file/files-say.js';
 import type { Analysis } from '../analysis.js';
@@ -19,12 +19,11 @@ export interface Remedy<Evidence = never> {
 }
 
 export function formatRemedies(remedies: readonly Remedy[]): string {
-  const texts = new Set(remedies.map(({ text }) => text));
   const sources = remedies.flatMap((remedy) => [
     ...listPages(remedy),
     ...(remedy.scenario === undefined ? [] : [`the scenario \`${remedy.scenario}\``]),
   ]);
-  const advice = expandProcedures([...texts].join(' '));
+  const advice = expandProcedures(listSentences(remedies).join(' '));
   return [advice, ...(sources.length > 0 ? [`See ${formatList([...new Set(sources)])}.`] : [])].join(' ');
 }
 
@@ -33,7 +32,7 @@ export function splitRemedies(remedies: readonly Remedy[]): FixAdvice[] {
   const fixes: FixAdvice[] = [];
   const explained = new Set<Procedure>();
   let pending: string[] = [];
-  for (const sentence of [...new Set(remedies.map(({ text }) => text))].join(' ').split(/(?<=\.)\s/)) {
+  for (const sentence of listSentences(remedies)) {
     const procedures: Procedure[] = [];
     pending.push(
       replaceReferences(sentence, (action, _name, procedure) => {
@@ -44,12 +43,20 @@ export function splitRemedies(remedies: readonly Remedy[]): FixAdvice[] {
     );
     if (procedures.length === 0) continue;
     const cost = procedures.map(({ costs }) => costs).join(' ');
-    fixes.push({ changes: [pending.join(' ')], checkFirst: procedures.map(({ needs }) => needs), cost });
+    const checkFirst = procedures.flatMap(({ needs }) => needs ?? []);
+    fixes.push({ changes: [pending.join(' ')], ...(checkFirst.length > 0 && { checkFirst }), cost });
     pending = [];
   }
   if (pending.length > 0) fixes.push({ changes: [pending.join(' ')] });
   const [manual] = remedies.flatMap(listPages);
   return fixes.map((fix, index) => (index === 0 && manual !== undefined ? { ...fix, manual } : fix));
+}
+
+/** Each remedy once, and those that can destroy data last. */
+function listSentences(remedies: readonly Remedy[]): string[] {
+  return [...new Set(remedies.map(({ text }) => text))]
+    .sort((a, b) => Number(isDestructive(a)) - Number(isDestructive(b)))
+    .flatMap((text) => text.split(/(?<=\.)\s/));
 }
 
 function listPages({ rule, hazard }: Remedy): string[] {

@@ -68,8 +68,7 @@ function whyOut(analysis: Analysis, node: string): string | undefined {
   const wellMs = lastMs('rewind-done', 'basebackup-done');
   const isKilled = ({ step, node: hit, beganMs }: Injection): boolean =>
     hit === node && beganMs < lastMs('data-unusable') && step !== null && traitsOf(step).killsPatroni === true;
-  const evidence = obstacleOf(facts, node, 0)?.evidence ?? [];
-  const obstacle = facts.logs.findLast(({ id }) => evidence.includes(id))?.tag;
+  const obstacle = obstacleOf(facts, node, 0)?.tag;
   const logged = obstacle && HAZARDS.find((hazard) => hazard.obstacle === obstacle)?.name;
   if (hazardFor('stuck', logged, configuration ? promisesOf(configuration) : {})) return logged;
   const rewindMs = lastMs('rewind-start');

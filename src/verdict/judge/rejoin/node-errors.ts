@@ -8,6 +8,7 @@ import { findUnpromoted, missedPromotion } from '../failover/promotion.js';
 import type { Interval } from '../run-result.js';
 import { STALLED_MS } from './streaming.js';
 import { REPAIRED, twoAttemptsMs } from './stuck-node.js';
+import { findUnknownTimeline } from './unknown-timeline.js';
 
 /** The error that a node logged while it failed to stream, or to become the primary. */
 export interface NodeError extends Pick<LogError, 'node' | 'program' | 'message' | 'source'> {
@@ -120,9 +121,9 @@ function groupErrors({ logErrors, firstFaultMs }: Facts, node: string): Readonly
 
 function chooseError(facts: Facts, failure: Failure, routine: ReadonlySet<string>): NodeError | undefined {
   const { node, failedTo } = failure;
-  const hasDiverged = facts.logs.some(
-    (log) => log.node === node && log.tag === 'timeline-forked' && log.t >= failure.fromMs,
-  );
+  const hasDiverged =
+    facts.logs.some((log) => log.node === node && log.tag === 'timeline-forked' && log.t >= failure.fromMs) &&
+    findUnknownTimeline(facts, node) === undefined;
   const candidates = [...groupErrors(facts, node)].flatMap(([key, all]) => {
     const repeats = all.filter(({ t }) => t >= failure.fromMs);
     const last = repeats.at(-1);
@@ -131,7 +132,7 @@ function chooseError(facts: Facts, failure: Failure, routine: ReadonlySet<string
     return lasts(facts, repeats, failure) ? [{ last, count: countRepeats(all) }] : [];
   });
   const [best] = candidates.sort(
-    (a, b) => rank(a.last) - rank(b.last) || b.last.message.length - a.last.message.length,
+    (a, b) => rank(a.last, hasDiverged) - rank(b.last, hasDiverged) || b.last.message.length - a.last.message.length,
   );
   if (!best) return undefined;
   const { program, message, lineNumber: line, source, id } = best.last;
@@ -154,9 +155,9 @@ function lasts(facts: Facts, repeats: readonly LogError[], { node, failedTo, toM
 }
 
 /** Patroni repairs a diverged node, so any error that keeps it from doing so tells more than the divergence. */
-function rank({ program, tag }: LogError): number {
+function rank({ program, tag }: LogError, hasDiverged: boolean): number {
   if (tag === 'dcs-error') return BY_RANK.length + 1;
-  return tag === 'timeline-forked' ? BY_RANK.length : BY_RANK.indexOf(program);
+  return tag === 'timeline-forked' && hasDiverged ? BY_RANK.length : BY_RANK.indexOf(program);
 }
 
 function countRepeats(errors: readonly LogError[]): number {

@@ -4,12 +4,15 @@ import { interruptedRewindIn } from './interrupted-rewind.js';
 import { wouldLogRepair } from './rejoin-means.js';
 import type { Recovery } from './rejoin.js';
 import { REWIND_CHECK, wasCheckedTooEarly } from './early-check.js';
+import { findUnknownTimeline } from './unknown-timeline.js';
 
 /** What keeps a node from following its leader. */
 export interface Obstacle {
   /** A clause: "the leader has removed the WAL that it needs". */
   reason: string;
   evidence: number[];
+  /** The kind of its log lines, unless the history contradicts them. */
+  tag?: LogTag;
   /** The node ran into it again and again, and Patroni did nothing about it: waiting does not help. */
   isLasting: boolean;
 }
@@ -62,10 +65,13 @@ export function obstacleOf(facts: Facts, node: string, fromMs: number): Obstacle
   const isOff = facts.nodesWithoutRewind?.includes(node) === true;
   const repairMs = logs.findLast(({ tag }) => REPAIRS.includes(tag))?.t ?? 0;
   const first = logs.find(({ tag, t }) => tag === last.tag && t > repairMs) ?? last;
+  const seen = { evidence: [...new Set([first.id, last.id])], isLasting: last.t - first.t >= twoAttemptsMs(facts) };
+  const unknown = last.tag === 'timeline-forked' ? findUnknownTimeline(facts, node) : undefined;
+  if (unknown !== undefined) return { ...seen, reason: `it asked for timeline ${unknown}, which no primary had` };
   return {
+    ...seen,
+    tag: last.tag,
     reason: `${last.line.includes('can no longer access') ? SLOT_LOST : (REASONS[last.tag] ?? '')}${last.tag === 'timeline-forked' ? describeRewind(own, isLogged, isOff) : ''}`,
-    evidence: [...new Set([first.id, last.id])],
-    isLasting: last.t - first.t >= twoAttemptsMs(facts),
   };
 }
 
