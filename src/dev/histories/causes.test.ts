@@ -59,7 +59,7 @@ describe('a failed run', () => {
     ],
     ['causes/strict-loses-standby', {}, 'commits-hang', /completed no commit/, /`synchronous_mode_strict`/],
     ['causes/check-port-blocked', {}, 'marked-down', /marked down \(DOWN L4TOUT\)/, /REST API it cannot reach/],
-  ] as const)('names the first broken link of %s', ([file, change, kind, cause, remedy]) => {
+  ] as const)('names the broken link of %s', ([file, change, kind, cause, remedy]) => {
     const result = replay(file, change);
     expect([result.verdict, result.brokenLinks?.[0]?.kind]).toEqual(['fail', kind]);
     expect(result.cause).toMatch(cause);
@@ -194,7 +194,7 @@ describe('a failed run', () => {
   it('names the missed limit before the broken link', () => {
     const { kept, ...result } = replay('causes/check-port-blocked');
     const summary = renderBriefSummary(result, kept, { width: 80, color: false, runDir: 'run', reproduce: 'again' });
-    expect(summary).toMatch(/limit is\s3 s\.[^]*\nCause +The first broken link/);
+    expect(summary).toMatch(/limit is\s3 s\.[^]*\nCause +When the limit passed, the broken link/);
   });
 
   it('blames no link that was not observed', () => {
@@ -222,7 +222,12 @@ describe('an incident from a public report', () => {
   it.for([
     ['one-backend-killed', /went through crash recovery/, /terminated by signal 9/, /client's connection/],
     ['missed-lock-update', /etcd was down, and patroni2 demoted itself/, /retry_timeout 3 s/, /did not serve/],
-    ['slow-network-failsafe', /could not renew it in etcd and demoted itself\.$/, /POST \S+failsafe/, /expires/],
+    [
+      'slow-network-failsafe',
+      /could not renew it in etcd and demoted itself\. The fault `latency`/,
+      /POST \S+failsafe/,
+      /expires/,
+    ],
     [
       'slot-expires-in-maintenance',
       /refused the request, after it had logged “Member patroni2 exceeds maximum replication lag”.*patroni2 did not stream/,
@@ -375,7 +380,7 @@ it.for([
 it('giving way to the winner ends an election, and is not why the key was free', () => {
   const { verdict, cause, details } = replay('causes/permissions-everywhere');
   expect(verdict).toBe('fail');
-  expect(cause).toMatch(/no node held it\. .*has invalid permissions/);
+  expect(cause).toMatch(/no node took the leader key\. .*has invalid permissions/);
   expect(`${cause} ${details}`).not.toContain('less WAL');
 });
 
@@ -397,6 +402,45 @@ describe('commits that stall for 0.37 s', () => {
 
   it("are not blamed on the client's connection, since direct writes stalled too", () => {
     expect(replay(file).brokenLinks).toMatchObject([{ kind: 'commits-hang' }]);
+  });
+});
+
+describe('the cause of a miss', () => {
+  it.for([
+    ['no-candidate-healed-early', '< 30s', /no node took the leader key.*“[^”]*I am not allowed to promote”/],
+    ['repository-dies-with-leader', '< 30s', /still in recovery\. The fault `archive-outage` was in force on patroni1/],
+    ['repository-wider-limit', '< 30s', /for about 28\.\d s: .*still in recovery\. The fault `archive-outage`/],
+    ['replay-hangs-remote-apply', '< 10s', /patroni2, which had stopped replaying WAL .*remote_apply.*`process`/],
+  ] as const)('is the link that was broken when the limit passed, in %s', ([name, writeOutage, cause]) => {
+    const { brokenLinks, causes } = replay(`causes/${name}`, { expect: { writeOutage } });
+    expect(brokenLinks).toMatchObject([{ isAtLimit: true }]);
+    expect(causes?.[0]?.observed).toMatch(cause);
+    expect(causes?.[0]?.observed).not.toContain('ttl');
+  });
+
+  it.for([
+    ['< 10s', ['leader-silent', 'in-recovery']],
+    ['< 45s', ['in-recovery']],
+  ] as const)('has the wait for the key only if the timers alone miss the limit: %s', ([writeOutage, kinds]) => {
+    const { brokenLinks } = replay('causes/repository-wider-limit', { expect: { writeOutage } });
+    expect(brokenLinks?.map(({ kind }) => kind)).toEqual(kinds);
+  });
+
+  it('gives no length for a link that our heal has mended', () => {
+    const { cause } = replay('causes/repository-dies-with-leader', { expect: { writeOutage: '< 10s' } });
+    expect(cause).toMatch(/The link that stayed broken was PostgreSQL: /);
+  });
+
+  it('concerns the change of the leader, and not an outage that met its limit', () => {
+    const { causes } = replay('causes/base-conf-deleted');
+    expect(causes).toMatchObject([{ check: 'leader' }]);
+    expect(causes?.[0]?.observed).toMatch(/patroni3 cannot start PostgreSQL, .*“configuration file recursion in/);
+    expect(causes?.[0]?.observed).not.toContain('for about');
+  });
+
+  it('is the refusal of an operation', () => {
+    const { causes } = replay('causes/switchover-to-async');
+    expect(causes?.[0]?.observed).toMatch(/^Patroni refused .*candidate name does not match with sync_standby/);
   });
 });
 

@@ -19,6 +19,8 @@ export interface LinkInRun extends BrokenLink {
   patroni: EffectiveConfig['patroni'] | undefined;
   /** The check has already said what kept each node from leading. */
   hasHoldups: boolean;
+  /** Another link stayed broken until our heal, so mending this one would not have ended the outage. */
+  isOutlasted: boolean;
 }
 
 const TITLES: Readonly<Record<Link, string>> = {
@@ -37,7 +39,7 @@ const CLAUSES: Readonly<Record<BreakKind, (link: LinkInRun) => string>> = {
     `${link.leader} could not renew it in ${recordedDcs(link.analysis.facts.start?.nodes).model.title} and demoted itself${describeExpiry(link)}`,
   'leader-silent': (link) => `Patroni on ${link.leader} had stopped answering${describeExpiry(link)}`,
   'key-free': ({ hasHoldups, analysis: { facts, holdups } }) =>
-    ['no node held it', !hasHoldups && describeHoldups(holdups, facts)].filter(Boolean).join(', since '),
+    ['no node took the leader key', !hasHoldups && describeHoldups(holdups, facts)].filter(Boolean).join(', since '),
   'shutting-down': (link) => `${describeHolder(link)} ${describeRestart(link) ?? 'was shutting down'}`,
   'not-running': (link) => `${describeHolder(link)} ${describeRestart(link) ?? 'was stopped or starting'}`,
   'not-answering': (link) => `${describeHolder(link)} did not answer`,
@@ -56,14 +58,20 @@ const CLAUSES: Readonly<Record<BreakKind, (link: LinkInRun) => string>> = {
   },
 };
 
-/** One sentence for each link. */
-export function describeLinks(links: readonly LinkInRun[]): string[] {
+/** One sentence for each link. `isLengthMissed`: how long the outage took has failed a check. */
+export function describeLinks(links: readonly LinkInRun[], isLengthMissed: boolean): string[] {
   return links.map((link, index) => {
-    if (link.isUnmended) return `The link that stayed broken was ${TITLES[link.link]}: ${CLAUSES[link.kind](link)}.`;
-    const subject = index === 0 ? 'The first broken link was' : 'Then it was';
-    const share = link.ms > 0.9 * durationOf(link.outage) ? '' : `, for about ${formatDuration(link.ms)}`;
-    return `${subject} ${TITLES[link.link]}${share}: ${CLAUSES[link.kind](link)}.`;
+    const isWhole = link.ms > 0.9 * durationOf(link.outage);
+    const share = isLengthMissed && !link.isUnmended && !isWhole ? `, for about ${formatDuration(link.ms)}` : '';
+    const title = link.kind === 'key-free' ? 'the election' : TITLES[link.link];
+    return `${introduce(link, index, links.length)} ${title}${share}: ${CLAUSES[link.kind](link)}.`;
   });
+}
+
+function introduce({ isAtLimit, isUnmended }: LinkInRun, index: number, count: number): string {
+  if (isAtLimit) return `When the limit passed, ${index === 0 ? 'the broken link' : 'it'} was`;
+  if (index === 0) return count > 1 ? 'The first broken link was' : 'The broken link was';
+  return isUnmended ? 'The link that stayed broken was' : 'Then it was';
 }
 
 function describeQuorum({ others = [], analysis: { facts } }: LinkInRun): string {

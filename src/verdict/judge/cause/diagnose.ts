@@ -1,7 +1,7 @@
 import type { Analysis } from '../analysis.js';
 import { formatList, sentence } from '../checks/check.js';
 import { hasTag, type CheckName } from '../checks/index.js';
-import { findLowerBoundMs } from '../checks/write-outage.js';
+import { findLowerBoundMs, upperBound } from '../checks/write-outage.js';
 import { heldTheKey, sawLeaderKey } from '../failover/leader.js';
 import { lacksStandby, NO_STANDBY } from '../outage/no-standby.js';
 import { durationOf } from '../outage/outage.js';
@@ -11,7 +11,9 @@ import { findBrokenLinks, type BrokenLink } from './broken-links.js';
 import { describeLinks } from './describe-link.js';
 import { explainSyncKey, explainWrongWinner, hasWrongWinner } from './election.js';
 import { HARM_REMEDIES } from './harm-remedies.js';
+import { describeFaults, describeStandbys, quoteHoldups } from './link-evidence.js';
 import { LINK_REMEDIES } from './link-remedies.js';
+import { isWithin, type BreakKind } from './links.js';
 import { chooseNodeRemedies, listAbsent } from './node-remedies.js';
 import { explainPromotion } from './promotions.js';
 import { explainRefusal, findRefusal, findRefusedStep } from './refusals.js';
@@ -27,6 +29,9 @@ export interface Diagnosis {
 }
 
 export const NO_DIAGNOSIS: Diagnosis = { links: [], sentences: [], remedies: [] };
+
+/** Their own clause already says why the load was refused. */
+const TELL_REFUSAL: readonly BreakKind[] = ['refuses', 'connection-fails', 'in-recovery'];
 
 /** `failed` has the names of all failed checks. */
 type Diagnose = (analysis: Analysis, check: Check, failed: readonly string[]) => Diagnosis;
@@ -60,26 +65,40 @@ function chooseDiagnosis(name: string): Diagnose | undefined {
 
 function diagnoseOutage(analysis: Analysis, check: Check, failed: readonly string[]): Diagnosis {
   const { facts, scenario, leadership, nodeErrors } = analysis;
-  const { worst: outage, neverEnded } = analysis.outage;
-  if (!outage) return NO_DIAGNOSIS;
-  const links = findBrokenLinks(analysis, outage);
-  const hasHoldups = check.name === 'leader' ? leadership.change === null : neverEnded;
-  const inRun = links.map((link) => ({ ...link, analysis, outage, hasHoldups, patroni: facts.config?.patroni }));
-  const sentences = describeLinks(inRun);
-  const refusal = findRefusal(facts, outage);
-  if (refusal !== undefined && !links.some(({ kind }) => kind === 'refuses' || kind === 'connection-fails'))
-    sentences.push(`The load was refused with “${refusal}”.`);
+  const { worst, all, neverEnded } = analysis.outage;
   const wanted = scenario.expect.leader;
+  const isLengthMissed = failed.some((name) => hasTag(name, 'write-outage'));
+  const hasMoved = check.name === 'timeline' || (check.name === 'leader' && wanted === 'stays');
+  const { change } = leadership;
+  const outage = hasMoved && !isLengthMissed && change ? all.find((one) => isWithin(change, one)) : worst;
+  if (!outage) return NO_DIAGNOSIS;
+  const limitMs = isLengthMissed ? (upperBound(analysis) ?? 0) : Infinity;
+  const links = findBrokenLinks(analysis, outage, { limitMs, isStart: hasMoved });
+  const hasHoldups = check.name === 'leader' ? change === null : neverEnded;
+  const unmended = links.find(({ isUnmended }) => isUnmended);
+  const run = { analysis, outage, hasHoldups, patroni: facts.config?.patroni };
+  const inRun = links.map((link) => ({ ...link, ...run, isOutlasted: unmended !== undefined && unmended !== link }));
+  const quotes = inRun.flatMap(quoteHoldups);
+  const sentences = [...describeLinks(inRun, isLengthMissed), ...quotes, ...inRun.flatMap(describeStandbys)];
+  const refusal = findRefusal(facts, outage);
+  if (refusal !== undefined && !links.some(({ kind }) => TELL_REFUSAL.includes(kind)))
+    sentences.push(`The load was refused with “${refusal}”.`);
   const unreplaced = links.find(({ kind }) => kind === 'key-free' || (kind === 'not-running' && wanted === 'changes'));
   if (unreplaced && wanted !== 'stays') sentences.push(...explainSyncKey(analysis, unreplaced.leader, outage));
   const isStandbyNeeded = lacksStandby(analysis);
-  const errors = nodeErrors.filter(({ failedTo }) => failedTo === 'lead' || isStandbyNeeded);
+  // What keeps a leader from starting has also made it give its key up.
+  const errors = nodeErrors.filter(
+    ({ node, failedTo, cannotStart }) =>
+      failedTo === 'lead' ||
+      isStandbyNeeded ||
+      (cannotStart && links.some((link) => link.kind === 'not-running' && link.leader === node)),
+  );
   sentences.push(...quoteErrors(errors.filter(({ event }) => !check.evidence.includes(event))));
   if (isStandbyNeeded && check.name !== 'write-outage') sentences.push(sentence(NO_STANDBY));
+  sentences.push(...describeFaults(inRun));
 
   // A scenario may also demand an outage. One that was too short needs no remedy.
-  const isTooLong =
-    failed.some((name) => hasTag(name, 'write-outage')) && durationOf(outage) >= findLowerBoundMs(analysis);
+  const isTooLong = isLengthMissed && durationOf(outage) >= findLowerBoundMs(analysis);
   const useful = LINK_REMEDIES.filter(({ leader }) =>
     leader && wanted !== 'any' ? leader.includes(wanted) : isTooLong,
   );

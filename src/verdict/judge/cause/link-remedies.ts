@@ -220,9 +220,8 @@ function findLimitMs({ analysis }: LinkInRun): number | undefined {
 }
 
 function wouldMeetLimit(link: LinkInRun, savedMs: number): boolean {
-  return (
-    savedMs > 0 && !link.analysis.outage.neverEnded && durationOf(link.outage) - savedMs < (findLimitMs(link) ?? 0)
-  );
+  const isLengthKnown = !link.analysis.outage.neverEnded && !link.isOutlasted;
+  return savedMs > 0 && isLengthKnown && durationOf(link.outage) - savedMs < (findLimitMs(link) ?? 0);
 }
 
 function reachesAllMembers(link: LinkInRun): boolean {

@@ -58,10 +58,8 @@ export function explainRefusal(analysis: Analysis): string[] {
     ({ node, program, rarity }) => node === holder && program === 'patroni' && rarity > RARE,
   );
   const quotes = reasons.slice(0, MOST_REASONS).map(({ message }) => `“${message}”`);
-  return [
-    ...(refused.isReported ? [] : [`patronictl answered “${refused.answer}”.`]),
-    ...(quotes.length > 0
-      ? [`Patroni refused the request, after it had logged ${formatList(quotes)} on ${holder}.`]
-      : []),
-  ];
+  const answer = refused.isReported ? [] : [`patronictl answered “${refused.answer}”.`];
+  if (quotes.length > 0)
+    return [...answer, `Patroni refused the request, after it had logged ${formatList(quotes)} on ${holder}.`];
+  return refused.isReported ? [`Patroni refused the request (${refused.answer}).`] : answer;
 }

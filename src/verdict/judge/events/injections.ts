@@ -1,3 +1,4 @@
+import { traitsOf } from '../../../scenario/faults/registry.js';
 import { isSelector, roleNamed } from '../../../scenario/faults/selectors.js';
 import type { FaultStage } from '../../../history/events.js';
 import type { FailureMode } from '../../../history/failure-mode.js';
@@ -100,6 +101,11 @@ function stepMatcher(scenario: Scenario): (stage: FaultStage) => Pick<Injection,
 /** Whether it is a command that no undo has ended. Its `healed` is then the time at which its node left. */
 export function isOpenEnded({ command, healing }: Injection): boolean {
   return command !== undefined && healing === null;
+}
+
+/** Whether the fault stays in force until its heal. An operation, for example, is over by itself. */
+export function isHealable({ step }: Injection): boolean {
+  return step !== null && traitsOf(step).healable;
 }
 
 /** Whether the injection was aimed at that node. */

@@ -52,7 +52,7 @@ const PREDICATES: Readonly<Partial<Record<Kind, string>>> = {
 };
 
 /** A shorter election needs no reason: a request to a dead member alone takes 2 s. */
-const SLOW_ELECTION_MS = 5000;
+export const SLOW_ELECTION_MS = 5000;
 /** A cycle of Patroni may take this much longer than loop_wait. */
 const CYCLE_WORK_MS = 3000;
 

@@ -1,5 +1,7 @@
+import { HOLDUP_LINES } from '../../../history/holdup-lines.js';
 import { fingerprintError, type LogError } from '../../../history/log-error.js';
 import type { Analysis } from '../analysis.js';
+import { listNewLines, RARE } from '../decisions/new-lines.js';
 import type { Facts } from '../events/facts.js';
 import { grouped } from '../events/grouped.js';
 import { hits } from '../events/injections.js';
@@ -13,6 +15,10 @@ import { findUnknownTimeline } from './unknown-timeline.js';
 /** The error that a node logged while it failed to stream, or to become the primary. */
 export interface NodeError extends Pick<LogError, 'node' | 'program' | 'message' | 'source'> {
   failedTo: 'stream' | 'lead';
+  /** Patroni tried in vain to start its PostgreSQL, which has answered no query since. */
+  cannotStart?: true;
+  /** A rare line that PostgreSQL logged just before the error. It often has the reason, which the error lacks. */
+  precededBy?: string;
   /** How often the node logged it since the first fault. */
   count: number;
   /** The copy of the log, relative to the run's directory. `line` is that of the last repeat. */
@@ -25,6 +31,8 @@ type Failure = Pick<NodeError, 'node' | 'failedTo'> & Interval;
 
 /** The default of wal_retrieve_retry_interval. */
 const RETRY_MS = 5000;
+/** One process of PostgreSQL logs a reason and its error within this time. */
+const SAME_BURST_MS = 50;
 /** Every standby logs these while there is no primary. */
 const LACKS_PRIMARY = /the primary server|to primary|WAL stream|walreceiver|working with (leader|primary|master)/;
 /** Patroni's check for a rewind can fail on every standby, and harms only one that has diverged. */
@@ -137,7 +145,27 @@ function chooseError(facts: Facts, failure: Failure, routine: ReadonlySet<string
   if (!best) return undefined;
   const { program, message, lineNumber: line, source, id } = best.last;
   const place = { file: `logs/${node}.log`, line, ...(source !== undefined && { source }) };
-  return { node, failedTo, program, message, count: best.count, ...place, event: id };
+  const precededBy = findPreceding(facts, best.last);
+  const circumstances = {
+    ...(cannotStart(facts, failure) && { cannotStart: true as const }),
+    ...(precededBy !== undefined && { precededBy }),
+  };
+  return { node, failedTo, program, message, count: best.count, ...place, ...circumstances, event: id };
+}
+
+function cannotStart({ logs, probesByNode }: Facts, { node, fromMs, toMs }: Failure): boolean {
+  const answeredMs = probesByNode.get(node)?.findLast(({ t, outcome }) => t <= toMs && outcome === 'ok')?.t ?? 0;
+  const sinceMs = Math.max(fromMs, answeredMs);
+  return logs.some(
+    (log) => log.node === node && log.t > sinceMs && log.t <= toMs && HOLDUP_LINES['start-failed'].test(log.line),
+  );
+}
+
+function findPreceding(facts: Facts, { node, program, t }: LogError): string | undefined {
+  if (program !== 'postgresql') return undefined;
+  const lines = listNewLines(facts, { fromMs: t - SAME_BURST_MS, toMs: t });
+  const last = lines.findLast((line) => line.node === node && line.program === program && line.level === 'info');
+  return last && last.rarity > RARE ? last.message : undefined;
 }
 
 /** Whether the error came with each attempt until the end of the failure. */

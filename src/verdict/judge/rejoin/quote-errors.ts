@@ -11,11 +11,13 @@ const HAS_EXCEPTION = /(?:^|[ .(])[A-Z]\w*(?:Error|Exception|Failed)[:(]/;
 export function quoteErrors(errors: readonly NodeError[]): string[] {
   const quoted = errors.filter(({ program, message }) => program !== 'patroni' || !HAS_EXCEPTION.test(message));
   return [...grouped(quoted, ({ message }) => fingerprintError(message)).values()].flatMap((same) =>
-    same.map(({ node, failedTo, message, count, file, line, source }, index) => {
+    same.map(({ node, failedTo, cannotStart, precededBy, message, count, file, line, source }, index) => {
       const times = count === 1 ? 'once' : `${count} times`;
       const place = `${file}:${line}${source === undefined ? '' : `, from ${source}`}`;
+      const failure = cannotStart && failedTo === 'stream' ? 'cannot start PostgreSQL' : FAILURES[failedTo];
+      const words = `${precededBy === undefined ? '' : `“${precededBy}”, and then `}“${message}”`;
       return index === 0
-        ? `${node} ${FAILURES[failedTo]}, and logged ${times}: “${message}” (${place}).`
+        ? `${node} ${failure}, and logged ${times}: ${words} (${place}).`
         : `${node} logged the same ${times} (${place}).`;
     }),
   );
