@@ -331,7 +331,8 @@ describe('an incident from a public report', () => {
 
   it('quotes the refusal that patronictl has printed, and what led to it', () => {
     const screen = onScreen(replay('causes/nosync-then-switchover'));
-    expect(screen).toMatch(/Assigning synchronous standby status to \[\].*received switchover request/);
+    const page = replay('causes/nosync-then-switchover').decisions?.excerpt?.lines?.map(({ message }) => message);
+    expect(page?.join(' ')).toMatch(/Assigning synchronous standby status to \[\].*received switchover request/);
     expect(screen).toContain('patronictl answered “Switchover failed, details: 412, switchover is not possible');
     expect(screen).toContain('Remove the tag nosync');
     expect(screen).not.toContain('replaces no leader');
@@ -426,9 +427,9 @@ describe('the cause of a miss', () => {
     expect(brokenLinks?.map(({ kind }) => kind)).toEqual(kinds);
   });
 
-  it('gives no length for a link that our heal has mended', () => {
-    const { cause } = replay('causes/repository-dies-with-leader', { expect: { writeOutage: '< 10s' } });
-    expect(cause).toMatch(/The link that stayed broken was PostgreSQL: /);
+  it('gives no length for a link that stayed broken until our heal, or until the end', () => {
+    expect(replay('causes/repository-dies-with-leader').cause).toContain('link was PostgreSQL: ');
+    expect(replay('causes/hba-rewritten').cause).toContain("link was the client's connection: ");
   });
 
   it('concerns the change of the leader, and not an outage that met its limit', () => {
@@ -441,6 +442,42 @@ describe('the cause of a miss', () => {
   it('is the refusal of an operation', () => {
     const { causes } = replay('causes/switchover-to-async');
     expect(causes?.[0]?.observed).toMatch(/^Patroni refused .*candidate name does not match with sync_standby/);
+  });
+});
+
+describe('the result on a terminal', () => {
+  const draw = (name: string): string => {
+    const { kept, ...result } = replay(`causes/${name}`);
+    const reproduce = `patroni-chaos run ${name}.yaml --profile fast --suite trixie --seed 123456`;
+    return renderBriefSummary(result, kept, { width: 80, color: false, runDir: 'run', reproduce });
+  };
+
+  it.for([
+    'base-conf-deleted',
+    'both-nodes-promote',
+    'hba-rewritten',
+    'no-candidate-healed-early',
+    'repository-dies-with-leader',
+    'stale-history-file',
+    'switchover-to-async',
+  ])('has no quote below the cause of %s, and at most 25 lines', (name) => {
+    const screen = draw(name);
+    expect(screen).not.toMatch(/^Logs/m);
+    expect(screen.trimEnd().split('\n').length).toBeLessThanOrEqual(25);
+  });
+
+  it('keeps the one line that decides, with its setting', () => {
+    expect(draw('dump-on-replica')).toMatch(
+      /^Logs .*conflict with recovery\n +In force: max_standby_streaming_delay 3s\.\nInspect/m,
+    );
+  });
+
+  it('leaves weaker quotes and later fixes to the page', () => {
+    expect(draw('failsafe-site-cut').trimEnd().split('\n')).toHaveLength(25);
+    expect(draw('rewind-lacks-wal')).toMatch(/use_slots[^]*The report has further steps/);
+    expect(draw('rewind-lacks-wal')).not.toContain('reinit');
+    const { kept, ...result } = replay('causes/rewind-lacks-wal');
+    expect(renderMarkdown(result, kept)).toMatch(/patronictl reinit[^]*Failed to rewind from healthy primary/);
   });
 });
 

@@ -24,6 +24,8 @@ export interface Cause {
   observed?: string;
   /** The part that the user's files show. */
   mistake?: Mistake | undefined;
+  /** It quotes the line that decides, or needs none, so a terminal quotes nothing more. */
+  isComplete?: true;
   /** `remedy` in parts. */
   fixes?: FixAdvice[] | undefined;
 }
@@ -43,7 +45,7 @@ export function explainCause(analysis: Analysis, checks: readonly Check[], bugs:
     const ofOutage = failed.filter((check) => check !== first.check && hasTag(check.name, 'write-outage'));
     all.push(...diagnoseCheck(tellingCheck('fail', ofOutage)));
   }
-  const causes = all.map(({ check, sentences, remedies }): Cause => {
+  const causes = all.map(({ check, sentences, remedies, isComplete }): Cause => {
     const proven = bugs.filter(({ isShown, mayExplain }) => isShown && mayExplain.includes(check.name));
     const explanation = [...sentences, ...proven.map(({ id }) => `That is the known bug ${id}.`)].join(' ');
     // An audit has the fixes of its rules, and a known bug has its own remedy.
@@ -52,6 +54,7 @@ export function explainCause(analysis: Analysis, checks: readonly Check[], bugs:
       check: check.name,
       finding: sentence(check.reason ?? check.name, analysis.facts.patroniNodes),
       ...(explanation !== '' && { explanation, observed: explanation }),
+      ...(isComplete && { isComplete }),
       ...(hasRemedy && { remedy: formatRemedies(remedies), fixes: splitRemedies(remedies) }),
     };
   });

@@ -16,14 +16,18 @@ const LACKS_INFO = {
 };
 const MOST_CHANGES = 4;
 
-/** The room of the excerpt in a terminal, beside a label. The further lines of a quote are indented by two. */
-const SCREEN = { lines: 8, columns: 68 };
+/** The most lines that the excerpt takes in a terminal. */
+export const MOST_EXCERPT_LINES = 8;
+/** Further quotes mostly tell what followed from the first. */
+const MOST_QUOTES = 3;
+/** The width of the excerpt in a terminal, beside a label. */
+const COLUMNS = 68;
 const LONGEST_MESSAGE = 120;
 /** A long message does without its addresses first. */
 const ADDRESS = /\(host='[^']*', port=\d+\)|(?<=\s)https?:\/\/[^\s/]+| at "[^"]+"(?: \(\S+\))?, port \d+/g;
 
-/** What is new in the logs, for the first screen. */
-export function decisionsExcerpt(result: RunResult): Block {
+/** What is new in the logs, for the first screen. `room` is the number of lines that it may take in a terminal. */
+export function decisionsExcerpt(result: RunResult, room?: number): Block {
   const { decisions } = result;
   if (!decisions?.excerpt) return false;
   const { excerpt, nodes } = decisions;
@@ -41,31 +45,41 @@ export function decisionsExcerpt(result: RunResult): Block {
     rows.length > 0 && strong(`What is new in the logs, ${formatSpan(excerpt)} into the run`),
     { rows },
     ...describeSettings(lines),
-    ...describeNoNews(decisions),
+    lines.length === 0 && describeNoNews(decisions),
     { rows: states },
   ];
   return [
     { only: ['html', 'markdown'], blocks: page },
-    { only: ['terminal'], blocks: listExcerptLines(result) },
+    { only: ['terminal'], blocks: listExcerptLines(result, room) },
     describeGaps(decisions),
   ];
 }
 
-/** The excerpt for a terminal: the best quotes that fit its room, in order of time, and the settings that they are about. */
-export function listExcerptLines({ decisions }: RunResult): string[] {
+/**
+ * The excerpt for a terminal: the best quotes that fit its room, in order of time, and the settings that they are about.
+ * The best one is shown in any room. Routine lines are left to the page.
+ */
+export function listExcerptLines({ decisions, causes = [] }: RunResult, room = MOST_EXCERPT_LINES): string[] {
   if (!decisions?.excerpt) return [];
-  const all = listLines(decisions);
+  const all = listLines(decisions).filter(({ isRoutine, isInCause }) => isInCause ?? !isRoutine);
   const format = (shown: readonly ExcerptLine[]): string[] => [
     ...all.filter((line) => shown.includes(line) && !line.isInCause).map(formatExcerptLine),
     ...describeSettings(shown),
   ];
   const shown = all.filter(({ isInCause }) => isInCause);
-  for (const line of all.filter(({ isInCause }) => !isInCause).sort((a, b) => a.rank - b.rank)) {
-    const height = format([...shown, line]).flatMap((text) => wrap(text, SCREEN.columns)).length;
-    if (height > SCREEN.lines) break;
+  const quotes = all.filter(({ isInCause }) => !isInCause).sort((a, b) => a.rank - b.rank);
+  for (const line of quotes.slice(0, MOST_QUOTES)) {
+    const height = format([...shown, line]).flatMap((text) => wrap(text, COLUMNS)).length;
+    if (height > room && line !== quotes[0]) break;
     shown.push(line);
   }
-  return [...format(shown), ...describeNoNews(decisions)];
+  const isExplained = causes.some(({ explanation }) => explanation !== undefined);
+  return all.length > 0 || isExplained ? format(shown) : describeNoNews(decisions);
+}
+
+/** The settings that the lines within a cause are about. */
+export function describeSettingsOfCause({ decisions }: RunResult): string[] {
+  return describeSettings(decisions?.excerpt?.lines?.filter(({ isInCause }) => isInCause) ?? []);
 }
 
 /** The result of an older release has the quotes only by node. */
@@ -98,7 +112,7 @@ function describeSettings(lines: readonly ExcerptLine[]): string[] {
 
 function describeNoNews(decisions: Decisions): string[] {
   const { excerpt, nodes, hasAllLevels, overflows } = decisions;
-  if (!excerpt || listLines(decisions).length > 0) return [];
+  if (!excerpt) return [];
   const isComplete = hasAllLevels && !overflows && nodes.every(({ lacksInfo }) => lacksInfo !== 'log-unread');
   const subject = isComplete ? 'The logs have' : 'The recorded part of the logs has';
   return [`${subject} no kind of line that healthy failovers lack, ${formatSpan(excerpt)} into the run.`];

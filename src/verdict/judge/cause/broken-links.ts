@@ -16,7 +16,7 @@ export interface BrokenLink extends Break {
   atMs?: number;
   /** It was broken when the limit passed. */
   isAtLimit?: true;
-  /** It was still broken when we healed the fault, so its length is unknown. */
+  /** It was still broken when we healed the fault or ended the run, so its length is unknown. */
   isUnmended?: true;
 }
 
@@ -37,13 +37,13 @@ const LEAST_SHARE = 0.1;
 
 /**
  * The links that explain a miss, in order of time: the one that was broken when the limit passed, the one that cost most
- * time, and the one that only our heal mended. The wait for the leader key belongs to every failover, so it is among
+ * time, and the one that stayed broken. The wait for the leader key belongs to every failover, so it is among
  * them only if the timers alone miss the limit, or if no other link was broken for long.
  */
 export function findBrokenLinks(analysis: Analysis, whole: Interval, { limitMs, isStart }: Missed): BrokenLink[] {
   const healMs = findHealMs(analysis, whole, limitMs);
   const outage = { fromMs: whole.fromMs, toMs: healMs ?? whole.toMs };
-  const links = listLinks(analysis, outage, limitMs, healMs !== undefined);
+  const links = listLinks(analysis, outage, limitMs, healMs !== undefined || analysis.outage.neverEnded);
   if (isStart && limitMs === Infinity) return links.slice(0, 1);
   const wait = links.find((link) => isWaitForKey(analysis, link, whole));
   const others = links.filter((link) => link !== wait);
@@ -56,7 +56,7 @@ export function findBrokenLinks(analysis: Analysis, whole: Interval, { limitMs, 
 }
 
 /** Each link that was broken for a good part of the outage, in order of time. */
-function listLinks(analysis: Analysis, outage: Interval, limitMs: number, isHealed: boolean): BrokenLink[] {
+function listLinks(analysis: Analysis, outage: Interval, limitMs: number, isUnended: boolean): BrokenLink[] {
   const chain = new Chain(analysis, outage);
   const stepMs = durationOf(outage) / MOMENTS;
   const moments = Array.from({ length: MOMENTS }, (_, index) => outage.fromMs + (index + 0.5) * stepMs).flatMap(
@@ -77,7 +77,7 @@ function listLinks(analysis: Analysis, outage: Interval, limitMs: number, isHeal
     // A link that breaks for a moment at the start, and again at the end, belongs to the end.
     .sort((a, b) => findMiddle(a).atMs - findMiddle(b).atMs);
   const atLimit = moments.find(({ atMs }) => limitMs > 0 && Math.abs(atMs - outage.fromMs - limitMs) <= stepMs);
-  const last = isHealed ? moments.at(-1) : undefined;
+  const last = isUnended ? moments.at(-1) : undefined;
   return groups.map((same): BrokenLink => {
     const typical = findMiddle(findMostFrequent(same, ({ kind }) => kind));
     const isAtLimit = atLimit !== undefined && same.includes(atLimit);

@@ -19,7 +19,7 @@ export interface LinkInRun extends BrokenLink {
   patroni: EffectiveConfig['patroni'] | undefined;
   /** The check has already said what kept each node from leading. */
   hasHoldups: boolean;
-  /** Another link stayed broken until our heal, so mending this one would not have ended the outage. */
+  /** Another link stayed broken, so mending this one would not have ended the outage. */
   isOutlasted: boolean;
 }
 

@@ -5,7 +5,7 @@ import { findLowerBoundMs, upperBound } from '../checks/write-outage.js';
 import { heldTheKey, sawLeaderKey } from '../failover/leader.js';
 import { lacksStandby, NO_STANDBY } from '../outage/no-standby.js';
 import { durationOf } from '../outage/outage.js';
-import { quoteErrors } from '../rejoin/quote-errors.js';
+import { isQuotable, quoteErrors } from '../rejoin/quote-errors.js';
 import type { Check } from '../run-result.js';
 import { findBrokenLinks, type BrokenLink } from './broken-links.js';
 import { describeLinks } from './describe-link.js';
@@ -15,7 +15,7 @@ import { describeFaults, describeStandbys, quoteHoldups } from './link-evidence.
 import { LINK_REMEDIES } from './link-remedies.js';
 import { isWithin, type BreakKind } from './links.js';
 import { chooseNodeRemedies, listAbsent } from './node-remedies.js';
-import { explainPromotion } from './promotions.js';
+import { explainPromotion, isLostToStalePromotion } from './promotions.js';
 import { explainRefusal, findRefusal, findRefusedStep } from './refusals.js';
 import type { Remedy } from './remedy.js';
 
@@ -26,6 +26,8 @@ export interface Diagnosis {
   remedies: Remedy[];
   /** It covers the worst outage of writes. */
   isOfOutage?: true;
+  /** It quotes the line that decides, or needs none. */
+  isComplete?: boolean;
 }
 
 export const NO_DIAGNOSIS: Diagnosis = { links: [], sentences: [], remedies: [] };
@@ -40,7 +42,7 @@ type Diagnose = (analysis: Analysis, check: Check, failed: readonly string[]) =>
 export const DIAGNOSES: Readonly<Partial<Record<CheckName, Diagnose>>> = {
   timeline: diagnoseOutage,
   leader: diagnoseLeader,
-  'lost-writes': (analysis) => ({ ...NO_DIAGNOSIS, sentences: explainPromotion(analysis) }),
+  'lost-writes': diagnoseLoss,
   answers: diagnoseRefusal,
   steps: diagnoseRefusal,
   rejoin: diagnoseAbsence,
@@ -54,7 +56,8 @@ export function diagnose(analysis: Analysis, check: Check, failed: readonly stri
   const remedies = HARM_REMEDIES.filter(
     (remedy) => remedy.checks.some((name) => name === check.name) && remedy.when(analysis),
   );
-  return { ...diagnosis, remedies: [...remedies, ...diagnosis.remedies] };
+  const hasError = analysis.nodeErrors.some((error) => check.evidence.includes(error.event) && isQuotable(error));
+  return { ...diagnosis, remedies: [...remedies, ...diagnosis.remedies], ...(hasError && { isComplete: true }) };
 }
 
 function chooseDiagnosis(name: string): Diagnose | undefined {
@@ -104,7 +107,10 @@ function diagnoseOutage(analysis: Analysis, check: Check, failed: readonly strin
   );
   const remedies: Remedy[] = useful.filter(({ when }) => inRun.some(when));
   if (isStandbyNeeded) remedies.push(...chooseNodeRemedies(analysis));
-  return { links, sentences, remedies, isOfOutage: true };
+  const isRefused =
+    refusal !== undefined && links.some(({ kind }) => kind === 'refuses' || kind === 'connection-fails');
+  const isComplete = quotes.length > 0 || isRefused || errors.some(isQuotable);
+  return { links, sentences, remedies, isOfOutage: true, isComplete };
 }
 
 /** A leader that keeps its key stays, whatever else is broken. That surprises more users than any failure. */
@@ -130,7 +136,13 @@ function diagnoseRefusal(analysis: Analysis): Diagnosis {
   const remedies = chooseNodeRemedies(analysis);
   // The remedies speak of "the node".
   const absent = remedies.length > 0 ? [`At the end, ${formatList(listAbsent(analysis))} did not stream.`] : [];
-  return { links: [], sentences: [...explainRefusal(analysis), ...absent], remedies };
+  const refusal = explainRefusal(analysis);
+  const isComplete = refusal.length > 0 && listAbsent(analysis).length === 0;
+  return { links: [], sentences: [...refusal, ...absent], remedies, isComplete };
+}
+
+function diagnoseLoss(analysis: Analysis): Diagnosis {
+  return { ...NO_DIAGNOSIS, sentences: explainPromotion(analysis), isComplete: isLostToStalePromotion(analysis) };
 }
 
 function diagnoseAbsence(analysis: Analysis): Diagnosis {

@@ -10,7 +10,7 @@ import { findTwinTimeline } from '../rejoin/twin-timelines.js';
 import { ASK_FOR_PRIMARY } from '../routes/client-cause.js';
 import { hasUnprotectedCommit } from '../writes/unprotected-commits.js';
 import { HANG_MS } from './links.js';
-import { findStalePromotion, findUnsynchronousPromotion } from './promotions.js';
+import { findStalePromotion, findUnsynchronousPromotion, isLostToStalePromotion } from './promotions.js';
 import { findRefusedStep } from './refusals.js';
 import { listTried, type Remedy } from './remedy.js';
 import { CHECKS, hasTag, type CheckName } from '../checks/index.js';
@@ -56,7 +56,10 @@ export const HARM_REMEDIES: readonly (Remedy<Analysis> & { checks: readonly Chec
     text: 'With asynchronous replication, a failover loses the writes that no replica has yet. To prevent that, {do:synchronous-mode}.',
     rule: 'asynchronous',
     checks: ['lost-writes'],
-    when: (analysis) => isLostToFailover(analysis) && analysis.facts.config?.patroni.synchronousMode === false,
+    when: (analysis) =>
+      isLostToFailover(analysis) &&
+      analysis.facts.config?.patroni.synchronousMode === false &&
+      !isLostToStalePromotion(analysis),
   },
   {
     text: 'Set `synchronous_commit` to `on`: otherwise commits do not wait for the synchronous standby.',
@@ -81,7 +84,7 @@ export const HARM_REMEDIES: readonly (Remedy<Analysis> & { checks: readonly Chec
       hasUnprotectedCommit(analysis.facts, analysis.ledger.lost),
   },
   {
-    text: 'In synchronous mode, a switchover needs a synchronous standby. {Do:untag-nosync}. Wait until `patronictl list` shows it as a synchronous standby.',
+    text: 'In synchronous mode, a switchover needs a standby that `patronictl list` shows as synchronous. {Do:untag-nosync}.',
     checks: ['answers', 'steps', 'leader'],
     when: lacksStandbyByTags,
   },

@@ -22,6 +22,11 @@ export function findStalePromotion({ facts, ledger }: Analysis): StalePromotion 
   return undefined;
 }
 
+/** Whether a promotion from an older timeline explains every lost write. */
+export function isLostToStalePromotion(analysis: Analysis): boolean {
+  return findStalePromotion(analysis)?.lost === analysis.ledger.lost.length;
+}
+
 /** The node that took the leader key after the first lost write, if the sync key did not name it then. */
 export function findUnsynchronousPromotion(analysis: Analysis): string | undefined {
   const { holder, t = 0, unc = 0 } = findTakeover(analysis) ?? {};

@@ -1,8 +1,9 @@
 import type { Analysis } from '../analysis.js';
 import type { Facts } from '../events/facts.js';
+import { isPrimary } from '../failover/leader.js';
 import type { Check, Interval } from '../run-result.js';
 import { findMiss, type FirstChange, type Miss } from './first-change.js';
-import { findStepsTime, listNewLines, RARE, type NewLine } from './new-lines.js';
+import { findStepsTime, LACKS_PRIMARY, listNewLines, RARE, type NewLine } from './new-lines.js';
 import { omitOrigin, type Quote } from './quotes.js';
 import { listRelatedSettings, quoteSettings, type QuotedSetting } from './settings.js';
 
@@ -25,6 +26,8 @@ export interface ExcerptLine extends Quote {
   settings?: QuotedSetting[];
   /** A cause quotes it already, so only its settings remain to be shown. */
   isInCause?: true;
+  /** Healthy failovers, restarts or reloads have such lines too, so only a page shows it. */
+  isRoutine?: true;
 }
 
 interface Candidate {
@@ -79,13 +82,14 @@ export function chooseExcerpt(analysis: Analysis, missed: readonly Check[], caus
   const isInCause = ({ message }: NewLine): boolean => cause.includes(`${message}”`);
   const lines = pickLines(dropWeak(candidates, isInCause))
     .map((line, index): ExcerptLine => {
-      const { timesMs: _timesMs, rarity: _rarity, ...logged } = line;
+      const { timesMs: _timesMs, rarity: _rarity, isUsual: _isUsual, ...logged } = line;
       const settings = quoteSettings(analysis, line);
       const quote = { node: line.node, ...omitOrigin(logged), rank: index + 1 };
       return {
         ...quote,
         ...(settings.length > 0 && { settings }),
         ...(isInCause(line) && { isInCause: true }),
+        ...(isRoutine(facts, line, misses) && { isRoutine: true }),
       };
     })
     .sort((a, b) => a.fromMs - b.fromMs || a.line - b.line);
@@ -93,7 +97,7 @@ export function chooseExcerpt(analysis: Analysis, missed: readonly Check[], caus
     node,
     quotes: lines
       .filter((line) => line.node === node && !line.isInCause)
-      .map(({ node: _node, rank: _rank, settings: _settings, ...quote }) => quote),
+      .map(({ node: _node, rank: _rank, settings: _settings, isRoutine: _isRoutine, ...quote }) => quote),
   }));
   return { check: first.check, ...time, ...(first.change && { change: first.change }), nodes, lines };
 }
@@ -112,11 +116,29 @@ function scoreLine(facts: Facts, line: NewLine, misses: readonly Miss[]): number
     line.rarity > RARE && misses.some((miss) => lastedUntilEnd(line, miss)) ? LASTING : 1,
     isAboutSetting(line) ? ABOUT_SETTING : 1,
     facts.patroniNodes.includes(line.node) ? 1 : OF_OTHER_NODE,
-    line.shape.split('#').length > line.shape.split(' ').length ? OF_FIGURES : 1,
+    isOfFigures(line) ? OF_FIGURES : 1,
   ];
   // A shutdown is usual in a failover, and still the news where it has begun the outage.
   const rarity = misses.some((miss) => cameWithChange(line, miss)) ? Math.sqrt(line.rarity) : line.rarity;
   return weights.reduce((product, weight) => product * weight, rarity);
+}
+
+/** Patroni's reason for a demotion is news wherever it stands, and so is a line about a limit. */
+function isRoutine(facts: Facts, line: NewLine, misses: readonly Miss[]): boolean {
+  if (isOfFigures(line) || followsFromNoPrimary(facts, line)) return true;
+  const givesReason = line.message.includes(' because ') && misses.some((miss) => tellsOfChange(line, miss));
+  return line.isUsual && !givesReason && !isAboutSetting(line);
+}
+
+/** A standby complains for as long as no primary answers, which tells nothing about why none does. */
+function followsFromNoPrimary({ probes }: Facts, { message, timesMs }: NewLine): boolean {
+  const ms = timesMs[(timesMs.length - 1) >> 1] ?? 0;
+  const around = probes.filter(({ t }) => t >= ms && t <= ms + SAME_MOMENT_MS);
+  return LACKS_PRIMARY.test(message) && around.length > 0 && !around.some(isPrimary);
+}
+
+function isOfFigures({ shape }: NewLine): boolean {
+  return shape.split('#').length > shape.split(' ').length;
 }
 
 function lastedUntilEnd({ fromMs, toMs }: NewLine, { endMs }: Miss): boolean {

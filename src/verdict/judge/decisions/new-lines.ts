@@ -12,17 +12,30 @@ export interface NewLine extends Logged {
   timesMs: number[];
   /** 1 if no healthy failover has the shape, and about 0.1 if all have it. */
   rarity: number;
+  /** Some healthy run has its shape or its subject, and it did not go on for much longer than there. */
+  isUsual: boolean;
 }
 
 /** A line with a higher rarity is in at most one of eight healthy failovers. */
 export const RARE = 0.5;
 
-const ROWS = USUAL_SHAPES.map((row) => {
+/** Every standby logs these while there is no primary. */
+export const LACKS_PRIMARY =
+  /the primary server|to primary|WAL stream|walreceiver|working with (leader|primary|master)/;
+
+/** A row of the table of what healthy runs log. */
+export interface UsualShape {
+  shape: string;
+  share: number;
+  longestMs: number;
+}
+
+export const USUAL_ROWS = USUAL_SHAPES.map((row): UsualShape => {
   const [percent, seconds, ...words] = row.split(' ');
   return { shape: words.join(' '), share: Number(percent) / 100, longestMs: 1000 * Number(seconds) };
 });
-const USUAL = new Map(ROWS.map((row) => [row.shape, row]));
-const USUAL_SUBJECTS = new Set(ROWS.map(({ shape }) => findSubject(shape)));
+const USUAL = new Map(USUAL_ROWS.map((row) => [row.shape, row]));
+const USUAL_SUBJECTS = new Set(USUAL_ROWS.map(({ shape }) => findSubject(shape)));
 /** A new reason after a usual subject, as in "could not connect to the primary server: …", counts as this share. */
 const SHARE_OF_SUBJECT = 0.06;
 /** What the cluster logged on its way to the steady state counts as seen in this share of healthy failovers. */
@@ -50,7 +63,7 @@ export function listNewLines(facts: Facts, { fromMs, toMs }: Interval): NewLine[
   return [...grouped(fresh, ({ node, shape }) => `${node} ${shape}`).values()].map((same) => {
     const repeats = listRepeats(same);
     const line = repeats.reduce(mergeRepeats);
-    return { ...line, timesMs: repeats.map(({ fromMs: ms }) => ms), rarity: rateRarity(line, ofStart) };
+    return { ...line, timesMs: repeats.map(({ fromMs: ms }) => ms), ...rateRarity(line, ofStart) };
   });
 }
 
@@ -60,12 +73,12 @@ function listRepeats(same: readonly Logged[]): Logged[] {
   return most.length > 1 ? most : same.slice(0, 1);
 }
 
-function rateRarity(line: Logged, ofStart: ReadonlySet<string>): number {
+function rateRarity(line: Logged, ofStart: ReadonlySet<string>): Pick<NewLine, 'rarity' | 'isUsual'> {
   const usual = USUAL.get(line.shape);
   const lasts = durationOf(line) > 2 * (usual?.longestMs ?? 0) + LASTING_MS;
   const ofSubject = !lasts && USUAL_SUBJECTS.has(findSubject(line.shape)) ? SHARE_OF_SUBJECT : 0;
   const share = Math.max(usual?.share ?? ofSubject, ofStart.has(line.shape) ? SHARE_OF_START : 0);
-  return Math.max(1 / (1 + 8 * share), lasts ? RARE : 0);
+  return { rarity: Math.max(1 / (1 + 8 * share), lasts ? RARE : 0), isUsual: share > 0 && !lasts };
 }
 
 function findSubject(shape: string): string {

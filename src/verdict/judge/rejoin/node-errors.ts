@@ -1,7 +1,7 @@
 import { HOLDUP_LINES } from '../../../history/holdup-lines.js';
 import { fingerprintError, type LogError } from '../../../history/log-error.js';
 import type { Analysis } from '../analysis.js';
-import { listNewLines, RARE } from '../decisions/new-lines.js';
+import { LACKS_PRIMARY, listNewLines, RARE } from '../decisions/new-lines.js';
 import type { Facts } from '../events/facts.js';
 import { grouped } from '../events/grouped.js';
 import { hits } from '../events/injections.js';
@@ -33,8 +33,6 @@ type Failure = Pick<NodeError, 'node' | 'failedTo'> & Interval;
 const RETRY_MS = 5000;
 /** One process of PostgreSQL logs a reason and its error within this time. */
 const SAME_BURST_MS = 50;
-/** Every standby logs these while there is no primary. */
-const LACKS_PRIMARY = /the primary server|to primary|WAL stream|walreceiver|working with (leader|primary|master)/;
 /** Patroni's check for a rewind can fail on every standby, and harms only one that has diverged. */
 const OF_REWIND_CHECK = /^Exception when working with|^Can not fetch local timeline/;
 /** The holdups that an error can be behind. In the others, Patroni follows a rule of the election. */

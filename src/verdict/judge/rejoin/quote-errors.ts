@@ -7,9 +7,13 @@ const FAILURES = { stream: 'does not stream', lead: 'did not serve as the primar
 /** A Python exception, joined to the message of Patroni's that it came with. It is no cause, and is left to the excerpt. */
 const HAS_EXCEPTION = /(?:^|[ .(])[A-Z]\w*(?:Error|Exception|Failed)[:(]/;
 
+export function isQuotable({ program, message }: NodeError): boolean {
+  return program !== 'patroni' || !HAS_EXCEPTION.test(message);
+}
+
 /** Quotes each error once, with its count and place on each node. */
 export function quoteErrors(errors: readonly NodeError[]): string[] {
-  const quoted = errors.filter(({ program, message }) => program !== 'patroni' || !HAS_EXCEPTION.test(message));
+  const quoted = errors.filter(isQuotable);
   return [...grouped(quoted, ({ message }) => fingerprintError(message)).values()].flatMap((same) =>
     same.map(({ node, failedTo, cannotStart, precededBy, message, count, file, line, source }, index) => {
       const times = count === 1 ? 'once' : `${count} times`;

@@ -3,11 +3,12 @@ import { sentence } from '../../judge/checks/check.js';
 import type { Cause } from '../../judge/explain-cause.js';
 import type { Check, RunResult } from '../../judge/run-result.js';
 import { isDoubt, tellingCheck } from '../../judge/verdict.js';
-import { decisionsExcerpt } from '../decisions.js';
+import { decisionsExcerpt, describeSettingsOfCause } from '../decisions.js';
 import type { Row } from '../document/model.js';
 import { clip } from '../terminal/text.js';
 import { describeMistake, listFixRows } from './fixes.js';
 import { label, onScreen } from './lines.js';
+import type { Room } from './room.js';
 import { listNodeQuotes } from '../limits.js';
 
 /** Of a broken client's last lines. */
@@ -35,7 +36,7 @@ export function listDoubtRows(result: RunResult): Row[] {
 }
 
 /** Each cause with its own fixes. */
-export function listCauseRows(result: RunResult): Row[] {
+export function listCauseRows(result: RunResult, { hasAllFixes }: Room): Row[] {
   const { causes, verdict, cause, testErrors } = result;
   if (!causes)
     return verdict === 'inconclusive' && !result.interrupted && result.checks.length > 0 ? [] : [label('Cause', cause)];
@@ -44,9 +45,13 @@ export function listCauseRows(result: RunResult): Row[] {
     .flatMap((one, index) => {
       const texts = explain(one, result);
       const isOpen = texts.length === 0 && !one.fixes && index === 0 && hasLogs(result);
+      const fixes = listFixes(one, result);
+      // Each client needs its own fix.
+      const shown = hasAllFixes || one.check === 'clients' ? fixes : fixes.slice(0, 1);
       return [
         label('Cause', ...texts, isOpen && 'No cause is proven. What the nodes logged may tell.'),
-        ...listFixes(one, result).flatMap((fix) => listFixRows(fix)),
+        ...shown.flatMap((fix) => listFixRows(fix)),
+        label('Fix', shown.length < fixes.length && 'The report has further steps.'),
       ];
     });
 }
@@ -57,7 +62,7 @@ export function listFixes({ check, fixes = [] }: Cause, { clients = [] }: RunRes
 }
 
 /** What the nodes and a broken client logged. A mistake that only makes a failover slow or lossy needs no witness. */
-export function listLogRows(result: RunResult): Row[] {
+export function listLogRows(result: RunResult, { excerptLines }: Room): Row[] {
   const { causes = [], clients = [], verdict } = result;
   if (verdict === 'pass') return [];
   const ofClients = clients
@@ -66,7 +71,9 @@ export function listLogRows(result: RunResult): Row[] {
       lastLines.slice(-SHOWN_LINES).map((line) => clip(`${name}: ${line}`, LONGEST_LINE)),
     );
   const isExplained = causes.every((one) => one.mistake && hasUsualCourse(one, result));
-  return [['Logs', onScreen([ofClients, !isExplained && decisionsExcerpt(result)])]];
+  const isComplete = causes.every((one) => one.isComplete ?? (one.mistake && hasUsualCourse(one, result)));
+  const excerpt = isComplete ? describeSettingsOfCause(result) : decisionsExcerpt(result, excerptLines);
+  return [['Logs', onScreen([ofClients, !isExplained && excerpt])]];
 }
 
 function hasLogs({ decisions }: RunResult): boolean {

@@ -1,3 +1,5 @@
+import type { Room } from './room.js';
+
 /** What a result shows beside the run's own data: it depends on who reads it, and where. */
 export interface ResultContext {
   /** The path of report.html, as the reader would type it. */
@@ -10,4 +12,6 @@ export interface ResultContext {
   packageFolder?: string | undefined;
   /** What to do about an error that has ended the run. */
   hint?: string | undefined;
+  /** Without it, the result is drawn in full. */
+  room?: Room;
 }

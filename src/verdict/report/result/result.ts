@@ -14,6 +14,7 @@ import { hasOnlyCause, writeHeadline } from '../../judge/heading/heading.js';
 import { command, copyable, inReport, linkManual, onScreen } from './lines.js';
 import { listMeasurements, listProven } from './measurements.js';
 import { listRemarkRows } from './remarks.js';
+import { fitResult, FULL_ROOM } from './room.js';
 
 /** The result of a run, as a terminal, a failed test, JUnit and the top of the report show it. */
 export interface DrawnResult {
@@ -28,11 +29,11 @@ export function drawResult(judged: RunResult, context: ResultContext, isMeasured
   const result = isMeasured ? relevant : omitUnproven(relevant);
   const { questions = [] } = result;
   const fixes = listAllFixes(result);
-  const { hint, report } = context;
+  const { hint, report, room = FULL_ROOM } = context;
   const rows: Row[] = [
     ...(isMeasured ? listDoubtRows(result) : []),
-    ...listCauseRows(result),
-    ...listLogRows(result),
+    ...listCauseRows(result, room),
+    ...listLogRows(result, room),
     ...questions.flatMap(listQuestionRows),
     ...listNextSteps(fixes, questions, context),
     announceQuestions(result.laterQuestions ?? []),
@@ -56,6 +57,10 @@ export function drawResult(judged: RunResult, context: ResultContext, isMeasured
 
 /** The result as text. Only a path or a line to copy can be wider than the screen. */
 export function formatResult(result: RunResult, context: ResultContext, screen: Screen, isMeasured?: boolean): string {
+  return fitResult(result, (room) => formatInRoom(result, { ...context, room }, screen, isMeasured));
+}
+
+function formatInRoom(result: RunResult, context: ResultContext, screen: Screen, isMeasured?: boolean): string {
   const { headline, groups } = drawResult(result, context, isMeasured);
   const c = colorsFor(screen.color);
   const word = VERDICT_LABELS[result.verdict];
