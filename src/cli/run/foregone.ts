@@ -13,6 +13,7 @@ export async function describeForegone(
   }: { scenario: Scenario; file?: string | undefined },
   screen: Screen,
   chosenRoutes?: string,
+  isBrief?: boolean,
 ): Promise<string | undefined> {
   if (!scenario.filesSay) return undefined;
   const { findForegone, formatForegone } = await import('../../verdict/report/result/before-run.js');
@@ -20,5 +21,5 @@ export async function describeForegone(
   if (!foregone) return undefined;
   const which = file === undefined ? undefined : await scenarioArgument(file, scenario.name);
   const retry = which && formatRetry(which, { ...listChoices(scenario), chosenRoutes }, foregone.fixes);
-  return formatForegone(foregone, scenario.name, { retry, packageFolder: locatePackage() }, screen);
+  return formatForegone(foregone, scenario.name, { retry, packageFolder: locatePackage(), isBrief }, screen);
 }

@@ -47,19 +47,23 @@ export function progressOf(jobs: readonly Job[], options: SpreadOptions, verbose
   };
 }
 
-/** Says once for each configuration of the user's what is tested and assumed, and then what the files decide already. */
+/**
+ * Says once for each configuration of the user's what is tested and assumed, and then what the files decide already.
+ * `isBrief`: the command ends with each run's result, which has the advice.
+ */
 export async function logWhatFilesSay(
   jobs: readonly (Pick<Job, 'scenario' | 'topology' | 'settings'> & { file?: string })[],
-  chosenRoutes?: string,
+  { chosenRoutes, isBrief }: { chosenRoutes?: string | undefined; isBrief?: boolean } = {},
 ): Promise<void> {
   const own = jobs.filter(({ scenario }) => scenario.stack.changes?.some(({ routine }) => !routine));
   const byFile = new Map(own.toReversed().map((job) => [job.scenario.stack.file, job]));
   for (const job of [...byFile.values()].toReversed()) log(summarizeConfig(job.scenario, job, 'the report'));
   const screen = { width: terminalWidth(process.stderr), color: useColor(process.stderr) };
-  const texts = await Promise.all(jobs.map((job) => describeForegone(job, screen, chosenRoutes)));
+  const texts = await Promise.all(jobs.map((job) => describeForegone(job, screen, chosenRoutes, isBrief)));
   const decided = [...new Set(texts)].filter((text) => text !== undefined);
   for (const text of decided.slice(0, MOST_FOREGONE)) process.stderr.write(`\n${text}\n`);
   if (decided.length > MOST_FOREGONE)
     log(`\n\`patroni-chaos validate\` says what the files decide about ${decided.length - MOST_FOREGONE} more.`);
-  if (decided.length > 0) log('\nThe run starts anyway, and measures the failure. Ctrl-C stops it.\n');
+  const advice = isBrief ? '\nIts result says what to do, and so does `patroni-chaos validate` at once.' : '';
+  if (decided.length > 0) log(`\nThe run starts anyway, and measures the failure. Ctrl-C stops it.${advice}\n`);
 }

@@ -93,8 +93,9 @@ async function runSelected(
     seed: options.seed,
   };
   const checked = await prepareJobs(selection, { ...choices, awaitsCluster: request.target !== undefined }, log);
+  const beforeRun = { chosenRoutes: options.routes, isBrief: true };
   // Before the engine is prepared, which can take minutes. A running cluster's files are read only later.
-  if (!request.target) await logWhatFilesSay(checked, options.routes);
+  if (!request.target) await logWhatFilesSay(checked, beforeRun);
   const overview = { junit: options.junit, indexIn: checked.length > 1 ? options.out : undefined };
   // Written now and after every run: an unwritable file is noticed at once, and no result is lost.
   await writeOverview(done, overview);
@@ -104,7 +105,7 @@ async function runSelected(
     if (userStack?.project && request.target) userStack.project.options = request.target.options;
     const prepared = userStack ? await prepareJobs(selection, { ...choices, userStack }, log) : checked;
     const jobs = options.events ? prepared.map(adaptToCaller) : prepared;
-    if (userStack) await logWhatFilesSay(jobs, options.routes);
+    if (userStack) await logWhatFilesSay(jobs, beforeRun);
     const shown = progressOf(jobs, request.execution, options.verbose);
     const progress = options.events ? addCallerEvents(shown) : shown;
     await executor.runAll(jobs, {

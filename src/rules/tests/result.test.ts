@@ -404,3 +404,9 @@ it('says before the run what the files decide, and nothing if they decide nothin
   expect(await describe(replace(/ttl: \d+/g, 'ttl: 60'))).toMatch(/^leader-kill will probably fail/);
   expect(await describe()).toBeUndefined();
 });
+
+it('only names a mistake before a run whose result has its fix', async () => {
+  const scenario = await prepare(write(ASYNCHRONOUS));
+  const named = await describeForegone({ scenario }, SCREEN, undefined, true);
+  expect(named?.match(/^[A-Z]\w+/gm)).toEqual(['Cause']);
+});

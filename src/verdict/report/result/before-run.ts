@@ -45,14 +45,18 @@ export function findForegone(scenario: Scenario): Foregone | undefined {
   };
 }
 
-/** Draws it with the lines of a result. `names` are the scenarios that it holds for. */
+/**
+ * Draws it with the lines of a result. `names` are the scenarios that it holds for. `isBrief` leaves the advice to the
+ * result that follows.
+ */
 export function formatForegone(
   { verdict, rows }: Foregone,
   names: string,
-  context: ResultContext,
+  { isBrief, ...context }: ResultContext & { isBrief?: boolean | undefined },
   screen: Screen,
 ): string {
-  const lines = toLines([{ text: `${names} ${HEADLINES[verdict]}:`, style: 'strong' }, { rows: rows(context) }], {
+  const shown = rows(context).filter(([name]) => !isBrief || name === 'Cause' || name === 'Question');
+  const lines = toLines([{ text: `${names} ${HEADLINES[verdict]}:`, style: 'strong' }, { rows: shown }], {
     ...screen,
     unbroken: [],
   });
