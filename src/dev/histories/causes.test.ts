@@ -472,6 +472,11 @@ describe('the result on a terminal', () => {
     );
   });
 
+  it('quotes a crash, and not what our own probes were answered afterwards', () => {
+    expect(draw('one-backend-killed')).toContain('terminated by signal 9');
+    expect(draw('one-backend-killed')).not.toContain('is in recovery mode');
+  });
+
   it('leaves weaker quotes and later fixes to the page', () => {
     expect(draw('failsafe-site-cut').trimEnd().split('\n')).toHaveLength(25);
     expect(draw('rewind-lacks-wal')).toMatch(/use_slots[^]*The report has further steps/);

@@ -35,7 +35,7 @@ export const NODE_REMEDIES: readonly Remedy<AbsentNode>[] = [
     when: (absent) => needsNewCopy(absent) && listStaleSources(absent).length > 0,
   },
   {
-    text: '{Do:reinit}.',
+    text: 'To bring the node back, {do:reinit}.',
     when: (absent) =>
       needsNewCopy(absent) &&
       !findError(absent.analysis, absent.node).startsWith('pg_basebackup') &&

@@ -127,7 +127,12 @@ function scoreLine(facts: Facts, line: NewLine, misses: readonly Miss[]): number
 function isRoutine(facts: Facts, line: NewLine, misses: readonly Miss[]): boolean {
   if (isOfFigures(line) || followsFromNoPrimary(facts, line)) return true;
   const givesReason = line.message.includes(' because ') && misses.some((miss) => tellsOfChange(line, miss));
-  return line.isUsual && !givesReason && !isAboutSetting(line);
+  return (line.isUsual || answersObserver(facts, line)) && !givesReason && !isAboutSetting(line);
+}
+
+/** PostgreSQL logs each error with which it answers our own probes. The broken link says what those have met. */
+function answersObserver({ probes, directWrites }: Facts, { message }: NewLine): boolean {
+  return [probes, directWrites].some((attempts) => attempts.some((attempt) => attempt.message === message));
 }
 
 /** A standby complains for as long as no primary answers, which tells nothing about why none does. */
