@@ -505,7 +505,7 @@ describe('advice that can destroy data', () => {
 
   it('is not given while PostgreSQL goes on as a primary without its Patroni', () => {
     const edit = mapEvents((event) =>
-      event.kind === 'probe' && event.target === 'patroni1' && event.t > 50_000 && event.t < 90_000
+      event.kind === 'probe' && event.target === 'patroni1' && event.t > 60_000 && event.t < 68_000
         ? { ...event, outcome: 'ok', inRecovery: false }
         : event,
     );
