@@ -33,6 +33,10 @@ function rank(...events: NewEvent[]): string[] {
 describe('a shape', () => {
   const findShape = createShaper(indexFacts(leaderKill().events(), MISSED.load));
 
+  it("is the same for all of PgBouncer's connections", () => {
+    expect(findShape('C-0x55c1cf3b0: login attempt')).toBe(findShape('C-0x7ffbe2a90: login attempt'));
+  });
+
   it('is the same for any numbers, positions, addresses and members', () => {
     const parts = fc.tuple(fc.nat(), fc.ipV4(), fc.constantFrom('patroni1', 'patroni3'));
     const holds = ([number, address, node]: [number, string, string]): void => {

@@ -8,7 +8,7 @@ const NO_NAME = /\bNone\b/g;
 const HOST = /(?<=host='|:\/\/|server at ")[\w.-]+/g;
 /** WAL positions and files, identifiers, addresses, times and all other numbers, with a short unit. */
 const NUMBER =
-  /\b[\dA-F]+\/[\dA-F]+\b|\b0x[\da-f]+|\b(?=[a-f]*\d)(?=\d*[a-f])[\da-f]{6,}\b|-?\d+(?:[.:,T+-]\d+)*(?:[mµn]?s\b|Z\b)?/gi;
+  /\b[\dA-F]+\/[\dA-F]+\b|-?\b0x[\da-f]+|\b(?=[a-f]*\d)(?=\d*[a-f])[\da-f]{6,}\b|-?\d+(?:[.:,T+-]\d+)*(?:[mµn]?s\b|Z\b)?/gi;
 /** The one number that changes what a message means. */
 const SUCCESS = /(?<=code[= ]|exited with )0\b/g;
 const LIST = /#(?:'?, ?'?#)+/g;
