@@ -11,7 +11,7 @@ import { storedJson, storedPath } from './releases.js';
 const RELEASE = '16183615';
 const SERIES = 'campaigns/20270102T053411Z-1';
 
-it('a series of 16183615 opens with all its rounds, and gives the same CSV', async () => {
+it('a series of 16183615 opens with all its rounds, and gives the same CSV with later columns at its end', async () => {
   const out = mkdtempSync(join(tmpdir(), 'released-'));
   cpSync(storedPath(RELEASE, 'series'), out, { recursive: true });
   const csv = join(out, SERIES, 'rounds.csv');
@@ -27,7 +27,9 @@ it('a series of 16183615 opens with all its rounds, and gives the same CSV', asy
     cells: cells.map(({ rounds }) => ({ rounds })),
   }));
   expect(now).toMatchObject({ verdict, campaigns: kept });
-  expect(readFileSync(csv, 'utf8')).toBe(stored);
+  const [head, ...rows] = stored.trimEnd().split('\r\n');
+  const lines = [`${head},outage_end,write_outage_at_least_ms`, ...rows.map((row) => `${row},,`), ''];
+  expect(readFileSync(csv, 'utf8')).toBe(lines.join('\r\n'));
 });
 
 it('the answers of 16183615 give the same facts, and accept the same part', async () => {
