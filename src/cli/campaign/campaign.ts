@@ -37,13 +37,12 @@ export async function campaignCommand(
     return seriesCommand(names, options, request);
   if (options.dryRun && target)
     return (await import('../run/dry-run.js')).dryRunCommand([name ?? ''], target, stack, options.json);
-  let announced = '';
   const reporterFor = async (checked: CheckedCampaign): Promise<CampaignReporter> => {
     const { campaign, baseline } = checked;
     const reporter = await makeReporter(options, checked);
     announceLength([checked], options);
-    announced = predictShortfall(campaign, baseline ? countBaselineRounds(campaign, baseline.campaign) : []);
-    if (announced !== '') log(announced);
+    const shortfall = predictShortfall(campaign, baseline ? countBaselineRounds(campaign, baseline.campaign) : []);
+    if (shortfall !== '') log(shortfall);
     return reporter;
   };
   const context = { interruption: () => interruptible(log), log, reporterFor };
@@ -56,7 +55,7 @@ export async function campaignCommand(
       failure,
       resume: resumeCommand('campaign', directory, listOptionsToRepeat(target?.options, options)),
       document: result,
-      summary: (screen) => renderCampaignSummary(result, { ...screen, directory, announced }),
+      summary: (screen) => renderCampaignSummary(result, { ...screen, directory }),
     },
     options.json,
   );

@@ -15,6 +15,7 @@ import { fitMessage } from '../messages.js';
 import { Progress, progressLine } from '../progress.js';
 import { log, logWhatFilesSay } from '../run/run-progress.js';
 import { openScreen } from '../run/screen.js';
+import { nameCell } from '../../commands/campaign/undecided.js';
 
 /** Says how long the missing rounds will take. Workers of a queue come and go, so for them it gives machine time. */
 export function announceLength(
@@ -68,6 +69,7 @@ export async function makeReporter(
 }
 
 function explainRepeat({ purpose, round }: Repeat): string {
+  if (round.isToReplace) return ', which could not be decided.';
   if (purpose === 'replace') return `, which the busy machine disturbed: ${round.leftOut}`;
   return ` to see whether the busy machine caused the ${purpose === 'miss' ? 'result' : 'regression'}.`;
 }
@@ -78,5 +80,9 @@ function describeRound(cell: string, round: Round): { name: string; outcome: str
   const measured = cut ?? `writes down ${formatRoundOutages(round)}`;
   const outcome = [verdict, measured, isBusy(round) && 'busy', leftOut !== null && 'not counted'];
   const cause = doubts.find(({ miss }) => miss)?.miss ?? round.cause;
-  return { name: `${cell} round ${round.round}`.trim(), outcome: outcome.filter(Boolean).join(', '), cause };
+  return {
+    name: `${nameCell({ name: cell })} round ${round.round}`.trim(),
+    outcome: outcome.filter(Boolean).join(', '),
+    cause,
+  };
 }

@@ -2,7 +2,7 @@ import { analyse } from '../../commands/campaign/analyse.js';
 import { carryOutCampaign } from '../../commands/campaign/carry-out.js';
 import type { CampaignCommandOptions } from '../../commands/campaign/check-campaign.js';
 import { renderCampaignJUnit } from '../../commands/campaign/report/junit.js';
-import { drawSeriesPage } from '../../commands/campaign/report/series-page.js';
+import { renderSeriesSummary } from '../../commands/campaign/report/terminal.js';
 import { resumeCommand } from '../../commands/campaign/resume.js';
 import { describeEnding } from '../../commands/campaign/run-campaign.js';
 import { writeWhole } from '../../commands/campaign/store.js';
@@ -10,9 +10,6 @@ import { beginSeries, resumeSeries, writeSeries } from '../../commands/campaign/
 import type { Request } from '../../commands/request/request.js';
 import { asChaosError, type ChaosError } from '../../core/errors.js';
 import { shownPath } from '../../core/shown-path.js';
-import { strong } from '../../verdict/report/document/model.js';
-import { joinGroups, toLines } from '../../verdict/report/document/terminal.js';
-import { VERDICT_LABELS } from '../../verdict/report/format.js';
 import { endWith } from '../ending.js';
 import { exitCodeOfVerdict } from '../exit-code.js';
 import { interruptible } from '../interrupt.js';
@@ -51,16 +48,13 @@ export async function seriesCommand(
   const result = await writeSeries(series);
   if (options.junit !== undefined) await writeWhole(options.junit, renderCampaignJUnit(result.campaigns));
   const directory = shownPath(series.path);
-  const { notes, blocks } = drawSeriesPage(result);
-  const head = strong(`${VERDICT_LABELS[result.verdict]} ${result.headline}`, result.verdict);
   return endWith(
     {
       exitCode: exitCodeOfVerdict(result),
       failure,
       resume: resumeCommand('campaign', directory, listOptionsToRepeat(undefined, options)),
       document: result,
-      summary: (screen) =>
-        joinGroups([toLines([head, notes], screen), toLines(blocks, screen), [`  report  ${directory}/report.html`]]),
+      summary: (screen) => renderSeriesSummary(result, { ...screen, directory }),
     },
     options.json,
   );

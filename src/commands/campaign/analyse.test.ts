@@ -27,7 +27,7 @@ describe('the analysis of a campaign', () => {
     ]);
     expect(verdict).toBe('pass');
     expect(counts).toMatchObject({ asked: 12, done: 12, pass: 12, counted: 12 });
-    expect(headline).toBe('Writes were down for 22.6 s in the median of 12 rounds, and at most 23.1 s.');
+    expect(headline).toBe('Writes were down for 22.6 s in the median of 12 rounds (22.0 s to 23.1 s).');
   });
 
   it('leaves a round that could not measure out of the distribution, and says so', () => {

@@ -62,7 +62,8 @@ export function analyse(
     comparison,
     ...ending,
   };
-  return { ...result, ...summarizeCampaign({ ...result, cells }) };
+  const { headline, details } = summarizeCampaign({ ...result, cells });
+  return { ...result, headline, details };
 }
 
 /**

@@ -99,11 +99,9 @@ describe('a campaign without an answer', () => {
   it('still shows every setting, its busy rounds, its lost writes and the short timers', () => {
     const page = campaignPage(result);
     expect(toHtml(page)).toContain('no round counts');
-    const [firstScreen] = toMarkdown(page)
-      .split('\n#### ')
-      .flatMap((part) => part.split(/\n#+ (?=Effect)/));
+    const [firstScreen] = toMarkdown(page).split('<details');
     expect(firstScreen).toMatch(
-      /short test timers.*lost writes.*synchronous.?_mode=off.*none.*20 \/ 1 \/ 3 s.*4 busy/s,
+      /lost writes \| none.*4 on a busy machine.*short test timers.*ttl 20 s, loop_wait 1 s.*synchronous_mode=off.*synchronous_mode=on/s,
     );
   });
 
@@ -185,7 +183,7 @@ describe('several scenarios', () => {
     expect(existsSync(join(own.out, 'leader-kill'))).toBe(false);
   });
 
-  it('get one page, with failures as rows and configurations as columns', async () => {
+  it('get one page, with a bar for each failure on each configuration', async () => {
     const own = options();
     const { members } = await beginSeries(['leader-kill', 'switchover'], own, parseRequest({}));
     const outagesMs = [22_700, 33_000, 2500, 2500];
@@ -199,15 +197,12 @@ describe('several scenarios', () => {
     const { exitCode, stdout } = await campaignCommand([], { out: own.out, json: false, resume, saveBaseline });
     expect(exitCode).toBe(0);
     expect(stdout.replaceAll(/\s+/g, ' ')).toMatch(
-      /PASS With profile production instead of fast, writes were down 10\.\d s longer in leader-kill; no difference was found in switchover\./,
+      /PASS: With profile production instead of fast, writes were down 10\.\d s longer in leader-kill; no difference was found in switchover\./,
     );
-    expect(stdout).toMatch(/leader-kill +22\.\d s +3[23]\.\d s\n/);
-    const text = readFileSync(join(resume, 'report.md'), 'utf8');
-    expect(text).toMatch(
-      /profile=fast *\| profile=production.*\n.*\n.*leader-kill.*22\.\d s.*3[23]\.\d s.*\n.*switchover/,
-    );
+    const bars = /leader-kill, profile=fast\W+22\.\d s.*leader-kill, profile=production\W+3[23]\.\d s.*switchover, /s;
+    for (const text of [stdout, readFileSync(join(resume, 'report.md'), 'utf8')]) expect(text).toMatch(bars);
     expect(readFileSync(join(resume, 'rounds.csv'), 'utf8').split('\r\n')).toHaveLength(34);
     const again = await campaignCommand([], { out: own.out, json: false, resume, baseline: saveBaseline });
-    expect([again.exitCode, again.stdout.match(/No regression/g)?.length]).toEqual([0, 4]);
+    expect([again.exitCode, again.stdout.match(/✓ baseline, /g)?.length]).toEqual([0, 4]);
   });
 });

@@ -356,7 +356,7 @@ function warningsOf(campaign: Campaign, baseline: Campaign): string[] {
   const lenient =
     oldBusy && !busy ? ['the baseline was measured on a busy machine, which may have lengthened its times'] : [];
   const absent = listMissingClients(baseline, campaign).map(
-    (name) => `${name} ran only in the baseline, and was not compared`,
+    (name) => `the client ${name} ran only in the baseline, and was not compared`,
   );
   return [...absent, ...versions, ...cores, ...lenient, ...loads, ...newer, ...left];
 }

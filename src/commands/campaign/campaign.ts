@@ -132,6 +132,8 @@ const attemptSchema = z.object({
   limits: z.array(limitSchema).optional(),
   /** The upper limit on its write outage, if that is a time. */
   outageLimitMs: z.number().optional(),
+  /** With a limit: its outage at the worst timing, if that is longer than the measured one. */
+  worstOutageMs: z.number().optional(),
   /** How many failovers it had. Absent in older campaigns. */
   failovers: z.int().optional(),
   /** As in run.json. */
@@ -175,10 +177,26 @@ export const roundSchema = attemptSchema.extend({
   replaced: z.array(attemptSchema).optional(),
   /** Later runs with the same seed, which confirm or refute a miss or a regression. They are in no distribution. */
   confirmations: z.array(attemptSchema).optional(),
+  /** It was undecided when its campaign was resumed, and is yet to be replaced. */
+  isToReplace: z.boolean().optional(),
 });
 
 /** Open to any name: a baseline of an earlier version lacks settings that were added later. */
 const storedSettingsSchema = z.record(z.string(), z.union([z.string(), z.number(), z.boolean()]));
+
+/** The cluster of a configuration. */
+const setupSchema = z.object({
+  nodes: z.int(),
+  dcs: z.object({ title: z.string(), members: z.int() }).optional(),
+  /** That of the load's route. */
+  router: z.string(),
+  /** The user's files name no proxy, and the load went through one of ours. */
+  isProxyAdded: z.boolean().optional(),
+  /** From the user's files, as `changes` in run.json, without the routine ones. */
+  differences: z.array(
+    z.object({ at: z.string(), was: z.string(), why: z.string(), isAssumed: z.boolean(), isHarmless: z.boolean() }),
+  ),
+});
 
 const cellSchema = z.object({
   /** `ttl=20 loop_wait=2`; empty without a matrix. */
@@ -189,6 +207,8 @@ const cellSchema = z.object({
   settings: storedSettingsSchema,
   /** Where the matrix chooses whole configurations: the scenario on this one, as YAML. */
   source: z.string().optional(),
+  /** Absent in older campaigns. */
+  setup: setupSchema.optional(),
   rounds: z.array(roundSchema),
 });
 
@@ -258,6 +278,7 @@ export type Attempt = z.infer<typeof attemptSchema>;
 export type Round = z.infer<typeof roundSchema>;
 export type RoundLimit = z.infer<typeof limitSchema>;
 export type RoundRoute = z.infer<typeof routeSchema>;
+export type Setup = z.infer<typeof setupSchema>;
 export type Cell = z.infer<typeof cellSchema>;
 export type Campaign = z.infer<typeof campaignSchema>;
 
@@ -315,8 +336,10 @@ export interface Effect {
   from: string;
   to: string;
   measure: Total;
-  /** Whether the interval of that measure's change excludes zero; null: too few rounds for an interval. */
+  /** Whether the interval of that measure's change excludes zero; null: there is no answer. */
   isDifferent: boolean | null;
+  /** Why there is none. `unended`: an outage did not end by itself. */
+  noAnswer?: 'too-few-rounds' | 'undecided-round' | 'unended';
   changes: Partial<Record<Measure, Shift>>;
   sentence: string;
 }

@@ -31,6 +31,7 @@ import { requireSameCluster, withoutConsent } from '../../targets/shared/identit
 import { locateBaseline, writableBaseline } from './save-baseline.js';
 import { refuseFilesElsewhere, refuseSourceElsewhere } from './queue/spread-options.js';
 import { resolveChoices } from '../request/choices.js';
+import { addSetups } from './setup.js';
 
 export interface CampaignCommandOptions extends RequestOptions, Pick<Choices, 'userStack'> {
   runs?: number | undefined;
@@ -183,7 +184,7 @@ async function resume(
   runs: number | undefined,
   userStack: Choices['userStack'],
 ): Promise<PreparedParts> {
-  const campaign = takeUp(await readCampaignDirectory(directory), runs, directory);
+  const campaign = takeUp(await addSetups(await readCampaignDirectory(directory), directory), runs, directory);
   const file = join(directory, 'scenario.yaml');
   const { scenario } = await loadScenarioFile(file);
   const [begun, now] = [scenario.stack.project, userStack?.project];

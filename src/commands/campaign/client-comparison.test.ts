@@ -6,7 +6,6 @@ import type { Campaign, Round } from './campaign.js';
 import { checkCampaign } from './check-campaign.js';
 import { predictNeed } from './needed-rounds.js';
 import { DEFAULT_MAX_REGRESSION } from './regression.js';
-import { tabulateConfigurations } from './report/configurations.js';
 import { campaignPage } from './report/page.js';
 import { campaignByHand, cellByHand, roundsAround } from './testing/example.js';
 
@@ -73,6 +72,5 @@ describe('a service against its baseline', () => {
 it("shows a service's lost writes beside those of the test load", () => {
   const result = analyse(make(() => ({ lost: 4 })));
   expect(result.headline).toMatch(/app was down for 23\.\d s .* lost writes \(40 in 10 of 10 rounds\)/);
-  expect(show(result)).toContain('40 of them by clients');
-  expect(tabulateConfigurations(result).cells[0]).toContain('app: 40 in 10 of 10 rounds; test load: none');
+  expect(show(result)).toContain('app: 40 in 10 of 10 rounds; test load: none');
 });

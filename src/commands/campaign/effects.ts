@@ -11,8 +11,9 @@ import {
   MEASURE_LABELS,
   nameTotal,
 } from './format-measures.js';
-import type { Campaign, Cell, Effect, Measure, Total } from './campaign.js';
+import type { Campaign, Cell, Effect, Measure } from './campaign.js';
 import { PHASES } from '../../verdict/judge/run-result.js';
+import { nameUndecided } from './undecided.js';
 
 /**
  * The effect of each setting of the matrix. For every value but the first: how much each measure changes against the
@@ -27,10 +28,13 @@ export function effectsOf(campaign: Pick<Campaign, 'matrix' | 'cells' | 'among'>
       const changes = changesOf(pairs, comparisons);
       const measure = chooseTotal(pairs.flatMap(({ before, after }) => [before, after]));
       const averaged = several.map(([name]) => name).filter((name) => name !== setting);
-      const interval = changes[measure]?.interval;
-      const isDifferent = interval?.low == null ? null : excludesZero(interval);
-      const sentence = `${setting} ${to} instead of ${from}: ${describeEffect(pairs, changes, measure, averaged)}.`;
-      return { setting, from, to, measure, isDifferent, changes, sentence };
+      const noAnswer = findObstacle(pairs, changes[measure]);
+      const isDifferent = noAnswer ? null : excludesZero(changes[measure]?.interval ?? { low: null, high: null });
+      const effect = { setting, from, to, measure, isDifferent, ...(noAnswer && { noAnswer }), changes };
+      return {
+        ...effect,
+        sentence: `${setting} ${to} instead of ${from}: ${describeEffect(pairs, effect, averaged)}.`,
+      };
     }),
   );
 }
@@ -73,29 +77,52 @@ function pairsOf({ matrix, cells }: Pick<Campaign, 'matrix' | 'cells'>, setting:
   });
 }
 
-function describeEffect(
-  pairs: readonly Pair[],
-  changes: Effect['changes'],
-  total: Total,
-  averaged: readonly string[],
-): string {
-  const whole = changes[total];
-  const count = (side: keyof Pair): number => pairs.flatMap((pair) => valuesOf(pair[side], 'writeOutage')).length;
-  if (whole?.hasLowerBounds && whole.interval.low === null) return `not compared (${NO_LENGTH})`;
-  if (whole?.interval.low == null) return `not compared (${formatSampleSizes(count('after'), count('before'))})`;
-  const over = averaged.length > 0 ? `, ${averaged.join(' and ')} averaged` : '';
-  const certain = `95 % CI ${formatShiftInterval(whole)}${over}`;
-  if (!excludesZero(whole.interval)) return `no change of ${nameTotal(total)} was found (${certain})`;
-  return `${describeChange(total, whole)} (${certain})${mostlyIn(changes, whole)}`;
+/** An undecided round widens the interval, and may hide a difference. It cannot show that there is none. */
+function findObstacle(pairs: readonly Pair[], shift: Shift | undefined): Effect['noAnswer'] {
+  if (shift?.interval.low == null) return shift?.hasLowerBounds ? 'unended' : 'too-few-rounds';
+  return !excludesZero(shift.interval) && nameUndecided(listCells(pairs)) !== '' ? 'undecided-round' : undefined;
 }
 
-/** The phase that changed most, if it explains at least half of the whole change; else empty. */
-function mostlyIn(changes: Effect['changes'], whole: Shift): string {
-  const parts = PHASES.filter((measure) => measure !== 'rejoin').flatMap((measure) => {
-    const part = changes[measure];
-    return part && excludesZero(part.interval) ? [{ measure, estimate: part.estimate }] : [];
+function listCells(pairs: readonly Pair[]): Cell[] {
+  return pairs.flatMap(({ before, after }) => [before, after]);
+}
+
+function describeEffect(pairs: readonly Pair[], effect: Omit<Effect, 'sentence'>, averaged: readonly string[]): string {
+  const { changes, measure, noAnswer, isDifferent } = effect;
+  const whole = changes[measure];
+  const count = (side: keyof Pair): number => pairs.flatMap((pair) => valuesOf(pair[side], 'writeOutage')).length;
+  if (noAnswer === 'unended') return `not compared (${NO_LENGTH})`;
+  if (noAnswer === 'undecided-round') return `no answer, because of ${nameUndecided(listCells(pairs))}`;
+  if (noAnswer || !whole) return `not compared (${formatSampleSizes(count('after'), count('before'))})`;
+  const over = averaged.length > 0 ? `, ${averaged.join(' and ')} averaged` : '';
+  const certain = `95 % CI ${formatShiftInterval(whole)}${over}`;
+  if (!isDifferent) return `no change of ${nameTotal(measure)} was found (${certain})`;
+  const most = findMostChanged(effect);
+  const phase = most ? `, mostly in ${MEASURE_LABELS[most.phase]} (${formatChange(most.estimate)})` : '';
+  return `${describeChange(measure, whole)} (${certain})${phase}`;
+}
+
+const WHERE = {
+  detection: 'in the wait for the leader key',
+  election: 'in the election',
+  promotion: 'in the promotion',
+  routing: 'in the wait for the proxy or address',
+  client: "in the clients' reconnection",
+};
+
+/** "mostly in the wait for the leader key"; empty if no phase explains the change. */
+export function describePhaseOfChange(effect: Effect): string {
+  const most = findMostChanged(effect);
+  return most ? `mostly ${WHERE[most.phase]}` : '';
+}
+
+/** The phase that changed most, if it explains at least half of the whole change. */
+function findMostChanged({ changes, measure }: Pick<Effect, 'changes' | 'measure'>) {
+  const wholeMs = changes[measure]?.estimate ?? 0;
+  const parts = PHASES.filter((phase) => phase !== 'rejoin').flatMap((phase) => {
+    const part = changes[phase];
+    return part && excludesZero(part.interval) ? [{ phase, estimate: part.estimate }] : [];
   });
   const [most] = parts.sort((a, b) => Math.abs(b.estimate) - Math.abs(a.estimate));
-  if (!most || most.estimate * whole.estimate <= 0 || Math.abs(most.estimate) < Math.abs(whole.estimate) / 2) return '';
-  return `, mostly in ${MEASURE_LABELS[most.measure]} (${formatChange(most.estimate)})`;
+  return most && most.estimate * wholeMs > 0 && Math.abs(most.estimate) >= Math.abs(wholeMs) / 2 ? most : undefined;
 }

@@ -5,6 +5,7 @@ import { SHORT_PAUSE_MS } from '../../verdict/judge/outage/outage.js';
 import { formatCount } from '../../verdict/report/format.js';
 import type { Cell, ComparisonOutcome, Round } from './campaign.js';
 import { isSignificantlyGreater } from './stats/rank-sum.js';
+import { nameCell } from './undecided.js';
 
 /** A cluster that flaps seldom does so in most rounds, so no median shows it. */
 
@@ -53,7 +54,7 @@ export function describeExtraOutages(cell: Cell): string[] {
   const numbers = formatList(odd.map(({ round }) => String(round.round)));
   const named = `${odd.length === 1 ? 'Round' : 'Rounds'} ${numbers}`;
   const which = odd.length > MOST_NAMED ? formatCount(odd.length, 'round') : named;
-  const where = cell.name === '' ? '' : ` with ${cell.name}`;
+  const where = cell.name === '' ? '' : ` with ${nameCell(cell)}`;
   const most = formatDuration(Math.max(...odd.map(({ totalMs }) => totalMs)));
   return [`${which}${where} had an additional outage: up to ${most} in all.`];
 }

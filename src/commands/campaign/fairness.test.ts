@@ -32,7 +32,7 @@ function makeMatrix(first: Round[], second: Round[]): Campaign {
 
 function render(campaign: Campaign): { terminal: string; page: string } {
   const result = analyse(campaign);
-  const screen = { width: 400, color: false, directory: 'd', announced: predictShortfall(campaign) };
+  const screen = { width: 400, color: false, directory: 'd' };
   return {
     terminal: renderCampaignSummary(result, screen),
     page: toHtml(campaignPage(result)).replace(/<style>.*<\/style>/s, ''),
@@ -57,7 +57,7 @@ describe('a round on a busy machine', () => {
     const campaign = makeMatrix(markBusy(roundsAround(2500, 12), 8), roundsAround(2500, 12));
     expect(analyse(campaign)).toMatchObject({ counts: { busy: 8, counted: 24 }, effects: [{ isDifferent: false }] });
     const { terminal, page } = render(campaign);
-    expect(terminal).toMatch(/~{8}✓{4} .*\n +~ passed on a busy machine\n/);
+    expect(terminal).toContain('24 of 24 rounds passed, 8 on a busy machine.');
     expect(page.match(/>busy</g)).toHaveLength(8);
   });
 
@@ -107,8 +107,8 @@ describe('a round on a busy machine', () => {
 describe('a difference', () => {
   it('is not claimed if its interval includes zero', () => {
     for (const text of Object.values(render(makeMatrix(roundsAround(2500, 8), roundsAround(2560, 8, { seed: 2 }))))) {
-      expect(text).toContain('no difference between the settings was found.');
-      expect(text).not.toMatch(/longer|shorter|\+60 ms|with loop_wait/);
+      expect(text).toContain('With loop_wait 3 instead of 1, no difference was found.');
+      expect(text).not.toMatch(/longer|shorter|\+60 ms/);
     }
   });
 
@@ -168,7 +168,6 @@ describe('too few rounds', () => {
     expect(terminal).not.toMatch(/too few|p95|95 %|shorter/i);
     expect(page.match(/too few|95th|>p95<|class="p95"|95 %|shorter|400 ms/gi)).toEqual(['Too few', '95th']);
     const large = render(campaignByHand([cellByHand(roundsAround(2500, 20))]));
-    expect(large.terminal).toContain('p95');
-    expect(large.page).toContain('class="p95"');
+    for (const text of Object.values(large)) expect(text).toMatch(/95th percentile 2\.98\ss/);
   });
 });

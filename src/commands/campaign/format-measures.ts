@@ -35,9 +35,9 @@ export function describeChange(measure: Total, { estimate, hasLowerBounds }: Shi
   return `${measure === 'harmlessCut' ? 'the longest harmless cut was' : 'writes were down'} ${formatChange(estimate, hasLowerBounds)}`;
 }
 
-/** "the write outage", for all outages too. */
+/** "the write outage". The interval of `downtime` is another than that of the main outage, and so is its name. */
 export function nameTotal(measure: Total): string {
-  return `the ${MEASURE_LABELS[measure === 'downtime' ? 'writeOutage' : measure]}`;
+  return measure === 'downtime' ? 'the sum of all outages' : `the ${MEASURE_LABELS[measure]}`;
 }
 
 /** "+9.80 s", "−120 ms". */
@@ -66,6 +66,18 @@ export function formatShiftInterval({ estimate, interval, hasLowerBounds }: Shif
 /** A statistic of some rounds: "22.4 s", "at least 34.0 s", or a dash. */
 export function formatStatistic(summary: Summary | null | undefined, name: Statistic): string {
   return formatLength(summary?.[name], summary?.lowerBounds?.includes(name));
+}
+
+/** "20.6 s to 22.1 s"; empty if both ends read the same, or if no round has a length. */
+export function formatRange(summary: Summary): string {
+  const [least, most] = [formatStatistic(summary, 'minMs'), formatStatistic(summary, 'maxMs')];
+  return least === most || summary.lowerBounds?.includes('minMs') ? '' : `${least} to ${most}`;
+}
+
+/** "21.4 s in the median of 4 rounds (20.6 s to 22.1 s)". */
+export function describeSpread(summary: Summary): string {
+  const [median, range] = [formatStatistic(summary, 'p50Ms'), formatRange(summary)];
+  return summary.n === 1 ? median : `${median} in the median of ${summary.n} rounds${range && ` (${range})`}`;
 }
 
 export const NO_LENGTH = 'an outage that did not end by itself has no length';

@@ -4,7 +4,7 @@ import { analyse } from './analyse.js';
 import { compareWithBaseline } from './baseline.js';
 import { DEFAULT_MAX_REGRESSION } from './regression.js';
 import { campaignPage } from './report/page.js';
-import { describeSeries, drawSeriesPage } from './report/series-page.js';
+import { drawSeriesPage, summarizeSeries } from './report/series-page.js';
 import { campaignByHand, cellByHand, roundsAround } from './testing/example.js';
 
 const cuts = (ms: number) =>
@@ -24,8 +24,10 @@ const compare = (scenario: string, now: ReturnType<typeof roundsAround>, propose
 it('compares configurations by the longest harmless cut, not by the outages that the cuts caused', () => {
   const result = compare('leader-short-cuts', cuts(8000), cuts(3000));
   expect(result.effects).toMatchObject([{ measure: 'harmlessCut', isDifferent: true }]);
-  expect(result.headline).toMatch(/^The longest harmless cut was [23]\.\d+ s with ttl=20 and [78]\./);
-  expect(toMarkdown(campaignPage(result))).toMatch(/the longest harmless cut was [45]\.\d+ s shorter/);
+  expect(result.headline).toBe('With ttl 20 instead of 30, the longest harmless cut was 4.99 s shorter.');
+  expect(toMarkdown(campaignPage(result))).toMatch(/ttl=30\W+[78]\.\d+ s.*ttl=20\W+[23]\.\d+ s/s);
+  // Real cuts have refuted the prediction.
+  expect(result.analysis[0]?.distributions.find(({ measure }) => measure === 'harmlessCut')?.predicted).toBeNull();
 });
 
 it('puts it beside the outage on the page of several failures', () => {
@@ -33,7 +35,7 @@ it('puts it beside the outage on the page of several failures', () => {
     compare('leader-kill', roundsAround(33_000, 6), roundsAround(23_000, 6)),
     compare('leader-short-cuts', cuts(8000), cuts(3000)),
   ].map((one) => ({ ...one, directory: one.scenario }));
-  const { headline, details } = describeSeries(campaigns);
+  const { headline, details } = summarizeSeries(campaigns);
   expect(headline).toMatch(/writes were down 10\.0 s shorter in leader-kill; the longest harmless cut was [45]\./);
   const page = drawSeriesPage({
     kind: 'campaigns',
@@ -44,7 +46,7 @@ it('puts it beside the outage on the page of several failures', () => {
     details,
     campaigns,
   });
-  expect(toMarkdown(page)).toMatch(/leader-short-cuts longest harmless cut +\| \*\*[78]\.\d+ s.*\| \*\*[23]\.\d+ s/);
+  expect(toMarkdown(page)).toMatch(/cuts, ttl=30\W+[78]\.\d+ s.*cuts, ttl=20\W+[23]\.\d+ s.*longest harmless cut/s);
 });
 
 it.for([

@@ -1,13 +1,21 @@
 import { firstLine } from '../../core/errors.js';
-import { formatDuration } from '../../core/units.js';
+import { formatBound } from '../../core/units.js';
 import { describeRepeats } from '../../run/jobs/repeats.js';
 import { formatList } from '../../verdict/judge/checks/check.js';
 import { duration, formatCount } from '../../verdict/report/format.js';
-import type { CampaignResult, Cell } from './campaign.js';
+import type { CampaignResult, Cell, Comparison, ComparisonOutcome, Effect } from './campaign.js';
 import { listClientNames, viewClientLosses, viewClientOutages } from './client-comparison.js';
 import { NO_CUT } from './comparable-rounds.js';
 import { describeExtraOutages } from './extra-outages.js';
-import { formatCounts, formatStatistic, hasFurtherOutages, listMedians, NO_LENGTH } from './format-measures.js';
+import {
+  describeChange,
+  describeSpread,
+  formatCounts,
+  formatStatistic,
+  hasFurtherOutages,
+  listMedians,
+  NO_LENGTH,
+} from './format-measures.js';
 import { findOutageLimitMs, foldLimits, type CampaignLimit } from './limits.js';
 import { describeBusyMisses } from './load-delay.js';
 import { describeLosses } from './lost-writes.js';
@@ -15,53 +23,142 @@ import { listSamples } from './measures.js';
 import { describeRoutesDown } from './route-analysis.js';
 import { describeLoad, findSettledLoad } from './settled-load.js';
 import { summarize } from './stats/summary.js';
+import { formatLength } from '../../verdict/report/lower-bounds.js';
+import { nameCheck } from '../../verdict/report/result/measurements.js';
+import { nameCell, nameUndecided } from './undecided.js';
 
 /** Its cells have the reasons for which rounds are left out. */
 type Result = Omit<CampaignResult, 'headline' | 'details'>;
 
-/** The one sentence that explains the verdict, and the others that a reader needs. */
-export function summarizeCampaign(result: Result): Pick<CampaignResult, 'headline' | 'details'> {
-  const { verdict, counts, comparison, analysis, cells, stoppedBy, baselineNotSaved } = result;
-  const compared = comparison?.cells.find(({ outcome }) => outcome === comparison.outcome)?.summary;
-  const neverBack = describeUnended(result);
-  const [routesDown] = describeRoutesDown(analysis);
-  const notSaved = baselineNotSaved !== undefined && `${baselineNotSaved}.`;
-  const uncompared = describeUncompared(result);
-  const [outage, clients] = [describeOutage(result), cells.flatMap(describeClients)];
-  const { sentence: missed, isPredictionOnly } = describeMiss(result);
-  const hasMissedOutage = foldLimits(cells).some((one) => one.check === 'write-outage' && one.verdict === 'fail');
-  const regression = comparison?.outcome === 'regression' && compared;
-  const ended = stoppedBy ?? cells.flatMap(({ rounds }) => rounds).find((round) => round.verdict === 'error')?.cause;
-  const openMisses = cells.flatMap((cell) => describeBusyMisses(cell, 'inconclusive'));
-  const leading = {
-    error: [`The campaign had an error: ${firstLine(ended ?? '').replace(/\.?$/, '.')}`],
-    fail: [(counts.neverBack > 0 || hasMissedOutage) && neverBack, isPredictionOnly && regression, missed, regression],
-    inconclusive: [
-      notSaved,
-      uncompared,
-      comparison?.outcome === 'inconclusive' && compared,
-      describeOpenRounds(result, openMisses[0]),
-    ],
-    pass: [routesDown, compared, cells.length === 1 && clients[0]],
-  }[verdict];
-  const headline = leading.find(Boolean) || outage;
+/** What a headline has told, so that the rows below it do not repeat it. */
+export interface Told {
+  outage?: boolean;
+  limit?: boolean;
+  /** The baseline's median. */
+  baseline?: boolean;
+  /** The summary of the comparison with the baseline. */
+  comparison?: boolean;
+  effects?: readonly Effect[];
+}
+
+interface Headline {
+  text: string | false | undefined;
+  told?: Told;
+}
+
+export interface Summary extends Pick<CampaignResult, 'headline' | 'details'> {
+  told: Told;
+  /** Those sentences of `details` that tell of something unusual. */
+  notes: string[];
+}
+
+/** The sentence that explains the verdict, and the others that a reader needs. */
+export function summarizeCampaign(result: Result): Summary {
+  const { counts, analysis, cells, baselineNotSaved } = result;
+  const { text: headline, told = {} } = chooseHeadline(result);
   const load = findSettledLoad(result);
-  const details = [
-    neverBack,
-    routesDown,
-    notSaved,
-    uncompared,
-    ...clients,
-    outage,
+  const isPlain = counts.pass === counts.asked && counts.busy === 0 && counts.counted === counts.done;
+  const notes = [
+    describeUnended(result),
+    ...describeRoutesDown(analysis),
+    baselineNotSaved !== undefined && `${baselineNotSaved}.`,
+    describeUncompared(result),
+    ...cells.flatMap(describeClients),
     ...describeFurtherOutages(result),
     ...cells.flatMap(describeExtraOutages),
-    ...openMisses,
+    ...cells.flatMap((cell) => describeBusyMisses(cell, 'inconclusive')),
     ...cells.flatMap((cell) => describeBusyMisses(cell, 'pass')),
-    `${formatCounts(counts)}.`,
     load !== undefined && `The load was ${describeLoad(load)}.`,
     ...describeRepeats(cells.flatMap(({ rounds }) => rounds)),
-  ];
-  return { headline, details: details.filter((text) => text && text !== headline).join(' ') };
+  ].flatMap((text) => (text && text !== headline ? text : []));
+  const tally = `${formatCounts(counts)}.`;
+  const details = [!told.outage && describeOutage(result).text, ...notes, tally].filter(
+    (text) => text && text !== headline,
+  );
+  return { headline: headline || '', told, details: details.join(' '), notes: isPlain ? notes : [...notes, tally] };
+}
+
+function chooseHeadline(result: Result): Headline {
+  const { verdict, counts, comparison, analysis, cells, stoppedBy, baselineNotSaved } = result;
+  const plain = (text: Headline['text']): Headline => ({ text });
+  const compared = (outcome: ComparisonOutcome): Headline =>
+    comparison?.outcome === outcome ? describeBaseline(result, comparison) : plain(false);
+  const { headline: missed, isPredictionOnly, hasMissedOutage } = describeMiss(result);
+  const ended = stoppedBy ?? cells.flatMap(({ rounds }) => rounds).find((round) => round.verdict === 'error')?.cause;
+  const effects = describeEffects(result.effects);
+  const open = describeOpenRounds(result);
+  const leading = {
+    error: [plain(`The campaign had an error: ${firstLine(ended ?? '').replace(/\.?$/, '.')}`)],
+    fail: [
+      plain((counts.neverBack > 0 || hasMissedOutage) && describeUnended(result)),
+      isPredictionOnly ? compared('regression') : plain(false),
+      missed,
+      compared('regression'),
+    ],
+    inconclusive: [
+      plain(baselineNotSaved !== undefined && `${baselineNotSaved}.`),
+      plain(describeUncompared(result)),
+      compared('inconclusive'),
+      open && effects.text ? { ...effects, text: `${open} ${effects.text}` } : plain(open),
+    ],
+    pass: [
+      plain(describeRoutesDown(analysis)[0]),
+      compared('none'),
+      plain(cells.length === 1 && cells.flatMap(describeClients)[0]),
+      effects,
+    ],
+  }[verdict];
+  return leading.find(({ text }) => text) ?? describeOutage(result);
+}
+
+/** Both medians, if the outage of the only configuration has decided the comparison. */
+function describeBaseline({ analysis }: Result, { cells, outcome }: Comparison): Headline {
+  const cell = cells.find((one) => one.outcome === outcome);
+  const now = analysis[0]?.distributions.find(({ measure }) => measure === 'writeOutage');
+  const isOfOutage = cell?.outageOutcome === outcome && cell.measure !== 'harmlessCut';
+  if (
+    !isOfOutage ||
+    !now ||
+    analysis.length > 1 ||
+    cell.roundsToConfirm ||
+    cell.changes[cell.measure]?.interval.low == null
+  )
+    return { text: cell?.summary, told: { comparison: true } };
+  const lead = { none: 'No regression', regression: 'Regression', inconclusive: 'More rounds are needed' }[outcome];
+  if (outcome === 'inconclusive' && cell.changes[cell.measure]?.hasLowerBounds) return { text: cell.summary };
+  // The row of the baseline has the medians of all outages.
+  if (cell.measure === 'downtime') {
+    const clause = {
+      none: 'all outages together are within the limit',
+      regression: 'all outages together are longer than in the baseline',
+      inconclusive: 'all outages together may be longer than in the baseline',
+    }[outcome];
+    return { text: `${lead}: ${clause}.` };
+  }
+  const before = formatLength(cell.baselineP50Ms, cell.lowerBounds?.includes('baselineP50Ms'));
+  const text = `${lead}: writes were down for ${describeSpread(now)}, against ${before} in the baseline.`;
+  return { text, told: { outage: true, baseline: true } };
+}
+
+/** "new.yml" or "ttl 20". */
+export function nameValue(setting: string, value: string): string {
+  return setting === 'stack' ? value : `${setting} ${value}`;
+}
+
+/** The rows below the headline have the other effects. */
+const MOST_TOLD = 2;
+
+/** The gain of each other value, or that there is none. The differences that were found come first. */
+function describeEffects(all: readonly Effect[]): Headline {
+  if (all.length > MOST_TOLD && all.every(({ isDifferent }) => isDifferent === false))
+    return { text: 'No difference between the configurations was found.' };
+  const effects = all.toSorted((a, b) => Number(b.isDifferent) - Number(a.isDifferent)).slice(0, MOST_TOLD);
+  const sentences = effects.map(({ setting, from, to, measure, changes, isDifferent }) => {
+    const shift = changes[measure];
+    const answer = isDifferent && shift ? describeChange(measure, shift) : 'no difference was found';
+    return `With ${nameValue(setting, to)} instead of ${from}, ${answer}.`;
+  });
+  return { text: all.every(({ isDifferent }) => isDifferent !== null) && sentences.join(' '), told: { effects } };
 }
 
 function describeUnended({ counts: { neverBack, unended = 0, done } }: Result): string | false {
@@ -71,49 +168,62 @@ function describeUnended({ counts: { neverBack, unended = 0, done } }: Result): 
 }
 
 /** Why rounds failed. `isPredictionOnly`: they missed nothing but the outage that the settings predict. */
-function describeMiss({ cells, counts }: Result): { sentence: string | false; isPredictionOnly: boolean } {
+function describeMiss(result: Result): { headline: Headline; isPredictionOnly: boolean; hasMissedOutage: boolean } {
+  const { cells, counts } = result;
   const missed = foldLimits(cells).filter(({ verdict }) => verdict === 'fail');
   const limitMs = findOutageLimitMs(cells);
-  const describe = ({ check, cell, expected, worst, rounds, of }: CampaignLimit): string => {
-    const where = `in ${rounds} of ${formatCount(of, 'round')}${cell && ` with ${cell}`}`;
-    const own = cells.find(({ name }) => name === cell)?.rounds.filter(({ verdict }) => verdict === 'fail') ?? [];
-    const longestMs = Math.max(...own.map(({ writeOutageMs }) => writeOutageMs ?? 0));
-    if (check === 'write-outage' && limitMs !== undefined && longestMs > limitMs)
-      return `writes were down for up to ${duration(longestMs)}, above the limit of ${formatDuration(limitMs)} ${where}`;
+  const describe = ({ check, cell, rounds, of }: CampaignLimit): string => {
+    const where = `in ${rounds} of ${formatCount(of, 'round')}${cell && ` with ${nameCell({ name: cell })}`}`;
+    if (check === 'write-outage')
+      return limitMs === undefined
+        ? `the write outage was not as expected ${where}`
+        : `writes were down for too long ${where}`;
     if (check === 'configuration') {
+      const own = cells.find(({ name }) => name === cell)?.rounds ?? [];
       const limits = own.flatMap(
         ({ advice }) => advice?.mistakes?.flatMap(({ mistake }) => mistake?.rulesOut ?? []) ?? [],
       );
       return `your configuration rules out ${formatList([...new Set(limits)]) || 'a pass'}`;
     }
     if (check === 'lost-writes') return `more writes were lost than allowed ${where}`;
-    return `the check ${check} failed ${where} (expected ${expected}, measured ${worst})`;
+    return `the check ${nameCheck(check)} failed ${where}`;
   };
   const [outage, other] = [true, false].map((is) => missed.find(({ check }) => (check === 'write-outage') === is));
+  const kinds = {
+    hasMissedOutage: outage !== undefined,
+    isPredictionOnly: !!outage && !other && limitMs === undefined,
+  };
+  if (counts.fail === 0) return { ...kinds, headline: { text: false } };
+  const toSentence = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
+  const measured = describeOutage(result);
+  // As in a run's result, the outage beside its limit says it all. What the files rule out is its cause.
+  if (outage && measured.told?.limit) {
+    const more = other && other.check !== 'configuration' ? ` ${toSentence(describe(other))}` : '';
+    return { ...kinds, headline: { ...measured, text: `${measured.text}${more}` } };
+  }
   const clauses = [outage, other].flatMap((limit) => (limit ? describe(limit) : []));
   const text = clauses.join(', and ') || `${counts.fail} of ${formatCount(counts.done, 'round')} failed`;
-  return {
-    sentence: counts.fail > 0 && `${text.charAt(0).toUpperCase()}${text.slice(1)}.`,
-    isPredictionOnly: outage !== undefined && other === undefined && limitMs === undefined,
-  };
+  return { ...kinds, headline: { text: toSentence(text) } };
 }
 
-function describeOpenRounds({ counts: { asked, done, inconclusive }, state }: Result, miss?: string): string | false {
+function describeOpenRounds({ counts: { asked, done, inconclusive }, state }: Result): string | false {
   if (state === 'running') return false;
   if (done < asked || state === 'interrupted')
     return `The campaign stopped early, after ${done} of ${formatCount(asked, 'round')}.`;
-  if (miss !== undefined) return miss;
   return inconclusive > 0 && `${inconclusive} of ${formatCount(asked, 'round')} could not be decided.`;
 }
 
-function describeUncompared({ analysis, effects }: Result): string | false {
-  if (effects.every(({ isDifferent }) => isDifferent !== null)) return false;
-  const empty = analysis.filter(({ counts }) => counts.counted === 0).map(({ cell }) => cell);
+function describeUncompared({ analysis, effects, cells }: Result): string | false {
+  const noAnswer = effects.find((effect) => effect.noAnswer)?.noAnswer;
+  if (!noAnswer) return false;
+  const empty = cells.filter((_, index) => analysis[index]?.counts.counted === 0).map(nameCell);
   const isSome = empty.length > 0 && empty.length < analysis.length;
-  if (effects.some(({ changes, measure, isDifferent }) => isDifferent === null && changes[measure]?.hasLowerBounds))
-    return `The comparison has no answer: ${NO_LENGTH}.`;
-  const why = isSome ? `no round of ${formatList(empty)} counts` : 'it needs more rounds';
-  return `The comparison has no answer: ${why}.`;
+  const why = {
+    unended: `: ${NO_LENGTH}`,
+    'undecided-round': `, because ${nameUndecided(cells)} could not be decided`,
+    'too-few-rounds': isSome ? `: no round of ${formatList(empty)} counts` : ': it needs more rounds',
+  };
+  return `The comparison has no answer${why[noAnswer]}.`;
 }
 
 /** The service or driver with the longest outage, and any that lost writes. The table of clients has all. */
@@ -132,7 +242,11 @@ function describeClients(cell: Cell): string[] {
       stuck > 0
         ? `did not recover in ${stuck} of ${formatCount(cell.rounds.length, 'round')}`
         : `was down for ${formatStatistic(outages, 'p50Ms')} in the median and ${formatStatistic(outages, 'maxMs')} ${outages?.lowerBounds ? 'in the worst round' : 'at most'}`;
-    return { medianMs, lost, text: `${cell.name ? `With ${cell.name}, the` : 'The'} client ${name} ${outage}${lost}.` };
+    return {
+      medianMs,
+      lost,
+      text: `${cell.name ? `With ${nameCell(cell)}, the` : 'The'} client ${name} ${outage}${lost}.`,
+    };
   });
   return clients
     .filter(({ medianMs }) => medianMs >= 0)
@@ -148,39 +262,29 @@ function describeFurtherOutages({ analysis }: Result): string[] {
   return [`Rounds had further outages: ${[...ends].join(' to ')} in all.`];
 }
 
-/** The median of the only cell, or the range of the medians. Cells are ranked only if a setting made a difference. */
-function describeOutage({ analysis, effects, cells, verdict }: Result): string {
+/** The median and the range of the only configuration beside its limit, or the median of each. */
+function describeOutage({ analysis, cells, userOptions }: Result): Headline {
   const outages = analysis.flatMap(({ cell, distributions }) => {
     const outage = distributions.find(({ measure }) => measure === 'writeOutage' || measure === 'harmlessCut');
     return outage ? [{ cell, outage }] : [];
   });
-  const ordered = outages.toSorted((a, b) => a.outage.p50Ms - b.outage.p50Ms);
-  const [best, worst] = [ordered[0], ordered.at(-1)];
-  if (!best || !worst) {
+  const [first] = outages;
+  if (!first) {
     const lacksCuts = cells.some(({ rounds }) => rounds.some(({ leftOut }) => leftOut === NO_CUT));
-    return `No round measured a ${lacksCuts ? 'harmless cut' : 'write outage'}.`;
+    return { text: `No round measured a ${lacksCuts ? 'harmless cut' : 'write outage'}.` };
   }
-  const { measure, minMs, maxMs, n, lowerBounds } = best.outage;
-  const isCut = measure === 'harmlessCut';
-  if (ordered.length === analysis.length && ordered.every(({ outage }) => outage.maxMs === 0))
-    return isCut ? 'No cut was harmless.' : 'Writes were never down.';
+  const isCut = first.outage.measure === 'harmlessCut';
+  if (outages.length === analysis.length && outages.every(({ outage }) => outage.maxMs === 0))
+    return { text: isCut ? 'No cut was harmless.' : 'Writes were never down.', told: { outage: true } };
   const what = isCut ? 'The longest harmless cut was' : 'Writes were down for';
-  if (analysis.length === 1) {
-    const limitMs = findOutageLimitMs(cells);
-    const isWithin = verdict === 'pass' && !lowerBounds && limitMs !== undefined && maxMs <= limitMs;
-    const extreme = isCut
-      ? `at least ${duration(minMs)}`
-      : lowerBounds
-        ? `at least ${duration(maxMs)} in the worst`
-        : `at most ${duration(maxMs)}`;
-    const spread = n > 1 ? ` in the median of ${n} rounds, and ${extreme}` : '';
-    return `${what} ${formatStatistic(best.outage, 'p50Ms')}${spread}${isWithin ? `, within the limit of ${formatDuration(limitMs)}` : ''}.`;
+  if (analysis.length > 1) {
+    const each = outages.map(
+      ({ cell, outage }) => `${formatStatistic(outage, 'p50Ms')} with ${nameCell({ name: cell })}`,
+    );
+    return { text: `${what} ${formatList(each)}, in the median.` };
   }
-  const describe = ({ cell, outage }: typeof best) => `${formatStatistic(outage, 'p50Ms')} with ${cell}`;
-  if (best === worst) return `${what} ${describe(best)}, in the median.`;
-  if (effects.some(({ isDifferent }) => isDifferent))
-    return `${what} ${describe(best)} and ${describe(worst)}, in the median.`;
-  const medians = [...new Set([best, worst].map(({ outage }) => formatStatistic(outage, 'p50Ms')))].join(' to ');
-  const isCompared = effects.length > 0 && effects.every(({ isDifferent }) => isDifferent === false);
-  return `${what} ${medians} in the median${isCompared ? ', and no difference between the settings was found' : ''}.`;
+  const limitMs = isCut ? undefined : findOutageLimitMs(cells);
+  const whose = limitMs === userOptions?.rtoMs ? 'Your' : "The scenario's";
+  const limit = limitMs === undefined ? '' : ` ${whose} limit is ${formatBound(limitMs)}.`;
+  return { text: `${what} ${describeSpread(first.outage)}.${limit}`, told: { outage: true, limit: limit !== '' } };
 }

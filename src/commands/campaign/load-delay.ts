@@ -1,6 +1,9 @@
 import { formatDuration } from '../../core/units.js';
 import type { Attempt, Cell, Round } from './campaign.js';
 import { COURSE_CHECKS, isUnended } from './round.js';
+import { formatList } from '../../verdict/judge/checks/check.js';
+import { formatLength } from '../../verdict/report/lower-bounds.js';
+import { nameCell } from './undecided.js';
 
 /**
  * The most that good repeats can blame on a busy machine. An outage consists mostly of timers, which load does not
@@ -14,9 +17,11 @@ export function listOtherAttempts({ replaced = [], confirmations = [] }: Round):
 }
 
 /** The limits that these runs have missed on a busy machine. */
-function listMisses(attempts: readonly Attempt[]): { miss: string; excessMs: number }[] {
+function listMisses(attempts: readonly Attempt[]): { check: string; miss: string; excessMs: number }[] {
   const doubts = attempts.flatMap((attempt) => attempt.doubts ?? []);
-  return doubts.flatMap(({ miss, excessMs = Infinity }) => (miss === undefined ? [] : { miss, excessMs }));
+  return doubts.flatMap(({ check, miss, excessMs = Infinity }) =>
+    miss === undefined ? [] : { check, miss, excessMs },
+  );
 }
 
 /** Why good repeats do not clear a round, as sentences; undefined if they do. */
@@ -32,22 +37,35 @@ export function describeUnclearedMiss(round: Round): string | undefined {
 }
 
 /** Names each round that missed a limit on a busy machine and did not fail, with its worst miss, the worst first. */
-export function describeBusyMisses({ name, rounds }: Cell, verdict: 'pass' | 'inconclusive'): string[] {
+export function describeBusyMisses(cell: Cell, verdict: 'pass' | 'inconclusive'): string[] {
   const byExcess = (a: { excessMs: number }, b: { excessMs: number }): number =>
     Math.sign(b.excessMs - a.excessMs) || 0;
-  const misses = rounds
+  const misses = cell.rounds
     .filter((round) => round.verdict === verdict)
     .flatMap((round) => {
       const all = listMisses([round, ...listOtherAttempts(round)]);
       const [worst] = all.filter(({ excessMs }) => Number.isFinite(excessMs)).sort(byExcess);
-      return [worst ?? all[0]].flatMap((one) => (one ? { ...one, round: round.round } : []));
+      return [worst ?? all[0]].flatMap((one) => (one ? { ...one, round } : []));
     });
-  const where = name === '' ? '' : ` with ${name}`;
+  const where = cell.name === '' ? '' : ` with ${nameCell(cell)}`;
   const end = verdict === 'pass' ? 'but met it when repeated' : 'and could not be decided';
-  return misses.sort(byExcess).map(({ round, excessMs, miss }) => {
+  return misses.sort(byExcess).map(({ round, check, excessMs, miss }) => {
     const amount = Number.isFinite(excessMs) ? ` by up to ${formatDuration(excessMs)}` : '';
-    return `Round ${round}${where} missed a limit${amount} on a busy machine, ${end}: ${miss}`;
+    const isUnlimited = check === 'write-outage' && round.outageLimitMs === undefined;
+    const what = isUnlimited ? 'missed the expected outage' : 'missed a limit';
+    return `Round ${round.round}${where} ${what}${amount} on a busy machine, ${end}: ${miss}${describeRepeats(round)}`;
   });
+}
+
+/** The outages of a round's runs that missed nothing, as a further sentence; empty without any. */
+function describeRepeats(round: Round): string {
+  const good = [round, ...listOtherAttempts(round)].filter(
+    (one) => one.leftOut === null && listMisses([one]).length === 0,
+  );
+  const lengths = good.map((one) => formatLength(one.writeOutageMs, isUnended(one)));
+  return good.length === 0
+    ? ''
+    : ` In its ${good.length > 1 ? 'repeats' : 'repeat'}, writes were down for ${formatList(lengths)}.`;
 }
 
 /** A busy round without the time that its repeat can blame on load. Its lost writes and failed recoveries stay. */

@@ -46,7 +46,7 @@ export function measured(round: Round, measure: Measure): Measured | null {
   if (measure === 'harmlessCut') {
     const cut = round.harmlessCut;
     if (!cut || !isCutMeasured(cut)) return null;
-    return { measuredMs: cut.longestMs ?? 0, predictedMinMs: cut.predictedMs, predictedMaxMs: null };
+    return { measuredMs: cut.longestMs ?? 0, predictedMinMs: null, predictedMaxMs: null };
   }
   const isOpen = isUnended(round);
   // Our heal has ended one of the phases of such an outage.

@@ -51,6 +51,13 @@ it('joins the rounds of several machines by their seeds, with their reports', as
   expect(campaign.seed + campaign.runs).toBe(103);
 });
 
+it('names the folder of a round that was not copied with its campaign', async () => {
+  const parts = [stored('a', [1]), stored('b', [2])];
+  rmSync(join(folder, 'b', 'rounds'), { recursive: true });
+  const missing = `${join(folder, 'b', 'rounds', '01')} is missing`;
+  await expect(mergeCampaigns(parts, join(folder, 'out'))).rejects.toThrow(missing);
+});
+
 it('takes the repetition of a round that ended with an error', async () => {
   const broken = [{ ...roundByHand(1, 0), seed: 7, verdict: 'error' as const }];
   const failed = stored('a', [7], { cells: [cellByHand(broken)] });

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { copyFile, cp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
@@ -6,6 +7,8 @@ import { UsageError } from '../../core/errors.js';
 import { difference, differencesFrom } from './baseline.js';
 import { CampaignStore, readCampaignDirectory } from './store.js';
 import type { Attempt, Campaign, Cell, Round } from './campaign.js';
+import { listOtherAttempts } from './load-delay.js';
+import { addSetups } from './setup.js';
 
 /** A campaign of one machine, as its directory has it. */
 interface Part {
@@ -29,7 +32,10 @@ export async function mergeCampaigns(
   out: string,
 ): Promise<{ campaign: Campaign; store: CampaignStore; doubled: number }> {
   const parts = await Promise.all(
-    directories.map(async (directory) => ({ directory, campaign: await readCampaignDirectory(directory) })),
+    directories.map(async (directory) => ({
+      directory,
+      campaign: await addSetups(await readCampaignDirectory(directory), directory),
+    })),
   );
   const [first, ...others] = parts;
   if (!first || others.length === 0) {
@@ -40,6 +46,10 @@ export async function mergeCampaigns(
   const cells = first.campaign.cells.map((cell) => ({ cell, found: roundsOf(cell, parts) }));
   const runs = Math.max(...cells.map(({ found }) => found.length));
   if (runs === 0) throw new UsageError('expected campaigns with rounds, got none of them', { code: 'MERGE' });
+  requireFiles(
+    first.directory,
+    cells.flatMap(({ found }) => found),
+  );
   const lastSeed = Math.max(...cells.flatMap(({ found }) => found.map(({ round }) => round.seed)));
   // So that further rounds, with --resume, have seeds of their own in each cell.
   const seed = lastSeed + 1 - Math.min(...cells.map(({ found }) => found.length));
@@ -71,6 +81,19 @@ export async function mergeCampaigns(
     store,
     doubled,
   };
+}
+
+/** @throws UsageError `MERGE` for a campaign that was copied without the folders of its rounds. */
+function requireFiles(first: string, found: readonly Found[]): void {
+  const folders = found.flatMap(({ round, from }) =>
+    [round, ...listOtherAttempts(round)].map(({ directory }) => join(from, directory)),
+  );
+  const missing = [join(first, 'scenario.yaml'), ...folders].find((path) => !existsSync(path));
+  if (missing === undefined) return;
+  throw new UsageError(`expected the whole directory of each campaign, but ${missing} is missing`, {
+    code: 'MERGE',
+    hint: 'Copy each campaign with its scenario.yaml and its folder rounds.',
+  });
 }
 
 /** The rounds of a cell in all parts, in the order of their seeds. */

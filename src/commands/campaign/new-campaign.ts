@@ -10,11 +10,13 @@ import { dataOptionsOf } from '../../scenario/file/data.js';
 import { refuseIfOwned, thisOwner } from './resume.js';
 import { clientsOf } from '../../scenario/clients/schema.js';
 import { formatServiceOptions } from '../../scenario/clients/service/options.js';
+import { summarizeSetup } from './setup.js';
+import { isUndecided } from './undecided.js';
 
 /** A campaign before its first round. */
 export function newCampaign(
   scenario: Scenario,
-  cells: readonly Omit<PlannedCell, 'topology'>[],
+  cells: readonly (Omit<PlannedCell, 'topology'> & Partial<PlannedCell>)[],
   { runs, seed, dimensions }: { runs: number; seed: number; dimensions: readonly Dimension[] },
 ): Campaign {
   const { file, project, replication } = scenario.stack;
@@ -48,12 +50,16 @@ export function newCampaign(
     versions: null,
     host: hostname(),
     cores: availableParallelism(),
-    cells: cells.map(({ name, chosen, settings, source, scenario: { stack } }) => ({
+    cells: cells.map(({ name, chosen, settings, source, scenario: own, topology }) => ({
       name,
       chosen,
       // Two whole configurations may differ in what is no setting, and a baseline has to tell them apart.
-      settings: { ...storedSettings(settings), ...(source !== undefined && { topology: stack.topology, ...chosen }) },
+      settings: {
+        ...storedSettings(settings),
+        ...(source !== undefined && { topology: own.stack.topology, ...chosen }),
+      },
       ...(source !== undefined && { source }),
+      ...(topology && { setup: summarizeSetup({ scenario: own, topology }) }),
       rounds: [],
     })),
   };
@@ -61,16 +67,19 @@ export function newCampaign(
 
 /**
  * Resumes a stored campaign; `runs` may raise its number of rounds. Rounds that ended with an error of the harness are
- * run again.
+ * run again, and so are the undecided rounds of a campaign that was complete.
  * @throws UsageError `CAMPAIGN_RUNNING` while another process runs it.
  */
 export function takeUp(stored: Campaign, runs: number | undefined, directory: string): Campaign {
   if (stored.state === 'running') refuseIfOwned('campaign', directory, stored.owner);
   // Workers may go on with other versions: those of the rounds so far have to be known then.
   const versions = stored.versions ?? undefined;
+  const repeatsUndecided = stored.state === 'complete' && stored.projectOptions === undefined;
   const cells = stored.cells.map((cell) => ({
     ...cell,
-    rounds: cell.rounds.filter(({ verdict }) => verdict !== 'error').map((round) => ({ versions, ...round })),
+    rounds: cell.rounds
+      .filter(({ verdict }) => verdict !== 'error')
+      .map((round) => ({ versions, ...round, ...(repeatsUndecided && isUndecided(round) && { isToReplace: true }) })),
   }));
   return { ...stored, cells, runs: Math.max(stored.runs, runs ?? 0), state: 'running', owner: thisOwner() };
 }

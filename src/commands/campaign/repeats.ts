@@ -30,6 +30,8 @@ export function listRepeats(campaign: Campaign, comparison: Comparison | null): 
   return markIncomparableRounds(campaign).flatMap(({ name, rounds }, cell) => {
     const repeat = (some: Round[], purpose: Repeat['purpose']): Repeat[] =>
       some.map((round) => ({ cell, round, purpose }));
+    const asked = rounds.filter(({ isToReplace }) => isToReplace);
+    if (asked.length > 0) return repeat(asked, 'replace');
     const used = rounds.flatMap(({ replaced = [] }) => replaced).length;
     const disturbed = rounds.filter(({ isDisturbed, verdict }) => isDisturbed && verdict !== 'fail');
     if (disturbed.length > 0 && used < allowed) return repeat(disturbed.slice(0, allowed - used), 'replace');
@@ -56,7 +58,7 @@ export function addRepeat(campaign: Campaign, { cell, round: marked, purpose }: 
   const index = rounds.findIndex(({ round }) => round === marked.round);
   const round = rounds[index];
   if (!round) throw new Error(`the campaign has no round ${marked.round}`);
-  const { replaced = [], confirmations = [], ...first } = round;
+  const { replaced = [], confirmations = [], isToReplace: _isToReplace, ...first } = round;
   if (purpose === 'replace')
     rounds[index] = keepMiss({
       ...result,

@@ -116,6 +116,7 @@ export function roundOf(
       .filter(({ name }) => !hasTag(name, 'machine'))
       .flatMap(listRows),
     ...(result.limitsMs?.writeOutage !== undefined && { outageLimitMs: result.limitsMs.writeOutage }),
+    ...(timings.worstCase && { worstOutageMs: timings.worstCase.outageMs }),
     ...(result.failovers && { failovers: result.failovers.length }),
     ...(timings.isMachineBusy !== undefined && { isMachineBusy: timings.isMachineBusy }),
     ...(timings.loweredWritesPerSecond !== undefined && { loweredWritesPerSecond: timings.loweredWritesPerSecond }),

@@ -6,6 +6,7 @@ import { wallNow } from '../../core/clock.js';
 import { messageOf, UsageError } from '../../core/errors.js';
 import { packageVersion } from '../../core/paths.js';
 import { freshSeed } from '../../core/random.js';
+import { shownPath } from '../../core/shown-path.js';
 import { createCommandDirectory } from '../../run/output/directory.js';
 import { toHtml } from '../../verdict/report/document/html.js';
 import { toMarkdown } from '../../verdict/report/document/markdown.js';
@@ -15,8 +16,9 @@ import type { CampaignResult } from './campaign.js';
 import { checkCampaign, type CampaignCommandOptions, type CheckedCampaign } from './check-campaign.js';
 import { asCounted } from './hosts.js';
 import { formatRoundsCsv } from './report/csv.js';
-import { describeSeries, drawSeriesPage } from './report/series-page.js';
-import { writeWhole } from './store.js';
+import { drawSeriesPage, summarizeSeries } from './report/series-page.js';
+import { CampaignStore, writeWhole } from './store.js';
+import { readStoredResult } from './stored-result.js';
 
 /** A series is one campaign for each of several scenarios, with the same configurations, and one page for all. */
 
@@ -84,6 +86,16 @@ export async function beginSeries(
 
 /** @throws as checkCampaign; UsageError `CAMPAIGN_INVALID` if the directory holds no series. */
 export async function resumeSeries(path: string, options: CampaignCommandOptions, request: Request): Promise<Series> {
+  const members: Series['members'] = [];
+  for (const directory of await listMembers(path)) {
+    const checked = await checkCampaign(undefined, { ...options, resume: directory }, request);
+    members.push({ directory, checked, result: analyse(checked.campaign) });
+  }
+  return { path: realpathSync(path), members };
+}
+
+/** The directories of the campaigns of a series. */
+async function listMembers(path: string): Promise<string[]> {
   const file = join(path, RECORD);
   const record = await readFile(file, 'utf8')
     .then((text) => recordSchema.parse(JSON.parse(text)))
@@ -92,34 +104,54 @@ export async function resumeSeries(path: string, options: CampaignCommandOptions
       throw new UsageError(message, { code: 'CAMPAIGN_INVALID', cause });
     });
   // `latest` is a link, and the campaigns lie beside its target's folder.
-  const real = realpathSync(path);
-  const members: Series['members'] = [];
-  for (const one of record.campaigns) {
-    const directory = join(real, one.directory);
-    const checked = await checkCampaign(undefined, { ...options, resume: directory }, request);
-    members.push({ directory, checked, result: analyse(checked.campaign) });
-  }
-  return { path: real, members };
+  return record.campaigns.map(({ directory }) => join(realpathSync(path), directory));
 }
 
 /** The worst verdict decides, as for several runs. */
 const WORST_FIRST = ['error', 'fail', 'inconclusive', 'pass'] as const;
 
-/** Writes campaigns.json, both reports and the rounds as CSV. */
-export async function writeSeries({ path, members }: Series): Promise<SeriesResult> {
+/** The result of some campaigns together. `path` is the directory of the series. */
+function joinCampaigns(
+  path: string,
+  members: readonly Pick<Series['members'][number], 'directory' | 'result'>[],
+): SeriesResult {
   const campaigns = members.map(({ directory, result }) => ({ ...result, directory: relative(path, directory) }));
-  const result: SeriesResult = {
+  const { headline, details } = summarizeSeries(campaigns.map(asCounted));
+  return {
     kind: 'campaigns',
     schemaVersion: 1,
     harnessVersion: packageVersion(),
     verdict: WORST_FIRST.find((verdict) => campaigns.some((one) => one.verdict === verdict)) ?? 'inconclusive',
-    ...describeSeries(campaigns),
+    headline,
+    details,
     campaigns,
   };
-  const page = drawSeriesPage(result);
+}
+
+/** Writes campaigns.json, both reports and the rounds as CSV. */
+export async function writeSeries({ path, members }: Series): Promise<SeriesResult> {
+  const result = joinCampaigns(path, members);
   await writeWhole(join(path, RECORD), `${JSON.stringify(result, null, 2)}\n`);
+  await writeReports(path, result);
+  return result;
+}
+
+/** Rewrites the reports of a stored series and of its campaigns. @throws as resumeSeries and readStoredResult */
+export async function rewriteSeries(path: string): Promise<SeriesResult> {
+  const members = [];
+  for (const directory of await listMembers(path)) {
+    const result = await readStoredResult(directory);
+    await new CampaignStore(directory).writeReports(result);
+    members.push({ directory, result });
+  }
+  const result = joinCampaigns(realpathSync(path), members);
+  await writeReports(path, result);
+  return result;
+}
+
+async function writeReports(path: string, result: SeriesResult): Promise<void> {
+  const page = drawSeriesPage(result, shownPath(path));
   await writeWhole(join(path, 'report.html'), toHtml(page));
   await writeWhole(join(path, 'report.md'), toMarkdown(page));
-  await writeWhole(join(path, 'rounds.csv'), formatRoundsCsv(campaigns.map(asCounted)));
-  return result;
+  await writeWhole(join(path, 'rounds.csv'), formatRoundsCsv(result.campaigns.map(asCounted)));
 }

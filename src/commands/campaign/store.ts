@@ -2,6 +2,7 @@ import { existsSync, renameSync } from 'node:fs';
 import { rename, writeFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import { messageOf, UsageError } from '../../core/errors.js';
+import { shownPath } from '../../core/shown-path.js';
 import { readUserText } from '../../core/user-text.js';
 import { createCommandDirectory, makeRunDirectory, type RunDirectory } from '../../run/output/directory.js';
 import { orRefuse } from '../../run/output/write-file.js';
@@ -72,10 +73,15 @@ export class CampaignStore {
    * Writes campaign.json, both reports and the CSV. A round counts once it is in campaign.json, which is replaced atomically.
    */
   async write(result: CampaignResult): Promise<void> {
-    const scenario = await this.scenarioArgument(result);
     await writeWhole(this.file(RECORD), `${JSON.stringify(result, null, 2)}\n`);
-    await writeWhole(this.file('report.html'), toHtml(campaignPage(result, scenario)));
-    await writeWhole(this.file('report.md'), toMarkdown(campaignPage(result, scenario)));
+    await this.writeReports(result);
+  }
+
+  /** Leaves campaign.json as it is. */
+  async writeReports(result: CampaignResult): Promise<void> {
+    const page = campaignPage(result, await this.scenarioArgument(result), shownPath(this.path));
+    await writeWhole(this.file('report.html'), toHtml(page));
+    await writeWhole(this.file('report.md'), toMarkdown(page));
     await writeWhole(this.file('rounds.csv'), formatRoundsCsv([asCounted(result)]));
   }
 }

@@ -82,8 +82,10 @@ describe.each(RELEASES)('what %s stored', (release) => {
     const now = analyse(await readCampaign(storedPath(release, 'campaign.json')));
     expect(now).toMatchObject({ verdict: 'pass', counts: before.counts });
     // The wording may change, but not the figures.
-    for (const figure of before.headline.match(/[\d.]+ m?s\b/g) ?? [])
-      expect(`${now.headline} ${now.details}`).toContain(figure);
+    const listFigures = (text: string) =>
+      [...text.matchAll(/([\d.]+) (m?s)\b/g)].map(([, value, unit]) => `${Number(value)} ${unit}`);
+    for (const figure of listFigures(before.headline))
+      expect(listFigures(`${now.headline} ${now.details}`)).toContain(figure);
     expect(fieldsLost(before, now)).toEqual([]);
   });
 

@@ -1,15 +1,15 @@
 import { grouped } from '../../../verdict/judge/events/grouped.js';
-import type { Block } from '../../../verdict/report/document/model.js';
+import type { Row } from '../../../verdict/report/document/model.js';
 import { listMistakeRows, listNextSteps, listQuestionRows } from '../../../verdict/report/result/fixes.js';
 import { listScopeRows } from '../../../verdict/report/result/remarks.js';
-import type { CampaignResult } from '../campaign.js';
+import type { Cell } from '../campaign.js';
 
 /** What the user's files say about the rounds, in the lines of a run's result. Each point stands once. */
-export function describeAdvice({ cells }: CampaignResult, packageFolder?: string): Block {
+export function listAdviceRows(cells: readonly Cell[], packageFolder?: string): Row[] {
   const all = cells.flatMap(({ rounds }) => rounds.flatMap(({ advice }) => advice ?? []));
   const mistakes = keepDistinct(all.flatMap((one) => one.mistakes ?? []));
   const questions = keepDistinct(all.flatMap((one) => one.questions ?? []));
-  const rows = [
+  return [
     ...mistakes.flatMap(listMistakeRows),
     ...questions.flatMap(listQuestionRows),
     ...listNextSteps(
@@ -22,7 +22,6 @@ export function describeAdvice({ cells }: CampaignResult, packageFolder?: string
       accepted: keepDistinct(all.flatMap((one) => one.accepted ?? [])),
     }),
   ];
-  return { rows };
 }
 
 function keepDistinct<Item>(items: readonly Item[]): Item[] {

@@ -8,15 +8,21 @@ import type { Campaign, CampaignResult } from '../campaign.js';
  */
 export function commandOf(result: CampaignResult, scenario = result.scenario): string {
   const { runs, seed, matrix, routes, comparison } = result;
-  const dimensions = Object.entries(matrix).map(([name, values]) => shellQuoted(`${name}=${values.join(',')}`));
+  const dimensions = Object.entries(matrix).map(([name, values]) =>
+    shellQuoted(`${name === 'stack' ? 'config' : name}=${values.join(',')}`),
+  );
   const more = dimensions.length > 0 ? ` --matrix ${dimensions.join(' ')}` : '';
   const on = routes ? ` --routes ${routes.join(',')}` : '';
-  const { baseline, maxRegression } = comparison ?? {};
-  const isChosen = maxRegression !== undefined && maxRegression !== DEFAULT_MAX_REGRESSION.text;
-  const most = isChosen ? ` --max-regression ${shellQuoted(maxRegression)}` : '';
-  const against = baseline === undefined ? '' : ` --baseline ${shellQuoted(baseline)}${most}`;
+  const against = comparison ? ` ${formatComparison(result, comparison.baseline)}` : '';
   const base = `patroni-chaos campaign ${scenario}${formatSharedChoices(result)} --runs ${runs} --seed ${seed}`;
   return `${base}${on}${more}${against}`;
+}
+
+/** The options that compare with a baseline as this campaign did. */
+export function formatComparison({ comparison }: CampaignResult, baseline: string): string {
+  const { maxRegression = DEFAULT_MAX_REGRESSION.text } = comparison ?? {};
+  const most = maxRegression === DEFAULT_MAX_REGRESSION.text ? '' : ` --max-regression ${shellQuoted(maxRegression)}`;
+  return `--baseline ${shellQuoted(baseline)}${most}`;
 }
 
 /** The options that all cells share. The matrix says the rest, and a stack file brings its own profile. */

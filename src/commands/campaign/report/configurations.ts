@@ -1,10 +1,8 @@
 import { formatBound } from '../../../core/units.js';
-import { numbers, type Table } from '../../../verdict/report/document/model.js';
-import type { Campaign, CampaignResult, Cell, Round } from '../campaign.js';
+import type { Campaign, Cell, Round } from '../campaign.js';
 import { listClientNames, viewClientLosses } from '../client-comparison.js';
-import { formatStatistic, hasFurtherOutages, MEASURE_LABELS } from '../format-measures.js';
 import { describeLosses } from '../lost-writes.js';
-import { chooseMain } from '../measures.js';
+import { nameCell } from '../undecided.js';
 
 type Timers = NonNullable<Round['timers']>;
 
@@ -16,8 +14,6 @@ function findTimers({ rounds, settings }: Cell): Timers {
 }
 
 export const TIMERS_TITLE = 'ttl / loop_wait / retry_timeout';
-/** For a table that has to fit 80 columns. */
-export const SHORT_TIMERS_TITLE = 'ttl / loop / retry';
 
 /** "30 / 10 / 10 s". */
 export function formatTimers(cell: Cell): string {
@@ -42,9 +38,7 @@ export function warnOfShortTimers({ cells, projectOptions }: Pick<Campaign, 'cel
   });
   if (short.length === 0 || projectOptions !== undefined) return '';
   const which =
-    short.length === cells.length
-      ? 'These figures are'
-      : `The figures of ${short.map(({ name }) => name).join(', ')} are`;
+    short.length === cells.length ? 'These figures are' : `The figures of ${short.map(nameCell).join(', ')} are`;
   return `${which} for short test timers (loop_wait 1 s, retry_timeout 3 s), which are too tight for production. For Patroni's defaults, add --profile production.`;
 }
 
@@ -57,31 +51,4 @@ export function describeAllLosses(cell: Cell): string {
   return ofClients.length === 0
     ? describeLosses(cell)
     : [...ofClients, `test load: ${describeLosses(cell)}`].join('; ');
-}
-
-/** One row for each configuration, whether or not any of its rounds counts. */
-export function tabulateConfigurations({ cells, analysis }: CampaignResult): Table {
-  const main = chooseMain(cells);
-  const rows = cells.map((cell, index) => {
-    const { counts, distributions = [] } = analysis[index] ?? {};
-    const find = (name: string) => distributions.find(({ measure }) => measure === name);
-    const [outage, downtime] = [find(main), find('downtime')];
-    const busy = counts?.busy ? `, ${counts.busy} busy` : '';
-    return [
-      cells.length > 1 && cell.name,
-      formatStatistic(outage, 'p50Ms'),
-      hasFurtherOutages(analysis) && formatStatistic(downtime, 'p50Ms'),
-      describeAllLosses(cell),
-      formatTimers(cell),
-      `${counts?.counted ?? 0}${busy}`,
-    ];
-  });
-  const columns = [
-    'configuration',
-    ...numbers(main === 'writeOutage' ? 'median outage' : MEASURE_LABELS[main], 'with all outages'),
-    'lost writes',
-    SHORT_TIMERS_TITLE,
-    'rounds',
-  ];
-  return { columns, cells: rows };
 }

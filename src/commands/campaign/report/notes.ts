@@ -1,6 +1,9 @@
 import { formatCount } from '../../../verdict/report/format.js';
 import type { CampaignResult } from '../campaign.js';
 
+export const NOT_OF_MEDIANS =
+  'A difference is the typical one between two rounds, so it need not equal the difference of the two medians.';
+
 /** How the differences were found, and why a reader who subtracts two medians gets another figure. */
 export function describeMethod(campaigns: readonly CampaignResult[]): string {
   const compared = campaigns.flatMap(({ effects, comparison }) => [...effects, ...(comparison?.cells ?? [])]);
@@ -8,7 +11,7 @@ export function describeMethod(campaigns: readonly CampaignResult[]): string {
   const sentences = [
     shifts.some(({ pairs }) => pairs !== undefined) &&
       'Rounds whose faults came at the same point of the HA loop are compared in pairs.',
-    'A difference is the typical one between a round of each side, so it need not equal the difference of the two medians.',
+    NOT_OF_MEDIANS,
     shifts.length > 1 && 'The risk that any of these claims a false difference is at most 5 %.',
   ];
   return sentences.filter(Boolean).join(' ');

@@ -1,17 +1,17 @@
-import { formatDuration } from '../../../core/units.js';
 import { PHASES } from '../../../verdict/judge/run-result.js';
 import { conditionsSection } from '../../../verdict/report/conditions.js';
 import {
+  fold,
   numbers,
   small,
   soft,
   strong,
   verdictMark,
   type Block,
-  type Card,
   type Document,
+  type Section,
 } from '../../../verdict/report/document/model.js';
-import { duration, formatCount, range, VERDICT_LABELS } from '../../../verdict/report/format.js';
+import { duration, PHASE_LABELS, range, VERDICT_LABELS } from '../../../verdict/report/format.js';
 import {
   MEASURES,
   type Attempt,
@@ -30,127 +30,80 @@ import {
   formatRoundOutages,
   MEASURE_LABELS,
 } from '../format-measures.js';
+import { summarizeCampaign } from '../headline.js';
+import { nameCell } from '../undecided.js';
 import { asCounted } from '../hosts.js';
-import { findOutageLimitMs, foldLimits } from '../limits.js';
+import { findOutageLimitMs } from '../limits.js';
 import { chooseMain } from '../measures.js';
-import { conditionsOfRounds, isBusy, wasJudged } from '../round.js';
+import { conditionsOfRounds, isBusy } from '../round.js';
 import { describeShortfall, supportsP95 } from '../sample-size.js';
 import { excludesZero } from '../stats/quantile.js';
 import type { Shift } from '../stats/shift.js';
 import { clientTable } from './clients.js';
 import { commandOf } from './command.js';
 import { describeCampaignData } from './data.js';
-import { describeHead, formatDate } from './head.js';
-import { tabulateConfigurations } from './configurations.js';
+import { CHART_STYLE, drawChart } from './chart.js';
+import { listEntries, type Entry } from './entries.js';
+import { drawCampaign, listOpenRounds } from './result.js';
+import { formatDate, tabulateDifferences } from './setup-rows.js';
 import { describeMethod } from './notes.js';
-import { omitModel } from './omit-model.js';
 import { campaignRoutes } from './routes.js';
-import { drawLegend, STRIP_STYLE, stripPlot } from './strip.js';
+import { STRIP_STYLE } from './strip.js';
 import { differencesSection } from '../../../verdict/report/differences.js';
 
-const STYLE = `${STRIP_STYLE}li{margin:0 0 6px}
+export const CAMPAIGN_STYLE = `${CHART_STYLE}${STRIP_STYLE}li{margin:0 0 6px}
 #rounds th,#rounds td{overflow-wrap:normal;white-space:nowrap}#rounds th{white-space:normal}
+@media screen and (max-width:720px){#rounds td{white-space:normal;overflow-wrap:anywhere}
+:is(#rounds,#distributions,#effects,#comparison) .stack td{display:inline-block;margin-right:14px}}
 `;
 
 /** report.html and report.md. `scenario` is the scenario's argument on the command line. */
-export function campaignPage(all: CampaignResult, scenario = all.scenario): Document {
-  const result = omitModel(asCounted(all));
+export function campaignPage(all: CampaignResult, scenario = all.scenario, directory?: string): Document {
+  const result = asCounted(all);
   const { verdict, counts, hosts } = result;
-  const main = chooseMain(result.cells);
-  const outage = stripPlot(result, main);
+  const entries = listEntries([result]);
+  const summary = summarizeCampaign(result);
+  const { measurements, rows, context } = drawCampaign(entries, summary, { directory });
+  const details: Section[] = [
+    { id: 'comparison', title: 'Against the baseline', blocks: comparisonOf(result) },
+    { id: 'effects', title: 'Effect of each setting', blocks: effectsOf(result) },
+    { id: 'distributions', title: 'Statistics and predictions', blocks: distributions(result) },
+    { id: 'rounds', title: 'Rounds', blocks: rounds(result) },
+    { id: 'data', title: 'Data and recovery work', blocks: describeCampaignData(result) },
+    { id: 'hosts', title: 'Hosts', blocks: { list: hosts.map(({ sentence }) => sentence) } },
+    tabulateDifferences(entries),
+    conditionsSection({ conditions: conditionsOfRounds(result) }),
+    { id: 'repeat', title: 'To repeat it', blocks: { code: [commandOf(result, scenario)] } },
+  ];
   return {
     title: `${VERDICT_LABELS[verdict]} ${result.scenario}, ${counts.done} rounds`,
     verdict: { label: VERDICT_LABELS[verdict], tone: verdict },
     subject: [strong(result.scenario), ' ', soft(result.title)],
-    headline: result.headline,
-    notes: describeHead(result),
+    headline: summary.headline,
+    notes: [measurements, { rows }],
     blocks: [
-      result.cells.length === 1 ? { cards: cards(result) } : tabulateConfigurations(result),
+      context,
       differencesSection(result),
-      { id: 'comparison', title: 'Against the baseline', blocks: comparisonOf(result) },
-      {
-        id: 'outage',
-        title: main === 'harmlessCut' ? 'Longest harmless cut' : 'Write outage',
-        blocks: outage ? [outage, drawLegend(result)] : soft('No round measured one.'),
-      },
-      { id: 'effects', title: 'Effect of each setting', blocks: effectsOf(result) },
+      chartSection(entries),
       { id: 'clients', title: 'Clients', blocks: clientTable(result) },
       { id: 'routes', title: 'Routes', blocks: campaignRoutes(result) },
-      { id: 'data', title: 'Data and recovery work', blocks: describeCampaignData(result) },
-      { id: 'hosts', title: 'Hosts', blocks: { list: hosts.map(({ sentence }) => sentence) } },
-      { only: ['html'], blocks: { id: 'phases', title: 'Where the time went', blocks: phases(result) } },
-      { id: 'distributions', title: 'In numbers', blocks: [distributions(result), soft(describeShortfall(result))] },
-      conditionsSection({ conditions: conditionsOfRounds(result) }),
-      { id: 'rounds', title: 'Rounds', foldedIn: ['markdown'], blocks: rounds(result) },
-      { id: 'repeat', title: 'To repeat it', blocks: { code: [commandOf(result, scenario)] } },
+      details.map(fold),
     ],
-    style: STYLE,
+    style: CAMPAIGN_STYLE,
   };
 }
 
-/** The tiles of a campaign with one configuration. A tile whose limit was missed is red. */
-function cards({ counts, analysis, cells }: CampaignResult): Card[] {
-  const limits = foldLimits(cells);
-  const findLimit = (name: string) => limits.find((limit) => limit.name === name);
-  const toneOf = (name: string) => (findLimit(name)?.verdict === 'fail' ? 'fail' : undefined);
-  const passed: Card = {
-    name: 'rounds passed',
-    value: `${counts.pass} of ${counts.asked}`,
-    note: counts.busy > 0 ? `${counts.busy} on a busy machine` : '',
-    tone: counts.fail + counts.error > 0 ? 'fail' : undefined,
-  };
-  const judged = cells.flatMap((cell) => cell.rounds).filter(wasJudged);
-  const lostByClients = judged
-    .flatMap(({ clients = [] }) => clients.map(({ lost }) => lost ?? 0))
-    .reduce((a, b) => a + b, 0);
-  const lostLimit = findLimit('lost-writes');
-  const lost: Card = {
-    name: 'lost writes, all rounds',
-    value:
-      judged.length === 0 ? 'unknown' : String(judged.reduce((sum, { lostWrites }) => sum + lostWrites, lostByClients)),
-    note: [lostByClients > 0 && `${lostByClients} of them by clients`, lostLimit && `limit: ${lostLimit.expected}`]
-      .filter(Boolean)
-      .join('; '),
-    tone: toneOf('lost-writes'),
-  };
-  const outage = analysis[0]?.distributions.find(({ measure }) => measure === 'writeOutage');
-  if (!outage) return [lost, passed];
-  const { n, p50Interval, p95Interval, predicted } = outage;
-  const note = p50Interval.low === null ? `of ${formatCount(n, 'round')}` : `95 % CI ${formatBounds(p50Interval)}`;
-  const limitMs = findOutageLimitMs(cells);
-  const bound =
-    limitMs === undefined
-      ? `predicted ${range(predicted?.minMs, predicted?.maxMs)}`
-      : `limit: ${formatDuration(limitMs)}`;
+/** The chart, and below it the first rounds that did not pass. */
+export function chartSection(entries: readonly Entry[]): Block {
+  const isOfCuts = entries.every(({ main }) => main === 'harmlessCut');
   return [
-    { name: 'median write outage', value: formatStatistic(outage, 'p50Ms'), note },
-    ...(supportsP95(outage)
-      ? [
-          {
-            name: '95th percentile',
-            value: formatStatistic(outage, 'p95Ms'),
-            note: `95 % CI ${formatBounds(p95Interval)}`,
-          },
-        ]
-      : []),
     {
-      name: 'longest write outage',
-      value: formatStatistic(outage, 'maxMs'),
-      note: bound,
-      tone: toneOf('write-outage'),
+      id: 'outage',
+      title: isOfCuts ? 'Longest harmless cut' : 'Where the time went',
+      blocks: drawChart(entries) || soft('No round counts.'),
     },
-    lost,
-    passed,
+    { id: 'open', title: 'Rounds that did not pass or count', blocks: listOpenRounds(entries) },
   ];
-}
-
-function phases(result: CampaignResult): Block {
-  if (chooseMain(result.cells) !== 'writeOutage') return false;
-  const plots = PHASES.map((measure) => {
-    const plot = stripPlot(result, measure);
-    return plot && result.cells.length > 1 ? { title: MEASURE_LABELS[measure], blocks: plot } : plot;
-  });
-  return plots.some(Boolean) && [plots, small('Each phase has an axis of its own.')];
 }
 
 /**
@@ -172,7 +125,7 @@ function listChanges({
 function effectsOf(result: CampaignResult): Block {
   const { effects } = result;
   const cells = effects.flatMap(({ setting, from, to, ...effect }) =>
-    listChanges(effect).map(({ measure, ...change }) => [
+    (effect.noAnswer ? [] : listChanges(effect)).map(({ measure, ...change }) => [
       measure === chooseMain(result.cells) ? `${setting} ${from} → ${to}` : '',
       MEASURE_LABELS[measure],
       formatShift(change),
@@ -213,10 +166,13 @@ function comparisonOf(result: CampaignResult): Block {
   ];
 }
 
-function distributions({ analysis }: CampaignResult): Block {
+function distributions(result: CampaignResult): Block {
+  const { analysis } = result;
+  // Beside a limit, a predicted maximum would read as a second, larger worst case.
+  const hasLimit = findOutageLimitMs(result.cells) !== undefined;
   const cells = analysis.flatMap(({ cell, distributions: all }) =>
     all.map((d, index) => [
-      analysis.length > 1 && index === 0 && cell,
+      analysis.length > 1 && index === 0 && nameCell({ name: cell }),
       MEASURE_LABELS[d.measure],
       String(d.n),
       formatStatistic(d, 'minMs'),
@@ -225,11 +181,17 @@ function distributions({ analysis }: CampaignResult): Block {
       supportsP95(d) && formatStatistic(d, 'p95Ms'),
       supportsP95(d) && formatBounds(d.p95Interval),
       formatStatistic(d, 'maxMs'),
-      d.predicted !== null && range(d.predicted.minMs, d.predicted.maxMs),
+      !hasLimit && d.predicted !== null && range(d.predicted.minMs, d.predicted.maxMs),
     ]),
   );
   const measured = numbers('rounds', 'min', 'median', '95 % CI', 'p95', '95 % CI', 'max', 'predicted');
-  return { columns: ['settings', '', ...measured], cells };
+  const phases = PHASES.map((phase) => `${phase}: ${PHASE_LABELS[phase]}`).join('. ');
+  const hasPhases = analysis.some((one) => one.distributions.some(({ measure }) => measure === 'detection'));
+  return [
+    { columns: ['settings', '', ...measured], cells },
+    hasPhases && small(`${phases}.`),
+    soft(describeShortfall(result)),
+  ];
 }
 
 /** Each round, followed by the other runs with its seed. */
@@ -244,7 +206,7 @@ function listRuns(all: readonly Round[]): { round: Attempt; label: string }[] {
 function rounds(result: CampaignResult): Block {
   const cells = result.cells.flatMap(({ name, rounds: all }) =>
     listRuns(all).map(({ round, label }) => [
-      result.cells.length > 1 && name,
+      result.cells.length > 1 && nameCell({ name }),
       // A relative link leads nowhere in a pull request.
       { text: label, href: `${round.directory}/report.html`, markdownHref: null },
       verdictMark(round.verdict),
@@ -271,7 +233,9 @@ function rounds(result: CampaignResult): Block {
   const causes = result.cells.flatMap(({ name, rounds: all }) =>
     listRuns(all)
       .filter(({ round }) => describeCause(round) !== '')
-      .map(({ round, label }) => ({ text: [strong(`${name} round ${label}:`.trim()), ' ', describeCause(round)] })),
+      .map(({ round, label }) => ({
+        text: [strong(`${nameCell({ name })} round ${label}:`.trim()), ' ', describeCause(round)],
+      })),
   );
   return cells.length === 0 ? soft('None was made.') : [{ columns, cells }, { list: causes }];
 }

@@ -24,9 +24,7 @@ const matrix = analyse(matrixByHand(5));
 const cut = analyse(campaignByHand([cellByHand(rounds.slice(0, 2))], { runs: 20, state: 'interrupted' }));
 const empty = analyse(campaignByHand([cellByHand([])], { runs: 5, state: 'running', versions: null }));
 
-const dotsOf = (html: string, measure: string) =>
-  (html.split(`data-measure="${measure}"`)[1] ?? '').split('class="strips"')[0]?.match(/<circle class="dot/g)?.length ??
-  0;
+const countDots = (html: string) => html.match(/<circle class="dot/g)?.length;
 
 it.each([toHtml, toMarkdown])('lists once what flatters the rounds: %#', (render) => {
   const conditions = [{ name: 'empty-database', text: 'The database is empty' }];
@@ -38,11 +36,11 @@ it.each([toHtml, toMarkdown])('lists once what flatters the rounds: %#', (render
 describe('the page of a campaign', () => {
   const html = toHtml(campaignPage(plain));
 
-  it('draws every round that counts once, over what was predicted', () => {
-    expect(dotsOf(html, 'writeOutage')).toBe(12);
-    expect(dotsOf(html, 'detection')).toBe(12);
-    expect(html).toContain('rect class="predicted"');
-    expect(html).toContain('95 % confidence interval of the median');
+  it('draws every round that counts once, and folds what was predicted', () => {
+    expect(countDots(html)).toBe(12);
+    const [open, ...folded] = html.replace(/<style>.*<\/style>/s, '').split('<details');
+    expect(open).not.toContain('predicted');
+    expect(folded.join('')).toContain('predicted');
     expect(html).toContain('href="rounds/07/report.html"');
     expect(html).not.toContain('NaN');
     expect(html).not.toContain('undefined');
@@ -56,22 +54,24 @@ describe('the page of a campaign', () => {
 
   it('has a row for each combination of a matrix, and says which setting buys what', () => {
     const page = toHtml(campaignPage(matrix));
-    expect(page.split('data-measure="writeOutage"')[1]?.match(/<b>ttl=\d+ loop_wait=\d<\/b>/g)).toHaveLength(16);
-    expect(dotsOf(page, 'writeOutage')).toBe(20);
+    expect(page.match(/<b>ttl=\d+ loop_wait=\d<\/b>/g)).toHaveLength(4);
+    expect(countDots(page)).toBe(20);
     expect(page).toContain('<h2>Effect of each setting</h2>');
     expect(page).toMatch(/ttl 30 instead of 20: writes were down \S+ s longer/);
   });
 
   it('shows the comparison first, with what differs besides', () => {
     const page = toHtml(campaignPage(compared));
-    expect(page.indexOf('Against the baseline')).toBeLessThan(page.indexOf('<h2>Write outage'));
+    expect(compared.headline).toMatch(
+      /^Regression: writes were down for 2[67]\.\d s .*, against 22\.8 s in the baseline\.$/,
+    );
     expect(page).toMatch(/<b class="fail">Regression: writes were down/);
-    expect(page).toContain('the baseline was measured on 8 cores, this on 2');
+    expect(page).toContain('The baseline was measured on 8 cores, this on 2');
   });
 
   it('says what is not there yet', () => {
     expect(toHtml(campaignPage(cut))).toContain('Interrupted: these are the rounds finished so far.');
-    expect(toHtml(campaignPage(empty))).toContain('No round measured one.');
+    expect(toHtml(campaignPage(empty))).toContain('No round counts.');
   });
 });
 
@@ -84,19 +84,21 @@ describe('the first screen', () => {
   };
   const make = (...outagesMs: number[]) => analyse(campaignByHand([cellByHand(outagesMs.map(judged))]));
 
-  it('has one sentence, the date, the timers, and the missed limit with its worst round first', () => {
+  it('has the median, the range, the limit, how often it was missed, the timers and the date', () => {
     const result = make(31_000, 34_000, 22_000);
-    expect(result.headline).toBe('Writes were down for up to 34.0 s, above the limit of 30.0 s in 2 of 3 rounds.');
+    expect(result.headline).toBe(
+      "Writes were down for 31.0 s in the median of 3 rounds (22.0 s to 34.0 s). The scenario's limit is 30 s.",
+    );
     const page = campaignPage(result);
     for (const text of [toHtml(page), renderCampaignSummary(result, { width: 200, color: false, directory: 'd' })])
       expect(text).toMatch(
-        /2026-01-01 00:00 UTC.*ttl 20 s.*write outage.*34000\sms in the worst round.*Missed in 2 of 3.*lost writes/s,
+        /write outage.*over the limit in 2 of 3 rounds.*lost writes.*ttl 20\ss.*2026-01-01 00:00 UTC/s,
       );
-    expect(toHtml(page)).toMatch(/class="card fail"><span>longest.*limit: 30.*<line class="limit"/s);
+    expect(toHtml(page)).toContain('<line class="limit"');
   });
 
   it('names a limit that was met', () => {
-    expect(make(22_000, 23_000).headline).toMatch(/at most 23\.0 s, within the limit of 30\.0 s\.$/);
+    expect(make(22_000, 23_000).headline).toMatch(/to 23\.0 s\)\. The scenario's limit is 30 s\.$/);
   });
 });
 
@@ -108,16 +110,15 @@ describe('the summary on a terminal', () => {
     for (const result of [plain, compared, matrix, cut, empty])
       for (const line of text(result, width)
         .split('\n')
-        .filter((one) => !one.endsWith('/report.html')))
+        // A path stays whole, to be copied.
+        .filter((one) => !one.includes('campaigns/x')))
         expect(Array.from(line).length, line).toBeLessThanOrEqual(width);
   });
 
-  it('has the numbers, a chart, a mark for each round, and what to type next', () => {
-    expect(text(plain)).toMatch(/write outage +22\.\d s +22\.\d s – 2\d\.\d s/);
-    expect(text(plain)).toMatch(/write outage of each round, in seconds\n +2\d\.\d+┤/);
-    expect(text(plain)).toContain('✓✓✓✓✓✓✓✓✓✓✓✓?');
-    expect(text(plain)).toContain('round 13: inconclusive, left out of the statistics.');
-    expect(text(plain)).not.toContain('go on');
+  it('has the numbers, the round that is open, and what to type next', () => {
+    expect(text(plain)).toMatch(/write outage +22\.8 s in the median of 12 rounds \(22\.2 s to 23\.2 s\)/);
+    expect(text(plain)).toMatch(/Round 13: inconclusive\. left out of the statistics/);
+    expect(text(plain, 120)).toContain('patroni-chaos campaign --resume reports/leader-kill/campaigns/x\n');
     expect(text(plain)).not.toMatch(/\u001b/);
   });
 });

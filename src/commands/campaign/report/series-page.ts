@@ -1,71 +1,58 @@
 import { formatList } from '../../../verdict/judge/checks/check.js';
 import { grouped } from '../../../verdict/judge/events/grouped.js';
 import { conditionsSection } from '../../../verdict/report/conditions.js';
-import {
-  small,
-  soft,
-  strong,
-  verdictMark,
-  type Block,
-  type Document,
-  type Limit,
-  type Table,
-} from '../../../verdict/report/document/model.js';
-import { formatProfile, formatVersions, VERDICT_LABELS } from '../../../verdict/report/format.js';
+import { fold, small, soft, strong, verdictMark, type Document } from '../../../verdict/report/document/model.js';
+import { VERDICT_LABELS } from '../../../verdict/report/format.js';
 import type { CampaignResult, Effect } from '../campaign.js';
-import {
-  describeChange,
-  formatChange,
-  formatStatistic,
-  MEASURE_LABELS,
-  hasFurtherOutages,
-} from '../format-measures.js';
+import { describeChange, formatChange, formatStatistic } from '../format-measures.js';
+import { nameValue, summarizeCampaign, type Summary } from '../headline.js';
 import { asCounted } from '../hosts.js';
-import { foldLimits, listBaselineLimits } from '../limits.js';
-import { formatDate } from './head.js';
-import { chooseMain } from '../measures.js';
 import { conditionsOfRounds } from '../round.js';
 import type { SeriesResult } from '../series.js';
-import {
-  describeAllLosses,
-  formatTimers,
-  SHORT_TIMERS_TITLE,
-  TIMERS_TITLE,
-  warnOfShortTimers,
-} from './configurations.js';
-import { describeMethod, listCaveats } from './notes.js';
-import { drawLegend, STRIP_STYLE, stripPlot } from './strip.js';
-
-type Member = SeriesResult['campaigns'][number];
+import { listEntries } from './entries.js';
+import { describeMethod } from './notes.js';
+import { CAMPAIGN_STYLE, chartSection } from './page.js';
+import { drawCampaign } from './result.js';
+import { tabulateDifferences } from './setup-rows.js';
 
 /** The answer: what each other configuration changes in which failure, or else the range of the outages. */
-export function describeSeries(campaigns: readonly CampaignResult[]): Pick<SeriesResult, 'headline' | 'details'> {
-  const effects = campaigns.flatMap(({ scenario, effects: all }) => all.map((effect) => ({ ...effect, scenario })));
-  const answers = [...grouped(effects, ({ setting, to }) => `${setting} ${to}`).values()].map(describeEffects);
+export function summarizeSeries(campaigns: readonly CampaignResult[]): Summary {
+  const effects = campaigns.flatMap(({ scenario, effects: all }) => all.map((effect) => ({ effect, scenario })));
+  const groups = [...grouped(effects, ({ effect }) => `${effect.setting} ${effect.to}`).values()];
   const regressed = campaigns.filter(({ comparison }) => comparison?.outcome === 'regression');
-  const lacksRounds = (one: CampaignResult): boolean =>
+  const lacksAnswer = (one: CampaignResult): boolean =>
     one.verdict === 'inconclusive' && one.effects.some(({ isDifferent }) => isDifferent === null);
-  const open = campaigns.filter((one) => one.verdict !== 'pass' && !regressed.includes(one) && !lacksRounds(one));
+  const open = campaigns.filter((one) => one.verdict !== 'pass' && !regressed.includes(one) && !lacksAnswer(one));
   const name = (some: readonly CampaignResult[]): string => formatList(some.map(({ scenario }) => scenario));
-  const [headline = '', ...details] = [
+  const problems = [
     ...(regressed.length > 0 ? [`There is a regression in ${name(regressed)}.`] : []),
     ...(open.length > 0
       ? [`${open.length === 1 ? 'The campaign' : 'The campaigns'} of ${name(open)} did not pass.`]
       : []),
-    ...(answers.length > 0 ? answers : [describeRange(campaigns)]),
   ];
-  return { headline, details: details.join(' ') };
+  const [headline = '', ...details] = [
+    ...problems,
+    ...(groups.length > 0 ? groups.map(describeEffects) : [describeRange(campaigns)]),
+  ];
+  const ofEach = campaigns.flatMap((one) => {
+    const own = summarizeCampaign(one);
+    const isNews = one.verdict !== 'pass' && !own.told.outage;
+    return [...(isNews ? [own.headline] : []), ...own.notes].map((text) => `${one.scenario}: ${text}`);
+  });
+  const told = { effects: problems.length === 0 ? (groups[0] ?? []).map(({ effect }) => effect) : [] };
+  return { headline, details: details.join(' '), told, notes: [...problems.slice(1), ...ofEach] };
 }
 
-function describeEffects(effects: readonly (Effect & { scenario: string })[]): string {
+function describeEffects(all: readonly { effect: Effect; scenario: string }[]): string {
+  const effects = all.map(({ effect, scenario }) => ({ ...effect, scenario }));
   const name = (isDifferent: boolean | null): string =>
     formatList(effects.filter((one) => one.isDifferent === isDifferent).map(({ scenario }) => scenario));
   const found = effects.filter(({ isDifferent }) => isDifferent);
   const changes = found
     .filter(({ measure }) => measure !== 'harmlessCut')
     .map(
-      ({ scenario, measure, changes: all }) =>
-        `${formatChange(all[measure]?.estimate ?? 0, all[measure]?.hasLowerBounds)} in ${scenario}`,
+      ({ scenario, measure, changes: { [measure]: shift } }) =>
+        `${formatChange(shift?.estimate ?? 0, shift?.hasLowerBounds)} in ${scenario}`,
     );
   const clauses = [
     changes.length > 0 && `writes were down ${formatList(changes)}`,
@@ -74,133 +61,56 @@ function describeEffects(effects: readonly (Effect & { scenario: string })[]): s
     name(null) !== '' && `there is no answer in ${name(null)}`,
   ];
   const [{ setting, from, to }] = effects as [Effect & { scenario: string }];
-  return `With ${setting} ${to} instead of ${from}, ${clauses.filter(Boolean).join('; ')}.`;
+  return `With ${nameValue(setting, to)} instead of ${from}, ${clauses.filter(Boolean).join('; ')}.`;
 }
 
 function describeRange(campaigns: readonly CampaignResult[]): string {
-  const medians = campaigns
-    .flatMap(({ scenario, analysis }) =>
-      analysis.flatMap(({ distributions }) =>
-        distributions.filter(({ measure }) => measure === 'writeOutage').map((one) => ({ scenario, ...one })),
-      ),
+  const medians = listEntries(campaigns)
+    .flatMap(({ campaign, main, distribution }) =>
+      main === 'writeOutage' && distribution ? { ...distribution, campaign } : [],
     )
     .sort((a, b) => a.p50Ms - b.p50Ms);
   const ends = new Set(
-    [medians[0], medians.at(-1)].flatMap((one) => (one ? `${formatStatistic(one, 'p50Ms')} in ${one.scenario}` : [])),
+    [medians[0], medians.at(-1)].flatMap((one) =>
+      one ? `${formatStatistic(one, 'p50Ms')} (${one.campaign.scenario})` : [],
+    ),
   );
   if (ends.size === 0) return 'No round measured a write outage.';
-  return `Writes were down for ${[...ends].join(' and ')}, in the median.`;
+  return `Writes were down for ${[...ends].join(' to ')}, in the median.`;
 }
 
-/** One page, with failures as rows and configurations as columns. */
-export function drawSeriesPage({ verdict, headline, details, campaigns: all }: SeriesResult): Document {
-  const campaigns = all.map((one): Member => ({ ...one, ...asCounted(one) }));
-  const warnings = new Set(campaigns.flatMap((one) => [warnOfShortTimers(one), ...listCaveats(one)]));
-  const versions = new Set(campaigns.flatMap(({ versions: one }) => (one ? formatVersions(one) : [])));
-  const joined = joinCells(campaigns);
-  const outages = joinCells(campaigns.filter(({ cells }) => chooseMain(cells) === 'writeOutage'));
-  const chart = stripPlot(outages, 'writeOutage');
+/** One page for several scenarios, with a bar for each of them on each configuration. */
+export function drawSeriesPage({ verdict, campaigns: all }: SeriesResult, directory?: string): Document {
+  const campaigns = all.map((one) => ({ ...one, ...asCounted(one) }));
+  const entries = listEntries(campaigns);
+  const summary = summarizeSeries(campaigns);
+  const { measurements, rows, context } = drawCampaign(entries, summary, { directory });
   const sentences = campaigns.flatMap(({ scenario, effects, comparison }) =>
-    [...effects, ...(comparison?.cells ?? [])].map(({ sentence }) => [strong(scenario), ' ', sentence]),
+    [...effects, ...(comparison?.cells ?? [])].map(({ sentence }) => ({ text: [strong(scenario), ' ', sentence] })),
   );
+  const cells = campaigns.map(({ verdict: own, scenario, title, directory: path, headline }) => [
+    verdictMark(own),
+    { text: scenario, href: `${path}/report.html`, markdownHref: null },
+    title,
+    headline,
+  ]);
   return {
     verdict: { label: VERDICT_LABELS[verdict], tone: verdict },
     subject: soft(`Timing report of ${campaigns.length} failures`),
-    headline,
-    notes: [
-      soft(
-        [formatDate(campaigns[0]?.startedAt ?? ''), ...new Set(campaigns.map(formatProfile)), ...versions].join(' · '),
-      ),
-      { limits: campaigns.flatMap(listMainLimits) },
-      details,
-      [...warnings].map((text): Block => ({ text, tone: 'inconclusive' })),
-    ],
+    headline: summary.headline,
+    notes: [measurements, { rows }],
     blocks: [
-      { only: ['html', 'markdown'], blocks: tabulateSeries(campaigns, true) },
-      // A terminal would cut off the last configurations.
-      { only: ['terminal'], blocks: [tabulateSeries(campaigns, false), { list: listRemarks(campaigns) }] },
-      {
-        only: ['html'],
-        blocks: { id: 'outage', title: 'Write outage', blocks: chart && [chart, drawLegend(outages)] },
-      },
-      {
+      context,
+      chartSection(entries),
+      { id: 'campaigns', title: 'Each failure', blocks: { columns: ['', 'scenario', 'failure', 'result'], cells } },
+      fold({
         id: 'comparisons',
         title: 'Comparisons',
         blocks: sentences.length > 0 && [{ list: sentences }, small(describeMethod(campaigns))],
-      },
-      {
-        id: 'campaigns',
-        title: 'Each campaign',
-        foldedIn: ['terminal'],
-        blocks: { list: campaigns.map((one) => [verdictMark(one.verdict), ' ', link(one), ' ', one.headline]) },
-      },
-      { only: ['html', 'markdown'], blocks: conditionsSection({ conditions: conditionsOfRounds(joined) }) },
+      }),
+      fold(tabulateDifferences(entries)),
+      fold(conditionsSection({ conditions: conditionsOfRounds({ cells: entries.map(({ cell }) => cell) }) })),
     ],
-    style: `${STRIP_STYLE}li{margin:0 0 6px}`,
+    style: `${CAMPAIGN_STYLE}#campaigns td:nth-child(-n+2){white-space:nowrap}`,
   };
-}
-
-/** Whatever was not met, the comparison with the baseline, and the limit on the outage. */
-function listMainLimits({ scenario, cells, comparison }: Member): Limit[] {
-  const limits = foldLimits(cells).filter(({ verdict, check }) => verdict !== 'pass' || check === 'write-outage');
-  return [...listBaselineLimits(comparison), ...limits].map((limit) => ({
-    ...limit,
-    name: `${scenario}: ${limit.name}`,
-  }));
-}
-
-function link({ scenario, directory }: Member): Block & { text: string } {
-  return { text: scenario, href: `${directory}/report.html`, markdownHref: null };
-}
-
-/** The median outage and the lost writes of each failure, and last the timers. */
-function tabulateSeries(campaigns: readonly Member[], withRemarks: boolean): Table {
-  const names = campaigns[0]?.cells.map(({ name }) => name) ?? [];
-  const rows = campaigns.map((campaign) => [
-    {
-      text: [link(campaign), ' ', soft(chooseMain(campaign.cells) === 'harmlessCut' ? MEASURE_LABELS.harmlessCut : '')],
-    },
-    ...names.map((_name, index): Block => {
-      const { median, remarks } = describeCell(campaign, index);
-      return { text: [strong(median), ' ', soft(withRemarks ? remarks : '')] };
-    }),
-  ]);
-  const timers = names.map((_name, index) =>
-    [...new Set(campaigns.flatMap(({ cells }) => (cells[index] ? formatTimers(cells[index]) : [])))].join(', '),
-  );
-  const columns = ['median write outage', ...names.map((name) => name || 'measured')];
-  return { columns, cells: [...rows, [soft(withRemarks ? TIMERS_TITLE : SHORT_TIMERS_TITLE), ...timers.map(soft)]] };
-}
-
-function listRemarks(campaigns: readonly Member[]): string[] {
-  return campaigns.flatMap((campaign) =>
-    campaign.cells.map(
-      ({ name }, index) => `${`${campaign.scenario} ${name}`.trim()}, ${describeCell(campaign, index).remarks}`,
-    ),
-  );
-}
-
-function describeCell({ cells, analysis }: CampaignResult, index: number): Record<'median' | 'remarks', string> {
-  const { counts, distributions = [] } = analysis[index] ?? {};
-  const find = (name: string) => distributions.find(({ measure }) => measure === name);
-  const [outage, downtime] = [find(chooseMain(cells)), find('downtime')];
-  const remarks = [
-    hasFurtherOutages(analysis) && `${formatStatistic(downtime, 'p50Ms')} with all outages`,
-    counts?.neverBack ? `writes never came back in ${counts.neverBack}` : '',
-    cells[index] && `lost writes: ${describeAllLosses(cells[index])}`,
-    counts?.busy ? `${counts.busy} busy` : '',
-  ];
-  return { median: formatStatistic(outage, 'p50Ms'), remarks: remarks.filter(Boolean).join('; ') };
-}
-
-/** The cells of all campaigns as those of one, with paths from the directory of the series. */
-function joinCells(campaigns: readonly Member[]): Pick<CampaignResult, 'cells' | 'analysis'> {
-  const cells = campaigns.flatMap(({ scenario, directory, cells: own }) =>
-    own.map((cell) => ({
-      ...cell,
-      name: `${scenario} ${cell.name}`.trim(),
-      rounds: cell.rounds.map((round) => ({ ...round, directory: `${directory}/${round.directory}` })),
-    })),
-  );
-  return { cells, analysis: campaigns.flatMap(({ analysis }) => analysis) };
 }

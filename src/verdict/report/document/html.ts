@@ -41,7 +41,11 @@ function renderPart(part: Part | Markup, isPanel = false): Markup {
   if ('title' in part) {
     const [title, content] = [inline(part.title), render(part.blocks)];
     const id = part.id === undefined ? NOTHING : markup` id="${part.id}"`;
-    if (part.foldedIn?.includes('html')) return markup`<details${id}><summary>${title}</summary>${content}</details>\n`;
+    // A browser opens `details` for a link to its content, but not for one to the element itself.
+    if (part.foldedIn?.includes('html'))
+      return isPanel
+        ? markup`<details class="fold panel"><summary><h2>${title}</h2></summary><section${id}>${content}</section></details>\n`
+        : markup`<details class="fold"><summary>${title}</summary><div${id}>${content}</div></details>\n`;
     if (!isPanel) return markup`<h3${id}>${title}</h3>${content}`;
     return markup`<section${id}><h2>${title}</h2>\n${content}</section>\n`;
   }

@@ -179,6 +179,11 @@ export function onPage(blocks: Block): Block {
   return { only: ['html'], blocks };
 }
 
+/** A section that a page and Markdown show on request only. */
+export function fold(section: Section): Section {
+  return { ...section, foldedIn: ['html', 'markdown', ...(section.foldedIn ?? [])] };
+}
+
 export function strong(text: Text, tone?: Verdict): Span {
   return { text, style: 'strong', tone };
 }

@@ -30,6 +30,9 @@ a{color:var(--accent)}
 code,pre,.log{font-family:ui-monospace,SFMono-Regular,Menlo,Consolas,"DejaVu Sans Mono",monospace;font-size:13px}
 section{background:var(--panel);border:1px solid var(--line);border-radius:10px;padding:18px 20px;margin:16px 0;
 overflow-wrap:anywhere}
+.panel{background:var(--panel);border:1px solid var(--line);border-radius:10px;margin:8px 0}
+.panel>summary{padding:9px 20px}.panel h2{display:inline;font-size:15px;margin-left:4px}
+.panel>section{border:0;margin:0;padding-top:4px;scroll-margin-top:48px}
 .soft,small,.legend,.empty{color:var(--soft)}
 .verdict{display:inline-block;font-weight:700;font-size:13px;letter-spacing:.06em;border-radius:6px;padding:3px 10px;
 margin-right:10px}
@@ -55,7 +58,7 @@ b.check{white-space:nowrap}.limits small{display:block;font-size:13px}
 header .limits{background:var(--panel);border:1px solid var(--line);border-radius:10px;padding:6px 16px 2px;margin:12px 0}
 .limits td{padding-block:4px}@media (min-width:721px){.limits td:first-child{width:1%;padding-right:24px}
 .limits td:nth-child(2){width:30%}.limits td:nth-child(4){text-align:right;font-size:12.5px;white-space:nowrap;width:1%}}
-dl.measurements{display:grid;grid-template-columns:max-content 1fr;gap:4px 24px;background:var(--panel);
+dl.measurements{display:grid;grid-template-columns:fit-content(40%) minmax(0,1fr);gap:4px 24px;background:var(--panel);
 border:1px solid var(--line);border-radius:10px;padding:12px 16px;margin:12px 0}
 .measurements dt{font-weight:600}.measurements dd{margin:0}.measurements .soft:not(dt){margin-left:12px}
 header .rows{gap:6px 20px;max-width:62em;padding:0 17px}header .rows dt{font-size:15px;font-weight:600}
@@ -66,8 +69,7 @@ header dd p{margin:0}header .rows{margin-bottom:10px}header .legend{margin:0 17p
 tr:has(:target){background:var(--warn-bg)}
 .rows{display:grid;grid-template-columns:minmax(70px,max-content) 1fr;gap:4px 14px;margin:0;align-items:baseline}
 .rows dt{color:var(--soft);font-size:13px}.rows dd{margin:0;min-width:0}
-@media screen and (min-width:900px){#settings>.rows{grid-template-columns:repeat(2,max-content 1fr)}
-section#ledger,section#split-brain{display:inline-block;width:calc(50% - 3px);vertical-align:top;margin:0}}
+@media screen and (min-width:900px){#settings>.rows{grid-template-columns:repeat(2,max-content 1fr)}}
 #ledger td:last-child{min-width:84px}#anatomy table{max-width:760px}#anatomy>p{margin:12px 0 0}main>pre{margin:0}
 .log td{padding:3px 12px 3px 0;border:0}.log td:nth-child(-n+2){white-space:nowrap;color:var(--soft)}
 .log tr.milestone td{font-weight:600;color:var(--ink);border-top:1px solid var(--line);padding-top:6px}
@@ -144,7 +146,7 @@ outline:1px dashed var(--predicted-line)}
 height:8px}
 @media screen and (max-width:720px){main{padding:14px 12px 40px}h1{font-size:20px}section{padding:14px 12px}
 .rows{grid-template-columns:minmax(56px,max-content) 1fr;gap:6px 8px}header .rows{padding:0;gap:6px 10px}
-dl.measurements{gap:4px 10px;padding:10px}
+dl.measurements{display:block;padding:10px}.measurements dd{margin:0 0 4px 18px}.panel>summary{padding:9px 12px}
 .cards{grid-template-columns:1fr 1fr;gap:8px}.card{padding:10px 12px}.card b{font-size:18px}
 
 .waterfall .row{grid-template-columns:1fr auto;margin-top:8px}.waterfall .strip{grid-column:1/-1;grid-row:2}
@@ -163,6 +165,8 @@ dl.measurements{gap:4px 10px;padding:10px}
 .stack td[data-l]::before{content:attr(data-l) " ";color:var(--soft)}
 .log td{display:inline;padding:0 6px 0 0}.log tr{display:block;padding:3px 0}}
 @media print{:root{color-scheme:light}body{background:#fff}main{max-width:none;padding:0}section{border:0;padding:8px 0}
+.fold::details-content{content-visibility:visible}.panel{border:0}.panel>summary{padding:8px 0 0;list-style:none;break-after:avoid}
+.panel h2{font-size:17px;margin:0}
 .card,.cards,.row,.waterfall,.lanes,.keep,tr,svg,h2,h3{break-inside:avoid}.legend{break-before:avoid}
 .limits :is(td,th):nth-child(4){display:none}.waterfall .row{grid-template-columns:170px 1fr 120px;column-gap:8px}
 td,th{overflow-wrap:break-word}.cards{grid-template-columns:repeat(3,1fr)}h2,h3{break-after:avoid}

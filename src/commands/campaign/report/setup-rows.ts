@@ -1,0 +1,89 @@
+import { modelOf } from '../../../cluster/components/router-models.js';
+import { formatStamp } from '../../../core/harness-version.js';
+import { formatList } from '../../../verdict/judge/checks/check.js';
+import type { Row, Section } from '../../../verdict/report/document/model.js';
+import { formatCount, formatProfile, formatVersions } from '../../../verdict/report/format.js';
+import { label } from '../../../verdict/report/result/lines.js';
+import type { Setup } from '../campaign.js';
+import { describeTimers } from './configurations.js';
+import { listDistinct, type Entry } from './entries.js';
+
+/** The report lists the others. */
+const MOST_NAMED = 3;
+
+/** What was measured: the files, the cluster, the route, and what was assumed. */
+export function listSetupRows(entries: readonly Entry[]): Row[] {
+  const row = (name: string, describe: (entry: Entry) => string): Row =>
+    label(name, ...listDistinct(entries, describe));
+  const files = [...new Set(entries.map(nameFiles))];
+  const hasFiles = entries.some(({ campaign }) => campaign.stackFile !== undefined || 'stack' in campaign.matrix);
+  return [
+    label(hasFiles ? 'Files' : 'Tested', formatList(files)),
+    row('Cluster', describeCluster),
+    row('Timers', ({ cell }) => describeTimers(cell)),
+    row('Route', ({ cell, campaign }) => describeRoute(cell.setup, campaign.projectOptions !== undefined)),
+    row('Assumed', ({ cell }) => nameDifferences(cell.setup, true)),
+    row('Left out', ({ cell }) => nameDifferences(cell.setup, false)),
+  ];
+}
+
+function nameFiles({ campaign, cell }: Entry): string {
+  const { stack: stackFile = campaign.stackFile, profile = campaign.profile } = cell.chosen;
+  const name = formatProfile({ ...campaign, profile: String(profile), stackFile: stackFile?.toString() });
+  return (stackFile ?? campaign.projectOptions) === undefined ? `the built-in cluster with ${name}` : name;
+}
+
+function describeCluster({ cell: { setup, settings, chosen } }: Entry): string {
+  return [
+    setup && formatCount(setup.nodes, 'Patroni node'),
+    setup?.dcs && formatCount(setup.dcs.members, `${setup.dcs.title} member`),
+    // The matrix has named it already.
+    !('synchronousMode' in chosen) && `synchronous_mode ${settings['synchronousMode'] ? 'on' : 'off'}`,
+  ]
+    .filter(Boolean)
+    .join(', ');
+}
+
+function describeRoute(setup: Setup | undefined, isUsersCluster: boolean): string {
+  if (!setup) return 'Not recorded by the release that ran this campaign.';
+  if (setup.isProxyAdded) return 'Through an HAProxy of ours, since your files name no proxy.';
+  const model = modelOf(setup.router);
+  if (!model?.isDirect) return `Through ${model?.title ?? setup.router}.`;
+  const direct = 'No proxy: the load connected directly to the nodes.';
+  return isUsersCluster ? direct : `${direct} A proxy adds its own checks to an outage.`;
+}
+
+/** Of what was changed or left out, only that which can change a result is named. */
+function nameDifferences(setup: Setup | undefined, areAssumed: boolean): string {
+  const all = (setup?.differences ?? []).filter(
+    (one) => one.isAssumed === areAssumed && (areAssumed || !one.isHarmless),
+  );
+  const names = [...new Set(all.map(({ was, at }) => (areAssumed ? was : `${was} (${at})`)))];
+  const shown = names.slice(0, names.length > MOST_NAMED + 1 ? MOST_NAMED : undefined);
+  return shown.length < names.length ? `${shown.join('; ')}; ${names.length - shown.length} more` : shown.join('; ');
+}
+
+/** All that was assumed, changed or left out, with the value that took its place. */
+export function tabulateDifferences(entries: readonly Entry[]): Section {
+  const all = entries.flatMap(({ cell }) => cell.setup?.differences ?? []).map(({ at, was, why }) => [was, at, why]);
+  const cells = [...new Map(all.map((row) => [JSON.stringify(row), row])).values()];
+  const columns = ['what', 'in your files', 'in the test cluster'];
+  return { id: 'assumed', title: 'What was assumed or changed', blocks: { columns, cells } };
+}
+
+/** The date and the versions, in one line. */
+export function describeContext(entries: readonly Entry[]): string {
+  const campaigns = entries.map(({ campaign }) => campaign);
+  const parts = [
+    campaigns.slice(0, 1).map(({ startedAt }) => formatDate(startedAt)),
+    campaigns.flatMap(({ versions }) => (versions ? formatVersions(versions).split(' · ') : [])),
+    campaigns.map(({ cores }) => formatCount(cores, 'core')),
+    campaigns.flatMap(formatStamp),
+  ];
+  return [...new Set(parts.flat())].join(' · ');
+}
+
+/** "2027-01-02 14:31 UTC". */
+export function formatDate(isoTime: string): string {
+  return `${isoTime.slice(0, 16).replace('T', ' ')} UTC`;
+}
