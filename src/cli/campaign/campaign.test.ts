@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
@@ -14,6 +14,7 @@ import { PROJECT } from '../../targets/compose/testing/description.js';
 import type { CampaignResult } from '../../commands/campaign/campaign.js';
 import { saveBaseline } from '../../commands/campaign/save-baseline.js';
 import { checkCampaign } from '../../commands/campaign/check-campaign.js';
+import { reportCommand } from '../run/report.js';
 import { campaignCommand } from './campaign.js';
 
 let out: string;
@@ -42,6 +43,21 @@ const campaignAround = (ms: number, seed = 1, changes: Partial<Campaign> = {}) =
   campaignByHand([cellByHand(roundsAround(ms, 12, { seed }))], changes);
 
 const stackOf = (own: object) => scenarioSchema.shape.stack.parse({ profile: 'production', ...own });
+
+it("`report` on a campaign's folder shows that campaign with its baseline, and keeps its record", async () => {
+  const resume = await stored(campaignAround(27_700));
+  await run(undefined, { resume, baseline: baselineFile(campaignAround(22_700, 2)) });
+  const record = readFileSync(join(resume, 'campaign.json'), 'utf8');
+  for (const file of [join(out, 'baseline.json'), join(resume, 'report.html')]) rmSync(file);
+  const { exitCode, stdout } = await reportCommand([resume], {});
+  expect(exitCode).toBe(1);
+  expect(stdout.replaceAll(/\s+/g, ' ')).toMatch(
+    /FAIL leader-kill: Regression: .* median of 12 rounds .* against 22\.\d s/,
+  );
+  // The stored campaign has no `setup`, like that of an earlier release.
+  expect(readFileSync(join(resume, 'report.html'), 'utf8')).toContain('Through HAProxy.');
+  expect(readFileSync(join(resume, 'campaign.json'), 'utf8')).toBe(record);
+});
 
 describe('campaign', () => {
   it.each([

@@ -2,6 +2,7 @@ import { join, resolve, sep } from 'node:path';
 import { shownPath } from '../../core/shown-path.js';
 import { runIndex } from '../../verdict/report/run-index/run-index.js';
 import { headlineOf } from '../../verdict/report/run-index/totals.js';
+import { holdsCampaign } from '../../run/output/find-campaigns.js';
 import { findRuns, isRun } from '../../run/output/find-runs.js';
 import { writeIndex } from '../../run/output/reports.js';
 import { exitCodeOfVerdict } from '../exit-code.js';
@@ -9,13 +10,16 @@ import type { CommandResult } from '../scenarios/list.js';
 import { rejudgeCommand } from './replay.js';
 
 /**
- * For one run directory: judges its history again and rewrites its reports. For folders of runs: writes `index.html`
- * and `index.md` from their run.json files; the worst run decides the exit code.
+ * For one run directory: judges its history again and rewrites its reports. For one campaign: shows it and rewrites its
+ * reports. For folders of runs: writes `index.html` and `index.md` from their run.json files; the worst run decides
+ * the exit code.
  * @throws UsageError RUN_DIRECTORY_INVALID if there is no run.
  */
 export async function reportCommand(folders: readonly string[], { out }: { out?: string }): Promise<CommandResult> {
   const [only] = folders;
   if (folders.length === 1 && only !== undefined && out === undefined && isRun(only)) return rejudgeCommand(only);
+  if (folders.length === 1 && only !== undefined && out === undefined && holdsCampaign(only))
+    return (await import('../campaign/report.js')).reportCampaignCommand(only);
   const place = out ?? commonFolder(folders);
   const found = await findRuns(folders, place);
   await writeIndex(place, found);

@@ -36,3 +36,8 @@ async function listFolders(folder: string): Promise<string[]> {
   const entries = await readdir(folder, { withFileTypes: true }).catch(() => []);
   return entries.flatMap((entry) => (entry.isDirectory() ? join(folder, entry.name) : [])).sort();
 }
+
+/** Whether a folder is the directory of a campaign, or of the common page of several. */
+export function holdsCampaign(directory: string): boolean {
+  return existsSync(join(directory, 'campaign.json')) || existsSync(join(directory, 'campaigns.json'));
+}
