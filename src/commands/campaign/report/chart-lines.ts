@@ -77,7 +77,7 @@ function drawAxis(room: number, toMs: number): string {
   return ticksOf({ fromMs: 0, toMs }, Math.floor(room / 8))
     .reduce((line, ms) => {
       const next = line.padEnd(Math.floor((ms / toMs) * room)) + tickLabel(ms);
-      return next.length <= room + 2 && line.length <= Math.floor((ms / toMs) * room) ? `${next} ` : line;
+      return next.length <= room && line.length <= Math.floor((ms / toMs) * room) ? `${next} ` : line;
     }, '')
     .trimEnd();
 }
