@@ -24,7 +24,7 @@ const WITH_RESUME = ['runs', 'baseline', 'maxRegression', 'saveBaseline', 'out',
 const EXAMPLES = {
   'How long are writes down when the leader dies?': 'campaign leader-kill --runs 20',
   'Does my configuration always fail over within 45 s?': 'campaign leader-kill --config patroni.yml --rto 45s',
-  'Compare two settings': 'campaign leader-kill --runs 6 --matrix ttl=30,40',
+  'What do I gain with a changed patroni.yml?': 'campaign leader-kill --matrix config=now.yml,new.yml',
   'Store a baseline': 'campaign leader-kill --save-baseline baseline.json',
   'Fail if failovers have become slower since then': 'campaign leader-kill --baseline baseline.json',
 };
@@ -45,7 +45,7 @@ export function addCampaignCommands(cli: Command, act: Act): void {
       )
       .option(
         '--matrix <setting=a,b...>',
-        'compare settings (ttl=30,40), or whole configurations: stack=a.yaml,b.yaml, profile, replication, topology, patroni=3.3.5,4.1.5 or postgresql',
+        'compare your files (config=now.yml,new.yml), a setting (ttl=30,40), profile, replication, topology, patroni=3.3.5,4.1.5 or postgresql',
       )
       .option('--baseline <file>', 'compare with a stored campaign; exit with 1 on a regression')
       .option('--max-regression <length|percent>', 'how much longer writes may be down (default: 10%, at least 500ms)')
@@ -54,7 +54,7 @@ export function addCampaignCommands(cli: Command, act: Act): void {
       .addOption(outOption("where the campaign's directory is created"))
       .option('--seed <n>', 'seed of the first round; each later round adds 1', seedNumber),
   );
-  addResumeOption(campaign, 'continue an interrupted campaign', WITH_RESUME);
+  addResumeOption(campaign, 'continue a campaign, or repeat its undecided rounds', WITH_RESUME);
   // On a compose project rounds take turns, with the settings that it has.
   addDrillOptions(addProjectOptions(addSpreadOptions(campaign), ['matrix']))
     .addOption(JSON_OPTION)

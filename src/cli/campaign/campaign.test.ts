@@ -68,7 +68,7 @@ describe('campaign', () => {
       'a matrix that Patroni would change',
       'leader-kill',
       { matrix: ['loop_wait=18'] },
-      /loop_wait=18: expected loopWait \+ 2/,
+      /loop_wait=18: expected loop_wait \+ 2/,
     ],
     [
       'a limit without a baseline',

@@ -62,6 +62,11 @@ export function settingLabel(name: string): string {
   return name.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
 }
 
+/** A message about a scenario's settings, for one who has typed them as Patroni names them. */
+export function relabelSettings(message: string): string {
+  return message.replaceAll(new RegExp(`\\b(?:${SETTING_NAMES.join('|')})\\b`, 'g'), settingLabel);
+}
+
 /** Settings that contradict each other, and what Patroni or etcd would do with them. */
 export interface SettingConflict {
   /** The settings involved; the first is the one to change. */

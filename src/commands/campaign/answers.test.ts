@@ -155,7 +155,7 @@ describe('whole configurations', () => {
   });
 
   it.for([
-    ['stack=missing.yaml', /^stack=missing.yaml: /],
+    ['stack=missing.yaml', /^missing.yaml: /],
     ['replication=synk', /did you mean.*sync/i],
     ['topology=haproxy,konsul', /^topology=konsul: .*consul/s],
     ['profile=fast,fast', /got one twice/],

@@ -31,6 +31,7 @@ import { requireSameCluster, withoutConsent } from '../../targets/shared/identit
 import { locateBaseline, writableBaseline } from './save-baseline.js';
 import { refuseFilesElsewhere, refuseSourceElsewhere } from './queue/spread-options.js';
 import { resolveChoices } from '../request/choices.js';
+import { addShorterTimers, COMPARE_FILES, suggestShorterTimers } from './shorter-timers.js';
 import { addSetups } from './setup.js';
 
 export interface CampaignCommandOptions extends RequestOptions, Pick<Choices, 'userStack'> {
@@ -149,13 +150,23 @@ async function begin(
   const file = await findScenario(name);
   const dimensions = parseMatrix(options.matrix ?? []);
   refuseChosenTwice(dimensions, choices);
-  const load = async (configuration: Configuration) =>
-    loadToRun(file, await resolveChoices(applyConfiguration(choices, configuration), { log: options.log }));
-  const cells = await planCampaign(load, dimensions, choices.awaitsCluster);
-  // The first configuration stands for the campaign.
-  const scenario = await load(Object.fromEntries(dimensions.filter(isWhole).map((one) => [one.name, one.values[0]])));
   const [runs, seed] = [options.runs ?? DEFAULT_RUNS, options.seed ?? freshSeed()];
-  const campaign = newCampaign(scenario, cells, { runs, seed, dimensions });
+  const plan = async (chosen: Choices) => {
+    const load = async (configuration: Configuration) =>
+      loadToRun(file, await resolveChoices(applyConfiguration(chosen, configuration), { log: options.log }));
+    const cells = await planCampaign(load, dimensions, chosen.awaitsCluster);
+    // The first configuration stands for the campaign.
+    const scenario = await load(Object.fromEntries(dimensions.filter(isWhole).map((one) => [one.name, one.values[0]])));
+    return { cells, scenario, campaign: newCampaign(scenario, cells, { runs, seed, dimensions }) };
+  };
+  const isOfTtl = dimensions.some((one) => one.name === 'ttl');
+  const { cells, scenario, campaign } = await plan(choices).catch(async (error: unknown) => {
+    if (!(error instanceof UsageError) || error.code !== 'MATRIX_REFUSED' || !isOfTtl) throw error;
+    // Only a command that would be accepted is suggested.
+    const mended = await plan(addShorterTimers(choices, dimensions)).catch(() => Promise.reject(error));
+    const hint = suggestShorterTimers(mended.campaign, name, choices);
+    throw new UsageError(error.message, { code: error.code, cause: error, hint });
+  });
   if (options.among !== undefined) campaign.among = options.among;
   const openStore = async () => {
     const store = CampaignStore.create(options.out, scenario.name, campaign.seed, new Date(campaign.startedAt));
@@ -174,6 +185,11 @@ function refuseChosenTwice(dimensions: readonly Dimension[], choices: Choices): 
     });
   const twice = dimensions.filter(isWhole).find(({ name }) => Reflect.get(choices, name) !== undefined);
   if (!twice) return;
+  if (twice.name === 'stack')
+    throw new UsageError('expected your files either with --config or in --matrix config=…, got both', {
+      code: 'MATRIX_INVALID',
+      hint: `Leave out --config (or --stack), and name every side in the matrix: \`${COMPARE_FILES}\``,
+    });
   const message = `expected either --${twice.name} or --matrix ${twice.name}=…, got both`;
   throw new UsageError(message, { code: 'MATRIX_INVALID' });
 }

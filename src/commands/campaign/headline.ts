@@ -92,7 +92,8 @@ function chooseHeadline(result: Result): Headline {
     fail: [
       plain((counts.neverBack > 0 || hasMissedOutage) && describeUnended(result)),
       isPredictionOnly ? compared('regression') : plain(false),
-      missed,
+      // Who compares two configurations against a limit wants the gain as well.
+      missed.text && effects.text ? { ...effects, text: `${missed.text} ${effects.text}` } : missed,
       compared('regression'),
     ],
     inconclusive: [

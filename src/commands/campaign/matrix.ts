@@ -6,6 +6,7 @@ import { otherSettings } from '../../cluster/topology/packages.js';
 import type { Topology } from '../../cluster/topology/topology.js';
 import { chosenSettings } from '../../cluster/topology/replication.js';
 import {
+  relabelSettings,
   settingLabel,
   mergeSettings,
   type SettingOverrides,
@@ -19,6 +20,7 @@ import {
   type Configuration,
   type Dimension,
 } from '../request/matrix-option.js';
+import { nameCell } from './undecided.js';
 
 export { applyConfiguration, isWhole, MATRIX_PROGRAMS, parseMatrix, settingLabel, type Configuration, type Dimension };
 
@@ -44,7 +46,9 @@ export function planCells(scenario: Scenario, dimensions: readonly Dimension[], 
     const single = Object.entries(chosen).filter(([setting]) => !isWhole({ name: setting }));
     const settings = { ...scenario.stack.settings, ...(Object.fromEntries(single) as SettingOverrides) };
     const own = { ...scenario, stack: { ...scenario.stack, settings } };
-    const issues = checkScenario(own, context).map(({ message }) => (name === '' ? message : `${name}: ${message}`));
+    const issues = checkScenario(own, context).map(({ message }) =>
+      name === '' ? message : `${nameCell({ name })}: ${relabelSettings(message)}`,
+    );
     problems.push(...issues);
     const merged = mergeSettings(context.profile, chosenSettings(own.stack));
     return {
@@ -56,7 +60,7 @@ export function planCells(scenario: Scenario, dimensions: readonly Dimension[], 
     };
   });
   if (problems.length === 0) return cells;
-  const hint = 'To use a setting for all combinations, give it one value: retry_timeout=3';
+  const hint = 'To use a setting for all combinations, give it with --set.';
   throw new UsageError(problems.join('\n'), { code: 'MATRIX_REFUSED', ...(dimensions.length > 0 ? { hint } : {}) });
 }
 

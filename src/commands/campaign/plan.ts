@@ -16,6 +16,7 @@ import {
   type Dimension,
   type PlannedCell,
 } from './matrix.js';
+import { nameCell } from './undecided.js';
 
 /**
  * What a campaign runs: a cell for each combination of the matrix. `load` gives the scenario on a whole configuration.
@@ -30,7 +31,7 @@ export async function planCampaign(
   for (const { name, chosen } of listCombinations(dimensions.filter(isWhole))) {
     const scenario = await load(chosen).catch((error: unknown) => {
       if (name === '' || !(error instanceof UsageError)) throw error;
-      throw new UsageError(`${name}: ${error.message}`, {
+      throw new UsageError(`${nameCell({ name })}: ${error.message}`, {
         code: error.code,
         cause: error,
         ...(error.hint && { hint: error.hint }),

@@ -7,15 +7,20 @@ import type { Campaign, CampaignResult } from '../campaign.js';
  * The command that repeats a campaign, with its comparison. `scenario` is the scenario's argument on the command line.
  */
 export function commandOf(result: CampaignResult, scenario = result.scenario): string {
-  const { runs, seed, matrix, routes, comparison } = result;
+  const { seed, comparison } = result;
+  const against = comparison ? ` ${formatComparison(result, comparison.baseline)}` : '';
+  return `${formatCampaign(result, scenario, ` --seed ${seed}`)}${against}`;
+}
+
+/** The command that begins such a campaign. `more` stands after `--runs`. */
+export function formatCampaign(campaign: Campaign, scenario: string, more = ''): string {
+  const { runs, matrix, routes } = campaign;
   const dimensions = Object.entries(matrix).map(([name, values]) =>
     shellQuoted(`${name === 'stack' ? 'config' : name}=${values.join(',')}`),
   );
-  const more = dimensions.length > 0 ? ` --matrix ${dimensions.join(' ')}` : '';
+  const compared = dimensions.length > 0 ? ` --matrix ${dimensions.join(' ')}` : '';
   const on = routes ? ` --routes ${routes.join(',')}` : '';
-  const against = comparison ? ` ${formatComparison(result, comparison.baseline)}` : '';
-  const base = `patroni-chaos campaign ${scenario}${formatSharedChoices(result)} --runs ${runs} --seed ${seed}`;
-  return `${base}${on}${more}${against}`;
+  return `patroni-chaos campaign ${scenario}${formatSharedChoices(campaign)} --runs ${runs}${more}${on}${compared}`;
 }
 
 /** The options that compare with a baseline as this campaign did. */
@@ -29,13 +34,15 @@ export function formatComparison({ comparison }: CampaignResult, baseline: strin
 export function formatSharedChoices(campaign: Campaign): string {
   const { matrix, profile, replication, stackFile, userOptions } = campaign;
   const hasOneProfile = !('profile' in matrix) && !profile.includes(', ');
+  // A cluster's own files bring their timers.
+  const isOfImports = 'stack' in matrix && userOptions?.config !== undefined && userOptions.profile === undefined;
   const keepShared = (chosen: Campaign['origins'] = {}): Campaign['origins'] =>
     Object.fromEntries(Object.entries(chosen).filter(([program]) => !(program in matrix)));
   return formatChoices({
     ...campaign,
     suites: keepShared(campaign.suites),
     origins: keepShared(campaign.origins),
-    profile: hasOneProfile ? profile : undefined,
+    profile: hasOneProfile && !isOfImports ? profile : undefined,
     replication: 'replication' in matrix ? undefined : replication,
     stackFile: 'stack' in matrix ? undefined : stackFile,
     userOptions: {
