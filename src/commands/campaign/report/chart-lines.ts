@@ -52,7 +52,7 @@ export function drawChartLines(chart: Chart, width: number, c: Colors): string[]
     return [...title.map((line) => `  ${line}`), indent + upper, indent + lower];
   });
   return [
-    c.dim(indent + drawAxis(room, toMs)),
+    c.dim(indent + drawAxis(room, toMs, width - indent.length)),
     ...rows.map((line) => line.trimEnd()),
     ...drawLegend(chart, width - 2, c).map((line) => `  ${line}`),
   ];
@@ -73,11 +73,11 @@ function drawBar({ parts, dots, limitMs }: Bar, room: number, toMs: number, c: C
   return [upper.join(''), lower.join('')];
 }
 
-function drawAxis(room: number, toMs: number): string {
+function drawAxis(room: number, toMs: number, width: number): string {
   return ticksOf({ fromMs: 0, toMs }, Math.floor(room / 8))
     .reduce((line, ms) => {
       const next = line.padEnd(Math.floor((ms / toMs) * room)) + tickLabel(ms);
-      return next.length <= room && line.length <= Math.floor((ms / toMs) * room) ? `${next} ` : line;
+      return next.length <= width && line.length <= Math.floor((ms / toMs) * room) ? `${next} ` : line;
     }, '')
     .trimEnd();
 }

@@ -57,10 +57,11 @@ function drawPicture(chart: Chart): Markup {
 ${bars.map((bar) => drawRow(bar, axis))}
 <div class="row axis"><div class="name"></div>${tickLabels(axis, 'seconds')}<div class="value"></div></div></div>
 <p class="legend">${parts.map((name) => key(`part ${name}`, labelPart(name, chart)))}<br>${[
+    markup`<span class="item">Each bar is the median.</span> `,
     key('dot', 'a round, linked to its report'),
     hasBusy ? key('dot busy', 'a round on a busy machine') : NOTHING,
     hasLimit ? key('limit', 'limit') : NOTHING,
-  ]}· Each bar is the median.</p>`;
+  ]}</p>`;
 }
 
 function drawRow(bar: Bar, axis: { fromMs: number; toMs: number; ticks: readonly number[] }): Markup {

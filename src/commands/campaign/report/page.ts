@@ -63,7 +63,7 @@ export function campaignPage(all: CampaignResult, scenario = all.scenario, direc
   const { verdict, counts, hosts } = result;
   const entries = listEntries([result]);
   const summary = summarizeCampaign(result);
-  const { measurements, rows, context } = drawCampaign(entries, summary, { directory });
+  const { measurements, rows, setup, context } = drawCampaign(entries, summary, { directory });
   const details: Section[] = [
     { id: 'comparison', title: 'Against the baseline', blocks: comparisonOf(result) },
     { id: 'effects', title: 'Effect of each setting', blocks: effectsOf(result) },
@@ -80,7 +80,7 @@ export function campaignPage(all: CampaignResult, scenario = all.scenario, direc
     verdict: { label: VERDICT_LABELS[verdict], tone: verdict },
     subject: [strong(result.scenario), ' ', soft(result.title)],
     headline: summary.headline,
-    notes: [measurements, { rows }],
+    notes: [measurements, { rows: [...rows, ...setup] }],
     blocks: [
       context,
       differencesSection(result),

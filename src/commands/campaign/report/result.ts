@@ -23,8 +23,10 @@ export interface CampaignContext extends Pick<ResultContext, 'packageFolder'> {
 /** What follows the headline of one campaign or of several, in a terminal, in Markdown and on the page. */
 export interface DrawnCampaign {
   measurements: Block;
-  /** The labelled lines. */
+  /** The labelled lines about the result. */
   rows: Row[];
+  /** Those about what was measured. */
+  setup: Row[];
   /** The date and the versions. */
   context: Block;
 }
@@ -52,8 +54,8 @@ export function drawCampaign(
       ),
       label('Note', ...new Set([...notes, ...warnings])),
       ['Next', suggestNextStep(campaigns, context.directory ?? 'DIR')],
-      ...listSetupRows(entries),
     ],
+    setup: listSetupRows(entries),
     context: soft(describeContext(entries)),
   };
 }

@@ -48,7 +48,10 @@ function renderSummary(
   const lines = (block: Block): string[] => toLines(block, { width, color: options.color, unbroken: [] });
   const directory = options.directory.replace(/\/+$/, '');
   const entries = listEntries(campaigns);
-  const { measurements, rows, context } = drawCampaign(entries, summary, { directory, packageFolder: locatePackage() });
+  const { measurements, rows, setup, context } = drawCampaign(entries, summary, {
+    directory,
+    packageFolder: locatePackage(),
+  });
   const word = VERDICT_LABELS[summary.verdict];
   const [first = '', ...more] = wrap(`${word}${summary.subject}: ${summary.headline}`, width);
   const only = campaigns.length === 1 ? campaigns : [];
@@ -67,6 +70,7 @@ function renderSummary(
       rows: [
         ...rows,
         ['Failure', only.map(({ title }) => title)],
+        ...setup,
         ['Measured', context],
         ['Report', copyable(`${directory}/report.html`)],
       ],
