@@ -15,7 +15,7 @@ import { fitMessage } from '../messages.js';
 import { Progress, progressLine } from '../progress.js';
 import { log, logWhatFilesSay } from '../run/run-progress.js';
 import { openScreen } from '../run/screen.js';
-import { nameCell } from '../../commands/campaign/undecided.js';
+import { nameCell } from '../../commands/campaign/names.js';
 
 /** Says how long the missing rounds will take. Workers of a queue come and go, so for them it gives machine time. */
 export function announceLength(

@@ -13,6 +13,7 @@ import {
 } from './format-measures.js';
 import type { Campaign, Cell, Effect, Measure } from './campaign.js';
 import { PHASES } from '../../verdict/judge/run-result.js';
+import { nameValue } from './names.js';
 import { nameUndecided } from './undecided.js';
 
 /**
@@ -33,7 +34,7 @@ export function effectsOf(campaign: Pick<Campaign, 'matrix' | 'cells' | 'among'>
       const effect = { setting, from, to, measure, isDifferent, ...(noAnswer && { noAnswer }), changes };
       return {
         ...effect,
-        sentence: `${setting} ${to} instead of ${from}: ${describeEffect(pairs, effect, averaged)}.`,
+        sentence: `${nameValue(setting, to)} instead of ${from}: ${describeEffect(pairs, effect, averaged)}.`,
       };
     }),
   );

@@ -5,7 +5,7 @@ import { SHORT_PAUSE_MS } from '../../verdict/judge/outage/outage.js';
 import { formatCount } from '../../verdict/report/format.js';
 import type { Cell, ComparisonOutcome, Round } from './campaign.js';
 import { isSignificantlyGreater } from './stats/rank-sum.js';
-import { nameCell } from './undecided.js';
+import { nameCell } from './names.js';
 
 /** A cluster that flaps seldom does so in most rounds, so no median shows it. */
 

@@ -25,7 +25,8 @@ import { describeLoad, findSettledLoad } from './settled-load.js';
 import { summarize } from './stats/summary.js';
 import { formatLength } from '../../verdict/report/lower-bounds.js';
 import { nameCheck } from '../../verdict/report/result/measurements.js';
-import { nameCell, nameUndecided } from './undecided.js';
+import { nameCell, nameValue } from './names.js';
+import { nameUndecided } from './undecided.js';
 
 /** Its cells have the reasons for which rounds are left out. */
 type Result = Omit<CampaignResult, 'headline' | 'details'>;
@@ -139,11 +140,6 @@ function describeBaseline({ analysis }: Result, { cells, outcome }: Comparison):
   const before = formatLength(cell.baselineP50Ms, cell.lowerBounds?.includes('baselineP50Ms'));
   const text = `${lead}: writes were down for ${describeSpread(now)}, against ${before} in the baseline.`;
   return { text, told: { outage: true, baseline: true } };
-}
-
-/** "new.yml" or "ttl 20". */
-export function nameValue(setting: string, value: string): string {
-  return setting === 'stack' ? value : `${setting} ${value}`;
 }
 
 /** The rows below the headline have the other effects. */

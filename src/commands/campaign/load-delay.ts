@@ -3,7 +3,7 @@ import type { Attempt, Cell, Round } from './campaign.js';
 import { COURSE_CHECKS, isUnended } from './round.js';
 import { formatList } from '../../verdict/judge/checks/check.js';
 import { formatLength } from '../../verdict/report/lower-bounds.js';
-import { nameCell } from './undecided.js';
+import { nameCell } from './names.js';
 
 /**
  * The most that good repeats can blame on a busy machine. An outage consists mostly of timers, which load does not

@@ -20,7 +20,7 @@ import {
   type Configuration,
   type Dimension,
 } from '../request/matrix-option.js';
-import { nameCell } from './undecided.js';
+import { nameCell } from './names.js';
 
 export { applyConfiguration, isWhole, MATRIX_PROGRAMS, parseMatrix, settingLabel, type Configuration, type Dimension };
 

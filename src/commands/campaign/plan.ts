@@ -16,7 +16,7 @@ import {
   type Dimension,
   type PlannedCell,
 } from './matrix.js';
-import { nameCell } from './undecided.js';
+import { nameCell } from './names.js';
 
 /**
  * What a campaign runs: a cell for each combination of the matrix. `load` gives the scenario on a whole configuration.

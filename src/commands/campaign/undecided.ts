@@ -1,14 +1,10 @@
 import { formatList } from '../../verdict/judge/checks/check.js';
 import type { Cell, Round } from './campaign.js';
+import { nameCell } from './names.js';
 
 /** Whether the run that stands for a round left its own measurement in doubt, so that another run may settle it. */
 export function isUndecided({ verdict, doubts, leftOut }: Round): boolean {
   return verdict === 'inconclusive' && (doubts !== undefined || leftOut !== null);
-}
-
-/** The name of a configuration in a report. A user's file needs no label. */
-export function nameCell({ name }: Pick<Cell, 'name'>): string {
-  return name.replace(/(?<=^| )stack=/, '');
 }
 
 /** "round 1 with new.yml" for the undecided rounds that are in the statistics; empty without any. */

@@ -2,7 +2,7 @@ import { formatBound } from '../../../core/units.js';
 import type { Campaign, Cell, Round } from '../campaign.js';
 import { listClientNames, viewClientLosses } from '../client-comparison.js';
 import { describeLosses } from '../lost-writes.js';
-import { nameCell } from '../undecided.js';
+import { nameCell } from '../names.js';
 
 type Timers = NonNullable<Round['timers']>;
 

@@ -1,6 +1,6 @@
 import type { CampaignResult, Cell, CellComparison, Distribution } from '../campaign.js';
 import { chooseMain } from '../measures.js';
-import { nameCell } from '../undecided.js';
+import { nameCell } from '../names.js';
 
 /** A campaign whose rounds are marked as the statistics count them. In a series it has a directory of its own. */
 export type Member = CampaignResult & { directory?: string };

@@ -13,7 +13,8 @@ import {
   formatStatistic,
   MEASURE_LABELS,
 } from '../format-measures.js';
-import { nameValue, type Told } from '../headline.js';
+import type { Told } from '../headline.js';
+import { nameValue } from '../names.js';
 import { findOutageLimitMs, foldLimits, type CampaignLimit } from '../limits.js';
 import { wasJudged } from '../round.js';
 import { supportsP95 } from '../sample-size.js';
@@ -88,8 +89,8 @@ function measureOutage({ cell, main, distribution }: Entry, told: Told, hasFigur
   if (found && (found.verdict !== 'pass' || parts.length === 0))
     parts.push(found.verdict === 'pass' ? verdicts.pass : verdicts.other);
   if (parts.length === 0) return [];
-  const expected = found?.verdict === 'fail' && `expected ${found.expected}`;
-  const limit = limitMs === undefined ? expected : !told.limit && `limit ${formatBound(limitMs)}`;
+  // What the settings predict is in the details.
+  const limit = limitMs !== undefined && !told.limit && `limit ${formatBound(limitMs)}`;
   const name = MEASURE_LABELS[main];
   return [{ name, verdict: found?.verdict, text: parts.join('; '), limit: limit || undefined }];
 }

@@ -31,7 +31,7 @@ import {
   MEASURE_LABELS,
 } from '../format-measures.js';
 import { summarizeCampaign } from '../headline.js';
-import { nameCell } from '../undecided.js';
+import { nameCell, nameValue } from '../names.js';
 import { asCounted } from '../hosts.js';
 import { findOutageLimitMs } from '../limits.js';
 import { chooseMain } from '../measures.js';
@@ -126,7 +126,7 @@ function effectsOf(result: CampaignResult): Block {
   const { effects } = result;
   const cells = effects.flatMap(({ setting, from, to, ...effect }) =>
     (effect.noAnswer ? [] : listChanges(effect)).map(({ measure, ...change }) => [
-      measure === chooseMain(result.cells) ? `${setting} ${from} → ${to}` : '',
+      measure === chooseMain(result.cells) ? `${nameValue(setting, from)} → ${to}` : '',
       MEASURE_LABELS[measure],
       formatShift(change),
       formatShiftInterval(change),

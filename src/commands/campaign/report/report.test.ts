@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { analyse } from '../analyse.js';
 import { compareWithBaseline } from '../baseline.js';
+import type { Round } from '../campaign.js';
 import { DEFAULT_MAX_REGRESSION } from '../regression.js';
 import { campaignByHand, cellByHand, matrixByHand, roundByHand, roundsAround } from '../testing/example.js';
 import { toHtml } from '../../../verdict/report/document/html.js';
@@ -97,6 +98,14 @@ describe('the first screen', () => {
     expect(toHtml(page)).toContain('<line class="limit"');
   });
 
+  it('leaves a missed prediction to the details', () => {
+    const limits = [{ ...judged(41_000, 0).limits?.[1], expected: '19.5 s … 40.5 s (predicted)' }] as Round['limits'];
+    const result = analyse(campaignByHand([cellByHand([roundByHand(1, 41_000, { verdict: 'fail', limits })])]));
+    const text = renderCampaignSummary(result, { width: 200, color: false, directory: 'd' });
+    expect(text).toMatch(/✗ write outage .*not as expected in 1 of 1 round\n/);
+    expect(text).not.toContain('predicted');
+  });
+
   it('names a limit that was met', () => {
     expect(make(22_000, 23_000).headline).toMatch(/to 23\.0 s\)\. The scenario's limit is 30 s\.$/);
   });
@@ -117,7 +126,7 @@ describe('the summary on a terminal', () => {
 
   it('has the numbers, the round that is open, and what to type next', () => {
     expect(text(plain)).toMatch(/write outage +22\.8 s in the median of 12 rounds \(22\.2 s to 23\.2 s\)/);
-    expect(text(plain)).toMatch(/Round 13: inconclusive\. left out of the statistics/);
+    expect(text(plain)).toMatch(/Round 13 \(inconclusive\): left out of the statistics/);
     expect(text(plain, 120)).toContain('patroni-chaos campaign --resume reports/leader-kill/campaigns/x\n');
     expect(text(plain)).not.toMatch(/\u001b/);
   });

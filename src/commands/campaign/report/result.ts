@@ -100,7 +100,7 @@ export function listOpenRounds(entries: readonly Entry[]): Block[] {
   const lines = open.slice(0, MOST_LISTED).map(({ name, round, campaign }): Block => {
     const href = [campaign.directory, round.directory, 'report.html'].filter(Boolean).join('/');
     const title = { text: `Round ${round.round}${name && ` of ${name}`}`, href, markdownHref: null };
-    return { text: [strong(title), `: ${round.verdict}. `, describeCause(round)] };
+    return { text: [strong(title), ` (${round.verdict}): `, describeCause(round)] };
   });
   const more = open.length - lines.length;
   return [...lines, ...(more > 0 ? [soft(`The table of rounds in the report has ${more} more.`)] : [])];

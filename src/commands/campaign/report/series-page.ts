@@ -5,7 +5,8 @@ import { fold, small, soft, strong, verdictMark, type Document } from '../../../
 import { VERDICT_LABELS } from '../../../verdict/report/format.js';
 import type { CampaignResult, Effect } from '../campaign.js';
 import { describeChange, formatChange, formatStatistic } from '../format-measures.js';
-import { nameValue, summarizeCampaign, type Summary } from '../headline.js';
+import { summarizeCampaign, type Summary } from '../headline.js';
+import { nameValue } from '../names.js';
 import { asCounted } from '../hosts.js';
 import { conditionsOfRounds } from '../round.js';
 import type { SeriesResult } from '../series.js';

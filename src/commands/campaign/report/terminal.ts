@@ -12,7 +12,7 @@ import { summarizeCampaign, type Summary } from '../headline.js';
 import { asCounted } from '../hosts.js';
 import type { RouteDistribution } from '../route-analysis.js';
 import type { SeriesResult } from '../series.js';
-import { nameCell } from '../undecided.js';
+import { nameCell } from '../names.js';
 import { drawChart } from './chart.js';
 import { clientTable } from './clients.js';
 import { describeCampaignData } from './data.js';
