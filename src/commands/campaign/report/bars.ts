@@ -36,11 +36,11 @@ export interface Chart {
   parts: PartName[];
 }
 
-/** Undefined if no round counts. */
+/** Undefined if no round counts, or if none has anything to draw. */
 export function shapeChart(entries: readonly Entry[]): Chart | undefined {
   const bars = entries.map(shapeBar);
   const longestMs = Math.max(0, ...bars.flatMap(({ dots }) => dots.map(({ ms }) => ms)));
-  if (bars.every(({ dots }) => dots.length === 0)) return undefined;
+  if (longestMs === 0) return undefined;
   // A limit far beyond the outages would squeeze the bars. It is then only written beside them.
   const limitsMs = bars.flatMap(({ limitMs }) => limitMs ?? []).filter((ms) => ms <= 3 * longestMs);
   const names = new Set(bars.flatMap(({ parts }) => parts.map(({ name }) => name)));

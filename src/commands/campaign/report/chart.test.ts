@@ -19,7 +19,7 @@ const makeRounds = (outagesMs: number[], changes: Partial<Round> = {}) =>
   outagesMs.map((ms, index) => roundByHand(index + 1, ms, changes));
 
 it('stacks the phases to the median, and fits the terminal', () => {
-  const outages = fc.array(fc.integer({ min: 0, max: 400_000 }), { minLength: 1, maxLength: 9 });
+  const outages = fc.array(fc.integer({ min: 1, max: 400_000 }), { minLength: 1, maxLength: 9 });
   const property = fc.property(fc.array(outages, { minLength: 1, maxLength: 3 }), fc.nat(120), (sides, more) => {
     const chart = shape(...sides.map((one) => makeRounds(one)));
     for (const { parts, distribution } of chart.bars)
@@ -41,6 +41,10 @@ it('puts all bars on one axis from zero, with the limit and the spread', () => {
       █ leader key expires or is released  ▒ election  ░ proxy or address follows
       • a round  ┃ limit 30 s"
   `);
+});
+
+it('draws no empty axis if writes were never down', () => {
+  expect(shapeChart(listEntries([analyse(campaignByHand([cellByHand(makeRounds([0, 0]))]))]))).toBeUndefined();
 });
 
 it('draws no phases for an outage that our heal ended, and says "at least"', () => {

@@ -100,7 +100,7 @@ export function chartSection(entries: readonly Entry[]): Block {
     {
       id: 'outage',
       title: isOfCuts ? 'Longest harmless cut' : 'Where the time went',
-      blocks: drawChart(entries) || soft('No round counts.'),
+      blocks: entries.some(({ distribution }) => distribution) ? drawChart(entries) : soft('No round counts.'),
     },
     { id: 'open', title: 'Rounds that did not pass or count', blocks: listOpenRounds(entries) },
   ];
