@@ -98,6 +98,11 @@ describe('the first screen', () => {
     expect(toHtml(page)).toContain('<line class="limit"');
   });
 
+  it('explains one of the rounds that missed the same checks', () => {
+    const text = renderCampaignSummary(make(31_000, 34_000, 32_000), { width: 200, color: false, directory: 'd' });
+    expect(text.match(/Round \d \(fail\)|has \d more/g)).toEqual(['Round 1 (fail)', 'has 2 more']);
+  });
+
   it('leaves a missed prediction to the details', () => {
     const limits = [{ ...judged(41_000, 0).limits?.[1], expected: '19.5 s … 40.5 s (predicted)' }] as Round['limits'];
     const result = analyse(campaignByHand([cellByHand([roundByHand(1, 41_000, { verdict: 'fail', limits })])]));

@@ -1,3 +1,4 @@
+import { grouped } from '../../../verdict/judge/events/grouped.js';
 import { soft, strong, type Block, type Row } from '../../../verdict/report/document/model.js';
 import type { ResultContext } from '../../../verdict/report/result/context.js';
 import { command, label } from '../../../verdict/report/result/lines.js';
@@ -97,7 +98,12 @@ export function listOpenRounds(entries: readonly Entry[]): Block[] {
     .flatMap((entry) => entry.cell.rounds.map((round) => ({ ...entry, round })))
     .filter(({ round }) => (round.verdict !== 'pass' || round.leftOut !== null) && !isExplained(round))
     .sort((a, b) => Number(b.round.verdict === 'fail') - Number(a.round.verdict === 'fail'));
-  const lines = open.slice(0, MOST_LISTED).map(({ name, round, campaign }): Block => {
+  // Rounds that missed the same checks tell the same story.
+  const kinds = grouped(open, ({ name, round: { verdict, leftOut, limits = [] } }) =>
+    JSON.stringify([name, verdict, leftOut, limits.flatMap((one) => (one.verdict === 'pass' ? [] : one.name))]),
+  );
+  const listed = [...kinds.values()].flatMap((same) => same.slice(0, 1)).slice(0, MOST_LISTED);
+  const lines = listed.map(({ name, round, campaign }): Block => {
     const href = [campaign.directory, round.directory, 'report.html'].filter(Boolean).join('/');
     const title = { text: `Round ${round.round}${name && ` of ${name}`}`, href, markdownHref: null };
     return { text: [strong(title), ` (${round.verdict}): `, describeCause(round)] };
