@@ -49,7 +49,7 @@ interface Headline {
 
 export interface Summary extends Pick<CampaignResult, 'headline' | 'details'> {
   told: Told;
-  /** Those sentences of `details` that tell of something unusual. */
+  /** Those sentences of `details` that tell of something unusual, without the count of the rounds. */
   notes: string[];
 }
 
@@ -58,7 +58,6 @@ export function summarizeCampaign(result: Result): Summary {
   const { counts, analysis, cells, baselineNotSaved } = result;
   const { text: headline, told = {} } = chooseHeadline(result);
   const load = findSettledLoad(result);
-  const isPlain = counts.pass === counts.asked && counts.busy === 0 && counts.counted === counts.done;
   const notes = [
     describeUnended(result),
     ...describeRoutesDown(analysis),
@@ -76,7 +75,7 @@ export function summarizeCampaign(result: Result): Summary {
   const details = [!told.outage && describeOutage(result).text, ...notes, tally].filter(
     (text) => text && text !== headline,
   );
-  return { headline: headline || '', told, details: details.join(' '), notes: isPlain ? notes : [...notes, tally] };
+  return { headline: headline || '', told, details: details.join(' '), notes };
 }
 
 function chooseHeadline(result: Result): Headline {

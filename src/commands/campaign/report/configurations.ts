@@ -39,7 +39,7 @@ export function warnOfShortTimers({ cells, projectOptions }: Pick<Campaign, 'cel
   if (short.length === 0 || projectOptions !== undefined) return '';
   const which =
     short.length === cells.length ? 'These figures are' : `The figures of ${short.map(nameCell).join(', ')} are`;
-  return `${which} for short test timers (loop_wait 1 s, retry_timeout 3 s), which are too tight for production. For Patroni's defaults, add --profile production.`;
+  return `${which} for short test timers, which are too tight for production. For Patroni's defaults, add --profile production.`;
 }
 
 /** The writes that the built-in load lost, and those of each service or driver that lost any. */

@@ -56,8 +56,11 @@ function foldEntries(
   const all = entries.flatMap((entry) => measure(entry).map((row) => ({ row, entry })));
   const kinds = [...grouped(all, ({ row }) => JSON.stringify(row)).values()];
   if (kinds.length === 1 && all.length === entries.length) return all.slice(0, 1).map(({ row }) => row);
-  if (check === 'write-outage' && all.length > 0 && all.every(({ row }) => row.verdict === 'pass'))
-    return [{ name: MEASURE_LABELS.writeOutage, verdict: 'pass', text: 'within its limit in every round' }];
+  if (check === 'write-outage' && all.length > 0 && all.every(({ row }) => row.verdict === 'pass')) {
+    const areLimited = entries.every(({ cell }) => findOutageLimitMs([cell]) !== undefined);
+    const text = `${areLimited ? 'within its limit' : 'as expected'} in every round`;
+    return [{ name: MEASURE_LABELS.writeOutage, verdict: 'pass', text }];
+  }
   return all.map(({ row, entry }) => addName(row, entry));
 }
 

@@ -1,5 +1,6 @@
 import { formatCount } from '../../../verdict/report/format.js';
-import type { CampaignResult } from '../campaign.js';
+import type { CampaignResult, Counts } from '../campaign.js';
+import { formatCounts } from '../format-measures.js';
 
 export const NOT_OF_MEDIANS =
   'A difference is the typical one between two rounds, so it need not equal the difference of the two medians.';
@@ -15,6 +16,15 @@ export function describeMethod(campaigns: readonly CampaignResult[]): string {
     shifts.length > 1 && 'The risk that any of these claims a false difference is at most 5 %.',
   ];
   return sentences.filter(Boolean).join(' ');
+}
+
+/** How the rounds of all campaigns ended, unless each passed and counts, on an idle machine. */
+export function describeTally(campaigns: readonly CampaignResult[]): string | false {
+  const sum = (name: keyof Counts): number => campaigns.reduce((total, { counts }) => total + (counts[name] ?? 0), 0);
+  const [first] = campaigns;
+  if (!first || (sum('pass') === sum('asked') && sum('busy') === 0 && sum('counted') === sum('done'))) return false;
+  const sums = Object.keys(first.counts).map((name) => [name, sum(name as keyof Counts)]);
+  return `${formatCounts(Object.fromEntries(sums) as Counts)}.`;
 }
 
 /** What a reader has to know about the conditions of the experiment. */

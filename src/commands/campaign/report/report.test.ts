@@ -3,11 +3,12 @@ import { analyse } from '../analyse.js';
 import { compareWithBaseline } from '../baseline.js';
 import type { Round } from '../campaign.js';
 import { DEFAULT_MAX_REGRESSION } from '../regression.js';
+import type { SeriesResult } from '../series.js';
 import { campaignByHand, cellByHand, matrixByHand, roundByHand, roundsAround } from '../testing/example.js';
 import { toHtml } from '../../../verdict/report/document/html.js';
 import { toMarkdown } from '../../../verdict/report/document/markdown.js';
 import { campaignPage } from './page.js';
-import { renderCampaignSummary } from './terminal.js';
+import { renderCampaignSummary, renderSeriesSummary } from './terminal.js';
 
 const HOSTILE = '<script>alert(1)</script> | `x`';
 const rounds = [
@@ -101,6 +102,18 @@ describe('the first screen', () => {
   it('explains one of the rounds that missed the same checks', () => {
     const text = renderCampaignSummary(make(31_000, 34_000, 32_000), { width: 200, color: false, directory: 'd' });
     expect(text.match(/Round \d \(fail\)|has \d more/g)).toEqual(['Round 1 (fail)', 'has 2 more']);
+  });
+
+  it('of several failures names each, counts their rounds once, and claims no limit that one of them lacks', () => {
+    const campaigns = [30_000, undefined].map((outageLimitMs, index) => {
+      const round = { ...judged(22_000, 0), outageLimitMs, isMachineBusy: true };
+      const names = { scenario: `fault-${index}`, title: `Title ${index}` };
+      return { ...analyse(campaignByHand([cellByHand([round])], names)), directory: names.scenario };
+    });
+    const series = { verdict: 'pass', campaigns } as SeriesResult;
+    const text = renderSeriesSummary(series, { width: 200, color: false, directory: 'd' });
+    expect(text.match(/\d of \d rounds? passed.*/g)).toEqual(['2 of 2 rounds passed, 2 on a busy machine.']);
+    expect(text).toMatch(/write outage +as expected in every round.*fault-0: Title 0\n +fault-1: Title 1/s);
   });
 
   it('leaves a missed prediction to the details', () => {

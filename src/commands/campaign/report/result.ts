@@ -13,7 +13,7 @@ import { formatComparison } from './command.js';
 import { warnOfShortTimers } from './configurations.js';
 import type { Entry, Member } from './entries.js';
 import { listMeasurements } from './measurements.js';
-import { listCaveats, NOT_OF_MEDIANS } from './notes.js';
+import { describeTally, listCaveats, NOT_OF_MEDIANS } from './notes.js';
 import { describeContext, listSetupRows } from './setup-rows.js';
 
 export interface CampaignContext extends Pick<ResultContext, 'packageFolder'> {
@@ -53,7 +53,7 @@ export function drawCampaign(
         entries.map(({ cell }) => cell),
         context.packageFolder,
       ),
-      label('Note', ...new Set([...notes, ...warnings])),
+      label('Note', ...new Set([...notes, describeTally(campaigns), ...warnings])),
       ['Next', suggestNextStep(campaigns, context.directory ?? 'DIR')],
     ],
     setup: listSetupRows(entries),

@@ -4,7 +4,7 @@ import { differenceLines } from '../../../verdict/report/differences.js';
 import type { Block } from '../../../verdict/report/document/model.js';
 import { joinGroups, toLines, type Screen } from '../../../verdict/report/document/terminal.js';
 import { VERDICT_LABELS } from '../../../verdict/report/format.js';
-import { copyable } from '../../../verdict/report/result/lines.js';
+import { copyable, label } from '../../../verdict/report/result/lines.js';
 import { painter } from '../../../verdict/report/terminal/checks.js';
 import { cell, clip, colorsFor, columns, wrap, type Colors } from '../../../verdict/report/terminal/text.js';
 import type { CampaignResult } from '../campaign.js';
@@ -69,7 +69,10 @@ function renderSummary(
     lines({
       rows: [
         ...rows,
-        ['Failure', only.map(({ title }) => title)],
+        label(
+          'Failure',
+          ...campaigns.map(({ scenario, title }) => (only.length > 0 ? title : `${scenario}: ${title}`)),
+        ),
         ...setup,
         ['Measured', context],
         ['Report', copyable(`${directory}/report.html`)],
