@@ -7,6 +7,7 @@ import { formatCount } from '../../verdict/report/format.js';
 import { scenarioSchema } from '../../scenario/file/schema.js';
 import { compareClients, listClientNames } from './client-comparison.js';
 import { changesOf } from './effects.js';
+import { alignPlannedOutages } from './planned-outages.js';
 import { compareExtraOutages } from './extra-outages.js';
 import { compareHosts, withoutOddHosts } from './hosts.js';
 import { settingLabel } from './matrix.js';
@@ -222,10 +223,11 @@ function compareCell(after: Cell, before: Cell, max: MaxRegression, comparisons:
   const [old, now] = [valuesOf(before, measure), valuesOf(after, measure)];
   const baselineP50Ms = quantile(old, 0.5);
   const allowed = allowedMs(max, baselineP50Ms ?? 0);
+  const sides = alignPlannedOutages({ before, after });
   // A pass needs every cell to pass, so only the claim of a regression has to share the risk.
-  const alone = changesOf([{ before, after }], 1);
+  const alone = changesOf([sides], 1);
   const isWithin = judgeShift(alone[measure], allowed, measure === 'harmlessCut') === 'none';
-  const changes = isWithin ? alone : changesOf([{ before, after }], comparisons);
+  const changes = isWithin ? alone : changesOf([sides], comparisons);
   const found = judgeShift(changes[measure], allowed, measure === 'harmlessCut');
   const lossOutcome = compareLosses(before, after, comparisons);
   const lost = `lost writes are ${describeLosses(after)}, against ${describeLosses(before)} in the baseline`;
@@ -234,7 +236,7 @@ function compareCell(after: Cell, before: Cell, max: MaxRegression, comparisons:
     compareExtraOutages(before, after, allowed, comparisons),
   ].filter((other) => other.outcome !== 'none');
   const uncompared = listUncompared(after, (baselineP50Ms ?? 0) - allowed);
-  const clients = compareClients(before, after, max, comparisons);
+  const clients = compareClients(sides.before, sides.after, max, comparisons);
   const oddClients = clients.filter((client) => client.outcome !== 'none');
   const outcome = findWorst([
     found,

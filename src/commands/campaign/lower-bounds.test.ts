@@ -93,6 +93,13 @@ describe('a comparison with such rounds', () => {
     expect(judge(around(34_000), around(35_500, 2).map(heal))).toBe('inconclusive');
   });
 
+  it('holds a scenario that plans such an outage against its own baseline', () => {
+    const before = around(30_000).map(heal);
+    expect([30_000, 36_000].map((ms) => judge(before, around(ms, 2).map(heal)))).toEqual(['none', 'regression']);
+    const failed = around(30_000, 2).map((round): Round => ({ ...heal(round), verdict: 'fail' }));
+    expect(judge(before, failed)).toBe('inconclusive');
+  });
+
   it('can show that they are slower, and nothing else', () => {
     const [sound, open] = [around(20_000), around(34_000, 2).map(heal)];
     expect(compare(sound, open).effects[0]?.sentence).toMatch(/down at least 1[34]\.\d s longer/);
