@@ -53,6 +53,7 @@ import { differencesSection } from '../../../verdict/report/differences.js';
 
 export const CAMPAIGN_STYLE = `${CHART_STYLE}${STRIP_STYLE}li{margin:0 0 6px}
 #rounds th,#rounds td{overflow-wrap:normal;white-space:nowrap}#rounds th{white-space:normal}
+@media print{#rounds td{white-space:normal;font-size:12px}}
 @media screen and (max-width:720px){#rounds td{white-space:normal;overflow-wrap:anywhere}
 :is(#rounds,#distributions,#effects,#comparison) .stack td{display:inline-block;margin-right:14px}}
 `;
