@@ -67,17 +67,6 @@ export function paragraph(text: string, width: number, indent: number): string[]
   return wrap(text, Math.max(1, width - indent)).map((line) => ' '.repeat(indent) + line);
 }
 
-/** Width of the label in `labelled`. */
-export const LABEL_WIDTH = 13;
-
-/** A label with its text, wrapped beside it. */
-export function labelled(label: string, text: string, width: number, paint: (text: string) => string): string[] {
-  const indent = 2 + LABEL_WIDTH;
-  return paragraph(text, width, Math.min(indent, width - 10)).map((line, index) =>
-    index > 0 || width < indent + 10 ? line : `  ${paint(cell(label, LABEL_WIDTH))}${line.slice(indent)}`,
-  );
-}
-
 /** Cuts text that does not fit and marks this with an ellipsis. */
 export function clip(text: string, width: number): string {
   const all = characters(printable(text));
