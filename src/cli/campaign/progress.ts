@@ -59,7 +59,8 @@ export async function makeReporter(
     repeatsBegin: (repeats) => {
       for (const [reason, some] of grouped(repeats, explainRepeat)) {
         const names = some.map(
-          ({ cell, round }) => `${round.round}${cells.length > 1 ? ` (${cells[cell]?.name})` : ''}`,
+          ({ cell, round }) =>
+            `${round.round}${cells.length > 1 ? ` (${nameCell({ name: cells[cell]?.name ?? '' })})` : ''}`,
         );
         log(fitMessage(`Repeating ${some.length === 1 ? 'round' : 'rounds'} ${formatList(names)}${reason}`));
       }

@@ -122,13 +122,17 @@ describe('a round that stalled on a busy machine', () => {
   it('is repeated once by --resume, which gives the answer and keeps the miss in sight', () => {
     expect(listRepeats(make(), null)).toEqual([]);
     const campaign = takeUp(make(), undefined, 'DIR');
+    const met = { check: 'write-outage', name: 'write-outage', verdict: 'pass', expected: '', measured: '' } as const;
     const repeats = listRepeats(campaign, null);
     expect(repeats).toMatchObject([{ cell: 1, round: { round: 1 }, purpose: 'replace' }]);
-    for (const repeat of repeats) addRepeat(campaign, repeat, roundByHand(1, 22_000));
+    for (const repeat of repeats) addRepeat(campaign, repeat, roundByHand(1, 22_000, { limits: [met] }));
     expect(listRepeats(campaign, null)).toEqual([]);
     const { verdict, headline, details } = analyse({ ...campaign, state: 'complete' });
     expect(verdict).toBe('inconclusive');
     expect(headline).toMatch(/With ttl 20 instead of 30, writes were down [56]\.\d+ s shorter\./);
     expect(details).toContain('49.6 s');
+    const [screen] = render({ ...campaign, state: 'complete' });
+    expect(screen).toMatch(/\? write outage.*undecided in 1 of 4 rounds.*disturbed 1 round,/s);
+    expect(screen?.match(/49\.6 s/g)).toHaveLength(1);
   });
 });

@@ -1,6 +1,6 @@
 import type { Attempt, Campaign, Comparison, Round, RoundLimit } from './campaign.js';
 import { markIncomparableRounds } from './comparable-rounds.js';
-import { describeUnclearedMiss } from './load-delay.js';
+import { describeUnclearedMiss, listOtherAttempts } from './load-delay.js';
 
 /**
  * The further runs that a busy machine makes necessary. A repeat has the seed of its round, so its fault comes at the
@@ -72,7 +72,11 @@ export function addRepeat(campaign: Campaign, { cell, round: marked, purpose }: 
 /** A round does not pass while one of its runs has missed a limit by more than load explains. */
 function keepMiss(round: Round): Round {
   const cause = describeUnclearedMiss(round);
-  return cause === undefined || round.verdict !== 'pass' ? round : { ...round, verdict: 'inconclusive', cause };
+  if (cause === undefined || round.verdict !== 'pass') return round;
+  const doubts = listOtherAttempts(round).flatMap((one) => one.doubts ?? []);
+  const reopen = (limit: RoundLimit): RoundLimit =>
+    doubts.some(({ check, miss }) => check === limit.check && miss) ? { ...limit, verdict: 'inconclusive' } : limit;
+  return { ...round, verdict: 'inconclusive', cause, limits: round.limits?.map(reopen) };
 }
 
 /** The round with the verdict that follows from its confirmations. If they disagree, it stays inconclusive. */

@@ -28,8 +28,8 @@ export function describeTally(campaigns: readonly CampaignResult[]): string | fa
 }
 
 /** What a reader has to know about the conditions of the experiment. */
-export function listCaveats({ counts, schedule, effects }: CampaignResult): string[] {
-  const { replaced, confirmations } = counts;
+export function listCaveats({ counts: { confirmations }, cells, schedule, effects }: CampaignResult): string[] {
+  const replaced = cells.flatMap(({ rounds }) => rounds).filter((round) => round.replaced?.length).length;
   const repeats = [
     replaced > 0 &&
       `Load on the machine disturbed ${formatCount(replaced, 'round')}, so ${replaced === 1 ? 'it was' : 'they were'} run again.`,

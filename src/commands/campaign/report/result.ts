@@ -5,6 +5,7 @@ import { command, label } from '../../../verdict/report/result/lines.js';
 import type { Round } from '../campaign.js';
 import { describeCause } from '../format-measures.js';
 import type { Told } from '../headline.js';
+import { listOtherAttempts } from '../load-delay.js';
 import { resumeCommand } from '../resume.js';
 import { LEAST_FOR_COMPARISON } from '../sample-size.js';
 import { isUndecided } from '../undecided.js';
@@ -90,10 +91,12 @@ const MOST_LISTED = 3;
 /** Why the first rounds did not pass or do not count, the failed ones first. The table of rounds has all. */
 export function listOpenRounds(entries: readonly Entry[]): Block[] {
   // The labelled lines already have these causes.
-  const isExplained = ({ advice, doubts = [], verdict, leftOut }: Round): boolean =>
-    leftOut === null &&
-    (Boolean(advice?.mistakes?.length || advice?.questions) ||
-      (verdict === 'inconclusive' && doubts.some(({ miss }) => miss)));
+  const isExplained = (round: Round): boolean => {
+    const { advice, verdict, leftOut } = round;
+    const hasMissed = [round, ...listOtherAttempts(round)].some(({ doubts }) => doubts?.some(({ miss }) => miss));
+    const isAdvised = Boolean(advice?.mistakes?.length || advice?.questions);
+    return leftOut === null && (isAdvised || (verdict === 'inconclusive' && hasMissed));
+  };
   const open = entries
     .flatMap((entry) => entry.cell.rounds.map((round) => ({ ...entry, round })))
     .filter(({ round }) => (round.verdict !== 'pass' || round.leftOut !== null) && !isExplained(round))
