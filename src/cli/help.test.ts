@@ -87,7 +87,8 @@ it.each(EXAMPLES)('the parser takes the example %s', async (example) => {
 
 const DEFAULT_TIMERS = join(packageRoot(), 'compose/examples/lab-c/patroni.yml');
 
-it.each(EXAMPLES.filter((example) => /--(set|matrix) /.test(example)))(
+// A matrix of files sets no timer, and takes no --config.
+it.each(EXAMPLES.filter((example) => /--(set|matrix) (?!config=)/.test(example)))(
   "Patroni's default timers allow the example %s",
   async (example) => {
     const words = example.replace('--config patroni.yml', '').trim().split(/ +/);
