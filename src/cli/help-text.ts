@@ -9,22 +9,29 @@ export function formatExitCodes(own: Record<number, string>, shared: Record<numb
 }
 
 /** The examples of a help: the arguments of each, by its purpose. */
-export function formatExamples(examples: Record<string, string>): string {
+function formatExamples(examples: Record<string, string>): string {
   const lines = Object.entries(examples).map(([purpose, args]) => `  # ${purpose}\n  patroni-chaos ${args}`);
   return ['', 'Examples:', ...lines].join('\n');
 }
 
 /**
  * Makes `--help` begin with the examples, and list only the `common` options, by their names with spaces between them.
- * `--help-all` lists every option.
+ * `--help-all` lists every option, and then the `appendix`.
  */
-export function shortenHelp(command: Command, examples: Record<string, string>, common: string): Command {
+export function shortenHelp(
+  command: Command,
+  examples: Record<string, string>,
+  common: string,
+  appendix = '',
+): Command {
   const names = [...common.split(' '), 'help-all'];
   const inherited = command.configureHelp();
   return command
     .option('--help-all', 'show all options')
     .on('option:help-all', () => {
-      command.configureHelp({ ...inherited, formatHelp }).help();
+      command
+        .configureHelp({ ...inherited, formatHelp: (_command, helper) => formatHelp(command, helper) + appendix })
+        .help();
     })
     .configureHelp({
       ...inherited,

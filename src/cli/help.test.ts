@@ -18,6 +18,14 @@ function printHelp(command: Command): string {
   return text;
 }
 
+function printWholeHelp(name: string): { command: Command; all: string } {
+  const command = program(() => undefined).commands.find((one) => one.name() === name) as Command;
+  let all = '';
+  command.configureOutput({ writeOut: (part) => void (all += part), getOutHelpWidth: () => 80 });
+  expect(() => command.parse(['--help-all'], { from: 'user' })).toThrow(expect.objectContaining({ exitCode: 0 }));
+  return { command, all };
+}
+
 const HELPS = listCommands(program(() => undefined)).map((command) => [command.name(), printHelp(command)] as const);
 const EXAMPLES = HELPS.flatMap(([, help]) => {
   const examples = help.split('\nExamples:\n')[1]?.replaceAll('\\\n', '') ?? '';
@@ -32,16 +40,14 @@ it.each(['run', 'campaign', 'audit', 'drill'])('the help of %s has examples', (n
   expect(EXAMPLES.filter((example) => example.startsWith(`${name} `)).length).toBeGreaterThan(1);
 });
 
-it.each(['run', 'campaign'])(
+it.each(['run', 'campaign', 'audit', 'drill'])(
   'the help of %s is short and begins with examples, and --help-all has the rest',
   (name) => {
     const help = new Map(HELPS).get(name) ?? '';
     expect(help.split('\n').length).toBeLessThanOrEqual(60);
     expect(help).toMatch(/^(.*\n){3,6}Examples:\n[^]*\nCommon options:\n/);
-    const command = program(() => undefined).commands.find((one) => one.name() === name) as Command;
-    let all = '';
-    command.configureOutput({ writeOut: (part) => void (all += part), getOutHelpWidth: () => 80 });
-    expect(() => command.parse(['--help-all'], { from: 'user' })).toThrow(expect.objectContaining({ exitCode: 0 }));
+    const { command, all } = printWholeHelp(name);
+    expect(all.split('\n').filter((line) => columns(line) > 80)).toEqual([]);
     expect(command.options.filter(({ hidden, flags }) => !hidden && !all.includes(flags))).toEqual([]);
   },
 );
@@ -66,8 +72,8 @@ it('a scenario may follow the settings of --set', () => {
   expect(seen).toEqual([['leader-kill'], ['ttl=25', 'loop_wait=5', 'retry_timeout=5']]);
 });
 
-it.each(['audit', 'drill'])('the help of %s lists each drill with its scenario', (name) => {
-  const help = new Map(HELPS).get(name);
+it.each(['audit', 'drill'])('%s --help-all lists each drill with its scenario', (name) => {
+  const help = printWholeHelp(name).all;
   expect(help).toMatch(/^ {2}host-dies +leader-kill$/m);
   expect(help).toMatch(/^ {2}short-cut +\(none\)$/m);
 });

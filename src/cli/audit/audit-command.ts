@@ -2,7 +2,7 @@ import { Option, type Command } from 'commander';
 import { SEVERITIES } from '../../deployment/fix.js';
 import { TARGET } from '../../commands/request/parts.js';
 import { SCENARIO_BY_DRILL } from '../../scenario/file/suggest.js';
-import { formatExamples, formatExitCodes } from '../help-text.js';
+import { formatExitCodes, shortenHelp } from '../help-text.js';
 import { addDataOptions } from '../options/data-options.js';
 import {
   parseObjective,
@@ -37,19 +37,22 @@ const EXIT_CODES = formatExitCodes({
   2: 'one is undecided',
 });
 
-const AUDIT_EXAMPLES = formatExamples({
+const AUDIT_EXAMPLES = {
   'Check the files in this folder, in seconds and without Docker': 'audit . --static',
   'Run the drills on a twin, and hold them to your objectives': 'audit . --rto 45s --rpo 0',
   'Read the files from your hosts, which stay unchanged': 'audit --ssh db1,db2,db3 --static',
   'Read them from a running Compose project, which stays unchanged': 'audit --compose compose.yaml --static',
-});
+};
 
-const DRILL_EXAMPLES = formatExamples({
+const DRILL_EXAMPLES = {
   'Print the plan, and change nothing': 'drill --ssh db1,db2,db3 --rto 45s --rpo 0',
   'Print the commands that one drill would run on your pods':
     'drill --kube staging/orders --drills host-dies --dry-run',
   'Break the cluster named staging': 'drill --ssh db1,db2,db3 --rto 45s --allow-faults staging',
-});
+};
+
+const AUDIT_COMMON = 'static rto rpo drills accept ssh kube via junit out verbose json';
+const DRILL_COMMON = 'ssh kube compose allow-faults dry-run rto rpo drills via url out json';
 
 /** The only options with which an audit breaks the user's own cluster. */
 const OLD_NAME: Readonly<Record<string, string>> = {
@@ -61,14 +64,18 @@ const OLD_NAME: Readonly<Record<string, string>> = {
 function formatDrills(): string {
   const nameColumns = Math.max(...[...SCENARIO_BY_DRILL.keys()].map((name) => name.length));
   const lines = [...SCENARIO_BY_DRILL].map(([drill, same]) => `  ${drill.padEnd(nameColumns)}  ${same ?? '(none)'}`);
-  return ['', 'Drills, and the scenario of `run` with the same failure:', ...lines].join('\n');
+  return ['', 'Drills, and the scenario of `run` with the same failure:', ...lines, ''].join('\n');
 }
 
 function addSharedOptions(command: Command): Command {
   return command
     .option('--rto <length>', 'the longest that writes may be down: 45s', parseObjective)
     .option('--rpo <length>', 'how much of the acknowledged writes may be lost: 0, 5s', parseObjective)
-    .option('--drills <patterns>', 'only these drills: host-dies,dcs-*; !switchover leaves one out', joinLists)
+    .option(
+      '--drills <patterns>',
+      'only these drills: host-dies,dcs-*; !switchover leaves one out; --help-all lists them',
+      joinLists,
+    )
     .option('--accept <name=reason>', 'accept an untested part, or a warning without its fix; repeatable', collect)
     .option('--accept-file <file>', 'your acceptances and facts (default of audit: audit-answers.yaml)', collect)
     .option('--seed <n>', 'seed for choosing targets (random by default)', seedNumber)
@@ -80,7 +87,6 @@ function addSharedOptions(command: Command): Command {
     .option('--verbose', 'also print the fixes with their costs, the assumptions and the runbook', false)
     .addOption(outOption('where the directory with the results is created'))
     .addOption(JSON_OPTION)
-    .addHelpText('after', formatDrills)
     .addHelpText('after', EXIT_CODES);
 }
 
@@ -98,7 +104,7 @@ export function addAuditCommand(cli: Command, act: Act): void {
     .addOption(VERSIONS_OPTION)
     .addOption(PATRONI_SOURCE_OPTION);
   addProjectOptions(addSpreadOptions(addDataOptions(addSourceOptions(audit))), SOURCES);
-  addHostSources(audit).addHelpText('after', AUDIT_EXAMPLES);
+  shortenHelp(addHostSources(audit), AUDIT_EXAMPLES, AUDIT_COMMON, formatDrills());
   // Its drills run on a twin, whose route is that of the files.
   audit.options.find((option) => option.name() === 'map')?.conflicts(['ssh', 'kube']);
   for (const option of audit.options) option.description = OLD_NAME[option.name()] ?? option.description;
@@ -125,7 +131,7 @@ export function addDrillCommand(cli: Command, act: Act): void {
     .addOption(SERVICE_URL_OPTION)
     .option('--clients <file>', 'a YAML file of services, for headers, bodies or a check of their writes')
     .option('--allow-commands', 'run the commands and queries of that file');
-  addDrillOptions(addProjectOptions(drill, [])).addHelpText('after', DRILL_EXAMPLES);
+  shortenHelp(addDrillOptions(addProjectOptions(drill, [])), DRILL_EXAMPLES, DRILL_COMMON, formatDrills());
   addResumeOption(drill, 'run the remaining drills of an interrupted game day', [
     ...OUTPUT,
     ...Object.keys(TARGET),
