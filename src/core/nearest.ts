@@ -43,7 +43,15 @@ export function nearest(name: string, known: readonly string[]): string[] {
 function slip(wanted: string, candidate: string): number {
   if (wanted.length >= 3 && (candidate.startsWith(wanted) || candidate.endsWith(wanted))) return 0.1;
   const spellings = [wanted, ...(candidate.includes('-') ? reorderWords(wanted) : [])];
-  return Math.min(...spellings.map((one) => distance(one, candidate) / Math.max(one.length, candidate.length)));
+  return Math.min(...spellings.map((one) => countSlips(one, candidate) / Math.max(one.length, candidate.length)));
+}
+
+/** Two neighbours that have changed places, as in `rot` for `rto`, are one slip of the hand. */
+function countSlips(a: string, b: string): number {
+  const edits = distance(a, b);
+  if (edits !== 2) return edits;
+  const at = a.split('').findIndex((letter, index) => letter !== b[index]);
+  return a.slice(0, at) + a.charAt(at + 1) + a.charAt(at) + a.slice(at + 2) === b ? 1 : edits;
 }
 
 /** A name of several words in our terms, beginning with each word in turn: `kill-primary` also gives `leader-kill`. */

@@ -31,6 +31,9 @@ it.for([
   ['patroni_source', 'patroniSource'],
   ['timeout', 'timeoutMs'],
   ['RTO', 'rto'],
+  ['rot', 'rto'],
+  ['rop', 'rpo'],
+  ['ste', 'set'],
   ['rpo_seconds', 'rpo'],
   ['settings', 'set'],
 ] as const)('refuses %s, and names %s', ([name, meant]) => {
