@@ -28,6 +28,18 @@ describe('a client in the reports', () => {
     expect(headline(31_400)).toContain('than the cluster.');
   });
 
+  it('has its hanging requests beside the failed ones, which alone would not explain its outage', () => {
+    const events = withClient({}).events();
+    const result = judge(scenario(), events);
+    const print = (longestHangMs: number): string => {
+      const clients = result.clients?.map((one) => ({ ...one, errors: 0, longestHangMs })) ?? [];
+      return renderBriefSummary({ ...result, clients }, events, { ...OPTIONS, width: 200 });
+    };
+    expect(print(23_100)).toMatch(/0 of \d+ writes failed; some hung for up to 23\.1 s/);
+    expect(print(40)).toMatch(/ 0 of \d+ writes failed/);
+    expect(print(40)).not.toContain('hung for');
+  });
+
   it('is shown with its last lines as text when it broke', () => {
     const events = withClient({ broke: { problem: 'ended', lastLines: ['<img src=x>', '\u001b[2Jboom'] } }).events();
     const result = judge(scenario(), events);

@@ -49,6 +49,7 @@ export function tellClientOutage(client: ClientOutcome, result: RunResult): Told
   const remarks = [
     state === 'recovered' && outageMs - lengthMs >= SHORT_PAUSE_MS && `${duration(outageMs)} in all`,
     `${count(errors)} of ${count(errors + acknowledged)} ${service ? 'requests' : 'writes'} failed`,
+    client.longestHangMs >= SHORT_PAUSE_MS && `some hung for up to ${duration(client.longestHangMs)}`,
     lost === null ? 'data not checked' : `${count(lost)} lost`,
     doubled && `${count(doubled)} doubled`,
   ].filter(Boolean);
