@@ -1,21 +1,13 @@
-import { existsSync } from 'node:fs';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { chromium, type Browser, type Page } from 'playwright-core';
+import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { renderHtml } from './run-document.js';
 import { toHtml } from './document/html.js';
 import { indexPage } from './run-index/page.js';
+import { lacksChromium, launchChromium } from './testing/chromium.js';
 import { abortedRun, exampleRun, failingRun, type Example } from './testing/example.js';
-
-/** The page in a real browser: Debian's chromium, or the one that CHROMIUM names. Nothing is downloaded. */
-
-const PLACES = [process.env['CHROMIUM'], '/usr/bin/chromium', '/usr/bin/chromium-browser', '/usr/bin/google-chrome'];
-const executablePath = PLACES.find((path) => path !== undefined && existsSync(path));
-if (executablePath === undefined) {
-  process.stderr.write('browser.test.ts skipped: no chromium (apt-get install chromium, or name one in CHROMIUM)\n');
-}
 
 const RUNS: Readonly<Record<string, () => Example>> = { pass: exampleRun, fail: failingRun, aborted: abortedRun };
 const SECTIONS = [
@@ -36,7 +28,7 @@ interface Options {
   scripts?: boolean;
 }
 
-describe.skipIf(executablePath === undefined)('report.html in a browser', () => {
+describe.skipIf(lacksChromium())('report.html in a browser', () => {
   let browser: Browser;
   let directory: string;
   /** By whether they run scripts. A new page for each test would take longer than the test. */
@@ -44,8 +36,7 @@ describe.skipIf(executablePath === undefined)('report.html in a browser', () => 
 
   beforeAll(async () => {
     directory = await mkdtemp(join(tmpdir(), 'patroni-chaos-report-'));
-    const args = ['--no-sandbox', '--disable-gpu', '--disable-background-networking'];
-    browser = await chromium.launch({ executablePath: executablePath ?? '', args });
+    browser = await launchChromium();
   }, 60_000);
   afterAll(async () => {
     await browser.close();
@@ -89,6 +80,7 @@ describe.skipIf(executablePath === undefined)('report.html in a browser', () => 
     '%s at %i px, %s: every section, no error, no request, nothing beside the page',
     async (name, width, scheme) => {
       const { page, problems } = await open(name, { width, scheme });
+      for (const summary of await page.locator('main > details > summary').all()) await summary.click();
       for (const id of SECTIONS) {
         const box = await page.locator(`section#${id}`).boundingBox();
         expect(box?.height, id).toBeGreaterThan(30);
@@ -97,6 +89,20 @@ describe.skipIf(executablePath === undefined)('report.html in a browser', () => 
       expect(problems).toEqual([]);
     },
   );
+
+  test('only the phases and the timeline are open, and a link or printing opens the rest', async () => {
+    const { page } = await open('pass', { width: 1280, scheme: 'light', scripts: false });
+    const listOpen = async () => {
+      const visible = await Promise.all(SECTIONS.map((id) => page.locator(`section#${id}`).isVisible()));
+      return SECTIONS.filter((_, index) => visible[index]);
+    };
+    expect(await listOpen()).toEqual(['anatomy', 'timeline']);
+    await page.locator('header a', { hasText: 'All checks' }).click();
+    expect(await listOpen()).toEqual(['anatomy', 'timeline', 'checks']);
+    await page.emulateMedia({ media: 'print' });
+    const heights = SECTIONS.map((id) => page.locator(`main > :is(#${id}, :has(#${id}))`).boundingBox());
+    for (const box of await Promise.all(heights)) expect(box?.height).toBeGreaterThan(80);
+  });
 
   test('a run that never began shows its cause alone', async () => {
     const { page, problems } = await open('aborted', { width: 390, scheme: 'light' });

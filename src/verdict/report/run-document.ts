@@ -9,7 +9,7 @@ import { decisionsExcerpt, decisionsSection } from './decisions.js';
 import { differencesSection } from './differences.js';
 import { toHtml } from './document/html.js';
 import { toMarkdown } from './document/markdown.js';
-import { coded, onPage, soft, strong, numbers } from './document/model.js';
+import { coded, foldOnPage, onPage, soft, strong, numbers } from './document/model.js';
 import type { Block, Document, Section, Span, Text } from './document/model.js';
 import { collectEvidence, evidenceSection, type Shown } from './evidence.js';
 import { duration, formatProfile, formatVersions, omitUnproven, VERDICT_LABELS, CHECK_MARK, moment } from './format.js';
@@ -148,64 +148,72 @@ function listSections(run: Run): Block[] {
   const decisions = decisionsSection(result, beside);
   const excerpt: Section = { id: 'excerpt', title: 'Logs', blocks: decisionsExcerpt(result) };
   const [settings, evidence] = [settingsSection(result), evidenceSection(result, shown)];
+  const [differences, files] = [differencesSection(result), filesSection(beside)];
   if (!run.isMeasured)
     return [
       accountSection(result),
       faults,
-      differencesSection(result),
-      result.writes.attempted > 0 && [decisions, course],
-      Object.keys(result.settings).length > 0 && settings,
-      filesSection(beside),
-      evidence,
+      differences,
+      ...foldOnPage(
+        result.writes.attempted > 0 && [decisions, course],
+        Object.keys(result.settings).length > 0 && settings,
+        files,
+        evidence,
+      ),
     ];
   const figures = [ledgerSection(result, shown), splitBrainSection(result, shown), milestonesSection(result, shown)];
   const checks = checksSection(result, shown);
   if (!isOfApplication)
     return [
-      differencesSection(result),
+      differences,
       excerpt,
       clientsSection(result, events),
       phasesSection(result),
-      accountSection(result),
-      dataSection(result),
-      routesSection(result),
       timelineSection(run),
-      decisions,
-      stepsSection(result),
-      { id: 'operations', title: 'Every operation', blocks: new Markup(() => operations(result, events)) },
-      conditionsSection(result),
-      adaptedSection(result),
-      waySection(result),
-      checks,
-      ...figures,
-      course,
-      settings,
-      otherBugsSection(result),
-      filesSection(beside),
-      evidence,
+      ...foldOnPage(
+        accountSection(result),
+        dataSection(result),
+        routesSection(result),
+        decisions,
+        stepsSection(result),
+        { id: 'operations', title: 'Every operation', blocks: new Markup(() => operations(result, events)) },
+        conditionsSection(result),
+        adaptedSection(result),
+        waySection(result),
+        checks,
+        ...figures,
+        course,
+        settings,
+        otherBugsSection(result),
+        files,
+        evidence,
+      ),
     ];
-  const folded = [checks, ...figures, decisions, course, conditionsSection(result), settings, evidence];
   return [
     clientsSection(result, events),
     excerpt,
     faults,
-    stepsSection(result),
-    differencesSection(result),
+    differences,
     {
       id: 'cluster',
       title: 'The cluster meanwhile',
       blocks: [soft(OWN_FIGURES), accountSection(result).blocks, timelineSection(run).blocks],
     },
-    dataSection(result),
-    routesSection(result),
-    adaptedSection(result),
-    waySection(result),
-    {
-      id: 'details',
-      title: 'More about the cluster',
-      blocks: folded.map((section): Section => ({ ...section, foldedIn: ['html', ...(section.foldedIn ?? [])] })),
-    },
-    filesSection(beside),
+    ...foldOnPage(
+      stepsSection(result),
+      dataSection(result),
+      routesSection(result),
+      adaptedSection(result),
+      waySection(result),
+      checks,
+      ...figures,
+      decisions,
+      course,
+      conditionsSection(result),
+      settings,
+      files,
+      evidence,
+    ),
   ];
 }
 

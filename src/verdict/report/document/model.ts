@@ -184,6 +184,15 @@ export function fold(section: Section): Section {
   return { ...section, foldedIn: ['html', 'markdown', ...(section.foldedIn ?? [])] };
 }
 
+/** The sections among these blocks open on a click, on a link to them, and in print. Other forms stay as they are. */
+export function foldOnPage(...blocks: Block[]): Block[] {
+  return blocks.map((block) => {
+    if (isArray(block)) return foldOnPage(...block);
+    const isSection = typeof block === 'object' && 'title' in block;
+    return isSection ? { ...block, foldedIn: ['html', ...(block.foldedIn ?? [])] } : block;
+  });
+}
+
 export function strong(text: Text, tone?: Verdict): Span {
   return { text, style: 'strong', tone };
 }

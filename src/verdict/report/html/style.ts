@@ -53,7 +53,7 @@ border-bottom:1px solid var(--line);vertical-align:bottom}
 td{padding:6px 12px 6px 0;border-bottom:1px solid var(--line);vertical-align:top}
 tr:last-child td{border-bottom:0}
 td.n{text-align:right;font-variant-numeric:tabular-nums;white-space:nowrap}
-th.n{text-align:right}td.w{white-space:nowrap}.keep td:first-child{overflow-wrap:normal}header{overflow-wrap:anywhere}
+th{overflow-wrap:normal}th.n{text-align:right}td.w{white-space:nowrap}.keep td:first-child{overflow-wrap:normal}header{overflow-wrap:anywhere}
 b.check{white-space:nowrap}.limits small{display:block;font-size:13px}
 header .limits{background:var(--panel);border:1px solid var(--line);border-radius:10px;padding:6px 16px 2px;margin:12px 0}
 .limits td{padding-block:4px}@media (min-width:721px){.limits td:first-child{width:1%;padding-right:24px}
