@@ -16,9 +16,11 @@ describe('the comparison with a baseline', () => {
     expect(comparison.outcome).toBe('none');
     expect(comparison.warnings).toEqual([]);
     expect(comparison.cells[0]?.sentence).toMatch(
-      /^No regression: any change of the write outage against the baseline is within the 2\.\d+ s that are allowed \(95 % CI /,
+      /^No regression: any change of the write outage against the baseline is within the 2\.\d+ s that are allowed \(median 22\.8 s in the baseline and 22\.7 s now, /,
     );
-    expect(comparison.cells[0]?.sentence).toMatch(/allowed \(95 % CI .*, 12 rounds against 12, p = 0\.\d+\)\.$/);
+    expect(comparison.cells[0]?.sentence).toMatch(
+      /allowed \(median .* now, 95 % CI .*, 12 rounds against 12, p = 0\.\d+\)\.$/,
+    );
     expect(analyse(around(22_700, 12, 2), comparison).verdict).toBe('pass');
   });
 
@@ -72,7 +74,9 @@ describe('the comparison with a baseline', () => {
   it('cannot tell from too few rounds, however bad they are', () => {
     const comparison = compareWithBaseline(around(60_000, 3, 6), around(22_700, 3, 1), 'b', DEFAULT_MAX_REGRESSION);
     expect(comparison.outcome).toBe('inconclusive');
-    expect(comparison.cells[0]?.sentence).toMatch(/^Not compared with the baseline \(3 rounds against 3\)\.$/);
+    expect(comparison.cells[0]?.sentence).toMatch(
+      /^Not compared with the baseline \(median .* now, 3 rounds against 3\)\.$/,
+    );
     expect(against(campaignByHand([cellByHand([])])).outcome).toBe('inconclusive');
   });
 

@@ -25,6 +25,7 @@ import {
   formatShiftInterval,
   formatP,
   formatSampleSizes,
+  formatStatistic,
 } from './format-measures.js';
 import { commonVersions } from './versions.js';
 import { markIncomparableRounds, NO_CUT } from './comparable-rounds.js';
@@ -263,6 +264,9 @@ function compareCell(after: Cell, before: Cell, max: MaxRegression, comparisons:
     { outcome: found, text: summary },
   ];
   const where = after.name === '' ? '' : `${after.name}: `;
+  const [medianBefore, medianNow] = [before, after].map((cell) =>
+    formatStatistic(summarize(listSamples(cell, measure)), 'p50Ms'),
+  );
   return {
     cell: after.name,
     baselineRounds: old.length,
@@ -277,7 +281,7 @@ function compareCell(after: Cell, before: Cell, max: MaxRegression, comparisons:
     changes,
     ...(clients.length > 0 && { clients }),
     outcome,
-    sentence: `${where}${findings.map(({ text }) => text).join('. ')} (${numbers}).`,
+    sentence: `${where}${findings.map(({ text }) => text).join('. ')} (median ${medianBefore} in the baseline and ${medianNow} now, ${numbers}).`,
     summary: `${where}${findings.find((one) => one.outcome === outcome)?.text}.`,
   };
 }

@@ -99,9 +99,15 @@ export function renderProperties(
   return lines.length === 0 ? [] : ['    <properties>', ...lines, '    </properties>'];
 }
 
-export function testcase(one: Case, result: Pick<RunResult, 'scenario'>, time: string): string[] {
+/** `more` are the lines of further elements within it. */
+export function testcase(
+  one: Case,
+  result: Pick<RunResult, 'scenario'>,
+  time: string,
+  more: readonly string[] = [],
+): string[] {
   const start = `    <testcase name="${xml(one.name)}" classname="${xml(result.scenario)}" time="${time}"`;
-  if (one.outcome === 'passed') return [`${start}/>`];
+  if (one.outcome === 'passed') return more.length === 0 ? [`${start}/>`] : [`${start}>`, ...more, '    </testcase>'];
   const message = `message="${xml(one.message)}"`;
   const inner =
     one.outcome === 'skipped'
@@ -110,7 +116,7 @@ export function testcase(one: Case, result: Pick<RunResult, 'scenario'>, time: s
         : `<skipped ${message}>${xml(one.body)}</skipped>`
       : `<${one.outcome} ${message} ` +
         `type="${one.outcome === 'failure' ? 'expectation' : 'run'}">${xml(one.body)}</${one.outcome}>`;
-  return [`${start}>`, `      ${inner}`, '    </testcase>'];
+  return [`${start}>`, ...more, `      ${inner}`, '    </testcase>'];
 }
 
 function properties(result: RunResult): [string, string][] {

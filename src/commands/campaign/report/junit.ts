@@ -1,7 +1,9 @@
 import { renderProperties, testcase, totals, type Case } from '../../../verdict/report/junit.js';
-import type { CampaignResult } from '../campaign.js';
+import type { CampaignResult, Round } from '../campaign.js';
 import { formatRoundOutages } from '../format-measures.js';
 import { machineTimeOf } from '../hosts.js';
+import { listOtherAttempts } from '../load-delay.js';
+import { measured } from '../measures.js';
 
 const OUTCOMES = {
   pass: 'passed',
@@ -12,6 +14,13 @@ const OUTCOMES = {
   skipped: 'skipped',
   error: 'error',
 } as const;
+
+type Property = [name: string, value: string];
+
+interface TimedCase extends Case {
+  ms: number;
+  properties: Property[];
+}
 
 /** A suite for each campaign. Its first case has the campaign's verdict; then come its comparisons and its rounds. */
 export function renderCampaignJUnit(results: readonly CampaignResult[]): string {
@@ -28,7 +37,10 @@ export function renderCampaignJUnit(results: readonly CampaignResult[]): string 
         ['verdict', result.verdict],
         ['seed', String(result.seed)],
       ]),
-      ...cases.flatMap((one) => testcase(one, result, seconds(ms / cases.length))),
+      ...cases.flatMap((one) => {
+        const properties = renderProperties({}, one.properties).map((line) => `  ${line}`);
+        return testcase(one, result, seconds(one.ms), properties);
+      }),
       '  </testsuite>',
     ]),
     '</testsuites>',
@@ -36,12 +48,17 @@ export function renderCampaignJUnit(results: readonly CampaignResult[]): string 
   ].join('\n');
 }
 
-function listCases({ verdict, headline, details, comparison, cells }: CampaignResult): Case[] {
-  const comparisons = (comparison?.cells ?? []).map(({ cell, outcome, sentence }) => ({
+function listCases({ verdict, headline, details, comparison, cells }: CampaignResult): TimedCase[] {
+  const comparisons = (comparison?.cells ?? []).map(({ cell, outcome, sentence, lowerBounds, ...medians }) => ({
     name: `${cell} baseline`.trim(),
     outcome: OUTCOMES[outcome],
     message: sentence,
     body: '',
+    ms: 0,
+    properties: [
+      ...listLength('baseline-median', medians.baselineP50Ms, lowerBounds?.includes('baselineP50Ms')),
+      ...listLength('median', medians.p50Ms, lowerBounds?.includes('p50Ms')),
+    ],
   }));
   const rounds = cells.flatMap(({ name, rounds: all }) =>
     all.map((round) => ({
@@ -49,11 +66,29 @@ function listCases({ verdict, headline, details, comparison, cells }: CampaignRe
       outcome: OUTCOMES[round.verdict],
       message: round.cause ?? '',
       body: `write outage ${formatRoundOutages(round)}, seed ${round.seed}, report in ${round.directory}`,
+      ms: [round, ...listOtherAttempts(round)].reduce((sum, { durationMs }) => sum + durationMs, 0),
+      properties: listRoundProperties(round),
     })),
   );
+  // A CI server adds up the times of the cases, so the campaign's own has only what no round has taken.
+  const ms = Math.max(0, machineTimeOf(cells) - rounds.reduce((sum, round) => sum + round.ms, 0));
   return [
-    { name: 'campaign', outcome: OUTCOMES[verdict], message: headline, body: details },
+    { name: 'campaign', outcome: OUTCOMES[verdict], message: headline, body: details, ms, properties: [] },
     ...comparisons,
     ...rounds,
   ];
+}
+
+function listRoundProperties(round: Round): Property[] {
+  const outage = measured(round, 'writeOutage');
+  return [
+    ['write-outages', formatRoundOutages(round)],
+    ...listLength('write-outage', outage?.measuredMs, outage?.isLowerBound),
+    ['seed', String(round.seed)],
+  ];
+}
+
+/** A lower bound has a name of its own, so that no chart takes it for a length. */
+function listLength(name: string, ms: number | null | undefined, isLowerBound = false): Property[] {
+  return ms == null ? [] : [[`${name}${isLowerBound ? '-at-least' : ''}-ms`, String(Math.round(ms))]];
 }
