@@ -154,8 +154,8 @@ export function program(finish: (result: CommandResult) => void): Command {
     );
   cli
     .command('report')
-    .description('judge a run again and rewrite its reports, or write the index of many runs')
-    .argument('<dir...>', 'a run directory, or folders of runs to merge into one index.html')
+    .description('rewrite the reports of a run or a campaign, or write the index of many, with the trend of campaigns')
+    .argument('<dir...>', 'the directory of a run or a campaign, or folders of them to merge into one index.html')
     .option('--out <dir>', 'where the index goes (default: the folder, or the common parent of several)')
     .action(
       act(async (folders: string[], options: { out?: string }) =>

@@ -2,17 +2,21 @@ import { join, resolve, sep } from 'node:path';
 import { shownPath } from '../../core/shown-path.js';
 import { runIndex } from '../../verdict/report/run-index/run-index.js';
 import { headlineOf } from '../../verdict/report/run-index/totals.js';
+import { joinGroups, toLines } from '../../verdict/report/document/terminal.js';
+import { wrap } from '../../verdict/report/terminal/text.js';
+import { drawSeries } from '../../verdict/report/trend/section.js';
 import { holdsCampaign } from '../../run/output/find-campaigns.js';
 import { findRuns, isRun } from '../../run/output/find-runs.js';
 import { writeIndex } from '../../run/output/reports.js';
 import { exitCodeOfVerdict } from '../exit-code.js';
 import type { CommandResult } from '../scenarios/list.js';
 import { rejudgeCommand } from './replay.js';
+import { terminalWidth, useColor } from './screen.js';
 
 /**
  * For one run directory: judges its history again and rewrites its reports. For one campaign: shows it and rewrites its
- * reports. For folders of runs: writes `index.html` and `index.md` from their run.json files; the worst run decides
- * the exit code.
+ * reports. For folders of runs: writes `index.html` and `index.md` with the trend of their campaigns; the worst
+ * result decides the exit code.
  * @throws UsageError RUN_DIRECTORY_INVALID if there is no run.
  */
 export async function reportCommand(folders: readonly string[], { out }: { out?: string }): Promise<CommandResult> {
@@ -24,9 +28,14 @@ export async function reportCommand(folders: readonly string[], { out }: { out?:
   const found = await findRuns(folders, place);
   await writeIndex(place, found);
   const index = runIndex(found);
+  const screen = { width: terminalWidth(process.stdout), color: useColor(process.stdout) };
+  const trends = index.series.map((series, position) => toLines(drawSeries(series, position), screen));
+  const page = join(shownPath(place), 'index.html');
   return {
     exitCode: exitCodeOfVerdict(index),
-    stdout: `${headlineOf(index)}\n${join(shownPath(place), 'index.html')}\n`,
+    stdout: joinGroups(
+      trends.length === 0 ? [[headlineOf(index), page]] : [wrap(headlineOf(index), screen.width), ...trends, [page]],
+    ),
   };
 }
 

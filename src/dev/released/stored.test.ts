@@ -15,7 +15,7 @@ import { analyse } from '../../commands/campaign/analyse.js';
 import { differencesFrom } from '../../commands/campaign/baseline.js';
 import type { CampaignResult } from '../../commands/campaign/campaign.js';
 import { readCampaign } from '../../commands/campaign/store.js';
-import { rejudgeCommand } from '../../cli/run/replay.js';
+import { rejudgeCommand, replayCommand } from '../../cli/run/replay.js';
 import { reportCommand } from '../../cli/run/report.js';
 import { ProtocolReader } from '../../scenario/clients/protocol.js';
 import { Exploration, subjectOf } from '../../commands/explore/explore.js';
@@ -118,6 +118,30 @@ it('a run of 10c6b741 keeps its worst case and the check of its files, without t
   expect(now.timings.worstCase?.outageMs).toBeCloseTo(31_300, -2);
   expect(now.checks.find(({ name }) => name === 'configuration')?.verdict).toBe('pass');
   expect(fieldsLost(before, now)).toEqual([]);
+});
+
+it('the pass of 10c6b741 with --rto, which the next release retracted, has to be repeated', async () => {
+  const { reports, run } = unpackRun('10c6b741', 'limits');
+  expect(await reportCommand([reports], {})).toMatchObject({
+    exitCode: 2,
+    stdout: expect.stringMatching(/repeat this run/) as string,
+  });
+  expect((await replayCommand(run)).stdout).toContain('Repeat this run. It was recorded by 0.13.0');
+});
+
+it('the campaigns of all releases form one trend', async () => {
+  const reports = mkdtempSync(join(tmpdir(), 'released-'));
+  for (const release of RELEASES)
+    cpSync(storedPath(release, 'campaign.json'), join(reports, 'small', 'campaigns', release, 'campaign.json'));
+  const { exitCode, stdout } = await reportCommand([reports], {});
+  expect([exitCode, stdout]).toEqual([
+    0,
+    expect.stringContaining(`The newest of ${RELEASES.length} campaigns passed.`),
+  ]);
+  const rows = readFileSync(join(reports, 'index.md'), 'utf8').match(
+    /^\| 20.* \| [\d.]+ s \| [\d.]+ s \|.*Patroni 4/gm,
+  );
+  expect(rows).toHaveLength(RELEASES.length);
 });
 
 it('a run of 8f677a18 keeps the figures of its outages', async () => {

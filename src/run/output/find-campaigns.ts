@@ -1,40 +1,45 @@
 import { existsSync } from 'node:fs';
-import { readdir, readFile } from 'node:fs/promises';
-import { basename, join } from 'node:path';
+import { readdir } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
 import { z } from 'zod';
-import type { FoundCampaign } from '../../verdict/report/run-index/run-index.js';
+import { messageOf } from '../../core/errors.js';
+import type { UnreadableRun } from '../../verdict/report/run-index/run-index.js';
+import type { FoundCampaign } from '../../verdict/report/trend/series.js';
+import { summarizeCampaign } from './summarize-campaign.js';
 
-/** What the index shows of a campaign.json. Every release has written these fields. */
-const summarySchema = z.object({
-  scenario: z.string(),
-  startedAt: z.string(),
-  verdict: z.enum(['pass', 'fail', 'inconclusive', 'error']),
-  headline: z.string(),
-});
+/** Depth of `DIR/<scenario>/campaigns/<time>/`. */
+const LEVELS = 3;
 
-/** The newest campaign of each scenario in a folder: `FOLDER/<scenario>/campaigns/<time>/`. */
-export async function findCampaigns(folder: string): Promise<FoundCampaign[]> {
-  const found: FoundCampaign[] = [];
-  for (const parent of [folder, ...(await listFolders(folder))]) {
-    const newest = (await listFolders(join(parent, 'campaigns'))).findLast(
-      (directory) => basename(directory) !== 'latest' && existsSync(join(directory, 'campaign.json')),
-    );
-    if (newest !== undefined) found.push({ path: newest, campaign: await readSummary(newest, basename(parent)) });
+/** Every campaign in a folder, which may be a campaign's own. */
+export async function findCampaigns(folder: string): Promise<(FoundCampaign | UnreadableRun)[]> {
+  const directories = await listCampaignDirectories(folder, LEVELS);
+  const found: (FoundCampaign | UnreadableRun)[] = [];
+  for (const [index, path] of directories.entries()) {
+    try {
+      found.push({ path, hasReport: existsSync(join(path, 'report.html')), campaign: await summarizeCampaign(path) });
+    } catch (error) {
+      const next = directories[index + 1];
+      const isSuperseded =
+        next !== undefined && basename(dirname(path)) === 'campaigns' && dirname(next) === dirname(path);
+      found.push({ path, why: `campaign.json cannot be read: ${describeError(error)}`, isSuperseded });
+    }
   }
   return found;
 }
 
-async function readSummary(directory: string, scenario: string): Promise<FoundCampaign['campaign']> {
-  try {
-    return summarySchema.parse(JSON.parse(await readFile(join(directory, 'campaign.json'), 'utf8')));
-  } catch {
-    return { scenario, startedAt: '', verdict: 'error', headline: 'Its campaign.json cannot be read.' };
-  }
+function describeError(error: unknown): string {
+  const [issue] = error instanceof z.ZodError ? error.issues : [];
+  return issue ? `${issue.path.join('.')}: ${issue.message}` : messageOf(error);
 }
 
-async function listFolders(folder: string): Promise<string[]> {
+/** In order of their names, which begin with the time. Links are skipped, and so is `latest` where it is a copy. */
+async function listCampaignDirectories(folder: string, levels: number): Promise<string[]> {
+  if (existsSync(join(folder, 'campaign.json'))) return [folder];
+  if (levels === 0) return [];
   const entries = await readdir(folder, { withFileTypes: true }).catch(() => []);
-  return entries.flatMap((entry) => (entry.isDirectory() ? join(folder, entry.name) : [])).sort();
+  const names = entries.flatMap((entry) => (entry.isDirectory() && entry.name !== 'latest' ? entry.name : []));
+  const below = names.sort().map((name) => listCampaignDirectories(join(folder, name), levels - 1));
+  return (await Promise.all(below)).flat();
 }
 
 /** Whether a folder is the directory of a campaign, or of the common page of several. */

@@ -5,10 +5,11 @@ import { messageOf, UsageError } from '../../core/errors.js';
 import type { RunResult } from '../../verdict/judge/run-result.js';
 import { parseResult } from '../../verdict/report/run-index/parse.js';
 import type { Found, FoundRun } from '../../verdict/report/run-index/run-index.js';
+import { describeRetractedRun } from '../../verdict/report/retracted.js';
 import type { LoadedScenario } from '../../scenario/file/load.js';
 import { profileName } from '../../cluster/topology/profile.js';
 import { directoryName } from './directory.js';
-import { findCampaigns } from './find-campaigns.js';
+import { findCampaigns, holdsCampaign } from './find-campaigns.js';
 
 /** Depth of `DIR/<scenario>/<run>/`. Campaigns and other folders that are not single runs lie deeper. */
 const LEVELS = 2;
@@ -24,11 +25,19 @@ export async function findRuns(folders: readonly string[], from: string): Promis
   for (const folder of folders) {
     if (!existsSync(folder)) throw noRuns(folder, 'no such folder');
     const campaigns = (await findCampaigns(folder)).map((one) => ({ ...one, path: pathFrom(from, one.path) }));
-    const runs = [...(await runsBelow(folder, from)), ...campaigns];
+    const runs = [...(await runsBelow(folder, from)).map(markRetracted), ...campaigns];
     found.push(...(runs.length > 0 ? runs : [{ path: pathFrom(from, folder), why: NO_RUN }]));
   }
   if (found.every((one) => 'why' in one && one.why === NO_RUN)) throw noRuns(folders.join(' '), NO_RUN);
   return withoutCopies(found);
+}
+
+/** A pass that a later release has retracted proves nothing. */
+function markRetracted(found: Found): Found {
+  if (!('result' in found)) return found;
+  const cause = describeRetractedRun(found.result);
+  if (cause === undefined) return found;
+  return { ...found, isRetracted: true, result: { ...found.result, verdict: 'inconclusive', cause, act: null } };
 }
 
 /** As `findRuns` for one folder, which may have no run or not exist. The older runs of a scenario come first. */
@@ -86,10 +95,10 @@ export function foundRun(result: RunResult, directory: string, from: string): Fo
   return { path: pathFrom(from, directory), hasReport: existsSync(join(directory, 'report.html')), result };
 }
 
-/** Links (`latest`) are skipped. */
+/** Links (`latest`) are skipped, and so are the rounds of a campaign. */
 async function runDirectories(folder: string, levels: number): Promise<string[]> {
   if (isRun(folder)) return [folder];
-  if (levels === 0 || !existsSync(folder)) return [];
+  if (levels === 0 || !existsSync(folder) || holdsCampaign(folder)) return [];
   const entries = await readdir(folder, { withFileTypes: true });
   const below = entries.filter((entry) => entry.isDirectory()).map(({ name }) => join(folder, name));
   return (await Promise.all(below.sort().map((path) => runDirectories(path, levels - 1)))).flat();

@@ -7,6 +7,7 @@ import { describeDeadCommands } from '../dead-commands.js';
 import type { Row } from '../document/model.js';
 import { tellingBugs } from '../known-bugs.js';
 import { describeUntried } from '../placement.js';
+import { describeRetractedRun } from '../retracted.js';
 import type { ResultContext } from './context.js';
 import { listFixRows } from './fixes.js';
 import { addLines, command, label, linkManual, shorten } from './lines.js';
@@ -21,6 +22,7 @@ export function listRemarkRows(result: RunResult, context: ResultContext): Row[]
   return [
     // Never shortened: the user has to act on each.
     label('Changed', ...differences.map(({ text }) => text)),
+    label('Warning', result.harnessVersion !== undefined && describeRetractedRun(result)),
     label('On call', result.verdict !== 'pass' && !result.isApplicationTest && act),
     ['Known bug', tellingBugs(result).map((text) => linkManual(text, context))],
     ['Hazard', hazard ? linkManual(hazard, context) : false],

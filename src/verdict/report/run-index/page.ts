@@ -3,6 +3,8 @@ import { coded, numbers, small, soft, strong, verdictMark } from '../document/mo
 import type { Block, Card, Document, Section, Span } from '../document/model.js';
 import { count, duration, formatCount, formatVersions, VERDICT_LABELS } from '../format.js';
 import { listServiceChecklists } from '../service-checklist.js';
+import { TREND_STYLE } from '../trend/chart.js';
+import { drawSeries, listNewestCampaigns } from '../trend/section.js';
 import type { Cell } from './cells.js';
 import { describeActions, listItems } from './checklist.js';
 import { isCore, nameRow, tabulatePromises } from './promises.js';
@@ -12,8 +14,7 @@ import { describeEarlier, describeSpan, headlineOf, isPassAssumed, surroundings,
 import { formatLength } from '../lower-bounds.js';
 
 /** The tables of all groups have the same columns. */
-const STYLE = `
-h2 .soft{font-weight:400;font-size:14px;margin-left:4px}#surroundings th,#campaigns :is(th,a){white-space:nowrap}
+const STYLE = `${TREND_STYLE}h2 .soft{font-weight:400;font-size:14px;margin-left:4px}#surroundings th,#campaigns :is(th,a){white-space:nowrap}
 [id^=runs] table{table-layout:fixed}[id^=runs] th:nth-child(1){width:126px}[id^=runs] th:nth-child(2){width:26%}
 td .rows{margin:0;gap:0 8px;grid-template-columns:72px 1fr;font-size:13px}
 td:first-child>b{white-space:nowrap;font-size:13px}td>span{font-weight:600}td p,td .legend{margin:0}
@@ -31,7 +32,7 @@ const LEGEND =
 /** index.html and index.md of many runs, with links to their reports. What did not pass comes first, and is not folded. */
 export function indexPage(found: readonly Found[], stamp: VersionStamp = {}): Document {
   const index = runIndex(found);
-  const { verdict, rows, groups } = index;
+  const { verdict, rows, groups, series, gaps } = index;
   const machines = {
     columns: ['versions', 'profile', 'machine', 'kept up', ...numbers('runs')],
     cells: surroundings(index).map((one) => [one.versions, one.profile, one.machine, one.keptUp, count(one.runs)]),
@@ -39,7 +40,7 @@ export function indexPage(found: readonly Found[], stamp: VersionStamp = {}): Do
   const results = rows.map(({ result }) => result);
   const name = isAcceptanceTest(results) ? `Patroni acceptance test, ${formatCount(rows.length, 'run')}` : '';
   return {
-    title: `${VERDICT_LABELS[verdict]} ${name || formatCount(rows.length, 'run')}`,
+    title: `${VERDICT_LABELS[verdict]} ${name || (rows.length === 0 && series.length > 0 ? 'campaigns' : formatCount(rows.length, 'run'))}`,
     verdict: { label: VERDICT_LABELS[verdict], tone: verdict },
     subject: [
       name && [strong(name), ' '],
@@ -52,10 +53,12 @@ export function indexPage(found: readonly Found[], stamp: VersionStamp = {}): Do
       describeSubject(results),
       listServiceChecklists(rows, (row) => linkToRun(row)),
       openRuns(index),
-      listCampaigns(index),
+      listNewestCampaigns(series),
+      series.map((one, place) => one.points.length > 1 && drawSeries(one, place)),
+      gaps.map(({ path, why }) => small(`${path} is in no trend. Its ${why}`)),
       groups.map((one, place) => group(one, place, rows)),
       listDifferences(results),
-      { id: 'surroundings', title: 'Versions and machine', foldedIn: ['markdown'], blocks: machines },
+      { id: 'surroundings', title: 'Versions and machine', foldedIn: ['html', 'markdown'], blocks: machines },
       rows.length > 0 && small(`${LEGEND} ${describeEarlier(index)}`),
     ],
     style: STYLE,
@@ -111,17 +114,6 @@ function openRuns({ open, unreadable }: RunIndex): Section {
     ...open.map((row) => [verdictMark(verdictOf(row)), linkToRun(row), cause(row)]),
   ];
   return { id: 'open', title: 'Did not pass', blocks: { columns: ['', 'scenario', 'cause'], cells } };
-}
-
-function listCampaigns({ campaigns }: RunIndex): Section {
-  const cells = campaigns.map(({ path, campaign: { scenario, startedAt, verdict, headline } }) => [
-    verdictMark(verdict),
-    { text: scenario, href: `${path}/report.html` },
-    coded(headline),
-    startedAt.slice(0, 16).replace('T', ' '),
-  ]);
-  const columns = ['verdict', 'scenario', 'result', 'started (UTC)'];
-  return { id: 'campaigns', title: 'Campaigns', blocks: { columns, cells } };
 }
 
 /** What tells a row from the other rows of its scenario; empty if there are none. */

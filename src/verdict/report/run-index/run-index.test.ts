@@ -228,10 +228,24 @@ describe('a page that can be handed in', () => {
   });
 
   it('counts a campaign', () => {
-    const campaign = { scenario: 'leader-kill', startedAt: '', verdict: 'fail', headline: 'It got slower.' } as const;
-    const found = [run(passed), { path: 'leader-kill/campaigns/1', campaign }];
+    const measured = {
+      name: 'a.yml',
+      verdict: 'fail',
+      isOfCuts: false,
+      rounds: 0,
+      busyRounds: 0,
+      settings: {},
+    } as const;
+    const campaign = {
+      scenario: 'leader-kill',
+      startedAt: '',
+      headline: 'It got slower.',
+      versions: null,
+      configurations: [measured],
+    };
+    const found = [run(passed), { path: 'leader-kill/campaigns/1', hasReport: true, campaign }];
     expect(runIndex(found).verdict).toBe('fail');
-    expect(page(...found)).toContain('(leader-kill/campaigns/1/report.html) | It got slower.');
+    expect(page(...found)).toMatch(/\(leader-kill\/campaigns\/1\/report\.html\).* It got slower\./);
   });
 });
 

@@ -1,5 +1,6 @@
 import { brokenPartOfRun } from '../../judge/cluster/broken-part.js';
 import { BROKEN_PARTS, type BrokenPart, type RunResult, type Verdict } from '../../judge/run-result.js';
+import { listSeries, type FoundCampaign, type Series } from '../trend/series.js';
 
 /** What a folder of runs contains. */
 export type Found = FoundRun | UnreadableRun | FoundCampaign;
@@ -9,18 +10,16 @@ export interface FoundRun {
   path: string;
   hasReport: boolean;
   result: RunResult;
+  /** It passed, but a later release has retracted that. Its result is inconclusive, and its cause says why. */
+  isRetracted?: boolean;
 }
 
-/** The newest campaign of a scenario. */
-export interface FoundCampaign {
-  path: string;
-  campaign: { scenario: string; startedAt: string; verdict: Verdict; headline: string };
-}
-
-/** A run directory without a readable result. */
-interface UnreadableRun {
+/** The directory of a run or a campaign without a readable result. */
+export interface UnreadableRun {
   path: string;
   why: string;
+  /** A newer campaign stands beside it, so it only leaves a gap in a trend. */
+  isSuperseded?: boolean;
 }
 
 /** A run that counts. */
@@ -42,7 +41,9 @@ export interface RunIndex {
   /** Runs that are not as expected, including planted bugs that were not found. */
   open: Row[];
   unreadable: UnreadableRun[];
-  campaigns: FoundCampaign[];
+  /** Unreadable campaigns that would not count anyway. */
+  gaps: UnreadableRun[];
+  series: Series[];
   /** All runs that count, grouped by the broken part; unexpected results come first in each group. */
   groups: Group[];
   rows: Row[];
@@ -69,19 +70,21 @@ const WORST_FIRST: readonly Verdict[] = ['error', 'fail', 'inconclusive', 'skipp
 
 /** Builds the index: unexpected runs first, then all runs by the broken part. Only the newest of equal runs counts. */
 export function runIndex(found: readonly Found[]): RunIndex {
-  const unreadable = found.filter((one) => 'why' in one).sort((a, b) => compare(a.path, b.path));
+  const broken = found.filter((one) => 'why' in one).sort((a, b) => compare(a.path, b.path));
+  const unreadable = broken.filter(({ isSuperseded }) => !isSuperseded);
   const rows = countedRows(found.filter((one) => 'result' in one));
   const open = rows.filter(({ isAsExpected }) => !isAsExpected);
-  const campaigns = found.filter((one) => 'campaign' in one).sort((a, b) => compare(a.path, b.path));
+  const series = listSeries(found.filter((one) => 'campaign' in one));
   const verdicts: Verdict[] = [
     ...open.map(verdictOf),
     ...unreadable.map(() => 'error' as const),
-    ...campaigns.map(({ campaign }) => campaign.verdict),
+    ...series.map(({ newest }) => newest.verdict),
   ];
   return {
     open: open.toSorted((a, b) => rank(verdictOf(a)) - rank(verdictOf(b))),
     unreadable,
-    campaigns,
+    gaps: broken.filter(({ isSuperseded }) => isSuperseded),
+    series,
     groups: groupsOf(rows),
     rows,
     verdict: WORST_FIRST.find((verdict) => verdicts.includes(verdict)) ?? 'pass',

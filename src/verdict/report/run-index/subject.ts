@@ -98,5 +98,5 @@ export function listDifferences(results: readonly RunResult[]): Section {
       ]
     );
   });
-  return { id: 'differences', title: 'Differences from your configuration', foldedIn: ['markdown'], blocks };
+  return { id: 'differences', title: 'Differences from your configuration', foldedIn: ['html', 'markdown'], blocks };
 }

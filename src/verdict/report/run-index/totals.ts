@@ -1,6 +1,8 @@
 import { totalsOf } from '../../judge/outage/outage-totals.js';
 import type { RunResult, Verdict } from '../../judge/run-result.js';
 import { count, duration, formatCount, formatVersions } from '../format.js';
+import { askToRepeat } from '../retracted.js';
+import { describeCampaigns } from '../trend/section.js';
 import type { Row, RunIndex } from './run-index.js';
 import { findRouteEnd } from '../lower-bounds.js';
 
@@ -11,7 +13,8 @@ export function headlineOf(index: RunIndex): string {
   const sentences = [
     passedSentence(usual),
     describeAssumed(usual),
-    describeCampaigns(index),
+    describeRetracted(usual),
+    describeCampaigns(index.series),
     plantedSentence(planted),
     unreadableSentence(index.unreadable.length),
   ];
@@ -40,9 +43,9 @@ function describeAssumed(rows: readonly Row[]): string {
   return `${formatCount(length, 'pass assumes', 'passes assume')} that a killed program is restarted.`;
 }
 
-function describeCampaigns({ campaigns }: RunIndex): string {
-  const passed = campaigns.filter(({ campaign }) => campaign.verdict === 'pass').length;
-  return campaigns.length === 0 ? '' : `${count(passed)} of ${formatCount(campaigns.length, 'campaign')} passed.`;
+function describeRetracted(rows: readonly Row[]): string {
+  const { length } = rows.filter(({ isRetracted }) => isRetracted);
+  return length === 0 ? '' : askToRepeat(length, 'run');
 }
 
 function plantedSentence(rows: readonly Row[]): string {
@@ -151,7 +154,10 @@ function describeSaturation(results: readonly RunResult[]): string {
 
 /** The start of the first run and the end of the last: "2026-01-01 12:00 UTC" or "2026-01-01 12:00 – 12:40 UTC". */
 export function describeSpan(index: RunIndex): string {
-  const times = index.rows.flatMap(({ result: { startedAt, durationMs } }) => {
+  const campaigns = index.series.flatMap(({ points }) =>
+    points.map(({ campaign }) => ({ ...campaign, durationMs: 0 })),
+  );
+  const times = [...index.rows.map(({ result }) => result), ...campaigns].flatMap(({ startedAt, durationMs }) => {
     const begin = Date.parse(startedAt);
     return Number.isNaN(begin) ? [] : [begin, begin + durationMs];
   });

@@ -1,0 +1,174 @@
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { z } from 'zod';
+import { isSince } from '../../cluster/components/patroni/versions.js';
+import { settingLabel } from '../../cluster/components/settings.js';
+import { formatObjective, userOptionsSchema } from '../../scenario/file/user-options.js';
+import type { Verdict } from '../../verdict/judge/run-result.js';
+import { formatProfile } from '../../verdict/report/format.js';
+import { findRouteEnd } from '../../verdict/report/lower-bounds.js';
+import { explainRetraction } from '../../verdict/report/retracted.js';
+import { parseResult } from '../../verdict/report/run-index/parse.js';
+import type { CampaignSummary, Figures, Measured } from '../../verdict/report/trend/series.js';
+
+const settingsSchema = z.record(z.string(), z.union([z.string(), z.number(), z.boolean()]));
+
+const roundSchema = z.object({
+  directory: z.string(),
+  verdict: z.string(),
+  harnessVersion: z.string().optional(),
+  leader: z.object({ before: z.string().nullable(), after: z.string().nullable() }),
+  outageLimitMs: z.number().optional(),
+});
+
+const analysisSchema = z.object({
+  counts: z.object({
+    asked: z.int(),
+    pass: z.int(),
+    fail: z.int(),
+    counted: z.int(),
+    busy: z.int().default(0),
+    neverBack: z.int().default(0),
+  }),
+  distributions: z.array(
+    z.object({
+      measure: z.string(),
+      minMs: z.number(),
+      p50Ms: z.number(),
+      maxMs: z.number(),
+      lowerBounds: z.array(z.string()).optional(),
+    }),
+  ),
+});
+
+/** What the index shows of a campaign.json. Every release has written the fields that are required here. */
+const storedSchema = z.object({
+  scenario: z.string(),
+  startedAt: z.iso.datetime(),
+  verdict: z.enum(['pass', 'fail', 'inconclusive', 'error']),
+  headline: z.string(),
+  harnessVersion: z.string().optional(),
+  recordedBy: z.array(z.string().nullable()).optional(),
+  versions: z.object({ patroni: z.string(), postgresql: z.string() }).catchall(z.string()).nullable(),
+  profile: z.string(),
+  replication: z.string().optional(),
+  stackFile: z.string().optional(),
+  projectOptions: z.string().optional(),
+  userOptions: z.object(userOptionsSchema.shape).optional(),
+  topology: z.string(),
+  routes: z.array(z.string()).optional(),
+  dataOptions: z.string().optional(),
+  serviceOptions: z.string().optional(),
+  load: z.object({ writesPerSecond: z.number().optional() }),
+  cores: z.int(),
+  cells: z
+    .array(
+      z.object({ name: z.string(), chosen: settingsSchema, settings: settingsSchema, rounds: z.array(roundSchema) }),
+    )
+    .min(1),
+  analysis: z.array(analysisSchema),
+  comparison: z.object({ cells: z.array(z.object({ cell: z.string(), outcome: z.string() })) }).nullish(),
+});
+
+type Stored = z.infer<typeof storedSchema>;
+type Cell = Stored['cells'][number];
+type Analysis = z.infer<typeof analysisSchema>;
+
+/** The figures and verdicts that a campaign has stored. Nothing is judged again. @throws if it cannot be read. */
+export async function summarizeCampaign(directory: string): Promise<CampaignSummary> {
+  const stored = storedSchema.parse(JSON.parse(await readFile(join(directory, 'campaign.json'), 'utf8')));
+  const { scenario, startedAt, headline, harnessVersion, recordedBy, versions } = stored;
+  const configurations: Measured[] = [];
+  for (const [index, cell] of stored.cells.entries()) {
+    const analysis = stored.analysis[index];
+    const verdict = findVerdict(stored, cell, analysis);
+    const retraction = verdict === 'pass' ? findRetraction(stored, cell, analysis) : undefined;
+    const isOfCuts = analysis?.distributions.some(({ measure }) => measure === 'harmlessCut') === true;
+    configurations.push({
+      name: nameConfiguration(stored, cell),
+      verdict: retraction === undefined ? verdict : 'inconclusive',
+      retraction,
+      isOfCuts,
+      rounds: analysis?.counts.counted ?? 0,
+      busyRounds: analysis?.counts.busy ?? 0,
+      figures: analysis && (await findFigures(analysis, isOfCuts, cell, directory)),
+      limitMs: isOfCuts ? undefined : (stored.userOptions?.rtoMs ?? cell.rounds[0]?.outageLimitMs),
+      settings: listSettings(stored, cell),
+    });
+  }
+  return { scenario, startedAt, headline, harnessVersion, recordedBy, versions, configurations };
+}
+
+/** A matrix fails as a whole, but the series of a configuration has to show whether that one failed. */
+function findVerdict({ verdict, cells, comparison }: Stored, { name }: Cell, analysis?: Analysis): Verdict {
+  if (verdict !== 'fail' || cells.length === 1 || !analysis) return verdict;
+  const { outcome = 'none' } = comparison?.cells.find(({ cell }) => cell === name) ?? {};
+  const { fail, pass, asked } = analysis.counts;
+  if (fail > 0 || outcome === 'regression') return 'fail';
+  return pass === asked && outcome === 'none' ? 'pass' : 'inconclusive';
+}
+
+function findRetraction(stored: Stored, { settings }: Cell, analysis?: Analysis): string | undefined {
+  return explainRetraction({
+    ...stored,
+    isStrict: settings['synchronousModeStrict'] === true,
+    hasService: stored.serviceOptions !== undefined,
+    hasSeveralRoutes: (stored.routes?.length ?? 0) > 1,
+    isBusyCampaign: (analysis?.counts.busy ?? 0) > 0,
+    hasBaseline: Boolean(stored.comparison),
+  });
+}
+
+/** A file has the same name alone and in a matrix of files. `--set` changes a configuration, and makes no other. */
+function nameConfiguration({ profile, stackFile, projectOptions, replication }: Stored, { chosen }: Cell): string {
+  const { stack, ...others } = chosen;
+  const source = formatProfile({ profile, projectOptions, stackFile: stack === undefined ? stackFile : String(stack) });
+  return [
+    projectOptions === undefined ? source : `${source} (${projectOptions})`,
+    ...(replication === undefined ? [] : [`${replication} replication`]),
+    ...Object.entries(others).map(([name, value]) => `${settingLabel(name)}=${value}`),
+  ].join(', ');
+}
+
+function listSettings(stored: Stored, { settings }: Cell): Record<string, string> {
+  const formatLimit = (ms: number | undefined): string => (ms === undefined ? '' : formatObjective(ms));
+  const all = {
+    topology: stored.topology,
+    ...settings,
+    '--rto': formatLimit(stored.userOptions?.rtoMs),
+    '--rpo': formatLimit(stored.userOptions?.rpoMs),
+    routes: stored.routes?.join() ?? '',
+    // Another checkout has the same files in another folder.
+    data: stored.dataOptions?.replace(/'\/[^']*\/|\/\S*\/|'/g, '').trim() ?? '',
+    'writes a second': stored.load.writesPerSecond ?? '',
+    cores: stored.cores,
+  };
+  return Object.fromEntries(Object.entries(all).map(([name, value]) => [settingLabel(name), `${value}` || 'none']));
+}
+
+async function findFigures(
+  { distributions, counts }: Analysis,
+  isOfCuts: boolean,
+  { rounds }: Cell,
+  directory: string,
+): Promise<Figures | undefined> {
+  const found = distributions.find(({ measure }) => measure === (isOfCuts ? 'harmlessCut' : 'writeOutage'));
+  if (!found) return undefined;
+  const { minMs, p50Ms, maxMs, lowerBounds } = found;
+  if (lowerBounds || isOfCuts) return { minMs, p50Ms, maxMs, lowerBounds: lowerBounds ?? [] };
+  const isOpen = counts.neverBack > 0 || (await mayHideOpenOutage(rounds, directory));
+  return { minMs, p50Ms, maxMs, lowerBounds: isOpen ? ['p50Ms', 'maxMs'] : [] };
+}
+
+/**
+ * Up to 0.14.0, a campaign stored an outage that our heal had ended as a length. Only the round's own run.json tells.
+ * A round that passed with a new leader needs no such look.
+ */
+async function mayHideOpenOutage(rounds: Cell['rounds'], directory: string): Promise<boolean> {
+  for (const { harnessVersion = '0', verdict, leader, directory: folder } of rounds) {
+    if (isSince(harnessVersion, '0.14.1') || (verdict === 'pass' && leader.before !== leader.after)) continue;
+    const parsed = parseResult(await readFile(join(directory, folder, 'run.json'), 'utf8').catch(() => ''));
+    if (!('result' in parsed) || findRouteEnd(parsed.result) !== undefined) return true;
+  }
+  return false;
+}

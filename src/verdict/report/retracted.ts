@@ -1,0 +1,76 @@
+import { isSince } from '../../cluster/components/patroni/versions.js';
+import type { VersionStamp } from '../../core/harness-version.js';
+import type { UserOptions } from '../../scenario/file/user-options.js';
+import type { RunResult } from '../judge/run-result.js';
+import { formatCount } from './format.js';
+
+/** What a stored run or campaign has tested, as far as a retraction depends on it. */
+export interface Tested extends VersionStamp {
+  userOptions?: UserOptions | undefined;
+  isStrict: boolean;
+  hasService: boolean;
+  hasSeveralRoutes: boolean;
+  hasSeveralFailovers?: boolean;
+  isBusyCampaign?: boolean;
+  hasBaseline?: boolean;
+}
+
+/**
+ * The passes of earlier releases that each release has retracted, newest first, as CHANGELOG.md lists them. Judging such
+ * a run again does not help, since its faults were not injected at their worst, or too little was recorded.
+ */
+const RETRACTIONS: readonly { by: string; kind: string; applies: (tested: Tested) => boolean }[] = [
+  { by: '0.14.0', kind: 'with --rto', applies: ({ userOptions }) => userOptions?.rtoMs !== undefined },
+  { by: '0.14.0', kind: 'in strict synchronous mode', applies: ({ isStrict }) => isStrict },
+  {
+    by: '0.14.0',
+    kind: 'with a service and --rpo',
+    applies: ({ hasService, userOptions }) => hasService && userOptions?.rpoMs !== undefined,
+  },
+  { by: '0.14.0', kind: 'on a busy machine', applies: ({ isBusyCampaign = false }) => isBusyCampaign },
+  {
+    by: '0.13.0',
+    kind: 'with --config, --set or --rpo',
+    applies: ({ userOptions: { config, set, rpoMs } = {} }) => (config ?? set ?? rpoMs) !== undefined,
+  },
+  { by: '0.13.0', kind: 'against a baseline', applies: ({ hasBaseline = false }) => hasBaseline },
+  {
+    by: '0.13.0',
+    kind: 'with several routes or promotions',
+    applies: ({ hasSeveralRoutes, hasSeveralFailovers = false }) => hasSeveralRoutes || hasSeveralFailovers,
+  },
+  { by: '0.12.0', kind: 'with a service', applies: ({ hasService }) => hasService },
+];
+
+/** Why a pass proves nothing, in a sentence; undefined if it stands. */
+export function explainRetraction(tested: Tested): string | undefined {
+  const releases = tested.recordedBy ?? [tested.harnessVersion ?? null];
+  for (const { by, kind, applies } of RETRACTIONS) {
+    const old = releases.find((release) => release === null || !isSince(release, by));
+    if (old !== undefined && applies(tested))
+      return `It was recorded by ${old ?? 'a release before 0.9.0'}, whose passes ${kind} could be wrong. ${by} has retracted them.`;
+  }
+  return undefined;
+}
+
+/** What the reader of a stored run has to know if it passed, and a later release has retracted that pass. */
+export function describeRetractedRun(result: RunResult): string | undefined {
+  if (result.verdict !== 'pass') return undefined;
+  // The index does not require the settings of a run.json.
+  const settings = result.settings as RunResult['settings'] | undefined;
+  const reason = explainRetraction({
+    ...result,
+    isStrict: settings?.['synchronous_mode_strict'] === 'on',
+    hasService: result.clients?.some(({ service }) => service) === true,
+    hasSeveralRoutes: (result.routes?.length ?? 0) > 1,
+    hasSeveralFailovers: (result.failovers?.length ?? 0) > 1,
+  });
+  return reason && `Repeat this run. ${reason}`;
+}
+
+/** For the headline of an index. */
+export function askToRepeat(many: number, kind: 'run' | 'campaign'): string {
+  return many === 1
+    ? `A later release has retracted the pass of one ${kind}: repeat this ${kind}.`
+    : `A later release has retracted the passes of ${formatCount(many, kind)}: repeat them.`;
+}
