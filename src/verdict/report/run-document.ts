@@ -9,7 +9,7 @@ import { decisionsExcerpt, decisionsSection } from './decisions.js';
 import { differencesSection } from './differences.js';
 import { toHtml } from './document/html.js';
 import { toMarkdown } from './document/markdown.js';
-import { coded, foldOnPage, onPage, soft, strong, numbers } from './document/model.js';
+import { coded, foldOnPage, onPage, partsOf, soft, strong, numbers } from './document/model.js';
 import type { Block, Document, Section, Span, Text } from './document/model.js';
 import { collectEvidence, evidenceSection, type Shown } from './evidence.js';
 import { duration, formatProfile, formatVersions, omitUnproven, VERDICT_LABELS, CHECK_MARK, moment } from './format.js';
@@ -21,6 +21,7 @@ import { otherBugsSection } from './known-bugs.js';
 import { ledgerSection, splitBrainSection } from './ledger.js';
 import { checksSection } from './limits.js';
 import { milestonesSection, phasesSection } from './phases.js';
+import { listLogRows } from './result/causes.js';
 import type { ResultContext } from './result/context.js';
 import { drawResult } from './result/result.js';
 import { routesSection } from './routes.js';
@@ -147,6 +148,8 @@ function listSections(run: Run): Block[] {
   };
   const decisions = decisionsSection(result, beside);
   const excerpt: Section = { id: 'excerpt', title: 'Logs', blocks: decisionsExcerpt(result) };
+  // The page opens the logs where the result on a terminal quotes them.
+  const isQuoted = partsOf({ rows: listLogRows(result) }, 'terminal').length > 0;
   const [settings, evidence] = [settingsSection(result), evidenceSection(result, shown)];
   const [differences, files] = [differencesSection(result), filesSection(beside)];
   if (!run.isMeasured)
@@ -166,12 +169,13 @@ function listSections(run: Run): Block[] {
   if (!isOfApplication)
     return [
       differences,
-      excerpt,
+      isQuoted && excerpt,
       clientsSection(result, events),
       phasesSection(result),
       timelineSection(run),
       ...foldOnPage(
         accountSection(result),
+        !isQuoted && excerpt,
         dataSection(result),
         routesSection(result),
         decisions,
@@ -191,7 +195,7 @@ function listSections(run: Run): Block[] {
     ];
   return [
     clientsSection(result, events),
-    excerpt,
+    isQuoted && excerpt,
     faults,
     differences,
     {
@@ -200,6 +204,7 @@ function listSections(run: Run): Block[] {
       blocks: [soft(OWN_FIGURES), accountSection(result).blocks, timelineSection(run).blocks],
     },
     ...foldOnPage(
+      !isQuoted && excerpt,
       stepsSection(result),
       dataSection(result),
       routesSection(result),

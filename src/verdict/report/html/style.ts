@@ -165,7 +165,7 @@ dl.measurements{display:block;padding:10px}.measurements dd{margin:0 0 4px 18px}
 .stack td[data-l]::before{content:attr(data-l) " ";color:var(--soft)}
 .log td{display:inline;padding:0 6px 0 0}.log tr{display:block;padding:3px 0}}
 @media print{:root{color-scheme:light}body{background:#fff}main{max-width:none;padding:0}section{border:0;padding:8px 0}
-.fold::details-content{content-visibility:visible}.panel{border:0}.panel>summary{padding:8px 0 0;list-style:none;break-after:avoid}
+.fold::details-content{content-visibility:visible}.panel{border:0}.panel>summary{padding:8px 0 0}.fold>summary{list-style:none;break-after:avoid}
 .panel h2{font-size:17px;margin:0}
 .card,.cards,.row,.waterfall,.lanes,.keep,tr,svg,h2,h3{break-inside:avoid}.legend{break-before:avoid}
 .limits :is(td,th):nth-child(4){display:none}.waterfall .row{grid-template-columns:170px 1fr 120px;column-gap:8px}
