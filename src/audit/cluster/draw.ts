@@ -53,7 +53,7 @@ export function drawCluster(picture: ClusterPicture): Markup {
   });
   const top = hops[0] ? hops[0].y - ROW - GAP / 2 : 0;
   const width = Math.max(...[...boxes, ...hops].map((box) => box.x + box.width)) + 2;
-  return markup`<div><svg role="img" aria-label="${formatCluster(picture).join('. ')}"
+  return markup`<div class="chart-box"><svg role="img" aria-label="${formatCluster(picture).join('. ')}"
 viewBox="-1 ${top} ${width} ${height - top}" style="display:block;width:100%;max-width:${width}px">
 ${drawWay(hops)}${links}${boxes.map(drawBox)}</svg></div>`;
 }

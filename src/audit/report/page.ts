@@ -2,6 +2,7 @@ import { SEVERITIES, type Severity } from '../../deployment/fix.js';
 import { differencesSection } from '../../verdict/report/differences.js';
 import {
   coded,
+  foldOnPage,
   soft,
   strong,
   type Block,
@@ -46,8 +47,9 @@ import {
 const STYLE = `${CHART_STYLE}h1{font-size:22px;text-wrap:pretty}#drills :is(td,th){overflow-wrap:normal}
 h2 .verdict{font-size:11.5px;margin:0 0 0 8px;vertical-align:2px;white-space:nowrap}
 #warnings h3{font-size:14px}
-li{margin:0 0 4px}li pre{margin:4px 0 10px}li .rows{margin:4px 0 14px}details{margin:8px 0}
+li{margin:0 0 4px}li pre{margin:4px 0 10px}li .rows{margin:4px 0 14px}section details{margin:8px 0}
 @media (max-width:720px){.cards{grid-template-columns:1fr}h1{font-size:18px}}
+@media screen and (max-width:720px){li .rows{display:block}li .rows dt{margin-top:4px}.chart-box{overflow-x:auto}.chart-box>svg{min-width:640px}}
 @media print{main{padding:0 2px}h1{font-size:18px}section{font-size:13px}.cards{grid-template-columns:repeat(4,1fr)}
 #overview,[id^=finding-]{break-inside:avoid}#drills thead{display:table-header-group}#drills tr{display:table-row}
 #drills :is(td,th){display:table-cell;font-size:10.5px;padding:3px 6px 3px 0}#drills td::before{content:none}}
@@ -81,15 +83,15 @@ export function detailSections(result: AuditResult): Block[] {
     ...findingSections(result),
     differences?.length ? differencesSection({ differences }) : false,
     tableSection(result),
-    placementSection(result),
+    foldOnPage(placementSection(result)),
     leftOutSection(result),
     result.state !== 'static' && recordSections(result),
     warningSection(result),
     listUntested(result),
     clusterSection(result),
-    { only: ['html', 'markdown'], blocks: filesSection(result) },
+    { only: ['html', 'markdown'], blocks: foldOnPage(filesSection(result)) },
     runbookSection(result),
-    acceptedSection(result),
+    foldOnPage(acceptedSection(result)),
     apartSection(result),
     {
       id: 'limits',

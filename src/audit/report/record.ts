@@ -25,7 +25,7 @@ export function recordSections(result: AuditResult): Block {
       blocks: stakeBlocks(record.state ?? [], result.drills, record.leftOut),
     },
     sinceLast(record),
-    { id: 'in-force', title: 'In force during the drills', blocks: { rows } },
+    { id: 'in-force', title: 'In force during the drills', foldedIn: ['html'], blocks: { rows } },
   ];
 }
 

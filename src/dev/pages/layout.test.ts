@@ -5,6 +5,7 @@ import { gunzipSync } from 'node:zlib';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { auditPage } from '../../audit/report/page.js';
+import type { AuditResult } from '../../audit/result.js';
 import { auditStatically } from '../../audit/testing/static-audit.js';
 import { analyse } from '../../commands/campaign/analyse.js';
 import { compareWithBaseline } from '../../commands/campaign/baseline.js';
@@ -83,6 +84,7 @@ const PAGES: Readonly<Record<string, () => Document | Promise<Document>>> = {
   },
   'a matrix of releases': () =>
     matrixPage(suiteMatrix((['bookworm', 'trixie', 'forky'] as const).map((suite) => ({ suite, runs: listRuns() })))),
+  'a game day': () => auditPage(storedJson('a6696469', 'drill/drill.json') as AuditResult),
   'an audit': async () => auditPage(await auditStatically({ change: drop('failsafe_mode') })),
 };
 
