@@ -126,16 +126,23 @@ describe('an outage that our heal ended', () => {
     ['the campaign says so', () => store(2, makeCell(34_000, { outageEnd: 'endless', verdict: 'fail' }))],
     ['only the run.json of an old round says so', () => storeRounds(store(2, makeCell(34_000, OLD_FAILURE)), true)],
     ['an old round has no run.json that would deny it', () => store(2, makeCell(34_000, OLD_FAILURE))],
+    [
+      'an old round passed with its leader, and its headline gives a length',
+      () =>
+        storeRounds(
+          store(2, makeCell(34_000, { ...OLD_FAILURE, verdict: 'pass', leader: { before: 'a', after: 'a' } })),
+          true,
+        ),
+    ],
   ])('has no length if %s', async ([, storeOpen]) => {
     store(1, makeCell(22_000));
     storeOpen();
     const { stdout, html } = await report();
-    const trend = html.slice(html.indexOf('id="trend-1"'));
-    for (const text of [stdout, trend]) {
+    for (const text of [stdout, html]) {
       expect(text).toMatch(/at\sleast\s34\.0\ss/);
       expect(text).not.toMatch(/(?<!at\sleast\s)3[46]\.0\ss/);
     }
-    expect(trend).not.toContain('<line class="median"');
+    expect(html).not.toContain('<line class="median"');
   });
 
   it('is not assumed of an old round whose writes came back by themselves', async () => {

@@ -9,7 +9,7 @@ import { formatProfile } from '../../verdict/report/format.js';
 import { findRouteEnd } from '../../verdict/report/lower-bounds.js';
 import { explainRetraction } from '../../verdict/report/retracted.js';
 import { parseResult } from '../../verdict/report/run-index/parse.js';
-import type { CampaignSummary, Figures, Measured } from '../../verdict/report/trend/series.js';
+import type { CampaignSummary, Measured } from '../../verdict/report/trend/series.js';
 
 const settingsSchema = z.record(z.string(), z.union([z.string(), z.number(), z.boolean()]));
 
@@ -70,6 +70,8 @@ const storedSchema = z.object({
   comparison: z.object({ cells: z.array(z.object({ cell: z.string(), outcome: z.string() })) }).nullish(),
 });
 
+const MAY_BE_OPEN = 'In some rounds, writes may not have come back by themselves. Its figures are lower bounds.';
+
 type Stored = z.infer<typeof storedSchema>;
 type Cell = Stored['cells'][number];
 type Analysis = z.infer<typeof analysisSchema>;
@@ -77,13 +79,20 @@ type Analysis = z.infer<typeof analysisSchema>;
 /** The figures and verdicts that a campaign has stored. Nothing is judged again. @throws if it cannot be read. */
 export async function summarizeCampaign(directory: string): Promise<CampaignSummary> {
   const stored = storedSchema.parse(JSON.parse(await readFile(join(directory, 'campaign.json'), 'utf8')));
-  const { scenario, startedAt, headline, harnessVersion, recordedBy, versions } = stored;
+  const { scenario, startedAt, harnessVersion, recordedBy, versions } = stored;
+  let { headline } = stored;
   const configurations: Measured[] = [];
   for (const [index, cell] of stored.cells.entries()) {
     const analysis = stored.analysis[index];
     const verdict = findVerdict(stored, cell, analysis);
     const retraction = verdict === 'pass' ? findRetraction(stored, cell, analysis) : undefined;
-    const isOfCuts = analysis?.distributions.some(({ measure }) => measure === 'harmlessCut') === true;
+    const find = (name: string) => analysis?.distributions.find(({ measure }) => measure === name);
+    const isOfCuts = find('harmlessCut') !== undefined;
+    const found = find('harmlessCut') ?? find('writeOutage');
+    const isUnmarked = found !== undefined && !isOfCuts && !found.lowerBounds;
+    const mayBeOpen = isUnmarked && (analysis?.counts.neverBack !== 0 || (await mayHideOpenOutage(cell, directory)));
+    // That release's own sentence gives the outage as a length.
+    if (mayBeOpen) headline = MAY_BE_OPEN;
     configurations.push({
       name: nameConfiguration(stored, cell),
       verdict: retraction === undefined ? verdict : 'inconclusive',
@@ -91,7 +100,7 @@ export async function summarizeCampaign(directory: string): Promise<CampaignSumm
       isOfCuts,
       rounds: analysis?.counts.counted ?? 0,
       busyRounds: analysis?.counts.busy ?? 0,
-      figures: analysis && (await findFigures(analysis, isOfCuts, cell, directory)),
+      figures: found && { ...found, lowerBounds: mayBeOpen ? ['p50Ms', 'maxMs'] : (found.lowerBounds ?? []) },
       limitMs: isOfCuts ? undefined : (stored.userOptions?.rtoMs ?? cell.rounds[0]?.outageLimitMs),
       settings: listSettings(stored, cell),
     });
@@ -146,25 +155,11 @@ function listSettings(stored: Stored, { settings }: Cell): Record<string, string
   return Object.fromEntries(Object.entries(all).map(([name, value]) => [settingLabel(name), `${value}` || 'none']));
 }
 
-async function findFigures(
-  { distributions, counts }: Analysis,
-  isOfCuts: boolean,
-  { rounds }: Cell,
-  directory: string,
-): Promise<Figures | undefined> {
-  const found = distributions.find(({ measure }) => measure === (isOfCuts ? 'harmlessCut' : 'writeOutage'));
-  if (!found) return undefined;
-  const { minMs, p50Ms, maxMs, lowerBounds } = found;
-  if (lowerBounds || isOfCuts) return { minMs, p50Ms, maxMs, lowerBounds: lowerBounds ?? [] };
-  const isOpen = counts.neverBack > 0 || (await mayHideOpenOutage(rounds, directory));
-  return { minMs, p50Ms, maxMs, lowerBounds: isOpen ? ['p50Ms', 'maxMs'] : [] };
-}
-
 /**
  * Up to 0.14.0, a campaign stored an outage that our heal had ended as a length. Only the round's own run.json tells.
  * A round that passed with a new leader needs no such look.
  */
-async function mayHideOpenOutage(rounds: Cell['rounds'], directory: string): Promise<boolean> {
+async function mayHideOpenOutage({ rounds }: Cell, directory: string): Promise<boolean> {
   for (const { harnessVersion = '0', verdict, leader, directory: folder } of rounds) {
     if (isSince(harnessVersion, '0.14.1') || (verdict === 'pass' && leader.before !== leader.after)) continue;
     const parsed = parseResult(await readFile(join(directory, folder, 'run.json'), 'utf8').catch(() => ''));

@@ -38,7 +38,7 @@ export interface Measured {
   settings: Readonly<Record<string, string>>;
 }
 
-export interface Figures {
+interface Figures {
   minMs: number;
   p50Ms: number;
   maxMs: number;
