@@ -130,5 +130,5 @@ function drawLegend(points: readonly Point[], hasLimit: boolean): Markup {
     key(true, 'range', 'shortest to longest round'),
     key(hasLimit, 'level', 'limit'),
     key(hasChanges, 'change', 'settings or versions changed'),
-  ]}${hasOpen ? '▲ and dots above a range mean "at least": writes did not come back by themselves.' : ''}</p>`;
+  ]}${hasOpen ? '▲ and dots above a range mean "at least": an outage may not have ended by itself.' : ''}</p>`;
 }
