@@ -121,12 +121,16 @@ it('a run of 10c6b741 keeps its worst case and the check of its files, without t
 });
 
 it('the pass of 10c6b741 with --rto, which the next release retracted, has to be repeated', async () => {
-  const { reports, run } = unpackRun('10c6b741', 'limits');
+  const { reports } = unpackRun('10c6b741', 'limits');
   expect(await reportCommand([reports], {})).toMatchObject({
     exitCode: 2,
     stdout: expect.stringMatching(/repeat this run/) as string,
   });
-  expect((await replayCommand(run)).stdout).toContain('Repeat this run. It was recorded by 0.13.0');
+});
+
+it('a retracted pass of 0ee088fb that passes again says so too', async () => {
+  const { stdout } = await replayCommand(unpackRun('0ee088fb', 'limits').run);
+  expect(stdout).toMatch(/^PASS[^]*Repeat this run\. It was recorded by 0\.12\.0/);
 });
 
 it('the campaigns of all releases form one trend', async () => {

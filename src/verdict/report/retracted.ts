@@ -17,7 +17,7 @@ export interface Tested extends VersionStamp {
 
 /**
  * The passes of earlier releases that each release has retracted, newest first, as CHANGELOG.md lists them. Judging such
- * a run again does not help, since its faults were not injected at their worst, or too little was recorded.
+ * a run again is not enough: its faults may not have been at their worst, or too little was recorded.
  */
 const RETRACTIONS: readonly { by: string; kind: string; applies: (tested: Tested) => boolean }[] = [
   { by: '0.14.0', kind: 'with --rto', applies: ({ userOptions }) => userOptions?.rtoMs !== undefined },
