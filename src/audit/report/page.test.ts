@@ -75,7 +75,7 @@ describe('an assumption', () => {
 
   it('is in sight on the page, below the warnings', async () => {
     const [html = ''] = formsOf(await auditStatically({ change: drop('failsafe_mode') }));
-    expect(html.replaceAll(/<details>.*?<\/details>/gs, '')).toMatch(/no-failsafe.*later edits of bootstrap\.dcs/s);
+    expect(html.replaceAll(/<details[ >].*?<\/details>/gs, '')).toMatch(/no-failsafe.*later edits of bootstrap\.dcs/s);
   });
 });
 

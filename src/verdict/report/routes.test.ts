@@ -72,7 +72,7 @@ describe('the table of routes', () => {
   test('is in every report, with fewer columns on a narrow terminal, at last one paragraph a route', () => {
     const { events, result } = run();
     expect(renderMarkdown(result, events)).toContain('| libpq | 20.6 s |');
-    expect(renderHtml(result, events, { reproduce: 'x' })).toContain('<section id="routes"><h2>Routes</h2>');
+    expect(renderHtml(result, events, { reproduce: 'x' })).toContain('<h2>Routes</h2></summary><section id="routes">');
     const wide = summary({ events, result }, 130);
     expect(wide).toContain('\n  libpq           20.6 s');
     expect(summary({ events, result }, 80)).toMatch(/\n {2}route +write outage +difference +after T6/);
