@@ -62,10 +62,11 @@ const PAGES: Readonly<Record<string, () => Document | Promise<Document>>> = {
   },
   'a comparison of files': () => {
     const files = ['patroni.yml', LONG_NAME];
-    const cells = files.map((stack, index) => ({
-      ...cellByHand(roundsAround(30_000 - 8000 * index, 6), `stack=${stack}`),
-      chosen: { stack },
-    }));
+    // Only one loses writes, so the labels of the measurements name the files.
+    const cells = files.map((stack, index) => {
+      const rounds = roundsAround(30_000 - 8000 * index, 6).map((round) => ({ ...round, lostWrites: 12 * index }));
+      return { ...cellByHand(rounds, `stack=${stack}`), chosen: { stack } };
+    });
     return campaignPage(analyse(campaignByHand(cells, { matrix: { stack: files } })));
   },
   'a comparison of settings': () => campaignPage(analyse(matrixByHand())),
