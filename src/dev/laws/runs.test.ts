@@ -198,7 +198,7 @@ describe('the early end', () => {
     const wait = { kind: 'waited', t, unc: 0, src: 'runner', what, fromMs: t - 1, reached: false, saw: 'nothing' };
     const [waited, cut] = [wait, { ...wait, isCutShort: true }].map((event) => {
       const { verdict, causes = [] } = judgeRun(setup, appendEvents(harmed, [event]), limits);
-      return { verdict, causes: causes.map(({ check, text }) => ({ check, text })) };
+      return { verdict, causes: causes.map(({ check, finding, explanation }) => ({ check, finding, explanation })) };
     });
     expect([cut, waited?.verdict]).toEqual([waited, 'fail']);
   });

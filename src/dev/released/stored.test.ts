@@ -20,6 +20,7 @@ import { reportCommand } from '../../cli/run/report.js';
 import { ProtocolReader } from '../../scenario/clients/protocol.js';
 import { Exploration, subjectOf } from '../../commands/explore/explore.js';
 import { ExploreStore } from '../../commands/explore/store.js';
+import type { OutageSummary } from '../../verdict/judge/outage/record.js';
 import type { RunResult } from '../../verdict/judge/run-result.js';
 import type { Executor } from '../../run/jobs/job.js';
 import { loadStackFile } from '../../scenario/file/stack-file.js';
@@ -152,8 +153,8 @@ it('a run of 8f677a18 keeps the figures of its outages', async () => {
   const { before, now } = await judgeAgain('8f677a18', 'limits');
   expect(now.outages).toHaveLength(1);
   // Its standby was back 265 ms sooner than it can be, which the worst case now counts too.
-  const [{ floorMs, worstMs, unused: _unused, ...measured }] = before.outages;
-  const later = (ms: number) => expect.closeTo(ms + 265, 0);
+  const [{ floorMs, worstMs, unused: _unused, ...measured }] = before.outages as [OutageSummary];
+  const later = (ms: number) => expect.closeTo(ms + 265, 0) as number;
   expect(now.outages).toMatchObject([{ ...measured, floorMs: later(floorMs), worstMs: later(worstMs) }]);
   expect(fieldsLost(before, now)).toEqual([]);
 });

@@ -31,6 +31,7 @@ import type { StepSummary } from '../judge/events/step-summaries.js';
 import { timeline } from './svg/timeline.js';
 import { chartLines } from './terminal/chart.js';
 import { describeTest, hasOnlyCause } from '../judge/heading/heading.js';
+import { FULL_ROOM } from './result/room.js';
 import { formatTestError } from './test-errors.js';
 import { waySection } from './way.js';
 
@@ -149,7 +150,7 @@ function listSections(run: Run): Block[] {
   const decisions = decisionsSection(result, beside);
   const excerpt: Section = { id: 'excerpt', title: 'Logs', blocks: decisionsExcerpt(result) };
   // The page opens the logs where the result on a terminal quotes them.
-  const isQuoted = partsOf({ rows: listLogRows(result) }, 'terminal').length > 0;
+  const isQuoted = partsOf({ rows: listLogRows(result, FULL_ROOM) }, 'terminal').length > 0;
   const [settings, evidence] = [settingsSection(result), evidenceSection(result, shown)];
   const [differences, files] = [differencesSection(result), filesSection(beside)];
   if (!run.isMeasured)

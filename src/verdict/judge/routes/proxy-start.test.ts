@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
+import { judge } from '../judge.js';
 import { AT } from '../testing/cases.js';
-import { checkOf } from '../testing/check-of.js';
 import { onTwoRoutes } from '../testing/red-routes.js';
 import { askWorstCase } from '../testing/timed-outage.js';
 
@@ -8,7 +8,7 @@ const HEAL_MS = AT.drain - 8000;
 const REFUSED = { code: '25006', stage: 'execute', node: 'patroni3', inRecovery: true };
 
 /** A proxy starts again at the heal, and a replica refuses a write session at each of these times after it. */
-function judgeMisroutes(route, afterMs, rtoMs) {
+function judgeMisroutes(route: string | undefined, afterMs: number[], rtoMs: number) {
   const times = { injecting: AT.killed - 50, effective: AT.killed, healing: HEAL_MS, healed: HEAL_MS + 100 };
   const builder = onTwoRoutes().fault(
     { fault: 'kill', target: 'leader', node: 'haproxy1', injection: 9, step: 0 },
@@ -20,7 +20,7 @@ function judgeMisroutes(route, afterMs, rtoMs) {
     if (one.kind !== 'config') return one;
     return { ...one, routes: one.routes.map((second) => ({ ...second, router: 'haproxy', haproxy: one.haproxy })) };
   });
-  return checkOf('misroutes', askWorstCase(rtoMs), { events: () => events }).verdict;
+  return judge(askWorstCase(rtoMs), events).checks.find(({ name }) => name === 'misroutes')?.verdict;
 }
 
 it.each([undefined, 'libpq'])("a proxy's start excuses misroutes for no longer than the RTO: route %s", (route) => {

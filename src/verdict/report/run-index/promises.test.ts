@@ -4,7 +4,7 @@ import { tabulatePromises } from './promises.js';
 
 const { result } = exampleRun();
 
-function findCell(changes) {
+function findCell(changes: object) {
   const run = { ...result, tags: ['core'], userOptions: { rtoMs: 30_000 }, ...changes };
   return JSON.stringify(tabulatePromises([{ path: 'a/1', hasReport: true, result: run }]));
 }
