@@ -24,6 +24,7 @@ const EXCLUSIVE = tests(
   'hosts-outage',
   'explore',
   'twin-agrees',
+  'ordinary',
   'tutorial',
   'readme',
   'kube',

@@ -10,10 +10,10 @@ export const CATALOGUE_REPORTS = join(REPORTS, 'catalogue');
 const MAIN = join(packageRoot(), 'dist', 'cli', 'main.js');
 
 /** Starts the compiled command line as a user would, without a terminal. COLUMNS keeps each message on one line. */
-export function startCli(args: readonly string[], environment: Record<string, string> = {}) {
+export function startCli(args: readonly string[], environment: Record<string, string> = {}, cwd = packageRoot()) {
   return execa('node', [MAIN, ...args], {
     reject: false,
-    cwd: packageRoot(),
+    cwd,
     env: { NO_COLOR: '1', COLUMNS: '10000', ...environment },
   });
 }

@@ -7,6 +7,10 @@ interface Group {
 
 /** The real tests outside the release suite, by subject. In `topologies`, the catalogue runs all but the default one. */
 export const GROUPS: Readonly<Record<string, Group>> = {
+  ordinary: {
+    code: ['src/verdict/judge/', 'src/rules/question/', 'src/cluster/topology/', 'scenarios/tests/ordinary/'],
+    files: ['ordinary'],
+  },
   twins: {
     code: ['src/deployment/programs/', 'src/cluster/topology/', 'src/audit/twin/'],
     files: ['twin', 'twin-etcd', 'twin-pgbouncer', 'twin-virtual-ip', 'twin-agrees', 'layout', 'no-cluster'],

@@ -1,0 +1,66 @@
+/** The four scenarios with the tag `core`, and `leader-kill`. */
+export type Scenario = 'leader-kill' | 'leader-stop' | 'leader-network-loss' | 'patroni-kill' | 'etcd-quorum-loss';
+
+/** A line of the files that match `file`, or a setting that they lack. */
+export type Line = { file: RegExp; text: string } | { lacks: string };
+
+/** The right answer to one run, as it follows from the files. */
+export interface Answer {
+  verdict: 'pass' | 'fail' | 'inconclusive';
+  /** The range of the measured and of the worst write outage, in seconds. `endless`: only the heal can end it. */
+  outage: readonly [number, number] | 'endless';
+  /** A result other than a pass has to name it. By default, it is the set-up's. */
+  line?: Line;
+  /** By default, the set-up's. */
+  limit?: string;
+}
+
+/** One mistake, which replaces `from` with `to` in the files that match `file`. */
+interface Mistake extends Omit<Answer, 'verdict'> {
+  file: RegExp;
+  from: string;
+  to: string;
+}
+
+export interface Setup {
+  limit: string;
+  /** The router that the applications' connections take, as run.json names it. */
+  router: string;
+  /** The line that decides most of the sound set-up's results. */
+  line: Line;
+  sound: Readonly<Record<Scenario, Answer>>;
+  /** It makes `leader-kill` fail. The deciding line is the changed one, unless `line` names another. */
+  mistake: Mistake;
+}
+
+/** One run of the table. */
+export interface Cell extends Required<Answer> {
+  /** Such as `vip-manager/leader-stop` or `vip-manager/mistake`. */
+  name: string;
+  setup: string;
+  scenario: Scenario;
+  router: string;
+  mistake?: Mistake;
+}
+
+export function listCells(table: Readonly<Record<string, Setup>>): Cell[] {
+  return Object.entries(table).flatMap(([setup, { sound, mistake, ...shared }]): Cell[] => [
+    ...Object.entries(sound).map(([scenario, answer]) => ({
+      ...shared,
+      ...answer,
+      name: `${setup}/${scenario}`,
+      setup,
+      scenario: scenario as Scenario,
+    })),
+    {
+      ...shared,
+      name: `${setup}/mistake`,
+      setup,
+      scenario: 'leader-kill',
+      mistake,
+      verdict: 'fail',
+      outage: mistake.outage,
+      line: mistake.line ?? { file: mistake.file, text: mistake.to },
+    },
+  ]);
+}

@@ -1,0 +1,249 @@
+import { listCells, type Answer, type Line, type Setup } from './cell.js';
+
+/*
+ * The right answers for the folders in setups/. They were derived from the files, before any run. Change one only if
+ * the files show that it is wrong, and never to match a result.
+ *
+ * - A dead or cut-off leader costs at least ttl − loop_wait. It costs at most ttl + 4.5 s + the route's time. The 4.5 s
+ *   are etcd's scan for expired leases (0.5 s), the question to the dead leader (2 s), the election and the promotion.
+ * - A stopped leader releases its key, so it costs at most 6 s + the route's time.
+ * - HAProxy's time is downinter + (rise − 1) × fastinter, and both are `inter` by default.
+ * - keepalived's time is rise × interval + 3.6 × advert_int. `fall` plays no part in admitting a node.
+ * - A killed Patroni is back within seconds, and PostgreSQL goes on meanwhile.
+ * - Without a quorum, the leader stays writable only in failsafe mode.
+ */
+
+const pass = (least: number, most: number): Answer => ({ verdict: 'pass', outage: [least, most] });
+const undecided = (least: number, most: number): Answer => ({ verdict: 'inconclusive', outage: [least, most] });
+const ttl = (seconds: number): Line => ({ file: /\.yml$/, text: `ttl: ${seconds}` });
+const NO_OUTAGE = pass(0, 0);
+const NO_FAILSAFE: Answer = { verdict: 'fail', outage: 'endless', line: { lacks: 'failsafe_mode' } };
+/** A session to a silent holder of a virtual IP ends with TCP's next retransmission, after 26 s or 53 s. */
+const RETRANSMISSION = { limit: '--rto 60s' };
+
+const TABLE: Readonly<Record<string, Setup>> = {
+  'lone-patroni': {
+    limit: '--rto 40s',
+    router: 'libpq',
+    line: ttl(30),
+    sound: {
+      'leader-kill': pass(20, 34.5),
+      'leader-stop': pass(0, 6),
+      // Without a proxy, clients may reach the leader until it demotes itself, after loop_wait + retry_timeout.
+      'leader-network-loss': pass(5, 34.5),
+      'patroni-kill': NO_OUTAGE,
+      'etcd-quorum-loss': NO_FAILSAFE,
+    },
+    mistake: { file: /patroni\.yml/, from: 'ttl: 30', to: 'ttl: 50', outage: [40, 54.5] },
+  },
+  'compose-variables': {
+    limit: '--rto 30s',
+    router: 'libpq',
+    line: ttl(20),
+    sound: {
+      'leader-kill': pass(15, 24.5),
+      'leader-stop': pass(0, 6),
+      'leader-network-loss': pass(5, 24.5),
+      // Patroni is the container's first process, so PostgreSQL dies and restarts with it.
+      'patroni-kill': { ...pass(0.5, 24.5), line: { file: /compose\.yml/, text: 'entrypoint: [patroni]' } },
+      'etcd-quorum-loss': NO_OUTAGE,
+    },
+    // The second of two nodes has no standby after the failover.
+    mistake: {
+      file: /compose\.yml/,
+      from: 'max_connections: 100',
+      to: "synchronous_standby_names: '*'",
+      outage: 'endless',
+    },
+  },
+  'haproxy-one-port': {
+    limit: '--rto 45s',
+    router: 'haproxy',
+    line: ttl(30),
+    sound: {
+      'leader-kill': pass(23, 40.5),
+      'leader-stop': pass(3, 12),
+      'leader-network-loss': pass(23, 40.5),
+      'patroni-kill': NO_OUTAGE,
+      // Nothing is lost, and there is no port for reads that could miss a limit.
+      'etcd-quorum-loss': { ...NO_FAILSAFE, verdict: 'pass', limit: '--rpo 0' },
+    },
+    mistake: {
+      file: /haproxy\.cfg/,
+      from: 'inter 3s fall 3 rise 2',
+      to: 'inter 10s fall 3 rise 3',
+      outage: [40, 64.5],
+    },
+  },
+  'haproxy-two-ports': {
+    limit: '--rto 45s',
+    router: 'haproxy',
+    line: ttl(30),
+    sound: {
+      'leader-kill': pass(23, 40.5),
+      'leader-stop': pass(3, 12),
+      'leader-network-loss': pass(23, 40.5),
+      'patroni-kill': NO_OUTAGE,
+      'etcd-quorum-loss': NO_OUTAGE,
+    },
+    // Only the first node can get writes.
+    mistake: {
+      file: /haproxy\.cfg/,
+      from: '8008\n    server pg-3 pg-3.example.org:5432 check port 8008\n\n',
+      to: '8008 disabled\n    server pg-3 pg-3.example.org:5432 check port 8008 disabled\n\n',
+      line: { file: /haproxy\.cfg/, text: 'disabled' },
+      outage: 'endless',
+    },
+  },
+  'haproxy-on-every-node': {
+    limit: '--rto 50s',
+    router: 'haproxy',
+    line: ttl(30),
+    // etcd's leader may die too. Its successor comes within two election timeouts, and adds a third to every lease.
+    sound: {
+      'leader-kill': pass(28, 43.5),
+      'leader-stop': pass(3, 15),
+      'leader-network-loss': pass(28, 43.5),
+      // With `fastinter 1s`, HAProxy marks a node down whose Patroni is away for 2 s.
+      'patroni-kill': pass(0, 7),
+      'etcd-quorum-loss': NO_OUTAGE,
+    },
+    mistake: {
+      file: /etcd\.conf/,
+      from: 'ETCD_ELECTION_TIMEOUT="1000"',
+      to: 'ETCD_ELECTION_TIMEOUT="10000"',
+      outage: [48, 70.5],
+    },
+  },
+  'keepalived-on-leader': {
+    limit: '--rto 32s',
+    router: 'keepalived-leader',
+    line: ttl(20),
+    sound: {
+      'leader-kill': pass(18, 31.1),
+      'leader-stop': pass(0.5, 12.6),
+      'leader-network-loss': { ...pass(18, 31.1), ...RETRANSMISSION },
+      'patroni-kill': NO_OUTAGE,
+      'etcd-quorum-loss': NO_OUTAGE,
+    },
+    mistake: { file: /keepalived\.conf/, from: 'rise 1', to: 'rise 5', outage: [32, 43.1] },
+  },
+  'keepalived-over-proxies': {
+    limit: '--rto 30s',
+    router: 'keepalived',
+    line: ttl(20),
+    sound: {
+      'leader-kill': pass(17, 28.5),
+      'leader-stop': pass(2, 10),
+      'leader-network-loss': pass(17, 28.5),
+      'patroni-kill': NO_OUTAGE,
+      'etcd-quorum-loss': NO_OUTAGE,
+    },
+    // A lucky run meets the limit, but its worst case does not.
+    mistake: { file: /haproxy\.cfg/, from: 'inter 2s', to: 'inter 2s fastinter 2s downinter 20s', outage: [17, 46.5] },
+  },
+  'vip-manager': {
+    limit: '--rto 35s',
+    router: 'vip-manager',
+    line: ttl(25),
+    // The route's time is vip-manager's interval of 1 s.
+    sound: {
+      'leader-kill': pass(20, 30.5),
+      'leader-stop': pass(0, 7),
+      'leader-network-loss': { ...pass(20, 30.5), ...RETRANSMISSION },
+      'patroni-kill': NO_OUTAGE,
+      'etcd-quorum-loss': NO_OUTAGE,
+    },
+    // The leader key has Patroni's name of the node, so neither replica would ever take the address.
+    mistake: {
+      file: /db[23]\/vip-manager\.yml/,
+      from: 'trigger-value: db',
+      to: 'trigger-value: billing-db',
+      outage: 'endless',
+    },
+  },
+  'consul-dns': {
+    limit: '--rto 45s',
+    router: 'libpq',
+    // A test cluster has no clients that ask Consul's DNS, so nothing can pass. The ranges are those without the DNS.
+    line: { file: /\.yml$/, text: 'register_service: true' },
+    sound: {
+      'leader-kill': undecided(20, 34.5),
+      'leader-stop': undecided(0, 6),
+      'leader-network-loss': undecided(5, 34.5),
+      'patroni-kill': undecided(0, 0),
+      'etcd-quorum-loss': undecided(0, 0),
+    },
+    mistake: {
+      file: /db[23]\.yml/,
+      from: '\nrestapi:',
+      to: '\ntags:\n  failover_priority: 0\n\nrestapi:',
+      line: { file: /db[23]\.yml/, text: 'failover_priority: 0' },
+      outage: 'endless',
+    },
+  },
+  'pgbouncer-behind-haproxy': {
+    limit: '--rto 30s',
+    router: 'haproxy-pgbouncer',
+    line: ttl(20),
+    sound: {
+      'leader-kill': pass(17, 28.5),
+      'leader-stop': pass(2, 10),
+      'leader-network-loss': pass(17, 28.5),
+      'patroni-kill': NO_OUTAGE,
+      'etcd-quorum-loss': NO_OUTAGE,
+    },
+    // Every PgBouncer leads to the first node.
+    mistake: { file: /db[23]\/pgbouncer\.ini/, from: 'host=127.0.0.1', to: 'host=192.0.2.11', outage: 'endless' },
+  },
+  'pgbouncer-before-haproxy': {
+    limit: '--rto 35s',
+    router: 'pgbouncer-haproxy',
+    line: ttl(20),
+    // PgBouncer adds at most server_connect_timeout + server_login_retry.
+    sound: {
+      'leader-kill': pass(17, 32.5),
+      'leader-stop': pass(2, 14),
+      'leader-network-loss': pass(17, 32.5),
+      'patroni-kill': NO_OUTAGE,
+      'etcd-quorum-loss': NO_OUTAGE,
+    },
+    // The last failed login may come just before HAProxy admits the new leader.
+    mistake: {
+      file: /pgbouncer\.ini/,
+      from: 'server_login_retry = 1',
+      to: 'server_login_retry = 40',
+      outage: [40, 71.5],
+    },
+  },
+  'two-synchronous': {
+    limit: '--rto 45s',
+    router: 'haproxy',
+    line: ttl(30),
+    sound: {
+      'leader-kill': pass(23, 40.5),
+      'leader-stop': pass(3, 12),
+      'leader-network-loss': pass(23, 40.5),
+      'patroni-kill': NO_OUTAGE,
+      'etcd-quorum-loss': NO_FAILSAFE,
+    },
+    mistake: { file: /db2\.yml/, from: 'nofailover: false', to: 'nofailover: true', outage: 'endless' },
+  },
+  'three-strict': {
+    limit: '--rto 40s --rpo 0',
+    router: 'haproxy',
+    line: ttl(20),
+    // Commits also wait for the other standby, which may need pg_rewind first. That takes up to 10 s.
+    sound: {
+      'leader-kill': pass(20, 34.5),
+      'leader-stop': pass(2, 16),
+      'leader-network-loss': pass(20, 34.5),
+      'patroni-kill': NO_OUTAGE,
+      'etcd-quorum-loss': NO_OUTAGE,
+    },
+    // After the failover, no node is left that may confirm a commit.
+    mistake: { file: /db3\.yml/, from: 'nosync: false', to: 'nosync: true', outage: 'endless' },
+  },
+};
+
+export const CELLS = listCells(TABLE);
