@@ -21,11 +21,13 @@ const MOST_WAITING = 8;
 const WRITE_TIMEOUT_MS = 10_000;
 const SHORTEST_GAP_MS = 700;
 
+const readClock = (): number => Math.round(performance.timeOrigin + performance.now());
+
 /** Writes ten times a second on one session. While that fails or waits, it tries new sessions at every address. */
 export class Writer {
   private readonly acknowledged: number[] = [];
   private readonly clients = new Set<pg.Client>();
-  private readonly startedMs = Date.now();
+  private readonly startedMs = readClock();
   private readonly timers: NodeJS.Timeout[];
   private idle: pg.Client | undefined;
   private waiting = 0;
@@ -44,7 +46,7 @@ export class Writer {
     for (const timer of this.timers) clearInterval(timer);
     for (const client of this.clients) this.close(client);
     const [first = this.startedMs, ...later] = this.acknowledged;
-    return [...later, Date.now()]
+    return [...later, readClock()]
       .map((toMs, index) => ({ fromMs: later[index - 1] ?? first, toMs, isOpen: index === later.length }))
       .filter(({ fromMs, toMs }) => toMs - fromMs >= SHORTEST_GAP_MS);
   }
@@ -56,7 +58,7 @@ export class Writer {
   }
 
   private connectIfDown(): void {
-    const isDown = Date.now() - (this.acknowledged.at(-1) ?? 0) > CONNECT_EVERY_MS;
+    const isDown = readClock() - (this.acknowledged.at(-1) ?? 0) > CONNECT_EVERY_MS;
     if (!isDown || this.waiting >= MOST_WAITING) return;
     for (const address of this.addresses) void this.connect(address);
   }
@@ -69,7 +71,8 @@ export class Writer {
     try {
       await client.connect();
     } catch {
-      return this.close(client);
+      this.close(client);
+      return;
     }
     await this.write(client);
   }
@@ -78,7 +81,7 @@ export class Writer {
     this.waiting += 1;
     try {
       await client.query(WRITE);
-      this.acknowledged.push(Date.now());
+      this.acknowledged.push(readClock());
       if (this.idle || this.isStopped) this.close(client);
       else this.idle = client;
     } catch {
