@@ -37,7 +37,7 @@ const EXCLUSIVE = tests(
   'versions',
   'exclusive',
 );
-const WITHOUT_ENGINE = tests('suite');
+const WITHOUT_ENGINE = tests('suite', 'ordinary/*');
 /** `test:audit` runs the unit tests of these folders, and `npm test` all others. */
 const AUDIT_FOLDERS = ['src/deployment/', 'src/rules/', 'src/audit/', 'src/cli/audit/'];
 const AUDIT_TESTS = AUDIT_FOLDERS.map((folder) => `${folder}**/*.test.ts`);
