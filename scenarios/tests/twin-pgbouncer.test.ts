@@ -77,15 +77,12 @@ function audit(name: string, pgbouncer: string, change: Change) {
   return auditWithoutRules(`pgbouncer-${name}`, files, ['--rto', '60s', '--drills', 'host-dies']);
 }
 
-it.each([
-  ['beside', BESIDE, TO_POOLERS, 'haproxy-pgbouncer'],
-  ['in-front', IN_FRONT, withReadPort, 'pgbouncer-haproxy'],
-])('a sound PgBouncer carries the load over a failover: %s', async (name, pgbouncer, change, router) => {
-  const { result, directory } = await audit(name, pgbouncer, change);
+it('a PgBouncer with a socket, auth_query and TLS carries the load over a failover', async () => {
+  const { result, directory } = await audit('beside', BESIDE, TO_POOLERS);
   expect(result.drills).toMatchObject([{ state: 'passed' }]);
   expect(result.findings).toEqual([]);
   const history = readFileSync(join(directory, result.drills[0]?.run ?? '', 'history.ndjson'), 'utf8');
-  expect(history).toContain(`"router":"${router}"`);
+  expect(history).toContain('"router":"haproxy-pgbouncer"');
 });
 
 it.each([

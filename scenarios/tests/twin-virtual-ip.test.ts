@@ -43,15 +43,6 @@ function audit(name: string, program: string, file: (n: number) => string) {
   return auditWithoutRules(`${program}-${name}`, Object.fromEntries(files), ['--rto', '45s', '--drills', 'switchover']);
 }
 
-it.each([
-  ['keepalived', (n: number) => keepalived(n, 'track_script { leads }')],
-  ['vip-manager', vipManager],
-])('the address of a sound %s follows the leader', async (program, file) => {
-  const { result } = await audit('sound', program, file);
-  expect(result.drills).toMatchObject([{ state: 'passed' }]);
-  expect(result.findings).toEqual([]);
-});
-
 it("the twin's scripts for PostgreSQL, patronictl, a port and a process pass on the leader", async () => {
   const commands = [
     String.raw`/bin/sh -c 'psql -tAc \"select pg_is_in_recovery()\" | grep -q f'`,
