@@ -1,0 +1,31 @@
+import { existsSync, readdirSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { commandsOf } from '../../../src/run/output/reproduce.js';
+import { findScenario } from '../../../src/scenario/file/find.js';
+import { parseScenario } from '../../../src/scenario/file/load.js';
+import { judge } from '../../../src/verdict/judge/judge.js';
+import { renderBriefSummary } from '../../../src/verdict/report/summary.js';
+import { listDifferences } from './compare.js';
+import { locateStored, readStoredRun, STORED } from './stored.js';
+import { CELLS } from './table.js';
+
+const stored = CELLS.filter(({ name }) => existsSync(`${locateStored(name)}.json.br`));
+
+it.for(stored.map((cell) => [cell.name, cell] as const))('prints the stored result of %s', async ([name, cell]) => {
+  const run = readStoredRun(name);
+  const { scenario } = await parseScenario(run.scenario, 'scenario.yaml', { hasRun: true });
+  const result = judge(scenario, run.events);
+  const commands = await commandsOf(result, await findScenario(cell.scenario));
+  const text = renderBriefSummary(result, run.events, { width: 80, color: false, runDir: 'reports', ...commands });
+  // A wrong result says so in its stored text, so that it cannot be accepted unnoticed.
+  const differences = listDifferences(cell, result, text, run.probed).map((one) => `WRONG: ${one}\n`);
+  await expect([text, ...differences].join('')).toMatchFileSnapshot(`${locateStored(name)}.txt`);
+});
+
+it('stores one history and one text for each of these cells, in at most 5 MB', () => {
+  const files = readdirSync(STORED).map((file) => join(STORED, file));
+  const expected = stored.flatMap(({ name }) => [`${locateStored(name)}.json.br`, `${locateStored(name)}.txt`]);
+  expect(files.filter((file) => !expected.includes(file))).toEqual([]);
+  expect(files.reduce((sum, file) => sum + statSync(file).size, 0)).toBeLessThan(5_000_000);
+});
