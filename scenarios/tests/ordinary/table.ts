@@ -241,8 +241,13 @@ const TABLE: Readonly<Record<string, Setup>> = {
       'patroni-kill': NO_OUTAGE,
       'etcd-quorum-loss': NO_OUTAGE,
     },
-    // After the failover, no node is left that may confirm a commit.
-    mistake: { file: /db3\.yml/, from: 'nosync: false', to: 'nosync: true', outage: 'endless' },
+    // Only the first node accepts the replication user, so no standby can confirm the commits of its successor.
+    mistake: {
+      file: /db[23]\.yml/,
+      from: 'host replication replicator',
+      to: 'host replication postgres',
+      outage: 'endless',
+    },
   },
 };
 
