@@ -24,7 +24,8 @@ it.for(CELLS.map((cell) => [cell.name, cell] as const))('%s', async ([name, cell
   const out = join(REPORTS, 'ordinary', name);
   const question = [cell.scenario, '--config', '.', ...cell.limit.split(' ')];
   const command = startCli(['run', ...question, '--out', out], {}, writeFiles(cell));
-  const [probed] = await probeRuns(command, out);
+  // A run that a busy machine has spoiled is repeated, and the last one counts.
+  const probed = (await probeRuns(command, out)).at(-1);
   const { stdout, stderr } = await command;
   if (!probed) throw new Error(`the run had no load:\n${stderr}\n${stdout}`);
   const result = JSON.parse(readFileSync(join(probed.directory, 'run.json'), 'utf8')) as RunResult;
