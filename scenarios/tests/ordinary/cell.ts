@@ -7,8 +7,11 @@ export type Line = { file: RegExp; text: string } | { lacks: string };
 /** The right answer to one run, as it follows from the files. */
 export interface Answer {
   verdict: 'pass' | 'fail' | 'inconclusive';
-  /** The range of the measured and of the worst write outage, in seconds. `endless`: only the heal can end it. */
-  outage: readonly [number, number] | 'endless';
+  /**
+   * The range of the measured and of the worst write outage, in seconds.
+   * `endless`: only the heal ends it. `cut-short`: it outlasts the heal too, so the run ends first.
+   */
+  outage: readonly [number, number] | 'endless' | 'cut-short';
   /** A result other than a pass has to name it. By default, it is the set-up's. */
   line?: Line;
   /** By default, the set-up's. */

@@ -40,7 +40,8 @@ function compareLine(cell: Cell, text: string): string[] {
 function compareWithRange({ outage: range }: Cell, outages: readonly OutageSummary[]): string[] {
   const [longest] = outages.toSorted((a, b) => b.measuredMs - a.measuredMs);
   const { measuredMs = 0, worstMs = 0, end } = longest ?? {};
-  if (range === 'endless') return end === 'endless' ? [] : [`the outage is not endless (${end ?? 'it has a length'})`];
+  if (typeof range === 'string')
+    return end === range ? [] : [`the outage is not ${range} (${end ?? 'it has a length'})`];
   const [least, most] = range;
   return [
     ...(end ? [`the outage has no length (${end})`] : []),

@@ -92,7 +92,7 @@ const TABLE: Readonly<Record<string, Setup>> = {
       from: '8008\n    server pg-3 pg-3.example.org:5432 check port 8008\n\n',
       to: '8008 disabled\n    server pg-3 pg-3.example.org:5432 check port 8008 disabled\n\n',
       line: { file: /haproxy\.cfg/, text: 'disabled' },
-      outage: 'endless',
+      outage: 'cut-short',
     },
   },
   'haproxy-on-every-node': {
@@ -159,7 +159,7 @@ const TABLE: Readonly<Record<string, Setup>> = {
       file: /db[23]\/vip-manager\.yml/,
       from: 'trigger-value: db',
       to: 'trigger-value: billing-db',
-      outage: 'endless',
+      outage: 'cut-short',
     },
   },
   'consul-dns': {
@@ -194,7 +194,7 @@ const TABLE: Readonly<Record<string, Setup>> = {
       'etcd-quorum-loss': NO_OUTAGE,
     },
     // Every PgBouncer leads to the first node.
-    mistake: { file: /db[23]\/pgbouncer\.ini/, from: 'host=127.0.0.1', to: 'host=192.0.2.11', outage: 'endless' },
+    mistake: { file: /db[23]\/pgbouncer\.ini/, from: 'host=127.0.0.1', to: 'host=192.0.2.11', outage: 'cut-short' },
   },
   'pgbouncer-before-haproxy': {
     limit: '--rto 35s',
@@ -246,7 +246,8 @@ const TABLE: Readonly<Record<string, Setup>> = {
       file: /db[23]\.yml/,
       from: 'host replication replicator',
       to: 'host replication postgres',
-      outage: 'endless',
+      line: { file: /db[23]\.yml/, text: 'pg_hba:' },
+      outage: 'cut-short',
     },
   },
 };
