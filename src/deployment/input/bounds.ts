@@ -1,6 +1,7 @@
 import { findDcs, recordedDcs } from '../../cluster/components/dcs-models.js';
 import { readTags } from '../../cluster/components/patroni/tags.js';
 import { parseInteger } from '../../cluster/components/patroni/values.js';
+import { routerModelOf } from '../../cluster/components/router-models.js';
 import { membersAt } from '../../cluster/components/sites.js';
 import type { ResolvedStack } from '../../cluster/topology/resolve-stack.js';
 import type { EffectiveConfig } from '../../history/events.js';
@@ -31,6 +32,7 @@ type Bounds = Pick<
   | 'enoughRetryTimeoutS'
   | 'assumed'
   | 'address'
+  | 'poolerRetryMs'
 >;
 
 /** PostgreSQL's default wal_sender_timeout. */
@@ -76,6 +78,7 @@ export function boundsOf(
     estimateMs: Math.max(estimateMs, address?.leaveMs ?? 0, leaderDropMs ?? 0),
     electedMs: electedMs + laterMs,
     address,
+    poolerRetryMs: routerModelOf(config).polling?.(config)?.retryMs,
     dcsLeaderMs: Number.isFinite(failoverMs) ? outage.maxMs - predict(alone).outage.maxMs : 0,
     standbyLostMs: waits ? standbyLostMs(worst, senderTimeoutMs(stack)) : 0,
     leaseMs: timing.expiry(config.patroni, config.dcs).minMs,

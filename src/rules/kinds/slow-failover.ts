@@ -5,6 +5,7 @@ import { fallingMs, unansweredCheckMs } from '../../cluster/components/haproxy/m
 import { isSince } from '../../cluster/components/patroni/versions.js';
 import { HAPROXY_TIME, haproxyTimeMs } from '../../cluster/components/settings-table.js';
 import { byHand, setDynamic, setProxy, type Edit } from '../../cluster/source/edit.js';
+import { locateParameter } from '../../deployment/programs/pgbouncer/follow.js';
 import { caveat, requirement, type Fix } from '../../deployment/fix.js';
 import type { EtcdMember } from '../../cluster/topology/programs/etcd/member.js';
 import { formatBound } from '../../core/units.js';
@@ -58,6 +59,23 @@ const MOVE_SOONER: Fix = {
   cost: 'A short stall of a host moves the virtual IP. While `advert_int` differs among the hosts, two of them have it.',
 };
 
+/** Whether PgBouncer's pause is a large part of the outage, or explains the miss. Less than one HA loop is not worth a fix. */
+function isSlowToRetry({ poolerRetryMs = 0, estimateMs = 0, patroni }: Configuration, rtoMs: number): boolean {
+  const gainMs = poolerRetryMs - QUICK_CHECK_MS;
+  return gainMs > patroni.loopWaitMs && (poolerRetryMs >= patroni.ttlMs / 2 || gainMs >= estimateMs - rtoMs);
+}
+
+const RETRY_SOONER: Fix = {
+  edits: [byHand('set `server_login_retry = 1` under [pgbouncer], and reload PgBouncer')],
+  preconditions: [caveat('PostgreSQL can take one more connection attempt a second for each pool.')],
+  cost: 'PgBouncer connects more often to a server that is down, or that refuses its login.',
+};
+
+function chooseFix(subject: Subject, rtoMs: number): Fix | undefined {
+  if (isSlowToMove(subject.configuration)) return MOVE_SOONER;
+  return isSlowToRetry(subject.configuration, rtoMs) ? RETRY_SOONER : quicker(subject, rtoMs);
+}
+
 export const slowFailover = rule('slow-failover', (subject) => [ofDrills(subject) ?? [], ofOtherPorts(subject)].flat());
 
 /** The settings to blame for the death of the leader, in words and as a place. */
@@ -69,6 +87,11 @@ function blame(
   const rising = risingMs(configuration);
   const pooler = files?.way.poolers[0] || files?.deployment.pgbouncer.isOfTopology ? " and PgBouncer's timers" : '';
   const ttl = `ttl ${formatBound(patroni.ttlMs)}`;
+  if (fix === RETRY_SOONER) {
+    const [cause, ...otherCauses] = files ? locateParameter(files, 'server_login_retry') : [];
+    const pause = `${formatBound(configuration.poolerRetryMs ?? 0)} for PgBouncer to try again (server_login_retry)`;
+    return { settings: `${ttl} and ${pause}`, cause, otherCauses };
+  }
   if (proxy && leaderDropMs > Math.max(patroni.ttlMs, leaseMs) + ELECTION_S * 1000 + rising) {
     const checks = `inter ${formatBound(proxy.interMs)}, fall ${proxy.fall}`;
     return {
@@ -146,7 +169,7 @@ function ofDrills(subject: Subject): Found | undefined {
   const { estimateMs = failoverMs } = configuration;
   const worstMs = Math.max(estimateMs, standbyLostMs);
   const isUnreachable = rtoMs < LEAST_FAILOVER_MS;
-  const fix = isSlowToMove(configuration) ? MOVE_SOONER : quicker(subject, rtoMs);
+  const fix = chooseFix(subject, rtoMs);
   const { settings, ...causes } = blame(subject, fix);
   const clauses = [
     `with ${settings}, the death of the leader costs an estimated ${Math.ceil(estimateMs / 1000)} s of writes at worst`,

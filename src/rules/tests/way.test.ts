@@ -758,6 +758,24 @@ describe('the real way', () => {
   );
 
   it.for([
+    ['central', 'server_login_retry = 40', 30, /ttl 30 s and 40 s for PgBouncer to try again/, 'p.ini:8'],
+    ['central', '', 45, /ttl 30 s and 15 s for PgBouncer to try again/, 'p.ini:2'],
+    ['central', 'server_login_retry = 1', 30, /ttl 30 s and PgBouncer's timers/, undefined],
+    // The PgBouncer of a new leader has had no failed connection.
+    ['pooled', 'server_login_retry = 40', 30, /ttl 30 s and PgBouncer's timers/, undefined],
+  ] satisfies [Way, string, number, RegExp, string | undefined][])(
+    "blames PgBouncer's pause where it makes a failover slow: %s, %s",
+    async ([way, line, rtoS, says, place]) => {
+      const input = await readWay(WAYS[way], [['p.ini', /$/, `${line}\n`]]);
+      const slow = (await warningsOf(input, { rtoMs: rtoS * 1000 })).find(({ about }) => about === 'slow-failover');
+      assert(slow?.cause);
+      expect(slow.text).toMatch(says);
+      expect(/p\.ini:\d+/.exec(placeOf(input, slow.cause) ?? '')?.[0]).toBe(place);
+      expect(JSON.stringify(slow.fix?.edits).includes('server_login_retry = 1')).toBe(place !== undefined);
+    },
+  );
+
+  it.for([
     ['haproxy', 'HAProxy (single point of failure) → PostgreSQL (of the leader)'],
     ['balancers', 'keepalived 192.0.2.100 (on 2 hosts) → HAProxy (on 2 hosts) → PostgreSQL (of the leader)'],
     [

@@ -72,6 +72,8 @@ export interface Configuration {
   proxy?: ConfiguredProxy | undefined;
   /** Of a virtual IP that keepalived moves. */
   address?: AddressTimes | undefined;
+  /** The server_login_retry of a PgBouncer in front of the router, which can add to a failover. */
+  poolerRetryMs?: number | undefined;
   /** The applications' address goes away with the DCS. */
   addressNeedsDcs?: boolean | undefined;
   /** Absent where applications connect to PostgreSQL itself, or nothing tells. */
