@@ -13,6 +13,8 @@ export interface EnvEntry {
   value: string;
   file: string;
   line: number;
+  /** Each line of the value has a line of its own in `file`, as in a literal block of YAML. */
+  isBlock?: true;
   /** What systemd would read instead, where no source tells whether systemd reads the file. */
   systemdValue?: string;
 }

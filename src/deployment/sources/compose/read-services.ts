@@ -257,7 +257,7 @@ function locateVariable(
   name: string,
   definitions: readonly Definition[],
   variables: readonly EnvEntry[],
-): Pick<EnvEntry, 'file' | 'line'> | undefined {
+): Pick<EnvEntry, 'file' | 'line' | 'isBlock'> | undefined {
   const own = definitions
     .flatMap(({ tree }) => getChild(tree, 'environment') ?? [])
     .flatMap(({ keys, items }) => keys?.get(name) ?? items?.findLast(({ text }) => text?.split('=')[0] === name) ?? [])
@@ -265,7 +265,8 @@ function locateVariable(
   const isBare = !own || own.text === name || own.literal === 'null';
   const passed = isBare ? name : /^(?:\w+=)?\$\{?(\w+)(?:[-:?][^}]*)?\}?$/.exec(own.text ?? '')?.[1];
   const entry = (own ? variables : definitions.flatMap(({ env }) => env)).findLast((one) => one.name === passed);
-  return entry ? { file: entry.file, line: entry.line } : own && { file: own.path, line: findFirstLine(own) };
+  if (entry) return { file: entry.file, line: entry.line };
+  return own && { file: own.path, line: findFirstLine(own), ...(own.lines?.[0]?.startsWith('|') && { isBlock: true }) };
 }
 
 function findFirstLine({ line, lines }: Tree): number {

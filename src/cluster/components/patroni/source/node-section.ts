@@ -18,9 +18,13 @@ export function nodeSection({ files, env, host }: Pick<Launch, 'files' | 'env' |
   // Patroni reads this variable only without a file, and then no other.
   const whole = texts.length > 0 ? undefined : env.findLast(({ name }) => name === 'PATRONI_CONFIGURATION');
   if (whole) {
-    const { file: path, line, value } = whole;
+    const { file: path, line, value, isBlock } = whole;
+    const origins = value
+      .trimEnd()
+      .split('\n')
+      .map((_text, index) => ({ path, line: isBlock ? line + index : line }));
     const file: SourceFile = host
-      ? { path, text: value, origins: [{ path, line }], renderedBy: 'Compose' }
+      ? { path, text: value, origins, renderedBy: 'Compose' }
       : { path, text: '\n'.repeat(line - 1) + value };
     findings.shortenPaths([file]);
     return fileSection(file, env, findings);
