@@ -100,7 +100,8 @@ function blame(
     };
   }
   const moving = `${formatBound(movingMs(configuration))} for keepalived to move the virtual IP`;
-  if (isSlowToMove(configuration)) return { settings: `${ttl} and ${moving}${pooler}`, cause: address?.cause };
+  if (isSlowToMove(configuration))
+    return { settings: `${ttl} and ${moving}${pooler}`, cause: address?.cause, otherCauses: address?.otherCauses };
   if (address?.followMs) return { settings: `${ttl} and ${moving}${pooler}`, cause: { of: 'dynamic', path: ['ttl'] } };
   const raised = `, which the DCS raises to ${formatBound(leaseMs)} because of its election timeout`;
   if (leaseMs > patroni.ttlMs) return { settings: `${ttl}${raised}${pooler}`, ...blameElection(files) };

@@ -758,6 +758,18 @@ describe('the real way', () => {
   );
 
   it.for([
+    ['interval 10\n  rise 3', 6],
+    ['interval 3\n  rise 6', 7],
+  ] as const)("blames the larger factor of keepalived's check, on every host: %j", async ([check, line]) => {
+    const input = await readWay(WAYS.keepalived, [['k', 'interval 2', check]]);
+    const slow = (await warningsOf(input, { rtoMs: 45_000 })).find(({ about }) => about === 'slow-failover');
+    const places = [slow?.cause ?? [], slow?.otherCauses ?? []].flat().map((one) => placeOf(input, one));
+    expect(places.map((place) => place?.split('/').at(-1)).toSorted()).toEqual(
+      [1, 2, 3].map((n) => `k${n}.conf:${line}`),
+    );
+  });
+
+  it.for([
     ['central', 'server_login_retry = 40', 30, /ttl 30 s and 40 s for PgBouncer to try again/, 'p.ini:8'],
     ['central', '', 45, /ttl 30 s and 15 s for PgBouncer to try again/, 'p.ini:2'],
     ['central', 'server_login_retry = 1', 30, /ttl 30 s and PgBouncer's timers/, undefined],

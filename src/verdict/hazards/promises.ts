@@ -223,4 +223,6 @@ export interface AddressTimes {
   leaveMs: number;
   /** The line with the largest part of them. */
   cause: Setting;
+  /** That line of each other host that is as slow. */
+  otherCauses?: Setting[];
 }

@@ -1,5 +1,6 @@
 import type { Track } from '../../../cluster/components/keepalived/config-file.js';
 import { predictMasterDownMs } from '../../../cluster/components/keepalived/master-down.js';
+import type { SourceLine } from '../../../cluster/source/origin.js';
 import type { ClientPath } from '../../../cluster/topology/programs/way.js';
 import { needsLeader } from '../../hop.js';
 import { holdsAddress, listRouters, tracksOf, type Router } from './vrrp.js';
@@ -9,16 +10,26 @@ import { toSetting } from '../vip/context.js';
 import type { KeepalivedConfig } from './load.js';
 import type { AddressTimes } from '../../../verdict/hazards/promises.js';
 
+/** Hosts with the same timers differ a little, by their priorities. */
+const ALIKE_SHARE = 0.9;
+
 /** Undefined without keepalived. vip-manager follows the key, which comes before the promotion. */
 export function predictAddressTimes(
   keepalived: readonly Instance<KeepalivedConfig>[],
   way: ClientPath,
 ): AddressTimes | undefined {
   const all = listRouters(keepalived).map(timesOf);
-  const [slowest] = all.toSorted((a, b) => Math.max(b.followMs, b.leaveMs) - Math.max(a.followMs, a.leaveMs));
+  const longestMs = (one: AddressTimes): number => Math.max(one.followMs, one.leaveMs);
+  const [slowest] = all.toSorted((a, b) => longestMs(b) - longestMs(a));
   if (!slowest) return undefined;
   const most = (key: 'followMs' | 'leaveMs'): number => Math.max(...all.map((one) => one[key]));
-  return { followMs: needsLeader(way) ? most('followMs') : 0, leaveMs: most('leaveMs'), cause: slowest.cause };
+  const alike = all.filter((one) => one !== slowest && longestMs(one) >= ALIKE_SHARE * longestMs(slowest));
+  return {
+    followMs: needsLeader(way) ? most('followMs') : 0,
+    leaveMs: most('leaveMs'),
+    cause: slowest.cause,
+    otherCauses: alike.map(({ cause }) => cause),
+  };
 }
 
 function timesOf(router: Router): AddressTimes {
@@ -32,7 +43,7 @@ function timesOf(router: Router): AddressTimes {
   const parts = [
     { ...advertMs, value: silenceMs },
     { ...preemptDelayMs, value: delayMs },
-    ...tracks.map((track) => ({ ...track.intervalMs, value: measureTrack(track) })),
+    ...tracks.map((track) => ({ ...locateLargerFactor(track), value: measureTrack(track) })),
   ];
   return {
     followMs: checksMs('rise') + delayMs + silenceMs,
@@ -44,6 +55,12 @@ function timesOf(router: Router): AddressTimes {
 /** Returns how long a track takes to change its result, in ms. */
 function measureTrack({ intervalMs, rise, fall }: Track): number {
   return intervalMs.value * Math.max(rise.value, fall.value);
+}
+
+/** Returns the line of a track's interval or of its count, whichever is the larger number. */
+function locateLargerFactor({ intervalMs, rise, fall }: Track): SourceLine {
+  const count = rise.value >= fall.value ? rise : fall;
+  return count.value > intervalMs.value / 1000 ? count : intervalMs;
 }
 
 /** Returns the stack's settings, from which the bounds of an outage come. They have whole seconds. */
