@@ -118,6 +118,15 @@ describe('run --config', () => {
     expect(remedy).toMatch(/`synchronous_mode: true`.* What it costs: Each commit waits for a standby/);
   });
 
+  it('names the line of the server that a fix replaces', async () => {
+    const { filesSay } = await prepare(
+      'leader-kill',
+      write({ change: replace('12:5432 check', '12:5432 disabled check') }),
+    );
+    const { fix } = filesSay?.warnings.find(({ rule }) => rule === 'write-servers') ?? {};
+    expect(fix?.changes).toEqual([expect.stringMatching(/change this server to `server db2 .*haproxy\.cfg:18\)/)]);
+  });
+
   it.each<[string, object]>([
     ['switchover', LIMITS],
     ['etcd-follower-loss', LIMITS],

@@ -126,8 +126,8 @@ export function sendsUri(file: ParsedFile, port: PortName): Sent {
 }
 
 /** The number of the line that has the setting, or of that where a reader would look for it. */
-export function lineOfSetting(file: ParsedFile, setting: ProxySetting): number {
-  const { option } = setting;
+export function lineOfSetting(file: ParsedFile, setting: ProxySetting & Pick<ProxyEdit, 'index'>): number {
+  const { option, index = Infinity } = setting;
   const section = sectionOf(file, setting);
   const lines = linesAround(file, section);
   if (option === 'check') {
@@ -139,6 +139,8 @@ export function lineOfSetting(file: ParsedFile, setting: ProxySetting): number {
     const modes = sectionsWith(file, setting).map((one) => linesAround(file, one).findLast(startsWith(option)));
     return (modes.find((line) => line?.words[1] === 'http') ?? section).number;
   }
+  const replaced = option === 'server' ? section.lines.filter(isServer)[index] : undefined;
+  if (replaced) return replaced.number;
   const found = isOfServers(option)
     ? (lines.findLast((line) => hasOption(line, option)) ??
       section.lines.findLast(startsWith('default-server')) ??
