@@ -23,7 +23,9 @@ it.for(stored.map((cell) => [cell.name, cell] as const))('prints the stored resu
   await expect([text, ...differences].join('')).toMatchFileSnapshot(`${locateStored(name)}.txt`);
 });
 
-it('stores one history and one text for each of these cells, in at most 5 MB', () => {
+it('stores at least 30 cells of all set-ups, each with one history and one text, in at most 5 MB', () => {
+  expect(stored.length).toBeGreaterThanOrEqual(30);
+  expect(new Set(stored.map(({ setup }) => setup))).toEqual(new Set(CELLS.map(({ setup }) => setup)));
   const files = readdirSync(STORED).map((file) => join(STORED, file));
   const expected = stored.flatMap(({ name }) => [`${locateStored(name)}.json.br`, `${locateStored(name)}.txt`]);
   expect(files.filter((file) => !expected.includes(file))).toEqual([]);
