@@ -34,7 +34,7 @@ interface Port {
 }
 
 export const LOOK_EVERY_MS = 1000;
-/** Beyond two checks of each server. */
+/** Beyond the checks that admit a server. */
 const MARGIN_MS = 4000;
 /** HAProxy tries a closed port four times, a second apart. */
 const ANSWER_MS = 5000;
@@ -54,6 +54,27 @@ export function proxyChecks(docker: Docker, cluster: Twin, settings: StackSettin
   });
 }
 
+/** The longest that an HAProxy of the user needs to admit a server that it has marked down. 0 without one. */
+export function findSlowestAdmissionMs(cluster: Twin): number {
+  const timesMs = cluster.nodes
+    .filter(({ ports }) => ports.has('stats'))
+    .flatMap(({ name }) => {
+      const sections = sectionsOf(variableOf(cluster, cluster.topology, name, 'CHAOS_OWN_HAPROXY_CFG') ?? '');
+      const { write, read } = listenersOfStack(sections) ?? {};
+      return [write, read].map((listener) => (listener ? predictAdmissionMs(listener, sections) : 0));
+    });
+  return Math.max(0, ...timesMs);
+}
+
+/** Allows for `rise` checks of each server, and for at least two, at the longest of its intervals. */
+function predictAdmissionMs({ checked }: Listener, sections: ConfigSection[]): number {
+  const timesMs = serversOf(checked, sections).map(({ options }) => {
+    const intervalsMs = ['inter', 'downinter', 'fastinter'].map((key) => intervalMs(after(options, key)));
+    return Math.max(2, Number(after(options, 'rise')) || 0) * Math.max(...intervalsMs);
+  });
+  return Math.max(0, ...timesMs);
+}
+
 async function refusedFile(
   docker: Docker,
   { name, ref }: StackNode,
@@ -67,14 +88,12 @@ async function refusedFile(
   return { node: name, text, logLine, ...(number !== undefined && { setting: `${fileName}:${number}` }) };
 }
 
-/** A port that turns every client away, although HAProxy has had clear answers to two checks of each server. */
+/** A port that turns every client away, although HAProxy has had clear answers to enough checks of each server. */
 function deadEnd(docker: Docker, cluster: Twin, port: Port): ProxyCheck {
   const { proxy, listener, sections } = port;
-  const intervals = serversOf(listener.checked, sections).flatMap(({ options }) =>
-    ['inter', 'downinter'].map((key) => intervalMs(after(options, key))),
-  );
   // Looks are counted, not timed: a stalled machine has made no checks either.
-  const patienceMs = 2 * Math.max(0, ...intervals) + MARGIN_MS + predictSyncWaitMs(listener.check, port.settings);
+  const patienceMs =
+    predictAdmissionMs(listener, sections) + MARGIN_MS + predictSyncWaitMs(listener.check, port.settings);
   const needed = patienceMs / LOOK_EVERY_MS;
   let inARow = 0;
   let hasWorked = false;

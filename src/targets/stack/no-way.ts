@@ -7,7 +7,7 @@ import type { RouteHost } from '../../core/route-endpoint.js';
 import type { ClusterProblem } from '../../history/no-cluster.js';
 import { execute } from '../../infra/docker/exec.js';
 import { containerIdOf } from '../../infra/remote/docker.js';
-import type { ProxyCheck } from './no-route.js';
+import { findSlowestAdmissionMs, type ProxyCheck } from './no-route.js';
 import { runAsApplication, WRITE } from './as-application.js';
 
 type Twin = Omit<Cluster, 'versions'>;
@@ -20,8 +20,9 @@ const LEAST_LOOKS = 5;
 const ANSWER_MS = 4000;
 
 /** How long bring-up may take to show that the user's programs make no way; 0 for a stack without them. */
-export function wayPatienceMs({ topology: { twin } }: Pick<Twin, 'topology'>): number {
-  return twin?.patienceMs === undefined ? 0 : twin.patienceMs + MARGIN_MS;
+export function wayPatienceMs(cluster: Twin): number {
+  const { patienceMs } = cluster.topology.twin ?? {};
+  return patienceMs === undefined ? 0 : patienceMs + Math.max(MARGIN_MS, findSlowestAdmissionMs(cluster) + ANSWER_MS);
 }
 
 /**
