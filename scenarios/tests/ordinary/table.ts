@@ -43,7 +43,8 @@ const TABLE: Readonly<Record<string, Setup>> = {
     sound: {
       'leader-kill': pass(15, 24.5),
       'leader-stop': pass(0, 6),
-      'leader-network-loss': pass(5, 24.5),
+      // In failsafe mode, the leader tries the other node for 4 s more. It demotes itself within 19 s.
+      'leader-network-loss': pass(3, 24.5),
       // Patroni is the container's first process, so PostgreSQL dies and restarts with it.
       'patroni-kill': { ...pass(0.5, 24.5), line: { file: /compose\.yml/, text: 'entrypoint: [patroni]' } },
       'etcd-quorum-loss': NO_OUTAGE,
