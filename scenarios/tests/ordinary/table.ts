@@ -104,7 +104,8 @@ const TABLE: Readonly<Record<string, Setup>> = {
     sound: {
       'leader-kill': pass(28, 43.5),
       'leader-stop': pass(3, 15),
-      'leader-network-loss': pass(28, 43.5),
+      // The HAProxy on the leader's own host still reaches it, until it demotes itself.
+      'leader-network-loss': pass(1, 43.5),
       // With `fastinter 1s`, HAProxy marks a node down whose Patroni is away for 2 s.
       'patroni-kill': pass(0, 7),
       'etcd-quorum-loss': NO_OUTAGE,
