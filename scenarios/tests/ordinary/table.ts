@@ -9,6 +9,7 @@ import { listCells, type Answer, type Line, type Setup } from './cell.js';
  * - A stopped leader releases its key, so it costs at most 6 s + the route's time.
  * - HAProxy's time is downinter + (rise − 1) × fastinter, and both are `inter` by default.
  * - keepalived's time is rise × interval + 3.6 × advert_int. `fall` plays no part in admitting a node.
+ * - Linux repeats an unanswered connection attempt after 19 s, and then after 35 s. A limit for a virtual IP allows that.
  * - A killed Patroni is back within seconds, and PostgreSQL goes on meanwhile.
  * - Without a quorum, the leader stays writable only in failsafe mode.
  */
@@ -118,7 +119,7 @@ const TABLE: Readonly<Record<string, Setup>> = {
     },
   },
   'keepalived-on-leader': {
-    limit: '--rto 32s',
+    limit: '--rto 40s',
     router: 'keepalived-leader',
     line: ttl(20),
     sound: {
@@ -128,7 +129,7 @@ const TABLE: Readonly<Record<string, Setup>> = {
       'patroni-kill': NO_OUTAGE,
       'etcd-quorum-loss': NO_OUTAGE,
     },
-    mistake: { file: /keepalived\.conf/, from: 'rise 1', to: 'rise 5', outage: [32, 43.1] },
+    mistake: { file: /keepalived\.conf/, from: 'rise 1', to: 'rise 9', outage: [44, 55.1] },
   },
   'keepalived-over-proxies': {
     limit: '--rto 30s',
@@ -145,7 +146,7 @@ const TABLE: Readonly<Record<string, Setup>> = {
     mistake: { file: /haproxy\.cfg/, from: 'inter 2s', to: 'inter 2s fastinter 2s downinter 20s', outage: [17, 46.5] },
   },
   'vip-manager': {
-    limit: '--rto 35s',
+    limit: '--rto 40s',
     router: 'vip-manager',
     line: ttl(25),
     // The route's time is vip-manager's interval of 1 s.
