@@ -198,7 +198,8 @@ describe('the early end', () => {
     const wait = { kind: 'waited', t, unc: 0, src: 'runner', what, fromMs: t - 1, reached: false, saw: 'nothing' };
     const [waited, cut] = [wait, { ...wait, isCutShort: true }].map((event) => {
       const { verdict, causes = [] } = judgeRun(setup, appendEvents(harmed, [event]), limits);
-      return { verdict, causes: causes.map(({ check, finding, explanation }) => ({ check, finding, explanation })) };
+      // A cause's `finding` repeats the measurement, which says "at least" for a run that did not wait.
+      return { verdict, causes: causes.map(({ finding, ...cause }) => cause) };
     });
     expect([cut, waited?.verdict]).toEqual([waited, 'fail']);
   });
