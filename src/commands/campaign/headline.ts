@@ -24,7 +24,7 @@ import { describeRoutesDown } from './route-analysis.js';
 import { describeLoad, findSettledLoad } from './settled-load.js';
 import { summarize } from './stats/summary.js';
 import { formatLength } from '../../verdict/report/lower-bounds.js';
-import { nameCheck } from '../../verdict/report/result/measurements.js';
+import { nameCheck } from '../../verdict/judge/checks/index.js';
 import { nameCell, nameValue } from './names.js';
 import { nameUndecided } from './undecided.js';
 

@@ -1,7 +1,8 @@
+import { hasTag } from '../../verdict/judge/checks/index.js';
 import { grouped } from '../../verdict/judge/events/grouped.js';
 import type { Limit } from '../../verdict/report/document/model.js';
 import type { Cell, Round, RoundLimit } from './campaign.js';
-import { COURSE_CHECKS, isUnended, wasJudged } from './round.js';
+import { isUnended, wasJudged } from './round.js';
 
 /** A limit of a campaign holds for every round. The judge has decided each one, so nothing is compared here. */
 export interface CampaignLimit extends Pick<Limit, 'name' | 'verdict' | 'expected'> {
@@ -27,7 +28,7 @@ export function foldLimits(cells: readonly Cell[]): CampaignLimit[] {
       const deciding = results.filter((one) => one.verdict === verdict);
       const [shown] = deciding.toSorted((a, b) => (rank(b, b.round) ?? 0) - (rank(a, a.round) ?? 0));
       // Which node led, and on which timeline, differs from round to round.
-      if (!shown || (verdict === 'pass' && COURSE_CHECKS.includes(shown.check))) return [];
+      if (!shown || (verdict === 'pass' && hasTag(shown.check, 'course'))) return [];
       const { check, expected, measured: worst } = shown;
       const of = rounds.filter(wasJudged).length;
       const isSame = results.length === of && results.every(({ measured }) => measured === worst);

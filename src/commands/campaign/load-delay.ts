@@ -1,7 +1,8 @@
 import { formatDuration } from '../../core/units.js';
 import type { Attempt, Cell, Round } from './campaign.js';
-import { COURSE_CHECKS, isUnended } from './round.js';
+import { isUnended } from './round.js';
 import { formatList } from '../../verdict/judge/checks/check.js';
+import { hasTag } from '../../verdict/judge/checks/index.js';
 import { formatLength } from '../../verdict/report/lower-bounds.js';
 import { nameCell } from './names.js';
 
@@ -29,8 +30,7 @@ export function describeUnclearedMiss(round: Round): string | undefined {
   // A stall that cost a leader its key explains a whole further failover.
   const attempts = [round, ...listOtherAttempts(round)].filter(
     ({ failovers = 0, isDisturbed, doubts = [] }) =>
-      failovers <= (round.failovers ?? 0) &&
-      !(isDisturbed && doubts.some(({ check }) => COURSE_CHECKS.includes(check))),
+      failovers <= (round.failovers ?? 0) && !(isDisturbed && doubts.some(({ check }) => hasTag(check, 'course'))),
   );
   const found = listMisses(attempts).find(({ excessMs }) => excessMs > LOAD_DELAY_MS);
   return found && `${found.miss} The machine was busy, but a good repeat excuses at most ${LOAD_DELAY_MS / 1000} s.`;

@@ -17,8 +17,6 @@ import { findClientEnd, findRouteEnd } from '../../verdict/report/lower-bounds.j
 
 /** Why a round is left out whose outage has no end. Its other routes may have come back. */
 export const NO_END = 'the write outage did not end, or could not be measured';
-/** If one of these is undecided, the run may have taken another course, such as a second failover. */
-export const COURSE_CHECKS = ['leader', 'timeline'];
 
 /**
  * Why the times of a run do not enter a distribution; null if they do. Those of a failed run do, since a long outage is
@@ -31,7 +29,7 @@ export function leftOutBecause(result: Pick<RunResult, 'verdict' | 'cause' | 'ch
   const crowded = checks.filter(({ name, isNote }) => name === 'harness-load' && isNote);
   const unmeasured = [...doubts, ...crowded].find(({ name }) => hasTag(name, 'measurement'));
   if (unmeasured) return reasonOf(unmeasured);
-  const isOpenAboutCourse = doubts.length === 0 || doubts.some(({ name }) => COURSE_CHECKS.includes(name));
+  const isOpenAboutCourse = doubts.length === 0 || doubts.some(({ name }) => hasTag(name, 'course'));
   const isJudged = verdict === 'inconclusive' ? !isOpenAboutCourse : verdict === 'pass' || verdict === 'fail';
   if (!isJudged) return cause ?? verdict;
   return timings.writeOutageMs === null ? NO_END : null;

@@ -10,7 +10,7 @@ import { shrink, type Shrunk } from './shrink.js';
 import { omitted, withFewerSteps, withShorterSteps } from './smaller.js';
 import type { ExploreStore } from './store.js';
 import type { Written } from './written.js';
-import { CHECKS } from '../../verdict/judge/checks/index.js';
+import { findDefinition, LIMIT_RULES } from '../../verdict/judge/checks/index.js';
 
 export interface ShrunkFailure extends Shrunk<Written> {
   /** The directory of a run in which the smallest has failed. */
@@ -67,7 +67,8 @@ export async function shrinkFailure(
 /** The scenario without what it says about all its steps, except for the expectation that was missed. */
 function aboutOneCheck({ scenario, check }: Pick<FailedRun, 'scenario' | 'check'>): Written {
   const { expect } = scenario;
-  const others = CHECKS.flatMap(({ name, keysOfAllSteps = [] }) => (name === check ? [] : keysOfAllSteps));
+  const own = findDefinition(check)?.limits ?? {};
+  const others = LIMIT_RULES.flatMap(([key, { isOfAllSteps }]) => (isOfAllSteps && !(key in own) ? key : []));
   const writeOutage = expect.writeOutage === 'promised' ? 'promised' : 'any';
   const staysOut = typeof expect.rejoin === 'string' && check !== 'rejoin' ? { rejoin: 'any' as const } : {};
   return {

@@ -3,7 +3,8 @@ import { grouped } from '../../../verdict/judge/events/grouped.js';
 import type { Measurement } from '../../../verdict/report/document/model.js';
 import { duration, formatCount } from '../../../verdict/report/format.js';
 import { formatLength } from '../../../verdict/report/lower-bounds.js';
-import { compareVerdicts, nameCheck } from '../../../verdict/report/result/measurements.js';
+import { nameCheck } from '../../../verdict/judge/checks/index.js';
+import { compareVerdicts } from '../../../verdict/report/result/measurements.js';
 import type { Cell, ComparisonOutcome, Effect } from '../campaign.js';
 import { describePhaseOfChange } from '../effects.js';
 import {

@@ -7,9 +7,10 @@ import { describeFault } from '../describe-fault.js';
 /** Whether Patroni answered an operation, or a duplicate node, as the fault expects. */
 export const answers = defineCheck({
   name: 'answers',
+  label: 'operation',
+  failureSummary: 'Patroni did not carry out the operation',
   rank: 140,
   tags: ['ends-run'],
-  failureSummary: 'Patroni did not carry out the operation',
   machineCanExplain: true,
   judge: ({ injections }) => {
     const asked = injections.flatMap((injection) => {

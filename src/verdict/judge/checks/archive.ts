@@ -13,9 +13,13 @@ const DIFFERENCES = [
 /** Whether a restore from the WAL archive gives the ledger of the final leader: all of its rows, and no others. */
 export const archive = defineCheck({
   name: 'archive',
+  label: 'archive',
+  failureSummary: 'the archive did not restore the same rows',
+  limits: {
+    archive: { origin: 'prediction', demand: 'dropped', setsCourse: true },
+  },
   rank: 70,
   tags: ['limit'],
-  failureSummary: 'the archive did not restore the same rows',
   machineCanExplain: false,
   needs: { acknowledgedWrites: true },
   judge: (analysis) => {

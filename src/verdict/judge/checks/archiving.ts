@@ -6,8 +6,9 @@ const EXPECTED = 'each new leader archives its WAL';
 /** Whether archive_command has worked on each member that became the leader of a user's cluster. */
 export const archiving = defineCheck({
   name: 'archiving',
-  rank: 80,
+  label: 'archiving',
   failureSummary: 'a new leader could not archive its WAL',
+  rank: 80,
   machineCanExplain: false,
   judge: ({ facts: { archivers } }) => {
     if (archivers.length === 0) return null;

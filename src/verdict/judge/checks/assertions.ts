@@ -4,8 +4,10 @@ import { defineCheck, fail, plural } from './check.js';
 /** Whether the user's own test held. Only its failure is in the history, and no doubt about the run reaches it. */
 export const assertions = defineCheck({
   name: 'assertions',
+  label: 'assertions',
+  failureSummary: 'the test failed',
   rank: 10,
-  tags: ['before-load'],
+  tags: ['before-load', 'of-end', 'told-apart'],
   machineCanExplain: false,
   judge: ({ facts: { testFailed } }) => {
     const [first] = testFailed?.errors ?? [];

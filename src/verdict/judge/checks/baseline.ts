@@ -20,6 +20,8 @@ function expectation(refused: number): string {
  */
 export const baseline = defineCheck({
   name: 'baseline',
+  label: 'baseline',
+  failureSummary: null,
   rank: 380,
   tags: ['measurement'],
   machineCanExplain: true,

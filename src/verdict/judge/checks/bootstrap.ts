@@ -8,6 +8,11 @@ const EXPECTED = 'one initdb, one base backup and one active slot for each repli
 /** How the cluster was made. Two nodes that each bootstrap a cluster are a split-brain before the first write. */
 export const bootstrap = defineCheck({
   name: 'bootstrap',
+  label: 'bootstrap',
+  failureSummary: 'the cluster was not created cleanly',
+  limits: {
+    bootstrap: { origin: 'demonstration', demand: 'kept' },
+  },
   rank: 270,
   tags: ['limit'],
   machineCanExplain: false,

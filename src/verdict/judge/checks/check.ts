@@ -4,7 +4,9 @@ import type { Analysis } from '../analysis.js';
 import { endedUnread } from '../events/facts.js';
 import type { Blindness, ObserverKind } from '../events/observation.js';
 import type { Delay } from '../harness/load-doubt.js';
-import type { Check } from '../run-result.js';
+import type { LimitRule, Subject } from '../limits/limit.js';
+import type { Check, RunResult } from '../run-result.js';
+import type { HarmKind } from '../../hazards/harms.js';
 import type { NodeError } from '../rejoin/node-errors.js';
 import type { Scenario } from '../../../scenario/file/schema.js';
 
@@ -57,22 +59,34 @@ export type CheckTag =
   | 'objective'
   /** A failure that it finds while the run goes on is final, so the run stops waiting once nothing moves. */
   | 'ends-run'
+  /** It judges which node led. If it is undecided, the run may have taken another course, such as a second failover. */
+  | 'course'
+  /** It judges the state at the end, or an application, so its miss has no moment whose log lines would explain it. */
+  | 'of-end'
+  /** A result tells it in a row or a labelled line of its own, and not among the other checks. */
+  | 'told-apart'
   /** It makes no allowance for a harness that was late, so such a run is inconclusive. */
   | 'needs-punctual-harness';
 
 /** One question to a run. */
-export interface CheckDefinition<Name extends string = string> {
+export interface CheckDefinition<Name extends string = string, Key extends Subject = Subject> {
   name: Name;
+  /** The name of its row in a result, in a DBA's words. */
+  label: string;
+  /** Its failure as a clause for the heading of a run or an audit: "a node did not recover". Null: it never fails. */
+  failureSummary: string | null;
+  /** A run's heading, where that depends on the result. False: the harm that the scenario demands did not come. */
+  heading?: (result: RunResult) => string | false;
+  /** The harm that its failure shows, by which warnings about the user's files are matched to it. */
+  harm?: HarmKind;
+  /** The keys of `expect` that it judges, and what becomes of their limits. Every key needs one check. */
+  limits?: { readonly [One in Key]?: LimitRule };
   /**
    * Of several failed checks, the one with the lowest rank is the cause of the run's verdict. Rank a check before
    * those whose failure follows from it. RED.md lists the ranks.
    */
   rank: number;
   tags?: readonly CheckTag[];
-  /** Its keys in `expect` that are about what all steps do together. `explore` drops them when it removes steps. */
-  keysOfAllSteps?: readonly (keyof Scenario['expect'])[];
-  /** Its failure as a clause for an audit's heading: "a node did not recover". */
-  failureSummary?: string;
   /**
    * Whether a machine that cannot keep up may cause what the check finds. harness/load-doubt.ts then looks for proof.
    * False where a failure stands under any load: lost, stale, misrouted, duplicated or unexpected writes. A function
@@ -106,8 +120,10 @@ export interface CheckDefinition<Name extends string = string> {
   judge: (analysis: Analysis, others: readonly Check[]) => Finding | null;
 }
 
-/** Keeps the check's name as a literal type, from which the registry derives `CheckName`. */
-export function defineCheck<const Name extends string>(definition: CheckDefinition<Name>): CheckDefinition<Name> {
+/** Keeps the check's name and its keys of `expect` as literal types, for the registry. */
+export function defineCheck<const Name extends string, Key extends Subject = never>(
+  definition: CheckDefinition<Name, Key>,
+): CheckDefinition<Name, Key> {
   return definition;
 }
 

@@ -6,6 +6,7 @@ import type { Check, Interval } from '../run-result.js';
 import { defineCheck, fail, inconclusive, leaderUnread, pass, type Finding } from './check.js';
 import { delayOfAbsence, type Delay } from '../harness/load-doubt.js';
 import { shareTimers } from '../outage/route-records.js';
+import { excuseClients, isShownToFail } from '../limits/demonstrations.js';
 
 const EXPECTED = 'each client as expected';
 
@@ -14,9 +15,17 @@ type Failure = Miss & { client: ClientOutcome };
 /** Whether each client kept running, recovered, and stayed within `expect.clients`. */
 export const clients = defineCheck({
   name: 'clients',
-  rank: 210,
-  tags: ['limit', 'objective'],
+  label: 'clients',
   failureSummary: 'a driver failed',
+  limits: {
+    clients: {
+      origin: 'demonstration',
+      elsewhere: (expect) => expect.clients !== undefined && excuseClients(expect),
+      demand: ({ expect }) => Object.values(expect.clients ?? {}).some(isShownToFail) && excuseClients(expect),
+    },
+  },
+  rank: 210,
+  tags: ['limit', 'objective', 'of-end', 'told-apart'],
   machineCanExplain: (analysis) => {
     const failures = listFailures(analysis);
     if (failures.length === 0) return analysis.clients.every(({ service }) => !service?.doubt);

@@ -7,6 +7,9 @@ const EXPECTED = 'the nodes form one cluster';
 /** Whether the user's configuration made a cluster at all. */
 export const clusterForms = defineCheck({
   name: 'cluster-forms',
+  label: 'cluster forms',
+  failureSummary: 'the nodes formed no cluster',
+  harm: 'no-cluster',
   rank: 20,
   tags: ['before-load'],
   machineCanExplain: false,

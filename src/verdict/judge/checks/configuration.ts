@@ -12,8 +12,15 @@ const EXPECTED = 'no setting that rules out a pass';
 /** Whether the user's files rule out what the run has shown, or have a part that the test cluster could not run. */
 export const configuration = defineCheck({
   name: 'configuration',
+  label: 'configuration',
+  failureSummary: 'your configuration rules out a pass',
+  heading: ({ causes = [] }) => {
+    const limits = causes.flatMap(({ mistake }) => mistake?.rulesOut ?? []);
+    return `Your configuration rules out ${[...new Set(limits)].join(' and ') || 'a pass'}.`;
+  },
   // What was measured comes first. Its cause then names the same line.
   rank: 900,
+  tags: ['told-apart'],
   machineCanExplain: false,
   askedBy: [],
   judge: (analysis) => {

@@ -21,9 +21,12 @@ const EXPECTED = 'all members: same rows, same timeline';
  */
 export const convergence = defineCheck({
   name: 'convergence',
-  rank: 300,
-  tags: ['rehearsal'],
+  label: 'all nodes back',
   failureSummary: 'a node did not recover',
+  heading: () => 'A node did not recover fully.',
+  harm: 'stuck',
+  rank: 300,
+  tags: ['rehearsal', 'of-end'],
   // A busy machine delays a member. It does not take its settings or its WAL away.
   machineCanExplain: (analysis) => {
     const { facts } = analysis;

@@ -4,9 +4,10 @@ import { defineCheck, inconclusive, judgeCount, leaderUnread, plural } from './c
 /** Rows that exist more than once: a write was applied twice. */
 export const duplicatedWrites = defineCheck({
   name: 'duplicated-writes',
+  label: 'duplicated writes',
+  failureSummary: 'rows were duplicated',
   rank: 120,
   tags: ['ledger'],
-  failureSummary: 'rows were duplicated',
   machineCanExplain: false,
   needs: { acknowledgedWrites: true },
   judge: (analysis) => {

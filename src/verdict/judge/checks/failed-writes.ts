@@ -4,6 +4,16 @@ import { delayOfErrors, findFailingTime } from './no-outage.js';
 /** How many writes of clients failed from the first fault on: for what clients must not notice as an error. */
 export const failedWrites = defineCheck({
   name: 'failed-writes',
+  label: 'failed writes',
+  failureSummary: 'writes failed',
+  heading: ({ writes }) => writes.rejected + writes.indeterminate > 0 && 'Writes failed.',
+  limits: {
+    failedWrites: {
+      origin: 'prediction',
+      demand: 'dropped',
+      follow: () => ({ pause: { failedWrites: undefined }, stop: { failedWrites: undefined } }),
+    },
+  },
   rank: 240,
   tags: ['write-outage', 'speed', 'needs-punctual-harness', 'limit'],
   machineCanExplain: true,

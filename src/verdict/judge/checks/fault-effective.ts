@@ -8,6 +8,8 @@ const EXPECTED = 'every fault proven in force until its heal, and proven gone af
 /** A fault that never took effect tests nothing, however well the cluster looks. */
 export const faultEffective = defineCheck({
   name: 'fault-effective',
+  label: 'fault',
+  failureSummary: null,
   rank: 370,
   tags: ['measurement'],
   machineCanExplain: (analysis) => lapsedOf(analysis).length === 0,

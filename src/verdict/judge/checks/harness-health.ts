@@ -5,6 +5,8 @@ const EXPECTED = 'event loop ≤ 100 ms or 10 % late around the ends of the outa
 /** Whether the harness was on time while it measured. */
 export const harnessHealth = defineCheck({
   name: 'harness-health',
+  label: 'harness health',
+  failureSummary: null,
   rank: 390,
   tags: ['measurement', 'harness'],
   machineCanExplain: true,

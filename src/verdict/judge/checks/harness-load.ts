@@ -8,6 +8,8 @@ import { findLowerBoundMs } from './write-outage.js';
  */
 export const harnessLoad = defineCheck({
   name: 'harness-load',
+  label: 'harness load',
+  failureSummary: null,
   rank: 400,
   tags: ['measurement', 'harness'],
   machineCanExplain: false,

@@ -19,6 +19,9 @@ const POOLS = [
 /** Whether open sessions, or drivers, waited for longer than the cluster was down. */
 export const hungSessions = defineCheck({
   name: 'hung-sessions',
+  label: 'hung sessions',
+  failureSummary: 'open sessions hung',
+  harm: 'hang',
   rank: 220,
   tags: ['objective'],
   machineCanExplain: true,

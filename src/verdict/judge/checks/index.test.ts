@@ -3,7 +3,7 @@ import { judge } from '../judge.js';
 import { scenario, steady } from '../testing/cases.js';
 import { checkOf } from '../testing/check-of.js';
 import { RED_CASES } from '../testing/red-cases.js';
-import { CHECKS, hasTag } from './index.js';
+import { CHECKS, LIMIT_RULES, hasTag } from './index.js';
 
 /** Planted on a real stack: scenarios/planted. */
 const PLANTED: Record<string, string> = {
@@ -117,7 +117,7 @@ it.each([
 });
 
 it('the outage of writes and read-only nodes are about all steps together', () => {
-  expect(CHECKS.flatMap(({ keysOfAllSteps = [] }) => keysOfAllSteps)).toEqual(
+  expect(LIMIT_RULES.flatMap(([key, { isOfAllSteps }]) => (isOfAllSteps ? key : []))).toEqual(
     expect.arrayContaining(['writeOutage', 'readOnly']),
   );
 });

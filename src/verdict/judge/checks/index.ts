@@ -1,3 +1,4 @@
+import type { LimitRule, Subject } from '../limits/limit.js';
 import type { Check } from '../run-result.js';
 import { answers } from './answers.js';
 import { assertions } from './assertions.js';
@@ -97,6 +98,16 @@ export const CHECKS = [
 /** `Check.name` stays a string, since a stored run of another release may have other checks. */
 export type CheckName = (typeof CHECKS)[number]['name'];
 
+type KeysOf<Definition> = Definition extends CheckDefinition<string, infer Key> ? Key : never;
+/** These keys of `expect` are settings for several checks, and no limits. */
+type Settings = 'drill' | 'knownHazards';
+type Unclaimed = Exclude<Subject, KeysOf<(typeof CHECKS)[number]> | Settings>;
+
+/** The compiler names here each key of `expect` that is in no check's `limits`. */
+export const LIMIT_RULES: readonly [Subject, LimitRule][] = CHECKS.flatMap(
+  ({ limits = {} }) => Object.entries(limits) as [Subject, LimitRule][],
+) satisfies [Unclaimed] extends [never] ? unknown : { missingInLimitsOfCheck: Unclaimed };
+
 /** Undefined for a check that only another release has. */
 export function findDefinition(name: string): CheckDefinition | undefined {
   return CHECKS.find((definition) => definition.name === name);
@@ -105,6 +116,11 @@ export function findDefinition(name: string): CheckDefinition | undefined {
 /** Whether the check with that name has one of the tags. */
 export function hasTag(name: string, ...tags: CheckTag[]): boolean {
   return findDefinition(name)?.tags?.some((tag) => tags.includes(tag)) ?? false;
+}
+
+/** Returns the name of a check's row. A check of another release is named by its words. */
+export function nameCheck(name: string): string {
+  return findDefinition(name)?.label ?? name.replaceAll('-', ' ');
 }
 
 /** The result of one check, if the run has it. */

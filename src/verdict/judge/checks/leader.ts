@@ -8,13 +8,27 @@ import { findUnpromoted } from '../failover/promotion.js';
 import { describeUnpromoted } from '../failover/succession.js';
 import { isCutShort } from '../outage/downtime.js';
 import { isForced } from '../failover/forced.js';
+import { allowOtherLeader } from '../limits/limit.js';
+import type { RunResult } from '../run-result.js';
 
 /** Whether another node leads at the end, or the same one, as the scenario expects. */
 export const leader = defineCheck({
   name: 'leader',
+  label: 'leader',
+  failureSummary: 'the leader was not the expected one',
+  heading: describeMissedCourse,
+  limits: {
+    leader: {
+      origin: 'prediction',
+      demand: 'kept',
+      follow: (scenario) => ({ leader: allowOtherLeader(scenario) }),
+      setsCourse: true,
+      isOfAllSteps: true,
+    },
+    winner: { origin: 'demonstration', demand: 'kept', isOfAllSteps: true },
+  },
   rank: 160,
-  tags: ['rehearsal', 'limit', 'ends-run'],
-  keysOfAllSteps: ['leader', 'winner'],
+  tags: ['rehearsal', 'limit', 'ends-run', 'course'],
   machineCanExplain: true,
   waitsFor: ['failover'],
   needs: { sight: ['dcs'], matters: (_blind, analysis) => !isConfirmedByRead(analysis) },
@@ -68,4 +82,14 @@ function describeLeader(analysis: Analysis): string {
   return change
     ? `${change.holder ?? 'Another node'} was the leader for a while, and ${after} is the leader again.`
     : `${leadership.taken ? `No other node took over from ${after}` : `${after} is still the leader`}${why}.`;
+}
+
+export function describeMissedCourse({ leader, failovers = [], nodeNames }: RunResult): string {
+  const { before, after, timelineBefore, timelineAfter } = leader;
+  if (after === null) return 'No node took over.';
+  if (after === before && failovers.every(({ leaderAfter }) => leaderAfter === before))
+    return timelineAfter === timelineBefore
+      ? 'No failover happened.'
+      : `No other node took over, but ${nodeNames?.[after] ?? after} was promoted again.`;
+  return 'The leader changed, and not as the scenario expects.';
 }

@@ -22,10 +22,24 @@ import { sitePromotionsOf } from '../failover/sites.js';
 import { formatLossSpan, measureLossSpanMs } from '../writes/loss-span.js';
 import { describeUnsynced } from '../writes/power-loss.js';
 import { findPromotedWithoutKey } from '../failover/promotion.js';
+import { hasLoss, LOSS } from '../heading/harms.js';
+import { isDemand, LOSS_BY_MODE } from '../limits/limit.js';
 
 /** Acknowledged writes that the final leader does not have. */
 export const lostWrites = defineCheck({
   name: 'lost-writes',
+  label: 'lost writes',
+  failureSummary: 'acknowledged writes were lost',
+  heading: (result) => hasLoss(result) && LOSS,
+  harm: 'loss',
+  limits: {
+    lostWrites: {
+      origin: 'prediction',
+      demand: ({ expect: { lostWrites: bound } }) =>
+        isDemand(bound instanceof Comparison ? bound : bound.async) && { lostWrites: LOSS_BY_MODE },
+      follow: () => ({ loss: { lostWrites: LOSS_BY_MODE } }),
+    },
+  },
   rank: 50,
   tags: ['ledger', 'replication-mode', 'limit', 'objective'],
   machineCanExplain: false,

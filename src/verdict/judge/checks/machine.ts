@@ -7,6 +7,8 @@ const EXPECTED = 'CPU and disk to spare, or no failed check that a busy machine 
 /** Whether the machine could keep up, as far as that may explain failures of the checks before this one. */
 export const machine = defineCheck({
   name: 'machine',
+  label: 'machine',
+  failureSummary: null,
   rank: 360,
   tags: ['machine'],
   machineCanExplain: false,

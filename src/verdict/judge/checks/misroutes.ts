@@ -8,10 +8,18 @@ import { findEarlyMisroutes } from '../routes/proxy-start.js';
 import { unprobedNodes } from '../events/observation.js';
 import { defineCheck, firstIds, inconclusive, judgeCount, formatList, pass, plural } from './check.js';
 import { isPrimary } from '../failover/leader.js';
+import { allowAnyCount } from '../limits/demonstrations.js';
 
 /** Write sessions that a route gave to a read-only node. */
 export const misroutes = defineCheck({
   name: 'misroutes',
+  label: 'misroutes',
+  failureSummary: 'writes were sent to a replica',
+  heading: ({ misroutes }) => misroutes.writeSessionsOnReplica > 0 && 'Writes were sent to a replica.',
+  harm: 'misroutes',
+  limits: {
+    misroutes: { origin: 'demonstration', elsewhere: allowAnyCount('misroutes'), demand: 'dropped', setsCourse: true },
+  },
   rank: 100,
   tags: ['limit-unless-zero'],
   machineCanExplain: false,

@@ -11,6 +11,9 @@ const ON_TIMEOUTS = 'An application with a connect timeout gives up and connects
 /** Whether an application without timeouts would still hang after the recovery. */
 export const neverAnswered = defineCheck({
   name: 'never-answered',
+  label: 'connections',
+  failureSummary: 'some connections were not answered in time',
+  harm: 'unanswered',
   rank: 230,
   machineCanExplain: false,
   needs: { acknowledgedWrites: true },

@@ -3,9 +3,10 @@ import { defineCheck, fail, firstIds, inconclusive, pass, plural } from './check
 /** Whether the heal and the tear-down removed everything that the harness had made. */
 export const nothingLeftBehind = defineCheck({
   name: 'nothing-left-behind',
+  label: 'clean-up',
+  failureSummary: 'the clean-up left something behind',
   rank: 350,
   tags: ['before-load'],
-  failureSummary: 'the clean-up left something behind',
   // A slow tear-down may be the machine's fault. What is found after it is ours.
   machineCanExplain: ({ facts: { leftovers } }) =>
     leftovers.every(({ items, isUnfinished }) => items.length === 0 || isUnfinished === true),

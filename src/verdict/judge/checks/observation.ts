@@ -5,6 +5,8 @@ const EXPECTED = 'no observer blind for 1 s or more from the first fault to the 
 /** Whether every observer that should have seen the failover could. */
 export const observation = defineCheck({
   name: 'observation',
+  label: 'observation',
+  failureSummary: null,
   rank: 410,
   tags: ['measurement', 'harness'],
   machineCanExplain: true,

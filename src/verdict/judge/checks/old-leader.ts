@@ -9,7 +9,10 @@ const EXPECTED = 'the old leader follows the new one';
 /** Whether the old leader came back by itself. Unlike `rejoin`, it does not make the run wait for a node that is stuck. */
 export const oldLeader = defineCheck({
   name: 'old-leader',
+  label: 'old leader',
+  failureSummary: 'the old leader did not come back',
   rank: 290,
+  tags: ['of-end'],
   machineCanExplain: (analysis) => !isStuckUnderAnyLoad(analysis),
   waitsFor: ['recovered'],
   abortCanExplain: (analysis) => isCutShort(analysis) && !isStuckUnderAnyLoad(analysis),

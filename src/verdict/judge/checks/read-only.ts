@@ -5,6 +5,7 @@ import { READ_ONLY } from '../../../core/sqlstates.js';
 import { defineCheck, fail, inconclusive, pass } from './check.js';
 import { judgeReplicas } from './replicas-read-only.js';
 import { findCutOffMs, isCutShort } from '../outage/downtime.js';
+import { allowFailover } from '../limits/limit.js';
 
 const EXPECTED = 'every node refuses writes (25006) until the heal';
 /** At the heal, a node must have refused writes for at least this long. */
@@ -13,9 +14,19 @@ const WATCHED_MS = 3000;
 /** Whether direct writes to all nodes, the former leader included, or to all replicas were refused as read-only. */
 export const readOnly = defineCheck({
   name: 'read-only',
+  label: 'read-only',
+  failureSummary: 'a node was not read-only as expected',
+  limits: {
+    readOnly: {
+      origin: 'prediction',
+      demand: (scenario) => scenario.expect.readOnly === 'everywhere' && allowFailover(scenario),
+      // Whichever node leads, the others have to refuse writes.
+      follow: ({ expect }) => ({ leader: expect.readOnly !== undefined && { readOnly: 'replicas' } }),
+      isOfAllSteps: true,
+    },
+  },
   rank: 250,
   tags: ['limit'],
-  keysOfAllSteps: ['readOnly'],
   // Load can delay a demotion. A write that a node took beside the leader is proof under any load.
   machineCanExplain: ({ scenario }) => scenario.expect.readOnly === 'everywhere',
   needs: { sight: ['probe'] },

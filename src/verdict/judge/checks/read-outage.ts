@@ -14,15 +14,31 @@ import { delayOfAbsence } from '../harness/load-doubt.js';
 import { shareTimers } from '../outage/route-records.js';
 import { readOutageOf } from '../reads/read-outage.js';
 import { delayOfErrors } from './no-outage.js';
+import { isDemand } from '../limits/limit.js';
+import { predictReadOutage } from '../limits/recovery.js';
 
 const OWN_LATENESS = 'the harness itself was late, and no read failed';
 
 /** The longest time without a successful read on the read-only port. */
 export const readOutage = defineCheck({
   name: 'read-outage',
+  label: 'reads',
+  failureSummary: 'reads never came back',
+  heading: ({ timings }) => timings.readOutageMs !== 0 && 'Reads were down for too long.',
+  harm: 'read-outage',
+  limits: {
+    readOutage: {
+      origin: 'prediction',
+      predict: predictReadOutage,
+      demand: ({ expect }) => isDemand(expect.readOutage) && { readOutage: 'any' },
+      follow: ({ expect }) => ({
+        stop: { readOutage: 'any' },
+        pause: expect.readOutage === 'none' && { readOutage: 'any' },
+      }),
+    },
+  },
   rank: 310,
   tags: ['read-route', 'speed', 'limit'],
-  failureSummary: 'reads never came back',
   machineCanExplain: true,
   waitsFor: ['reads'],
   askedBy: ['readOutage'],

@@ -2,6 +2,7 @@ import { routerModelOf } from '../../../cluster/components/router-models.js';
 import { routeOf } from '../../../history/route.js';
 import { hadNoReaders } from '../reads/reads.js';
 import { defineCheck, describeShortfall, fail, firstIds, inconclusive, pass, plural } from './check.js';
+import { allowAnyCount } from '../limits/demonstrations.js';
 
 const capitalize = (text: string) => text.charAt(0).toUpperCase() + text.slice(1);
 
@@ -12,6 +13,11 @@ const capitalize = (text: string) => text.charAt(0).toUpperCase() + text.slice(1
  */
 export const readRouting = defineCheck({
   name: 'read-routing',
+  label: 'read routing',
+  failureSummary: 'reads were not routed as expected',
+  limits: {
+    readsOnPrimary: { origin: 'demonstration', elsewhere: allowAnyCount('readsOnPrimary'), demand: 'dropped' },
+  },
   rank: 340,
   tags: ['read-route'],
   machineCanExplain: true,

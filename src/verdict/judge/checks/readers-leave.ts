@@ -12,6 +12,8 @@ const EXPECTED = 'readers leave a replica that stays behind';
 /** Whether the route for reads gave up a replica that replays nothing, before its fault was healed. */
 export const readersLeave = defineCheck({
   name: 'readers-leave',
+  label: 'readers leave',
+  failureSummary: 'readers stayed on a replica that replayed nothing',
   rank: 330,
   machineCanExplain: false,
   judge: (analysis) => {

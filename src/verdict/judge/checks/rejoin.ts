@@ -5,13 +5,28 @@ import type { Recovery } from '../rejoin/rejoin.js';
 import { describeObstacle, staysOut } from '../rejoin/stuck-node.js';
 import { defineCheck, fail, inconclusive, pass, type Finding } from './check.js';
 import { isCutShort } from '../outage/downtime.js';
+import { ANY_RETURN, predictRejoin } from '../limits/recovery.js';
 
 /** How the target came back after its heal, and how soon. Not judged where the scenario does not ask. */
 export const rejoin = defineCheck({
   name: 'rejoin',
+  label: 'rejoin',
+  failureSummary: 'a node did not come back as expected',
+  heading: ({ rejoin: { node, ms }, nodeNames }) =>
+    node !== null && `${nodeNames?.[node] ?? node} did not come back${ms === null ? '' : ' as expected'}.`,
+  harm: 'stuck',
+  limits: {
+    rejoin: {
+      origin: 'prediction',
+      predict: predictRejoin,
+      demand: ({ expect: { rejoin: bound } }) =>
+        (bound === 'never' || (typeof bound === 'object' && bound.notBefore !== undefined)) && { rejoin: ANY_RETURN },
+      follow: () => ({ leader: { rejoin: undefined } }),
+      isOfAllSteps: true,
+    },
+  },
   rank: 280,
-  tags: ['speed', 'limit'],
-  keysOfAllSteps: ['rejoin'],
+  tags: ['speed', 'limit', 'of-end'],
   // A busy machine delays a node. It neither brings one back nor makes its WAL diverge.
   machineCanExplain: (analysis) =>
     analysis.scenario.expect.rejoin !== 'never' &&

@@ -2,10 +2,18 @@ import { hazardOfStaleWrites } from '../cluster/known-hazards.js';
 import { exactly } from '../../../core/comparison.js';
 import { acknowledgedBy, describePeriods } from '../writes/split-brain.js';
 import { defineCheck, firstIds, judgeCount, formatList } from './check.js';
+import { describeSplitBrain } from '../heading/harms.js';
 
 /** Two nodes that took writes through the read-write port in the same period: the split-brain reached clients. */
 export const routedSplitBrain = defineCheck({
   name: 'routed-split-brain',
+  label: 'routed split-brain',
+  failureSummary: 'a route led writes to two nodes',
+  heading: describeSplitBrain,
+  harm: 'split-brain',
+  limits: {
+    routedStaleWrites: { origin: 'invariant' },
+  },
   rank: 40,
   tags: ['split-brain', 'limit-unless-zero'],
   machineCanExplain: false,

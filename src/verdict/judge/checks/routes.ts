@@ -11,6 +11,9 @@ const EXPECTED = 'each route takes writes before the fault and at the end';
 /** Whether every route of a run with several took writes, came back after the failover, and kept the user's limits. */
 export const routes = defineCheck({
   name: 'routes',
+  label: 'routes',
+  failureSummary: 'a further route to the cluster missed its limit',
+  harm: 'outage',
   rank: 200,
   tags: ['objective', 'ends-run'],
   machineCanExplain: true,

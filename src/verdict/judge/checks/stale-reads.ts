@@ -8,6 +8,11 @@ import { delayOfAbsence } from '../harness/load-doubt.js';
 /** How many reads were stale, or how far behind the worst was. Not judged where the scenario does not ask. */
 export const staleReads = defineCheck({
   name: 'stale-reads',
+  label: 'stale reads',
+  failureSummary: 'reads were not as fresh as expected',
+  limits: {
+    staleReads: { origin: 'prediction', demand: 'dropped' },
+  },
   rank: 320,
   tags: ['speed', 'limit'],
   machineCanExplain: true,

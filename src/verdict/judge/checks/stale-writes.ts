@@ -14,6 +14,7 @@ import { describeUnit } from '../cluster/supervisor.js';
 import { resetsOf } from '../cluster/watchdog.js';
 import { NOT_SERVING } from '../failover/command-causes.js';
 import { listRestarts } from '../events/restarts.js';
+import { describeSplitBrain } from '../heading/harms.js';
 
 /**
  * Writes that a node acknowledged after a newer timeline had taken writes, or after a promotion without the leader key:
@@ -21,6 +22,13 @@ import { listRestarts } from '../events/restarts.js';
  */
 export const staleWrites = defineCheck({
   name: 'stale-writes',
+  label: 'split-brain',
+  failureSummary: 'two nodes took writes',
+  heading: describeSplitBrain,
+  harm: 'split-brain',
+  limits: {
+    staleWrites: { origin: 'invariant', setsCourse: true },
+  },
   rank: 30,
   tags: ['split-brain', 'ledger', 'limit', 'ends-run'],
   machineCanExplain: false,

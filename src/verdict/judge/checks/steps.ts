@@ -10,6 +10,8 @@ const EXPECTED = 'every step ends as the scenario says';
 /** Whether commands, changes of the configuration, surges and waits for a log line had their expected outcome. */
 export const steps = defineCheck({
   name: 'steps',
+  label: 'steps',
+  failureSummary: 'a step did not end as the scenario expects',
   rank: 130,
   tags: ['rehearsal'],
   // A deadline that has passed proves little on a machine that stalled for half of the wait, unless a log says why.

@@ -27,9 +27,13 @@ const SAME: Wanted = { missed: exactly(0), doubled: exactly(0), ahead: exactly(0
 /** Whether a logical subscriber holds the rows of the final leader: each of them, once, and no others. */
 export const subscriber = defineCheck({
   name: 'subscriber',
+  label: 'subscriber',
+  failureSummary: "the consumer's rows differed from the leader's",
+  limits: {
+    subscriber: { origin: 'prediction', demand: 'dropped', setsCourse: true },
+  },
   rank: 60,
   tags: ['limit'],
-  failureSummary: "the consumer's rows differed from the leader's",
   machineCanExplain: false,
   needs: { acknowledgedWrites: true },
   judge: (analysis) => {

@@ -10,6 +10,8 @@ const NONE = 'No other node took over while the fault lasted';
 /** Whether a drill that takes the leader away has tested a failover. */
 export const takeover = defineCheck({
   name: 'takeover',
+  label: 'takeover',
+  failureSummary: 'no node took over',
   rank: 170,
   tags: ['write-outage'],
   machineCanExplain: true,

@@ -1,13 +1,19 @@
 import { defineCheck, fail, inconclusive, pass } from './check.js';
 import { isCutShort } from '../outage/downtime.js';
 import { isForced } from '../failover/forced.js';
+import { describeMissedCourse } from './leader.js';
 
 /** Whether the timeline went up by one, or stayed, as the scenario expects. */
 export const timeline = defineCheck({
   name: 'timeline',
+  label: 'timeline',
+  failureSummary: 'the timeline was not the expected one',
+  heading: describeMissedCourse,
+  limits: {
+    timeline: { origin: 'prediction', demand: 'kept', isOfAllSteps: true },
+  },
   rank: 260,
-  tags: ['limit'],
-  keysOfAllSteps: ['timeline'],
+  tags: ['limit', 'course'],
   machineCanExplain: true,
   waitsFor: ['failover'],
   askedBy: ['timeline'],

@@ -10,9 +10,13 @@ import { judgeDuration } from './durations.js';
  */
 export const twoHolders = defineCheck({
   name: 'two-holders',
+  label: 'virtual IP',
+  failureSummary: 'two hosts had the virtual IP',
+  limits: {
+    twoHolders: { origin: 'prediction', demand: 'dropped', setsCourse: true },
+  },
   rank: 90,
   tags: ['limit'],
-  failureSummary: 'two hosts had the virtual IP',
   machineCanExplain: true,
   askedBy: ['twoHolders'],
   judge: ({ facts, scenario }) => {

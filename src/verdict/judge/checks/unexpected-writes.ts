@@ -4,9 +4,10 @@ import { defineCheck, firstIds, inconclusive, judgeCount, leaderUnread, plural }
 /** Rows that should not exist: definitely rejected, or never sent. Either the database or the harness is wrong. */
 export const unexpectedWrites = defineCheck({
   name: 'unexpected-writes',
+  label: 'unexpected writes',
+  failureSummary: 'the cluster had rows that it had not accepted',
   rank: 110,
   tags: ['ledger'],
-  failureSummary: 'the cluster had rows that it had not accepted',
   machineCanExplain: false,
   needs: { acknowledgedWrites: true },
   judge: (analysis) => {

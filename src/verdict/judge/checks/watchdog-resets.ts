@@ -5,9 +5,13 @@ import { defineCheck, firstIds, inconclusive, judgeCount } from './check.js';
 /** How often an emulated watchdog reset its node. Not judged where the scenario does not ask. */
 export const watchdogResets = defineCheck({
   name: 'watchdog-resets',
+  label: 'watchdog resets',
+  failureSummary: 'the watchdog did not act as expected',
+  limits: {
+    watchdogResets: { origin: 'demonstration', demand: 'kept', isOfAllSteps: true },
+  },
   rank: 150,
   tags: ['limit'],
-  keysOfAllSteps: ['watchdogResets'],
   machineCanExplain: false,
   needs: { sight: ['logs'] },
   judge: ({ scenario, facts }) => {

@@ -19,13 +19,30 @@ import { judgeRouteWrites } from '../routes/route-limits.js';
 import { defineCheck, fail, formatList, inconclusive, pass, WITHIN_ERROR, type Finding } from './check.js';
 import { judgeDuration, type MeasuredDuration } from './durations.js';
 import { NO_FAILED_WRITE } from './no-outage.js';
+import { allowFailover, isDemand } from '../limits/limit.js';
+import { predictOutage } from '../limits/predictions.js';
 
 /** How long no write of the load was acknowledged: T1 → T8. */
 export const writeOutage = defineCheck({
   name: 'write-outage',
+  label: 'write outage',
+  failureSummary: 'writes were down for too long',
+  harm: 'outage',
+  limits: {
+    writeOutage: {
+      origin: 'prediction',
+      predict: predictOutage,
+      demand: (scenario) => isDemand(scenario.expect.writeOutage) && { writeOutage: 'any', ...allowFailover(scenario) },
+      follow: () => ({
+        pause: { writeOutage: 'promised' },
+        stop: { writeOutage: 'any' },
+        'no-restart': { writeOutage: 'none' },
+      }),
+      isOfAllSteps: true,
+    },
+  },
   rank: 180,
-  tags: ['write-outage', 'speed', 'replication-mode', 'limit', 'objective', 'ends-run'],
-  keysOfAllSteps: ['writeOutage'],
+  tags: ['write-outage', 'speed', 'replication-mode', 'limit', 'objective', 'ends-run', 'told-apart'],
   machineCanExplain: true,
   needs: {
     acknowledgedWrites: true,

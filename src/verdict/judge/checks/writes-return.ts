@@ -10,6 +10,8 @@ const EXPECTED = 'writes come back while the fault lasts';
 /** An outage that only the heal ends lasts, in production, until a person acts. So no limit holds for it. */
 export const writesReturn = defineCheck({
   name: 'writes-return',
+  label: 'writes return',
+  failureSummary: 'writes did not come back by themselves',
   rank: 190,
   tags: ['write-outage'],
   machineCanExplain: true,

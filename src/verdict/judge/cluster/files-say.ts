@@ -2,32 +2,16 @@ import type { FileDoubt, FileWarning } from '../../../scenario/file/files-say.js
 import type { HarmKind } from '../../hazards/harms.js';
 import type { Analysis } from '../analysis.js';
 import type { Finding } from '../checks/check.js';
-import type { CheckName } from '../checks/index.js';
+import { findDefinition, hasTag } from '../checks/index.js';
 import { findEndlessOutage, spansHeal } from '../outage/endless.js';
 import { durationOf } from '../outage/outage.js';
 import type { Doubt } from '../run-result.js';
 
 /** Relates the failures of a run to what the rules have said about the user's files (`filesSay` of the scenario). */
 
-/** The harm that a failed check shows. That of any other check is a `failed-check`. */
-const HARM_BY_CHECK: Readonly<Partial<Record<CheckName, HarmKind>>> = {
-  'cluster-forms': 'no-cluster',
-  'stale-writes': 'split-brain',
-  'routed-split-brain': 'split-brain',
-  'lost-writes': 'loss',
-  misroutes: 'misroutes',
-  'write-outage': 'outage',
-  routes: 'outage',
-  'hung-sessions': 'hang',
-  'never-answered': 'unanswered',
-  'read-outage': 'read-outage',
-  rejoin: 'stuck',
-  convergence: 'stuck',
-};
-
 function findHarm(check: string, { scenario }: Analysis): HarmKind {
-  if (check === 'leader' || check === 'timeline') return scenario.expect.leader === 'stays' ? 'failover' : 'outage';
-  return HARM_BY_CHECK[check as CheckName] ?? 'failed-check';
+  if (hasTag(check, 'course')) return scenario.expect.leader === 'stays' ? 'failover' : 'outage';
+  return findDefinition(check)?.harm ?? 'failed-check';
 }
 
 /** Returns the parts of the test cluster that may have caused a failure which the user's cluster does not have. */

@@ -28,16 +28,13 @@ export interface Miss {
   endMs: number;
 }
 
-/** These are about the state at the end, or about an application: no change of the cluster's has missed them. */
-const OF_END = ['rejoin', 'old-leader', 'convergence', 'clients', 'assertions'];
-
 export function findMiss(analysis: Analysis, check: string): Miss {
   const { facts, leadership, ledger, splitBrain, outage, readOutage } = analysis;
   const whole = findStepsTime(facts);
   const isOfStep = check === 'answers' || check === 'steps' || (check === 'leader' && leadership.change === null);
   const refused = isOfStep ? findRefusedStep(analysis) : undefined;
   if (refused) return { check, change: { t: refused.toMs, node: refused.node }, endMs: refused.toMs + HANG_MS };
-  if (OF_END.includes(check)) return { check, endMs: whole.toMs };
+  if (hasTag(check, 'of-end')) return { check, endMs: whole.toMs };
   const [harmed] = check === 'lost-writes' ? ledger.lost : hasTag(check, 'split-brain') ? splitBrain.all.stale : [];
   if (harmed) {
     const takenMs = facts.leaderKeys.find(({ op, t }) => op === 'put' && t > harmed.t)?.t ?? whole.toMs;
@@ -52,7 +49,7 @@ export function findMiss(analysis: Analysis, check: string): Miss {
   const start = time === whole ? undefined : { t: time.fromMs, node: leadership.before ?? '' };
   const changeLine = facts.logs.find(({ t, node }) => t === change?.t && node === change.node)?.line;
   // Another expectation, such as that of fresh reads, can be missed long after the outage.
-  const isOfOutage = hasTag(check, 'write-outage') || ['leader', 'timeline', 'read-outage'].includes(check);
+  const isOfOutage = hasTag(check, 'write-outage', 'course') || check === 'read-outage';
   return {
     check,
     change: change ?? start,

@@ -1,10 +1,11 @@
 import { describeCutOff } from '../../../history/cluster-state.js';
 import { formatList, sentence } from '../checks/check.js';
-import { findDefinition, hasTag, type CheckName } from '../checks/index.js';
+import { findDefinition, type CheckName } from '../checks/index.js';
 import type { ClientOutcome } from '../routes/clients.js';
 import type { Check, RunResult } from '../run-result.js';
 import { tellingCheck } from '../verdict.js';
 import { firstLine } from '../../../core/errors.js';
+import { describeSplitBrain, hasLoss, LOSS } from './harms.js';
 import { tellClient, tellWrites } from './tell-outage.js';
 
 export interface Headline {
@@ -12,27 +13,6 @@ export interface Headline {
   /** Whose outage it tells. The row of that outage then leaves the figures out. */
   tells?: 'writes' | ClientOutcome | undefined;
 }
-
-/** A failed check in a few words without a figure, where its definition has no `failureSummary` that fits. */
-const FAILURES: Readonly<Partial<Record<CheckName, (result: RunResult) => string | false>>> = {
-  'lost-writes': (result) => hasLoss(result) && LOSS,
-  leader: describeLeader,
-  timeline: describeLeader,
-  rejoin: ({ rejoin: { node, ms }, nodeNames }) =>
-    node !== null && `${nodeNames?.[node] ?? node} did not come back${ms === null ? '' : ' as expected'}.`,
-  convergence: () => 'A node did not recover fully.',
-  'read-outage': ({ timings }) => timings.readOutageMs !== 0 && 'Reads were down for too long.',
-  'stale-reads': () => 'Reads were not as fresh as expected.',
-  'failed-writes': ({ writes }) => writes.rejected + writes.indeterminate > 0 && 'Writes failed.',
-  misroutes: ({ misroutes }) => misroutes.writeSessionsOnReplica > 0 && 'Writes were sent to a replica.',
-  'hung-sessions': () => 'Open sessions hung.',
-  'never-answered': () => 'Some connections were not answered in time.',
-  routes: () => 'A further route to the cluster missed its limit.',
-  steps: () => 'A step did not end as the scenario expects.',
-};
-
-const LOSS = 'Acknowledged writes were lost.';
-const SPLIT_BRAIN = 'Two nodes took writes (split-brain).';
 
 /** Whether the run ended so early that only its cause is worth telling. */
 export function hasOnlyCause({ checks, writes, cause, interrupted, noCluster }: RunResult): boolean {
@@ -62,7 +42,7 @@ export function writeHeadline(result: RunResult, isMeasured = !hasOnlyCause(resu
   const isOutageTold = result.verdict !== 'fail' || has('write-outage') || has('clients');
   const tells = !isOutageTold ? undefined : client && (has('clients') || !has('write-outage')) ? client : 'writes';
   const outage = tells === 'writes' ? writes : tells && tellClient(tells, result);
-  const harms = [result.splitBrain.staleWrites > 0 && SPLIT_BRAIN, hasLoss(result) && LOSS];
+  const harms = [describeSplitBrain(result), hasLoss(result) && LOSS];
   const others = failed.filter(({ name }) => name !== 'write-outage' && !(name === 'clients' && client));
   const deciding = tellingCheck('fail', others);
   // A missed limit says enough. The files' ruling then stands with the causes.
@@ -88,29 +68,10 @@ function findNearestClient({ clients = [], checks }: RunResult, hasFailed: boole
   return known.find(({ service }) => service) ?? known[0];
 }
 
-function hasLoss({ writes, clients = [] }: RunResult): boolean {
-  return writes.lost > 0 || clients.some(({ lost }) => lost);
-}
-
 function describeFailure({ name }: Check, result: RunResult): string {
-  if (hasTag(name, 'split-brain') && result.splitBrain.staleWrites > 0) return SPLIT_BRAIN;
-  if (name === 'configuration') {
-    const limits = result.causes?.flatMap(({ mistake }) => mistake?.rulesOut ?? []) ?? [];
-    return `Your configuration rules out ${[...new Set(limits)].join(' and ') || 'a pass'}.`;
-  }
-  const summary = findDefinition(name)?.failureSummary;
-  const own = FAILURES[name as CheckName]?.(result) ?? (summary && sentence(summary.replace(/^a /, 'A ')));
+  const { heading, failureSummary } = findDefinition(name) ?? {};
+  const own = heading ? heading(result) : failureSummary && sentence(failureSummary.replace(/^a /, 'A '));
   return own || 'The run did not go as the scenario expects.';
-}
-
-function describeLeader({ leader, failovers = [], nodeNames }: RunResult): string {
-  const { before, after, timelineBefore, timelineAfter } = leader;
-  if (after === null) return 'No node took over.';
-  if (after === before && failovers.every(({ leaderAfter }) => leaderAfter === before))
-    return timelineAfter === timelineBefore
-      ? 'No failover happened.'
-      : `No other node took over, but ${nodeNames?.[after] ?? after} was promoted again.`;
-  return 'The leader changed, and not as the scenario expects.';
 }
 
 /** A heading is quoted alone, so that of a pass names the parts which the run went without. */

@@ -3,11 +3,19 @@ import { runsElsewhere } from '../../../cluster/topology/project.js';
 import { expectSchema } from '../../../scenario/file/expect-schema.js';
 import type { Adaptation, Scenario } from '../../../scenario/file/schema.js';
 import type { Facts } from '../events/facts.js';
-import { dropDemandedHarm, dropOurFigures } from './demonstrations.js';
-import type { Expect, Limit, Origin, Replacement, Subject } from './limit.js';
+import { LIMIT_RULES } from '../checks/index.js';
+import {
+  isDemand,
+  type Bounds,
+  type Expect,
+  type Limit,
+  type LimitRule,
+  type Origin,
+  type Replacement,
+  type Subject,
+} from './limit.js';
 import { limitLoss, listOptionLimits } from './objectives.js';
-import { followDeparture, listAllDepartures, predictOutage } from './predictions.js';
-import { predictRecovery } from './recovery.js';
+import { listAllDepartures } from './predictions.js';
 
 /** All that a run is held to. */
 export interface LimitList {
@@ -62,17 +70,17 @@ function isAskedByLimit({ isWorstCase, expect }: Scenario): boolean {
 /** A later replacement overrules an earlier one. */
 function listReplacements(scenario: Scenario, facts: Facts): Replacement[] {
   const { expect, stack, isBuiltIn, userOptions } = scenario;
-  const onePrimary = { bounds: { staleWrites: 0, routedStaleWrites: undefined }, origin: 'invariant' } as const;
+  const onePrimary = {
+    bounds: gather((key, { origin }) => origin === 'invariant' && { [key]: undefined }),
+    origin: 'invariant',
+  } as const;
   if (!isBuiltIn && !isAskedByLimit(scenario)) {
     const isOnHosts = stack.project !== undefined && runsElsewhere(stack.project);
     if (!isOnHosts || expect.staleWrites.holds(0)) return [];
     return [{ ...onePrimary, why: 'On hosts and pods two primaries are never a pass' }];
   }
   const replacements = [dropDemandedHarm(scenario)];
-  if (isBuiltIn) {
-    replacements.push(dropOurFigures(expect), ...predictRecovery(scenario, facts), ...predictOutage(scenario, facts));
-    replacements.push(...listAllDepartures(scenario, facts).map((one) => followDeparture(one, scenario)));
-  }
+  if (isBuiltIn) replacements.push(dropOurFigures(expect), ...listPredictions(scenario, facts));
   // As in an audit. A bound of our model must not fail a cluster that meets its owner's limit.
   if (isBuiltIn && userOptions?.rtoMs !== undefined)
     replacements.push({ bounds: { writeOutage: 'any' }, origin: 'prediction', why: 'Your RTO limits the outage' });
@@ -80,8 +88,40 @@ function listReplacements(scenario: Scenario, facts: Facts): Replacement[] {
   return replacements;
 }
 
-/** These decide whether the advice and the hazard of a scenario still fit. */
-const OF_COURSE: readonly Subject[] = ['leader', 'staleWrites', 'misroutes', 'twoHolders', 'subscriber', 'archive'];
+/** Joins the bounds that the rules of all checks give. */
+function gather(ask: (key: Subject, rule: LimitRule) => Bounds | false | undefined): Bounds {
+  const bounds: Bounds = {};
+  for (const [key, rule] of LIMIT_RULES) Object.assign(bounds, ask(key, rule));
+  return bounds;
+}
+
+function dropDemandedHarm(scenario: Scenario): Replacement {
+  const bounds = gather((key, rule) => {
+    if (rule.origin === 'invariant' || rule.demand === 'kept') return false;
+    if (rule.demand !== 'dropped') return rule.demand(scenario);
+    const bound = scenario.expect[key];
+    return [bound, ...Object.values(bound ?? {})].some(isDemand) && { [key]: undefined };
+  });
+  return { bounds, origin: 'prediction', why: 'Your cluster need not show the harm that ours does' };
+}
+
+function dropOurFigures(expect: Expect): Replacement {
+  const bounds = gather(
+    (key, rule) => rule.origin === 'demonstration' && (rule.elsewhere?.(expect) ?? { [key]: undefined }),
+  );
+  return { bounds, origin: 'prediction', why: 'The figures of the scenario were written for our test cluster' };
+}
+
+function listPredictions(scenario: Scenario, facts: Facts): Replacement[] {
+  const predicted = LIMIT_RULES.flatMap(
+    ([, rule]) => (rule.origin === 'prediction' && rule.predict?.(scenario, facts)) || [],
+  );
+  const followed = listAllDepartures(scenario, facts).map(({ kind, why }): Replacement => {
+    const bounds = gather((_key, rule) => rule.origin === 'prediction' && rule.follow?.(scenario)[kind]);
+    return { bounds, origin: 'prediction', why };
+  });
+  return [...predicted, ...followed];
+}
 
 function replace(list: LimitList, { bounds, origin, why }: Replacement): void {
   const changes: string[] = [];
@@ -91,11 +131,11 @@ function replace(list: LimitList, { bounds, origin, why }: Replacement): void {
     Object.assign(limit, { bound, origin });
     if (was === now) continue;
     changes.push(`${limit.subject} is ${now} instead of ${was}`);
-    if (OF_COURSE.includes(limit.subject)) list.hasOtherCourse = true;
+    if (LIMIT_RULES.some(([key, { setsCourse }]) => key === limit.subject && setsCourse)) list.hasOtherCourse = true;
   }
   if (changes.length === 0) return;
-  const last = list.adapted.at(-1);
-  if (last?.why === why) last.what = [last.what, ...changes].join('; ');
+  const same = list.adapted.find((one) => one.why === why);
+  if (same) same.what = [same.what, ...changes].join('; ');
   else list.adapted.push({ what: changes.join('; '), why });
 }
 

@@ -11,18 +11,9 @@ import { whyPostgresEnds } from '../cluster/supervisor.js';
 import type { Facts } from '../events/facts.js';
 import { injectionsOf } from '../events/injections.js';
 import { failoverLimitMs } from '../outage/promised-outage.js';
-import { allowOtherLeader, LOSS_BY_MODE, type Bounds, type Replacement } from './limit.js';
+import type { Replacement } from './limit.js';
 
 /** The limits of a built-in scenario that follow from another configuration. */
-
-const BOUNDS_BY_DEPARTURE: Readonly<Record<Departure['kind'], Bounds>> = {
-  leader: { rejoin: undefined },
-  pause: { writeOutage: 'promised', failedWrites: undefined },
-  stop: { writeOutage: 'any', readOutage: 'any', failedWrites: undefined },
-  loss: { lostWrites: LOSS_BY_MODE },
-  restart: {},
-  'no-restart': { writeOutage: 'none' },
-};
 
 /** Returns the departures that were known before the run, and the one that only the run shows. */
 export function listAllDepartures(scenario: Scenario, facts: Facts): Departure[] {
@@ -35,28 +26,19 @@ export function listAllDepartures(scenario: Scenario, facts: Facts): Departure[]
   return [...known, { kind: 'leader', why }];
 }
 
-export function followDeparture({ kind, why }: Departure, scenario: Scenario): Replacement {
-  const { readOnly, readOutage } = scenario.expect;
-  const bounds = { ...BOUNDS_BY_DEPARTURE[kind] };
-  // Whichever node leads, the others have to refuse writes.
-  if (kind === 'leader') Object.assign(bounds, allowOtherLeader(scenario), readOnly && { readOnly: 'replicas' });
-  if (kind === 'pause' && readOutage === 'none') bounds.readOutage = 'any';
-  return { bounds, origin: 'prediction', why };
-}
-
 /** Replaces our own figure for the outage by the longest that the settings in force explain. */
-export function predictOutage(scenario: Scenario, facts: Facts): Replacement[] {
+export function predictOutage(scenario: Scenario, facts: Facts): Replacement | undefined {
   const { writeOutage, readOnly } = scenario.expect;
   const configuration = configurationOfRun({ facts, scenario });
   const isOurFigure = writeOutage instanceof Comparison && writeOutage.holds(0);
-  if (!isOurFigure || !configuration || !facts.config) return [];
+  if (!isOurFigure || !configuration || !facts.config) return undefined;
   let limitMs = failoverLimitMs(configuration) + restartRoutingMs(facts.config);
   // An outage may go on for as long as a fault that Patroni does not replace a node for.
   const replacedAfterMs = readOnly === 'everywhere' ? Infinity : configuration.patroni.ttlMs;
   for (const { hold } of listFaults(scenario.steps))
     if (hold instanceof Duration && hold.ms < replacedAfterMs) limitMs += hold.ms;
   const why = `With your timers and your route, this failure may cost ${formatBound(limitMs)}`;
-  return [{ bounds: { writeOutage: `< ${Math.ceil(limitMs / 1000)}s` }, origin: 'prediction', why }];
+  return { bounds: { writeOutage: `< ${Math.ceil(limitMs / 1000)}s` }, origin: 'prediction', why };
 }
 
 /** How long the route takes to lead to a server again that it has given up. */

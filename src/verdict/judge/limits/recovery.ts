@@ -8,24 +8,19 @@ import type { Facts } from '../events/facts.js';
 import { injectionsOf } from '../events/injections.js';
 import { failoverLimitMs } from '../outage/promised-outage.js';
 import { hasReadRoute } from '../reads/reads.js';
-import { ANY_RETURN } from './demonstrations.js';
 import type { Replacement } from './limit.js';
 
 /** Replaces a built-in scenario's limits on reads and on the old leader by what another configuration promises. */
-export function predictRecovery(scenario: Scenario, facts: Facts): Replacement[] {
-  const { readOutage, rejoin } = scenario.expect;
-  return [
-    ...(readOutage instanceof Comparison ? [predictReadOutage(scenario, facts)] : []),
-    ...(rejoin === undefined ? [] : [predictRejoin(scenario, facts)]),
-  ];
-}
+
+export const ANY_RETURN = { means: 'any', within: '10min' } as const;
 
 /** Checks that a replica passes only in one role of synchronous replication. A failover deals those roles anew. */
 const BY_SYNC_ROLE = /sync|quorum/;
 
 /** A route for reads promises that they go on while one of its replicas is left. */
-function predictReadOutage(scenario: Scenario, facts: Facts): Replacement {
+export function predictReadOutage(scenario: Scenario, facts: Facts): Replacement | undefined {
   const { readOutage } = scenario.expect;
+  if (!(readOutage instanceof Comparison)) return undefined;
   const { config, start, leaderKeys, reads } = facts;
   const allowAny = (why: string): Replacement => ({ bounds: { readOutage: 'any' }, origin: 'prediction', why });
   const configuration = configurationOfRun({ facts, scenario });
@@ -33,8 +28,7 @@ function predictReadOutage(scenario: Scenario, facts: Facts): Replacement {
   const isOfDcs = ({ node }: { node: string }): boolean =>
     start?.nodes.some(({ name, role }) => name === node && isDcs(role)) ?? false;
   const beyondDcs = injections.filter((one) => !isOfDcs(one));
-  const isUpperLimit = readOutage instanceof Comparison && readOutage.holds(0);
-  if (!config || !configuration || !isUpperLimit || beyondDcs.some(({ target }) => target !== 'leader'))
+  if (!config || !configuration || !readOutage.holds(0) || beyondDcs.some(({ target }) => target !== 'leader'))
     return allowAny('The figure for reads was written for our test cluster');
   if (!hasReadRoute(facts)) return allowAny('Your reads go to the leader, so they are down whenever writes are');
 
@@ -57,7 +51,11 @@ function predictReadOutage(scenario: Scenario, facts: Facts): Replacement {
 }
 
 /** use_pg_rewind promises that a diverged node comes back without a new copy of its data. */
-function predictRejoin({ expect: { rejoin }, stack }: Scenario, { patroniNodes, config }: Facts): Replacement {
+export function predictRejoin(
+  { expect: { rejoin }, stack }: Scenario,
+  { patroniNodes, config }: Facts,
+): Replacement | undefined {
+  if (rejoin === undefined) return undefined;
   const asksForRewind = typeof rejoin === 'object' && rejoin.means === 'rewind' && !rejoin.notBefore;
   if (asksForRewind && writtenIn(stack, patroniNodes, config?.patroni.ttlMs ?? 0).rewind === 'rewinds') {
     const why = 'use_pg_rewind is on, so the old leader needs no new copy of the data';

@@ -1,4 +1,4 @@
-import { findCheck, hasTag, type CheckName } from '../../judge/checks/index.js';
+import { findCheck, hasTag, nameCheck, type CheckName } from '../../judge/checks/index.js';
 import type { Check, RunResult } from '../../judge/run-result.js';
 import { isDoubt, tellingCheck } from '../../judge/verdict.js';
 import type { Measurement } from '../document/model.js';
@@ -13,26 +13,6 @@ const MOST_ROWS = 6;
 const MOST_FURTHER = 3;
 const OLD_LEADER = 'old leader';
 
-/** Checks whose names say little to a DBA. Any other is named by its words. */
-const NAMES: Readonly<Partial<Record<CheckName, string>>> = {
-  'stale-writes': 'split-brain',
-  'routed-split-brain': 'routed split-brain',
-  'read-outage': 'reads',
-  'never-answered': 'connections',
-  'fault-effective': 'fault',
-  'nothing-left-behind': 'clean-up',
-  'two-holders': 'virtual IP',
-  convergence: 'all nodes back',
-  answers: 'operation',
-};
-
-export function nameCheck(name: string): string {
-  return NAMES[name as CheckName] ?? (name === 'read-only' ? name : name.replaceAll('-', ' '));
-}
-
-/** The checks that have a row of their own, or that a labelled line tells of. */
-const TOLD_APART: readonly string[] = ['write-outage', 'clients', 'assertions', 'configuration'] satisfies CheckName[];
-
 /** The main measurements with their limits, and each check that has kept the run from passing. */
 export function listMeasurements(result: RunResult, headline: Headline): Measurement[] {
   const main = new Map<string, Measurement | undefined>([
@@ -42,7 +22,7 @@ export function listMeasurements(result: RunResult, headline: Headline): Measure
     ['leader', measureLeader(result)],
     ['rejoin', measureRejoin(result)],
   ]);
-  const checks = result.checks.filter(({ name }) => !TOLD_APART.includes(name));
+  const checks = result.checks.filter(({ name }) => !hasTag(name, 'told-apart'));
   const missed = listMissed(result, checks, main);
   const outages = listOutages(result, headline);
   const kept = [...main].flatMap(([name, row]) => (row && !missed.has(name) ? { name, row } : []));
