@@ -21,10 +21,14 @@ export interface ToldWrites extends Told {
 const UNTIL_HEAL = 'did not come back until patroni-chaos healed the fault';
 
 /** Undefined where no write was acknowledged. */
-export function tellWrites({ timings, limitsMs, userOptions, writes, checks }: RunResult): ToldWrites | undefined {
+export function tellWrites(result: RunResult): ToldWrites | undefined {
+  const { timings, limitsMs, userOptions, writes, checks, outages = [], route } = result;
   const totals = totalsOf(timings);
   if (!totals) return undefined;
-  const { count, longestMs, totalMs, downAtEnd, isAtLeast } = totals;
+  const { count, totalMs, downAtEnd, isAtLeast } = totals;
+  // Outages with only a moment between them are compared with the limit as one.
+  const ofRoute = outages.filter(({ kind, sender }) => kind === 'route' && sender === (route?.name ?? sender));
+  const longestMs = Math.max(totals.longestMs, ...ofRoute.map(({ measuredMs }) => measuredMs));
   const limitMs = limitsMs?.writeOutage;
   const hasPassed = findCheck(checks, 'write-outage')?.verdict === 'pass';
   // Several short outages can miss a limit together.

@@ -1,4 +1,6 @@
 import { expect, it } from 'vitest';
+import { tellWrites } from '../heading/tell-outage.js';
+import { judge } from '../judge.js';
 import { AT, leaderKill, scenario } from '../testing/cases.js';
 import { checkOf } from '../testing/check-of.js';
 import type { HistoryBuilder } from '../testing/history.js';
@@ -19,6 +21,16 @@ it.each([
   const builder = withoutAcks(leaderKill(), from, from + 8_000).fails({ from: from + 5, to: from + 8_000 });
   const check = checkOf('write-outage', scenario({}, { writeOutage }), builder);
   expect([check.verdict, check.measured]).toEqual([verdict, expect.stringMatching(measured)]);
+});
+
+it.each([
+  [300, '29.1 s'],
+  [5_100, '21.1 s'],
+])('with writes back for %i ms, the heading of a pass has the %s that were compared', (backMs, length) => {
+  const from = AT.firstAck + backMs;
+  const builder = withoutAcks(leaderKill(), from, from + 8_000).fails({ from: from + 5, to: from + 8_000 });
+  const result = judge(scenario({}, { writeOutage: '< 30s' }), builder.events());
+  expect(tellWrites(result)?.sentence).toBe(`Writes were down for ${length}. The scenario's limit is 30 s.`);
 });
 
 it.each([
