@@ -11,9 +11,9 @@ import { simulateTime } from '../../core/testing/simulate-time.js';
 const [BEGIN_MS, END_MS] = [5000, 60_000];
 
 /** The events of a run on a node whose log has lines of these times. */
-async function eventsOf(role: string, times: number[]): Promise<object[]> {
+async function eventsOf(role: string, times: number[], text = 'hello'): Promise<object[]> {
   const logs = vi.fn((sinceWallMs: number) =>
-    Promise.resolve(Readable.from(times.filter((at) => at > sinceWallMs).map((wallMs) => ({ wallMs, text: 'hello' })))),
+    Promise.resolve(Readable.from(times.filter((at) => at > sinceWallMs).map((wallMs) => ({ wallMs, text })))),
   );
   const remoteOf = () => ({ logs, clock: () => Promise.resolve({ offset: 0, unc: 1 }) }) as unknown as Remote;
   const events: object[] = [];
@@ -43,6 +43,12 @@ it.concurrent.for([
 ])('counts the gaps of $role with a log that is $log', async ({ role, times, events }) => {
   simulateTime();
   expect(await eventsOf(role, times)).toMatchObject(role === 'patroni' ? [...events, NO_DECISIONS] : events);
+});
+
+it('reads a coloured line without its colours', async () => {
+  simulateTime();
+  const events = await eventsOf('patroni', [6000], '\u001b[31mERROR\u001b[0m the address is taken');
+  expect(events).toContainEqual(expect.objectContaining({ level: 'error', message: 'the address is taken' }));
 });
 
 it("records an error in a host's journal with its line in the masked copy", async () => {

@@ -1,6 +1,7 @@
 import { createWriteStream, type WriteStream } from 'node:fs';
 import { join } from 'node:path';
 import { finished } from 'node:stream/promises';
+import { stripVTControlCharacters } from 'node:util';
 import type { Clock, ClockOffset } from '../../core/clock.js';
 import { messageOf } from '../../core/errors.js';
 import { escapeReordering } from '../../core/reordering.js';
@@ -193,7 +194,8 @@ export class LogObserver implements Observer {
     record({ kind: 'no-decisions', t: clock.now(), unc: 0, src: 'logs', node: node.name });
   }
 
-  private line({ wallMs, uncMs = 0, text: raw }: LogLine, { offset, unc }: ClockOffset, source?: LogSource): void {
+  private line({ wallMs, uncMs = 0, text: coloured }: LogLine, { offset, unc }: ClockOffset, source?: LogSource): void {
+    const raw = stripVTControlCharacters(coloured);
     this.hasLines = true;
     if (this.file.writableEnded || this.isCopy(raw, source)) return;
     const masked = this.findMask(source).maskLine(raw);
