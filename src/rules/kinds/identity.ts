@@ -13,7 +13,7 @@ export const twoClusters = fileRule('two-clusters', (files) => {
   return {
     title: 'The nodes form separate clusters',
     severity: 'data-loss',
-    text: `the scope, namespace or DCS of ${where} differs from that of ${largest?.label}: they are separate clusters, and each has its own primary`,
+    text: `the scope, namespace or DCS of ${where} differs from that of ${largest?.label}: they would form separate clusters, each with its own primary`,
     cause: inLayout(strangers[0], 'cluster'),
     logged: /nodes\.\w+\.cluster/,
     symptoms: inAnyDrill('split-brain', 'no-cluster'),
@@ -21,14 +21,14 @@ export const twoClusters = fileRule('two-clusters', (files) => {
     fix: {
       edits: [
         byHand(
-          `stop Patroni on ${formatNodes(strangers)}, move the data directory aside, and start it with the scope, namespace and DCS of ${largest?.label}`,
+          `if ${formatNodes(strangers)} belongs to another cluster, leave its file out of \`--config\`; otherwise give it the scope, namespace and DCS of ${largest?.label}`,
         ),
       ],
       preconditions: [
         requirement(`The cluster of ${largest?.label} has the data that you want to keep.`),
         requirement('You have a backup of each primary: each may have writes that the other lacks.'),
       ],
-      cost: 'The node copies all data again. You have to merge its own writes by hand.',
+      cost: 'A node that has run on its own needs a new copy of the data. You have to merge its own writes by hand.',
     },
   };
 });

@@ -90,9 +90,8 @@ const OF_FILES: Row<UserFiles>[] = [
     'two-clusters',
     vary(CASES['namespace-differs']),
     {
-      'stop Patroni on db3, move the data directory aside, and start it with the scope, namespace and DCS of db1': edit(
-        drop('namespace'),
-      ),
+      'if db3 belongs to another cluster, leave its file out of `--config`; otherwise give it the scope, namespace and DCS of db1':
+        edit(drop('namespace')),
     },
   ],
   [
