@@ -368,6 +368,17 @@ const OF_FILES: Row<UserFiles>[] = [
     },
     true,
   ],
+  [
+    'slow-failover',
+    { texts: replaceIn(WAYS.central, [['p.ini', /$/, 'server_login_retry = 40\n']]), objectives: { rtoMs: 60_000 } },
+    {
+      'set `server_login_retry = 1` under [pgbouncer], and reload PgBouncer': edit([
+        'p.ini',
+        'retry = 40',
+        'retry = 1',
+      ]),
+    },
+  ],
 
   ['lost-logical-slot', plant(LOGICAL, IGNORED, NO_SLOTS), LIST_SLOT],
   ['lost-logical-slot', plant(SYNCED, ASYNCHRONOUS, tag(3, 'replicatefrom: db2')), LIST_SLOT],
