@@ -52,6 +52,7 @@ const WITH_MOCKS = [
   'src/infra/setup/without-mmdebstrap.test.ts',
   'src/vitest.test.ts',
   'src/cli/audit/drill.test.ts',
+  'src/cli/scenarios/validate-images.test.ts',
   'src/commands/request/dead-routes.test.ts',
   'src/run/state/restore-routes.test.ts',
 ];

@@ -41,7 +41,8 @@ export async function validateCommand({
     log: printMessage,
     check: async (imported, stack) => {
       const { checkProxies } = await import('../../deployment/sources/check-proxies.js');
-      await checkProxies(imported, stack, printMessage);
+      const chosen = { suite: options.suite ?? stack.suite, versions: { ...stack.versions, ...options.versions } };
+      await checkProxies(imported, chosen, printMessage);
     },
   });
   if (files.length === 0 && !choices.userStack)

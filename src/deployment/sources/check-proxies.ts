@@ -1,10 +1,9 @@
 import { basename } from 'node:path';
-import { packagesOf } from '../../cluster/topology/packages.js';
+import { packagesOf, type WrittenPackages } from '../../cluster/topology/packages.js';
 import { messageOf } from '../../core/errors.js';
 import { connectEngine, type Engine } from '../../infra/docker/engine.js';
-import { ensureImages } from '../../infra/images/images.js';
+import { suiteOfImage } from '../../infra/images/build-context.js';
 import { stackImages } from '../../infra/setup/stack-images.js';
-import type { Scenario } from '../../scenario/file/schema.js';
 import { rewriteHaproxy } from '../programs/haproxy/file.js';
 import { shortPlace } from '../programs/haproxy/files.js';
 import { findInstances } from '../programs/haproxy/load.js';
@@ -17,11 +16,13 @@ import type { ImportedStack } from './import-stack.js';
  */
 export async function checkProxies(
   imported: ImportedStack,
-  stack: Scenario['stack'],
+  stack: WrittenPackages,
   log: (line: string) => void,
 ): Promise<void> {
   const proxies = findInstances(imported.deployment.haproxy).flatMap(({ config }) => config.placed ?? []);
-  const packages = packagesOf(stack);
+  // The twin's other programs play no part in this check, and their images take minutes to build.
+  const all = packagesOf(stack);
+  const packages = all && packagesOf({ suite: suiteOfImage(all, 'haproxy') });
   for (const [text, proxy] of new Map(proxies.map((one) => [rewriteHaproxy(one).text, one]))) {
     const file = proxy.source.files.map(({ path }) => basename(path)).join(', ');
     const places = rewriteHaproxy(proxy).lineNumbers.map((line) => shortPlace(proxy.source, line));
@@ -32,9 +33,7 @@ export async function checkProxies(
       log(`HAProxy has not checked ${file}, since there is no Docker engine: ${messageOf(error)}`);
       continue;
     }
-    const images = packages
-      ? await stackImages(engine, { composeFiles: [], packages }, { log })
-      : await ensureImages(engine, { targets: ['haproxy'], log });
+    const images = await stackImages(engine, { composeFiles: [], packages }, { targets: ['haproxy'], log });
     await checkHaproxy(engine, images.names.haproxy, text, { file, places });
   }
 }

@@ -35,11 +35,11 @@ export interface ImageNeeds {
 export async function stackImages(
   engine: Engine,
   { composeFiles, packages }: ImageNeeds,
-  progress: Progress = {},
+  options: Progress & Pick<ImageOptions, 'targets'> = {},
 ): Promise<StackImages> {
-  if (!packages) return ensureImages(engine, { composeFiles, ...progress });
-  await ensureBaseImages(engine, packages, progress);
-  return ensurePackages(engine, packages, { composeFiles, ...progress });
+  if (!packages) return ensureImages(engine, { composeFiles, ...options });
+  await ensureBaseImages(engine, packages, options);
+  return ensurePackages(engine, packages, { composeFiles, ...options });
 }
 
 /**
