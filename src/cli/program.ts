@@ -129,7 +129,7 @@ export function program(finish: (result: CommandResult) => void): Command {
       ),
     );
   addChoices(cli.command('validate'))
-    .description('check scenarios, your configuration and the chosen versions, without starting a cluster')
+    .description('check scenarios, your configuration and the chosen versions; starts no cluster, but can build images')
     .argument('[name|file.yaml...]', 'scenarios or stack files; with none, only --config is checked')
     .action(
       act(async (files: string[], options: StackOptions) =>

@@ -38,7 +38,7 @@ const EXIT_CODES = formatExitCodes({
 });
 
 const AUDIT_EXAMPLES = {
-  'Check the files in this folder, in seconds and without Docker': 'audit . --static',
+  'Check the files in this folder, without starting a cluster': 'audit . --static',
   'Run the drills on a twin, and hold them to your objectives': 'audit . --rto 45s --rpo 0',
   'Read the files from your hosts, which stay unchanged': 'audit --ssh db1,db2,db3 --static',
   'Read them from a running Compose project, which stays unchanged': 'audit --compose compose.yaml --static',
@@ -95,7 +95,7 @@ export function addAuditCommand(cli: Command, act: Act): void {
     .description(
       'check your configuration: try about a dozen failures on a copy of your cluster, and prove each fix there',
     )
-    .option('--static', 'only what the files show: takes seconds, and needs no Docker', false)
+    .option('--static', 'only what the files show; needs Docker only for Compose and Ansible', false)
     .option('--with-fix <name>', 'also make the fix of this warning, which is only an option; repeatable', collect)
     .addOption(new Option('--stack <file>', 'your own stack, as `import` writes it').conflicts(SOURCES))
     .addOption(CLIENTS_OPTION)
