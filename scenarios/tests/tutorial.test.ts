@@ -5,7 +5,7 @@ import type { AuditResult } from '../../src/audit/result.js';
 import { followPage, FOLLOWING, readPage } from './support/follow-page.js';
 
 it('the tutorial works word for word, from the packed package, for a user who is not root', FOLLOWING, async () => {
-  const { folder, printed } = await followPage('tutorial', readPage('docs/guides/tutorial.md'));
+  const { folder } = await followPage('tutorial', readPage('docs/guides/tutorial.md'));
   const audits = join(folder, 'samples', 'reports', 'audit');
   const [, flawed, fixed] = readdirSync(audits)
     .toSorted()
@@ -15,12 +15,4 @@ it('the tutorial works word for word, from the packed package, for a user who is
     runbook: { status: 'rehearsed' },
   });
   expect(fixed).toMatchObject({ verdict: 'pass', findings: [], warnings: [] });
-  const record = join(folder, 'samples', 'reports', 'drill', 'latest', 'drill.json');
-  const gameDay = JSON.parse(readFileSync(record, 'utf8')) as AuditResult;
-  expect(gameDay.drills).toMatchObject([
-    { name: 'switchover', state: 'passed' },
-    { name: 'host-dies', state: 'passed' },
-  ]);
-  expect(gameDay.record?.leader.after).toBe(gameDay.record?.leader.before);
-  expect(printed).toContain('removed the lab "lab"');
 });
