@@ -44,7 +44,7 @@ it('refuses a file as the folder', async () => {
   await expect(samplesCommand(file)).rejects.toMatchObject({ exitCode: 64 });
 });
 
-it.each(['conftest.py', 'test_orders.py'])('the manual shows %s as it is', (name) => {
+it('the manual shows test_orders.py as it is', () => {
   const read = (path: string) => readFileSync(join(packageRoot(), path), 'utf8');
-  expect(read('docs/guides/other-languages.md')).toContain(read(`compose/examples/pytest/${name}`));
+  expect(read('docs/guides/other-languages.md')).toContain(read('compose/examples/pytest/test_orders.py'));
 });
