@@ -56,6 +56,7 @@ it("the manual's workflow for timing reports uses commands and options that exis
   expect(await Promise.all(callsIn('timing').map(parsed))).toMatchObject([
     { command: 'setup' },
     { command: 'campaign', operands: ['leader-kill'], options: { runs: 10, saveBaseline: true } },
+    { command: 'report', operands: ['reports'] },
   ]);
 });
 
