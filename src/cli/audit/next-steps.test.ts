@@ -3,7 +3,11 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { writeTree, type Tree } from '../../deployment/sources/testing/write-tree.js';
+import { composeVersionOfCommand } from '../../infra/setup/compose-plugin.js';
 import { auditFolder, followSteps, type Truth } from './testing/follow-steps.js';
+
+/** Docker Compose itself reads a project's files. */
+const lacksCompose = (await composeVersionOfCommand()) === null;
 
 const node = (name: string, scope = 'shop', dcs = 'ttl: 30'): string => `scope: ${scope}
 name: ${name}
@@ -46,7 +50,7 @@ const SHOWN = { 'notes/now.txt': 'ttl: 120\nloop_wait: 10\nretry_timeout: 10\n' 
 const COPIES = { 'notes/a.txt': node('a'), 'notes/b.txt': node('b') };
 const ANSWERED = { ...COPIES, 'audit-answers.yaml': '--patroni: [notes/a.txt, notes/b.txt]' };
 
-describe('each printed step gets further', () => {
+describe.skipIf(lacksCompose)('each printed step gets further', () => {
   it.each<[string, Tree, Truth, string[]]>([
     ['a watchdog', { ...NODES, 'patroni.service': UNIT }, { answers: { '--watchdog': 'present' } }, ['2 > 0']],
     ['no watchdog', { ...NODES, 'patroni.service': UNIT }, { answers: { '--watchdog': 'absent' } }, ['2 > 1']],
@@ -97,7 +101,7 @@ describe('each printed step gets further', () => {
   });
 });
 
-describe('files that the user gives', () => {
+describe.skipIf(lacksCompose)('files that the user gives', () => {
   const BROKEN = proxy('option httpchk GET /health');
   const hidden = (name: string): string =>
     `image: shop/patroni, environment: { PATRONI_NAME: ${name}, PATRONI_SCOPE: shop }`;
@@ -165,7 +169,7 @@ it('advises no drill for a custom_conf that it lacks', async () => {
   ]);
 });
 
-describe('an unread image of the database', () => {
+describe.skipIf(lacksCompose)('an unread image of the database', () => {
   it.each([
     [proxy('option httpchk GET /health'), 'writes-to-replicas'],
     [proxy('mode http\n  option httpchk GET /primary'), 'proxy-mode'],
@@ -189,7 +193,7 @@ describe('an unread image of the database', () => {
   });
 });
 
-it('does not take the name of another service for that of a node', async () => {
+it.skipIf(lacksCompose)('does not take the name of another service for that of a node', async () => {
   const audit = (b: string) =>
     auditFolder([
       writeTree({
@@ -201,7 +205,7 @@ it('does not take the name of another service for that of a node', async () => {
   expect([(await audit('b')).exitCode, (await audit('store')).exitCode]).toEqual([0, 2]);
 });
 
-it.each([
+it.skipIf(lacksCompose).each([
   ['case "$1" in\n  # the DCS\n  etcd|zoo*) exec "$@" ;;\nesac\nexec patroni /p.yml', 0],
   ['case ${1:-} in\n  etcd)\n    exec "$@"\n    ;;\n  *) exec patroni /p.yml ;;\nesac', 0],
 ])('follows only the branch of an entrypoint that a service takes (%#)', async (script, code) => {
@@ -216,7 +220,7 @@ it.each([
   expect([exitCode, stdout.includes('small-dcs')]).toEqual([code, true]);
 });
 
-describe('a command that changes the dynamic configuration', () => {
+describe.skipIf(lacksCompose)('a command that changes the dynamic configuration', () => {
   const SLOW = { 'slow.json': '{\n"loop_wait": 5, "failsafe_mode": true,\n"ttl": 120\n}' };
   it.each<[string, number, string | undefined]>([
     ['patronictl -c /p.yml edit-config shop --force -s ttl=120', 1, 'tune.sh:2'],
@@ -245,7 +249,7 @@ describe('a command that changes the dynamic configuration', () => {
   });
 });
 
-describe('an unknown with few values', () => {
+describe.skipIf(lacksCompose)('an unknown with few values', () => {
   const MAYBE = 'if ready; then patronictl edit-config --force -s ttl=120; fi';
   it.each<[Tree, string]>([
     [{ ...NODES, 'patroni.service': UNIT }, 'met with a watchdog device, and missed without a watchdog device'],

@@ -3,8 +3,12 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { composeDirectory } from '../../../core/paths.js';
 import { withTemporaryFolder } from '../../../core/temporary-folder.js';
+import { composeVersionOfCommand } from '../../../infra/setup/compose-plugin.js';
 import { findSources } from '../folder/find-sources.js';
 import { importStack } from '../import-stack.js';
+
+/** Docker Compose itself reads a project's files. */
+const lacksCompose = (await composeVersionOfCommand()) === null;
 
 /** Imports an example with two members and one HAProxy, after adding a line to each of their services. */
 function importWith(line: string) {
@@ -17,7 +21,7 @@ function importWith(line: string) {
   });
 }
 
-it.each([
+it.skipIf(lacksCompose).each([
   ['', false],
   ['restart: "no"', false],
   ['restart: unless-stopped', true],
