@@ -9,7 +9,7 @@ import { summarizeWrites } from '../../src/verdict/report/format.js';
 import { needsMachineAlone, scenarioNamed, scenariosOf } from './support/catalogue.js';
 import { CATALOGUE_REPORTS, latestDirectory, startCli } from './support/cli.js';
 import { orphans } from './support/engine.js';
-import { PLANTED } from './support/planted.js';
+import { PLANTED, rewordPlanted } from './support/planted.js';
 import { skipIfImpossible } from './support/platform.js';
 import { CATALOGUE_STACKS, ofShard, SUITE } from './support/suite.js';
 
@@ -36,7 +36,7 @@ describe.runIf(names.length > 0)('the catalogue on real stacks', () => {
     // Vitest's main process has died.
     process.once('disconnect', () => run.kill());
     const isShown = (line: string) => (SUITE === 'quick' ? END_LINE.test(line) : !EVENT_LINE.test(line));
-    createInterface(run.stderr).on('line', (line) => isShown(line) && process.stderr.write(`${line}\n`));
+    createInterface(run.stderr).on('line', (line) => isShown(line) && process.stderr.write(`${rewordPlanted(line)}\n`));
     const ended = await run;
     exitCodes.push(ended.exitCode);
     results.push(...[JSON.parse(ended.stdout) as RunResult | RunResult[]].flat());

@@ -1,9 +1,11 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { program } from '../../src/cli/program.js';
+import { progressLine } from '../../src/cli/progress.js';
 import { scenariosOf } from './support/catalogue.js';
 import { FILES_BY_SUITE, ofShard } from './support/suite.js';
 import { GROUPS, selectGroups } from './support/groups.js';
+import { rewordPlanted } from './support/planted.js';
 
 it('gives each item to one shard', () => {
   expect(['1/3', '2/3', '3/3'].map((shard) => ofShard([1, 2, 3, 4], shard))).toEqual([[1, 4], [2], [3]]);
@@ -18,6 +20,17 @@ it('runs the default topology in test:catalogue, and the others in test:groups',
   const others = await scenariosOf('groups');
   expect(others).toContain('consul-leader-kill');
   expect([...catalogue, ...others].toSorted()).toEqual((await scenariosOf('all')).toSorted());
+});
+
+it.each([
+  ['frozen-patroni', 'fail', 'planted bug found'],
+  ['frozen-patroni', 'fail (repeated)', 'planted bug found (repeated)'],
+  ['frozen-patroni', 'pass', 'planted bug missed'],
+  ['frozen-patroni', 'inconclusive', 'inconclusive'],
+  ['leader-kill', 'fail', 'fail'],
+])('shows the progress "%s: %s" as "%s"', (name, verdict, shown) => {
+  const line = progressLine('5/5', { name, outcome: `${verdict}, writes down 7.1 s` });
+  expect(rewordPlanted(line)).toBe(`[5/5] ${name}: ${shown}, writes down 7.1 s`);
 });
 
 it('has each file of real tests either in test:release or in one group', () => {

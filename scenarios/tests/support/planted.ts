@@ -1,4 +1,4 @@
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { expect } from 'vitest';
 import { readHistory } from '../../../src/history/read.js';
 import type { RunResult } from '../../../src/verdict/judge/run-result.js';
@@ -79,6 +79,13 @@ export const PLANTED: readonly Planted[] = [
     },
   },
 ];
+
+/** In the line of progress of a planted scenario, says whether its bug was found: its run has to fail. */
+export function rewordPlanted(line: string): string {
+  const [, start = '', scenario, verdict, rest = ''] = /^(\[\d+\/\d+\] (\S+): )(fail|pass)(.*)$/.exec(line) ?? [];
+  if (!PLANTED.some(({ name }) => basename(name) === scenario)) return line;
+  return `${start}planted bug ${verdict === 'fail' ? 'found' : 'missed'}${rest}`;
+}
 
 function listFailed(checks: RunResult['checks']): string[] {
   return checks.filter(({ verdict }) => verdict === 'fail').map(({ name }) => name);
