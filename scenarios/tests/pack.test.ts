@@ -38,6 +38,8 @@ describe('npm pack', () => {
       'dist/index.d.ts',
     ])
       expect(paths).toContain(needed);
+    // No export reaches the declarations of the command line.
+    expect(paths.filter((path) => /^dist\/cli\/.*\.d\.ts$/.test(path))).toEqual([]);
     expect(
       paths.filter((path) => /^(src|reports|node_modules)\/|\/tests?\/|testing\/|\.test\.|tsbuildinfo/.test(path)),
     ).toEqual([
