@@ -59,7 +59,7 @@ export function findSlowestAdmissionMs(cluster: Twin): number {
   const timesMs = cluster.nodes
     .filter(({ ports }) => ports.has('stats'))
     .flatMap(({ name }) => {
-      const sections = sectionsOf(variableOf(cluster, cluster.topology, name, 'CHAOS_OWN_HAPROXY_CFG') ?? '');
+      const sections = sectionsOf(variableOf(cluster, cluster.topology, name, 'CHAOS_OWN_HAPROXY_CFG'));
       const { write, read } = listenersOfStack(sections) ?? {};
       return [write, read].map((listener) => (listener ? predictAdmissionMs(listener, sections) : 0));
     });
