@@ -1,5 +1,5 @@
 /** The four scenarios with the tag `core`, and `leader-kill`. */
-export type Scenario = 'leader-kill' | 'leader-stop' | 'leader-network-loss' | 'patroni-kill' | 'etcd-quorum-loss';
+type Scenario = 'leader-kill' | 'leader-stop' | 'leader-network-loss' | 'patroni-kill' | 'etcd-quorum-loss';
 
 /** A line of the files that match `file`, or a setting that they lack. */
 export type Line = { file: RegExp; text: string } | { lacks: string };

@@ -10,6 +10,7 @@ import { listCells, type Answer, type Line, type Setup } from './cell.js';
  * - HAProxy's time is downinter + (rise − 1) × fastinter, and both are `inter` by default.
  * - keepalived's time is rise × interval + 3.6 × advert_int. `fall` plays no part in admitting a node.
  * - Linux repeats an unanswered connection attempt after 19 s, and then after 35 s. A limit for a virtual IP allows that.
+ * - HAProxy has `maxconn 200`. The load leaves about 50 attempts waiting on a stopped host, and the prober as many again.
  * - A killed Patroni is back within seconds, and PostgreSQL goes on meanwhile.
  * - Without a quorum, the leader stays writable only in failsafe mode.
  */

@@ -100,7 +100,8 @@ function dropDemandedHarm(scenario: Scenario): Replacement {
     if (rule.origin === 'invariant' || rule.demand === 'kept') return false;
     if (rule.demand !== 'dropped') return rule.demand(scenario);
     const bound = scenario.expect[key];
-    return [bound, ...Object.values<unknown>(bound ?? {})].some(isDemand) && { [key]: undefined };
+    const parts: unknown[] = Object.values(bound ?? {});
+    return [bound, ...parts].some(isDemand) && { [key]: undefined };
   });
   return { bounds, origin: 'prediction', why: 'Your cluster need not show the harm that ours does' };
 }
