@@ -12,7 +12,7 @@ import { readSection } from './write-page.js';
 
 /** The generated sections that need no run, by page and name: reference tables, and copies of figures. */
 export function derivedSections(): Record<string, Record<string, string>> {
-  const { faults, expectations, settings } = referenceTables(JSON.parse(scenarioJsonSchema()));
+  const { faults, expectations, settings } = referenceTables(JSON.parse(scenarioJsonSchema('inline')));
   return {
     'README.md': { results: readmeResults() },
     'docs/reference/drivers.md': {

@@ -8,9 +8,13 @@ export function jsonSchemaFile(): string {
   return join(scenariosDirectory(), 'schema.json');
 }
 
-/** The JSON schema of scenario files as users write them: what has a default may be omitted. */
-export function scenarioJsonSchema(): string {
-  const { $schema, ...rest } = z.toJSONSchema(scenarioSchema, { io: 'input', override: withoutSafeIntegers });
+/**
+ * The JSON schema of scenario files as users write them: what has a default may be omitted. A part that occurs twice
+ * is a reference, unless `reused` is `inline`.
+ */
+export function scenarioJsonSchema(reused: 'ref' | 'inline' = 'ref'): string {
+  const options = { io: 'input', reused, override: withoutSafeIntegers } as const;
+  const { $schema, ...rest } = z.toJSONSchema(scenarioSchema, options);
   const title = 'A scenario of patroni-chaos';
   return `${JSON.stringify({ $schema, title, ...rest }, null, 2)}\n`;
 }
