@@ -1,6 +1,7 @@
 import type { OutageSummary } from '../../../src/verdict/judge/outage/record.js';
 import type { RunResult } from '../../../src/verdict/judge/run-result.js';
 import type { Probed } from '../support/prober/probe.js';
+import { SHORTEST_GAP_MS } from '../support/prober/writer.js';
 import type { Cell } from './cell.js';
 import { locateLine } from './files.js';
 
@@ -51,7 +52,9 @@ function compareWithRange({ outage: range }: Cell, outages: readonly OutageSumma
   ];
 }
 
-function compareWithProber(outages: readonly OutageSummary[], gaps: Probed['outages']): string[] {
+function compareWithProber(all: readonly OutageSummary[], gaps: Probed['outages']): string[] {
+  // A moment without writes can lie just before a long outage, and the prober sees one gap for both.
+  const outages = all.filter(({ measuredMs }) => measuredMs >= SHORTEST_GAP_MS);
   const overlaps = (outage: OutageSummary, gap: Probed['outages'][number]): boolean =>
     gap.fromMs < outage.toMs && gap.fromMs + gap.lengthMs > outage.fromMs;
   const reported = outages.map((outage) => ({

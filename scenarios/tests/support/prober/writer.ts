@@ -19,7 +19,7 @@ const CONNECT_TIMEOUT_MS = 2000;
 /** A commit that waits for a standby keeps its backend after we have left, so few may wait, and they wait long. */
 const MOST_WAITING = 8;
 const WRITE_TIMEOUT_MS = 10_000;
-const SHORTEST_GAP_MS = 700;
+export const SHORTEST_GAP_MS = 700;
 
 const readClock = (): number => Math.round(performance.timeOrigin + performance.now());
 
