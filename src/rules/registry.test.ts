@@ -14,10 +14,10 @@ it.each([
   expect(names).toEqual([...new Set(names)]);
 });
 
-it('the manual has the name of every rule, since users accept warnings by it', () => {
+it('the manual has an anchor for every rule, since results link to it and users accept warnings by its name', () => {
   const manual = readFileSync(join(packageRoot(), 'docs/reference/rules.md'), 'utf8');
   const names = PROBLEMS.flatMap(({ name, warn }) => (warn && !name.startsWith('known-bug-') ? name : []));
-  expect(names.filter((name) => !manual.includes(`\`${name}\``))).toEqual([]);
+  expect(names.filter((name) => !manual.includes(`<a id="${name}"></a>\`${name}\``))).toEqual([]);
 });
 
 describe('a hazard', () => {
