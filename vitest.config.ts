@@ -55,6 +55,7 @@ const WITH_MOCKS = [
   'src/cli/scenarios/validate-images.test.ts',
   'src/commands/request/dead-routes.test.ts',
   'src/run/state/restore-routes.test.ts',
+  'src/run/steps/try-leader.test.ts',
 ];
 /** These files divide their scenarios among the shards, or look for what the others left. */
 const IN_EACH_SHARD = tests('catalogue', 'published-bugs', 'exclusive');
