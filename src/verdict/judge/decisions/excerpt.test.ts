@@ -37,6 +37,10 @@ describe('a shape', () => {
     expect(findShape('C-0x55c1cf3b0: login attempt')).toBe(findShape('C-0x7ffbe2a90: login attempt'));
   });
 
+  it("is the same on every day of keepalived's log", () => {
+    expect(findShape('Tue Jan  5 08:07:34 2027: Stopping')).toBe(findShape('Fri Oct 15 18:00:01 2027: Stopping'));
+  });
+
   it('is the same for any numbers, positions, addresses and members', () => {
     const parts = fc.tuple(fc.nat(), fc.ipV4(), fc.constantFrom('patroni1', 'patroni3'));
     const holds = ([number, address, node]: [number, string, string]): void => {

@@ -5,6 +5,8 @@ const LONGEST_SHAPE = 160;
 const PATH = /(?<=^|[ "'=])\/[\w./-]+/g;
 /** Patroni prints None in the place of a member's name. */
 const NO_NAME = /\bNone\b/g;
+/** keepalived begins each line with the weekday and the month. */
+const DAY = /\b(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun) [A-Z][a-z]{2} +(?=\d)/g;
 const HOST = /(?<=host='|:\/\/|server at ")[\w.-]+/g;
 /** WAL positions and files, identifiers, addresses, times and all other numbers, with a short unit. */
 const NUMBER =
@@ -26,6 +28,7 @@ export function createShaper({ start }: Pick<Facts, 'start'>): Shaper {
     if (known !== undefined) return known;
     const words = message
       .replaceAll(SUCCESS, 'zero')
+      .replaceAll(DAY, '')
       .replaceAll(PATH, '#')
       .replaceAll(HOST, '#')
       .replaceAll(NO_NAME, '#');
