@@ -46,7 +46,10 @@ export function explainCause(analysis: Analysis, checks: readonly Check[], bugs:
     all.push(...diagnoseCheck(tellingCheck('fail', ofOutage)));
   }
   const causes = all.map(({ check, sentences, remedies, isComplete }): Cause => {
-    const proven = bugs.filter(({ isShown, mayExplain }) => isShown && mayExplain.includes(check.name));
+    const ofHangs = check.name === 'never-answered' ? analysis.unanswered?.bug : undefined;
+    const proven = bugs.filter(
+      ({ id, isShown, mayExplain }) => isShown && (id === ofHangs || mayExplain.includes(check.name)),
+    );
     const explanation = [...sentences, ...proven.map(({ id }) => `That is the known bug ${id}.`)].join(' ');
     // An audit has the fixes of its rules, and a known bug has its own remedy.
     const hasRemedy = remedies.length > 0 && !isLeftToAudit(check, analysis) && proven.length === 0;
@@ -54,7 +57,7 @@ export function explainCause(analysis: Analysis, checks: readonly Check[], bugs:
       check: check.name,
       finding: sentence(check.reason ?? check.name, analysis.facts.patroniNodes),
       ...(explanation !== '' && { explanation, observed: explanation }),
-      ...(isComplete && { isComplete }),
+      ...((isComplete || ofHangs) && { isComplete: true as const }),
       ...(hasRemedy && { remedy: formatRemedies(remedies), fixes: splitRemedies(remedies) }),
     };
   });

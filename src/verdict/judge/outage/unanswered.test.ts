@@ -51,6 +51,12 @@ describe('a connection without a timeout', () => {
     expect(shownIn(result)).toEqual([BUG]);
   });
 
+  it('that misses an RTO has the bug as its cause', () => {
+    const asked = scenario({ userOptions: { rtoMs: 30_000 }, stack: { versions: { haproxy: 'trixie' } } });
+    const { causes } = judged(untimed(), {}, asked);
+    expect(causes).toMatchObject([{ check: 'never-answered', observed: `That is the known bug ${BUG}.` }]);
+  });
+
   it.each([
     ['just after it began', 200, 'pass', /since the virtual IP had left that host/],
     ['before it began', -2000, 'fail', /for an unknown reason/],
