@@ -281,7 +281,8 @@ function findUnknownValues({ program, args, env }: Process, files: readonly Sour
   ];
   return lines.flatMap((line): Unread[] => {
     const [, before = '', unknown, literal = ''] = /^([^#]*?)(?:\{\{ (\w+) \}\}|\$\{(\w+))/.exec(line.text) ?? [];
-    if (ACCOUNT.test(before + (unknown ?? literal))) return [];
+    // An argument of a command, such as a backup tool's stanza, changes no setting.
+    if (ACCOUNT.test(before + (unknown ?? literal)) || /_command["']?: *["']?[\w/]/.test(before)) return [];
     if (unknown)
       return [{ ...line, name: unknown, why: 'the repository does not have its value', option: '--env-file FILE' }];
     const key = /(\w+):/.exec(before)?.[1]?.toUpperCase();

@@ -291,6 +291,16 @@ configs:
     },
   );
 
+  it.each([
+    ['archive_command: pgbackrest --stanza={{ STANZA }} archive-push %p', []],
+    ['archive_command: {{ STANZA }}', ['node.yml:9 STANZA']],
+    ['synchronous_commit: {{ STANZA }}', ['node.yml:9 STANZA']],
+  ])('lacks the value of a variable in `%s`, and so leaves %j unread', async (line, names) => {
+    const script = withScript('envsubst < /p.yml > /q.yml\nexec patroni /q.yml');
+    const { unread } = await read({ ...script, 'node.yml': `${NODE}${line}\n` });
+    expect([...new Set(unread)]).toEqual(names);
+  });
+
   it('reads here-documents with the variables of each container', async () => {
     const script = `cat > /q.yml <<E\n${NODE}name: $PATRONI_NAME\nE\ncat <<-'E' >> /q.yml\n\t# $A\nE\npatroni /q.yml`;
     const { launches, unread } = await read(withScript(script));
