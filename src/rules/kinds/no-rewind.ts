@@ -37,7 +37,7 @@ export const noRewind: Problem = {
       severity: 'outage',
       text: `${describeLack(subject)} ${HARM}${needsStandby(configuration) ? OF_STRICT_MODE : ''}`,
       isGuess: promises.rejoins === undefined,
-      logged: /wal_log_hints/,
+      logged: /wal_log_hints|forked off current database system timeline|not in this server's history/,
       symptoms: [STAYS_DIVERGED, ...inAnyDrill('stuck')],
       fix,
     };
