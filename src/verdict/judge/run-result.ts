@@ -86,6 +86,8 @@ export interface Timings {
    */
   readOutageMs: number | null;
   readOutage: Interval | null;
+  /** Reads were still down when we healed the fault, so `readOutageMs` is only the least that they take. */
+  isReadOutageAtLeast?: true;
   /** All outages of the write path since the first fault; null: no write was acknowledged. Absent in older runs. */
   writeOutages?: OutageTotals | null;
   /** The longest that a write of the load waited, from the first fault on, however it ended. Absent in older runs. */

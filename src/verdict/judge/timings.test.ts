@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { hasNoTimings, leftOutBecause, neverCameBack } from '../../commands/campaign/round.js';
+import { formatReadOutage } from '../report/format.js';
 import { runIndex } from '../report/run-index/run-index.js';
 import { totals } from '../report/run-index/totals.js';
 import { analyse, type Analysis } from './analysis.js';
@@ -24,6 +25,19 @@ it('keeps the timings where only their explanation crashes', () => {
   expect(timingsOf(analysis)).toMatchObject({ writeOutageMs: 21_110, writeOutages: { count: 1 }, dominant: null });
   expect(timingsOf(analysis).milestones.T8?.atMs).toBe(AT.firstAck);
   expect(runCheck(timings, analysis)).toBeNull();
+});
+
+it.each([
+  [AT.firstAck, '21.1 s'],
+  [AT.streaming, 'at least 28.0 s'],
+])('gives reads that are back at %i ms a length only if they came before the heal', (backMs, text) => {
+  const run = leaderKill()
+    .without(({ kind }) => kind === 'read')
+    .reads({ from: 9000, to: AT.killed + 1, every: 100 })
+    .failedReads({ from: AT.killed + 100, to: backMs, every: 100 })
+    .reads({ from: backMs, to: AT.drain, every: 100 });
+  const asked = scenario({ steps: [{ fault: 'kill', target: 'leader', hold: '22s' }, { heal: 'all' }] });
+  expect(formatReadOutage(judge(asked, run.events()).timings)).toBe(text);
 });
 
 it.each(['outage', 'readOutage', 'milestones', 'phases'] as const)('is inconclusive where %s crashes', (part) => {

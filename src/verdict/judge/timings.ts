@@ -10,7 +10,7 @@ import { outageTotals } from './outage/outage-totals.js';
 import { durationOf, totalOf } from './outage/outage.js';
 import type { Failover, Interval, Timings } from './run-result.js';
 import { missedPromotion } from './failover/promotion.js';
-import { findEndlessOutage } from './outage/endless.js';
+import { findEndlessOutage, findFreeingHeal } from './outage/endless.js';
 import { findWorstCase } from './outage/summaries.js';
 
 const UNKNOWN_TIMINGS: Timings = {
@@ -63,9 +63,14 @@ function worstCaseTimings(analysis: Analysis): Partial<Timings> {
   };
 }
 
-function readTimings({ readOutage: { succeeded, neverEnded, main } }: Analysis): Partial<Timings> {
+function readTimings(analysis: Analysis): Partial<Timings> {
+  const { succeeded, neverEnded, main } = analysis.readOutage;
   const lengthMs = main ? durationOf(main) : 0;
-  return { readOutageMs: succeeded === 0 || neverEnded ? null : lengthMs, readOutage: intervalOf(main) };
+  return {
+    readOutageMs: succeeded === 0 || neverEnded ? null : lengthMs,
+    readOutage: intervalOf(main),
+    ...(main && !neverEnded && findFreeingHeal([main], analysis) && { isReadOutageAtLeast: true }),
+  };
 }
 
 function phaseTimings({ milestones, phases, predictions, harmlessCut }: Analysis): Partial<Timings> {

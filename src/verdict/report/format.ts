@@ -194,7 +194,8 @@ export function formatOutage(ms: number | null): string {
 }
 
 /** The read outage. Its length is null also where it never ended. */
-export function formatReadOutage({ readOutageMs, readOutage }: RunResult['timings']): string {
+export function formatReadOutage({ readOutageMs, readOutage, isReadOutageAtLeast }: RunResult['timings']): string {
+  if (isReadOutageAtLeast) return `at least ${formatOutage(readOutageMs)}`;
   return readOutageMs === null && readOutage
     ? `> ${duration(readOutage.toMs - readOutage.fromMs)}`
     : formatOutage(readOutageMs);
