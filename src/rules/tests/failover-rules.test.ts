@@ -259,10 +259,10 @@ describe('a logical slot', () => {
 
 it('explains a diverged node by the lack of use_pg_rewind, but no other stuck node', async () => {
   const { plan } = await audit(drop('use_pg_rewind'));
-  const { logged } = plan.warnings.find(({ about }) => about === 'no-rewind');
+  const logged = plan.warnings.find(({ about }) => about === 'no-rewind')?.logged;
   const lines = [
     'new timeline 2 forked off current database system timeline 1 before current recovery point 0/3048778',
     'requested WAL segment 000000010000000000000003 has already been removed',
   ];
-  expect(lines.map((line) => logged.test(line))).toEqual([true, false]);
+  expect(lines.map((line) => logged?.test(line))).toEqual([true, false]);
 });
