@@ -119,6 +119,20 @@ describe('the search for the end of an outage', () => {
     void paced.drain();
   });
 
+  it("still tries at the user's silent proxy when its checks admit the new leader, 3 s to 6 s later", async () => {
+    const reachability = new ProxyReachability();
+    reachability.newLeader(performance.now());
+    const { paced, seen } = load({ open: silent, sessions: 0, sparesProxy: true, reachability });
+    paced.start();
+    await pass(3000);
+    for (let second = 3; second < 6; second += 1) {
+      const before = seen.opened;
+      await pass(1000);
+      expect(seen.opened - before).toBeGreaterThanOrEqual(3);
+    }
+    void paced.drain();
+  });
+
   it("leaves the user's silent proxy to the pool, and tries often again once the pool is turned away", async () => {
     const attempts = async (probes: number) => {
       let answer: Open = silent;

@@ -5,6 +5,8 @@ import type { ProxyReachability } from './proxy-reachability.js';
 const ATTEMPTS = 1;
 /** The same once there is a new leader: the end of the outage is near. */
 const HANDOVER_ATTEMPTS = 40;
+/** Each of those waits this much longer than the one before, so that they last for two checks at `inter 3s`. */
+const SPACING_STEP_MS = 8;
 /** Beyond those, the probe tries only if the pool has not tried for this long: its time-out and back-off. */
 const UNWATCHED_MS = 4000;
 
@@ -24,7 +26,8 @@ export class ProxyBudget {
   allowsAttempt(nowMs: number): boolean {
     if (!this.isServerSilent(nowMs)) return true;
     const most = this.reachability?.isHandover(nowMs) ? HANDOVER_ATTEMPTS : ATTEMPTS;
-    return this.spent < most || nowMs - this.operations.lastAttemptMs >= UNWATCHED_MS;
+    const isDue = this.spent < most && nowMs - this.begunMs >= this.spent * SPACING_STEP_MS;
+    return isDue || nowMs - this.operations.lastAttemptMs >= UNWATCHED_MS;
   }
 
   /** The probe begins an attempt. */
