@@ -87,7 +87,7 @@ function paced(context: LoadContext, own: Pick<PacedOptions, 'connectFailed' | '
     record: () => undefined,
     open,
     rotateEveryMs: ROTATE_EVERY_MS,
-    severalHosts,
+    hostTimeoutMs: severalHosts ? settings.connectTimeoutMs : undefined,
     sparesProxy: true,
     identify: settings.readOnly ? undefined : async (session) => (await whoIs(session))?.postmasterStart,
     ...own,

@@ -54,16 +54,38 @@ describe('the search for the end of an outage', () => {
   });
 
   it('gives up silent attempts for newer ones, but not a pass over several hosts', async () => {
-    const abandoned = async (severalHosts: boolean) => {
-      const { paced, seen } = load({ open: silent, severalHosts });
+    const abandoned = async (hostTimeoutMs?: number) => {
+      const { paced, seen } = load({ open: silent, hostTimeoutMs });
       paced.start();
       await pass(1900);
       const count = seen.failed.filter((code) => code === 'ABANDONED').length;
       await paced.drain();
       return count;
     };
-    expect(await abandoned(false)).toBeGreaterThan(0);
-    expect(await abandoned(true)).toBe(0);
+    expect(await abandoned()).toBeGreaterThan(0);
+    expect(await abandoned(2000)).toBe(0);
+  });
+
+  it.each([2300, 2900, 3500, 4900, 5300])('sees a list of silent hosts return after %i ms within 0.5 s', async (backMs) => {
+    const begunMs = Date.now();
+    const isBack = () => Date.now() - begunMs >= backMs;
+    const open: Open = async (signal, progress) => {
+      for (let host = 0; host < 3; host += 1) {
+        if (isBack()) return answering(signal, progress);
+        await new Promise((resolve) => setTimeout(resolve, 2000));
+      }
+      throw Object.assign(new Error('timeout'), { code: 'TIMEOUT' });
+    };
+    let seenMs = Number.POSITIVE_INFINITY;
+    const execute = () => {
+      seenMs = Math.min(seenMs, Date.now() - begunMs);
+      return Promise.resolve(good);
+    };
+    const { paced } = load({ open, execute, hostTimeoutMs: 2000 });
+    paced.start();
+    await pass(backMs + 2500);
+    expect(seenMs - backMs).toBeLessThan(500);
+    await paced.drain();
   });
 
   it('opens at most 25 sessions a second at a node that answers and does not serve', async () => {

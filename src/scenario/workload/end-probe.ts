@@ -13,10 +13,10 @@ export interface EndProbeOptions {
   /** Connections that the probe may hold at the same time. */
   connections: () => number;
   /**
-   * An attempt is one pass over several hosts. A silent one costs its whole time-out before the next is tried, so an
+   * Set if an attempt is one pass over several hosts. A silent one costs this time-out before the next is tried, so an
    * attempt is not given up for a newer one.
    */
-  severalHosts?: boolean | undefined;
+  hostTimeoutMs?: number | undefined;
   /** Absent where there is no proxy, or one of ours with room for all attempts. */
   budget?: ProxyBudget | undefined;
   /** Tells what silence at the proxy means. If absent, a server is assumed to be overloaded. */
@@ -115,13 +115,19 @@ export class EndProbe {
   }
 
   private shouldOpen(nowMs: number): boolean {
-    const { intervalMs, limit, connections, severalHosts, budget } = this.options;
+    const { intervalMs, limit, connections, hostTimeoutMs, budget } = this.options;
     const sinceMs = nowMs - this.begunMs;
     if (sinceMs < intervalMs() || !limit.mayOpen('probe') || this.isBeingAnswered(nowMs)) return false;
     if (this.hangs && nowMs < this.nextIdentityMs) return false;
-    if (nowMs - this.answeredMs < limit.spacingMs(severalHosts)) return false;
+    if (nowMs - this.answeredMs < limit.spacingMs(hostTimeoutMs !== undefined)) return false;
     if (this.held >= connections() || budget?.allowsAttempt(nowMs) === false) return false;
+    // A waiting pass tries a host once in each time-out. Passes that began together would all wait at the same time.
+    if (hostTimeoutMs !== undefined && this.isLatestOpening && sinceMs < hostTimeoutMs / connections()) return false;
     return !this.isSilent || sinceMs >= this.unansweredIntervalMs(nowMs);
+  }
+
+  private get isLatestOpening(): boolean {
+    return [...this.opening].some(({ startMs }) => startMs === this.begunMs);
   }
 
   /** An attempt that was turned away is newer evidence than the silence of earlier attempts. */
@@ -146,7 +152,7 @@ export class EndProbe {
 
   /** Aborts the oldest unanswered attempt to make room for the next one. The attempts of the pool wait longer. */
   private makeRoom(nowMs: number): void {
-    if (this.held < this.options.connections() || this.options.severalHosts) return;
+    if (this.held < this.options.connections() || this.options.hostTimeoutMs !== undefined) return;
     const oldest = [...this.opening].find(({ isHeard }) => !isHeard);
     // The only attempt has its time: no other will show what it would.
     if (oldest?.startMs === this.begunMs && nowMs - this.begunMs < this.unansweredIntervalMs(nowMs)) return;

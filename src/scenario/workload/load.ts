@@ -141,7 +141,7 @@ export function writeLoad(config: WriteLoadConfig, context: LoadContext): PacedL
     ...poolOf(config),
     outageIntervalMs: outagePace(outageIntervalMs, context.pollRate),
     rotateEveryMs: config.rotateEveryMs,
-    severalHosts: target.hosts.length > 1,
+    hostTimeoutMs: target.hosts.length > 1 ? target.connectTimeoutMs : undefined,
     // What a proxy has accepted says nothing about a client that goes past it.
     reachability: target.hosts.length > 1 ? undefined : context.reachability,
     probes,
@@ -217,7 +217,7 @@ export function readLoad(config: ReadLoadConfig, context: LoadContext): PacedLoa
     sparesProxy: context.sparesProxy,
     ...(context.ticker ? { ticker: context.ticker } : {}),
     ...poolOf(config),
-    severalHosts: target.hosts.length > 1,
+    hostTimeoutMs: target.hosts.length > 1 ? target.connectTimeoutMs : undefined,
     probes,
     outageIntervalMs: outagePace(outageIntervalMs, context.pollRate),
     rotateEveryMs: config.rotateEveryMs,

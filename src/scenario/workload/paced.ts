@@ -12,7 +12,7 @@ import type { UntimedConnections } from './untimed.js';
 export type { AttemptResult } from './operations.js';
 
 export interface PacedOptions
-  extends OperationOptions, Pick<EndProbeOptions, 'reachability' | 'identify' | 'severalHosts'> {
+  extends OperationOptions, Pick<EndProbeOptions, 'reachability' | 'identify' | 'hostTimeoutMs'> {
   name: string;
   /** The size of the pool. */
   sessions: number;
@@ -59,7 +59,7 @@ export class PacedLoad {
   private endBeat: () => void = () => undefined;
 
   constructor(private readonly options: PacedOptions) {
-    const { clock, limit, sessions, reachability, identify, severalHosts, probes = PROBES } = options;
+    const { clock, limit, sessions, reachability, identify, hostTimeoutMs, probes = PROBES } = options;
     const { pollRate, rotateEveryMs = ROTATE_EVERY_MS, idleRotateEveryMs = rotateEveryMs } = options;
     this.ticker = options.ticker ?? new Ticker(clock);
     this.intervalMs = 1000 / options.perSecond;
@@ -79,9 +79,9 @@ export class PacedLoad {
       clock,
       limit,
       reachability,
-      budget: options.sparesProxy && !severalHosts ? new ProxyBudget(this.operations, reachability) : undefined,
+      budget: options.sparesProxy && hostTimeoutMs === undefined ? new ProxyBudget(this.operations, reachability) : undefined,
       identify,
-      severalHosts,
+      hostTimeoutMs,
       intervalMs: this.outageIntervalMs,
       connections: () => probes,
       adopt: (session) => this.pool.adopt(session),
