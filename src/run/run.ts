@@ -40,7 +40,7 @@ import { PARTS } from './parts/registry.js';
 import { allowanceForData } from './data/database.js';
 import { startActions } from './steps/start-actions.js';
 import { requireCommandsAllowed, requireServicesAllowed } from '../scenario/file/commands.js';
-import { NoClusterError } from '../targets/stack/no-cluster.js';
+import { NoClusterError, weighNoCluster } from '../targets/stack/no-cluster.js';
 import { protectState } from './state/protect.js';
 import { keepApart } from './state/keep-apart.js';
 import { listLastingParameters } from './steps/change.js';
@@ -81,12 +81,14 @@ export async function runScenario(options: RunOptions): Promise<RunOutcome> {
   const run = new Run(options, directory, recorder, origin, signal, (error) => stop.abort(error), startedAt);
   // Loaded while the stack goes down, when this thread has nothing else to do.
   const loadJudge = () => Promise.all([import('../verdict/judge/judge.js'), import('./output/reports.js')]);
-  const failure = await run.carryOut(() => void loadJudge().catch(() => undefined));
+  const ended = await run.carryOut(() => void loadJudge().catch(() => undefined));
   await recorder.close();
   const [{ judge }, { writeReports }] = await loadJudge();
   // A run that ended before it had a stack has neither in its history.
   const known = { startedAt: startedAt.toISOString(), seed: options.seed };
   const result = { ...judge(options.scenario, recorder.events, packageVersion()), ...known };
+  const failure = weighNoCluster(ended, result.verdict);
+  if (failure) failure.message = recorder.mask.maskMessage(failure.message);
   // A full disk must not hide the verdict.
   const unwritten = await writeReports(directory, result, recorder.events, options.reproduce)
     .then(() => directory.markLatest())

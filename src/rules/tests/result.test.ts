@@ -5,6 +5,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { describeForegone } from '../../cli/run/foregone.js';
 import { resolveChoices } from '../../commands/request/choices.js';
+import type { ClusterProblem } from '../../history/no-cluster.js';
 import { commandsOf } from '../../run/output/reproduce.js';
 import { findScenario } from '../../scenario/file/find.js';
 import { scenarioSchema, type Scenario } from '../../scenario/file/schema.js';
@@ -181,6 +182,20 @@ describe('a question', () => {
     expect(asked.text).toMatch(/bind 127.0.0.1:5000 \(haproxy.cfg:\d+\)/);
     answer(folder, asked, 'If so');
     expect((await run(folder)).text).toMatch(/^PASS .*Accepted bind \(haproxy.cfg:\d+\): the applications run on/);
+  });
+
+  it('is asked before pg_hba is blamed for a cluster that did not form, if no file has the real one', async () => {
+    const ignored = above('tags:', 'pg_hba: [host all all 0.0.0.0/0 md5]');
+    const scenario = await prepare(write(all(replace(/^ {2}pg_hba:\n( {4}.*\n)+/gm, ''), ignored)));
+    const judgeStart = (problem: ClusterProblem): RunResult => {
+      const aborted = { id: 1, t: 9000, unc: 0, src: 'runner', code: 'NO_CLUSTER', message: '' };
+      const noCluster = { primaries: [], problems: [problem] };
+      return judge(scenario, [{ ...aborted, kind: 'aborted', reason: 'error', noCluster }]);
+    };
+    const refused = judgeStart({ node: 'patroni2', text: 'refused', sign: 'replication-refused', logLine: 'no entry' });
+    expect(refused.verdict).toBe('inconclusive');
+    expect(refused.questions?.[0]?.text).toContain('If pg_hba.conf is as assumed');
+    expect(judgeStart({ node: 'patroni1', text: 'down', logLine: 'min_wal_size is too small' }).verdict).toBe('fail');
   });
 
   it.each(['REASON', 'reason', 'TODO', '<why>', '...'])('takes no %s for an answer', async (reason) => {

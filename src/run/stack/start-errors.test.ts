@@ -6,7 +6,7 @@ import { exitCodeOf } from '../../cli/exit-code.js';
 import { WaitTimeout } from '../../core/wait.js';
 import type { HistoryEvent } from '../../history/events.js';
 import type { ClusterProblem } from '../../history/no-cluster.js';
-import { NoClusterError } from '../../targets/stack/no-cluster.js';
+import { NoClusterError, weighNoCluster } from '../../targets/stack/no-cluster.js';
 import { judge } from '../../verdict/judge/judge.js';
 import { scenario } from '../../verdict/judge/testing/cases.js';
 import { locateProblems } from './locate-problems.js';
@@ -80,6 +80,23 @@ it('fails a run whose configuration formed no cluster, and quotes the error once
   expect(result).toMatchObject({ verdict: 'fail', checks: [{ name: 'cluster-forms', verdict: 'fail' }] });
   expect(result.cause).toBe(`patroni1 is out, and patroni2 is out: “${TOO_SMALL}”. See min_wal_size.`);
   expect(exitCodeOf([{ result, failure }])).toBe(1);
+});
+
+it('leaves it open whether a configuration forms a cluster, if a file that was not read may decide that', () => {
+  const doubt = { reason: 'Dockerfile was not read.', step: 'Give pg_hba.conf.', affects: [], mayCause: ['no-cluster'] };
+  const { code, message, noCluster } = failWith(PROBLEM);
+  const base = { id: 1, t: 9000, unc: 0, src: 'runner' };
+  const aborted: HistoryEvent = { ...base, kind: 'aborted', reason: 'error', code, message, noCluster };
+  const result = judge({ ...scenario(), filesSay: { doubts: [doubt], warnings: [] } }, [aborted]);
+  expect(result).toMatchObject({
+    verdict: 'inconclusive',
+    headline: 'The test cluster did not form, but it may differ from yours.',
+    questions: [{ text: 'Dockerfile was not read. Give pg_hba.conf.' }],
+  });
+  expect(result.cause).toContain(TOO_SMALL);
+  const failure = weighNoCluster(failWith(PROBLEM), result.verdict);
+  expect(failure?.message).toMatch(/^the test cluster did not form, but it may differ from yours: patroni1 is out/);
+  expect([failure?.exitCode, exitCodeOf([{ result, failure }])]).toEqual([2, 2]);
 });
 
 it("adds the nodes' errors to a wait that ran out", async () => {

@@ -14,14 +14,26 @@ import { wayChecks } from './no-way.js';
 import type { DcsLooks } from './no-dcs.js';
 import type { Refusals } from './refusals.js';
 
-/** The user's configuration forms no cluster that clients can use: exit 1. */
+/** The user's configuration forms no cluster that clients can use: exit 1, or 2 if that is not certain. */
 export class NoClusterError extends ChaosError {
-  constructor(readonly noCluster: NoCluster) {
-    super(`this configuration forms no working cluster: ${describeProblems(noCluster.problems)}`, {
+  constructor(
+    readonly noCluster: NoCluster,
+    isCertain = true,
+  ) {
+    const what = isCertain
+      ? 'this configuration forms no working cluster'
+      : 'the test cluster did not form, but it may differ from yours';
+    super(`${what}: ${describeProblems(noCluster.problems)}`, {
       code: 'NO_CLUSTER',
-      exitCode: ExitCode.violated,
+      exitCode: isCertain ? ExitCode.violated : ExitCode.inconclusive,
     });
   }
+}
+
+/** Returns the failure of a run, which may claim no more than the run's verdict. */
+export function weighNoCluster(failure: ChaosError | null, verdict: string): ChaosError | null {
+  if (!(failure instanceof NoClusterError) || verdict !== 'inconclusive') return failure;
+  return new NoClusterError(failure.noCluster, false);
 }
 
 export interface Member {

@@ -68,6 +68,8 @@ export function summarizeRun(analysis: Analysis, verdict: Verdict, checks: reado
         ? 'This machine cannot sustain the load of the scenario: no fault was injected.'
         : 'This machine could not keep up: the run was aborted during its faults.',
     );
+  if (facts.aborted?.noCluster && verdict === 'inconclusive')
+    return summarize('The test cluster did not form, but it may differ from yours.');
   if (neverBegan(facts))
     return summarize(facts.aborted?.noCluster ? 'This configuration formed no cluster.' : 'The run never began.');
   const [headline, details] = describeResult(analysis, verdict, checks);

@@ -25,7 +25,7 @@ import { settingsOf } from './cluster/effective-settings.js';
 import { NO_WRITES } from './writes/ledger.js';
 import type { Check, RunResult } from './run-result.js';
 import { commitsWithoutStandby } from './writes/unprotected-commits.js';
-import { causeOf, listDoubtedFailures, listStandingFailures, mergeVerdicts } from './verdict.js';
+import { causeOf, dependsOnFiles, listDoubtedFailures, listStandingFailures, mergeVerdicts } from './verdict.js';
 import { sitePromotionsOf } from './failover/sites.js';
 import { dataOptionsOf } from '../../scenario/file/data.js';
 import { lacksStandby } from './outage/no-standby.js';
@@ -61,8 +61,8 @@ export function judge(written: Scenario, events: readonly HistoryEvent[], harnes
   for (const definition of CHECKS) {
     const own = hasTag(definition.name, 'objective') ? analysis.withoutObjectives : null;
     const check = pickWorse(runCheck(definition, analysis, checks), own && runCheck(definition, own, checks));
-    const isShown = !neverBegan(facts) || (hasTag(definition.name, 'before-load') && check?.verdict === 'fail');
-    if (check && isShown) checks.push(check);
+    const hasFound = check && (check.verdict === 'fail' || dependsOnFiles(check));
+    if (check && (!neverBegan(facts) || (hasTag(definition.name, 'before-load') && hasFound))) checks.push(check);
   }
   const placed = events.find((event) => event.kind === 'placement');
   const compared = events.findLast((event) => event.kind === 'state-compared');

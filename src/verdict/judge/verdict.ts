@@ -27,8 +27,14 @@ export function canTurn({ explainsMs = Infinity }: Doubt, { excessMs = 0 }: Find
 export function listStandingFailures({ facts: { aborted }, scenario }: Analysis, checks: readonly Check[]): Check[] {
   if (!aborted) return [];
   const failed = checks.filter(({ name, verdict }) => verdict === 'fail' && name !== 'nothing-left-behind');
-  if (scenario.expect.drill || aborted.noCluster || aborted.reason === 'inconclusive') return failed;
+  if (aborted.noCluster) return [...failed, ...checks.filter(dependsOnFiles)];
+  if (scenario.expect.drill || aborted.reason === 'inconclusive') return failed;
   return failed.filter(({ name }) => name === 'assertions');
+}
+
+/** Whether the check found a failure that may come from a difference between the test cluster and the user's. */
+export function dependsOnFiles({ found, doubts = [] }: Check): boolean {
+  return found?.verdict === 'fail' && doubts.some(({ kind }) => kind === 'configuration');
 }
 
 /**

@@ -29,7 +29,9 @@ export function listPossibleCauses(check: string, finding: Finding, analysis: An
   // If the cluster itself had no leader for too long, no other route would have helped.
   const isCause = (mayCause: readonly string[]): boolean =>
     mayCause.includes(harm) || (mayCause.includes(`${harm}-of-route`) && !finding.isMissedOnAnyRoute);
-  return doubts.filter(({ mayCause }) => isCause(mayCause));
+  return doubts.filter(
+    ({ mayCause, rule }) => isCause(mayCause) && (rule === undefined || rule === findMistake(check, analysis)?.rule),
+  );
 }
 
 /** Returns the mistake in the user's files that explains a failed check. A guess explains only what nothing else does. */
