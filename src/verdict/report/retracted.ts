@@ -13,6 +13,8 @@ export interface Tested extends VersionStamp {
   hasSeveralFailovers?: boolean;
   isBusyCampaign?: boolean;
   hasBaseline?: boolean;
+  /** A driver or a service ran beside the load, or a session of the load hung. */
+  mayHaveHung?: boolean;
 }
 
 /**
@@ -20,6 +22,16 @@ export interface Tested extends VersionStamp {
  * a run again is not enough: its faults may not have been at their worst, or too little was recorded.
  */
 const RETRACTIONS: readonly { by: string; kind: string; applies: (tested: Tested) => boolean }[] = [
+  {
+    by: '0.15.0',
+    kind: 'with --rto in strict synchronous mode',
+    applies: ({ userOptions, isStrict }) => userOptions?.rtoMs !== undefined && isStrict,
+  },
+  {
+    by: '0.15.0',
+    kind: 'with --rto and a client or a hung session',
+    applies: ({ userOptions, hasService, mayHaveHung = hasService }) => userOptions?.rtoMs !== undefined && mayHaveHung,
+  },
   { by: '0.14.0', kind: 'with --rto', applies: ({ userOptions }) => userOptions?.rtoMs !== undefined },
   { by: '0.14.0', kind: 'in strict synchronous mode', applies: ({ isStrict }) => isStrict },
   {
@@ -62,6 +74,7 @@ export function describeRetractedRun(result: RunResult): string | undefined {
     ...result,
     isStrict: settings?.['synchronous_mode_strict'] === 'on',
     hasService: result.clients?.some(({ service }) => service) === true,
+    mayHaveHung: (result.clients?.length ?? 0) + (result.hungSessions?.length ?? 0) > 0,
     hasSeveralRoutes: (result.routes?.length ?? 0) > 1,
     hasSeveralFailovers: (result.failovers?.length ?? 0) > 1,
   });
