@@ -66,7 +66,7 @@ describe('the search for the end of an outage', () => {
     expect(await abandoned(2000)).toBe(0);
   });
 
-  it.each([2300, 2900, 3500, 4900, 5300])('sees a list of silent hosts return after %i ms within 0.5 s', async (backMs) => {
+  it.each([2300, 2900, 3500, 4900, 5300])('sees silent hosts return after %i ms within 0.5 s', async (backMs) => {
     const begunMs = Date.now();
     const isBack = () => Date.now() - begunMs >= backMs;
     const open: Open = async (signal, progress) => {

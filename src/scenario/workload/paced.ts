@@ -75,11 +75,12 @@ export class PacedLoad {
       keepReadOnlySession: (session) =>
         this.operations.isOutage(clock.now()) && this.probe.keepReadOnlySession(session),
     });
+    const hasBudget = options.sparesProxy && hostTimeoutMs === undefined;
     this.probe = new EndProbe(sessions, this.operations, {
       clock,
       limit,
       reachability,
-      budget: options.sparesProxy && hostTimeoutMs === undefined ? new ProxyBudget(this.operations, reachability) : undefined,
+      budget: hasBudget ? new ProxyBudget(this.operations, reachability) : undefined,
       identify,
       hostTimeoutMs,
       intervalMs: this.outageIntervalMs,
