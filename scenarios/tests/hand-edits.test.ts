@@ -45,7 +45,7 @@ it("announces and copies edits by hand, and runs the plan's last line as printed
     expect([state, record?.leader.after], stderr).toEqual(['complete', record?.leader.before]);
     const differences = record?.differences?.map((one) => one.text).join('\n') ?? '';
     for (const name of [LINE, 'log_lock_waits', 'temp_buffers']) expect(differences).toContain(name);
-    const copies = join(/earlier files are in (.*)/.exec(differences)?.[1] ?? '', 'db1');
+    const copies = join(/earlier files, with their secrets, are in (.*)/.exec(differences)?.[1] ?? '', 'db1');
     expect(
       readdirSync(copies)
         .map((name) => readFileSync(join(copies, name), 'utf8'))
