@@ -67,8 +67,8 @@ describe('the search for the end of an outage', () => {
   });
 
   it.each([2300, 2900, 3500, 4900, 5300])('sees silent hosts return after %i ms within 0.5 s', async (backMs) => {
-    const begunMs = Date.now();
-    const isBack = () => Date.now() - begunMs >= backMs;
+    const begunMs = performance.now();
+    const isBack = () => performance.now() - begunMs >= backMs;
     const open: Open = async (signal, progress) => {
       for (let host = 0; host < 3; host += 1) {
         if (isBack()) return answering(signal, progress);
@@ -78,7 +78,7 @@ describe('the search for the end of an outage', () => {
     };
     let seenMs = Number.POSITIVE_INFINITY;
     const execute = () => {
-      seenMs = Math.min(seenMs, Date.now() - begunMs);
+      seenMs = Math.min(seenMs, performance.now() - begunMs);
       return Promise.resolve(good);
     };
     const { paced } = load({ open, execute, hostTimeoutMs: 2000 });
