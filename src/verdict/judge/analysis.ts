@@ -1,13 +1,12 @@
-import { recordedDcs } from '../../cluster/components/dcs-models.js';
 import { consumersOf, type ConsumerFacts } from './writes/consumers.js';
-import type { EffectiveConfig, HistoryEvent } from '../../history/events.js';
+import type { HistoryEvent } from '../../history/events.js';
 import { traitsOf } from '../../scenario/faults/registry.js';
 import type { Scenario } from '../../scenario/file/schema.js';
-import { sinceFailsafe } from './bounds/after-failsafe.js';
+import { predictionInput, type PredictedFrom } from './bounds/prediction-input.js';
 import { indexFacts, type Facts } from './events/facts.js';
 import { failoversOf, rejoinRuleOf, withRejoin, withRejoinPhase, type FailoverFacts } from './failover/failovers.js';
 import { harnessHealthOf, type HarnessHealth } from './harness/harness.js';
-import { hits, hitsDcsLeader, killedAfterMs, type Injection } from './events/injections.js';
+import { hits, type Injection } from './events/injections.js';
 import { causesOf } from './failover/command-causes.js';
 import { leadershipOf, type Leadership } from './failover/leader.js';
 import { ledgerOf, type Ledger } from './writes/ledger.js';
@@ -16,28 +15,17 @@ import { milestonesOf, type Milestones } from './failover/milestones.js';
 import { misroutesOf, type Misroutes } from './routes/misroutes.js';
 import { blindnessOf, type Blindness } from './events/observation.js';
 import { phasesOf, type Phases } from './failover/phases.js';
-import {
-  failureModeOf,
-  predict,
-  type FailureMode,
-  type PredictionInput,
-  type Predictions,
-} from './failover/predictions.js';
+import { failureModeOf, predict, type Predictions } from './failover/predictions.js';
 import { readOutageOf, type ReadOutage } from './reads/read-outage.js';
 import { rejoinOf, type RejoinFacts } from './rejoin/rejoin.js';
 import { routesOf, type RouteFacts } from './routes/route-outcomes.js';
-import { lastBefore } from './events/sorted.js';
 import { splitBrainOf, type SplitBrain } from './writes/split-brain.js';
 import { staleReadsOf, type StaleReads } from './reads/stale-reads.js';
 import { writeOutageOf, type WriteOutage } from './outage/write-outage.js';
-import { membersAt, siteOf } from '../../cluster/components/sites.js';
 import { crossesSites } from './failover/sites.js';
-import { leaderWorkIn } from './bounds/recovery-work.js';
-import { resetDuring } from './cluster/watchdog.js';
 import { clientOutcomesOf, type ClientOutcome } from './routes/clients.js';
 import { findHungPools, type HungPool } from './outage/hung-sessions.js';
 import { unansweredOf, type Unanswered } from './outage/unanswered.js';
-import { ownProxyOf } from './routes/own-proxy.js';
 import { cancelledCommitsOf } from './writes/cancelled-commits.js';
 import { heldShutdownsOf, type HeldShutdown } from './failover/held-shutdown.js';
 import { holdupsOf, type Holdup } from './failover/holdups.js';
@@ -179,43 +167,4 @@ function predictionsOf(seen: PredictedFrom, { causedBy, before, after, change, l
 /** Whether Patroni was told, at that time, not to fail over. */
 function keepsFromFailover({ step, beganMs, healed }: Injection, ms: number): boolean {
   return step !== null && traitsOf(step).stopsFailover === true && beganMs < ms && (healed?.t ?? Infinity) > ms;
-}
-
-type PredictedFrom = Pick<Analysis, 'facts' | 'milestones' | 'injections'>;
-
-/** What the bounds of a run follow from. */
-export function predictionInput(
-  { facts, injections, milestones: { T0, T1, T3, T8, T9 } }: PredictedFrom,
-  config: EffectiveConfig,
-  mode: FailureMode,
-): PredictionInput {
-  const { start, writePacingMs } = facts;
-  const nodes = start?.nodes ?? [];
-  const cause = injections.find(({ effective }) => effective?.id === T0?.event);
-  const site = siteOf(nodes, cause?.node);
-  // From the request on: the leader stops answering before the fault is known to be in force.
-  const upBeforeMs = cause?.beganMs ?? T0?.atMs ?? 0;
-  const reset = cause && resetDuring(facts, cause);
-  const endedMs = T0 && reset ? reset.t - T0.atMs : cause && killedAfterMs(cause);
-  const ofDcs = injections.findLast((one) => hitsDcsLeader(one) && one.beganMs < (T3?.atMs ?? Infinity));
-  return {
-    config,
-    mode,
-    dcs: recordedDcs(start?.nodes),
-    writePacingMs,
-    patroniVersion: start?.versions.patroni,
-    members: membersAt(nodes, site).filter((node) => wasUp(facts, node, upBeforeMs)).length,
-    work: leaderWorkIn(facts, { fromMs: upBeforeMs, toMs: T8?.atMs ?? Infinity }),
-    oldLeaderBackMs: T1 && T9 && T9.atMs - T1.atMs,
-    sinceFailsafeMs: config.patroni.failsafeMode && T3 ? sinceFailsafe(facts, T3.atMs) : undefined,
-    resetMs: T0 && T3 && endedMs !== undefined && T0.atMs + endedMs < T3.atMs ? endedMs : undefined,
-    isFrozen: !!cause?.step && traitsOf(cause.step).container === 'frozen',
-    wroteThroughOwnProxy: ownProxyOf(facts, cause) !== null,
-    dcsLeaderLostMs: T0 && ofDcs?.effective ? ofDcs.effective.t - T0.atMs : undefined,
-  };
-}
-
-/** Whether the last probe before that time found the node up; true where there was none. */
-function wasUp({ probesByNode }: Facts, node: string, ms: number): boolean {
-  return (lastBefore(probesByNode.get(node) ?? [], ({ t }) => t >= ms)?.outcome ?? 'ok') === 'ok';
 }

@@ -9,7 +9,8 @@ import type { Check, RunResult } from './run-result.js';
 import { tellingCheck } from './verdict.js';
 import type { FileWarning, FixAdvice, Mistake } from '../../scenario/file/files-say.js';
 import { findRuling, listRulings, nameObjective } from './checks/configuration.js';
-import { describeMistake, findMistake } from './cluster/files-say.js';
+import { findMistake } from './cluster/files-say.js';
+import { describeMistake } from './cluster/mistakes.js';
 import { findEndlessOutage } from './outage/endless.js';
 
 /** A missed expectation, with what the history proves about it. */

@@ -1,4 +1,5 @@
-import { predictionInput, type Analysis } from './analysis.js';
+import type { Analysis } from './analysis.js';
+import { predictionInput } from './bounds/prediction-input.js';
 import { dominantPhase } from './failover/dominant-phase.js';
 import type { FailoverFacts } from './failover/failovers.js';
 import { boundedOutage } from './failover/predictions.js';

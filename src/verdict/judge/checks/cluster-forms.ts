@@ -1,5 +1,5 @@
 import { describeProblems } from '../../../history/no-cluster.js';
-import { findMistake } from '../cluster/files-say.js';
+import { findMistakeBehind } from '../cluster/mistakes.js';
 import { defineCheck, fail, formatList, inconclusive, pass } from './check.js';
 
 const EXPECTED = 'the nodes form one cluster';
@@ -20,7 +20,7 @@ export const clusterForms = defineCheck({
     if (!primaries || !problems)
       return facts.start ? pass(EXPECTED, 'they did') : inconclusive(EXPECTED, '–', 'no cluster was seen');
     // The cause names the line of a rule's warning itself.
-    const ofRule = findMistake('cluster-forms', analysis)?.at;
+    const ofRule = findMistakeBehind('cluster-forms', 'no-cluster', analysis)?.at;
     const located = problems.map(({ at, ...problem }) =>
       at === undefined || at === ofRule ? problem : { ...problem, at },
     );

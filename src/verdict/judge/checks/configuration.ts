@@ -1,7 +1,7 @@
 import { formatBound } from '../../../core/units.js';
 import type { FileDoubt, FileWarning } from '../../../scenario/file/files-say.js';
 import type { Analysis } from '../analysis.js';
-import { describeMistake } from '../cluster/files-say.js';
+import { describeMistake } from '../cluster/mistakes.js';
 import { spansHeal } from '../outage/endless.js';
 import { findWorstCase } from '../outage/summaries.js';
 import { findLongestDowntime } from '../outage/downtime.js';
