@@ -8,6 +8,5 @@ it('the example report can be replayed, and its reads outlast the leader', async
   const { stdout } = await replayCommand(join(packageRoot(), 'reports', 'example'), { json: true });
   const { verdict, timings } = JSON.parse(stdout) as RunResult;
   expect(verdict).toBe('pass');
-  // Reads go on while the leader is dead. After the promotion, the only replica that is left has to rewind.
-  expect(timings.readOutage.fromMs).toBeGreaterThan(timings.milestones.T6.atMs);
+  expect(timings.readOutage).toBeNull();
 });
