@@ -7,18 +7,18 @@ import { enactmentOf, type Enactment } from '../../deployment/input/enactment.js
 import { labelOf } from '../../deployment/input/input.js';
 import type { FixAdvice } from '../../scenario/file/files-say.js';
 import { formatBound } from '../../core/units.js';
-import { slowFailover } from '../kinds/slow-failover.js';
 import type { Warning } from '../rule.js';
 import { describeAssumption } from '../weigh/assumptions.js';
 import { listBlamedLines } from './blamed-lines.js';
 import { describeEdits } from './describe-edits.js';
 import type { Question } from './question.js';
+import { isOfTimers } from './reachable-rto.js';
 
 /** Returns a warning's fix as the user carries it out: in every file, for a trial, and on the running cluster. */
 export function describeFix(warning: Warning, question: Question): FixAdvice {
   const { about, fix, whyNoFix = '', restsOn } = warning;
   const manual = `docs/reference/rules.md#${about}`;
-  const rtoMs = about === slowFailover.name && warning.rulesOutIn ? question.reachableRtoMs : undefined;
+  const rtoMs = isOfTimers(warning) ? question.reachableRtoMs : undefined;
   const raise = rtoMs
     ? [`Raise your RTO to ${formatBound(rtoMs)}, since the outage can still take almost that long.`]
     : [];

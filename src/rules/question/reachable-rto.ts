@@ -10,14 +10,24 @@ import type { Question } from './question.js';
 /** The estimate has nothing to spare: with an RTO of 23 s, a run's worst case was 22.8 s. */
 const MARGIN_MS = 1000;
 
+/** Whether the warning is about the timers of the port that a run writes to. */
+export function isOfTimers({ about, outageMs }: Warning): boolean {
+  return about === slowFailover.name && outageMs !== undefined;
+}
+
 /** Returns the RTO that the timers meet after all fixes, if they then still miss the user's. */
 export async function findReachableRtoMs(question: Question): Promise<number | undefined> {
   const { input, standard, failure, warnings, asked } = question;
-  const isTooSlow = (one: Warning): boolean => one.about === slowFailover.name && isRuledOutIn(one, failure);
+  // An estimate beyond the RTO rules nothing out, but a run's worst case for a dead leader has the same terms.
+  const isMissed = (one: Warning): boolean =>
+    isRuledOutIn(one, failure) || (!one.isGuess && failure.situations.includes('leader-gone'));
+  const isTooSlow = (one: Warning): boolean => isOfTimers(one) && isMissed(one);
   const timers = warnings.find(isTooSlow);
   // What a step by hand gains is unknown.
   if (!timers || (!timers.isUnreachable && timers.fix?.edits.some(({ of }) => of === 'hand'))) return undefined;
-  const deciding = warnings.filter((one) => asked.some((name) => wouldFail(one, name, standard, [failure])));
+  const deciding = warnings.filter(
+    (one) => one === timers || asked.some((name) => wouldFail(one, name, standard, [failure])),
+  );
   const edits = changing(deciding.flatMap(({ fix }) => fix?.edits ?? []));
   try {
     const stack = await withEdits(input.stack, edits);

@@ -123,6 +123,27 @@ describe('a fix', () => {
     expect(await describeForegone({ scenario }, SCREEN)).toBeUndefined();
   });
 
+  it.each([
+    [30, 30, 33],
+    [20, 30, 33],
+    [30, 35, 35],
+  ])(
+    "counts strict mode's wait for a rewind: ttl %i and an RTO of %i s are tried with %i s",
+    async (ttl, rto, tried) => {
+      const folder = write(replace(/ttl: \d+/g, `ttl: ${ttl}`));
+      const { filesSay } = await prepare(folder, { rtoMs: 1000 * rto });
+      const { fix } = filesSay.warnings.find(({ rule }) => rule === 'slow-failover');
+      expect(fix.rtoMs ?? 1000 * rto).toBe(1000 * tried);
+    },
+  );
+
+  it('raises no RTO for a lost standby because a dead leader would miss it', async () => {
+    const folder = write(replace(/ttl: \d+/g, 'ttl: 30'));
+    const { filesSay } = await prepare(folder, { rtoMs: 30_000 }, 'commit-standby-freeze');
+    const { fix } = filesSay.warnings.find(({ rule }) => rule === 'slow-failover');
+    expect([fix.set, fix.rtoMs]).toEqual([['ttl=20', 'retry_timeout=6'], undefined]);
+  });
+
   it('can be tried although the files name their synchronous standbys', async () => {
     const folder = write(all(ASYNCHRONOUS, above('max_connections', "synchronous_standby_names: 'ANY 1 (*)'")));
     const [, set = ''] = /Try .* --set (\S+)/.exec((await run(folder)).text) ?? [];
