@@ -10,7 +10,13 @@ reference: zalando/postgres-operator#1587, patroni#747
 hazard: >
   The replica stays out until it is reinitialised. No setting changes that.
 tags: [replica, published, hazard]
-stack: { topology: haproxy, profile: fast, settings: { synchronousMode: true } }
+stack:
+  topology: haproxy
+  profile: fast
+  settings: { synchronousMode: true }
+  # A base backup switches the WAL segment, and commits wait until the synchronous standby has the rest of the old one.
+  # With 16 MB, that alone can count as an outage on two cores.
+  layout: { initdb: { walSegmentSize: 1MB } }
 steps:
   # Slow, so that the backup is still under way.
   - fault: bandwidth
