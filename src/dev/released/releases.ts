@@ -15,6 +15,7 @@ export const RELEASES: readonly string[] = [
   '0ee088fb',
   '10c6b741',
   '8f677a18',
+  '806aae7a',
 ];
 
 export function storedPath(release: string, file: string): string {

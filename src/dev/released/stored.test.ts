@@ -159,6 +159,16 @@ it('a run of 8f677a18 keeps the figures of its outages', async () => {
   expect(fieldsLost(before, now)).toEqual([]);
 });
 
+it("a run of 806aae7a keeps its pass, its worst case and the user's names of the nodes", async () => {
+  const { before, now } = await judgeAgain('806aae7a', 'limits');
+  expect(now).toMatchObject({
+    nodeNames: { patroni1: 'db1', patroni2: 'db2', patroni3: 'db3' },
+    outages: before.outages,
+    timings: { worstCase: before.timings.worstCase },
+  });
+  expect(fieldsLost(before, now)).toEqual([]);
+});
+
 it('the documents of 9d1bcd09 keep the version that recorded them', async () => {
   const { run } = unpackRun('9d1bcd09');
   await rejudgeCommand(run);
