@@ -132,16 +132,17 @@ describe('a fix', () => {
     async (ttl, rto, tried) => {
       const folder = write(replace(/ttl: \d+/g, `ttl: ${ttl}`));
       const { filesSay } = await prepare(folder, { rtoMs: 1000 * rto });
-      const { fix } = filesSay.warnings.find(({ rule }) => rule === 'slow-failover');
-      expect(fix.rtoMs ?? 1000 * rto).toBe(1000 * tried);
+      const fix = filesSay?.warnings.find(({ rule }) => rule === 'slow-failover')?.fix;
+      expect(fix).toBeDefined();
+      expect(fix?.rtoMs ?? 1000 * rto).toBe(1000 * tried);
     },
   );
 
   it('raises no RTO for a lost standby because a dead leader would miss it', async () => {
     const folder = write(replace(/ttl: \d+/g, 'ttl: 30'));
     const { filesSay } = await prepare(folder, { rtoMs: 30_000 }, 'commit-standby-freeze');
-    const { fix } = filesSay.warnings.find(({ rule }) => rule === 'slow-failover');
-    expect([fix.set, fix.rtoMs]).toEqual([['ttl=20', 'retry_timeout=6'], undefined]);
+    const fix = filesSay?.warnings.find(({ rule }) => rule === 'slow-failover')?.fix;
+    expect([fix?.set, fix?.rtoMs]).toEqual([['ttl=20', 'retry_timeout=6'], undefined]);
   });
 
   it('can be tried although the files name their synchronous standbys', async () => {
