@@ -16,20 +16,18 @@ export { defineScenario } from './commands/library/define-scenario.js';
 export { ChaosError, EnvironmentError, InterruptedError, UsageError } from './core/errors.js';
 export type { RunOutcome } from './commands/library/outcome.js';
 export type { Scenario, ScenarioInput } from './scenario/file/schema.js';
+export type { RunResult } from './verdict/explain/run-result.js';
+export type { Check, CheckVerdict, Verdict } from './verdict/checks/result.js';
 export type {
-  Check,
-  CheckVerdict,
   FaultSummary,
-  Interval,
   Milestone,
   MilestoneName,
-  PhaseName,
   PhaseTiming,
   Rejoin,
-  RunResult,
   Timings,
-  Verdict,
   WriteCounts,
-} from './verdict/judge/run-result.js';
+} from './verdict/measure/results.js';
+export type { PhaseName } from './verdict/model/phases.js';
+export type { Interval } from './core/interval.js';
 export type { LostAnswer } from './history/lost-answer.js';
 export type * from './history/events.js';

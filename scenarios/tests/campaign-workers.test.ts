@@ -7,7 +7,7 @@ import { processExists } from '../../src/core/process-identity.js';
 import { sleep } from '../../src/core/wait.js';
 import { connectEngine } from '../../src/infra/docker/engine.js';
 import { ROLE_LABEL } from '../../src/infra/docker/labels.js';
-import type { RunResult } from '../../src/verdict/judge/run-result.js';
+import type { RunResult } from '../../src/verdict/explain/run-result.js';
 import { newestOfSeed, REPORTS, said, startCli } from './support/cli.js';
 import { orphans, leftBy } from './support/engine.js';
 import { withReducedLoad } from './support/reduced-load.js';

@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { CampaignResult } from '../../src/commands/campaign/campaign.js';
-import type { RunResult } from '../../src/verdict/judge/run-result.js';
+import type { RunResult } from '../../src/verdict/explain/run-result.js';
 import { newestOfSeed, REPORTS, startCli } from './support/cli.js';
 import { leftBy } from './support/engine.js';
 import { withReducedLoad } from './support/reduced-load.js';

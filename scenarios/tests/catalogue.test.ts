@@ -4,7 +4,7 @@ import { createInterface } from 'node:readline';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { formatPromiseTable } from '../../src/cli/run/promise-table.js';
 import { shownPath } from '../../src/core/shown-path.js';
-import type { RunResult } from '../../src/verdict/judge/run-result.js';
+import type { RunResult } from '../../src/verdict/explain/run-result.js';
 import { summarizeWrites } from '../../src/verdict/report/format.js';
 import { needsMachineAlone, scenarioNamed, scenariosOf } from './support/catalogue.js';
 import { CATALOGUE_REPORTS, latestDirectory, startCli } from './support/cli.js';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, it } from 'vitest';
 import { packageRoot } from '../../src/core/paths.js';
-import type { RunResult } from '../../src/verdict/judge/run-result.js';
+import type { RunResult } from '../../src/verdict/explain/run-result.js';
 import { exampleRun } from '../../src/verdict/report/testing/example.js';
 
 const RUNS: Record<string, Pick<RunResult, 'verdict' | 'cause'>> = {

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { stringify } from 'yaml';
 import { packageRoot } from '../../src/core/paths.js';
 import { contentHash, imageName, tagOf } from '../../src/infra/images/build-context.js';
-import type { RunResult } from '../../src/verdict/judge/run-result.js';
+import type { RunResult } from '../../src/verdict/explain/run-result.js';
 import { REPORTS, startCli } from './support/cli.js';
 
 const DIRECTORY = join(REPORTS, 'clients');

@@ -5,7 +5,7 @@ import type { AuditResult } from '../../src/audit/result.js';
 import { wallNow } from '../../src/core/clock.js';
 import { shellQuoted } from '../../src/core/shell.js';
 import type { Lab } from '../../src/targets/lab/lab.js';
-import type { RunResult } from '../../src/verdict/judge/run-result.js';
+import type { RunResult } from '../../src/verdict/explain/run-result.js';
 import { REPORTS } from './support/cli.js';
 import { onHost, patronictl, startDrill, troubleOf, withLab } from './support/lab.js';
 

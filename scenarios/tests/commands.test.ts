@@ -8,7 +8,7 @@ import type { ExploreResult } from '../../src/commands/explore/result.js';
 import type { HatestSummary } from '../../src/commands/hatest/summary.js';
 import { post } from '../../src/core/http.js';
 import { parseRunLabel } from '../../src/infra/docker/labels.js';
-import type { RunResult } from '../../src/verdict/judge/run-result.js';
+import type { RunResult } from '../../src/verdict/explain/run-result.js';
 import { down, REPORTS, said, startCli, succeed, succeedWithJson } from './support/cli.js';
 import { orphans, runningNodes } from './support/engine.js';
 import { withReducedLoad } from './support/reduced-load.js';

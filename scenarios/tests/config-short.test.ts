@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import type { RunResult } from '../../src/verdict/judge/run-result.js';
+import type { RunResult } from '../../src/verdict/explain/run-result.js';
 import { REPORTS, startCli } from './support/cli.js';
 
 it("the README's first example passes in its worst case", async () => {

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import type { ShownPlan } from '../../src/audit/game-day/plan-page.js';
 import type { AuditResult } from '../../src/audit/result.js';
 import type { Lab } from '../../src/targets/lab/lab.js';
-import type { RunResult } from '../../src/verdict/judge/run-result.js';
+import type { RunResult } from '../../src/verdict/explain/run-result.js';
 import { startCli } from './support/cli.js';
 import { labDown, labUp, leaderOf, onHost, patronictl, sshOptions, startDrill, troubleOf } from './support/lab.js';
 

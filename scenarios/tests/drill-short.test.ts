@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import type { AuditResult } from '../../src/audit/result.js';
-import type { RunResult } from '../../src/verdict/judge/run-result.js';
+import type { RunResult } from '../../src/verdict/explain/run-result.js';
 import { REPORTS, startCli } from './support/cli.js';
 import { startDrill, troubleOf, withLab } from './support/lab.js';
 

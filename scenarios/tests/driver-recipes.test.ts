@@ -9,7 +9,7 @@ import { readSection } from '../../src/dev/tables/write-page.js';
 import { connectEngine } from '../../src/infra/docker/engine.js';
 import { imageName } from '../../src/infra/images/build-context.js';
 import { ensureImages } from '../../src/infra/images/images.js';
-import type { RunResult } from '../../src/verdict/judge/run-result.js';
+import type { RunResult } from '../../src/verdict/explain/run-result.js';
 import { REPORTS, startCli } from './support/cli.js';
 
 const DIRECTORY = join(REPORTS, 'driver-recipes');

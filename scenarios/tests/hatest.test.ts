@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { RoutesSummary } from '../../src/commands/hatest/routes-summary.js';
 import type { HatestSummary } from '../../src/commands/hatest/summary.js';
-import type { RunResult } from '../../src/verdict/judge/run-result.js';
+import type { RunResult } from '../../src/verdict/explain/run-result.js';
 import { RUN_LABEL } from '../../src/infra/docker/labels.js';
 import { connectEngine } from '../../src/infra/docker/engine.js';
 import { resetTables } from '../../src/run/load/tables.js';

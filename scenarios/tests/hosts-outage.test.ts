@@ -7,7 +7,7 @@ import { connectEngine } from '../../src/infra/docker/engine.js';
 import { execute } from '../../src/infra/docker/exec.js';
 import { PROJECT, PROJECT_LABEL, RUN_LABEL } from '../../src/infra/docker/labels.js';
 import type { Lab } from '../../src/targets/lab/lab.js';
-import type { RunResult } from '../../src/verdict/judge/run-result.js';
+import type { RunResult } from '../../src/verdict/explain/run-result.js';
 import { REPORTS } from './support/cli.js';
 import { labDown, labUp, leaderOf, onHost, patronictl, startDrill, troubleOf } from './support/lab.js';
 

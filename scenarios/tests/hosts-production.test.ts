@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import type { AuditResult } from '../../src/audit/result.js';
 import type { Lab } from '../../src/targets/lab/lab.js';
-import type { RunResult } from '../../src/verdict/judge/run-result.js';
+import type { RunResult } from '../../src/verdict/explain/run-result.js';
 import { REPORTS } from './support/cli.js';
 import { drill, labDown, labUp, onHost, startDrill, troubleOf } from './support/lab.js';
 import { tellRun } from '../../src/verdict/judge/testing/tell-run.js';

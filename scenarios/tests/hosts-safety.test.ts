@@ -4,7 +4,7 @@ import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { shellQuoted } from '../../src/core/shell.js';
 import { sshRemote } from '../../src/infra/remote/ssh/remote.js';
-import type { RunResult } from '../../src/verdict/judge/run-result.js';
+import type { RunResult } from '../../src/verdict/explain/run-result.js';
 import type { Lab } from '../../src/targets/lab/lab.js';
 import { said, startCli } from './support/cli.js';
 import {

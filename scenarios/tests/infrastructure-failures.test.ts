@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { NotPossibleError } from '../../src/core/errors.js';
-import type { RunResult } from '../../src/verdict/judge/run-result.js';
+import type { RunResult } from '../../src/verdict/explain/run-result.js';
 import { REPORTS, startCli } from './support/cli.js';
 import { requireCapabilities, type TriedStep } from '../../src/scenario/faults/capabilities.js';
 import { FAULTS } from '../../src/scenario/faults/registry.js';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { stringify } from 'yaml';
 import type { Campaign } from '../../src/commands/campaign/campaign.js';
-import type { RunResult } from '../../src/verdict/judge/run-result.js';
+import type { RunResult } from '../../src/verdict/explain/run-result.js';
 import {
   BILLING,
   kubeDrill,

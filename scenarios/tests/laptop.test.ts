@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { beforeEach, expect, it } from 'vitest';
 import { connectEngine } from '../../src/infra/docker/engine.js';
-import type { RunResult } from '../../src/verdict/judge/run-result.js';
+import type { RunResult } from '../../src/verdict/explain/run-result.js';
 import { REPORTS, startCli } from './support/cli.js';
 import { skipWithout } from './support/platform.js';
 import { runWithoutBridge } from './support/without-bridge.js';

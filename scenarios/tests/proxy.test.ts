@@ -7,7 +7,7 @@ import { ensureImages } from '../../src/infra/images/images.js';
 import { MIRROR_VARIABLE } from '../../src/infra/images/mirror.js';
 import { DEFAULT_SUITE } from '../../src/core/packages.js';
 import { baseImageName } from '../../src/infra/setup/base-image.js';
-import type { RunResult } from '../../src/verdict/judge/run-result.js';
+import type { RunResult } from '../../src/verdict/explain/run-result.js';
 import { REPORTS, startCli } from './support/cli.js';
 import { claimAddress, MIRROR, startProxy } from './support/company-network.js';
 import { skipWithout } from './support/platform.js';

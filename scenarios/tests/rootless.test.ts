@@ -8,7 +8,7 @@ import { MIRROR_VARIABLE } from '../../src/infra/images/mirror.js';
 import { baseImageName } from '../../src/infra/setup/base-image.js';
 import { ensureLabImage } from '../../src/targets/lab/image.js';
 import { DEFAULT_SHAPE } from '../../src/targets/lab/shapes.js';
-import type { RunResult } from '../../src/verdict/judge/run-result.js';
+import type { RunResult } from '../../src/verdict/explain/run-result.js';
 import { claimAddress, MIRROR, OUTSIDE, startNameServer, startProxy } from './support/company-network.js';
 import { skipWithout } from './support/platform.js';
 import { startRootless } from './support/rootless.js';

@@ -10,7 +10,7 @@ import { operationsFor } from '../../src/audit/runbook/order.js';
 import { judgeRehearsal } from '../../src/audit/runbook/rehearsal.js';
 import { CASES } from '../../src/rules/testing/cases.js';
 import { above, all, drop, replace, writeCluster, type Change } from '../../src/rules/testing/sample.js';
-import type { RunResult } from '../../src/verdict/judge/run-result.js';
+import type { RunResult } from '../../src/verdict/explain/run-result.js';
 import type { Operation } from '../../src/scenario/steps/operations.js';
 import { REPORTS, startCli } from './support/cli.js';
 

@@ -2,7 +2,7 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { readHistory } from '../../src/history/read.js';
-import type { RunResult } from '../../src/verdict/judge/run-result.js';
+import type { RunResult } from '../../src/verdict/explain/run-result.js';
 import { REPORTS, startCli } from './support/cli.js';
 import { tellRun } from '../../src/verdict/judge/testing/tell-run.js';
 

@@ -6,7 +6,7 @@ import { stringify } from 'yaml';
 import { connectEngine } from '../../src/infra/docker/engine.js';
 import { execute } from '../../src/infra/docker/exec.js';
 import { parseRunLabel, RUN_LABEL } from '../../src/infra/docker/labels.js';
-import type { RunResult } from '../../src/verdict/judge/run-result.js';
+import type { RunResult } from '../../src/verdict/explain/run-result.js';
 import type { ScenarioInput } from '../../src/scenario/file/schema.js';
 import { REPORTS, startCli } from './support/cli.js';
 import { startedUntil } from './support/interrupt.js';

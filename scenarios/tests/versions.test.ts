@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import type { CampaignResult } from '../../src/commands/campaign/campaign.js';
-import type { RunResult } from '../../src/verdict/judge/run-result.js';
+import type { RunResult } from '../../src/verdict/explain/run-result.js';
 import { REPORTS, startCli, succeedWithJson } from './support/cli.js';
 
 // These tests need PyPI and conda-forge.

@@ -13,7 +13,7 @@ import { execute } from '../../src/infra/docker/exec.js';
 import { newRunOwner, runLabelOf } from '../../src/infra/docker/labels.js';
 import { remotesOf, runScript } from '../../src/infra/remote/remotes.js';
 import { PROCESS_MODELS } from '../../src/cluster/components/process-models.js';
-import type { RunResult } from '../../src/verdict/judge/run-result.js';
+import type { RunResult } from '../../src/verdict/explain/run-result.js';
 import { provideImages } from '../../src/infra/setup/stack-images.js';
 import { bringUp, removeStack } from '../../src/targets/stack/stack.js';
 import { imageNeeds, resolveStack } from '../../src/cluster/topology/resolve-stack.js';

@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import type { CheckVerdict } from '../verdict/judge/run-result.js';
+import type { CheckVerdict } from '../verdict/checks/result.js';
 import type { Objectives } from '../rules/rule.js';
 import type { Executor } from '../run/jobs/job.js';
 import { Audit } from './audit.js';

@@ -7,8 +7,8 @@ import { UsageError } from '../core/errors.js';
 import type { Executor, JobContext } from '../run/jobs/job.js';
 import { unmatchedIn, withAcceptances } from './input/acceptance.js';
 import { scenarioSchema } from '../scenario/file/schema.js';
-import type { RunResult } from '../verdict/judge/run-result.js';
-import { isDoubt } from '../verdict/judge/verdict.js';
+import type { RunResult } from '../verdict/explain/run-result.js';
+import { isDoubt } from '../verdict/checks/verdict.js';
 import { describeCluster } from './cluster/describe.js';
 import type { Drill } from './drills/define-drill.js';
 import { findSpreadMs } from './findings/spread.js';
@@ -36,7 +36,7 @@ import { assumedWayOf } from './plan/assumed-way.js';
 import { DEFAULT_SUBJECT, verdictOf } from './findings/verdict.js';
 import { namesOfPlace } from '../targets/place.js';
 import { addForecast, sortByWarnings } from './plan/forecast.js';
-import { hasTag } from '../verdict/judge/checks/index.js';
+import { hasTag } from '../verdict/checks/index.js';
 
 export interface AuditListener extends StageListener {
   /** What the files alone show. */

@@ -8,10 +8,11 @@ import type { Sign } from '../history/no-cluster.js';
 import type { Placement } from '../history/placement.js';
 import type { ScriptStep } from '../run/rehearsal/script/shell.js';
 import type { FileList } from '../deployment/sources/folder/file-list.js';
-import type { DrillSummary } from '../verdict/judge/drill/summary.js';
-import type { CancelledCounts, Verdict } from '../verdict/judge/run-result.js';
+import type { DrillSummary } from '../verdict/explain/drill-summary.js';
+import type { Verdict } from '../verdict/checks/result.js';
 import type { HarmKind } from '../verdict/hazards/harms.js';
 import type { ClusterPicture } from './cluster/describe.js';
+import type { CancelledCounts } from '../verdict/measure/results.js';
 
 /** The result of an audit: the contract of audit.json. Paths of runs are relative to its directory. */
 

@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
 import { BaselineError, EnvironmentError, InterruptedError, UsageError, type ChaosError } from '../core/errors.js';
-import type { RunResult, Verdict } from '../verdict/judge/run-result.js';
+import type { RunResult } from '../verdict/explain/run-result.js';
 import { exitCodeOf } from './exit-code.js';
+import type { Verdict } from '../verdict/checks/result.js';
 
 const run = (verdict: Verdict, failure: ChaosError | null = null) => ({ result: { verdict } as RunResult, failure });
 

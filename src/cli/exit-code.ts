@@ -1,5 +1,5 @@
 import { ExitCode, type ChaosError } from '../core/errors.js';
-import type { RunResult } from '../verdict/judge/run-result.js';
+import type { RunResult } from '../verdict/explain/run-result.js';
 
 /** The exit code of one verdict. Apart from `run`, whose modules take a second to load: `replay` needs few of them. */
 export function exitCodeOfVerdict({ verdict }: Pick<RunResult, 'verdict'>): ExitCode {

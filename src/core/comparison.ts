@@ -65,3 +65,8 @@ export function parseComparison(text: string, parseValue: (text: string) => numb
 export function parseCount(text: string): number | null {
   return /^\d+(\.\d+)?$/.test(text.trim()) ? Number(text) : null;
 }
+
+/** Whether a bound limits an outage from above. */
+export function isUpperLimit(bound: unknown): bound is Comparison {
+  return bound instanceof Comparison && bound.operator.startsWith('<');
+}

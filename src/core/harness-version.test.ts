@@ -24,7 +24,7 @@ import { ExploreStore } from '../commands/explore/store.js';
 import { storedJson, storedPath } from '../dev/released/releases.js';
 import type { HistoryEvent } from '../history/events.js';
 import { Recorder } from '../history/recorder.js';
-import type { RunResult } from '../verdict/judge/run-result.js';
+import type { RunResult } from '../verdict/explain/run-result.js';
 import { toMarkdown } from '../verdict/report/document/markdown.js';
 import { matrixJson, suiteMatrix } from '../verdict/report/suite-matrix/matrix.js';
 import { matrixPage } from '../verdict/report/suite-matrix/page.js';

@@ -6,7 +6,7 @@ const PERIOD_MS = 500;
 
 /**
  * Sampling interval of the event loop. Shorter delays go unseen. Each sample wakes the thread: every 5 ms takes 1.4 %
- * of a core, every 10 ms 0.8 %, every 20 ms 0.4 %. Elsewhere lateness moves no measurement (judge/harness/harness.ts).
+ * of a core, every 10 ms 0.8 %, every 20 ms 0.4 %. Elsewhere lateness moves no measurement (measure/harness/harness.ts).
  */
 export const RESOLUTION_MS = { whereTimesAreTaken: 10, elsewhere: 100 };
 

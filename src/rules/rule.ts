@@ -9,7 +9,7 @@ import type { Sign } from '../history/no-cluster.js';
 import type { ClusterState } from './cluster-state.js';
 import type { Configuration, Promises } from '../verdict/hazards/promises.js';
 import type { HarmKind } from '../verdict/hazards/harms.js';
-import type { CheckName } from '../verdict/judge/checks/index.js';
+import type { CheckName } from '../verdict/checks/index.js';
 
 /** What the sessions of a route have shown since the last look. */
 export interface RouteState {

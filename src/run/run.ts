@@ -9,7 +9,7 @@ import { requireCapabilities } from '../scenario/faults/capabilities.js';
 import { PollRate } from '../history/poll-rate.js';
 import type { HistoryEvent, RecordEvent, RunPhase, Aborted } from '../history/events.js';
 import { Recorder } from '../history/recorder.js';
-import type { RunResult } from '../verdict/judge/run-result.js';
+import type { RunResult } from '../verdict/explain/run-result.js';
 import { isFault, singleSteps } from '../scenario/file/steps.js';
 import { engineAnswers } from '../infra/docker/engine.js';
 import { requireVersions } from '../cluster/topology/versions.js';

@@ -1,5 +1,5 @@
-import type { OutageSummary } from '../../../src/verdict/judge/outage/record.js';
-import type { RunResult } from '../../../src/verdict/judge/run-result.js';
+import type { OutageSummary } from '../../../src/verdict/measure/outage/record.js';
+import type { RunResult } from '../../../src/verdict/explain/run-result.js';
 import type { Probed } from '../support/prober/probe.js';
 import { SHORTEST_GAP_MS } from '../support/prober/writer.js';
 import type { Cell } from './cell.js';

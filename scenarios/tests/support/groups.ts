@@ -8,7 +8,12 @@ interface Group {
 /** The real tests outside the release suite, by subject. In `topologies`, the catalogue runs all but the default one. */
 export const GROUPS: Readonly<Record<string, Group>> = {
   ordinary: {
-    code: ['src/verdict/judge/', 'src/rules/question/', 'src/cluster/topology/', 'scenarios/tests/ordinary/'],
+    code: [
+      ...['model', 'measure', 'checks', 'explain', 'judge'].map((part) => `src/verdict/${part}/`),
+      'src/rules/question/',
+      'src/cluster/topology/',
+      'scenarios/tests/ordinary/',
+    ],
     files: ['ordinary'],
   },
   twins: {

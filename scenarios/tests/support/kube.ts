@@ -1,7 +1,7 @@
 import { delimiter, join } from 'node:path';
 import { execa } from 'execa';
 import { connectEngine } from '../../../src/infra/docker/engine.js';
-import type { RunResult } from '../../../src/verdict/judge/run-result.js';
+import type { RunResult } from '../../../src/verdict/explain/run-result.js';
 import { kubeProgramsFolder } from '../../../src/targets/lab/kube-image.js';
 import type { KubeLab } from '../../../src/targets/lab/kube-lab.js';
 import { REPORTS, startCli } from './cli.js';

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { execa } from 'execa';
 import type { Lab, LabOptions } from '../../../src/targets/lab/lab.js';
-import type { RunResult } from '../../../src/verdict/judge/run-result.js';
+import type { RunResult } from '../../../src/verdict/explain/run-result.js';
 import { REPORTS, startCli } from './cli.js';
 import { withReducedLoad } from './reduced-load.js';
 import { shellQuoted } from '../../../src/core/shell.js';

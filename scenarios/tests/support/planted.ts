@@ -1,7 +1,7 @@
 import { basename, join } from 'node:path';
 import { expect } from 'vitest';
 import { readHistory } from '../../../src/history/read.js';
-import type { RunResult } from '../../../src/verdict/judge/run-result.js';
+import type { RunResult } from '../../../src/verdict/explain/run-result.js';
 import { latestDirectory } from './cli.js';
 
 /** A cluster broken on purpose. Its scenario has to fail in that check, with the right number and cause. */

@@ -6,7 +6,7 @@ import { findBridgeObstacle } from '../../../src/cluster/components/vip/bridge-a
 import { readMounts } from '../../../src/core/mounts.js';
 import { connectEngine, olderThan } from '../../../src/infra/docker/engine.js';
 import { readHost } from '../../../src/infra/setup/host.js';
-import type { RunResult } from '../../../src/verdict/judge/run-result.js';
+import type { RunResult } from '../../../src/verdict/explain/run-result.js';
 import { CONDA } from './conda.js';
 
 /** For each need of a test: why this platform does not meet it, or null. */

@@ -1,4 +1,4 @@
-import { HANG_MS } from '../../verdict/judge/drill/hang.js';
+import { HANG_MS } from '../../verdict/measure/drill/hang.js';
 import type { DrillKind } from './define-drill.js';
 import { LOAD } from '../../deployment/input/bounds.js';
 import { FAILOVER, failover, hasReplica, HEAL, seconds } from './parts.js';

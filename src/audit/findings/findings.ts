@@ -2,8 +2,8 @@ import { isDeepStrictEqual } from 'node:util';
 import { modelOf } from '../../cluster/components/router-models.js';
 import { changing } from '../../cluster/source/edit.js';
 import { listTexts, type Fix } from '../../deployment/fix.js';
-import { formatList } from '../../verdict/judge/checks/check.js';
-import { grouped } from '../../verdict/judge/events/grouped.js';
+import { formatList } from '../../core/words.js';
+import { grouped } from '../../core/grouped.js';
 import { bySeverity, type Warning } from '../../rules/rule.js';
 import { byGravity, diagnose, unexplained, type Diagnosis } from './diagnose.js';
 import { drillNamed } from '../drills/registry.js';
@@ -17,7 +17,7 @@ import type { AuditResult, DrillOutcome, Finding, Observation, Remark, TriedFix 
 import { describeEnactment } from '../runbook/preconditions.js';
 import type { Proof } from '../runbook/proof.js';
 import { quoteLog, withUsersNames } from './users-names.js';
-import { REPAIR_ARCHIVE } from '../../verdict/judge/writes/archive.js';
+import { REPAIR_ARCHIVE } from '../../verdict/measure/writes/archive.js';
 import { forecastMisses, rankByNeed } from '../plan/forecast.js';
 
 /** The fixes as the runbook makes them, and what the drills say of each, by its rule. */

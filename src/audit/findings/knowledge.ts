@@ -1,4 +1,4 @@
-import type { RunResult } from '../../verdict/judge/run-result.js';
+import type { RunResult } from '../../verdict/explain/run-result.js';
 import type { Warning } from '../../rules/rule.js';
 import { CHANGE_FAILED } from '../../run/steps/change.js';
 import { byGravity, diagnose, type Diagnosis } from './diagnose.js';

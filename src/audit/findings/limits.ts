@@ -1,5 +1,5 @@
 import { wayOf } from '../../cluster/topology/programs/way.js';
-import { grouped } from '../../verdict/judge/events/grouped.js';
+import { grouped } from '../../core/grouped.js';
 import { groupedChanges } from '../../verdict/report/changes.js';
 import { formatList } from '../../deployment/describe.js';
 import { describeSubjects, isAssumption } from '../../rules/weigh/assumptions.js';

@@ -1,6 +1,6 @@
 import { modelOf } from '../../cluster/components/router-models.js';
-import type { Check, RunResult } from '../../verdict/judge/run-result.js';
-import { tellingCheck } from '../../verdict/judge/verdict.js';
+import type { RunResult } from '../../verdict/explain/run-result.js';
+import { tellingCheck } from '../../verdict/checks/verdict.js';
 import type { HarmKind } from '../../verdict/hazards/harms.js';
 import type { Drill } from '../drills/define-drill.js';
 import type { Standard } from '../../rules/weigh/standard.js';
@@ -9,7 +9,8 @@ import * as read from './readings.js';
 import type { Measure } from '../result.js';
 import { withStakes } from './stakes.js';
 import { withUsersNames } from './users-names.js';
-import { findCheck, hasTag, type CheckName } from '../../verdict/judge/checks/index.js';
+import { findCheck, hasTag, type CheckName } from '../../verdict/checks/index.js';
+import type { Check } from '../../verdict/checks/result.js';
 
 /** A run's checks, sorted by the harm that they are about. A harm is a failed check, and its absence takes a pass. */
 

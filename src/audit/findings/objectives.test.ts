@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { assert, describe, expect, it } from 'vitest';
 import type { Change } from '../../cluster/topology/changes.js';
-import type { RunResult } from '../../verdict/judge/run-result.js';
+import type { RunResult } from '../../verdict/explain/run-result.js';
 import type { Objectives, Warning } from '../../rules/rule.js';
 import { everyNodeLeads } from '../drills/every-node-leads.js';
 import { prepareDrill } from '../twin/drill-job.js';

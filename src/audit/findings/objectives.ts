@@ -15,7 +15,7 @@ import type { DrillOutcome, Measure, ObjectiveOutcome } from '../result.js';
 import { isUnsettled } from './stakes.js';
 import { findUntested, isOpenWithoutDrills, leavesOpen } from '../../rules/weigh/untested.js';
 import type { Situation, Warning } from '../../rules/rule.js';
-import { LAGGING_REPLICA } from '../../verdict/judge/not-tested.js';
+import { LAGGING_REPLICA } from '../../verdict/explain/not-tested.js';
 
 /** Without a limit, the RTO is listed only where an outage without an end misses it, or may have. */
 function isListed({ name, limit, state, worst, doubtedBy, alternatives }: ObjectiveOutcome): boolean {

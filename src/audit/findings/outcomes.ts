@@ -1,10 +1,11 @@
-import type { CancelledCounts, RunResult } from '../../verdict/judge/run-result.js';
+import type { RunResult } from '../../verdict/explain/run-result.js';
 import type { Drill } from '../drills/define-drill.js';
 import { measuresOf } from './measures.js';
 import type { Plan, Trial } from '../plan/plan.js';
 import type { DrillOutcome, Measure, Observation } from '../result.js';
 import type { KeptRun } from '../twin/store.js';
 import { withUsersNames } from './users-names.js';
+import type { CancelledCounts } from '../../verdict/measure/results.js';
 
 /** What became of a trial: its runs in order of time, or the reason why there is none. */
 export type Ending = { trial: Trial; runs: readonly KeptRun[] } | { refusal: string };

@@ -1,15 +1,15 @@
 import { formatDuration } from '../../core/units.js';
 import type { NoCluster } from '../../history/no-cluster.js';
-import { describeHang } from '../../verdict/judge/drill/hang.js';
-import { NO_STANDBY } from '../../verdict/judge/outage/no-standby.js';
-import { durationOf } from '../../verdict/judge/outage/outage.js';
-import type { RunResult } from '../../verdict/judge/run-result.js';
+import { describeHang } from '../../verdict/measure/drill/hang.js';
+import { NO_STANDBY } from '../../verdict/measure/outage/no-standby.js';
+import { durationOf } from '../../core/interval.js';
+import type { RunResult } from '../../verdict/explain/run-result.js';
 import { formatCount } from '../../verdict/report/format.js';
 import type { HarmKind } from '../../verdict/hazards/harms.js';
 import type { Measure } from '../result.js';
-import { describeClient } from '../../verdict/judge/routes/clients.js';
-import { quoteLastErrors, staysDown } from '../../verdict/judge/routes/services.js';
-import { findDefinition } from '../../verdict/judge/checks/index.js';
+import { describeClient } from '../../verdict/measure/routes/clients.js';
+import { quoteLastErrors, staysDown } from '../../verdict/measure/routes/services.js';
+import { findDefinition } from '../../verdict/checks/index.js';
 
 /** The numbers of a run in words, for each kind of harm. Whether one is a harm, only the run's checks say. */
 

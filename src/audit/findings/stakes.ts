@@ -1,7 +1,7 @@
 import { HARMS_OF, OBJECTIVES, isExpectedIn } from '../../rules/weigh/failure.js';
 import { FROZEN_CONNECTIONS } from '../../cluster/components/known-bugs/table.js';
 import type { Assumption } from '../../cluster/source/origin.js';
-import type { RunResult } from '../../verdict/judge/run-result.js';
+import type { RunResult } from '../../verdict/explain/run-result.js';
 import { PROBLEMS } from '../../rules/registry.js';
 import type { HarmKind } from '../../verdict/hazards/harms.js';
 import type { Drill } from '../drills/define-drill.js';
@@ -12,7 +12,7 @@ import { mayCause } from '../../rules/weigh/may-cause.js';
 import { isBugOfTwin } from '../plan/known-bugs.js';
 import type { Measure } from '../result.js';
 import type { Warning } from '../../rules/rule.js';
-import { findCheck, type CheckName } from '../../verdict/judge/checks/index.js';
+import { findCheck, type CheckName } from '../../verdict/checks/index.js';
 
 /** The harms that only `--rto` limits, or no objective at all. No other harm leaves the objectives met. */
 const TOLERABLE: readonly HarmKind[] = ['outage', 'hang', 'unanswered', 'read-outage', 'failover', 'stale-reads'];

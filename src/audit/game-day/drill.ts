@@ -22,10 +22,10 @@ import { leaderDifference } from '../../cluster/state/kinds/leader.js';
 import type { StateReading } from '../../cluster/state/reading.js';
 import { loss, splitBrain } from '../findings/readings.js';
 import { compareAcross, loadReadings, mergePlans, storeReading } from './resume.js';
-import { REPAIR_ARCHIVE } from '../../verdict/judge/writes/archive.js';
-import { describeUnnoticed } from '../../verdict/judge/routes/services.js';
-import type { RunResult } from '../../verdict/judge/run-result.js';
-import { hasTag } from '../../verdict/judge/checks/index.js';
+import { REPAIR_ARCHIVE } from '../../verdict/measure/writes/archive.js';
+import { describeUnnoticed } from '../../verdict/measure/routes/services.js';
+import type { RunResult } from '../../verdict/explain/run-result.js';
+import { hasTag } from '../../verdict/checks/index.js';
 import { findRejoinRemedy, listMembersDown } from './stop.js';
 
 /** A harm after which a member is out of the cluster, or its data is in doubt. */

@@ -1,7 +1,7 @@
 import type { Scenario } from '../../scenario/file/schema.js';
 import { isFault, singleSteps } from '../../scenario/file/steps.js';
 import { stepTraits } from '../../scenario/steps/registry.js';
-import { failureModeOf } from '../../verdict/judge/failover/predictions.js';
+import { failureModeOf } from '../../verdict/model/predictions.js';
 import { outageBoundMs } from '../../deployment/input/configuration.js';
 import type { Standard } from '../twin/drill-job.js';
 import type { Drill } from '../drills/define-drill.js';
@@ -14,7 +14,7 @@ import type { StateReading } from '../../cluster/state/reading.js';
 import { timeout } from '../../core/timeouts.js';
 import { REINIT, STAYS_OUT } from '../../cluster/state/kinds/rebuild.js';
 import { findLongestHoldMs } from '../../run/steps/longest-hold.js';
-import { RECOVERED_MS } from '../../verdict/judge/outage/downtime.js';
+import { RECOVERED_MS } from '../../verdict/measure/outage/downtime.js';
 import { noRewind } from '../../rules/kinds/no-rewind.js';
 
 /** What the settings say of a drill, before it runs. */

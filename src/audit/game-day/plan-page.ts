@@ -1,5 +1,5 @@
 import { formatBound } from '../../core/units.js';
-import { grouped } from '../../verdict/judge/events/grouped.js';
+import { grouped } from '../../core/grouped.js';
 import { coded, strong, type Block } from '../../verdict/report/document/model.js';
 import { formatCount, roughly } from '../../verdict/report/format.js';
 import { listOpenDrills, objectivesOf, undecidedBy } from '../findings/objectives.js';

@@ -6,7 +6,7 @@ import { dropDigest } from '../../cluster/state/configuration.js';
 import type { StateReading } from '../../cluster/state/reading.js';
 import { differencesOf } from '../../cluster/state/registry.js';
 import type { Difference } from '../../history/cluster-state.js';
-import { grouped } from '../../verdict/judge/events/grouped.js';
+import { grouped } from '../../core/grouped.js';
 import type { DrillRecord } from '../result.js';
 import { writeWhole } from '../../commands/campaign/store.js';
 

@@ -1,7 +1,7 @@
 import { isStreaming } from '../../cluster/state/kinds/routes.js';
 import type { StateReading } from '../../cluster/state/reading.js';
-import type { RunResult } from '../../verdict/judge/run-result.js';
-import { tellingCheck } from '../../verdict/judge/verdict.js';
+import type { RunResult } from '../../verdict/explain/run-result.js';
+import { tellingCheck } from '../../verdict/checks/verdict.js';
 import type { EarlyStop } from '../result.js';
 
 /** The members that led or streamed at the start, and do neither at the end. */

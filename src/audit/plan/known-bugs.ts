@@ -7,7 +7,7 @@ import {
 } from '../../cluster/components/known-bugs/bug.js';
 import { findBugs, releasesOf } from '../../cluster/components/known-bugs/find.js';
 import type { Configuration } from '../../verdict/hazards/promises.js';
-import type { RunResult } from '../../verdict/judge/run-result.js';
+import type { RunResult } from '../../verdict/explain/run-result.js';
 import { notesOnBugs } from '../../rules/kinds/known-bugs.js';
 
 type Run = Pick<RunResult, 'knownBugs' | 'projectOptions'>;

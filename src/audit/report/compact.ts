@@ -1,4 +1,4 @@
-import { grouped } from '../../verdict/judge/events/grouped.js';
+import { grouped } from '../../core/grouped.js';
 import { coded, plainText, strong, type Block } from '../../verdict/report/document/model.js';
 import { toLines, type Screen } from '../../verdict/report/document/terminal.js';
 import { formatCount } from '../../verdict/report/format.js';

@@ -1,6 +1,6 @@
 import { formatDuration } from '../../core/units.js';
 import { SCENARIO_BY_DRILL } from '../../scenario/file/suggest.js';
-import { grouped } from '../../verdict/judge/events/grouped.js';
+import { grouped } from '../../core/grouped.js';
 import { coded, small, type Block, type Section, type Span } from '../../verdict/report/document/model.js';
 import { formatOutage } from '../../verdict/report/format.js';
 import type { HarmKind } from '../../verdict/hazards/harms.js';

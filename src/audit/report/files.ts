@@ -1,5 +1,5 @@
 import { KIND_NAMES, type FileKind, type FileList, type TakenFile } from '../../deployment/sources/folder/file-list.js';
-import { grouped } from '../../verdict/judge/events/grouped.js';
+import { grouped } from '../../core/grouped.js';
 import type { Block, Row, Text } from '../../verdict/report/document/model.js';
 import { formatCount } from '../../verdict/report/format.js';
 import { formatList } from '../../deployment/describe.js';

@@ -13,7 +13,7 @@ import {
 import { formatCount } from '../../verdict/report/format.js';
 import { markup, NOTHING } from '../../verdict/report/html/escape.js';
 import { SEVERITY_TITLES } from '../../rules/rule.js';
-import { grouped } from '../../verdict/judge/events/grouped.js';
+import { grouped } from '../../core/grouped.js';
 import { describeSubjects } from '../../rules/weigh/assumptions.js';
 import { formatCluster } from '../cluster/describe.js';
 import { drawCluster } from '../cluster/draw.js';

@@ -2,7 +2,7 @@ import { coded, type Block } from '../../verdict/report/document/model.js';
 import type { AuditResult, DrillRecord } from '../result.js';
 import { formatDay, linkToRun, sentence } from './words.js';
 import { formatCount } from '../../verdict/report/format.js';
-import { grouped } from '../../verdict/judge/events/grouped.js';
+import { grouped } from '../../core/grouped.js';
 
 /** What makes the page of drills on a real cluster a record. An audit has none of it. */
 export function recordSections(result: AuditResult): Block {

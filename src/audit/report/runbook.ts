@@ -1,5 +1,5 @@
 import { formatDuration } from '../../core/units.js';
-import { grouped } from '../../verdict/judge/events/grouped.js';
+import { grouped } from '../../core/grouped.js';
 import { blocksToMarkdown } from '../../verdict/report/document/markdown.js';
 import { coded, strong, type Block, type Row, type Section, type Span } from '../../verdict/report/document/model.js';
 import type { AuditResult, Runbook, RunbookFix, RunbookStep, ObjectiveOutcome } from '../result.js';

@@ -4,7 +4,7 @@ import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Severity } from '../../deployment/fix.js';
 import { packageVersion } from '../../core/paths.js';
-import { grouped } from '../../verdict/judge/events/grouped.js';
+import { grouped } from '../../core/grouped.js';
 import { SEVERITY_TITLES } from '../../rules/rule.js';
 import { remedyRows, rowsOf, sentence } from './words.js';
 import type { AuditResult, Finding, Remark } from '../result.js';

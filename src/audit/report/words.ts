@@ -2,7 +2,7 @@ import { formatDuration } from '../../core/units.js';
 import { formatStamp } from '../../core/harness-version.js';
 import { describeAssumption } from '../../rules/weigh/assumptions.js';
 import { isOpenWithoutDrills } from '../../rules/weigh/untested.js';
-import type { Verdict } from '../../verdict/judge/run-result.js';
+import type { Verdict } from '../../verdict/checks/result.js';
 import { coded, plainText, type Card, type Span } from '../../verdict/report/document/model.js';
 import { count, duration, formatVersions, VERDICT_LABELS } from '../../verdict/report/format.js';
 import {

@@ -1,6 +1,6 @@
 import type { FilePart } from '../../run/rehearsal/script/site.js';
 import type { Side } from '../../scenario/steps/operations.js';
-import { grouped } from '../../verdict/judge/events/grouped.js';
+import { grouped } from '../../core/grouped.js';
 import { formatList } from '../../deployment/describe.js';
 import type { Input } from '../../deployment/input/input.js';
 import { describeLeftovers, type Leftover } from '../patch/file-edits.js';

@@ -1,7 +1,7 @@
-import type { RunResult } from '../../verdict/judge/run-result.js';
-import type { StepSummary } from '../../verdict/judge/events/step-summaries.js';
+import type { RunResult } from '../../verdict/explain/run-result.js';
+import type { StepSummary } from '../../verdict/measure/events/step-summaries.js';
 import type { Runbook } from '../result.js';
-import { hasTag } from '../../verdict/judge/checks/index.js';
+import { hasTag } from '../../verdict/checks/index.js';
 
 export type RehearsalOutcome = Pick<Runbook, 'status' | 'reason' | 'cost'> & {
   /** A busy machine may explain the failure, so the rehearsal is worth repeating. */

@@ -1,6 +1,6 @@
 import { dirname, join } from 'node:path';
 import type { Edit } from '../../cluster/source/edit.js';
-import type { RunResult } from '../../verdict/judge/run-result.js';
+import type { RunResult } from '../../verdict/explain/run-result.js';
 import { writeScript } from '../../run/rehearsal/script/script.js';
 import { RUNBOOK_PATCH } from '../../run/rehearsal/script/site.js';
 import { remarkOf } from '../findings/findings.js';

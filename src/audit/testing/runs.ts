@@ -8,11 +8,12 @@ import type { LeadProblem } from '../../history/step-stage.js';
 import type { Scenario } from '../../scenario/file/schema.js';
 import { isFault, singleSteps } from '../../scenario/file/steps.js';
 import { judge } from '../../verdict/judge/judge.js';
-import type { Check, CheckVerdict, RunResult } from '../../verdict/judge/run-result.js';
+import type { RunResult } from '../../verdict/explain/run-result.js';
 import { history, type HistoryBuilder } from '../../verdict/judge/testing/history.js';
 import { expectationsOn, prepareDrill } from '../twin/drill-job.js';
 import type { Ending, Endings } from '../findings/outcomes.js';
 import { drillTrials, type Plan, type Trial } from '../plan/plan.js';
+import type { Check, CheckVerdict } from '../../verdict/checks/result.js';
 
 /** Made-up histories of drills, which the judge holds against the drills' own scenarios. */
 

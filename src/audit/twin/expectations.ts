@@ -5,7 +5,7 @@ import type { Demand, Drill } from '../drills/define-drill.js';
 import type { Standard } from '../../rules/weigh/standard.js';
 import type { Stack } from '../../deployment/input/input.js';
 import { isBugOfTwin } from '../plan/known-bugs.js';
-import { limitOutage } from '../../verdict/judge/limits/objectives.js';
+import { limitOutage } from '../../verdict/checks/limits/objectives.js';
 
 type Expectations = ScenarioInput['expect'];
 

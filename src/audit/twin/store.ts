@@ -8,7 +8,7 @@ import { packageVersion } from '../../core/paths.js';
 import { wallNow } from '../../core/clock.js';
 import { encodeLossless } from '../../core/user-text.js';
 import { UsageError, ChaosError } from '../../core/errors.js';
-import type { RunResult } from '../../verdict/judge/run-result.js';
+import type { RunResult } from '../../verdict/explain/run-result.js';
 import { toHtml } from '../../verdict/report/document/html.js';
 import { toMarkdown } from '../../verdict/report/document/markdown.js';
 import type { Scenario } from '../../scenario/file/schema.js';

@@ -1,8 +1,7 @@
 import type { StackDcs } from '../../cluster/components/dcs-models.js';
-import { formatBound } from '../../core/units.js';
+import { formatBound, formatBytes } from '../../core/units.js';
 import type { EffectiveConfig } from '../../history/events.js';
-import { formatBytes } from '../../verdict/judge/events/lsn.js';
-import { predict } from '../../verdict/judge/failover/predictions.js';
+import { predict } from '../../verdict/model/predictions.js';
 import { isBehindInReplay, leaderOf, type ClusterState, type MemberState } from '../../rules/cluster-state.js';
 import { confirmersOf } from '../../rules/confirmers.js';
 import { candidatesOf, type Candidate } from '../../rules/eligibility.js';

@@ -3,7 +3,7 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { packageVersion } from '../../core/paths.js';
 import { readHistory } from '../../history/read.js';
 import { judge } from '../../verdict/judge/judge.js';
-import type { RunResult } from '../../verdict/judge/run-result.js';
+import type { RunResult } from '../../verdict/explain/run-result.js';
 import { writeReports } from '../../run/output/reports.js';
 import { writeScenario } from '../../run/output/write-file.js';
 import { scenarioSchema, type ScenarioInput } from '../../scenario/file/schema.js';

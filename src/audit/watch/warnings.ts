@@ -6,7 +6,7 @@ import type { RouteState, Warning } from '../../rules/rule.js';
 import type { Running } from '../../cluster/components/known-bugs/bug.js';
 import { statedReleases } from '../../cluster/components/known-bugs/find.js';
 import type { WalTrouble } from '../../cluster/state/wal-troubles.js';
-import { usesEtcd } from '../../verdict/judge/cluster/software.js';
+import { usesEtcd } from '../../verdict/measure/cluster/software.js';
 import { notesOnBugs } from '../../rules/kinds/known-bugs.js';
 
 export type { RouteState, Warning } from '../../rules/rule.js';

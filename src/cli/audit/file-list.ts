@@ -1,5 +1,5 @@
 import { KIND_NAMES, type FileList, type TakenFile } from '../../deployment/sources/folder/file-list.js';
-import { grouped } from '../../verdict/judge/events/grouped.js';
+import { grouped } from '../../core/grouped.js';
 import { formatCount } from '../../verdict/report/format.js';
 import { terminalWidth } from '../run/screen.js';
 

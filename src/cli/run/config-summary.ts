@@ -7,7 +7,7 @@ import { plural } from '../../core/units.js';
 import { findPatroniRelease, findPostgresqlMajor } from '../../core/packages.js';
 import { hasAddedProxy } from '../../scenario/file/added-proxy.js';
 import type { Scenario } from '../../scenario/file/schema.js';
-import { writtenIn } from '../../verdict/judge/cluster/configuration.js';
+import { writtenIn } from '../../verdict/measure/cluster/configuration.js';
 import { clip } from '../../verdict/report/terminal/text.js';
 import { measureStderr } from '../messages.js';
 

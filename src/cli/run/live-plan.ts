@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { recordedDcs } from '../../cluster/components/dcs-models.js';
-import { failureModeOf, predict } from '../../verdict/judge/failover/predictions.js';
-import type { RunResult, Verdict } from '../../verdict/judge/run-result.js';
+import { failureModeOf, predict } from '../../verdict/model/predictions.js';
+import type { RunResult } from '../../verdict/explain/run-result.js';
 import type { LivePlan, LiveSuite } from '../../verdict/report/live.js';
 import type { RunPhase } from '../../history/events.js';
 import type { Scenario } from '../../scenario/file/schema.js';
@@ -10,6 +10,7 @@ import { isFault, singleSteps, type SingleStep } from '../../scenario/file/steps
 import { topologyOf } from '../../cluster/topology/topology.js';
 import { membersAt } from '../../cluster/components/sites.js';
 import { stepTraits } from '../../scenario/steps/registry.js';
+import type { Verdict } from '../../verdict/checks/result.js';
 
 /** Expectations for the live view: from the scenario, the model, and the scenario's last run in the same folder. */
 export async function livePlan(scenario: Scenario, out: string, suite: LiveSuite | null): Promise<LivePlan> {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { judge } from '../../verdict/judge/judge.js';
-import type { RunResult } from '../../verdict/judge/run-result.js';
+import type { RunResult } from '../../verdict/explain/run-result.js';
 import { frozenLeader, leaderKill, scenario } from '../../verdict/judge/testing/cases.js';
 import { toHtml } from '../../verdict/report/document/html.js';
 import { indexPage } from '../../verdict/report/run-index/page.js';

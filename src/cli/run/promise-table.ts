@@ -1,4 +1,4 @@
-import type { RunResult } from '../../verdict/judge/run-result.js';
+import type { RunResult } from '../../verdict/explain/run-result.js';
 import { coded, type Row } from '../../verdict/report/document/model.js';
 import { toLines, type Screen } from '../../verdict/report/document/terminal.js';
 import { VERDICT_LABELS } from '../../verdict/report/format.js';

@@ -1,5 +1,5 @@
 import { shownPath } from '../../core/shown-path.js';
-import type { Verdict } from '../../verdict/judge/run-result.js';
+import type { Verdict } from '../../verdict/checks/result.js';
 import { summarizeWrites } from '../../verdict/report/format.js';
 import type { LiveSuite } from '../../verdict/report/live.js';
 import type { Job, JobListener, RunView } from '../../run/jobs/job.js';

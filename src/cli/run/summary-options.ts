@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { locatePackage } from '../../core/paths.js';
 import { shownPath } from '../../core/shown-path.js';
-import type { RunResult } from '../../verdict/judge/run-result.js';
+import type { RunResult } from '../../verdict/explain/run-result.js';
 import type { SummaryOptions } from '../../verdict/report/summary.js';
 import { commandsOf } from '../../run/output/reproduce.js';
 import { terminalWidth, useColor } from './screen.js';

@@ -3,7 +3,7 @@ import { formatStamp } from '../../core/harness-version.js';
 import { packageVersion } from '../../core/paths.js';
 import { writeWhole } from '../campaign/store.js';
 import { withTemporaryFolder } from '../../core/temporary-folder.js';
-import { hasFailed } from '../../verdict/judge/cluster/bug-outcome.js';
+import { hasFailed } from '../../verdict/explain/bug-outcome.js';
 import type { Job, JobContext, JobListener, JobOutcome } from '../../run/jobs/job.js';
 import { withLocalExecutor } from '../../run/jobs/local.js';
 import { prepareJob, type JobChoices } from '../../run/jobs/prepare.js';

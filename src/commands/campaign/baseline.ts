@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { z } from 'zod';
 import { UsageError } from '../../core/errors.js';
 import { formatDuration } from '../../core/units.js';
-import { formatList } from '../../verdict/judge/checks/check.js';
+import { formatList } from '../../core/words.js';
 import { formatCount } from '../../verdict/report/format.js';
 import { scenarioSchema } from '../../scenario/file/schema.js';
 import { compareClients, listClientNames } from './client-comparison.js';

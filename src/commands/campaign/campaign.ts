@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { SUITES } from '../../core/packages.js';
 import { packagesShape } from '../../cluster/topology/packages.js';
 import { REPLICATION_MODES } from '../../cluster/topology/replication-modes.js';
-import { PHASES, type PhaseName } from '../../verdict/judge/run-result.js';
+import { PHASES, type PhaseName } from '../../verdict/model/phases.js';
 import type { HostComparison } from './hosts.js';
 import type { RouteDistribution } from './route-analysis.js';
 import type { ConfidenceInterval } from './stats/quantile.js';

@@ -1,5 +1,5 @@
 import { median } from '../../core/median.js';
-import { isCutMeasured } from '../../verdict/judge/failover/harmless-cut.js';
+import { isCutMeasured } from '../../verdict/measure/failover/harmless-cut.js';
 import type { Campaign, Cell, Round } from './campaign.js';
 import { isBusy, isUnended, NO_END } from './round.js';
 import { describeLoad, findSettledLoad } from './settled-load.js';

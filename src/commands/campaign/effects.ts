@@ -12,7 +12,7 @@ import {
   nameTotal,
 } from './format-measures.js';
 import type { Campaign, Cell, Effect, Measure } from './campaign.js';
-import { PHASES } from '../../verdict/judge/run-result.js';
+import { PHASES } from '../../verdict/model/phases.js';
 import { nameValue } from './names.js';
 import { nameUndecided } from './undecided.js';
 

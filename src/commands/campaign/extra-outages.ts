@@ -1,7 +1,7 @@
 import { median } from '../../core/median.js';
 import { formatDuration } from '../../core/units.js';
-import { formatList } from '../../verdict/judge/checks/check.js';
-import { SHORT_PAUSE_MS } from '../../verdict/judge/outage/outage.js';
+import { formatList } from '../../core/words.js';
+import { SHORT_PAUSE_MS } from '../../verdict/measure/outage/outage.js';
 import { formatCount } from '../../verdict/report/format.js';
 import type { Cell, ComparisonOutcome, Round } from './campaign.js';
 import { isSignificantlyGreater } from './stats/rank-sum.js';

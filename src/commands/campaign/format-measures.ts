@@ -1,5 +1,5 @@
 import { formatDuration } from '../../core/units.js';
-import { formatOutages } from '../../verdict/judge/outage/outage-totals.js';
+import { formatOutages } from '../../verdict/measure/outage/outage-totals.js';
 import { duration, formatCount } from '../../verdict/report/format.js';
 import { excludesZero, type ConfidenceInterval } from './stats/quantile.js';
 import type { CampaignResult, Counts, Measure, Round, Statistic, Total } from './campaign.js';

@@ -1,7 +1,7 @@
 import { firstLine } from '../../core/errors.js';
 import { formatBound } from '../../core/units.js';
 import { describeRepeats } from '../../run/jobs/repeats.js';
-import { formatList } from '../../verdict/judge/checks/check.js';
+import { formatList } from '../../core/words.js';
 import { duration, formatCount } from '../../verdict/report/format.js';
 import type { CampaignResult, Cell, Comparison, ComparisonOutcome, Effect } from './campaign.js';
 import { listClientNames, viewClientLosses, viewClientOutages } from './client-comparison.js';
@@ -24,7 +24,7 @@ import { describeRoutesDown } from './route-analysis.js';
 import { describeLoad, findSettledLoad } from './settled-load.js';
 import { summarize } from './stats/summary.js';
 import { formatLength } from '../../verdict/report/lower-bounds.js';
-import { nameCheck } from '../../verdict/judge/checks/index.js';
+import { nameCheck } from '../../verdict/checks/index.js';
 import { nameCell, nameValue } from './names.js';
 import { nameUndecided } from './undecided.js';
 

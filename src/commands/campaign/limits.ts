@@ -1,5 +1,5 @@
-import { hasTag } from '../../verdict/judge/checks/index.js';
-import { grouped } from '../../verdict/judge/events/grouped.js';
+import { hasTag } from '../../verdict/checks/index.js';
+import { grouped } from '../../core/grouped.js';
 import type { Limit } from '../../verdict/report/document/model.js';
 import type { Cell, Round, RoundLimit } from './campaign.js';
 import { isUnended, wasJudged } from './round.js';

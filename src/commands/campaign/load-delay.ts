@@ -1,8 +1,8 @@
 import { formatDuration } from '../../core/units.js';
 import type { Attempt, Cell, Round } from './campaign.js';
 import { isUnended } from './round.js';
-import { formatList } from '../../verdict/judge/checks/check.js';
-import { hasTag } from '../../verdict/judge/checks/index.js';
+import { formatList } from '../../core/words.js';
+import { hasTag } from '../../verdict/checks/index.js';
 import { formatLength } from '../../verdict/report/lower-bounds.js';
 import { nameCell } from './names.js';
 

@@ -1,4 +1,4 @@
-import { isCutMeasured } from '../../verdict/judge/failover/harmless-cut.js';
+import { isCutMeasured } from '../../verdict/measure/failover/harmless-cut.js';
 import { MEASURES, type Cell, type Measure, type Round, type Total } from './campaign.js';
 import type { Sample } from './stats/compare.js';
 import { isUnended } from './round.js';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { judge } from '../../verdict/judge/judge.js';
-import type { Check } from '../../verdict/judge/run-result.js';
+import type { Check } from '../../verdict/checks/result.js';
 import { AT, leaderKill, scenario } from '../../verdict/judge/testing/cases.js';
 import { downTwice } from '../../verdict/judge/testing/red-histories.js';
 import { leftOutBecause, loopOffsetOf, roundOf, sinceLastCycle } from './round.js';

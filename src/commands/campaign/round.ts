@@ -1,19 +1,20 @@
 import type { HistoryEvent } from '../../history/events.js';
-import type { Condition } from '../../verdict/judge/cluster/conditions.js';
-import { totalsOf } from '../../verdict/judge/outage/outage-totals.js';
-import type { RouteOutcome } from '../../verdict/judge/routes/route-types.js';
-import type { Check, RunResult } from '../../verdict/judge/run-result.js';
-import { hasTag } from '../../verdict/judge/checks/index.js';
-import { isDoubt, listDoubtedFailures } from '../../verdict/judge/verdict.js';
+import type { Condition } from '../../verdict/measure/cluster/conditions.js';
+import { totalsOf } from '../../verdict/measure/outage/outage-totals.js';
+import type { RouteOutcome } from '../../verdict/measure/routes/route-types.js';
+import type { RunResult } from '../../verdict/explain/run-result.js';
+import { hasTag } from '../../verdict/checks/index.js';
+import { isDoubt, listDoubtedFailures } from '../../verdict/checks/verdict.js';
 import type { ChaosError } from '../../core/errors.js';
 import { isExcusedByMachine } from '../../run/jobs/repeats.js';
 import { listLimits } from '../../verdict/report/limits.js';
 import { HA_CYCLE } from '../../run/steps/ha-cycle.js';
 import { wallMsOf } from '../../infra/docker/container-log.js';
 import type { Campaign, Round, RoundLimit, RoundRoute } from './campaign.js';
-import type { ClientOutcome } from '../../verdict/judge/routes/clients.js';
+import type { ClientOutcome } from '../../verdict/measure/routes/clients.js';
 import type { RoundPlan } from './schedule.js';
 import { findClientEnd, findRouteEnd } from '../../verdict/report/lower-bounds.js';
+import type { Check } from '../../verdict/checks/result.js';
 
 /** Why a round is left out whose outage has no end. Its other routes may have come back. */
 export const NO_END = 'the write outage did not end, or could not be measured';

@@ -1,8 +1,9 @@
-import { formatList, plural } from '../../verdict/judge/checks/check.js';
-import { grouped } from '../../verdict/judge/events/grouped.js';
+import { formatList } from '../../core/words.js';
+import { grouped } from '../../core/grouped.js';
 import { quantile, quantileInterval, type ConfidenceInterval } from './stats/quantile.js';
 import type { Cell, Round, RoundRoute } from './campaign.js';
 import { NO_END } from './round.js';
+import { plural } from '../../core/units.js';
 
 /** One route over the rounds of a cell. Every round saw all routes at once, so its differences are paired. */
 export interface RouteDistribution {

@@ -1,4 +1,4 @@
-import { formatList } from '../../verdict/judge/checks/check.js';
+import { formatList } from '../../core/words.js';
 import type { Campaign, CampaignResult, Distribution } from './campaign.js';
 import { givesInterval } from './stats/shift.js';
 

@@ -1,4 +1,4 @@
-import { formatList } from '../../verdict/judge/checks/check.js';
+import { formatList } from '../../core/words.js';
 import type { Cell, Round } from './campaign.js';
 import { nameCell } from './names.js';
 

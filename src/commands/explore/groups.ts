@@ -1,6 +1,6 @@
-import { grouped } from '../../verdict/judge/events/grouped.js';
+import { grouped } from '../../core/grouped.js';
 import type { RunRecord } from './store.js';
-import { hasTag } from '../../verdict/judge/checks/index.js';
+import { hasTag } from '../../verdict/checks/index.js';
 
 type Ended = Pick<RunRecord, 'verdict' | 'cause' | 'failed' | 'replication'>;
 

@@ -1,4 +1,4 @@
-import { failoverLimitMs } from '../../verdict/judge/outage/promised-outage.js';
+import { failoverLimitMs } from '../../verdict/measure/outage/promised-outage.js';
 import { promisesOf, type Configuration } from '../../verdict/hazards/promises.js';
 import type { Written } from './written.js';
 

@@ -1,8 +1,8 @@
 import type { VersionStamp } from '../../core/harness-version.js';
 import type { Tally } from '../bisect/sequential.js';
 import { HAZARDS } from '../../verdict/hazards/hazards.js';
-import { grouped } from '../../verdict/judge/events/grouped.js';
-import type { RunResult } from '../../verdict/judge/run-result.js';
+import { grouped } from '../../core/grouped.js';
+import type { RunResult } from '../../verdict/explain/run-result.js';
 import { coverageOf, type Cell, type StateCoverage } from './coverage.js';
 import { groupsOf } from './groups.js';
 import { isConclusive, spentOn } from './search.js';

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { shellQuoted } from '../../core/shell.js';
 import { shownPath } from '../../core/shown-path.js';
-import type { RunResult } from '../../verdict/judge/run-result.js';
-import { tellingCheck } from '../../verdict/judge/verdict.js';
+import type { RunResult } from '../../verdict/explain/run-result.js';
+import { tellingCheck } from '../../verdict/checks/verdict.js';
 import type { Executor, Job, JobListener } from '../../run/jobs/job.js';
 import { scenarioFrom } from '../../scenario/file/load.js';
 import type { ScenarioInput } from '../../scenario/file/schema.js';

@@ -2,7 +2,7 @@ import { appendFileSync, writeFileSync, mkdtempSync, readdirSync, readFileSync, 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, assert, beforeEach, describe, expect, it, vi } from 'vitest';
-import type { RunResult } from '../../verdict/judge/run-result.js';
+import type { RunResult } from '../../verdict/explain/run-result.js';
 import { exampleRun } from '../../verdict/report/testing/example.js';
 import type { Executor, Job } from '../../run/jobs/job.js';
 import { parseScenario } from '../../scenario/file/load.js';

@@ -1,5 +1,5 @@
 import { EnvironmentError } from '../../core/errors.js';
-import type { RunResult } from '../../verdict/judge/run-result.js';
+import type { RunResult } from '../../verdict/explain/run-result.js';
 import type { Cell } from './coverage.js';
 import type { Drawn, Series } from './draw.js';
 import { symptomOf } from './groups.js';

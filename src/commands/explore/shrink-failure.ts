@@ -10,7 +10,7 @@ import { shrink, type Shrunk } from './shrink.js';
 import { omitted, withFewerSteps, withShorterSteps } from './smaller.js';
 import type { ExploreStore } from './store.js';
 import type { Written } from './written.js';
-import { findDefinition, LIMIT_RULES } from '../../verdict/judge/checks/index.js';
+import { findDefinition, LIMIT_RULES } from '../../verdict/checks/index.js';
 
 export interface ShrunkFailure extends Shrunk<Written> {
   /** The directory of a run in which the smallest has failed. */

@@ -7,11 +7,12 @@ import { writeWhole } from '../campaign/store.js';
 import { messageOf, UsageError } from '../../core/errors.js';
 import { readUserText } from '../../core/user-text.js';
 import { readYaml } from '../../core/yaml/read.js';
-import type { RunResult, Verdict } from '../../verdict/judge/run-result.js';
+import type { RunResult } from '../../verdict/explain/run-result.js';
 import { createCommandDirectory, replaceRunDirectory, type RunDirectory } from '../../run/output/directory.js';
 import { orRefuse } from '../../run/output/write-file.js';
 import type { Cell } from './coverage.js';
 import type { GroundOptions } from './ground.js';
+import type { Verdict } from '../../verdict/checks/result.js';
 
 /** What a search is of. It is kept for `--resume`. */
 export interface ExploreRequest extends GroundOptions {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { DirectWrite, Write } from '../../history/events.js';
-import { staleAmong } from '../../verdict/judge/writes/split-brain.js';
+import { staleAmong } from '../../verdict/measure/writes/split-brain.js';
 import { forHistory, named, type NodeAnswer } from './attempt.js';
 import { ok } from './testing/attempts.js';
 

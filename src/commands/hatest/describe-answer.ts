@@ -2,7 +2,7 @@ import type { Endpoint } from '../../core/http.js';
 import { formatDuration } from '../../core/units.js';
 import type { NodeAnswer, Freshness } from './attempt.js';
 import { adviceOn } from './error-advice.js';
-import type { ErrorCount } from '../../verdict/judge/outage/find-outages.js';
+import type { ErrorCount } from '../../verdict/measure/outage/find-outages.js';
 import { formatEndpoint } from '../../core/route-endpoint.js';
 
 /** `PRIMARY - 172.18.0.5 (patroni1, timeline 2)`: the format of HAtester, which called it MASTER. */

@@ -3,7 +3,7 @@ import { messageOf } from '../../core/errors.js';
 import { timeout } from '../../core/timeouts.js';
 import { waitFor } from '../../core/wait.js';
 import type { FinalRead } from '../../history/events.js';
-import { countRows } from '../../verdict/judge/writes/row-difference.js';
+import { countRows } from '../../verdict/measure/writes/row-difference.js';
 import { codeOf } from '../../scenario/workload/classify.js';
 import type { Session } from '../../scenario/workload/session.js';
 import type { NodeAnswer } from './attempt.js';

@@ -1,5 +1,5 @@
-import { countFailures, OutageFinder, type ErrorCount, type Gap } from '../../verdict/judge/outage/find-outages.js';
-import { chooseThresholds, longestUnseenMs, TIMEOUT } from '../../verdict/judge/outage/outage.js';
+import { countFailures, OutageFinder, type ErrorCount, type Gap } from '../../verdict/measure/outage/find-outages.js';
+import { chooseThresholds, longestUnseenMs, TIMEOUT } from '../../verdict/measure/outage/outage.js';
 import type { NodeAnswer, StatementAttempt } from './attempt.js';
 
 /** An outage as the summary of `hatest` has it. */

@@ -2,7 +2,7 @@ import { median } from '../../core/median.js';
 import { formatDuration } from '../../core/units.js';
 import { ABANDONED, TIMEOUT } from '../../scenario/workload/classify.js';
 import { isSameNode, type NodeAnswer, type StatementAttempt } from './attempt.js';
-import { countError, type ErrorCount } from '../../verdict/judge/outage/find-outages.js';
+import { countError, type ErrorCount } from '../../verdict/measure/outage/find-outages.js';
 import {
   describeAnswer,
   describeError,

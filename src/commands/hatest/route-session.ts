@@ -8,7 +8,7 @@ import type { Session } from '../../scenario/workload/session.js';
 import type { StatementAttempt } from './attempt.js';
 import { openerFor, patient, withSession, type Open } from './connect.js';
 import { readBack, type RowsFound } from './final-read.js';
-import type { ErrorCount } from '../../verdict/judge/outage/find-outages.js';
+import type { ErrorCount } from '../../verdict/measure/outage/find-outages.js';
 import { RouteOutages } from './outages.js';
 import type { HatestSettings } from './hatest-settings.js';
 import { reads, steadyPace, writes, type Pace } from './loads.js';

@@ -1,7 +1,7 @@
 import type { Clock } from '../../core/clock.js';
 import type { Endpoint } from '../../core/http.js';
 import type { NodeAnswer } from './attempt.js';
-import type { ErrorCount } from '../../verdict/judge/outage/find-outages.js';
+import type { ErrorCount } from '../../verdict/measure/outage/find-outages.js';
 import type { HatestSettings } from './hatest-settings.js';
 import type { RouteSession } from './route-session.js';
 import type { Tally } from './tally.js';

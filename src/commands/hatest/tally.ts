@@ -1,8 +1,8 @@
 import { ABANDONED } from '../../scenario/workload/classify.js';
 import { isSameNode, type NodeAnswer, type StatementAttempt } from './attempt.js';
-import { countError, type ErrorCount } from '../../verdict/judge/outage/find-outages.js';
+import { countError, type ErrorCount } from '../../verdict/measure/outage/find-outages.js';
 import { Latencies } from './latencies.js';
-import { WriterLedger } from '../../verdict/judge/writes/ledger.js';
+import { WriterLedger } from '../../verdict/measure/writes/ledger.js';
 
 /** A node that answered, with the number and the time span of its answers. */
 export interface Responder {

@@ -1,6 +1,6 @@
 import type { ChaosError } from '../../core/errors.js';
 import type { HistoryEvent } from '../../history/events.js';
-import type { RunResult } from '../../verdict/judge/run-result.js';
+import type { RunResult } from '../../verdict/explain/run-result.js';
 
 /** The outcome of a run. Declared again here so that the package's users do not need the types of drivers. */
 export interface RunOutcome {

@@ -5,15 +5,15 @@ import { routerModelOf } from '../../cluster/components/router-models.js';
 import { membersAt } from '../../cluster/components/sites.js';
 import type { ResolvedStack } from '../../cluster/topology/resolve-stack.js';
 import type { EffectiveConfig } from '../../history/events.js';
-import { leaseOf } from '../../verdict/judge/bounds/lease.js';
-import { leaderDropOf, standbyLostMs } from '../../verdict/judge/bounds/silent-nodes.js';
-import { predict } from '../../verdict/judge/failover/predictions.js';
+import { leaseOf } from '../../verdict/model/lease.js';
+import { leaderDropOf, standbyLostMs } from '../../verdict/model/silent-nodes.js';
+import { predict } from '../../verdict/model/predictions.js';
 import type { Configuration } from '../../verdict/hazards/promises.js';
 import { predictAddressTimes } from '../programs/keepalived/timing.js';
 import type { VirtualIpDeployment } from '../programs/vip/load.js';
 import { wayOf } from '../../cluster/topology/programs/way.js';
 import type { Stack } from './input.js';
-import { estimateWorstCaseMs } from '../../verdict/judge/bounds/estimate.js';
+import { estimateWorstCaseMs } from '../../verdict/model/estimate.js';
 
 /** The load of a twin. It is light, so that several twins fit on one machine. */
 export const LOAD = { writesPerSecond: 20, readsPerSecond: 10, writers: 4, readers: 4 };

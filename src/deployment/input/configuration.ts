@@ -13,8 +13,8 @@ import type { FailureMode } from '../../history/failure-mode.js';
 import { dcsInForce, programsInForce, readStatusInterval } from '../../run/config/effective.js';
 import { patroniInForce } from '../../run/config/in-force.js';
 import { hasAddedProxy } from '../../scenario/file/added-proxy.js';
-import { writtenIn } from '../../verdict/judge/cluster/configuration.js';
-import { predict } from '../../verdict/judge/failover/predictions.js';
+import { writtenIn } from '../../verdict/measure/cluster/configuration.js';
+import { predict } from '../../verdict/model/predictions.js';
 import type { Configuration } from '../../verdict/hazards/promises.js';
 import { boundsOf, LOAD } from './bounds.js';
 import { consumerSlotOf } from './consumer-stack.js';
@@ -26,7 +26,7 @@ import { statedReleases } from '../../cluster/components/known-bugs/find.js';
 import { valueAt } from '../../cluster/components/patroni/node-config.js';
 import { isTruthy } from '../../cluster/components/patroni/values.js';
 import type { ProgramsInForce } from '../../history/effective-config.js';
-import { exposureOf, usesEtcd } from '../../verdict/judge/cluster/software.js';
+import { exposureOf, usesEtcd } from '../../verdict/measure/cluster/software.js';
 
 /** What the rules and the promises go by. Of a compose project, only the settings of the table are known. */
 export async function configurationOf(input: Input): Promise<Configuration> {

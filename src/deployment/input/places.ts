@@ -14,7 +14,7 @@ import type { ImportedStack } from '../sources/import-stack.js';
 import { pathsInStack } from './edit-stack.js';
 import { labelOf, type Input, findDeployment } from './input.js';
 import { findPatroniRelease } from '../../core/packages.js';
-import { grouped } from '../../verdict/judge/events/grouped.js';
+import { grouped } from '../../core/grouped.js';
 
 /** Where the user has a setting, or the nearest line that could have it: "patroni.yml:12". */
 export function placeOf(input: Input, named: Setting | Edit): string | null {

@@ -1,13 +1,12 @@
 import type { NewEvent } from '../../history/events.js';
 import { raiseOwnPriority } from '../../core/priority.js';
-import { indexFacts } from '../../verdict/judge/events/facts.js';
-import { durationOf, longest } from '../../verdict/judge/outage/outage.js';
+import { indexFacts } from '../../verdict/measure/events/facts.js';
 import { middleOf, type DurationRange } from '../../core/units.js';
-import { outageBounds, writeOutagesOf } from '../../verdict/judge/outage/write-outage.js';
+import { outageBounds, writeOutagesOf } from '../../verdict/measure/outage/write-outage.js';
 import { sleep } from '../../core/wait.js';
 import type { AcceptedConnections } from '../../core/accepted-connections.js';
 import { loadRoute } from '../../cluster/components/routers.js';
-import type { Interval } from '../../verdict/judge/run-result.js';
+import { durationOf, longest, type Interval } from '../../core/interval.js';
 import { patroniMembers } from '../../cluster/components/patroni/client.js';
 import { nodeOf, patroniNodes } from '../../cluster/components/cluster.js';
 import { runHelper } from '../../infra/docker/helper-container.js';

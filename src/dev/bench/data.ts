@@ -1,8 +1,7 @@
 import { nodeOf } from '../../cluster/components/cluster.js';
 import { parseSize } from '../../core/size.js';
-import { formatDuration } from '../../core/units.js';
+import { formatDuration, formatBytes } from '../../core/units.js';
 import { execute } from '../../infra/docker/exec.js';
-import { formatBytes } from '../../verdict/judge/events/lsn.js';
 import { loadData, primaryOf, scaleOf, type LoadContext } from '../../run/data/load-data.js';
 import { targetsOf } from '../../run/load/targets.js';
 import { loadProfile } from '../../cluster/topology/profile.js';

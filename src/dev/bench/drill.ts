@@ -6,7 +6,7 @@ import { packageRoot } from '../../core/paths.js';
 import { withTemporaryFolder } from '../../core/temporary-folder.js';
 import { connectEngine } from '../../infra/docker/engine.js';
 import { ensureImages } from '../../infra/images/images.js';
-import type { RunResult } from '../../verdict/judge/run-result.js';
+import type { RunResult } from '../../verdict/explain/run-result.js';
 import { kubeProgramsFolder } from '../../targets/lab/kube-image.js';
 import type { KubeLab } from '../../targets/lab/kube-lab.js';
 import type { Lab } from '../../targets/lab/lab.js';

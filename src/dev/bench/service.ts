@@ -2,7 +2,7 @@ import { execa } from 'execa';
 import getPort from 'get-port';
 import { packageRoot } from '../../core/paths.js';
 import { formatDuration } from '../../core/units.js';
-import type { RunResult } from '../../verdict/judge/run-result.js';
+import type { RunResult } from '../../verdict/explain/run-result.js';
 
 const PROBE_MS = 50;
 

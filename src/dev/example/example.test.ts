@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { replayCommand } from '../../cli/run/replay.js';
 import { packageRoot } from '../../core/paths.js';
-import type { RunResult } from '../../verdict/judge/run-result.js';
+import type { RunResult } from '../../verdict/explain/run-result.js';
 
 it('the example report can be replayed, and its reads outlast the leader', async () => {
   const { stdout } = await replayCommand(join(packageRoot(), 'reports', 'example'), { json: true });

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import type { HistoryEvent } from '../../history/events.js';
 import { scenarioSchema, type ScenarioInput } from '../../scenario/file/schema.js';
 import { judge } from '../../verdict/judge/judge.js';
-import type { RunResult } from '../../verdict/judge/run-result.js';
+import type { RunResult } from '../../verdict/explain/run-result.js';
 import { renderHtml, renderMarkdown } from '../../verdict/report/run-document.js';
 import { renderBriefSummary } from '../../verdict/report/summary.js';
 

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import type { HistoryEvent } from '../../history/events.js';
-import type { Interval } from '../../verdict/judge/run-result.js';
+import type { Interval } from '../../core/interval.js';
 import { addHarm, listHit, placeHarm, type Harm } from './harms.js';
 import { CLIENTS, isClient, listRequests, READ_PORTS, ROUTES, type Sender } from './recordings.js';
 import { buildHistory, setups, share, type Limits, type Role, type Setup } from './testing/setups.js';

@@ -1,6 +1,6 @@
 import type { HistoryEvent, NewEvent } from '../../history/events.js';
 import { StatementErrorRecorder } from '../../run/observe/statement-errors.js';
-import type { Interval } from '../../verdict/judge/run-result.js';
+import type { Interval } from '../../core/interval.js';
 import { appendEvents, isRequest, listRequests, removeRows, type Request, type Sender } from './recordings.js';
 
 /** Harm of a known size that is added to a recorded history. Nothing here uses the judge's code. */

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect } from 'vitest';
 import { exitCodeOf } from '../../cli/exit-code.js';
 import { judge } from '../../verdict/judge/judge.js';
-import type { RunResult } from '../../verdict/judge/run-result.js';
+import type { RunResult } from '../../verdict/explain/run-result.js';
 import { renderJUnit } from '../../verdict/report/junit.js';
 import { renderBriefSummary } from '../../verdict/report/summary.js';
 import { scenarioSchema } from '../../scenario/file/schema.js';

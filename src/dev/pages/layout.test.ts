@@ -19,7 +19,7 @@ import { storeNight } from '../../commands/campaign/testing/store-campaign.js';
 import type { HistoryEvent } from '../../history/events.js';
 import { drop } from '../../rules/testing/sample.js';
 import { findRuns } from '../../run/output/find-runs.js';
-import type { RunResult } from '../../verdict/judge/run-result.js';
+import type { RunResult } from '../../verdict/explain/run-result.js';
 import { toHtml } from '../../verdict/report/document/html.js';
 import type { Document } from '../../verdict/report/document/model.js';
 import { describeRun } from '../../verdict/report/run-document.js';

@@ -18,7 +18,7 @@ const ORDER = Object.entries({
     ...['stack', 'inspect', 'scripts', 'shared', 'find', 'compose', 'lab', 'ssh', 'containers', 'kube'],
     ...['registry.ts', 'place.ts', 'name-target.ts', 'restore-projects.ts', 'left.ts'],
   ],
-  verdict: ['hazards', 'judge', 'report'],
+  verdict: ['hazards', 'model', 'measure', 'checks', 'explain', 'judge', 'report'],
   run: [],
   // The empty name stands for all that lies in no other part.
   deployment: ['', 'sources', 'input'],
@@ -124,7 +124,7 @@ function listLoaded(files: readonly SourceFile[], entries: readonly string[]): s
 const FAULT_FILES = /^scenario\/faults\/(kinds|inject)\//;
 
 /**
- * "judge/rejoin/rejoin.ts: fault === 'kill'" for each place that asks which fault it has instead of asking the fault: a
+ * "measure/rejoin/rejoin.ts: fault === 'kill'" for each place that asks which fault it has instead of asking the fault: a
  * comparison, a switch, a list of names, or a table by names.
  */
 function asksForFaults(files: readonly SourceFile[], names: readonly string[]): string[] {

@@ -8,11 +8,11 @@ import { parseArgs } from 'node:util';
 import { USUAL_SCENARIOS } from '../../cluster/components/usual-shapes.js';
 import { packageRoot } from '../../core/paths.js';
 import { readHistory } from '../../history/read.js';
-import { findStepsTime, USUAL_ROWS, type UsualShape } from '../../verdict/judge/decisions/new-lines.js';
-import { listLogged } from '../../verdict/judge/decisions/quotes.js';
-import { indexFacts } from '../../verdict/judge/events/facts.js';
-import { grouped } from '../../verdict/judge/events/grouped.js';
-import type { RunResult } from '../../verdict/judge/run-result.js';
+import { findStepsTime, USUAL_ROWS, type UsualShape } from '../../verdict/measure/logs/new-lines.js';
+import { listLogged } from '../../verdict/measure/logs/quotes.js';
+import { indexFacts } from '../../verdict/measure/events/facts.js';
+import { grouped } from '../../core/grouped.js';
+import type { RunResult } from '../../verdict/explain/run-result.js';
 
 interface HealthyRun {
   scenario: string;

@@ -5,8 +5,8 @@ import { findDeployment, type Input } from '../../deployment/input/input.js';
 import { listBootstrapLines, listLines } from '../../deployment/input/list-lines.js';
 import { describeChanges, describeEdit } from '../../deployment/input/places.js';
 import { findInstances } from '../../deployment/programs/haproxy/load.js';
-import { sentence } from '../../verdict/judge/checks/check.js';
-import { grouped } from '../../verdict/judge/events/grouped.js';
+import { sentence } from '../../core/words.js';
+import { grouped } from '../../core/grouped.js';
 import { dropLine } from './blamed-lines.js';
 
 type DynamicEdit = Edit & { of: 'dynamic' };

@@ -1,6 +1,6 @@
 import { findReactionMs } from '../../scenario/file/worst-case.js';
 import type { Configuration } from '../../verdict/hazards/promises.js';
-import { beyondRtoMs } from '../../verdict/judge/limits/objectives.js';
+import { beyondRtoMs } from '../../verdict/checks/limits/objectives.js';
 import type { Objectives } from '../rule.js';
 import type { Standard } from '../weigh/standard.js';
 

@@ -1,6 +1,6 @@
 import { formatRetry, listChoices } from '../../run/output/reproduce.js';
 import type { FileRemark } from '../../scenario/file/files-say.js';
-import { sentence } from '../../verdict/judge/checks/check.js';
+import { sentence } from '../../core/words.js';
 import type { Situation, Warning } from '../rule.js';
 import { HARMS_OF, isExpectedIn, wouldFail, type Failure } from '../weigh/failure.js';
 import type { Standard } from '../weigh/standard.js';

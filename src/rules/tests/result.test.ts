@@ -11,7 +11,7 @@ import { findScenario } from '../../scenario/file/find.js';
 import { scenarioSchema, type Scenario } from '../../scenario/file/schema.js';
 import { loadToRun } from '../../scenario/file/to-run.js';
 import { judge } from '../../verdict/judge/judge.js';
-import type { RunResult } from '../../verdict/judge/run-result.js';
+import type { RunResult } from '../../verdict/explain/run-result.js';
 import { AT, leaderKill } from '../../verdict/judge/testing/cases.js';
 import { renderJUnit } from '../../verdict/report/junit.js';
 import { formatResult } from '../../verdict/report/result/result.js';

@@ -1,7 +1,7 @@
 import type { Assumption, NextStep } from '../../cluster/source/origin.js';
 import { DRILL_OPTION, NODES_OPTION } from '../../cluster/source/facts.js';
 import { requirement } from '../../deployment/fix.js';
-import { grouped } from '../../verdict/judge/events/grouped.js';
+import { grouped } from '../../core/grouped.js';
 import { placeOf } from '../../deployment/input/places.js';
 import { isHarmless, migrateChange, type ClusterPart, type Difference } from '../../cluster/topology/changes.js';
 import type { Objectives, Warning } from '../rule.js';

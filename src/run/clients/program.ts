@@ -1,6 +1,6 @@
 import type { ClusterRoute } from '../../cluster/components/routers.js';
 import type { ClientEnd, ClientStart, ClientWrite } from '../../history/client.js';
-import type { TimedRequest } from '../../verdict/judge/outage/find-outages.js';
+import type { TimedRequest } from '../../verdict/measure/outage/find-outages.js';
 import type { ReadyStack } from '../parts/part.js';
 
 export interface ProgramListener {

@@ -7,7 +7,7 @@ import type { ClientEnd, ClientWrite, StatementError } from '../../history/clien
 import { hasImage } from '../../infra/images/images.js';
 import { requireDocker } from '../../infra/remote/docker.js';
 import type { Client } from '../../scenario/clients/schema.js';
-import { assessRecovery, PROOF_REQUESTS, type Recovery } from '../../verdict/judge/outage/recovery.js';
+import { assessRecovery, PROOF_REQUESTS, type Recovery } from '../../verdict/measure/outage/recovery.js';
 import type { ReadyStack } from '../parts/part.js';
 import { stamp, type RunState } from '../run-state.js';
 import type { ClientProgram, ProgramListener } from './program.js';

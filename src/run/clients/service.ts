@@ -16,8 +16,8 @@ import {
   type Answer,
 } from '../../scenario/clients/service/request.js';
 import { createMask, type Mask } from '../../scenario/clients/service/secrets.js';
-import type { TimedRequest } from '../../verdict/judge/outage/find-outages.js';
-import { PROOF_REQUESTS, THROTTLED } from '../../verdict/judge/outage/recovery.js';
+import type { TimedRequest } from '../../verdict/measure/outage/find-outages.js';
+import { PROOF_REQUESTS, THROTTLED } from '../../verdict/measure/outage/recovery.js';
 import { oneLine } from '../../verdict/report/terminal/text.js';
 import type { Targets } from '../load/targets.js';
 import { write } from '../output/write-file.js';

@@ -4,8 +4,8 @@ import { EnvironmentError } from '../../core/errors.js';
 import { GB } from '../../core/size.js';
 import { timeout } from '../../core/timeouts.js';
 import { execute } from '../../infra/docker/exec.js';
-import { grouped } from '../../verdict/judge/events/grouped.js';
-import { formatBytes } from '../../verdict/judge/events/lsn.js';
+import { grouped } from '../../core/grouped.js';
+import { formatBytes } from '../../core/units.js';
 import { containerIdOf } from '../../infra/remote/docker.js';
 
 /** The file system below a node's data. */

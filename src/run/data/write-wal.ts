@@ -1,7 +1,8 @@
 import { NotPossibleError } from '../../core/errors.js';
-import { formatBytes, lsnBytes } from '../../verdict/judge/events/lsn.js';
+import { lsnBytes } from '../../core/lsn.js';
 import type { SessionTarget } from '../../scenario/workload/session.js';
 import { ask, stateOf } from './database.js';
+import { formatBytes } from '../../core/units.js';
 
 /** Not in the ledger's schema, which a subscriber copies. */
 const TABLE = 'patroni_chaos_wal.rows';

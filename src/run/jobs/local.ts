@@ -15,7 +15,7 @@ import { proxiesOf } from '../../targets/shared/state.js';
 import { ProxyRoom } from '../state/proxy-room.js';
 import { StateLog } from '../state/log.js';
 import type { ServiceConsent } from '../../scenario/file/commands.js';
-import { hasTag } from '../../verdict/judge/checks/index.js';
+import { hasTag } from '../../verdict/checks/index.js';
 
 export interface LocalOptions extends ServiceConsent {
   /** Jobs share a stack while it is fit. Otherwise each run has its own. */

@@ -1,4 +1,4 @@
-import { grouped } from '../../verdict/judge/events/grouped.js';
+import { grouped } from '../../core/grouped.js';
 import { stackKey } from '../stack/stack-pool.js';
 import type { Job } from './job.js';
 

@@ -1,7 +1,7 @@
 import { BaselineError } from '../../core/errors.js';
 import { formatCount } from '../../verdict/report/format.js';
 import type { JobOutcome } from './job.js';
-import { findCheck } from '../../verdict/judge/checks/index.js';
+import { findCheck } from '../../verdict/checks/index.js';
 
 /** Whether the judge calls a run inconclusive because of the machine. No other run may be repeated. */
 export function isExcusedByMachine({ result, failure }: Pick<JobOutcome, 'result' | 'failure'>): boolean {

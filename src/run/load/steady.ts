@@ -4,14 +4,14 @@ import { formatDuration } from '../../core/units.js';
 import { sleep, waitFor, type Seen } from '../../core/wait.js';
 import type { HistoryEvent, Phase } from '../../history/events.js';
 import { isOfLoad } from '../../history/route.js';
-import { isRefusedByReplica } from '../../verdict/judge/routes/misroutes.js';
-import { wasAbandoned } from '../../verdict/judge/outage/outage.js';
+import { isRefusedByReplica } from '../../verdict/measure/routes/misroutes.js';
+import { wasAbandoned } from '../../verdict/measure/outage/outage.js';
 import type { Rates } from '../../scenario/workload/protocol.js';
 import type { Workload } from '../../scenario/workload/workload.js';
 import type { ClusterView } from '../observe/view.js';
 import { stamp, type RunState } from '../run-state.js';
 
-/** Share of the paced load that has to be answered. The judge requires a little less (checks/baseline.ts). */
+/** Share of the paced load that has to be answered. The judge requires a little less (kinds/baseline.ts). */
 const STEADY_SHARE = 0.95;
 
 /** An adaptive load is not lowered beyond this. A lighter one would hardly show a short outage or a lost write. */

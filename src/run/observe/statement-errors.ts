@@ -1,7 +1,7 @@
 import { maskPlaces } from '../../core/secrets/places.js';
 import type { RecordEvent } from '../../history/events.js';
 import { fingerprintError } from '../../history/log-error.js';
-import { READ_ONLY_ERROR } from '../../verdict/judge/outage/recovery.js';
+import { READ_ONLY_ERROR } from '../../verdict/measure/outage/recovery.js';
 import type { LogPosition } from './error-reader.js';
 import { parseLogEntry } from './log-entry.js';
 import { cutAtValue, formatMessage } from './quoted-text.js';

@@ -1,6 +1,6 @@
 import type { HistoryEvent, ProxyServer } from '../../history/events.js';
-import { awaitsOldLeader } from '../../verdict/judge/bounds/strict-mode.js';
-import { isRefusedByReplica } from '../../verdict/judge/routes/misroutes.js';
+import { awaitsOldLeader } from '../../verdict/model/strict-mode.js';
+import { isRefusedByReplica } from '../../verdict/measure/routes/misroutes.js';
 import { isOfLoad } from '../../history/route.js';
 import { membersAt } from '../../cluster/components/sites.js';
 

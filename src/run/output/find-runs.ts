@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { readdir, readFile } from 'node:fs/promises';
 import { join, relative, resolve, sep } from 'node:path';
 import { messageOf, UsageError } from '../../core/errors.js';
-import type { RunResult } from '../../verdict/judge/run-result.js';
+import type { RunResult } from '../../verdict/explain/run-result.js';
 import { parseResult } from '../../verdict/report/run-index/parse.js';
 import type { Found, FoundRun } from '../../verdict/report/run-index/run-index.js';
 import { describeRetractedRun } from '../../verdict/report/retracted.js';

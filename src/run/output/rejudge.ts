@@ -6,7 +6,7 @@ import { UsageError } from '../../core/errors.js';
 import type { HistoryEvent } from '../../history/events.js';
 import { readHistory } from '../../history/read.js';
 import { judge } from '../../verdict/judge/judge.js';
-import type { RunResult } from '../../verdict/judge/run-result.js';
+import type { RunResult } from '../../verdict/explain/run-result.js';
 import { loadScenarioFile } from '../../scenario/file/load.js';
 import { writeReports } from './reports.js';
 

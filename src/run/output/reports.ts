@@ -5,7 +5,7 @@ import { stampVersion } from '../../core/harness-version.js';
 import { locatePackage, packageRoot, packageVersion } from '../../core/paths.js';
 import { shownPath } from '../../core/shown-path.js';
 import type { HistoryEvent } from '../../history/events.js';
-import type { RunResult } from '../../verdict/judge/run-result.js';
+import type { RunResult } from '../../verdict/explain/run-result.js';
 import { renderJson } from '../../verdict/report/json.js';
 import { renderJUnit } from '../../verdict/report/junit.js';
 import type { ResultContext } from '../../verdict/report/result/context.js';

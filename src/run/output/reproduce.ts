@@ -1,6 +1,6 @@
 import { formatPackages, packagesOfRun, type PackagesOfRun } from '../../core/packages.js';
 import { shellQuoted } from '../../core/shell.js';
-import type { RunResult } from '../../verdict/judge/run-result.js';
+import type { RunResult } from '../../verdict/explain/run-result.js';
 import { detectAttach, formatServiceOptions } from '../../scenario/clients/service/options.js';
 import { dataOptionsOf } from '../../scenario/file/data.js';
 import type { FixAdvice } from '../../scenario/file/files-say.js';

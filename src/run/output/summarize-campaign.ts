@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { isSince } from '../../cluster/components/patroni/versions.js';
 import { settingLabel } from '../../cluster/components/settings.js';
 import { formatObjective, userOptionsSchema } from '../../scenario/file/user-options.js';
-import type { Verdict } from '../../verdict/judge/run-result.js';
+import type { Verdict } from '../../verdict/checks/result.js';
 import { formatProfile } from '../../verdict/report/format.js';
 import { findRouteEnd } from '../../verdict/report/lower-bounds.js';
 import { explainRetraction } from '../../verdict/report/retracted.js';

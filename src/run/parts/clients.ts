@@ -2,7 +2,7 @@ import { UsageError } from '../../core/errors.js';
 import { FIRST_CLIENT_WRITER, type StatementError } from '../../history/client.js';
 import { clientsOf } from '../../scenario/clients/schema.js';
 import { clientRouteIssues } from '../../scenario/file/checks/clients.js';
-import { attributeErrors } from '../../verdict/judge/routes/statement-errors.js';
+import { attributeErrors } from '../../verdict/measure/routes/statement-errors.js';
 import { createDriver } from '../clients/driver.js';
 import { RunningClient } from '../clients/running-client.js';
 import { Service } from '../clients/service.js';

@@ -1,7 +1,7 @@
 import { BaselineError, ChaosError, endedNodeIn } from '../../core/errors.js';
 import { formatDuration } from '../../core/units.js';
 import type { HistoryEvent, MachinePressure } from '../../history/events.js';
-import { decidingPressure, isSaturated, isUnknown } from '../../verdict/judge/harness/machine.js';
+import { decidingPressure, isSaturated, isUnknown } from '../../verdict/measure/harness/machine.js';
 
 /** How far back the machine is looked at: the shortest wait of a bring-up, so that older pressure explains nothing. */
 const LOOKED_BACK_MS = 10_000;

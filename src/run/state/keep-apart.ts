@@ -1,6 +1,6 @@
 import { routerModelOf } from '../../cluster/components/router-models.js';
 import { sleep } from '../../core/wait.js';
-import { RECOVERED_MS } from '../../verdict/judge/outage/downtime.js';
+import { RECOVERED_MS } from '../../verdict/measure/outage/downtime.js';
 import type { RunState } from '../run-state.js';
 
 /**

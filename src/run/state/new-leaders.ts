@@ -5,7 +5,7 @@ import { sleep } from '../../core/wait.js';
 import { readMemberState } from '../../targets/shared/state.js';
 import type { FoundProject } from '../../targets/shared/target.js';
 import { stamp, type RunState } from '../run-state.js';
-import { hasGap } from '../../verdict/judge/writes/archive.js';
+import { hasGap } from '../../verdict/measure/writes/archive.js';
 
 /**
  * Returns a function that records whether the leader of a user's cluster archives its WAL, unless that is known. Call

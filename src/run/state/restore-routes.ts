@@ -10,7 +10,7 @@ import type { HistoryEvent } from '../../history/events.js';
 import { isLacking, lackingNames, stakesOf } from '../../targets/shared/stakes.js';
 import { readMemberState, reopened } from '../../targets/shared/state.js';
 import type { FoundProject } from '../../targets/shared/target.js';
-import { RowDifference } from '../../verdict/judge/writes/row-difference.js';
+import { RowDifference } from '../../verdict/measure/writes/row-difference.js';
 import type { RunState } from '../run-state.js';
 import { switchOver } from '../steps/switch-over.js';
 import { readUntil } from './read-until.js';

@@ -1,7 +1,7 @@
 import type { StackNode } from '../../cluster/components/cluster.js';
 import { sleep } from '../../core/wait.js';
 import type { FaultStep } from '../../scenario/file/schema.js';
-import { findNextCycleMs } from '../../verdict/judge/failover/harmless-cut.js';
+import { findNextCycleMs } from '../../verdict/measure/failover/harmless-cut.js';
 import type { ClusterView } from '../observe/view.js';
 import { awaitCycleEnd, type HaCycleContext } from './ha-cycle.js';
 import { planAims, type Aim } from './plan-aims.js';

@@ -2,7 +2,7 @@ import type { Clock } from '../../core/clock.js';
 import type { HistoryEvent } from '../../history/events.js';
 import type { Scenario } from '../../scenario/file/schema.js';
 import { DEMOTED_WITHIN_MS, findReactionMs } from '../../scenario/file/worst-case.js';
-import { isObstacle, RETRIES_MS } from '../../verdict/judge/rejoin/stuck-node.js';
+import { isObstacle, RETRIES_MS } from '../../verdict/measure/rejoin/stuck-node.js';
 
 /** Beyond one cycle of Patroni's HA loop: a standby tries its primary again every 5 s. */
 const QUIET_MS = 6000;
@@ -57,7 +57,7 @@ export class VerdictFollower {
     if (nowMs < Math.max(this.reactsUntilMs, this.movedMs + this.timers.loopWaitMs + QUIET_MS)) return false;
     if (this.hasFailed || nowMs - this.lookedMs < EVERY_MS) return this.hasFailed;
     this.lookedMs = nowMs;
-    const { hasFailedAlready } = await import('../../verdict/judge/failed-already.js');
+    const { hasFailedAlready } = await import('../../verdict/checks/failed-already.js');
     this.hasFailed = hasFailedAlready(this.scenario, this.history.events);
     return this.hasFailed;
   };

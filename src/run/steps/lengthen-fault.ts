@@ -1,7 +1,7 @@
 import { sleep, waitFor } from '../../core/wait.js';
 import { timeout } from '../../core/timeouts.js';
 import type { FaultStep } from '../../scenario/file/schema.js';
-import { findNextCycleMs } from '../../verdict/judge/failover/harmless-cut.js';
+import { findNextCycleMs } from '../../verdict/measure/failover/harmless-cut.js';
 import type { StepContext } from './run-steps.js';
 
 /** The leader's HA loop, as a lengthened fault needs it. */

@@ -3,7 +3,7 @@ import { traitsOf } from '../../scenario/faults/registry.js';
 import type { Scenario, Step } from '../../scenario/file/schema.js';
 import { isHealOf, listFaults, singleSteps } from '../../scenario/file/steps.js';
 import { stepTraits } from '../../scenario/steps/registry.js';
-import { beyondRtoMs } from '../../verdict/judge/limits/objectives.js';
+import { beyondRtoMs } from '../../verdict/checks/limits/objectives.js';
 
 type Held = Pick<Scenario, 'steps' | 'failoverTimeout' | 'recoveryTimeout' | 'userOptions'>;
 

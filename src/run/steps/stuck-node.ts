@@ -1,10 +1,10 @@
 import type { Clock } from '../../core/clock.js';
 import type { HistoryEvent } from '../../history/events.js';
-import { indexFacts } from '../../verdict/judge/events/facts.js';
-import { causesOf } from '../../verdict/judge/failover/command-causes.js';
-import { leadershipOf } from '../../verdict/judge/failover/leader.js';
-import { rejoinOf } from '../../verdict/judge/rejoin/rejoin.js';
-import { staysOut } from '../../verdict/judge/rejoin/stuck-node.js';
+import { indexFacts } from '../../verdict/measure/events/facts.js';
+import { causesOf } from '../../verdict/measure/failover/command-causes.js';
+import { leadershipOf } from '../../verdict/measure/failover/leader.js';
+import { rejoinOf } from '../../verdict/measure/rejoin/rejoin.js';
+import { staysOut } from '../../verdict/measure/rejoin/stuck-node.js';
 import type { Scenario } from '../../scenario/file/schema.js';
 
 /** Each look reads the whole history. */

@@ -14,7 +14,7 @@ import { DEMOTED_WITHIN_MS, findReactionMs, isLasting } from './worst-case.js';
 
 /**
  * Fits the steps of a built-in scenario to another configuration, and notes each change in `adapted`. It leaves
- * `expect` alone: the judge decides which of those limits still hold (verdict/judge/limits/list-limits.ts).
+ * `expect` alone: the judge decides which of those limits still hold (verdict/checks/limits/list-limits.ts).
  */
 export async function adaptToConfiguration(scenario: Scenario, builtIn: Scenario): Promise<void> {
   const [own, written] = await Promise.all([readSettings(scenario), readSettings(builtIn)]);

@@ -59,7 +59,7 @@ export interface Load {
 
 /**
  * How often a reader gets a new session while nothing happens: each costs as much as several reads. Writers keep their
- * pace, since the judge takes the times of new sessions from them (judge/outage/session-times.ts).
+ * pace, since the judge takes the times of new sessions from them (measure/outage/session-times.ts).
  */
 const IDLE_ROTATE_READERS_MS = 2000;
 

@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { FinalRead, HistoryEvent, Outcome, Write } from '../../history/events.js';
-import { indexFacts } from './events/facts.js';
-import { ledgerOf } from './writes/ledger.js';
-import { staleAmong, type TimelineAck } from './writes/split-brain.js';
+import { indexFacts } from '../measure/events/facts.js';
+import { ledgerOf } from '../measure/writes/ledger.js';
+import { staleAmong, type TimelineAck } from '../measure/writes/split-brain.js';
 
 /** Random histories, judged by the checkers and by a slow reference that is obviously right. */
 

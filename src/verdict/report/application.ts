@@ -1,6 +1,6 @@
 import type { HistoryEvent } from '../../history/events.js';
-import { describeFault } from '../judge/describe-fault.js';
-import type { RunResult } from '../judge/run-result.js';
+import { describeFault } from '../measure/describe-fault.js';
+import type { RunResult } from '../explain/run-result.js';
 import { coded, type Block, type Section } from './document/model.js';
 import { moment } from './format.js';
 

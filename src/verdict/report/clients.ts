@@ -1,12 +1,12 @@
 import { findClientEnd, formatLength } from './lower-bounds.js';
-import type { ClientOutcome } from '../judge/routes/clients.js';
-import type { RunResult } from '../judge/run-result.js';
+import type { ClientOutcome } from '../measure/routes/clients.js';
+import type { RunResult } from '../explain/run-result.js';
 import { count, duration, formatOutage } from './format.js';
 import { footnote, numbers, small, strong, type Block, type Span, type Text } from './document/model.js';
 import type { Column } from './html/parts.js';
 import { clientsPicture } from './svg/clients.js';
 import { clip, oneLine } from './terminal/text.js';
-import { describeWatch, type ServiceOutcome } from '../judge/routes/services.js';
+import { describeWatch, type ServiceOutcome } from '../measure/routes/services.js';
 import type { HistoryEvent } from '../../history/events.js';
 import type { ClientEvent } from '../../history/client.js';
 

@@ -1,4 +1,4 @@
-import type { RunResult } from '../judge/run-result.js';
+import type { RunResult } from '../explain/run-result.js';
 import type { Section } from './document/model.js';
 
 export function conditionsSection({ conditions = [] }: Pick<RunResult, 'conditions'>): Section {

@@ -1,8 +1,8 @@
 import { basename } from 'node:path';
-import type { DataResult } from '../judge/rejoin/data.js';
-import { formatBytes } from '../judge/events/lsn.js';
-import { WORK_LABELS } from '../judge/rejoin/recovery-work.js';
-import type { RunResult } from '../judge/run-result.js';
+import type { DataResult } from '../measure/rejoin/data.js';
+import { formatBytes } from '../../core/units.js';
+import { WORK_LABELS } from '../model/recovery-work.js';
+import type { RunResult } from '../explain/run-result.js';
 import { duration, formatCount, moment } from './format.js';
 import { footnote, numbers, type Section } from './document/model.js';
 

@@ -1,6 +1,6 @@
 import { formatDuration } from '../../core/units.js';
 import { describeStep } from '../../history/step-stage.js';
-import type { RunResult } from '../judge/run-result.js';
+import type { RunResult } from '../explain/run-result.js';
 
 /**
  * One sentence for each background command that failed before its heal, where the scenario lets that pass. The run may

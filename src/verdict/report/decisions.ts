@@ -1,11 +1,13 @@
-import type { Decisions, NodeDecisions, Since } from '../judge/decisions/decisions.js';
-import type { ExcerptLine } from '../judge/decisions/excerpt.js';
-import type { Quote } from '../judge/decisions/quotes.js';
-import { formatList, plural } from '../judge/checks/check.js';
-import { grouped } from '../judge/events/grouped.js';
-import type { Interval, RunResult } from '../judge/run-result.js';
+import type { Decisions, NodeDecisions, Since } from '../explain/decisions/decisions.js';
+import type { ExcerptLine } from '../explain/decisions/excerpt.js';
+import type { Quote } from '../measure/logs/quotes.js';
+import { formatList } from '../../core/words.js';
+import { grouped } from '../../core/grouped.js';
+import type { RunResult } from '../explain/run-result.js';
 import { soft, strong, type Block, type Row, type Section } from './document/model.js';
 import { wrap } from './terminal/text.js';
+import type { Interval } from '../../core/interval.js';
+import { plural } from '../../core/units.js';
 
 const PLACES = { leader: 'leader', standby: 'standby', absent: 'not named', unknown: 'no standby' };
 const LACKS_INFO = {

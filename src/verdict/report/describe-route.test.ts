@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { describeRoute } from '../judge/routes/describe-route.js';
+import { describeRoute } from '../measure/routes/describe-route.js';
 import { renderMarkdown } from './run-document.js';
 import { staleCell } from './run-index/cells.js';
 import { failingRun } from './testing/example.js';

@@ -5,12 +5,12 @@ import { backendPort } from '../../history/route.js';
 import { withoutTimestamp } from './shape/event-filter.js';
 import { duration } from './format.js';
 import type { DataEvent } from '../../history/data.js';
-import { formatBytes } from '../judge/events/lsn.js';
+import { formatBytes } from '../../core/units.js';
 import { describeStep } from '../../history/step-stage.js';
 import { describeClientEvent } from './clients.js';
 import { describePlacement } from './placement.js';
-import { describeFault } from '../judge/describe-fault.js';
-import { describeArchiver } from '../judge/writes/archive.js';
+import { describeFault } from '../measure/describe-fault.js';
+import { describeArchiver } from '../measure/writes/archive.js';
 
 /** Describes an event without its time: for evidence, the merged log and plain progress lines. */
 export function describeEvent(event: HistoryEvent): string {

@@ -1,11 +1,12 @@
 import type { HistoryEvent } from '../../history/events.js';
-import type { Check, RunResult } from '../judge/run-result.js';
+import type { RunResult } from '../explain/run-result.js';
 import { describeEvent } from './describe.js';
 import { numbers, onPage, type Section, type Table, type Text } from './document/model.js';
 import { moment } from './format.js';
 import { markup, type Markup } from './html/escape.js';
 import { shownFailovers } from './shape/failovers.js';
 import { milestonesSeen } from './shape/milestones-and-phases.js';
+import type { Check } from '../checks/result.js';
 
 /** The events that the page shows with their line of the history, by id. */
 export type Shown = ReadonlyMap<number, HistoryEvent>;

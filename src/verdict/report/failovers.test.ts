@@ -3,7 +3,7 @@ import { judge } from '../judge/judge.js';
 import { leaderKill, scenario } from '../judge/testing/cases.js';
 import type { HistoryBuilder } from '../judge/testing/history.js';
 import { SECOND, TWO_FAILOVERS, twoFailovers } from '../judge/testing/two-failovers.js';
-import type { RunResult } from '../judge/run-result.js';
+import type { RunResult } from '../explain/run-result.js';
 import { renderHtml, renderMarkdown } from './run-document.js';
 import { renderJson } from './json.js';
 import { renderJUnit } from './junit.js';

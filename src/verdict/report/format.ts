@@ -1,18 +1,13 @@
 import { programTitle } from '../../cluster/components/process-models.js';
 import { formatDuration, type DurationRange } from '../../core/units.js';
-import { formatOutages, totalsOf } from '../judge/outage/outage-totals.js';
-import type {
-  CancelledCounts,
-  CheckVerdict,
-  MilestoneName,
-  PhaseName,
-  PhaseTiming,
-  RunResult,
-  Verdict,
-} from '../judge/run-result.js';
-import { formatFates } from '../judge/writes/cancelled-commits.js';
-import type { CheckName } from '../judge/checks/index.js';
+import { formatOutages, totalsOf } from '../measure/outage/outage-totals.js';
+import type { RunResult } from '../explain/run-result.js';
+import { formatFates } from '../measure/writes/cancelled-commits.js';
+import type { CheckName } from '../checks/index.js';
 import type { UserOptions } from '../../scenario/file/user-options.js';
+import type { PhaseName } from '../model/phases.js';
+import type { CancelledCounts, MilestoneName, PhaseTiming } from '../measure/results.js';
+import type { CheckVerdict, Verdict } from '../checks/result.js';
 
 export { roughly } from '../../core/units.js';
 

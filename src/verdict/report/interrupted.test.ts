@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { HistoryEvent } from '../../history/events.js';
 import { judge } from '../judge/judge.js';
-import type { RunResult } from '../judge/run-result.js';
+import type { RunResult } from '../explain/run-result.js';
 import { AT, FROZEN_SCENARIO, frozenLeader, leaderKill, scenario } from '../judge/testing/cases.js';
 import { renderHtml, renderMarkdown } from './run-document.js';
 import { outageCell, rejoinCell } from './run-index/cells.js';

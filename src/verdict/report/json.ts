@@ -1,5 +1,5 @@
 import { escapeReordering } from '../../core/reordering.js';
-import type { RunResult } from '../judge/run-result.js';
+import type { RunResult } from '../explain/run-result.js';
 
 /** Renders run.json. */
 export function renderJson(result: RunResult): string {

@@ -1,12 +1,13 @@
 import { escapeReordering } from '../../core/reordering.js';
 import type { VersionStamp } from '../../core/harness-version.js';
-import type { Check, RunResult } from '../judge/run-result.js';
-import { tellingCheck } from '../judge/verdict.js';
+import type { RunResult } from '../explain/run-result.js';
+import { tellingCheck } from '../checks/verdict.js';
 import { formatWriteOutages } from './format.js';
 import { dataProperties } from './data.js';
 import type { ResultContext } from './result/context.js';
 import { formatResult } from './result/result.js';
 import { formatTestError } from './test-errors.js';
+import type { Check } from '../checks/result.js';
 
 /**
  * JUnit as GitHub and GitLab read it: a suite per scenario, a case per check. Inconclusive is `skipped` with its

@@ -1,6 +1,6 @@
-import { formatList } from '../judge/checks/check.js';
-import type { BugOfRun } from '../judge/cluster/known-bugs.js';
-import type { RunResult } from '../judge/run-result.js';
+import { formatList } from '../../core/words.js';
+import type { BugOfRun } from '../explain/known-bugs.js';
+import type { RunResult } from '../explain/run-result.js';
 import { coded, type Section } from './document/model.js';
 
 type Result = Pick<RunResult, 'knownBugs'>;

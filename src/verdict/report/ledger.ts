@@ -1,5 +1,5 @@
-import { describeRoute } from '../judge/routes/describe-route.js';
-import type { RunResult } from '../judge/run-result.js';
+import { describeRoute } from '../measure/routes/describe-route.js';
+import type { RunResult } from '../explain/run-result.js';
 import { numbers, onPage, type Block, type Section, type Span } from './document/model.js';
 import { eventTable, linkEvents, type Shown } from './evidence.js';
 import { checkVerdict, count, duration, formatCancelled, isLedgerOpen, sawTooLittle } from './format.js';

@@ -1,9 +1,10 @@
-import type { Check, RunResult } from '../judge/run-result.js';
-import { hasTag } from '../judge/checks/index.js';
-import { quoteErrors } from '../judge/rejoin/quote-errors.js';
-import { isDoubt, tellingCheck } from '../judge/verdict.js';
+import type { RunResult } from '../explain/run-result.js';
+import { hasTag } from '../checks/index.js';
+import { quoteErrors } from '../measure/rejoin/quote-errors.js';
+import { isDoubt, tellingCheck } from '../checks/verdict.js';
 import type { Limit, Section } from './document/model.js';
 import { formatCheckAnchor, linkEvents, type Shown } from './evidence.js';
+import type { Check } from '../checks/result.js';
 
 export function isLimit({ name, expected }: Check): boolean {
   return hasTag(name, 'limit') ? expected !== 'any' : hasTag(name, 'limit-unless-zero') && expected !== '0';

@@ -1,8 +1,10 @@
-import { totalsOf } from '../judge/outage/outage-totals.js';
-import type { OutageSummary } from '../judge/outage/record.js';
-import type { FailoverTimings, PhaseName, RunResult } from '../judge/run-result.js';
+import { totalsOf } from '../measure/outage/outage-totals.js';
+import type { OutageSummary } from '../measure/outage/record.js';
+import type { RunResult } from '../explain/run-result.js';
 import { duration } from './format.js';
 import { phasesSeen } from './shape/milestones-and-phases.js';
+import type { PhaseName } from '../model/phases.js';
+import type { FailoverTimings } from '../measure/results.js';
 
 /** An outage has a length only if it ended by itself. What was measured of any other is a lower bound. */
 

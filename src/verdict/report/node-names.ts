@@ -1,4 +1,4 @@
-import type { RunResult } from '../judge/run-result.js';
+import type { RunResult } from '../explain/run-result.js';
 
 /** A run knows its nodes as patroni1, patroni2 and so on. Its result is shown with the user's names for them. */
 

@@ -1,4 +1,5 @@
-import type { FailoverTimings, RunResult } from '../judge/run-result.js';
+import type { RunResult } from '../explain/run-result.js';
+import type { FailoverTimings } from '../measure/results.js';
 
 /**
  * Returns the result without the model's ranges if it has a limit or a worst case. A predicted maximum has margins, so

@@ -1,5 +1,5 @@
 import type { DurationRange } from '../../core/units.js';
-import type { FailoverTimings, PhaseName, RunResult } from '../judge/run-result.js';
+import type { RunResult } from '../explain/run-result.js';
 import { numbers, onPage, small, soft, strong, type Block, type Section, type Span } from './document/model.js';
 import { linkEvents, type Shown } from './evidence.js';
 import { duration, MILESTONE_LABELS, moment, PHASE_LABELS, phaseBounds, range } from './format.js';
@@ -9,6 +9,8 @@ import { milestonesSeen, phasesSeen } from './shape/milestones-and-phases.js';
 import { waterfall } from './svg/waterfall.js';
 import { phaseLines } from './terminal/bars.js';
 import { formatLength, isOutageOpen, listHealedPhases } from './lower-bounds.js';
+import type { PhaseName } from '../model/phases.js';
+import type { FailoverTimings } from '../measure/results.js';
 
 /** The phases of each failover beside their predictions, and the predictions for other settings. */
 export function phasesSection(result: RunResult): Section {

@@ -1,11 +1,12 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import type { Check, RunResult } from '../judge/run-result.js';
+import type { RunResult } from '../explain/run-result.js';
 import { renderHtml, renderMarkdown } from './run-document.js';
 import { renderJson } from './json.js';
 import { renderJUnit } from './junit.js';
 import { renderSummary } from './summary.js';
 import { abortedRun, exampleRun, failingRun, type Example } from './testing/example.js';
+import type { Check } from '../checks/result.js';
 
 const all = ({ result, events }: Example) => ({
   summary: renderSummary(result, events, {

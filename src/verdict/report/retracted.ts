@@ -1,7 +1,7 @@
 import { isSince } from '../../cluster/components/patroni/versions.js';
 import type { VersionStamp } from '../../core/harness-version.js';
 import type { UserOptions } from '../../scenario/file/user-options.js';
-import type { RunResult } from '../judge/run-result.js';
+import type { RunResult } from '../explain/run-result.js';
 import { formatCount } from './format.js';
 
 /** What a stored run or campaign has tested, as far as a retraction depends on it. */

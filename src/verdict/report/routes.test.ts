@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { judge } from '../judge/judge.js';
 import { leaderKill, scenario } from '../judge/testing/cases.js';
-import type { RouteOutcome } from '../judge/routes/route-types.js';
+import type { RouteOutcome } from '../measure/routes/route-types.js';
 import { onTwoRoutes, type Seen } from '../judge/testing/red-routes.js';
 import { ratesOf } from './shape/rates.js';
 import { renderHtml, renderMarkdown } from './run-document.js';

@@ -1,6 +1,6 @@
 import { formatDuration } from '../../core/units.js';
-import type { RouteOutcome } from '../judge/routes/route-types.js';
-import type { RunResult } from '../judge/run-result.js';
+import type { RouteOutcome } from '../measure/routes/route-types.js';
+import type { RunResult } from '../explain/run-result.js';
 import { footnote, type Block } from './document/model.js';
 import type { Column } from './html/parts.js';
 import { routesPicture } from './svg/routes.js';

@@ -1,8 +1,9 @@
-import { describeFault } from '../judge/describe-fault.js';
-import type { FaultSummary, RunResult } from '../judge/run-result.js';
+import { describeFault } from '../measure/describe-fault.js';
+import type { RunResult } from '../explain/run-result.js';
 import { countChanges, formatRoutineChanges, groupedChanges } from './changes.js';
 import { soft, type Block, type Section } from './document/model.js';
 import { count, describeMachine, duration, formatCount } from './format.js';
+import type { FaultSummary } from '../measure/results.js';
 
 /** The settings and faults in force during the run, and the health of the harness itself. */
 export function settingsSection(result: RunResult): Section {

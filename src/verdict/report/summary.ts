@@ -1,5 +1,5 @@
 import type { HistoryEvent } from '../../history/events.js';
-import type { RunResult } from '../judge/run-result.js';
+import type { RunResult } from '../explain/run-result.js';
 import { tabulateClients } from './clients.js';
 import { joinGroups, toLines, type Screen } from './document/terminal.js';
 import type { ResultContext } from './result/context.js';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { Facts } from '../judge/events/facts.js';
-import { holdingsOf } from '../judge/routes/two-holders.js';
+import type { Facts } from '../measure/events/facts.js';
+import { holdingsOf } from '../measure/routes/two-holders.js';
 import { moment } from './format.js';
 import { describeWay } from './way.js';
 

@@ -1,4 +1,4 @@
-import type { RunResult } from '../judge/run-result.js';
+import type { RunResult } from '../explain/run-result.js';
 import type { Section } from './document/model.js';
 import { moment } from './format.js';
 import { describePlacement, describeUntried } from './placement.js';

@@ -50,7 +50,7 @@ interface Releases {
   unestablished?: readonly (readonly [from: string, before: string])[];
 }
 
-/** What a run shows where a bug has struck (judge/cluster/bug-signs.ts). */
+/** What a run shows where a bug has struck (explain/bug-signs.ts). */
 export type BugSign =
   | 'failover'
   | 'no-write-after-failover'

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { stringify } from 'yaml';
-import type { RunResult } from '../../../verdict/judge/run-result.js';
+import type { RunResult } from '../../../verdict/explain/run-result.js';
 import { formatCount } from '../../../verdict/report/format.js';
 import { createRunDirectory, directoryName } from '../../../run/output/directory.js';
 import type { Executor, Job, JobListener } from '../../../run/jobs/job.js';

@@ -1,4 +1,4 @@
-import { grouped } from '../../../verdict/judge/events/grouped.js';
+import { grouped } from '../../../core/grouped.js';
 import type { Row } from '../../../verdict/report/document/model.js';
 import { listMistakeRows, listNextSteps, listQuestionRows } from '../../../verdict/report/result/fixes.js';
 import { listScopeRows } from '../../../verdict/report/result/remarks.js';

@@ -1,4 +1,4 @@
-import { PHASES } from '../../../verdict/judge/run-result.js';
+import { PHASES } from '../../../verdict/model/phases.js';
 import type { Round } from '../campaign.js';
 import { MEASURE_LABELS } from '../format-measures.js';
 import { findOutageLimitMs } from '../limits.js';

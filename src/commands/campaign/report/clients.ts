@@ -1,4 +1,4 @@
-import { grouped } from '../../../verdict/judge/events/grouped.js';
+import { grouped } from '../../../core/grouped.js';
 import { numbers, type Table } from '../../../verdict/report/document/model.js';
 import { count } from '../../../verdict/report/format.js';
 import type { Campaign, Statistic } from '../campaign.js';

@@ -1,4 +1,4 @@
-import { PHASES } from '../../../verdict/judge/run-result.js';
+import { PHASES } from '../../../verdict/model/phases.js';
 import type { Campaign, Cell, Round } from '../campaign.js';
 import { measured } from '../measures.js';
 import { isUnended } from '../round.js';

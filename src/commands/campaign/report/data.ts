@@ -1,7 +1,6 @@
-import { formatDuration } from '../../../core/units.js';
-import { grouped } from '../../../verdict/judge/events/grouped.js';
-import { formatBytes } from '../../../verdict/judge/events/lsn.js';
-import { WORK_LABELS } from '../../../verdict/judge/rejoin/recovery-work.js';
+import { formatDuration, formatBytes } from '../../../core/units.js';
+import { grouped } from '../../../core/grouped.js';
+import { WORK_LABELS } from '../../../verdict/model/recovery-work.js';
 import type { Campaign } from '../campaign.js';
 
 /** "1.2 MB to 3.4 MB", or one value if both ends read the same. */

@@ -1,9 +1,9 @@
 import { formatBound, formatDuration } from '../../../core/units.js';
-import { grouped } from '../../../verdict/judge/events/grouped.js';
+import { grouped } from '../../../core/grouped.js';
 import type { Measurement } from '../../../verdict/report/document/model.js';
 import { duration, formatCount } from '../../../verdict/report/format.js';
 import { formatLength } from '../../../verdict/report/lower-bounds.js';
-import { nameCheck } from '../../../verdict/judge/checks/index.js';
+import { nameCheck } from '../../../verdict/checks/index.js';
 import { compareVerdicts } from '../../../verdict/report/result/measurements.js';
 import type { Cell, ComparisonOutcome, Effect } from '../campaign.js';
 import { describePhaseOfChange } from '../effects.js';

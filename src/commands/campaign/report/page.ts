@@ -1,4 +1,4 @@
-import { PHASES } from '../../../verdict/judge/run-result.js';
+import { PHASES } from '../../../verdict/model/phases.js';
 import { conditionsSection } from '../../../verdict/report/conditions.js';
 import {
   fold,

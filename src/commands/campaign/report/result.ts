@@ -1,4 +1,4 @@
-import { grouped } from '../../../verdict/judge/events/grouped.js';
+import { grouped } from '../../../core/grouped.js';
 import { soft, strong, type Block, type Row } from '../../../verdict/report/document/model.js';
 import type { ResultContext } from '../../../verdict/report/result/context.js';
 import { command, label } from '../../../verdict/report/result/lines.js';

@@ -1,5 +1,5 @@
-import { formatList } from '../../../verdict/judge/checks/check.js';
-import { grouped } from '../../../verdict/judge/events/grouped.js';
+import { formatList } from '../../../core/words.js';
+import { grouped } from '../../../core/grouped.js';
 import { conditionsSection } from '../../../verdict/report/conditions.js';
 import { fold, small, soft, strong, verdictMark, type Document } from '../../../verdict/report/document/model.js';
 import { VERDICT_LABELS } from '../../../verdict/report/format.js';

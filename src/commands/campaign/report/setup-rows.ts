@@ -1,6 +1,6 @@
 import { modelOf } from '../../../cluster/components/router-models.js';
 import { formatStamp } from '../../../core/harness-version.js';
-import { formatList } from '../../../verdict/judge/checks/check.js';
+import { formatList } from '../../../core/words.js';
 import type { Row, Section } from '../../../verdict/report/document/model.js';
 import { formatCount, formatProfile, formatVersions } from '../../../verdict/report/format.js';
 import { label } from '../../../verdict/report/result/lines.js';

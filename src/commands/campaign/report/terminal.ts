@@ -1,5 +1,5 @@
 import { locatePackage } from '../../../core/paths.js';
-import type { Verdict } from '../../../verdict/judge/run-result.js';
+import type { Verdict } from '../../../verdict/checks/result.js';
 import { differenceLines } from '../../../verdict/report/differences.js';
 import type { Block } from '../../../verdict/report/document/model.js';
 import { joinGroups, toLines, type Screen } from '../../../verdict/report/document/terminal.js';

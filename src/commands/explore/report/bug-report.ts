@@ -3,7 +3,7 @@ import { readdir, readFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { formatStamp } from '../../../core/harness-version.js';
 import { formatTally, type Tally } from '../../bisect/sequential.js';
-import type { RunResult } from '../../../verdict/judge/run-result.js';
+import type { RunResult } from '../../../verdict/explain/run-result.js';
 import { formatLeaders, formatTimelines, formatVersions, formatWriteOutages } from '../../../verdict/report/format.js';
 import { toMarkdown } from '../../../verdict/report/document/markdown.js';
 import { coded, type Section } from '../../../verdict/report/document/model.js';

@@ -1,6 +1,6 @@
 import { Document, isMap, isSeq } from 'yaml';
 import { formatTally, type Tally } from '../../bisect/sequential.js';
-import type { RunResult } from '../../../verdict/judge/run-result.js';
+import type { RunResult } from '../../../verdict/explain/run-result.js';
 import { formatVersions } from '../../../verdict/report/format.js';
 import { describeSteps } from '../describe.js';
 import { mapped, omitted } from '../smaller.js';

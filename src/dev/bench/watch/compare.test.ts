@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Milestone, PhaseTiming } from '../../../verdict/judge/run-result.js';
+import type { Milestone, PhaseTiming } from '../../../verdict/measure/results.js';
 import { compare, reportOf, summaryOf, type Measured } from './compare.js';
 
 const at = (atMs: number): Milestone => ({ atMs, source: 'test', uncertaintyMs: 0, event: 1 });

@@ -1,6 +1,7 @@
 import type { DurationRange } from '../../../core/units.js';
-import type { MilestoneName, RunResult, Timings } from '../../../verdict/judge/run-result.js';
+import type { RunResult } from '../../../verdict/explain/run-result.js';
 import { median } from '../../../core/median.js';
+import type { MilestoneName, Timings } from '../../../verdict/measure/results.js';
 
 /** What the comparison needs of run.json. */
 export type Measured = Pick<RunResult, 'scenario' | 'startedAt'> & {

@@ -3,7 +3,7 @@ import { NumberRanges } from '../../../core/number-ranges.js';
 import type { HistoryEvent } from '../../../history/events.js';
 import { scenarioSchema } from '../../../scenario/file/schema.js';
 import { judge } from '../../../verdict/judge/judge.js';
-import type { RunResult } from '../../../verdict/judge/run-result.js';
+import type { RunResult } from '../../../verdict/explain/run-result.js';
 import {
   CLIENTS,
   listRequests,

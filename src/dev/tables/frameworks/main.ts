@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { stringify } from 'yaml';
 import { composeDirectory, packageRoot } from '../../../core/paths.js';
-import type { RunResult } from '../../../verdict/judge/run-result.js';
+import type { RunResult } from '../../../verdict/explain/run-result.js';
 import { writeSections } from '../write-page.js';
 import { buildScenario, FAILURES, FRAMEWORKS, type Failure, type Framework } from './plan.js';
 import { formatTable } from './table.js';

@@ -1,5 +1,5 @@
-import type { ClientOutcome } from '../../../verdict/judge/routes/clients.js';
-import type { RunResult } from '../../../verdict/judge/run-result.js';
+import type { ClientOutcome } from '../../../verdict/measure/routes/clients.js';
+import type { RunResult } from '../../../verdict/explain/run-result.js';
 import { FRAMEWORKS, type Framework } from './plan.js';
 
 /** A service that is down for this much longer than the cluster needs its remedy. */

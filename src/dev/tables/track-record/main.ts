@@ -6,7 +6,7 @@ import type { CampaignResult } from '../../../commands/campaign/campaign.js';
 import { wallNow } from '../../../core/clock.js';
 import { ExitCode, messageOf } from '../../../core/errors.js';
 import { packageRoot, scenariosDirectory } from '../../../core/paths.js';
-import type { RunResult } from '../../../verdict/judge/run-result.js';
+import type { RunResult } from '../../../verdict/explain/run-result.js';
 import { loadScenarios } from '../../../scenario/file/find.js';
 import { writeSections } from '../write-page.js';
 import {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Check } from '../../../verdict/judge/run-result.js';
+import type { Check } from '../../../verdict/checks/result.js';
 import { addRuns, classifyRound, headline, isShown, recordTable, type Bug, type Measured } from './record.js';
 
 const bug: Bug = { numbers: [2738, 2741], presentIn: 'bookworm', absentIn: 'trixie', fails: ['convergence'] };

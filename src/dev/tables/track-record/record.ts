@@ -2,8 +2,8 @@ import { referencesOf } from '../../../cluster/components/known-bugs/bug.js';
 import { KNOWN_BUGS } from '../../../cluster/components/known-bugs/table.js';
 import { isSuite } from '../../../core/packages.js';
 import type { Scenario } from '../../../scenario/file/schema.js';
-import { outcomeOf } from '../../../verdict/judge/cluster/bug-outcome.js';
-import type { RunResult } from '../../../verdict/judge/run-result.js';
+import { outcomeOf } from '../../../verdict/explain/bug-outcome.js';
+import type { RunResult } from '../../../verdict/explain/run-result.js';
 import { markdownTable } from '../readme-sections.js';
 
 export type Bug = NonNullable<Scenario['bug']>;

@@ -1,6 +1,6 @@
 import type { Scenario } from '../../../scenario/file/schema.js';
 import { judge } from '../judge.js';
-import type { Check } from '../run-result.js';
+import type { Check } from '../../checks/result.js';
 import type { HistoryBuilder } from './history.js';
 
 /** Judges a hand-made history and returns one check. @throws Error when the check did not run. */

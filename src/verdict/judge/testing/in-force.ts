@@ -1,7 +1,7 @@
 import type { Scenario } from '../../../scenario/file/schema.js';
-import { indexFacts } from '../events/facts.js';
-import { applyLimits } from '../limits/apply-limits.js';
-import { listLimits } from '../limits/list-limits.js';
+import { indexFacts } from '../../measure/events/facts.js';
+import { applyLimits } from '../../checks/limits/apply-limits.js';
+import { listLimits } from '../../checks/limits/list-limits.js';
 import { leaderKill } from './cases.js';
 
 const events = leaderKill().events();

@@ -1,6 +1,6 @@
 import type { FaultStep, ScenarioInput } from '../../../scenario/file/schema.js';
-import type { Analysis } from '../analysis.js';
-import { indexFacts, type Facts } from '../events/facts.js';
+import type { Analysis } from '../../measure/analysis.js';
+import { indexFacts, type Facts } from '../../measure/events/facts.js';
 import { scenario } from './cases.js';
 import { history, type HistoryBuilder } from './history.js';
 

@@ -1,5 +1,5 @@
 import type { Scenario } from '../../../scenario/file/schema.js';
-import type { CheckVerdict } from '../run-result.js';
+import type { CheckVerdict } from '../../checks/result.js';
 import { leaderKill } from './cases.js';
 import { type HistoryBuilder } from './history.js';
 import { ANSWERS } from './red-answers.js';

@@ -1,4 +1,4 @@
-import type { RunResult } from '../run-result.js';
+import type { RunResult } from '../../explain/run-result.js';
 
 /** All that a run says in words: its headline, and the details below it. */
 export function tellRun({ headline, details = '' }: Pick<RunResult, 'headline' | 'details'>): string {

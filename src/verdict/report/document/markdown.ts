@@ -1,4 +1,4 @@
-import type { Verdict } from '../../judge/run-result.js';
+import type { Verdict } from '../../checks/result.js';
 import { printable } from '../terminal/text.js';
 import { encodePath, isArray, partsOf, plainText, strong, verdictMark } from './model.js';
 import type { Block, Document, Part, Text } from './model.js';

@@ -1,4 +1,4 @@
-import type { CheckVerdict, Verdict } from '../../judge/run-result.js';
+import type { CheckVerdict, Verdict } from '../../checks/result.js';
 import { VERDICT_LABELS } from '../format.js';
 import { Markup } from '../html/escape.js';
 import type { Column } from '../html/parts.js';

@@ -1,5 +1,5 @@
 import type { HistoryEvent } from '../../../history/events.js';
-import type { RunResult } from '../../judge/run-result.js';
+import type { RunResult } from '../../explain/run-result.js';
 import { COLUMNS, pointsOf, type Points } from '../shape/points.js';
 import { steadyRatesOf } from '../shape/rates.js';
 import { tickLabels, type Axis } from '../svg/lane.js';

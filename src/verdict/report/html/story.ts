@@ -1,5 +1,5 @@
 import type { HistoryEvent } from '../../../history/events.js';
-import type { RunResult } from '../../judge/run-result.js';
+import type { RunResult } from '../../explain/run-result.js';
 import { describeEvent } from '../describe.js';
 import { byTime, newsFilter } from '../shape/event-filter.js';
 import { shownFailovers } from '../shape/failovers.js';

@@ -1,11 +1,11 @@
 import type { FaultStage, HistoryEvent, Probe, Write } from '../../../history/events.js';
 import { backendPort, isOfLoad, isProxyOf, routeOf } from '../../../history/route.js';
-import { isOutage, wasAbandoned } from '../../judge/outage/outage.js';
+import { isOutage, wasAbandoned } from '../../measure/outage/outage.js';
 import { CANNOT_CONNECT_NOW } from '../../../core/sqlstates.js';
-import type { OutageTotals } from '../../judge/run-result.js';
+import type { OutageTotals } from '../../measure/results.js';
 import { describeEvent } from '../describe.js';
 import { lsnDistance, type LiveNode, type LiveState } from './state.js';
-import { describeFault } from '../../judge/describe-fault.js';
+import { describeFault } from '../../measure/describe-fault.js';
 
 /** Length of the throughput history, in seconds. */
 const SECONDS = 120;

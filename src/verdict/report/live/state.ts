@@ -1,8 +1,8 @@
 import type { DurationRange } from '../../../core/units.js';
 import { noPlan, type LivePlan } from './plan.js';
 import type { EffectiveConfig, RunPhase } from '../../../history/events.js';
-import { lsnBytes } from '../../judge/events/lsn.js';
-import type { OutageTotals } from '../../judge/run-result.js';
+import { lsnBytes } from '../../../core/lsn.js';
+import type { OutageTotals } from '../../measure/results.js';
 import type { StepStage } from '../../../history/step-stage.js';
 
 /** State of the live view, built from events only, so that a replay shows what the run showed. */

@@ -1,5 +1,5 @@
-import { formatBytes } from '../../judge/events/lsn.js';
-import { formatOutages } from '../../judge/outage/outage-totals.js';
+import { formatBytes } from '../../../core/units.js';
+import { formatOutages } from '../../measure/outage/outage-totals.js';
 import { columns, cell, cellRight, clip, colorsFor, oneLine, type Colors } from '../terminal/text.js';
 import { count, range, roughly } from '../format.js';
 import type { LiveSuite } from './plan.js';

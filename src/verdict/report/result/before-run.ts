@@ -1,7 +1,7 @@
 import type { FixAdvice } from '../../../scenario/file/files-say.js';
 import type { Scenario } from '../../../scenario/file/schema.js';
-import { listQuestions } from '../../judge/cluster/open-points.js';
-import { splitMistake } from '../../judge/explain-cause.js';
+import { listQuestions } from '../../explain/open-points.js';
+import { splitMistake } from '../../explain/explain-cause.js';
 import type { Row } from '../document/model.js';
 import { toLines, type Screen } from '../document/terminal.js';
 import type { ResultContext } from './context.js';

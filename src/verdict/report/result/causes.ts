@@ -1,8 +1,8 @@
 import type { FixAdvice } from '../../../scenario/file/files-say.js';
-import { sentence } from '../../judge/checks/check.js';
-import type { Cause } from '../../judge/explain-cause.js';
-import type { Check, RunResult } from '../../judge/run-result.js';
-import { isDoubt, tellingCheck } from '../../judge/verdict.js';
+import { sentence } from '../../../core/words.js';
+import type { Cause } from '../../explain/explain-cause.js';
+import type { RunResult } from '../../explain/run-result.js';
+import { isDoubt, tellingCheck } from '../../checks/verdict.js';
 import { decisionsExcerpt, describeSettingsOfCause } from '../decisions.js';
 import type { Row } from '../document/model.js';
 import { clip } from '../terminal/text.js';
@@ -10,6 +10,7 @@ import { describeMistake, listFixRows } from './fixes.js';
 import { label, onScreen } from './lines.js';
 import type { Room } from './room.js';
 import { listNodeQuotes } from '../limits.js';
+import type { Check } from '../../checks/result.js';
 
 /** Of a broken client's last lines. */
 const SHOWN_LINES = 3;

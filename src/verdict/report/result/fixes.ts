@@ -1,7 +1,7 @@
 import { plural } from '../../../core/units.js';
 import type { Answer, FixAdvice, OpenQuestion } from '../../../scenario/file/files-say.js';
-import { sentence } from '../../judge/checks/check.js';
-import type { Cause } from '../../judge/explain-cause.js';
+import { sentence } from '../../../core/words.js';
+import type { Cause } from '../../explain/explain-cause.js';
 import type { Row } from '../document/model.js';
 import type { ResultContext } from './context.js';
 import { addLines, command, copyable, inReport, label, linkManual } from './lines.js';

@@ -1,5 +1,5 @@
 import { MANUAL_PAGE, resolveManual } from '../../../core/manual.js';
-import { formatList } from '../../judge/checks/check.js';
+import { formatList } from '../../../core/words.js';
 import { coded, type Block, type Row, type Text } from '../document/model.js';
 import { columns, oneLine, wrap } from '../terminal/text.js';
 import type { ResultContext } from './context.js';

@@ -1,12 +1,13 @@
-import { findCheck, hasTag, nameCheck, type CheckName } from '../../judge/checks/index.js';
-import type { Check, RunResult } from '../../judge/run-result.js';
-import { isDoubt, tellingCheck } from '../../judge/verdict.js';
+import { findCheck, hasTag, nameCheck, type CheckName } from '../../checks/index.js';
+import type { RunResult } from '../../explain/run-result.js';
+import { isDoubt, tellingCheck } from '../../checks/verdict.js';
 import type { Measurement } from '../document/model.js';
 import { count, describeDual, describeMeans, duration, formatLeaders, formatReadOutage } from '../format.js';
 import { formatCount, isLedgerOpen, leadsAgain, sawTooLittle } from '../format.js';
 import { isLimit, listNodeQuotes } from '../limits.js';
-import type { Headline } from '../../judge/heading/heading.js';
+import type { Headline } from '../../explain/heading/heading.js';
 import { tellClientOutage, tellWriteOutage } from './outages.js';
+import type { Check } from '../../checks/result.js';
 
 /** The rows of a pass, and the further failed checks of any result. The report has all checks. */
 const MOST_ROWS = 6;

@@ -1,11 +1,12 @@
 import { formatBound } from '../../../core/units.js';
-import { findCheck } from '../../judge/checks/index.js';
-import { SHORT_PAUSE_MS } from '../../judge/outage/outage.js';
-import { tellClient, tellWrites } from '../../judge/heading/tell-outage.js';
-import type { ClientOutcome } from '../../judge/routes/clients.js';
-import type { Check, RunResult } from '../../judge/run-result.js';
+import { findCheck } from '../../checks/index.js';
+import { SHORT_PAUSE_MS } from '../../measure/outage/outage.js';
+import { tellClient, tellWrites } from '../../explain/heading/tell-outage.js';
+import type { ClientOutcome } from '../../measure/routes/clients.js';
+import type { RunResult } from '../../explain/run-result.js';
 import type { Measurement } from '../document/model.js';
 import { count, duration } from '../format.js';
+import type { Check } from '../../checks/result.js';
 
 /** An outage as a result tells it: in the headline, or in its row. Each figure stands in only one of them. */
 export interface ToldOutage {

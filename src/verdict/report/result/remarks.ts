@@ -1,8 +1,8 @@
 import { modelOf } from '../../../cluster/components/router-models.js';
 import { ADDED_ROUTE, hasAddedProxy } from '../../../scenario/file/added-proxy.js';
 import type { Acceptance } from '../../../scenario/file/files-say.js';
-import type { NotTested } from '../../judge/not-tested.js';
-import type { RunResult } from '../../judge/run-result.js';
+import type { NotTested } from '../../explain/not-tested.js';
+import type { RunResult } from '../../explain/run-result.js';
 import { describeDeadCommands } from '../dead-commands.js';
 import type { Row } from '../document/model.js';
 import { tellingBugs } from '../known-bugs.js';

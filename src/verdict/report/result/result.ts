@@ -1,5 +1,5 @@
 import type { FixAdvice } from '../../../scenario/file/files-say.js';
-import type { RunResult } from '../../judge/run-result.js';
+import type { RunResult } from '../../explain/run-result.js';
 import { isAboutApplication, omitNotes } from '../application.js';
 import type { Block, Row } from '../document/model.js';
 import { joinGroups, toLines, type Screen } from '../document/terminal.js';
@@ -10,7 +10,7 @@ import { colorsFor, oneLine, wrap } from '../terminal/text.js';
 import { listCauseRows, listDoubtRows, listFixes, listLogRows } from './causes.js';
 import type { ResultContext } from './context.js';
 import { announceQuestions, listNextSteps, listQuestionRows } from './fixes.js';
-import { hasOnlyCause, writeHeadline } from '../../judge/heading/heading.js';
+import { hasOnlyCause, writeHeadline } from '../../explain/heading/heading.js';
 import { command, copyable, inReport, linkManual, onScreen } from './lines.js';
 import { listMeasurements, listProven } from './measurements.js';
 import { listRemarkRows } from './remarks.js';

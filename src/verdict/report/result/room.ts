@@ -1,4 +1,4 @@
-import type { RunResult } from '../../judge/run-result.js';
+import type { RunResult } from '../../explain/run-result.js';
 import { MOST_EXCERPT_LINES } from '../decisions.js';
 
 /** How much of its quotes and fixes a result shows. The report has the rest. */

@@ -1,6 +1,6 @@
-import { describeOutages, totalsOf } from '../../judge/outage/outage-totals.js';
-import type { RunResult } from '../../judge/run-result.js';
-import { describeRoute } from '../../judge/routes/describe-route.js';
+import { describeOutages, totalsOf } from '../../measure/outage/outage-totals.js';
+import type { RunResult } from '../../explain/run-result.js';
+import { describeRoute } from '../../measure/routes/describe-route.js';
 import {
   checkVerdict,
   count,

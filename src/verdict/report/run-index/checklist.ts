@@ -1,9 +1,10 @@
 import { describeStep } from '../../../history/step-stage.js';
-import { describeFault } from '../../judge/describe-fault.js';
-import { grouped } from '../../judge/events/grouped.js';
-import type { Check, RunResult } from '../../judge/run-result.js';
+import { describeFault } from '../../measure/describe-fault.js';
+import { grouped } from '../../../core/grouped.js';
+import type { RunResult } from '../../explain/run-result.js';
 import { duration } from '../format.js';
 import { lostCell, outageCell, rejoinCell, staleCell, type Cell } from './cells.js';
+import type { Check } from '../../checks/result.js';
 
 /** What a run expected of one thing, and what it measured. */
 export interface ChecklistItem {

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { messageOf } from '../../../core/errors.js';
-import type { RunResult } from '../../judge/run-result.js';
+import type { RunResult } from '../../explain/run-result.js';
 
 const SCHEMA_VERSION = 1;
 

@@ -1,9 +1,10 @@
-import { hasTag } from '../../judge/checks/index.js';
-import { totalsOf } from '../../judge/outage/outage-totals.js';
-import type { Check, CheckVerdict, RunResult } from '../../judge/run-result.js';
+import { hasTag } from '../../checks/index.js';
+import { totalsOf } from '../../measure/outage/outage-totals.js';
+import type { RunResult } from '../../explain/run-result.js';
 import { small, type Block, type Section, type Span } from '../document/model.js';
 import { CHECK_MARK, describeMeans, formatCount, formatOutage, formatReadOutage } from '../format.js';
 import type { Row } from './run-index.js';
+import type { Check, CheckVerdict } from '../../checks/result.js';
 
 /** The tag of the four faults that assert every promise: failover time, read-only behaviour, one primary and rewind. */
 const CORE_TAG = 'core';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { RunResult } from '../../judge/run-result.js';
+import type { RunResult } from '../../explain/run-result.js';
 import { abortedRun, exampleRun, failingRun } from '../testing/example.js';
 import { toHtml } from '../document/html.js';
 import { toMarkdown } from '../document/markdown.js';

@@ -1,6 +1,7 @@
-import { brokenPartOfRun } from '../../judge/cluster/broken-part.js';
-import { BROKEN_PARTS, type BrokenPart, type RunResult, type Verdict } from '../../judge/run-result.js';
+import { brokenPartOfRun, BROKEN_PARTS, type BrokenPart } from '../../explain/broken-part.js';
+import type { RunResult } from '../../explain/run-result.js';
 import { listSeries, type FoundCampaign, type Series } from '../trend/series.js';
+import type { Verdict } from '../../checks/result.js';
 
 /** What a folder of runs contains. */
 export type Found = FoundRun | UnreadableRun | FoundCampaign;

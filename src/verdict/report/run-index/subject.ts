@@ -1,6 +1,6 @@
 import { describeUnsupportedPair } from '../../../cluster/components/patroni/versions.js';
 import { formatObjective } from '../../../scenario/file/user-options.js';
-import type { RunResult } from '../../judge/run-result.js';
+import type { RunResult } from '../../explain/run-result.js';
 import { countChanges, formatRoutineChanges, groupedChanges } from '../changes.js';
 import { coded, small, strong, type Block, type Row, type Section } from '../document/model.js';
 import { formatProfile, formatVersions } from '../format.js';

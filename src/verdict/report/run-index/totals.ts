@@ -1,10 +1,11 @@
-import { totalsOf } from '../../judge/outage/outage-totals.js';
-import type { RunResult, Verdict } from '../../judge/run-result.js';
+import { totalsOf } from '../../measure/outage/outage-totals.js';
+import type { RunResult } from '../../explain/run-result.js';
 import { count, duration, formatCount, formatVersions } from '../format.js';
 import { askToRepeat } from '../retracted.js';
 import { describeCampaigns } from '../trend/section.js';
 import type { Row, RunIndex } from './run-index.js';
 import { findRouteEnd } from '../lower-bounds.js';
+import type { Verdict } from '../../checks/result.js';
 
 /** "55 of 58 runs passed: 2 fail, 1 inconclusive.", followed by other important facts. */
 export function headlineOf(index: RunIndex): string {

@@ -1,4 +1,5 @@
-import type { FailoverTimings, Failover, RunResult } from '../../judge/run-result.js';
+import type { RunResult } from '../../explain/run-result.js';
+import type { FailoverTimings, Failover } from '../../measure/results.js';
 
 /** A failover with its title; `title` is null if it is the run's only one. */
 export interface ShownFailover {

@@ -1,13 +1,13 @@
 import type { HistoryEvent, Probe } from '../../../history/events.js';
 import { CANNOT_CONNECT_NOW } from '../../../core/sqlstates.js';
-import type { Interval } from '../../judge/run-result.js';
+import type { Interval } from '../../../core/interval.js';
 import { backendPort, isProxyOf, routeOf } from '../../../history/route.js';
 import { byTime } from './event-filter.js';
 import { bounded, closeSegments, extend, type Lane, type OpenLane, type Segment } from './segments.js';
-import { indexFacts } from '../../judge/events/facts.js';
-import { acknowledgedBy, splitBrainOf } from '../../judge/writes/split-brain.js';
+import { indexFacts } from '../../measure/events/facts.js';
+import { acknowledgedBy, splitBrainOf } from '../../measure/writes/split-brain.js';
 import type { StepStage } from '../../../history/step-stage.js';
-import { describeFault } from '../../judge/describe-fault.js';
+import { describeFault } from '../../measure/describe-fault.js';
 
 /** Swimlanes of a run: the state of each component over time. */
 export interface Lanes {

@@ -1,12 +1,11 @@
 import {
   MILESTONES,
-  PHASES,
   type FailoverTimings,
   type Milestone,
   type MilestoneName,
-  type PhaseName,
   type PhaseTiming,
-} from '../../judge/run-result.js';
+} from '../../measure/results.js';
+import { PHASES, type PhaseName } from '../../model/phases.js';
 
 /** The milestones that were seen, T0 first. */
 export function milestonesSeen({

@@ -1,7 +1,7 @@
 import type { HistoryEvent, Outcome, Read, Write } from '../../../history/events.js';
 import { isOfLoad } from '../../../history/route.js';
-import { wasAbandoned } from '../../judge/outage/outage.js';
-import type { Interval } from '../../judge/run-result.js';
+import { wasAbandoned } from '../../measure/outage/outage.js';
+import type { Interval } from '../../../core/interval.js';
 
 /** Columns of the picture's grid. */
 export const COLUMNS = 1000;

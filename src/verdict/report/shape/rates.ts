@@ -1,7 +1,7 @@
 import type { HistoryEvent, Outcome } from '../../../history/events.js';
 import { isOfLoad } from '../../../history/route.js';
-import { wasAbandoned } from '../../judge/outage/outage.js';
-import type { Interval } from '../../judge/run-result.js';
+import { wasAbandoned } from '../../measure/outage/outage.js';
+import type { Interval } from '../../../core/interval.js';
 
 /** Operations per second by outcome, in equal bins over a window. The last bin may be shorter. */
 export interface Rates extends Interval {

@@ -1,4 +1,4 @@
-import type { Interval } from '../../judge/run-result.js';
+import type { Interval } from '../../../core/interval.js';
 
 /** A part of a lane in one state. */
 export interface Segment {

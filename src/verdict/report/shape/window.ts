@@ -1,11 +1,11 @@
 import { formatBound } from '../../../core/units.js';
 import type { HistoryEvent } from '../../../history/events.js';
-import { longest } from '../../judge/outage/outage.js';
-import { totalsOf } from '../../judge/outage/outage-totals.js';
-import type { Interval, RunResult } from '../../judge/run-result.js';
+import { totalsOf } from '../../measure/outage/outage-totals.js';
+import type { RunResult } from '../../explain/run-result.js';
 import { shownFailovers } from './failovers.js';
 import { milestonesSeen } from './milestones-and-phases.js';
-import { describeFault } from '../../judge/describe-fault.js';
+import { describeFault } from '../../measure/describe-fault.js';
+import { longest, type Interval } from '../../../core/interval.js';
 
 /** A named instant on a time axis. */
 export interface Mark {

@@ -1,6 +1,6 @@
 import { stampVersion, type VersionStamp } from '../../../core/harness-version.js';
-import { totalsOf } from '../../judge/outage/outage-totals.js';
-import type { RunResult } from '../../judge/run-result.js';
+import { totalsOf } from '../../measure/outage/outage-totals.js';
+import type { RunResult } from '../../explain/run-result.js';
 import { formatCount, VERDICT_LABELS } from '../format.js';
 import { lostCell, outageCell, staleCell, type Cell } from '../run-index/cells.js';
 import type { FoundRun } from '../run-index/run-index.js';

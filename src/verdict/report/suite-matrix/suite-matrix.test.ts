@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { RunResult } from '../../judge/run-result.js';
+import type { RunResult } from '../../explain/run-result.js';
 import type { FoundRun } from '../run-index/run-index.js';
 import { exampleRun, failingRun } from '../testing/example.js';
 import { toHtml } from '../document/html.js';

@@ -1,5 +1,5 @@
 import type { HistoryEvent } from '../../../history/events.js';
-import type { RunResult } from '../../judge/run-result.js';
+import type { RunResult } from '../../explain/run-result.js';
 import { marksOf, ticksOf, windowOf } from '../shape/window.js';
 import { moment } from '../format.js';
 import type { Axis } from './lane.js';

@@ -1,7 +1,7 @@
-import type { ClientOutcome } from '../../judge/routes/clients.js';
+import type { ClientOutcome } from '../../measure/routes/clients.js';
 import type { HistoryEvent } from '../../../history/events.js';
-import { grouped } from '../../judge/events/grouped.js';
-import type { Interval, RunResult } from '../../judge/run-result.js';
+import { grouped } from '../../../core/grouped.js';
+import type { RunResult } from '../../explain/run-result.js';
 import { duration, moment } from '../format.js';
 import { markup, NOTHING, type Markup } from '../html/escape.js';
 import { laneRow } from '../html/parts.js';
@@ -10,6 +10,7 @@ import { ticksOf } from '../shape/window.js';
 import { describeLane, ribbon, tickLabels, type Axis } from './lane.js';
 import { windowOver } from './routes.js';
 import { findClientEnd } from '../lower-bounds.js';
+import type { Interval } from '../../../core/interval.js';
 
 /** Every client on one axis, for all the time that they were watched: outages, failed requests and lost writes. */
 export function clientsPicture(result: RunResult, events: readonly HistoryEvent[]): Markup {

@@ -1,5 +1,5 @@
 import { markup, type Markup } from '../html/escape.js';
-import type { Interval } from '../../judge/run-result.js';
+import type { Interval } from '../../../core/interval.js';
 import type { Lane, Segment } from '../shape/segments.js';
 import { tickLabel } from '../shape/window.js';
 import { duration, moment } from '../format.js';

@@ -1,5 +1,5 @@
-import type { RouteOutcome } from '../../judge/routes/route-types.js';
-import type { Interval, RunResult } from '../../judge/run-result.js';
+import type { RouteOutcome } from '../../measure/routes/route-types.js';
+import type { RunResult } from '../../explain/run-result.js';
 import { duration, moment } from '../format.js';
 import { markup, NOTHING, type Markup } from '../html/escape.js';
 import { laneRow } from '../html/parts.js';
@@ -7,6 +7,7 @@ import type { Lane, Segment } from '../shape/segments.js';
 import { ticksOf } from '../shape/window.js';
 import { describeLane, ribbon, tickLabels, type Axis } from './lane.js';
 import { findRouteEnd, formatLength } from '../lower-bounds.js';
+import type { Interval } from '../../../core/interval.js';
 
 /** The write outage of every route on one axis, the shortest first. Nothing where no route had one. */
 export function routesPicture(result: RunResult): Markup {

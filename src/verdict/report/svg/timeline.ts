@@ -1,6 +1,6 @@
 import type { HistoryEvent } from '../../../history/events.js';
-import { grouped } from '../../judge/events/grouped.js';
-import type { RunResult } from '../../judge/run-result.js';
+import { grouped } from '../../../core/grouped.js';
+import type { RunResult } from '../../explain/run-result.js';
 import { markup, NOTHING, type Markup } from '../html/escape.js';
 import { laneRow } from '../html/parts.js';
 import { lanesOf } from '../shape/lanes.js';

@@ -1,17 +1,12 @@
 import { formatBound, formatEstimate, type DurationRange } from '../../../core/units.js';
-import {
-  PHASES,
-  type FailoverTimings,
-  type MilestoneName,
-  type PhaseName,
-  type PhaseTiming,
-} from '../../judge/run-result.js';
+import type { FailoverTimings, MilestoneName, PhaseTiming } from '../../measure/results.js';
 import { markup, NOTHING, type Markup } from '../html/escape.js';
 import { ticksOf } from '../shape/window.js';
 import { asPredicted, phaseBounds, duration, moment, PHASE_LABELS, range } from '../format.js';
 import { hasRanges } from '../omit-model.js';
 import { percent, strip, tickLabels } from './lane.js';
 import { formatLength } from '../lower-bounds.js';
+import { PHASES, type PhaseName } from '../../model/phases.js';
 
 /** The milestones at the ends of each phase. The rejoin has only T9: it begins its own duration earlier. */
 const ENDS: Readonly<Record<PhaseName, readonly [MilestoneName, ...MilestoneName[]]>> = {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { PhaseTiming } from '../../judge/run-result.js';
+import type { PhaseTiming } from '../../measure/results.js';
 import { exampleRun } from '../testing/example.js';
 import { phaseBar, phaseLines } from './bars.js';
 import { colorsFor } from './text.js';

@@ -1,8 +1,9 @@
-import type { FailoverTimings, PhaseName, PhaseTiming } from '../../judge/run-result.js';
+import type { FailoverTimings, PhaseTiming } from '../../measure/results.js';
 import { phasesSeen } from '../shape/milestones-and-phases.js';
 import { asPredicted, duration, range } from '../format.js';
 import { hasRanges } from '../omit-model.js';
 import { cell, cellRight, clip, columns, type Colors } from './text.js';
+import type { PhaseName } from '../../model/phases.js';
 
 const NAME = 11;
 const MEASURED = 8;

@@ -1,10 +1,11 @@
 import asciichart from 'asciichart';
 import type { HistoryEvent } from '../../../history/events.js';
-import type { Interval, RunResult } from '../../judge/run-result.js';
+import type { RunResult } from '../../explain/run-result.js';
 import { ratesOf, slowestAcksOf } from '../shape/rates.js';
 import { marksOf, tickLabel, ticksOf, windowOf, type Mark } from '../shape/window.js';
 import { formatPowerOfTen } from '../format.js';
 import { clip, colorsFor, type Colors } from './text.js';
+import type { Interval } from '../../../core/interval.js';
 
 const HEIGHT = 7;
 const SMALL_HEIGHT = 3;

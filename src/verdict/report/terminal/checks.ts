@@ -1,4 +1,4 @@
-import type { Verdict } from '../../judge/run-result.js';
+import type { Verdict } from '../../checks/result.js';
 import type { Limit, Measurement } from '../document/model.js';
 import { CHECK_MARK, formatMark } from '../format.js';
 import { cell, columns, oneLine, paragraph, wrap, type Colors } from './text.js';

@@ -1,6 +1,7 @@
 import type { HistoryEvent } from '../../../history/events.js';
-import type { Check, RunResult } from '../../judge/run-result.js';
+import type { RunResult } from '../../explain/run-result.js';
 import { AT } from './example-history.js';
+import type { Check } from '../../checks/result.js';
 
 /** What a judge would say of `exampleHistory`: a pass. */
 export function exampleResult(events: readonly HistoryEvent[]): RunResult {

@@ -1,8 +1,9 @@
 import type { HistoryEvent } from '../../../history/events.js';
-import { NO_WRITES } from '../../judge/writes/ledger.js';
-import type { Check, RunResult } from '../../judge/run-result.js';
+import { NO_WRITES } from '../../measure/writes/ledger.js';
+import type { RunResult } from '../../explain/run-result.js';
 import { AT, exampleHistory } from './example-history.js';
 import { exampleResult } from './example-result.js';
+import type { Check } from '../../checks/result.js';
 
 /** A run to draw and to test with: its history, and what a judge would say of it. */
 export interface Example {

@@ -1,7 +1,8 @@
 import { programTitle } from '../../../cluster/components/process-models.js';
 import type { VersionStamp } from '../../../core/harness-version.js';
-import { grouped } from '../../judge/events/grouped.js';
-import type { RunResult, Verdict } from '../../judge/run-result.js';
+import { grouped } from '../../../core/grouped.js';
+import type { RunResult } from '../../explain/run-result.js';
+import type { Verdict } from '../../checks/result.js';
 
 /** A stored campaign. Its path is relative to the index. */
 export interface FoundCampaign {

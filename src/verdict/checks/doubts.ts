@@ -1,0 +1,82 @@
+import type { Analysis } from '../measure/analysis.js';
+import { blindReason, type CheckDefinition, type Finding } from './check.js';
+import { lapsedOf } from '../measure/events/lapses.js';
+import { CUT_SHORT, vainWaits } from '../measure/events/waits.js';
+import { findLoadDoubt } from './load-doubt.js';
+import { isCutShort } from '../measure/outage/downtime.js';
+import type { Check, Doubt } from './result.js';
+import { findDefinition } from './index.js';
+import { listTwinDoubts } from './files-say.js';
+
+/** All that speaks against taking a finding for the cluster's own doing. verdict.ts weighs it. */
+export function listDoubts(definition: CheckDefinition, finding: Finding, analysis: Analysis): Doubt[] {
+  const { machineCanExplain: canExplain } = definition;
+  const ofTwin = listTwinDoubts(definition.name, finding, analysis);
+  const unseen = findUnseen(definition, finding, analysis);
+  if (finding.verdict === 'pass' && (finding.doubts ?? []).length + unseen.length + ofTwin.length === 0) return [];
+  const isOpenToLoad = typeof canExplain === 'function' ? canExplain(analysis) : canExplain;
+  // What no slow machine can explain, a longer wait would not have changed.
+  const cutShort = isOpenToLoad ? findCutShort(definition, finding, analysis) : [];
+  const own = [...(finding.doubts ?? []), ...unseen, ...cutShort, ...ofTwin];
+
+  const { aborted, firstFaultMs } = analysis.facts;
+  if (
+    aborted &&
+    (canAbortExplain(definition, finding, analysis) || (isOpenToLoad && aborted.reason === 'inconclusive'))
+  ) {
+    if (aborted.reason === 'interrupted') return [{ kind: 'interruption', reason: 'the run was interrupted' }];
+    const reason = firstFaultMs === null ? 'no fault was injected' : 'the run was aborted during its faults';
+    return [{ kind: 'abort', reason }];
+  }
+
+  // Harm that was seen stands. Harm that was expected and has not come has no evidence.
+  const needsFaults = isOpenToLoad || definition.needsFaults || finding.evidence.length === 0;
+  if (needsFaults && lapsedOf(analysis).length > 0)
+    return [...own, { kind: 'lapse', reason: 'a fault ended before its heal' }];
+
+  const load = isOpenToLoad ? findLoadDoubt(definition, finding, analysis) : null;
+  return load ? [...own, load] : own;
+}
+
+/** What a pass lacks of its `needs`. A violation that was seen stands, however blind an observer was. */
+function findUnseen({ needs = {} }: CheckDefinition, { verdict }: Finding, analysis: Analysis): Doubt[] {
+  if (verdict !== 'pass') return [];
+  const blind = analysis.blindness.find(
+    (one) => needs.sight?.includes(one.kind) && (needs.matters?.(one, analysis) ?? true),
+  );
+  return blind ? [{ kind: 'measurement', reason: blindReason(blind), evidence: blind.events }] : [];
+}
+
+function canAbortExplain({ abortCanExplain }: CheckDefinition, finding: Finding, analysis: Analysis): boolean {
+  if (finding.verdict !== 'fail') return analysis.facts.aborted?.reason === 'interrupted';
+  if (finding.isShortfall && isCutShort(analysis)) return true;
+  return abortCanExplain?.(analysis, finding) ?? false;
+}
+
+/** Whether the run can pass while this check is undecided. */
+export function isDispensable(
+  definition: CheckDefinition,
+  finding: Finding,
+  analysis: Analysis,
+  others: readonly Check[],
+): boolean {
+  const { askedBy, isHarmless } = definition;
+  const { facts, scenario } = analysis;
+  if (facts.aborted) return false;
+  // Without a write before the fault, none could have been lost.
+  const hasWritten = facts.acks.some(({ t }) => t < (facts.firstFaultMs ?? Infinity));
+  const asked = scenario.testExpects;
+  if (hasWritten && asked && askedBy?.every((key) => !asked.includes(key)))
+    return finding.verdict !== 'fail' || finding.isMereDelay === true;
+  const earlier = others.flatMap(({ name }) => findDefinition(name) ?? []);
+  // Without evidence, nothing was measured at all.
+  return finding.verdict === 'inconclusive' && finding.evidence.length > 0 && isHarmless?.(analysis, earlier) === true;
+}
+
+/** The run stops waiting once its verdict is certain, so what it had waited for might still have come. */
+function findCutShort({ waitsFor = [] }: CheckDefinition, finding: Finding, { facts }: Analysis): Doubt[] {
+  // A limit that is over stays missed, however long the run waits.
+  if (finding.verdict === 'pass' || finding.isCertain || finding.excessMs !== undefined) return [];
+  const isCutShort = vainWaits(facts, waitsFor).some((wait) => wait.isCutShort);
+  return isCutShort ? [{ kind: 'abort', reason: CUT_SHORT }] : [];
+}

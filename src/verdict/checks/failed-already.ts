@@ -1,0 +1,19 @@
+import type { HistoryEvent } from '../../history/events.js';
+import type { Scenario } from '../../scenario/file/schema.js';
+import { analyse } from './analyse.js';
+import { CHECKS, hasTag } from './index.js';
+import { isStuckUnderAnyLoad } from './kinds/rejoin.js';
+import { phaseStart } from '../measure/events/facts.js';
+import { runCheck } from './run-check.js';
+
+/** Whether a run that is still going on has missed a limit beyond doubt. Its history is judged as if it had broken off. */
+export function hasFailedAlready(scenario: Scenario, events: readonly HistoryEvent[]): boolean {
+  const analysis = analyse(scenario, events);
+  // Once every fault is healed, no step can help a node that is proven stuck.
+  const isHealed = phaseStart(analysis.facts.phases, 'recover') !== undefined;
+  if (isHealed && typeof analysis.scenario.expect.rejoin === 'object' && isStuckUnderAnyLoad(analysis)) return true;
+  const views = [analysis, analysis.withoutObjectives].filter((view) => view !== null);
+  return CHECKS.filter(({ name }) => hasTag(name, 'ends-run')).some((definition) =>
+    views.some((view) => runCheck(definition, view)?.verdict === 'fail'),
+  );
+}

@@ -1,0 +1,90 @@
+import { isUpperLimit, type Comparison } from '../../../core/comparison.js';
+import { formatDuration } from '../../../core/units.js';
+import type { Analysis } from '../../measure/analysis.js';
+import { describeHang, HANG_MS, longestHangOf, type Hang } from '../../measure/drill/hang.js';
+import { compareOutage, pickGravest } from '../compare.js';
+import { findLongestDowntime } from '../../measure/outage/downtime.js';
+import { findPartialOutage } from '../../measure/outage/hung-sessions.js';
+import { recordWait } from '../../measure/outage/record.js';
+import { durationOf } from '../../../core/interval.js';
+import { applyWorstCase } from '../../measure/outage/route-records.js';
+import { listClientRecords } from '../../measure/routes/client-records.js';
+import { defineCheck, fail, pass, type Finding } from '../check.js';
+
+const POOLS = [
+  { port: 'write', pool: 'writer', subject: 'writeOutage' },
+  { port: 'read', pool: 'reader', subject: 'readOutage' },
+] as const;
+
+/** Whether open sessions, or drivers, waited for longer than the cluster was down. */
+export const hungSessions = defineCheck({
+  name: 'hung-sessions',
+  label: 'hung sessions',
+  failureSummary: 'open sessions hung',
+  harm: 'hang',
+  rank: 220,
+  tags: ['objective'],
+  machineCanExplain: true,
+  needs: { acknowledgedWrites: true },
+  judge: (analysis) => {
+    const limit = analysis.scenario.expect.drill?.hungSessions;
+    if (limit === undefined) return pickGravest(judgePools(analysis)) ?? null;
+    const hang = longestHangOf(analysis);
+    if (limit === 'any') return hang ? pass(limit, formatDuration(hang.ms)) : null;
+    const failing = limit === 'with-outage' ? [] : judgePools(analysis, limit);
+    return pickGravest([...(hang ? [judgeHang(hang, limit, analysis)] : []), ...failing]) ?? null;
+  },
+});
+
+/**
+ * A user's limit on an outage holds for each session of their pool, on every route. That of a built-in scenario is
+ * about the cluster. With `ofDrill`, only writers that kept failing count, since a drill has measured its hangs already.
+ */
+function judgePools(analysis: Analysis, ofDrill?: Comparison): Finding[] {
+  return POOLS.flatMap(({ port, pool, subject }) => {
+    const { bound, origin } = analysis.limits[subject] ?? {};
+    const limit = ofDrill ? port === 'write' && ofDrill : origin === 'user' && bound;
+    if (!isUpperLimit(limit)) return [];
+    return analysis.routeOutages.flatMap((route) => {
+      const partial = findPartialOutage(pool, route, analysis);
+      if (!partial || (ofDrill && partial.isHang)) return [];
+      const text = route.isOfLoad ? partial.text : `on the route ${route.name}, ${partial.text}`;
+      const reason = `${text}, but ${limit.describeSource()} a ${port} outage ${limit.toString()}`;
+      return applyWorstCase([partial.record], analysis).map((record): Finding => {
+        const finding = compareOutage(record, limit, 'sessions were down');
+        return { ...finding, measured: text, ...(finding.verdict === 'fail' && { reason }) };
+      });
+    });
+  });
+}
+
+function judgeHang(hang: Hang, limit: Comparison | 'with-outage', analysis: Analysis): Finding {
+  const [length, outageMs] = [formatDuration(hang.ms), measureOutageMs(analysis)];
+  const expected = limit === 'with-outage' ? 'sessions go on when the cluster does' : limit.toString();
+  const time = hang.lastsUntilHeal ? `as long as the fault lasted (${length})` : length;
+  const reason = `${hang.client ? 'the client ' : ''}${describeHang(hang)} for ${time}, while the cluster was down for ${formatDuration(outageMs)}`;
+  const outlasts = hang.ms > outageMs + HANG_MS;
+  if (outlasts && (hang.lastsUntilHeal || limit === 'with-outage')) return fail(expected, length, reason, []);
+  if (limit === 'with-outage') return pass(expected, length);
+  // A hang that misses the limit together with the outage is the outage's.
+  const misses = (finding: Finding): boolean => finding.verdict === 'fail';
+  const [load] = analysis.routeOutages;
+  if (
+    !outlasts &&
+    applyWorstCase(load.records, analysis)
+      .map((record) => compareOutage(record, limit))
+      .some(misses)
+  )
+    return pass(expected, length);
+  const fromMs = analysis.facts.firstFaultMs ?? 0;
+  const records = analysis.clients.flatMap((client) => listClientRecords(client, analysis));
+  if (!hang.client) records.push(recordWait(load.name, { fromMs, toMs: fromMs + hang.ms }, []));
+  const finding = pickGravest(records.map((record) => compareOutage({ ...record, end: undefined }, limit)));
+  if (!finding || finding.verdict === 'pass') return pass(expected, length);
+  return { ...finding, ...(misses(finding) && { reason }) };
+}
+
+/** A session can hang through all outages of a downtime, and through the clean-up of a run that was cut short. */
+function measureOutageMs(analysis: Analysis): number {
+  return Math.max(findLongestDowntime(analysis)?.downMs ?? 0, ...analysis.outage.all.map(durationOf));
+}

@@ -1,0 +1,83 @@
+import type { Analysis } from '../../measure/analysis.js';
+import { lastLeader } from '../../measure/failover/failovers.js';
+import { describeHoldups } from '../../measure/failover/holdups.js';
+import { sawLeaderKey } from '../../measure/failover/leader.js';
+import { waitedInVain } from '../../measure/events/waits.js';
+import { defineCheck, fail, inconclusive, pass } from '../check.js';
+import { findUnpromoted } from '../../measure/failover/promotion.js';
+import { describeUnpromoted } from '../../measure/failover/succession.js';
+import { isCutShort } from '../../measure/outage/downtime.js';
+import { isForced } from '../../measure/failover/forced.js';
+import { allowOtherLeader } from '../limits/limit.js';
+
+/** Whether another node leads at the end, or the same one, as the scenario expects. */
+export const leader = defineCheck({
+  name: 'leader',
+  label: 'leader',
+  failureSummary: 'the leader was not the expected one',
+  limits: {
+    leader: {
+      origin: 'prediction',
+      demand: 'kept',
+      follow: (scenario) => ({ leader: allowOtherLeader(scenario) }),
+      setsCourse: true,
+      isOfAllSteps: true,
+    },
+    winner: { origin: 'demonstration', demand: 'kept', isOfAllSteps: true },
+  },
+  rank: 160,
+  tags: ['rehearsal', 'limit', 'ends-run', 'course'],
+  machineCanExplain: true,
+  waitsFor: ['failover'],
+  needs: { sight: ['dcs'], matters: (_blind, analysis) => !isConfirmedByRead(analysis) },
+  quotes: ({ failedTo }) => failedTo === 'lead',
+  askedBy: ['leader', 'winner'],
+  abortCanExplain: (analysis) =>
+    isCutShort(analysis) && (analysis.scenario.expect.leader !== 'stays' || !analysis.leadership.change),
+  judge: (analysis) => {
+    const { scenario, leadership } = analysis;
+    const { before, change, taken } = leadership;
+    const after = findUnpromoted(analysis.facts).length > 0 ? null : leadership.after;
+    const { leader: expectation, winner } = scenario.expect;
+    const whether = { changes: 'another node is the leader', stays: 'the same node is the leader', any: 'any' }[
+      expectation
+    ];
+    const expected =
+      winner === undefined ? whether : expectation === 'any' ? `${winner} is the leader` : `${whether}: ${winner}`;
+    const measured = `${before ?? 'unknown'} → ${after ?? 'none'}`;
+    const evidence = [change ?? taken].flatMap((key) => key?.id ?? []);
+    if (before === null)
+      return inconclusive(expected, measured, 'it is not known which node was the leader before the first fault');
+    // Every promotion begins a timeline, so one that stayed shows as much as the key.
+    const isOpen =
+      after === null || (after === before && !change && leadership.timelineBefore !== leadership.timelineAfter);
+    if (isOpen && !sawLeaderKey(analysis) && (expectation !== 'any' || winner !== undefined))
+      return inconclusive(expected, `${before} → unknown`, 'the leader key was not seen all the time');
+    if (winner !== undefined && after !== winner)
+      return fail(expected, measured, `${describeLeader(analysis)} The scenario expects ${winner}.`, evidence);
+    if (expectation === 'any') return pass(expected, measured, evidence);
+    const stayed = after === before && change === null;
+    if (expectation === 'stays' ? stayed : after !== null && after !== before)
+      return pass(expected, measured, evidence);
+    const isCertain = expectation === 'stays' && analysis.failovers.some(isForced);
+    return { ...fail(expected, measured, describeLeader(analysis), evidence), isCertain };
+  },
+});
+
+/** The final read shows which node leads at the end. Only the key shows that no other one led meanwhile. */
+function isConfirmedByRead({ scenario, ledger: { truth } }: Analysis): boolean {
+  return scenario.expect.leader !== 'stays' && truth?.inRecovery === false;
+}
+
+function describeLeader(analysis: Analysis): string {
+  const { leadership, failovers, facts, holdups } = analysis;
+  const { before, after, change } = leadership;
+  const why = [waitedInVain(facts, 'failover'), ...[describeHoldups(holdups, facts)].filter(Boolean)].join(': ');
+  const unpromoted = describeUnpromoted(analysis);
+  if (unpromoted !== null) return `${unpromoted}${why}.`;
+  if (after === null) return `No node took over from ${lastLeader(failovers, before)}${why}.`;
+  if (after !== before) return `${after} took over from ${before ?? 'the leader'}.`;
+  return change
+    ? `${change.holder ?? 'Another node'} was the leader for a while, and ${after} is the leader again.`
+    : `${leadership.taken ? `No other node took over from ${after}` : `${after} is still the leader`}${why}.`;
+}

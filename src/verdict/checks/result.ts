@@ -1,0 +1,49 @@
+import type { HarmKind } from '../hazards/harms.js';
+
+export type CheckVerdict = 'pass' | 'fail' | 'inconclusive';
+
+export type Verdict = CheckVerdict | 'skipped' | 'error';
+
+/** Something other than the cluster that may have caused what a check found. */
+export interface Doubt {
+  /**
+   * `lapse`: a fault ended before its heal. `measurement`: an observer was blind, or the harness was late.
+   * `configuration`: the test cluster lacks a part of the user's.
+   */
+  kind: 'load' | 'measurement' | 'lapse' | 'interruption' | 'abort' | 'configuration';
+  reason: string;
+  /** The most that it can have added to a time. Absent: it can explain all of the finding. */
+  explainsMs?: number;
+  evidence?: number[];
+}
+
+export interface Check {
+  name: string;
+  verdict: CheckVerdict;
+  expected: string;
+  measured: string;
+  /** Ids of the first few events that prove it. */
+  evidence: number[];
+  /** For a fail or inconclusive: the cause in one sentence. */
+  reason?: string;
+  /** For a check of several limits, such as those of each client: each with its own result. */
+  limits?: (Pick<Check, 'name' | 'verdict' | 'expected' | 'measured'> & { client?: string })[];
+  /** For a time that was too long: by at least how much. */
+  excessMs?: number;
+  /** For `write-outage`: the promotion itself came after the limit, so no other route would have met it. */
+  isMissedOnAnyRoute?: true;
+  /** For an inconclusive check: what it found, before its doubts were weighed. */
+  found?: Pick<Check, 'verdict' | 'reason'>;
+  /** Also those that explain too little to turn the verdict. */
+  doubts?: Doubt[];
+  /** For a check that is about several kinds of harm: those that have failed it. */
+  harms?: HarmKind[];
+  /** The machine could not keep up, which may explain the failure; the verdict is therefore inconclusive. */
+  explainedByMachine?: true;
+  /** It is inconclusive, but its doubt can turn no result, so the verdict of the run does not depend on it. */
+  isNote?: true;
+  /** It would be a fail, but for the machine. */
+  failedOnBusyMachine?: true;
+  /** It would be a fail, but this known hazard explains it, and the scenario has `knownHazards: pass`. */
+  hazard?: string;
+}

@@ -1,0 +1,32 @@
+import { expect, it } from 'vitest';
+import { failingRun } from '../report/testing/example.js';
+import { hasFailed, outcomeOf } from './bug-outcome.js';
+
+const bug = { fails: ['convergence'] };
+
+it('counts a failure only in a check that the bug turns red', () => {
+  const { checks } = failingRun().result;
+  const other = checks.map((check) => ({ ...check, verdict: 'fail' as const, name: 'misroutes' }));
+  const own = other.map((check, index) => (index === 0 ? { ...check, name: 'convergence' } : check));
+  const failedOnBusyMachine = true as const;
+  const excused = own.map((check) => ({
+    ...check,
+    verdict: 'inconclusive' as const,
+    explainedByMachine: true as const,
+  }));
+  expect(outcomeOf({ verdict: 'pass', checks }, bug)).toBe('passed');
+  expect(outcomeOf({ verdict: 'fail', checks: own }, bug)).toBe('reproduced');
+  expect(outcomeOf({ verdict: 'fail', checks: other }, bug)).toBe('unclear');
+  expect(outcomeOf({ verdict: 'inconclusive', checks: excused }, bug)).toBe('unclear');
+  expect(
+    outcomeOf({ verdict: 'inconclusive', checks: excused.map((check) => ({ ...check, failedOnBusyMachine })) }, bug),
+  ).toBe('onBusyMachine');
+  const busy = {
+    verdict: 'inconclusive' as const,
+    checks: excused.map((check) => ({ ...check, failedOnBusyMachine })),
+  };
+  expect(hasFailed(busy, bug)).toBeNull();
+  expect(hasFailed({ verdict: 'fail', checks: other }, bug)).toBeNull();
+  expect(hasFailed({ verdict: 'fail', checks: other })).toBe(true);
+  expect(hasFailed({ verdict: 'pass', checks }, bug)).toBe(false);
+});

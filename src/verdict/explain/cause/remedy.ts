@@ -1,0 +1,76 @@
+import { expandProcedures, isDestructive, replaceReferences } from '../../../cluster/procedures/expand.js';
+import type { Procedure } from '../../../cluster/procedures/procedure.js';
+import type { FixAdvice } from '../../../scenario/file/files-say.js';
+import type { Analysis } from '../../measure/analysis.js';
+import { formatList } from '../../../core/words.js';
+
+/** What to do about a cause, and where the manual has its preconditions and its cost. There is no default one. */
+export interface Remedy<Evidence = never> {
+  /** It refers to a procedure, such as `{do:reinit}`, for a step that is not the fix of a rule. */
+  text: string;
+  /** Whether the run shows, from its first step on, what this mends, in a state in which it could have helped. */
+  when: (evidence: Evidence) => boolean;
+  /** A rule of docs/reference/rules.md. */
+  rule?: string;
+  /** An anchor of docs/reference/findings.md. */
+  hazard?: string;
+  /** A built-in scenario that shows it. */
+  scenario?: string;
+}
+
+export function formatRemedies(remedies: readonly Remedy[]): string {
+  const sources = remedies.flatMap((remedy) => [
+    ...listPages(remedy),
+    ...(remedy.scenario === undefined ? [] : [`the scenario \`${remedy.scenario}\``]),
+  ]);
+  const advice = expandProcedures(listSentences(remedies).join(' '));
+  return [advice, ...(sources.length > 0 ? [`See ${formatList([...new Set(sources)])}.`] : [])].join(' ');
+}
+
+/** Returns remedies in parts. A fix ends with the sentence that names a procedure, so each cost follows its own step. */
+export function splitRemedies(remedies: readonly Remedy[]): FixAdvice[] {
+  const fixes: FixAdvice[] = [];
+  const explained = new Set<Procedure>();
+  let pending: string[] = [];
+  for (const sentence of listSentences(remedies)) {
+    const procedures: Procedure[] = [];
+    pending.push(
+      replaceReferences(sentence, (action, _name, procedure) => {
+        if (!explained.has(procedure)) procedures.push(procedure);
+        explained.add(procedure);
+        return action;
+      }),
+    );
+    if (procedures.length === 0) continue;
+    const cost = procedures.map(({ costs }) => costs).join(' ');
+    const checkFirst = procedures.flatMap(({ needs }) => needs ?? []);
+    fixes.push({ changes: [pending.join(' ')], ...(checkFirst.length > 0 && { checkFirst }), cost });
+    pending = [];
+  }
+  if (pending.length > 0) fixes.push({ changes: [pending.join(' ')] });
+  const [manual] = remedies.flatMap(listPages);
+  return fixes.map((fix, index) => (index === 0 && manual !== undefined ? { ...fix, manual } : fix));
+}
+
+/** Each remedy once, and those that can destroy data last. */
+function listSentences(remedies: readonly Remedy[]): string[] {
+  return [...new Set(remedies.map(({ text }) => text))]
+    .sort((a, b) => Number(isDestructive(a)) - Number(isDestructive(b)))
+    .flatMap((text) => text.split(/(?<=\.)\s/));
+}
+
+function listPages({ rule, hazard }: Remedy): string[] {
+  return [
+    ...(rule === undefined ? [] : [`docs/reference/rules.md#${rule}`]),
+    ...(hazard === undefined ? [] : [`docs/reference/findings.md#${hazard}`]),
+  ];
+}
+
+/** When the run carried out an operation of patronictl, by a fault or by a command. A command's `node` is unknown. */
+export function listTried({ injections, facts }: Analysis, operation: string): { t: number; node?: string }[] {
+  const command = new RegExp(`\\bpatronictl\\b.* ${operation}\\b`);
+  return [
+    ...injections.filter((one) => one.operation === operation).map(({ beganMs, node }) => ({ t: beganMs, node })),
+    ...facts.steps.filter(({ stage, label }) => stage === 'began' && command.test(label)).map(({ t }) => ({ t })),
+  ];
+}

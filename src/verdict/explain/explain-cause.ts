@@ -1,0 +1,130 @@
+import type { Analysis } from '../measure/analysis.js';
+import { diagnose, NO_DIAGNOSIS, type Diagnosis } from './cause/diagnose.js';
+import { formatRemedies, splitRemedies } from './cause/remedy.js';
+import { sentence } from '../../core/words.js';
+import { hasTag } from '../checks/index.js';
+import type { BugOfRun } from './known-bugs.js';
+import { orElse } from '../measure/or-else.js';
+import type { RunResult } from './run-result.js';
+import { tellingCheck } from '../checks/verdict.js';
+import type { FileWarning, FixAdvice, Mistake } from '../../scenario/file/files-say.js';
+import { findRuling, listRulings, nameObjective } from '../checks/kinds/configuration.js';
+import { findMistake } from '../checks/files-say.js';
+import { describeMistake } from '../checks/mistakes.js';
+import { findEndlessOutage } from '../measure/outage/endless.js';
+import type { Check } from '../checks/result.js';
+
+/** A missed expectation, with what the history proves about it. */
+export interface Cause {
+  check: string;
+  /** What the check found. */
+  finding: string;
+  /** Why; absent where nothing is proven. */
+  explanation?: string;
+  remedy?: string;
+  /** The part of `explanation` that the history shows. */
+  observed?: string;
+  /** The part that the user's files show. */
+  mistake?: Mistake | undefined;
+  /** It quotes the line that decides, or needs none, so a terminal quotes nothing more. */
+  isComplete?: true;
+  /** `remedy` in parts. */
+  fixes?: FixAdvice[] | undefined;
+}
+
+export type Explanation = Pick<RunResult, 'brokenLinks' | 'causes'>;
+
+/** Explains the most telling failure, and an outage that was too long for another reason. */
+export function explainCause(analysis: Analysis, checks: readonly Check[], bugs: readonly BugOfRun[]): Explanation {
+  const failed = checks.filter(({ verdict }) => verdict === 'fail');
+  const names = failed.map(({ name }) => name);
+  const diagnoseCheck = (check: Check | undefined): (Diagnosis & { check: Check })[] =>
+    check ? [{ check, ...orElse(() => diagnose(analysis, check, names), NO_DIAGNOSIS) }] : [];
+  const all = diagnoseCheck(tellingCheck('fail', failed));
+  const [first] = all;
+  if (!first) return {};
+  if (!first.isOfOutage) {
+    const ofOutage = failed.filter((check) => check !== first.check && hasTag(check.name, 'write-outage'));
+    all.push(...diagnoseCheck(tellingCheck('fail', ofOutage)));
+  }
+  const causes = all.map(({ check, sentences, remedies, isComplete }): Cause => {
+    const ofHangs = check.name === 'never-answered' ? analysis.unanswered?.bug : undefined;
+    const proven = bugs.filter(
+      ({ id, isShown, mayExplain }) => isShown && (id === ofHangs || mayExplain.includes(check.name)),
+    );
+    const explanation = [...sentences, ...proven.map(({ id }) => `That is the known bug ${id}.`)].join(' ');
+    // An audit has the fixes of its rules, and a known bug has its own remedy.
+    const hasRemedy = remedies.length > 0 && !isLeftToAudit(check, analysis) && proven.length === 0;
+    return {
+      check: check.name,
+      finding: sentence(check.reason ?? check.name, analysis.facts.patroniNodes),
+      ...(explanation !== '' && { explanation, observed: explanation }),
+      ...((isComplete || ofHangs) && { isComplete: true as const }),
+      ...(hasRemedy && { remedy: formatRemedies(remedies), fixes: splitRemedies(remedies) }),
+    };
+  });
+  const links = all.flatMap((one) => one.links);
+  return { causes: addMistakes(causes, failed, analysis), ...(links.length > 0 && { brokenLinks: links }) };
+}
+
+/** No fix of a rule brings back a member of the user's own cluster that a drill has left out. */
+function isLeftToAudit({ name }: Check, { scenario }: Analysis): boolean {
+  const isRepair = scenario.stack.project !== undefined && (name === 'old-leader' || name === 'rejoin');
+  return scenario.expect.drill !== undefined && !isRepair;
+}
+
+/**
+ * Names the user's lines for each cause that a rule knows. Its fix takes the place of our general remedy. Any other
+ * mistake that would fail the next run follows, so that one round of fixes is enough.
+ */
+function addMistakes(causes: readonly Cause[], failed: readonly Check[], analysis: Analysis): Cause[] {
+  const named = new Set<FileWarning>();
+  const addMistake = (cause: Cause, mistake: FileWarning | undefined): Cause | undefined => {
+    if (!mistake || named.has(mistake)) return undefined;
+    named.add(mistake);
+    const explanation = [cause.explanation, describeMistake(mistake)].filter(Boolean).join(' ');
+    const parts = splitMistake(mistake, analysis.scenario);
+    return { ...cause, ...(cause.check !== 'configuration' && { explanation }), remedy: mistake.remedy, ...parts };
+  };
+  const first = causes.map((cause) => {
+    const mistake = cause.check === 'configuration' ? findRuling(analysis) : findMistake(cause.check, analysis);
+    return addMistake(cause, mistake) ?? cause;
+  });
+  const ofOtherChecks = failed
+    .filter(({ name }) => causes.every(({ check }) => check !== name))
+    .flatMap(({ name, reason = name }) => {
+      const mistake = findMistake(name, analysis);
+      const cause = { check: name, finding: sentence(reason, analysis.facts.patroniNodes) };
+      return addMistake(cause, mistake?.isGuess ? undefined : mistake) ?? [];
+    });
+  const ofFiles = [...listRulings(analysis), ...listUnmeasuredMisses(analysis)].flatMap(
+    (mistake) => addMistake({ check: 'configuration', finding: describeMistake(mistake) }, mistake) ?? [],
+  );
+  return [...first, ...ofOtherChecks, ...ofFiles];
+}
+
+/** The timers that predict a miss, if this run had no failover of its own by which to measure them. */
+function listUnmeasuredMisses(analysis: Analysis): FileWarning[] {
+  const { facts, outage, scenario } = analysis;
+  const isMeasured = facts.acks.length > 0 && !outage.neverEnded && !findEndlessOutage(analysis);
+  return isMeasured ? [] : (scenario.filesSay?.warnings.filter(({ isLikelyMiss }) => isLikelyMiss) ?? []);
+}
+
+/** Returns a warning as the parts of a cause. That of an older run has one line, and its remedy in one piece. */
+export function splitMistake(warning: FileWarning, scenario: Analysis['scenario']): Pick<Cause, 'mistake' | 'fixes'> {
+  const { rule, text, at, lines = at === undefined ? [] : [at], remedy, fix = { changes: [remedy] } } = warning;
+  const isRuling = warning.rulesOut !== undefined || warning.isForecast;
+  return {
+    mistake: { rule, text, at: lines, ...(isRuling && { rulesOut: nameObjective(warning, scenario) }) },
+    fixes: [fix],
+  };
+}
+
+/** The causes as two texts, for JUnit and indexes. `opening` has the first finding, and any doubt about it. */
+export function joinCauses(opening: string, causes: readonly Cause[]): { cause: string; remedy: string } {
+  const parts = causes.flatMap(({ finding, explanation }, index) => [index > 0 && finding, explanation]);
+  return {
+    cause: [opening, ...parts].filter(Boolean).join(' '),
+    remedy: causes.flatMap(({ remedy }) => remedy ?? []).join(' '),
+  };
+}

@@ -1,0 +1,70 @@
+import type { FileDoubt, FileRemark, OpenQuestion } from '../../scenario/file/files-say.js';
+import type { Analysis } from '../measure/analysis.js';
+import { sentence } from '../../core/words.js';
+import { canTurnPass, listRulings } from '../checks/kinds/configuration.js';
+import { findCheck } from '../checks/index.js';
+import type { Cause } from './explain-cause.js';
+import type { NotTested } from './not-tested.js';
+import { spansHeal } from '../measure/outage/endless.js';
+import type { RunResult } from './run-result.js';
+import { findMistake, listPossibleCauses } from '../checks/files-say.js';
+import type { Check } from '../checks/result.js';
+
+type OpenPoints = Pick<RunResult, 'questions' | 'laterQuestions' | 'notTested' | 'seen' | 'accepted'>;
+
+/** Returns what the user's files leave open after this run. After a failure, no answer can change the verdict. */
+export function listOpenPoints(
+  analysis: Analysis,
+  checks: readonly Check[],
+  causes: readonly Cause[] = [],
+): OpenPoints {
+  const { filesSay } = analysis.scenario;
+  if (!filesSay) return {};
+  const { doubts, warnings, untested = [], accepted = [] } = filesSay;
+  const ofFailures = checks.flatMap((check) => listPossibleCauses(check.name, { ...check, ...check.found }, analysis));
+  // The fix of an outage that was too long allows for the time that a doubt can add.
+  const isTooLong = findCheck(checks, 'write-outage')?.verdict === 'fail';
+  const open = doubts.filter(
+    (doubt) => ofFailures.includes(doubt) || (canTurnPass(doubt, analysis) && !(isTooLong && doubt.addsMs)),
+  );
+  const rulings = listRulings(analysis);
+  const unshown = warnings.filter((one) => one.question && !rulings.includes(one));
+  const named = causes.map(({ mistake }) => mistake?.rule);
+  const asked = unshown.filter(({ rule }) => !named.includes(rule));
+  // Once the doubt is settled, such a failure stands. Its fix now saves the user a run.
+  const behind = checks
+    .filter((check) => listPossibleCauses(check.name, { ...check, ...check.found }, analysis).length > 0)
+    .flatMap(({ name }) => findMistake(name, analysis) ?? [])
+    .filter(({ rule, fix }) => fix && !named.includes(rule) && !open.some((doubt) => doubt.rule === rule));
+  const ofBehind = [...new Set(behind)].map(({ text, lines, fix }) => ({
+    text: `Apart from that, is this true of your cluster? ${sentence(text)}`,
+    at: lines,
+    fix,
+  }));
+  // A cause has the fix of its rule already.
+  const ofOpen = open.flatMap((doubt) =>
+    listQuestions(doubt).map((one) => (doubt.rule && named.includes(doubt.rule) ? { ...one, fix: undefined } : one)),
+  );
+  const questions = [...ofOpen, ...ofBehind, ...asked.flatMap(({ question }) => question ?? [])];
+  const told = new Set([...named, ...[...open, ...behind, ...asked].map(({ rule }) => rule)]);
+  const hasFailed = checks.some(({ verdict }) => verdict === 'fail');
+  const remarks = untested.filter(({ rule, isOfPass }) => !(rule && told.has(rule)) && !(isOfPass && hasFailed));
+  const lastedUntilHeal = analysis.outage.all.some((one) => spansHeal(one, analysis));
+  const seen = remarks.filter(({ isExpected }) => isExpected && lastedUntilHeal);
+  const notTested = remarks.filter((one) => !seen.includes(one));
+  return {
+    ...(questions.length > 0 && (hasFailed ? { laterQuestions: questions } : { questions })),
+    ...(seen.length > 0 && { seen: seen.map(toNotTested) }),
+    ...(notTested.length > 0 && { notTested: notTested.map(toNotTested) }),
+    ...(accepted.length > 0 && { accepted }),
+  };
+}
+
+function toNotTested({ text, detail, at, risk }: FileRemark): NotTested {
+  return { text, ...(detail && { detail }), ...(at?.length && { at }), ...(risk && { risk }) };
+}
+
+/** The doubt of an older run has only its two sentences. */
+export function listQuestions({ questions, reason, step }: FileDoubt): OpenQuestion[] {
+  return questions ?? [{ text: `${reason} ${step}` }];
+}

@@ -1,0 +1,81 @@
+import type { Analysis } from '../measure/analysis.js';
+import { predictionInput } from '../measure/failover/prediction-input.js';
+import { dominantPhase } from './dominant-phase.js';
+import type { FailoverFacts } from '../measure/failover/failovers.js';
+import { boundedOutage } from '../model/predictions.js';
+import { whatIf } from './what-if.js';
+import { orElse } from '../measure/or-else.js';
+import { outageTotals } from '../measure/outage/outage-totals.js';
+import type { Failover, Timings } from '../measure/results.js';
+import { missedPromotion } from '../measure/failover/promotion.js';
+import { findEndlessOutage } from '../measure/outage/endless.js';
+import { findWorstCase } from '../measure/outage/summaries.js';
+import { writeTimings, readTimings, phaseTimings, outageLength, intervalOf } from '../measure/timings.js';
+
+const UNKNOWN_TIMINGS: Timings = {
+  writeOutageMs: null,
+  writeOutage: null,
+  writeOutagePredicted: null,
+  writeOutages: null,
+  readOutageMs: null,
+  readOutage: null,
+  milestones: {},
+  phases: {},
+  dominant: null,
+};
+
+/** The timings of run.json. A part that crashes is unknown, and leaves the others as they are. */
+export function timingsOf(analysis: Analysis): Timings {
+  const parts = [writeTimings, readTimings, phaseTimings, worstCaseTimings, explanationOf];
+  return parts.reduce((all, part) => ({ ...all, ...orElse(() => part(analysis), {}) }), UNKNOWN_TIMINGS);
+}
+
+function worstCaseTimings(analysis: Analysis): Partial<Timings> {
+  const worstCase = findWorstCase(analysis);
+  const isAtLeast = analysis.routeOutages[0].records.some(({ end }) => end);
+  return {
+    ...(isAtLeast && { writeOutages: { ...outageTotals(analysis.outage.all), isAtLeast } }),
+    ...(findEndlessOutage(analysis) ? { isEndless: true } : worstCase && { worstCase }),
+  };
+}
+
+function explanationOf(analysis: Analysis): Partial<Timings> {
+  const { predictions, facts } = analysis;
+  const dominant = dominantPhase(analysis);
+  return {
+    dominant,
+    whatIf:
+      dominant && predictions && boundedOutage(predictions) && facts.config
+        ? whatIf(predictionInput(analysis, facts.config, predictions.mode), dominant.phase)
+        : [],
+  };
+}
+
+export function failoverResult(analysis: Analysis, failover: FailoverFacts): Failover {
+  const { leadership, outage, milestones, predictions, phases } = failover;
+  const { before, after, timelineBefore, timelineAfter } = leadership;
+  return {
+    leaderBefore: before,
+    leaderAfter: after,
+    ...(missedPromotion(analysis.facts, leadership.taken) && { wasPromoted: false }),
+    timelineBefore,
+    timelineAfter,
+    writeOutageMs: outageLength(outage),
+    writeOutage: intervalOf(outage.main),
+    writeOutagePredicted: boundedOutage(predictions),
+    writeOutageBetween: outage.between,
+    milestones,
+    phases,
+    dominant: orElse(
+      () =>
+        dominantPhase({
+          facts: analysis.facts,
+          heldShutdowns: analysis.heldShutdowns,
+          predictions,
+          phases,
+          milestones,
+        }),
+      null,
+    ),
+  };
+}
