@@ -31,7 +31,7 @@ const STRANDED =
 /** What the twin cannot show, and what the audit has not looked at. */
 export function limitsOf({ input, standard, leftOut, usersStack }: Plan, endings: Endings): string[] {
   const runs = resultsOf(endings);
-  const conditions = runs.flatMap((run) => run.conditions ?? []).filter(({ name }) => !IMMATERIAL.includes(name));
+  const conditions = runs.flatMap((run) => run.conditions).filter(({ name }) => !IMMATERIAL.includes(name));
   const method =
     'Each drill ran once, and the fixes were tried together. A gain that is no larger than the difference between two ' +
     'equal runs is not claimed.';

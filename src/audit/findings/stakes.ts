@@ -99,7 +99,7 @@ function assumptionOf(
   if (result.projectOptions !== undefined) return undefined;
   if (kind === 'hang' && isBugOfTwin(bug, result, configuration))
     return "A bug of the twin's release delayed the driver. Name your releases with --running.";
-  const demoting = result.knownBugs?.find(
+  const demoting = result.knownBugs.find(
     ({ id, isShown }) => isShown && id !== FROZEN_CONNECTIONS.id && isBugOfTwin(id, result, configuration),
   );
   if (kind === 'failover' && demoting) return `The twin's ${demoting.text}`;

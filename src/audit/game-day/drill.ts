@@ -204,7 +204,7 @@ export class ClusterDrills extends Audit {
     const { last, plan, known } = this;
     const record = this.recordNow();
     const runs = resultsOf(known.endings);
-    const conditions = new Map(runs.flatMap((run) => run.conditions ?? []).map(({ name, text }) => [name, text]));
+    const conditions = new Map(runs.flatMap((run) => run.conditions).map(({ name, text }) => [name, text]));
     const limits = [
       'Each drill ran once, with a light load. Another moment or a heavier load can give other times.',
       ...conditions.values(),

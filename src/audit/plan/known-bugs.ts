@@ -35,7 +35,7 @@ export function limitsOfReleases(configuration: Configuration, runs: readonly Ru
     `Known bugs of your ${unknown.map((program) => PROGRAM_TITLES[program]).join(' and ')} were not looked up. ` +
     `Name what you run: --running ${unknown.map((program) => `${program}=X.Y.Z`).join(',')}.`;
   const ofTwin = runs.flatMap((run) =>
-    (run.knownBugs ?? [])
+    run.knownBugs
       .filter(
         ({ id, isShown, mayExplain }) => (isShown || mayExplain.length > 0) && isBugOfTwin(id, run, configuration),
       )

@@ -25,7 +25,11 @@ export function expectationsOf(drill: Drill, standard: Standard, { project }: St
   const foretoldMs = Math.max(configuration.failoverMs ?? Infinity, drill.forecast?.outageMs ?? 0);
   const limitMs = rtoMs ?? foretoldMs + promises.spreadMs;
   const [stays, returns] = [demands(drill, 'leader-stays'), demands(drill, 'old-leader-returns')];
-  const isBugExcused = isBugOfTwin(FROZEN_CONNECTIONS.id, project ? { projectOptions: '' } : {}, configuration);
+  const isBugExcused = isBugOfTwin(
+    FROZEN_CONNECTIONS.id,
+    { knownBugs: [], ...(project && { projectOptions: '' }) },
+    configuration,
+  );
   return {
     leader: stays ? 'stays' : 'any',
     timeline: stays ? 'same' : 'any',

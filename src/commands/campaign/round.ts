@@ -1,6 +1,5 @@
 import type { HistoryEvent } from '../../history/events.js';
 import type { Condition } from '../../verdict/measure/cluster/conditions.js';
-import { totalsOf } from '../../verdict/measure/outage/outage-totals.js';
 import type { RouteOutcome } from '../../verdict/measure/routes/route-types.js';
 import type { RunResult } from '../../verdict/explain/run-result.js';
 import { hasTag } from '../../verdict/checks/index.js';
@@ -116,13 +115,13 @@ export function roundOf(
       .flatMap(listRows),
     ...(result.limitsMs?.writeOutage !== undefined && { outageLimitMs: result.limitsMs.writeOutage }),
     ...(timings.worstCase && { worstOutageMs: timings.worstCase.outageMs }),
-    ...(result.failovers && { failovers: result.failovers.length }),
+    failovers: result.failovers.length,
     ...(timings.isMachineBusy !== undefined && { isMachineBusy: timings.isMachineBusy }),
     ...(timings.loweredWritesPerSecond !== undefined && { loweredWritesPerSecond: timings.loweredWritesPerSecond }),
     leader: { before: leader.before, after: leader.after },
     writeOutageMs: timings.writeOutageMs,
     ...keepEnd(findRouteEnd(result)),
-    writeOutages: totalsOf(timings),
+    writeOutages: timings.writeOutages,
     writeOutagePredicted: timings.writeOutagePredicted,
     ...(timings.harmlessCut && { harmlessCut: timings.harmlessCut }),
     phases: Object.fromEntries(phases) as Round['phases'],

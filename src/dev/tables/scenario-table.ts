@@ -5,6 +5,7 @@ import { formatDuration } from '../../core/units.js';
 import { findFault } from '../../scenario/faults/registry.js';
 import { durationOf } from '../../core/interval.js';
 import type { RunResult } from '../../verdict/explain/run-result.js';
+import { upgradeResult, type StoredResult } from '../../verdict/report/upgrade-result.js';
 import { formatWriteOutages, formatCount } from '../../verdict/report/format.js';
 import { fileOfScenario, loadScenarios } from '../../scenario/file/find.js';
 import { median } from '../../core/median.js';
@@ -79,7 +80,7 @@ function newestFirst(directory: string, wanted: RunResult['verdict']): RunResult
   const results = runs
     .map((run) => join(directory, run, 'run.json'))
     .filter((file) => existsSync(file))
-    .map((file) => JSON.parse(readFileSync(file, 'utf8')) as RunResult);
+    .map((file) => upgradeResult(JSON.parse(readFileSync(file, 'utf8')) as StoredResult));
   return results.filter(({ verdict }) => verdict === wanted);
 }
 
@@ -96,7 +97,7 @@ function outagesOf(result: RunResult): string {
   return `${formatWriteOutages(result)}${isHealedWithin ? ENDS_WITH_FAULT : ''}`;
 }
 
-function leaderOf({ leader: { before, after, timelineBefore, timelineAfter }, failovers = [] }: RunResult): string {
+function leaderOf({ leader: { before, after, timelineBefore, timelineAfter }, failovers }: RunResult): string {
   if (failovers.length > 1) return `${before === after ? 'stays' : 'changes'}, after ${failovers.length} failovers`;
   if (before !== after) return 'changes';
   return timelineBefore === timelineAfter ? 'stays' : 'stays, new timeline';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { scenarioSchema, type ScenarioInput } from '../../scenario/file/schema.js';
-import { brokenPartOf, brokenPartOfRun } from './broken-part.js';
+import { brokenPartOf } from './broken-part.js';
 
 const broken = (...steps: NonNullable<ScenarioInput['steps']>) =>
   brokenPartOf(scenarioSchema.parse({ name: 'x', title: 'X', steps, expect: { leader: 'any', writeOutage: 'any' } }));
@@ -40,16 +40,5 @@ describe('what a scenario breaks', () => {
   it('is that of the earlier step which a target names', () => {
     const hit = { ...kill('any-replica'), id: 'hit' };
     expect(broken(hit, { heal: 'hit' }, { fault: 'pause', target: { step: 'hit' } })).toBe('replica');
-  });
-});
-
-describe('of a run', () => {
-  const fault = { fault: 'kill', target: 'leader', node: 'patroni1', effectiveAtMs: 1, healedAtMs: null, proof: '' };
-
-  it('it is what run.json says, else what was injected', () => {
-    expect(brokenPartOfRun({ broke: 'network', faults: [fault] })).toBe('network');
-    expect(brokenPartOfRun({ faults: [fault] })).toBe('leader');
-    expect(brokenPartOfRun({ faults: [{ ...fault, fault: 'of-a-later-version' }] })).toBe('leader');
-    expect(brokenPartOfRun({ faults: [] })).toBe('nothing');
   });
 });

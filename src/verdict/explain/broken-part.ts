@@ -2,7 +2,6 @@ import { findFault } from '../../scenario/faults/registry.js';
 import { PART_OF_ROLE, targetsIn } from '../../scenario/faults/selectors.js';
 import type { Scenario } from '../../scenario/file/schema.js';
 import { actionSteps, isFault, singleSteps, withStepTargets } from '../../scenario/file/steps.js';
-import type { RunResult } from './run-result.js';
 
 interface Aimed {
   fault: string;
@@ -13,7 +12,7 @@ const partOfRole = new Map<string, BrokenPart>(Object.entries(PART_OF_ROLE));
 
 /** What a scenario breaks, from its steps. */
 export function brokenPartOf(scenario: Scenario): BrokenPart {
-  const part = brokenPart(
+  const part = findBrokenPart(
     singleSteps(withStepTargets(scenario).steps)
       .filter(isFault)
       .map(({ step }) => step),
@@ -22,15 +21,10 @@ export function brokenPartOf(scenario: Scenario): BrokenPart {
   return part === 'nothing' && acts ? 'operation' : part;
 }
 
-/** What broke in a run; for an older run.json that does not say, from the faults that were injected. */
-export function brokenPartOfRun({ broke, faults }: Pick<RunResult, 'broke' | 'faults'>): BrokenPart {
-  return broke ?? brokenPart(faults);
-}
-
 /** If a scenario breaks several parts, these are dropped first, in this order, as long as another one remains. */
 const DROPPED_FIRST: readonly BrokenPart[] = ['operation', 'node', 'network'];
 
-function brokenPart(faults: readonly Aimed[]): BrokenPart {
+export function findBrokenPart(faults: readonly Aimed[]): BrokenPart {
   const parts = new Set(
     faults.flatMap(({ fault, target }) => targetsIn(target).map((one) => partOf({ fault, target: one }))),
   );

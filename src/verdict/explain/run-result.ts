@@ -47,15 +47,15 @@ export interface RunResult extends PackagesOfRun, VersionStamp {
   schemaVersion: 1;
   scenario: string;
   title: string;
-  /** The scenario's instruction for on-call; null: none, or it does not fit this run. Absent in older runs. */
-  act?: string | null;
-  /** The scenario's tags. Absent in older runs. */
-  tags?: string[];
-  /** What the scenario breaks. Absent in older runs. */
-  broke?: BrokenPart;
+  /** The scenario's instruction for on-call; null: none, or it does not fit this run. */
+  act: string | null;
+  /** The scenario's tags. */
+  tags: string[];
+  /** What the scenario breaks. */
+  broke: BrokenPart;
   reference: string | null;
-  /** The scenario's note on a known danger that no setting removes; null: none. Absent in older runs. */
-  hazard?: string | null;
+  /** The scenario's note on a known danger that no setting removes; null: none. */
+  hazard: string | null;
   seed: number;
   profile: string;
   /** The replication mode that the scenario or the command line chose. Absent where none did, and in older runs. */
@@ -122,7 +122,7 @@ export interface RunResult extends PackagesOfRun, VersionStamp {
   holdups?: Holdup[];
   /** What the nodes logged that do not stream at the end, or did not become the primary. */
   nodeErrors?: NodeError[];
-  knownBugs?: BugOfRun[];
+  knownBugs: BugOfRun[];
   /** Says that this Patroni does not support this PostgreSQL. Absent for a supported pair, and in older runs. */
   unsupportedVersions?: string;
   /** A sentence if Patroni or PostgreSQL is newer than the releases with which patroni-chaos was tested. */
@@ -145,8 +145,8 @@ export interface RunResult extends PackagesOfRun, VersionStamp {
   adapted?: Adaptation[];
   /** On a user's cluster: what is different in its state after the run. */
   differences?: Difference[];
-  /** What makes the numbers better than those of production. Absent in older runs. */
-  conditions?: Condition[];
+  /** What makes the numbers better than those of production. */
+  conditions: Condition[];
   /** With data or a background load, and on a user's project. */
   data?: DataResult;
   /** The data and the background load, as options of a command. */
@@ -157,12 +157,10 @@ export interface RunResult extends PackagesOfRun, VersionStamp {
   steps?: StepSummary[];
   leader: { before: string | null; after: string | null; timelineBefore: number | null; timelineAfter: number | null };
   timings: Timings;
-  /**
-   * All failovers since the first fault, in order of time; `timings` is about the main one. Absent in older runs.
-   */
-  failovers?: Failover[];
-  /** What each failure has cost each route, driver and service. Absent in older runs. */
-  outages?: OutageSummary[];
+  /** All failovers since the first fault, in order of time; `timings` is about the main one. */
+  failovers: Failover[];
+  /** What each failure has cost each route, driver and service. */
+  outages: OutageSummary[];
   /** What else can go wrong in this failure, which this run has not met. Absent if nothing is known. */
   notTested?: NotTested[];
   writes: WriteCounts;

@@ -48,8 +48,8 @@ export interface Timings {
   readOutage: Interval | null;
   /** Reads were still down when we healed the fault, so `readOutageMs` is only the least that they take. */
   isReadOutageAtLeast?: true;
-  /** All outages of the write path since the first fault; null: no write was acknowledged. Absent in older runs. */
-  writeOutages?: OutageTotals | null;
+  /** All outages of the write path since the first fault; null: no write was acknowledged. */
+  writeOutages: OutageTotals | null;
   /** The longest that a write of the load waited, from the first fault on, however it ended. Absent in older runs. */
   longestWriteMs?: number;
   /** With a limit: the longest outage plus the part of each timer that the run happened not to use. */

@@ -33,7 +33,7 @@ export function decisionsExcerpt(result: RunResult, room?: number): Block {
   const { decisions } = result;
   if (!decisions?.excerpt) return false;
   const { excerpt, nodes } = decisions;
-  const lines = listLines(decisions);
+  const { lines } = excerpt;
   const quotes = lines.filter(({ isInCause }) => !isInCause);
   const rows = quotes.map((quote): Row => {
     const repeats = soft(`(${formatCount(quote)}${formatSpan(quote)})`);
@@ -63,7 +63,7 @@ export function decisionsExcerpt(result: RunResult, room?: number): Block {
  */
 export function listExcerptLines({ decisions, causes = [] }: RunResult, room = MOST_EXCERPT_LINES): string[] {
   if (!decisions?.excerpt) return [];
-  const all = listLines(decisions).filter(({ isRoutine, isInCause }) => isInCause ?? !isRoutine);
+  const all = decisions.excerpt.lines.filter(({ isRoutine, isInCause }) => isInCause ?? !isRoutine);
   const format = (shown: readonly ExcerptLine[]): string[] => [
     ...all.filter((line) => shown.includes(line) && !line.isInCause).map(formatExcerptLine),
     ...describeSettings(shown),
@@ -81,13 +81,7 @@ export function listExcerptLines({ decisions, causes = [] }: RunResult, room = M
 
 /** The settings that the lines within a cause are about. */
 export function describeSettingsOfCause({ decisions }: RunResult): string[] {
-  return describeSettings(decisions?.excerpt?.lines?.filter(({ isInCause }) => isInCause) ?? []);
-}
-
-/** The result of an older release has the quotes only by node. */
-function listLines({ excerpt }: Decisions): ExcerptLine[] {
-  const byNode = excerpt?.nodes.flatMap(({ node, quotes }) => quotes.map((quote, rank) => ({ ...quote, node, rank })));
-  return excerpt?.lines ?? byNode ?? [];
+  return describeSettings(decisions?.excerpt?.lines.filter(({ isInCause }) => isInCause) ?? []);
 }
 
 function formatExcerptLine(line: ExcerptLine): string {

@@ -1,6 +1,6 @@
 import { programTitle } from '../../cluster/components/process-models.js';
 import { formatDuration, type DurationRange } from '../../core/units.js';
-import { formatOutages, totalsOf } from '../measure/outage/outage-totals.js';
+import { formatOutages } from '../measure/outage/outage-totals.js';
 import type { RunResult } from '../explain/run-result.js';
 import { formatFates } from '../measure/writes/cancelled-commits.js';
 import type { CheckName } from '../checks/index.js';
@@ -132,7 +132,7 @@ export function omitUnproven(result: RunResult): RunResult {
 const MOST_LEADERS = 6;
 
 /** "patroni1 → patroni2", with the leaders in between if there were several failovers. */
-export function formatLeaders({ leader, failovers = [] }: RunResult): string {
+export function formatLeaders({ leader, failovers }: RunResult): string {
   const { before, after } = leader;
   if (failovers.length > 1 && failovers.length <= MOST_LEADERS) {
     const led = failovers.map(({ leaderAfter }) => leaderAfter ?? 'none');
@@ -199,7 +199,7 @@ export function formatReadOutage({ readOutageMs, readOutage, isReadOutageAtLeast
 /** The write outages in one phrase: "none", "20.7 s; 2 outages, 23.1 s in all". `detail` describes the longest one. */
 export function formatWriteOutages({ timings, interrupted }: RunResult, detail = ''): string {
   if (interrupted) return 'unknown';
-  const totals = totalsOf(timings);
+  const totals = timings.writeOutages;
   return totals ? formatOutages(totals, detail) : formatOutage(null);
 }
 

@@ -10,7 +10,7 @@ function isTelling({ isShown, mayExplain }: BugOfRun): boolean {
 }
 
 /** The bugs that the run has shown, or that may explain its failure; a paragraph each. */
-export function tellingBugs({ knownBugs = [] }: Result): string[] {
+export function tellingBugs({ knownBugs }: Result): string[] {
   return knownBugs
     .filter(isTelling)
     .map(({ isShown, mayExplain, text, remedy }) =>
@@ -20,7 +20,7 @@ export function tellingBugs({ knownBugs = [] }: Result): string[] {
     );
 }
 
-export function otherBugsSection({ knownBugs = [] }: Result): Section {
+export function otherBugsSection({ knownBugs }: Result): Section {
   const list = knownBugs.filter((bug) => !isTelling(bug)).map(({ text, remedy }) => coded(`${text} ${remedy}`));
   const title = 'Known bugs that this run did not show';
   return { id: 'known-bugs', title, foldedIn: ['markdown', 'terminal'], blocks: { list } };

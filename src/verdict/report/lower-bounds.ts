@@ -1,4 +1,3 @@
-import { totalsOf } from '../measure/outage/outage-totals.js';
 import type { OutageSummary } from '../measure/outage/record.js';
 import type { RunResult } from '../explain/run-result.js';
 import { duration } from './format.js';
@@ -16,17 +15,17 @@ export function formatLength(ms: number | null | undefined, isLowerBound: boolea
 }
 
 /** Why the writes on a route did not come back by themselves; undefined if they did. By default the load's route. */
-export function findRouteEnd({ outages = [], route, routes, timings }: RunResult, name?: string): End {
+export function findRouteEnd({ outages, route, routes, timings }: RunResult, name?: string): End {
   const ofLoad = routes?.find(({ isOfLoad }) => isOfLoad)?.name ?? route?.name;
   const isOwn = ({ kind, sender }: OutageSummary): boolean => kind === 'route' && sender === (name ?? ofLoad ?? sender);
   const end = outages.find((one) => isOwn(one) && one.end)?.end;
   if (end !== undefined || (name ?? ofLoad) !== ofLoad) return end;
   // Runs of releases before 0.14.0 have no records.
-  return totalsOf(timings)?.downAtEnd ? 'never' : timings.isEndless && 'endless';
+  return timings.writeOutages?.downAtEnd ? 'never' : timings.isEndless && 'endless';
 }
 
 /** The same for a driver or a service. */
-export function findClientEnd({ outages = [] }: Pick<RunResult, 'outages'>, name: string): End {
+export function findClientEnd({ outages }: Pick<RunResult, 'outages'>, name: string): End {
   return outages.find(({ kind, sender, end }) => (kind === 'driver' || kind === 'service') && sender === name && end)
     ?.end;
 }
@@ -35,8 +34,8 @@ export function findClientEnd({ outages = [] }: Pick<RunResult, 'outages'>, name
 export function isOutageOpen(result: RunResult, { writeOutage, writeOutageMs }: FailoverTimings): boolean {
   if (writeOutage === null) return false;
   if (writeOutageMs === null) return true;
-  const others = result.outages?.filter(({ fromMs, toMs }) => fromMs < writeOutage.toMs && toMs > writeOutage.fromMs);
-  return findRouteEnd({ ...result, ...(others && { outages: others }) }) !== undefined;
+  const others = result.outages.filter(({ fromMs, toMs }) => fromMs < writeOutage.toMs && toMs > writeOutage.fromMs);
+  return findRouteEnd({ ...result, outages: others }) !== undefined;
 }
 
 /** The phases of an open outage that were going on when a fault was healed. */

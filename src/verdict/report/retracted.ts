@@ -76,7 +76,7 @@ export function describeRetractedRun(result: RunResult): string | undefined {
     hasService: result.clients?.some(({ service }) => service) === true,
     mayHaveHung: (result.clients?.length ?? 0) + (result.hungSessions?.length ?? 0) > 0,
     hasSeveralRoutes: (result.routes?.length ?? 0) > 1,
-    hasSeveralFailovers: (result.failovers?.length ?? 0) > 1,
+    hasSeveralFailovers: result.failovers.length > 1,
   });
   return reason && `Repeat this run. ${reason}`;
 }

@@ -30,7 +30,7 @@ import { describeStep } from '../../history/step-stage.js';
 import type { StepSummary } from '../measure/events/step-summaries.js';
 import { timeline } from './svg/timeline.js';
 import { chartLines } from './terminal/chart.js';
-import { describeTest, hasOnlyCause } from '../explain/heading/heading.js';
+import { hasOnlyCause } from '../explain/heading/heading.js';
 import { FULL_ROOM } from './result/room.js';
 import { formatTestError } from './test-errors.js';
 import { waySection } from './way.js';
@@ -110,10 +110,9 @@ export function wasMeasured(result: RunResult, events: readonly HistoryEvent[]):
 
 /** What happened in words, and what on-call does about such a failure. */
 function accountSection(result: RunResult): Section {
-  const { headline, details = '', act, verdict, isApplicationTest } = result;
+  const { details = '', act, verdict, isApplicationTest } = result;
   const blocks: Block = [
-    // Releases before 0.15.0 kept the outage of a test in its headline.
-    [null, headline].includes(describeTest(result)) ? details : `${headline} ${details}`,
+    details,
     // After any other verdict it is part of the result.
     act && verdict === 'pass' && !isApplicationTest ? labelled('On call:', coded(act)) : false,
   ];

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { stringify } from 'yaml';
-import type { RunResult } from '../../../verdict/explain/run-result.js';
+import { upgradeResult, type StoredResult } from '../../../verdict/report/upgrade-result.js';
 import { formatCount } from '../../../verdict/report/format.js';
 import { createRunDirectory, directoryName } from '../../../run/output/directory.js';
 import type { Executor, Job, JobListener } from '../../../run/jobs/job.js';
@@ -50,7 +50,7 @@ function queued<J extends Job>(job: J, reuseStacks: boolean, onEnd: JobListener<
     await unpackRun(files, directory.path);
     directory.markLatest();
     campaign.cells[0]?.rounds.push(round);
-    const result = JSON.parse(await readFile(directory.file('run.json'), 'utf8')) as RunResult;
+    const result = upgradeResult(JSON.parse(await readFile(directory.file('run.json'), 'utf8')) as StoredResult);
     await onEnd(job, { result, failure: null, directory: directory.path, repeatedAfter: round.repeatedAfter });
   };
   const stored = { campaign, scenario: stringify(scenario), argument: name, job: { loopShare, reproduce } };

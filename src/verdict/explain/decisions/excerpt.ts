@@ -16,8 +16,8 @@ export interface Excerpt extends Interval {
   change?: FirstChange;
   /** The quotes of `lines` that no cause has, by node. */
   nodes: { node: string; quotes: Quote[] }[];
-  /** In order of time. Absent in the results of older releases. */
-  lines?: ExcerptLine[];
+  /** In order of time. */
+  lines: ExcerptLine[];
 }
 
 export interface ExcerptLine extends Quote {

@@ -23,7 +23,7 @@ const HEADINGS: { readonly [Name in CheckName]?: (result: RunResult) => string |
   timeline: describeMissedCourse,
 };
 
-function describeMissedCourse({ leader, failovers = [], nodeNames }: RunResult): string {
+function describeMissedCourse({ leader, failovers, nodeNames }: RunResult): string {
   const { before, after, timelineBefore, timelineAfter } = leader;
   if (after === null) return 'No node took over.';
   if (after === before && failovers.every(({ leaderAfter }) => leaderAfter === before))

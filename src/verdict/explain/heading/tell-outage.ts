@@ -1,7 +1,6 @@
 import { formatBound, formatDuration } from '../../../core/units.js';
 import { findCheck } from '../../checks/index.js';
 import { SHORT_PAUSE_MS } from '../../measure/outage/outage.js';
-import { totalsOf } from '../../measure/outage/outage-totals.js';
 import { describeClient, type ClientOutcome } from '../../measure/routes/clients.js';
 import type { RunResult } from '../run-result.js';
 
@@ -22,8 +21,8 @@ const UNTIL_HEAL = 'did not come back until patroni-chaos healed the fault';
 
 /** Undefined where no write was acknowledged. */
 export function tellWrites(result: RunResult): ToldWrites | undefined {
-  const { timings, limitsMs, userOptions, writes, checks, outages = [], route } = result;
-  const totals = totalsOf(timings);
+  const { timings, limitsMs, userOptions, writes, checks, outages, route } = result;
+  const totals = timings.writeOutages;
   if (!totals) return undefined;
   const { count, totalMs, downAtEnd, isAtLeast } = totals;
   // Outages with only a moment between them are compared with the limit as one.
@@ -57,7 +56,7 @@ export function tellWrites(result: RunResult): ToldWrites | undefined {
   };
 }
 
-export function tellClient(client: ClientOutcome, { outages = [], userOptions }: RunResult): Told {
+export function tellClient(client: ClientOutcome, { outages, userOptions }: RunResult): Told {
   const { name, service, state, outageMs, downtime } = client;
   const subject = `The ${service ? 'service' : 'client'} ${name}`;
   if (state === 'not-recovered') return { sentence: `${subject} did not recover.`, measured: 'did not recover' };

@@ -1,7 +1,7 @@
 import { formatDuration } from '../../../core/units.js';
 import type { Outage } from './outage.js';
 import { durationOf, longest, totalOf } from '../../../core/interval.js';
-import type { OutageTotals, Timings } from '../results.js';
+import type { OutageTotals } from '../results.js';
 
 /** The number of outages, the longest, their sum, and whether the last one outlived the load. */
 export function outageTotals(outages: readonly Outage[]): OutageTotals {
@@ -11,22 +11,6 @@ export function outageTotals(outages: readonly Outage[]): OutageTotals {
     longestMs: worst ? durationOf(worst) : 0,
     totalMs: totalOf(outages),
     downAtEnd: outages.some(({ first }) => first === null),
-  };
-}
-
-/** The totals of a run.json, including one from before it contained them; null where no write was acknowledged. */
-export function totalsOf(timings: Timings): OutageTotals | null {
-  if (timings.writeOutages !== undefined)
-    return timings.writeOutages && { ...timings.writeOutages, ...(timings.isEndless && { isAtLeast: true }) };
-  const { writeOutage: main, writeOutageMs, otherWriteOutages: others = [], otherWriteOutagesMs = 0 } = timings;
-  if (main === null && writeOutageMs === null) return null;
-  const all = [...(main ? [main] : []), ...others];
-  const worst = longest(all);
-  return {
-    count: all.length,
-    longestMs: worst ? durationOf(worst) : (writeOutageMs ?? 0),
-    totalMs: (main ? durationOf(main) : 0) + otherWriteOutagesMs,
-    downAtEnd: writeOutageMs === null,
   };
 }
 

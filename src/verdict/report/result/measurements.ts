@@ -42,7 +42,7 @@ export function listMeasurements(result: RunResult, headline: Headline): Measure
 
 /** After one failover, the row of the old leader can name the new one too. */
 function mergeFailover(kept: readonly { name: string; row: Measurement }[], result: RunResult): Measurement[] {
-  const { leader, failovers = [] } = result;
+  const { leader, failovers } = result;
   const isOne = failovers.length <= 1 && leader.after !== null && kept.some(({ row }) => row.name === OLD_LEADER);
   return kept.flatMap(({ name, row }) => {
     if (!isOne || (name !== 'leader' && name !== 'rejoin')) return row;
@@ -173,7 +173,7 @@ function measureReads(result: RunResult): Measurement | undefined {
 }
 
 function measureLeader(result: RunResult): Measurement | undefined {
-  const { leader, failovers = [] } = result;
+  const { leader, failovers } = result;
   if (leader.before === null && leader.after === null) return undefined;
   const hasStayed = leader.before === leader.after && failovers.length === 0;
   const text = leader.after === null ? 'none at the end' : hasStayed ? `${leader.after} stayed` : formatLeaders(result);

@@ -1,4 +1,4 @@
-import { describeOutages, totalsOf } from '../../measure/outage/outage-totals.js';
+import { describeOutages } from '../../measure/outage/outage-totals.js';
 import type { RunResult } from '../../explain/run-result.js';
 import { describeRoute } from '../../measure/routes/describe-route.js';
 import {
@@ -25,7 +25,7 @@ const INTERRUPTED: Cell = { value: 'unknown', note: 'interrupted', state: 'warn'
 /** The write outages, worded as in the headline, with the longest one separate. */
 export function outageCell({ timings, interrupted }: RunResult): Cell {
   if (interrupted) return INTERRUPTED;
-  const totals = totalsOf(timings);
+  const totals = timings.writeOutages;
   if (!totals) return { value: formatOutage(null), note: '', state: 'warn' };
   const [value = '', ...more] = describeOutages(totals);
   return { value, note: more.join('; '), state: '' };

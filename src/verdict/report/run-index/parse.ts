@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { messageOf } from '../../../core/errors.js';
 import type { RunResult } from '../../explain/run-result.js';
+import { upgradeResult, type StoredResult } from '../upgrade-result.js';
 
 const SCHEMA_VERSION = 1;
 
@@ -30,7 +31,7 @@ const resultSchema = z.looseObject({
   harness: z.looseObject({}),
 });
 
-/** Parses a run.json; returns the result, or why it cannot be shown. */
+/** Parses a run.json of any release; returns the result, or why it cannot be shown. */
 export function parseResult(text: string): { result: RunResult } | { why: string } {
   let value: unknown;
   try {
@@ -42,7 +43,7 @@ export function parseResult(text: string): { result: RunResult } | { why: string
   if (typeof version === 'number' && version !== SCHEMA_VERSION)
     return { why: `run.json has schemaVersion ${version}, this patroni-chaos reads ${SCHEMA_VERSION}` };
   const parsed = resultSchema.safeParse(value);
-  if (parsed.success) return { result: value as RunResult };
+  if (parsed.success) return { result: upgradeResult(value as StoredResult) };
   const [first] = parsed.error.issues;
   const place = first?.path.join('.') ?? '';
   return { why: `run.json is not that of a run: ${place === '' ? '' : `${place}: `}${first?.message ?? 'unknown'}` };

@@ -1,5 +1,4 @@
 import { hasTag } from '../../checks/index.js';
-import { totalsOf } from '../../measure/outage/outage-totals.js';
 import type { RunResult } from '../../explain/run-result.js';
 import { small, type Block, type Section, type Span } from '../document/model.js';
 import { CHECK_MARK, describeMeans, formatCount, formatOutage, formatReadOutage } from '../format.js';
@@ -58,7 +57,7 @@ const COLUMNS: readonly PromiseColumn[] = [
 const UNLIMITED = '·';
 const WORST_FIRST: readonly CheckVerdict[] = ['fail', 'inconclusive', 'pass'];
 
-export function isCore({ tags = [] }: { tags?: readonly string[] | undefined }): boolean {
+export function isCore({ tags }: { tags: readonly string[] }): boolean {
   return tags.includes(CORE_TAG);
 }
 
@@ -98,7 +97,7 @@ function makeCell({ pickChecks, describe }: PromiseColumn, result: RunResult): S
 
 function describeWriteOutage(result: RunResult): string {
   const { timings } = result;
-  const totals = totalsOf(timings);
+  const totals = timings.writeOutages;
   const hasFailed = (name: string): boolean => pickNamed(result, name)[0]?.verdict === 'fail';
   // The outage of new sessions would look like a figure within the limit.
   if (hasFailed('hung-sessions') && !hasFailed('write-outage')) return 'hung';

@@ -1,4 +1,4 @@
-import { brokenPartOfRun, BROKEN_PARTS, type BrokenPart } from '../../explain/broken-part.js';
+import { BROKEN_PARTS, type BrokenPart } from '../../explain/broken-part.js';
 import type { RunResult } from '../../explain/run-result.js';
 import { listSeries, type FoundCampaign, type Series } from '../trend/series.js';
 import type { Verdict } from '../../checks/result.js';
@@ -117,7 +117,7 @@ function countedRows(runs: readonly FoundRun[]): Row[] {
 }
 
 function rowOf(run: FoundRun, earlier: FoundRun[]): Row {
-  const { tags = [], verdict } = run.result;
+  const { tags, verdict } = run.result;
   const isPlanted = tags.includes('planted');
   return { ...run, earlier, isPlanted, isAsExpected: verdict === (isPlanted ? 'fail' : 'pass') };
 }
@@ -126,7 +126,7 @@ function groupsOf(rows: readonly Row[]): Group[] {
   const usual = rows.filter(({ isPlanted }) => !isPlanted);
   const groups = BROKEN_PARTS.map((part) => ({
     title: GROUP_TITLE[part],
-    rows: usual.filter(({ result }) => brokenPartOfRun(result) === part),
+    rows: usual.filter(({ result }) => result.broke === part),
   }));
   const planted = { title: 'Planted bugs, each of which has to be found', rows: rows.filter((row) => row.isPlanted) };
   return [...groups, planted]

@@ -25,7 +25,7 @@ const NO_LIMITS =
 
 /** Whether the runs are those of `--tag acceptance`. Two of them, chosen by name, are not. */
 export function isAcceptanceTest(results: readonly RunResult[]): boolean {
-  return results.length > 2 && results.every(({ tags = [] }) => tags.includes(ACCEPTANCE));
+  return results.length > 2 && results.every(({ tags }) => tags.includes(ACCEPTANCE));
 }
 
 /** The user's file or cluster, or else the profile of the built-in test cluster. */

@@ -1,4 +1,3 @@
-import { totalsOf } from '../../measure/outage/outage-totals.js';
 import type { RunResult } from '../../explain/run-result.js';
 import { count, duration, formatCount, formatVersions } from '../format.js';
 import { askToRepeat } from '../retracted.js';
@@ -81,7 +80,7 @@ export function totals(index: RunIndex): Totals {
   const failing = (name: string) =>
     results.filter(({ checks }) => checks.some((check) => check.name === name && check.verdict === 'fail')).length;
   const outages = results.flatMap(({ timings, scenario, interrupted }) => {
-    const ms = totalsOf(timings)?.longestMs ?? 0;
+    const ms = timings.writeOutages?.longestMs ?? 0;
     return ms > 0 && !interrupted ? [{ ms, scenario }] : [];
   });
   return {
@@ -93,7 +92,7 @@ export function totals(index: RunIndex): Totals {
     longest: outages.sort((a, b) => b.ms - a.ms)[0] ?? null,
     hasOpenOutage: results.some((result) => !result.interrupted && findRouteEnd(result) !== undefined),
     unmeasured: results.filter(
-      ({ timings, writes, interrupted }) => writes.attempted > 0 && (interrupted || !totalsOf(timings)),
+      ({ timings, writes, interrupted }) => writes.attempted > 0 && (interrupted || !timings.writeOutages),
     ).length,
     durationMs: sum(({ durationMs }) => durationMs),
   };

@@ -14,7 +14,7 @@ export const MOST_SHOWN = 12;
  * The failovers of a run in order of time, with titles. A run with fewer than two has one untitled entry, from
  * `timings`.
  */
-export function shownFailovers({ failovers = [], timings }: RunResult): ShownFailover[] {
+export function shownFailovers({ failovers, timings }: RunResult): ShownFailover[] {
   if (failovers.length < 2) return [{ title: null, timings }];
   return failovers
     .slice(0, MOST_SHOWN)
@@ -37,7 +37,7 @@ function describeFailover({ leaderBefore, leaderAfter, timelineBefore, timelineA
 }
 
 /** How many failovers are not shown; empty if all are. */
-export function describeOmittedFailovers({ failovers = [] }: RunResult): string {
+export function describeOmittedFailovers({ failovers }: RunResult): string {
   const more = failovers.length - MOST_SHOWN;
   return more > 0 ? `${more} more in run.json.` : '';
 }

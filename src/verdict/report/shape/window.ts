@@ -1,6 +1,5 @@
 import { formatBound } from '../../../core/units.js';
 import type { HistoryEvent } from '../../../history/events.js';
-import { totalsOf } from '../../measure/outage/outage-totals.js';
 import type { RunResult } from '../../explain/run-result.js';
 import { shownFailovers } from './failovers.js';
 import { milestonesSeen } from './milestones-and-phases.js';
@@ -43,13 +42,13 @@ export function marksOf(result: RunResult): Mark[] {
   const causesMs = shownFailovers(result).map(({ timings }) => timings.milestones.T0?.atMs);
   for (const { name, node = '', beganAtMs } of result.steps ?? [])
     if (causesMs.includes(beganAtMs)) marks.push({ atMs: beganAtMs, label: `${name} ${node}`, kind: 'fault' });
-  const healed = result.outages?.filter(({ kind, end }) => kind === 'route' && end !== undefined) ?? [];
+  const healed = result.outages.filter(({ kind, end }) => kind === 'route' && end !== undefined);
   for (const atMs of writesBack(result)) {
     const isHealed = healed.some(({ toMs }) => toMs === atMs);
     marks.push({ atMs, label: isHealed ? 'back after heal' : 'writes back', kind: 'write' });
   }
   const { writeOutage } = result.timings;
-  if (writeOutage && totalsOf(result.timings)?.downAtEnd)
+  if (writeOutage && result.timings.writeOutages?.downAtEnd)
     marks.push({ atMs: writeOutage.toMs, label: 'writes still down', kind: 'fault' });
   const limitMs = result.limitsMs?.writeOutage ?? Infinity;
   if (writeOutage && writeOutage.fromMs + limitMs < writeOutage.toMs)

@@ -1,5 +1,4 @@
 import { stampVersion, type VersionStamp } from '../../../core/harness-version.js';
-import { totalsOf } from '../../measure/outage/outage-totals.js';
 import type { RunResult } from '../../explain/run-result.js';
 import { formatCount, VERDICT_LABELS } from '../format.js';
 import { lostCell, outageCell, staleCell, type Cell } from '../run-index/cells.js';
@@ -75,7 +74,7 @@ const SAME_OUTAGE = { ms: 2000, share: 0.2 };
  * could not tell, only the verdict is compared.
  */
 export function changedFacts(one: RunResult, other: RunResult): FactName[] {
-  const outages = [one, other].map(({ timings }) => totalsOf(timings));
+  const outages = [one, other].map(({ timings }) => timings.writeOutages);
   const longest = outages.map((totals) => totals?.longestMs ?? 0);
   const [shorter, longer] = [Math.min(...longest), Math.max(...longest)];
   const cameBackInOne = outages[0]?.downAtEnd !== outages[1]?.downAtEnd;
@@ -114,7 +113,7 @@ export function matrixJson({ suites, rows, ...stamp }: SuiteMatrix) {
       suite,
       verdict,
       cause,
-      writeOutageMs: totalsOf(timings)?.longestMs ?? null,
+      writeOutageMs: timings.writeOutages?.longestMs ?? null,
       lost: writes.lost,
       stale: splitBrain.staleWrites,
       changed: facts.filter(({ changed }) => changed).map(({ name }) => name),

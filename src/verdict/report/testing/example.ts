@@ -106,6 +106,7 @@ export function abortedRun(): Example {
         writeOutageMs: null,
         writeOutage: null,
         writeOutagePredicted: null,
+        writeOutages: null,
         readOutageMs: null,
         readOutage: null,
         milestones: {},

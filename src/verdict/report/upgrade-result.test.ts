@@ -1,0 +1,52 @@
+import { expect, it } from 'vitest';
+import { storedJson } from '../../dev/released/releases.js';
+import { upgradeResult, type StoredResult } from './upgrade-result.js';
+
+const first = storedJson('0626619', 'run.json') as StoredResult;
+const last = storedJson('806aae7a', 'limits/run.json') as StoredResult;
+
+it.each([
+  [
+    'several',
+    {
+      writeOutageMs: 2000,
+      writeOutage: { fromMs: 0, toMs: 2000 },
+      otherWriteOutages: [{ fromMs: 5000, toMs: 8000 }],
+      otherWriteOutagesMs: 3000,
+    },
+    { count: 2, longestMs: 3000, totalMs: 5000, downAtEnd: false },
+  ],
+  [
+    'one that never ended',
+    { writeOutageMs: null, writeOutage: { fromMs: 0, toMs: 2000 } },
+    { count: 1, longestMs: 2000, totalMs: 2000, downAtEnd: true },
+  ],
+  ['none', { writeOutageMs: 0, writeOutage: null }, { count: 0, longestMs: 0, totalMs: 0, downAtEnd: false }],
+  ['no acknowledged write', { writeOutageMs: null, writeOutage: null }, null],
+])('adds up the outages of a result without totals: %s', (_what, timings, expected) => {
+  expect(upgradeResult({ ...first, timings: { ...first.timings, ...timings } }).timings.writeOutages).toEqual(expected);
+});
+
+it('tells what broke from the faults, unless the result says so itself', () => {
+  const kill = { fault: 'kill', target: 'leader', node: 'patroni1', effectiveAtMs: 1, healedAtMs: null, proof: '' };
+  expect(upgradeResult({ ...first, broke: 'network', faults: [kill] }).broke).toBe('network');
+  expect(upgradeResult({ ...first, faults: [kill] }).broke).toBe('leader');
+  expect(upgradeResult({ ...first, faults: [{ ...kill, fault: 'of-a-later-version' }] }).broke).toBe('leader');
+  expect(upgradeResult({ ...first, faults: [] }).broke).toBe('nothing');
+});
+
+it('lists a failover only if the leader has changed', () => {
+  const { before, after } = first.leader;
+  expect(upgradeResult(first).failovers).toMatchObject([{ leaderBefore: before, leaderAfter: after }]);
+  expect(upgradeResult({ ...first, leader: { ...first.leader, after: before } }).failovers).toEqual([]);
+});
+
+it("moves the outage from the headline of a user's test to the details", () => {
+  const result = upgradeResult({ ...first, isApplicationTest: true });
+  expect([result.headline, result.details]).toEqual([expect.stringMatching(/^The test/), first.headline]);
+});
+
+it.each([first, last, { ...first, isApplicationTest: true as const }])('changes nothing the second time', (stored) => {
+  const once = upgradeResult(stored);
+  expect(upgradeResult(once)).toEqual(once);
+});

@@ -1,0 +1,91 @@
+import { durationOf, longest, type Interval } from '../../core/interval.js';
+import { findBrokenPart } from '../explain/broken-part.js';
+import type { Decisions } from '../explain/decisions/decisions.js';
+import type { Excerpt } from '../explain/decisions/excerpt.js';
+import { describeTest } from '../explain/heading/heading.js';
+import type { RunResult } from '../explain/run-result.js';
+import type { Failover, OutageTotals, Timings } from '../measure/results.js';
+
+type Lacking<T, Keys extends keyof T> = Omit<T, Keys> & Partial<Pick<T, Keys>>;
+
+type AddedLater = 'act' | 'tags' | 'broke' | 'hazard' | 'conditions' | 'knownBugs' | 'failovers' | 'outages';
+
+/** A run.json of any release. */
+export type StoredResult = Lacking<Omit<RunResult, 'timings' | 'decisions'>, AddedLater> & {
+  timings: StoredTimings;
+  decisions?: Omit<Decisions, 'excerpt'> & { excerpt?: Lacking<Excerpt, 'lines'> };
+};
+
+type StoredTimings = Lacking<Timings, 'writeOutages'> & {
+  otherWriteOutages?: Interval[];
+  otherWriteOutagesMs?: number;
+};
+
+/**
+ * Gives a stored run.json today's shape, and leaves one of today as it is. It derives a field only from what that
+ * release measured. A list that the release did not keep is empty, and a measurement that it lacks stays absent.
+ */
+export function upgradeResult({ decisions, ...stored }: StoredResult): RunResult {
+  return moveOutageOfTest({
+    act: null,
+    tags: [],
+    hazard: null,
+    conditions: [],
+    knownBugs: [],
+    outages: [],
+    ...stored,
+    broke: stored.broke ?? findBrokenPart(stored.faults),
+    timings: upgradeTimings(stored.timings),
+    failovers: stored.failovers ?? listMainFailover(stored),
+    ...(decisions && { decisions: upgradeDecisions(decisions) }),
+  });
+}
+
+function upgradeTimings(stored: StoredTimings): Timings {
+  const { writeOutages = addUpOutages(stored) } = stored;
+  return { ...stored, writeOutages: writeOutages && { ...writeOutages, ...(stored.isEndless && { isAtLeast: true }) } };
+}
+
+/** 0.1.0 had the main outage and the others, but no totals. */
+function addUpOutages(stored: StoredTimings): OutageTotals | null {
+  const { writeOutage: main, writeOutageMs, otherWriteOutages = [], otherWriteOutagesMs = 0 } = stored;
+  if (main === null && writeOutageMs === null) return null;
+  const all = [...(main ? [main] : []), ...otherWriteOutages];
+  const worst = longest(all);
+  return {
+    count: all.length,
+    longestMs: worst ? durationOf(worst) : (writeOutageMs ?? 0),
+    totalMs: (main ? durationOf(main) : 0) + otherWriteOutagesMs,
+    downAtEnd: writeOutageMs === null,
+  };
+}
+
+/** 0.1.0 measured only the failover that `timings` and `leader` are about. */
+function listMainFailover({ leader, timings }: Pick<StoredResult, 'leader' | 'timings'>): Failover[] {
+  const { before, after, timelineBefore, timelineAfter } = leader;
+  if (after === null || after === before) return [];
+  const { writeOutageMs, writeOutage, writeOutagePredicted, writeOutageBetween, milestones, phases, dominant } =
+    timings;
+  const leaders = { leaderBefore: before, leaderAfter: after, timelineBefore, timelineAfter };
+  const outage = {
+    writeOutageMs,
+    writeOutage,
+    writeOutagePredicted,
+    ...(writeOutageBetween && { writeOutageBetween }),
+  };
+  return [{ ...leaders, ...outage, milestones, phases, dominant }];
+}
+
+/** The excerpt once had its quotes only by node. */
+function upgradeDecisions({ excerpt, ...decisions }: NonNullable<StoredResult['decisions']>): Decisions {
+  if (!excerpt) return decisions;
+  const byNode = excerpt.nodes.flatMap(({ node, quotes }) => quotes.map((quote, rank) => ({ ...quote, node, rank })));
+  return { ...decisions, excerpt: { lines: byNode, ...excerpt } };
+}
+
+/** Before 0.15.0, the headline of a user's test told of the outage, which now opens the details. */
+function moveOutageOfTest(result: RunResult): RunResult {
+  const headline = describeTest(result);
+  if (headline === null || headline === result.headline) return result;
+  return { ...result, headline, details: [result.headline, result.details].filter(Boolean).join(' ') };
+}
