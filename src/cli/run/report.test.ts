@@ -1,7 +1,10 @@
-import { mkdirSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
 import { beforeEach, describe, expect, it } from 'vitest';
+import { packageRoot } from '../../core/paths.js';
+import { writeOverview } from '../../run/jobs/overview.js';
 import { renderJson } from '../../verdict/report/json.js';
 import { exampleRun, failingRun } from '../../verdict/report/testing/example.js';
 import { commonFolder, reportCommand } from './report.js';
@@ -28,6 +31,35 @@ describe('report of folders of runs', () => {
     expect(exitCode).toBe(0);
     expect(index()).toContain('href="one/leader-kill/20260101T000000Z-1/report.html"');
     expect(readFileSync(join(root, 'index.md'), 'utf8')).toContain('All 2 runs passed.');
+  });
+
+  it.each([
+    ['index.html', '<!doctype html>\n<title>Our tests with patroni-chaos 0.15.0</title>'],
+    ['index.html', ''],
+    ['index.md', '## Failover\n\nWe test with patroni-chaos 0.15.0\n'],
+    ['index.html', readFileSync(join(packageRoot(), 'reports/example/report.html'), 'utf8')],
+    ['index.md', readFileSync(join(packageRoot(), 'reports/example/report.md'), 'utf8')],
+  ])('replaces no %s that is not our index (%#), and writes neither file', async (name, text) => {
+    makeRun('one/leader-kill/1');
+    writeFileSync(join(root, name), text);
+    await expect(reportCommand([join(root, 'one')], { out: root })).rejects.toMatchObject({ code: 'INDEX_NOT_OURS' });
+    await expect(writeOverview([], { indexIn: root })).rejects.toMatchObject({ code: 'INDEX_NOT_OURS' });
+    expect(readdirSync(root).sort()).toEqual([name, 'one']);
+    expect(readFileSync(join(root, name), 'utf8')).toBe(text);
+  });
+
+  it('replaces its own index, and one of 0.15.0, which has no stamp', async () => {
+    makeRun('one/leader-kill/1');
+    for (const name of ['index.html', 'index.md'])
+      writeFileSync(
+        join(root, name),
+        gunzipSync(readFileSync(join(packageRoot(), `src/run/output/testing/unstamped-${name}.gz`))),
+      );
+    await reportCommand([join(root, 'one')], { out: root });
+    expect(index()).toContain('href="one/leader-kill/1/report.html"');
+    makeRun('one/other/1', renderJson({ ...exampleRun().result, scenario: 'other' }));
+    await reportCommand([join(root, 'one')], { out: root });
+    expect(index()).toContain('href="one/other/1/report.html"');
   });
 
   it('ends with the code of the worst run, and goes where --out says', async () => {

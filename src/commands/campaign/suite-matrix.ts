@@ -1,4 +1,3 @@
-import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { packageVersion } from '../../core/paths.js';
 import { asChaosError, type ChaosError } from '../../core/errors.js';
@@ -9,9 +8,9 @@ import { matrixPage } from '../../verdict/report/suite-matrix/page.js';
 import { suiteMatrix, type SuiteMatrix, type SuiteRuns } from '../../verdict/report/suite-matrix/matrix.js';
 import { conclusiveRuns, foundRun } from '../../run/output/find-runs.js';
 import type { Job, JobContext, JobListener, JobOutcome } from '../../run/jobs/job.js';
+import { refuseForeignIndex, writeIndexFiles } from '../../run/output/index-files.js';
 import { writeIndex } from '../../run/output/reports.js';
 import { withExecutor, type ExecutorRequest } from './executor.js';
-import { writeWhole } from './store.js';
 
 export interface MatrixOptions extends ExecutorRequest {
   /** Has a folder for each release. */
@@ -27,6 +26,7 @@ export async function runMatrix(
   { signal, log, progressOf }: JobContext & { progressOf: (jobs: readonly Job[]) => JobListener<Job> },
 ): Promise<{ matrix: SuiteMatrix; outcomes: JobOutcome[]; failure: ChaosError | null }> {
   const { out, resume } = options;
+  for (const folder of [out, ...releases.map(({ suite }) => join(out, suite))]) refuseForeignIndex(folder);
   const columns: SuiteRuns[] = [];
   const outcomes: JobOutcome[] = [];
   let failure: ChaosError | null = null;
@@ -54,17 +54,12 @@ export async function runMatrix(
     columns.push({ suite, runs: runsFrom(out) });
     // After each release, so that an interrupted matrix shows what there is.
     await writeIndex(folder, runsFrom(folder));
-    await writeMatrix(out, suiteMatrix(columns, packageVersion()));
+    const page = matrixPage(suiteMatrix(columns, packageVersion()));
+    await writeIndexFiles(out, { html: toHtml(page), markdown: toMarkdown(page) });
   }
   return {
     matrix: suiteMatrix(columns, packageVersion()),
     outcomes,
     failure: signal.aborted ? asChaosError(signal.reason) : failure,
   };
-}
-
-async function writeMatrix(folder: string, matrix: SuiteMatrix): Promise<void> {
-  await mkdir(folder, { recursive: true });
-  await writeWhole(join(folder, 'index.html'), toHtml(matrixPage(matrix)));
-  await writeWhole(join(folder, 'index.md'), toMarkdown(matrixPage(matrix)));
 }

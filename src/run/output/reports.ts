@@ -15,6 +15,7 @@ import { toMarkdown } from '../../verdict/report/document/markdown.js';
 import { indexPage } from '../../verdict/report/run-index/page.js';
 import type { Found } from '../../verdict/report/run-index/run-index.js';
 import type { RunDirectory } from './directory.js';
+import { writeIndexFiles } from './index-files.js';
 import { commandsOf } from './reproduce.js';
 import { orRefuse, write } from './write-file.js';
 
@@ -66,14 +67,13 @@ export async function describeContext(result: RunResult, directory: string): Pro
 }
 
 /**
- * Writes `index.html` and `index.md` of many runs. Their paths are relative to that folder. @throws EnvironmentError
+ * Writes `index.html` and `index.md` of many runs. Their paths are relative to that folder.
+ * @throws as writeIndexFiles
  */
 export async function writeIndex(folder: string, found: readonly Found[]): Promise<void> {
-  await orRefuse(folder, () => mkdir(folder, { recursive: true }));
   const results = found.flatMap((one) => ('result' in one ? one.result : []));
   const page = indexPage(found, stampVersion(packageVersion(), results));
-  await write(join(folder, 'index.html'), toHtml(page));
-  await write(join(folder, 'index.md'), toMarkdown(page));
+  await writeIndexFiles(folder, { html: toHtml(page), markdown: toMarkdown(page) });
 }
 
 /** The files that the HTML report can link to. */
