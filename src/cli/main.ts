@@ -7,9 +7,11 @@ import { pathHint } from './path-hint.js';
 import { program } from './program.js';
 import { namesHosts, withNamedConsent } from './options/ssh-options.js';
 import { formatError } from './messages.js';
+import { watchWrites } from './standard-streams.js';
 
 // A terminal that is closed, or a `tee` that dies of the same Ctrl-C, must not end a run before it has healed.
-for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);
+const flushStdout = watchWrites(process.stdout);
+const flushStderr = watchWrites(process.stderr);
 
 // Every command prints names and messages of the user's cluster somewhere.
 for (const stream of [process.stdout, process.stderr]) {
@@ -49,15 +51,13 @@ function explain(error: unknown): ExitCode {
   return ExitCode.environment;
 }
 
-/** Resolves once all output is written: process.exit would cut it off in a pipe. */
-function written(stream: NodeJS.WriteStream): Promise<void> {
-  return new Promise((resolve) => stream.write('', () => resolve()));
-}
-
 const exitCode = await main();
+const unwritten = await flushStdout();
+if (unwritten) process.stderr.write(formatError({ message: `cannot write to stdout: ${unwritten.message}` }));
 process.stderr.write(pathHint(process.env));
 // Last of all, however the command has ended.
 if (namesHosts(process.argv)) process.stderr.write((await import('../targets/left.js')).describeLeftOnHosts());
-await Promise.all([written(process.stdout), written(process.stderr)]);
+const isLost = ((await flushStderr()) ?? unwritten) !== undefined;
+const isVerdict = exitCode < ExitCode.environment;
 // Exits explicitly: a timer left by a library must not keep a pipeline waiting.
-process.exit(exitCode);
+process.exit(isLost && isVerdict ? ExitCode.environment : exitCode);

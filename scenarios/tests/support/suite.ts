@@ -21,6 +21,7 @@ export const FILES_BY_SUITE = {
     'drill-short',
     'audit-short',
     'commands',
+    'unwritable-output',
     'merge',
     'bisect',
     'heal',
