@@ -12,7 +12,7 @@ export interface Host {
   usesApt: boolean;
   /** The Debian mirror of this machine; undefined on other systems, or when its sources name none. */
   mirror: string | undefined;
-  /** False with PATRONI_CHAOS_NO_INSTALL=1. */
+  /** Whether set-up may install software and start an engine. False with PATRONI_CHAOS_NO_INSTALL=1. */
   mayInstall: boolean;
 }
 

@@ -83,3 +83,11 @@ it('starts a Docker that is installed beside Podman, and installs one where ther
   await setUp('Docker engine');
   expect(installPackages).toHaveBeenCalledOnce();
 });
+
+it('starts no installed engine with PATRONI_CHAOS_NO_INSTALL=1, and uses one that runs', async () => {
+  const host = { ...ROOT, mayInstall: false };
+  machine.programs = ['dockerd'];
+  expect(await setUp('Docker engine', host)).toMatchObject({ error: { code: 'ENGINE_START_FORBIDDEN' } });
+  machine.product = 'Docker';
+  expect(await setUp('Docker engine', host)).toMatchObject({ state: 'present' });
+});

@@ -65,6 +65,7 @@ function engineStep(host: Host, stateDir: string, connection: Connection, early:
         if (!isLocalAndUnreachable(error)) throw error;
         if (usesPodman(null)) throw missingBesidePodman('engine', host);
         const installed = findProgram('dockerd') !== null;
+        if (installed && !host.mayInstall) throw startForbidden();
         const plan = installed
           ? 'start the one that is installed'
           : planTo('install docker.io and start it', host, ['docker.io']);
@@ -95,6 +96,16 @@ function engineStep(host: Host, stateDir: string, connection: Connection, early:
 function isLocalAndUnreachable(error: unknown): boolean {
   const isUnreachable = error instanceof EnvironmentError && error.code === 'ENGINE_UNREACHABLE';
   return isUnreachable && resolveEndpoint().source === 'default';
+}
+
+function startForbidden(): EnvironmentError {
+  return new EnvironmentError(
+    'Docker is installed but not running, and PATRONI_CHAOS_NO_INSTALL=1 forbids starting it',
+    {
+      code: 'ENGINE_START_FORBIDDEN',
+      hint: 'Start it yourself (as root: systemctl start docker), or set DOCKER_HOST to an engine elsewhere.',
+    },
+  );
 }
 
 function needsRoot(): EnvironmentError {
