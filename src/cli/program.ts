@@ -196,7 +196,7 @@ export function program(finish: (result: CommandResult) => void): Command {
     .command('down')
     .argument('[name...]', 'only these test clusters, by the names that `up` has printed')
     .description('remove test clusters and labs that were left running, and what killed runs left behind')
-    .option('--all', 'also remove those of other scopes, other hosts or unknown owners on this engine', false)
+    .option('--all', 'also remove those of other users, scopes, hosts or unknown owners on this engine', false)
     .action(
       act(async (names: string[], options: { all: boolean }) =>
         (await import('./machine/stacks.js')).downCommand(names, options),

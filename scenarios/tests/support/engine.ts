@@ -1,14 +1,14 @@
 import { connectEngine } from '../../../src/infra/docker/engine.js';
-import { MANUAL_RUN, ownerState, ownScope, parseRunLabel } from '../../../src/infra/docker/labels.js';
+import { namedScope, ownerState, parseRunLabel } from '../../../src/infra/docker/labels.js';
 import { avoidableLeftovers, listResources, type RunResources } from '../../../src/infra/docker/sweep.js';
 
 /** What dead runs have left on the engine. Excludes stacks that another scope keeps, or that were made by hand. */
-export async function orphans(scope = ownScope()): Promise<RunResources[]> {
+export async function orphans(scope = namedScope()): Promise<RunResources[]> {
   const { docker } = await connectEngine();
   const dead = (await listResources(docker)).filter(({ run }) => {
     const owner = parseRunLabel(run);
     if (owner?.kept && !owner.scope.startsWith(scope)) return false;
-    return owner === null ? run !== MANUAL_RUN : ownerState(owner) === 'dead';
+    return owner === null ? run !== 'manual' : ownerState(owner) === 'dead';
   });
   return avoidableLeftovers(docker, dead);
 }

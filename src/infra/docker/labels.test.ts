@@ -1,10 +1,10 @@
-import { existsSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import os from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { withTemporaryFolder } from '../../core/temporary-folder.js';
-import { isKeptElsewhere, newRunOwner, ownerState, parseRunLabel, runLabelOf } from './labels.js';
+import { isKeptElsewhere, newRunOwner, ownerState, parseRunLabel, reasonToLeave, runLabelOf } from './labels.js';
 
 afterEach(() => void vi.unstubAllEnvs());
 
@@ -28,6 +28,29 @@ describe('the owner of a run, by its label', () => {
     vi.stubEnv('PATRONI_CHAOS_SCOPE', '');
     expect([kept, run].map((owner) => isKeptElsewhere(owner ?? null))).toEqual([true, false]);
   });
+
+  it("leaves another user's kept stack alone without any variable", ({ onTestFinished }) => {
+    vi.stubEnv('PATRONI_CHAOS_SCOPE', undefined);
+    const user = vi.spyOn(process, 'getuid').mockReturnValue(1000);
+    onTestFinished(() => user.mockRestore());
+    const run = runLabelOf({ ...newRunOwner(true), pid: 999_999_999 });
+    expect(reasonToLeave(run, { all: false })).toBeNull();
+    user.mockReturnValue(1001);
+    expect(reasonToLeave(run, { all: false })).toContain('user-1000');
+    expect(reasonToLeave(run, { all: true })).toBeNull();
+    expect(reasonToLeave('manual', { all: false })).toContain('made by hand');
+  });
+
+  it('gives a stack that was kept without a scope to the user who has its files', () =>
+    withTemporaryFolder((folder) => {
+      vi.stubEnv('PATRONI_CHAOS_SCOPE', undefined);
+      vi.stubEnv('PATRONI_CHAOS_STATE', folder);
+      const owner = { ...newRunOwner(true), scope: '' };
+      expect(isKeptElsewhere(owner)).toBe(true);
+      mkdirSync(join(folder, 'stacks', owner.id), { recursive: true });
+      expect(isKeptElsewhere(owner)).toBe(false);
+      return Promise.resolve();
+    }));
 
   it('has a scope that fits into a label', () => {
     vi.stubEnv('PATRONI_CHAOS_SCOPE', 'Job 7');

@@ -1,8 +1,10 @@
 import { createHash, randomBytes } from 'node:crypto';
-import { readlinkSync } from 'node:fs';
+import { existsSync, readlinkSync } from 'node:fs';
 import { hostname } from 'node:os';
+import { join } from 'node:path';
 import { UsageError } from '../../core/errors.js';
 import { identifyMachine } from '../../core/machine-identity.js';
+import { stateDirectory } from '../../core/paths.js';
 import { identify, isAlive } from '../../core/process-identity.js';
 
 /** All our containers, networks and volumes carry these labels; `down` and the sweep find them by these alone. */
@@ -16,8 +18,6 @@ export const CLIENT_ROLE = 'client';
 export const NEWER_LABEL = 'patroni-chaos.newer';
 /** Compose's own label, with the name of the project. */
 export const COMPOSE_PROJECT = 'com.docker.compose.project';
-/** The run label of a stack that was brought up by hand with `docker compose`. */
-export const MANUAL_RUN = 'manual';
 
 /**
  * The owner of a run's resources, as its run label names it. A process that finds the resources later can tell whether
@@ -34,7 +34,7 @@ export interface RunOwner {
   startTicks: number;
   /** Left running on purpose (`up`, `--keep`). Only `down` of the same scope removes it. */
   kept: boolean;
-  /** PATRONI_CHAOS_SCOPE of the process that kept it; empty without one. */
+  /** The scope of the process that kept it. Empty for a run, and for a stack that a release up to 0.15.0 kept in none. */
   scope: string;
 }
 
@@ -44,12 +44,16 @@ export function newRunOwner(kept: boolean): RunOwner {
   return { id, host: thisHost(), pid: process.pid, startTicks, kept, scope: kept ? ownScope() : '' };
 }
 
+/** The scope of this process: PATRONI_CHAOS_SCOPE, or else its user. `down` and `heal` leave other scopes alone. */
+export function ownScope(): string {
+  return namedScope() || `user-${process.getuid?.() ?? 0}`;
+}
+
 /**
- * The scope of this process, from PATRONI_CHAOS_SCOPE. Users or CI jobs that share an engine each set their own; their
- * `down` and `heal` leave each other's kept stacks alone.
+ * PATRONI_CHAOS_SCOPE, which keeps apart the CI jobs of one user; empty without it.
  * @throws UsageError for a name that a label cannot hold.
  */
-export function ownScope(): string {
+export function namedScope(): string {
   const scope = process.env['PATRONI_CHAOS_SCOPE'] ?? '';
   if (/^[a-z0-9-]{0,40}$/.test(scope)) return scope;
   throw new UsageError(`expected PATRONI_CHAOS_SCOPE of at most 40 of a-z, 0-9 and -, got ${scope}`);
@@ -64,23 +68,32 @@ export function reasonToLeave(run: string, { all }: { all: boolean }): string | 
   const state = owner && ownerState(owner);
   if (state === 'alive') return 'its run is still going on';
   if (all) return null;
-  // Of a stack that was brought up by hand no scope is known: it is the user's, not a job's.
-  if (owner === null) return run === MANUAL_RUN && ownScope() === '' ? null : 'made by hand, or by another version';
+  if (owner === null) return `made by hand, or by another version${suggestAll('if it is yours')}`;
   if (isKeptElsewhere(owner)) {
-    return owner.scope === '' ? 'kept without a scope' : `kept in the scope ${owner.scope} (PATRONI_CHAOS_SCOPE)`;
+    if (owner.scope === '') return `kept by an unknown user${suggestAll('if it is yours')}`;
+    return `kept in the scope ${owner.scope} (PATRONI_CHAOS_SCOPE)`;
   }
   if (state === 'dead') return null;
-  const doubt = 'its run may still be going on, in a container or on another host';
-  // A scope says that the engine is shared, and --all would hit the stacks of all its users.
-  return ownScope() === '' ? `${doubt}; if it is not, add --all` : doubt;
+  return `its run may still be going on, in a container or on another host${suggestAll('if it is not')}`;
+}
+
+/** A named scope says that the engine is shared, and --all would hit the stacks of all its users. */
+function suggestAll(condition: string): string {
+  return namedScope() === '' ? `; ${condition}, add --all` : '';
 }
 
 /** Whether another scope keeps this stack. */
 export function isKeptElsewhere(owner: RunOwner | null): boolean {
-  return owner !== null && owner.kept && owner.scope !== ownScope();
+  if (!owner?.kept) return false;
+  return owner.scope === '' ? namedScope() !== '' || !hasOwnFiles(owner) : owner.scope !== ownScope();
 }
 
-/** The label's value: `1a2b3c4d.h9f8e7d6c.p1234.t5678`. A kept stack adds `.kept`, and `.in-<scope>` in a scope. */
+/** A label without a scope names no user, but whoever kept the stack has its passwords. */
+function hasOwnFiles({ id }: RunOwner): boolean {
+  return existsSync(join(stateDirectory(), 'stacks', id));
+}
+
+/** The label's value: `1a2b3c4d.h9f8e7d6c.p1234.t5678`. A kept stack adds `.kept.in-<scope>`. */
 export function runLabelOf(owner: RunOwner): string {
   const kept = owner.kept ? `.kept${owner.scope === '' ? '' : `.in-${owner.scope}`}` : '';
   return `${owner.id}.h${owner.host}.p${owner.pid}.t${owner.startTicks}${kept}`;

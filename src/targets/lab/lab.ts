@@ -1,10 +1,10 @@
 import { generateKeyPairSync, randomBytes } from 'node:crypto';
-import { rmSync, writeFileSync } from 'node:fs';
+import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { execa } from 'execa';
 import type { StackNetwork } from '../../cluster/components/cluster.js';
 import { USUAL_PORTS } from '../../cluster/components/usual-ports.js';
 import { findBridgeObstacle } from '../../cluster/components/vip/bridge-access.js';
-import { UsageError } from '../../core/errors.js';
+import { EnvironmentError, UsageError } from '../../core/errors.js';
 import type { Endpoint } from '../../core/http.js';
 import { addressFromEnd } from '../../core/ipv4.js';
 import { withLock } from '../../core/machine-lock.js';
@@ -14,7 +14,14 @@ import { waitFor, type Seen } from '../../core/wait.js';
 import { found } from '../../infra/docker/engine-errors.js';
 import type { Engine } from '../../infra/docker/engine.js';
 import { execute } from '../../infra/docker/exec.js';
-import { newRunOwner, ownScope, RUN_LABEL, runLabelOf } from '../../infra/docker/labels.js';
+import {
+  isKeptElsewhere,
+  namedScope,
+  newRunOwner,
+  parseRunLabel,
+  RUN_LABEL,
+  runLabelOf,
+} from '../../infra/docker/labels.js';
 import { createNetwork } from '../stack/network.js';
 import { removeStack } from '../stack/stack.js';
 import { choosePorts } from '../../cluster/topology/ports.js';
@@ -93,11 +100,24 @@ export async function startLab(engine: Engine, options: LabOptions, progress: La
   }
 }
 
-/** Removes the lab of that name in this scope, with its files; returns whether it was there. */
+/**
+ * Removes the lab of that name in this scope, with its files; returns whether it was there.
+ * @throws EnvironmentError `STACK_IN_USE` if it is another user's.
+ */
 export async function removeLab(engine: Engine, name: string): Promise<boolean> {
   const run = await runOf(engine, name);
+  const { folder } = filesOf(projectOf(name));
+  const owner = parseRunLabel(run ?? '');
+  // A label without a scope names no user, but whoever started the lab has its files.
+  if (owner?.scope === '' ? !existsSync(folder) : isKeptElsewhere(owner)) {
+    const hint = 'Start a lab of your own with another --name.';
+    throw new EnvironmentError(`the lab "${name}" is left alone: another user has started it`, {
+      code: 'STACK_IN_USE',
+      hint,
+    });
+  }
   if (run !== undefined) await removeStack(engine, run);
-  rmSync(filesOf(projectOf(name)).folder, { recursive: true, force: true });
+  rmSync(folder, { recursive: true, force: true });
   return run !== undefined;
 }
 
@@ -105,7 +125,7 @@ export function projectOf(name: string): string {
   if (!/^[a-z0-9][a-z0-9-]{0,29}$/.test(name)) {
     throw new UsageError(`expected a --name of at most 30 of a-z, 0-9 and -, got ${name}`);
   }
-  return ['patroni-chaos', ownScope(), name].filter(Boolean).join('_');
+  return ['patroni-chaos', namedScope(), name].filter(Boolean).join('_');
 }
 
 /** The run label of a lab. Its network has it, which is made first and removed last. */
