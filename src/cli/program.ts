@@ -95,7 +95,6 @@ export function program(finish: (result: CommandResult) => void): Command {
       ).conflicts('json'),
     )
     .option('--reuse-stacks', 'scenarios with the same settings share a test cluster, one after another', false)
-    .addOption(new Option('--bring-up-ahead', 'has no effect').default(false).hideHelp())
     .option('--junit <file>', 'write the results of all runs to one JUnit file')
     .option('--verbose', 'also show the start-up, all checks and the charts', false)
     .option('--setup', 'prepare this machine first, as `setup` does', false)

@@ -8,7 +8,7 @@ import {
   parseObjective,
   addProjectOptions,
   addSourceOptions,
-  addSpreadOptions,
+  addWorkerOptions,
   CLIENTS_OPTION,
   collect,
   joinLists,
@@ -103,13 +103,11 @@ export function addAuditCommand(cli: Command, act: Act): void {
     .addOption(SUITE_OPTION)
     .addOption(VERSIONS_OPTION)
     .addOption(PATRONI_SOURCE_OPTION);
-  addProjectOptions(addSpreadOptions(addDataOptions(addSourceOptions(audit))), SOURCES);
+  addProjectOptions(addWorkerOptions(addDataOptions(addSourceOptions(audit))), SOURCES);
   shortenHelp(addHostSources(audit), AUDIT_EXAMPLES, AUDIT_COMMON, formatDrills());
   // Its drills run on a twin, whose route is that of the files.
   audit.options.find((option) => option.name() === 'map')?.conflicts(['ssh', 'kube']);
   for (const option of audit.options) option.description = OLD_NAME[option.name()] ?? option.description;
-  // The page links to every run.
-  audit.options.find((option) => option.name() === 'keep-all')?.hideHelp();
   addResumeOption(audit, 'continue an interrupted audit', [
     'arguments',
     ...OUTPUT,

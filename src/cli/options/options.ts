@@ -142,6 +142,15 @@ export function addProjectOptions(command: Command, conflicts: readonly string[]
 
 /** Has other processes run what a command asks for. */
 export function addSpreadOptions(command: Command, conflicts: readonly string[] = []): Command {
+  return addWorkerOptions(command, conflicts).option(
+    '--keep-all',
+    'with --queue or --swarm: fetch whole run directories, not only those of runs that did not pass',
+    false,
+  );
+}
+
+/** As `addSpreadOptions`, for a command that always keeps every run. */
+export function addWorkerOptions(command: Command, conflicts: readonly string[] = []): Command {
   return command
     .addOption(
       new Option('--workers <n>', 'n runs at a time on this machine, each on its own cluster')
@@ -163,11 +172,6 @@ export function addSpreadOptions(command: Command, conflicts: readonly string[] 
     .option(
       '--allow-commands',
       "start a file's services here; run sql and exec steps on your compose project or on workers",
-    )
-    .option(
-      '--keep-all',
-      'with --queue or --swarm: fetch whole run directories, not only those of runs that did not pass',
-      false,
     );
 }
 

@@ -26,8 +26,6 @@ import { resolveChoices } from '../../commands/request/choices.js';
 export interface RunCommandOptions extends RequestOptions, Partial<Omit<Selection, 'names'>> {
   out: string;
   seed?: number | undefined;
-  /** Has no effect. */
-  bringUpAhead?: boolean;
   /** JUnit file for all runs together. */
   junit?: string | undefined;
   verbose?: boolean;
@@ -52,7 +50,6 @@ export async function runCommand(names: readonly string[], options: RunCommandOp
     throw new UsageError('expected --keep without --reuse-stacks: which stack would be kept?');
   if (options.events && !options.attach)
     throw new UsageError('expected --events with --attach: your test needs the cluster of `patroni-chaos up`');
-  if (options.bringUpAhead) log('--bring-up-ahead has no effect: a stack comes up when its run begins');
   const selected = await selectScenarios({ all: false, ...options, names });
   if (options.dryRun && target)
     return (await import('./dry-run.js')).dryRunCommand(selected, target, stack, options.json);

@@ -1,6 +1,5 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { existsSync, readlinkSync } from 'node:fs';
-import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { UsageError } from '../../core/errors.js';
 import { identifyMachine } from '../../core/machine-identity.js';
@@ -109,8 +108,7 @@ export function parseRunLabel(label: string): RunOwner | null {
 
 /** `alive`: its process runs. `unknown`: it belongs to another host, whose processes are not visible here. */
 export function ownerState(owner: RunOwner): 'alive' | 'dead' | 'unknown' {
-  // Up to 0.12, a Mac was known by its name.
-  if (owner.host !== thisHost() && owner.host !== thisHost(hostname())) return 'unknown';
+  if (owner.host !== thisHost()) return 'unknown';
   return isAlive(owner) ? 'alive' : 'dead';
 }
 
@@ -118,8 +116,8 @@ export function ownerState(owner: RunOwner): 'alive' | 'dead' | 'unknown' {
  * Where the processes are that this one can see. A container with the host's name has others. Workers of a Swarm get
  * the variable, since the next one on a node has to see that the last one is dead.
  */
-function thisHost(machine = identifyMachine()): string {
-  const place = process.env['PATRONI_CHAOS_HOST'] ?? `${machine} ${processNamespace()}`;
+function thisHost(): string {
+  const place = process.env['PATRONI_CHAOS_HOST'] ?? `${identifyMachine()} ${processNamespace()}`;
   return createHash('sha256').update(place).digest('hex').slice(0, 8);
 }
 

@@ -44,9 +44,7 @@ export function storeKeptStack(
 }
 
 export function forgetKeptStack(runId: string): void {
-  // Up to 0.9.0, its files had the name of its project.
-  const older = ['pgpass', 'tls'].map((kind) => join(stateDirectory(), 'stacks', `${composeProjectOf(runId)}.${kind}`));
-  for (const path of [locateKeptStack(runId), ...older]) rmSync(path, { recursive: true, force: true });
+  rmSync(locateKeptStack(runId), { recursive: true, force: true });
 }
 
 /** The run labels of the stacks that `up` left on this engine, in this scope. */

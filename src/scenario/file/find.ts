@@ -1,10 +1,10 @@
 import { access, readdir } from 'node:fs/promises';
-import { basename, dirname, join, resolve } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { distance } from 'fastest-levenshtein';
 import { UsageError } from '../../core/errors.js';
 import { scenariosDirectory } from '../../core/paths.js';
 import { TRACK_RECORD } from './bug.js';
-import { EXTENSION, fileOfScenario, scenarioFiles } from './files.js';
+import { fileOfScenario, scenarioFiles } from './files.js';
 import { loadScenarioFile, type LoadedScenario } from './load.js';
 import { suggestScenarios } from './suggest.js';
 import { nearest } from '../../core/nearest.js';
@@ -16,13 +16,6 @@ export function scenarioNames(directory = scenariosDirectory()): Promise<string[
   return Promise.resolve([...scenarioFiles(directory).keys()]);
 }
 
-/** Up to 0.4.0 the catalogue had no folders. Such a path still leads to its scenario, in this package or in a copy. */
-async function movedFile(path: string): Promise<string | undefined> {
-  const folder = dirname(resolve(path));
-  const isCatalogue = basename(folder) === 'scenarios' && (await exists(join(folder, 'schema.json')));
-  return isCatalogue && path.endsWith(EXTENSION) ? fileOfScenario(basename(path, EXTENSION), folder) : undefined;
-}
-
 /**
  * The file of a scenario, by name or by path. For a scenario in a subfolder, its name works without that of the
  * subfolder.
@@ -32,8 +25,6 @@ export async function findScenario(nameOrPath: string, directory = scenariosDire
   const known = fileOfScenario(nameOrPath, directory);
   if (known !== undefined) return known;
   if (await exists(nameOrPath)) return nameOrPath;
-  const moved = await movedFile(nameOrPath);
-  if (moved !== undefined) return moved;
   const more = await suggestInstead(nameOrPath, await scenarioNames(directory));
   throw new UsageError(`expected the name of a scenario or the path of a .yaml file, got ${nameOrPath}${more}`, {
     code: 'SCENARIO_UNKNOWN',

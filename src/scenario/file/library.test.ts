@@ -57,12 +57,6 @@ describe('scenarios/schema.json', () => {
 });
 
 describe('findScenario', () => {
-  it('follows a path from before the catalogue had folders, and no other missing path', async () => {
-    expect(await findScenario('scenarios/leader-kill.yaml')).toBe(await findScenario('leader-kill'));
-    expect(await findScenario(join(scenariosDirectory(), 'etcd-quota.yaml'))).toBe(await findScenario('etcd-quota'));
-    await expect(findScenario('mine/scenarios/leader-kill.yaml')).rejects.toMatchObject({ code: 'SCENARIO_UNKNOWN' });
-  });
-
   it('finds by name, by the name without its folder, and by path', async () => {
     expect(await findScenario('leader-kill')).toBe(join(scenariosDirectory(), 'leader', 'leader-kill.yaml'));
     expect(await findScenario('async-loss')).toBe(join(scenariosDirectory(), 'planted', 'async-loss.yaml'));
