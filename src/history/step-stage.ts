@@ -15,7 +15,9 @@ export interface StepStage extends Base {
   node?: string;
   effect: StepEffect;
   stage: 'began' | 'ended' | 'undone';
-  /** For `undone`: when the undo began. */
+  /** For `began`: a heal will stop or undo it. */
+  isHealable?: true;
+  /** For `undone`: when the undo began. For `ended`, only if a heal or its timeout stopped it: when that began. */
   sinceMs?: number;
   /** What came of it: "exit code 1: no such file". */
   outcome?: string;

@@ -33,7 +33,7 @@ export class ClusterView {
   awaitsOldLeader = false;
   /** When each node has last logged that it demotes itself. */
   readonly demotedAt = new Map<string, number>();
-  /** When the last fault took effect. */
+  /** When the last fault took effect, or the last step began that a heal ends. */
   lastFaultAt = 0;
   /** When Patroni refused the last fault, such as a switchover; null if it did not. */
   refusedAt: number | null = null;
@@ -63,6 +63,7 @@ export class ClusterView {
     if (event.kind === 'client-write' && event.outcome === 'ok') this.lastOfClient.set(event.client, event.t);
     if (event.kind === 'probe' && event.outcome !== 'ok') this.silentNodes.add(event.target);
     if (event.kind === 'probe' && event.outcome === 'ok') this.silentNodes.delete(event.target);
+    if (event.kind === 'step' && event.isHealable) this.lastFaultAt = event.t;
     if (event.kind === 'fault' && event.stage === 'effective') {
       this.lastFaultAt = event.t;
       this.refusedAt = event.outcome === 'refused' ? event.t : null;

@@ -112,3 +112,33 @@ it.each([
   await runRounds({ steps, rounds: 1 }, context as unknown as StepContext);
   expect(events).toMatchObject([{ kind: 'waited', what: 'failover', reached: false, saw }]);
 });
+
+const LOCK = { id: 'lock', sql: 'LOCK t', undo: 'SELECT 1' };
+const OTHER = { id: 'other', sql: 'SELECT 1', undo: 'SELECT 1' };
+
+// Each command takes 6 s.
+it.each([
+  ['a step with an undo', [LOCK, { sql: 'SELECT 1' }, { heal: 'all' }], ['hold', 'heal all']],
+  ['a command in the background', [{ sql: 'LOCK t', background: true }, { sql: 'SELECT 1' }], ['hold']],
+  ['a brief step', [LOCK, { heal: 'all' }], ['heal all']],
+  ['steps that no heal ends', [{ sql: 'SELECT 1' }, { sql: 'SELECT 1' }], []],
+  ['each step by itself', [LOCK, OTHER, { heal: 'other' }, { heal: 'lock' }], ['heal other', 'hold', 'heal lock']],
+])('before a heal, waits for the writes as it fits %s', async (_what, written, expected) => {
+  const calls: string[] = [];
+  let nowMs = 0;
+  const cluster = { topology: { accounts: { app: {}, superuser: {} }, nodes: [] }, credentials: {}, nodes: [] };
+  const action = { cluster, nodes: [{}], runCommand: () => Promise.resolve((nowMs += 6000)) };
+  const context = {
+    injector: { awaitArmed: () => Promise.resolve() },
+    actions: {
+      prepare: () => Promise.resolve(action),
+      heal: (what: string) => Promise.resolve(calls.push(`heal ${what}`)),
+    },
+    view: {},
+    clock: { now: () => nowMs },
+    signal: new AbortController().signal,
+    outlastOutage: () => Promise.resolve(calls.push('hold')),
+  };
+  await runRounds({ steps: scenario({ steps: written }).steps, rounds: 1 }, context as unknown as StepContext);
+  expect(calls).toEqual(expected);
+});

@@ -3,7 +3,7 @@ import type { StackNode } from '../../cluster/components/cluster.js';
 import type { Injector } from '../../scenario/faults/injector.js';
 import type { Scenario, Step } from '../../scenario/file/schema.js';
 import { singleSteps, waitsForFailover, type SingleStep } from '../../scenario/file/steps.js';
-import { BRIEF_BELOW_MS, canLast, isLasting } from '../../scenario/file/worst-case.js';
+import { findLastingAfterMs } from '../../scenario/file/worst-case.js';
 import type { Action, Actions } from '../../scenario/steps/actions.js';
 import type { StepRunner } from '../../scenario/steps/define-step.js';
 import type { Hold } from '../../scenario/steps/fields.js';
@@ -56,13 +56,20 @@ async function runSteps(steps: Steps, context: StepContext): Promise<void> {
   let last = now(context);
   let changedMs = last.atMs;
   let wasAwaited = false;
-  /** From when on a fault since the last heal counts as lasting. */
-  let lastsFromMs = Infinity;
-  const outlastOutage = async (): Promise<void> => {
-    const { clock, injector, record } = context;
+  /** The faults and steps that wait for their heal, each with the time from which it counts as lasting. */
+  let inForce: { id: string | undefined; lastsFromMs: number }[] = [];
+  const track = (step: Step, id: string | undefined, sinceMs: number): void => {
+    const afterMs = findLastingAfterMs(step);
+    if (afterMs < Infinity) inForce.push({ id, lastsFromMs: sinceMs + afterMs });
+  };
+  const isBroken = (): boolean => context.injector.hasLastingFault || inForce.length > 0;
+  const outlastOutage = async (what: string): Promise<void> => {
+    const { clock, record } = context;
     const fromMs = clock.now();
-    if ((wasAwaited || fromMs >= lastsFromMs) && injector.hasLastingFault) await context.outlastOutage?.(wasAwaited);
-    lastsFromMs = Infinity;
+    const ending = inForce.filter(({ id }) => what === 'all' || id === what);
+    const isLasting = wasAwaited ? isBroken() : ending.some(({ lastsFromMs }) => fromMs >= lastsFromMs);
+    if (isLasting) await context.outlastOutage?.(wasAwaited);
+    inForce = inForce.filter((one) => !ending.includes(one));
     const t = clock.now();
     if (wasAwaited || t - fromMs < NOTABLE_MS) return;
     record({
@@ -85,16 +92,15 @@ async function runSteps(steps: Steps, context: StepContext): Promise<void> {
       const awaitMoment = async (targets: readonly StackNode[]): Promise<void> =>
         context.aimer?.awaitMoment(step, targets);
       const heldFromMs = await context.injector.inject(step, numbers.get(step), awaitMoment);
-      if (canLast(step))
-        lastsFromMs = Math.min(lastsFromMs, context.view.lastFaultAt + (isLasting(step) ? 0 : BRIEF_BELOW_MS));
-      await hold(step.hold, { ...before, heldFromMs }, context);
+      track(step, step.id, context.view.lastFaultAt);
+      await hold(step.hold, { ...before, heldFromMs }, context, isBroken);
     },
     heal: async (what) => {
-      await outlastOutage();
+      await outlastOutage(what);
       changedMs = context.clock.now();
       return context.actions.heal(what);
     },
-    hold: (until) => hold(until, last, context),
+    hold: (until) => hold(until, last, context, isBroken),
     awaitWrites: (mostMs) => awaitWrites(mostMs, context),
     skipRest: () => void (rest.isSkipped = true),
   };
@@ -106,7 +112,7 @@ async function runSteps(steps: Steps, context: StepContext): Promise<void> {
     if (acts && context.readNewLeader && !context.injector.hasLastingFault && !(await context.readNewLeader())) return;
     const place = { name: kind.key, step: numbers.size };
     for (const single of singleSteps([step])) numbers.set(single.step, numbers.size);
-    const action = (): Promise<Action> => {
+    const action = async (): Promise<Action> => {
       const traits = kind.traits(step).action;
       if (!traits) throw new Error(`${kind.key} is no action`);
       if (traits.effect !== 'none') changedMs = context.clock.now();
@@ -114,14 +120,16 @@ async function runSteps(steps: Steps, context: StepContext): Promise<void> {
       // A step that waits for a failover of its own does not count one that is over.
       const isOver = waitsForFailover(step) && failedOver(context.view, last.leader, last.atMs).done;
       if (traits.effect !== 'none' && (wasAwaited || isOver)) [last, wasAwaited] = [now(context), false];
-      return context.actions.prepare(traits, place, changedMs);
+      const prepared = await context.actions.prepare(traits, place, changedMs);
+      track(step, traits.id, context.clock.now());
+      return prepared;
     };
     await kind.run(step, { ...runner, action });
     if (rest.isSkipped) return;
     const { faults, hold: held } = kind.traits(step);
     wasAwaited = waitsForFailover(step) || held?.until === 'until-recovered' || (wasAwaited && !faults);
   }
-  await outlastOutage();
+  await outlastOutage('all');
 }
 
 /** A write counts only if it was acknowledged after the wait began. */
@@ -138,6 +146,7 @@ async function hold(
   what: Hold,
   before: { leader: string | null; atMs: number; heldFromMs?: number | undefined },
   context: StepContext,
+  isBroken: () => boolean,
 ): Promise<void> {
   if (what === 'until-failover' && wasRefused(before, context)) {
     const [t, saw] = [context.clock.now(), 'Patroni has refused the operation'];
@@ -145,7 +154,7 @@ async function hold(
   } else if (what === 'until-failover') {
     const check = () => failedOver(context.view, before.leader, before.atMs);
     const hasMoved = await awaitCondition('failover', 'failover', check, context);
-    if (hasMoved && context.injector.hasLastingFault) await context.outlastRto?.();
+    if (hasMoved && isBroken()) await context.outlastRto?.();
   } else if (what === 'until-recovered') {
     await context.awaitRecovered();
   } else {

@@ -31,6 +31,13 @@ export function canLast(step: FaultStep): boolean {
   return healable && killsOnce === 'container' && step.repeat === undefined;
 }
 
+/** For how long a step has to be in force to stand for a lasting failure; Infinity if no heal of ours ends it. */
+export function findLastingAfterMs(step: Step): number {
+  if (!('fault' in step)) return stepTraits(step).action?.isHealable ? BRIEF_BELOW_MS : Infinity;
+  if (!canLast(step)) return Infinity;
+  return isLasting(step) ? 0 : BRIEF_BELOW_MS;
+}
+
 /** Returns the faults, each with all the time until its heal as its hold. A fault stays while later steps wait. */
 export function listWithFullHolds(steps: readonly Step[]): FaultStep[] {
   return steps.flatMap((step, index) =>

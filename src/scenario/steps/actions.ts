@@ -61,6 +61,8 @@ export interface Act {
   end: (outcome: string, missed?: string, problem?: LeadProblem) => void;
   /** As `end`, for a command in the background that has failed before its heal. */
   endEarly: (outcome: string, missed?: string) => void;
+  /** Says that we stop it now, so that its end counts as a heal. */
+  noteStop: () => void;
   stopAtHeal: (stop: () => Promise<void>) => void;
   /** On disk when this returns. `settle` waits until the undo has had its effect. */
   undoAtHeal: (node: StackNode, data: UndoData, settle?: () => Promise<unknown>) => void;
@@ -135,7 +137,7 @@ export class Actions {
     });
   }
 
-  private begin({ id, label, effect }: ActionTraits, step: Pick<StepStage, 'name' | 'step' | 'node'>): Act {
+  private begin({ id, label, effect, isHealable }: ActionTraits, step: Pick<StepStage, 'name' | 'step' | 'node'>): Act {
     const line = label.trim().replaceAll(/\s+/g, ' ');
     const short = line.length > LABEL_LENGTH ? `${line.slice(0, LABEL_LENGTH - 1)}…` : line;
     const known = { ...step, action: (this.count += 1), label: short, effect, unc: 0, src: `step:${step.name}` };
@@ -143,16 +145,25 @@ export class Actions {
       stage: StepStage['stage'],
       outcome?: string,
       missed?: string,
-      more?: Partial<Pick<StepStage, 'problem' | 'sinceMs' | 'diedEarly'>>,
+      more?: Partial<Pick<StepStage, 'problem' | 'sinceMs' | 'diedEarly' | 'isHealable'>>,
     ): void => {
       const said = { ...(outcome === undefined ? {} : { outcome }), ...(missed === undefined ? {} : { missed }) };
       this.record({ kind: 'step', t: this.context.clock.now(), ...known, stage, ...said, ...more });
     };
-    record('began');
+    record('began', undefined, undefined, isHealable ? { isHealable } : {});
+    let stopped: Pick<StepStage, 'sinceMs'> = {};
+    const noteStop = (): void => void (stopped = { sinceMs: this.context.clock.now() });
     return {
-      end: (outcome, missed, problem) => record('ended', outcome, missed, problem && { problem }),
-      endEarly: (outcome, missed) => record('ended', outcome, missed, { diedEarly: true }),
-      stopAtHeal: (end) => void this.stops.add({ id, end }),
+      end: (outcome, missed, problem) => record('ended', outcome, missed, { ...stopped, ...(problem && { problem }) }),
+      endEarly: (outcome, missed) => record('ended', outcome, missed, { ...stopped, diedEarly: true }),
+      noteStop,
+      stopAtHeal: (stop) => {
+        const end = (): Promise<void> => {
+          noteStop();
+          return stop();
+        };
+        this.stops.add({ id, end });
+      },
       undoAtHeal: (node, data, settle) => {
         const entry = this.open(node, data);
         const end = async (): Promise<void> => {

@@ -52,6 +52,7 @@ export async function runOnNode(
   };
   const work = runNodeCommand(action.remoteOf(node.ref), command, options).then(
     async (result) => {
+      if (result.exitCode === null) act.noteStop();
       end(describeResult(command, result), isAsExpected(step.expect, result), result.exitCode !== 0);
       if (result.exitCode !== null) running.close();
       // A frozen node refuses; then the heal ends it.

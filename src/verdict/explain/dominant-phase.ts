@@ -14,7 +14,7 @@ import type { PhaseTiming, Timings } from '../measure/results.js';
 import type { PhaseName } from '../model/phases.js';
 
 /** A failover, and the facts of its run. */
-type Explained = Pick<Analysis, 'facts' | 'predictions' | 'phases' | 'milestones' | 'heldShutdowns'>;
+type Explained = Pick<Analysis, 'facts' | 'heals' | 'predictions' | 'phases' | 'milestones' | 'heldShutdowns'>;
 
 /** The phase that took most of the time from the fault to the first write, and the setting that governs it. */
 export function dominantPhase(analysis: Explained): Timings['dominant'] {
@@ -64,7 +64,7 @@ function describeCause(analysis: Explained, phase: PhaseName): string {
       return `${waited}${describeKill(facts, milestones)}${describeTtl(facts.config?.patroni, predictions?.mode, atMostMs)}`;
     }
     case 'election': {
-      const held = describeHoldups(holdupsOfElection(facts, analysis), facts);
+      const held = describeHoldups(holdupsOfElection(analysis, analysis), facts);
       return withRule(`elapsed until ${describeTaking(analysis)}`, held || rule);
     }
     case 'promotion':

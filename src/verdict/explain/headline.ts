@@ -41,6 +41,7 @@ import { describeLongerHold } from '../measure/events/longer-hold.js';
 import { describeCancelled } from '../measure/writes/cancelled-commits.js';
 import { longest } from '../../core/interval.js';
 import type { Check, Verdict } from '../checks/result.js';
+import { describeBriefHeal } from '../measure/outage/endless.js';
 
 /** A healthy replica can be a few seconds behind while it turns to a new leader. */
 const BADLY_STALE_MS = 5000;
@@ -122,6 +123,7 @@ function listDetails(analysis: Analysis, verdict: Verdict, checks: readonly Chec
     unanswered && findCheck(checks, 'never-answered')?.verdict === 'fail' ? { usual: unanswered } : unanswered;
   const happened = [
     describeLongerHold(analysis),
+    describeBriefHeal(analysis),
     { usual: sentence(describeLoss(analysis)) },
     { usual: describeWorstService(analysis.clients) },
     ...listServiceNotes(analysis.clients),

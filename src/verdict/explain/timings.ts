@@ -70,6 +70,7 @@ export function failoverResult(analysis: Analysis, failover: FailoverFacts): Fai
       () =>
         dominantPhase({
           facts: analysis.facts,
+          heals: analysis.heals,
           heldShutdowns: analysis.heldShutdowns,
           predictions,
           phases,

@@ -34,6 +34,7 @@ import type { CancelledCounts, HarmlessCut } from './results.js';
 import { findNodeErrors, type NodeError } from './rejoin/node-errors.js';
 import { listRouteOutages, type RouteOutages } from './outage/route-records.js';
 import type { LimitsInForce } from '../model/limit.js';
+import { listHeals, type Heal } from './events/heals.js';
 
 /**
  * What the judge concludes from a history. Each part is computed once, when it is first asked for. A part that crashes
@@ -42,6 +43,7 @@ import type { LimitsInForce } from '../model/limit.js';
 export interface Analysis extends Readonly<LimitsInForce> {
   readonly facts: Facts;
   readonly injections: readonly Injection[];
+  readonly heals: readonly Heal[];
   readonly leadership: Leadership;
   readonly outage: WriteOutage;
   readonly readOutage: ReadOutage;
@@ -87,6 +89,7 @@ export function listMeasurements(facts: Facts, scenario: Scenario): Parts<Exclud
   return {
     facts: () => facts,
     injections: () => causesOf(facts, scenario),
+    heals: ({ injections }) => listHeals(facts, injections),
     leadership: ({ injections }) => leadershipOf(facts, injections),
     outage: ({ leadership }) => writeOutageOf(facts, leadership),
     readOutage: () => readOutageOf(facts),

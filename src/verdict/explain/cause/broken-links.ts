@@ -1,6 +1,6 @@
 import type { Analysis } from '../../measure/analysis.js';
 import { findMostFrequent, grouped } from '../../../core/grouped.js';
-import { isHealable } from '../../measure/events/injections.js';
+import { findLastHeal } from '../../measure/events/heals.js';
 import { SLOW_ELECTION_MS } from '../../measure/failover/holdups.js';
 import { findEndlessOutage } from '../../measure/outage/endless.js';
 import { durationOf, overlapMs, totalOf, type Interval } from '../../../core/interval.js';
@@ -102,8 +102,7 @@ function findHealMs(analysis: Analysis, outage: Interval, limitMs: number): numb
   if (analysis.outage.neverEnded) return undefined;
   const earliestMs = Math.max(limitMs === Infinity ? 0 : limitMs, durationOf(outage) / 2);
   const late = { fromMs: outage.fromMs + earliestMs, toMs: outage.toMs };
-  const heals = analysis.injections.flatMap((one) => (isHealable(one) && one.healing) || []);
-  return heals.findLast((heal) => isWithin(heal, late))?.t;
+  return findLastHeal(analysis.heals, late)?.atMs;
 }
 
 function isWaitForKey({ facts }: Analysis, { kind }: Break, outage: Interval): boolean {

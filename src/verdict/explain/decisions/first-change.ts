@@ -6,6 +6,7 @@ import { hasTag } from '../../checks/index.js';
 import { vainWaits } from '../../measure/events/waits.js';
 import type { Interval } from '../../../core/interval.js';
 import { findStepsTime } from '../../measure/logs/new-lines.js';
+import { findLateHealMs } from '../../measure/events/heals.js';
 
 /** The change with which an expectation began to be missed. What was logged just before it has led to it. */
 export interface FirstChange {
@@ -72,10 +73,8 @@ function findElection({ facts, leadership: { change, lost }, outage: { worst } }
 }
 
 /** What follows a heal that has ended the trouble tells only of the recovery. */
-function findEndMs({ facts, injections }: Analysis, { fromMs, toMs }: Interval): number {
-  const heals = [...injections.map(({ healing }) => healing?.t), ...facts.steps.map(({ sinceMs }) => sinceMs)];
-  const late = heals.filter((ms) => ms !== undefined).filter((ms) => ms > (fromMs + toMs) / 2 && ms < toMs);
-  return late.length > 0 ? Math.max(...late) : toMs;
+function findEndMs({ heals }: Analysis, time: Interval): number {
+  return findLateHealMs(heals, time) ?? time.toMs;
 }
 
 /** Patroni logs a demotion or a promotion as it begins. Of a primary that has crashed, only its status tells. */

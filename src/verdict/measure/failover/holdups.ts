@@ -10,6 +10,7 @@ import { durationOf, longest, type Interval } from '../../../core/interval.js';
 import type { FailoverFacts } from './failovers.js';
 import { holderAt, isPrimary, sawLeaderKey } from './leader.js';
 import { missedPromotion } from './promotion.js';
+import { findLateHealMs } from '../events/heals.js';
 
 /** What kept one node from leading while no node served as the leader. */
 export interface Holdup {
@@ -67,7 +68,7 @@ export function holdupsOf(analysis: Analysis): Holdup[] {
     ({ leadership: { change } }) => change && isWithin(change, worst) && !missedPromotion(facts, change),
   );
   const last = changes.at(-1);
-  if (last && !outage.neverEnded) return holdupsOfElection(facts, last);
+  if (last && !outage.neverEnded) return holdupsOfElection(analysis, last);
   const time = { fromMs: last?.leadership.change?.t ?? worst.fromMs, toMs: worst.toMs };
   const leader =
     last?.leadership.after ?? facts.leaderKeys.findLast(({ op, t }) => op === 'put' && t <= time.fromMs)?.holder;
@@ -76,22 +77,23 @@ export function holdupsOf(analysis: Analysis): Holdup[] {
   // The route may need longer than the leader did, but an outage that never ended needs a cause that lasts.
   const explains = (span: Interval): boolean =>
     outage.neverEnded ? span.toMs === time.toMs && isMostOf(span, time) : 4 * durationOf(span) > durationOf(time);
-  return isLeaderless || away.some(explains) ? holdupsIn(facts, time) : [];
+  return isLeaderless || away.some(explains) ? holdupsIn(analysis, time) : [];
 }
 
 /** Why the leader key was free for longer than an election takes; empty if it was not. */
 export function holdupsOfElection(
-  facts: Facts,
+  run: Pick<Analysis, 'facts' | 'heals'>,
   { milestones: { T3, T4 }, predictions }: Pick<FailoverFacts, 'milestones' | 'predictions'>,
 ): Holdup[] {
   const usualMs = Math.max(SLOW_ELECTION_MS, predictions?.phases.election.maxMs ?? 0);
-  return T3 && T4 && T4.atMs - T3.atMs > usualMs ? holdupsIn(facts, { fromMs: T3.atMs, toMs: T4.atMs }) : [];
+  return T3 && T4 && T4.atMs - T3.atMs > usualMs ? holdupsIn(run, { fromMs: T3.atMs, toMs: T4.atMs }) : [];
 }
 
 /** For each node: that its Patroni was silent for most of the time, or else what was last said of it. */
-function holdupsIn(facts: Facts, time: Interval): Holdup[] {
+function holdupsIn({ facts, heals }: Pick<Analysis, 'facts' | 'heals'>, time: Interval): Holdup[] {
   const logs = facts.logs.filter((log) => isWithin(log, time));
-  const healMs = findLateHealMs(facts, time);
+  // To give way after the heal that ended most of that time is part of the recovery, and no holdup.
+  const healMs = (time.toMs < facts.load.toMs ? findLateHealMs(heals, time) : undefined) ?? Infinity;
   const cycleMs = (facts.config?.patroni.loopWaitMs ?? 0) + CYCLE_WORK_MS;
   // To give way to a member that then takes the key ends an election. It does not say why the key was free until then.
   const isWonSoon = (other: string | undefined, log: LogLine): boolean =>
@@ -125,12 +127,6 @@ function holdupsIn(facts: Facts, time: Interval): Holdup[] {
 /** A Patroni that starts or ends logs without answering, so only the middle of a silence tells. */
 function findMiddle(time: Interval): Interval {
   return { fromMs: time.fromMs + durationOf(time) / 4, toMs: time.toMs - durationOf(time) / 4 };
-}
-
-/** When a heal ended most of that time; else Infinity. To give way after it is part of the recovery, and no holdup. */
-function findLateHealMs({ faults, load }: Facts, { fromMs, toMs }: Interval): number {
-  const heal = faults.findLast(({ stage, t }) => stage === 'healing' && t > (fromMs + toMs) / 2 && t < toMs);
-  return heal && toMs < load.toMs ? heal.t : Infinity;
 }
 
 function readHoldup(log: LogLine, facts: Facts): { log: LogLine; holdup: Holdup; rank: number } | null {

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { abortAt, beginRun, listFacts, parseFault, span } from '../../judge/testing/parts.js';
 import { findOutageEnd, spansHeal } from './endless.js';
+import { listHeals } from '../events/heals.js';
 
 const kill = (beganMs: number, healMs = 40_000) => ({
   step: parseFault({ fault: 'kill' }),
@@ -15,7 +16,8 @@ function findEnd({ run = beginRun(), parts = [span(10_000, 45_000)], first = {},
   const facts = listFacts(run);
   const limits = { writeOutage: { isWorstCase: true } };
   const analysis = { facts, limits, scenario: { expect: {}, departures }, injections: [kill(10_000)], failovers: [] };
-  return findOutageEnd({ parts, first }, facts, { ...analysis, ...more });
+  const all = { ...analysis, ...more };
+  return findOutageEnd({ parts, first }, facts, { ...all, heals: listHeals(facts, all.injections) });
 }
 
 // With a ttl of 20 s and a cycle of 1 s, the cluster has 26 s to act. HAProxy's checks take up to 1.5 s.
@@ -29,7 +31,6 @@ it.each([
   ['a start that the heal may have caused', { parts: [span(38_000, 45_000)] }, undefined],
   ['the heal of the clean-up', { run: abortAt(beginRun(), 40_000) }, undefined],
   ['a limit that is no worst case', { limits: {} }, 'endless'],
-  ['a drill', { scenario: { expect: { drill: {} } } }, 'endless'],
   ['a supervisor that restarts the node', { departures: [{ kind: 'hold' }, { kind: 'restart' }] }, undefined],
   ['another departure', { departures: [{ kind: 'hold' }] }, 'endless'],
   ['no end', { first: null, run: beginRun().add({ kind: 'waited', t: 45_000, isCutShort: true }) }, 'cut-short'],
@@ -38,6 +39,6 @@ it.each([
 });
 
 it('an outage spans a heal that comes after its start, and no later than its end', () => {
-  const spans = (ms: number) => spansHeal(span(10_000, 20_000), { injections: [{ healing: null }, kill(0, ms)] });
+  const spans = (ms: number) => spansHeal(span(10_000, 20_000), { heals: [{ atMs: ms }] });
   expect([10_000, 10_001, 20_000, 20_001].map(spans)).toEqual([false, true, true, false]);
 });

@@ -1,13 +1,14 @@
 import { routerModelOf } from '../../../cluster/components/router-models.js';
-import type { Write } from '../../../history/events.js';
-import { BRIEF_BELOW_MS, canLast, findReactionMs, isLasting } from '../../../scenario/file/worst-case.js';
+import { formatDuration } from '../../../core/units.js';
+import { BRIEF_BELOW_MS, findReactionMs } from '../../../scenario/file/worst-case.js';
 import type { Analysis } from '../analysis.js';
 import { BEFORE_HEAL_MS } from '../drill/until-heal.js';
 import type { Facts } from '../events/facts.js';
 import { findCutOffMs, type Downtime } from './downtime.js';
-import type { Outage } from './outage.js';
+import { findLastHeal, type Heal } from '../events/heals.js';
+import { boundedOutage } from '../../model/predictions.js';
 import type { HealEnd, OutageEnd, OutageRecord } from './record.js';
-import type { Interval } from '../../../core/interval.js';
+import { durationOf, type Interval } from '../../../core/interval.js';
 
 /** Patroni's promotion and the route need this long once a key has expired. */
 const FOLLOW_UP_MS = 5000;
@@ -20,30 +21,61 @@ export function findOutageEnd(downtime: Downtime, facts: Facts, analysis: Analys
 }
 
 /**
- * An outage that was still going on when we healed its fault would last, in production, until a person acts. The heal is
+ * An outage that was still going on when we healed a fault or a step would last, in production, until a person acts. The heal is
  * part of the failure only where that is meant to pass: a brief fault, or a supervisor that starts its program again.
  */
 function findHeal(parts: readonly Interval[], analysis: Analysis, { config } = analysis.facts): HealEnd | undefined {
   const { scenario, injections, failovers, facts } = analysis;
-  if (scenario.departures?.some(({ kind }) => kind === 'restart')) return undefined;
   const router = routerModelOf(config);
   const routingMs = config ? router.routing(config).maxMs + router.attempt(config, 'gone').maxMs : 0;
   const reactionMs = config ? findReactionMs(config.patroni) : Infinity;
-  const heals = injections.flatMap(({ step, beganMs, effective, healing }): HealEnd[] => {
-    if (!step || !canLast(step) || !healing || healing.t >= findCutOffMs(facts)) return [];
-    const healMs = healing.t;
-    const part = parts.find(({ fromMs, toMs }) => fromMs < healMs - BEFORE_HEAL_MS && toMs >= healMs);
-    if (!part) return [];
+  const isRestarted = scenario.departures?.some(({ kind }) => kind === 'restart');
+  const ends = listSpannedHeals(parts, analysis).flatMap(({ heal, part }): HealEnd[] => {
+    const { of, beganMs, atMs: healMs, lastsFromMs } = heal;
     const isUntilFailover = facts.waits.some(({ what, t }) => what === 'failover' && t > part.fromMs && t <= healMs);
-    if (!isUntilFailover && !isLasting(step) && healMs - (effective?.t ?? beganMs) < BRIEF_BELOW_MS) return [];
+    if ((isRestarted && of === 'fault') || (!isUntilFailover && healMs < lastsFromMs)) return [];
     // The route may still have been on its way to a new leader.
     const isFollowing = failovers.some(
       ({ milestones: { T4 } }) => T4 && T4.atMs < healMs && T4.atMs + routingMs > healMs,
     );
-    const hadTime = healMs - beganMs >= reactionMs + FOLLOW_UP_MS && !isFollowing;
+    // A step may have been harmless until a later fault.
+    const faultsMs = of === 'step' ? injections.map((one) => one.beganMs).filter((ms) => ms < healMs) : [];
+    const hadTime = healMs - Math.max(beganMs, ...faultsMs) >= reactionMs + FOLLOW_UP_MS && !isFollowing;
     return [{ kind: hadTime ? 'endless' : 'healed', healMs, isUntilFailover }];
   });
-  return heals.find(({ kind }) => kind === 'endless') ?? heals[0];
+  return ends.find(({ kind }) => kind === 'endless') ?? ends[0];
+}
+
+/** The heals that may have ended one of these outages, each with that outage. */
+function listSpannedHeals(parts: readonly Interval[], analysis: Analysis): { heal: Heal; part: Interval }[] {
+  return analysis.heals.flatMap((heal) => {
+    const { of, atMs, lastsFromMs } = heal;
+    const part = parts.find(({ fromMs, toMs }) => fromMs < atMs - BEFORE_HEAL_MS && toMs >= atMs);
+    if (!part || lastsFromMs === Infinity || atMs >= findCutOffMs(analysis.facts)) return [];
+    return of === 'step' && isUsualFailover(part, analysis) ? [] : { heal, part };
+  });
+}
+
+/** Whether a fault's failover explains the whole outage. An undo in its course has then come by chance. */
+function isUsualFailover(outage: Interval, { failovers }: Analysis): boolean {
+  return failovers.some(({ milestones: { T4 }, predictions }) => {
+    const isWithin = T4 !== undefined && T4.atMs > outage.fromMs && T4.atMs <= outage.toMs;
+    return isWithin && durationOf(outage) <= (boundedOutage(predictions)?.maxMs ?? 0);
+  });
+}
+
+/** Says that writes returned only with the end of a brief fault or step, which leaves the outage its length. */
+export function describeBriefHeal(analysis: Analysis): string {
+  const [record] = analysis.routeOutages[0].records;
+  if (!record || record.end || !analysis.limits.writeOutage?.isOption) return '';
+  const hasFailedOver = analysis.failovers.some(({ milestones: { T4 } }) => T4 && T4.atMs <= record.toMs);
+  const brief = listSpannedHeals(record.parts, analysis).findLast(({ heal }) => heal.atMs < heal.lastsFromMs)?.heal;
+  if (!brief || hasFailedOver) return '';
+  return (
+    `Writes came back only after patroni-chaos had ended the ${brief.of}, which lasted ` +
+    `${formatDuration(brief.atMs - brief.effectiveMs)}. To see whether they return by themselves, hold it for ` +
+    `${BRIEF_BELOW_MS / 1000} s or more. If they do not, the outage misses any RTO.`
+  );
 }
 
 /** The same for a single wait beside a route that works. A timeout of its own may have been about to end it. */
@@ -69,7 +101,7 @@ export function findEndlessOutage(analysis: Analysis): { fromMs: number; healMs:
   })[0];
 }
 
-/** Whether the outage was going on when we began to heal some fault. */
-export function spansHeal({ fromMs, toMs }: Outage<Write>, { injections }: Analysis): boolean {
-  return injections.some(({ healing }) => healing !== null && fromMs < healing.t && toMs >= healing.t);
+/** Whether the outage was going on when some heal began. */
+export function spansHeal(outage: Interval, { heals }: Analysis): boolean {
+  return findLastHeal(heals, outage) !== undefined;
 }

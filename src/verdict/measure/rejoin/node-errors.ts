@@ -11,6 +11,7 @@ import type { Interval } from '../../../core/interval.js';
 import { STALLED_MS } from './streaming.js';
 import { REPAIRED, twoAttemptsMs } from './stuck-node.js';
 import { findUnknownTimeline } from './unknown-timeline.js';
+import { findLastHeal } from '../events/heals.js';
 
 /** The error that a node logged while it failed to stream, or to become the primary. */
 export interface NodeError extends Pick<LogError, 'node' | 'program' | 'message' | 'source'> {
@@ -60,7 +61,7 @@ export function findNodeErrors(analysis: Analysis): NodeError[] {
   return failures.flatMap((failure) => chooseError(facts, failure, routine) ?? []);
 }
 
-function findFailuresToLead({ facts, outage: { worst, neverEnded }, holdups, injections }: Analysis): Failure[] {
+function findFailuresToLead({ facts, outage: { worst, neverEnded }, holdups, heals }: Analysis): Failure[] {
   if (!worst) return [];
   const unpromoted = facts.leaderKeys.filter((key) => key.t >= worst.fromMs && missedPromotion(facts, key));
   const nodes = facts.patroniNodes.filter(
@@ -69,8 +70,7 @@ function findFailuresToLead({ facts, outage: { worst, neverEnded }, holdups, inj
       holdups.some((holdup) => holdup.node === node && BY_ERROR.includes(holdup.kind)),
   );
   // An error may stop with the heal, some time before writes return.
-  const healMs = injections.findLast(({ healing }) => healing && healing.t > worst.fromMs)?.healing?.t ?? Infinity;
-  const toMs = neverEnded ? worst.toMs : Math.min(worst.toMs, healMs);
+  const toMs = neverEnded ? worst.toMs : (findLastHeal(heals, worst)?.atMs ?? worst.toMs);
   return nodes.map((node) => ({ node, failedTo: 'lead', fromMs: worst.fromMs, toMs }));
 }
 

@@ -1,6 +1,5 @@
 import { NumberRanges } from '../../../core/number-ranges.js';
 import { formatDuration, plural } from '../../../core/units.js';
-import { traitsOf } from '../../../scenario/faults/registry.js';
 import type { ClientEnd, ClientStart, ClientWrite } from '../../../history/client.js';
 import type { Analysis } from '../analysis.js';
 import { formatList } from '../../../core/words.js';
@@ -175,12 +174,12 @@ function countDriverLosses(
 }
 
 /** Whether a heal found the client still down, or hanging, although the cluster took writes. */
-function outlastsFault({ fromMs, toMs }: Interval, writes: ClientWrite[], { injections, outage }: Analysis): boolean {
-  return injections.some(({ step, healing }) => {
-    if (!step || !traitsOf(step).healable || !healing || healing.t <= fromMs || healing.t > toMs) return false;
-    const isClusterBack = outage.all.some((one) => one.toMs > fromMs && one.toMs <= healing.t);
-    const isStuck = writes.some(({ startMs, t }) => startMs <= healing.t - STUCK_MS && t >= healing.t);
-    return (isClusterBack && isStuck) || totalOf(without({ fromMs, toMs: healing.t }, outage.all)) >= RECONNECT_MS;
+function outlastsFault({ fromMs, toMs }: Interval, writes: ClientWrite[], { heals, outage }: Analysis): boolean {
+  return heals.some(({ atMs }) => {
+    if (atMs <= fromMs || atMs > toMs) return false;
+    const isClusterBack = outage.all.some((one) => one.toMs > fromMs && one.toMs <= atMs);
+    const isStuck = writes.some(({ startMs, t }) => startMs <= atMs - STUCK_MS && t >= atMs);
+    return (isClusterBack && isStuck) || totalOf(without({ fromMs, toMs: atMs }, outage.all)) >= RECONNECT_MS;
   });
 }
 

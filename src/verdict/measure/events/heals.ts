@@ -1,0 +1,48 @@
+import type { Interval } from '../../../core/interval.js';
+import { traitsOf } from '../../../scenario/faults/registry.js';
+import { BRIEF_BELOW_MS, findLastingAfterMs } from '../../../scenario/file/worst-case.js';
+import type { Facts } from './facts.js';
+import type { Injection } from './injections.js';
+
+/** Something that we undid: a fault, a command or a setting with an undo, or a command or a surge that we stopped. */
+export interface Heal {
+  of: 'fault' | 'step';
+  /** When the fault or the step began. */
+  beganMs: number;
+  /** When it was seen to be in force. */
+  effectiveMs: number;
+  /** When we began to undo it. */
+  atMs: number;
+  /** From then on, it stood for a failure that only a person ends. Infinity for one that is meant to pass. */
+  lastsFromMs: number;
+}
+
+/** Returns all heals of a run in order of time. Whatever asks whether something ended by itself reads this list. */
+export function listHeals({ steps }: Facts, injections: readonly Injection[]): Heal[] {
+  const ofStep = (beganMs: number, atMs: number): Heal => {
+    return { of: 'step', beganMs, effectiveMs: beganMs, atMs, lastsFromMs: beganMs + BRIEF_BELOW_MS };
+  };
+  const ofFaults = injections.flatMap(({ step, command, beganMs, effective, healing }): Heal | [] => {
+    if (!healing || (step && !traitsOf(step).healable)) return [];
+    // A later command may have started the node that this one took away. An undo is among the steps.
+    if (command) return steps.some(({ sinceMs }) => sinceMs === healing.t) ? [] : ofStep(beganMs, healing.t);
+    const effectiveMs = effective?.t ?? beganMs;
+    const lastsFromMs = effectiveMs + (step ? findLastingAfterMs(step) : Infinity);
+    return { of: 'fault', beganMs, effectiveMs, atMs: healing.t, lastsFromMs };
+  });
+  const ofSteps = steps.flatMap(({ action, sinceMs }) => {
+    const began = sinceMs === undefined ? undefined : steps.find((one) => one.action === action);
+    return began && sinceMs !== undefined ? ofStep(began.t, sinceMs) : [];
+  });
+  return [...ofFaults, ...ofSteps].sort((a, b) => a.atMs - b.atMs);
+}
+
+/** The last heal that began while something was going on. */
+export function findLastHeal(heals: readonly Heal[], { fromMs, toMs }: Interval): Heal | undefined {
+  return heals.findLast(({ atMs }) => atMs > fromMs && atMs <= toMs);
+}
+
+/** When the last heal in the second half of that time began; undefined without one. What follows is the recovery. */
+export function findLateHealMs(heals: readonly Heal[], { fromMs, toMs }: Interval): number | undefined {
+  return findLastHeal(heals, { fromMs: (fromMs + toMs) / 2, toMs })?.atMs;
+}
