@@ -51,6 +51,8 @@ const WITH_MOCKS = [
   'src/infra/setup/podman.test.ts',
   'src/infra/setup/without-mmdebstrap.test.ts',
   'src/vitest.test.ts',
+  'src/verdict/judge/crashes.test.ts',
+  'src/cli/run/several-runs.test.ts',
   'src/cli/audit/drill.test.ts',
   'src/cli/scenarios/validate-images.test.ts',
   'src/commands/request/dead-routes.test.ts',

@@ -3,10 +3,10 @@ import { EnvironmentError, InterruptedError, UsageError, type ChaosError } from 
 import { packageVersion } from '../core/paths.js';
 import { endWith, failureOf } from './ending.js';
 
-function end(failure: ChaosError | null, json = false) {
+function end(failure: ChaosError | null, json = false, exitCode = 1) {
   const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
   onTestFinished(() => write.mockRestore());
-  const ending = { exitCode: 1 as const, failure, resume: 'again', document: { runs: 2 }, summary: () => 'two runs\n' };
+  const ending = { exitCode, failure, resume: 'again', document: { runs: 2 }, summary: () => 'two runs\n' };
   return { ...endWith(ending, json), stderr: write.mock.calls.map(([text]) => String(text)).join('') };
 }
 
@@ -23,9 +23,13 @@ it('says last how to go on after Ctrl-C, which is no error', () => {
 });
 
 it('keeps stdout to the one document after an error', () => {
-  const { exitCode, stdout, stderr } = end(new EnvironmentError('no engine', { hint: 'Start it.' }), true);
+  const { exitCode, stdout, stderr } = end(new EnvironmentError('no engine', { hint: 'Start it.' }), true, 0);
   expect([exitCode, JSON.parse(stdout)]).toEqual([3, { harnessVersion: packageVersion(), runs: 2 }]);
   expect(stderr).toBe('error: no engine\n  Start it.\n\nTo resume: again\n');
+});
+
+it('lets no error hide a proven failure', () => {
+  expect(end(new EnvironmentError('no engine')).exitCode).toBe(1);
 });
 
 it('has no summary for bad usage', async () => {

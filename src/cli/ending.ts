@@ -3,12 +3,13 @@ import { asChaosError, ExitCode, type ChaosError } from '../core/errors.js';
 import { terminalWidth, useColor } from './run/screen.js';
 import type { CommandResult } from './scenarios/list.js';
 import { formatError } from './messages.js';
+import { foldExitCodes } from './exit-code.js';
 
 export type SummaryScreen = { width: number; color: boolean };
 
 /** How a long command has ended. */
 interface Ending {
-  /** That of its runs. The code of `failure` takes precedence. */
+  /** That of its runs. It is folded with the code of `failure`. */
   exitCode: ExitCode;
   /** What ended it early. */
   failure?: ChaosError | null;
@@ -39,5 +40,5 @@ export function endWith({ exitCode, failure, resume, document, summary }: Ending
   if (json) process.stderr.write(next);
   const screen = { width: terminalWidth(process.stdout), color: useColor(process.stdout) };
   const stdout = json ? formatJson(document) : `\n${summary(screen)}${next}`;
-  return { exitCode: failure?.exitCode ?? exitCode, stdout };
+  return { exitCode: failure ? foldExitCodes([exitCode, failure.exitCode]) : exitCode, stdout };
 }

@@ -10,8 +10,8 @@ const run = (verdict: Verdict, failure: ChaosError | null = null) => ({ result: 
 const OUTCOMES = [
   [run('inconclusive', new InterruptedError()), 130],
   [run('error', new UsageError('bad')), 64],
-  [run('error'), 3],
   [run('fail'), 1],
+  [run('error'), 3],
   [run('inconclusive'), 2],
   [run('pass'), 0],
 ] as const;
@@ -27,6 +27,7 @@ it.each(OUTCOMES.map(([outcome, code], index) => ({ outcome, code, index })))(
 it.each([
   ['a skipped run', run('skipped'), 2],
   ['a failure that was proven before the machine gave up', run('fail', new BaselineError('slow')), 1],
+  ['a failure whose report could not be written', run('fail', new EnvironmentError('full')), 1],
   ['a pass whose report could not be written', run('pass', new EnvironmentError('full')), 3],
 ])('%s has its own code', (_what, outcome, code) => {
   expect(exitCodeOf([outcome])).toBe(code);

@@ -1,27 +1,29 @@
 import { ExitCode, type ChaosError } from '../core/errors.js';
+import { foldVerdicts, WORST_FIRST } from '../verdict/checks/fold.js';
+import type { Verdict } from '../verdict/checks/result.js';
 import type { RunResult } from '../verdict/explain/run-result.js';
+
+const CODES: Readonly<Record<Verdict, ExitCode>> = {
+  pass: ExitCode.pass,
+  fail: ExitCode.violated,
+  error: ExitCode.environment,
+  inconclusive: ExitCode.inconclusive,
+  skipped: ExitCode.inconclusive,
+};
 
 /** The exit code of one verdict. Apart from `run`, whose modules take a second to load: `replay` needs few of them. */
 export function exitCodeOfVerdict({ verdict }: Pick<RunResult, 'verdict'>): ExitCode {
-  switch (verdict) {
-    case 'pass':
-      return ExitCode.pass;
-    case 'fail':
-      return ExitCode.violated;
-    case 'error':
-      return ExitCode.environment;
-    case 'inconclusive':
-    case 'skipped':
-      return ExitCode.inconclusive;
-  }
+  return CODES[verdict];
 }
 
-/** The worst outcome decides: an error of the harness, then a failed check, then inconclusive. */
+/** Ctrl-C and bad usage decide first, and then the worst verdict. */
+export function foldExitCodes(codes: readonly ExitCode[]): ExitCode {
+  const verdicts = WORST_FIRST.filter((verdict) => codes.includes(CODES[verdict]));
+  return [ExitCode.interrupted, ExitCode.usage].find((code) => codes.includes(code)) ?? CODES[foldVerdicts(verdicts)];
+}
+
+/** The exit code of several runs, and of the errors that have ended some of them early. */
 export function exitCodeOf(outcomes: readonly { result: RunResult; failure: ChaosError | null }[]): ExitCode {
-  // A run that could not go on may have proven a failure by then.
-  const codes = outcomes.map(({ result, failure }) =>
-    failure && failure.exitCode !== ExitCode.inconclusive ? failure.exitCode : exitCodeOfVerdict(result),
-  );
-  const order = [ExitCode.interrupted, ExitCode.usage, ExitCode.environment, ExitCode.violated, ExitCode.inconclusive];
-  return order.find((code) => codes.includes(code)) ?? ExitCode.pass;
+  const codes = outcomes.flatMap(({ result, failure }) => [exitCodeOfVerdict(result), failure?.exitCode ?? []].flat());
+  return foldExitCodes(codes);
 }

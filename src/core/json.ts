@@ -15,3 +15,13 @@ export function parseAnswer(text: string, source: string, reviver?: (key: string
     });
   }
 }
+
+/** Parses a value that anyone may have written, such as a key of the DCS. Undefined if it is not JSON. */
+export function parseIfJson(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch (error) {
+    if (error instanceof SyntaxError) return undefined;
+    throw error;
+  }
+}

@@ -2,6 +2,7 @@ import { isDeciding } from '../drills/registry.js';
 import { allDrills, type AuditResult } from '../result.js';
 import { isUnsettled } from './stakes.js';
 import { isOpenWithoutDrills } from '../../rules/weigh/untested.js';
+import { foldVerdicts } from '../../verdict/checks/fold.js';
 
 export type Judged = Pick<
   AuditResult,
@@ -30,13 +31,17 @@ export function lacksSource({ subject, files }: Pick<Judged, 'subject' | 'files'
 
 export function verdictOf(judged: Judged): AuditResult['verdict'] {
   const { state, objectives, error } = judged;
-  if (objectives.some((one) => one.state === 'missed')) return 'fail';
   const deciding = allDrills(judged).filter(({ name }) => isDeciding(name));
-  if (error !== undefined || deciding.some((one) => one.state === 'error')) return 'error';
-  if (state === 'static') return objectives.some(isOpenWithoutDrills) ? 'inconclusive' : 'pass';
   const isOpen =
-    deciding.some((one) => one.state !== 'passed' && one.state !== 'harm') ||
-    allDrills(judged).some(({ measures }) => measures.some(isUnsettled)) ||
-    objectives.some((one) => one.state === 'unknown');
-  return isOpen || state === 'incomplete' ? 'inconclusive' : 'pass';
+    state === 'static'
+      ? objectives.some(isOpenWithoutDrills)
+      : state === 'incomplete' ||
+        deciding.some((one) => one.state !== 'passed' && one.state !== 'harm') ||
+        allDrills(judged).some(({ measures }) => measures.some(isUnsettled)) ||
+        objectives.some((one) => one.state === 'unknown');
+  return foldVerdicts([
+    objectives.some((one) => one.state === 'missed') ? 'fail' : 'pass',
+    error !== undefined || deciding.some((one) => one.state === 'error') ? 'error' : 'pass',
+    isOpen ? 'inconclusive' : 'pass',
+  ]);
 }

@@ -1,6 +1,7 @@
 import type { EffectiveConfig, NewEvent, RunPhase, RunStart } from '../../history/events.js';
 import type { Failure } from './failures.js';
 import { withServiceEnds } from './served-until.js';
+import { findMax, findMin } from '../../core/extremes.js';
 
 /** What a report has to know besides the events. */
 export interface Circumstances extends Pick<RunStart, 'versions' | 'nodes' | 'load'> {
@@ -35,7 +36,7 @@ export function failoverHistory(
   failures: readonly Failure[],
   { scenario, versions, nodes, load, config, toWall, endMs }: Circumstances,
 ): NewEvent[] {
-  const fromMs = Math.min(...events.map(({ t }) => t));
+  const fromMs = findMin(events.map(({ t }) => t));
   const start: NewEvent[] = [
     {
       kind: 'run-start',
@@ -56,7 +57,7 @@ export function failoverHistory(
     ['faults', failures[0]?.t ?? endMs],
     ['drain', endMs],
     ['final-read', finalRead],
-    ['tear-down', Math.max(finalRead, ...events.map(({ t }) => t)) + 1],
+    ['tear-down', findMax([finalRead, ...events.map(({ t }) => t)]) + 1],
   ];
   const all: NewEvent[] = [
     ...start,

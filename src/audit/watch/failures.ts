@@ -1,6 +1,7 @@
 import type { EffectiveConfig, NewEvent } from '../../history/events.js';
 import type { FailureMode } from '../../history/failure-mode.js';
 import { refusedFrom } from './served-until.js';
+import { findMin } from '../../core/extremes.js';
 
 /** What happened to a leader before it lost its key, as far as it can be seen from outside. */
 export interface Failure {
@@ -186,8 +187,8 @@ function beginningOf(
   const failed = attempts.filter(({ t, outcome, code }) => t > lastGood.t && outcome !== 'ok' && code !== 'ABANDONED');
   const [first] = failed;
   if (!first) return null;
-  const lostMs = Math.min(...losses.map(({ t }) => t).filter((t) => t > lastGood.t));
-  const begunMs = Math.max(lastGood.t, Math.min(...failed.map((attempt) => refusedFrom(attempt, lostMs))));
+  const lostMs = findMin(losses.map(({ t }) => t).filter((t) => t > lastGood.t));
+  const begunMs = Math.max(lastGood.t, findMin(failed.map((attempt) => refusedFrom(attempt, lostMs))));
   const beginning = lostMs <= begunMs ? { t: lostMs, unc: 0 } : between(lastGood.t, begunMs);
   return { ...beginning, code: first.code ?? '' };
 }

@@ -1,4 +1,5 @@
 import type { NewEvent, Write } from '../../history/events.js';
+import { findMin } from '../../core/extremes.js';
 
 type NewWrite = Extract<NewEvent, { kind: 'write' }>;
 
@@ -30,7 +31,7 @@ export function withServiceEnds(events: readonly NewEvent[], intervalMs: number)
 
 /** From when on the next attempt after this one's answer was not served. */
 function nextStart(writes: readonly NewWrite[], { t }: NewWrite, lostMs: number): number {
-  return Math.min(...writes.filter(({ startMs }) => startMs > t).map((write) => refusedFrom(write, lostMs)));
+  return findMin(writes.filter(({ startMs }) => startMs > t).map((write) => refusedFrom(write, lostMs)));
 }
 
 /** What a client sees of a session that its server ends. */
@@ -52,5 +53,5 @@ export function refusedFrom(attempt: Pick<NewWrite, 'startMs' | 't' | 'stage' | 
 /** When the next session of the same writer was closed. */
 function firstLoss(events: readonly NewEvent[], { t, writer }: NewWrite): number {
   const lost = events.filter((event) => event.kind === 'session-lost' && event.writer === writer && event.t > t);
-  return Math.min(...lost.map((event) => event.t));
+  return findMin(lost.map((event) => event.t));
 }

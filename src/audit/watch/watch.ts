@@ -35,6 +35,7 @@ import { notesOnUnread, readWal, withStreams } from './wal-watch.js';
 import { WatchPace } from './watch-pace.js';
 import { cancelWaitingCommits } from '../../commands/hatest/backend-limit.js';
 import type { Running } from '../../cluster/components/known-bugs/bug.js';
+import { findMax, findMin } from '../../core/extremes.js';
 
 export interface WatchOptions {
   cluster: FoundCluster;
@@ -190,7 +191,7 @@ export class Watch {
       text: describeForecast(this.state, surroundings),
       warnings: warningsOf(this.state, routeStates, this.options, troubles.lasting),
       notes: [...notesOf(this.state, this.options), ...notesOnUnread(reading)],
-      dueInMs: Math.min(...troubles.doubtful.map(({ dueInMs }) => dueInMs)),
+      dueInMs: findMin(troubles.doubtful.map(({ dueInMs }) => dueInMs)),
     };
   }
 
@@ -293,7 +294,7 @@ export class Watch {
         event.kind === 'write' && event.writer === writer && event.seq > 0 ? event.seq : [],
       );
       if (settings.readOnly || own.length === 0) return [];
-      return [{ writer, run, fromSeq: Math.min(...own), toSeq: Math.max(...own) }];
+      return [{ writer, run, fromSeq: findMin(own), toSeq: findMax(own) }];
     });
   }
 

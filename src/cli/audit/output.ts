@@ -47,10 +47,6 @@ export async function endAudit(
   if (junit !== undefined) await writeWhole(junit, renderJUnit(result));
   if (sarif !== undefined) await write(sarif, renderSarif(result));
   const summary = (screen: SummaryScreen): string => renderTerminal(result, { ...screen, report, verbose });
-  // A cluster that a drill has left broken is a verdict on it.
-  const isVerdict =
-    ['CLUSTER_BROKEN', 'ARCHIVE_FAILS', 'UNPREDICTED_HARM', 'ROUTE_DOWN'].includes(failure?.code ?? '') &&
-    result.verdict === 'fail';
   const unaccepted = failOn === undefined || failure || result.verdict === 'error' ? [] : unacceptedIn(result, failOn);
   const exitCode = unaccepted.length > 0 ? ExitCode.violated : exitCodeOfVerdict(result);
   const why = ({ width }: { width: number }): string => {
@@ -58,11 +54,10 @@ export async function endAudit(
     return unaccepted.length === 0 ? '' : `\n${wrap(text, width).join('\n')}\n`;
   };
   if (json) process.stderr.write(why({ width: Infinity }));
-  const ended = endWith(
+  return endWith(
     { exitCode, failure, resume, document: result, summary: (screen) => summary(screen) + why(screen) },
     json,
   );
-  return isVerdict ? { ...ended, exitCode } : ended;
 }
 
 export function listenerOf(spread: SpreadOptions, report: string, verbose = false): AuditListener {

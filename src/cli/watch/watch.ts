@@ -18,7 +18,7 @@ import { RefusedLogins } from '../../audit/watch/refused-logins.js';
 import { formatWarning } from '../../deployment/describe.js';
 import type { Warning } from '../../audit/watch/warnings.js';
 import { Watch, type WatchOptions } from '../../audit/watch/watch.js';
-import { exitCodeOfVerdict } from '../exit-code.js';
+import { foldExitCodes, exitCodeOfVerdict } from '../exit-code.js';
 import { withPasswords } from './password.js';
 import { intervalOf } from './hatest-options.js';
 import { openHatestScreen } from './hatest-screen.js';
@@ -263,10 +263,9 @@ class Ends {
 export function resultOf(scope: string, reports: readonly Reported[], unreported: number): CommandResult {
   const codes = reports.map(exitCodeOfVerdict);
   if (unreported > 0) codes.push(ExitCode.environment);
-  const worst = [ExitCode.violated, ExitCode.environment, ExitCode.inconclusive].find((code) => codes.includes(code));
   const lines = reports.map(({ path, headline }) => `  ${shownPath(path)}/report.html  ${headline}`);
   const total = reports.length + unreported;
   const without = unreported > 0 ? `, ${unreported} without a report` : '';
   const count = `${total} ${total === 1 ? 'failover' : 'failovers'} of ${scope}${without}`;
-  return { exitCode: worst ?? ExitCode.pass, stdout: `\n${[count, ...lines].join('\n')}\n` };
+  return { exitCode: foldExitCodes([ExitCode.pass, ...codes]), stdout: `\n${[count, ...lines].join('\n')}\n` };
 }

@@ -18,6 +18,7 @@ import {
   type Measure,
   type Round,
 } from './campaign.js';
+import { foldVerdicts } from '../../verdict/checks/fold.js';
 
 /** Derives all results from a campaign's rounds. Pure: the same rounds always give the same result. */
 export function analyse(
@@ -54,7 +55,7 @@ export function analyse(
       campaign.cells.flatMap(({ rounds }) => rounds),
     ),
     versions: commonVersions(campaign),
-    verdict: ending.stoppedBy === undefined ? verdictOf(counts, comparison, lacksAnswer) : ('error' as const),
+    verdict: verdictOf(counts, comparison, lacksAnswer, ending.stoppedBy !== undefined),
     counts,
     analysis,
     effects,
@@ -67,15 +68,22 @@ export function analyse(
 }
 
 /**
- * An error of the harness decides first, as with several runs. Missing rounds make the verdict inconclusive, and so
+ * Missing rounds make the verdict inconclusive, and so
  * does a cell without a timing, a comparison without an interval, or a baseline that was not saved. The exit code
  * follows from this verdict alone.
  */
-function verdictOf(counts: Counts, comparison: Comparison | null, lacksAnswer: boolean): CampaignResult['verdict'] {
-  if (counts.error > 0) return 'error';
-  if (counts.fail > 0 || comparison?.outcome === 'regression') return 'fail';
+function verdictOf(
+  counts: Counts,
+  comparison: Comparison | null,
+  lacksAnswer: boolean,
+  wasStopped: boolean,
+): CampaignResult['verdict'] {
   const open = counts.inconclusive > 0 || counts.done < counts.asked || comparison?.outcome === 'inconclusive';
-  return open || lacksAnswer ? 'inconclusive' : 'pass';
+  return foldVerdicts([
+    counts.fail > 0 || comparison?.outcome === 'regression' ? 'fail' : 'pass',
+    counts.error > 0 || wasStopped ? 'error' : 'pass',
+    open || lacksAnswer ? 'inconclusive' : 'pass',
+  ]);
 }
 
 function countsOf(rounds: readonly Round[], asked: number): Counts {

@@ -3,6 +3,7 @@ import { grouped } from '../../core/grouped.js';
 import type { Limit } from '../../verdict/report/document/model.js';
 import type { Cell, Round, RoundLimit } from './campaign.js';
 import { isUnended, wasJudged } from './round.js';
+import { foldVerdicts } from '../../verdict/checks/fold.js';
 
 /** A limit of a campaign holds for every round. The judge has decided each one, so nothing is compared here. */
 export interface CampaignLimit extends Pick<Limit, 'name' | 'verdict' | 'expected'> {
@@ -23,8 +24,7 @@ export function foldLimits(cells: readonly Cell[]): CampaignLimit[] {
   return cells.flatMap(({ name: cell, rounds }) => {
     const all = rounds.filter(wasJudged).flatMap((round) => (round.limits ?? []).map((limit) => ({ ...limit, round })));
     return [...grouped(all, ({ name }) => name)].flatMap(([name, results]) => {
-      const verdict =
-        (['fail', 'inconclusive'] as const).find((one) => results.some((r) => r.verdict === one)) ?? 'pass';
+      const verdict = foldVerdicts(results.map((one) => one.verdict));
       const deciding = results.filter((one) => one.verdict === verdict);
       const [shown] = deciding.toSorted((a, b) => (rank(b, b.round) ?? 0) - (rank(a, a.round) ?? 0));
       // Which node led, and on which timeline, differs from round to round.

@@ -22,8 +22,11 @@ export const NO_END = 'the write outage did not end, or could not be measured';
  * Why the times of a run do not enter a distribution; null if they do. Those of a failed run do, since a long outage is
  * a measurement too. So do those of a busy machine, since a failover consists mostly of timers.
  */
-export function leftOutBecause(result: Pick<RunResult, 'verdict' | 'cause' | 'checks' | 'timings'>): string | null {
-  const { verdict, cause, checks, timings } = result;
+export function leftOutBecause(
+  result: Pick<RunResult, 'verdict' | 'cause' | 'checks' | 'timings' | 'crashes'>,
+): string | null {
+  const { verdict, cause, checks, timings, crashes } = result;
+  if (crashes) return 'timings: the judge crashed';
   const doubts = checks.filter(isDoubt);
   // A note on the harness's own connections still means that a part of the outage may be the harness's.
   const crowded = checks.filter(({ name, isNote }) => name === 'harness-load' && isNote);

@@ -19,6 +19,7 @@ import { formatRoundsCsv } from './report/csv.js';
 import { drawSeriesPage, summarizeSeries } from './report/series-page.js';
 import { CampaignStore, writeWhole } from './store.js';
 import { readStoredResult } from './stored-result.js';
+import { foldVerdicts } from '../../verdict/checks/fold.js';
 
 /** A series is one campaign for each of several scenarios, with the same configurations, and one page for all. */
 
@@ -107,9 +108,6 @@ async function listMembers(path: string): Promise<string[]> {
   return record.campaigns.map(({ directory }) => join(realpathSync(path), directory));
 }
 
-/** The worst verdict decides, as for several runs. */
-const WORST_FIRST = ['error', 'fail', 'inconclusive', 'pass'] as const;
-
 /** The result of some campaigns together. `path` is the directory of the series. */
 function joinCampaigns(
   path: string,
@@ -121,7 +119,7 @@ function joinCampaigns(
     kind: 'campaigns',
     schemaVersion: 1,
     harnessVersion: packageVersion(),
-    verdict: WORST_FIRST.find((verdict) => campaigns.some((one) => one.verdict === verdict)) ?? 'inconclusive',
+    verdict: foldVerdicts(campaigns.map(({ verdict }) => verdict)),
     headline,
     details,
     campaigns,

@@ -8,6 +8,7 @@ import { groupsOf } from './groups.js';
 import { isConclusive, spentOn } from './search.js';
 import type { Shrunk } from './shrink.js';
 import type { RunRecord } from './store.js';
+import { foldVerdicts } from '../../verdict/checks/fold.js';
 
 /** Runs that failed in the same way. Paths are relative to the search's directory. */
 export interface Failure {
@@ -118,8 +119,10 @@ export function verdictOf({
   isComplete,
   error,
 }: Pick<ExploreResult, 'failures' | 'search' | 'isComplete' | 'error'>): ExploreResult['verdict'] {
-  if (failures.length > 0) return 'fail';
-  if (error !== undefined) return 'error';
-  if (!isComplete || search === null || search.conclusive === 0) return 'inconclusive';
-  return search.conclusive / search.scenarios >= CONCLUSIVE_SHARE ? 'pass' : 'inconclusive';
+  const isConclusive = search !== null && search.conclusive / search.scenarios >= CONCLUSIVE_SHARE;
+  return foldVerdicts([
+    failures.length > 0 ? 'fail' : 'pass',
+    error === undefined ? 'pass' : 'error',
+    isComplete && isConclusive ? 'pass' : 'inconclusive',
+  ]);
 }

@@ -36,7 +36,7 @@ async function rowsAt(session: Session, table: TableName, written: readonly Writ
     const ranges = await session.query<{ first: number; last: number }>(bounded(session, selectRanges, values));
     const twice = await session.query<{ seq: number; times: number }>(bounded(session, selectDuplicates, values));
     found.present[writer] = ranges.map(({ first, last }) => [first, last]);
-    found.duplicated.push(...twice.map((row) => ({ writer, ...row })));
+    for (const row of twice) found.duplicated.push({ writer, ...row });
   }
   return found;
 }

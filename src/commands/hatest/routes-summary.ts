@@ -1,5 +1,6 @@
 import { pairOutages, type OutageEvent } from './pairing.js';
 import type { HatestSummary, HatestVerdict } from './summary.js';
+import { foldVerdicts } from '../../verdict/checks/fold.js';
 
 /** The summary of one of several routes: that of a single target, with its name and the sum of its outages. */
 export interface RouteSummary extends HatestSummary {
@@ -21,9 +22,6 @@ export interface RoutesSummary {
   events: OutageEvent[];
 }
 
-/** The worst first. */
-const VERDICTS: readonly HatestVerdict[] = ['fail', 'inconclusive', 'pass'];
-
 /** Builds the summary of several routes from theirs. `names` are in the order of `summaries`. */
 export function summariseRoutes(names: readonly string[], summaries: readonly HatestSummary[]): RoutesSummary {
   const named = summaries.map((summary, index) => ({
@@ -31,7 +29,7 @@ export function summariseRoutes(names: readonly string[], summaries: readonly Ha
     totalOutageMs: summary.outages.reduce((sum, { durationMs }) => sum + durationMs, 0),
     ...summary,
   }));
-  const verdict = VERDICTS.find((candidate) => named.some((route) => route.verdict === candidate)) ?? 'inconclusive';
+  const verdict = foldVerdicts(named.map((route) => route.verdict));
   const causes = named.filter((route) => route.verdict === verdict && route.cause !== null);
   return {
     schemaVersion: 1,

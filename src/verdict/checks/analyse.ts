@@ -1,24 +1,26 @@
 import type { HistoryEvent } from '../../history/events.js';
 import type { Scenario } from '../../scenario/file/schema.js';
 import { indexFacts } from '../measure/events/facts.js';
-import { orElse } from '../measure/or-else.js';
 import { findNodesWithoutRewind } from '../measure/cluster/configuration.js';
 import { applyLimits, applyWithoutOptions } from './limits/apply-limits.js';
-import { listLimits, listWritten } from './limits/list-limits.js';
+import { listLimits, type LimitList } from './limits/list-limits.js';
 import { clientOutcomesOf } from './weigh-clients.js';
 import { listMeasurements, type Analysis } from '../measure/analysis.js';
+import type { LimitsInForce } from '../model/limit.js';
 
 export function analyse(written: Scenario, events: readonly HistoryEvent[]): Analysis {
   const facts = indexFacts(events, written.load);
   facts.nodesWithoutRewind = findNodesWithoutRewind(written.stack, facts.patroniNodes);
-  const list = orElse(() => listLimits(written, facts), null) ?? listWritten(written);
-  const { scenario, limits } = applyLimits(written, list);
+  const asked = lazily<{ list: LimitList; inForce: LimitsInForce }>({
+    list: () => listLimits(written, facts),
+    inForce: ({ list }) => applyLimits(written, list),
+  });
   return lazily<Analysis>({
-    ...listMeasurements(facts, scenario),
-    scenario: () => scenario,
-    limits: () => limits,
+    ...listMeasurements(facts, written),
+    scenario: () => asked.inForce.scenario,
+    limits: () => asked.inForce.limits,
     withoutObjectives: (all) => {
-      const own = applyWithoutOptions(written, list);
+      const own = applyWithoutOptions(written, asked.list);
       return own && (Object.create(all, Object.getOwnPropertyDescriptors(own)) as Analysis);
     },
     clients: clientOutcomesOf,

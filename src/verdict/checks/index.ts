@@ -37,7 +37,6 @@ import { staleWrites } from './kinds/stale-writes.js';
 import { steps } from './kinds/steps.js';
 import { subscriber } from './kinds/subscriber.js';
 import { timeline } from './kinds/timeline.js';
-import { timings } from './kinds/timings.js';
 import { twoHolders } from './kinds/two-holders.js';
 import { unexpectedWrites } from './kinds/unexpected-writes.js';
 import { writeOutage } from './kinds/write-outage.js';
@@ -89,7 +88,6 @@ export const CHECKS = [
   baseline,
   faultEffective,
   observation,
-  timings,
   harnessHealth,
   harnessLoad,
   routes,

@@ -46,4 +46,6 @@ export interface Check {
   failedOnBusyMachine?: true;
   /** It would be a fail, but this known hazard explains it, and the scenario has `knownHazards: pass`. */
   hazard?: string;
+  /** The message of the exception that the check has thrown. */
+  crash?: string;
 }

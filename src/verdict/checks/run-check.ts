@@ -5,22 +5,23 @@ import { isDispensable, listDoubts } from './doubts.js';
 import { quoteErrors } from '../measure/rejoin/quote-errors.js';
 import type { Check, Doubt } from './result.js';
 import { canTurn, decide, type Decision } from './verdict.js';
-import { orElse } from '../measure/or-else.js';
 import { sentence } from '../../core/words.js';
 
-/** Asks a check what it found, attaches the doubts, and decides. A check that crashes is inconclusive. */
+/** Asks a check what it found, attaches the doubts, and decides. A check that crashes says so. */
 export function runCheck(definition: CheckDefinition, analysis: Analysis, others: readonly Check[] = []): Check | null {
   const { name } = definition;
+  let finding: Finding | null = null;
   try {
-    const finding = find(definition, analysis, others);
+    finding = find(definition, analysis, others);
     if (!finding) return null;
-    const findDoubts = (): Doubt[] => (finding.hazard ? [] : listDoubts(definition, finding, analysis));
-    // A bug in an excuse must not lose the failure.
-    const doubts = finding.verdict === 'fail' ? orElse(findDoubts, []) : findDoubts();
+    const doubts = finding.hazard ? [] : listDoubts(definition, finding, analysis);
     const decision = decide(finding, doubts, isDispensable(definition, finding, analysis, others));
     return { name, ...describeDecision(decision, finding, doubts) };
   } catch (error) {
-    return { name, ...inconclusive('–', '–', `the check itself crashed: ${messageOf(error)}`) };
+    const crash = messageOf(error);
+    // A bug in an excuse must not lose the failure.
+    if (finding?.verdict === 'fail') return { name, ...describeDecision('fail', finding, []), crash };
+    return { name, ...inconclusive('–', '–', `the check itself crashed: ${crash}`), crash };
   }
 }
 

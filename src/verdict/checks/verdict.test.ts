@@ -81,7 +81,7 @@ describe('the verdict', () => {
     const aborted = { kind: 'aborted', id: 1, t: 0, unc: 0, src: 'runner', code: 'WAIT_TIMEOUT', message } as const;
     expect(causeOf('error', [], { ...aborted, reason: 'error' })).toBe('Waited 90 s for a leader.');
   });
-  it('of a run that was broken off judges nothing', () => {
+  it('of a run that was broken off judges only the harm that was seen', () => {
     const base = {
       kind: 'aborted',
       t: AT.firstAck,
@@ -90,15 +90,16 @@ describe('the verdict', () => {
       code: 'X',
       message: 'the disk is full',
     } as const;
-    const run = (reason: 'error' | 'interrupted') =>
+    const run = (reason: 'error' | 'interrupted', lost = 0) =>
       judge(
         scenario(),
-        leaderKill({ lost: 5 })
+        leaderKill({ lost })
           .add({ ...base, reason })
           .events(),
       );
     expect(run('error')).toMatchObject({ verdict: 'error', interrupted: false, cause: 'The disk is full.' });
-    expect(run('interrupted')).toMatchObject({ verdict: 'inconclusive', interrupted: true });
+    expect(run('error', 5)).toMatchObject({ verdict: 'fail', causes: [{ check: 'lost-writes' }] });
+    expect(run('interrupted', 5)).toMatchObject({ verdict: 'inconclusive', interrupted: true });
   });
 });
 

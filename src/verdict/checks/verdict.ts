@@ -5,6 +5,7 @@ import type { Check, CheckVerdict, Doubt, Verdict } from './result.js';
 import type { Analysis } from '../measure/analysis.js';
 import { findDefinition, hasTag } from './index.js';
 import { sentence } from '../../core/words.js';
+import { foldVerdicts } from './fold.js';
 
 /** A note is an inconclusive check that the run can do without. */
 export type Decision = CheckVerdict | 'note';
@@ -22,7 +23,7 @@ export function canTurn({ explainsMs = Infinity }: Doubt, { excessMs = 0 }: Find
 
 /**
  * The failures that fail a run although it was aborted: any in a drill, of a cluster that did not form, or after the
- * machine gave up, and else only the user's own test.
+ * machine gave up, and else only the user's own test, and harm to the data that was seen.
  * A failed clean-up must not hide the error that ended the run.
  */
 export function listStandingFailures({ facts: { aborted }, scenario }: Analysis, checks: readonly Check[]): Check[] {
@@ -30,7 +31,9 @@ export function listStandingFailures({ facts: { aborted }, scenario }: Analysis,
   const failed = checks.filter(({ name, verdict }) => verdict === 'fail' && name !== 'nothing-left-behind');
   if (aborted.noCluster) return [...failed, ...checks.filter(dependsOnFiles)];
   if (scenario.expect.drill || aborted.reason === 'inconclusive') return failed;
-  return failed.filter(({ name }) => name === 'assertions');
+  const isSeenHarm = ({ name, evidence }: Check): boolean =>
+    hasTag(name, 'ledger', 'split-brain') && evidence.length > 0;
+  return failed.filter((check) => check.name === 'assertions' || (aborted.reason === 'error' && isSeenHarm(check)));
 }
 
 /** Whether the check found a failure that may come from a difference between the test cluster and the user's. */
@@ -44,8 +47,7 @@ export function dependsOnFiles({ found, doubts = [] }: Check): boolean {
  */
 export function mergeVerdicts(checks: readonly Check[], aborted: Aborted | null): Verdict {
   if (aborted) return aborted.reason === 'interrupted' ? 'inconclusive' : aborted.reason;
-  if (checks.some((check) => check.verdict === 'fail')) return 'fail';
-  return checks.length === 0 || checks.some(isDoubt) ? 'inconclusive' : 'pass';
+  return foldVerdicts(checks.map(({ verdict, isNote }) => (isNote ? 'pass' : verdict)));
 }
 
 /** Whether the check leaves the run undecided. A note does not. */

@@ -1,10 +1,9 @@
 import type { Analysis } from '../measure/analysis.js';
-import { diagnose, NO_DIAGNOSIS, type Diagnosis } from './cause/diagnose.js';
+import { diagnose, type Diagnosis } from './cause/diagnose.js';
 import { formatRemedies, splitRemedies } from './cause/remedy.js';
 import { sentence } from '../../core/words.js';
 import { hasTag } from '../checks/index.js';
 import type { BugOfRun } from './known-bugs.js';
-import { orElse } from '../measure/or-else.js';
 import type { RunResult } from './run-result.js';
 import { tellingCheck } from '../checks/verdict.js';
 import type { FileWarning, FixAdvice, Mistake } from '../../scenario/file/files-say.js';
@@ -39,7 +38,7 @@ export function explainCause(analysis: Analysis, checks: readonly Check[], bugs:
   const failed = checks.filter(({ verdict }) => verdict === 'fail');
   const names = failed.map(({ name }) => name);
   const diagnoseCheck = (check: Check | undefined): (Diagnosis & { check: Check })[] =>
-    check ? [{ check, ...orElse(() => diagnose(analysis, check, names), NO_DIAGNOSIS) }] : [];
+    check ? [{ check, ...diagnose(analysis, check, names) }] : [];
   const all = diagnoseCheck(tellingCheck('fail', failed));
   const [first] = all;
   if (!first) return {};

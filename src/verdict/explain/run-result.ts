@@ -72,6 +72,8 @@ export interface RunResult extends PackagesOfRun, VersionStamp {
   /** Why it is not a pass, in one sentence; null for a pass. */
   cause: string | null;
   interrupted: boolean;
+  /** The parts of the judge that threw. The fields that they would have filled are absent, null or 0. */
+  crashes?: Crash[];
   /** Present where the user's test on this run failed. */
   testErrors?: TestError[];
   /** The steps came from a user's test of an application. */
@@ -221,4 +223,9 @@ export interface RunResult extends PackagesOfRun, VersionStamp {
       idleShare?: number;
     };
   };
+}
+
+export interface Crash {
+  part: string;
+  message: string;
 }

@@ -4,7 +4,6 @@ import { dominantPhase } from './dominant-phase.js';
 import type { FailoverFacts } from '../measure/failover/failovers.js';
 import { boundedOutage } from '../model/predictions.js';
 import { whatIf } from './what-if.js';
-import { orElse } from '../measure/or-else.js';
 import { outageTotals } from '../measure/outage/outage-totals.js';
 import type { Failover, Timings } from '../measure/results.js';
 import { missedPromotion } from '../measure/failover/promotion.js';
@@ -12,7 +11,7 @@ import { findEndlessOutage } from '../measure/outage/endless.js';
 import { findWorstCase } from '../measure/outage/summaries.js';
 import { writeTimings, readTimings, phaseTimings, outageLength, intervalOf } from '../measure/timings.js';
 
-const UNKNOWN_TIMINGS: Timings = {
+export const UNKNOWN_TIMINGS: Timings = {
   writeOutageMs: null,
   writeOutage: null,
   writeOutagePredicted: null,
@@ -24,10 +23,10 @@ const UNKNOWN_TIMINGS: Timings = {
   dominant: null,
 };
 
-/** The timings of run.json. A part that crashes is unknown, and leaves the others as they are. */
+/** The timings of run.json. */
 export function timingsOf(analysis: Analysis): Timings {
   const parts = [writeTimings, readTimings, phaseTimings, worstCaseTimings, explanationOf];
-  return parts.reduce((all, part) => ({ ...all, ...orElse(() => part(analysis), {}) }), UNKNOWN_TIMINGS);
+  return parts.reduce((all, part) => ({ ...all, ...part(analysis) }), UNKNOWN_TIMINGS);
 }
 
 function worstCaseTimings(analysis: Analysis): Partial<Timings> {
@@ -66,17 +65,13 @@ export function failoverResult(analysis: Analysis, failover: FailoverFacts): Fai
     writeOutageBetween: outage.between,
     milestones,
     phases,
-    dominant: orElse(
-      () =>
-        dominantPhase({
-          facts: analysis.facts,
-          heals: analysis.heals,
-          heldShutdowns: analysis.heldShutdowns,
-          predictions,
-          phases,
-          milestones,
-        }),
-      null,
-    ),
+    dominant: dominantPhase({
+      facts: analysis.facts,
+      heals: analysis.heals,
+      heldShutdowns: analysis.heldShutdowns,
+      predictions,
+      phases,
+      milestones,
+    }),
   };
 }

@@ -43,10 +43,9 @@ import { findRestartNote } from '../measure/cluster/restarts.js';
 import { describeUntestedVersions, describeUnsupportedPair } from '../../cluster/components/patroni/versions.js';
 import { idleUnitOf } from '../measure/cluster/supervisor.js';
 import { describeCutOff } from '../../history/cluster-state.js';
-import { orElse } from '../measure/or-else.js';
-import { failoverResult, timingsOf } from '../explain/timings.js';
+import { failoverResult, timingsOf, UNKNOWN_TIMINGS } from '../explain/timings.js';
 import { collectDecisions } from '../explain/decisions/decisions.js';
-import { explainCause, joinCauses, type Explanation } from '../explain/explain-cause.js';
+import { explainCause, joinCauses } from '../explain/explain-cause.js';
 import { detectAttach, formatServiceOptions } from '../../scenario/clients/service/options.js';
 import { pickWorse } from '../checks/limits/objectives.js';
 import { listOutageSummaries } from '../measure/outage/summaries.js';
@@ -54,53 +53,65 @@ import { listNotTested } from '../explain/not-tested.js';
 import type { Check } from '../checks/result.js';
 import { analyse } from '../checks/analyse.js';
 import { intervalOf } from '../measure/timings.js';
+import { Crashes } from './crashes.js';
 
-const UNSUMMARIZED = 'The run could not be summarized.';
-const UNEXPLAINED: Explanation = {};
-const UNKNOWN_LEADER = { before: null, after: null, timelineBefore: null, timelineAfter: null };
+/** What run.json has in place of a required field whose part has crashed. No report shows it. */
+const CRASHED = {
+  leader: { before: null, after: null, timelineBefore: null, timelineAfter: null },
+  reads: { attempted: 0, succeeded: 0, byNode: {}, maxStalenessMs: null },
+  splitBrain: { staleWrites: 0, routedStaleWrites: 0, dualWritableMs: 0, nodes: [] },
+  misroutes: { writeSessionsOnReplica: 0, readSessionsOnPrimary: 0 },
+  rejoin: { node: null, means: 'none', ms: null, evidence: [] },
+  harness: { maxLoopDelayMs: 0, gaps: 0, skippedAttempts: 0, phasesMs: {}, overheadMs: 0 },
+} satisfies Partial<RunResult>;
 
 /**
- * Judges a history against its scenario. Pure: the same history always gives the same result. A bug in one part makes
- * the checks that need it inconclusive; the other checks stand. `harnessVersion` is the caller's release.
+ * Judges a history against its scenario. Pure: the same history always gives the same result. A part that throws is
+ * named in the result, and the run does not pass. `harnessVersion` is the caller's release.
  */
 export function judge(written: Scenario, events: readonly HistoryEvent[], harnessVersion?: string): RunResult {
-  const analysis = analyse(written, events);
-  const { facts, scenario } = analysis;
+  const crashes = new Crashes();
+  const { attempt } = crashes;
+  const analysis = attempt('events', () => analyse(written, events)) ?? analyse(written, []);
+  const { facts } = analysis;
+  const scenario = attempt('limits', () => analysis.scenario) ?? written;
+  const withoutObjectives = attempt('limits', () => analysis.withoutObjectives) ?? null;
   const checks: Check[] = [];
   for (const definition of CHECKS) {
-    const own = hasTag(definition.name, 'objective') ? analysis.withoutObjectives : null;
-    const check = pickWorse(runCheck(definition, analysis, checks), own && runCheck(definition, own, checks));
+    const own = hasTag(definition.name, 'objective') ? withoutObjectives : null;
+    const run = (view: Analysis): Check | null => crashes.note(runCheck(definition, view, checks));
+    const check = pickWorse(run(analysis), own && run(own));
     const hasFound = check && (check.verdict === 'fail' || dependsOnFiles(check));
     if (check && (!neverBegan(facts) || (hasTag(definition.name, 'before-load') && hasFound))) checks.push(check);
   }
   const placed = events.find((event) => event.kind === 'placement');
   const compared = events.findLast((event) => event.kind === 'state-compared');
-  const standing = listStandingFailures(analysis, checks);
+  const standing = attempt('verdict', () => listStandingFailures(analysis, checks)) ?? [];
   const [deciding, aborted] = standing.length > 0 ? [standing, null] : [checks, facts.aborted];
   const verdict = mergeVerdicts(deciding, aborted);
   const { ignoredLines } = facts.aborted?.noCluster ?? facts.start ?? {};
-  const measured = orElse(() => dataIn(analysis), {});
-  const knownBugs = orElse(() => knownBugsOf(analysis, checks), []);
-  const outageLimitMs = findOutageLimitMs(analysis, checks);
+  const measured = attempt('data', () => dataIn(analysis));
+  const knownBugs = attempt('knownBugs', () => knownBugsOf(analysis, checks)) ?? [];
+  const outageLimitMs = attempt('limits', () => findOutageLimitMs(analysis, checks));
   const unsupportedVersions = facts.start && describeUnsupportedPair(facts.start.versions);
   const untestedVersions = facts.start && describeUntestedVersions(facts.start.versions);
-  const restart = orElse(() => findRestartNote(analysis), undefined);
+  const restart = attempt('restart', () => findRestartNote(analysis));
   const cause = causeOf(verdict, deciding, aborted);
   const failures = verdict === 'inconclusive' ? listDoubtedFailures(checks) : deciding;
-  const explained = aborted ? UNEXPLAINED : orElse(() => explainCause(analysis, failures, knownBugs), UNEXPLAINED);
-  const { cause: wholeCause, remedy } = joinCauses(cause ?? '', explained.causes ?? []);
+  const explained = aborted ? undefined : attempt('causes', () => explainCause(analysis, failures, knownBugs));
+  const { cause: wholeCause, remedy } = joinCauses(cause ?? '', explained?.causes ?? []);
   const missed = verdict === 'pass' ? [] : listMissed(checks);
-  const decisions = orElse(() => collectDecisions(analysis, missed, `${wholeCause} ${remedy}`), undefined);
-  const summary = orElse(() => summarizeRun(analysis, verdict, checks), { headline: UNSUMMARIZED });
-  const openPoints = aborted ? {} : orElse(() => listOpenPoints(analysis, checks, explained.causes), {});
-  const notTested = [...(openPoints.notTested ?? []), ...orElse(() => listNotTested(analysis), [])];
+  const decisions = attempt('decisions', () => collectDecisions(analysis, missed, `${wholeCause} ${remedy}`));
+  const summary = attempt('details', () => summarizeRun(analysis, verdict, checks)) ?? { headline: '' };
+  const openPoints = aborted ? {} : attempt('questions', () => listOpenPoints(analysis, checks, explained?.causes));
+  const notTested = [...(openPoints?.notTested ?? []), ...(attempt('notTested', () => listNotTested(analysis)) ?? [])];
   const cutOff = describeCutOff(compared?.differences);
   const result: RunResult = {
     schemaVersion: 1,
     ...(harnessVersion !== undefined && stampVersion(harnessVersion, events.slice(0, 1))),
     scenario: scenario.name,
     title: scenario.title,
-    act: orElse(() => adviceOf(analysis, verdict, checks), null),
+    act: attempt('act', () => adviceOf(analysis, verdict, checks)) ?? null,
     tags: scenario.tags,
     broke: brokenPartOf(scenario),
     reference: scenario.reference ?? null,
@@ -127,14 +138,14 @@ export function judge(written: Scenario, events: readonly HistoryEvent[], harnes
     versions: facts.start?.versions ?? { patroni: '', postgresql: '', etcd: '', haproxy: '' },
     ...(facts.start?.host ? { host: facts.start.host } : {}),
     ...routeIn(facts),
-    ...orElse(() => routesIn(analysis), {}),
-    ...orElse(() => clientsIn(analysis), {}),
-    ...formatServiceOptions(analysis.scenario),
-    ...detectAttach(analysis.scenario),
-    ...orElse(() => (analysis.hungPools.length > 0 ? { hungSessions: [...analysis.hungPools] } : {}), {}),
-    ...orElse(() => (analysis.unanswered ? { unanswered: analysis.unanswered } : {}), {}),
-    ...orElse(() => (analysis.holdups.length > 0 ? { holdups: [...analysis.holdups] } : {}), {}),
-    ...(analysis.nodeErrors.length > 0 && { nodeErrors: [...analysis.nodeErrors] }),
+    ...attempt('routes', () => routesIn(analysis)),
+    ...attempt('clients', () => clientsIn(analysis)),
+    ...formatServiceOptions(scenario),
+    ...detectAttach(scenario),
+    ...attempt('hungSessions', () => analysis.hungPools.length > 0 && { hungSessions: [...analysis.hungPools] }),
+    ...attempt('unanswered', () => analysis.unanswered && { unanswered: analysis.unanswered }),
+    ...attempt('holdups', () => analysis.holdups.length > 0 && { holdups: [...analysis.holdups] }),
+    ...attempt('nodeErrors', () => analysis.nodeErrors.length > 0 && { nodeErrors: [...analysis.nodeErrors] }),
     ...(decisions && { decisions }),
     knownBugs,
     ...(unsupportedVersions && { unsupportedVersions }),
@@ -144,40 +155,37 @@ export function judge(written: Scenario, events: readonly HistoryEvent[], harnes
     ...(scenario.filesSay?.nodeNames && { nodeNames: scenario.filesSay.nodeNames }),
     ...(scenario.userOptions && { userOptions: scenario.userOptions }),
     ...(scenario.stack.project === undefined ? {} : { projectOptions: scenario.stack.project.options }),
-    ...(scenario.stack.project && facts.vipMoves.length > 0 && { virtualIps: holdingsOf(facts) }),
+    ...(scenario.stack.project &&
+      facts.vipMoves.length > 0 &&
+      attempt('virtualIps', () => ({ virtualIps: holdingsOf(facts) }))),
     ...(scenario.stack.changes === undefined ? {} : { changes: scenario.stack.changes }),
     ...(scenario.adapted && { adapted: scenario.adapted }),
     ...(placed && { placement: placed.placement }),
     ...(compared && { differences: compared.differences }),
-    settings: settingsOf(facts.config),
-    conditions: conditionsOf(scenario, { ...facts, ...measured }),
+    settings: attempt('settings', () => settingsOf(facts.config)) ?? {},
+    conditions: attempt('conditions', () => conditionsOf(scenario, { ...facts, ...measured })) ?? [],
     ...measured,
     ...dataOptionsOf(scenario.stack),
-    faults: orElse(() => analysis.injections.filter(({ command }) => !command).map(summaryOf), []),
-    ...stepsIn(facts.steps),
-    leader: orElse(() => leaderOf(analysis), UNKNOWN_LEADER),
-    timings: timingsOf(analysis),
-    failovers: orElse(() => analysis.failovers.map((one) => failoverResult(analysis, one)), []),
-    outages: orElse(() => listOutageSummaries(analysis), []),
+    faults: attempt('faults', () => analysis.injections.filter(({ command }) => !command).map(summaryOf)) ?? [],
+    ...attempt('steps', () => stepsIn(facts.steps)),
+    leader: attempt('leader', () => leaderOf(analysis)) ?? CRASHED.leader,
+    timings: attempt('timings', () => timingsOf(analysis)) ?? UNKNOWN_TIMINGS,
+    failovers: attempt('failovers', () => analysis.failovers.map((one) => failoverResult(analysis, one))) ?? [],
+    outages: attempt('outages', () => listOutageSummaries(analysis)) ?? [],
     ...(notTested.length > 0 && { notTested }),
-    writes: orElse(() => writesOf(analysis), NO_WRITES),
-    ...(facts.sites.length === 0 ? {} : { sitePromotions: orElse(() => sitePromotionsOf(analysis), []) }),
-    reads: readCountsOf(facts),
-    ...orElse(() => consumersIn(analysis), {}),
-    splitBrain: orElse(() => splitBrainResult(analysis), {
-      staleWrites: 0,
-      routedStaleWrites: 0,
-      dualWritableMs: 0,
-      nodes: [],
-    }),
-    misroutes: orElse(() => misroutesResult(analysis), { writeSessionsOnReplica: 0, readSessionsOnPrimary: 0 }),
-    rejoin: orElse(() => rejoinResult(analysis), { node: null, means: 'none', ms: null, evidence: [] }),
-    ...orElse(() => drillSummaryIn(analysis, checks), {}),
+    writes: attempt('writes', () => writesOf(analysis)) ?? NO_WRITES,
+    ...attempt('sitePromotions', () => facts.sites.length > 0 && { sitePromotions: sitePromotionsOf(analysis) }),
+    reads: attempt('reads', () => readCountsOf(facts)) ?? CRASHED.reads,
+    ...attempt('consumers', () => consumersIn(analysis)),
+    splitBrain: attempt('splitBrain', () => splitBrainResult(analysis)) ?? CRASHED.splitBrain,
+    misroutes: attempt('misroutes', () => misroutesResult(analysis)) ?? CRASHED.misroutes,
+    rejoin: attempt('rejoin', () => rejoinResult(analysis)) ?? CRASHED.rejoin,
+    ...attempt('drill', () => drillSummaryIn(analysis, checks)),
     checks,
-    ...orElse<Pick<RunResult, 'evidence'>>(() => ({ evidence: countEvidenceOf(analysis) }), {}),
-    harness: harnessOf(analysis),
+    ...attempt('evidence', () => ({ evidence: countEvidenceOf(analysis) })),
+    harness: attempt('harness', () => harnessOf(analysis)) ?? CRASHED.harness,
   };
-  return { ...result, ...orElse(() => headResult(result), { headline: UNSUMMARIZED }) };
+  return crashes.addTo({ ...result, ...attempt('headline', () => headResult(result)) });
 }
 
 /** What the heading has pushed aside opens the details: why a run was aborted, or the outage beside a test's result. */

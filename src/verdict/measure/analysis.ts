@@ -28,7 +28,6 @@ import { unansweredOf, type Unanswered } from './outage/unanswered.js';
 import { cancelledCommitsOf } from './writes/cancelled-commits.js';
 import { heldShutdownsOf, type HeldShutdown } from './failover/held-shutdown.js';
 import { holdupsOf, type Holdup } from './failover/holdups.js';
-import { orElse } from './or-else.js';
 import { measureHarmlessCut } from './failover/harmless-cut.js';
 import type { CancelledCounts, HarmlessCut } from './results.js';
 import { findNodeErrors, type NodeError } from './rejoin/node-errors.js';
@@ -116,7 +115,7 @@ export function listMeasurements(facts: Facts, scenario: Scenario): Parts<Exclud
     heldShutdowns: heldShutdownsOf,
     holdups: holdupsOf,
     harmlessCut: ({ injections }) => measureHarmlessCut(facts, injections),
-    nodeErrors: (all) => orElse(() => findNodeErrors(all), []),
+    nodeErrors: findNodeErrors,
     cancelled: cancelledCommitsOf,
     consumers: consumersOf,
     hungPools: findHungPools,

@@ -11,11 +11,6 @@ import { durationOf, totalOf, type Interval } from '../../core/interval.js';
 /** How many of the other outages run.json lists; alternating routing causes thousands. */
 const LISTED_OUTAGES = 20;
 
-/** @throws whatever keeps a measurement out of `timingsOf`. An explanation is no measurement. */
-export function measureTimings(analysis: Analysis): void {
-  for (const part of [writeTimings, readTimings, phaseTimings]) part(analysis);
-}
-
 export function writeTimings({ outage, facts, machine }: Analysis): Partial<Timings> {
   const listed = [...outage.others].sort((a, b) => durationOf(b) - durationOf(a)).slice(0, LISTED_OUTAGES);
   return {

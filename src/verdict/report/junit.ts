@@ -53,6 +53,7 @@ function casesOf(result: RunResult, drawn: string): Case[] {
     return [{ name: 'run', outcome: 'skipped', message: `${result.verdict}: ${why}`, body: '' }, ...seen];
   }
   if (result.verdict === 'error') cases.unshift({ name: 'run', outcome: 'error', message: why, body: result.headline });
+  else if (result.crashes) cases.unshift({ name: 'run', outcome: 'error', message: result.headline, body: '' });
   else if (result.verdict === 'skipped') cases.unshift({ name: 'run', outcome: 'skipped', message: why, body: '' });
   else if (cases.length === 0) {
     cases.unshift({ name: 'run', outcome: 'skipped', message: `${result.verdict}: ${why}`, body: '' });

@@ -1,5 +1,6 @@
 import { defineCheck, inconclusive, pass } from '../check.js';
 import { firstIds } from '../../measure/events/first-ids.js';
+import { findMax } from '../../../core/extremes.js';
 
 const EXPECTED = 'event loop ≤ 100 ms or 10 % late around the ends of the outage, ≤ 1 s within';
 
@@ -17,7 +18,7 @@ export const harnessHealth = defineCheck({
     const measured = `${harness.maxLoopDelayMs.toFixed(0)} ms at most`;
     if (!harness.measured) return inconclusive(EXPECTED, '–', 'the delay of the event loop was not recorded');
     if (harness.late.length === 0) return pass(EXPECTED, measured);
-    const worst = Math.max(...harness.late.map((delay) => delay.maxMs));
+    const worst = findMax(harness.late.map((delay) => delay.maxMs));
     return inconclusive(
       EXPECTED,
       measured,

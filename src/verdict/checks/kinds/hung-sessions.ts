@@ -10,6 +10,7 @@ import { durationOf } from '../../../core/interval.js';
 import { applyWorstCase } from '../../measure/outage/route-records.js';
 import { listClientRecords } from '../../measure/routes/client-records.js';
 import { defineCheck, fail, pass, type Finding } from '../check.js';
+import { findMax } from '../../../core/extremes.js';
 
 const POOLS = [
   { port: 'write', pool: 'writer', subject: 'writeOutage' },
@@ -86,5 +87,5 @@ function judgeHang(hang: Hang, limit: Comparison | 'with-outage', analysis: Anal
 
 /** A session can hang through all outages of a downtime, and through the clean-up of a run that was cut short. */
 function measureOutageMs(analysis: Analysis): number {
-  return Math.max(findLongestDowntime(analysis)?.downMs ?? 0, ...analysis.outage.all.map(durationOf));
+  return findMax([findLongestDowntime(analysis)?.downMs ?? 0, ...analysis.outage.all.map(durationOf)]);
 }

@@ -14,6 +14,7 @@ import { plural, formatBytes } from '../../../core/units.js';
 import { formatList } from '../../../core/words.js';
 import { firstIds } from '../../measure/events/first-ids.js';
 import { isLostWithSite, expectedOf } from '../../measure/writes/expected-loss.js';
+import { findMax } from '../../../core/extremes.js';
 
 /** Acknowledged writes that the final leader does not have. */
 export const lostWrites = defineCheck({
@@ -80,7 +81,7 @@ function judgeSpan(analysis: Analysis, rpo: Comparison): Finding {
   );
   // All older data went too, however short the run's own writes were.
   if (analysis.ledger.isWiped) return fail(rpo.toString(), 'all data', describeLoss(analysis), firstIds(lost));
-  const spanMs = Math.max(0, ...spansMs);
+  const spanMs = findMax([0, ...spansMs]);
   const measured = formatLossSpan(lost.length, spanMs);
   if (rpo.holds(spanMs)) return pass(rpo.toString(), measured, firstIds(lost));
   return fail(rpo.toString(), measured, describeLoss(analysis), firstIds(lost));

@@ -30,7 +30,7 @@ export interface Diagnosis {
   isComplete?: boolean;
 }
 
-export const NO_DIAGNOSIS: Diagnosis = { links: [], sentences: [], remedies: [] };
+const NO_DIAGNOSIS: Diagnosis = { links: [], sentences: [], remedies: [] };
 
 /** Their own clause already says why the load was refused. */
 const TELL_REFUSAL: readonly BreakKind[] = ['refuses', 'connection-fails', 'in-recovery'];

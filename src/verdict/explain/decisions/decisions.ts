@@ -1,7 +1,6 @@
 import type { Analysis } from '../../measure/analysis.js';
 import { findTags, listSyncKeys } from '../../measure/cluster/sync-key.js';
 import { neverBegan, type Facts } from '../../measure/events/facts.js';
-import { orElse } from '../../measure/or-else.js';
 import type { Check } from '../../checks/result.js';
 import { chooseExcerpt, type Excerpt } from './excerpt.js';
 import { findStepsTime, listNewLines, RARE } from '../../measure/logs/new-lines.js';
@@ -61,7 +60,7 @@ export function collectDecisions(analysis: Analysis, missed: readonly Check[], c
       ...(lacksInfo && { lacksInfo }),
     };
   });
-  const excerpt = orElse(() => chooseExcerpt(analysis, missed, cause), undefined);
+  const excerpt = chooseExcerpt(analysis, missed, cause);
   const overflows = facts.logOverflows.map(({ node, t }) => ({ node, fromMs: t }));
   return {
     ...time,

@@ -7,6 +7,7 @@ import { findStepsTime, LACKS_PRIMARY, listNewLines, RARE, type NewLine } from '
 import { omitOrigin, type Quote } from '../../measure/logs/quotes.js';
 import { listRelatedSettings, quoteSettings, type QuotedSetting } from './settings.js';
 import type { Interval } from '../../../core/interval.js';
+import { findMax } from '../../../core/extremes.js';
 
 /** What is new in the logs, from the first step until the last expectation was missed. */
 export interface Excerpt extends Interval {
@@ -110,7 +111,7 @@ function listBurstStarts(lines: readonly NewLine[]): Set<NewLine> {
 
 function scoreLine(facts: Facts, line: NewLine, misses: readonly Miss[]): number {
   if (misses.some((miss) => tellsOfChange(line, miss))) return Infinity;
-  const closeness = Math.max(...misses.map((miss) => rateCloseness(line, miss)));
+  const closeness = findMax(misses.map((miss) => rateCloseness(line, miss)));
   const weights = [
     FAR + (1 - FAR) * closeness,
     BY_LEVEL[line.level],
@@ -182,7 +183,7 @@ function rateCloseness({ timesMs, fromMs, toMs }: NewLine, { change, changeLine,
 
 function dropWeak(candidates: readonly Candidate[], isInCause: (line: NewLine) => boolean): Candidate[] {
   const rivals = candidates.filter(({ line, score }) => score < Infinity && !isInCause(line));
-  const least = Math.min(ENOUGH_SCORE, LEAST_SHARE_OF_BEST * Math.max(0, ...rivals.map(({ score }) => score)));
+  const least = Math.min(ENOUGH_SCORE, LEAST_SHARE_OF_BEST * findMax([0, ...rivals.map(({ score }) => score)]));
   return candidates.filter(({ line, score }) => (score >= LEAST_SCORE || line.rarity > RARE) && score >= least);
 }
 

@@ -4,8 +4,8 @@ import type { Analysis } from '../../measure/analysis.js';
 import { settingsOf } from '../../measure/cluster/effective-settings.js';
 import type { Facts } from '../../measure/events/facts.js';
 import { formatBytes } from '../../../core/units.js';
-import { orElse } from '../../measure/or-else.js';
 import type { Logged } from '../../measure/logs/quotes.js';
+import { parseIfJson } from '../../../core/json.js';
 
 /** A limit or a timer that a quoted line is about, as it was in force when the line was logged. */
 export interface QuotedSetting {
@@ -61,6 +61,7 @@ function findParameter(facts: Facts, name: string, { node, toMs }: Line): string
 /** Patroni's dynamic configuration at that time. Undefined where the DCS was not watched. */
 export function readDynamicConfig({ dcsKeys }: Facts, ms: number): Record<string, unknown> | undefined {
   const puts = dcsKeys.filter(({ key, value }) => key === 'config' && value !== undefined);
-  const { value } = puts.findLast(({ t }) => t <= ms) ?? puts[0] ?? {};
-  return value === undefined ? undefined : orElse(() => sectionOf(JSON.parse(value)), undefined);
+  const { value = '' } = puts.findLast(({ t }) => t <= ms) ?? puts[0] ?? {};
+  const config = parseIfJson(value);
+  return config === undefined ? undefined : sectionOf(config);
 }

@@ -15,8 +15,9 @@ export interface Headline {
   tells?: 'writes' | ClientOutcome | undefined;
 }
 
-/** Whether the run ended so early that only its cause is worth telling. */
-export function hasOnlyCause({ checks, writes, cause, interrupted, noCluster }: RunResult): boolean {
+/** Whether the run ended so early, or so much of the judge may have crashed, that only its cause is worth telling. */
+export function hasOnlyCause({ checks, writes, cause, interrupted, noCluster, crashes }: RunResult): boolean {
+  if (crashes) return true;
   return interrupted || noCluster !== undefined || (cause !== null && checks.length === 0 && writes.attempted === 0);
 }
 

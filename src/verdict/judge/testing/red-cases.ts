@@ -63,12 +63,4 @@ export const RED_CASES: Record<string, RedCase[]> = {
   archiving: ARCHIVING,
   'watchdog-resets': WATCHDOG_RESETS,
   subscriber: SUBSCRIBER,
-  timings: [
-    {
-      what: 'a route whose bounds cannot be computed',
-      history: () => leaderKill({ config: { route: { name: 'new', router: 'new', write: '5000', read: '5001' } } }),
-      verdict: 'inconclusive',
-      reason: /could not be computed: this version does not know the router new/,
-    },
-  ],
 };

@@ -3,7 +3,7 @@ import type { DcsKey } from '../../../history/events.js';
 import { singleSteps } from '../../../scenario/file/steps.js';
 import type { Analysis } from '../analysis.js';
 import type { Facts } from '../events/facts.js';
-import { orElse } from '../or-else.js';
+import { parseIfJson } from '../../../core/json.js';
 
 /** Returns PostgreSQL's parameters in a dynamic configuration, or in a patch of one. */
 function extractParameters(config: unknown): Mapping {
@@ -40,5 +40,6 @@ function listDifferences(earlier: DcsKey | undefined, later: DcsKey | undefined)
 }
 
 function parseParameters(version: DcsKey | undefined): Mapping | null {
-  return orElse(() => extractParameters(JSON.parse(version?.value ?? '')), null);
+  const config = parseIfJson(version?.value ?? '');
+  return config === undefined ? null : extractParameters(config);
 }

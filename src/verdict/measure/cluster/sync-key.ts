@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { readTags } from '../../../cluster/components/patroni/tags.js';
 import type { Analysis } from '../analysis.js';
 import type { Facts } from '../events/facts.js';
+import { parseIfJson } from '../../../core/json.js';
 
 /** What Patroni's key `sync` said from `t` on. Without a leader, synchronous mode is not in force. */
 export interface SyncKey {
@@ -24,12 +25,8 @@ export function listSyncKeys({ dcsKeys }: Facts): SyncKey[] {
 }
 
 function parseSyncKey(value = '{}'): Omit<SyncKey, 't'> {
-  try {
-    const { leader, sync_standby: standbys, quorum } = valueSchema.parse(JSON.parse(value));
-    return { leader: leader || null, standbys: (standbys ?? '').split(',').filter(Boolean), quorum: quorum ?? 0 };
-  } catch {
-    return { leader: null, standbys: [], quorum: 0 };
-  }
+  const { leader, sync_standby: standbys, quorum } = valueSchema.safeParse(parseIfJson(value)).data ?? {};
+  return { leader: leader || null, standbys: (standbys ?? '').split(',').filter(Boolean), quorum: quorum ?? 0 };
 }
 
 export function findSyncKey(facts: Facts, ms: number): SyncKey | undefined {

@@ -5,6 +5,7 @@ import { formatList } from '../../../core/words.js';
 import type { Facts } from '../events/facts.js';
 import type { Injection } from '../events/injections.js';
 import { durationOf, type Interval } from '../../../core/interval.js';
+import { findMax, findMin } from '../../../core/extremes.js';
 
 /** The part of a shutdown of PostgreSQL in which it waited for a WAL sender. */
 export interface HeldShutdown extends Interval {
@@ -49,7 +50,7 @@ export function shutdownsOf({ logs, containers, firstFaultMs, load }: Facts): Sh
   return lines.filter(isRequest).map(({ node, t: fromMs }) => {
     const ends = [...lines.filter((line) => !isRequest(line)), ...containers.filter(({ action }) => action === 'die')];
     const later = ends.filter((end) => end.node === node && end.t >= fromMs).map(({ t }) => t);
-    return { node, fromMs, toMs: Math.min(Math.max(fromMs, load.toMs), ...later) };
+    return { node, fromMs, toMs: findMin([Math.max(fromMs, load.toMs), ...later]) };
   });
 }
 
@@ -88,7 +89,7 @@ function waitForSilenced({ node, fromMs, toMs }: Shutdown, { facts, injections }
   const endOf = ({ healing }: Injection): number => Math.min(toMs, healing?.t ?? Infinity);
   const held = frozen.filter((one) => endOf(one) > fromMs && !hadTimedOut(one, { node, fromMs, toMs }, facts));
   if (leader !== node || held.length === 0) return null;
-  return { node, fromMs, toMs: Math.max(...held.map(endOf)), consumers: [...new Set(held.map((one) => one.node))] };
+  return { node, fromMs, toMs: findMax(held.map(endOf)), consumers: [...new Set(held.map((one) => one.node))] };
 }
 
 function silencesConsumer({ step }: Injection): boolean {

@@ -4,6 +4,7 @@ import type { Write } from '../../../history/events.js';
 import type { ExtraRoute } from '../../../history/route.js';
 import type { Analysis } from '../analysis.js';
 import { TIMEOUT } from '../outage/outage.js';
+import { findMax } from '../../../core/extremes.js';
 
 /** What the harness itself asked of the cluster. */
 export interface HarnessLoad {
@@ -83,7 +84,7 @@ export function harnessLoadOf({ facts, scenario }: Judged): HarnessLoad | null {
   const maxServerSessions = mostAtServer({ facts, scenario }, maxHeld);
   const above = connections.filter(({ held, newPerSecond }) => held > maxHeld || newPerSecond > maxNew);
   const crowded = probes.filter((probe) => (probe.sessions ?? 0) > (maxServerSessions ?? Number.POSITIVE_INFINITY));
-  const most = (of: (one: (typeof connections)[number]) => number) => Math.max(...connections.map(of));
+  const most = (of: (one: (typeof connections)[number]) => number) => findMax(connections.map(of));
   return {
     held: most(({ held }) => held),
     maxHeld,

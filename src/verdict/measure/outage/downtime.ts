@@ -7,6 +7,7 @@ import { durationOf, totalOf, type Interval } from '../../../core/interval.js';
 import { groupOutages } from './find-outages.js';
 import { SHORT_PAUSE_MS, type Outage } from './outage.js';
 import { firstFailure, outageBounds } from './write-outage.js';
+import { findMax } from '../../../core/extremes.js';
 
 /** Write outages of one fault with only a moment between them. Their sum is held against `writeOutage`, or a drill's RTO. */
 export interface Downtime extends Outage<Write> {
@@ -36,7 +37,7 @@ export function groupByFailure<O extends Interval>(outages: readonly O[], { fact
     ...facts.steps.filter(({ stage }) => stage === 'began').map(({ t }) => t),
   ];
   return groupOutages(outages, (group, next) => {
-    const backMs = Math.max(...group.map(({ toMs }) => toMs));
+    const backMs = findMax(group.map(({ toMs }) => toMs));
     const isSoon = next.fromMs - backMs < Math.min(RECOVERED_MS, Math.max(totalOf(group), durationOf(next)));
     const latestMs = Math.min(next.toMs, next.fromMs + STEP_AHEAD_MS);
     return isSoon && !actionsMs.some((ms) => ms > backMs - STEP_AHEAD_MS && ms < latestMs);

@@ -14,6 +14,7 @@ import { readOutageOf } from '../reads/read-outage.js';
 import { findFreeingHeal } from './endless.js';
 import { recordWait, type OutageEnd, type OutageRecord } from './record.js';
 import { shareTimers, type RouteOutages } from './route-records.js';
+import { findMin } from '../../../core/extremes.js';
 
 /** The sessions of one pool that still waited for an answer when others worked again. */
 export interface HungPool {
@@ -164,7 +165,7 @@ function findStall(hangs: readonly Operation[], own: readonly Operation[], size:
     const waiting = hangs.filter((one) => one.startMs <= startMs && one.t > startMs);
     if (new Set(waiting.map(findSlot)).size < size) return [];
     const last = own.findLast(({ outcome, t }) => outcome === 'ok' && t <= startMs);
-    return [{ fromMs: last?.t ?? startMs, toMs: Math.min(...waiting.map(({ t }) => t)) }];
+    return [{ fromMs: last?.t ?? startMs, toMs: findMin(waiting.map(({ t }) => t)) }];
   });
   return longest(stalls);
 }

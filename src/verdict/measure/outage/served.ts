@@ -1,5 +1,6 @@
 import type { Write } from '../../../history/events.js';
 import type { Facts } from '../events/facts.js';
+import { findMax } from '../../../core/extremes.js';
 
 /** Probes of one outage reach their hosts within this time of each other. */
 const TOGETHER_MS = 500;
@@ -21,7 +22,7 @@ export function servedAcksOf({ acks, writes }: Pick<Facts, 'acks' | 'writes'>): 
     // The probes are numbered in the order of the list.
     const isBefore = ({ writer, startMs, t }: Write): boolean =>
       writer < ack.writer && startMs < ack.t + TOGETHER_MS && t > ack.t + HUNG_MS;
-    if (ack.host !== undefined) pastUntilMs = Math.max(pastUntilMs, ...hung.filter(isBefore).map(({ t }) => t));
+    if (ack.host !== undefined) pastUntilMs = findMax([pastUntilMs, ...hung.filter(isBefore).map(({ t }) => t)]);
     return ack.t >= pastUntilMs;
   });
 }

@@ -14,6 +14,7 @@ import { findFreeingHeal, findJudgedEnd } from './endless.js';
 import { recordWait, type OutageRecord } from './record.js';
 import { departureDuring, SHUTDOWN_MS } from './marked-down.js';
 import { bugsInForce } from '../cluster/software.js';
+import { findMax, findMin } from '../../../core/extremes.js';
 
 /** What became of the connections without a timeout that were begun during outages. */
 export interface Unanswered {
@@ -172,7 +173,7 @@ export function unansweredOf(analysis: Analysis): Unanswered | null {
 
 function describeHangs(hangs: readonly Hang[], places: Unanswered['places']): string {
   const where = places.length > MOST_NAMED ? `${places.length} ports` : formatList(places.map((place) => place.where));
-  const after = formatDuration(Math.min(...hangs.map(({ afterMs }) => afterMs)));
+  const after = formatDuration(findMin(hangs.map(({ afterMs }) => afterMs)));
   const frozen = hangs.flatMap(({ freeze }) => freeze ?? []);
   const share = frozen.length < hangs.length ? `${frozen.length} of them ` : '';
   const byDesign = hangs.every((one) => one.why) ? `since ${hangs[0]?.why}` : 'for an unknown reason';
@@ -180,7 +181,7 @@ function describeHangs(hangs: readonly Hang[], places: Unanswered['places']): st
   const connections = `${plural(hangs.length, 'connection')} without a timeout`;
   if (hangs.some(({ record }) => record.end))
     return `${connections} still hung at ${where} ${after} after the recovery, ${why}.`;
-  const longest = formatDuration(Math.max(...hangs.map(({ record }) => record.toMs - record.fromMs)));
+  const longest = formatDuration(findMax(hangs.map(({ record }) => record.toMs - record.fromMs)));
   return `${connections} waited for up to ${longest} at ${where}, while new ones got through.`;
 }
 

@@ -11,6 +11,7 @@ import { sessionTimesOf, type SessionTimes } from './session-times.js';
 import { lastBefore, lowerBound } from '../../../core/sorted.js';
 import { longest, type Interval } from '../../../core/interval.js';
 import { listRestarts } from '../events/restarts.js';
+import { findMax } from '../../../core/extremes.js';
 
 /** An outage of writes, and how long it was. */
 export interface MeasuredOutage {
@@ -179,7 +180,7 @@ function slowestRecentAnswerMs({ acks }: Facts, last: Write): number {
   const recent = acks.slice(after(last.t - RECENT_MS), after(last.t));
   // The first write of a session also opens the session, so its time is not that of a commit.
   const compared = recent.filter((ack) => ack === last || ack.nth !== 1);
-  return Math.max(...compared.map(({ t, startMs }) => t - startMs));
+  return findMax(compared.map(({ t, startMs }) => t - startMs));
 }
 
 /** Upper bound in ms on how long the service was already back before the first acknowledged write. */

@@ -4,6 +4,7 @@ import type { Write } from '../../../history/events.js';
 import { faultOf } from '../../../scenario/faults/registry.js';
 import type { Analysis } from '../analysis.js';
 import type { Injection } from '../events/injections.js';
+import { findMax, findMin } from '../../../core/extremes.js';
 
 /** A container or a host counts as healed before its proxy listens. */
 const START_MS = 5000;
@@ -25,7 +26,7 @@ export function findEarlyMisroutes(analysis: Analysis): EarlyMisroutes | undefin
   if (!(scenario.expect.drill ?? scenario.isWorstCase ?? scenario.isBuiltIn)) return undefined;
   const bursts = (routes.length === 0 ? [analysis] : routes).flatMap((route) => listBursts(route, analysis));
   if (bursts.length === 0) return undefined;
-  return { writes: [...new Set(bursts.flatMap(({ writes }) => writes))], ms: Math.max(...bursts.map(({ ms }) => ms)) };
+  return { writes: [...new Set(bursts.flatMap(({ writes }) => writes))], ms: findMax(bursts.map(({ ms }) => ms)) };
 }
 
 function listBursts(
@@ -41,7 +42,7 @@ function listBursts(
     if (fromMs === undefined) return [];
     const toMs = (injection.healed?.t ?? fromMs) + START_MS + router.noticeMs(config);
     const writes = misroutes.writes.filter(({ t }) => t >= fromMs && t <= toMs);
-    const ms = Math.max(...writes.map(({ t }) => t)) - Math.min(...writes.map(({ startMs }) => startMs));
+    const ms = findMax(writes.map(({ t }) => t)) - findMin(writes.map(({ startMs }) => startMs));
     const isShort = typeof limit === 'string' ? limit !== 'none' : limit.holds(ms);
     return writes.length > 0 && isShort ? [{ writes, ms }] : [];
   });

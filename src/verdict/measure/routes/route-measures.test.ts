@@ -20,6 +20,15 @@ function factsWith(...events: NewEvent[]): Facts {
 }
 
 describe('what is measured of a route', () => {
+  test('the reads of a long run are more than a call takes as arguments', () => {
+    const facts = indexFacts(leaderKill().events(), scenario().load);
+    const read = facts.reads.findLast(({ outcome }) => outcome === 'ok');
+    const reads = Array.from({ length: 200_000 }, () => read);
+    expect(routeReadsOf({ ...facts, reads })).toMatchObject({
+      succeeded: 200_000,
+      maxStalenessMs: expect.any(Number) as number,
+    });
+  });
   test('the time to open a session is a first write less one on an open session', () => {
     const at = (t: number, tookMs: number, seq: number) => ({ ...write, t, startMs: t - tookMs, seq });
     const ok = { outcome: 'ok', node: 'patroni1', timeline: 1 } as const;

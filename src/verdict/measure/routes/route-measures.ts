@@ -5,6 +5,7 @@ import { countAttempts } from '../outage/outage.js';
 import { STALE_MS, stalenessOf } from '../reads/reads.js';
 import type { NewSessions, RouteOutcome, RouteReads, SteadyTimes } from './route-types.js';
 import { medianOfEnough } from '../outage/session-times.js';
+import { findMax } from '../../../core/extremes.js';
 
 /** What can be measured of one route beside its outage; `facts` are those of the route. */
 
@@ -15,7 +16,7 @@ export function routeReadsOf(facts: Facts): RouteReads {
   return {
     attempted: countAttempts(facts.reads),
     succeeded: succeeded.length,
-    maxStalenessMs: staleness.length === 0 ? null : Math.max(...staleness),
+    maxStalenessMs: staleness.length === 0 ? null : findMax(staleness),
     stale: staleness.filter((ms) => ms > STALE_MS).length,
   };
 }
@@ -51,7 +52,7 @@ export function newSessionsOf({ writes }: Facts, { taken }: Leadership): NewSess
   );
   const times = opened.map(({ t }) => t);
   const perSecond = times.map((from) => times.filter((t) => t >= from && t < from + WITHIN_MS).length);
-  return { sessions: times.length, perSecond: Math.max(0, ...perSecond) };
+  return { sessions: times.length, perSecond: findMax([0, ...perSecond]) };
 }
 
 /** Whether it was the first statement of its session, the time to open which it then includes. */

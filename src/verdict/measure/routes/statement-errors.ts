@@ -4,6 +4,7 @@ import { lowerBound } from '../../../core/sorted.js';
 import type { Interval } from '../../../core/interval.js';
 import { TIMEOUT } from '../outage/outage.js';
 import { countRepeats, identifyError, THROTTLED, type ClientRequest } from '../outage/recovery.js';
+import { findMax } from '../../../core/extremes.js';
 
 /** The errors in the nodes' logs that concern one service, in order of time. */
 export interface ServiceErrors {
@@ -48,7 +49,7 @@ export function attributeErrors(
     for (const [index, error] of repeats.entries()) {
       const [from, to] = [Math.max(0, index - NEIGHBOURS), index + NEIGHBOURS + 1];
       const weights = evidence.map((all) => findUsualWeight(all.slice(from, to)));
-      const strongest = Math.max(...weights);
+      const strongest = findMax(weights);
       const suspects = services.filter((_service, place) => weights[place] === strongest);
       const isCertain = strongest === EVIDENCE.failed || (suspects.length === 1 && !hasOtherPrograms);
       for (const { found } of suspects) found[isCertain ? 'own' : 'shared'].push(error);

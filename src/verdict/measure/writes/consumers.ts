@@ -9,6 +9,7 @@ import { obstacleOf } from '../rejoin/stuck-node.js';
 import type { ConsumerCopy } from '../results.js';
 import type { Analysis } from '../analysis.js';
 import { describeFreeze, freezeOf } from '../outage/unanswered.js';
+import { findMax } from '../../../core/extremes.js';
 
 /** A copy of the ledger outside the cluster, against that of the final leader. */
 export interface ConsumerFacts extends Pick<ConsumerCopy, 'node' | 'maxLagMs' | 'resumedMs'> {
@@ -103,7 +104,7 @@ function lagOf({ acks }: Facts, { t, newestSentMs }: ConsumerState): number {
 
 function maxLagOf(facts: Facts, states: readonly ConsumerState[]): number | null {
   const since = states.filter(({ t }) => t >= (facts.firstFaultMs ?? 0));
-  return since.length === 0 ? null : Math.max(...since.map((state) => lagOf(facts, state)));
+  return since.length === 0 ? null : findMax(since.map((state) => lagOf(facts, state)));
 }
 
 /** Rows come in the order of their commits: with the first row of the new leader, all before it are there. */

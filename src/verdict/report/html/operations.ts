@@ -9,6 +9,7 @@ import { axisOf } from '../svg/axis.js';
 import { count, duration } from '../format.js';
 import { markup, NOTHING, type Markup } from './escape.js';
 import { laneRow } from './parts.js';
+import { findMax } from '../../../core/extremes.js';
 
 /** Every operation of the load as a point, with its latency on a logarithmic scale and the throughput below. */
 export function operations(result: RunResult, events: readonly HistoryEvent[]): Markup {
@@ -41,7 +42,7 @@ function pair(kind: 'write' | 'read', events: readonly HistoryEvent[], axis: Axi
 
 /** A note on how many operations the picture merges into one point. */
 function aggregation(all: readonly Points[], axis: Axis): Markup {
-  const coarse = Math.max(...all.map(({ coarseness }) => coarseness));
+  const coarse = findMax(all.map(({ coarseness }) => coarseness));
   const total = all.reduce((sum, points) => sum + points.total, 0);
   const drawn = all.reduce((sum, { at }) => sum + at.ok.length + at.rejected.length + at.indeterminate.length, 0);
   if (total === 0) return NOTHING;

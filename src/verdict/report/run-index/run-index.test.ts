@@ -39,7 +39,7 @@ describe('the index of many runs', () => {
     const { open, unreadable, verdict } = runIndex(MANY);
     expect(open.map(({ result }) => result.scenario)).toEqual(['a-failure', 'unsure']);
     expect(unreadable.map(({ path }) => path)).toEqual(['broken/1']);
-    expect(verdict).toBe('error');
+    expect(verdict).toBe('fail');
     const html = toHtml(indexPage(MANY));
     expect(html.indexOf('id="open"')).toBeLessThan(html.indexOf('id="runs-1"'));
   });

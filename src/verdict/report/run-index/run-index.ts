@@ -2,6 +2,7 @@ import { BROKEN_PARTS, type BrokenPart } from '../../explain/broken-part.js';
 import type { RunResult } from '../../explain/run-result.js';
 import { listSeries, type FoundCampaign, type Series } from '../trend/series.js';
 import type { Verdict } from '../../checks/result.js';
+import { foldVerdicts, WORST_FIRST } from '../../checks/fold.js';
 
 /** What a folder of runs contains. */
 export type Found = FoundRun | UnreadableRun | FoundCampaign;
@@ -67,8 +68,6 @@ const GROUP_TITLE: Readonly<Record<BrokenPart, string>> = {
 /** The profile of the runs that `watch` writes (watch/failover-history.ts). */
 const WATCHED = 'watch';
 
-const WORST_FIRST: readonly Verdict[] = ['error', 'fail', 'inconclusive', 'skipped', 'pass'];
-
 /** Builds the index: unexpected runs first, then all runs by the broken part. Only the newest of equal runs counts. */
 export function runIndex(found: readonly Found[]): RunIndex {
   const broken = found.filter((one) => 'why' in one).sort((a, b) => compare(a.path, b.path));
@@ -88,7 +87,7 @@ export function runIndex(found: readonly Found[]): RunIndex {
     series,
     groups: groupsOf(rows),
     rows,
-    verdict: WORST_FIRST.find((verdict) => verdicts.includes(verdict)) ?? 'pass',
+    verdict: foldVerdicts(['pass', ...verdicts]),
   };
 }
 

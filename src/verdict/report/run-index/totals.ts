@@ -4,7 +4,7 @@ import { askToRepeat } from '../retracted.js';
 import { describeCampaigns } from '../trend/section.js';
 import type { Row, RunIndex } from './run-index.js';
 import { findRouteEnd } from '../lower-bounds.js';
-import type { Verdict } from '../../checks/result.js';
+import { WORST_FIRST } from '../../checks/fold.js';
 
 /** "55 of 58 runs passed: 2 fail, 1 inconclusive.", followed by other important facts. */
 export function headlineOf(index: RunIndex): string {
@@ -25,7 +25,7 @@ function passedSentence(rows: readonly Row[]): string {
   if (rows.length === 0) return '';
   const passed = rows.filter(({ isAsExpected }) => isAsExpected).length;
   if (passed === rows.length) return rows.length === 1 ? 'The run passed.' : `All ${count(rows.length)} runs passed.`;
-  const others = (['error', 'fail', 'inconclusive', 'skipped'] as const).flatMap((verdict) => {
+  const others = WORST_FIRST.filter((verdict) => verdict !== 'pass').flatMap((verdict) => {
     const many = rows.filter(({ result }) => result.verdict === verdict).length;
     return many === 0 ? [] : [`${count(many)} ${verdict}`];
   });
@@ -173,8 +173,7 @@ export function describeSpan(index: RunIndex): string {
 export function describeEarlier({ rows }: RunIndex): string {
   const earlier = rows.flatMap((row) => row.earlier);
   if (earlier.length === 0) return '';
-  const verdicts: Verdict[] = ['error', 'fail', 'inconclusive', 'skipped', 'pass'];
-  const counts = verdicts.flatMap((verdict) => {
+  const counts = WORST_FIRST.flatMap((verdict) => {
     const many = earlier.filter(({ result }) => result.verdict === verdict).length;
     return many === 0 ? [] : [`${count(many)} ${verdict}`];
   });

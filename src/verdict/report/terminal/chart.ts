@@ -6,6 +6,7 @@ import { marksOf, tickLabel, ticksOf, windowOf, type Mark } from '../shape/windo
 import { formatPowerOfTen } from '../format.js';
 import { clip, colorsFor, type Colors } from './text.js';
 import type { Interval } from '../../../core/interval.js';
+import { findMax } from '../../../core/extremes.js';
 
 const HEIGHT = 7;
 const SMALL_HEIGHT = 3;
@@ -27,7 +28,7 @@ export function chartLines(
   const room = width - LABEL - 1;
   if (!window || room < NARROWEST) return [];
   const rates = ratesOf(events, 'write', window, room).ok;
-  if (Math.max(...rates) === 0) return [c.dim('  no write was acknowledged: nothing to chart')];
+  if (findMax(rates) === 0) return [c.dim('  no write was acknowledged: nothing to chart')];
   return [
     c.dim('  writes acknowledged per second'),
     ...plotLines(rates, 0, isSmall ? SMALL_HEIGHT : HEIGHT, (value) => String(Math.round(value)), c),
@@ -77,7 +78,7 @@ function plotLines(
   height: number,
   format: (value: number) => string,
   c: Colors,
-  max = Math.max(...series),
+  max = findMax(series),
 ): string[] {
   const plot = asciichart.plot(
     // asciichart throws on NaN and on an empty series.
