@@ -56,5 +56,12 @@ for (const scope of ['test', 'file']) {
     for (const verdict of BAD)
       test.fails(verdict, ({ cluster }) => expect(cluster.directory).toContain('scenario-test-'));
     test('pass', ({ cluster }) => expect(cluster.directory).toContain('scenario-test-'));
+    describe('after a finish() whose verdict is not read', () => {
+      test.fails('fail', async ({ cluster }) => expect((await cluster.finish()).result.checks).not.toEqual([]));
+      test('pass', async ({ cluster }) => expect((await cluster.finish()).result.checks).not.toEqual([]));
+    });
+    describe('unless the test reads it', () => {
+      test('fail', async ({ cluster }) => expect((await cluster.finish()).result.verdict).toBe('fail'));
+    });
   });
 }

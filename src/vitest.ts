@@ -61,7 +61,7 @@ export function scenarioTest<Hold extends string = string, Profile extends strin
 /**
  * A fixture for `test.extend` that gives each test a healthy cluster, a verdict and a folder of reports. With vitest's
  * scope `file` or `worker`, the tests take turns on one cluster. The bring-up counts toward the timeout of the test that
- * causes it. A test that calls `finish` gets the report attached, and decides what the verdict means. Any other test
+ * causes it. A test that reads the verdict of `finish` decides what it means. Any other test
  * fails on every verdict but `pass`.
  */
 export function clusterFixture<Profile extends string = string>(

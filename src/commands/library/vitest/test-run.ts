@@ -7,6 +7,7 @@ import { describeLostAnswer } from '../../../history/lost-answer.js';
 import { linkLatest } from '../../../run/output/directory.js';
 import type { ClusterOptions, TestCluster } from '../cluster.js';
 import { createPlainError, explainBriefly } from '../explain.js';
+import type { RunOutcome } from '../outcome.js';
 import type { SharedPool } from '../shared-pool.js';
 import { isAttached } from '../parse-options.js';
 import { readError } from '../read-error.js';
@@ -24,7 +25,8 @@ export class TestRun {
   private readonly interruption = new AbortController();
   /** Vitest keeps the errors of a test's earlier tries. */
   private readonly earlierErrors: number;
-  private isEndedByTest = false;
+  /** The test has read the verdict, or has stopped the run without one. */
+  private isJudgedByTest = false;
   private isAnnounced = false;
   private hasTimedOut = false;
   private ending: Promise<void> | undefined;
@@ -78,14 +80,13 @@ export class TestRun {
 
   private handOver(cluster: TestCluster): TestCluster {
     const stop = (): Promise<void> => {
-      this.isEndedByTest = true;
+      this.isJudgedByTest = true;
       return cluster.stop();
     };
     const finish: TestCluster['finish'] = async (test) => {
-      this.isEndedByTest = true;
       const outcome = await cluster.finish(test);
       if (this.runningTest) await attachReport(outcome, this.runningTest);
-      return outcome;
+      return watchVerdict(outcome, () => (this.isJudgedByTest = true));
     };
     return { ...cluster, finish, stop, [Symbol.asyncDispose]: stop };
   }
@@ -113,7 +114,7 @@ export class TestRun {
     const uncaught = testErrors?.find(({ isUncaught }) => isUncaught);
     if (uncaught)
       throw createPlainError(`${PASSED} an uncaught error would have ended the application: ${uncaught.message}`);
-    if (this.isEndedByTest) return;
+    if (this.isJudgedByTest) return;
     if (ended.status === 'rejected')
       throw createPlainError(`${PASSED} its \`expect\` does not fit its steps.`, ended.reason);
     if (outcome.result.verdict !== 'pass' || outcome.failure)
@@ -138,6 +139,18 @@ export class TestRun {
 }
 
 const PASSED = "The test's own assertions passed, but";
+
+/** Returns the outcome with a verdict that calls `onRead`. A test that never looks at it cannot have expected a failure. */
+function watchVerdict(outcome: RunOutcome, onRead: () => void): RunOutcome {
+  const result = {
+    ...outcome.result,
+    get verdict() {
+      onRead();
+      return outcome.result.verdict;
+    },
+  };
+  return { ...outcome, result };
+}
 
 function throwNotStarted(error: unknown): never {
   throw createPlainError("The test's own code has not run, since it got no cluster.", error);
