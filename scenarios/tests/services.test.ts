@@ -43,7 +43,7 @@ async function describeShop(name: string) {
     env: { PORT, FLAW: name },
     url: `http://127.0.0.1:${PORT}/orders/{id}`,
     headers: { Authorization: 'Bearer ${TOKEN}' },
-    stored: name === 'no-database' ? undefined : 'SELECT name FROM orders;',
+    stored: name === 'connects-late' ? undefined : 'SELECT name FROM orders;',
     wait: '20s',
   };
 }
@@ -58,7 +58,7 @@ it('passes a service that reconnects, and leaves no process', async () => {
 });
 
 it('fails services that keep a dead connection, exit, lose or double writes, and shows no secret', async () => {
-  const names = ['mended', 'keeps-connection', 'exits', 'swallows-errors', 'doubles', 'no-database'];
+  const names = ['mended', 'keeps-connection', 'exits', 'swallows-errors', 'doubles', 'connects-late'];
   const image = {
     name: 'image',
     image: imageName('patroni', tagOf(contentHash())),
@@ -73,7 +73,7 @@ it('fails services that keep a dead connection, exit, lose or double writes, and
   expect(Object.fromEntries((result.clients ?? []).map((client) => [client.name, client]))).toMatchObject({
     mended: { state: 'recovered', lost: 0, doubled: 0, service: { unnoticed: false } },
     image: { state: 'recovered', lost: null, service: { unnoticed: false } },
-    'no-database': { service: { unnoticed: true } },
+    'connects-late': { state: 'recovered', service: { unnoticed: false } },
   });
   const { reason } = result.checks.find(({ name }) => name === 'clients') ?? {};
   expect(reason).toMatch(
@@ -82,7 +82,7 @@ it('fails services that keep a dead connection, exit, lose or double writes, and
   expect(reason).toMatch(/exits ended with exit code 1/);
   expect(reason).toMatch(/swallows-errors acknowledged [1-9].* never stored/);
   expect(reason).toMatch(/doubles has doubled: [1-9]/);
-  expect(reason).not.toMatch(/service (mended|image|no-database)/);
+  expect(reason).not.toMatch(/service (mended|image|connects-late)/);
   const files = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
   expect(files.filter((file) => readFileSync(join(file.parentPath, file.name)).includes(TOKEN))).toEqual([]);
   expect(readFileSync(join(folder, 'logs', 'client-mended.log'), 'utf8')).toContain('postgresql://app:***@');
@@ -95,4 +95,12 @@ it('injects no fault if the URL is wrong', async () => {
   expect(exitCode, output).toBe(3);
   expect(output).toContain('HTTP 404: Not Found');
   expect(result.faults).toEqual([]);
+});
+
+it('stops before the fault, and sends no more requests, if the service does not use the cluster', async () => {
+  const service = { ...(await describeShop('no-database')), stored: undefined, startTimeout: '10s' };
+  const { exitCode, output, result, folder } = await run('elsewhere', { clients: [service] }, ['--allow-commands']);
+  const received = readFileSync(join(folder, 'logs', 'client-no-database.log'), 'utf8').match(/stored elsewhere/g);
+  expect([exitCode, received?.length, result.faults], output).toEqual([3, 11, []]);
+  expect(output).toMatch(/Another database may have received 11 requests.*DATABASE_URL/);
 });

@@ -25,11 +25,12 @@ async function query(text, values) {
 }
 
 async function order(name) {
-  if (FLAW === 'no-database') return;
+  if (FLAW === 'no-database') return void process.stdout.write('stored elsewhere\n');
+  if (FLAW === 'connects-late' && process.uptime() < 8) return;
   await query('INSERT INTO orders SELECT $1 FROM generate_series(1, $2)', [name, FLAW === 'doubles' ? 2 : 1]);
 }
 
-await query('CREATE TABLE IF NOT EXISTS orders (name text)');
+if (FLAW !== 'connects-late') await query('CREATE TABLE IF NOT EXISTS orders (name text)');
 createServer((request, response) => {
   if (!request.url.startsWith('/orders')) {
     response.writeHead(404).end();

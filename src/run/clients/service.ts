@@ -1,4 +1,4 @@
-import { endpointsOf, type ClusterRoute } from '../../cluster/components/routers.js';
+import { endpointsOf, hasPooler, type ClusterRoute } from '../../cluster/components/routers.js';
 import { EnvironmentError } from '../../core/errors.js';
 import { timeout } from '../../core/timeouts.js';
 import { formatDuration } from '../../core/units.js';
@@ -24,13 +24,15 @@ import { write } from '../output/write-file.js';
 import type { ReadyStack } from '../parts/part.js';
 import { stamp, type RunState } from '../run-state.js';
 import { checkService } from './check-service.js';
-import { observeDatabaseUse } from './database-use.js';
+import { DatabaseUse } from './database-use.js';
+import { describeOtherDatabase } from './other-database.js';
 import type { ClientProgram, ProgramListener } from './program.js';
 import { startService } from './start-service.js';
 import { readStoredIds, StoredRows, type StoredIds } from './stored-rows.js';
 
 const REQUEST_TIMEOUT_MS = 30_000;
 const POLL_MS = 200;
+const LONGEST_PAUSE_MS = 3000;
 /** A server may answer 404 while it starts. After this long, such an answer means a wrong request. */
 const WRONG_REQUEST_MS = 10_000;
 
@@ -56,6 +58,10 @@ export class Service implements ClientProgram {
   private lastAcknowledgedId = 0;
   private lastError = 'no answer';
   private usedDatabase: boolean | undefined;
+  /** The requests that may have reached it. */
+  private deliveredCount = 0;
+  /** It answers, and nothing shows that it does so from the test cluster. */
+  private mayUseOtherDatabase = false;
   private wasThrottled = false;
   private hasHostList = false;
 
@@ -100,6 +106,7 @@ export class Service implements ClientProgram {
     this.hasHostList = hosts.length > 1;
     this.mask = createMask(client, { ...process.env, PGPASSWORD: stack.cluster.credentials.app });
     run.cleanup.add('the log of a service', () => this.writeLog());
+    const use = client.stored === undefined && !client.cached ? await this.watchDatabaseUse(stack) : undefined;
     const createOutput = (): ReturnType<ServiceLog['createWriter']> => log.createWriter(this.mask);
     this.started = await startService(run, { service: client, stack, route, createOutput });
     run.cleanup.add('the requests to a service', () => {
@@ -110,10 +117,13 @@ export class Service implements ClientProgram {
       this.hasExited = true;
       this.fail(how);
     });
-    const problem = (await this.awaitFirstSuccess()) ?? (await this.awaitStored());
+    let problem = await this.awaitFirstSuccess();
+    if (problem === undefined) {
+      problem = use ? await this.awaitUse(use) : await this.awaitStored();
+      this.mayUseOtherDatabase = problem !== undefined;
+    }
+    use?.close();
     if (problem !== undefined) this.fail(problem);
-    else if (client.stored === undefined && !client.cached)
-      this.usedDatabase = await observeDatabaseUse(Object.values(this.members), () => this.sendUnrecorded());
   }
 
   start(): void {
@@ -143,6 +153,7 @@ export class Service implements ClientProgram {
     const lines = [`the service ${name} ${problem}`, ...lastLines.map((line) => `  ${oneLine(line)}`)];
     const hints = [
       'No fault was injected.',
+      this.mayUseOtherDatabase && describeOtherDatabase(this.client, this.deliveredCount),
       this.log.lines.length > 0 && `The service's output is in the run's logs/client-${name}.log.`,
       this.mayMissDatabase() &&
         'DATABASE_URL names this machine, which a container of your own cannot reach as 127.0.0.1. Give the service as `image` in a file of clients, or start its container with `network_mode: host`.',
@@ -183,15 +194,36 @@ export class Service implements ClientProgram {
     const { clock, signal } = this.run;
     const { startTimeout, url } = this.client;
     const startMs = clock.now();
-    let deadlineMs = startMs + (startTimeout?.ms ?? timeout(this.started ? 'clientStart' : 'answer'));
+    let deadlineMs = startMs + this.startTimeoutMs;
     while (clock.now() < deadlineMs) {
-      await sleep(POLL_MS, signal);
+      // Even a request that fails may write somewhere, so a service that answers is asked less and less often.
+      await sleep(Math.min(POLL_MS * (1 + this.deliveredCount), LONGEST_PAUSE_MS), signal);
       if (this.requests.signal.aborted) break;
       const { outcome, status = 500 } = await this.send(takeId());
       if (outcome === 'ok') return undefined;
       if (status < 500 && !startTimeout) deadlineMs = Math.min(deadlineMs, clock.now() + WRONG_REQUEST_MS);
     }
     return `had no success at ${url} within ${formatDuration(clock.now() - startMs)} (${this.lastError})`;
+  }
+
+  private async watchDatabaseUse({ cluster }: ReadyStack): Promise<DatabaseUse> {
+    const use = await DatabaseUse.open(Object.values(this.members));
+    this.run.cleanup.add('the sessions that watch a service', () => use.close());
+    // A service that runs already has its sessions by now, and a pooler hands old ones to a new client.
+    const isStarted = (this.client.command ?? this.client.image) !== undefined;
+    if (isStarted && !hasPooler(cluster)) await use.ignorePresentSessions();
+    return use;
+  }
+
+  /** Returns the problem, if the cluster shows no use by the service in time. */
+  private async awaitUse(use: DatabaseUse): Promise<string | undefined> {
+    const { clock, signal } = this.run;
+    const startMs = clock.now();
+    // A service that exits has failed already, and ends the wait.
+    const pace = { waitMs: this.startTimeoutMs / 2, intervalMs: this.intervalMs, signal, isOver: () => this.isOver };
+    this.usedDatabase = await use.observe(() => this.send(takeId()), pace);
+    if (this.usedDatabase) return undefined;
+    return `does not use the test cluster: it sent no statement there within ${formatDuration(clock.now() - startMs)}`;
   }
 
   /** Returns the problem, if its query does not list the last acknowledged write in time. */
@@ -224,10 +256,8 @@ export class Service implements ClientProgram {
     return rate ? 1000 / rate : CLIENT_LOAD.intervalMs;
   }
 
-  /** Sends a request at the usual pace, and returns whether it succeeded. */
-  private async sendUnrecorded(): Promise<boolean> {
-    await sleep(this.intervalMs, this.run.signal);
-    return (await this.send(takeId())).outcome === 'ok';
+  private get startTimeoutMs(): number {
+    return this.client.startTimeout?.ms ?? timeout(this.started ? 'clientStart' : 'answer');
   }
 
   /** Unlike with setInterval, a late timer does not delay all further requests. */
@@ -263,6 +293,7 @@ export class Service implements ClientProgram {
       signals: [this.requests.signal, this.run.signal],
       mask,
     });
+    if (answer.outcome !== 'rejected') this.deliveredCount++;
     if (answer.outcome === 'ok') this.lastAcknowledgedId = id;
     if (answer.code === THROTTLED) this.wasThrottled = true;
     this.lastError = answer.message ?? this.lastError;

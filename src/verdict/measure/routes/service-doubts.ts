@@ -40,8 +40,8 @@ export function doubtUse(
     ({ outcome, code }) => outcome !== 'ok' && outcome !== 'unanswered' && code !== THROTTLED,
   );
   const remedy =
-    'Give it a URL that writes to the database, or a `stored` query. If the URL is meant to work without the ' +
-    'database, set `cached: true` in a file of clients.';
+    'Check that it does not write to another database. Then give it a URL that writes, or a `stored` query. If the ' +
+    'URL is meant to work without the database, set `cached: true` in a file of clients.';
   if (isUnexplained && hasMissedOutage(writes, analysis.outage.all))
     return { kind: 'unused', text: 'answered as usual while the database took no writes', remedy };
   if (usedDatabase === false && !hasFailed)

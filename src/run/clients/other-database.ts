@@ -1,0 +1,18 @@
+import { plural } from '../../core/units.js';
+import type { Client } from '../../scenario/clients/schema.js';
+
+/** Tells the user where the requests to a service may have gone, and how to point it at the test cluster. */
+export function describeOtherDatabase({ command, image, stored }: Client, requests: number): string {
+  const isStarted = (command ?? image) !== undefined;
+  return [
+    `Another database may have received ${plural(requests, 'request')}: check the one that the service is set up for.`,
+    isStarted
+      ? `If the service does not read DATABASE_URL, pass it on: --app 'export MY_DB_URL="$DATABASE_URL"; COMMAND', or ` +
+        "`env: { MY_DB_URL: '${DATABASE_URL}' }` in a file of clients."
+      : 'Give the URL of a service that connects to this cluster, or have --app start one: it gets DATABASE_URL.',
+    stored === undefined &&
+      'In a file of clients, `startTimeout` allows for a later connection, and `cached: true` for a URL that needs no database.',
+  ]
+    .filter(Boolean)
+    .join(' ');
+}
