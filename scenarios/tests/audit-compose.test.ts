@@ -73,5 +73,13 @@ it('reads a running Compose project without consent, and starts nothing', { time
   await compose('start', 'proxy');
   const broken = await auditFolder(place);
   expect([broken.exitCode, broken.result.objectives[0]?.ruledOutBy]).toEqual([1, ['writes-to-replicas']]);
-  expect((await auditFolder([...place, '--allow-faults'])).stdout).toContain('writes-to-replicas');
+
+  const before = await compose('ps', '--format', '{{.ID}} {{.State}}');
+  const drills = ['--drills', 'switchover', '--out', join(project, 'reports'), '--json'];
+  const { stdout, stderr } = await startCli(['audit', ...place, ...drills]);
+  expect(JSON.parse(stdout), stderr).not.toHaveProperty('record');
+  expect(await compose('ps', '--format', '{{.ID}} {{.State}}')).toBe(before);
+  expect(await compose('exec', '-T', 'pg-left', 'patronictl', '-c', '/etc/node.yml', 'history', '-f', 'json')).toBe(
+    '[]',
+  );
 });

@@ -10,8 +10,8 @@ import { pasteRunbook } from './support/paste.js';
 const OUT = join(REPORTS, 'audit', 'hosts');
 const LATEST = join(OUT, 'audit', 'latest');
 
-async function audit({ sshConfig }: Lab) {
-  const hosts = ['--ssh', 'db1,db2,db3', '--ssh-config', sshConfig];
+async function audit({ sshConfig }: Lab, ...more: string[]) {
+  const hosts = ['--ssh', 'db1,db2,db3', '--ssh-config', sshConfig, ...more];
   const { stdout, stderr, exitCode } = await startCli(['audit', ...hosts, '--static', '--out', OUT, '--json']);
   expect(stdout, stderr).not.toBe('');
   return { exitCode, ...(JSON.parse(stdout) as AuditResult) };
@@ -45,7 +45,7 @@ it("warns of the two primaries of Debian's patroni@.service, until the runbook h
     const manual = before.runbook?.fixes.filter(({ leftOut }) => leftOut !== undefined).map(({ rule }) => rule);
     expect(manual).not.toContain('unit-no-restart');
     expect(new Set(after.warnings.filter(({ fix }) => fix).map(({ rule }) => rule))).toEqual(new Set(manual));
-    expect(after.exitCode).toBe(0);
+    expect((await audit(lab, '--accept', 'no-watchdog=the lab has none')).exitCode).toBe(0);
   });
 });
 

@@ -86,7 +86,7 @@ describe('a compose project', () => {
   it('is measured as it is, with a real driver, and its fix is marked as not tried', async ({ expect }) => {
     const project = ['--compose', 'compose/examples/lab-c/docker-compose.yml', '--allow-faults'];
     const chosen = ['--drills', 'dcs-lost,disk-stalls', '--clients', 'psycopg', '--rto', '45s'];
-    const { stdout, stderr, exitCode } = await startCli(['audit', ...project, ...chosen, '--out', REPORTS, '--json']);
+    const { stdout, stderr, exitCode } = await startCli(['drill', ...project, ...chosen, '--out', REPORTS, '--json']);
     const { findings, drills, remedies, record } = JSON.parse(stdout) as AuditResult;
     expect(findings[0], stderr).toMatchObject({ cause: { rule: 'no-failsafe', fix: { status: 'not-tried' } } });
     expect(drills.map(({ state }) => state)).toEqual(['harm']);

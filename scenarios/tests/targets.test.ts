@@ -9,7 +9,8 @@ const OUT = ['--out', join(REPORTS, 'targets')];
 
 it('one lab is audited over SSH, and drilled as a compose project', () =>
   withLab({ name: 'targets' }, async (lab) => {
-    const { cluster } = await succeedWithJson<AuditResult>(['audit', ...sshOptions(lab), '--static', ...OUT]);
+    const options = ['--static', '--accept', 'no-watchdog=the lab has none', ...OUT];
+    const { cluster } = await succeedWithJson<AuditResult>(['audit', ...sshOptions(lab), ...options]);
     for (const { name } of lab.hosts) expect(JSON.stringify(cluster)).toContain(name);
     await expectFailoverAndBack(startCli([...LEADER_STOPS, '--compose', lab.composeFile, '--allow-faults', ...OUT]));
     await expect.poll(() => troubleOf(lab), { timeout: 30_000, interval: 1000 }).toEqual([]);

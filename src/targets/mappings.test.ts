@@ -21,7 +21,7 @@ it('does not go on without a mapped member of the DCS', async () => {
 });
 
 it('refuses a second Service for writes', () => {
-  expect(() => nameTarget({ kube: 'a/b', map: ['write=one', 'write=two'] }, 'break', TARGETS)).toThrow(
+  expect(() => nameTarget({ kube: 'a/b', map: ['write=one', 'write=two'] }, TARGETS)).toThrow(
     'expected one Service to write through, got --map write=one and --map write=two',
   );
 });

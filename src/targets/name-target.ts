@@ -1,4 +1,4 @@
-import type { NamedTarget, Target, TargetOptions, ClusterFinder } from './shared/target.js';
+import type { FoundProject, NamedTarget, Target, TargetOptions, ClusterFinder } from './shared/target.js';
 import { readDsn } from './shared/dsn.js';
 import { readVia } from './shared/via.js';
 import { withPresentNames } from './shared/dcs-users.js';
@@ -8,17 +8,13 @@ import { formatFlags } from '../core/shell.js';
 
 /**
  * The user's cluster that the options name; undefined where runs get stacks of our own. Asks nothing of it yet.
- * A command that `read`s gets no target that can be read instead. The `rows` of these options check them at once;
- * without rows that happens at the first use, which also loads the targets.
+ * The `rows` of these options check them at once; without rows that happens at the first use, which also loads the
+ * targets.
  * @throws UsageError for options that mean nothing without such a cluster, and for bad ones.
  */
-export function nameTarget(
-  options: TargetOptions,
-  use: 'read' | 'break' = 'break',
-  rows: readonly Target[] = [],
-): NamedTarget | undefined {
-  refuseIdleOptions(options, use);
-  if (!namesPlace(options) || (use === 'read' && rows.every(({ isReadable }) => isReadable))) return undefined;
+export function nameTarget(options: TargetOptions, rows: readonly Target[] = []): NamedTarget | undefined {
+  refuseIdleOptions(options, 'break');
+  if (!namesPlace(options)) return undefined;
   const { login, shown } = options.dsn === undefined ? {} : readDsn(options.dsn);
   const { allowFaultsOn = [], map = [] } = options;
   const consent = withPresentNames(allowFaultsOn);
@@ -32,9 +28,17 @@ export function nameTarget(
   };
   return {
     options: wordsOf(printed),
-    find: async (signal) => (await chosen()).find(signal),
-    open: async (context) => (await chosen()).open(context),
+    find: async (signal) => preflight(await (await chosen()).find(signal)),
+    open: async (context) => {
+      const opened = await (await chosen()).open(context);
+      return { ...opened, find: async () => preflight(await opened.find()) };
+    },
   };
+}
+
+/** Every plan and every run on a user's cluster begins with `find`, whatever its command and its target. */
+async function preflight(found: FoundProject): Promise<FoundProject> {
+  return (await import('./shared/preflight.js')).requireSafeTables(found);
 }
 
 function wordsOf(options: TargetOptions): string {

@@ -18,7 +18,7 @@ export function namesOfPlace({ ssh = [], kube, compose }: TargetOptions): string
 
 /** Adds a Compose project as a source of files. Hosts and pods are one by their own options. */
 export function addProjectSource<Options extends TargetOptions>(options: Options): Options {
-  return { ...options, runningProject: options.compose };
+  return { runningProject: options.compose, ...options };
 }
 
 /** The options with what they leave to this moment fixed, since kubectl's current context may be another one later. */

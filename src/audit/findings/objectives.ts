@@ -29,7 +29,7 @@ function isListed({ name, limit, state, worst, doubtedBy, alternatives }: Object
   );
 }
 
-/** `isStatic`: no drill will run, so a warning that is certain to miss a limit of the user's decides. */
+/** `isStatic`: no drill will run, so a warning that is certain to miss an objective decides. */
 export function objectivesOf(plan: Plan, drills: readonly DrillOutcome[], isStatic = false): ObjectiveOutcome[] {
   return decide(plan, drills, isStatic).filter(isListed);
 }
@@ -58,7 +58,7 @@ function decide(plan: Plan, drills: readonly DrillOutcome[], isStatic = false): 
     const seen = counting.filter(({ kind, value, isHarm }) => HARMS_OF[name].includes(kind) && (value > 0 || isHarm));
     const [worst = null] = seen.toSorted(seen.some(({ misses }) => misses) ? byMiss : byLength);
     const ruling = plan.warnings.filter((warning) => isRuling(warning, name, plan, drills));
-    const failing = isStatic && limitMs !== undefined ? listFailingWarnings(name, plan) : [];
+    const failing = isStatic ? listFailingWarnings(name, plan) : [];
     const ruledOutBy = [...new Set([...ruling.flatMap(({ about, restsOn }) => (restsOn ? [] : about)), ...failing])];
     const limit = limitMs === undefined ? null : limitMs === 0 ? '0' : formatBound(limitMs);
     if (ruledOutBy.length > 0) return { name, limit, state: 'missed', worst, ruledOutBy };

@@ -311,7 +311,7 @@ describe('the drills', () => {
     };
     const { settings = { ttl: '30' } } = given;
     const record = { cluster: 'staging', place: 'db1', settings, way: [], leftOut: planned.whyLeftOut };
-    const last = findLast(store.path, 'drill', { ...record, startedAt: request.startedAt });
+    const last = findLast(store.path, { ...record, startedAt: request.startedAt });
     const one = new ClusterDrills(planned, request, store, { ...record, leader: { before: 'db2', after: null } }, last);
     const earlier = given.store ? await one.listFinished() : [];
     const finished = earlier.map(({ name }) => name);

@@ -8,7 +8,6 @@ import { formatDuration } from '../../core/units.js';
 import type { FoundProject } from '../../targets/shared/target.js';
 import type { HarmKind } from '../../verdict/hazards/harms.js';
 import { formatDrillState, nameOfObjective, OBJECTIVE_STATES } from '../report/words.js';
-import type { AuditCommand } from '../input/request.js';
 import { allDrills, type AuditResult, type DrillOutcome, type DrillRecord, type Measure } from '../result.js';
 import { storedResult } from '../twin/store.js';
 
@@ -37,12 +36,11 @@ export interface LastDrill {
 /** The latest complete drill of the same cluster, in the directories beside this one. */
 export function findLast(
   directory: string,
-  command: AuditCommand,
   { cluster, place, startedAt }: Pick<DrillRecord, 'cluster' | 'place'> & { startedAt: string },
 ): LastDrill | undefined {
   const names = readdirSync(dirname(directory)).filter((name) => /^\d/.test(name) && name !== basename(directory));
   for (const name of names.toSorted().toReversed()) {
-    const result = storedResult(join(dirname(directory), name), command);
+    const result = storedResult(join(dirname(directory), name), 'drill');
     const isSame = result?.record?.cluster === cluster && result.record.place === place;
     if (isSame && result.state === 'complete' && result.startedAt < startedAt) return { result, report: `../${name}` };
   }

@@ -31,7 +31,7 @@ export async function readRequest(directory: string, command: AuditCommand = 'au
   // Only a search has `forMs`.
   const schema = z.looseObject({ seed: z.number(), startedAt: z.string(), forMs: z.never().optional() });
   const request: AuditRequest = await resumeRequest(command, directory, schema);
-  const own = commandOf(directory, request) ?? command;
+  const own = commandOf(directory, request);
   if (own === command) return request;
   const [wanted, got] = command === 'audit' ? ['an audit', 'a game day'] : ['a drill', 'an audit'];
   throw new UsageError(`expected the directory of ${wanted}, got ${directory}: it is that of ${got}`, {
@@ -40,9 +40,8 @@ export async function readRequest(directory: string, command: AuditCommand = 'au
   });
 }
 
-/** `audit --compose` stores the same request as `drill --compose`, so only the name of the result tells them apart. */
-function commandOf(directory: string, { leader, compose }: AuditRequest): AuditCommand | undefined {
-  const byResult = (['drill', 'audit'] as const).find((name) => existsSync(join(directory, `${name}.json`)));
-  if (byResult !== undefined || compose !== undefined) return byResult;
-  return leader === undefined ? 'audit' : 'drill';
+/** An audit stores a Compose project as `runningProject`, so `compose` is always a drill's. */
+function commandOf(directory: string, { leader, compose }: AuditRequest): AuditCommand {
+  const isDrill = (leader ?? compose) !== undefined || existsSync(join(directory, 'drill.json'));
+  return isDrill ? 'drill' : 'audit';
 }

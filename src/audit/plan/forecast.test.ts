@@ -37,10 +37,10 @@ it.for<[string, Change, string, string]>([
   ['a DCS of two', replace(',192.0.2.23:2379', ''), 'missed met met met', 'fail'],
   ['sessions that hang', KEEPS_SESSIONS, 'missed met met met', 'fail'],
   ['sessions that time out', all(KEEPS_SESSIONS, replace('server 30m', 'server 40s')), 'unknown met met met', 'pass'],
-  ['no fencing', UNFENCED, 'met met missed met', 'pass'],
+  ['no fencing', UNFENCED, 'met met missed met', 'fail'],
   ['an unknown watchdog', drop('synchronous_mode|watchdog|mode: required'), 'met met unknown met', 'pass'],
-  ['no pg_rewind in strict mode', drop('use_pg_rewind'), 'unknown met met missed', 'pass'],
-  ['no login for pg_rewind', all(CASES['hba-lacks-rewind'].change, drop('mode_strict')), 'met met met missed', 'pass'],
+  ['no pg_rewind in strict mode', drop('use_pg_rewind'), 'unknown met met missed', 'fail'],
+  ['no login for pg_rewind', all(CASES['hba-lacks-rewind'].change, drop('mode_strict')), 'met met met missed', 'fail'],
 ])('forecasts each objective with %s', async ([, change, states, verdict]) => {
   const result = await auditStatically({ change, objectives });
   expect(result.objectives.map(({ forecast }) => forecast?.state).join(' ')).toBe(states);
@@ -72,7 +72,16 @@ it('shows the deciding warnings before graver ones, however little room there is
   const change = all(NO_FAILSAFE, UNFENCED, above('max_connections', "fsync: 'off'"));
   const result = await auditStatically({ change, objectives });
   expect(compactLists(result, { width: 80, color: false }, 0).join()).toMatch(/no-failsafe.*no-watchdog.*1 more/);
-  expect(terminalOf(result)).toMatch(/One primary +likely missed +by no-watchdog, in patroni-frozen/);
+  expect(terminalOf(result)).toMatch(/One primary +missed .*no-watchdog/);
+});
+
+it('prints no miss for a warning that is accepted, and passes', async () => {
+  const result = await auditStatically({ change: UNFENCED, objectives }, {
+    accepted: { 'no-watchdog': 'ours' },
+  } as never);
+  expect(result.verdict).toBe('pass');
+  expect(terminalOf(result)).toMatch(/One primary +accepted risk +no-watchdog/);
+  expect(terminalOf(result)).not.toMatch(/miss(ed|es)/);
 });
 
 it('runs the drills of warnings first', async () => {

@@ -36,6 +36,7 @@ export function verdictLabel(
   const { state, verdict } = result;
   if (verdict === 'pass' && allDrills(result).some((drill) => drill.state === 'harm'))
     return { label: 'FINDINGS', tone: 'inconclusive' };
+  if (state === 'static' && verdict === 'fail' && lacksSource(result)) return { label: 'NO FILES', tone: verdict };
   if (state !== 'static' || verdict !== 'pass') return { label: VERDICT_LABELS[verdict], tone: verdict };
   return { label: lacksSource(result) ? 'NO FILES' : 'FILES ONLY', tone: 'inconclusive' };
 }
@@ -266,7 +267,12 @@ function describeForecast(objective: ObjectiveOutcome, { warnings }: AuditResult
   );
   const card = {
     met: { value: 'likely met', note: 'forecast from the files' },
-    missed: { value: 'likely missed', note: `by ${names}, in ${formatList(drills)}`, tone: 'fail' as const },
+    // A warning that is not accepted has decided the objective.
+    missed: {
+      value: 'accepted risk',
+      note: `${formatList(rules)}, in ${formatList(drills)}`,
+      tone: 'inconclusive' as const,
+    },
     unknown: {
       value: 'at risk',
       note: rules.length > 0 ? `${names} may miss it` : reason,

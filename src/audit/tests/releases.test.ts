@@ -88,7 +88,7 @@ describe('a static audit', () => {
       'only a pg_hba that Patroni ignores',
       MISPLACED_HBA,
       {},
-      'inconclusive',
+      'fail',
       ['hba-rewind', 'hba-replication', 'ignored-settings'],
     ],
     ['no dynamic configuration', replace(/^bootstrap:\n( .*\n)*/gm, ''), {}, 'inconclusive', ['late-watchdog']],

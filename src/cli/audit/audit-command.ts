@@ -22,7 +22,7 @@ import { PATRONI_SOURCE_OPTION, RUNNING_OPTION, SUITE_OPTION, VERSIONS_OPTION } 
 import { addResumeOption } from '../options/resume.js';
 import { addDrillOptions } from '../options/ssh-options.js';
 import type { Act } from '../scenarios/list.js';
-import { addHostSources } from './host-sources.js';
+import { addHostSources, addComposeOption } from './host-sources.js';
 import { addOperands, operandsOf } from './operands.js';
 import type { AuditCommandOptions } from './request.js';
 
@@ -51,14 +51,8 @@ const DRILL_EXAMPLES = {
   'Break the cluster named staging': 'drill --ssh db1,db2,db3 --rto 45s --allow-faults staging',
 };
 
-const AUDIT_COMMON = 'static rto rpo drills accept ssh kube via junit out verbose json';
+const AUDIT_COMMON = 'static rto rpo drills accept ssh kube compose via junit out verbose json';
 const DRILL_COMMON = 'ssh kube compose allow-faults dry-run rto rpo drills via url out json';
-
-/** The only options with which an audit breaks the user's own cluster. */
-const OLD_NAME: Readonly<Record<string, string>> = {
-  compose: 'with --static, only read this running project; without, the old name of `drill --compose`, which breaks it',
-  'allow-faults': 'with --compose: your consent to break those containers',
-};
 
 /** The names that `--drills` takes, each with the name that `run` has for its failure. */
 function formatDrills(): string {
@@ -90,6 +84,13 @@ function addSharedOptions(command: Command): Command {
     .addHelpText('after', EXIT_CODES);
 }
 
+/** Replaces commander's guess after an option that only `drill` has. */
+function pointToDrill(error: string): string {
+  const [, option] = /^error: unknown option '(--allow-faults|--map)/.exec(error) ?? [];
+  if (option === undefined) return error;
+  return `error: unknown option '${option}'\nAn audit only reads your cluster. To break it, use \`patroni-chaos drill\`.\n`;
+}
+
 export function addAuditCommand(cli: Command, act: Act): void {
   const audit = addOperands(addSharedOptions(cli.command('audit')))
     .description(
@@ -102,18 +103,11 @@ export function addAuditCommand(cli: Command, act: Act): void {
     .addOption(RUNNING_OPTION)
     .addOption(SUITE_OPTION)
     .addOption(VERSIONS_OPTION)
-    .addOption(PATRONI_SOURCE_OPTION);
-  addProjectOptions(addWorkerOptions(addDataOptions(addSourceOptions(audit))), SOURCES);
-  shortenHelp(addHostSources(audit), AUDIT_EXAMPLES, AUDIT_COMMON, formatDrills());
-  // Its drills run on a twin, whose route is that of the files.
-  audit.options.find((option) => option.name() === 'map')?.conflicts(['ssh', 'kube']);
-  for (const option of audit.options) option.description = OLD_NAME[option.name()] ?? option.description;
-  addResumeOption(audit, 'continue an interrupted audit', [
-    'arguments',
-    ...OUTPUT,
-    'allowFaults',
-    'allowFaultsOn',
-  ]).action(
+    .addOption(PATRONI_SOURCE_OPTION)
+    .configureOutput({ outputError: (text, write) => cli.configureOutput().outputError?.(pointToDrill(text), write) });
+  addWorkerOptions(addDataOptions(addSourceOptions(audit)));
+  shortenHelp(addHostSources(addComposeOption(audit, SOURCES)), AUDIT_EXAMPLES, AUDIT_COMMON, formatDrills());
+  addResumeOption(audit, 'continue an interrupted audit', ['arguments', ...OUTPUT]).action(
     act(async (_operands: string[], options: AuditCommandOptions) => {
       const { url, paths } = operandsOf(audit);
       return (await import('./audit.js')).auditCommand(url, { ...options, ...(paths && { paths }) });

@@ -34,8 +34,6 @@ export async function auditCommand(url: string | undefined, given: AuditCommandO
   const options: typeof given & { answersFile?: string } =
     given.resume === undefined ? await addAnswers(given, log) : given;
   const { request, kept } = await requestOf('audit', { ...options, url });
-  // The name that `drill --compose` had before.
-  if (request.target) return (await import('./drill.js')).auditProject(request.target, kept, options);
   const { source, stack, execution } = request;
   const { rtoMs, rpoMs } = kept;
   const usesEngine = options.static !== true && execution.queue === undefined;

@@ -2,7 +2,7 @@ import { tmpdir } from 'node:os';
 import { beforeEach, expect, it, vi } from 'vitest';
 import { ownState } from '../../scenario/faults/testing/own-state.js';
 import { buildStaging, serveStaging } from '../../targets/ssh/testing/staging.js';
-import { auditProject, drillCommand } from './drill.js';
+import { drillCommand } from './drill.js';
 
 // Only an executor changes a cluster.
 const { target, withExecutor } = vi.hoisted(() => ({ target: { find: vi.fn(), options: '' }, withExecutor: vi.fn() }));
@@ -49,25 +49,4 @@ it("runs no drill that needs more than the cluster's name", async () => {
 it('does not go on with the game day of another cluster', async () => {
   target.find.mockResolvedValue({ ...buildStaging({ ports: await serveStaging() }), scope: 'production' });
   await expect(drill({})).rejects.toMatchObject({ code: 'RESUME' });
-});
-
-const audit = (options: object) =>
-  auditProject(
-    target as never,
-    { seed: 1, startedAt: '', compose: 'shop.yml' },
-    { out: tmpdir(), json: false, ...options },
-  );
-
-it('`audit --compose` says whose containers it breaks before it opens the project', async () => {
-  const write = vi.spyOn(process.stderr, 'write');
-  withExecutor.mockImplementation(() => Promise.resolve({ stdout: write.mock.calls.join() }));
-  expect((await audit({})).stdout).toMatch(/cuts off your\s+own containers of shop.yml/);
-});
-
-it('`audit --compose --static` starts a stopped project only with --allow-faults', async () => {
-  target.find.mockRejectedValue(new Error('not running'));
-  await expect(audit({ static: true, map: ['db=patroni'] })).rejects.toThrow('not running');
-  expect(withExecutor).not.toHaveBeenCalled();
-  await audit({ static: true, allowFaults: true });
-  expect(withExecutor).toHaveBeenCalledOnce();
 });

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { formatJson } from '../json-output.js';
 import { readInput, type Input } from '../../deployment/input/input.js';
 import { withPollers } from '../../targets/shared/pollers.js';
-import type { AuditCommand, AuditRequest } from '../../audit/input/request.js';
+import type { AuditRequest } from '../../audit/input/request.js';
 import { membersOf, planDrills, type DrillPlan } from '../../audit/game-day/plan.js';
 import { settingsOf, findLast } from '../../audit/game-day/record.js';
 import { withExecutor } from '../../commands/campaign/executor.js';
@@ -15,7 +15,6 @@ import { checkOutputs, endAudit, listenerOf } from './output.js';
 import { requestOf, type AuditCommandOptions } from './request.js';
 import type { NamedTarget, FoundProject } from '../../targets/shared/target.js';
 import { shownPlanOf, planBlocks } from '../../audit/game-day/plan-page.js';
-import { formatFlags } from '../../core/shell.js';
 import { prepareJob } from '../../run/jobs/prepare.js';
 import { partOf, PLACE } from '../../commands/request/parts.js';
 import { interruptible } from '../interrupt.js';
@@ -26,7 +25,7 @@ import { shownPath } from '../../core/shown-path.js';
 import { failureOf } from '../ending.js';
 import { resumeCommand } from '../../commands/campaign/resume.js';
 import type { DrillRecord } from '../../audit/result.js';
-import { addProjectSource, namesOfPlace } from '../../targets/place.js';
+import { namesOfPlace } from '../../targets/place.js';
 import { terminalWidth, useColor } from '../run/screen.js';
 import { stateOf } from '../../targets/shared/state.js';
 import { lackingNames } from '../../targets/shared/stakes.js';
@@ -46,7 +45,7 @@ export async function drillCommand(given: AuditCommandOptions): Promise<CommandR
     const hint = 'To try it, `patroni-chaos lab up` starts a cluster. To break only a copy of yours, use `audit`.';
     throw new UsageError('expected --ssh, --kube or --compose, got no cluster', { code: 'NO_HOSTS', hint });
   }
-  return hasConsent && !options.dryRun ? runDrills(target, kept, options, 'drill') : showPlan(target, kept, options);
+  return hasConsent && !options.dryRun ? runDrills(target, kept, options) : showPlan(target, kept, options);
 }
 
 /** Only reads. Its exit code says whether the drills can decide every objective. */
@@ -55,7 +54,7 @@ async function showPlan(target: NamedTarget, kept: AuditRequest, options: AuditC
   const { project, reading } = options.dryRun
     ? await findForDryRun(target, signal)
     : { project: await target.find(signal), reading: undefined };
-  const { plan, whole } = await planOn(project, kept, options.resume, 'drill');
+  const { plan, whole } = await planOn(project, kept, options.resume);
   const given = project.target.consent ?? [];
   // A dry run with a consent shows what that consent allows.
   const offered = given.length > 0 ? plan : whole;
@@ -92,38 +91,17 @@ function offerCommand(intro: string, plan: DrillPlan): Block {
   return [variables.length > 0 && unset, intro, { code: [command] }];
 }
 
-/** `audit --compose`, which also takes a project's label as consent. */
-export async function auditProject(
-  target: NamedTarget,
-  kept: AuditRequest,
-  options: AuditCommandOptions,
-): Promise<CommandResult> {
-  const hasFlag = options.allowFaults === true || options.allowFaultsOn !== undefined;
-  if (!options.static)
-    log(
-      `Without --static, this audit uses no twin. It kills, freezes and cuts off your own containers of ${namesOfPlace(kept).join()}, ` +
-        'and writes can be lost. To only see the plan, use `drill --compose`.',
-    );
-  // `find` refuses a stopped project, which `runDrills` would start.
-  else if (!hasFlag) await target.find(new AbortController().signal);
-  return runDrills(target, kept, options, 'audit');
-}
-
-/** `command` is the name that it was called by, which its directory and files have. */
 async function runDrills(
   target: NamedTarget,
   kept: AuditRequest,
   options: AuditCommandOptions,
-  command: AuditCommand,
 ): Promise<CommandResult> {
   await checkOutputs(options);
   // Drivers need images of their own.
   const sample = await prepareJob('switchover', { out: options.out, clients: kept.clients, appUrl: kept.appUrl });
   const context = { jobs: [sample], signal: interruptible(log), log };
-  // Without drills, the files are all that a verdict rests on.
-  const reading = options.static ? addProjectSource(kept) : kept;
   return withExecutor({ target, execution: { allowCommands: options.allowCommands } }, context, async (executor) => {
-    const { plan, whole, record } = await planOn(await projectOf(executor), reading, options.resume, command);
+    const { plan, whole, record } = await planOn(await projectOf(executor), kept, options.resume);
     const blocks = planBlocks(shownPlanOf(plan));
     if (plan.planned.length === 0) {
       log(`\n${formatBlocks(planBlocks(shownPlanOf(whole, plan.found.target.consent ?? [])), process.stderr)}`);
@@ -134,22 +112,16 @@ async function runDrills(
     }
     const request = { ...kept, cluster: record.cluster, leader: plan.leader };
     const store = options.resume
-      ? AuditStore.open(options.resume, command)
-      : await AuditStore.create(options.out, request, command);
+      ? AuditStore.open(options.resume, 'drill')
+      : await AuditStore.create(options.out, request, 'drill');
     await store.storeTwin(plan.usersStack);
-    const last = findLast(store.path, command, { ...record, startedAt: kept.startedAt });
+    const last = findLast(store.path, { ...record, startedAt: kept.startedAt });
     const drill = new ClusterDrills(plan, request, store, record, last);
     const report = shownPath(join(store.path, 'report.html'));
     if (whole !== plan) blocks.push(offerCommand('To also accept all that needs consent above:', whole));
-    if (!options.static) log(`\n${formatBlocks(blocks, process.stderr)}`);
-    const failure = options.static
-      ? null
-      : await failureOf(drill.runOn(executor, listenerOf({}, report, options.verbose)));
-    const resume = resumeCommand(
-      command,
-      shownPath(store.path),
-      command === 'drill' ? target.options : formatFlags({ allowFaults: options.allowFaults }),
-    );
+    log(`\n${formatBlocks(blocks, process.stderr)}`);
+    const failure = await failureOf(drill.runOn(executor, listenerOf({}, report, options.verbose)));
+    const resume = resumeCommand('drill', shownPath(store.path), target.options);
     return endAudit(drill, failure, { ...options, report, resume });
   });
 }
@@ -162,7 +134,6 @@ async function planOn(
   found: FoundProject,
   kept: AuditRequest,
   resume: string | undefined,
-  command: AuditCommand,
 ): Promise<{ plan: DrillPlan; whole: DrillPlan; record: DrillRecord }> {
   if (kept.cluster !== undefined && kept.cluster !== found.scope)
     throw new UsageError(`expected to resume on ${kept.cluster}, got ${found.scope}`, { code: 'RESUME' });
@@ -186,14 +157,14 @@ async function planOn(
   const anew = await planAfter([]);
   if (resume === undefined) return anew;
   return planAfter(
-    await new ClusterDrills(anew.whole, kept, AuditStore.open(resume, command), anew.record).listFinished(),
+    await new ClusterDrills(anew.whole, kept, AuditStore.open(resume, 'drill'), anew.record).listFinished(),
   );
 }
 
 /** The drills need no files. Without them, the rules only say less. */
 async function readFiles({ scope }: FoundProject, kept: AuditRequest): Promise<Input | undefined> {
-  const place = { ...partOf(PLACE, kept), via: undefined, runningProject: kept.runningProject };
-  if (namesOfPlace(place).length === 0 && place.runningProject === undefined) return undefined;
+  const place = { ...partOf(PLACE, kept), via: undefined };
+  if (namesOfPlace(place).length === 0) return undefined;
   return readInput({ ...place, cluster: scope }).catch((error: unknown) => {
     if (!(error instanceof ChaosError) || error instanceof CommandError) throw error;
     log(`The rules see only the settings in force, since the files were not understood: ${error.message}`);

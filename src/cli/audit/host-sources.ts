@@ -1,4 +1,5 @@
 import { type Command, Option } from 'commander';
+import { NOT_ON_PROJECTS } from '../../commands/request/parts.js';
 import { SOURCE_FILES } from '../options/options.js';
 import { addSshOptions } from '../options/ssh-options.js';
 import { addKubeOptions } from '../options/kube-options.js';
@@ -15,6 +16,14 @@ export function addHostSources(command: Command): Command {
   );
   command.options.find((option) => option.name() === 'ssh')?.conflicts(OTHER_SOURCES);
   return addKubeOptions(command, 'read what is in force in these pods, and change nothing there', OTHER_SOURCES);
+}
+
+/** Adds `--compose` as such a source, and the login with which the state of a running cluster is read. */
+export function addComposeOption(command: Command, conflicts: readonly string[]): Command {
+  const purpose = 'read what is in force in this running Compose project, and change nothing there';
+  return command
+    .addOption(new Option('--compose <file>', purpose).conflicts([...NOT_ON_PROJECTS, ...conflicts]))
+    .option('--dsn <url>', 'a superuser, if your containers or hosts do not name one');
 }
 
 /** `conflicts` are the sources that take no files. */

@@ -221,7 +221,9 @@ it.skipIf(lacksCompose).each([
 });
 
 describe.skipIf(lacksCompose)('a command that changes the dynamic configuration', () => {
-  const SLOW = { 'slow.json': '{\n"loop_wait": 5, "failsafe_mode": true,\n"ttl": 120\n}' };
+  const SLOW = {
+    'slow.json': '{\n"loop_wait": 5, "failsafe_mode": true, "postgresql": {"use_pg_rewind": true},\n"ttl": 120\n}',
+  };
   it.each<[string, number, string | undefined]>([
     ['patronictl -c /p.yml edit-config shop --force -s ttl=120', 1, 'tune.sh:2'],
     ['su postgres -c "patronictl edit-config --force --set=ttl=120 -p work_mem=$(nproc)MB"', 1, 'tune.sh:2'],

@@ -10,5 +10,5 @@ it('says that no file was read where the folder was forgotten', async () => {
   const text = results[0]?.stdout.replaceAll(/\s+/g, ' ');
   expect(text).toMatch(/NO FILES.*No file was read.*patroni-chaos audit \./);
   expect(text).not.toMatch(/In the files/);
-  expect(results[0]?.exitCode).toBe(0);
+  expect(results[0]?.exitCode).toBe(1);
 });

@@ -20,10 +20,23 @@ function stored(result: string | null, request: object): string {
 const given = (options: object) => ({ out: '', json: false, ...options }) as AuditCommandOptions;
 const ON_PROJECT = { compose: 'shop.yml', leader: 'db1' };
 
-it.each(['audit', 'drill'] as const)('%s stores no consent, and takes none from a directory', async (command) => {
+it.each([
+  [{ compose: 'shop.yml' }, { runningProject: 'shop.yml' }],
+  [{ compose: 'shop.yml', static: true }, { runningProject: 'shop.yml' }],
+  [{ ssh: ['db1'] }, { ssh: ['db1'] }],
+])('an audit only reads %j, whatever consent it has, and so does its --resume', async (place, source) => {
+  const { request, kept } = await requestOf('audit', given({ ...place, allowFaults: true }));
+  expect(request).toMatchObject({ source, target: undefined });
+  const resumed = await requestOf('audit', given({ resume: stored('audit.json', kept) }));
+  expect(resumed.request).toMatchObject({ source, target: undefined });
+});
+
+// Earlier releases ran drills as `audit --compose`.
+it.each(['audit.json', 'drill.json'])('a drill stores no consent, and takes none from beside %s', async (result) => {
+  const command = 'drill';
   const { kept } = await requestOf(command, given({ compose: 'shop.yml', allowFaults: true, allowCommands: true }));
   expect(JSON.stringify(kept)).not.toMatch(/allow/);
-  const resume = stored(`${command}.json`, ON_PROJECT);
+  const resume = stored(result, ON_PROJECT);
   expect((await requestOf(command, given({ resume }))).request.target?.options).toBe('--compose shop.yml');
   expect(readFileSync(join(resume, 'request.json'), 'utf8')).not.toMatch(/allow/);
   const again = await requestOf(command, given({ resume, allowFaults: true }));
@@ -33,7 +46,8 @@ it.each(['audit', 'drill'] as const)('%s stores no consent, and takes none from 
 it.each([
   ['audit', 'drill.json', ON_PROJECT],
   ['audit', null, { ssh: ['db1'], leader: 'db1' }],
-  ['drill', 'audit.json', ON_PROJECT],
+  ['audit', 'audit.json', ON_PROJECT],
+  ['drill', 'audit.json', { runningProject: 'shop.yml' }],
   ['drill', null, { ssh: ['db1'] }],
 ] as const)("%s refuses the other command's directory with %s and %j", async (command, result, request) => {
   const resume = stored(result, request);

@@ -16,12 +16,6 @@ const IDLE: readonly { options: string[]; commands: string[]; when: (all: Option
     when: ({ url, ssh, kube }) => !/^https:/i.test(String(url)) && !ssh && !kube,
     why: 'it is for an https URL, --ssh or --kube',
   },
-  {
-    options: ['allowFaults'],
-    commands: ['audit'],
-    when: ({ ssh, kube }) => Boolean(ssh ?? kube),
-    why: 'the drills of this audit run on a twin',
-  },
   { options: ['dcsCacert', 'dcsCert', 'dcsKey'], commands: ['watch'], when: ({ dcs }) => !dcs, why: 'it is for --dcs' },
   {
     options: ['all'],

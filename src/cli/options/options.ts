@@ -117,9 +117,8 @@ export function addSourceOptions(command: Command): Command {
 /** The user's own compose project, which decides what all other options would choose. */
 export function addProjectOptions(command: Command, conflicts: readonly string[]): Command {
   const names = (text: string, before: readonly string[] = []): string[] => [...before, ...text.split(',')];
-  // An audit has it among its sources already.
-  if (!command.options.some(({ long }) => long === '--via')) command.addOption(viaOption());
   return command
+    .addOption(viaOption())
     .addOption(
       new Option('--compose <file>', 'break your own compose project; needs --allow-faults').conflicts([
         ...NOT_ON_PROJECTS,

@@ -4,10 +4,9 @@ import { parseRequest } from './request.js';
 it.each([
   { ssh: ['db1', 'db2'], sshConfig: 'config' },
   { kube: 'staging/orders', context: 'lab' },
-])('a command that only reads gets %j as its source, whatever consent it has', (place) => {
+])('makes %j the target, and no source', (place) => {
   const options = { ...place, allowFaults: true, allowFaultsOn: ['staging', 'orders'] };
-  expect(parseRequest(options, 'read')).toMatchObject({ source: place, target: undefined });
-  const { source, target } = parseRequest(options, 'break');
+  const { source, target } = parseRequest(options);
   expect(source).toEqual({});
   expect(target?.options).toContain('--allow-faults staging,orders');
 });

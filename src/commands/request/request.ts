@@ -21,11 +21,8 @@ export interface Request {
   stored: RequestOptions;
 }
 
-/**
- * `use` says what the command does with hosts and pods. Those that it reads never become its target.
- * @throws UsageError as nameTarget
- */
-export function parseRequest(options: RequestOptions, use: 'read' | 'break' = 'break'): Request {
-  const target = nameTarget(partOf(TARGET, options), use, rowsFor(options));
+/** @throws UsageError as nameTarget */
+export function parseRequest(options: RequestOptions): Request {
+  const target = nameTarget(partOf(TARGET, options), rowsFor(options));
   return sortOptions(options, target && addDeadRoutes(target, options));
 }

@@ -91,7 +91,7 @@ it("it is resumed with the timers of etcd that today's plan reads, but not with 
 it('a later game day is compared with it', () => {
   const { cluster = '', place = '' } = before.record ?? {};
   const later = join(unpack(), '..', '20990101T000000Z-1');
-  expect(findLast(later, 'drill', { cluster, place, startedAt: '2099-01-01T00:00:00.000Z' })?.result).toEqual(before);
+  expect(findLast(later, { cluster, place, startedAt: '2099-01-01T00:00:00.000Z' })?.result).toEqual(before);
 });
 
 it('the accepted warnings of a6696469 mean the same', async () => {

@@ -10,7 +10,6 @@ import { accessOf } from '../../infra/remote/kube/kubectl.js';
 /** Pods that the user's own `kubectl` reaches. */
 export const kubeTarget: Target = {
   option: 'kube',
-  isReadable: true,
   name: ({ kube, context, kubeconfig, toolsImage }, given) => {
     requireOneServiceEach(given.map);
     const named = { ...given, kube, context, kubeconfig, toolsImage };

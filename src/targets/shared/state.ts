@@ -35,7 +35,8 @@ export async function readMemberState(
   return readState(await Promise.all(nodes.map((node) => reachMember(found, node))), { parts });
 }
 
-async function reachMember(
+/** The ways to one member, as the superuser. */
+export async function reachMember(
   { description, credentials, needsTls }: FoundProject,
   node: StackNode,
 ): Promise<MemberAccess> {

@@ -24,8 +24,6 @@ export interface Target {
   option: 'compose' | 'ssh' | 'kube';
   /** Whether the cluster is one of its own, where a later row has the same option. Only reads. */
   recognises?(options: TargetOptions): Promise<boolean>;
-  /** An audit can read what is in force there, and need not break it. */
-  isReadable?: true;
   /** Connects to its hosts, and lists their programs. Only reads. */
   openHosts?: (options: SshOptions) => Promise<Host[]>;
   /** Asks nothing of the cluster yet. @throws UsageError for options that it cannot take. */

@@ -14,7 +14,6 @@ export const sshTarget = targetOnHosts(openHosts);
 export function targetOnHosts(open: (options: SshOptions) => Promise<Host[]>): Target {
   return {
     option: 'ssh',
-    isReadable: true,
     openHosts: open,
     name: (options, given) => {
       const named = nameHosts(options, given);
