@@ -58,8 +58,8 @@ export const GROUPS: Readonly<Record<string, Group>> = {
   },
   pods: { code: ['src/targets/kube/', 'src/targets/scripts/', 'src/targets/shared/'], files: ['kube'] },
   compose: {
-    code: ['src/targets/compose/', 'src/targets/find/', 'src/targets/shared/'],
-    files: ['lab-compose', 'compose-images'],
+    code: ['src/targets/compose/', 'src/targets/find/', 'src/targets/shared/', 'src/scenario/workload/subscribers.ts'],
+    files: ['lab-compose', 'compose-images', 'subscribers'],
   },
   faults: {
     code: ['src/scenario/faults/', 'src/scenario/steps/', 'src/run/steps/'],

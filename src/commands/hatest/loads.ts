@@ -189,7 +189,7 @@ class TableOnDemand {
   ) {}
 
   async ensure(session: Session): Promise<void> {
-    this.making ??= ensureTable(session, this.settings.table);
+    this.making ??= ensureTable(session, this.settings);
     const { making } = this;
     try {
       await making;

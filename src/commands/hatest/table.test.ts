@@ -4,31 +4,36 @@ import { dropTable, ensureTable } from './table.js';
 const TABLE = { schema: 'public', name: 'orders' };
 
 /** A session that gives this row for every question, and keeps the statements that would change something. */
-function sessionWith(row: object) {
+function sessionWith(row: object, outlets: object[] = []) {
   const changes: string[] = [];
   const query = ({ text }: { text: string }) => {
     if (/CREATE |DROP /.test(text)) changes.push(text);
-    return Promise.resolve([row]);
+    if (text.includes('pg_database')) return Promise.resolve([]);
+    return Promise.resolve(text.includes('pg_publication') ? outlets : [row]);
   };
   return { session: { query, statementTimeoutMs: 1000 } as never, changes };
 }
 
 async function readMark() {
   const { session, changes } = sessionWith({ schema_there: true });
-  await ensureTable(session, TABLE);
+  await ensureTable(session, { table: TABLE, database: 'shop' } as never);
   return /COMMENT ON TABLE \S+ IS '(.*)'/.exec(changes.join())?.[1];
 }
 
 it.each([null, 'the orders of the shop'])("neither uses nor drops a user's table with the comment %j", async (mark) => {
   const { session, changes } = sessionWith({ table_there: true, table_mark: mark });
-  await expect(ensureTable(session, TABLE)).rejects.toMatchObject({ code: 'TABLE_NOT_OURS' });
+  await expect(ensureTable(session, { table: TABLE, database: 'shop' } as never)).rejects.toMatchObject({
+    code: 'TABLE_NOT_OURS',
+  });
   await expect(dropTable(session, TABLE, [])).rejects.toMatchObject({ code: 'TABLE_NOT_OURS' });
   expect(changes).toEqual([]);
 });
 
 it('creates no table that would stop the subscribers of a publication', async () => {
-  const { session, changes } = sessionWith({ publishes_all: true });
-  await expect(ensureTable(session, TABLE)).rejects.toMatchObject({ code: 'TABLE_PUBLISHED' });
+  const { session, changes } = sessionWith({}, [{ kind: 'all-tables', name: 'everything' }]);
+  await expect(ensureTable(session, { table: TABLE, database: 'shop' } as never)).rejects.toMatchObject({
+    code: 'TABLE_PUBLISHED',
+  });
   expect(changes).toEqual([]);
 });
 

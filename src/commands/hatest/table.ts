@@ -1,6 +1,9 @@
 import { EnvironmentError } from '../../core/errors.js';
+import { shellQuoted } from '../../core/shell.js';
 import type { Session } from '../../scenario/workload/session.js';
-import type { TableName } from './hatest-settings.js';
+import { requireNoSubscriber } from '../../scenario/workload/subscribers.js';
+import { withSession } from './connect.js';
+import type { HatestSettings, TableName } from './hatest-settings.js';
 import { bounded } from './backend-limit.js';
 
 /** Comment that marks the table and the schema as made by hatest. */
@@ -29,8 +32,6 @@ interface FoundRow {
   schema_there: boolean;
   table_there: boolean;
   table_mark: string | null;
-  /** Whether a publication is FOR ALL TABLES: its subscribers would stop at a table that they do not have. */
-  publishes_all: boolean;
 }
 
 /** SQLSTATEs of what another session has created meanwhile: duplicate schema, table, and key of a catalogue. */
@@ -39,19 +40,33 @@ const CREATED_MEANWHILE: readonly unknown[] = ['42P06', '42P07', '23505'];
 /**
  * Creates the table, and its schema if needed. Several routes may do so at once: one creates it, the others find it.
  * @throws EnvironmentError `TABLE_NOT_OURS` for a table that hatest did not make; other errors of PostgreSQL pass
- * through. `TABLE_PUBLISHED` where a publication would send it on.
+ * through. And as requireNoSubscriber.
  */
-export async function ensureTable(session: Session, table: TableName): Promise<void> {
+export async function ensureTable(session: Session, settings: HatestSettings): Promise<void> {
+  const { table } = settings;
   const found = await look(session, table);
-  if (found.table_there && found.table_mark === MARK) return;
-  if (found.table_there) throw notOurs(table);
-  if (found.publishes_all) throw published(table);
+  if (found.table_there && found.table_mark !== MARK) throw notOurs(table);
+  await requireSafeTable(session, settings);
+  if (found.table_there) return;
   try {
     await createTable(session, table, found);
   } catch (error) {
     if (!CREATED_MEANWHILE.includes((error as { code?: unknown }).code)) throw error;
     if ((await look(session, table)).table_mark !== MARK) throw error;
   }
+}
+
+function requireSafeTable(session: Session, settings: HatestSettings): Promise<void> {
+  return requireNoSubscriber({
+    database: settings.database,
+    schemas: [settings.table.schema],
+    table: settings.table.name,
+    query: (text, database) =>
+      database === settings.database
+        ? session.query({ text, values: [] })
+        : withSession({ ...settings, database }, (other) => other.query({ text, values: [] })),
+    describeChoice: (database) => `Name it with --dbname ${shellQuoted(database)}, or do not write: --read-only.`,
+  });
 }
 
 async function createTable(session: Session, table: TableName, found: FoundRow): Promise<void> {
@@ -112,19 +127,11 @@ export async function deleteRows(
 async function look(session: Session, table: TableName): Promise<FoundRow> {
   const [row] = await session.query<FoundRow>({
     text: `SELECT to_regnamespace($1) IS NOT NULL AS schema_there, to_regclass($2) IS NOT NULL AS table_there,
-             obj_description(to_regclass($2), 'pg_class') AS table_mark,
-             EXISTS (SELECT FROM pg_publication WHERE puballtables) AS publishes_all`,
+             obj_description(to_regclass($2), 'pg_class') AS table_mark`,
     values: [`"${table.schema}"`, quoted(table)],
   });
   if (!row) throw new Error('a SELECT without FROM returned no row');
   return row;
-}
-
-function published({ schema, name }: TableName): EnvironmentError {
-  return new EnvironmentError(
-    `${schema}.${name} is not created: a publication FOR ALL TABLES would send it to subscribers that do not have it`,
-    { code: 'TABLE_PUBLISHED', hint: 'Name another database with --dbname, or do not write: --read-only.' },
-  );
 }
 
 function notOurs({ schema, name }: TableName): EnvironmentError {

@@ -6,9 +6,10 @@ import type { Campaign } from '../campaign.js';
 import { alternateRounds } from '../schedule.js';
 import { timeout } from '../../../core/timeouts.js';
 import type { QueueAddress } from './address.js';
-import { CampaignTables } from './tables.js';
+import { CampaignTables, SCHEMA as CAMPAIGNS_SCHEMA } from './tables.js';
 import { connect } from '../../../core/libpq/client.js';
 import { within } from '../../../core/wait.js';
+import { requireNoSubscriber } from '../../../scenario/workload/subscribers.js';
 
 const SCHEMA = 'patroni_chaos_queue';
 
@@ -36,11 +37,12 @@ export class RoundQueue {
     private readonly name: string,
   ) {}
 
-  /** @throws EnvironmentError `QUEUE` if it cannot be reached, or its tables cannot be created. */
+  /** @throws EnvironmentError `QUEUE` if it cannot be reached, or its tables cannot be created; and as requireNoSubscriber. */
   static async open({ url, connection }: QueueAddress, build: string): Promise<RoundQueue> {
     const name = `rounds-${build}`;
     let boss: PgBoss | undefined;
     try {
+      await requireSafeTables(connection);
       const { client, forPool } = await connect(connection, { ...deadlines(), application_name: SCHEMA });
       await within(client.end(), 'the end of a session', timeout('answer'));
       boss = new PgBoss({ ...forPool, schema: SCHEMA, schedule: false, max: 2 });
@@ -51,6 +53,7 @@ export class RoundQueue {
       return new RoundQueue(boss, await CampaignTables.open(boss.getDb()), name);
     } catch (error) {
       await boss?.stop({ graceful: false }).catch(() => undefined);
+      if (error instanceof EnvironmentError && error.code === 'TABLE_PUBLISHED') throw error;
       throw new EnvironmentError(`cannot use the queue at ${url}: ${messageOf(error)}`, {
         code: 'QUEUE',
         cause: error,
@@ -180,4 +183,20 @@ function idOf({ campaign, cell, round }: TaskData): string {
   return [hex.slice(0, 8), hex.slice(8, 12), `4${hex.slice(13, 16)}`, `8${hex.slice(17, 20)}`, hex.slice(20, 32)].join(
     '-',
   );
+}
+
+function requireSafeTables(connection: QueueAddress['connection']): Promise<void> {
+  return requireNoSubscriber({
+    database: connection.database,
+    schemas: [SCHEMA, CAMPAIGNS_SCHEMA],
+    query: async (text, database) => {
+      const { client } = await connect({ ...connection, database }, { ...deadlines(), application_name: SCHEMA });
+      try {
+        return (await client.query<object>(text)).rows;
+      } finally {
+        await within(client.end(), 'the end of a session', timeout('answer'));
+      }
+    },
+    describeChoice: () => 'Name it in the URL of --queue.',
+  });
 }
