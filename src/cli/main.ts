@@ -2,7 +2,7 @@
 import { CommanderError } from 'commander';
 import { formatJson } from './json-output.js';
 import { ChaosError, ExitCode, messageOf } from '../core/errors.js';
-import { escapeReordering } from '../core/reordering.js';
+import { maskOutgoing } from '../core/output.js';
 import { pathHint } from './path-hint.js';
 import { program } from './program.js';
 import { namesHosts, withNamedConsent } from './options/ssh-options.js';
@@ -17,7 +17,7 @@ const flushStderr = watchWrites(process.stderr);
 for (const stream of [process.stdout, process.stderr]) {
   const write = stream.write.bind(stream) as (chunk: unknown, ...rest: unknown[]) => boolean;
   stream.write = (chunk: unknown, ...rest: unknown[]): boolean =>
-    write(typeof chunk === 'string' ? escapeReordering(chunk) : chunk, ...rest);
+    write(typeof chunk === 'string' ? maskOutgoing(chunk) : chunk, ...rest);
 }
 
 async function main(): Promise<ExitCode> {

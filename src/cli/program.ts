@@ -71,6 +71,10 @@ export function program(finish: (result: CommandResult) => void): Command {
     .configureOutput({
       outputError: (text, write) => write(fitMessage(text.replace(/(?<=').*(?=')/g, withoutPassword))),
     })
+    // From here on, no message repeats a secret of the command line.
+    .hook('preAction', async (_cli, command) => {
+      (await import('../commands/request/mask-options.js')).maskOptions(command.opts());
+    })
     .exitOverride();
 
   const run = addChoices(

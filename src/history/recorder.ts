@@ -1,9 +1,7 @@
-import { createWriteStream, type WriteStream } from 'node:fs';
-import { once } from 'node:events';
 import { packageVersion } from '../core/paths.js';
 import { EnvironmentError, messageOf } from '../core/errors.js';
-import { escapeReordering } from '../core/reordering.js';
 import { Mask } from '../core/secrets/mask.js';
+import { openOutput, type OutputStream } from '../core/output.js';
 import type { HistoryEvent, NewEvent } from './events.js';
 import { maskEvent } from './mask-event.js';
 
@@ -18,7 +16,7 @@ export class Recorder {
   /** Every event passes it before it is kept, written or shown. */
   readonly mask = new Mask();
   private readonly listeners = new Set<(event: HistoryEvent) => void>();
-  private readonly stream: WriteStream;
+  private readonly stream: OutputStream;
   private readonly timer: NodeJS.Timeout;
   private pending: string[] = [];
   private failure: Error | null = null;
@@ -27,8 +25,7 @@ export class Recorder {
     file: string,
     private readonly onFailure: (error: EnvironmentError) => void,
   ) {
-    this.stream = createWriteStream(file, { flags: 'wx' });
-    this.stream.on('error', (error) => this.fail(file, error));
+    this.stream = openOutput(file, (error) => this.fail(file, error), 'wx');
     this.timer = setInterval(() => this.flush(), FLUSH_EVERY_MS);
   }
 
@@ -52,15 +49,12 @@ export class Recorder {
   async close(): Promise<void> {
     clearInterval(this.timer);
     this.flush();
-    if (this.failure) return;
-    this.stream.end();
-    // A failure has been reported by the listener for errors.
-    await once(this.stream, 'close').catch(() => undefined);
+    await this.stream.close();
   }
 
   private flush(): void {
     if (this.pending.length === 0 || this.failure) return;
-    this.stream.write(escapeReordering(this.pending.join('\n')) + '\n');
+    this.stream.write(`${this.pending.join('\n')}\n`);
     this.pending = [];
   }
 

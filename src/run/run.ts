@@ -31,7 +31,7 @@ import { runRounds } from './steps/run-steps.js';
 import { followStuckNode } from './steps/stuck-node.js';
 import { targetsOf } from './load/targets.js';
 import { ClusterView } from './observe/view.js';
-import { writeScenario } from './output/write-file.js';
+import { writeScenario } from './output/write-scenario.js';
 import { stamp, type RunState, type RunOptions } from './run-state.js';
 import { explainFailedStart, watchPreparation } from './stack/failed-start.js';
 import { obtainStack } from './stack/obtain-stack.js';
@@ -49,6 +49,7 @@ import { awaitPreemption } from './steps/await-preemption.js';
 import { areWritesDown, awaitAnswers, findMeasuredUntilMs, outlastOutage, outlastRto } from './load/outlast-rto.js';
 import { createAimer } from './steps/aim.js';
 import { VerdictFollower } from './steps/follow-verdict.js';
+import { maskScenario } from '../scenario/file/mask.js';
 
 /** A route without an acknowledged write for this long is down, even under the slowest load. */
 const SILENT_MS = 3000;
@@ -86,7 +87,7 @@ export async function runScenario(options: RunOptions): Promise<RunOutcome> {
   const [{ judge }, { writeReports }] = await loadJudge();
   // A run that ended before it had a stack has neither in its history.
   const known = { startedAt: startedAt.toISOString(), seed: options.seed };
-  const result = { ...judge(options.scenario, recorder.events, packageVersion()), ...known };
+  const result = { ...judge(maskScenario(options.scenario), recorder.events, packageVersion()), ...known };
   const failure = weighNoCluster(ended, result.verdict);
   if (failure) failure.message = recorder.mask.maskMessage(failure.message);
   // A full disk must not hide the verdict.

@@ -1,5 +1,9 @@
 import { beforeEach, vi } from 'vitest';
 import { SIGNALS } from '../../../src/cli/interrupt.js';
+import { forgetSecrets } from '../../../src/core/secrets/known.js';
+
+// The secrets of one test must not be hidden in the next.
+beforeEach(forgetSecrets);
 
 // A command that a unit test calls prints its progress. That is shown only if the test fails.
 beforeEach(({ onTestFailed }) => {

@@ -7,8 +7,8 @@ import type { StateReading } from '../../cluster/state/reading.js';
 import { differencesOf } from '../../cluster/state/registry.js';
 import type { Difference } from '../../history/cluster-state.js';
 import { grouped } from '../../core/grouped.js';
+import { writeWhole } from '../../core/output.js';
 import type { DrillRecord } from '../result.js';
-import { writeWhole } from '../../commands/campaign/store.js';
 
 /** What a game day keeps over `--resume`: every plan, and the reading that each plan was made from. */
 

@@ -8,7 +8,7 @@ import type { Objectives } from '../../rules/rule.js';
 import type { RequestOptions } from '../../commands/request/request.js';
 import type { Acceptances } from '../../rules/weigh/acceptances.js';
 
-/** What an audit is of, and what it is judged by. It is stored as it is, so it has no login. */
+/** What an audit is of, and what it is judged by. It is stored for `--resume`, so it has no login. */
 export interface AuditRequest extends RequestOptions, Objectives {
   /** Patterns of their names. */
   drills?: string | undefined;

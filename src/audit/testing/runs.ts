@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { InterruptedError } from '../../core/errors.js';
 import type { Job, JobOutcome } from '../../run/jobs/job.js';
-import { writeScenario } from '../../run/output/write-file.js';
+import { writeScenario } from '../../run/output/write-scenario.js';
 import type { HistoryEvent } from '../../history/events.js';
 import type { NoCluster } from '../../history/no-cluster.js';
 import type { LeadProblem } from '../../history/step-stage.js';

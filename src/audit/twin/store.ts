@@ -3,11 +3,11 @@ import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { parse, stringify } from 'yaml';
 import { storeRequest } from '../../commands/campaign/resume.js';
-import { writeWhole } from '../../commands/campaign/store.js';
 import { packageVersion } from '../../core/paths.js';
 import { wallNow } from '../../core/clock.js';
 import { encodeLossless } from '../../core/user-text.js';
 import { UsageError, ChaosError } from '../../core/errors.js';
+import { writeWhole } from '../../core/output.js';
 import type { RunResult } from '../../verdict/explain/run-result.js';
 import { toHtml } from '../../verdict/report/document/html.js';
 import { toMarkdown } from '../../verdict/report/document/markdown.js';
@@ -20,11 +20,12 @@ import { renderRunbook, renderScript } from '../report/runbook.js';
 import type { AuditRequest, AuditCommand } from '../input/request.js';
 import type { AuditResult, Measure } from '../result.js';
 import { readHistory } from '../../history/read.js';
-import { writeScenario } from '../../run/output/write-file.js';
+import { writeScenario } from '../../run/output/write-scenario.js';
 import { loadScenarioFile } from '../../scenario/file/load.js';
 import { parseResult } from '../../verdict/report/run-index/parse.js';
 import { DRIFT_FILE, DRIFT_SCRIPT } from '../../run/rehearsal/script/drift-step.js';
 import { RUNBOOK_PATCH, RUNBOOK_SCRIPT } from '../../run/rehearsal/script/site.js';
+import { maskScenario } from '../../scenario/file/mask.js';
 
 /** A run in the directory of an audit. */
 export interface KeptRun {
@@ -75,14 +76,14 @@ export class AuditStore {
     const path = join(this.path, 'stack.yaml');
     if (!existsSync(path)) return false;
     const text = readFileSync(path, 'utf8');
-    const [stored, now] = [comparable(text), comparable(stringify(stack))];
+    const [stored, now] = [comparable(text), comparable(stringify(maskScenario({ stack }).stack))];
     if (!text.startsWith(formatHeader())) return !isDeepStrictEqual(stored, now);
     return ['layout', 'programs'].some((key) => key in now && !(key in stored));
   }
 
   /** @throws UsageError `AUDIT_CHANGED` if the runs that are there are of another twin. */
   async storeTwin(stack: Stack): Promise<void> {
-    const [path, text] = [join(this.path, 'stack.yaml'), stringify(stack, { lineWidth: 0 })];
+    const [path, text] = [join(this.path, 'stack.yaml'), stringify(maskScenario({ stack }).stack, { lineWidth: 0 })];
     if (!existsSync(path)) return writeWhole(path, formatHeader() + text);
     // The way to a user's cluster may differ from one day to the next, but not its settings.
     const gist = stack.project ? settingsIn : comparable;

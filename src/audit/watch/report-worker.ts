@@ -5,7 +5,7 @@ import { readHistory } from '../../history/read.js';
 import { judge } from '../../verdict/judge/judge.js';
 import type { RunResult } from '../../verdict/explain/run-result.js';
 import { writeReports } from '../../run/output/reports.js';
-import { writeScenario } from '../../run/output/write-file.js';
+import { writeScenario } from '../../run/output/write-scenario.js';
 import { scenarioSchema, type ScenarioInput } from '../../scenario/file/schema.js';
 
 export interface ReportRequest {

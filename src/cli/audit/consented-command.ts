@@ -1,8 +1,15 @@
 import { shellQuoted } from '../../core/shell.js';
 import { isSecret, parseConninfo } from '../../core/libpq/conninfo.js';
+import { hideInText, hideInUrl } from '../../core/secrets/input.js';
 import { withNamedConsent } from '../options/ssh-options.js';
 
-const WITH_VALUE = /^(--(?:allow-faults-on|dsn|power-off|power-on))(?:=(.*))?$/s;
+const WITH_VALUE = /^(--(?:allow-faults-on|dsn|power-off|power-on|app|url))(?:=(.*))?$/s;
+/** Whether the value of an option has no secret. A power command always counts as one. */
+const IS_PLAIN: Readonly<Record<string, (value: string) => boolean>> = {
+  '--dsn': (value) => !Object.keys(parseConninfo(value, '--dsn', 'DSN')).some(isSecret),
+  '--app': (value) => hideInText(value) === value,
+  '--url': (value) => hideInUrl(value) === value,
+};
 
 /**
  * The command line `argv`, as in `process.argv`, with this consent and without `--dry-run`. It shows no secret:
@@ -24,7 +31,7 @@ export function buildConsentedCommand(
     const value = attached ?? rest.shift() ?? '';
     if (flag === '--allow-faults-on') continue;
     const variable = flag.slice(2).replace('-', '_').toUpperCase();
-    const isPlain = flag === '--dsn' && !Object.keys(parseConninfo(value, flag, 'DSN')).some(isSecret);
+    const isPlain = IS_PLAIN[flag]?.(value) === true;
     // With :? the shell refuses the command while the variable is not set.
     words.push(flag, isPlain ? shellQuoted(value) : `"\${${variable}:?}"`);
     if (!isPlain) variables.push(variable);

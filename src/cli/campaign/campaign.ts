@@ -6,8 +6,8 @@ import { renderCampaignSummary } from '../../commands/campaign/report/terminal.j
 import { resumeCommand } from '../../commands/campaign/resume.js';
 import type { CampaignReporter } from '../../commands/campaign/run-campaign.js';
 import { predictShortfall } from '../../commands/campaign/sample-size.js';
-import { writeWhole } from '../../commands/campaign/store.js';
 import { shownPath } from '../../core/shown-path.js';
+import { writeWhole } from '../../core/output.js';
 import { writeOverview } from '../../run/jobs/overview.js';
 import { endWith } from '../ending.js';
 import { exitCodeOfVerdict } from '../exit-code.js';

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { formatStamp } from '../../core/harness-version.js';
 import { packageVersion } from '../../core/paths.js';
-import { writeWhole } from '../campaign/store.js';
 import { withTemporaryFolder } from '../../core/temporary-folder.js';
+import { writeWhole } from '../../core/output.js';
 import { hasFailed } from '../../verdict/explain/bug-outcome.js';
 import type { Job, JobContext, JobListener, JobOutcome } from '../../run/jobs/job.js';
 import { withLocalExecutor } from '../../run/jobs/local.js';

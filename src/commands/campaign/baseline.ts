@@ -32,6 +32,7 @@ import { markIncomparableRounds, NO_CUT } from './comparable-rounds.js';
 import { describeLoad, findSettledLoad } from './settled-load.js';
 import type { Campaign, Cell, CellComparison, Comparison, ComparisonOutcome, Round, Total } from './campaign.js';
 import { summarize } from './stats/summary.js';
+import { maskScenario } from '../../scenario/file/mask.js';
 
 /** What two campaigns must have in common to be compared. */
 export type Subject = Pick<
@@ -62,13 +63,15 @@ export function differencesFrom(subject: Subject, baseline: Campaign): string[] 
   const { load, steps } = scenarioSchema.shape;
   // Another checkout has the same files in another folder.
   const dataOf = ({ dataOptions }: Subject) => dataOptions?.replace(/'\/[^']*\/|\/\S*\/|'/g, '') ?? null;
+  // An earlier release stored them with their secrets.
+  const stepsOf = (one: Subject) => maskScenario({ steps: withDefaults(steps, one.steps) }).steps;
   const differs = [
     ...difference('scenario', subject.scenario, baseline.scenario),
     ...difference('topology', subject.topology, baseline.topology),
     ...difference('routes', subject.routes ?? null, baseline.routes ?? null),
     ...difference('load', withDefaults(load, subject.load), withDefaults(load, baseline.load)),
     ...difference('data', dataOf(subject), dataOf(baseline)),
-    ...difference('steps', withDefaults(steps, subject.steps), withDefaults(steps, baseline.steps)),
+    ...difference('steps', stepsOf(subject), stepsOf(baseline)),
   ];
   const missing = listMissingClients(subject, baseline);
   if (missing.length > 0) differs.push(`services and drivers: ${formatList(missing)} here, but not there`);

@@ -23,9 +23,8 @@ import { findSettledLoad } from './settled-load.js';
 import { CampaignStore, readCampaign, readCampaignDirectory } from './store.js';
 import { parseRequest, type Request, type RequestOptions } from '../request/request.js';
 import type { Campaign } from './campaign.js';
-import { writeScenario } from '../../run/output/write-file.js';
+import { writeScenario } from '../../run/output/write-scenario.js';
 import { findScenario } from '../../scenario/file/find.js';
-import { loadScenarioFile } from '../../scenario/file/load.js';
 import { loadToRun, type Choices } from '../../scenario/file/to-run.js';
 import { requireSameCluster, withoutConsent } from '../../targets/shared/identity.js';
 import { locateBaseline, writableBaseline } from './save-baseline.js';
@@ -33,6 +32,9 @@ import { refuseFilesElsewhere, refuseSourceElsewhere } from './queue/spread-opti
 import { resolveChoices } from '../request/choices.js';
 import { addShorterTimers, COMPARE_FILES, suggestShorterTimers } from './shorter-timers.js';
 import { addSetups } from './setup.js';
+import { parseScenario } from '../../scenario/file/load.js';
+import { refuseMasked } from '../../scenario/file/refuse-masked.js';
+import { applySources, keepOriginals, readOriginals } from './originals.js';
 
 export interface CampaignCommandOptions extends RequestOptions, Pick<Choices, 'userStack'> {
   runs?: number | undefined;
@@ -170,6 +172,7 @@ async function begin(
   if (options.among !== undefined) campaign.among = options.among;
   const openStore = async () => {
     const store = CampaignStore.create(options.out, scenario.name, campaign.seed, new Date(campaign.startedAt));
+    keepOriginals(campaign, scenario, cells);
     await writeScenario(store, scenario);
     return store;
   };
@@ -202,13 +205,16 @@ async function resume(
 ): Promise<PreparedParts> {
   const campaign = takeUp(await addSetups(await readCampaignDirectory(directory), directory), runs, directory);
   const file = join(directory, 'scenario.yaml');
-  const { scenario } = await loadScenarioFile(file);
+  const originals = await readOriginals(campaign, directory);
+  const loaded = await parseScenario(originals.scenario, file);
+  const { scenario } = loaded;
   const [begun, now] = [scenario.stack.project, userStack?.project];
   if (begun && now) await requireSameCluster({ directory, project: begun }, now);
   if (campaign.projectOptions !== undefined) campaign.projectOptions = withoutConsent(campaign.projectOptions);
   if (userStack) Object.assign(scenario.stack, { settings: userStack.settings, project: userStack.project });
   const dimensions = matrixFromText(campaign.matrix);
-  const cells = await planStored(campaign, scenario, file);
+  const cells = await planStored(applySources(campaign, originals.sources), scenario, file);
+  for (const cell of cells) refuseMasked({ ...loaded, scenario: cell.scenario });
   if (userStack) requireUnchanged(campaign, newCampaign(scenario, cells, { ...campaign, dimensions }));
   return { campaign, cells, openStore: () => Promise.resolve(new CampaignStore(directory)) };
 }

@@ -1,4 +1,5 @@
 import { availableParallelism, hostname } from 'node:os';
+import { parse, stringify } from 'yaml';
 import { wallNow } from '../../core/clock.js';
 import type { Scenario } from '../../scenario/file/schema.js';
 import { packagesOfRun } from '../../core/packages.js';
@@ -12,13 +13,16 @@ import { clientsOf } from '../../scenario/clients/schema.js';
 import { formatServiceOptions } from '../../scenario/clients/service/options.js';
 import { summarizeSetup } from './setup.js';
 import { isUndecided } from './undecided.js';
+import { maskScenario } from '../../scenario/file/mask.js';
+import { maskStack } from '../../cluster/topology/mask-stack.js';
 
 /** A campaign before its first round. */
 export function newCampaign(
-  scenario: Scenario,
+  original: Scenario,
   cells: readonly (Omit<PlannedCell, 'topology'> & Partial<PlannedCell>)[],
   { runs, seed, dimensions }: { runs: number; seed: number; dimensions: readonly Dimension[] },
 ): Campaign {
+  const scenario = maskScenario(original);
   const { file, project, replication } = scenario.stack;
   const clientNames = clientsOf(scenario.clients).map(({ name }) => name);
   return {
@@ -58,7 +62,7 @@ export function newCampaign(
         ...storedSettings(settings),
         ...(source !== undefined && { topology: own.stack.topology, ...chosen }),
       },
-      ...(source !== undefined && { source }),
+      ...(source !== undefined && { source: stringify(maskScenario(parse(source) as object)) }),
       ...(topology && { setup: summarizeSetup({ scenario: own, topology }) }),
       rounds: [],
     })),
@@ -90,5 +94,5 @@ function storedSettings({
   packages: _packages,
   ...table
 }: StackSettings): Campaign['cells'][number]['settings'] {
-  return passThrough ? { ...table, ...listPassThrough(passThrough) } : table;
+  return passThrough ? { ...table, ...listPassThrough(maskStack(passThrough)) } : table;
 }

@@ -1,12 +1,17 @@
+import { realpathSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { z } from 'zod';
 import { packageVersion } from '../../core/paths.js';
 import { messageOf, UsageError } from '../../core/errors.js';
 import { shellQuoted } from '../../core/shell.js';
+import { writeWhole } from '../../core/output.js';
+import { HIDDEN } from '../../core/secrets/hidden.js';
+import { mapTexts } from '../../core/secrets/map-texts.js';
+import { keepOriginal, readOriginal } from '../../core/secrets/originals.js';
 import { newRunOwner, ownerState, parseRunLabel, runLabelOf } from '../../infra/docker/labels.js';
 import { NO_CONSENT } from '../../targets/place.js';
-import { writeWhole } from './store.js';
+import { maskOptions } from '../request/mask-options.js';
 
 /** The commands that have `--resume DIR`, with what each calls its work. */
 const WORK = { campaign: 'campaign', matrix: 'matrix', audit: 'audit', drill: 'drill', explore: 'search' };
@@ -28,14 +33,21 @@ export function refuseIfOwned(command: Resumable, directory: string, label = '')
   });
 }
 
-/** Stores what a command was asked to do, and locks its directory. A campaign has both in campaign.json. */
+/**
+ * Stores what a command was asked to do, and locks its directory. A campaign has both in campaign.json. The secrets of
+ * the request stay in the state directory.
+ */
 export async function storeRequest(directory: string, request: object): Promise<void> {
+  const [masked, original] = [maskOptions(request), JSON.stringify(request)];
+  const secrets = JSON.stringify(masked) === original ? undefined : realpathSync(directory);
+  if (secrets !== undefined) keepOriginal(`request ${secrets}`, original);
   const stored = {
     schemaVersion: 1,
     harnessVersion: packageVersion(),
     directory: process.cwd(),
     owner: thisOwner(),
-    request,
+    secretsOf: secrets,
+    request: masked,
   };
   await writeWhole(join(directory, FILE), `${JSON.stringify(stored, null, 2)}\n`);
 }
@@ -54,6 +66,7 @@ export async function resumeRequest<T extends object>(
     schemaVersion: z.literal(1),
     directory: z.string(),
     owner: z.string().optional(),
+    secretsOf: z.string().optional(),
     request,
   });
   const stored = await readFile(join(directory, FILE), 'utf8')
@@ -68,11 +81,27 @@ export async function resumeRequest<T extends object>(
     throw new UsageError(`expected to resume in ${stored.directory}, where this ${work} began`, { code, hint });
   }
   refuseIfOwned(command, directory, stored.owner);
+  const whole = stored.secretsOf === undefined ? stored.request : readSecrets(stored.secretsOf, stored.request);
   // Earlier releases stored --allow-faults.
-  const entries = Object.entries(stored.request).filter(([name]) => !(name in NO_CONSENT));
+  const entries = Object.entries(whole).filter(([name]) => !(name in NO_CONSENT));
   const kept = Object.fromEntries(entries) as T;
   await storeRequest(directory, kept);
   return kept;
+}
+
+/** Returns the request with its secrets. @throws UsageError `SECRET_MISSING` with the names of the masked values */
+function readSecrets(directory: string, masked: object): object {
+  const original = readOriginal(`request ${directory}`);
+  if (original !== undefined) return JSON.parse(original) as object;
+  const names: string[] = [];
+  mapTexts(masked, (path, text) => {
+    if (text.includes(HIDDEN)) names.push(path.join('.'));
+    return text;
+  });
+  throw new UsageError(`expected the real value of ${names.join(', ')} in ${FILE}, got ${HIDDEN}`, {
+    code: 'SECRET_MISSING',
+    hint: 'Secrets stay in the state directory. Resume as the same user on the same machine, or begin anew.',
+  });
 }
 
 /** The command line that runs what is missing. `options` are those that have to be given again. */

@@ -1,10 +1,11 @@
 import { existsSync, mkdirSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { EnvironmentError, messageOf, UsageError } from '../../core/errors.js';
+import { writeWhole } from '../../core/output.js';
 import { adviseRounds } from './needed-rounds.js';
 import { DEFAULT_MAX_REGRESSION, type MaxRegression } from './regression.js';
 import { LEAST_FOR_COMPARISON } from './sample-size.js';
-import { readCampaign, writeWhole } from './store.js';
+import { readCampaign } from './store.js';
 import { campaignSchema, type Campaign, type CampaignResult } from './campaign.js';
 
 const DEFAULT_FILE = join('reports', 'baseline.json');

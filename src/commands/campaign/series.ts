@@ -7,6 +7,7 @@ import { messageOf, UsageError } from '../../core/errors.js';
 import { packageVersion } from '../../core/paths.js';
 import { freshSeed } from '../../core/random.js';
 import { shownPath } from '../../core/shown-path.js';
+import { writeWhole } from '../../core/output.js';
 import { createCommandDirectory } from '../../run/output/directory.js';
 import { toHtml } from '../../verdict/report/document/html.js';
 import { toMarkdown } from '../../verdict/report/document/markdown.js';
@@ -17,7 +18,7 @@ import { checkCampaign, type CampaignCommandOptions, type CheckedCampaign } from
 import { asCounted } from './hosts.js';
 import { formatRoundsCsv } from './report/csv.js';
 import { drawSeriesPage, summarizeSeries } from './report/series-page.js';
-import { CampaignStore, writeWhole } from './store.js';
+import { CampaignStore } from './store.js';
 import { readStoredResult } from './stored-result.js';
 import { foldVerdicts } from '../../verdict/checks/fold.js';
 

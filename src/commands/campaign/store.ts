@@ -1,11 +1,10 @@
 import { existsSync, renameSync } from 'node:fs';
-import { rename, writeFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import { messageOf, UsageError } from '../../core/errors.js';
 import { shownPath } from '../../core/shown-path.js';
 import { readUserText } from '../../core/user-text.js';
+import { writeWhole } from '../../core/output.js';
 import { createCommandDirectory, makeRunDirectory, type RunDirectory } from '../../run/output/directory.js';
-import { orRefuse } from '../../run/output/write-file.js';
 import { scenarioArgument } from '../../scenario/file/argument.js';
 import { toHtml } from '../../verdict/report/document/html.js';
 import { toMarkdown } from '../../verdict/report/document/markdown.js';
@@ -84,12 +83,6 @@ export class CampaignStore {
     await writeWhole(this.file('report.md'), toMarkdown(page));
     await writeWhole(this.file('rounds.csv'), formatRoundsCsv([asCounted(result)]));
   }
-}
-
-/** Writes a file atomically. @throws EnvironmentError REPORT_WRITE */
-export async function writeWhole(path: string, text: string | Buffer): Promise<void> {
-  const fresh = `${path}.${process.pid}`;
-  await orRefuse(path, () => writeFile(fresh, text).then(() => rename(fresh, path)));
 }
 
 /**

@@ -10,6 +10,7 @@ import { resolveStack } from '../../cluster/topology/resolve-stack.js';
 import type { Cell } from './coverage.js';
 import type { ExploreStore, RunRecord } from './store.js';
 import type { Written } from './written.js';
+import { keepScenario } from './failed-run.js';
 
 /** A run that a search or a shrinking asks for. */
 export interface Wanted {
@@ -49,7 +50,7 @@ export class Runner {
           sinceMs += spentMs;
           const seen = { key, ...summaryOf(result), cells: cellsIn?.(result) ?? [], spentMs, repeatedAfter };
           const record = { ...seen, isKept: options.keepAll || keeps(seen) };
-          await store.add(record);
+          store.add(record);
           await options.onRun(record);
         },
       });
@@ -68,7 +69,11 @@ export async function jobOf(wanted: Omit<Wanted, 'keeps'>, store: ExploreStore):
     seed,
     out: store.path,
     reproduce: commandOf(join(store.directoryOf(key), 'scenario.yaml'), seed),
-    createDirectory: () => store.createRun(key),
+    createDirectory: () => {
+      const directory = store.createRun(key);
+      keepScenario(directory.path, scenario);
+      return directory;
+    },
   };
 }
 

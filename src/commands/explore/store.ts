@@ -1,15 +1,14 @@
 import { createHash } from 'node:crypto';
-import { appendFileSync, mkdirSync, readdirSync, readFileSync, realpathSync, rmSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, realpathSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { z } from 'zod';
 import { resumeRequest, storeRequest } from '../campaign/resume.js';
-import { writeWhole } from '../campaign/store.js';
 import { messageOf, UsageError } from '../../core/errors.js';
 import { readUserText } from '../../core/user-text.js';
 import { readYaml } from '../../core/yaml/read.js';
+import { writeWhole, append } from '../../core/output.js';
 import type { RunResult } from '../../verdict/explain/run-result.js';
 import { createCommandDirectory, replaceRunDirectory, type RunDirectory } from '../../run/output/directory.js';
-import { orRefuse } from '../../run/output/write-file.js';
 import type { Cell } from './coverage.js';
 import type { GroundOptions } from './ground.js';
 import type { Verdict } from '../../verdict/checks/result.js';
@@ -107,9 +106,8 @@ export class ExploreStore {
   }
 
   /** Notes the end of a run, and removes its directory unless that is kept. */
-  async add(record: RunRecord): Promise<void> {
-    const file = join(this.path, RECORDS);
-    await orRefuse(file, () => Promise.resolve().then(() => appendFileSync(file, lineOf(record))));
+  add(record: RunRecord): void {
+    append(join(this.path, RECORDS), lineOf(record));
     this.records.set(record.key, record);
     if (!record.isKept) rmSync(this.directoryOf(record.key), { recursive: true, force: true });
   }

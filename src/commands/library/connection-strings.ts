@@ -1,6 +1,6 @@
-import { writeFileSync } from 'node:fs';
 import { isIPv6 } from 'node:net';
 import { resolve } from 'node:path';
+import { writeNow } from '../../core/output.js';
 import type { Targets } from '../../run/load/targets.js';
 import type { RouteTarget } from '../../scenario/workload/dial.js';
 import type { ConnectionStrings, TestCluster } from './cluster.js';
@@ -12,7 +12,7 @@ export function connectionStringsOf(
 ): ConnectionStrings & Pick<TestCluster, 'routes' | 'nodes'> {
   const authority = targets.readWrite.tls?.ca;
   const file = resolve(directory, 'ca.crt');
-  if (typeof authority === 'string') writeFileSync(file, authority);
+  if (typeof authority === 'string') writeNow(file, authority);
   const ssl = authority ? `sslmode=verify-full&sslrootcert=${encodeURIComponent(file)}` : 'sslmode=require';
   const nodes = Object.entries(targets.direct).map(
     ([name, node]) =>

@@ -1,7 +1,9 @@
-import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { append } from '../../core/output.js';
+import { Mask } from '../../core/secrets/mask.js';
 import type { TestError, TestFailed } from '../../history/test-failed.js';
 import type { RunOutcome } from './outcome.js';
+import { maskEvent } from '../../history/mask-event.js';
 
 /**
  * Adds a test's errors to the history of its run, which is over, and writes the reports again. A test may well assert
@@ -24,5 +26,6 @@ export async function recordFailure(
 /** Writes past the run's recorder, which is closed by now, or dies with its process. */
 export function appendFailure(directory: string, { id, t, errors }: Pick<TestFailed, 'id' | 't' | 'errors'>): void {
   const event: TestFailed = { id, kind: 'test-failed', t, unc: 0, src: 'test', errors };
-  appendFileSync(join(directory, 'history.ndjson'), `${JSON.stringify(event)}\n`);
+  maskEvent(event, new Mask());
+  append(join(directory, 'history.ndjson'), `${JSON.stringify(event)}\n`);
 }

@@ -7,7 +7,7 @@ import { requireCapabilities } from '../../scenario/faults/capabilities.js';
 import { COMMIT_LOOP, type CommitLoop } from '../../scenario/faults/commits/lose-each.js';
 import type { HistoryEvent } from '../../history/events.js';
 import type { RunState } from '../../run/run-state.js';
-import { writeScenario } from '../../run/output/write-file.js';
+import { writeScenario } from '../../run/output/write-scenario.js';
 import { type StackContext, checkScenario, type Issue } from '../../scenario/file/check.js';
 import { type Step, scenarioSchema, type Scenario } from '../../scenario/file/schema.js';
 import { isFault, singleSteps } from '../../scenario/file/steps.js';

@@ -1,13 +1,12 @@
 import { HIDDEN } from './hidden.js';
+import { hideKnown, hideKnownInOutput, ORDINARY, rememberNames } from './known.js';
 import { maskUrls } from './places.js';
 
-/** A word, a host, a number or a path, as a message may have it without having taken it from a setting. */
-const ORDINARY = /^(?:.{0,5}|[A-Z]?[a-z_. -]+|[\d.:]+|\.{0,2}\/[\w./-]*)$/s;
 /** Names that every cluster has. */
 const COMMON_NAMES = ['postgres', 'patroni', 'localhost'];
 
 /**
- * Hides the secrets of one cluster by their values, wherever a text repeats them. The names of the cluster's nodes are
+ * Hides the secrets of one cluster, and those of the user's input, by their values, wherever a text repeats them. The names of the cluster's nodes are
  * never hidden, since the judge finds the nodes by them.
  */
 export class Mask {
@@ -22,7 +21,8 @@ export class Mask {
     return this;
   }
 
-  keepNames(names: Iterable<string>): this {
+  keepNames(names: readonly string[]): this {
+    rememberNames(names);
     for (const name of names) this.names.add(name);
     this.patterns = undefined;
     return this;
@@ -33,14 +33,19 @@ export class Mask {
    * callback with the argument `leader` must not change "promoted self to leader".
    */
   maskMessage(text: string): string {
+    return maskUrls(this.maskValues(text));
+  }
+
+  /** As `maskMessage`, for a text whose form has to stay, such as a name or JSON. */
+  maskValues(text: string): string {
     const { unusual } = (this.patterns ??= this.compile());
-    return maskUrls(unusual ? text.replace(unusual, HIDDEN) : text);
+    return hideKnown(unusual ? text.replace(unusual, HIDDEN) : text);
   }
 
   /** Masks what a user's command has printed, which may repeat any of its arguments. */
   maskOutput(text: string): string {
     const { all } = (this.patterns ??= this.compile());
-    return maskUrls(all ? text.replace(all, HIDDEN) : text);
+    return maskUrls(hideKnownInOutput(all ? text.replace(all, HIDDEN) : text));
   }
 
   private compile(): NonNullable<Mask['patterns']> {

@@ -9,7 +9,7 @@ const URL_QUERY = /(:\/\/[^\s?"]*\?|(?<=^|[\s"'])\/[^\s?"']*\?(?=[\w.%-]+=))(?:[
 
 /** What PostgreSQL, pgaudit and auto_explain put before a statement or its values. */
 const BEFORE_SQL =
-  /(\b(?:statement|STATEMENT|QUERY|CONTEXT|AUDIT|[Pp]arameters|Query Text|process was running|(?:execute|parse|(?<!could not )bind) [^:]{1,80}): |"(?:statement|internal_query|context)":|Failing row contains |^Key \([^=]*\)=).*/s;
+  /(\b(?:statement|STATEMENT|QUERY|CONTEXT|AUDIT|[Pp]arameters|Query Text|process was running|(?:execute|parse|(?<!could not )bind) [^:]{1,80}): |"(?:statement|internal_query|context)":|\bLINE \d+: |Failing row contains |\bKey \([^=]*\)=).*/s;
 /** The name of a setting, a variable or a field whose value is a secret. */
 export const SECRET_NAME = /pass(?:word|wd|phrase)|[_-]pass\b|secret|token|_key/i;
 /** `password=x`, `"password": "x"`, `PASSWORD 'x'`; not "password authentication failed". */

@@ -9,6 +9,8 @@ interface ReadOptions extends Pick<ExplainOptions, 'variantOf'> {
   code: string;
   /** Where a number is read as the text that it is written as. */
   isText?: (path: Path) => boolean;
+  /** Gets the plain value of a text that is refused, and remembers its secrets, since the messages quote values. */
+  learnSecrets?: (value: object) => unknown;
 }
 
 /**
@@ -27,11 +29,12 @@ export function readYaml<S extends z.ZodType>(
 function checkYaml<S extends z.ZodType>(
   source: YamlSource,
   schema: S,
-  { code, variantOf }: Omit<ReadOptions, 'file'>,
+  { code, variantOf, learnSecrets }: Omit<ReadOptions, 'file'>,
 ): { value: z.output<S>; source: YamlSource } {
   const { file } = source;
   if (source.syntaxProblems.length > 0) throw refusal(file, source.syntaxProblems, code);
   const result = schema.safeParse(source.value);
+  if (!result.success && source.value instanceof Object) learnSecrets?.(source.value);
   if (!result.success) throw refusal(file, explain(result.error.issues, source, { schema, variantOf }), code);
   return { value: result.data, source };
 }

@@ -3,6 +3,7 @@ import { EnvironmentError } from '../../core/errors.js';
 import { timeout } from '../../core/timeouts.js';
 import { formatDuration } from '../../core/units.js';
 import { sleep } from '../../core/wait.js';
+import { write } from '../../core/output.js';
 import { CLIENT_LOAD } from '../../scenario/clients/drivers.js';
 import type { Client } from '../../scenario/clients/schema.js';
 import { ServiceLog } from '../../scenario/clients/service/log.js';
@@ -20,7 +21,6 @@ import type { TimedRequest } from '../../verdict/measure/outage/find-outages.js'
 import { PROOF_REQUESTS, THROTTLED } from '../../verdict/measure/outage/recovery.js';
 import { oneLine } from '../../verdict/report/terminal/text.js';
 import type { Targets } from '../load/targets.js';
-import { write } from '../output/write-file.js';
 import type { ReadyStack } from '../parts/part.js';
 import { stamp, type RunState } from '../run-state.js';
 import { checkService } from './check-service.js';

@@ -6,6 +6,7 @@ import { endpointsOf, type ClusterRoute } from '../../cluster/components/routers
 import { messageOf } from '../../core/errors.js';
 import { timeout } from '../../core/timeouts.js';
 import { within } from '../../core/wait.js';
+import { write } from '../../core/output.js';
 import { forceRemove } from '../../infra/docker/force-remove.js';
 import { archiveOf } from '../../infra/images/archive.js';
 import { relayPorts } from '../../infra/setup/relay.js';
@@ -17,7 +18,6 @@ import { startProcess, type StartedService } from '../../scenario/clients/servic
 import { expandVariables } from '../../scenario/clients/service/template.js';
 import { buildDatabaseVariables, type Login } from '../../scenario/clients/service/variables.js';
 import { joinNetwork } from '../load/start-client.js';
-import { write } from '../output/write-file.js';
 import type { ReadyStack } from '../parts/part.js';
 import type { RunState } from '../run-state.js';
 import { locateService } from './check-service.js';

@@ -1,6 +1,7 @@
 import { maskParameter } from '../../cluster/components/patroni/secret-settings.js';
 import { UsageError } from '../../core/errors.js';
 import { retry } from '../../core/wait.js';
+import { digestSecret, HIDDEN } from '../../core/secrets/hidden.js';
 import { patroniStatus, rawPatroniConfig } from '../../cluster/components/patroni/client.js';
 import { RECOVERY_PARAMETER } from '../../cluster/components/patroni/parameters.js';
 import { isMapping, listPassThrough } from '../../cluster/topology/pass-through-settings.js';
@@ -8,6 +9,8 @@ import type { PassThroughSettings } from '../../cluster/components/settings.js';
 import { patroniNodes, type Cluster, type StackNode } from '../../cluster/components/cluster.js';
 import { Session, type SessionTarget } from '../../scenario/workload/session.js';
 import { isSameValue, type ServerParameter } from '../../cluster/components/patroni/postgres-value.js';
+import { maskStack } from '../../cluster/topology/mask-stack.js';
+import { hideInParameter } from '../../cluster/components/patroni/written-secrets.js';
 
 const PARAMETERS = `SELECT wanted.name AS name, s.setting, s.unit, s.vartype, s.pending_restart AS pending,
     current_setting(wanted.name, true) AS shown
@@ -43,7 +46,7 @@ export async function confirmPassThrough(
     return problems.map((problem) => `${node.name}: ${problem}`);
   });
   const problems = (await Promise.all(each)).flat();
-  if (problems.length === 0) return listPassThrough(free);
+  if (problems.length === 0) return listPassThrough(maskStack(free));
   throw new UsageError(`settings of the scenario did not take effect: ${problems.join('\n')}`, {
     code: 'SETTINGS_NOT_IN_FORCE',
     hint: "Correct stack.patroni, stack.postgresql, stack.local or stack.tags; the nodes' logs show how Patroni read them.",
@@ -106,9 +109,14 @@ export async function parametersInForce(
   return listPassThrough({ patroni: {}, postgresql: Object.fromEntries(values), tags: {} });
 }
 
-/** The value that the server runs: as written if it is the same, and empty if there is none. */
+/**
+ * The value that the server runs, without its secrets: as written if it is the same, and empty if there is none. Another
+ * secret gets a digest, so that the judge sees the difference.
+ */
 export function valueInForce(row: Row, wanted: string | number | boolean): string {
-  return isInForce(row, wanted) ? String(wanted) : (row.shown ?? '');
+  if (isInForce(row, wanted)) return hideInParameter(row.name, String(wanted));
+  const shown = row.shown ?? '';
+  return maskParameter(row.name, shown).replaceAll(HIDDEN, digestSecret(shown));
 }
 
 /** Describes what is wrong with one parameter; empty if the server runs the value as written. */

@@ -1,4 +1,3 @@
-import { createWriteStream, type WriteStream } from 'node:fs';
 import { PassThrough, Readable } from 'node:stream';
 import type { Cluster } from '../../cluster/components/cluster.js';
 import { asChaosError, UsageError } from '../../core/errors.js';
@@ -7,12 +6,15 @@ import { parseSize } from '../../core/size.js';
 import { timeout } from '../../core/timeouts.js';
 import { readUserTextOrLatin1 } from '../../core/user-text.js';
 import { sleep, waitFor, type Seen } from '../../core/wait.js';
+import { openOutput, type OutputStream } from '../../core/output.js';
+import { maskPrinted } from '../../core/secrets/printed.js';
 import { parseScript } from '../../scenario/file/data.js';
 import type { Background } from '../../cluster/topology/add-ons/data.js';
 import { stamp, type RunState } from '../run-state.js';
 import { requireDocker } from '../../infra/remote/docker.js';
 import { startClientContainer, type ClientContainer } from './client-container.js';
 import { scaleOf } from './load-data.js';
+import { lineWriter } from '../../scenario/clients/output.js';
 
 /** pgbench ends with its input, so also when the harness is killed. Debian keeps it off the PATH. */
 const PGBENCH = `for bin in /usr/lib/postgresql/*/bin /usr/pgsql-*/bin; do PATH=$PATH:$bin; done
@@ -48,10 +50,10 @@ export class BackgroundLoad {
       cluster,
       leader,
     );
-    const log = createWriteStream(directory.file('logs/pgbench.log')).on('error', crash);
+    const log = openOutput(directory.file('logs/pgbench.log'), crash);
     cleanup.add('the background load', async () => {
       await this.stop();
-      log.end();
+      await log.close();
       await container.remove();
     });
     const command = await this.prepare(container, leader);
@@ -86,7 +88,7 @@ export class BackgroundLoad {
     return ['sh', '-c', PGBENCH, 'pgbench', ...options];
   }
 
-  private async keepRunning(container: ClientContainer, command: string[], log: WriteStream): Promise<never> {
+  private async keepRunning(container: ClientContainer, command: string[], log: OutputStream): Promise<never> {
     const { clock, record, recorder } = this.run;
     for (;;) {
       const sinceMs = clock.now();
@@ -107,13 +109,14 @@ export class BackgroundLoad {
   }
 
   /** Runs one pgbench until it loses a client, or another node takes the writes; returns why it ended. */
-  private async runOn(node: string, container: ClientContainer, command: string[], log: WriteStream): Promise<string> {
+  private async runOn(node: string, container: ClientContainer, command: string[], log: OutputStream): Promise<string> {
     const stdin = new PassThrough();
     let output = '';
     let errorMs = Infinity;
     const hasMoved = (): boolean => (this.writerSince(0) ?? node) !== node;
+    const lines = lineWriter((line) => log.write(`${maskPrinted(line)}\n`));
     const onOutput = (text: string, from: string): void => {
-      log.write(text);
+      lines.write(text);
       if (from !== 'stderr') return;
       for (const [, rate] of text.matchAll(/ s, ([\d.]+) tps/g)) {
         this.hasBegun ||= Number(rate) > 0;
@@ -128,6 +131,7 @@ export class BackgroundLoad {
     const { exitCode } = await container
       .run(node, command, { stdin, onOutput, signal: this.signal })
       .finally(() => clearInterval(timer));
+    if (lines.rest() !== '') lines.write('\n');
     return firstError(output, this.settings.scripts) ?? (hasMoved() ? 'the leader changed' : `exit code ${exitCode}`);
   }
 }

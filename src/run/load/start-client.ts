@@ -8,6 +8,8 @@ import type { Client } from '../../scenario/clients/schema.js';
 import type { Cluster } from '../../cluster/components/cluster.js';
 import type { ClusterRoute } from '../../cluster/components/routers.js';
 import { EnvironmentError } from '../../core/errors.js';
+import { write } from '../../core/output.js';
+import { maskPrinted } from '../../core/secrets/printed.js';
 import {
   CLIENT_ROLE,
   newRunOwner,
@@ -21,7 +23,6 @@ import { imageName } from '../../infra/images/build-context.js';
 import { ensureImages } from '../../infra/images/images.js';
 import { oneLine } from '../../verdict/report/terminal/text.js';
 import type { RunState } from '../run-state.js';
-import { write } from '../output/write-file.js';
 import { isolatedNamespace } from '../../infra/docker/isolation.js';
 import { requireDocker } from '../../infra/remote/docker.js';
 import { makePatient } from './outlast-rto.js';
@@ -44,7 +45,9 @@ export async function startClient(run: RunState, container: ClientContainer, pla
   const { network, environment } = await accessOf(engine.docker, cluster, route);
   const load = { route: route.route, writer, sql, origin: run.origin, limits: makePatient(scenario) };
   const log = run.directory.file(`logs/client-${client.name}.log`);
-  run.cleanup.add('the log of a client', () => write(log, container.log.map((line) => `${line}\n`).join('')));
+  run.cleanup.add('the log of a client', () =>
+    write(log, container.log.map((line) => `${maskPrinted(line)}\n`).join('')),
+  );
   const { runId, namespace } = await joinNetwork(run, cluster);
   await container.start(engine.docker, {
     image: client.image ?? (await builtImage(run, imageTargetOf(client.driver ?? ''))),

@@ -23,7 +23,7 @@ function record(lines: readonly string[]): LogError[] {
     maskEvent(event as LogError, mask);
     events.push(event as LogError);
   });
-  const log = new LogMask({ isDatabase: true, members: [], mask, isUsers: true });
+  const log = new LogMask({ isDatabase: true, members: [], mask });
   for (const [index, line] of lines.entries())
     recorder.read(log.maskLine(line), { t: 10 * index, unc: 0, src: 'log:db2', node: 'db2', lineNumber: index + 1 });
   recorder.flush();

@@ -18,12 +18,13 @@ export async function learnSecrets({ options, recorder }: RunState, stack: Ready
   const { project, scenario } = options;
   const { nodes, scope, credentials } = stack.cluster;
   recorder.mask.keepNames([scope, ...nodes.flatMap(({ name, ip }) => [name, ip])]);
+  recorder.mask.addSecrets([credentials.superuser, credentials.app]);
   if (!project) return;
   const reads = patroniNodes(stack.cluster).flatMap((node) => [rawPatroniConfig(node), readCommands(stack, node.name)]);
   const read = (await Promise.allSettled(reads)).map((one) => one.status === 'fulfilled' && one.value);
   const patches = singleSteps(scenario.steps).map(({ step }) => 'configure' in step && step.configure);
   const configs = [...(project.patroniConfigs ?? []), ...read, ...patches];
-  recorder.mask.addSecrets([credentials.superuser, credentials.app, ...configs.flatMap(listSecrets)]);
+  recorder.mask.addSecrets(configs.flatMap(listSecrets));
 }
 
 async function readCommands({ targets }: ReadyStack, node: string): Promise<object[]> {

@@ -1,12 +1,10 @@
-import { createWriteStream, type WriteStream } from 'node:fs';
 import { join } from 'node:path';
-import { finished } from 'node:stream/promises';
 import { stripVTControlCharacters } from 'node:util';
 import type { Clock, ClockOffset } from '../../core/clock.js';
 import { messageOf } from '../../core/errors.js';
-import { escapeReordering } from '../../core/reordering.js';
 import { Mask } from '../../core/secrets/mask.js';
 import { sleep } from '../../core/wait.js';
+import { openOutput, type OutputStream } from '../../core/output.js';
 import type { NewEvent, RecordEvent } from '../../history/events.js';
 import { formatStamp } from '../../infra/docker/container-log.js';
 import type { StackNode } from '../../cluster/components/cluster.js';
@@ -58,7 +56,8 @@ type LoggedChange =
  * stamp. A log stream ends with its node; `restarted` continues after the last line read.
  */
 export class LogObserver implements Observer {
-  private readonly file: WriteStream;
+  private readonly file: OutputStream;
+  private isClosed = false;
   private readonly over = new AbortController();
   private reading: Promise<void> = Promise.resolve();
   private following: Promise<void> = Promise.resolve();
@@ -87,8 +86,9 @@ export class LogObserver implements Observer {
     this.errors = new ErrorRecorder(options.record, options.members);
     const { members = [] } = options;
     this.messages = new MessageRecorder(options.record, { isDatabase: node.role === 'patroni', members });
-    this.file = createWriteStream(join(logsDir, `${node.name}.log`));
-    this.file.on('error', (error) => this.gap(clock.now(), `cannot write the log file: ${messageOf(error)}`));
+    this.file = openOutput(join(logsDir, `${node.name}.log`), (error) =>
+      this.gap(clock.now(), `cannot write the log file: ${messageOf(error)}`),
+    );
   }
 
   private get stopped(): boolean {
@@ -172,8 +172,8 @@ export class LogObserver implements Observer {
     this.errors.flush();
     this.messages.flush();
     this.reportNoDecisions();
-    this.file.end();
-    await finished(this.file).catch(() => undefined);
+    this.isClosed = true;
+    await this.file.close();
   }
 
   /**
@@ -197,11 +197,9 @@ export class LogObserver implements Observer {
   private line({ wallMs, uncMs = 0, text: coloured }: LogLine, { offset, unc }: ClockOffset, source?: LogSource): void {
     const raw = stripVTControlCharacters(coloured);
     this.hasLines = true;
-    if (this.file.writableEnded || this.isCopy(raw, source)) return;
-    const masked = this.findMask(source).maskLine(raw);
-    // Only the nodes of a user's cluster have `logs`.
-    const text = this.options.node.logs ? masked : raw;
-    this.file.write(`${formatStamp(wallMs)} ${escapeReordering(text)}\n`);
+    if (this.isClosed || this.isCopy(raw, source)) return;
+    const text = this.findMask(source).maskLine(raw);
+    this.file.write(`${formatStamp(wallMs)} ${text}\n`);
     const { clock, node, record, readLine } = this.options;
     const { name } = node;
     const at = { t: clock.fromWall(wallMs - offset), unc: unc + uncMs, src: `log:${name}` };
@@ -209,9 +207,9 @@ export class LogObserver implements Observer {
     const title = this.titles.get(source);
     const place = { node: name, lineNumber: this.writtenLines + 1, ...(title !== undefined && { source: title }) };
     this.writtenLines += text.split('\n').length;
-    this.messages.read(masked, { ...at, ...place });
+    this.messages.read(text, { ...at, ...place });
     if (node.role === 'patroni') {
-      this.errors.read(masked, { ...at, ...place });
+      this.errors.read(text, { ...at, ...place });
       // Only the statement tells whose error it is.
       this.options.statementErrors?.read(raw, { ...at, ...place });
     }
@@ -230,7 +228,7 @@ export class LogObserver implements Observer {
     const known = this.masks.get(source);
     if (known) return known;
     const { node, members = [], mask = new Mask() } = this.options;
-    const created = new LogMask({ mask, members, isDatabase: node.role === 'patroni', isUsers: Boolean(node.logs) });
+    const created = new LogMask({ mask, members, isDatabase: node.role === 'patroni' });
     this.masks.set(source, created);
     return created;
   }

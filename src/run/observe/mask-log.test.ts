@@ -13,7 +13,7 @@ const CSV = `${STAMP},,,7,,6.2a,1,,2026-03-01 10:00:00 UTC,,0,`;
 /** Masks the lines of a log on a cluster that has `command` in a setting. */
 function maskLines(lines: readonly string[], command = ''): string[] {
   const mask = new Mask().keepNames(['pg17-db1']).addSecrets(listArguments(command));
-  const log = new LogMask({ mask, members: ['db1'], isDatabase: true, isUsers: true });
+  const log = new LogMask({ mask, members: ['db1'], isDatabase: true });
   return lines.map((line) => log.maskLine(line));
 }
 
@@ -138,3 +138,34 @@ it.each([
     'checkpoint promoted leader lock pg17-db1 pg17-db /var/lib/postgresql/17/main pg_rewind servers timed patroni';
   expect(maskLines([line], `notify ${words}`)).toEqual([line]);
 });
+
+it.each([
+  [`${STAMP} [7] ПОДРОБНОСТИ:  Ключ "(email)=(X)" уже существует.`],
+  [`${STAMP} [7] ОШИБКА:  неверный синтаксис для типа integer: "X"`],
+  [`${STAMP} [7] DETAIL:  Schlüssel »(email)=(X)« existiert bereits.`],
+  [`${STAMP} [7] ANWEISUNG:  UPDATE cards SET pin = 4711 /* X */`],
+  [`${STAMP} [7] LOG:  Anweisung: SELECT X FROM cards`],
+  [`${STAMP} [7] LOG:  Parameter »app.signing« auf »X« gesetzt`],
+  [`${STAMP} [7] LOG:  Archivbefehl ist fehlgeschlagen`, `${STAMP} [7] DETAIL:  Der Archivbefehl war: push X`],
+  [`${STAMP} [7] ERROR:  la sintaxis de entrada no es válida para tipo integer: «X»`],
+  [`${STAMP} [7] INSTRUCTION :  SELECT X`],
+  [`${STAMP} [7] 文:  SELECT X`],
+  [`${STAMP} [7] DETAIL:  Partition key of the failing row contains (email) = (X).`],
+  [`${STAMP} [7] DETAIL:  Token "X" is invalid.`],
+  [`${STAMP} [7] ERROR:  "X" is not a valid binary digit`],
+  [`[5-1] ${STAMP} [7] STATEMENT:  UPDATE cards`, '[5-2] \tSET pin = 4711 /* X */'],
+  ['Mar  1 10:00:00 db1 postgres[7]: [5-2] #011SET note = ERROR X'],
+  [`${STAMP} [7] STATEMENT:  UPDATE cards`, 'SET note = X'],
+  [`${CSV}ОШИБКА,23505,"повторяющееся значение","Ключ ""(email)=(X)"" уже существует.",,,,,"INSERT X",,`],
+  [JSON.stringify({ error_severity: 'FEHLER', message: 'ungültige Eingabe: »X«', detail: 'Token »X« ist ungültig.' })],
+])('hides the value in %s, whatever the language and the destination', (...lines) => {
+  expect(maskLines(lines.map((line) => line.replaceAll(/\bX\b/g, 'seahorse'))).join()).not.toContain('seahorse');
+});
+
+it.each([
+  [`${STAMP} [7] ERROR:  duplicate key value violates unique constraint "orders_pkey"`],
+  [`${STAMP} [7] STATEMENT:  START_REPLICATION SLOT "db2" 0/3000000 TIMELINE 1`],
+  [`${STAMP} [7] LOG:  checkpoint starting: end-of-recovery immediate wait`],
+  [`${STAMP} [7] PANIC:  could not access status`, `${STAMP} [7] DETAIL:  Could not open file "pg_xact/0000": Gone.`],
+  [`${STAMP} [7] СООБЩЕНИЕ:  система БД готова принимать подключения`],
+])('keeps the message %s', (...lines) => expect(maskLines(lines)).toEqual(lines));

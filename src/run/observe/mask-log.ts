@@ -7,7 +7,8 @@ import { readRecoveryLine } from '../../history/data.js';
 import { EXCEPTION } from './error-reader.js';
 import { isCsvLine, OF_BACKUP_TOOL, parseLogEntry, type LogEntry } from './log-entry.js';
 import { tagOf } from './log-tags.js';
-import { cutAtQuote, cutAtValue } from './quoted-text.js';
+import { cutAtQuote } from './quoted-text.js';
+import { cutServerMessage } from './server-messages.js';
 
 export interface LogMaskOptions {
   mask: Mask;
@@ -15,19 +16,34 @@ export interface LogMaskOptions {
   members: readonly string[];
   /** Only there do commands of the user's print into the log. */
   isDatabase: boolean;
-  /** Whether a setting that changes in this log is a user's. */
-  isUsers: boolean;
 }
 
-/** Who has written a text. `client` is PostgreSQL's answer to a client's statement. */
-type Author = 'patroni' | 'server' | 'client' | 'command';
+/** Who has written a text. */
+type Author = 'patroni' | 'server' | 'command';
 
-/** The levels, and the fields of jsonlog, that have a statement or its values. */
-const WITH_SQL = /^(?:STATEMENT|QUERY|CONTEXT|statement|internal_query|context)$/;
-/** The same in csvlog, counted from the message. */
-const SQL_COLUMNS = [3, 5, 6];
+/** The fields of jsonlog, and the columns of csvlog from the message on, by the level that a plain log gives them. */
+const JSON_LEVELS: Readonly<Record<string, string>> = {
+  detail: 'DETAIL',
+  hint: 'HINT',
+  internal_query: 'QUERY',
+  context: 'CONTEXT',
+  statement: 'STATEMENT',
+};
+const CSV_LEVELS = [undefined, 'DETAIL', 'HINT', 'QUERY', undefined, 'CONTEXT', 'STATEMENT'];
+/** These belong to the message before them. */
+const ATTACHED = /^(?:DETAIL|HINT|CONTEXT|STATEMENT|QUERY|LOCATION)$/;
+/** The levels at which the server speaks of itself. At any other, it answers a client. */
+const OF_SERVER = /^(?:LOG|FATAL|PANIC|DEBUG\d?)$/;
+/** A message of PostgreSQL in any language: its level is in capitals, or in a script that has none. */
+const ANY_LEVEL = /^(.{0,200}?)(?<![\p{L}\d])((?:\p{Lu}{3,}|[\p{Lo}\p{Lm}]{1,8})\d?)( ?: {2})(.*)/su;
+/** Syslog numbers the parts of a message: [5-1], [5-2]. It may write a tab as #011. */
+const SYSLOG_PART = /^(.{0,120}?(?:^|: )\[(?:\d+-)?(?:[2-9]|[1-9]\d+)\] |.{0,120}?(?=#011))/s;
+/** A statement of a standby, which has only a slot's name and a position. */
+const REPLICATION_COMMAND = /^START_REPLICATION (?:SLOT "\w+" )?(?:PHYSICAL )?[\dA-F]+\/[\dA-F]+(?: TIMELINE \d+)?$/;
+/** How the line of another program begins, which can follow a statement at once. */
+const OF_PROGRAM = /^(?:\W?\d{4}[-/]\d\d|[\w@./-]+: |\+ |\{")/;
 const LEVEL_FIELDS = ['error_severity', 'levelname', 'level'];
-const BEFORE_CSV_MESSAGE = /^.*?,([A-Z]+),[\dA-Z]{5},/s;
+const BEFORE_CSV_MESSAGE = /^.*?,([\p{Lu}\p{Lo}]+\d?),[\dA-Z]{5},/su;
 const CSV_FIELD = /"((?:[^"]+|"")*)("?)|,/g;
 const OF_PATRONI = /^[\d-]{10} [\d:]{8},\d{3} [A-Z]+: /;
 /** The lines without a level that are no command's: a traceback, systemd's, and those of PostgreSQL's tools. */
@@ -44,6 +60,10 @@ const SCRIPT = /^\w+ script `(.*)` exited/s;
 export class LogMask {
   /** In CSV, the further lines of a statement are not indented. */
   private isInCsvField = false;
+  /** The last line ended in hidden text of the server. A log may have lost the tabs of its further lines. */
+  private isInStatement = false;
+  /** The level of PostgreSQL's last message, to which a DETAIL belongs. */
+  private lastLevel = '';
 
   constructor(private readonly options: LogMaskOptions) {}
 
@@ -53,7 +73,7 @@ export class LogMask {
     if (isCsv || isContinued) this.isInCsvField = isContinued !== (line.split('"').length % 2 === 0);
     // PostgreSQL indents the further lines of a statement.
     if (isContinued || line.startsWith('\t')) return `\t${HIDDEN}`;
-    return (isCsv ? this.maskCsv(line) : this.maskJson(line)) ?? this.maskPlain(line);
+    return (isCsv ? this.maskCsv(line) : this.maskJson(line)) ?? this.maskOfServer(line) ?? this.maskOther(line);
   }
 
   private maskCsv(line: string): string | undefined {
@@ -63,9 +83,9 @@ export class LogMask {
     const maskField = (all: string, text: string | undefined, end: string): string => {
       if (text === undefined) column += 1;
       if (text === undefined) return all;
-      const masked = SQL_COLUMNS.includes(column)
-        ? HIDDEN
-        : this.maskText(text.replaceAll('""', '"'), findServerAuthor(level));
+      const own = column === 0 ? level : CSV_LEVELS[column];
+      const plain = text.replaceAll('""', '"');
+      const masked = own === undefined ? this.maskText(plain, 'server') : this.maskMessage(own, plain);
       return `"${masked.replaceAll('"', '""')}${end}`;
     };
     return head + line.slice(head.length).replace(CSV_FIELD, maskField);
@@ -78,7 +98,9 @@ export class LogMask {
     const author = isOfPatroni ? 'patroni' : this.findAuthor(entry, line);
     const maskField = (name: string, value: unknown): unknown => {
       if (typeof value !== 'string' || LEVEL_FIELDS.includes(name)) return value;
-      return WITH_SQL.test(name) || SECRET_NAME.test(name) ? HIDDEN : this.maskText(value, author);
+      const level = name === 'message' && entry?.program === 'postgresql' ? entry.level : JSON_LEVELS[name];
+      if (level !== undefined) return this.maskMessage(level, value);
+      return SECRET_NAME.test(name) ? HIDDEN : this.maskText(value, author);
     };
     try {
       const masked = JSON.stringify(JSON.parse(line, maskField));
@@ -89,7 +111,32 @@ export class LogMask {
     }
   }
 
-  private maskPlain(line: string): string {
+  /** Masks a plain line of PostgreSQL, or a further line of its message. Undefined for the line of another program. */
+  private maskOfServer(line: string): string | undefined {
+    if (!this.options.isDatabase) return undefined;
+    const [, head = '', level, separator = '', message = ''] = ANY_LEVEL.exec(line) ?? [];
+    const entry = parseLogEntry(line);
+    const isOfOther = OF_PATRONI.test(line) || OF_BACKUP_TOOL.test(line) || /^std(?:out|err)=/.test(message);
+    if (level !== undefined && !isOfOther && entry?.program !== 'patroni' && !/^\s|^\++ /.test(head)) {
+      const masked = this.maskMessage(level, message);
+      this.isInStatement = masked.endsWith(HIDDEN) && !masked.includes(' command was: ');
+      return this.maskText(head, 'server') + level + separator + masked;
+    }
+    const [start] = (isOfOther ? null : SYSLOG_PART.exec(line)) ?? [];
+    if (start !== undefined) return `\t${this.options.mask.maskMessage(start)}${HIDDEN}`;
+    this.isInStatement &&= !(isOfOther || OF_PROGRAM.test(line) || isJudged(line));
+    return this.isInStatement ? `\t${HIDDEN}` : undefined;
+  }
+
+  /** Masks a message of PostgreSQL, or a part of it such as its DETAIL. */
+  private maskMessage(level: string, message: string): string {
+    if (!ATTACHED.test(level)) this.lastLevel = level;
+    if (REPLICATION_COMMAND.test(message)) return message;
+    this.learnSecrets(message);
+    return this.maskText(cutServerMessage(level, message, !OF_SERVER.test(this.lastLevel)), 'server');
+  }
+
+  private maskOther(line: string): string {
     const entry = parseLogEntry(line);
     const author = this.findAuthor(entry, line);
     if (!entry || !line.endsWith(entry.message)) return this.maskText(line, author);
@@ -97,13 +144,16 @@ export class LogMask {
     const levelAt = line.lastIndexOf(entry.level, messageAt - entry.level.length);
     const head = line.slice(0, levelAt);
     const maskedHead = author === 'command' ? this.maskText(head, author) : this.options.mask.maskMessage(head);
-    const message = WITH_SQL.test(entry.level) && entry.message !== '' ? HIDDEN : this.maskText(entry.message, author);
+    const message =
+      entry.program === 'postgresql'
+        ? this.maskMessage(entry.level, entry.message)
+        : this.maskText(entry.message, author);
     return maskedHead + line.slice(levelAt, messageAt) + message;
   }
 
   /** Patroni's log.format is free, so a line that has a level and may be a decision counts as the server's. */
   private findAuthor(entry: LogEntry | null, line: string): Author {
-    if (entry?.program === 'postgresql') return findServerAuthor(entry.level);
+    if (entry?.program === 'postgresql') return 'server';
     if (!this.options.isDatabase) return 'server';
     if (OF_PATRONI.test(line)) return 'patroni';
     if (!entry) return OF_SYSTEM.test(line) || EXCEPTION.test(line) || isJudged(line) ? 'server' : 'command';
@@ -122,14 +172,14 @@ export class LogMask {
       ),
     );
     if (author === 'command') return cutAtQuote(mask.maskOutput(placed), members);
-    const masked = mask.maskMessage(author === 'client' ? cutAtValue(placed) : placed);
+    const masked = mask.maskMessage(placed);
     if (author === 'patroni' || !/['$]/.test(masked) || tagOf(masked)) return masked;
     return cutAtQuote(masked, members);
   }
 
   /** A command may be set during the run, or stand in a file that could not be read. */
   private learnSecrets(text: string): void {
-    const [, , name = '', value] = (this.options.isUsers && CHANGED.exec(text)) || [];
+    const [, , name = '', value] = CHANGED.exec(text) ?? [];
     const command = isCommandSetting(name) ? value : SCRIPT.exec(text)?.[1];
     if (command !== undefined) this.options.mask.addSecrets(listArguments(command));
   }
@@ -137,8 +187,4 @@ export class LogMask {
 
 function isJudged(line: string): boolean {
   return tagOf(line) !== null || readRecoveryLine(line) !== null;
-}
-
-function findServerAuthor(level: string): Author {
-  return level === 'ERROR' ? 'client' : 'server';
 }

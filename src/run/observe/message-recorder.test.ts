@@ -12,7 +12,7 @@ function record(lines: readonly string[], { isDatabase = true, everyMs = 10 } = 
   const events: LogMessage[] = [];
   const node = { isDatabase, members: ['db-1', 'db-2'] };
   const recorder = new MessageRecorder((event) => void events.push(event as LogMessage), node);
-  const log = new LogMask({ ...node, mask: new Mask(), isUsers: true });
+  const log = new LogMask({ ...node, mask: new Mask() });
   for (const [index, line] of lines.entries())
     recorder.read(log.maskLine(line), {
       t: everyMs * index,

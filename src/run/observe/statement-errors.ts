@@ -1,10 +1,10 @@
-import { maskPlaces } from '../../core/secrets/places.js';
 import type { RecordEvent } from '../../history/events.js';
 import { fingerprintError } from '../../history/log-error.js';
 import { READ_ONLY_ERROR } from '../../verdict/measure/outage/recovery.js';
 import type { LogPosition } from './error-reader.js';
 import { parseLogEntry } from './log-entry.js';
-import { cutAtValue, formatMessage } from './quoted-text.js';
+import { formatMessage } from './quoted-text.js';
+import { cutServerMessage } from './server-messages.js';
 
 /** The statements of the load, the probes, the drivers and the background load. */
 const OF_HARNESS = /patroni_chaos|pgbench_/;
@@ -44,7 +44,7 @@ export class StatementErrorRecorder {
     const { open } = this;
     this.open = undefined;
     if (!open || OF_HARNESS.test(text)) return;
-    const [message, statement] = [formatMessage(cutAtValue(maskPlaces(open.message))), start.trim()];
+    const [message, statement] = [formatMessage(cutServerMessage('ERROR', open.message, true)), start.trim()];
     const key = fingerprintError(`${message} ${statement}`);
     const kind = this.kinds.get(key) ?? { recordedMs: -Infinity, unrecorded: 0 };
     if (!this.kinds.has(key) && this.kinds.size >= MOST_KINDS) return;

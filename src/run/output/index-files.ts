@@ -3,7 +3,7 @@ import { mkdir, rename } from 'node:fs/promises';
 import { join } from 'node:path';
 import { UsageError } from '../../core/errors.js';
 import { shownPath } from '../../core/shown-path.js';
-import { orRefuse, write } from './write-file.js';
+import { orRefuse, write } from '../../core/output.js';
 
 /** The first line of both files, by which a later command knows them as ours. */
 const STAMP = '<!-- patroni-chaos index: the next run or report replaces this file -->\n';

@@ -9,6 +9,7 @@ import { judge } from '../../verdict/judge/judge.js';
 import type { RunResult } from '../../verdict/explain/run-result.js';
 import { loadScenarioFile } from '../../scenario/file/load.js';
 import { writeReports } from './reports.js';
+import { maskScenario } from '../../scenario/file/mask.js';
 
 interface Rejudged {
   result: RunResult;
@@ -33,7 +34,8 @@ export async function rejudge(directory: string): Promise<Rejudged> {
     });
   };
   const events = await readHistory(file('history.ndjson'));
-  const { scenario } = await loadScenarioFile(file('scenario.yaml'), { hasRun: true });
+  // The copy of an earlier release still has its secrets.
+  const scenario = maskScenario((await loadScenarioFile(file('scenario.yaml'), { hasRun: true })).scenario);
   const began = events.some(({ kind }) => kind === 'run-start');
   return {
     result: { ...judge(scenario, events, packageVersion()), ...(began ? {} : await storedStart(directory)) },

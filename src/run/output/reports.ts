@@ -4,6 +4,7 @@ import { dirname, join, relative } from 'node:path';
 import { stampVersion } from '../../core/harness-version.js';
 import { locatePackage, packageRoot, packageVersion } from '../../core/paths.js';
 import { shownPath } from '../../core/shown-path.js';
+import { orRefuse, write } from '../../core/output.js';
 import type { HistoryEvent } from '../../history/events.js';
 import type { RunResult } from '../../verdict/explain/run-result.js';
 import { renderJson } from '../../verdict/report/json.js';
@@ -17,7 +18,6 @@ import type { Found } from '../../verdict/report/run-index/run-index.js';
 import type { RunDirectory } from './directory.js';
 import { writeIndexFiles } from './index-files.js';
 import { commandsOf } from './reproduce.js';
-import { orRefuse, write } from './write-file.js';
 
 /**
  * Writes the reports next to the history. `report` can rebuild all of them from the run directory. A run of a campaign

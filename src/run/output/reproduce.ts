@@ -7,6 +7,7 @@ import type { FixAdvice } from '../../scenario/file/files-say.js';
 import type { Scenario } from '../../scenario/file/schema.js';
 import { scenarioArgument } from '../../scenario/file/argument.js';
 import { formatUserOptions, type UserOptions } from '../../scenario/file/user-options.js';
+import { maskScenario } from '../../scenario/file/mask.js';
 
 /** The fields of a run that a command to repeat it needs. */
 type Repeatable = Pick<RunResult, 'scenario' | 'profile' | 'seed' | 'needsAttach'> & Choices;
@@ -67,8 +68,9 @@ export function formatRetry(
   return `patroni-chaos run ${which}${choices}${run.needsAttach ? ' --attach' : ''}${set}`;
 }
 
-/** What the command line has chosen for a scenario that has not run yet. */
-export function listChoices(scenario: Scenario): Omit<Repeatable, 'scenario' | 'seed'> {
+/** What the command line has chosen for a scenario that has not run yet, without its secrets. */
+export function listChoices(original: Scenario): Omit<Repeatable, 'scenario' | 'seed'> {
+  const scenario = maskScenario(original);
   const { profile, replication, file: stackFile, project } = scenario.stack;
   return {
     profile,

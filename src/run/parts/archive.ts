@@ -1,9 +1,9 @@
-import { writeFile } from 'node:fs/promises';
 import { isLeader, patroniStatus } from '../../cluster/components/patroni/client.js';
 import { patroniNodes, type Cluster, type StackNode } from '../../cluster/components/cluster.js';
 import { messageOf } from '../../core/errors.js';
 import { timeout } from '../../core/timeouts.js';
 import { formatDuration } from '../../core/units.js';
+import { write } from '../../core/output.js';
 import { execute, runCommand } from '../../infra/docker/exec.js';
 import type { ArchiveRestore } from '../../history/archive-restore.js';
 import { ARCHIVE_SCRIPTS, PGBACKREST } from '../../cluster/topology/add-ons/archive.js';
@@ -72,7 +72,7 @@ async function restore({ options, signal, directory }: RunState, { cluster, targ
     command,
     limits,
   );
-  await writeFile(directory.file('logs/archive-restore.log'), stderr);
+  await write(directory.file('logs/archive-restore.log'), stderr);
   if (exitCode === 0) return { ...(JSON.parse(stdout) as Omit<Restored, 'outcome'>), outcome: 'restored' };
   if (exitCode === null) return { outcome: 'unknown', message: `it took more than ${formatDuration(timeoutMs)}` };
   const message = /(?:ERROR|FATAL|PANIC): +(.*)/.exec(stderr)?.[1] ?? 'see logs/archive-restore.log';

@@ -1,4 +1,4 @@
-import { appendFileSync, mkdtempSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -6,6 +6,7 @@ import { execa } from 'execa';
 import { patroniNodes, type Cluster } from '../../cluster/components/cluster.js';
 import { resolveStack } from '../../cluster/topology/resolve-stack.js';
 import { timeout } from '../../core/timeouts.js';
+import { append } from '../../core/output.js';
 import { requireDocker } from '../../infra/remote/docker.js';
 import type { BoundOperation } from '../../scenario/steps/actions.js';
 import type { Operation } from '../../scenario/steps/operations.js';
@@ -49,7 +50,7 @@ export async function prepareOperations(
     environment,
     timeoutMs: 2 * timeout('recovered') + 4 * site.loopWaitMs,
     signal,
-    log: (text) => appendFileSync(run.directory.file('runbook.log'), `${text}\n`),
+    log: (text) => append(run.directory.file('runbook.log'), `${text}\n`),
   };
   terminal.log(terminal.functions.join('\n'));
   const follow = async (step: ScriptStep): Promise<void> => {

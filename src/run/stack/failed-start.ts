@@ -7,6 +7,7 @@ import { locateProblems } from './locate-problems.js';
 import { quoteSavedLogs } from './quote-saved-logs.js';
 import type { RunningStack } from './start-stack.js';
 import { awaitFailedStart } from './watch-start.js';
+import { createLogSaver } from './save-log.js';
 
 /** Ends the run if a node of a new stack fails for good after the bring-up, and before `signal` is aborted. */
 export function watchPreparation(run: RunState, { cluster, used }: RunningStack, signal: AbortSignal): void {
@@ -26,7 +27,7 @@ export async function explainFailedStart(run: RunState, failure: ChaosError, clu
   const hasLoad = run.recorder.events.some((event) => event.kind === 'phase' && event.phase === 'steady');
   if (!engine || project || hasLoad || failure.code === 'ENGINE_LOST') return failure;
   const logsDir = run.directory.file('logs');
-  if (cluster) await saveLogs(engine.docker, cluster.runId, logsDir);
+  if (cluster) await saveLogs(engine.docker, cluster.runId, createLogSaver(run));
   if (failure instanceof NoClusterError) return locateProblems(failure, scenario.stack, file);
   return failure.code === 'WAIT_TIMEOUT' ? quoteSavedLogs(failure, logsDir) : failure;
 }

@@ -15,6 +15,7 @@ import type { StackSettings } from '../../cluster/components/settings.js';
 import { reconfigure } from '../config/reconfigure.js';
 import { eachSite } from '../../cluster/components/sites.js';
 import { stamp, type RunState } from '../run-state.js';
+import { createLogSaver } from './save-log.js';
 
 /**
  * Returns a shared stack, renewed if it was used, or a stack of its own, which is released last. `onRunning` gets it
@@ -25,7 +26,7 @@ export async function obtainStack(
   onRunning: (stack: RunningStack) => void,
 ): Promise<RunningStack & { used: boolean }> {
   const { engine, stacks, scenario, settings, attach, liveSteps } = run.options;
-  const request = { ...(await requestOf(run.options)), signal: run.signal, logsDir: run.directory.file('logs') };
+  const request = { ...(await requestOf(run.options)), signal: run.signal, saveLog: createLogSaver(run) };
   // A stack that lacks a node serves no further run, and this one cannot be replaced.
   if (attach && scenario.expect.rejoin === 'never') request.fresh = true;
   const hasOtherClients = attach === true || liveSteps !== undefined;
@@ -44,11 +45,11 @@ export async function obtainStack(
   return stack;
 }
 
-function startDedicatedStack(run: RunState, { topology, settings, logsDir }: StackRequest): Promise<RunningStack> {
+function startDedicatedStack(run: RunState, { topology, settings, saveLog }: StackRequest): Promise<RunningStack> {
   const { engine, images, seed, keep, project, scenario } = run.options;
   const firstLeader = scenario.stack.project?.leader;
   const options = { engine, images, topology, settings, keep, seed, project, signal: run.signal, crash: run.crash };
-  return startStack({ ...options, firstLeader, logsDir }, run.cleanup, (items) =>
+  return startStack({ ...options, firstLeader, saveLog }, run.cleanup, (items) =>
     run.record({ kind: 'leftovers', ...stamp(run, 'engine'), items }),
   );
 }

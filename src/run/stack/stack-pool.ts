@@ -1,5 +1,6 @@
 import { Cleanup } from '../../core/cleanup.js';
 import { fixedSettings } from '../../cluster/components/patroni/dynamic-settings.js';
+import type { SaveLog } from '../../targets/stack/save-logs.js';
 import type { StackSettings } from '../../cluster/components/settings.js';
 import type { Topology } from '../../cluster/topology/topology.js';
 import { startStack, type RunningStack, type StartOptions } from './start-stack.js';
@@ -18,7 +19,7 @@ export interface StackRequest {
   /** Ends the bring-up, in the place of the pool's own signal. */
   signal?: AbortSignal;
   /** The folder that gets the logs of a stack that does not come up. */
-  logsDir?: string;
+  saveLog?: SaveLog;
 }
 
 export interface SharedStack extends RunningStack {

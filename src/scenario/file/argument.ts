@@ -7,6 +7,7 @@ import { shownPath } from '../../core/shown-path.js';
 import { fileOfScenario } from './find.js';
 import { loadScenarioFile } from './load.js';
 import type { Scenario } from './schema.js';
+import { maskScenario } from './mask.js';
 
 export interface TypedFrom {
   /** The user's working directory. */
@@ -60,5 +61,5 @@ function withoutChoices(scenario: Scenario) {
     locales: undefined,
     fresh: false,
   };
-  return { ...scenario, userOptions: undefined, stack: { ...scenario.stack, ...chosen } };
+  return maskScenario({ ...scenario, userOptions: undefined, stack: { ...scenario.stack, ...chosen } });
 }

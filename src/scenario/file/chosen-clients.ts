@@ -10,6 +10,7 @@ import { expectedClientsSchema } from './expected-clients.js';
 import type { Scenario } from './schema.js';
 import { resolveFolders, type ServiceOptions } from '../clients/service/options.js';
 import { findUrlProblem } from '../clients/service/schema.js';
+import { maskScenario } from './mask.js';
 
 const code = 'CLIENTS';
 const fileSchema = z
@@ -69,7 +70,7 @@ function addService(
 export async function readClients(option: string): Promise<ClientsFile> {
   if (/[./]/.test(option)) {
     const text = await readUserText(option, 'a file of clients');
-    const { value } = readYaml(text, fileSchema, { file: option, code });
+    const { value } = readYaml(text, fileSchema, { file: option, code, learnSecrets: maskScenario });
     resolveFolders(value.clients, dirname(option));
     return value;
   }

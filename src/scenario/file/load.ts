@@ -29,6 +29,7 @@ import { refuseOtherFile } from './other-file.js';
 import { isVersionPath, mergeVersions, resolveBinaries } from '../../cluster/topology/origins.js';
 import { settingLabel } from '../../cluster/components/settings.js';
 import { withoutReplication } from '../../cluster/topology/replication.js';
+import { maskScenario } from './mask.js';
 
 export interface LoadedScenario {
   scenario: Scenario;
@@ -99,6 +100,7 @@ export async function parseScenario(text: string, file: string, options: LoadOpt
     code: INVALID,
     variantOf: stepVariant,
     isText: isVersionPath,
+    learnSecrets: maskScenario,
   });
   scenario.title ||= scenario.name;
   if (!hasRun && mayLowerLoad(scenario, source)) scenario.adaptiveLoad ??= true;
@@ -225,7 +227,9 @@ function inPlaceOf(
     ['routes', 'firstLeader', 'fresh', 'profile'].includes(key) ||
     (key === 'topology' && topology === own.topology);
   const decides = own.project ? 'cluster' : 'configuration';
-  const written = Object.entries(source.get(['stack']) ?? {}).filter(([key]) => !isUsed(key));
+  const written = Object.entries(maskScenario({ stack: source.get(['stack']) ?? {} }).stack).filter(
+    ([key]) => !isUsed(key),
+  );
   const unused = written.map(([key, value]: [string, unknown]) => ({
     at: `${basename(source.file)}:${source.atKey(['stack', key]).line}`,
     was: `stack.${key}: ${JSON.stringify(value)}`,

@@ -14,6 +14,7 @@ import { makeWorstCase } from './worst-case.js';
 import type { FurtherSetting } from '../../cluster/components/patroni/further-settings.js';
 import type { SettingOverrides } from '../../cluster/components/settings.js';
 import type { UserOptions } from './user-options.js';
+import { refuseMasked } from './refuse-masked.js';
 
 /** What a command line or a program may choose in the place of a scenario. */
 export interface Choices extends Chosen {
@@ -38,7 +39,7 @@ const ALL_ROUTES = 'all';
 
 /**
  * Reads a scenario, from a file or an object, in order to run it, with these choices.
- * @throws UsageError as loadScenarioFile, onRoutes and pinPatroniSource
+ * @throws UsageError as loadScenarioFile, refuseMasked, onRoutes and pinPatroniSource
  */
 export async function loadToRun(
   source: string | ScenarioInput,
@@ -50,11 +51,11 @@ export async function loadToRun(
   const needsProxy =
     routes === undefined || routes === ALL_ROUTES ? undefined : splitRoutes(routes).includes(ADDED_ROUTE);
   const options = { checksVersions, needsProxy, ...chosen, userStack, isToRun: true };
-  const { scenario, builtIn } = await (typeof source === 'string'
-    ? loadScenarioFile(source, options)
-    : scenarioFrom(source, options));
+  const loaded = await (typeof source === 'string' ? loadScenarioFile(source, options) : scenarioFrom(source, options));
+  const { scenario, builtIn } = loaded;
   if (profile !== undefined) scenario.stack.profile = profile;
   scenario.stack = await applySettings(scenario, { settings, furtherSettings }, options.checksVersions);
+  refuseMasked(loaded);
   if (userOptions) scenario.userOptions = { ...scenario.userOptions, ...userOptions };
   const { rtoMs, rpoMs } = scenario.userOptions ?? {};
   if (builtIn && (rtoMs ?? rpoMs) !== undefined) makeWorstCase(scenario);

@@ -24,7 +24,7 @@ import { noClusterOf } from './no-cluster.js';
 import { adoptDcsPort } from './no-dcs.js';
 import { dcsNodes } from '../../cluster/components/dcs-registry.js';
 import { Refusals } from './refusals.js';
-import { saveLogs } from './save-logs.js';
+import { saveLogs, type SaveLog } from './save-logs.js';
 import { pauseCluster } from './pause.js';
 import { adoptRestLogin, twinVariables } from './twin-environment.js';
 import { layoutSchema } from '../../cluster/topology/layout.js';
@@ -57,7 +57,7 @@ export interface StackOptions extends Pick<ReadyOptions, 'awaitFailure'> {
   /** The label of everything that belongs to the stack, for a caller that removes it; a new one by default. */
   runId?: string;
   /** The folder that gets the logs of a stack that does not come up. */
-  logsDir?: string | undefined;
+  saveLog?: SaveLog | undefined;
 }
 
 export interface Stack {
@@ -140,7 +140,7 @@ export async function bringUp(options: StackOptions): Promise<Stack> {
     cluster.versions = await addBinaryVersions(engine, cluster, needs.packages);
     return { cluster, times };
   } catch (error) {
-    if (options.logsDir !== undefined) await saveLogs(engine.docker, runId, options.logsDir);
+    if (options.saveLog) await saveLogs(engine.docker, runId, options.saveLog);
     await removeStack(engine, runId).catch(() => undefined);
     throw error;
   }

@@ -6,9 +6,12 @@ import { sleep } from '../../../core/wait.js';
 import { idOfRun } from './coordinators.js';
 import type { RoundQueue } from './round-queue.js';
 import type { CampaignTables, Delivery, StoredCampaign } from './tables.js';
+import { applySources } from '../originals.js';
 
 /** A campaign whose missing rounds workers are to run. */
 export interface Spread extends Omit<StoredCampaign, 'keepAll'> {
+  /** The cells' sources with their secrets, which `campaign` lacks and workers need. */
+  sources?: (string | null)[];
   /** Puts a result where it belongs, and adds the round to `campaign`. */
   take: (delivery: Delivery) => Promise<void>;
   /** Stores what `take` has added. Called after each look at the queue, and before the results are removed there. */
@@ -69,7 +72,8 @@ export async function collectRounds(spread: readonly Spread[], options: CollectO
 /** Adds the campaigns and their missing rounds. Of what is there, rounds that workers hold stay, and results count. */
 async function offerRounds(byId: ReadonlyMap<string, Spread>, options: CollectOptions): Promise<void> {
   const { queue, keepAll } = options;
-  for (const [id, one] of byId) await queue.tables.addCampaign(id, { ...one, keepAll });
+  for (const [id, one] of byId)
+    await queue.tables.addCampaign(id, { ...one, campaign: applySources(one.campaign, one.sources), keepAll });
   // Also what a killed coordinator left: a round that ended with an error is to be run again.
   await queue.withdraw([...byId.keys()]);
   await takeAll(byId, options);

@@ -1,4 +1,3 @@
-import { readFile } from 'node:fs/promises';
 import { EnvironmentError } from '../../../core/errors.js';
 import { analyse } from '../analyse.js';
 import { addRepeat, type Repeat } from '../repeats.js';
@@ -8,20 +7,25 @@ import { unpackRun } from './run-files.js';
 import { recordCampaign, type CampaignOptions, type CampaignOutcome } from '../run-campaign.js';
 import { recordResults } from './record-results.js';
 import type { Collect } from './spread.js';
+import { readOriginals } from '../originals.js';
 
 /** Has the missing rounds of a campaign run by workers, and puts their results into its directory. */
 export async function spreadCampaign(options: CampaignOptions, collect: Collect): Promise<CampaignOutcome> {
   const { campaign, store, argument, reporter } = options;
   const results = recordResults(campaign, store, reporter.roundEnds);
-  const scenario = await readFile(store.file('scenario.yaml'), 'utf8');
+  const originals = await readOriginals(campaign, store.path);
   return recordCampaign(options, {
-    runRounds: () => collect([{ campaign, scenario, argument, isResumable: true, ...results }]),
-    runRepeats: (repeats) => collect(repeats.map((repeat) => queueRepeat(repeat, scenario, options))),
+    runRounds: () => collect([{ campaign, ...originals, argument, isResumable: true, ...results }]),
+    runRepeats: (repeats) => collect(repeats.map((repeat) => queueRepeat(repeat, originals, options))),
   });
 }
 
 /** The queue knows a round by its number, so a repeat goes there as a campaign of its own that lacks one round. */
-function queueRepeat(repeat: Repeat, scenario: string, options: CampaignOptions): Spread {
+function queueRepeat(
+  repeat: Repeat,
+  originals: Pick<Spread, 'scenario' | 'sources'>,
+  options: CampaignOptions,
+): Spread {
   const { campaign, store, argument, reporter } = options;
   const { round, seed } = repeat.round;
   const done = { ...repeat.round, round: 1 };
@@ -40,5 +44,5 @@ function queueRepeat(repeat: Repeat, scenario: string, options: CampaignOptions)
     await store.write(analyse(campaign));
     reporter.repeatEnds(cells[repeat.cell]?.name ?? '', result);
   };
-  return { campaign: single, scenario, argument, take, isResumable: false };
+  return { campaign: single, ...originals, argument, take, isResumable: false };
 }

@@ -47,7 +47,7 @@ const jobSchema = z.object({ loopShare: z.number().optional(), reproduce: z.stri
 /** What a worker has to know of a campaign. */
 export interface StoredCampaign {
   campaign: Campaign;
-  /** The text of its scenario.yaml. */
+  /** The text of its scenario, with the secrets. */
   scenario: string;
   /** The scenario as it is given on the command line where the campaign was started. */
   argument: string;

@@ -1,4 +1,4 @@
-import { mkdir, rm, writeFile } from 'node:fs/promises';
+import { mkdir, rm } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import type { HostFacts, Campaign, Round } from '../campaign.js';
@@ -14,7 +14,6 @@ import { makeRunDirectory } from '../../../run/output/directory.js';
 import { writeReports } from '../../../run/output/reports.js';
 import type { RunOutcome } from '../../../run/run.js';
 import { LocalExecutor } from '../../../run/jobs/local.js';
-import { loadScenarioFile } from '../../../scenario/file/load.js';
 import { provideImages } from '../../../infra/setup/stack-images.js';
 import { runImageNeeds } from '../../../run/stack/image-needs.js';
 import { isForOneHost, type QueueAddress } from './address.js';
@@ -24,6 +23,8 @@ import { measureHost } from './measure-host.js';
 import type { RoundQueue, Task } from './round-queue.js';
 import { packRun } from './run-files.js';
 import type { StoredCampaign } from './tables.js';
+import { parseScenario } from '../../../scenario/file/load.js';
+import { writeScenario } from '../../../run/output/write-scenario.js';
 
 export interface WorkerOptions {
   queue: RoundQueue;
@@ -146,8 +147,8 @@ async function joinCampaign(task: Task, { queue, engine, out, signal, log }: Wor
   const { campaign, argument } = stored;
   const store = new CampaignStore(join(out, task.campaign), argument);
   await mkdir(store.path, { recursive: true });
-  await writeFile(store.file('scenario.yaml'), stored.scenario);
-  const { scenario } = await loadScenarioFile(store.file('scenario.yaml'));
+  const { scenario } = await parseScenario(stored.scenario, store.file('scenario.yaml'));
+  await writeScenario(store, scenario);
   const cells = await planStored(campaign, scenario, store.file('scenario.yaml'));
   const images = await provideImages(engine, runImageNeeds(cells), { log, signal });
   return { ...stored, id: task.campaign, cells, store, images };

@@ -1,5 +1,5 @@
 import { escapeReordering } from '../../../core/reordering.js';
-import { maskQueries } from '../../../core/secrets/places.js';
+import { maskPrinted } from '../../../core/secrets/printed.js';
 import type { ServiceKeys } from './schema.js';
 import { expandVariables, listVariables } from './template.js';
 import { DATABASE_VARIABLE, type Variables } from './variables.js';
@@ -26,7 +26,7 @@ export function createMask({ url = '', headers = {}, body, env = {} }: ServiceKe
   const forms = secrets.flatMap(listEncodings).filter(Boolean);
   const longestFirst = [...new Set(forms)].sort((a, b) => b.length - a.length);
   return (text) =>
-    escapeReordering(maskQueries(longestFirst.reduce((masked, secret) => masked.replaceAll(secret, '***'), text)));
+    escapeReordering(maskPrinted(longestFirst.reduce((masked, secret) => masked.replaceAll(secret, '***'), text)));
 }
 
 function listEncodings(value: string): string[] {

@@ -5,6 +5,7 @@ import { isCommandSetting } from '../../../cluster/components/patroni/secret-set
 import { hideArguments } from '../../../core/secrets/commands.js';
 import { defineStep } from '../define-step.js';
 import { holdAndId, timeoutSchema } from '../fields.js';
+import { maskStack } from '../../../cluster/topology/mask-stack.js';
 
 /** Settings by which Patroni or PostgreSQL runs a program or loads code. */
 const RUNS_CODE =
@@ -41,7 +42,7 @@ export const configure = defineStep({
   key: 'configure',
   schema,
   traits: ({ configure: patch, target, keep, hold, id }) => {
-    const settings = Object.entries(listPassThrough({ patroni: patch, postgresql: {}, tags: {} }));
+    const settings = Object.entries(listPassThrough(maskStack({ patroni: patch, postgresql: {}, tags: {} })));
     return {
       hold: { key: 'hold', until: hold },
       action: {

@@ -4,6 +4,7 @@ import { commandShape, commandTraits } from '../command-step.js';
 import { allOf, defineStep } from '../define-step.js';
 import { expectedOutcomeSchema } from '../expected-outcome.js';
 import { textSchema } from '../fields.js';
+import { hideInWords } from '../../../core/secrets/input.js';
 
 // YAML would turn the 0755 of a chmod into 755, so numbers are refused.
 const wordSchema = z.string({ error: 'expected a string, so put it in quotes' });
@@ -21,7 +22,7 @@ export const exec = defineStep({
     ...commandShape,
   }),
   traits: (step) => {
-    const label = [step.exec].flat().join(' ');
+    const label = hideInWords([step.exec].flat()).join(' ');
     const addOns = /\bedit-config\b/.test(label) ? { dynamicDefaults: true } : {};
     return commandTraits(step, { label, needsPatroni: false, addOns });
   },

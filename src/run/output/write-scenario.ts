@@ -1,0 +1,10 @@
+import { stringify } from 'yaml';
+import type { Scenario } from '../../scenario/file/schema.js';
+import type { RunDirectory } from './directory.js';
+import { write } from '../../core/output.js';
+import { maskScenario } from '../../scenario/file/mask.js';
+
+/** Writes the scenario as it was run, with all defaults filled in, and without its secrets. */
+export async function writeScenario(directory: Pick<RunDirectory, 'file'>, scenario: Scenario): Promise<void> {
+  await write(directory.file('scenario.yaml'), stringify(maskScenario(scenario)));
+}
