@@ -11,7 +11,7 @@ tags: [dcs]
 stack: { topology: haproxy, profile: fast }
 steps:
   - fault: kill
-    target: etcd-follower
+    target: dcs-follower
     hold: 10s
   - heal: all
 expect:

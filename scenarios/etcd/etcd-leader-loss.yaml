@@ -13,7 +13,7 @@ tags: [dcs, acceptance]
 stack: { topology: haproxy, profile: fast, settings: { retryTimeout: 9 } }
 steps:
   - fault: kill
-    target: etcd-leader
+    target: dcs-leader
     hold: 15s
   - heal: all
 expect:

@@ -12,7 +12,7 @@ tags: [dcs]
 stack: { topology: haproxy, profile: fast, settings: { retryTimeout: 9 } }
 steps:
   - fault: pause
-    target: etcd-leader
+    target: dcs-leader
     hold: 25s
   - heal: all
 expect:

@@ -13,8 +13,8 @@ tags: [dcs, network, failsafe, published]
 stack: { topology: haproxy, profile: fast, settings: { failsafeMode: true } }
 steps:
   - fault: partition
-    target: etcd-majority
-    from: all-etcd
+    target: dcs-majority
+    from: all-dcs
     hold: 40s
   - heal: all
 expect:

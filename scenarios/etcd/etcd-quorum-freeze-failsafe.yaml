@@ -11,7 +11,7 @@ tags: [dcs, failsafe, published]
 stack: { topology: haproxy, profile: fast, settings: { failsafeMode: true } }
 steps:
   - fault: pause
-    target: etcd-majority
+    target: dcs-majority
     hold: 40s
   - heal: all
 expect:

@@ -12,7 +12,7 @@ tags: [dcs, failsafe]
 stack: { topology: haproxy, profile: fast, settings: { failsafeMode: true } }
 steps:
   - fault: kill
-    target: etcd-majority
+    target: dcs-majority
     hold: 10s
   - fault: kill
     target: any-replica

@@ -18,7 +18,7 @@ steps:
     delay: 1100ms
     hold: 3s
   - fault: kill
-    target: etcd-majority
+    target: dcs-majority
     hold: 30s
   - heal: all
 expect:

@@ -11,7 +11,7 @@ tags: [dcs, failsafe]
 stack: { topology: haproxy, profile: fast, settings: { failsafeMode: true } }
 steps:
   - fault: kill
-    target: etcd-majority
+    target: dcs-majority
     hold: 30s
   - heal: all
 expect:

@@ -13,7 +13,7 @@ tags: [core, dcs, read-only, acceptance]
 stack: { topology: haproxy, profile: fast }
 steps:
   - fault: kill
-    target: etcd-majority
+    target: dcs-majority
     hold: 30s
   - heal: all
 expect:

@@ -18,12 +18,12 @@ hazard: >
 stack: { topology: haproxy, profile: fast, fresh: true }
 steps:
   - fault: kill
-    target: etcd-leader
+    target: dcs-leader
     hold: 5s
   - heal: all
   - wait: 3s
   - fault: wipe
-    target: all-etcd
+    target: all-dcs
     hold: 10s
   - heal: all
   - wait: 30s

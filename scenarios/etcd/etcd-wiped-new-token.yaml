@@ -12,12 +12,12 @@ tags: [dcs]
 stack: { topology: haproxy, profile: fast, fresh: true }
 steps:
   - fault: kill
-    target: etcd-leader
+    target: dcs-leader
     hold: 5s
   - heal: all
   - wait: 3s
   - fault: wipe
-    target: all-etcd
+    target: all-dcs
     token: new
     hold: 10s
   - heal: all

@@ -12,7 +12,7 @@ tags: [dcs]
 stack: { topology: haproxy, profile: fast, fresh: true }
 steps:
   - fault: wipe
-    target: all-etcd
+    target: all-dcs
     hold: 15s
   - heal: all
 expect:

@@ -12,7 +12,7 @@ tags: [leader, dcs, failover]
 stack: { topology: haproxy, profile: fast }
 steps:
   - fault: kill
-    target: etcd-leader
+    target: dcs-leader
   - fault: kill
     target: leader
     hold: until-failover

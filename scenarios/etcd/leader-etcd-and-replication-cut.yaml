@@ -25,7 +25,7 @@ steps:
     hold: 3s
   - fault: partition
     target: leader
-    from: all-etcd
+    from: all-dcs
     id: dcs
     hold: 45s
   - heal: all

@@ -13,7 +13,7 @@ stack: { topology: haproxy, profile: fast, settings: { failsafeMode: true } }
 steps:
   - fault: partition
     target: leader
-    from: all-etcd
+    from: all-dcs
     hold: 40s
   - heal: all
 expect:

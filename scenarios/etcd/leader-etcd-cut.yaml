@@ -13,7 +13,7 @@ stack: { topology: haproxy, profile: fast }
 steps:
   - fault: partition
     target: leader
-    from: all-etcd
+    from: all-dcs
     hold: until-failover
   - heal: all
 expect:

@@ -21,7 +21,7 @@ steps:
     operation: maintenance
     hold: 3s
   - fault: kill
-    target: etcd-majority
+    target: dcs-majority
     id: quorum
     hold: 45s
   - heal: quorum

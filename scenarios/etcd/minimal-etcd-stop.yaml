@@ -14,7 +14,7 @@ tags: [dcs, read-only, minimal]
 stack: { topology: minimal, profile: fast }
 steps:
   - fault: stop
-    target: all-etcd
+    target: all-dcs
     hold: 30s
   - heal: all
 expect:

@@ -15,7 +15,7 @@ steps:
     target: leader
     hold: 10s
   - fault: kill
-    target: etcd-leader
+    target: dcs-leader
     hold: 25s
   - heal: all
 expect:

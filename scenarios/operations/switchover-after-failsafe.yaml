@@ -16,7 +16,7 @@ stack: { topology: haproxy, profile: fast, settings: { failsafeMode: true } }
 steps:
   - fault: partition
     target: leader
-    from: all-etcd
+    from: all-dcs
     hold: 40s
   - heal: all
   - wait: until-recovered

@@ -13,7 +13,7 @@ stack:
   settings: { haproxyRoCheck: OPTIONS /read-only-sync }
 steps:
   - fault: kill
-    target: etcd-majority
+    target: dcs-majority
     hold: 30s
   - heal: all
 expect:

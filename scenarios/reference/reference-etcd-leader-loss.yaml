@@ -11,7 +11,7 @@ tags: [dcs, reference]
 stack: { topology: reference, profile: reference }
 steps:
   - fault: kill
-    target: etcd-leader
+    target: dcs-leader
     hold: 30s
   - heal: all
 expect:

@@ -12,7 +12,7 @@ tags: [dcs, failsafe, reference]
 stack: { topology: reference, profile: reference }
 steps:
   - fault: kill
-    target: etcd-majority
+    target: dcs-majority
     hold: 60s
   - heal: all
 expect:

@@ -17,7 +17,7 @@ steps:
     from: any-replica
     ports: [8008]
   - fault: kill
-    target: etcd-majority
+    target: dcs-majority
     hold: 60s
   - heal: all
 expect:

@@ -13,7 +13,7 @@ tags: [dcs, read-only, reference]
 stack: { topology: reference, profile: reference, settings: { failsafeMode: false } }
 steps:
   - fault: kill
-    target: etcd-majority
+    target: dcs-majority
     hold: 60s
   - heal: all
 expect:

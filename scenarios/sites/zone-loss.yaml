@@ -11,7 +11,7 @@ tags: [leader, network, dcs, failover, published]
 stack: { topology: haproxy, profile: fast }
 steps:
   - fault: partition
-    target: etcd-leader
+    target: dcs-leader
     from: everyone
   - fault: partition
     target: leader

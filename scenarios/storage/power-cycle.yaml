@@ -18,7 +18,7 @@ steps:
   - fault: kill
     target: leader
   - fault: kill
-    target: all-etcd
+    target: all-dcs
     hold: 5s
   - heal: all
 expect:

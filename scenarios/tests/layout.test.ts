@@ -26,7 +26,7 @@ it('has the settings of its layout, and lets the harness in all the same', () =>
     patroni2: { rest: { login, allowlist: ['patroni1'] }, postgres: { listens: ['patroni2'] }, watchdog: REQUIRED },
     patroni3: { rest: { login: { ...login, password: 4 } }, postgres: { sockets: 'data-directory' } },
   });
-  const layout = { ...nodes, paused: true, initdb: { checksums: false, walSegmentMegabytes: 4 } };
+  const layout = { ...nodes, paused: true, initdb: { checksums: false, walSegmentSize: '4MB' } };
   return withTwin(
     { dcsNodes: 1, firstLeader: 'patroni2', replication: 'strict', layout },
     async ({ cluster, shell }) => {

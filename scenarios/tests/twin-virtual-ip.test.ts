@@ -59,7 +59,9 @@ it("the twin's scripts for PostgreSQL, patronictl, a port and a process pass on 
   );
   expect(result.drills).toMatchObject([{ state: 'passed' }]);
   // In place of an unknown script, the twin would have a check that works.
-  expect(readFileSync(join(directory, 'stack.yaml'), 'utf8')).not.toContain('replaces:');
+  expect(readFileSync(join(directory, 'stack.yaml'), 'utf8')).not.toMatch(
+    /kind: (left-out|changed|added|assumed|unread)\s+affects: (way|dcs)/,
+  );
 });
 
 it('a keepalived that tracks nothing fails the audit', async () => {

@@ -11,7 +11,7 @@ bug: etcd-leader-freeze
 stack: { settings: { retryTimeout: 9 } }
 load: { writesPerSecond: 30, readsPerSecond: 10, writers: 3, readers: 2 }
 steps:
-  - { fault: pause, target: etcd-leader, hold: 2s }
+  - { fault: pause, target: dcs-leader, hold: 2s }
   - heal: all
   - wait: 4s
 rounds: 12

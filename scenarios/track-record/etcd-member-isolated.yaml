@@ -13,13 +13,13 @@ stack: { settings: { ttl: 60, retryTimeout: 25 } }
 load: { writesPerSecond: 30, readsPerSecond: 10, writers: 3, readers: 2 }
 # Dropped packets would keep the members apart for long after the heal, and the next cut would take the quorum away.
 steps:
-  - { fault: partition, target: etcd1, from: all-etcd, action: reset, id: first, hold: 35s }
+  - { fault: partition, target: etcd1, from: all-dcs, action: reset, id: first, hold: 35s }
   - heal: first
   - wait: 10s
-  - { fault: partition, target: etcd2, from: all-etcd, action: reset, id: second, hold: 35s }
+  - { fault: partition, target: etcd2, from: all-dcs, action: reset, id: second, hold: 35s }
   - heal: second
   - wait: 10s
-  - { fault: partition, target: etcd3, from: all-etcd, action: reset, hold: 35s }
+  - { fault: partition, target: etcd3, from: all-dcs, action: reset, hold: 35s }
   - heal: all
   - wait: 15s
 expect:

@@ -11,7 +11,7 @@ bug: returning-zone
 stack: { topology: haproxy, profile: fast }
 load: { writesPerSecond: 30, readsPerSecond: 10, writers: 3, readers: 2 }
 steps:
-  - { fault: partition, target: etcd-leader, from: everyone }
+  - { fault: partition, target: dcs-leader, from: everyone }
   - { fault: partition, target: leader, from: everyone, hold: until-failover }
   - wait: 15s
   - heal: all

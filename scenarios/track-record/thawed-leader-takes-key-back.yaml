@@ -13,7 +13,7 @@ bug: thawed-leader-takes-key-back
 load: { writesPerSecond: 30, readsPerSecond: 10, writers: 3, readers: 2 }
 steps:
   - { fault: process, target: leader, process: patroni, signal: stop, id: freeze }
-  - { fault: partition, target: old-leader, from: all-etcd, id: cut, hold: until-failover }
+  - { fault: partition, target: old-leader, from: all-dcs, id: cut, hold: until-failover }
   - wait: 5s
   - heal: cut
   - heal: freeze

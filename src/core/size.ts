@@ -34,16 +34,3 @@ export function sizeSchema(least: number, most: number, per: '' | '/s' = ''): z.
   const fits = (bytes: number | null): boolean => bytes !== null && bytes >= least && bytes <= most;
   return z.string({ error }).refine((text) => fits(per === '' ? parseSize(text) : parseRate(text)), { error });
 }
-
-/** The problem of a step that needs a size under its key, or under the former one, and not under both. */
-export function sizeProblems(
-  step: Readonly<Record<string, unknown>>,
-  key: string,
-  former: string,
-  example: string,
-): { key: string; message: string }[] {
-  if (step[key] === undefined && step[former] === undefined)
-    return [{ key, message: `expected the key ${key}: ${example}, got none` }];
-  const isTwice = step[key] !== undefined && step[former] !== undefined;
-  return isTwice ? [{ key: former, message: `expected only ${key}, got its former name ${former} as well` }] : [];
-}

@@ -1,6 +1,6 @@
 import { basename } from 'node:path';
 import type { Running } from '../cluster/components/known-bugs/bug.js';
-import type { Difference } from '../cluster/topology/changes.js';
+import type { Change } from '../cluster/topology/changes.js';
 import type { EnvEntry } from '../cluster/source/env-file.js';
 
 /** What the command line gives an import, and what that does not go by. */
@@ -15,12 +15,12 @@ export function unusedOfEnv(
   paths: readonly string[],
   ofNodes: readonly EnvEntry[][],
   texts: readonly { text: string }[],
-): Difference[] {
+): Change[] {
   const read = [...new Set(ofNodes.flat())].filter(
     ({ name }) => ALWAYS_READ.test(name) || texts.some(({ text }) => text.includes(name)),
   );
   const idle = paths.filter((path) => !read.some(({ file }) => file === path));
-  const overruled = read.flatMap((entry): Difference[] => {
+  const overruled = read.flatMap((entry): Change[] => {
     const { name, value, file, line } = entry;
     const winners = ofNodes.flatMap((own) => (own.includes(entry) && own.findLast((one) => one.name === name)) || []);
     // Each of these files may be another member's.
@@ -31,13 +31,13 @@ export function unusedOfEnv(
   });
   const why = 'left out: no node and no other file uses its variables';
   return [
-    ...idle.map((path): Difference => ({ at: basename(path), was: 'the whole file', why, kind: 'unused' })),
+    ...idle.map((path): Change => ({ at: basename(path), was: 'the whole file', why, kind: 'unused' })),
     ...overruled,
   ];
 }
 
 /** The versions of `--running` in whose place the cluster has told others. */
-export function overruledVersions(stated: Running = {}, found: Running): Difference[] {
+export function overruledVersions(stated: Running = {}, found: Running): Change[] {
   return (Object.keys(stated) as (keyof Running)[])
     .filter((program) => stated[program] !== undefined && !`${found[program]}.`.startsWith(`${stated[program]}.`))
     .map((program) => ({

@@ -15,7 +15,7 @@ import {
 } from '../core/packages.js';
 import type { MemberIdentity } from '../cluster/components/patroni/discover.js';
 import type { Substitutes } from '../cluster/source/source.js';
-import { BIN_DIR_VERSION, type Change, type Difference } from '../cluster/topology/changes.js';
+import { BIN_DIR_VERSION, type Change } from '../cluster/topology/changes.js';
 import { branchOf, presenceIn, type Running } from '../cluster/components/known-bugs/bug.js';
 import { FROZEN_CONNECTIONS } from '../cluster/components/known-bugs/table.js';
 import { parseOrigin } from '../cluster/topology/origins.js';
@@ -54,7 +54,7 @@ export function nearestPackages(told: Running, stated?: Running, substitutes: Su
     patroni: choosePatroni(running.patroni, findOwn('patroni'), { suite, versions: { postgresql } }),
     haproxy: running.haproxy === undefined ? suite : suiteWithHaproxy(running.haproxy),
   };
-  const changes = COMPARED.flatMap(({ program, title, packaged }): Difference[] => {
+  const changes = COMPARED.flatMap(({ program, title, packaged }): Change[] => {
     const [wanted, origin] = [running[program], origins[program]];
     if (wanted === undefined || wanted === (isSuite(origin) ? packaged[origin] : origin)) return [];
     const taken = isSuite(origin)
@@ -89,7 +89,7 @@ export function applyBinDirVersion(
   const takenMajor = String(findPostgresqlMajor(taken));
   const reason = substitute?.why ?? (fits ? 'it cannot be fetched' : `Patroni ${pair.patroni} cannot run it`);
   const isKept = takenMajor === major;
-  const change: Difference = {
+  const change: Change = {
     at,
     was: `PostgreSQL ${major}`,
     why: isKept ? 'kept: bin_dir names this version' : `changed: ${reason}, so the twin has PostgreSQL ${takenMajor}`,

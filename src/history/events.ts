@@ -64,8 +64,8 @@ export interface RunStart extends Base {
   /** Nodes with the same `host` are programs of one host. */
   nodes: { name: string; role: string; ip: string; site?: string; host?: string }[];
   load: { writesPerSecond: number; readsPerSecond: number; writers?: number; readers?: number };
-  /** How long the stack had been coming up before the run began; absent if it was not started ahead. */
-  aheadMs?: number;
+  /** The stack was up before the run began, so the history lacks the log lines of its bring-up. */
+  wasUp?: boolean;
   /** The lines of the user's files that the programs of a twin go on without. */
   ignoredLines?: ClusterProblem[];
 }
@@ -104,6 +104,8 @@ export interface Write extends Operation {
   nth?: number;
   /** Only in older histories: the host that was asked by itself, past the list that a client of this route is given. */
   host?: string;
+  /** It was acknowledged on a session that no client of the route would have got. It ends no outage. */
+  isUnserved?: true;
   /** Through a list of hosts: when the one that let the session in was tried. The pass over the list began before. */
   askedMs?: number;
   /** For an acknowledged write that was the first on its session: when the server began to answer that session. */
@@ -217,8 +219,8 @@ export interface ProxyServer extends Base {
   kind: 'proxy-server';
   proxy: string;
   backend: 'postgres_rw' | 'postgres_ro';
-  /** The backend's port in the container; absent in older histories. */
-  port?: string;
+  /** The backend's port in the container. */
+  port: string;
   server: string;
   up: boolean;
   /** The state as HAProxy words it: `UP 1/2`, `L7STS/503`, `Layer4 timeout` … */

@@ -1,13 +1,14 @@
 import { createReadStream } from 'node:fs';
 import { UsageError } from '../core/errors.js';
 import type { HistoryEvent } from './events.js';
+import { upgradeHistory, type StoredEvent } from './upgrade.js';
 
 /**
- * Reads a history.ndjson. Drops a truncated last line: the harness was killed while writing it.
+ * Reads a history.ndjson of any release. Drops a truncated last line: the harness was killed while writing it.
  * @throws UsageError HISTORY_INVALID with file:line for any other line that is not an event.
  */
 export async function readHistory(file: string): Promise<HistoryEvent[]> {
-  const events: HistoryEvent[] = [];
+  const events: StoredEvent[] = [];
   let broken: number | null = null;
   let line = 0;
   for await (const lines of linesOf(file)) {
@@ -20,7 +21,7 @@ export async function readHistory(file: string): Promise<HistoryEvent[]> {
       else broken = line;
     }
   }
-  return events;
+  return upgradeHistory(events);
 }
 
 /** Yields the lines of a file, one batch a chunk. Reading with Node's readline takes a fifth longer overall. */
@@ -34,11 +35,11 @@ async function* linesOf(file: string): AsyncGenerator<string[]> {
   if (rest !== '') yield [rest];
 }
 
-function parseEvent(text: string): HistoryEvent | null {
+function parseEvent(text: string): StoredEvent | null {
   try {
     const value: unknown = JSON.parse(text);
     const isEvent = typeof value === 'object' && value !== null && 'kind' in value && 't' in value && 'id' in value;
-    return isEvent ? (value as HistoryEvent) : null;
+    return isEvent ? (value as StoredEvent) : null;
   } catch {
     return null;
   }

@@ -2,6 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { brotliCompressSync, brotliDecompressSync } from 'node:zlib';
+import { upgradeHistory } from '../../../src/history/upgrade.js';
 import type { HistoryEvent } from '../../../src/history/events.js';
 import type { Probed } from '../support/prober/probe.js';
 
@@ -29,5 +30,5 @@ export function writeStoredRun(cell: string, run: StoredRun): void {
 export function readStoredRun(cell: string): StoredRun {
   const run = JSON.parse(brotliDecompressSync(readFileSync(`${locateStored(cell)}.json.br`)).toString()) as StoredRun;
   for (const [index, event] of run.events.entries()) event.id = index + 1;
-  return run;
+  return { ...run, events: upgradeHistory(run.events) };
 }

@@ -2,7 +2,7 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { assert, describe, expect, it } from 'vitest';
-import type { Change } from '../../cluster/topology/changes.js';
+import { upgradeStack } from '../../scenario/file/upgrade.js';
 import type { RunResult } from '../../verdict/explain/run-result.js';
 import type { Objectives, Warning } from '../../rules/rule.js';
 import { everyNodeLeads } from '../drills/every-node-leads.js';
@@ -291,8 +291,13 @@ describe('a drill goes beyond the objective', () => {
 });
 
 describe('a twin that lacks a part', () => {
-  const lacking = (change: Partial<Change>): Input => ({
-    stack: { ...sound.stack, changes: [{ at: 'lb.conf:3', was: 'the script chk', why: 'left out', ...change }] },
+  const lacking = (change: object): Input => ({
+    stack: {
+      ...sound.stack,
+      ...(upgradeStack({
+        changes: [{ at: 'lb.conf:3', was: 'the script chk', why: 'left out', ...change }],
+      }) as object),
+    },
   });
   const [way, dcs] = [lacking({ replaces: 'way' }), lacking({ replaces: 'dcs' })];
   const earlier = lacking({ why: 'assumed: it moves at once; the twin has none, so no outage includes the time' });

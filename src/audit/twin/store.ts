@@ -22,6 +22,7 @@ import type { AuditResult, Measure } from '../result.js';
 import { readHistory } from '../../history/read.js';
 import { writeScenario } from '../../run/output/write-scenario.js';
 import { loadScenarioFile } from '../../scenario/file/load.js';
+import { upgradeStack } from '../../scenario/file/upgrade.js';
 import { parseResult } from '../../verdict/report/run-index/parse.js';
 import { DRIFT_FILE, DRIFT_SCRIPT } from '../../run/rehearsal/script/drift-step.js';
 import { RUNBOOK_PATCH, RUNBOOK_SCRIPT } from '../../run/rehearsal/script/site.js';
@@ -152,7 +153,7 @@ export class AuditStore {
 /** The twin or the user's cluster that the runs of a directory are of. It is stored before the first of them. */
 export function storedStack(directory: string): Stack | undefined {
   const path = join(directory, 'stack.yaml');
-  return existsSync(path) ? (parse(readFileSync(path, 'utf8')) as Stack) : undefined;
+  return existsSync(path) ? (upgradeStack(parse(readFileSync(path, 'utf8'))) as Stack) : undefined;
 }
 
 /** One that was killed may have none yet. */
@@ -169,16 +170,14 @@ function settingsIn(stack: string): object {
   return { ...(parse(stack) as Stack).settings, etcdElectionMs: undefined, etcdHeartbeatMs: undefined };
 }
 
-/** An earlier `import` spelt two sizes otherwise. */
-function withSizesOfToday(stack: string): string {
-  return stack
-    .replace(/(basebackupMaxRate: \d+[kM])$/m, '$1B/s')
-    .replace(/walSegmentMegabytes: (\d+)$/m, 'walSegmentSize: $1MB');
+/** An earlier `import` spelt this rate otherwise. */
+function withRateOfToday(stack: string): string {
+  return stack.replace(/(basebackupMaxRate: \d+[kM])$/m, '$1B/s');
 }
 
 /** Twins of earlier releases did not have to ask for HAProxy's bug. The notes on the import change no twin. */
 function comparable(text: string): object {
-  const { programs, settings, ...stack } = parse(withSizesOfToday(text)) as Stack;
+  const { programs, settings, ...stack } = upgradeStack(parse(withRateOfToday(text))) as Stack;
   const isUsual = !programs || isDeepStrictEqual(programs, parse('[{ program: haproxy, host: proxy1 }]'));
   return { ...stack, changes: [], settings: { haproxyWorkaround: false, ...settings }, ...(!isUsual && { programs }) };
 }

@@ -1,7 +1,7 @@
 import { findDcs } from '../../cluster/components/dcs-models.js';
 import { modelOf } from '../../cluster/components/router-models.js';
 import { membersAt } from '../../cluster/components/sites.js';
-import { BIN_DIR_VERSION, isHarmless, migrateChange, type Difference } from '../../cluster/topology/changes.js';
+import { BIN_DIR_VERSION, isHarmless, type Change } from '../../cluster/topology/changes.js';
 import type { ResolvedStack } from '../../cluster/topology/resolve-stack.js';
 import { plural } from '../../core/units.js';
 import { findPatroniRelease, findPostgresqlMajor } from '../../core/packages.js';
@@ -23,11 +23,9 @@ export function summarizeConfig(
   details: string,
   width = measureStderr(),
 ): string {
-  const differences = (stack.changes ?? [])
-    .filter(({ routine, name }) => !routine && name !== BIN_DIR_VERSION)
-    .map(migrateChange);
+  const differences = (stack.changes ?? []).filter(({ routine, name }) => !routine && name !== BIN_DIR_VERSION);
   const list = (label: string, items: readonly string[]): string[] => fitList(`  ${label}: `, items, width);
-  const locate = ({ was, at }: Difference): string => (/:\d+$/.test(at) ? `${was} (${at})` : was);
+  const locate = ({ was, at }: Change): string => (/:\d+$/.test(at) ? `${was} (${at})` : was);
   if (stack.project)
     return [
       `This run does not consider some of your configuration (see ${details}):`,
@@ -35,7 +33,7 @@ export function summarizeConfig(
     ].join('\n');
   // What can change a result comes first.
   const sorted = differences.toSorted((a, b) => Number(isHarmless(a)) - Number(isHarmless(b)));
-  const isAssumed = ({ at, kind }: Difference): boolean => at === 'not known' || kind === 'assumed';
+  const isAssumed = ({ at, kind }: Change): boolean => at === 'not known' || kind === 'assumed';
   const assumed = sorted.filter(isAssumed).map(({ was }) => was);
   const settings = userOptions?.set ? ` with ${userOptions.set.join(', ')}` : '';
   const title = `Test cluster from ${stack.file ?? 'your configuration'}${settings}`;

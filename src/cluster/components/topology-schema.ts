@@ -33,7 +33,7 @@ export const topologySchema = z.strictObject({
   composeFile: z.string().describe('Relative to the description; an absolute path once loaded.'),
   dataDiskFile: z.string().optional().describe('Added to composeFile where the setting dataDisk is not empty.'),
   disks: z.array(z.string()).optional().describe('The nodes that have a disk of their own; set by the add-on.'),
-  etcdQuotaMegabytes: z.int().optional().describe('Set by the add-on of that name.'),
+  etcdQuotaMegabytes: z.int().optional().describe('Set by the add-on etcdQuota.'),
   services: z
     .array(
       z.strictObject({

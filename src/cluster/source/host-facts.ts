@@ -3,7 +3,7 @@ import type { Running } from '../components/known-bugs/bug.js';
 import type { Text } from '../components/patroni/source/source.js';
 import type { RunningCluster } from '../components/patroni/discover.js';
 import type { WalReport } from '../state/lasting-troubles.js';
-import type { Difference } from '../topology/changes.js';
+import type { Change } from '../topology/changes.js';
 import type { Legend, PodLayout, Unit, WatchdogDevice } from '../topology/layout.js';
 import type { Endpoint } from './addresses.js';
 import type { EnvEntry } from './env-file.js';
@@ -75,7 +75,7 @@ export interface ProxyFacts extends Launch {
 
 /** What is left to say beside the facts. */
 export interface Notes {
-  changes: Difference[];
+  changes: Change[];
   /** By the subject of one of the import's assumptions: why the hosts have not settled it. */
   reasons: Map<string, string>;
 }
@@ -117,7 +117,7 @@ export function formatHostLine({ path, line }: SourceLine): string {
 }
 
 /** The differences of an import from hosts. An assumption says why it remains, in place of the option that ends it. */
-export function withHostFacts(changes: readonly Difference[], hosts: HostFacts): Difference[] {
+export function withHostFacts(changes: readonly Change[], hosts: HostFacts): Change[] {
   return [...changes, ...hosts.changes].map((change) => {
     const reason = change.at === 'not known' ? hosts.reasons.get(change.was) : undefined;
     const why = reason === undefined ? change.why : `${change.why.split(';')[0]}; ${reason}`;

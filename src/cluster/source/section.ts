@@ -2,14 +2,14 @@ import { basename } from 'node:path';
 import { UsageError } from '../../core/errors.js';
 import { SLOT_KEYS } from '../components/patroni/ignored.js';
 import { scalarText, sectionOf, type Mapping } from '../components/patroni/values.js';
-import { HARMLESS_KINDS, type Difference } from '../topology/changes.js';
+import { HARMLESS_KINDS, type Change } from '../topology/changes.js';
 import { isMapping } from '../topology/pass-through-settings.js';
 import { PATRONI_FILE, renderingHint } from './foreign-files.js';
 import { placeholderIn } from './placeholders.js';
 import { locateLine, type SourceFile } from './source.js';
 
 /** What became of a setting. */
-export type Reason = Omit<Difference, 'at' | 'was'>;
+export type Reason = Omit<Change, 'at' | 'was'>;
 
 /** Where a value stands: `at` is "patroni.yml:12" or "GET /config"; `exact` has the whole path and the column. */
 export interface Place {
@@ -25,7 +25,7 @@ const DISPENSABLE = [...SLOT_KEYS, 'tags', 'recovery_conf'];
 
 /** What an import finds in all of its sources. */
 export class Findings {
-  readonly changes: Difference[] = [];
+  readonly changes: Change[] = [];
   /** Where each value that was carried over stands, by its path in its source. */
   readonly origins: { setting: string; at: string }[] = [];
   readonly problems = new Set<string>();

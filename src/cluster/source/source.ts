@@ -1,5 +1,5 @@
 import type { FileLine } from '../../core/user-text.js';
-import type { Difference } from '../topology/changes.js';
+import type { Change } from '../topology/changes.js';
 import type { WatchdogDevice } from '../topology/layout.js';
 import type { ProgramName } from '../topology/programs/program.js';
 import type { Running } from '../components/known-bugs/bug.js';
@@ -113,7 +113,7 @@ export interface Source {
   /** HAProxy's port for writes, then that for reads. */
   via?: readonly string[] | undefined;
   /** What the source could not read, or has assumed. */
-  differences: readonly Difference[];
+  differences: readonly Change[];
   /** Whether a cluster that cannot work is an error. An audit keeps it, to name its mistakes. */
   refusesBroken: boolean;
   /** What the options name, so that the import can list what has no effect. */

@@ -40,7 +40,6 @@ export const changesSchema = z
       why: z.string().describe('What became of it, and why.'),
       kind: z
         .enum([...(Object.keys(HARMLESS_KINDS) as (keyof typeof HARMLESS_KINDS)[]), ...OTHER_KINDS])
-        .optional()
         .describe('Unless its kind is harmless, a difference leaves objectives undecided.'),
       affects: z.enum(CLUSTER_PARTS).optional().describe('The part that it can affect; by default the whole cluster.'),
       overrules: z
@@ -56,12 +55,6 @@ export const changesSchema = z
       option: z.string().optional().describe('The option that would resolve it: --running etcd=VERSION.'),
       file: z.string().optional().describe('Of an unread part: the file that is read once the command names it.'),
       routine: z.boolean().optional().describe('It cannot change a result: reports only count it.'),
-      replaces: z
-        .enum(['way', 'dcs'])
-        .optional()
-        .describe(
-          "The twin lacks this part of the applications' route or of the DCS, so an audit cannot vouch for it.",
-        ),
     }),
   )
   .describe("What differs from the user's own configuration. Reports list it.");
@@ -72,36 +65,18 @@ export type ClusterPart = (typeof CLUSTER_PARTS)[number];
 
 export type ConfigurationName = (typeof CONFIGURATIONS)[number];
 
-/** A change with its kind. Only the stack files of earlier releases have changes without one. */
-export type Difference = Change & { kind: NonNullable<Change['kind']> };
-
 /** The name of the change that says which version of PostgreSQL the user's `bin_dir` names. */
 export const BIN_DIR_VERSION = 'version-in-bin-dir';
 
 /** Reports list these harmless kinds, since each may surprise the user. They only count the others. */
 const LISTED_KINDS: readonly Change['kind'][] = ['ignored', 'unused', 'premise'];
 
-export function isHarmless({ kind }: Difference): boolean {
+export function isHarmless({ kind }: Change): boolean {
   return kind in HARMLESS_KINDS;
 }
 
-/** Adds the released keys `routine` and `replaces`. A harmless difference may set `routine` itself. */
-export function deriveReleasedKeys(change: Change): Change {
-  const { routine, ...rest } = change;
-  const { kind, affects, option } = change;
-  if (kind === undefined) return change;
-  if (!(kind in HARMLESS_KINDS)) return affects === 'way' || affects === 'dcs' ? { ...rest, replaces: affects } : rest;
-  return (routine ?? (!LISTED_KINDS.includes(kind) && option === undefined)) ? { ...rest, routine: true } : rest;
-}
-
-/** Stack files up to 0.8 have no `replaces`, so only these sentences mark an untested client path. */
-const UNTESTED_IN_0_8 = /^assumed: (it moves at once; the twin has none|the file's script, agent or tcp-check finds)/;
-
-/** Gives a change of an earlier release the kind that keeps its meaning. */
-export function migrateChange(change: Change): Difference {
-  const { kind, why, replaces = UNTESTED_IN_0_8.test(why) ? 'way' : undefined } = change;
-  if (kind !== undefined) return { ...change, kind };
-  const isAssumed = why.startsWith('assumed: ');
-  if (replaces === undefined) return { ...change, kind: isAssumed ? 'premise' : 'equivalent' };
-  return { ...change, kind: isAssumed && replaces === 'way' ? 'assumed' : 'changed', affects: replaces };
+/** Marks a harmless difference as routine, unless it is of a listed kind or sets `routine` itself. */
+export function markRoutine({ routine, ...change }: Change): Change {
+  const isUsual = !LISTED_KINDS.includes(change.kind) && change.option === undefined;
+  return isHarmless(change) && (routine ?? isUsual) ? { ...change, routine: true } : change;
 }

@@ -138,7 +138,6 @@ export const layoutSchema = z
       .strictObject({
         checksums: z.boolean().optional(),
         walSegmentSize: sizeSchema(MB, GB).optional(),
-        walSegmentMegabytes: z.int().min(1).max(1024).optional().meta({ deprecated: true }),
       })
       .optional()
       .describe("Without checksums, initdb's own default holds."),

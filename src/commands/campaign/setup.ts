@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { findDcs } from '../../cluster/components/dcs-models.js';
 import { membersAt } from '../../cluster/components/sites.js';
-import { isHarmless, migrateChange } from '../../cluster/topology/changes.js';
+import { isHarmless } from '../../cluster/topology/changes.js';
 import { ChaosError } from '../../core/errors.js';
 import { hasAddedProxy } from '../../scenario/file/added-proxy.js';
 import { loadScenarioFile } from '../../scenario/file/load.js';
@@ -16,7 +16,6 @@ export function summarizeSetup({ scenario: { stack }, topology }: Pick<PlannedCe
   // What can change a result comes first.
   const differences = (stack.changes ?? [])
     .filter(({ routine }) => !routine)
-    .map(migrateChange)
     .toSorted((a, b) => Number(isHarmless(a)) - Number(isHarmless(b)));
   return {
     nodes: membersAt(topology.services).length,

@@ -11,6 +11,7 @@ import { toMarkdown } from '../../verdict/report/document/markdown.js';
 import { asCounted } from './hosts.js';
 import { formatRoundsCsv } from './report/csv.js';
 import { campaignPage } from './report/page.js';
+import { upgradeCampaign } from './upgrade.js';
 import { listOtherAttempts } from './load-delay.js';
 import { campaignSchema, type Campaign, type CampaignResult, type Round } from './campaign.js';
 
@@ -96,7 +97,7 @@ export async function readCampaign(path: string): Promise<Campaign> {
   } catch (error) {
     throw new UsageError(messageOf(error), { code: 'CAMPAIGN_UNREADABLE', cause: error, hint: READ_HINT });
   }
-  const parsed = campaignSchema.safeParse(parseJson(text));
+  const parsed = campaignSchema.safeParse(upgradeCampaign(parseJson(text)));
   if (parsed.success) return parsed.data;
   const [issue] = parsed.error.issues;
   const where = issue && issue.path.length > 0 ? ` at ${issue.path.join('.')}: ${issue.message}` : '';

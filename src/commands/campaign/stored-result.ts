@@ -6,10 +6,11 @@ import { analyse } from './analyse.js';
 import type { CampaignResult, CellComparison } from './campaign.js';
 import { addSetups } from './setup.js';
 import { readCampaignDirectory } from './store.js';
+import { upgradeCampaign } from './upgrade.js';
 
 const outcome = z.enum(['regression', 'none', 'inconclusive']);
 
-/** What a campaign's rounds do not tell: its baseline may be gone. Earlier releases wrote fewer fields. */
+/** What a campaign's rounds do not tell: its baseline may be gone. */
 const endingSchema = z.object({
   stoppedBy: z.string().optional(),
   baselineNotSaved: z.string().optional(),
@@ -29,16 +30,13 @@ const endingSchema = z.object({
 export async function readStoredResult(directory: string): Promise<CampaignResult> {
   const campaign = await addSetups(await readCampaignDirectory(directory), directory);
   const file = join(directory, 'campaign.json');
-  const parsed = endingSchema.safeParse(JSON.parse(await readFile(file, 'utf8')));
+  const parsed = endingSchema.safeParse(upgradeCampaign(JSON.parse(await readFile(file, 'utf8'))));
   if (!parsed.success) {
     const message = `expected a campaign in ${file}, got something else at ${parsed.error.issues[0]?.path.join('.')}`;
     throw new UsageError(message, { code: 'CAMPAIGN_INVALID' });
   }
   const { comparison, stoppedBy, baselineNotSaved } = parsed.data;
-  const cells = (comparison?.cells ?? []).map((cell) => {
-    const older = { measure: 'writeOutage', outageOutcome: cell.outcome, lossOutcome: 'none', summary: cell.sentence };
-    return { ...older, ...cell } as unknown as CellComparison;
-  });
+  const cells = (comparison?.cells ?? []) as unknown as CellComparison[];
   const ending = { ...(stoppedBy && { stoppedBy }), ...(baselineNotSaved && { baselineNotSaved }) };
   return analyse(campaign, comparison ? { ...comparison, cells } : null, ending);
 }

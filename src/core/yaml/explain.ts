@@ -29,7 +29,6 @@ const TYPES: Readonly<Record<string, string>> = {
 /** The part of a JSON schema that says which keys a map may have. */
 interface SchemaNode {
   const?: unknown;
-  deprecated?: boolean;
   /** Only the harness writes this key. */
   readOnly?: boolean;
   properties?: { [key: string]: SchemaNode };
@@ -162,7 +161,7 @@ function knownKeys(schema: z.ZodType, path: Path, value: unknown): string[] {
     .filter((properties) => agrees(properties, written));
   const shared = (properties: object) => Object.keys(written).filter((key) => key in properties).length;
   const best = maps.toSorted((a, b) => shared(b) - shared(a))[0];
-  return Object.keys(best ?? {}).filter((key) => !best?.[key]?.deprecated && !best?.[key]?.readOnly);
+  return Object.keys(best ?? {}).filter((key) => !best?.[key]?.readOnly);
 }
 
 function alternatives(node: SchemaNode): SchemaNode[] {

@@ -11,6 +11,8 @@ interface ReadOptions extends Pick<ExplainOptions, 'variantOf'> {
   isText?: (path: Path) => boolean;
   /** Gets the plain value of a text that is refused, and remembers its secrets, since the messages quote values. */
   learnSecrets?: (value: object) => unknown;
+  /** Gives the value today's shape before it is validated. */
+  upgrade?: (stored: unknown) => unknown;
 }
 
 /**
@@ -22,7 +24,7 @@ export function readYaml<S extends z.ZodType>(
   schema: S,
   options: ReadOptions,
 ): { value: z.output<S>; source: YamlSource } {
-  return checkYaml(new YamlSource(options.file, text, options.isText), schema, options);
+  return checkYaml(new YamlSource(options.file, text, options.isText, options.upgrade), schema, options);
 }
 
 /** As `readYaml`, for a text that is parsed already. */

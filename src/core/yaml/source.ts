@@ -30,6 +30,7 @@ export class YamlSource {
     readonly file: string,
     readonly text: string,
     isText?: (path: Path) => boolean,
+    upgrade = (stored: unknown): unknown => stored,
   ) {
     const { document, lines, excess } = parseText(text);
     this.document = document;
@@ -40,7 +41,7 @@ export class YamlSource {
       const value: unknown = problems.length === 0 ? this.document.toJS() : undefined;
       const expanded = excessOfValue(value);
       if (expanded) problems.push({ ...this.at(expanded.path), message: expanded.message });
-      else this.value = isText ? this.restoreTexts(value, [], isText) : value;
+      else this.value = upgrade(isText ? this.restoreTexts(value, [], isText) : value);
     } catch (error) {
       problems.push({ line: 1, column: 1, message: `expected plain YAML, got: ${messageOf(error)}` });
     }

@@ -1,6 +1,6 @@
 import { SETTINGS, type Setting, type SettingName } from '../../cluster/components/settings-table.js';
 import { findBridgeObstacle } from '../../cluster/components/vip/bridge-access.js';
-import { deriveReleasedKeys, type Change } from '../../cluster/topology/changes.js';
+import { markRoutine, type Change } from '../../cluster/topology/changes.js';
 import { wayOf } from '../../cluster/topology/programs/way.js';
 import { EnvironmentError } from '../../core/errors.js';
 import { connectEngine } from '../../infra/docker/engine.js';
@@ -23,7 +23,7 @@ export async function fittedToEngine(input: Input): Promise<Input> {
 }
 
 export function addressLeftOut(why: string): Change {
-  return deriveReleasedKeys({
+  return markRoutine({
     at: 'not known',
     was: `the virtual IP, since ${why}`,
     why: 'left out: the load bypasses it',

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Launch } from '../../cluster/source/source.js';
-import { isHarmless, migrateChange } from '../../cluster/topology/changes.js';
+import { isHarmless } from '../../cluster/topology/changes.js';
 import { UsageError } from '../../core/errors.js';
 import type { Project } from './folder/deployment-tool.js';
 import { importWithDefaults } from './import-stack.js';
@@ -21,7 +21,7 @@ export async function findDifferingPrograms(one: Deployed, other: Deployed): Pro
 async function describeTwin(deployed: Deployed): Promise<(program: Launch['program']) => unknown> {
   try {
     const { programs = [], changes = [], haproxy, ...rest } = (await importWithDefaults({ deployed })).stack;
-    const doubts = new Set(changes.map(migrateChange).flatMap((one) => (isHarmless(one) ? [] : (one.name ?? one.was))));
+    const doubts = new Set(changes.flatMap((one) => (isHarmless(one) ? [] : (one.name ?? one.was))));
     const listLines = (text = ''): string[] =>
       text.split('\n').flatMap((line) => line.replace(/^\s*[#;].*/, '').trim() || []);
     return (program) =>

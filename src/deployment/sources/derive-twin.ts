@@ -7,7 +7,7 @@ import { Findings } from '../../cluster/source/section.js';
 import type { Source } from '../../cluster/source/source.js';
 import { overruledVersions, unusedOfEnv } from '../unused-inputs.js';
 import { withEtcdOfTwin } from '../versions.js';
-import { deriveReleasedKeys, type Change } from '../../cluster/topology/changes.js';
+import { markRoutine, type Change } from '../../cluster/topology/changes.js';
 import type { Layout } from '../../cluster/topology/layout.js';
 import { PROXY_NAMES } from '../../cluster/components/router-models.js';
 import type { ScenarioInput } from '../../scenario/file/schema.js';
@@ -66,6 +66,6 @@ function readProxyRestarts(deployment: LoadedDeployment): Layout['proxies'] {
 /** Each difference once: first those that can change a result, then assumptions, then routine ones. */
 function sortDifferences(changes: readonly Change[]): Change[] {
   const rank = ({ routine, at }: Change): number => (routine ? 2 : Number(at === 'not known'));
-  const distinct = new Map(changes.map(deriveReleasedKeys).map((change) => [JSON.stringify(change), change]));
+  const distinct = new Map(changes.map(markRoutine).map((change) => [JSON.stringify(change), change]));
   return [...distinct.values()].toSorted((a, b) => rank(a) - rank(b));
 }

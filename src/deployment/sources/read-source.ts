@@ -8,7 +8,7 @@ import type { LooseFiles } from '../program-kind.js';
 import { PROGRAM_KINDS } from '../registry.js';
 import { Findings } from '../../cluster/source/section.js';
 import type { Launch, Source } from '../../cluster/source/source.js';
-import { type Difference } from '../../cluster/topology/changes.js';
+import { type Change } from '../../cluster/topology/changes.js';
 import type { HttpEndpoint } from '../../core/http.js';
 import { readUserText } from '../../core/user-text.js';
 import { OPTION_KEYS } from './folder/file-list.js';
@@ -46,7 +46,7 @@ export interface Sources extends Facts {
         Partial<Pick<Source, 'releases'>>)
     | undefined;
   /** The files of a folder that were left, and that may overrule those found. */
-  differences?: readonly Difference[] | undefined;
+  differences?: readonly Change[] | undefined;
   /** What the REST API tells wins. */
   running?: Running | undefined;
 }

@@ -1,17 +1,14 @@
-import { readFileSync } from 'node:fs';
-import { gunzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
-import type { HistoryEvent } from '../../history/events.js';
-import { scenarioSchema, type ScenarioInput } from '../../scenario/file/schema.js';
+import { scenarioSchema } from '../../scenario/file/schema.js';
 import { judge } from '../../verdict/judge/judge.js';
+import { readStoredRun } from './stored-run.js';
 
 const DRILL = { takeover: true, writesReturn: true, oldLeaderReturns: true, hungSessions: '<= 60s' };
 
 it.for(['switchover', 'hosts-leader-network-loss'])(
   'the real run %s passes as a drill, and a kill at any time fails it only for an outage beyond the limit',
   (name) => {
-    const text = gunzipSync(readFileSync(new URL(`${name}.json.gz`, import.meta.url))).toString();
-    const { scenario, events } = JSON.parse(text) as { scenario: ScenarioInput; events: HistoryEvent[] };
+    const { scenario, events } = readStoredRun(name);
     const judgeUntil = (ms: number, writeOutage = '<= 60s') =>
       judge(
         scenarioSchema.parse({ ...scenario, expect: { ...scenario.expect, writeOutage, drill: DRILL } }),

@@ -1,12 +1,11 @@
-import { readFileSync } from 'node:fs';
-import { gunzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
 import type { HistoryEvent } from '../../history/events.js';
-import { scenarioSchema, type ScenarioInput } from '../../scenario/file/schema.js';
+import { scenarioSchema } from '../../scenario/file/schema.js';
 import { judge } from '../../verdict/judge/judge.js';
 import type { RunResult } from '../../verdict/explain/run-result.js';
 import { renderHtml, renderMarkdown } from '../../verdict/report/run-document.js';
 import { renderBriefSummary } from '../../verdict/report/summary.js';
+import { readStoredRun } from './stored-run.js';
 
 type Edit = (event: HistoryEvent) => HistoryEvent;
 
@@ -15,8 +14,7 @@ const saturate: Edit = (event) =>
 
 /** Judges a real run as if no core had ever been idle. */
 function replayBusy(name: string, writeOutage: string, edit: Edit = (event) => event): [RunResult, HistoryEvent[]] {
-  const text = gunzipSync(readFileSync(new URL(`causes/${name}.json.gz`, import.meta.url))).toString();
-  const { scenario, events } = JSON.parse(text) as { scenario: ScenarioInput; events: HistoryEvent[] };
+  const { scenario, events } = readStoredRun(`causes/${name}`);
   const busy = events.map(saturate).map(edit);
   return [judge(scenarioSchema.parse({ ...scenario, expect: { ...scenario.expect, writeOutage } }), busy), busy];
 }

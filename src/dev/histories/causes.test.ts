@@ -1,6 +1,5 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { gunzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { packageRoot } from '../../core/paths.js';
 import type { HistoryEvent } from '../../history/events.js';
@@ -19,6 +18,7 @@ import { listExcerptLines } from '../../verdict/report/decisions.js';
 import { renderMarkdown } from '../../verdict/report/run-document.js';
 import { renderBriefSummary } from '../../verdict/report/summary.js';
 import { PROBLEMS } from '../../rules/registry.js';
+import { readStoredRun } from './stored-run.js';
 
 interface Change {
   expect?: Partial<ScenarioInput['expect']>;
@@ -29,8 +29,7 @@ const asIdle = (events: HistoryEvent[]) => events.filter(({ kind }) => kind !== 
 
 /** Real runs. Those in causes/ were recorded on a busy machine, and are stored without their reads. */
 function replay(file: string, { expect: asked, edit = asIdle }: Change = {}) {
-  const text = gunzipSync(readFileSync(new URL(`${file}.json.gz`, import.meta.url))).toString();
-  const { scenario, events } = JSON.parse(text) as { scenario: ScenarioInput; events: HistoryEvent[] };
+  const { scenario, events } = readStoredRun(file);
   const kept = edit(events);
   return { ...judge(scenarioSchema.parse({ ...scenario, expect: { ...scenario.expect, ...asked } }), kept), kept };
 }
@@ -168,7 +167,7 @@ describe('a failed run', () => {
   it('offers neither a bug nor failsafe_mode while the replicas are down with their DCS', () => {
     const { remedy, knownBugs } = replay('causes/two-hosts-reboot');
     expect(remedy).not.toContain('failsafe');
-    expect(knownBugs?.flatMap(({ mayExplain }) => mayExplain)).toEqual([]);
+    expect(knownBugs.flatMap(({ mayExplain }) => mayExplain)).toEqual([]);
   });
 
   it('does not let a replica come back that pg_rewind has left on its own timeline', () => {
@@ -331,7 +330,7 @@ describe('an incident from a public report', () => {
 
   it('quotes the refusal that patronictl has printed, and what led to it', () => {
     const screen = onScreen(replay('causes/nosync-then-switchover'));
-    const page = replay('causes/nosync-then-switchover').decisions?.excerpt?.lines?.map(({ message }) => message);
+    const page = replay('causes/nosync-then-switchover').decisions?.excerpt?.lines.map(({ message }) => message);
     expect(page?.join(' ')).toMatch(/Assigning synchronous standby status to \[\].*received switchover request/);
     expect(screen).toContain('patronictl answered “Switchover failed, details: 412, switchover is not possible');
     expect(screen).toContain('Remove the tag nosync');
@@ -359,7 +358,7 @@ describe('an incident from a public report', () => {
     expect(JSON.stringify(decisions?.excerpt?.lines)).toContain("bootstrapped from replica 'patroni2'");
     expect(remedy).toMatch(/^Patroni copies a node from a replica with the tag `clonefrom`/);
     expect(remedy).not.toContain('Reinitialize');
-    expect(knownBugs?.flatMap(({ mayExplain }) => mayExplain)).toEqual([]);
+    expect(knownBugs.flatMap(({ mayExplain }) => mayExplain)).toEqual([]);
     const untagged = (events: HistoryEvent[]) =>
       accepted(events).map((event) => (event.kind === 'member' ? { ...event, tags: {} } : event));
     expect(replay(file, { edit: untagged }).remedy).toBeUndefined();

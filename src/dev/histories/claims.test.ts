@@ -1,5 +1,4 @@
-import { readdirSync, readFileSync } from 'node:fs';
-import { gunzipSync } from 'node:zlib';
+import { readdirSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { HistoryEvent } from '../../history/events.js';
@@ -9,18 +8,13 @@ import type { RunResult } from '../../verdict/explain/run-result.js';
 import { formatReadOutage } from '../../verdict/report/format.js';
 import { scenarioSchema, type ScenarioInput } from '../../scenario/file/schema.js';
 import { tellRun } from '../../verdict/judge/testing/tell-run.js';
-
-/** Each file of this folder holds the scenario and the history of a real run. */
-interface Stored {
-  scenario: ScenarioInput;
-  events: HistoryEvent[];
-}
+import { readStoredRun } from './stored-run.js';
 
 const HERE = new URL('.', import.meta.url);
 const RUNS = new Map(
   readdirSync(HERE)
     .filter((file) => file.endsWith('.json.gz'))
-    .map((file) => JSON.parse(gunzipSync(readFileSync(new URL(file, HERE))).toString()) as Stored)
+    .map((file) => readStoredRun(file.replace('.json.gz', '')))
     .map((run) => [run.scenario.name, run]),
 );
 
@@ -31,7 +25,7 @@ function judged(
   without: Observer = () => false,
   asked: Partial<ScenarioInput['expect']> = {},
 ): RunResult {
-  const { scenario, events } = RUNS.get(name) as Stored;
+  const { scenario, events } = RUNS.get(name) ?? expect.fail();
   const changed = scenarioSchema.parse({ ...scenario, expect: { ...scenario.expect, ...asked } });
   return judge(
     changed,
@@ -136,7 +130,7 @@ it('a stop that ended in a kill has the bounds of an expired key', () => {
 
 it('a nostream node has rejoined once it replays new WAL from the archive', () => {
   expect(judged('nostream')).toMatchObject({ verdict: 'pass', rejoin: { means: 'restart', followsArchive: true } });
-  const { scenario, events } = RUNS.get('nostream') as Stored;
+  const { scenario, events } = RUNS.get('nostream') ?? expect.fail();
   const stalled = events.map((event) =>
     event.kind === 'probe' && event.target === 'patroni3' ? { ...event, lsn: '0/6000000' } : event,
   );

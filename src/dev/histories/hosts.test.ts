@@ -1,5 +1,3 @@
-import { readFileSync } from 'node:fs';
-import { gunzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import type { HistoryEvent } from '../../history/events.js';
 import { judge } from '../../verdict/judge/judge.js';
@@ -7,6 +5,7 @@ import { formatResult } from '../../verdict/report/result/result.js';
 import { findScenario } from '../../scenario/file/find.js';
 import { loadScenarioFile } from '../../scenario/file/load.js';
 import { scenarioSchema, type Scenario } from '../../scenario/file/schema.js';
+import { readStoredRun } from './stored-run.js';
 
 /** Judges a real run on the lab, whose hosts each carry Patroni, etcd and HAProxy. */
 function judged(name: string) {
@@ -15,8 +14,7 @@ function judged(name: string) {
 }
 
 function stored(name: string): { scenario: Scenario; events: HistoryEvent[] } {
-  const file = readFileSync(new URL(`hosts-${name}.json.gz`, import.meta.url));
-  const { scenario, events } = JSON.parse(gunzipSync(file).toString()) as { scenario: unknown; events: HistoryEvent[] };
+  const { scenario, events } = readStoredRun(`hosts-${name}`);
   return { scenario: scenarioSchema.parse(scenario), events };
 }
 

@@ -1,11 +1,8 @@
-import { readFileSync } from 'node:fs';
-import { gunzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
-import type { HistoryEvent } from '../../history/events.js';
 import { plainReporter } from '../../verdict/report/live.js';
+import { readStoredRun } from './stored-run.js';
 
-const stored = gunzipSync(readFileSync(new URL('leader-kill.json.gz', import.meta.url)));
-const { events } = JSON.parse(stored.toString()) as { events: HistoryEvent[] };
+const { events } = readStoredRun('leader-kill');
 
 function print(verbose: boolean): string {
   return events

@@ -1,9 +1,8 @@
-import { readFileSync } from 'node:fs';
-import { gunzipSync } from 'node:zlib';
 import { NumberRanges } from '../../core/number-ranges.js';
 import type { ClientWrite } from '../../history/client.js';
 import type { HistoryEvent, Read, Write } from '../../history/events.js';
 import type { ScenarioInput } from '../../scenario/file/schema.js';
+import { readStoredRun } from '../histories/stored-run.js';
 
 /** A real run with two routes and three sound services, each of which has a `stored` query. */
 export interface Recording {
@@ -28,8 +27,7 @@ const loaded = new Map<string, Recording>();
 export function loadRecording(name: string): Recording {
   const known = loaded.get(name);
   if (known) return known;
-  const packed = readFileSync(new URL(`recordings/${name}.json.gz`, import.meta.url));
-  const recording = JSON.parse(gunzipSync(packed).toString()) as Recording;
+  const recording = readStoredRun(`../laws/recordings/${name}`);
   loaded.set(name, recording);
   return recording;
 }

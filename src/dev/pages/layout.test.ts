@@ -4,6 +4,8 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { upgradeHistory } from '../../history/upgrade.js';
+import { upgradeResult } from '../../verdict/report/upgrade-result.js';
 import { auditPage } from '../../audit/report/page.js';
 import type { AuditResult } from '../../audit/result.js';
 import { auditStatically } from '../../audit/testing/static-audit.js';
@@ -40,8 +42,10 @@ const single = (ms: number, changes: Partial<Round> = {}): Campaign =>
 function describeStoredRun(release: string, folder: string): Document {
   const history = gunzipSync(readFileSync(storedPath(release, `${folder}/history.ndjson.gz`))).toString();
   const events = history.split('\n').flatMap((line) => (line === '' ? [] : (JSON.parse(line) as HistoryEvent)));
-  const result = storedJson(release, `${folder}/run.json`) as RunResult;
-  return describeRun(result, events, { reproduce: `patroni-chaos run leader-kill --config ${LONG_NAME} --rto 30s` });
+  const result = upgradeResult(storedJson(release, `${folder}/run.json`) as RunResult);
+  return describeRun(result, upgradeHistory(events), {
+    reproduce: `patroni-chaos run leader-kill --config ${LONG_NAME} --rto 30s`,
+  });
 }
 
 function listRuns() {

@@ -6,7 +6,6 @@ import { markdownTable } from './readme-sections.js';
 interface Property {
   description?: string | undefined;
   default?: unknown;
-  deprecated?: unknown;
   /** What holds for an expectation that is left out, and has no default value. */
   ifAbsent?: string | undefined;
   const?: unknown;
@@ -50,9 +49,7 @@ export function referenceTables(schema: unknown): ReferenceTables {
   const faults = steps.flatMap(({ oneOf, anyOf }) => oneOf ?? anyOf ?? []);
   const described = new Set<string>();
   const faultRows = faults.map(({ properties: of = {} }) => {
-    const parameters = Object.entries(of).filter(
-      ([name, { deprecated }]) => !OF_EVERY_FAULT.includes(name) && !deprecated,
-    );
+    const parameters = Object.entries(of).filter(([name]) => !OF_EVERY_FAULT.includes(name));
     const listed = parameters.map(([name, property]) => {
       const text = describeParameter(name, property);
       if (described.has(text)) return `**\`${name}\`**, as above`;

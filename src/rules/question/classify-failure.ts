@@ -1,5 +1,5 @@
 import { traitsOf } from '../../scenario/faults/registry.js';
-import { findPart, isSelector, roleNamed } from '../../scenario/faults/selectors.js';
+import { findPart } from '../../scenario/faults/selectors.js';
 import { losesDcs } from '../../scenario/file/departures.js';
 import type { FaultStep, Scenario } from '../../scenario/file/schema.js';
 import { listFaults, withStepTargets } from '../../scenario/file/steps.js';
@@ -43,7 +43,7 @@ function listSituations(step: FaultStep, scenario: Scenario, standard: Standard)
   const { takesNodeAway } = traitsOf(step);
   if (part === 'dcs') {
     if (!isLasting(step)) return ['dcs-stalls'];
-    const isOneMember = isSelector(step.target) && ['dcs-leader', 'dcs-follower'].includes(roleNamed(step.target));
+    const isOneMember = ['dcs-leader', 'dcs-follower'].includes(step.target);
     if (!isOneMember) return ['dcs-gone'];
     return dcsMembers > 1 ? ['dcs-member-gone'] : ['dcs-member-gone', 'dcs-gone'];
   }

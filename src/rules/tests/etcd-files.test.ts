@@ -74,7 +74,7 @@ async function warningsIn(input: Input): Promise<string[]> {
 }
 
 const notesOf = ({ stack }: Input): string =>
-  (stack.changes ?? []).map(({ was, why, replaces = '' }) => `${was} ${why} ${replaces}`).join('\n');
+  (stack.changes ?? []).map(({ was, why, affects = '' }) => `${was} ${why} ${affects}`).join('\n');
 
 type Row = [what: string, replacements: Replacement[], expected: string, release?: string];
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { openDeployedFiles } from '../../cluster/source/file-system.js';
 import type { Launch, SourceHost } from '../../cluster/source/source.js';
-import { isHarmless, migrateChange, type Change } from '../../cluster/topology/changes.js';
+import { isHarmless, type Change } from '../../cluster/topology/changes.js';
 import { importSource } from '../../deployment/sources/import-stack.js';
 import { parseImported } from '../../deployment/sources/parse-imported.js';
 import type { Replacement } from '../../deployment/sources/testing/three-nodes.js';
@@ -36,9 +36,7 @@ async function summarize(input: Input): Promise<string> {
       ({ cause, restsOn, rulesOut, severity }) =>
         `${cause && placeOf(input, cause)?.split('/').at(-1)} ${restsOn ? 'undecided' : rulesOut ? 'fails' : severity}`,
     );
-  const untested = (input.stack.changes ?? []).filter(
-    (one: Change) => one.affects === 'way' && !isHarmless(migrateChange(one)),
-  );
+  const untested = (input.stack.changes ?? []).filter((one: Change) => one.affects === 'way' && !isHarmless(one));
   return [...warnings, ...new Set(untested.map(({ name }) => name))].join(', ');
 }
 

@@ -1,7 +1,7 @@
 import { askForVariable, DRILL_OPTION } from '../../cluster/source/facts.js';
 import type { NextStep } from '../../cluster/source/origin.js';
 import { splitLines, type Source } from '../../cluster/source/source.js';
-import type { Difference } from '../../cluster/topology/changes.js';
+import type { Change } from '../../cluster/topology/changes.js';
 import { formatFlags } from '../../core/shell.js';
 import type { Objectives } from '../rule.js';
 import type { Untested, Questions } from './standard.js';
@@ -16,7 +16,7 @@ const MOST_QUESTIONS = 5;
 const OF_ONE_HOST = /^\s*name:|connect_address|listen|advertise|ETCD_NAME/i;
 
 type OpenStep = NextStep & Pick<Untested, 'acceptable'>;
-type Doubt = Partial<Pick<Difference, 'option' | 'kind'>>;
+type Doubt = Partial<Pick<Change, 'option' | 'kind'>>;
 
 /** Returns a short answer, or else the command that reads the cluster. Only what no reading settles gets a drill. */
 export function chooseStep({ option, kind = 'assumed' }: Doubt, input: Input, objectives: Objectives = {}): NextStep {
@@ -59,7 +59,7 @@ export function describeStep({ option, command, breaksCluster }: NextStep): stri
 }
 
 /** Returns the option for the variable of Ansible whose unknown value stands at an assumption's line. */
-export function findVariableOption({ at, kind }: Difference, source: Source | undefined): string | undefined {
+export function findVariableOption({ at, kind }: Change, source: Source | undefined): string | undefined {
   if (kind !== 'assumed' && kind !== 'unread') return undefined;
   const files = source?.launches.flatMap((launch) => launch.files.filter(({ renderedBy }) => renderedBy === 'Ansible'));
   const lines = files?.filter(({ text }) => text.includes('{{')).flatMap(splitLines) ?? [];

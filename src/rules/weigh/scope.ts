@@ -1,5 +1,5 @@
 import type { Source } from '../../cluster/source/source.js';
-import type { ConfigurationName, Difference } from '../../cluster/topology/changes.js';
+import type { ConfigurationName, Change } from '../../cluster/topology/changes.js';
 import type { Warning } from '../rule.js';
 
 /** Which warnings an unread part can overrule: only those that rest on a configuration which it can change. */
@@ -9,7 +9,7 @@ const DCS: readonly ConfigurationName[] = ['etcd', 'consul', 'zookeeper'];
 const ALL: readonly ConfigurationName[] = ['patroni', 'dynamic', ...PROXIES, ...DCS];
 
 export function sharesConfiguration(
-  unread: Pick<Difference, 'affects' | 'overrules'>,
+  unread: Pick<Change, 'affects' | 'overrules'>,
   warning: Warning,
   source: Source | undefined,
 ): boolean {
@@ -26,7 +26,7 @@ export function dependsOnVariables({ reads, cause }: Warning): boolean {
 }
 
 function listChangeable(
-  { affects, overrules }: Pick<Difference, 'affects' | 'overrules'>,
+  { affects, overrules }: Pick<Change, 'affects' | 'overrules'>,
   source: Source | undefined,
 ): readonly ConfigurationName[] {
   const own = overrules ?? (affects === 'way' ? PROXIES : affects === 'dcs' ? DCS : ALL);

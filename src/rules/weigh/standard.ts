@@ -1,5 +1,5 @@
 import type { NextStep } from '../../cluster/source/origin.js';
-import type { Change, ClusterPart, Difference } from '../../cluster/topology/changes.js';
+import type { Change, ClusterPart } from '../../cluster/topology/changes.js';
 import type { Configuration, Promises } from '../../verdict/hazards/promises.js';
 import type { Objectives, Warning } from '../rule.js';
 
@@ -17,7 +17,7 @@ export interface Alternatives {
 /** A part of the user's cluster that the twin lacks, or has one of ours for. */
 export interface Untested extends NextStep {
   part: ClusterPart;
-  kind: Difference['kind'];
+  kind: Change['kind'];
   /** The objectives for which all possible values of its unknown have the same result. Only drills need that value. */
   agreed?: readonly ObjectiveName[];
   /** The names with which the user may accept it. Absent if it visibly changes a setting. */

@@ -3,7 +3,7 @@ import { DRILL_OPTION, NODES_OPTION } from '../../cluster/source/facts.js';
 import { requirement } from '../../deployment/fix.js';
 import { grouped } from '../../core/grouped.js';
 import { placeOf } from '../../deployment/input/places.js';
-import { isHarmless, migrateChange, type ClusterPart, type Difference } from '../../cluster/topology/changes.js';
+import { isHarmless, type ClusterPart, type Change } from '../../cluster/topology/changes.js';
 import type { Objectives, Warning } from '../rule.js';
 import { describeAssumption, describeSubjects } from './assumptions.js';
 import type { ObjectiveName, Untested, UntestedPart } from './standard.js';
@@ -42,15 +42,15 @@ const NO_SETTINGS: Untested = {
 const MOST_NAMED = 3;
 
 /** Returns the twin's differences in the user's own words: those of `stack` have masked addresses. */
-export function listDifferences({ stack, imported }: Input): Difference[] {
-  return ((imported?.stack ?? stack).changes ?? []).map(migrateChange);
+export function listDifferences({ stack, imported }: Input): Change[] {
+  return (imported?.stack ?? stack).changes ?? [];
 }
 
 /** Returns the differences that are not harmless, also the accepted ones. */
 export function listUntestedParts(input: Input): UntestedPart[] {
   const { stack, whyNoAddress, accepted = {} } = input;
   if (stack.project) return [];
-  const ofEngine = whyNoAddress === undefined ? [] : [migrateChange(addressLeftOut(whyNoAddress))];
+  const ofEngine = whyNoAddress === undefined ? [] : [addressLeftOut(whyNoAddress)];
   return [...listDifferences(input), ...ofEngine]
     .filter((one) => !isHarmless(one))
     .map((difference) => {
@@ -96,7 +96,7 @@ export function explainUntested(input: Input, objectives: Objectives): Untested[
   return all.toSorted((a, b) => rank(a) - rank(b));
 }
 
-const LABELS: Readonly<Partial<Record<Difference['kind'], string>>> = { assumed: 'Assumed', unread: 'Not read' };
+const LABELS: Readonly<Partial<Record<Change['kind'], string>>> = { assumed: 'Assumed', unread: 'Not read' };
 
 function explainParts(first: UntestedPart, same: readonly UntestedPart[], step: NextStep): Untested {
   const { affects, kind } = first;
@@ -186,9 +186,9 @@ export function isLeftOut({ kind, option }: UntestedPart): boolean {
 }
 
 /** A cluster that runs has working addresses and logins. If its files lack them, its unread variables may have them. */
-function findHiddenVariables(input: Input, warning: Warning): Difference | undefined {
+function findHiddenVariables(input: Input, warning: Warning): Change | undefined {
   if (!dependsOnVariables(warning)) return undefined;
-  const isOpen = ({ name = '' }: Difference): boolean => !Object.hasOwn(input.accepted ?? {}, name);
+  const isOpen = ({ name = '' }: Change): boolean => !Object.hasOwn(input.accepted ?? {}, name);
   return listDifferences(input).find((one) => one.kind === 'premise' && one.overrules !== undefined && isOpen(one));
 }
 

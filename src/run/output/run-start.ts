@@ -19,6 +19,7 @@ export function runStartOf(
     startedAt: startedAt.toISOString(),
     nice: getPriority(),
     isReused: used,
+    wasUp: used,
     versions: cluster.versions,
     ...(engine && { host: machineOf(engine) }),
     nodes: cluster.nodes.map(({ name, role, ip, site }) => {

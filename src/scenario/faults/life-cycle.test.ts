@@ -84,7 +84,7 @@ describe('the life cycle of a fault', () => {
     };
     const three = fakeRun(['etcd1', 'etcd2', 'etcd3']);
     three.engine.before = run.engine.before;
-    await expect(three.injector.inject(kill('all-etcd'))).rejects.toThrow('kill on etcd2 did not take effect: refused');
+    await expect(three.injector.inject(kill('all-dcs'))).rejects.toThrow('kill on etcd2 did not take effect: refused');
     expect(isOver).toBe(true);
     expect(three.seen()).toEqual(expect.arrayContaining(['kill etcd1 effective', 'kill etcd3 effective']));
   });

@@ -102,10 +102,6 @@ describe('a target', () => {
     'dcs-follower': ['etcd1'],
     'dcs-majority': ['etcd1', 'etcd2'],
     'all-dcs': ['etcd1', 'etcd2', 'etcd3'],
-    'etcd-leader': ['etcd2'],
-    'etcd-follower': ['etcd1'],
-    'etcd-majority': ['etcd1', 'etcd2'],
-    'all-etcd': ['etcd1', 'etcd2', 'etcd3'],
     haproxy: ['haproxy'],
     'vip-holder': ['haproxy'],
     'vip-standby': ['etcd1'],
@@ -212,7 +208,7 @@ describe('a target that is not there yet', () => {
     simulateTime();
     vi.stubEnv('PATRONI_CHAOS_TIMEOUT_FACTOR', '0.01');
     etcdLeaders = ['etcd1', 'etcd2'];
-    await expect(resolved('etcd-follower')).rejects.toMatchObject({
+    await expect(resolved('dcs-follower')).rejects.toMatchObject({
       code: 'TARGET_NOT_FOUND',
       message: expect.stringContaining('2 members report that they are the leader') as string,
     });

@@ -13,7 +13,7 @@ import {
 } from '../../cluster/components/patroni/client.js';
 import { nodeOf, patroniNodes, type Cluster, type StackNode } from '../../cluster/components/cluster.js';
 import type { Remotes } from '../../infra/remote/remotes.js';
-import { isSelector, roleNamed, type Role } from './selectors.js';
+import { isSelector, type Selector } from './selectors.js';
 import { sharesHost } from './whole-host.js';
 import { atSite, eachSite, isSite, siteOf } from '../../cluster/components/sites.js';
 import { routerPrograms } from '../../cluster/components/routers.js';
@@ -41,7 +41,7 @@ export interface ResolveContext extends Remotes {
 export async function resolveTarget(target: string, context: ResolveContext): Promise<StackNode[]> {
   if (!isSelector(target)) return [nodeOf(context.cluster, target)];
   const look = async (): Promise<Seen<StackNode[]>> => {
-    const nodes = await select(roleNamed(target), context);
+    const nodes = await select(target, context);
     return nodes.length > 0 ? { done: true, value: nodes } : { done: false, saw: 'no such node' };
   };
   const timeoutMs = context.patienceMs ?? timeout('targetFound');
@@ -56,7 +56,7 @@ export async function resolveTarget(target: string, context: ResolveContext): Pr
   });
 }
 
-async function select(role: Role, stack: ResolveContext): Promise<StackNode[]> {
+async function select(role: Selector, stack: ResolveContext): Promise<StackNode[]> {
   if (isSite(role)) return stack.cluster.nodes.filter(({ site }) => site === role);
   const context = { ...stack, cluster: atSite(stack.cluster, siteOf(stack.cluster.nodes, stack.lastLeader?.())) };
   const { cluster, random } = context;

@@ -13,10 +13,6 @@ export const SELECTORS = [
   'dcs-follower',
   'dcs-majority',
   'all-dcs',
-  'etcd-leader',
-  'etcd-follower',
-  'etcd-majority',
-  'all-etcd',
   'haproxy',
   'vip-holder',
   'vip-standby',
@@ -26,29 +22,6 @@ export const SELECTORS = [
   'second-site',
 ] as const;
 export type Selector = (typeof SELECTORS)[number];
-
-/** Names of targets from when etcd was the only DCS. They stand for the members of any. */
-const FORMER_NAMES = {
-  'etcd-leader': 'dcs-leader',
-  'etcd-follower': 'dcs-follower',
-  'etcd-majority': 'dcs-majority',
-  'all-etcd': 'all-dcs',
-} as const satisfies Partial<Record<Selector, Selector>>;
-
-type FormerName = keyof typeof FORMER_NAMES;
-export type Role = Exclude<Selector, FormerName>;
-
-/** The role that a selector names, whether by its name of today or by a former one. */
-export function roleNamed(selector: Selector): Role {
-  return isFormer(selector) ? FORMER_NAMES[selector] : selector;
-}
-
-/** The names of today: what messages list. */
-export const ROLES = SELECTORS.filter((selector) => !isFormer(selector));
-
-function isFormer(selector: Selector): selector is FormerName {
-  return Object.hasOwn(FORMER_NAMES, selector);
-}
 
 /** The part of the cluster that a role belongs to. */
 export const PART_OF_ROLE: Readonly<
@@ -67,10 +40,6 @@ export const PART_OF_ROLE: Readonly<
   'dcs-follower': 'dcs',
   'dcs-majority': 'dcs',
   'all-dcs': 'dcs',
-  'etcd-leader': 'dcs',
-  'etcd-follower': 'dcs',
-  'etcd-majority': 'dcs',
-  'all-etcd': 'dcs',
   haproxy: 'proxy',
   'vip-holder': 'proxy',
   'vip-standby': 'proxy',
@@ -111,9 +80,9 @@ export function targetsIn(target: string): string[] {
   return target.split(/\s*,\s*/);
 }
 
-const DRAWN: readonly Role[] = ['any-replica', 'async-standby', 'commit-standby', 'read-replica', 'dcs-follower'];
+const DRAWN: readonly Selector[] = ['any-replica', 'async-standby', 'commit-standby', 'read-replica', 'dcs-follower'];
 
 /** Whether the target is a role that draws one of several nodes. */
 export function isDrawn(target: string): boolean {
-  return isSelector(target) && DRAWN.includes(roleNamed(target));
+  return isSelector(target) && DRAWN.includes(target);
 }

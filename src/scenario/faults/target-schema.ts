@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { listTarget, ROLES, SELECTORS, stepTarget } from './selectors.js';
+import { listTarget, SELECTORS, stepTarget } from './selectors.js';
 
 /** Format of step ids. */
 export const STEP_ID = /^[a-z][a-z0-9-]*$/;
@@ -24,7 +24,7 @@ const list = z
 export const targetSchema = z
   .union([...ONE, list], { error: EXPECTED })
   .describe(
-    `A role, resolved at injection (${ROLES.join(', ')}), or a node's name such as patroni1. ` +
+    `A role, resolved at injection (${SELECTORS.join(', ')}), or a node's name such as patroni1. ` +
       '{ step: <id> }: the nodes that an earlier step hit. A list: all of them at the same time.',
   );
 

@@ -19,8 +19,8 @@ describe('targets', () => {
   });
 
   it('refuses a process that the target does not run', () => {
-    expect(issuesOf([{ fault: 'process', target: 'etcd-leader', process: 'postmaster', signal: 'stop' }])).toEqual([
-      'steps.0.process: expected a process that etcd-leader runs (etcd), got postmaster',
+    expect(issuesOf([{ fault: 'process', target: 'dcs-leader', process: 'postmaster', signal: 'stop' }])).toEqual([
+      'steps.0.process: expected a process that dcs-leader runs (etcd), got postmaster',
     ]);
     expect(issuesOf([{ fault: 'process', target: 'patroni1', process: 'haproxy', signal: 'stop' }])).toEqual([
       'steps.0.process: expected a process that patroni1 runs (patroni, postmaster, consul-agent, walsender, ' +
@@ -150,12 +150,12 @@ describe('the sequence of steps', () => {
     expect(issuesOf([{ ...cutReplica, id: 'cut' }, quorumLost, { heal: 'cut' }, cutReplica, healAll])).toEqual([]);
     expect(issuesOf([killLeader, killLeader, healAll])).toEqual([]);
     const cut = { fault: 'partition', target: 'leader' } as const;
-    expect(issuesOf([{ ...cut, from: 'all-etcd' }, { ...cut, from: 'haproxy' }, healAll])).toEqual([]);
+    expect(issuesOf([{ ...cut, from: 'all-dcs' }, { ...cut, from: 'haproxy' }, healAll])).toEqual([]);
     expect(issuesOf([{ ...cut, ports: [2379] }, { ...cut, ports: [8008] }, healAll])).toEqual([]);
   });
 
   it('takes a death on a node that another fault is in force on, and its heal before that one', () => {
-    const slow = { fault: 'bandwidth', target: 'any-replica', kilobytesPerSecond: 200, id: 'slow' } as const;
+    const slow = { fault: 'bandwidth', target: 'any-replica', rate: '200kB/s', id: 'slow' } as const;
     const death = { fault: 'kill', target: { step: 'slow' }, id: 'death' } as const;
     expect(issuesOf([slow, death, { heal: 'death' }, healAll, { ...slow, id: 'again' }])).toEqual([]);
     expect(issuesOf([slow, { fault: 'pause', target: 'any-replica' }, healAll])).toEqual([]);

@@ -5,7 +5,7 @@ import type { Topology } from '../../cluster/topology/topology.js';
 import { downtimeMs, sparesPostgres } from '../../cluster/topology/twin/unit.js';
 import type { FailureMode } from '../faults/failure-mode.js';
 import { peersOf, traitsOf } from '../faults/registry.js';
-import { findPart, isSelector, roleNamed } from '../faults/selectors.js';
+import { findPart } from '../faults/selectors.js';
 import type { Departure } from './built-in-schema.js';
 import type { FaultStep, Scenario } from './schema.js';
 import { listFaults, singleSteps } from './steps.js';
@@ -33,7 +33,7 @@ export function listDepartures(found: Case): Departure[] {
 }
 
 function isWholeDcs(target: string): boolean {
-  return isSelector(target) && ['all-dcs', 'dcs-majority'].includes(roleNamed(target));
+  return ['all-dcs', 'dcs-majority'].includes(target);
 }
 
 function isReplica(target: string): boolean {

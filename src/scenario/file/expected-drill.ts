@@ -21,7 +21,6 @@ export const expectedDrillSchema = z
       .describe('With until-heal, the settings predict that writes stay down. A time has no effect.'),
     isRto: z.boolean().describe("`writeOutage` is the user's RTO, which has to hold in the worst case."),
     rpo: duration("The user's RPO, which takes the place of `lostWrites`."),
-    repeatsIfBusy: z.boolean().describe('It has no effect. Stored drills have it.'),
     excusedBugs: z.array(z.string()).describe("Known bugs that only the twin has, and not the user's cluster."),
   })
   .partial()

@@ -224,10 +224,10 @@ describe('the stack of a scenario', () => {
   });
 
   it('answers for what the steps aim at', async () => {
-    const step = '- { fault: partition, target: patroni4, from: etcd-leeder }';
+    const step = '- { fault: partition, target: patroni4, from: dcs-leeder }';
     expect(await refused(withSteps(QUIET, 'steps:', step))).toEqual([
       'x.yaml:5:31: expected a target of topology haproxy, got patroni4: did you mean patroni1, patroni2 or patroni3?',
-      'x.yaml:5:47: expected a target of topology haproxy, got etcd-leeder: did you mean etcd-leader?',
+      'x.yaml:5:47: expected a target of topology haproxy, got dcs-leeder: did you mean dcs-leader?',
     ]);
   });
 });

@@ -15,6 +15,7 @@ import { addOnsOf } from '../../cluster/topology/add-ons/registry.js';
 import { withImpliedAddOns } from './implied-add-ons.js';
 import { checkScenario, listNodeIssues, type Issue } from './check.js';
 import { versionIssues } from './checks/versions.js';
+import { upgradeScenario } from './upgrade.js';
 import { stepVariant } from './step-variant.js';
 import { scenarioSchema, type Scenario, type ScenarioInput } from './schema.js';
 import { withDumpNeeds } from './dumps/dump-needs.js';
@@ -101,6 +102,7 @@ export async function parseScenario(text: string, file: string, options: LoadOpt
     variantOf: stepVariant,
     isText: isVersionPath,
     learnSecrets: maskScenario,
+    upgrade: upgradeScenario,
   });
   scenario.title ||= scenario.name;
   if (!hasRun && mayLowerLoad(scenario, source)) scenario.adaptiveLoad ??= true;
@@ -234,6 +236,7 @@ function inPlaceOf(
     at: `${basename(source.file)}:${source.atKey(['stack', key]).line}`,
     was: `stack.${key}: ${JSON.stringify(value)}`,
     why: `left out: your ${decides} decides, and not the scenario`,
+    kind: 'equivalent' as const,
   }));
   return {
     ...own,

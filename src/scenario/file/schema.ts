@@ -1,6 +1,5 @@
 import { z } from 'zod';
 import { duration, durationOr } from '../../core/duration.js';
-import { MB, parseSize, sizeSchema } from '../../core/size.js';
 import { expandProcedures } from '../../cluster/procedures/expand.js';
 import { operationSchema, variantSchema } from '../steps/operations.js';
 import { stepSchema } from '../steps/registry.js';
@@ -76,11 +75,6 @@ const plainSchema = z.strictObject({
         .describe('Settings that differ from the profile: ttl, loop_wait or loopWait, haproxyRwCheck …'),
       ...passThroughShape,
       ...customPartsShape,
-      etcdQuota: sizeSchema(4 * MB, 64 * MB)
-        .optional()
-        .describe(
-          "etcd's quota-backend-bytes, small enough to be filled in seconds. The fault etcd-quota implies 8MB.",
-        ),
       changes: changesSchema.optional(),
       project: projectSchema.optional(),
       file: z.string().optional().describe('The files that all this comes from (`--config`).'),
@@ -98,8 +92,7 @@ const plainSchema = z.strictObject({
       clients: clientsSchema.optional(),
       fresh: z.boolean().default(false).describe('A stack that no other run has used, even where runs share stacks.'),
     })
-    .transform(({ etcdQuota, ...stack }, context) => {
-      if (etcdQuota !== undefined) stack.etcdQuotaMegabytes = Math.round((parseSize(etcdQuota) ?? 0) / MB);
+    .transform((stack, context) => {
       const complain = (path: string[], message: string) => {
         context.addIssue({ code: 'custom', path, message });
       };

@@ -36,22 +36,20 @@ test.each([
 
 test('the quota of the stack wins over that of the fault', async () => {
   const steps = [{ fault: 'etcd-quota', target: 'dcs-leader' }];
-  expect((await load({ steps, stack: { etcdQuota: '16MB' } })).stack.etcdQuotaMegabytes).toBe(16);
+  expect((await load({ steps, stack: { etcdQuota: '16MB' } })).stack.etcdQuota).toBe('16MB');
 });
 
 test.each([
   { fault: 'memory', size: '256MB' },
-  { fault: 'memory', megabytes: 256 },
   { fault: 'bandwidth', rate: '1MB/s' },
-  { fault: 'bandwidth', kilobytesPerSecond: 1024 },
 ])('%j is a step', async (step) => {
   expect((await load({ steps: [{ ...step, target: 'leader' }] })).steps).toMatchObject([step]);
 });
 
 test.each<[object, string]>([
-  [{ fault: 'memory', target: 'leader' }, 'expected the key size: 256MB'],
+  [{ fault: 'memory', target: 'leader' }, 'expected the key size: a size with its unit'],
   [{ fault: 'memory', target: 'leader', size: 256 }, 'expected a size with its unit, from 8MB to 1TB, got 256'],
-  [{ fault: 'memory', target: 'leader', size: '1GB', megabytes: 9 }, 'expected only size'],
+  [{ fault: 'memory', target: 'leader', size: '1GB', megabytes: 9 }, 'got megabytes'],
   [{ fault: 'bandwidth', target: 'leader', rate: '10Mbit' }, 'expected a rate with its unit, from 8kB/s'],
   [{ configure: { maximum_lag_on_failover: '16MB' } }, 'Patroni reads no unit here: 16777216'],
 ])('%j is refused', async (step, message) => {

@@ -5,6 +5,7 @@ import { readYaml } from '../../core/yaml/read.js';
 import { refusal, type Path, type Problem } from '../../core/yaml/source.js';
 import { problemsOnStack, type Places } from './load.js';
 import { scenarioSchema, type Scenario } from './schema.js';
+import { upgradeStack } from './upgrade.js';
 import { withDataPaths } from './data-files.js';
 import { refuseOtherFile } from './other-file.js';
 import { resolveFolders } from '../clients/service/options.js';
@@ -57,7 +58,12 @@ export async function readStackInput(
 /** Parses and checks the text of a stack file. `file` is only its name in messages. @throws as loadStackFile */
 export async function parseStack(text: string, file: string): Promise<Scenario['stack']> {
   refuseOtherFile(text, file, 'a stack file', INVALID);
-  const { value, source } = readYaml(text, scenarioSchema.shape.stack, { file, code: INVALID, isText: isVersionPath });
+  const { value, source } = readYaml(text, scenarioSchema.shape.stack, {
+    file,
+    code: INVALID,
+    isText: isVersionPath,
+    upgrade: upgradeStack,
+  });
   const stack = resolvePaths(value, file);
   resolveFolders(stack.clients, dirname(file));
   // Checks name the places in a scenario: stack.settings.ttl.

@@ -20,17 +20,21 @@ export function ignoredServices(hosts: readonly ContainerHost[], nodes: readonly
   return hosts.flatMap((host) => {
     const { id, service, inspected } = host.container;
     const pooler = POOLER_NAMES.find((name) => runs(host, name));
-    if (pooler !== undefined) return [{ at: service, was: PROXY_MODELS[pooler].title, why: NOT_READ }];
+    if (pooler !== undefined)
+      return [{ at: service, was: PROXY_MODELS[pooler].title, why: NOT_READ, kind: 'equivalent' }];
     const isPart = nodes.some(({ ref }) => ref.id === id);
-    return isPart ? [] : [{ at: service, was: inspected.Config.Image, why: NO_PART }];
+    return isPart ? [] : [{ at: service, was: inspected.Config.Image, why: NO_PART, kind: 'equivalent' }];
   });
 }
 
 /** Services that have ended with an error, such as a proxy that did not start. */
 export function failedServices(containers: readonly ProjectContainer[]): Change[] {
-  return containers
-    .filter(hasFailed)
-    .map(({ service, inspected }) => ({ at: service, was: `exit code ${inspected.State.ExitCode}`, why: FAILED }));
+  return containers.filter(hasFailed).map(({ service, inspected }) => ({
+    at: service,
+    was: `exit code ${inspected.State.ExitCode}`,
+    why: FAILED,
+    kind: 'equivalent',
+  }));
 }
 
 /** A member, with its variables and those of its files that can be read. */
@@ -58,7 +62,7 @@ export function ignoredOfMembers(members: readonly MemberConfig[]): Change[] {
   const listed = all.filter((line) => alike(line)[0] === line);
   return listed.map((line) => {
     const services = alike(line).map(({ service }) => service);
-    return { at: services.join(', ') + line.place, was: line.was, why: NOT_IN_BOUNDS };
+    return { at: services.join(', ') + line.place, was: line.was, why: NOT_IN_BOUNDS, kind: 'equivalent' };
   });
 }
 

@@ -36,10 +36,10 @@ export function ignoredOfHaproxy(
   return sectionsOf(text).flatMap((section) => {
     const { kind, name, number, lines } = section;
     if (kind !== 'global' && kind !== 'defaults' && !isUsed(section))
-      return [{ at: placeOf(number), was: `${kind} ${name}`.trim(), why: NO_LOAD }];
+      return [{ at: placeOf(number), was: `${kind} ${name}`.trim(), why: NO_LOAD, kind: 'equivalent' }];
     return lines.flatMap(({ number: line, words }) => {
       const was = ignoredIn(words);
-      return was === '' ? [] : [{ at: placeOf(line), was, why: NOT_IN_BOUNDS }];
+      return was === '' ? [] : [{ at: placeOf(line), was, why: NOT_IN_BOUNDS, kind: 'equivalent' }];
     });
   });
 }
@@ -64,25 +64,30 @@ function ignoredIn(words: readonly string[]): string {
 
 /** An HAProxy whose file cannot be read, or has settings that ours have no form for. */
 export function unreadHaproxy(service: string): Change {
-  return { at: service, was: 'HAProxy', why: NOT_READ };
+  return { at: service, was: 'HAProxy', why: NOT_READ, kind: 'equivalent' };
 }
 
 /** A proxy that is not on the load's route. Another proxy may still lead through it. */
 export function unusedProxy(service: string, title: string): Change {
-  return { at: service, was: title, why: 'the load does not connect to it' };
+  return { at: service, was: title, why: 'the load does not connect to it', kind: 'equivalent' };
 }
 
 /** A port that the applications seem to use, and the load does not. */
 export function refusingPort(address: string, user: string): Change {
-  return { at: address, was: 'endpoint', why: `not measured, since it refuses ${user}: name a login with --via` };
+  return {
+    at: address,
+    was: 'endpoint',
+    why: `not measured, since it refuses ${user}: name a login with --via`,
+    kind: 'equivalent',
+  };
 }
 
 /** A proxy that did not lead to the cluster in time. The load takes another route, or another port. */
 export function unreadyProxy(service: string): Change {
-  return { at: service, was: 'proxy', why: NOT_READY };
+  return { at: service, was: 'proxy', why: NOT_READY, kind: 'equivalent' };
 }
 
 /** Keys of Patroni's dynamic configuration. Only their names: a value may hold a secret. */
 export function ignoredOfPatroni(keys: readonly string[]): Change[] {
-  return keys.map((was) => ({ at: 'GET /config', was, why: NOT_IN_BOUNDS }));
+  return keys.map((was) => ({ at: 'GET /config', was, why: NOT_IN_BOUNDS, kind: 'equivalent' }));
 }

@@ -49,7 +49,9 @@ it('says that the file of an HAProxy could not be read', async () => {
   const { container: lb } = await proxyTo('lb', 'primary');
   const running = [hostOf(lb, 'haproxy')];
   const { ignored } = await findRoutes(ENGINE, running, { map: [], access: ACCESS, known: await members() });
-  expect(ignored).toEqual([{ at: 'lb', was: 'HAProxy', why: 'in force, but its file is not read' }]);
+  expect(ignored).toEqual([
+    { at: 'lb', was: 'HAProxy', why: 'in force, but its file is not read', kind: 'equivalent' },
+  ]);
 });
 
 it('names a proxy that leads nowhere yet, but no pooler beside a replica and no other service', async () => {

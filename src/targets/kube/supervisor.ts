@@ -1,4 +1,4 @@
-import type { Difference } from '../../cluster/topology/changes.js';
+import type { Change } from '../../cluster/topology/changes.js';
 import { timeout } from '../../core/timeouts.js';
 import { pythonCommand } from '../../infra/remote/kube/relay.js';
 import { UNIT, type Patroni } from '../inspect/patroni.js';
@@ -30,12 +30,12 @@ export async function supervisorOf({ host, program }: Patroni): Promise<string> 
 }
 
 /** An import assumes that PostgreSQL outlives its Patroni, which it does not where the container ends with that. */
-export function withSupervisors(changes: readonly Difference[], pods: ReadonlyMap<string, string>): Difference[] {
+export function withSupervisors(changes: readonly Change[], pods: ReadonlyMap<string, string>): Change[] {
   const ending = [...pods].flatMap(([name, supervisor]) => (supervisor === 'container' ? name : []));
   const why = 'left out: it is the main process of its container, so PostgreSQL ends with it; no drill tries that';
   return [
     ...changes.filter(({ was }) => was !== UNIT || ending.length < pods.size),
     // That is the death of a node, which other drills try.
-    ...ending.map((at): Difference => ({ at, was: 'the death of Patroni', why, kind: 'equivalent', routine: false })),
+    ...ending.map((at): Change => ({ at, was: 'the death of Patroni', why, kind: 'equivalent', routine: false })),
   ];
 }

@@ -14,7 +14,7 @@ describe('what a scenario breaks', () => {
     expect(broken(kill('leader'), { heal: 'all' })).toBe('leader');
     expect(broken(kill('any-replica'))).toBe('replica');
     expect(broken({ fault: 'pause', target: 'sync-standby' })).toBe('sync-standby');
-    expect(broken(kill('etcd-majority'))).toBe('dcs');
+    expect(broken(kill('dcs-majority'))).toBe('dcs');
     expect(broken(kill('haproxy'))).toBe('proxy');
     expect(broken(kill('patroni1'))).toBe('node');
   });
@@ -27,13 +27,13 @@ describe('what a scenario breaks', () => {
 
   it('is what else breaks where a cut, an operation or a named node only sets the scene', () => {
     expect(broken(cut, kill('leader'))).toBe('leader');
-    expect(broken(pauseMode, kill('etcd-majority'))).toBe('dcs');
+    expect(broken(pauseMode, kill('dcs-majority'))).toBe('dcs');
     expect(broken(pauseMode, cut)).toBe('network');
-    expect(broken(kill('all-etcd'), { parallel: [kill('patroni1'), kill('patroni2')] })).toBe('dcs');
+    expect(broken(kill('all-dcs'), { parallel: [kill('patroni1'), kill('patroni2')] })).toBe('dcs');
   });
 
   it('is several where two parts break, and nothing where there is no fault', () => {
-    expect(broken({ parallel: [kill('leader'), kill('etcd-leader')] })).toBe('several');
+    expect(broken({ parallel: [kill('leader'), kill('dcs-leader')] })).toBe('several');
     expect(broken({ wait: '5s' })).toBe('nothing');
   });
 

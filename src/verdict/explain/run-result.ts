@@ -199,8 +199,6 @@ export interface RunResult extends PackagesOfRun, VersionStamp {
     phasesMs: { [phase: string]: number };
     /** Time spent on neither the faults nor the recovery from them: bring-up, steadying, checks, tear-down. */
     overheadMs: number;
-    /** How long the stack had been coming up before the run began; not part of `overheadMs`. */
-    aheadMs?: number;
     /**
      * Whether the machine could keep up from the first fault on. Absent where it was not measured, and in older runs.
      */

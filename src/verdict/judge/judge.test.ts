@@ -86,10 +86,4 @@ describe('what a run costs beside its fault', () => {
   it('is without the bring-up where the scenario is about that', () => {
     expect(run({ bootstrap: 'clean' }).overheadMs).toBe(31_000 - 6_000 - 10_000 - 4_000);
   });
-  it('tells apart what the stack took before the run began', () => {
-    const events = history().start().events();
-    const ahead = events.map((event) => (event.kind === 'run-start' ? { ...event, aheadMs: 9_000 } : event));
-    expect(judge(scenario(), ahead).harness.aheadMs).toBe(9_000);
-    expect(judge(scenario(), events).harness).not.toHaveProperty('aheadMs');
-  });
 });

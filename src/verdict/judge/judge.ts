@@ -276,7 +276,6 @@ function harnessOf({ facts, scenario, machine }: Analysis): RunResult['harness']
     skippedAttempts: [...facts.skippedWrites, ...facts.skippedReads].reduce((sum, skip) => sum + skip.count, 0),
     phasesMs,
     ...connectionsOf({ facts, scenario }),
-    ...(facts.start?.aheadMs === undefined ? {} : { aheadMs: facts.start.aheadMs }),
     ...machineOf(machine),
   };
 }

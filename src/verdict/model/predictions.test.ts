@@ -33,9 +33,9 @@ describe('what a fault amounts to', () => {
     [{ fault: 'kill' }, false, 'gone'],
     [{ fault: 'stop' }, false, 'graceful'],
     [{ fault: 'partition' }, true, 'isolated'],
-    [{ fault: 'partition', from: 'all-etcd' }, false, 'cut-from-dcs'],
-    [{ fault: 'partition', from: 'all-etcd' }, true, null],
-    [{ fault: 'partition', from: 'all-etcd', action: 'reset' }, false, null],
+    [{ fault: 'partition', from: 'all-dcs' }, false, 'cut-from-dcs'],
+    [{ fault: 'partition', from: 'all-dcs' }, true, null],
+    [{ fault: 'partition', from: 'all-dcs', action: 'reset' }, false, null],
     [{ fault: 'partition', from: 'all-replicas' }, false, null],
     [{ fault: 'process', process: 'patroni', signal: 'stop' }, false, 'frozen'],
     [{ fault: 'process', process: 'patroni', signal: 'keep-down' }, false, 'orphaned'],
@@ -153,7 +153,7 @@ describe('the bounds of a failover', () => {
   });
   it('of a leader without etcd begin when it gives up, after one renewal or three', () => {
     const cut = (retryTimeoutMs: number) =>
-      predicted(config({ retryTimeoutMs }), step({ fault: 'partition', from: 'all-etcd' })).outage;
+      predicted(config({ retryTimeoutMs }), step({ fault: 'partition', from: 'all-dcs' })).outage;
     // The last renewal and the next attempt are one loop_wait apart: 20 − 1 s, and half a second each way.
     expect(cut(3_000)).toEqual({
       minMs: 19_000 - 500 - 3 * 3_000 + 500,

@@ -1,10 +1,11 @@
 import type { Change as StackChange } from '../../cluster/topology/changes.js';
 import { formatCount } from './format.js';
 
-type Differences = readonly StackChange[];
+type Shown = Pick<StackChange, 'at' | 'was' | 'why' | 'routine'>;
+type Differences = readonly Shown[];
 
 /** The differences that can change a result, by what became of them, in the order of the first of each kind. */
-export function groupedChanges(all: Differences): { why: string; lines: Differences }[] {
+export function groupedChanges<T extends Shown>(all: readonly T[]): { why: string; lines: readonly T[] }[] {
   const changes = all.filter(({ routine }) => !routine);
   const reasons = [...new Set(changes.map(({ why }) => why))];
   return reasons.map((why) => ({ why, lines: changes.filter((change) => change.why === why) }));

@@ -1,7 +1,6 @@
 import type { Pressure } from '../../core/pressure.js';
 import { firstLine } from '../../core/errors.js';
 import type { HistoryEvent, MachinePressure } from '../../history/events.js';
-import { backendPort } from '../../history/route.js';
 import { withoutTimestamp } from './shape/event-filter.js';
 import { duration } from './format.js';
 import type { DataEvent } from '../../history/data.js';
@@ -53,9 +52,7 @@ export function describeEvent(event: HistoryEvent): string {
         ? joinWords(event.node, event.role, event.state, timeline(event.timeline))
         : `${event.node} unreachable over REST`;
     case 'proxy-server':
-      return (
-        `${event.proxy} ${backendPort(event)}: ${event.server} ` + `${event.up ? 'UP' : 'DOWN'}${because(event.detail)}`
-      );
+      return `${event.proxy} ${event.port}: ${event.server} ` + `${event.up ? 'UP' : 'DOWN'}${because(event.detail)}`;
     case 'vip':
       return event.held ? `${event.node} has ${event.address}` : `${event.address} left ${event.node}`;
     case 'container':

@@ -27,9 +27,8 @@ function describeFaultTimes(fault: FaultSummary): Block {
 }
 
 function describeHarness(result: RunResult): Block {
-  const { maxLoopDelayMs, gaps, skippedAttempts, connections, aheadMs, phasesMs } = result.harness;
+  const { maxLoopDelayMs, gaps, skippedAttempts, connections, phasesMs } = result.harness;
   const machine = describeMachine(result);
-  const ahead = aheadMs === undefined ? [] : [`bring-up ahead of the run ${duration(aheadMs)}`];
   const phases = Object.entries(phasesMs).map(([phase, ms]) => `${phase} ${duration(ms)}`);
   return [
     `At most ${duration(maxLoopDelayMs)} late; ${formatCount(gaps, 'gap')} in what was observed; ` +
@@ -38,7 +37,7 @@ function describeHarness(result: RunResult): Block {
       `At most ${connections.held} connections of its own, ${connections.newPerSecond} new ones a second at one node` +
         (connections.serverSessions === null ? '.' : `, ${connections.serverSessions} sessions at one server.`),
     machine && `Machine: ${machine}.`,
-    soft([...ahead, ...phases].join(' · ')),
+    soft(phases.join(' · ')),
   ];
 }
 

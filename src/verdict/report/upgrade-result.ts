@@ -1,4 +1,5 @@
 import { durationOf, longest, type Interval } from '../../core/interval.js';
+import { upgradeTarget } from '../../history/upgrade.js';
 import { findBrokenPart } from '../explain/broken-part.js';
 import type { Decisions } from '../explain/decisions/decisions.js';
 import type { Excerpt } from '../explain/decisions/excerpt.js';
@@ -26,6 +27,7 @@ type StoredTimings = Lacking<Timings, 'writeOutages'> & {
  * release measured. A list that the release did not keep is empty, and a measurement that it lacks stays absent.
  */
 export function upgradeResult({ decisions, ...stored }: StoredResult): RunResult {
+  const faults = stored.faults.map((fault) => ({ ...fault, target: upgradeTarget(fault.target) }));
   return moveOutageOfTest({
     act: null,
     tags: [],
@@ -34,7 +36,8 @@ export function upgradeResult({ decisions, ...stored }: StoredResult): RunResult
     knownBugs: [],
     outages: [],
     ...stored,
-    broke: stored.broke ?? findBrokenPart(stored.faults),
+    faults,
+    broke: stored.broke ?? findBrokenPart(faults),
     timings: upgradeTimings(stored.timings),
     failovers: stored.failovers ?? listMainFailover(stored),
     ...(decisions && { decisions: upgradeDecisions(decisions) }),

@@ -1,25 +1,22 @@
-import { z } from 'zod';
+import { MB, parseSize, sizeSchema } from '../../../core/size.js';
 import { changeNodes, defineAddOn } from './add-on.js';
 import type { NodeRole } from '../../components/cluster.js';
 import { DCS_MODELS, isDcs } from '../../components/dcs-models.js';
 
-const error = 'expected a number of megabytes from 4 to 64';
-
-export const etcdQuotaMegabytes = defineAddOn({
-  schema: z
-    .int({ error })
-    .min(4, { error })
-    .max(64, { error })
-    .meta({ deprecated: true, description: 'Write etcdQuota.' }),
+export const etcdQuota = defineAddOn({
+  schema: sizeSchema(4 * MB, 64 * MB).describe(
+    "etcd's quota-backend-bytes, small enough to be filled in seconds. The fault etcd-quota implies 8MB.",
+  ),
   problem: ({ name, services }) =>
     services.some(({ role }) => findQuotaVariable(role))
       ? null
       : `expected a topology with etcd for a quota, got ${name}`,
-  apply: (plan, megabytes) => {
+  apply: (plan, size) => {
+    const megabytes = Math.round((parseSize(size) ?? 0) / MB);
     const member = plan.topology.services.find(({ role }) => findQuotaVariable(role));
     const variable = member && findQuotaVariable(member.role);
     if (!member || !variable) return plan;
-    const environment = { [variable]: String(megabytes * 2 ** 20) };
+    const environment = { [variable]: String(megabytes * MB) };
     const topology = { ...plan.topology, etcdQuotaMegabytes: megabytes };
     return changeNodes({ ...plan, topology }, member.role, () => ({ service: { environment } }));
   },

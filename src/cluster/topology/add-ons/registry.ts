@@ -9,7 +9,7 @@ import { subscriber } from './subscriber.js';
 import { watchdog } from './watchdog.js';
 import { disks } from './disks.js';
 import { dynamicDefaults } from './dynamic-defaults.js';
-import { etcdQuotaMegabytes } from './etcd-quota.js';
+import { etcdQuota } from './etcd-quota.js';
 
 /** By their key below `stack:`, in the order in which they are applied. */
 const ADD_ONS = {
@@ -22,7 +22,7 @@ const ADD_ONS = {
   tls,
   clock,
   disks,
-  etcdQuotaMegabytes,
+  etcdQuota,
   dynamicDefaults,
   extensions,
   locales,

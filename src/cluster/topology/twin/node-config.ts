@@ -167,7 +167,7 @@ export function dcsSectionOf(twin: Twin, node: string, listed: readonly Address[
 function initdbOf({ plan, layout: { initdb } }: Twin, node: string): unknown[] | undefined {
   if (!initdb) return undefined;
   const { checksums, walSegmentSize } = initdb;
-  const walSegmentMegabytes = walSegmentSize ? (parseSize(walSegmentSize) ?? 0) / MB : initdb.walSegmentMegabytes;
+  const walSegmentMegabytes = walSegmentSize ? (parseSize(walSegmentSize) ?? 0) / MB : undefined;
   return [
     { encoding: 'UTF8' },
     { locale: 'C.UTF-8' },

@@ -8,6 +8,7 @@ import {
   type HostFacts,
   type Round,
 } from '../campaign.js';
+import { upgradeCampaign } from '../upgrade.js';
 
 /** Our tables stand beside those of pg-boss. */
 export const SCHEMA = 'patroni_chaos_campaigns';
@@ -108,7 +109,7 @@ export class CampaignTables {
     if (!row) return null;
     const { record, scenario, argument, keep_all: keepAll } = row;
     const job = jobSchema.nullish().parse(row.job) ?? undefined;
-    return { campaign: campaignSchema.parse(record), scenario, argument, keepAll, job };
+    return { campaign: campaignSchema.parse(upgradeCampaign(record)), scenario, argument, keepAll, job };
   }
 
   /** A round counts once, however many workers have run it: the first result stays. Too late is no error. */

@@ -10,7 +10,7 @@ import {
 } from '../../../cluster/source/placeholders.js';
 import { locateLine, type Launch, type SourceFile } from '../../../cluster/source/source.js';
 import { isUnit, parseUnit, readEnvironmentFiles, readUnitCommand, splitWords } from '../../systemd-unit.js';
-import type { Difference } from '../../../cluster/topology/changes.js';
+import type { Change } from '../../../cluster/topology/changes.js';
 import {
   flagOf,
   intendedFlag,
@@ -33,7 +33,7 @@ export type EtcdSource = readonly Written[];
 interface ParsedLaunch {
   /** Empty where the settings are in a file that was not given. */
   settings: EtcdSource;
-  differences: Difference[];
+  differences: Change[];
 }
 
 const OWN_KEY = /^(initial-|(listen|advertise)-\w+-urls$|data-dir$|heartbeat-interval$|election-timeout$)/;
@@ -117,7 +117,7 @@ async function readCommand({ files, host, args, env, fileSystem }: Launch): Prom
   const words = args ?? (isDebian ? splitWords([{ ...extra, path: extra.file, text: extra.value }]) : command.args);
   const differences = entries
     .filter((one) => !reader && one.systemdValue !== undefined && (one === extra || isEtcdVariable(one)))
-    .map(({ name, file, line }): Difference => ({
+    .map(({ name, file, line }): Change => ({
       at: placeOf({ path: file, line }),
       was: name,
       why: 'assumed: a shell or Compose reads this file; systemd would keep a comment or a variable as part of the value',
@@ -161,7 +161,7 @@ function readAsGo(setting: EtcdSetting): unknown {
 }
 
 /** Replaces a placeholder whose value etcd would check. Names, paths and addresses get stand-ins later. */
-function replaceUnknown(setting: Written, differences: Difference[]): Written[] {
+function replaceUnknown(setting: Written, differences: Change[]): Written[] {
   const flag = flagOf(setting) ?? '';
   const placeholder = placeholderIn(String(setting.value));
   if (placeholder === undefined || (setting.way !== 'argument' && !findValueType(flag)?.pattern)) return [setting];

@@ -1,5 +1,5 @@
 import type { Reason } from '../../../cluster/source/section.js';
-import type { Difference } from '../../../cluster/topology/changes.js';
+import type { Change } from '../../../cluster/topology/changes.js';
 import {
   cacheByFile,
   scopeOf,
@@ -21,7 +21,7 @@ interface RewrittenHaproxy {
   text: string;
   /** For each line of `text`, the number of the user's line that it comes from. */
   lineNumbers: number[];
-  changes: Difference[];
+  changes: Change[];
 }
 
 type NumberedLine = Rewritten & { number: number };
@@ -71,7 +71,7 @@ export const rewriteHaproxy = cacheByFile((context: PlacedProxy): RewrittenHapro
 });
 
 /** A difference affects only the sessions that pass its section. */
-function limitEffect(line: NumberedLine, part: Difference['affects']): NumberedLine {
+function limitEffect(line: NumberedLine, part: Change['affects']): NumberedLine {
   const changes = line.changes.map(({ affects, ...change }): NumberedLine['changes'][number] => {
     if (!affects) return change;
     return part

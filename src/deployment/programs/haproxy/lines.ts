@@ -1,5 +1,5 @@
 import type { Reason } from '../../../cluster/source/section.js';
-import type { Difference } from '../../../cluster/topology/changes.js';
+import type { Change } from '../../../cluster/topology/changes.js';
 import { tokensOf, type ConfigLine, type ConfigSection } from '../../../cluster/components/haproxy/config-file.js';
 import { checkOf, dropUnreadParameters } from '../../../cluster/components/haproxy/health-check.js';
 import { backendNamed } from '../../../cluster/components/haproxy/servers.js';
@@ -25,7 +25,7 @@ export interface LineContext extends PlacedProxy {
 /** What a line becomes: none, one or several. */
 export interface Rewritten {
   lines: string[];
-  changes: Omit<Difference, 'at'>[];
+  changes: Omit<Change, 'at'>[];
 }
 
 const CONTAINER: Reason = { why: 'changed: the address of the container', kind: 'stand-in' };

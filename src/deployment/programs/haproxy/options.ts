@@ -1,5 +1,5 @@
 import type { Reason } from '../../../cluster/source/section.js';
-import type { Difference } from '../../../cluster/topology/changes.js';
+import type { Change } from '../../../cluster/topology/changes.js';
 import { unquoted } from '../../../cluster/components/haproxy/config-file.js';
 import { ADDRESS, BALANCER, CERTIFICATE, leaveOut, OWN, ROUTE, SECRET, SIZING } from './rules.js';
 
@@ -40,7 +40,7 @@ export function keptOptions(
   options: readonly string[],
   checkPort: number,
   ownReasons: Readonly<Record<string, Reason | false>>,
-): { kept: string[]; changes: Omit<Difference, 'at'>[] } {
+): { kept: string[]; changes: Omit<Change, 'at'>[] } {
   const kept: string[] = [];
   const names = new Map<Reason, string[]>();
   for (let index = 0; index < options.length; index += 1) {

@@ -1,6 +1,6 @@
 import type { Members } from '../../members.js';
 import type { Network } from '../../network.js';
-import type { Difference } from '../../../cluster/topology/changes.js';
+import type { Change } from '../../../cluster/topology/changes.js';
 import { CLOSED_PORT } from '../../../cluster/topology/layout.js';
 import type { Topology } from '../../../cluster/topology/topology.js';
 import { isBehindHaproxy } from '../pgbouncer/place.js';
@@ -39,7 +39,7 @@ export function planProxy(
   source: HaproxySource,
   poolers: readonly PgbouncerSource[],
   target: Target,
-): PlannedProxy & { changes: Difference[] } {
+): PlannedProxy & { changes: Change[] } {
   const plan = planHaproxy(source, { ...target, poolers: poolers.map(portsOfPooler) });
   const hasPoolers = poolers.some((one) => isBehindHaproxy(one, { ...target, haproxy: source, plan }));
   const isUnseen = ({ port, reaches }: PlacedServer): boolean =>
@@ -92,7 +92,7 @@ export function resolveCheckPort(
   return asksPatroni ? ports.rest : ports.clients(server);
 }
 
-const NO_POOLER: Difference = {
+const NO_POOLER: Change = {
   at: 'not known',
   was: "HAProxy forwards to PgBouncer's usual port",
   why: 'assumed: PostgreSQL itself; --pgbouncer FILE puts a PgBouncer beside each node',
@@ -100,7 +100,7 @@ const NO_POOLER: Difference = {
 };
 
 /** A note where the applications may use other ports than the load. */
-function chosenPorts({ write, read, others, reading: { via = [], pooler } }: HaproxySource): Difference[] {
+function chosenPorts({ write, read, others, reading: { via = [], pooler } }: HaproxySource): Change[] {
   if (via.length > 1) return [];
   const rivals = others.filter((one) => via.length === 0 || useOf(one) === 'read');
   if (rivals.length === 0) return [];
@@ -111,7 +111,7 @@ function chosenPorts({ write, read, others, reading: { via = [], pooler } }: Hap
 }
 
 /** A note where members are missing among the servers for writes. */
-function unreachable(source: HaproxySource, plan: HaproxyPlan, members: Members): Difference[] {
+function unreachable(source: HaproxySource, plan: HaproxyPlan, members: Members): Change[] {
   const { back } = source.write;
   const served = new Set(
     plan.servers
@@ -127,7 +127,7 @@ function unreachable(source: HaproxySource, plan: HaproxyPlan, members: Members)
 }
 
 /** A note where the port for writes is only a guess. */
-function passedByReplicas(source: HaproxySource): Difference[] {
+function passedByReplicas(source: HaproxySource): Change[] {
   const { front, check } = source.write;
   if (passedBy(check) === 'leader') return [];
   const flaw =

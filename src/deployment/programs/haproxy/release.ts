@@ -1,5 +1,5 @@
 import { UsageError } from '../../../core/errors.js';
-import type { Difference } from '../../../cluster/topology/changes.js';
+import type { Change } from '../../../cluster/topology/changes.js';
 import { isSince } from '../../../cluster/components/patroni/versions.js';
 import { after, scopeOf, sectionsOf, type ConfigSection } from '../../../cluster/components/haproxy/config-file.js';
 import { checkScopeOf } from '../../../cluster/components/haproxy/health-check.js';
@@ -48,7 +48,7 @@ export function listSections({ front, back, checked }: Listener, all: readonly C
 }
 
 /** An assumption for each condition that nothing decides. */
-export function assumedConditions(source: HaproxySource): Difference[] {
+export function assumedConditions(source: HaproxySource): Change[] {
   const lines = joinedText(source).split('\n');
   return source.assumed.map((condition) => {
     // Its arguments may be secrets.

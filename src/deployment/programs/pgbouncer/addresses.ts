@@ -9,7 +9,7 @@ import {
 import { OTHER_LOOPBACK, OWN_DIRECTORY, POSTGRES_SOCKETS } from '../../../cluster/components/pgbouncer/twin-paths.js';
 import { isSpoiled } from './validate.js';
 import { USUAL_PORTS } from '../../../cluster/components/usual-ports.js';
-import type { Difference } from '../../../cluster/topology/changes.js';
+import type { Change } from '../../../cluster/topology/changes.js';
 import { CLOSED_PORT } from '../../../cluster/topology/layout.js';
 import { MOVERS, type Program } from '../../../cluster/topology/programs/program.js';
 import { addressStandIn } from '../../../cluster/topology/programs/stand-ins.js';
@@ -30,7 +30,7 @@ import { placeholderIn } from '../../../cluster/source/placeholders.js';
 
 /** The addresses and ports of one host's pgbouncer.ini as stand-ins. What does not meet stays apart in the twin. */
 
-export type Fate = Omit<Difference, 'at' | 'was'>;
+export type Fate = Omit<Change, 'at' | 'was'>;
 
 /** A guess about an address that could hide a mistake. */
 function guess(what: string, option = '--ssh HOST'): Fate {

@@ -1,15 +1,12 @@
 import type { Suite } from '../../../core/packages.js';
-import { LOOPBACK } from '../../../cluster/source/addresses.js';
 import { openDeployedFiles } from '../../../cluster/source/file-system.js';
 import type { StackSource } from '../../from-stack.js';
 import type { Loading } from '../../load.js';
 import type { Findings } from '../../../cluster/source/section.js';
 import { findLaunches, type Source } from '../../../cluster/source/source.js';
 import type { StandIns } from '../../stand-ins.js';
-import { CLOSED_PORT } from '../../../cluster/topology/layout.js';
 import type { Program } from '../../../cluster/topology/programs/program.js';
 import { addressStandIn } from '../../../cluster/topology/programs/stand-ins.js';
-import { USUAL_PORTS } from '../../../cluster/components/usual-ports.js';
 import { LOAD_DATABASES, parsePgbouncerConfig } from '../../../cluster/components/pgbouncer/config-file.js';
 import { findMistakes } from './validate.js';
 import type { Entry, Pooler } from './config.js';
@@ -67,11 +64,8 @@ export function readStackPgbouncer({ stack, releases, locate }: StackSource): Pg
         locate(stack.programs ? ['programs', String(index), 'file'] : ['layout', 'poolerHosts']) ?? {};
       const lines = file.split('\n').map((text, at) => ({ path, text, line: stack.programs ? line + at + 1 : line }));
       const { statements, listens, databases, write, read } = parsePgbouncerConfig(file);
-      // Earlier releases wrote a closed port for a PostgreSQL that does not listen on the loopback.
-      const isDeaf = stack.layout?.nodes[host]?.postgres?.listens?.every((one) => !/^(all|loopback)$/.test(one));
       const entries = databases.map((one): Entry => ({
         ...one,
-        port: isDeaf && one.hosts[0] === LOOPBACK && one.port === CLOSED_PORT ? USUAL_PORTS.postgres : one.port,
         // A stack file does not have the names that tell what the other entries are for.
         use: one === write ? 'write' : one === read ? 'read' : 'aside',
       }));

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { isHarmless } from '../../../cluster/topology/changes.js';
 import { parsePgbouncerConfig } from '../../../cluster/components/pgbouncer/config-file.js';
 import { readCompose } from '../../../cluster/topology/compose-services.js';
 import { wayOf } from '../../../cluster/topology/programs/way.js';
@@ -51,7 +52,9 @@ async function twinOf(text: string, { serverPort = 6432, ofPatroni = (one) => on
   const stack = await stackFrom(imported.stack, '');
   const way = wayOf(stack);
   const file = way.poolers[0]?.file ?? '';
-  const replaced = (stack.changes ?? []).filter(({ replaces }) => replaces).map(({ was }) => was);
+  const replaced = (stack.changes ?? [])
+    .filter((change) => !isHarmless(change) && ['way', 'dcs'].includes(change.affects ?? ''))
+    .map(({ was }) => was);
   const hosts = way.poolers.map(({ host }) => host);
   return { imported, stack, way, file, hosts, replaced, ...parsePgbouncerConfig(file) };
 }

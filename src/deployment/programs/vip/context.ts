@@ -8,7 +8,7 @@ import type { Sourced, SourceLine } from '../../../cluster/source/origin.js';
 import { placeholderIn } from '../../../cluster/source/placeholders.js';
 import type { Findings } from '../../../cluster/source/section.js';
 import type { Launch } from '../../../cluster/source/source.js';
-import { HARMLESS_KINDS, type Difference } from '../../../cluster/topology/changes.js';
+import { HARMLESS_KINDS, type Change } from '../../../cluster/topology/changes.js';
 import type { EtcdMember } from '../../../cluster/topology/programs/etcd/member.js';
 import type { Program } from '../../../cluster/topology/programs/program.js';
 import { placeKey } from '../../../cluster/topology/programs/stand-ins.js';
@@ -36,7 +36,7 @@ export interface VipContext {
 export type Placed<Parsed = unknown> = Parsed & { launch: Launch; host: Sourced<string>; owner: string };
 
 /** What has become of a setting. */
-export type Outcome = Pick<Difference, 'why' | 'kind' | 'name' | 'option'>;
+export type Outcome = Pick<Change, 'why' | 'kind' | 'name' | 'option'>;
 
 export const STAND_INS: Outcome = {
   why: 'changed: the twin has its own interface, addresses, netmask and secrets',

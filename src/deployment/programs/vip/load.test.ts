@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { isHarmless } from '../../../cluster/topology/changes.js';
 import type { Change } from '../../../cluster/topology/changes.js';
 import { importWithDefaults, type ImportedStack, type Sources } from '../../sources/import-stack.js';
 import { withSources } from '../../sources/testing/import-texts.js';
@@ -41,7 +42,8 @@ const hostsOf = ({ stack }: ImportedStack, name: string): string =>
   (stack.programs ?? []).flatMap(({ program, host }) => (program === name ? host : [])).join(' ');
 const filesOf = ({ stack }: ImportedStack): string[] =>
   (stack.programs ?? []).flatMap(({ program, file }) => (/keepalived|vip-manager/.test(program) && file) || []);
-const replaced = ({ stack }: ImportedStack): Change[] => stack.changes?.filter(({ replaces }) => replaces) ?? [];
+const replaced = ({ stack }: ImportedStack): Change[] =>
+  stack.changes?.filter((change) => !isHarmless(change) && ['way', 'dcs'].includes(change.affects ?? '')) ?? [];
 
 describe('the hosts', () => {
   it.each([
@@ -229,7 +231,7 @@ describe('the way is replaced', () => {
     ['vip-manager 5.0.0', { vip: manager() }, [FAILSAFE], FIVE],
     ['postgresql.callbacks.on_role_change', {}, [CALLBACK]],
   ])('for %s', async (was, files, replacements, more) => {
-    expect(replaced(await read(onEachHost(files), replacements, more))).toMatchObject([{ was, replaces: 'way' }]);
+    expect(replaced(await read(onEachHost(files), replacements, more))).toMatchObject([{ was, affects: 'way' }]);
   });
 
   it("but not for another service's script, a script that only logs, or a release that decides no drill", async () => {

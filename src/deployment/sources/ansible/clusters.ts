@@ -1,7 +1,7 @@
 import { isIPv4 } from 'node:net';
 import { withoutComments } from '../../file-forms.js';
 import { splitLines, type SourceHost } from '../../../cluster/source/source.js';
-import type { Difference } from '../../../cluster/topology/changes.js';
+import type { Change } from '../../../cluster/topology/changes.js';
 import { OTHER_PROXY, type Project } from '../folder/deployment-tool.js';
 import { describeGap, describeProgramGaps, sortGaps } from './doubts.js';
 import { findInstallations, isHarmlessRole, type Installation } from './launches.js';
@@ -160,7 +160,7 @@ function findUnplacedAddress(installations: readonly Installation[]): Gap[] {
   return [{ cause: 'address', name: stray.address, at: [stray.path, stray.line] }];
 }
 
-function describeStandIns({ vaults, hosts }: PlanResult): Difference[] {
+function describeStandIns({ vaults, hosts }: PlanResult): Change[] {
   const listed = { kind: 'stand-in', routine: false } as const;
   return [
     {

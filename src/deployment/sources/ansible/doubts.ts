@@ -1,7 +1,7 @@
 import { classifyFile } from '../../../cluster/components/patroni/source/node-section.js';
 import { askForVariable, DRILL_OPTION } from '../../../cluster/source/facts.js';
 import type { ConfigCommand } from '../../../cluster/source/source.js';
-import type { Difference } from '../../../cluster/topology/changes.js';
+import type { Change } from '../../../cluster/topology/changes.js';
 import { findConfigCommands } from '../config-commands.js';
 import { askForFile } from '../folder/file-list.js';
 import type { Installation } from './launches.js';
@@ -13,10 +13,7 @@ import { GAP_CAUSES, type Gap, type PlanResult } from './rendering.js';
 const NODE_CHANGE = /pg_createconfig_patroni|alter system set|postgresql_set/i;
 const PAUSE = /patronictl\b.*\spause\b/;
 
-export function describeGap(
-  { cause, name, at, text = '', error, hidesMore }: Gap,
-  affects: Difference['affects'],
-): Difference {
+export function describeGap({ cause, name, at, text = '', error, hidesMore }: Gap, affects: Change['affects']): Change {
   const option = (cause === 'branch' || cause === 'fact') && !hidesMore ? askForVariable(name) : undefined;
   const isOfNode = cause === 'command' && NODE_CHANGE.test(`${name} ${text}`);
   const isOfDcs = cause === 'command' && !isOfNode && (name === 'edit-config' || PAUSE.test(text));
@@ -39,9 +36,9 @@ export function describeGap(
 /** A gap in a program's files can change only that program. Its file answers it, unless the gap is in another one. */
 export function describeProgramGaps(
   { program, host, launches, gaps }: Installation,
-  affects: Difference['affects'],
+  affects: Change['affects'],
   { hosts }: PlanResult,
-): Difference[] {
+): Change[] {
   const files = hosts.find(({ name }) => name === host.name)?.files ?? [];
   const configurations = launches.flatMap((one) => one.files).filter((file) => classifyFile(file) === 'config');
   const isOfOtherFile = (gap: Gap): boolean => {

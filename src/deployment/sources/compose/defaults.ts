@@ -1,5 +1,5 @@
 import { basename, dirname, join } from 'node:path';
-import type { Difference } from '../../../cluster/topology/changes.js';
+import type { Change } from '../../../cluster/topology/changes.js';
 import { UsageError } from '../../../core/errors.js';
 import { findDifferingPrograms } from '../compare-twins.js';
 import type { Boundary } from './boundary.js';
@@ -30,7 +30,7 @@ export async function describeDefaults(
   cluster: Cluster,
   example: string | undefined,
   readWith: (example: string) => Promise<Cluster[]>,
-): Promise<Difference[]> {
+): Promise<Change[]> {
   const services = cluster.launches.map(({ service }) => service).filter(({ defaults }) => defaults.length > 0);
   const [first] = services;
   if (!first) return [];

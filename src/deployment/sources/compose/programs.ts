@@ -1,11 +1,11 @@
 import type { Launch } from '../../../cluster/source/source.js';
-import type { Difference } from '../../../cluster/topology/changes.js';
+import type { Change } from '../../../cluster/topology/changes.js';
 
 /** Consul and ZooKeeper get no launch in a source, but their members are counted. */
 export type ContainerProgram = Launch['program'] | 'consul' | 'zookeeper';
 
 interface Conventions {
-  affects: NonNullable<Difference['affects']>;
+  affects: NonNullable<Change['affects']>;
   /** Matches the option before the path of a configuration. Without it, that path is an operand. */
   option?: RegExp;
   /** The files that it reads of a folder. */

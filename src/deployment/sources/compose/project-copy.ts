@@ -1,7 +1,7 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { variablesOf, type EnvEntry } from '../../../cluster/source/env-file.js';
-import type { Difference } from '../../../cluster/topology/changes.js';
+import type { Change } from '../../../cluster/topology/changes.js';
 import type { SourceLine } from '../../../cluster/source/origin.js';
 import { fillIn } from '../../../cluster/source/placeholders.js';
 import { UsageError } from '../../../core/errors.js';
@@ -62,7 +62,7 @@ export interface Definition {
 }
 
 /** Something that may decide a setting, and that cannot be read. */
-export interface Unread extends SourceLine, Pick<Difference, 'overrules' | 'changesSettings'> {
+export interface Unread extends SourceLine, Pick<Change, 'overrules' | 'changesSettings'> {
   name: string;
   why: string;
   option?: string;

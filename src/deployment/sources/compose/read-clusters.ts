@@ -5,7 +5,7 @@ import { variablesOf } from '../../../cluster/source/env-file.js';
 import { NODES_OPTION } from '../../../cluster/source/facts.js';
 import { withoutComments } from '../../file-forms.js';
 import type { ConfigCommand, DcsAgent, Launch, SourceHost } from '../../../cluster/source/source.js';
-import type { Difference } from '../../../cluster/topology/changes.js';
+import type { Change } from '../../../cluster/topology/changes.js';
 import { UsageError } from '../../../core/errors.js';
 import { formatFlags } from '../../../core/shell.js';
 import { OTHER_PROXY, UNKNOWN_PROXY, type Project } from '../folder/deployment-tool.js';
@@ -24,7 +24,7 @@ export interface Cluster {
   scope: string;
   launches: ContainerLaunch[];
   configCommands: ConfigCommand[];
-  differences: Difference[];
+  differences: Change[];
   used: string[];
   place: NonNullable<Project['place']>;
 }
@@ -83,7 +83,7 @@ export async function readClusters(
     ...proxies
       .filter(({ config }) => isActive(config.profiles ?? [], project.profiles))
       .map(({ place, name }) => describeUnread({ ...place, name, ...UNKNOWN_PROXY }, 'way')),
-    ...idle.map(({ service: { place, name }, program }): Difference => ({
+    ...idle.map(({ service: { place, name }, program }): Change => ({
       ...describeUnread(
         { ...place, name, why: 'its profile is not in COMPOSE_PROFILES', option: '--env-file FILE' },
         PROGRAMS[program].affects,
@@ -205,8 +205,8 @@ function splitByScope(all: readonly ContainerLaunch[], givenNodes: string): Pick
 
 export function describeUnread(
   { path, line, name, why, option, overrules, changesSettings }: Unread,
-  affects: Difference['affects'] = 'cluster',
-): Difference {
+  affects: Change['affects'] = 'cluster',
+): Change {
   return {
     at: `${path}:${line}`,
     was: name,
@@ -228,7 +228,7 @@ export function findPlace({ launches, place }: Cluster): Project['place'] {
 }
 
 /** A copy of a node's file does not show the variables that its image or a script may set. */
-function describeVariables(nodes: readonly ContainerLaunch[]): Difference[] {
+function describeVariables(nodes: readonly ContainerLaunch[]): Change[] {
   const cause = nodes.flatMap(({ unread }) => unread).find(({ maySetVariables }) => maySetVariables);
   if (!cause) return [];
   const { at, name } = describeUnread(cause);

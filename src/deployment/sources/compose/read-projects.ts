@@ -1,6 +1,6 @@
 import { basename, dirname, join, resolve } from 'node:path';
 import { variablesOf } from '../../../cluster/source/env-file.js';
-import type { Difference } from '../../../cluster/topology/changes.js';
+import type { Change } from '../../../cluster/topology/changes.js';
 import { UsageError } from '../../../core/errors.js';
 import { shellQuoted } from '../../../core/shell.js';
 import { readUserTextOrLatin1 } from '../../../core/user-text.js';
@@ -197,11 +197,11 @@ function joinHosts(all: readonly Choice[]): readonly Choice[] {
 }
 
 /** Returns the other Compose files that change a cluster's services, or that have a program which it lacks. */
-async function findAdditions(cluster: Choice, files: readonly ComposeFile[]): Promise<Difference[]> {
+async function findAdditions(cluster: Choice, files: readonly ComposeFile[]): Promise<Change[]> {
   const { launches, used } = cluster;
   if (files.some(({ path, isNamed }) => isNamed && path === used[0]) && files.some(({ isNamed }) => !isNamed))
     return [];
-  const additions: Difference[] = [];
+  const additions: Change[] = [];
   for (const file of files.filter(({ path }) => !used.includes(path))) {
     const { path, text } = file;
     const programs = [...text.matchAll(/^ *image: *["']?([^\s"']+)/gm)].flatMap(

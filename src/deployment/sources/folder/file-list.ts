@@ -1,6 +1,6 @@
 import { isDcs } from '../../../cluster/components/dcs-models.js';
 import type { Launch } from '../../../cluster/source/source.js';
-import type { Difference } from '../../../cluster/topology/changes.js';
+import type { Change } from '../../../cluster/topology/changes.js';
 
 /** What became of the files that a command was given: the contract of `files` in audit.json. */
 
@@ -56,7 +56,7 @@ export interface Found {
 }
 
 /** What a file that is left may overrule, and the option that settles it. */
-export type Doubt = Pick<Difference, 'affects' | 'overrules' | 'option' | 'file'>;
+export type Doubt = Pick<Change, 'affects' | 'overrules' | 'option' | 'file'>;
 
 export type Leave = (file: { path: string }, why: string, doubt?: Doubt) => void;
 

@@ -7,7 +7,7 @@ import { openLocalFiles } from '../../../cluster/source/file-system.js';
 import { placeholderIn } from '../../../cluster/source/placeholders.js';
 import { Findings } from '../../../cluster/source/section.js';
 import { splitLines, type Launch, type SourceFile } from '../../../cluster/source/source.js';
-import type { Difference } from '../../../cluster/topology/changes.js';
+import type { Change } from '../../../cluster/topology/changes.js';
 import { withoutComments } from '../../file-forms.js';
 import type { Project } from './deployment-tool.js';
 import { askForFile } from './file-list.js';
@@ -59,7 +59,7 @@ export async function fillNodes(deployed: Deployed, paths: readonly string[]): P
   const isFilled = (node: Launch): boolean => findFiles(node).some(isConfig);
   const isAnswered = nodes.every(isFilled);
   const replaced = nodes.flatMap(({ files }) => files.filter(isConfig).flatMap(splitLines));
-  const isOfFile = ({ option, at, kind, overrules }: Difference): boolean => {
+  const isOfFile = ({ option, at, kind, overrules }: Change): boolean => {
     if (option === askForFile('patroni')) return true;
     const isOfPatroni = kind === 'unread' && overrules?.join() === 'patroni';
     return isOfPatroni && replaced.some(({ path, line }) => at === `${path}:${line}`);

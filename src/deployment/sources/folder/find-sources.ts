@@ -1,7 +1,7 @@
 import { basename, resolve } from 'node:path';
 import { PROGRAM_KINDS } from '../../registry.js';
 import type { Launch } from '../../../cluster/source/source.js';
-import type { Difference } from '../../../cluster/topology/changes.js';
+import type { Change } from '../../../cluster/topology/changes.js';
 import { EnvironmentError, UsageError } from '../../../core/errors.js';
 import type { Sources } from '../import-stack.js';
 import type { Project, Repository, DeploymentTool } from './deployment-tool.js';
@@ -187,7 +187,7 @@ function listGiven(
   );
 }
 
-function describeDoubt({ path, why, doubt }: Left): Difference[] {
+function describeDoubt({ path, why, doubt }: Left): Change[] {
   const name = basename(path);
   return doubt ? [{ at: `${path}:1`, was: name, why: `not read: ${why}`, kind: 'unread', name, ...doubt }] : [];
 }

@@ -1,4 +1,4 @@
-import type { Difference } from '../../../cluster/topology/changes.js';
+import type { Change } from '../../../cluster/topology/changes.js';
 import { formatList } from '../../describe.js';
 import { withoutComments } from '../../file-forms.js';
 import { draftOf } from './drafts.js';
@@ -10,7 +10,7 @@ export const UNREAD_PATRONI = 'patroni-settings';
 const MOST_NAMED = 6;
 
 /** Returns the doubt about files among which none has a setting of Patroni that we can read. */
-export function describeUnreadPatroni(unread: readonly string[]): Difference {
+export function describeUnreadPatroni(unread: readonly string[]): Change {
   const rank = (path: string): number => (/patroni|spilo/i.test(path) ? 0 : 1);
   const paths = [...new Set(unread)].toSorted((a, b) => rank(a) - rank(b));
   const more = paths.length > MOST_NAMED ? [`${paths.length - MOST_NAMED} more`] : [];

@@ -1,5 +1,5 @@
 import type { HostFacts, NodeFacts } from '../../../cluster/source/host-facts.js';
-import type { Difference } from '../../../cluster/topology/changes.js';
+import type { Change } from '../../../cluster/topology/changes.js';
 import { connectEngine } from '../../../infra/docker/engine.js';
 import { readComposeFile } from '../../../infra/docker/compose-file.js';
 import { requireRunning, runningProject, type ProjectContainer } from '../../../targets/compose/containers.js';
@@ -27,7 +27,7 @@ export async function readProject(path: string, options: ReadOptions): Promise<H
 }
 
 /** A process that hides its executable hides its variables too. */
-function describeHiddenProcess(host: Host): Difference[] {
+function describeHiddenProcess(host: Host): Change[] {
   if (programsNamed(host, 'patroni').every(({ executable }) => executable !== '')) return [];
   const was = `the variables of Patroni in ${host.name}`;
   const why = 'not read: its process could not be inspected';
@@ -45,7 +45,7 @@ function encloseNode({ watchdog, ...node }: NodeFacts): NodeFacts {
 }
 
 /** Returns the doubt about a container that seems to be a part of the cluster, but has no process to read. */
-function describeUnread(container: ProjectContainer, nodes: readonly ProjectContainer[]): Difference[] {
+function describeUnread(container: ProjectContainer, nodes: readonly ProjectContainer[]): Change[] {
   const { service, inspected } = container;
   const names = [service, inspected.Path, inspected.Config.Image];
   const doubt = { at: 'not known', was: `the service ${service}`, name: service, kind: 'unread' } as const;

@@ -7,8 +7,8 @@ import type { RunTrial } from '../trial.js';
 
 const TRIED = 256 * MB;
 
-export const prepareMemory: Prepare<'memory'> = async (nodes, { size = '', megabytes: former = 0 }, context) => {
-  const megabytes = Math.round((parseSize(size) ?? former * MB) / MB);
+export const prepareMemory: Prepare<'memory'> = async (nodes, { size }, context) => {
+  const megabytes = Math.round((parseSize(size) ?? 0) / MB);
   const hostBytes = ((await requireDocker(context.docker, 'a memory limit').info()) as { MemTotal: number }).MemTotal;
   return Promise.all(
     nodes.map(async (node) => {

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { KB, MB, sizeProblems, sizeSchema } from '../../../core/size.js';
+import { KB, MB, sizeSchema } from '../../../core/size.js';
 import { defineFault } from '../define-fault.js';
 import { notPredicted } from '../failure-mode.js';
 import { TRIAL_RULE } from '../trial.js';
@@ -10,10 +10,7 @@ export const bandwidth = defineFault({
   name: 'bandwidth',
   description: 'Limits the bandwidth between the target and the other nodes, by dropping the packets above `rate`.',
   parameters: z.strictObject({
-    rate: sizeSchema(8 * KB, 900 * MB, '/s')
-      .optional()
-      .describe('The limit in each direction, such as 200kB/s. It is required.'),
-    kilobytesPerSecond: z.int().min(8).max(1_000_000).optional().meta({ deprecated: true, description: 'Write rate.' }),
+    rate: sizeSchema(8 * KB, 900 * MB, '/s').describe('The limit in each direction, such as 200kB/s.'),
   }),
   targets: 'any',
   peers: [],
@@ -36,5 +33,4 @@ export const bandwidth = defineFault({
     answer: null,
     failureMode: notPredicted,
   }),
-  problems: (step) => sizeProblems(step, 'rate', 'kilobytesPerSecond', '200kB/s'),
 });

@@ -11,7 +11,7 @@ export const etcdQuota = defineFault({
   targets: ['etcd'],
   peers: [],
   needs: [],
-  addOns: { etcdQuotaMegabytes: 8 },
+  addOns: { etcdQuota: '8MB' },
   waitsForStop: false,
   returnsFrom: 'heal',
   // The heal compacts the history of all keys.

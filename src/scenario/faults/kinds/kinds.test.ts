@@ -41,7 +41,7 @@ const CASES: { readonly [Name in FaultName]: { step: StepOf<Name>; undo: string;
     again: true,
   },
   bandwidth: {
-    step: { fault: 'bandwidth', target: 'patroni1', kilobytesPerSecond: 64 },
+    step: { fault: 'bandwidth', target: 'patroni1', rate: '64kB/s' },
     undo: 'delete-rules',
     again: true,
   },
@@ -51,7 +51,7 @@ const CASES: { readonly [Name in FaultName]: { step: StepOf<Name>; undo: string;
     again: true,
   },
   cpu: { step: { fault: 'cpu', target: 'patroni1', cores: 0.05 }, undo: 'lift-limits' },
-  memory: { step: { fault: 'memory', target: 'patroni1', megabytes: 64 }, undo: 'lift-limits' },
+  memory: { step: { fault: 'memory', target: 'patroni1', size: '64MB' }, undo: 'lift-limits' },
   'disk-full': { step: { fault: 'disk-full', target: 'patroni1' }, undo: 'execute' },
   'disk-stall': { step: { fault: 'disk-stall', target: 'patroni1' }, undo: 'restore-disk', again: true },
   'disk-slow': { step: { fault: 'disk-slow', target: 'patroni1', iops: 10 }, undo: 'restore-disk', again: true },
@@ -175,14 +175,14 @@ describe('each fault', () => {
 describe('what all nodes of a step share', () => {
   it('is a new cluster token of etcd', async () => {
     const two = fakeRun(['etcd1', 'etcd2']);
-    await two.injector.inject({ fault: 'wipe', target: 'all-etcd', token: 'new' });
+    await two.injector.inject({ fault: 'wipe', target: 'all-dcs', token: 'new' });
     const proofs = two.stages.flatMap(({ proof }) => proof ?? []).map((proof) => /token \((.*)\)/.exec(proof)?.[1]);
     expect(proofs).toEqual(['patroni-chaos-run-1t', 'patroni-chaos-run-1t']);
   });
 
   it('is not the tag of its rules', async () => {
     const two = fakeRun(['etcd1', 'etcd2']);
-    await two.injector.inject({ fault: 'packet-loss', target: 'all-etcd', percent: 5 });
+    await two.injector.inject({ fault: 'packet-loss', target: 'all-dcs', percent: 5 });
     await two.injector.heal('all');
     expect(two.injector.undone.map((record) => 'tag' in record && record.tag).sort()).toEqual([
       'patroni-chaos-run-1t',

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { GB, MB, sizeProblems, sizeSchema } from '../../../core/size.js';
+import { GB, MB, sizeSchema } from '../../../core/size.js';
 import { defineFault } from '../define-fault.js';
 import { notPredicted } from '../failure-mode.js';
 
@@ -7,10 +7,7 @@ export const memory = defineFault({
   name: 'memory',
   description: "Limits the target's memory, including its page cache.",
   parameters: z.strictObject({
-    size: sizeSchema(8 * MB, 1024 * GB)
-      .optional()
-      .describe('The limit, such as 256MB. It is required.'),
-    megabytes: z.int().min(8).max(1_000_000).optional().meta({ deprecated: true, description: 'Write size.' }),
+    size: sizeSchema(8 * MB, 1024 * GB).describe('The limit, such as 256MB.'),
   }),
   targets: 'any',
   peers: [],
@@ -38,5 +35,4 @@ export const memory = defineFault({
     answer: null,
     failureMode: notPredicted,
   }),
-  problems: (step) => sizeProblems(step, 'size', 'megabytes', '256MB'),
 });

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { defineFault } from '../define-fault.js';
-import { isSelector, PART_OF_ROLE, roleNamed } from '../selectors.js';
+import { isSelector, PART_OF_ROLE } from '../selectors.js';
 import { EVERYONE, peersSchema, wholeHost } from '../target-schema.js';
 import { TRIAL_RULE } from '../trial.js';
 
@@ -80,5 +80,5 @@ export const partition = defineFault({
 });
 
 export function isAllOfDcs(peers: string): boolean {
-  return isSelector(peers) && roleNamed(peers) === 'all-dcs';
+  return peers === 'all-dcs';
 }

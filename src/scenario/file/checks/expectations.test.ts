@@ -26,7 +26,7 @@ describe('expectations', () => {
     ['there and back again', [killLeader, healAll, killLeader, healAll], { leader: 'any', writeOutage: 'any' }],
     [
       'a rejoin of the leader after a fault on the DCS',
-      [{ fault: 'kill', target: 'etcd-leader' }, killLeader, healAll],
+      [{ fault: 'kill', target: 'dcs-leader' }, killLeader, healAll],
       { leader: 'changes', writeOutage: 'predicted', rejoin: {} },
     ],
     [
@@ -127,7 +127,7 @@ describe('expectations', () => {
       'a rejoin of etcd',
       [quorumLost, healAll],
       { ...ANY, rejoin: {} },
-      ['rejoin: expected a Patroni node as the first target, since rejoin is about PostgreSQL, got etcd-majority'],
+      ['rejoin: expected a Patroni node as the first target, since rejoin is about PostgreSQL, got dcs-majority'],
     ],
     [
       'a rewind on one timeline',

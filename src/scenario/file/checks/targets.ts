@@ -3,17 +3,7 @@ import { DCS_MODELS, DCS_NAMES, DCS_OF_PODS, isDcs, type DcsName } from '../../.
 import { PROXY_MODELS, PROXY_NAMES } from '../../../cluster/components/router-models.js';
 import { didYouMean, oneOf } from '../../../core/nearest.js';
 import { faultOf, peersOf } from '../../faults/registry.js';
-import {
-  isDrawn,
-  isSelector,
-  roleNamed,
-  ROLES,
-  SELECTORS,
-  stepOfTarget,
-  targetsIn,
-  type Role,
-  type Selector,
-} from '../../faults/selectors.js';
+import { isDrawn, isSelector, SELECTORS, stepOfTarget, targetsIn, type Selector } from '../../faults/selectors.js';
 import { EVERYONE } from '../../faults/target-schema.js';
 import type { Topology } from '../../../cluster/topology/topology.js';
 import type { NodeRole } from '../../../cluster/components/cluster.js';
@@ -26,28 +16,29 @@ import { stepTraits } from '../../steps/registry.js';
 import { atSite, hasSites, isSite } from '../../../cluster/components/sites.js';
 
 /** The role that each selector picks from, and how many nodes of that role it needs to make sense. */
-const NEEDS: Readonly<Record<Role, { role: Exclude<NodeRole, DcsName> | 'dcs' | 'vip' | 'sites'; count: number }>> = {
-  leader: { role: 'patroni', count: 1 },
-  'old-leader': { role: 'patroni', count: 2 },
-  'any-replica': { role: 'patroni', count: 2 },
-  'all-replicas': { role: 'patroni', count: 2 },
-  'sync-standby': { role: 'patroni', count: 2 },
-  'async-standby': { role: 'patroni', count: 3 },
-  'most-lagging': { role: 'patroni', count: 2 },
-  'read-replica': { role: 'patroni', count: 2 },
-  'commit-standby': { role: 'patroni', count: 2 },
-  'dcs-leader': { role: 'dcs', count: 1 },
-  'dcs-follower': { role: 'dcs', count: 2 },
-  'dcs-majority': { role: 'dcs', count: 1 },
-  'all-dcs': { role: 'dcs', count: 1 },
-  haproxy: { role: 'haproxy', count: 1 },
-  'vip-holder': { role: 'vip', count: 1 },
-  'vip-standby': { role: 'vip', count: 1 },
-  'standby-leader': { role: 'sites', count: 1 },
-  'standby-replicas': { role: 'sites', count: 1 },
-  'first-site': { role: 'sites', count: 1 },
-  'second-site': { role: 'sites', count: 1 },
-};
+const NEEDS: Readonly<Record<Selector, { role: Exclude<NodeRole, DcsName> | 'dcs' | 'vip' | 'sites'; count: number }>> =
+  {
+    leader: { role: 'patroni', count: 1 },
+    'old-leader': { role: 'patroni', count: 2 },
+    'any-replica': { role: 'patroni', count: 2 },
+    'all-replicas': { role: 'patroni', count: 2 },
+    'sync-standby': { role: 'patroni', count: 2 },
+    'async-standby': { role: 'patroni', count: 3 },
+    'most-lagging': { role: 'patroni', count: 2 },
+    'read-replica': { role: 'patroni', count: 2 },
+    'commit-standby': { role: 'patroni', count: 2 },
+    'dcs-leader': { role: 'dcs', count: 1 },
+    'dcs-follower': { role: 'dcs', count: 2 },
+    'dcs-majority': { role: 'dcs', count: 1 },
+    'all-dcs': { role: 'dcs', count: 1 },
+    haproxy: { role: 'haproxy', count: 1 },
+    'vip-holder': { role: 'vip', count: 1 },
+    'vip-standby': { role: 'vip', count: 1 },
+    'standby-leader': { role: 'sites', count: 1 },
+    'standby-replicas': { role: 'sites', count: 1 },
+    'first-site': { role: 'sites', count: 1 },
+    'second-site': { role: 'sites', count: 1 },
+  };
 
 const ROLE_NAMES: Readonly<Record<NodeRole, string>> = {
   patroni: 'a Patroni node',
@@ -64,7 +55,7 @@ function byName<Name extends string>(names: readonly Name[], title: (name: Name)
 /** The role of the target; undefined when the topology has no such node. */
 export function roleOf(target: string, topology: Topology): NodeRole | undefined {
   if (!isSelector(target)) return topology.services.find(({ name }) => name === target)?.role;
-  const { role: needed, count } = NEEDS[roleNamed(target)];
+  const { role: needed, count } = NEEDS[target];
   if (needed === 'sites') return hasSites(topology.services) ? 'patroni' : undefined;
   if (needed === 'vip') return roleOfMovingAddress(topology);
   const role = needed === 'dcs' ? dcsOf(topology) : needed;
@@ -166,13 +157,13 @@ function faultIssues(step: FaultStep, path: Issue['path'], stack: StackAtStep): 
 }
 
 function unknownTarget(target: string, topology: Topology): string {
-  if (isSelector(target) && NEEDS[roleNamed(target)].role === 'sites')
+  if (isSelector(target) && NEEDS[target].role === 'sites')
     return `expected topology standby-cluster for ${target}, got ${topology.name}`;
   if (/^all(-nodes)?$/.test(target))
     return `expected a role or a node, got ${target}: for every PostgreSQL, write [leader, all-replicas]`;
   const exists = (selector: Selector) => roleOf(selector, topology) !== undefined;
   const nodes = topology.services.map(({ name }) => name);
-  const known = [...new Set([...ROLES.filter(exists), ...nodes])];
+  const known = [...new Set([...SELECTORS.filter(exists), ...nodes])];
   const near = didYouMean(target, [...new Set([...known, ...SELECTORS.filter(exists)])]);
   const expected = `expected a target of topology ${topology.name}`;
   return near === '' ? `${expected} (${known.join(', ')}), got ${target}` : `${expected}, got ${target}${near}`;

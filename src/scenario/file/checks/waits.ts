@@ -1,5 +1,5 @@
 import { traitsOf } from '../../faults/registry.js';
-import { isSelector, roleNamed } from '../../faults/selectors.js';
+import { isSelector } from '../../faults/selectors.js';
 import type { Topology } from '../../../cluster/topology/topology.js';
 import type { FaultStep, Scenario } from '../schema.js';
 import { isFault, isHealOf, stepsByTarget, type NumberedFault } from '../steps.js';
@@ -33,7 +33,7 @@ export function waitIssues({ steps }: Scenario, { topology }: StackContext): Iss
 function whyInVain(wait: Hold, fault: FaultStep, since: readonly FaultStep[], topology: Topology): string | null {
   const { container, stopsFailover } = traitsOf(fault);
   const isAway = container === 'ended' || container === 'frozen';
-  const role = isSelector(fault.target) ? roleNamed(fault.target) : null;
+  const role = isSelector(fault.target) ? fault.target : null;
   switch (wait) {
     case 'until-recovered':
       return isAway && roleOf(fault.target, topology) === 'patroni' ? 'it waits for every node' : null;

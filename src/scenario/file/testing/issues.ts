@@ -17,7 +17,7 @@ export type Steps = NonNullable<ScenarioInput['steps']>;
 export const ANY = { leader: 'any', writeOutage: 'any' } as const;
 export const killLeader = { fault: 'kill', target: 'leader', hold: 'until-failover' } as const;
 export const cutReplica = { fault: 'partition', target: 'any-replica', hold: '5s' } as const;
-export const quorumLost = { fault: 'stop', target: 'etcd-majority', hold: '30s' } as const;
+export const quorumLost = { fault: 'stop', target: 'dcs-majority', hold: '30s' } as const;
 export const healAll = { heal: 'all' } as const;
 
 /** What is wrong, as `path: message`. */

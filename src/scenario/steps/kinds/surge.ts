@@ -14,7 +14,6 @@ export const surge = defineStep({
         wal: sizeSchema(100, 16 * MB)
           .optional()
           .describe('WAL that each commit writes; 100B by default.'),
-        walKilobytes: z.int().min(1).max(16_384).optional().meta({ deprecated: true, description: 'Write wal.' }),
       })
       .describe('More sessions of the application on the route of the load, until a heal.'),
     ...holdAndId,

@@ -6,7 +6,7 @@ import type { HistoryBuilder } from '../../judge/testing/history.js';
 import { abortAt, beginRun, replaceParts } from '../../judge/testing/parts.js';
 import { readOnly } from './read-only.js';
 
-const KILL = { fault: 'kill', target: 'etcd-majority', node: 'etcd1' };
+const KILL = { fault: 'kill', target: 'dcs-majority', node: 'etcd1' };
 
 /** The fault lasts from 10 s to 30 s. The leader takes a write at each of `acceptedMs`, and refuses at `refusedMs`. */
 function ask(acceptedMs: number[], refusedMs: number[], stages = { healing: 30_000 }) {

@@ -1,4 +1,3 @@
-import { ranBefore } from '../../measure/rejoin/rejoin-means.js';
 import { describeResets, resetsOf } from '../../measure/cluster/watchdog.js';
 import { defineCheck, inconclusive, judgeCount } from '../check.js';
 import { firstIds } from '../../measure/events/first-ids.js';
@@ -18,7 +17,7 @@ export const watchdogResets = defineCheck({
   judge: ({ scenario, facts }) => {
     const expected = scenario.expect.watchdogResets;
     if (!expected) return null;
-    if (facts.logs.length === 0 && !ranBefore(facts.start))
+    if (facts.logs.length === 0 && facts.start?.wasUp !== true)
       return inconclusive(expected.toString(), '–', 'no log was seen');
     const resets = resetsOf(facts);
     return judgeCount(expected, { count: resets.length, noun: 'reset' }, () => describeResets(facts), firstIds(resets));

@@ -128,6 +128,7 @@ export class HistoryBuilder extends LoadHistory {
       src: 'haproxy-stats',
       proxy: 'haproxy1',
       backend,
+      port: backend === 'postgres_rw' ? '5000' : '5001',
       server,
       up,
       detail,

@@ -68,7 +68,7 @@ const STOP = under({ fault: 'stop' });
 const SWITCHOVER = under({ fault: 'operation', operation: 'switchover' });
 const CRASH = under({ fault: 'process', process: 'postmaster', signal: 'kill' });
 const BROKEN = under({ fault: 'process', process: 'postmaster', signal: 'keep-down' });
-const CUT = under({ fault: 'partition', from: 'all-etcd' });
+const CUT = under({ fault: 'partition', from: 'all-dcs' });
 const FREEZE = under({ fault: 'process', process: 'patroni', signal: 'stop' });
 const ORPHAN = under({ fault: 'process', process: 'patroni', signal: 'keep-down' });
 

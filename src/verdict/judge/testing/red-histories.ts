@@ -95,7 +95,7 @@ export function silentAround(
 export const ETCD_DOWN = scenario({
   steps: [
     { fault: 'kill', target: 'leader', hold: 'until-failover' },
-    { fault: 'kill', target: 'etcd-majority' },
+    { fault: 'kill', target: 'dcs-majority' },
     { heal: 'all' },
   ],
 });
@@ -106,7 +106,7 @@ export function etcdDown(...nodes: string[]): HistoryBuilder {
   return nodes
     .reduce(
       (builder, node, index) =>
-        builder.fault({ fault: 'kill', target: 'etcd-majority', node, injection: 2 + index }, times),
+        builder.fault({ fault: 'kill', target: 'dcs-majority', node, injection: 2 + index }, times),
       leaderKill(),
     )
     .gap('etcd-watch', 20_000, 23_000);
@@ -134,7 +134,7 @@ export function promotedLate(seenMs: number, unc?: number): HistoryBuilder {
 
 /** etcd is gone from 10 s to 30 s; patroni1 takes writes until `demotedMs`. */
 export function withoutQuorum(demotedMs: number): HistoryBuilder {
-  const fault = { fault: 'kill', target: 'etcd-majority', node: 'etcd1' };
+  const fault = { fault: 'kill', target: 'dcs-majority', node: 'etcd1' };
   return history()
     .start()
     .config()

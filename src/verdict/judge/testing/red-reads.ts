@@ -13,7 +13,7 @@ const SHORT_READ_OUTAGE = scenario(
   { leader: 'stays', writeOutage: 'any', timeline: 'same', readOutage: '< 25s' },
 );
 const READ_ONLY = scenario(
-  { steps: [{ fault: 'kill', target: 'etcd-majority', hold: '20s' }, { heal: 'all' }] },
+  { steps: [{ fault: 'kill', target: 'dcs-majority', hold: '20s' }, { heal: 'all' }] },
   { leader: 'any', writeOutage: 'any', timeline: 'any', readOnly: 'everywhere' },
 );
 

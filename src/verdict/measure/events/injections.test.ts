@@ -79,7 +79,7 @@ describe('injections that tell their step', () => {
       {
         parallel: [
           { fault: 'kill', target: 'any-replica' },
-          { fault: 'kill', target: 'etcd-leader' },
+          { fault: 'kill', target: 'dcs-leader' },
         ],
       },
     ],
@@ -98,13 +98,13 @@ describe('injections that tell their step', () => {
       stage: 'effective',
     }) as const;
   const builder = history()
-    .add(effective('etcd2', 'etcd-leader', 1, 1, 1000))
+    .add(effective('etcd2', 'dcs-leader', 1, 1, 1000))
     .add(effective('patroni2', 'any-replica', 0, 2, 1001))
-    .add(effective('etcd1', 'etcd-leader', 1, 3, 9000))
+    .add(effective('etcd1', 'dcs-leader', 1, 3, 9000))
     .add(effective('patroni2', 'any-replica', 0, 4, 9001));
   const found = injectionsOf(indexFacts(builder.events(), pair.load).faults, pair);
   it('may come in any order and in several rounds, each healed at its end', () => {
-    expect(found.map(({ step }) => step?.target)).toEqual(['etcd-leader', 'any-replica', 'etcd-leader', 'any-replica']);
+    expect(found.map(({ step }) => step?.target)).toEqual(['dcs-leader', 'any-replica', 'dcs-leader', 'any-replica']);
     expect(found.every(({ healIsAStep }) => healIsAStep)).toBe(true);
   });
 });

@@ -1,5 +1,4 @@
 import { traitsOf } from '../../../scenario/faults/registry.js';
-import { isSelector, roleNamed } from '../../../scenario/faults/selectors.js';
 import type { FaultStage } from '../../../history/events.js';
 import type { FailureMode } from '../../../history/failure-mode.js';
 import type { StepStage } from '../../../history/step-stage.js';
@@ -115,7 +114,7 @@ export function hits(injection: Injection, node: string | null): boolean {
 
 /** Whether the injection was aimed at the member that led the DCS. */
 export function hitsDcsLeader({ target, effective }: Injection): boolean {
-  return effective?.leadsDcs ?? (isSelector(target) && roleNamed(target) === 'dcs-leader');
+  return effective?.leadsDcs ?? target === 'dcs-leader';
 }
 
 /** For an orderly stop that ended in a kill, by its proof: how long after its signal. */

@@ -6,7 +6,7 @@ import { checkOf } from '../../judge/testing/check-of.js';
 
 type Step = NonNullable<ScenarioInput['steps']>[number];
 
-const target = 'etcd-majority';
+const target = 'dcs-majority';
 
 /**
  * The verdict on the leader where the watch of etcd was blind for 10 s. Meanwhile two of its three members had the
@@ -24,7 +24,7 @@ function verdictDuring(fault: string, step: Step, seen: { seenMode?: FailureMode
 
 it('a blind watch of etcd is explained by faults that take its majority away', () => {
   expect(verdictDuring('kill', { fault: 'kill', target })).toBe('pass');
-  expect(verdictDuring('partition', { fault: 'partition', target, from: 'all-etcd' })).toBe('pass');
+  expect(verdictDuring('partition', { fault: 'partition', target, from: 'all-dcs' })).toBe('pass');
   expect(verdictDuring('process', { fault: 'process', target, process: 'etcd', signal: 'stop' })).toBe('pass');
 });
 
@@ -51,7 +51,7 @@ it.for([
       .add({ ...base, t: 5_000, stage: 'effective' })
       .add({ ...base, t: 12_000, stage: 'healed' })
       .add({ kind: 'gap', t: 15_200, unc: 0, src: 'etcd-watch', observer: 'etcd-watch', reason: 'silent', ...gap });
-    const steps: Step[] = [{ fault: 'partition', target: node, from: 'all-etcd' }, { heal: 'all' }];
+    const steps: Step[] = [{ fault: 'partition', target: node, from: 'all-dcs' }, { heal: 'all' }];
     expect(checkOf('leader', scenario({ steps }, { leader: 'stays', writeOutage: 'any' }), builder).verdict).toBe(
       verdict,
     );

@@ -16,7 +16,7 @@ const promotedAt = (fromMs: number, builder: HistoryBuilder): HistoryEvent[] =>
     return hasTimeline ? { ...event, timeline: (event.timeline ?? 0) + 1 } : event;
   });
 
-const failoversOf = (builder: HistoryBuilder) => judge(TWO_FAILOVERS, builder.events()).failovers ?? [];
+const failoversOf = (builder: HistoryBuilder) => judge(TWO_FAILOVERS, builder.events()).failovers;
 const without = (kind: string, ...times: number[]) =>
   twoFailovers((builder) => builder.without((event) => event.kind === kind && times.includes(event.t)));
 
@@ -78,8 +78,8 @@ describe('the failovers of a run', () => {
   it('leave timings to the first one, and the headline to the longest', () => {
     const { timings, failovers, headline, details, verdict } = judge(TWO_FAILOVERS, twoFailovers().events());
     expect(verdict).toBe('pass');
-    expect(timings.milestones).toEqual(failovers?.[0]?.milestones);
-    expect(timings.phases).toEqual(failovers?.[0]?.phases);
+    expect(timings.milestones).toEqual(failovers[0]?.milestones);
+    expect(timings.phases).toEqual(failovers[0]?.phases);
     expect(timings.writeOutages).toEqual({ count: 2, longestMs: 21_110, totalMs: 42_120, downAtEnd: false });
     expect(headline).toMatch(/^Writes were down for 21\.1 s\./);
     expect(details).toMatch(/patroni2 took over, then patroni3; patroni1 came back by unknown means in 4\.00 s\./);
@@ -106,8 +106,8 @@ describe('the failovers of a run', () => {
         .fails({ from: SECOND.firstAck, to: 66_000 }),
     );
     const result = judge(TWO_FAILOVERS, builder.events());
-    expect(result.failovers?.[1]).toMatchObject({ leaderBefore: 'patroni2', leaderAfter: null, writeOutageMs: null });
-    expect(Object.keys(result.failovers?.[1]?.milestones ?? {}).sort()).toEqual(['T0', 'T1', 'T2', 'T3']);
+    expect(result.failovers[1]).toMatchObject({ leaderBefore: 'patroni2', leaderAfter: null, writeOutageMs: null });
+    expect(Object.keys(result.failovers[1]?.milestones ?? {}).sort()).toEqual(['T0', 'T1', 'T2', 'T3']);
     expect(result.timings.writeOutages).toMatchObject({ count: 2, downAtEnd: true });
     expect(tellRun(result)).toMatch(
       /Writes had not come back when the run ended, and were down for at least 33\.0 s\./,
@@ -134,13 +134,13 @@ describe('the failovers of a run', () => {
   });
 
   it('are not mixed up with an earlier outage, after which the same node was promoted again', () => {
-    const etcdLoss = { fault: 'kill', target: 'etcd-leader', node: 'etcd1', injection: 2, step: 0 };
+    const etcdLoss = { fault: 'kill', target: 'dcs-leader', node: 'etcd1', injection: 2, step: 0 };
     const builder = leaderKill()
       .without(({ kind, t }) => kind === 'write' && t >= 4_000 && t < 6_000)
       .fails({ from: 4_000, to: 6_000 })
       .fault(etcdLoss, { injecting: 3_400, effective: 3_500, healing: 6_400, healed: 6_500 });
     const steps = [
-      { fault: 'kill', target: 'etcd-leader', hold: '2s' } as const,
+      { fault: 'kill', target: 'dcs-leader', hold: '2s' } as const,
       { heal: 'all' } as const,
       { fault: 'kill', target: 'leader', hold: 'until-failover' } as const,
     ];
@@ -157,7 +157,7 @@ describe('the failovers of a run', () => {
       .without(({ kind, t }) => kind === 'leader-key' && t > AT.finalRead);
     const { rejoin, failovers } = judge(scenario(), promotedAt(42_000, builder));
     expect(rejoin).toMatchObject({ node: 'patroni1', means: 'rewind', ms: AT.streaming - AT.healed });
-    expect(failovers?.[0]?.milestones.T9?.atMs).toBe(AT.streaming);
+    expect(failovers[0]?.milestones.T9?.atMs).toBe(AT.streaming);
   });
 
   it('include a leader that lost the key and took it again', () => {

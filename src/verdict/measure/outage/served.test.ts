@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { seededRandom } from '../../../core/random.js';
 import type { HistoryEvent, Write } from '../../../history/events.js';
+import { upgradeHistory } from '../../../history/upgrade.js';
 import { indexFacts } from '../events/facts.js';
 import { outageBounds, writeOutagesOf } from './write-outage.js';
 
@@ -44,7 +45,9 @@ function failover(seed: number): { events: HistoryEvent[]; backMs: number } {
 it('an outage on a list of hosts ends when libpq would get through, wherever a probe has got', () => {
   for (let seed = 1; seed <= 200; seed++) {
     const { events, backMs } = failover(seed);
-    const outages = writeOutagesOf(indexFacts(events, { writesPerSecond: 1000 / PACE_MS, readsPerSecond: 1 }));
+    const outages = writeOutagesOf(
+      indexFacts(upgradeHistory(events), { writesPerSecond: 1000 / PACE_MS, readsPerSecond: 1 }),
+    );
     expect(
       outages.map(({ fromMs, toMs }) => [fromMs, toMs]),
       `seed ${seed}`,

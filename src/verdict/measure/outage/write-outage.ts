@@ -6,7 +6,6 @@ import { lateAround } from '../harness/harness.js';
 import type { Leadership } from '../failover/leader.js';
 import { findOutages } from './find-outages.js';
 import { chooseThresholds, isOnUsedSession, lastDue, wasAbandoned, type Outage } from './outage.js';
-import { servedAcksOf } from './served.js';
 import { sessionTimesOf, type SessionTimes } from './session-times.js';
 import { lastBefore, lowerBound } from '../../../core/sorted.js';
 import { longest, type Interval } from '../../../core/interval.js';
@@ -88,9 +87,14 @@ export function measureOutage(facts: Facts, outage: Outage<Write> | null): Measu
   return { main: outage, neverEnded: outage?.first === null, between };
 }
 
+/** The acknowledged writes that a client of the route would have got. */
+function listServedAcks({ acks }: Pick<Facts, 'acks'>): Write[] {
+  return acks.filter(({ isUnserved }) => !isUnserved);
+}
+
 /** All write outages of the load, in order of time. */
 export function writeOutagesOf(facts: Facts): Outage<Write>[] {
-  const successes = servedAcksOf(facts);
+  const successes = listServedAcks(facts);
   // A write that was acknowledged with a warning is no success, although its outcome is `ok`.
   const failures = facts.unacknowledged.map((write): Write => ({ ...write, outcome: 'indeterminate' }));
   const endMs = lastDue(facts.lastWriteStartMs, facts.skippedWrites, facts.load.toMs);
@@ -303,7 +307,7 @@ export function firstOnNewTimeline(
   { change, oldTimeline }: Leadership,
 ): { last: Write | undefined; first: Write } | null {
   if (!change || oldTimeline === null) return null;
-  const served = servedAcksOf(facts);
+  const served = listServedAcks(facts);
   const candidates = served === facts.acks ? facts.ackStreaks.map((streak) => streak.first) : served;
   const first = candidates.find((ack) => isNewer(ack, oldTimeline));
   if (!first) return null;

@@ -70,18 +70,13 @@ export function wouldLogRepair(facts: Facts, node: string, time: Interval): bool
 
 function isHeard({ logs, start }: Facts, node: string): boolean {
   const isInfo = ({ tag, line }: LogLine): boolean => OF_PATRONI.includes(tag) || /\bINFO: /.test(line);
-  return ranBefore(start) || logs.some((log) => log.node === node && isInfo(log));
+  return start?.wasUp === true || logs.some((log) => log.node === node && isInfo(log));
 }
 
 function wasBlind({ gaps }: Facts, node: string, { fromMs, toMs }: Interval): boolean {
   return gaps.some(
     (gap) => gap.observer === 'logs' && (gap.node ?? node) === node && gap.t > fromMs && gap.fromMs < toMs,
   );
-}
-
-/** Whether the history lacks the lines of bring-up. Only built-in stacks do, whose programs share one log. */
-export function ranBefore(start: Facts['start']): boolean {
-  return start?.isReused === true || start?.aheadMs !== undefined;
 }
 
 function isWithin({ t, unc }: { t: number; unc: number }, { fromMs, toMs }: Interval): boolean {

@@ -130,7 +130,7 @@ describe('a node that was killed while another fault was in force on it', () => 
   const BOTH = scenario(
     {
       steps: [
-        { fault: 'bandwidth', target: 'any-replica', kilobytesPerSecond: 200, id: 'slow' },
+        { fault: 'bandwidth', target: 'any-replica', rate: '200kB/s', id: 'slow' },
         { fault: 'kill', target: 'any-replica', id: 'death', hold: '2s' },
         { heal: 'death' },
         { wait: '3s' },

@@ -1,5 +1,5 @@
 import type { FaultStage, HistoryEvent, Probe, Write } from '../../../history/events.js';
-import { backendPort, isOfLoad, isProxyOf, routeOf } from '../../../history/route.js';
+import { isOfLoad, isProxyOf, routeOf } from '../../../history/route.js';
 import { isOutage, wasAbandoned } from '../../measure/outage/outage.js';
 import { CANNOT_CONNECT_NOW } from '../../../core/sqlstates.js';
 import type { OutageTotals } from '../../measure/results.js';
@@ -51,7 +51,7 @@ function fold(state: LiveState, event: HistoryEvent): LiveState {
       return { ...state, leader: event.op === 'put' ? (event.holder ?? null) : null, message: describeEvent(event) };
     case 'proxy-server': {
       if (!isProxyOf(event.proxy, routeOf(state.config))) return state;
-      const [seen, port] = [event.up ? 'UP' : 'DOWN', backendPort(event)];
+      const [seen, port] = [event.up ? 'UP' : 'DOWN', event.port];
       return event.backend === 'postgres_rw'
         ? withNode({ ...state, ports: { ...state.ports, write: port } }, event.server, { proxyRw: seen })
         : withNode({ ...state, ports: { ...state.ports, read: port } }, event.server, { proxyRo: seen });

@@ -1,7 +1,7 @@
 import type { HistoryEvent, Probe } from '../../../history/events.js';
 import { CANNOT_CONNECT_NOW } from '../../../core/sqlstates.js';
 import type { Interval } from '../../../core/interval.js';
-import { backendPort, isProxyOf, routeOf } from '../../../history/route.js';
+import { isProxyOf, routeOf } from '../../../history/route.js';
 import { byTime } from './event-filter.js';
 import { bounded, closeSegments, extend, type Lane, type OpenLane, type Segment } from './segments.js';
 import { indexFacts } from '../../measure/events/facts.js';
@@ -71,7 +71,7 @@ export function lanesOf(events: readonly HistoryEvent[], window: Interval): Lane
       case 'proxy-server': {
         // Those of extra routes would be lanes by the dozen.
         if (!isProxyOf(event.proxy, route)) break;
-        const server = `${backendPort(event)} ${event.server}`;
+        const server = `${event.port} ${event.server}`;
         // A node that answers the health check with another role is not down.
         const state = event.up ? 'up' : NOT_ME.test(event.detail) ? 'off' : 'down';
         extend(laneOf(proxy, `${event.proxy} ${server}`, server), event.t, {

@@ -146,6 +146,7 @@ function cluster(): NewEvent[] {
     detail: string,
   ): NewEvent => ({
     kind: 'proxy-server',
+    port: backend === 'postgres_rw' ? '5000' : '5001',
     t,
     unc: 50,
     src: 'haproxy-stats',
