@@ -13,6 +13,7 @@ import type { Verdict } from '../verdict/checks/result.js';
 import type { HarmKind } from '../verdict/hazards/harms.js';
 import type { ClusterPicture } from './cluster/describe.js';
 import type { CancelledCounts } from '../verdict/measure/results.js';
+import type { EndKind } from '../verdict/measure/outage/record.js';
 
 /** The result of an audit: the contract of audit.json. Paths of runs are relative to its directory. */
 
@@ -191,7 +192,7 @@ export interface DrillOutcome {
   runs?: { run: string; verdict: Verdict; cause: string | null }[];
   measures: Measure[];
   /** The longest time without a read in its last run. `ms` is null if it never ended. Absent where it is not known. */
-  readOutage?: { ms: number | null };
+  readOutage?: { ms: number | null; end?: EndKind };
   /** Where the DCS's leader and the virtual IP were before the fault of `run`. */
   placement?: Placement;
   /** They count as no loss among the measures. */

@@ -6,6 +6,7 @@ import type { DrillOutcome, Measure, Observation } from '../result.js';
 import type { KeptRun } from '../twin/store.js';
 import { withUsersNames } from './users-names.js';
 import type { CancelledCounts } from '../../verdict/measure/results.js';
+import { findReadEnd } from '../../verdict/explain/outage-end.js';
 
 /** What became of a trial: its runs in order of time, or the reason why there is none. */
 export type Ending = { trial: Trial; runs: readonly KeptRun[] } | { refusal: string };
@@ -60,9 +61,11 @@ export function outcomeOf({ name, title }: Drill, ending: Ending | undefined): D
   };
 }
 
-function readOutageOf({ checks, timings }: RunResult): Pick<DrillOutcome, 'readOutage'> {
+function readOutageOf(result: RunResult): Pick<DrillOutcome, 'readOutage'> {
+  const { checks, timings } = result;
+  const end = findReadEnd(result);
   const isJudged = checks.some(({ name, verdict }) => name === 'read-outage' && verdict !== 'inconclusive');
-  return isJudged ? { readOutage: { ms: timings.readOutageMs } } : {};
+  return isJudged ? { readOutage: { ms: timings.readOutageMs, ...(end && { end }) } } : {};
 }
 
 /** The planned drills, and any other that has a run: the return of the lead, or one that a resume has left out. */

@@ -137,7 +137,8 @@ function reads({ readOutage, measures }: DrillOutcome): Block {
   if (lasting?.isHarm) return { text: lasting.short, tone: 'inconclusive' };
   if (!readOutage) return false;
   const stale = measureOf(measures, 'stale-reads');
-  const length = readOutage.ms === null ? 'never back' : formatOutage(readOutage.ms);
+  const length =
+    readOutage.ms === null ? 'never back' : `${readOutage.end ? 'at least ' : ''}${formatOutage(readOutage.ms)}`;
   if (stale?.isHarm) return { text: `${length}; ${stale.text}`, tone: 'inconclusive' };
   return { text: length, tone: readOutage.ms === null ? 'inconclusive' : undefined };
 }

@@ -2,6 +2,8 @@ import type { RunResult } from '../../verdict/explain/run-result.js';
 import type { StepSummary } from '../../verdict/measure/events/step-summaries.js';
 import type { Runbook } from '../result.js';
 import { hasTag } from '../../verdict/checks/index.js';
+import { findRouteEnd } from '../../verdict/explain/outage-end.js';
+import { isStillDown } from '../../verdict/measure/outage/record.js';
 
 export type RehearsalOutcome = Pick<Runbook, 'status' | 'reason' | 'cost'> & {
   /** A busy machine may explain the failure, so the rehearsal is worth repeating. */
@@ -26,7 +28,7 @@ export function judgeRehearsal(result: RunResult): RehearsalOutcome {
   const checks = result.checks.filter(({ name }) => hasTag(name, 'ledger', 'rehearsal'));
   const failed = checks.find(({ verdict }) => verdict === 'fail');
   if (failed) return { status: 'failed', reason: failed.reason ?? failed.measured };
-  if (timings.writeOutages?.downAtEnd) return { status: 'failed', reason: 'writes were down at the end' };
+  if (isStillDown(findRouteEnd(result))) return { status: 'failed', reason: 'writes were down at the end' };
   const open = checks.find(({ verdict }) => verdict === 'inconclusive');
   if (open) return { status: 'not-tried', reason: `the rehearsal has no result: ${open.reason ?? open.measured}` };
   const { longestMs = 0, totalMs = 0 } = timings.writeOutages ?? {};

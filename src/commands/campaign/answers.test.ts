@@ -39,7 +39,7 @@ describe('a baseline', () => {
 
   it('catches a second outage', () => {
     const flapping = changed(same, ({ writeOutageMs: ms }) => ({
-      writeOutages: { count: 2, longestMs: ms ?? 0, totalMs: (ms ?? 0) + 18_000, downAtEnd: false },
+      writeOutages: { count: 2, longestMs: ms ?? 0, totalMs: (ms ?? 0) + 18_000 },
     }));
     const { verdict, headline, details } = compared(single(flapping), before);
     expect(verdict).toBe('fail');
@@ -48,7 +48,7 @@ describe('a baseline', () => {
 
   it('keeps a hiccup out of its answer', () => {
     const stalling = changed(same, ({ writeOutageMs: ms }) => ({
-      writeOutages: { count: 2, longestMs: ms ?? 0, totalMs: (ms ?? 0) + 300, downAtEnd: false },
+      writeOutages: { count: 2, longestMs: ms ?? 0, totalMs: (ms ?? 0) + 300 },
     }));
     expect(compared(single(stalling), before).details).not.toContain('further outages');
   });

@@ -41,6 +41,7 @@ const routeSchema = z.object({
   /** With `outageEnd`: for how long writes were seen to be down. */
   leastOutageMs: z.number().optional(),
   readOutageMs: z.number().nullable(),
+  readOutageEnd: outageEndSchema,
   routingMs: z.number().nullable(),
   openMs: z.number().nullable(),
   addedMs: z.number().nullable(),
@@ -142,10 +143,7 @@ const attemptSchema = z.object({
   writeOutageMs: z.number().nullable(),
   outageEnd: outageEndSchema,
   /** All of them, as in run.json; `writeOutageMs` is the main one. Absent in older campaigns. */
-  writeOutages: z
-    .object({ count: z.int(), longestMs: z.number(), totalMs: z.number(), downAtEnd: z.boolean() })
-    .nullable()
-    .optional(),
+  writeOutages: z.object({ count: z.int(), longestMs: z.number(), totalMs: z.number() }).nullable().optional(),
   writeOutagePredicted: z.object({ minMs: z.number(), maxMs: z.number() }).nullable(),
   /** As in run.json. */
   harmlessCut: z

@@ -12,7 +12,7 @@ it('tells why a failed round is left out, and not only why it failed', () => {
 });
 
 it('tells all write outages of a round, as the report of its run does', () => {
-  const writeOutages = { count: 2, longestMs: 22_700, totalMs: 30_700, downAtEnd: false };
+  const writeOutages = { count: 2, longestMs: 22_700, totalMs: 30_700 };
   expect(formatRoundOutages(roundByHand(1, 22_700, { writeOutages }))).toBe('22.7 s; 2 outages, 30.7 s in all');
   expect(formatRoundOutages(roundByHand(1, 22_700))).toBe('22.7 s');
 });

@@ -4,7 +4,7 @@ import { duration, formatCount } from '../../verdict/report/format.js';
 import { excludesZero, type ConfidenceInterval } from './stats/quantile.js';
 import type { CampaignResult, Counts, Measure, Round, Statistic, Total } from './campaign.js';
 import { formatLength } from '../../verdict/report/lower-bounds.js';
-import { isUnended } from './round.js';
+import { findRoundEnd, isUnended } from './round.js';
 import type { Shift } from './stats/shift.js';
 import type { Summary } from './stats/summary.js';
 
@@ -123,7 +123,7 @@ export function formatCounts(counts: Counts): string {
 export function formatRoundOutages(round: Round): string {
   const { writeOutages, writeOutageMs } = round;
   if (!writeOutages) return formatLength(writeOutageMs, isUnended(round));
-  return formatOutages({ ...writeOutages, ...(isUnended(round) && { isAtLeast: true }) });
+  return formatOutages(writeOutages, findRoundEnd(round));
 }
 
 /** Why a round did not pass, and why its times do not count; empty where neither is so. */

@@ -56,7 +56,7 @@ describe('the statistics of such rounds', () => {
   });
 
   it('count a round in which writes never came back', () => {
-    const writeOutages = { count: 1, longestMs: 60_000, totalMs: 60_000, downAtEnd: true };
+    const writeOutages = { count: 1, longestMs: 60_000, totalMs: 60_000 };
     const never = roundByHand(3, null, { verdict: 'fail', leftOut: NO_END, writeOutages });
     const { analysis } = analyse(single([roundByHand(1, 20_000), roundByHand(2, 22_000), never]));
     expect(analysis[0]?.distributions[0]).toMatchObject({ p50Ms: 22_000, maxMs: 60_000 });

@@ -23,8 +23,8 @@ describe('an additional outage', () => {
   const flap = (rounds: readonly number[], totalMs = 40_000, longestMs = 22_500, count = 2) =>
     make(20, ({ round }) => ({
       writeOutages: rounds.includes(round)
-        ? { count, totalMs, longestMs, downAtEnd: false }
-        : { count: 1, totalMs: 22_500, longestMs: 22_500, downAtEnd: false },
+        ? { count, totalMs, longestMs }
+        : { count: 1, totalMs: 22_500, longestMs: 22_500 },
     }));
 
   it.for([

@@ -29,7 +29,7 @@ describe('what a campaign keeps of a run', () => {
 
   it('has all its write outages', () => {
     const { writeOutages } = roundOf(planRound({ seed: 42 }, 1), judge(scenario(), downTwice().events()), rest);
-    expect(writeOutages).toMatchObject({ count: 2, downAtEnd: false });
+    expect(writeOutages).toMatchObject({ count: 2 });
     expect(writeOutages?.totalMs).toBeGreaterThan(12_000);
   });
 

@@ -12,8 +12,8 @@ import { wallMsOf } from '../../infra/docker/container-log.js';
 import type { Campaign, Round, RoundLimit, RoundRoute } from './campaign.js';
 import type { ClientOutcome } from '../../verdict/measure/routes/clients.js';
 import type { RoundPlan } from './schedule.js';
-import { findClientEnd, findRouteEnd } from '../../verdict/report/lower-bounds.js';
 import type { Check } from '../../verdict/checks/result.js';
+import { findClientEnd, findRouteEnd, findReadEnd } from '../../verdict/explain/outage-end.js';
 
 /** Why a round is left out whose outage has no end. Its other routes may have come back. */
 export const NO_END = 'the write outage did not end, or could not be measured';
@@ -73,8 +73,13 @@ function listLoadDoubts(checks: readonly Check[]): NonNullable<Round['doubts']> 
 }
 
 /** Whether the writes of a round did not come back by themselves. What it has measured is then a lower bound. */
-export function isUnended({ outageEnd, writeOutages }: Pick<Round, 'outageEnd' | 'writeOutages'>): boolean {
-  return outageEnd !== undefined || writeOutages?.downAtEnd === true;
+export function isUnended(round: Pick<Round, 'outageEnd' | 'writeOutages' | 'writeOutageMs'>): boolean {
+  return findRoundEnd(round) !== undefined;
+}
+
+/** The `end` of a round's write outage. Outages without a main length were going on when the load ended. */
+export function findRoundEnd(round: Pick<Round, 'outageEnd' | 'writeOutages' | 'writeOutageMs'>): string | undefined {
+  return round.outageEnd ?? (round.writeOutageMs === null && round.writeOutages?.count ? 'never' : undefined);
 }
 
 /** Whether writes were still down when the round ended. */
@@ -175,11 +180,13 @@ function keepEnd(outageEnd: string | undefined): Pick<Round, 'outageEnd'> {
 
 function routeOf(route: RouteOutcome, result: RunResult): RoundRoute {
   const { writeOutageMs, readOutageMs = null, routing, steady, newLeader, misroutes, reads, stillHung } = route;
+  const readOutageEnd = findReadEnd(result, route.name);
   const [outageEnd, seen] = [findRouteEnd(result, route.name), route.writeOutage];
   return {
     writeOutageMs,
     ...(outageEnd && { outageEnd, leastOutageMs: seen ? seen.toMs - seen.fromMs : 0 }),
     readOutageMs,
+    ...(readOutageEnd && { readOutageEnd }),
     routingMs: routing?.measuredMs ?? null,
     openMs: steady?.openMs ?? null,
     addedMs: steady?.addedMs ?? null,

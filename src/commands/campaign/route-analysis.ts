@@ -19,6 +19,8 @@ export interface RouteDistribution {
   behindBest: { ms: number; interval: ConfidenceInterval } | null;
   isBest: boolean;
   readOutageMs: number | null;
+  /** The rounds in which reads did not come back by themselves. With any, `readOutageMs` is a lower bound. */
+  unendedReads?: number;
   routingMs: number | null;
   openMs: number | null;
   addedMs: number | null;
@@ -73,6 +75,7 @@ function distributionOf(name: string, rounds: readonly Round[]): RouteDistributi
   const sum = (of: (route: RoundRoute) => number) => seen.reduce((total, route) => total + of(route), 0);
   const outages = seen.map(outageOf);
   const { low, high } = quantileInterval(outages, 0.5);
+  const unendedReads = seen.filter(({ readOutageEnd }) => readOutageEnd !== undefined).length;
   const p50Ms = finite(quantile(outages, 0.5));
   const leastP50Ms = median(({ leastOutageMs, writeOutageMs }) => leastOutageMs ?? writeOutageMs ?? 0);
   return {
@@ -85,6 +88,7 @@ function distributionOf(name: string, rounds: readonly Round[]): RouteDistributi
     behindBest: null,
     isBest: false,
     readOutageMs: median(({ readOutageMs }) => readOutageMs),
+    ...(unendedReads > 0 && { unendedReads }),
     routingMs: median(({ routingMs }) => routingMs),
     openMs: median(({ openMs }) => openMs),
     addedMs: median(({ addedMs }) => addedMs),

@@ -146,7 +146,7 @@ it('empty data directories everywhere are the cause, and all writes are lost', (
     'fail',
     '104 acknowledged writes are missing: every data directory is empty.',
   ]);
-  expect(formatReadOutage(result.timings)).toBe('> 34.5 s');
+  expect(formatReadOutage(result)).toBe('> 34.5 s');
 });
 
 it('an orderly shutdown is timed by its log, apart from the wait for the key', () => {

@@ -38,7 +38,7 @@ function fieldsOf(value: unknown, path = ''): string[] {
 
 function fieldsLost(before: unknown, now: unknown) {
   const kept = new Set(fieldsOf(now));
-  return [...new Set(fieldsOf(before))].filter((field) => !kept.has(field));
+  return [...new Set(fieldsOf(before))].filter((field) => !kept.has(field) && !field.endsWith('.downAtEnd'));
 }
 
 function unpackRun(release: string, folder = '.') {
@@ -92,7 +92,11 @@ describe.each(RELEASES)('what %s stored', (release) => {
 
   it('a baseline opens whole, and fits a campaign of its scenario', async () => {
     const baseline = await readCampaign(storedPath(release, 'baseline.json'));
-    expect(baseline).toMatchObject(storedJson(release, 'baseline.json') as object);
+    // A round's `writeOutageMs` of null says the same.
+    const stored = JSON.stringify(storedJson(release, 'baseline.json'), (key, value: unknown) =>
+      key === 'downAtEnd' ? undefined : value,
+    );
+    expect(baseline).toMatchObject(JSON.parse(stored) as object);
     expect(differencesFrom(await readCampaign(storedPath('25b2268', 'campaign.json')), baseline)).toEqual([]);
   });
 });

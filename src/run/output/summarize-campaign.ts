@@ -6,10 +6,10 @@ import { settingLabel } from '../../cluster/components/settings.js';
 import { formatObjective, userOptionsSchema } from '../../scenario/file/user-options.js';
 import type { Verdict } from '../../verdict/checks/result.js';
 import { formatProfile } from '../../verdict/report/format.js';
-import { findRouteEnd } from '../../verdict/report/lower-bounds.js';
 import { explainRetraction } from '../../verdict/report/retracted.js';
 import { parseResult } from '../../verdict/report/run-index/parse.js';
 import type { CampaignSummary, Measured } from '../../verdict/report/trend/series.js';
+import { findRouteEnd } from '../../verdict/explain/outage-end.js';
 
 const settingsSchema = z.record(z.string(), z.union([z.string(), z.number(), z.boolean()]));
 

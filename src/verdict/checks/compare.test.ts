@@ -107,7 +107,7 @@ describe('an outage that the heal ends', () => {
   const healedAt = (healing: number, more: Timing = {}) => timeOutage({ healing, firstWrite: healing + 3000, ...more });
 
   it('is endless, and misses any RTO', () => {
-    const { checks, headline, timings } = judge(askWorstCase(600_000), healedAt(45_100).events());
+    const { checks, headline, outages } = judge(askWorstCase(600_000), healedAt(45_100).events());
     expect(checks.find(({ name }) => name === 'write-outage')).toMatchObject({
       verdict: 'fail',
       measured: 'at least 48.1 s, until patroni-chaos healed the fault',
@@ -115,7 +115,7 @@ describe('an outage that the heal ends', () => {
     expect(headline).toBe(
       'Writes did not come back until patroni-chaos healed the fault, and were down for at least 48.1 s. Your limit is 600 s.',
     );
-    expect(timings).toMatchObject({ isEndless: true, writeOutages: { isAtLeast: true } });
+    expect(outages[0]?.end).toBe('endless');
   });
 
   it.each<[string, HistoryBuilder]>([

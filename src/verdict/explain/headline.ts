@@ -41,7 +41,7 @@ import { describeLongerHold } from '../measure/events/longer-hold.js';
 import { describeCancelled } from '../measure/writes/cancelled-commits.js';
 import { longest } from '../../core/interval.js';
 import type { Check, Verdict } from '../checks/result.js';
-import { describeBriefHeal } from '../measure/outage/endless.js';
+import { describeBriefHeal, findOutageEnd } from '../measure/outage/endless.js';
 
 /** A healthy replica can be a few seconds behind while it turns to a new leader. */
 const BADLY_STALE_MS = 5000;
@@ -174,7 +174,8 @@ function describeLoweredLoad({ facts: { start, loweredLoad } }: Analysis): strin
   return `The load was lowered ${rates} to suit this machine.`;
 }
 
-function describeReadOutage({ facts, readOutage }: Analysis): string {
+function describeReadOutage(analysis: Analysis): string {
+  const { facts, readOutage } = analysis;
   if (hadNoReaders(facts) || facts.reads.length === 0) return '';
   if (readOutage.succeeded === 0) return 'No read succeeded.';
   const failures = facts.reads.filter(({ outcome }) => outcome !== 'ok');
@@ -182,7 +183,8 @@ function describeReadOutage({ facts, readOutage }: Analysis): string {
     ({ fromMs, toMs }) =>
       failures.some(({ t }) => t >= fromMs && t <= toMs) || (toMs - fromMs >= SHORT_PAUSE_MS && !readOutage.mayBeOurs),
   );
-  return felt.length === 0 ? '' : `Reads were down for ${formatOutages(outageTotals(felt))}.`;
+  const end = readOutage.main && findOutageEnd({ ...readOutage.main, parts: [readOutage.main] }, facts, analysis);
+  return felt.length === 0 ? '' : `Reads were down for ${formatOutages(outageTotals(felt), end?.kind)}.`;
 }
 
 /** A known hazard excuses a route from the checks, but its clients were down all the same. */

@@ -13,5 +13,5 @@ it.each([
     .failedReads({ from: AT.killed + 100, to: backMs, every: 100 })
     .reads({ from: backMs, to: AT.drain, every: 100 });
   const asked = scenario({ steps: [{ fault: 'kill', target: 'leader', hold: '22s' }, { heal: 'all' }] });
-  expect(formatReadOutage(judge(asked, run.events()).timings)).toBe(text);
+  expect(formatReadOutage(judge(asked, run.events()))).toBe(text);
 });

@@ -4,10 +4,8 @@ import { dominantPhase } from './dominant-phase.js';
 import type { FailoverFacts } from '../measure/failover/failovers.js';
 import { boundedOutage } from '../model/predictions.js';
 import { whatIf } from './what-if.js';
-import { outageTotals } from '../measure/outage/outage-totals.js';
 import type { Failover, Timings } from '../measure/results.js';
 import { missedPromotion } from '../measure/failover/promotion.js';
-import { findEndlessOutage } from '../measure/outage/endless.js';
 import { findWorstCase } from '../measure/outage/summaries.js';
 import { writeTimings, readTimings, phaseTimings, outageLength, intervalOf } from '../measure/timings.js';
 
@@ -31,11 +29,7 @@ export function timingsOf(analysis: Analysis): Timings {
 
 function worstCaseTimings(analysis: Analysis): Partial<Timings> {
   const worstCase = findWorstCase(analysis);
-  const isAtLeast = analysis.routeOutages[0].records.some(({ end }) => end);
-  return {
-    ...(isAtLeast && { writeOutages: { ...outageTotals(analysis.outage.all), isAtLeast } }),
-    ...(findEndlessOutage(analysis) ? { isEndless: true } : worstCase && { worstCase }),
-  };
+  return worstCase ? { worstCase } : {};
 }
 
 function explanationOf(analysis: Analysis): Partial<Timings> {

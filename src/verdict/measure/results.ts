@@ -46,16 +46,12 @@ export interface Timings {
    */
   readOutageMs: number | null;
   readOutage: Interval | null;
-  /** Reads were still down when we healed the fault, so `readOutageMs` is only the least that they take. */
-  isReadOutageAtLeast?: true;
   /** All outages of the write path since the first fault; null: no write was acknowledged. */
   writeOutages: OutageTotals | null;
   /** The longest that a write of the load waited, from the first fault on, however it ended. Absent in older runs. */
   longestWriteMs?: number;
   /** With a limit: the longest outage plus the part of each timer that the run happened not to use. */
   worstCase?: { outageMs: number; of: string };
-  /** Writes came back only because the fault was healed, and the scenario does not allow for that. */
-  isEndless?: true;
   /** A busy machine may have distorted these times. Absent in older runs, and where its load was not measured. */
   isMachineBusy?: boolean;
   /** The load under which these times were taken, if it was lower than the scenario's. */
@@ -81,15 +77,11 @@ export interface HarmlessCut {
   cuts: number;
 }
 
-/** The count and lengths of several outages. */
+/** The count and lengths of several outages. If the record of one has an `end`, the lengths are lower bounds. */
 export interface OutageTotals {
   count: number;
   longestMs: number;
   totalMs: number;
-  /** Whether the last outage was still going on when the load ended; its length is then what was seen of it. */
-  downAtEnd: boolean;
-  /** One of them did not end by itself, so these lengths are only lower bounds. Absent in older runs. */
-  isAtLeast?: true;
 }
 
 /** How long a failover took and why. */

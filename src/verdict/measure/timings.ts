@@ -5,7 +5,6 @@ import { wasTimedWhileBusy } from './harness/busy-timings.js';
 import { longestWriteMs } from './outage/longest-write.js';
 import { outageTotals } from './outage/outage-totals.js';
 import type { Timings } from './results.js';
-import { findFreeingHeal } from './outage/endless.js';
 import { durationOf, totalOf, type Interval } from '../../core/interval.js';
 
 /** How many of the other outages run.json lists; alternating routing causes thousands. */
@@ -32,7 +31,6 @@ export function readTimings(analysis: Analysis): Partial<Timings> {
   return {
     readOutageMs: succeeded === 0 || neverEnded ? null : lengthMs,
     readOutage: intervalOf(main),
-    ...(main && !neverEnded && findFreeingHeal([main], analysis) && { isReadOutageAtLeast: true }),
   };
 }
 

@@ -1,4 +1,4 @@
-import { findClientEnd, formatLength } from './lower-bounds.js';
+import { formatLength } from './lower-bounds.js';
 import type { ClientOutcome } from '../measure/routes/clients.js';
 import type { RunResult } from '../explain/run-result.js';
 import { count, duration, formatOutage } from './format.js';
@@ -9,6 +9,7 @@ import { clip, oneLine } from './terminal/text.js';
 import { describeWatch, type ServiceOutcome } from '../measure/routes/services.js';
 import type { HistoryEvent } from '../../history/events.js';
 import type { ClientEvent } from '../../history/client.js';
+import { findClientEnd } from '../explain/outage-end.js';
 
 const COLUMNS: readonly Column[] = [
   { title: 'client' },

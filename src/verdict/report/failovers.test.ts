@@ -53,7 +53,7 @@ describe('a run of two failovers', () => {
     expect(JSON.parse(json)).toMatchObject({ headline: 'Writes were down for 21.1 s.' });
     expect(junit).toContain(`<property name="write-outages" value="${phrase}"/>`);
     expect(terminal).toMatch(/✓ write-outage\s+expected any\s+measured 21\.1 s \(.*\); 2 outages, 42\.1 s in\s+all/);
-    expect(JSON.parse(json)).toMatchObject({ timings: { writeOutages: { count: 2, downAtEnd: false } } });
+    expect(JSON.parse(json)).toMatchObject({ timings: { writeOutages: { count: 2 } } });
   });
 
   it('names all leaders, marks the end of each outage and shows the evidence of both', () => {

@@ -8,6 +8,7 @@ import type { UserOptions } from '../../scenario/file/user-options.js';
 import type { PhaseName } from '../model/phases.js';
 import type { CancelledCounts, MilestoneName, PhaseTiming } from '../measure/results.js';
 import type { CheckVerdict, Verdict } from '../checks/result.js';
+import { findReadEnd, findRouteEnd } from '../explain/outage-end.js';
 
 export { roughly } from '../../core/units.js';
 
@@ -189,18 +190,20 @@ export function formatOutage(ms: number | null): string {
 }
 
 /** The read outage. Its length is null also where it never ended. */
-export function formatReadOutage({ readOutageMs, readOutage, isReadOutageAtLeast }: RunResult['timings']): string {
-  if (isReadOutageAtLeast) return `at least ${formatOutage(readOutageMs)}`;
+export function formatReadOutage(result: RunResult): string {
+  const { readOutageMs, readOutage } = result.timings;
+  if (readOutageMs && findReadEnd(result)) return `at least ${formatOutage(readOutageMs)}`;
   return readOutageMs === null && readOutage
     ? `> ${duration(readOutage.toMs - readOutage.fromMs)}`
     : formatOutage(readOutageMs);
 }
 
 /** The write outages in one phrase: "none", "20.7 s; 2 outages, 23.1 s in all". `detail` describes the longest one. */
-export function formatWriteOutages({ timings, interrupted }: RunResult, detail = ''): string {
+export function formatWriteOutages(result: RunResult, detail = ''): string {
+  const { timings, interrupted } = result;
   if (interrupted) return 'unknown';
   const totals = timings.writeOutages;
-  return totals ? formatOutages(totals, detail) : formatOutage(null);
+  return totals ? formatOutages(totals, findRouteEnd(result), detail) : formatOutage(null);
 }
 
 /** What follows the verdict where a run has one line: "writes down 20.7 s". */

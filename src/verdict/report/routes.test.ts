@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { judge } from '../judge/judge.js';
-import { leaderKill, scenario } from '../judge/testing/cases.js';
+import { AT, leaderKill, scenario } from '../judge/testing/cases.js';
 import type { RouteOutcome } from '../measure/routes/route-types.js';
 import { onTwoRoutes, type Seen } from '../judge/testing/red-routes.js';
 import { ratesOf } from './shape/rates.js';
@@ -38,6 +38,19 @@ describe('the table of routes', () => {
       '0',
     ]);
     expect(haproxy?.slice(7)).toEqual(['0', '600 ms (≤ 2.50 s)', 'none', '0', '–', '0.0 ms', '0 (0/s)']);
+  });
+
+  test('says "at least" of reads that only the heal has brought back, on each route', () => {
+    const isDown = ({ kind, t }) => kind === 'read' && t > AT.killed && t < AT.healing + 500;
+    const builder = onTwoRoutes({}).without(isDown);
+    for (const t of [2000, AT.killed - 10, AT.healing + 500, AT.drain - 10])
+      builder.add({ ...builder.events().find(({ kind }) => kind === 'read'), t, startMs: t - 1, route: 'libpq' });
+    const result = judge(scenario(), builder.events());
+    expect(result.outages.filter(({ kind }) => kind === 'reads').map(({ sender }) => sender)).toEqual([
+      'haproxy',
+      'libpq',
+    ]);
+    expect(routeRows(result).map((cells) => cells[9]?.startsWith('at least '))).toEqual([true, true]);
   });
 
   test('shows in a picture how long each was down, and by how much after the promotion', () => {

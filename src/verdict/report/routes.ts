@@ -5,7 +5,8 @@ import { footnote, type Block } from './document/model.js';
 import type { Column } from './html/parts.js';
 import { routesPicture } from './svg/routes.js';
 import { count, duration, formatCount, formatOutage, range, tenths } from './format.js';
-import { findRouteEnd, formatLength } from './lower-bounds.js';
+import { formatLength } from './lower-bounds.js';
+import { findRouteEnd, findReadEnd } from '../explain/outage-end.js';
 
 const COLUMNS: readonly Column[] = [
   { title: 'route', whole: true },
@@ -50,7 +51,7 @@ export function routeRows(result: RunResult): string[][] {
     formatAfter(promotedMs, route.milestones.T8?.atMs),
     formatErrors(route),
     count(route.sessionsHung),
-    ...measuredCells(route),
+    ...measuredCells(route, findReadEnd(result, route.name) !== undefined),
   ]);
 }
 
@@ -64,17 +65,22 @@ const ROUTES_NOTE =
   'the writers opened on the new leader in ten seconds, and in the busiest second.';
 
 /** The cells of what is absent in older runs. */
-function measuredCells(route: RouteOutcome): string[] {
+function measuredCells(route: RouteOutcome, areReadsOpen: boolean): string[] {
   const { stillHung, routing, readOutageMs, reads, steady, newLeader } = route;
   return [
     stillHung ? count(stillHung.sessions) : '–',
     routing ? duration(routing.measuredMs) + formatUpTo(routing.predictedMaxMs) : '–',
-    readOutageMs === undefined ? '–' : readOutageMs === null ? 'never back' : formatOutage(readOutageMs),
+    readOutageMs === undefined ? '–' : formatReads(readOutageMs, areReadsOpen),
     reads ? count(reads.stale) : '–',
     tenths(steady?.openMs),
     tenths(steady?.addedMs),
     newLeader ? `${count(newLeader.sessions)} (${count(newLeader.perSecond)}/s)` : '–',
   ];
+}
+
+function formatReads(ms: number | null, isOpen: boolean): string {
+  if (ms === null) return 'never back';
+  return isOpen ? formatLength(ms, true) : formatOutage(ms);
 }
 
 function formatUpTo(ms: number | null): string {

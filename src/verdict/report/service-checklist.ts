@@ -1,10 +1,10 @@
 import type { ClientOutcome } from '../measure/routes/clients.js';
 import type { RunResult } from '../explain/run-result.js';
-import { findRouteEnd } from './lower-bounds.js';
 import { clientFootnotes, formatOutageCells } from './clients.js';
 import { numbers, small, strong, verdictMark, type Block, type Section } from './document/model.js';
 import { count, duration, formatOutage } from './format.js';
 import type { Verdict } from '../checks/result.js';
+import { findRouteEnd } from '../explain/outage-end.js';
 
 /** Longer than any recommended timeout. */
 const LONG_EXCESS_MS = 10_000;

@@ -14,14 +14,14 @@ it.each([
       otherWriteOutages: [{ fromMs: 5000, toMs: 8000 }],
       otherWriteOutagesMs: 3000,
     },
-    { count: 2, longestMs: 3000, totalMs: 5000, downAtEnd: false },
+    { count: 2, longestMs: 3000, totalMs: 5000 },
   ],
   [
     'one that never ended',
     { writeOutageMs: null, writeOutage: { fromMs: 0, toMs: 2000 } },
-    { count: 1, longestMs: 2000, totalMs: 2000, downAtEnd: true },
+    { count: 1, longestMs: 2000, totalMs: 2000 },
   ],
-  ['none', { writeOutageMs: 0, writeOutage: null }, { count: 0, longestMs: 0, totalMs: 0, downAtEnd: false }],
+  ['none', { writeOutageMs: 0, writeOutage: null }, { count: 0, longestMs: 0, totalMs: 0 }],
   ['no acknowledged write', { writeOutageMs: null, writeOutage: null }, null],
 ])('adds up the outages of a result without totals: %s', (_what, timings, expected) => {
   expect(upgradeResult({ ...first, timings: { ...first.timings, ...timings } }).timings.writeOutages).toEqual(expected);
@@ -49,4 +49,14 @@ it("moves the outage from the headline of a user's test to the details", () => {
 it.each([first, last, { ...first, isApplicationTest: true as const }])('changes nothing the second time', (stored) => {
   const once = upgradeResult(stored);
   expect(upgradeResult(once)).toEqual(once);
+});
+
+it.each([
+  ['writes that never came back', { writeOutageMs: null }, [['route', 'never']]],
+  ['writes that the heal brought back', { isEndless: true }, [['route', 'endless']]],
+  ['such reads', { readOutage: { fromMs: 0, toMs: 2000 }, isReadOutageAtLeast: true }, [['reads', 'healed']]],
+  ['nothing else', {}, []],
+])('gives a record with an end to %s', (_what, timings, expected) => {
+  const { outages } = upgradeResult({ ...first, timings: { ...first.timings, ...timings } });
+  expect(outages.map(({ kind, end }) => [kind, end])).toEqual(expected);
 });

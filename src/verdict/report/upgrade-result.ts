@@ -6,6 +6,8 @@ import type { Excerpt } from '../explain/decisions/excerpt.js';
 import { describeTest } from '../explain/heading/heading.js';
 import type { RunResult } from '../explain/run-result.js';
 import type { Failover, OutageTotals, Timings } from '../measure/results.js';
+import { findLoadRoute } from '../explain/outage-end.js';
+import { recordWait, summarizeOutage, type EndKind, type OutageSummary } from '../measure/outage/record.js';
 
 type Lacking<T, Keys extends keyof T> = Omit<T, Keys> & Partial<Pick<T, Keys>>;
 
@@ -20,6 +22,8 @@ export type StoredResult = Lacking<Omit<RunResult, 'timings' | 'decisions'>, Add
 type StoredTimings = Lacking<Timings, 'writeOutages'> & {
   otherWriteOutages?: Interval[];
   otherWriteOutagesMs?: number;
+  isEndless?: true;
+  isReadOutageAtLeast?: true;
 };
 
 /**
@@ -34,11 +38,11 @@ export function upgradeResult({ decisions, ...stored }: StoredResult): RunResult
     hazard: null,
     conditions: [],
     knownBugs: [],
-    outages: [],
     ...stored,
     faults,
     broke: stored.broke ?? findBrokenPart(faults),
     timings: upgradeTimings(stored.timings),
+    outages: upgradeOutages(stored),
     failovers: stored.failovers ?? listMainFailover(stored),
     ...(decisions && { decisions: upgradeDecisions(decisions) }),
   });
@@ -46,7 +50,23 @@ export function upgradeResult({ decisions, ...stored }: StoredResult): RunResult
 
 function upgradeTimings(stored: StoredTimings): Timings {
   const { writeOutages = addUpOutages(stored) } = stored;
-  return { ...stored, writeOutages: writeOutages && { ...writeOutages, ...(stored.isEndless && { isAtLeast: true }) } };
+  return { ...stored, writeOutages };
+}
+
+/** Writes had no records before 0.14.0, and reads none until 0.15.0. Their timings told of an outage without an end. */
+function upgradeOutages(stored: Pick<StoredResult, 'outages' | 'timings' | 'route' | 'routes'>): OutageSummary[] {
+  const { writeOutage, writeOutageMs, readOutage, isEndless, isReadOutageAtLeast } = stored.timings;
+  const { outages = [] } = stored;
+  const record = (kind: OutageSummary['kind'], time: Interval | null, end: EndKind | undefined): OutageSummary[] =>
+    time && end && !outages.some((one) => one.kind === kind)
+      ? [{ ...summarizeOutage(recordWait(findLoadRoute(stored) ?? 'load', time, [])), kind, end }]
+      : [];
+  const writeEnd = writeOutageMs === null && !stored.outages ? 'never' : isEndless && 'endless';
+  return [
+    ...outages,
+    ...record('route', writeOutage, writeEnd),
+    ...record('reads', readOutage, isReadOutageAtLeast && 'healed'),
+  ];
 }
 
 /** 0.1.0 had the main outage and the others, but no totals. */
@@ -59,7 +79,6 @@ function addUpOutages(stored: StoredTimings): OutageTotals | null {
     count: all.length,
     longestMs: worst ? durationOf(worst) : (writeOutageMs ?? 0),
     totalMs: (main ? durationOf(main) : 0) + otherWriteOutagesMs,
-    downAtEnd: writeOutageMs === null,
   };
 }
 

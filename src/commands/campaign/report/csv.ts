@@ -1,7 +1,7 @@
 import { PHASES } from '../../../verdict/model/phases.js';
 import type { Campaign, Cell, Round } from '../campaign.js';
 import { measured } from '../measures.js';
-import { isUnended } from '../round.js';
+import { findRoundEnd, isUnended } from '../round.js';
 
 type Value = string | number | boolean | null | undefined;
 type Column = readonly [name: string, read: (round: Round, cell: Cell, campaign: Campaign) => Value];
@@ -24,7 +24,7 @@ const COLUMNS: readonly Column[] = [
   ['since_ha_cycle_ms', ({ sinceLoopMs }) => sinceLoopMs],
   ['host', ({ host }) => host],
   ['cause', ({ cause, leftOut }) => cause ?? leftOut],
-  ['outage_end', (round) => round.outageEnd ?? (isUnended(round) ? 'never' : null)],
+  ['outage_end', (round) => findRoundEnd(round) ?? null],
   ['write_outage_at_least_ms', (round) => (isUnended(round) ? measured(round, 'writeOutage')?.measuredMs : null)],
 ];
 

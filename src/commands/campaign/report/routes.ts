@@ -44,7 +44,7 @@ export function campaignRouteRows(routes: readonly RouteDistribution[]): string[
         ? formatDifference(route.behindBest.ms, route.behindBest.interval)
         : NO_FIGURE,
     route.behindBest ? formatInterval(route.behindBest.interval) : '–',
-    duration(route.readOutageMs),
+    formatLength(route.readOutageMs, route.unendedReads !== undefined),
     duration(route.routingMs),
     String(route.misroutes),
     String(route.staleReads),

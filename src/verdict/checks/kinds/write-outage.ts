@@ -109,8 +109,11 @@ function judgeCutShort(analysis: Analysis): Finding {
 function judgeShape(analysis: Analysis, expectation: Comparison | 'any' | 'predicted' | 'promised'): Finding {
   const { facts, outage, scenario } = analysis;
   const worst = measure(outage.worst, analysis);
+  const end = analysis.routeOutages[0].records.find((record) => record.end)?.end?.kind;
   const all =
-    outage.all.length > 1 ? formatOutages(outageTotals(outage.all), formatClusterOutage(worst.between)) : worst.text;
+    outage.all.length > 1
+      ? formatOutages(outageTotals(outage.all), end, formatClusterOutage(worst.between))
+      : worst.text;
   if (expectation === 'any') return pass('', all, worst.evidence);
   if (expectation === 'promised') {
     if (outage.worst && (!facts.config || facts.leaderKeys.length === 0))

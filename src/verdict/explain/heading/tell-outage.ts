@@ -3,6 +3,8 @@ import { findCheck } from '../../checks/index.js';
 import { SHORT_PAUSE_MS } from '../../measure/outage/outage.js';
 import { describeClient, type ClientOutcome } from '../../measure/routes/clients.js';
 import type { RunResult } from '../run-result.js';
+import { findClientEnd, findRouteEnd } from '../outage-end.js';
+import { isStillDown } from '../../measure/outage/record.js';
 
 /** An outage in words: as the sentence of a heading, and as the figure of a row. */
 export interface Told {
@@ -24,7 +26,8 @@ export function tellWrites(result: RunResult): ToldWrites | undefined {
   const { timings, limitsMs, userOptions, writes, checks, outages, route } = result;
   const totals = timings.writeOutages;
   if (!totals) return undefined;
-  const { count, totalMs, downAtEnd, isAtLeast } = totals;
+  const { count, totalMs } = totals;
+  const end = findRouteEnd(result);
   // Outages with only a moment between them are compared with the limit as one.
   const ofRoute = outages.filter(({ kind, sender }) => kind === 'route' && sender === (route?.name ?? sender));
   const longestMs = Math.max(totals.longestMs, ...ofRoute.map(({ measuredMs }) => measuredMs));
@@ -33,15 +36,15 @@ export function tellWrites(result: RunResult): ToldWrites | undefined {
   // Several short outages can miss a limit together.
   const isOfAll = limitMs !== undefined && longestMs <= limitMs && totalMs > limitMs && !hasPassed;
   const lengthMs = isOfAll ? totalMs : longestMs;
-  const bound = isAtLeast || downAtEnd ? 'at least ' : '';
+  const bound = end ? 'at least ' : '';
   const length = bound + formatDuration(lengthMs);
   const isPause = lengthMs < SHORT_PAUSE_MS && writes.rejected + writes.indeterminate === 0;
   const [happened, measured] =
     count === 0
       ? ['were never down', 'none']
-      : downAtEnd
+      : isStillDown(end)
         ? [`had not come back when the run ended, and were down for ${length}`, `${length}, and still down at the end`]
-        : isAtLeast
+        : end
           ? [`${UNTIL_HEAL}, and were down for ${length}`, `${length}, until the fault was healed`]
           : [`${isPause ? 'paused' : 'were down'} for ${length}`, length];
   const hasOthers = count > 1 && totalMs - longestMs >= SHORT_PAUSE_MS;
@@ -66,10 +69,9 @@ export function tellClient(client: ClientOutcome, { outages, userOptions }: RunR
       measured: state === 'broken' ? describeClient(client) : 'unknown',
     };
   const lengthMs = downtime?.ms ?? outageMs;
-  const isAtLeast = outages.some(({ sender, kind, end }) => sender === name && kind !== 'sessions' && end);
-  const measured =
-    lengthMs === 0 ? 'never down' : `down for ${isAtLeast ? 'at least ' : ''}${formatDuration(lengthMs)}`;
-  const happened = `${isAtLeast ? `${UNTIL_HEAL}, and ` : ''}was ${measured}`;
+  const end = findClientEnd({ outages }, name);
+  const measured = lengthMs === 0 ? 'never down' : `down for ${end ? 'at least ' : ''}${formatDuration(lengthMs)}`;
+  const happened = `${end ? `${UNTIL_HEAL}, and ` : ''}was ${measured}`;
   return { sentence: `${subject} ${happened}.${describeLimit(userOptions?.rtoMs, true)}`, measured };
 }
 

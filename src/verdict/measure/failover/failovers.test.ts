@@ -80,7 +80,7 @@ describe('the failovers of a run', () => {
     expect(verdict).toBe('pass');
     expect(timings.milestones).toEqual(failovers[0]?.milestones);
     expect(timings.phases).toEqual(failovers[0]?.phases);
-    expect(timings.writeOutages).toEqual({ count: 2, longestMs: 21_110, totalMs: 42_120, downAtEnd: false });
+    expect(timings.writeOutages).toEqual({ count: 2, longestMs: 21_110, totalMs: 42_120 });
     expect(headline).toMatch(/^Writes were down for 21\.1 s\./);
     expect(details).toMatch(/patroni2 took over, then patroni3; patroni1 came back by unknown means in 4\.00 s\./);
   });
@@ -125,7 +125,7 @@ describe('the failovers of a run', () => {
       .without(({ kind, t }) => kind === 'write' && t >= 40_000)
       .fails({ from: 40_000, to: AT.drain });
     const { timings, failovers, headline } = judge(scenario(), builder.events());
-    expect(timings).toMatchObject({ writeOutageMs: null, writeOutages: { count: 2, downAtEnd: true } });
+    expect(timings).toMatchObject({ writeOutageMs: null, writeOutages: { count: 2 } });
     expect(headline).toMatch(/Writes had not come back when the run ended, and were down for at least 21\.1 s\./);
     expect([timings.milestones.T1?.atMs, timings.milestones.T8?.atMs]).toEqual([AT.killed - 10, AT.firstAck]);
     expect(timings.dominant?.phase).toBe('detection');

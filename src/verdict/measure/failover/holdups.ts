@@ -101,7 +101,7 @@ function holdupsIn({ facts, heals }: Pick<Analysis, 'facts' | 'heals'>, time: In
     facts.leaderKeys.some(({ op, holder, t }) => op === 'put' && holder === other && t >= log.t && t < log.t + cycleMs);
   const said = logs
     .flatMap((log) => readHoldup(log, facts) ?? [])
-    .filter(({ holdup, log }) => !isWonSoon(holdup.other, log) && !(holdup.other !== undefined && log.t > healMs));
+    .filter(({ holdup, log }) => !isWonSoon(holdup.other, log) && !(givesWay(holdup) && log.t > healMs));
   return facts.patroniNodes.flatMap((node): Holdup[] => {
     const own = said.filter(({ holdup }) => holdup.node === node);
     const states = facts.members.filter((member) => member.node === node);
@@ -122,6 +122,10 @@ function holdupsIn({ facts, heals }: Pick<Analysis, 'facts' | 'heals'>, time: In
     const [telling] = lastCycle.toReversed().sort((a, b) => a.rank - b.rank);
     return telling ? [telling.holdup] : [];
   });
+}
+
+function givesWay({ kind, other }: Holdup): boolean {
+  return other !== undefined || kind === 'not-healthiest';
 }
 
 /** A Patroni that starts or ends logs without answering, so only the middle of a silence tells. */

@@ -4,7 +4,7 @@ import { BRIEF_BELOW_MS, findReactionMs } from '../../../scenario/file/worst-cas
 import type { Analysis } from '../analysis.js';
 import { BEFORE_HEAL_MS } from '../drill/until-heal.js';
 import type { Facts } from '../events/facts.js';
-import { findCutOffMs, type Downtime } from './downtime.js';
+import { findCutOffMs } from './downtime.js';
 import { findLastHeal, type Heal } from '../events/heals.js';
 import { boundedOutage } from '../../model/predictions.js';
 import type { HealEnd, OutageEnd, OutageRecord } from './record.js';
@@ -14,7 +14,11 @@ import { durationOf, type Interval } from '../../../core/interval.js';
 const FOLLOW_UP_MS = 5000;
 
 /** Says why an outage did not end by itself; undefined if it did. `facts` are those of its route. */
-export function findOutageEnd(downtime: Downtime, facts: Facts, analysis: Analysis): OutageEnd | undefined {
+export function findOutageEnd(
+  downtime: { parts: readonly Interval[]; first: object | null },
+  facts: Facts,
+  analysis: Analysis,
+): OutageEnd | undefined {
   if (downtime.first !== null) return findHeal(downtime.parts, analysis, facts);
   const hasStopped = findCutOffMs(facts) < Infinity || facts.waits.some(({ isCutShort }) => isCutShort);
   return { kind: hasStopped ? 'cut-short' : 'never' };

@@ -6,7 +6,6 @@ const totals = (change: Partial<OutageTotals>): OutageTotals => ({
   count: 1,
   longestMs: 23_300,
   totalMs: 23_300,
-  downAtEnd: false,
   ...change,
 });
 
@@ -15,6 +14,6 @@ it.each([
   [totals({}), '', '23.3 s'],
   [totals({ count: 5, totalMs: 45_800 }), '', '23.3 s; 5 outages, 45.8 s in all'],
   [totals({ count: 5, totalMs: 45_800 }), 'seen', '23.3 s (seen); 5 outages, 45.8 s in all'],
-  [totals({ downAtEnd: true }), '', 'at least 23.3 s; still down when the load ended'],
-  [totals({ count: 2, totalMs: 30_000, isAtLeast: true }), '', 'at least 23.3 s; 2 outages, at least 30.0 s in all'],
-])('%j with "%s" is worded %s', (given, detail, words) => expect(formatOutages(given, detail)).toBe(words));
+  [totals({}), '', 'at least 23.3 s; still down when the load ended', 'never'],
+  [totals({ count: 2, totalMs: 30_000 }), '', 'at least 23.3 s; 2 outages, at least 30.0 s in all', 'healed'],
+])('%j with "%s" is worded %s', (given, detail, words, end?) => expect(formatOutages(given, end, detail)).toBe(words));

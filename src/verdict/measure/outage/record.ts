@@ -8,8 +8,8 @@ import type { Timer } from './timers.js';
 export interface OutageRecord extends Interval {
   /** The name of a route, a driver or a service. */
   sender: string;
-  /** `sessions`: some sessions of a route's pool, or a connection without a timeout, while others worked. */
-  kind: 'route' | 'sessions' | 'driver' | 'service';
+  /** `route`: its writes. `sessions`: some sessions of a route's pool, or a connection without a timeout, while others worked. */
+  kind: 'route' | 'reads' | 'sessions' | 'driver' | 'service';
   /** The outages that followed each other so closely that they count as one. */
   parts: readonly Interval[];
   /** The least and the most that their sum can have been. */
@@ -37,6 +37,13 @@ export interface OutageRecord extends Interval {
  */
 export type OutageEnd = { kind: 'never' | 'cut-short' } | HealEnd;
 
+export type EndKind = OutageEnd['kind'];
+
+/** Whether the requests had not come back when the run stopped watching. */
+export function isStillDown(end: string | undefined): boolean {
+  return end === 'never' || end === 'cut-short';
+}
+
 export interface HealEnd {
   kind: 'endless' | 'healed';
   healMs: number;
@@ -52,7 +59,7 @@ export interface OutageSummary extends Pick<OutageRecord, 'sender' | 'kind' | 'f
   /** `measuredMs`, and the part of each timer that this run happened not to use. */
   worstMs: number;
   unused: { of: string; ms: number }[];
-  end?: OutageEnd['kind'];
+  end?: EndKind;
 }
 
 /** Less than this is within the error of the measurement. */

@@ -2,7 +2,17 @@ import type { Analysis } from '../analysis.js';
 import { listClientRecords, recordLongestHang } from '../routes/client-records.js';
 import type { Timings } from '../results.js';
 import { findPartialOutage } from './hung-sessions.js';
-import { LEAST_UNUSED_MS, nameUnusedTimers, summarizeOutage, type OutageSummary } from './record.js';
+import {
+  LEAST_UNUSED_MS,
+  nameUnusedTimers,
+  recordWait,
+  summarizeOutage,
+  type OutageRecord,
+  type OutageSummary,
+} from './record.js';
+import { readOutageOf } from '../reads/read-outage.js';
+import { findOutageEnd } from './endless.js';
+import type { RouteOutages } from './route-records.js';
 
 /** How many outages of one sender run.json lists. Alternating routing causes thousands. */
 const MOST_LISTED = 20;
@@ -15,9 +25,17 @@ export function listOutageSummaries(analysis: Analysis): OutageSummary[] {
     ...analysis.routeOutages.map((route) => findPartialOutage('writer', route, analysis)?.record),
     ...analysis.clients.map((client) => recordLongestHang(client, analysis)).filter((record) => record?.end),
   ].flatMap((record) => (record ? [[record]] : []));
-  return [...ofRoutes, ...ofClients, ...ofSessions].flatMap((records) =>
-    records.slice(0, MOST_LISTED).map(summarizeOutage),
+  const ofReads = analysis.routeOutages.map((route) => listUnendedReads(route, analysis));
+  return [...ofRoutes, ...ofClients, ...ofSessions, ...ofReads].flatMap((records) =>
+    records.filter(({ end }, index) => index < MOST_LISTED || end).map(summarizeOutage),
   );
+}
+
+/** The record of a route's longest read outage, if that did not end by itself. */
+function listUnendedReads({ name, isOfLoad, facts }: RouteOutages, analysis: Analysis): OutageRecord[] {
+  const { main } = isOfLoad ? analysis.readOutage : readOutageOf(facts);
+  const end = main && findOutageEnd({ parts: [main], first: main.first }, facts, analysis);
+  return main && end ? [{ ...recordWait(name, main, [main.last.id]), kind: 'reads', end }] : [];
 }
 
 /** Returns the worst case of the load's route; undefined if the run has measured just that. */

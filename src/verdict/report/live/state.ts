@@ -83,7 +83,7 @@ export function initialLiveState(plan: LivePlan | string = ''): LiveState {
     config: null,
     lastAckMs: null,
     failedSinceAck: false,
-    outages: { count: 0, longestMs: 0, totalMs: 0, downAtEnd: false },
+    outages: { count: 0, longestMs: 0, totalMs: 0 },
     firstFaultMs: null,
     writePacingMs: 10,
     predictedOutage: null,

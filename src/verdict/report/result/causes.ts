@@ -11,6 +11,7 @@ import { label, onScreen } from './lines.js';
 import type { Room } from './room.js';
 import { listNodeQuotes } from '../limits.js';
 import type { Check } from '../../checks/result.js';
+import { findRouteEnd } from '../../explain/outage-end.js';
 
 /** Of a broken client's last lines. */
 const SHOWN_LINES = 3;
@@ -82,9 +83,9 @@ function hasLogs({ decisions }: RunResult): boolean {
 }
 
 /** Whether the failover went as it always does, and only missed a limit. */
-function hasUsualCourse({ check }: Cause, { checks, timings }: RunResult): boolean {
+function hasUsualCourse({ check }: Cause, result: RunResult): boolean {
   if (check === 'configuration' || check === 'lost-writes') return true;
-  return checks.find(({ name }) => name === check)?.excessMs !== undefined && !timings.isEndless;
+  return result.checks.find(({ name }) => name === check)?.excessMs !== undefined && findRouteEnd(result) !== 'endless';
 }
 
 function explain(cause: Cause, result: RunResult): string[] {
@@ -93,7 +94,7 @@ function explain(cause: Cause, result: RunResult): string[] {
   const found = checks.find(({ name }) => name === check);
   // A row tells what any other check found. Those of outages have only figures.
   const hasRow = writes.acknowledged > 0 && check !== 'write-outage' && check !== 'clients';
-  const isFigure = found?.excessMs !== undefined || result.timings.isEndless === true;
+  const isFigure = found?.excessMs !== undefined || findRouteEnd(result) === 'endless';
   const quotes = hasRow ? listNodeQuotes(result).filter((quote) => finding.includes(quote)) : [];
   // The finding has the cause of each driver.
   const services = check === 'clients' ? clients.filter(({ service }) => service) : [];

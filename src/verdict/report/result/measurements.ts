@@ -169,7 +169,7 @@ function measureReads(result: RunResult): Measurement | undefined {
   if (reads.succeeded === 0) return { ...row, text: 'none succeeded' };
   // Reads on the port for writes are down for as long as those.
   const isAsWrites = duration(timings.readOutageMs) === duration(timings.writeOutageMs);
-  return { ...row, text: isAsWrites ? 'down for as long as writes' : `down for ${formatReadOutage(timings)}` };
+  return { ...row, text: isAsWrites ? 'down for as long as writes' : `down for ${formatReadOutage(result)}` };
 }
 
 function measureLeader(result: RunResult): Measurement | undefined {

@@ -11,6 +11,7 @@ import {
   describeMeans,
   sawTooLittle,
 } from '../format.js';
+import { findRouteEnd } from '../../explain/outage-end.js';
 
 /** A value of the index with its note. */
 export interface Cell {
@@ -23,11 +24,12 @@ const UNKNOWN = '–';
 const INTERRUPTED: Cell = { value: 'unknown', note: 'interrupted', state: 'warn' };
 
 /** The write outages, worded as in the headline, with the longest one separate. */
-export function outageCell({ timings, interrupted }: RunResult): Cell {
+export function outageCell(result: RunResult): Cell {
+  const { timings, interrupted } = result;
   if (interrupted) return INTERRUPTED;
   const totals = timings.writeOutages;
   if (!totals) return { value: formatOutage(null), note: '', state: 'warn' };
-  const [value = '', ...more] = describeOutages(totals);
+  const [value = '', ...more] = describeOutages(totals, findRouteEnd(result));
   return { value, note: more.join('; '), state: '' };
 }
 

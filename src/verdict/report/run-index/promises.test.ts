@@ -15,6 +15,7 @@ it('open sessions that hung fail the promise about writes, although new ones wor
 });
 
 it('an outage that the heal ended is a lower bound', () => {
-  const writeOutages = { count: 1, longestMs: 34_000, totalMs: 34_000, downAtEnd: false, isAtLeast: true };
-  expect(findCell({ timings: { ...result.timings, writeOutages } })).toContain('≥ 34.0 s');
+  const writeOutages = { count: 1, longestMs: 34_000, totalMs: 34_000 };
+  const outages = [{ kind: 'route', sender: result.route?.name, end: 'healed' }];
+  expect(findCell({ outages, timings: { ...result.timings, writeOutages } })).toContain('≥ 34.0 s');
 });

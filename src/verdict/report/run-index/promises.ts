@@ -4,6 +4,7 @@ import { small, type Block, type Section, type Span } from '../document/model.js
 import { CHECK_MARK, describeMeans, formatCount, formatOutage, formatReadOutage } from '../format.js';
 import type { Row } from './run-index.js';
 import type { Check, CheckVerdict } from '../../checks/result.js';
+import { findRouteEnd } from '../../explain/outage-end.js';
 
 /** The tag of the four faults that assert every promise: failover time, read-only behaviour, one primary and rewind. */
 const CORE_TAG = 'core';
@@ -30,7 +31,7 @@ const COLUMNS: readonly PromiseColumn[] = [
     title: 'reads down',
     shortTitle: 'reads',
     pickChecks: (result) => pickNamed(result, 'read-outage'),
-    describe: ({ timings }) => formatReadOutage(timings),
+    describe: formatReadOutage,
   },
   {
     title: 'read-only',
@@ -101,7 +102,7 @@ function describeWriteOutage(result: RunResult): string {
   const hasFailed = (name: string): boolean => pickNamed(result, name)[0]?.verdict === 'fail';
   // The outage of new sessions would look like a figure within the limit.
   if (hasFailed('hung-sessions') && !hasFailed('write-outage')) return 'hung';
-  if (totals?.isAtLeast ?? totals?.downAtEnd) return `≥ ${formatOutage(totals.longestMs)}`;
+  if (totals && findRouteEnd(result)) return `≥ ${formatOutage(totals.longestMs)}`;
   return formatOutage(timings.worstCase?.outageMs ?? totals?.longestMs ?? null);
 }
 

@@ -3,8 +3,8 @@ import { count, duration, formatCount, formatVersions } from '../format.js';
 import { askToRepeat } from '../retracted.js';
 import { describeCampaigns } from '../trend/section.js';
 import type { Row, RunIndex } from './run-index.js';
-import { findRouteEnd } from '../lower-bounds.js';
 import { WORST_FIRST } from '../../checks/fold.js';
+import { findRouteEnd } from '../../explain/outage-end.js';
 
 /** "55 of 58 runs passed: 2 fail, 1 inconclusive.", followed by other important facts. */
 export function headlineOf(index: RunIndex): string {

@@ -5,6 +5,8 @@ import { shownFailovers } from './failovers.js';
 import { milestonesSeen } from './milestones-and-phases.js';
 import { describeFault } from '../../measure/describe-fault.js';
 import { longest, type Interval } from '../../../core/interval.js';
+import { findRouteEnd } from '../../explain/outage-end.js';
+import { isStillDown } from '../../measure/outage/record.js';
 
 /** A named instant on a time axis. */
 export interface Mark {
@@ -48,7 +50,7 @@ export function marksOf(result: RunResult): Mark[] {
     marks.push({ atMs, label: isHealed ? 'back after heal' : 'writes back', kind: 'write' });
   }
   const { writeOutage } = result.timings;
-  if (writeOutage && result.timings.writeOutages?.downAtEnd)
+  if (writeOutage && isStillDown(findRouteEnd(result)))
     marks.push({ atMs: writeOutage.toMs, label: 'writes still down', kind: 'fault' });
   const limitMs = result.limitsMs?.writeOutage ?? Infinity;
   if (writeOutage && writeOutage.fromMs + limitMs < writeOutage.toMs)

@@ -3,6 +3,8 @@ import type { RunResult } from '../../explain/run-result.js';
 import { formatCount, VERDICT_LABELS } from '../format.js';
 import { lostCell, outageCell, staleCell, type Cell } from '../run-index/cells.js';
 import type { FoundRun } from '../run-index/run-index.js';
+import { findRouteEnd } from '../../explain/outage-end.js';
+import { isStillDown } from '../../measure/outage/record.js';
 
 /** The runs of one Debian release. */
 export interface SuiteRuns {
@@ -77,7 +79,7 @@ export function changedFacts(one: RunResult, other: RunResult): FactName[] {
   const outages = [one, other].map(({ timings }) => timings.writeOutages);
   const longest = outages.map((totals) => totals?.longestMs ?? 0);
   const [shorter, longer] = [Math.min(...longest), Math.max(...longest)];
-  const cameBackInOne = outages[0]?.downAtEnd !== outages[1]?.downAtEnd;
+  const cameBackInOne = isStillDown(findRouteEnd(one)) !== isStillDown(findRouteEnd(other));
   const differs: Record<FactName, boolean> = {
     verdict: one.verdict !== other.verdict,
     'write outage': cameBackInOne || longer - shorter > Math.max(SAME_OUTAGE.ms, SAME_OUTAGE.share * longer),

@@ -10,8 +10,9 @@ import { renderMatrixText } from './terminal.js';
 
 const passed = exampleRun().result;
 const failed = failingRun().result;
-const down = (longestMs: number, downAtEnd = false): Partial<RunResult> => ({
-  timings: { ...passed.timings, writeOutages: { count: 1, longestMs, totalMs: longestMs, downAtEnd } },
+const down = (longestMs: number, isStillDown = false): Partial<RunResult> => ({
+  outages: isStillDown ? [{ kind: 'route', sender: passed.route?.name, end: 'never' }] : [],
+  timings: { ...passed.timings, writeOutages: { count: 1, longestMs, totalMs: longestMs } },
 });
 const run = (result: RunResult, changes: Partial<RunResult> = {}): FoundRun => ({
   path: `bookworm/${changes.scenario ?? result.scenario}/1`,

@@ -9,8 +9,8 @@ import type { Segment } from '../shape/segments.js';
 import { ticksOf } from '../shape/window.js';
 import { describeLane, ribbon, tickLabels, type Axis } from './lane.js';
 import { windowOver } from './routes.js';
-import { findClientEnd } from '../lower-bounds.js';
 import type { Interval } from '../../../core/interval.js';
+import { findClientEnd } from '../../explain/outage-end.js';
 
 /** Every client on one axis, for all the time that they were watched: outages, failed requests and lost writes. */
 export function clientsPicture(result: RunResult, events: readonly HistoryEvent[]): Markup {

@@ -6,8 +6,9 @@ import { laneRow } from '../html/parts.js';
 import type { Lane, Segment } from '../shape/segments.js';
 import { ticksOf } from '../shape/window.js';
 import { describeLane, ribbon, tickLabels, type Axis } from './lane.js';
-import { findRouteEnd, formatLength } from '../lower-bounds.js';
+import { formatLength } from '../lower-bounds.js';
 import type { Interval } from '../../../core/interval.js';
+import { findRouteEnd } from '../../explain/outage-end.js';
 
 /** The write outage of every route on one axis, the shortest first. Nothing where no route had one. */
 export function routesPicture(result: RunResult): Markup {

@@ -77,7 +77,7 @@ export function exampleResult(events: readonly HistoryEvent[]): RunResult {
       writeOutageMs: toMs - fromMs,
       writeOutage: { fromMs, toMs },
       writeOutagePredicted: { minMs: 18_600, maxMs: 25_600 },
-      writeOutages: { count: 1, longestMs: toMs - fromMs, totalMs: toMs - fromMs, downAtEnd: false },
+      writeOutages: { count: 1, longestMs: toMs - fromMs, totalMs: toMs - fromMs },
       readOutageMs: 0,
       readOutage: null,
       milestones: {
