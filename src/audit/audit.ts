@@ -37,6 +37,7 @@ import { DEFAULT_SUBJECT, verdictOf } from './findings/verdict.js';
 import { namesOfPlace } from '../targets/place.js';
 import { addForecast, sortByWarnings } from './plan/forecast.js';
 import { hasTag } from '../verdict/checks/index.js';
+import { hasFailedOnBusyMachine } from '../verdict/checks/turning-doubts.js';
 
 export interface AuditListener extends StageListener {
   /** What the files alone show. */
@@ -288,7 +289,7 @@ function needsSecondRun(
   // keepalived's priorities give the same answer each time. An election of the DCS may not.
   if (placement?.roles.some((one) => one.role === 'dcsLeader' && isMisplaced(one))) return true;
   // A failure of another check hides these from the run's verdict.
-  if (checks.some(({ failedOnBusyMachine }) => failedOnBusyMachine)) return true;
+  if (checks.some(hasFailedOnBusyMachine)) return true;
   const rejectsFix = (harm: Measure): boolean =>
     now
       .filter(({ kind, lastsUntilHeal }) => kind === harm.kind && !lastsUntilHeal)

@@ -14,6 +14,7 @@ import type { ClientOutcome } from '../../verdict/measure/routes/clients.js';
 import type { RoundPlan } from './schedule.js';
 import type { Check } from '../../verdict/checks/result.js';
 import { findClientEnd, findRouteEnd, findReadEnd } from '../../verdict/explain/outage-end.js';
+import { isExplainedByMachine } from '../../verdict/checks/turning-doubts.js';
 
 /** Why a round is left out whose outage has no end. Its other routes may have come back. */
 export const NO_END = 'the write outage did not end, or could not be measured';
@@ -64,7 +65,7 @@ function assessRun(result: RunResult, failure: ChaosError | null): Pick<Round, '
 function listLoadDoubts(checks: readonly Check[]): NonNullable<Round['doubts']> {
   const misses = listDoubtedFailures(checks);
   return checks
-    .filter((check) => isDoubt(check) && check.explainedByMachine)
+    .filter((check) => isDoubt(check) && isExplainedByMachine(check))
     .map(({ name, excessMs }) => {
       const miss = misses.find((one) => one.name === name);
       if (!miss) return { check: name };

@@ -6,6 +6,7 @@ import type { RunResult } from '../../verdict/explain/run-result.js';
 import { renderHtml, renderMarkdown } from '../../verdict/report/run-document.js';
 import { renderBriefSummary } from '../../verdict/report/summary.js';
 import { readStoredRun } from './stored-run.js';
+import { hasFailedOnBusyMachine } from '../../verdict/checks/turning-doubts.js';
 
 type Edit = (event: HistoryEvent) => HistoryEvent;
 
@@ -37,7 +38,7 @@ it.for([
   ['restart-without-downtime', '< 2s'],
 ] as const)('%s may have missed %s by the slower work of its failover or restart', ([name, limit]) => {
   const check = replayBusy(name, limit)[0].checks.find((one) => one.name === 'write-outage');
-  expect(check).toMatchObject({ verdict: 'inconclusive', failedOnBusyMachine: true });
+  expect(check && hasFailedOnBusyMachine(check)).toBe(true);
 });
 
 it('failsafe mode is no excuse while the replicas are down with the quorum', () => {

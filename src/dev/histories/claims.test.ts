@@ -9,6 +9,7 @@ import { formatReadOutage } from '../../verdict/report/format.js';
 import { scenarioSchema, type ScenarioInput } from '../../scenario/file/schema.js';
 import { tellRun } from '../../verdict/judge/testing/tell-run.js';
 import { readStoredRun } from './stored-run.js';
+import { analyse } from '../../verdict/checks/analyse.js';
 
 const HERE = new URL('.', import.meta.url);
 const RUNS = new Map(
@@ -18,19 +19,14 @@ const RUNS = new Map(
     .map((run) => [run.scenario.name, run]),
 );
 
+type Judged = RunResult & Pick<ReturnType<typeof analyse>, 'holdups'>;
 type Observer = (event: HistoryEvent) => boolean;
 
-function judged(
-  name: string,
-  without: Observer = () => false,
-  asked: Partial<ScenarioInput['expect']> = {},
-): RunResult {
+function judged(name: string, without: Observer = () => false, asked: Partial<ScenarioInput['expect']> = {}): Judged {
   const { scenario, events } = RUNS.get(name) ?? expect.fail();
   const changed = scenarioSchema.parse({ ...scenario, expect: { ...scenario.expect, ...asked } });
-  return judge(
-    changed,
-    events.filter((event) => !without(event)),
-  );
+  const kept = events.filter((event) => !without(event));
+  return { ...judge(changed, kept), holdups: analyse(changed, kept).holdups };
 }
 
 const isOfPatroni = (line: string): boolean => /\b(INFO|WARNING): \S|pg_rewind/.test(line);
@@ -49,8 +45,8 @@ const OBSERVERS = {
 } satisfies Record<string, Observer>;
 
 /** Each clause of the prose and each verdict, but for those that say unknown. Another observer may give other times. */
-function claimsOf(result: RunResult): string[] {
-  const { headline, details = '', timings, checks, rejoin, act, leader, holdups = [] } = result;
+function claimsOf(result: Judged): string[] {
+  const { headline, details = '', timings, checks, rejoin, act, leader, holdups } = result;
   // The rest of a heading only picks from the checks, which are compared as data.
   const clauses = [tellWrites(result)?.sentence ?? headline, details, timings.dominant?.sentence ?? '', act ?? '']
     .flatMap((text) =>

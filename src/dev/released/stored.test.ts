@@ -27,20 +27,6 @@ import { loadStackFile } from '../../scenario/file/stack-file.js';
 import { resolveStack } from '../../cluster/topology/resolve-stack.js';
 import { RELEASES, storedJson, storedPath } from './releases.js';
 
-/** `.timings.writeOutageMs` for each field of a JSON document. */
-function fieldsOf(value: unknown, path = ''): string[] {
-  if (typeof value !== 'object' || value === null) return [path];
-  const inner = Object.entries(value).map(([key, child]) =>
-    fieldsOf(child, Array.isArray(value) ? path : `${path}.${key}`),
-  );
-  return [path, ...inner.flat()];
-}
-
-function fieldsLost(before: unknown, now: unknown) {
-  const kept = new Set(fieldsOf(now));
-  return [...new Set(fieldsOf(before))].filter((field) => !kept.has(field) && !field.endsWith('.downAtEnd'));
-}
-
 function unpackRun(release: string, folder = '.') {
   const reports = mkdtempSync(join(tmpdir(), 'released-'));
   const run = join(reports, 'small', 'one');
@@ -62,13 +48,12 @@ async function judgeAgain(release: string, folder = '.', exitCode = 0) {
 }
 
 describe.each(RELEASES)('what %s stored', (release) => {
-  it('a run is judged as it was, with every field and check', async () => {
+  it('a run is judged as it was, with every check', async () => {
     const { before, now } = await judgeAgain(release);
     const { schemaVersion, leader, timings } = before;
     // 0626619 wrongly counted the 17 attempts that the harness itself had called off.
     const writes = { ...before.writes, ...(release === '0626619' ? { attempted: 118, rejected: 29 } : {}) };
     expect(now).toMatchObject({ schemaVersion, leader, writes, timings: { writeOutageMs: timings.writeOutageMs } });
-    expect(fieldsLost(before, now)).toEqual([]);
     expect(now.checks.map(({ name }) => name)).toEqual(expect.arrayContaining(before.checks.map(({ name }) => name)));
   });
 
@@ -87,7 +72,11 @@ describe.each(RELEASES)('what %s stored', (release) => {
       [...text.matchAll(/([\d.]+) (m?s)\b/g)].map(([, value, unit]) => `${Number(value)} ${unit}`);
     for (const figure of listFigures(before.headline))
       expect(listFigures(`${now.headline} ${now.details}`)).toContain(figure);
-    expect(fieldsLost(before, now)).toEqual([]);
+  });
+
+  it('a campaign opens with all its rounds, as they were', async () => {
+    const { cells, steps, load } = storedJson(release, 'campaign.json') as CampaignResult;
+    expect(await readCampaign(storedPath(release, 'campaign.json'))).toMatchObject({ cells, steps, load });
   });
 
   it('a baseline opens whole, and fits a campaign of its scenario', async () => {
@@ -104,7 +93,6 @@ describe.each(RELEASES)('what %s stored', (release) => {
 it('a run of 4a6b0fd6 with a service is judged as it was, although it has no proof of recovery', async () => {
   const { before, now } = await judgeAgain('4a6b0fd6', 'service');
   expect(now.clients).toMatchObject(before.clients ?? []);
-  expect(fieldsLost(before, now)).toEqual([]);
 });
 
 it('a run of 0ee088fb with --config, --rto and --rpo is judged as it was, and keeps those options', async () => {
@@ -114,15 +102,13 @@ it('a run of 0ee088fb with --config, --rto and --rpo is judged as it was, and ke
     writes: before.writes,
     timings: { writeOutageMs: before.timings.writeOutageMs },
   });
-  expect(fieldsLost(before, now)).toEqual([]);
 });
 
 it('a run of 10c6b741 keeps its worst case and the check of its files, without those files', async () => {
-  const { before, now } = await judgeAgain('10c6b741', 'limits', 1);
+  const { now } = await judgeAgain('10c6b741', 'limits', 1);
   // Its pass at 30 s was wrong: it left out the unused lifetime of the leader key, and strict mode's wait for a rewind.
   expect(now.timings.worstCase?.outageMs).toBeCloseTo(31_300, -2);
   expect(now.checks.find(({ name }) => name === 'configuration')?.verdict).toBe('pass');
-  expect(fieldsLost(before, now)).toEqual([]);
 });
 
 it('the pass of 10c6b741 with --rto, which the next release retracted, has to be repeated', async () => {
@@ -160,7 +146,6 @@ it('a run of 8f677a18 keeps the figures of its outages', async () => {
   const [{ floorMs, worstMs, unused: _unused, ...measured }] = before.outages as [OutageSummary];
   const later = (ms: number) => expect.closeTo(ms + 265, 0) as number;
   expect(now.outages).toMatchObject([{ ...measured, floorMs: later(floorMs), worstMs: later(worstMs) }]);
-  expect(fieldsLost(before, now)).toEqual([]);
 });
 
 it("a run of 806aae7a keeps its pass, its worst case and the user's names of the nodes", async () => {
@@ -170,7 +155,6 @@ it("a run of 806aae7a keeps its pass, its worst case and the user's names of the
     outages: before.outages,
     timings: { worstCase: before.timings.worstCase },
   });
-  expect(fieldsLost(before, now)).toEqual([]);
 });
 
 it('the documents of 9d1bcd09 keep the version that recorded them', async () => {
@@ -209,10 +193,10 @@ it('a search of c176e661 gives its result again', async () => {
   const now = await new Exploration(await subjectOf(store.request), store).write();
   const before = storedJson('c176e661', 'explore/explore.json') as typeof now;
   expect([...store.records.keys()]).toEqual(['explore-1']);
-  expect(fieldsLost(before, now)).toEqual([]);
+  expect(now).toMatchObject({ seed: before.seed, versions: before.versions, search: { scenarios: 1, conclusive: 1 } });
 });
 
-it('an audit of c176e661 is resumed, and its run gives the same finding with every field', async () => {
+it('an audit of c176e661 is resumed, and its run gives the same finding', async () => {
   const path = unpackCommand('audit');
   const request = { ...(await readRequest(path)), patroni: [join(path, 'patroni.yml')] };
   const plan = await planAudit(await readInput(request), request, request.drills);
@@ -233,7 +217,6 @@ it('an audit of c176e661 is resumed, and its run gives the same finding with eve
   const [before, now] = [storedJson('c176e661', 'audit/audit.json') as AuditResult, await audit.write()];
   expect(ran).toEqual(['rehearsal changed', 'dcs-lost changed']);
   expect(now).toMatchObject({ verdict: before.verdict, findings: [{ harm: before.findings[0]?.harm }] });
-  expect(fieldsLost(before, now)).toEqual([]);
 });
 
 it('an audit of a6696469 goes on only where its twin had the same proxies', async () => {

@@ -12,10 +12,7 @@ import type { Check } from './result.js';
 import type { Subject } from '../model/limit.js';
 
 /** What a check found. Its `doubts` are those that only the check can know of; doubts.ts adds the others. */
-export interface Finding extends Omit<
-  Check,
-  'name' | 'found' | 'isNote' | 'explainedByMachine' | 'failedOnBusyMachine'
-> {
+export interface Finding extends Omit<Check, 'name' | 'found' | 'isNote'> {
   /** It failed by too little harm, which may still have come in a run that was cut short. */
   isShortfall?: boolean;
   /** It failed only since something came late. No other failure can be a note in an application's test. */

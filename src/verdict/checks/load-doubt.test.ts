@@ -223,7 +223,7 @@ it('fails a run that had proven its harm when the machine broke it off', () => {
 it('blames a pause in the writes on the machine if no core was idle, not on the measurement', () => {
   const { checks } = judge(STEADY_SCENARIO, steady(paused).machine({ from: 14_000, to: 16_000 }).events());
   expect(checks[0]).toMatchObject({
-    explainedByMachine: true,
+    doubts: [{ kind: 'load' }],
     reason: expect.stringMatching(/waited for a core/) as string,
   });
   expect(checks.at(-1)?.reason).toBe('the machine was busy for a moment, which may explain write-outage');

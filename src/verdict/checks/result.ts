@@ -38,12 +38,8 @@ export interface Check {
   doubts?: Doubt[];
   /** For a check that is about several kinds of harm: those that have failed it. */
   harms?: HarmKind[];
-  /** The machine could not keep up, which may explain the failure; the verdict is therefore inconclusive. */
-  explainedByMachine?: true;
   /** It is inconclusive, but its doubt can turn no result, so the verdict of the run does not depend on it. */
   isNote?: true;
-  /** It would be a fail, but for the machine. */
-  failedOnBusyMachine?: true;
   /** It would be a fail, but this known hazard explains it, and the scenario has `knownHazards: pass`. */
   hazard?: string;
   /** The message of the exception that the check has thrown. */

@@ -4,8 +4,9 @@ import { inconclusive, pass, type CheckDefinition, type Finding } from './check.
 import { isDispensable, listDoubts } from './doubts.js';
 import { quoteErrors } from '../measure/rejoin/quote-errors.js';
 import type { Check, Doubt } from './result.js';
-import { canTurn, decide, type Decision } from './verdict.js';
+import { decide, type Decision } from './verdict.js';
 import { sentence } from '../../core/words.js';
+import { canTurn } from './turning-doubts.js';
 
 /** Asks a check what it found, attaches the doubts, and decides. A check that crashes says so. */
 export function runCheck(definition: CheckDefinition, analysis: Analysis, others: readonly Check[] = []): Check | null {
@@ -61,12 +62,7 @@ function describeDecision(decision: Decision, finding: Finding, doubts: Doubt[])
   };
   if (decision === 'note')
     return { ...undecided, reason: `a note, on which the verdict does not depend: ${reason}`, isNote: true };
-  const isOfLoad = ({ kind }: Doubt): boolean => kind === 'load';
-  return {
-    ...undecided,
-    ...(turning.some(isOfLoad) && { explainedByMachine: true }),
-    ...(finding.verdict === 'fail' && turning.every(isOfLoad) && { failedOnBusyMachine: true }),
-  };
+  return undecided;
 }
 
 function describeDoubt({ verdict, reason = '' }: Finding, doubt: Doubt | undefined): string {

@@ -16,6 +16,7 @@ import type { RunResult } from '../explain/run-result.js';
 import { causeOf, decide, listDoubtedFailures, listStandingFailures, mergeVerdicts } from './verdict.js';
 import { tellRun } from '../judge/testing/tell-run.js';
 import type { Check, CheckVerdict } from './result.js';
+import { hasFailedOnBusyMachine } from './turning-doubts.js';
 
 const check = (name: string, verdict: CheckVerdict, reason?: string): Check => ({
   name,
@@ -200,8 +201,8 @@ describe('beside busy neighbours', () => {
     const { expected, measured } = quiet ?? {};
     expect(writeOutage(found(never.machine(busy)))?.verdict).toBe('fail');
     const check = writeOutage(found(never.stall({ from: AT.up, to: AT.drain })));
-    expect(check).toMatchObject({ verdict: 'inconclusive', expected, measured, explainedByMachine: true });
-    expect(check?.failedOnBusyMachine).toBe(true);
+    expect(check).toMatchObject({ verdict: 'inconclusive', expected, measured });
+    expect(check && hasFailedOnBusyMachine(check)).toBe(true);
     expect(check?.reason).toMatch(/^the machine could not keep up: .*; found: Writes never came back\.$/);
     expect(check?.evidence).toHaveLength(1);
   });

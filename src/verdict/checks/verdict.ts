@@ -6,6 +6,7 @@ import type { Analysis } from '../measure/analysis.js';
 import { findDefinition, hasTag } from './index.js';
 import { sentence } from '../../core/words.js';
 import { foldVerdicts } from './fold.js';
+import { canTurn } from './turning-doubts.js';
 
 /** A note is an inconclusive check that the run can do without. */
 export type Decision = CheckVerdict | 'note';
@@ -15,10 +16,6 @@ export function decide(finding: Finding, doubts: readonly Doubt[], isDispensable
   const isOpen = finding.verdict === 'inconclusive' || doubts.some((doubt) => canTurn(doubt, finding));
   if (!isOpen) return finding.verdict;
   return isDispensable ? 'note' : 'inconclusive';
-}
-
-export function canTurn({ explainsMs = Infinity }: Doubt, { excessMs = 0 }: Finding): boolean {
-  return explainsMs >= excessMs;
 }
 
 /**

@@ -1,4 +1,5 @@
 import type { Check, Verdict } from '../checks/result.js';
+import { hasFailedOnBusyMachine } from '../checks/turning-doubts.js';
 
 interface Judged {
   verdict: Verdict;
@@ -15,7 +16,7 @@ export function outcomeOf({ verdict, checks }: Judged, { fails }: { fails: reado
   if (verdict === 'pass') return 'passed';
   const own = checks.filter(({ name }) => fails.includes(name));
   if (own.some((check) => check.verdict === 'fail')) return 'reproduced';
-  return own.some(({ failedOnBusyMachine }) => failedOnBusyMachine) ? 'onBusyMachine' : 'unclear';
+  return own.some(hasFailedOnBusyMachine) ? 'onBusyMachine' : 'unclear';
 }
 
 /** Whether a run failed, in a check that the scenario's bug turns red if it names one; null: it could not tell. */

@@ -6,6 +6,7 @@ import { causeOf, listStandingFailures } from '../checks/verdict.js';
 import { findLongestDowntime, isCutShort } from '../measure/outage/downtime.js';
 import { longestHangOf, neverAnsweredOf, type Hang } from '../measure/drill/hang.js';
 import { findLastingReadOutage, outageUntilHeal } from '../measure/drill/until-heal.js';
+import { isExplainedByMachine } from '../checks/turning-doubts.js';
 
 /** What the checks of `expect.drill` have measured, for the page of an audit or a game day. */
 export interface DrillSummary {
@@ -34,9 +35,7 @@ export function drillSummaryIn(analysis: Analysis, checks: readonly Check[]): { 
   if (!scenario.expect.drill) return {};
   const brokenOff = causeOf('pass', [], facts.aborted);
   const standing = listStandingFailures(analysis, checks);
-  const failed = checks.filter(
-    ({ verdict, found, explainedByMachine }) => (found?.verdict ?? verdict) === 'fail' && !explainedByMachine,
-  );
+  const failed = checks.filter((check) => (check.found ?? check).verdict === 'fail' && !isExplainedByMachine(check));
   const excused = facts.aborted ? failed.filter((check) => !standing.includes(check)) : [];
   const [downtime, reads] = [findLongestDowntime(analysis), findLastingReadOutage(analysis)];
   const isUnended = isCutShort(analysis) ? downtime?.first === null : analysis.outage.neverEnded;

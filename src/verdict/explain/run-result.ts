@@ -16,7 +16,6 @@ import type { NodeError } from '../measure/rejoin/node-errors.js';
 import type { BrokenLink } from './cause/broken-links.js';
 import type { Decisions } from './decisions/decisions.js';
 import type { Cause } from './explain-cause.js';
-import type { Holdup } from '../measure/failover/holdups.js';
 import type { DrillSummary } from './drill-summary.js';
 import type { HungPool } from '../measure/outage/hung-sessions.js';
 import type { Unanswered } from '../measure/outage/unanswered.js';
@@ -120,8 +119,6 @@ export interface RunResult extends PackagesOfRun, VersionStamp {
   decisions?: Decisions;
   /** What to do about the cause of a failed run. Absent where no rule or hazard has an answer. */
   remedy?: string;
-  /** What kept each node from leading in the worst outage. Absent after a failover that took its usual course. */
-  holdups?: Holdup[];
   /** What the nodes logged that do not stream at the end, or did not become the primary. */
   nodeErrors?: NodeError[];
   knownBugs: BugOfRun[];

@@ -144,7 +144,6 @@ export function judge(written: Scenario, events: readonly HistoryEvent[], harnes
     ...detectAttach(scenario),
     ...attempt('hungSessions', () => analysis.hungPools.length > 0 && { hungSessions: [...analysis.hungPools] }),
     ...attempt('unanswered', () => analysis.unanswered && { unanswered: analysis.unanswered }),
-    ...attempt('holdups', () => analysis.holdups.length > 0 && { holdups: [...analysis.holdups] }),
     ...attempt('nodeErrors', () => analysis.nodeErrors.length > 0 && { nodeErrors: [...analysis.nodeErrors] }),
     ...(decisions && { decisions }),
     knownBugs,

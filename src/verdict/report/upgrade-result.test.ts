@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { storedJson } from '../../dev/released/releases.js';
 import { upgradeResult, type StoredResult } from './upgrade-result.js';
+import { hasFailedOnBusyMachine, isExplainedByMachine } from '../checks/turning-doubts.js';
 
 const first = storedJson('0626619', 'run.json') as StoredResult;
 const last = storedJson('806aae7a', 'limits/run.json') as StoredResult;
@@ -44,6 +45,16 @@ it('lists a failover only if the leader has changed', () => {
 it("moves the outage from the headline of a user's test to the details", () => {
   const result = upgradeResult({ ...first, isApplicationTest: true });
   expect([result.headline, result.details]).toEqual([expect.stringMatching(/^The test/), first.headline]);
+});
+
+it.each([
+  [{}, [false, false]],
+  [{ explainedByMachine: true }, [true, false]],
+  [{ explainedByMachine: true, failedOnBusyMachine: true }, [true, true]],
+] as const)('a check with %j and no doubts keeps its meaning', (flags, expected) => {
+  const stored = { name: 'write-outage', verdict: 'inconclusive', expected: '', measured: '', ...flags } as const;
+  const { checks } = upgradeResult({ ...first, checks: [{ ...stored, evidence: [] }] });
+  expect([checks.some(isExplainedByMachine), checks.some(hasFailedOnBusyMachine)]).toEqual(expected);
 });
 
 it.each([first, last, { ...first, isApplicationTest: true as const }])('changes nothing the second time', (stored) => {

@@ -8,16 +8,21 @@ import type { RunResult } from '../explain/run-result.js';
 import type { Failover, OutageTotals, Timings } from '../measure/results.js';
 import { findLoadRoute } from '../explain/outage-end.js';
 import { recordWait, summarizeOutage, type EndKind, type OutageSummary } from '../measure/outage/record.js';
+import { isExplainedByMachine } from '../checks/turning-doubts.js';
+import type { Check } from '../checks/result.js';
 
 type Lacking<T, Keys extends keyof T> = Omit<T, Keys> & Partial<Pick<T, Keys>>;
 
 type AddedLater = 'act' | 'tags' | 'broke' | 'hazard' | 'conditions' | 'knownBugs' | 'failovers' | 'outages';
 
 /** A run.json of any release. */
-export type StoredResult = Lacking<Omit<RunResult, 'timings' | 'decisions'>, AddedLater> & {
+export type StoredResult = Lacking<Omit<RunResult, 'timings' | 'decisions' | 'checks'>, AddedLater> & {
+  checks: StoredCheck[];
   timings: StoredTimings;
   decisions?: Omit<Decisions, 'excerpt'> & { excerpt?: Lacking<Excerpt, 'lines'> };
 };
+
+type StoredCheck = Check & { explainedByMachine?: true; failedOnBusyMachine?: true };
 
 type StoredTimings = Lacking<Timings, 'writeOutages'> & {
   otherWriteOutages?: Interval[];
@@ -40,6 +45,7 @@ export function upgradeResult({ decisions, ...stored }: StoredResult): RunResult
     knownBugs: [],
     ...stored,
     faults,
+    checks: stored.checks.map(upgradeCheck),
     broke: stored.broke ?? findBrokenPart(faults),
     timings: upgradeTimings(stored.timings),
     outages: upgradeOutages(stored),
@@ -96,6 +102,13 @@ function listMainFailover({ leader, timings }: Pick<StoredResult, 'leader' | 'ti
     ...(writeOutageBetween && { writeOutageBetween }),
   };
   return [{ ...leaders, ...outage, milestones, phases, dominant }];
+}
+
+/** Before checks had doubts, two flags said that the machine's load had left one undecided. */
+function upgradeCheck({ explainedByMachine, failedOnBusyMachine, ...check }: StoredCheck): Check {
+  if (!explainedByMachine || isExplainedByMachine(check)) return check;
+  const doubts = [...(check.doubts ?? []), { kind: 'load' as const, reason: check.reason ?? '' }];
+  return { ...(failedOnBusyMachine && { found: { verdict: 'fail' } }), ...check, doubts };
 }
 
 /** The excerpt once had its quotes only by node. */

@@ -27,7 +27,14 @@ it('adds runs of the same version, and keeps the commit that reproduced the bug 
 });
 
 it('does not count a failure on a busy machine as the bug if its repeats passed', () => {
-  const checks = [{ name: 'convergence', verdict: 'inconclusive', failedOnBusyMachine: true } as Check];
+  const checks = [
+    {
+      name: 'convergence',
+      verdict: 'inconclusive',
+      found: { verdict: 'fail' },
+      doubts: [{ kind: 'load' as const, reason: 'busy' }],
+    } as Check,
+  ];
   expect(classifyRound('pass', { verdict: 'inconclusive', checks }, bug)).toBe('unclear');
   expect(classifyRound('inconclusive', { verdict: 'inconclusive', checks }, bug)).toBe('onBusyMachine');
 });

@@ -3,6 +3,7 @@ import { couldNotKeepUp, describeUnknown, type MachineHealth } from '../../measu
 import { defineCheck, inconclusive, pass } from '../check.js';
 import { formatList } from '../../../core/words.js';
 import { firstIds } from '../../measure/events/first-ids.js';
+import { isExplainedByMachine } from '../turning-doubts.js';
 
 const EXPECTED = 'CPU and disk to spare, or no failed check that a busy machine may explain';
 
@@ -18,7 +19,7 @@ export const machine = defineCheck({
     // Nothing was measured: an older history, or a kernel that reports nothing. Then no failure is excused either.
     if (!health.measured) return null;
     const measured = describePressure(health);
-    const doubtful = others.filter(({ explainedByMachine }) => explainedByMachine).map(({ name }) => name);
+    const doubtful = others.filter(isExplainedByMachine).map(({ name }) => name);
     const evidence = firstIds(health.doubtfulSpells.flatMap(({ events }) => events.map((id) => ({ id }))));
     if (doubtful.length === 0) return pass(EXPECTED, measured, evidence);
     const reason = `${couldNotKeepUp(health)}, which may explain ${formatList(doubtful)}`;

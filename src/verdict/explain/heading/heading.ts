@@ -8,6 +8,7 @@ import { firstLine } from '../../../core/errors.js';
 import { describeSplitBrain, hasLoss, LOSS } from './harms.js';
 import { tellClient, tellWrites } from './tell-outage.js';
 import { describeFailure } from './failures.js';
+import { isExplainedByMachine } from '../../checks/turning-doubts.js';
 
 export interface Headline {
   text: string;
@@ -79,8 +80,7 @@ function describeLeftOut({ verdict, accepted = [] }: RunResult): string | false 
 function describeDoubt({ verdict, checks, questions = [], harness }: RunResult): string | false {
   if (verdict !== 'inconclusive') return false;
   const isLoadUnknown = harness.machine?.unknownMs !== undefined && harness.machine.spells.length === 0;
-  if (!isLoadUnknown && checks.some(({ explainedByMachine }) => explainedByMachine))
-    return 'The machine was too busy for a verdict.';
+  if (!isLoadUnknown && checks.some(isExplainedByMachine)) return 'The machine was too busy for a verdict.';
   if (questions.length === 0) return 'This run cannot give a verdict.';
   return `The verdict depends on your answer${questions.length > 1 ? 's' : ''} below.`;
 }

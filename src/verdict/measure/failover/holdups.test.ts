@@ -6,6 +6,7 @@ import type { RunResult } from '../../explain/run-result.js';
 import { AT, leaderKill, scenario } from '../../judge/testing/cases.js';
 import { history, type HistoryBuilder } from '../../judge/testing/history.js';
 import { tellRun } from '../../judge/testing/tell-run.js';
+import { analyse } from '../../checks/analyse.js';
 
 const END = 60_000;
 const NOT_HEALTHIEST = 'INFO: following a different leader because i am not the healthiest node';
@@ -35,7 +36,7 @@ function saying(builder: HistoryBuilder, nodes: string[], lines: string[], ms = 
 
 const judged = (builder: HistoryBuilder): RunResult => judge(scenario(), builder.events());
 const kindsOf = (builder: HistoryBuilder): string[] =>
-  (judged(builder).holdups ?? []).map(({ node, kind }) => `${node} ${kind}`);
+  analyse(scenario(), builder.events()).holdups.map(({ node, kind }) => `${node} ${kind}`);
 
 describe('where no node takes over', () => {
   it.each([

@@ -12,6 +12,7 @@ import type { Room } from './room.js';
 import { listNodeQuotes } from '../limits.js';
 import type { Check } from '../../checks/result.js';
 import { findRouteEnd } from '../../explain/outage-end.js';
+import { isExplainedByMachine } from '../../checks/turning-doubts.js';
 
 /** Of a broken client's last lines. */
 const SHOWN_LINES = 3;
@@ -30,7 +31,7 @@ export function listDoubtRows(result: RunResult): Row[] {
   const reason = check.found?.verdict === 'fail' ? check.doubts?.[0]?.reason : check.reason;
   const wasAborted = checks.some(({ doubts = [] }) => doubts.some(({ kind }) => kind === 'abort'));
   const hasFix = causes?.some(({ fixes }) => fixes) ? ' Make the fix below only if that run fails too.' : '';
-  const isOfMachine = checks.some(({ explainedByMachine }) => explainedByMachine);
+  const isOfMachine = checks.some(isExplainedByMachine);
   return [
     label('Reason', reason === undefined || wasAborted ? result.cause : sentence(reason)),
     label('Next', isOfMachine && `Run it again on an idle machine.${hasFix}`),

@@ -1,0 +1,69 @@
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import { expect, it, onTestFinished } from 'vitest';
+import { readHistory } from '../../history/read.js';
+import { loadScenarioFile } from '../../scenario/file/load.js';
+import { loadStackFile } from '../../scenario/file/stack-file.js';
+import { judge } from '../../verdict/judge/judge.js';
+import { parseResult } from '../../verdict/report/run-index/parse.js';
+import { RELEASES, storedJson, storedPath } from './releases.js';
+
+/** The stored files with that name, as a release and a path in its folder. */
+function findStored(name: string): [release: string, file: string][] {
+  return RELEASES.flatMap((release) =>
+    readdirSync(storedPath(release, ''), { recursive: true, encoding: 'utf8' })
+      .filter((file) => file.split('/').at(-1) === name)
+      .map((file): [string, string] => [release, file]),
+  );
+}
+
+function openResult(release: string, file: string) {
+  const parsed = parseResult(readFileSync(storedPath(release, file), 'utf8'));
+  return 'result' in parsed ? parsed.result : expect.fail(parsed.why);
+}
+
+async function openHistory(release: string, file: string) {
+  const folder = mkdtempSync(join(tmpdir(), 'released-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const text = gunzipSync(readFileSync(storedPath(release, file))).toString();
+  writeFileSync(join(folder, 'history.ndjson'), text);
+  return { text, events: await readHistory(join(folder, 'history.ndjson')) };
+}
+
+it.each(findStored('run.json'))('the result %s/%s keeps every value', (release, file) => {
+  expect(openResult(release, file)).toMatchObject(storedJson(release, file) as object);
+});
+
+it.each(findStored('history.ndjson.gz'))('the history %s/%s keeps every event', async (release, file) => {
+  const { text, events } = await openHistory(release, file);
+  const lines = text.trim().split('\n');
+  expect(events).toMatchObject(lines.map((line): unknown => JSON.parse(line)));
+});
+
+// Their schemas refuse any key that they do not know, so a file that opens has lost none.
+it.each(findStored('scenario.yaml'))('the scenario %s/%s opens', async (release, file) => {
+  const { scenario } = await loadScenarioFile(storedPath(release, file), { hasRun: true });
+  expect(scenario.steps).not.toEqual([]);
+});
+
+it.each(findStored('stack.yaml'))('the stack %s/%s opens with all its differences', async (release, file) => {
+  const written = readFileSync(storedPath(release, file), 'utf8').match(/\bwhy: /g) ?? [];
+  const { changes = [] } = await loadStackFile(storedPath(release, file));
+  expect(changes).toHaveLength(written.length);
+});
+
+it.each(RELEASES)('what the upgrade adds to the result of %s is what its history shows', async (release) => {
+  const { scenario } = await loadScenarioFile(storedPath(release, 'scenario.yaml'), { hasRun: true });
+  const { broke, failovers, timings } = judge(scenario, (await openHistory(release, 'history.ndjson.gz')).events);
+  expect(openResult(release, 'run.json')).toMatchObject({
+    broke,
+    timings: { writeOutages: timings.writeOutages },
+    failovers: failovers.map(({ leaderBefore, leaderAfter, writeOutage }) => ({
+      leaderBefore,
+      leaderAfter,
+      writeOutage,
+    })),
+  });
+});
