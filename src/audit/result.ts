@@ -105,8 +105,8 @@ export interface TriedFix {
 export interface Remark {
   /** The warning's name. */
   rule: string;
-  /** What is wrong, in one line. Results of earlier releases have none. */
-  title?: string | undefined;
+  /** What is wrong, in one line. */
+  title: string;
   severity: Severity;
   /** The reason with which the user has accepted it. */
   accepted?: string | undefined;

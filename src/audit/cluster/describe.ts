@@ -34,7 +34,7 @@ interface ClusterEntry {
 export interface ClusterPicture {
   hosts: ClusterHost[];
   entries: ClusterEntry[];
-  /** The hops of a write. Results of earlier releases have none. */
+  /** The hops of a write. Absent in the result of `drill`. */
   way?: Hop[];
   assumptions: string[];
 }

@@ -19,7 +19,6 @@ import {
   qualify,
   quoteRun,
   sentence,
-  titleOf,
 } from './words.js';
 
 /** The terminal's short form. It names no change, since a change is never shown without its preconditions and cost. */
@@ -95,7 +94,7 @@ function itemsOf(result: AuditResult): Item[] {
   const accepted = warnings.filter((one) => one.accepted !== undefined).map(({ rule }) => rule);
   const ofWarning = (warning: Remark): Item => ({
     group: `In the ${lacksSource(result) ? 'defaults' : 'files'}: ${isDecisive(warning, result) ? 'misses an objective' : SEVERITY_TITLES[warning.severity]}`,
-    title: titleOf(warning),
+    title: warning.title,
     detail: sentence(warning.text),
     tags: [
       warning.at ?? [],
@@ -131,7 +130,7 @@ function ofFinding(finding: Finding): Item {
   ];
   return {
     group: 'Shown by the drills',
-    title: cause ? titleOf(cause) : harm.when,
+    title: cause ? cause.title : harm.when,
     measured: qualify(`${harm.drill}: ${harm.text}`, harm),
     detail: cause ? undefined : (advice ?? (harm.unit === 'times' ? quoteRun(finding) : undefined)),
     tags: tags.filter((tag) => typeof tag === 'string'),

@@ -35,7 +35,6 @@ import {
   qualify,
   describeWorst,
   isDecisive,
-  titleOf,
   linkToRun,
   objectiveCards,
   remedyRows,
@@ -183,7 +182,7 @@ function warningSection(result: AuditResult): Section {
 
 function warningItem(warning: Remark): Block {
   return [
-    { text: [strong(`${titleOf(warning)}.`), ' ', { text: warning.rule, style: 'code' }] },
+    { text: [strong(`${warning.title}.`), ' ', { text: warning.rule, style: 'code' }] },
     { rows: [['Found', coded(describeCause(warning))], ...codedRows(remedyRows(warning))] },
   ];
 }

@@ -83,11 +83,6 @@ function describeStatus({ status, whyNotTried, breaks }: TriedFix): string {
   return whyNotTried === undefined ? STATUS[status] : `${STATUS[status]}: ${whyNotTried}`;
 }
 
-/** Results of earlier releases have no titles. */
-export function titleOf({ title, rule }: Remark): string {
-  return title ?? rule;
-}
-
 /** Whether applications would have reached a second primary; empty where that is not known. */
 function describeRouted({ routed, value }: Measure): string {
   if (routed === undefined) return '';

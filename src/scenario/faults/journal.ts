@@ -11,8 +11,9 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { stateDirectory } from '../../core/paths.js';
-import { type NodeRef, isOnEngine } from '../../infra/remote/remote.js';
+import { isOnEngine } from '../../infra/remote/remote.js';
 import type { StoredUndo } from './undo/define-undo.js';
+import { upgradeJournal } from './upgrade-journal.js';
 
 interface Opened {
   open: number;
@@ -26,10 +27,13 @@ interface Up {
   /** For helper containers. */
   toolsImage?: string | undefined;
 }
+interface Tools {
+  toolsImage: string;
+}
 interface On {
   engine: string;
 }
-type Entry = Opened | Closed | Up | On;
+export type Entry = Opened | Closed | Up | Tools | On;
 
 /**
  * The injections that are not yet undone, written to disk before the cluster is touched. One file a run, outside the
@@ -125,13 +129,13 @@ export function openEntries(engine?: string): StoredJournal[] {
       if (engine !== undefined && (isElsewhere || isOfHosts)) return [];
       const isUp = entries.some((entry) => 'up' in entry);
       const runId = name.slice(0, -'.ndjson'.length);
-      const toolsImage = toolsImageOf(entries);
+      const toolsImage = entries.find((entry): entry is Up | Tools => 'toolsImage' in entry)?.toolsImage;
       return [{ runId, records: recordsOf(text), isUp, toolsImage, ...(isOfHosts && { isOfHosts }) }];
     });
 }
 
 function isOnHost(entry: Entry): boolean {
-  return 'record' in entry && !isOnEngine(withRef(entry.record).ref);
+  return 'record' in entry && !isOnEngine(entry.record.ref);
 }
 
 /** Returns null if another process has just removed the file: its run has nothing left to undo. */
@@ -164,28 +168,14 @@ export function closeMarked(mark: string): void {
 export function recordsOf(text: string): StoredUndo[] {
   const open = new Map<number, StoredUndo>();
   for (const entry of entriesOf(text)) {
-    if ('open' in entry) open.set(entry.open, withRef(entry.record));
+    if ('open' in entry) open.set(entry.open, entry.record);
     else if ('close' in entry) open.delete(entry.close);
   }
   return [...open.values()].reverse();
 }
 
-/** Earlier versions name a container by `containerId`, also in `members`. That of a whole project is empty. */
-function withRef<T extends object>(stored: T): T {
-  const { containerId: id, ...rest } = stored as { containerId?: string; project?: string; members?: object[] };
-  if (id === undefined) return stored;
-  const ref: NodeRef = id === '' ? { via: 'none', id: rest.project ?? '' } : { via: 'docker', id };
-  return { ...rest, ref, ...(rest.members && { members: rest.members.map(withRef) }) } as T;
-}
-
-/** Earlier versions have it in each record that needs it. */
-function toolsImageOf(entries: readonly Entry[]): string | undefined {
-  const holders: object[] = entries.map((entry) => ('record' in entry ? entry.record : entry));
-  return holders.find((one): one is Up => 'toolsImage' in one)?.toolsImage;
-}
-
 function entriesOf(text: string): Entry[] {
-  return text.split('\n').flatMap((line) => parse(line) ?? []);
+  return upgradeJournal(text.split('\n').flatMap((line) => parse(line) ?? []));
 }
 
 function parse(line: string): Entry | null {
