@@ -19,6 +19,6 @@ expect:
   writeOutage: none
   lostWrites: 0
   timeline: same
-  # Only the probes that connect to each node directly may meet two primaries.
-  staleWrites: '>= 0'
+  # The direct probes of the promoted node count only if Patroni demotes it late.
+  staleWrites: 0
   routedStaleWrites: 0

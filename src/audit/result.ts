@@ -38,6 +38,8 @@ export interface Measure {
   isHealed?: true;
   /** Of `misroutes` that came only before a proxy's first checks, and for no longer than an outage may last. */
   isAtProxyStart?: true;
+  /** Of a `loss`, as a clause: the direct writes that are missing. `value` does not count them. */
+  erased?: string;
   /** Of an `outage` whose end the run did not see. */
   unended?: DrillSummary['unended'];
   /** The user's service that had not recovered when the run ended. */

@@ -8,6 +8,7 @@ import { formatCount } from '../../verdict/report/format.js';
 import type { HarmKind } from '../../verdict/hazards/harms.js';
 import type { Measure } from '../result.js';
 import { describeClient } from '../../verdict/measure/routes/clients.js';
+import { describeErased } from '../../verdict/measure/writes/erased-writes.js';
 import { quoteLastErrors, staysDown } from '../../verdict/measure/routes/services.js';
 import { findDefinition } from '../../verdict/checks/index.js';
 
@@ -44,7 +45,9 @@ export function splitBrain({ splitBrain: { staleWrites, routedStaleWrites, unit 
 
 export function loss({ writes, clients = [], splitBrain: { routedStaleWrites } }: RunResult): Reading {
   const lost = clients.reduce((sum, client) => sum + (client.lost ?? 0), writes.lost);
-  const reading = counted('loss', lost, 'writes', (count) => `${count} lost after the commit`);
+  const routed = counted('loss', lost, 'writes', (count) => `${count} lost after the commit`);
+  const erased = writes.erased && describeErased(writes.erased);
+  const reading = erased ? { ...routed, text: `${routed.text}, and ${erased}`, erased } : routed;
   return lost > 0 && routedStaleWrites > 0 ? { ...reading, follows: 'split-brain' } : reading;
 }
 

@@ -108,6 +108,8 @@ function drawMeasures(measures: readonly Measure[], xOf: Scale, isCompared: bool
   const fits = other !== undefined && labelX + (length.length + other.length + 3) * CHARACTER <= X.labelsEnd;
   const counts = COUNTS.map(({ kind, sign, x }) => {
     const one = measureOf(measures, kind);
+    if (one?.erased && !one.value)
+      return markup`<text class="open end" x="${x}" y="17"><title>${one.text}</title>only direct</text>`;
     if (!one?.value) return markup`<text class="tick end" x="${x}" y="17">${one ? '0' : '?'}</text>`;
     const amount = one.unit === 'writes' ? count(one.value) : '';
     return markup`<text class="end ${one.isHarm ? 'harm' : ''}" x="${x}" y="17">${sign} ${amount}${one.isForced ? ', forced' : ''}</text>`;

@@ -123,7 +123,9 @@ function cellOf({ measures }: DrillOutcome, [main, ...others]: readonly [HarmKin
 }
 
 function describeAmount(measure: Measure): string {
-  return [qualify(formatWithWorst(measure), measure), measure.isForced && 'forced'].filter(Boolean).join(', ');
+  return [qualify(formatWithWorst(measure), measure), measure.isForced && 'forced', measure.erased]
+    .filter(Boolean)
+    .join(', ');
 }
 
 function furtherOutages({ measures }: DrillOutcome): Block {

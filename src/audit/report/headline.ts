@@ -123,8 +123,10 @@ function describeLongestOutage(judged: Judged): string {
 /** Every drill that has run must have shown it: one that could not tell may have lost writes. */
 function isEveryWriteKept(drills: readonly DrillOutcome[]): boolean {
   const { lost, unknown } = cancelledIn(drills);
-  const hasKept = ({ run, measures }: DrillOutcome): boolean =>
-    run === null || measureOf(measures, 'loss')?.value === 0;
+  const hasKept = ({ run, measures }: DrillOutcome): boolean => {
+    const loss = measureOf(measures, 'loss');
+    return run === null || (loss?.value === 0 && loss.erased === undefined);
+  };
   return lost + unknown === 0 && drills.every(hasKept);
 }
 

@@ -153,6 +153,8 @@ const attemptSchema = z.object({
   /** Patroni's, as found in force. Absent in older campaigns. */
   timers: z.object({ ttlMs: z.number(), loopWaitMs: z.number(), retryTimeoutMs: z.number() }).optional(),
   lostWrites: z.int(),
+  /** Direct writes that are missing, as in run.json. */
+  erasedWrites: z.object({ count: z.int(), ofSecondPrimary: z.int() }).optional(),
   staleWrites: z.int(),
   /** What flatters its numbers, as in run.json. Absent in older campaigns. */
   conditions: z.array(z.object({ name: z.string(), text: z.string() })).optional(),

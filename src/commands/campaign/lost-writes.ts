@@ -1,3 +1,5 @@
+import type { ErasedWrites } from '../../verdict/measure/results.js';
+import { describeErased } from '../../verdict/measure/writes/erased-writes.js';
 import { formatCount } from '../../verdict/report/format.js';
 import type { Cell, ComparisonOutcome } from './campaign.js';
 import { listOtherAttempts } from './load-delay.js';
@@ -23,6 +25,16 @@ export function describeLosses(cell: Pick<Cell, 'rounds'>): string {
   const other = most > Math.max(...losses) ? ` (and ${most} in a repeated run)` : '';
   const total = lossy.reduce((sum, lost) => sum + lost, 0);
   return (total === 0 ? 'none' : `${total} in ${lossy.length} of ${formatCount(losses.length, 'round')}`) + other;
+}
+
+/** "97 direct writes were erased (2 of 10 rounds)"; empty if none was. */
+export function describeErasedWrites({ rounds }: Pick<Cell, 'rounds'>): string[] {
+  const judged = rounds.filter(wasJudged);
+  const erased = judged.flatMap(({ erasedWrites }) => erasedWrites ?? []);
+  if (erased.length === 0) return [];
+  const sum = (key: keyof ErasedWrites): number => erased.reduce((total, one) => total + one[key], 0);
+  const all = describeErased({ count: sum('count'), ofSecondPrimary: sum('ofSecondPrimary') });
+  return [`${all} (${erased.length} of ${formatCount(judged.length, 'round')})`];
 }
 
 /** By chance, an asynchronous failover loses the last write of each writer, and the default load has ten. */

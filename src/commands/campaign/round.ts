@@ -135,6 +135,7 @@ export function roundOf(
     ...(timings.harmlessCut && { harmlessCut: timings.harmlessCut }),
     phases: Object.fromEntries(phases) as Round['phases'],
     lostWrites: result.writes.lost,
+    ...(result.writes.erased && { erasedWrites: result.writes.erased }),
     staleWrites: result.splitBrain.staleWrites,
     conditions: result.conditions,
     ...(result.data && { data: result.data }),

@@ -183,11 +183,24 @@ describe('a failed run', () => {
   });
 
   it('blames a replica that was promoted by hand, and not the leader', () => {
-    const { details, cause, remedy, splitBrain } = replay('causes/replica-promoted-by-hand');
+    const edit = (events: HistoryEvent[]) => events.filter(({ kind }) => kind !== 'step');
+    const { details, cause, remedy, splitBrain } = replay('causes/replica-promoted-by-hand', { edit });
     expect(splitBrain).toMatchObject({ nodes: ['patroni1'], routedStaleWrites: 0 });
     expect(details).toMatch(/Split-brain: patroni1 took writes .* without the leader key/);
     expect(cause).toMatch(/^patroni1 left recovery without the leader key.*patroni3 held the key\.$/);
     expect(remedy).toMatch(/^Promote a node only[^.]*\.$/);
+  });
+
+  it('finds no split-brain where our own step promoted it, and shows the erased writes', () => {
+    const { kept, ...result } = replay('causes/replica-promoted-by-hand');
+    expect(result.checks.find(({ name }) => name === 'stale-writes')?.verdict).toBe('pass');
+    expect(result.writes).toMatchObject({ lost: 0, erased: { count: 6, ofSecondPrimary: 6 } });
+    const summary = renderBriefSummary(result, kept, { width: 200, color: false, runDir: 'run', reproduce: 'again' });
+    expect(summary).toMatch(/lost writes .*6 direct writes/);
+  });
+
+  it('counts the direct writes that a cut-off leader has lost', () => {
+    expect(replay('causes/both-nodes-promote').writes.erased).toEqual({ count: 63, ofSecondPrimary: 0 });
   });
 
   it('names the missed limit before the broken link', () => {

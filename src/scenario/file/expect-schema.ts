@@ -106,7 +106,8 @@ export const expectSchema = z.strictObject(
       .describe(
         'How many stale writes are allowed. A write is stale if a second primary acknowledged it, which proves ' +
           'a split-brain. A second primary is an old leader that accepts writes after a newer timeline has done ' +
-          'so, or a replica that was promoted without the leader key.',
+          'so, or a replica that was promoted without the leader key. If a step promoted it, the direct probes count ' +
+          'only if Patroni demotes it late, or if a route leads to it too.',
       ),
     routedStaleWrites: countSchema.optional().meta({
       description:

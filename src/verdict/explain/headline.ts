@@ -4,6 +4,7 @@ import { formatDuration, plural } from '../../core/units.js';
 import type { Analysis } from '../measure/analysis.js';
 import { endedUnread, neverBegan } from '../measure/events/facts.js';
 import { sawLeaderKey } from '../measure/failover/leader.js';
+import { countErasedWrites, describeErased } from '../measure/writes/erased-writes.js';
 import { findPromotedWithoutKey } from '../measure/failover/promotion.js';
 import { describeAllowedLoss } from '../checks/kinds/lost-writes.js';
 import { lastLeader } from '../measure/failover/failovers.js';
@@ -199,7 +200,8 @@ function describeConsumer({ difference, unfinished, stuck }: Analysis['consumers
   return `The subscriber ${stuck === null ? '' : 'is stuck and '}misses ${plural(missed, 'row')}.`;
 }
 
-function describeLoss({ clients, facts, ledger, leadership, splitBrain }: Analysis): string {
+function describeLoss(analysis: Analysis): string {
+  const { clients, facts, ledger, leadership } = analysis;
   if (ledger.isWiped) return 'every acknowledged write was lost';
   if (!ledger.truth) {
     if (endedUnread(facts)) return 'the run ended before it could tell whether writes were lost';
@@ -209,8 +211,8 @@ function describeLoss({ clients, facts, ledger, leadership, splitBrain }: Analys
   const lost = clients.reduce((sum, client) => sum + (client.lost ?? 0), ledger.counts.lost);
   if (lost > 0) return `${plural(lost, 'acknowledged write was', 'acknowledged writes were')} lost`;
   if (describeUncheckedData(clients) !== '') return "none of the harness's own writes was lost";
-  // Direct writes of the probes are not in the ledger; stale ones are lost with the old leader's timeline.
-  if (splitBrain.all.stale.length > 0) return `no write acknowledged ${describeRoute(facts.config)} was lost`;
+  const erased = countErasedWrites(analysis);
+  if (erased) return `no write acknowledged ${describeRoute(facts.config)} was lost, but ${describeErased(erased)}`;
   return 'no acknowledged write was lost';
 }
 

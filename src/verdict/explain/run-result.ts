@@ -179,6 +179,8 @@ export interface RunResult extends PackagesOfRun, VersionStamp {
     dualWritableMs: number;
     nodes: string[];
     unit?: string;
+    /** Direct writes to a node that a step had promoted, until Patroni demoted it in time. They are not stale writes. */
+    provokedWrites?: number;
   };
   misroutes: { writeSessionsOnReplica: number; readSessionsOnPrimary: number };
   rejoin: Rejoin;

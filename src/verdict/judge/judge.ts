@@ -39,6 +39,7 @@ import { dataIn } from '../measure/rejoin/data.js';
 import { stepsIn } from '../measure/events/step-summaries.js';
 import { knownBugsOf } from '../explain/known-bugs.js';
 import { listOpenPoints } from '../explain/open-points.js';
+import { countErasedWrites } from '../measure/writes/erased-writes.js';
 import { findRestartNote } from '../measure/cluster/restarts.js';
 import { describeUntestedVersions, describeUnsupportedPair } from '../../cluster/components/patroni/versions.js';
 import { idleUnitOf } from '../measure/cluster/supervisor.js';
@@ -219,9 +220,16 @@ function consumersIn({ consumers }: Analysis): Pick<RunResult, 'consumers'> {
   return consumers.length === 0 ? {} : { consumers: consumers.map(copyOf) };
 }
 
-function writesOf({ ledger, cancelled, facts }: Analysis): RunResult['writes'] {
+function writesOf(analysis: Analysis): RunResult['writes'] {
+  const { ledger, cancelled, facts } = analysis;
+  const erased = countErasedWrites(analysis);
   const withoutStandby = commitsWithoutStandby(facts);
-  return { ...ledger.counts, ...(cancelled && { cancelled }), ...(withoutStandby !== undefined && { withoutStandby }) };
+  return {
+    ...ledger.counts,
+    ...(erased && { erased }),
+    ...(cancelled && { cancelled }),
+    ...(withoutStandby !== undefined && { withoutStandby }),
+  };
 }
 
 function leaderOf({ leadership }: Analysis): RunResult['leader'] {
@@ -239,6 +247,7 @@ function splitBrainResult(analysis: Analysis): RunResult['splitBrain'] {
     dualWritableMs: totalOf(periods),
     nodes,
     ...(unit !== undefined && { unit }),
+    ...(splitBrain.provoked.length > 0 && { provokedWrites: splitBrain.provoked.length }),
   };
 }
 

@@ -144,6 +144,8 @@ export interface WriteCounts {
   unexpected: number;
   /** Present more than once. */
   duplicated: number;
+  /** Absent where no direct write is missing, and in older runs. */
+  erased?: ErasedWrites;
   /** Absent where no such commit was seen, and in older runs. */
   cancelled?: CancelledCounts;
   /**
@@ -228,4 +230,11 @@ export interface ReadCounts {
   succeeded: number;
   byNode: { [node: string]: number };
   maxStalenessMs: number | null;
+}
+
+/** Acknowledged writes that our probes sent directly to a node, and that are missing at the end. No limit counts them. */
+export interface ErasedWrites {
+  count: number;
+  /** Those of them that a node acknowledged while another one was the primary too. */
+  ofSecondPrimary: number;
 }

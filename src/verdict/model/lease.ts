@@ -41,3 +41,17 @@ function endsWithAgent(lease: Lease, dcs: DcsInForce | undefined): Lease {
 export function nameEarlyEnd(dcs: DcsInForce | undefined): string | undefined {
   return dcs?.sessionCheck ?? (dcs?.removesServers && 'autopilot');
 }
+
+/** For Patroni to start, and for PostgreSQL to stop. */
+const DEMOTION_MS = 5000;
+
+/** How long a Patroni that works needs to demote a primary without the leader key. */
+export function demotedWithinMs({
+  loopWaitMs,
+  retryTimeoutMs,
+}: {
+  loopWaitMs: number;
+  retryTimeoutMs: number;
+}): number {
+  return loopWaitMs + retryTimeoutMs + DEMOTION_MS;
+}

@@ -23,6 +23,9 @@ export function ledgerSection(result: RunResult, shown: Shown): Section {
     row('rejected', writes.rejected, 'definitely not applied'),
     row('indeterminate', writes.indeterminate, 'interrupted: may or may not be applied', evidence?.indeterminate),
     atEnd('lost', writes.lost, 'acknowledged, and not there at the end', evidence?.lost),
+    ...(writes.erased
+      ? [atEnd('erased', writes.erased.count, 'sent directly to a node, acknowledged, and not there at the end')]
+      : []),
     atEnd('recovered', writes.recovered, 'indeterminate, and there at the end', evidence?.recovered),
     atEnd('unexpected', writes.unexpected, 'rejected or never sent, and there', evidence?.unexpected),
     atEnd('duplicated', writes.duplicated, 'there more than once'),
@@ -48,6 +51,9 @@ export function splitBrainSection(result: RunResult, shown: Shown): Section {
   const cells = [
     ['stale writes: acknowledged by a second primary', markHarm(found.staleWrites)],
     [`of these ${describeRoute(result)}`, markHarm(found.routedStaleWrites)],
+    ...(found.provokedWrites
+      ? [['direct writes to the node that the test promoted', count(found.provokedWrites)]]
+      : []),
     ['two nodes writable at once', found.dualWritableMs > 0 ? markHarm(found.dualWritableMs, duration) : 'never'],
     ...(found.nodes.length > 0 ? [['acknowledged by', found.nodes.join(', ')]] : []),
     ...(staleWitness.length > 0 ? [['made stale by', { text: linkEvents(staleWitness, shown) }]] : []),

@@ -1,7 +1,7 @@
 import { formatBound } from '../../../core/units.js';
 import type { Campaign, Cell, Round } from '../campaign.js';
 import { listClientNames, viewClientLosses } from '../client-comparison.js';
-import { describeLosses } from '../lost-writes.js';
+import { describeErasedWrites, describeLosses } from '../lost-writes.js';
 import { nameCell } from '../names.js';
 
 type Timers = NonNullable<Round['timers']>;
@@ -48,7 +48,7 @@ export function describeAllLosses(cell: Cell): string {
     .map((name) => ({ name, lossy: viewClientLosses(cell, name) }))
     .filter(({ lossy }) => lossy.rounds.some(({ lostWrites }) => lostWrites > 0))
     .map(({ name, lossy }) => `${name}: ${describeLosses(lossy)}`);
-  return ofClients.length === 0
-    ? describeLosses(cell)
-    : [...ofClients, `test load: ${describeLosses(cell)}`].join('; ');
+  const others = describeErasedWrites(cell);
+  if (ofClients.length + others.length === 0) return describeLosses(cell);
+  return [...ofClients, `test load: ${describeLosses(cell)}`, ...others].join('; ');
 }

@@ -105,7 +105,9 @@ function measureLoss({ cell, campaign }: Entry): Measurement[] {
   const rpoMs = campaign.userOptions?.rpoMs;
   const isPlain = !rpoMs && cell.rounds.every(({ lostWrites }) => lostWrites === 0);
   const limit = isPlain ? rpoMs === 0 && 'limit 0' : found && `expected ${found.expected}`;
-  return [{ name: 'lost writes', verdict: found?.verdict, text: describeAllLosses(cell), limit: limit || undefined }];
+  const hasSplitBrain = cell.rounds.some(({ erasedWrites, staleWrites }) => erasedWrites && staleWrites > 0);
+  const verdict = found?.verdict === 'pass' && hasSplitBrain ? undefined : found?.verdict;
+  return [{ name: 'lost writes', verdict, text: describeAllLosses(cell), limit: limit || undefined }];
 }
 
 function measureSplitBrain({ cell }: Entry): Measurement[] {

@@ -1,3 +1,4 @@
+import { describeErased } from '../../../verdict/measure/writes/erased-writes.js';
 import { existsSync } from 'node:fs';
 import { readdir, readFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
@@ -30,11 +31,11 @@ const MESSAGE =
 /** A page with the questions of Patroni's form for bugs. It can be read without knowing this harness. */
 export async function renderBugReport({ result, directory, check, tally, text }: Shown): Promise<string> {
   const own = result.checks.find(({ name }) => name === check);
-  const { acknowledged, lost } = result.writes;
+  const { acknowledged, lost, erased } = result.writes;
   const seen = [
     `Leader: ${formatLeaders(result)}; timeline: ${formatTimelines(result)}`,
     `Writes were down: ${formatWriteOutages(result)}`,
-    `Acknowledged writes: ${acknowledged}, of which lost: ${lost}`,
+    `Acknowledged writes: ${acknowledged}, of which lost: ${lost}${erased ? `; ${describeErased(erased)}` : ''}`,
   ];
   const command = `patroni-chaos run bug.yaml --seed ${result.seed} --setup`;
   const steps = [

@@ -1,7 +1,7 @@
 import { formatDuration, plural } from '../../../core/units.js';
 import { WHY_UNFENCED } from '../../hazards/hazards.js';
-import { demotedWithinMs, hazardOfStaleWrites } from '../../measure/cluster/known-hazards.js';
-import { nameEarlyEnd } from '../../model/lease.js';
+import { hazardOfStaleWrites } from '../../measure/cluster/known-hazards.js';
+import { demotedWithinMs, nameEarlyEnd } from '../../model/lease.js';
 import type { Analysis } from '../../measure/analysis.js';
 import { isOpenEnded } from '../../measure/events/injections.js';
 import { unprobedNodes } from '../../measure/events/observation.js';

@@ -4,21 +4,14 @@ import type { LogTag } from '../../../history/events.js';
 import type { Analysis } from '../analysis.js';
 import { configurationOfRun } from './configuration.js';
 import type { Injection } from '../events/injections.js';
-import { promisesOf, type Configuration } from '../../hazards/promises.js';
+import { promisesOf } from '../../hazards/promises.js';
 import { hazardFor, HAZARDS } from '../../hazards/hazards.js';
+import { demotedWithinMs } from '../../model/lease.js';
 import { acknowledgedBy, type TimelineAck } from '../writes/split-brain.js';
 import { interruptedRewindIn } from '../rejoin/interrupted-rewind.js';
 import { obstacleOf } from '../rejoin/stuck-node.js';
 
 /** Each function names the known hazard that explains all that a check has found; undefined: a part is unexplained. */
-
-/** For Patroni to start, and for PostgreSQL to stop. */
-const DEMOTION_MS = 5000;
-
-/** How long a Patroni that works again needs to demote an old leader. */
-export function demotedWithinMs({ loopWaitMs, retryTimeoutMs }: Configuration['patroni']): number {
-  return loopWaitMs + retryTimeoutMs + DEMOTION_MS;
-}
 
 /** A node that could not be demoted, until Patroni has had one cycle after the heal. */
 export function hazardOfStaleWrites(analysis: Analysis): string | undefined {

@@ -66,3 +66,42 @@ it.for<[string, (builder: HistoryBuilder) => HistoryBuilder]>([
   const found = judgeSplitBrain(change(promotedByHand()));
   expect(found).toMatchObject({ nodes: ['patroni1'], check: { verdict: 'fail' } });
 });
+
+/** Our own step on a node, which ends just before patroni2's first write. */
+function withStep(builder: HistoryBuilder, node = 'patroni2', effect: 'change' | 'none' = 'change'): HistoryBuilder {
+  const step = {
+    kind: 'step',
+    unc: 0,
+    src: 'step:exec',
+    name: 'exec',
+    label: '',
+    step: 0,
+    action: 1,
+    node,
+    effect,
+  } as const;
+  return builder.add({ ...step, t: 4800, stage: 'began' }).add({ ...step, t: 5000, stage: 'ended' });
+}
+
+it('does not count our own probes on a node that our own step promoted', () => {
+  const found = judgeSplitBrain(withStep(promotedByHand().replica('patroni2', { from: 7000, to: 20_000 }, 1)));
+  expect(found).toMatchObject({ staleWrites: 0, provokedWrites: 10, nodes: [], drawn: [] });
+  expect(found.check?.verdict).not.toBe('fail');
+});
+
+it.for<[string, () => HistoryBuilder]>([
+  ['the step was on another node', () => withStep(promotedByHand(), 'patroni3')],
+  ['the step changes nothing', () => withStep(promotedByHand(), 'patroni2', 'none')],
+  [
+    'Patroni demotes it late',
+    () => withStep(promotedByHand(60_000).primary('patroni2', { from: 7000, to: 45_000 }, 2)),
+  ],
+  [
+    'a route leads a write to it',
+    () => withStep(promotedByHand().acks({ from: 6000, to: 6010, node: 'patroni2', timeline: 2 })),
+  ],
+])('still finds a split-brain if %s', ([, build]) => {
+  const found = judgeSplitBrain(build());
+  expect(found).toMatchObject({ nodes: ['patroni2'], check: { verdict: 'fail' } });
+  expect(found.provokedWrites).toBeUndefined();
+});

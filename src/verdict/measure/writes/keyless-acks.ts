@@ -4,6 +4,7 @@ import { grouped } from '../../../core/grouped.js';
 import { lowerBound } from '../../../core/sorted.js';
 import { holderAt, mayHaveHeldTheKey } from '../failover/leader.js';
 import type { Interval } from '../../../core/interval.js';
+import { demotedWithinMs } from '../../model/lease.js';
 import type { Ends, TimelineAck } from './split-brain.js';
 
 /** For each write of a primary without the leader key: the rightful leader's acknowledgements from then on. */
@@ -13,10 +14,14 @@ type AcksByNode = ReadonlyMap<string, readonly TimelineAck[]>;
 
 /**
  * Finds the writes of a replica that left recovery without the leader key, as after `pg_ctl promote`, while the holder
- * of the key went on taking writes. Its timeline is the newer one, but its writes are the stale ones.
+ * of the key went on taking writes. Its timeline is the newer one, but its writes are the stale ones. Those that
+ * the harness itself has `provoked` are kept apart.
  */
-export function findKeylessAcks(facts: Facts, acksByNode: AcksByNode): KeylessAcks {
-  const found = new Map<TimelineAck, Ends>();
+export function findKeylessAcks(
+  facts: Facts,
+  acksByNode: AcksByNode,
+): { keyless: KeylessAcks; provoked: ReadonlySet<TimelineAck> } {
+  const found = { keyless: new Map<TimelineAck, Ends>(), provoked: new Set<TimelineAck>() };
   // Each site and each new cluster has a leader key of its own.
   if (facts.sites.length > 0 || facts.newClustersMs.length > 0) return found;
   for (const [node, acks] of acksByNode) {
@@ -26,10 +31,30 @@ export function findKeylessAcks(facts: Facts, acksByNode: AcksByNode): KeylessAc
         (ack) => ack.startMs > beganMs && ack.timeline <= timeline,
       );
       const [first, last] = [rightful[0], rightful.at(-1)];
-      if (first && last) for (const ack of keyless) found.set(ack, { first, last });
+      if (!first || !last) continue;
+      if (isProvoked(facts, node, keyless)) for (const ack of keyless) found.provoked.add(ack);
+      else for (const ack of keyless) found.keyless.set(ack, { first, last });
     }
   }
   return found;
+}
+
+/** A command that does not wait for the promotion ends at most this long before the node's first write. */
+const PROMOTION_MS = 5000;
+
+/**
+ * Whether our own step promoted the node, only our own probes wrote to it, and Patroni demoted it in time. No
+ * configuration can prevent these writes, since Patroni acts only in its next cycle.
+ */
+function isProvoked({ steps, config }: Facts, node: string, acks: [TimelineAck, ...TimelineAck[]]): boolean {
+  const [fromMs, toMs] = [acks[0].t, (acks.at(-1) ?? acks[0]).t];
+  const own = steps.filter((step) => step.node === node && step.effect === 'change');
+  const isOurs = own.some(({ stage, t, action }) => {
+    const endedMs = own.find((one) => one.action === action && one.stage !== 'began')?.t ?? t;
+    return stage === 'began' && t < fromMs && fromMs <= endedMs + PROMOTION_MS;
+  });
+  const isRouted = acks.some(({ kind }) => kind === 'write');
+  return isOurs && !isRouted && config !== null && toMs - fromMs <= demotedWithinMs(config.patroni);
 }
 
 /** For each time that the node left recovery without the key: its acknowledgements until it took the key, if ever. */

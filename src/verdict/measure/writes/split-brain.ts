@@ -36,6 +36,8 @@ export interface SplitBrain {
   routedStale: TimelineAck[];
   /** Those of `all` that a replica acknowledged after it had left recovery without the leader key. */
   keyless: KeylessAcks;
+  /** Direct writes to a node that our own step had promoted. They are no split-brain, and are not in `all`. */
+  provoked: TimelineAck[];
 }
 
 /** Finds writes that two primaries acknowledged in the same period. */
@@ -50,16 +52,18 @@ export function splitBrainOf(facts: Facts): SplitBrain {
       : staleOfClusters(listOperations(), newClustersMs);
   // A write that is stale among the routed ones is stale among all, too.
   if (byTimeline.stale.length === 0)
-    return { all: byTimeline, routed: byTimeline, routedStale: [], keyless: new Map() };
+    return { all: byTimeline, routed: byTimeline, routedStale: [], keyless: new Map(), provoked: [] };
   const acks = listOperations().filter(isTimelineAck);
-  const keyless = findKeylessAcks(
+  const { keyless, provoked } = findKeylessAcks(
     facts,
     grouped(acks, (ack) => acknowledgedBy(ack) ?? ''),
   );
-  const all = keyless.size === 0 ? byTimeline : staleAmong(acks, { keyless });
+  const others = acks.filter((ack) => !provoked.has(ack));
+  const all = keyless.size + provoked.size === 0 ? byTimeline : staleAmong(others, { keyless });
   return {
     all,
     keyless,
+    provoked: [...provoked],
     routed: staleOfClusters(facts.writes, newClustersMs, { beside: true, keyless }),
     routedStale: all.stale.filter((ack) => ack.kind === 'write' && isOfLoad(ack)),
   };

@@ -5,6 +5,8 @@ import type { Measurement } from '../document/model.js';
 import { count, describeDual, describeMeans, duration, formatLeaders, formatReadOutage } from '../format.js';
 import { formatCount, isLedgerOpen, leadsAgain, sawTooLittle } from '../format.js';
 import { isLimit, listNodeQuotes } from '../limits.js';
+import { describeRoute } from '../../measure/routes/describe-route.js';
+import { describeErased } from '../../measure/writes/erased-writes.js';
 import type { Headline } from '../../explain/heading/heading.js';
 import { tellClientOutage, tellWriteOutage } from './outages.js';
 import type { Check } from '../../checks/result.js';
@@ -103,7 +105,9 @@ function listMissed(
     (check): [string, Measurement] => {
       const reason = further.includes(check) ? undefined : (check.found?.reason ?? check.reason);
       const row = { ...(main.get(check.name) ?? toRow(check)), verdict: check.verdict };
-      const shown = reason ? { ...row, text: dropQuotes(reason, result), limit: undefined } : row;
+      const erased = check.name === 'lost-writes' && result.writes.erased;
+      const more = erased ? ` Besides, ${describeErased(erased)}.` : '';
+      const shown = reason ? { ...row, text: dropQuotes(reason, result) + more, limit: undefined } : row;
       const isCutShort = check.doubts?.some(({ kind }) => kind === 'abort');
       return [check.name, isCutShort ? { ...shown, text: `cut short: ${shown.text}`, limit: undefined } : shown];
     },
@@ -143,13 +147,22 @@ function judgeBy(result: RunResult, name: CheckName): Pick<Measurement, 'name' |
 }
 
 function measureLoss(result: RunResult): Measurement | undefined {
-  const { acknowledged, lost } = result.writes;
+  const { acknowledged, lost, erased } = result.writes;
   if (acknowledged === 0) return undefined;
   const row = judgeBy(result, 'lost-writes');
   if (isLedgerOpen(result)) return { ...row, text: 'unknown', limit: undefined };
   const isPlain = lost === 0 && (result.userOptions?.rpoMs === undefined || result.userOptions.rpoMs === 0);
   const limit = isPlain ? result.userOptions?.rpoMs === 0 && 'limit 0' : row.limit;
-  return { ...row, text: `${count(lost)} of ${count(acknowledged)}`, limit: limit || undefined };
+  const text = `${count(lost)} of ${count(acknowledged)}`;
+  if (!erased) return { ...row, text, limit: limit || undefined };
+  // The check counts only the writes through routes, so its tick would seem to excuse a split-brain's.
+  const verdict = row.verdict === 'pass' && result.splitBrain.staleWrites > 0 ? undefined : row.verdict;
+  return {
+    ...row,
+    verdict,
+    text: `${text} ${describeRoute(result)}; ${describeErased(erased)}`,
+    limit: limit || undefined,
+  };
 }
 
 function measureSplitBrain(result: RunResult): Measurement | undefined {
@@ -158,7 +171,8 @@ function measureSplitBrain(result: RunResult): Measurement | undefined {
   if (splitBrain.staleWrites > 0)
     return { ...row, text: `${formatCount(splitBrain.staleWrites, 'stale write')}, ${describeDual(splitBrain)}` };
   if (writes.acknowledged === 0 || !checks.some(({ name }) => hasTag(name, 'split-brain'))) return undefined;
-  return { ...row, text: sawTooLittle(result) ? 'unknown' : 'none', limit: undefined };
+  const none = splitBrain.provokedWrites ? 'none; only our own probes reached the node that the test promoted' : 'none';
+  return { ...row, text: sawTooLittle(result) ? 'unknown' : none, limit: undefined };
 }
 
 function measureReads(result: RunResult): Measurement | undefined {

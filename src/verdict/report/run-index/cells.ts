@@ -1,3 +1,4 @@
+import { describeErased } from '../../measure/writes/erased-writes.js';
 import { describeOutages } from '../../measure/outage/outage-totals.js';
 import type { RunResult } from '../../explain/run-result.js';
 import { describeRoute } from '../../measure/routes/describe-route.js';
@@ -35,12 +36,12 @@ export function outageCell(result: RunResult): Cell {
 
 /** Acknowledged writes that no member has at the end. A loss that the scenario allows is marked as a warning. */
 export function lostCell(result: RunResult): Cell {
-  const { acknowledged, lost } = result.writes;
+  const { acknowledged, lost, erased } = result.writes;
   const verdict = checkVerdict(result, 'lost-writes');
   if (acknowledged === 0) return { value: UNKNOWN, note: 'none acknowledged', state: 'warn' };
-  const note = `of ${count(acknowledged)}`;
+  const note = `of ${count(acknowledged)}${erased ? ` ${describeRoute(result)}; ${describeErased(erased)}` : ''}`;
   if (isLedgerOpen(result)) return { value: 'unknown', note, state: 'warn' };
-  if (lost === 0) return good('0', note);
+  if (lost === 0) return { value: '0', note, state: erased ? 'warn' : '' };
   return { value: count(lost), note, state: verdict === 'pass' ? 'warn' : 'bad' };
 }
 

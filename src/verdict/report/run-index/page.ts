@@ -26,8 +26,8 @@ td details{font-size:13px}td summary{color:var(--soft)}#open p{margin:4px 0 0}#o
 `;
 
 const LEGEND =
-  'outage: how long writes were down. lost: acknowledged writes that no member has at the end. stale: writes acknowledged by a ' +
-  'second primary. rejoin: from the heal until the member that was hit streams again.';
+  'outage: how long writes were down. lost: acknowledged writes that no member has at the end; direct ' +
+  'writes to a node are counted apart. stale: writes acknowledged by a second primary. rejoin: from the heal until the member that was hit streams again.';
 
 /** index.html and index.md of many runs, with links to their reports. What did not pass comes first, and is not folded. */
 export function indexPage(found: readonly Found[], stamp: VersionStamp = {}): Document {
@@ -72,7 +72,8 @@ function listPromises(rows: readonly Row[]): Block {
 
 function cards(index: RunIndex): Card[] {
   const { acknowledged, lost, lostBeyond, stale, staleBeyond, longest, ...more } = totals(index);
-  const { hasOpenOutage, unmeasured, durationMs } = more;
+  const { erased, hasOpenOutage, unmeasured, durationMs } = more;
+  const ofErased = erased > 0 ? `; ${formatCount(erased, 'direct write')} erased` : '';
   const runs = index.rows.filter(({ isPlanted }) => !isPlanted);
   const tone = runs.every(({ isAsExpected }) => isAsExpected) ? undefined : 'fail';
   return [
@@ -84,7 +85,7 @@ function cards(index: RunIndex): Card[] {
         .filter(Boolean)
         .join('; '),
     },
-    beyondCard('writes lost', lost, lostBeyond, `of ${count(acknowledged)} acknowledged`),
+    beyondCard('writes lost', lost, lostBeyond, `of ${count(acknowledged)} acknowledged${ofErased}`),
     beyondCard('stale writes', stale, staleBeyond, 'acknowledged by a second primary'),
     { name: 'time', value: duration(durationMs), note: 'one run after another' },
   ];

@@ -61,6 +61,8 @@ function unreadableSentence(many: number): string {
 export interface Totals {
   acknowledged: number;
   lost: number;
+  /** Direct writes that are missing. */
+  erased: number;
   /** Number of runs that lost more than their scenario allows. */
   lostBeyond: number;
   stale: number;
@@ -86,6 +88,7 @@ export function totals(index: RunIndex): Totals {
   return {
     acknowledged: sum(({ writes }) => writes.acknowledged),
     lost: sum(({ writes }) => writes.lost),
+    erased: sum(({ writes }) => writes.erased?.count ?? 0),
     lostBeyond: failing('lost-writes'),
     stale: sum(({ splitBrain }) => splitBrain.staleWrites),
     staleBeyond: failing('stale-writes'),
