@@ -12,15 +12,17 @@ tags: [incident, replica]
 stack: { firstLeader: patroni1 }
 load: { writesPerSecond: 20, readsPerSecond: 10 }
 steps:
-  - configure: { postgresql: { parameters: { max_connections: 100 } } }
+  - configure: { postgresql: { parameters: { max_connections: 80 } } }
     keep: true
   - { fault: operation, operation: restart, target: patroni2, hold: until-recovered }
-  - { sql: SHOW max_connections, target: patroni2, expect: { output: 500 } }
+  - sql: SELECT current_setting('max_connections')::int > 80
+    target: patroni2
+    expect: { output: t }
   - { fault: operation, operation: restart, target: leader, hold: until-recovered }
   # A replica replays from its last restartpoint, which has to be after the change.
   - { sql: CHECKPOINT, hold: until-recovered }
   - { fault: operation, operation: restart, target: patroni2, hold: until-recovered }
-  - { sql: SHOW max_connections, target: patroni2, expect: { output: 100 } }
+  - { sql: SHOW max_connections, target: patroni2, expect: { output: 80 } }
 expect:
   leader: stays
   writeOutage: any

@@ -17,7 +17,8 @@ steps:
   - fault: operation
     target: leader
     operation: switchover
-    candidate: patroni2
+    # In synchronous mode, Patroni accepts no other candidate.
+    candidate: commit-standby
     hold: until-failover
   - heal: all
 expect:

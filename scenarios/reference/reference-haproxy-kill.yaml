@@ -13,7 +13,7 @@ tags: [proxy, vip, reference]
 stack: { topology: reference, profile: reference }
 steps:
   - fault: kill
-    target: haproxy1
+    target: active-haproxy
     hold: 20s
   - heal: all
 expect:

@@ -12,6 +12,7 @@ hazard: >
   A wrong rewind password shows only after a failover, when the old leader cannot rejoin. Test that login after each
   rotation.
 tags: [incident, hazard, leader, failover]
+needsRewindUser: true
 load: { writesPerSecond: 20, readsPerSecond: 10 }
 steps:
   - id: password

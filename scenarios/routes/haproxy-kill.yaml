@@ -4,13 +4,14 @@ title: The proxy dies
 act: >
   Start HAProxy again, and leave the database alone. If it is your only proxy, add a second one.
 description: >
-  HAProxy is killed and started again: the database is healthy, but unreachable. Nothing may fail over.
+  The HAProxy that the clients use is killed and started again: the database is healthy, but unreachable
+  unless they have another proxy. Nothing may fail over.
 reference: docs/reference/findings.md#haproxy-start
 tags: [proxy, acceptance]
 stack: { topology: haproxy, profile: fast }
 steps:
   - fault: kill
-    target: haproxy
+    target: active-haproxy
     hold: 10s
   - heal: all
 expect:

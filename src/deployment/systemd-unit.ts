@@ -1,4 +1,7 @@
 import type { FileLine } from '../core/user-text.js';
+import { parseTimespan } from '../core/systemd-timespan.js';
+import { unitSchema } from '../cluster/topology/layout.js';
+import { restartsAfterKill } from '../cluster/topology/twin/unit.js';
 import { parseVariables, variablesOf, type EnvEntry } from '../cluster/source/env-file.js';
 import { fillIn, type Variables } from '../cluster/source/placeholders.js';
 import { splitLines, type FileSystem, type Launch, type SourceFile } from '../cluster/source/source.js';
@@ -49,12 +52,19 @@ export function parseUnit(files: readonly SourceFile[]): Directive[] {
   return all.filter(({ key }, index) => index > (resets.get(key) ?? -1));
 }
 
-/** Returns the line by which a killed program stays down. A drop-in alone does not tell. */
-export function findMissingRestart(unit: readonly Directive[]): Launch['staysDown'] {
-  const [start, restart] = ['ExecStart', 'Restart'].map((name) => unit.findLast(({ key }) => key === name));
-  if (!start || !/^(no|on-success|on-watchdog)$/.test(restart?.text ?? 'no')) return undefined;
+/**
+ * Returns what becomes of a killed program: how long it stays down, or the line by which it does so for good. A drop-in
+ * alone does not tell, and neither does a value that cannot be read.
+ */
+export function readRestart(unit: readonly Directive[]): Pick<Launch, 'staysDown' | 'restartDelayMs'> {
+  const [start, restart, delay] = ['ExecStart', 'Restart', 'RestartSec'].map((name) =>
+    unit.findLast(({ key }) => key === name),
+  );
+  const { data: policy } = unitSchema.shape.restart.safeParse(restart?.text ?? 'no');
+  if (!start || !policy) return {};
+  if (restartsAfterKill(policy)) return { restartDelayMs: parseTimespan(delay?.text ?? '100ms') ?? undefined };
   const { path, line } = restart ?? start;
-  return { path, line, manager: 'systemd' };
+  return { staysDown: { path, line, manager: 'systemd' } };
 }
 
 /** Returns the variables of each EnvironmentFile that is found. */

@@ -58,6 +58,8 @@ export interface Launch {
   hasHiddenFile?: boolean | undefined;
   /** Where its unit or its Compose service says that nothing starts it again after a crash. */
   staysDown?: (SourceLine & { manager: 'systemd' | 'compose' }) | undefined;
+  /** Where its unit or its Compose service starts it again after a crash: how long it stays down. */
+  restartDelayMs?: number | undefined;
   /** Where it is the only program of its Compose service: whether the engine starts that again after a crash. */
   restartPolicy?: (SourceLine & { restarts: boolean }) | undefined;
   container?: Container | undefined;

@@ -49,6 +49,12 @@ export const unitSchema = z.strictObject({
   startsAtBoot: z.boolean().optional().describe('For the rules: a heal starts the node all the same.'),
 });
 
+const proxySchema = z.strictObject({
+  count: z.int().min(1),
+  isRestarted: z.boolean(),
+  restartDelayMs: z.int().min(0).optional().describe('How long a restarted proxy stays down. By default, 100 ms.'),
+});
+
 const podSchema = z.strictObject({
   node: z.int().min(1).describe('Pods with the same number run on the same node.'),
   hasBudget: z.boolean().describe('A PodDisruptionBudget keeps some member running.'),
@@ -142,7 +148,7 @@ export const layoutSchema = z
       .optional()
       .describe("Without checksums, initdb's own default holds."),
     proxies: z
-      .partialRecord(z.enum(PROXY_NAMES), z.strictObject({ count: z.int().min(1), isRestarted: z.boolean() }))
+      .partialRecord(z.enum(PROXY_NAMES), proxySchema)
       .optional()
       .describe('Whether your proxies are started again after a crash, where your files say so.'),
     paused: z.boolean().optional(),
@@ -177,6 +183,7 @@ export type WatchdogDevice = NonNullable<NodeLayout['watchdog']>['device'];
 export type NodeLayout = z.infer<typeof node>;
 export type PodLayout = z.infer<typeof podSchema>;
 export type ArchiveUse = z.infer<typeof archiveUse>;
+export type ProxyLayout = z.infer<typeof proxySchema>;
 export type Unit = z.infer<typeof unitSchema>;
 export type HbaRule = z.infer<typeof hbaRule>;
 export type Login = z.infer<typeof login>;

@@ -52,13 +52,15 @@ export function deriveTwin(source: Source, deployment: LoadedDeployment, finding
   };
 }
 
-/** For each proxy whose units or Compose services say so: whether all of its instances are restarted. */
+/** For each proxy whose units or Compose services say so: whether all of its instances are restarted, and when. */
 function readProxyRestarts(deployment: LoadedDeployment): Layout['proxies'] {
   const known = PROXY_NAMES.flatMap((name) => {
     const launches = deployment[name].instances.map(({ launch }) => launch);
-    const isRestarted = launches.length > 0 && launches.every(({ restartPolicy }) => restartPolicy?.restarts);
+    const delaysMs = launches.map(({ restartDelayMs }) => restartDelayMs);
+    const isRestarted = launches.length > 0 && delaysMs.every((ms) => ms !== undefined);
     if (!isRestarted && !launches.some(({ staysDown }) => staysDown)) return [];
-    return [[name, { count: launches.length, isRestarted }] as const];
+    const delay = isRestarted && { restartDelayMs: Math.round(Math.max(...delaysMs)) };
+    return [[name, { count: launches.length, isRestarted, ...delay }] as const];
   });
   return known.length > 0 ? Object.fromEntries(known) : undefined;
 }

@@ -1,6 +1,6 @@
 import { basename } from 'node:path';
 import type { Launch } from '../../cluster/source/source.js';
-import { findMissingRestart, parseUnit } from '../systemd-unit.js';
+import { parseUnit, readRestart } from '../systemd-unit.js';
 import { nearestTo } from '../../core/nearest-path.js';
 import { readUserTextOrLatin1 } from '../../core/user-text.js';
 
@@ -22,10 +22,13 @@ export async function applyProxyUnits(launches: readonly Launch[], paths: readon
       const all = await Promise.all(
         nearestTo(launch.files[0]?.path ?? '', own, (unit) => [unit]).map(async (unit) => {
           const dropIns = await launch.fileSystem.find(`${basename(unit.path)}.d/*.conf`, unit);
-          return findMissingRestart(parseUnit([unit, ...dropIns]));
+          return readRestart(parseUnit([unit, ...dropIns]));
         }),
       );
-      return all[0] && all.every(Boolean) ? { ...launch, staysDown: all[0] } : launch;
+      if (all.length === 0) return launch;
+      if (all.every(({ staysDown }) => staysDown)) return { ...launch, ...all[0] };
+      const delaysMs = all.map(({ restartDelayMs }) => restartDelayMs);
+      return delaysMs.every((ms) => ms !== undefined) ? { ...launch, restartDelayMs: Math.max(...delaysMs) } : launch;
     }),
   );
 }

@@ -1,3 +1,4 @@
+import { PROXY_NAMES } from '../../cluster/components/router-models.js';
 import { traitsOf } from '../../scenario/faults/registry.js';
 import { findPart } from '../../scenario/faults/selectors.js';
 import { losesDcs } from '../../scenario/file/departures.js';
@@ -49,6 +50,9 @@ function listSituations(step: FaultStep, scenario: Scenario, standard: Standard)
   }
   if (part === 'proxy')
     return [takesNodeAway && ['vip-holder', 'vip-standby'].includes(step.target) ? 'holder-lost' : 'proxy-lost'];
+  // A pooler beside PostgreSQL.
+  if (step.fault === 'process' && step.signal === 'keep-down' && PROXY_NAMES.some((name) => name === step.process))
+    return ['proxy-lost'];
   if (part === 'replica' || part === 'sync-standby') return listOfReplica(step);
   // A node that the user names is the leader in the worst case, unless the scenario expects the leader to stay.
   const isNamedNode = nodes.some(({ name }) => name === step.target);

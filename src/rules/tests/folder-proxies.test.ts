@@ -49,3 +49,18 @@ it('has a fix for a unit that does not restart PgBouncer', async () => {
     },
   });
 });
+
+it.each<[string, Tree, object | undefined]>([
+  ['no unit', {}, undefined],
+  ['no Restart', { 'pool.service': UNIT }, { isRestarted: false }],
+  ['Restart=always', { 'pool.service': `${UNIT}Restart=always\n` }, { isRestarted: true, restartDelayMs: 100 }],
+  [
+    'RestartSec in a drop-in',
+    { 'pool.service': `${UNIT}Restart=on-abort\n`, 'pool.service.d/a.conf': '[Service]\nRestartSec=1min 5s\n' },
+    { isRestarted: true, restartDelayMs: 65_000 },
+  ],
+  ['a RestartSec that is no time', { 'pool.service': `${UNIT}Restart=always\nRestartSec=soon\n` }, undefined],
+])('gives the twin the restart of a proxy with %s', async (_what, units, expected) => {
+  const { stack } = await read({ ...POOLED, ...units });
+  expect(stack.layout?.proxies?.pgbouncer).toEqual(expected && { count: expect.any(Number) as number, ...expected });
+});

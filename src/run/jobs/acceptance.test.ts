@@ -1,7 +1,9 @@
-import { mkdtempSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { resolveChoices } from '../../commands/request/choices.js';
+import { packageRoot } from '../../core/paths.js';
 import { selectScenarios } from '../../scenario/file/select.js';
 import { inForce } from '../../verdict/judge/testing/in-force.js';
 import { prepareJob } from './prepare.js';
@@ -30,11 +32,50 @@ it.each([
   [withUnit('restart: always, killMode: mixed'), 'patroni-kill', { leader: 'any', steps: [{ hold: '15s' }] }],
   [withUnit('restart: always, killMode: process'), 'patroni-kill', { leader: 'stays', writeOutage: '< 52s' }],
   [withProxies('count: 1, isRestarted: false'), 'haproxy-kill', { writeOutage: 'none' }],
-  [withProxies('count: 1, isRestarted: true'), 'haproxy-kill', { writeOutage: 'any' }],
+  [withProxies('count: 1, isRestarted: true'), 'haproxy-kill', { writeOutage: 'any', steps: [{ hold: '100ms' }, {}] }],
+  [
+    withProxies('count: 1, isRestarted: true, restartDelayMs: 60000'),
+    'haproxy-kill',
+    { steps: [{ hold: '60000ms' }, {}] },
+  ],
+  [
+    withProxies('count: 1, isRestarted: true, restartDelayMs: 3600000'),
+    'haproxy-kill',
+    { steps: [{ hold: '10s' }, {}] },
+  ],
+  [
+    withProxies('count: 2, isRestarted: false'),
+    'haproxy-kill',
+    { steps: [{ target: 'active-haproxy', hold: '10s' }, {}] },
+  ],
 ])('fits a built-in scenario to the stack file "%s": %s', async (text, name, expected) => {
   expect(await prepareOn(text, name)).toMatchObject(expected);
 });
 
 it.each(['nodes: 2', 'topology: consul'])('has no row of the acceptance test that "%s" lacks', async (text) => {
   expect(await Promise.all(names.map((name) => prepareOn(text, name)))).toHaveLength(19);
+});
+
+async function prepareOnSetup(setup: string, name: string, files: Record<string, string> = {}) {
+  const folder = mkdtempSync(join(tmpdir(), 'acceptance-'));
+  cpSync(join(packageRoot(), 'scenarios/tests/ordinary/setups', setup), folder, { recursive: true });
+  for (const [file, text] of Object.entries(files)) writeFileSync(join(folder, file), text);
+  const choices = await resolveChoices({ config: [folder], rtoMs: 45_000 }, { log: () => {} });
+  const { scenario } = await prepareJob(name, { ...choices, out: '' });
+  return JSON.parse(JSON.stringify(scenario)) as typeof scenario;
+}
+
+it.each([
+  ['Restart=always', { signal: 'kill', hold: '5s' }],
+  ['Restart=always\nRestartSec=7', { signal: 'keep-down', hold: '7000ms' }],
+  ['Restart=no', { signal: 'keep-down', hold: '10s' }],
+])('leaves a killed PgBouncer down for as long as "%s" does', async (lines, step) => {
+  const unit = `[Service]\nExecStart=/usr/sbin/pgbouncer /etc/pgbouncer/pgbouncer.ini\n${lines}\n`;
+  const scenario = await prepareOnSetup('pgbouncer-behind-haproxy', 'pgbouncer-kill', { 'pgbouncer.service': unit });
+  expect(scenario).toMatchObject({ stack: { routes: ['haproxy'] }, steps: [step] });
+  expect(scenario.missingPremise).toBeUndefined();
+});
+
+it('skips the scenario about the rewind user where the files have none', async () => {
+  expect((await prepareOnSetup('three-strict', 'rewind-password-changed')).missingPremise).toContain('pg_rewind');
 });

@@ -103,6 +103,7 @@ describe('a target', () => {
     'dcs-majority': ['etcd1', 'etcd2'],
     'all-dcs': ['etcd1', 'etcd2', 'etcd3'],
     haproxy: ['haproxy'],
+    'active-haproxy': ['haproxy'],
     'vip-holder': ['haproxy'],
     'vip-standby': ['etcd1'],
   };
@@ -159,6 +160,21 @@ describe('a target', () => {
     members[1] = { name: 'patroni2', role: 'replica', state: 'streaming' };
     expect(await resolved('commit-standby', context)).toEqual(['patroni3']);
     expect(await resolved('commit-standby', { ...context, taken: nodes.slice(2, 3) })).toEqual(['patroni2']);
+  });
+
+  it('active-haproxy is the one with the virtual IP, or else the first one that runs', async () => {
+    nodes.splice(6, 0, await nodeNamed('haproxy2', 7));
+    const own = stack();
+    const context = own as unknown as ResolveContext;
+    expect(await resolved('haproxy', context)).toEqual(['haproxy2', 'haproxy']);
+    own.cluster.topology.routes.vip = { router: 'keepalived', vip: 10, service: 'haproxy2', standbys: ['haproxy'] };
+    expect(await resolved('active-haproxy', context)).toEqual(['haproxy']);
+    Object.assign(own.cluster.topology, {
+      routes: { list: { router: 'haproxy', write: {}, service: 'haproxy2', standbys: ['haproxy'] } },
+    });
+    expect(await resolved('active-haproxy', context)).toEqual(['haproxy2']);
+    await own.docker?.getContainer('haproxy2').kill();
+    expect(await resolved('active-haproxy', context)).toEqual(['haproxy']);
   });
 
   it('whose lag is not known is further behind than any', async () => {

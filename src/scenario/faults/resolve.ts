@@ -107,6 +107,8 @@ async function select(role: Selector, stack: ResolveContext): Promise<StackNode[
       return dcsNodes(cluster).slice(0, majorityOf(dcsNodes(cluster).length));
     case 'all-dcs':
       return dcsNodes(cluster);
+    case 'active-haproxy':
+      return findActiveHaproxy(context);
     case 'vip-holder':
       return (await ofMovingAddress(context)).holders;
     case 'vip-standby':
@@ -115,6 +117,18 @@ async function select(role: Selector, stack: ResolveContext): Promise<StackNode[
       // The other selectors are names of the role of a node.
       return cluster.nodes.filter((node) => node.role === role);
   }
+}
+
+/** The HAProxy that clients use: that on the host of the virtual IP, or else the first of their list that runs. */
+async function findActiveHaproxy(context: ResolveContext): Promise<StackNode[]> {
+  const { cluster, remoteOf } = context;
+  const listed = [...routerPrograms(cluster).flatMap(({ nodes }) => nodes), ...cluster.nodes];
+  const proxies = [...new Set(listed)].filter(({ role }) => role === 'haproxy');
+  const { holders } = await ofMovingAddress(context);
+  const atAddress = proxies.find((proxy) => holders.some((holder) => sharesHost(holder, proxy, cluster)));
+  if (atAddress) return [atAddress];
+  const states = await Promise.all(proxies.map(({ ref }) => remoteOf(ref).state()));
+  return proxies.filter((_proxy, index) => states[index]?.is !== 'down').slice(0, 1);
 }
 
 /** The nodes that may have the first moving address of the stack: those that have it now, and the others. */

@@ -3,14 +3,24 @@ import { mergeSettings, type TableSettings } from '../../cluster/components/sett
 import { loadProfile } from '../../cluster/topology/profile.js';
 import { chosenSettings } from '../../cluster/topology/replication.js';
 import { topologyOf } from '../../cluster/topology/topology.js';
+import { SUPERVISOR_MS } from '../../cluster/topology/twin/unit.js';
 import { Duration } from '../../core/duration.js';
+import { formatDuration } from '../../core/units.js';
 import { findPart } from '../faults/selectors.js';
 import { stepTraits } from '../steps/registry.js';
-import { createCase, findFailureMode, leavesPatroniDown, listDepartures, losesDcs, type Case } from './departures.js';
+import {
+  createCase,
+  findFailureMode,
+  findKilledProxy,
+  leavesPatroniDown,
+  listDepartures,
+  losesDcs,
+  type Case,
+} from './departures.js';
 import { findMissingPremise } from './premise.js';
 import type { Adaptation, Scenario } from './schema.js';
 import { singleSteps, waitsForFailover, type SingleStep } from './steps.js';
-import { DEMOTED_WITHIN_MS, findReactionMs, isLasting } from './worst-case.js';
+import { BRIEF_BELOW_MS, DEMOTED_WITHIN_MS, findReactionMs, isLasting } from './worst-case.js';
 
 /**
  * Fits the steps of a built-in scenario to another configuration, and notes each change in `adapted`. It leaves
@@ -25,7 +35,7 @@ export async function adaptToConfiguration(scenario: Scenario, builtIn: Scenario
   scenario.departures = listDepartures(found);
   const missing = await findMissingPremise(found, builtIn);
   if (missing !== undefined) scenario.missingPremise = missing;
-  for (const adapt of [byTimers, byFailsafeMode, byStartTimeout, byPatroniRestart]) adapt(found);
+  for (const adapt of [byTimers, byFailsafeMode, byStartTimeout, byPatroniRestart, byProxyRestart]) adapt(found);
 }
 
 /** Returns the settings of a scenario's stack: those of its profile, with its own on top. */
@@ -115,4 +125,22 @@ function byPatroniRestart(found: Case): void {
   if (step.target === 'leader') holdUntilReaction(found, step, 'Nothing restarts Patroni');
   found.scenario.act =
     'Start Patroni again, since nothing else does. Then give its unit or container a restart policy.';
+}
+
+/** A killed proxy stays down for as long as the user's unit leaves it down. */
+function byProxyRestart(found: Case): void {
+  const proxy = findKilledProxy(found);
+  if (!proxy) return;
+  const { step, downMs, returns } = proxy;
+  if (step.fault === 'process') {
+    if (downMs <= SUPERVISOR_MS) return;
+    Object.assign(step, { signal: 'keep-down', hold: seconds(BRIEF_BELOW_MS) });
+    if (!returns)
+      noteAdaptation(found.scenario, 'Nothing restarts your proxy in time', ['it stays down until the heal']);
+  }
+  if (!returns) return;
+  step.hold = new Duration(downMs, `${downMs}ms`);
+  noteAdaptation(found.scenario, 'Your proxy is started again after a crash', [
+    `it stays down for ${formatDuration(downMs)}`,
+  ]);
 }

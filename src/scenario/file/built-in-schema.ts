@@ -38,6 +38,11 @@ export const builtInShape = {
     .optional()
     .meta({ readOnly: true })
     .describe('How the configuration changes the course of the failure: written by the harness.'),
+  needsRewindUser: z
+    .literal(true)
+    .optional()
+    .meta({ readOnly: true })
+    .describe('A built-in scenario is about `authentication.rewind`, and is skipped on a cluster without that user.'),
   missingPremise: z
     .string()
     .optional()

@@ -2,7 +2,7 @@ import { findDcs, isDcs, type StackDcs } from '../../cluster/components/dcs-mode
 import { PROXY_NAMES } from '../../cluster/components/router-models.js';
 import type { TableSettings } from '../../cluster/components/settings.js';
 import type { Topology } from '../../cluster/topology/topology.js';
-import { downtimeMs, sparesPostgres } from '../../cluster/topology/twin/unit.js';
+import { downtimeMs, findProxyDowntimeMs, sparesPostgres } from '../../cluster/topology/twin/unit.js';
 import type { FailureMode } from '../faults/failure-mode.js';
 import { peersOf, traitsOf } from '../faults/registry.js';
 import { findPart } from '../faults/selectors.js';
@@ -126,15 +126,39 @@ function byPatroniRestart(found: Case): Departure[] {
   return units.every(sparesPostgres) ? [] : [{ kind: 'leader', why: 'PostgreSQL ends with Patroni' }];
 }
 
-/** The heal of a killed proxy stands for whatever starts it again: a supervisor, or a person. */
-function byProxyRestart({ scenario, faults, services }: Case): Departure[] {
-  const [step] = faults;
-  if (faults.length > 1 || !step || traitsOf(step).killsOnce !== 'container') return [];
-  const name = PROXY_NAMES.find((role) => services.some((one) => one.name === step.target && one.role === role));
+/** A run waits this long for a proxy's supervisor. A later restart is as good as none. */
+const LONGEST_RESTART_MS = 120_000;
+
+interface KilledProxy {
+  step: FaultStep;
+  count: number;
+  /** How long the user's unit leaves it down; Infinity: until a person starts it. */
+  downMs: number;
+  /** Whether the run lasts until the unit starts it again. */
+  returns: boolean;
+}
+
+/** Returns the proxy that the only fault kills, if the user's files say what then becomes of it. */
+export function findKilledProxy({ scenario, faults: [step, other], services }: Case): KilledProxy | undefined {
+  if (!step || other) return undefined;
+  const { killsOnce } = traitsOf(step);
+  const target = step.target === 'active-haproxy' ? 'haproxy' : step.target;
+  const killed = killsOnce === 'container' ? (services.find(({ name }) => name === target)?.role ?? target) : killsOnce;
+  const name = PROXY_NAMES.find((one) => one === killed);
   const proxy = name && scenario.stack.layout?.proxies?.[name];
+  if (!proxy) return undefined;
+  const downMs = findProxyDowntimeMs(proxy);
+  const returns = downMs <= Math.max(LONGEST_RESTART_MS, scenario.userOptions?.rtoMs ?? 0);
+  return { step, count: proxy.count, downMs, returns };
+}
+
+/** The heal of a killed proxy stands for whatever starts it again: a supervisor, or a person. */
+function byProxyRestart(found: Case): Departure[] {
+  const proxy = findKilledProxy(found);
   if (!proxy) return [];
-  if (proxy.isRestarted) return [{ kind: 'restart', why: 'Your proxy is started again after a crash' }];
-  if (proxy.count > 1) return [];
-  const why = 'Nothing restarts your only proxy, so any outage would last until a person starts it';
-  return [{ kind: 'no-restart', why }];
+  if (proxy.returns) return [{ kind: 'restart', why: 'Your proxy is started again after a crash' }];
+  if (proxy.count > 1 || Number.isFinite(proxy.downMs)) return [];
+  return [
+    { kind: 'no-restart', why: 'Nothing restarts your only proxy, so any outage would last until a person starts it' },
+  ];
 }

@@ -135,6 +135,7 @@ export async function parseScenario(text: string, file: string, options: LoadOpt
   scenario.stack = withDataChoices(scenario.stack, dataChoices);
   await chooseClients(scenario, clients, { app, appUrl });
   if (userStack && (needsProxy ?? hasService(scenario.clients))) scenario.stack = addProxy(scenario.stack);
+  if (builtIn && userStack && !userStack.project) await matchRoutes(scenario, builtIn);
   if (builtIn && hasService(scenario.clients)) spareLoad(scenario);
   if (builtIn && userStack?.project) await adaptToConfiguration(scenario, builtIn);
   scenario.stack = withImpliedAddOns(scenario);
@@ -246,6 +247,15 @@ function inPlaceOf(
     fresh,
     changes: [...(own.changes ?? []), ...unused],
   };
+}
+
+/** A twin has its own names for its routes, so each route of a built-in scenario becomes the one with the same router. */
+async function matchRoutes({ stack }: Scenario, builtIn: Scenario): Promise<void> {
+  if (!stack.routes) return;
+  const [own, written] = await Promise.all([topologyOf(stack), topologyOf(builtIn.stack)]);
+  const findLike = (name: string): string | undefined =>
+    Object.keys(own.routes).find((one) => own.routes[one]?.router === written.routes[name]?.router);
+  stack.routes = stack.routes.map((name) => (name in own.routes ? name : (findLike(name) ?? name)));
 }
 
 /**

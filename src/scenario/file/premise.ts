@@ -22,6 +22,7 @@ export async function findMissingPremise(found: Case, builtIn: Scenario): Promis
   const missing = [
     ...(await listMissingPrograms(found, builtIn)),
     ...(await listMissingSettings(found, builtIn)),
+    ...(builtIn.needsRewindUser && !hasRewindUser(stack) ? ['a separate user for pg_rewind'] : []),
     // Only the settings of the table are read from a running cluster.
     ...(stack.project ? [] : SECTIONS.flatMap((key) => listMissingValues(builtIn.stack[key], stack[key], []))),
   ];
@@ -35,10 +36,18 @@ export function requirePremise({ missingPremise }: Scenario): void {
   if (missingPremise !== undefined) throw new NotPossibleError(missingPremise);
 }
 
-async function listMissingPrograms({ services }: Case, { stack }: Scenario): Promise<string[]> {
+/** Where the files name no accounts, a test cluster has its own. */
+function hasRewindUser({ project, layout }: Scenario['stack']): boolean {
+  const accounts = Object.values(layout?.nodes ?? {}).flatMap(({ postgres }) => postgres?.accounts ?? []);
+  return !project && accounts.every(({ rewind }) => rewind?.user === 'rewinder');
+}
+
+async function listMissingPrograms({ scenario, services }: Case, { stack }: Scenario): Promise<string[]> {
   const [written, usual] = await Promise.all([topologyOf(stack), loadTopology(DEFAULT_TOPOLOGY)]);
   const known = new Set<string>([...usual.services, ...services].map(({ role }) => role));
-  const missing: string[] = [...new Set(written.services.map(({ role }) => role))].filter((role) => !known.has(role));
+  // Of a topology with many routes, a scenario needs only the programs of its own, which the twin was found to have.
+  const needed = stack.routes && !scenario.stack.project ? [] : written.services;
+  const missing: string[] = [...new Set(needed.map(({ role }) => role))].filter((role) => !known.has(role));
   if (stack.nodes !== undefined && stack.nodes !== membersAt(services).length) missing.push(`${stack.nodes} nodes`);
   return missing;
 }

@@ -1,12 +1,27 @@
-import type { NodeLayout, Unit } from '../layout.js';
+import type { NodeLayout, ProxyLayout, Unit } from '../layout.js';
 
 /** The values of `Restart` with which systemd starts a service again after SIGKILL (systemd.service, table 1). */
 const AFTER_KILL: readonly Unit['restart'][] = ['always', 'on-failure', 'on-abnormal', 'on-abort'];
 const DAY_MS = 86_400_000;
 
+/** Docker waits this long before it first restarts a container. */
+export const ENGINE_RESTART_MS = 100;
+
+/** The supervisor of a test cluster starts a killed proxy again within this time. */
+export const SUPERVISOR_MS = 1000;
+
+export function restartsAfterKill(restart: Unit['restart']): boolean {
+  return AFTER_KILL.includes(restart);
+}
+
 /** How long a killed Patroni stays down; Infinity: until a person starts it. */
 export function downtimeMs({ restart, restartDelayMs }: Unit): number {
-  return AFTER_KILL.includes(restart) ? restartDelayMs : Number.POSITIVE_INFINITY;
+  return restartsAfterKill(restart) ? restartDelayMs : Number.POSITIVE_INFINITY;
+}
+
+/** The same for a killed proxy. */
+export function findProxyDowntimeMs({ isRestarted, restartDelayMs = ENGINE_RESTART_MS }: ProxyLayout): number {
+  return isRestarted ? restartDelayMs : Number.POSITIVE_INFINITY;
 }
 
 /** Whether PostgreSQL goes on when Patroni has ended. */

@@ -5,6 +5,7 @@ import type { Launch } from '../../../cluster/source/source.js';
 import { parseUnit, type Directive } from '../../systemd-unit.js';
 import { parseTimespan } from '../../../core/systemd-timespan.js';
 import { unitSchema } from '../../../cluster/topology/layout.js';
+import { ENGINE_RESTART_MS } from '../../../cluster/topology/twin/unit.js';
 import { classifyFile } from '../../../cluster/components/patroni/source/node-section.js';
 
 /** The keys that set each part of a node's `unit`. */
@@ -28,7 +29,12 @@ export function readRestartPolicy({ restartPolicy, compose }: Launch): UnitFacts
   const { restarts, path, line } = restartPolicy;
   return {
     name: compose?.name ?? 'its container',
-    settings: { restart: restarts ? 'always' : 'no', restartDelayMs: 100, killMode: 'mixed', isContainer: true },
+    settings: {
+      restart: restarts ? 'always' : 'no',
+      restartDelayMs: ENGINE_RESTART_MS,
+      killMode: 'mixed',
+      isContainer: true,
+    },
     shown: {},
     places: { 'unit.restart': { path, line } },
   };

@@ -7,7 +7,7 @@ import { keysOf, withoutComments } from '../../file-forms.js';
 import { openDeployedFiles } from '../../../cluster/source/file-system.js';
 import { PROGRAM_KINDS, detectProgram } from '../../registry.js';
 import type { Launch, SourceFile, SourceHost } from '../../../cluster/source/source.js';
-import { findMissingRestart, parseUnit, readUnitCommand } from '../../systemd-unit.js';
+import { parseUnit, readRestart, readUnitCommand } from '../../systemd-unit.js';
 import type { Gap, RenderedHost } from './rendering.js';
 
 type Program = Launch['program'];
@@ -119,7 +119,7 @@ function findLaunches(program: Program, all: DeployedFile[], detected: DeployedF
     const hasFlags = args?.some(({ text }) => /^--?(initial-cluster|listen-client-urls|ip)\b/.test(text));
     const isConfigured = configuration.length > 0 || hasVariables || hasFlags === true;
     const own = WITHOUT_UNIT.has(program) ? configuration : [...configuration, ...files];
-    const launch = { program, files: own, env, fileSystem, staysDown: findMissingRestart(unit) };
+    const launch = { program, files: own, env, fileSystem, ...readRestart(unit) };
     return [{ isConfigured, launch: { ...launch, args: isPlain ? args : undefined } }];
   });
   if (units.length > 0) return units.flatMap(({ isConfigured, launch }) => (isConfigured ? launch : []));

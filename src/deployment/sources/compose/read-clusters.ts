@@ -253,8 +253,8 @@ export function describeDeployment(cluster: Cluster): Project['deployed'] {
     const { program, host, files, args, env, fileSystem, hasHiddenFile, watchdogDevice, compose } = launch;
     if (!isModelled(program) || (!launch.isConfigured && program !== 'patroni')) return [];
     const own = { program, host, files, args, env, release: launch.release, fileSystem };
-    const { staysDown, restartPolicy, container } = launch;
-    return [{ ...own, hasHiddenFile, watchdogDevice, compose, staysDown, restartPolicy, container }];
+    const { staysDown, restartDelayMs, restartPolicy, container } = launch;
+    return [{ ...own, hasHiddenFile, watchdogDevice, compose, staysDown, restartDelayMs, restartPolicy, container }];
   });
   return {
     launches: taken,

@@ -1,3 +1,4 @@
+import { ENGINE_RESTART_MS } from '../../../cluster/topology/twin/unit.js';
 import { basename, posix } from 'node:path';
 import { pathOfVariable } from '../../../cluster/components/patroni/node-config.js';
 import type { EnvEntry } from '../../../cluster/source/env-file.js';
@@ -99,8 +100,9 @@ export async function readContainer(
   const condition = config.deploy?.restart_policy && (config.deploy.restart_policy.condition ?? 'any');
   const restarts = condition ? condition !== 'none' : (config.restart ?? 'no') !== 'no';
   if (only && !restarts) only.staysDown = { ...place, manager: 'compose' };
+  if (only && restarts) only.restartDelayMs = ENGINE_RESTART_MS;
   // An image of Patroni whose start was not read, such as Spilo, may have a supervisor.
-  if (only && (isProxy || processes.length === 1)) only.restartPolicy = { ...place, restarts };
+  if (only && processes.length === 1) only.restartPolicy = { ...place, restarts };
   return { launches, edits: startup.edits };
 }
 

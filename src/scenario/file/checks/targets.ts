@@ -32,6 +32,7 @@ const NEEDS: Readonly<Record<Selector, { role: Exclude<NodeRole, DcsName> | 'dcs
     'dcs-majority': { role: 'dcs', count: 1 },
     'all-dcs': { role: 'dcs', count: 1 },
     haproxy: { role: 'haproxy', count: 1 },
+    'active-haproxy': { role: 'haproxy', count: 1 },
     'vip-holder': { role: 'vip', count: 1 },
     'vip-standby': { role: 'vip', count: 1 },
     'standby-leader': { role: 'sites', count: 1 },

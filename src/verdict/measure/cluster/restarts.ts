@@ -1,10 +1,11 @@
 import { PROXY_NAMES } from '../../../cluster/components/router-models.js';
 import { programTitle } from '../../../cluster/components/process-models.js';
-import { downtimeMs } from '../../../cluster/topology/twin/unit.js';
+import { downtimeMs, findProxyDowntimeMs, SUPERVISOR_MS } from '../../../cluster/topology/twin/unit.js';
+import { formatDuration } from '../../../core/units.js';
 import { traitsOf } from '../../../scenario/faults/registry.js';
 import type { Analysis } from '../analysis.js';
 import type { Injection } from '../events/injections.js';
-import { spansHeal } from '../outage/endless.js';
+import { findEndlessOutage, isHealedAsSupervisor, spansHeal } from '../outage/endless.js';
 import { isLeftToSupervisor } from './supervisor.js';
 
 /** What started a killed program again in a twin, if that may differ from the user's cluster. */
@@ -41,25 +42,39 @@ function describeProxyRestart(injection: Injection, analysis: Analysis): Restart
   const { scenario, facts, outage } = analysis;
   const { step, node } = injection;
   const killsOnce = step ? traitsOf(step).killsOnce : undefined;
-  const isProcessKill = killsOnce !== 'container';
+  const isProcessKill = killsOnce !== undefined && killsOnce !== 'container';
   const role = facts.start?.nodes.find(({ name }) => name === node)?.role;
-  const killed = isProcessKill ? killsOnce : role;
-  const proxy = PROXY_NAMES.find((name) => name === killed);
+  const killed = step?.fault === 'process' && step.signal === 'keep-down' ? step.process : killsOnce;
+  const proxy = PROXY_NAMES.find((name) => name === (killed === 'container' ? role : killed));
   if (!proxy) return undefined;
-  const isRestarted = scenario.stack.layout?.proxies?.[proxy]?.isRestarted;
+  const title = programTitle(proxy);
+  const own = scenario.stack.layout?.proxies?.[proxy];
+  const downMs = own && findProxyDowntimeMs(own);
+  if (own && isHealedAsSupervisor(analysis)) {
+    const ofHost = own.count === 1 ? ` It is your only ${title}, so the loss of its host would stop all writes.` : '';
+    const text = `Your configuration restarts ${title} after ${formatDuration(findProxyDowntimeMs(own))}, and so did the test.`;
+    return { isAssumed: false, text: text + ofHost };
+  }
   // Writes came back through another proxy while this one was still down.
   const wasNotNeeded = !isProcessKill && !outage.neverEnded && !outage.all.some((one) => spansHeal(one, analysis));
-  if (isRestarted || wasNotNeeded) return undefined;
-  const [title, inTest] = [
-    programTitle(proxy),
-    isProcessKill ? 'The test restarted it at once.' : describeHeal(injection),
-  ];
-  return isRestarted === false
-    ? { isAssumed: false, text: `Nothing restarts ${title} in your configuration. ${inTest}` }
-    : {
-        isAssumed: true,
-        text: `This result assumes that something restarts ${title}, which your configuration does not show. ${inTest}`,
-      };
+  if (wasNotNeeded) return undefined;
+  const inTest = isProcessKill ? 'The test restarted it at once.' : describeHeal(injection);
+  if (downMs === undefined) {
+    if (killsOnce === undefined) return undefined;
+    if (findEndlessOutage(analysis)) {
+      const text = `Your configuration does not show that anything restarts ${title}. If a unit does, add it to your files.`;
+      return { isAssumed: false, text };
+    }
+    const text = `This result assumes that something restarts ${title}, which your configuration does not show. ${inTest}`;
+    return { isAssumed: true, text };
+  }
+  if (!Number.isFinite(downMs))
+    return { isAssumed: false, text: `Nothing restarts ${title} in your configuration. ${inTest}` };
+  if (downMs <= SUPERVISOR_MS) return undefined;
+  return {
+    isAssumed: false,
+    text: `Your configuration restarts ${title} only after ${formatDuration(downMs)}. ${inTest}`,
+  };
 }
 
 function describeHeal({ effective, healing }: Injection): string {

@@ -29,11 +29,11 @@ export function findOutageEnd(
  * part of the failure only where that is meant to pass: a brief fault, or a supervisor that starts its program again.
  */
 function findHeal(parts: readonly Interval[], analysis: Analysis, { config } = analysis.facts): HealEnd | undefined {
-  const { scenario, injections, failovers, facts } = analysis;
+  const { injections, failovers, facts } = analysis;
   const router = routerModelOf(config);
   const routingMs = config ? router.routing(config).maxMs + router.attempt(config, 'gone').maxMs : 0;
   const reactionMs = config ? findReactionMs(config.patroni) : Infinity;
-  const isRestarted = scenario.departures?.some(({ kind }) => kind === 'restart');
+  const isRestarted = isHealedAsSupervisor(analysis);
   const ends = listSpannedHeals(parts, analysis).flatMap(({ heal, part }): HealEnd[] => {
     const { of, beganMs, atMs: healMs, lastsFromMs } = heal;
     const isUntilFailover = facts.waits.some(({ what, t }) => what === 'failover' && t > part.fromMs && t <= healMs);
@@ -48,6 +48,11 @@ function findHeal(parts: readonly Interval[], analysis: Analysis, { config } = a
     return [{ kind: hadTime ? 'endless' : 'healed', healMs, isUntilFailover }];
   });
   return ends.find(({ kind }) => kind === 'endless') ?? ends[0];
+}
+
+/** Whether the heal of a killed proxy stands for the user's unit, which starts it again at that time. */
+export function isHealedAsSupervisor({ scenario }: Analysis): boolean {
+  return scenario.departures?.some(({ kind }) => kind === 'restart') === true;
 }
 
 /** The heals that may have ended one of these outages, each with that outage. */
@@ -74,7 +79,7 @@ export function describeBriefHeal(analysis: Analysis): string {
   if (!record || record.end || !analysis.limits.writeOutage?.isOption) return '';
   const hasFailedOver = analysis.failovers.some(({ milestones: { T4 } }) => T4 && T4.atMs <= record.toMs);
   const brief = listSpannedHeals(record.parts, analysis).findLast(({ heal }) => heal.atMs < heal.lastsFromMs)?.heal;
-  if (!brief || hasFailedOver) return '';
+  if (!brief || hasFailedOver || isHealedAsSupervisor(analysis)) return '';
   return (
     `Writes came back only after patroni-chaos had ended the ${brief.of}, which lasted ` +
     `${formatDuration(brief.atMs - brief.effectiveMs)}. To see whether they return by themselves, hold it for ` +
