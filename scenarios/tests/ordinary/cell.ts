@@ -1,5 +1,10 @@
 /** The four scenarios with the tag `core`, and `leader-kill`. */
-type Scenario = 'leader-kill' | 'leader-stop' | 'leader-network-loss' | 'patroni-kill' | 'etcd-quorum-loss';
+type Core = 'leader-kill' | 'leader-stop' | 'leader-network-loss' | 'patroni-kill' | 'etcd-quorum-loss';
+
+/** Rows of the acceptance test that only some set-ups run. */
+type Further = 'haproxy-kill' | 'replica-promoted';
+
+type Scenario = Core | Further;
 
 /** A line of the files that match `file`, or a setting that they lack. */
 export type Line = { file: RegExp; text: string } | { lacks: string };
@@ -31,7 +36,7 @@ export interface Setup {
   router: string;
   /** The line that decides most of the sound set-up's results. */
   line: Line;
-  sound: Readonly<Record<Scenario, Answer>>;
+  sound: Readonly<Record<Core, Answer> & Partial<Record<Further, Answer>>>;
   /** It makes `leader-kill` fail. The deciding line is the changed one, unless `line` names another. */
   mistake: Mistake;
 }

@@ -12,6 +12,8 @@ import { listCells, type Answer, type Line, type Setup } from './cell.js';
  * - Linux repeats an unanswered connection attempt after 19 s, and then after 35 s. A limit for a virtual IP allows that.
  * - HAProxy has `maxconn 200`. The load leaves about 50 attempts waiting on a stopped host, and the prober as many again.
  * - A killed Patroni is back within seconds, and PostgreSQL goes on meanwhile.
+ * - A killed HAProxy costs a new connection if clients have another. Otherwise it costs its restart and one check.
+ * - A replica that is promoted by hand gets no write through HAProxy, whose check asks for the leader key.
  * - Without a quorum, the leader stays writable only in failsafe mode.
  */
 
@@ -88,6 +90,9 @@ const TABLE: Readonly<Record<string, Setup>> = {
       'leader-network-loss': pass(23, 40.5),
       'patroni-kill': NO_OUTAGE,
       'etcd-quorum-loss': NO_OUTAGE,
+      // Its unit restarts it after 5 s. It may then send writes to replicas until its first checks, within 3 s.
+      'haproxy-kill': pass(5, 11),
+      'replica-promoted': NO_OUTAGE,
     },
     // Only the first node can get writes.
     mistake: {
@@ -111,6 +116,7 @@ const TABLE: Readonly<Record<string, Setup>> = {
       // With `fastinter 1s`, HAProxy marks a node down whose Patroni is away for 2 s.
       'patroni-kill': pass(0, 7),
       'etcd-quorum-loss': NO_OUTAGE,
+      'haproxy-kill': pass(0, 2),
     },
     mistake: {
       file: /etcd\.conf/,
@@ -142,6 +148,8 @@ const TABLE: Readonly<Record<string, Setup>> = {
       'leader-network-loss': pass(17, 28.5),
       'patroni-kill': NO_OUTAGE,
       'etcd-quorum-loss': NO_OUTAGE,
+      // The other keepalived takes the address after 3.6 s, and a session ends with TCP's next retransmission.
+      'haproxy-kill': pass(2, 8),
     },
     // A lucky run meets the limit, but its worst case does not.
     mistake: { file: /haproxy\.cfg/, from: 'inter 2s', to: 'inter 2s fastinter 2s downinter 20s', outage: [17, 46.5] },
@@ -230,6 +238,7 @@ const TABLE: Readonly<Record<string, Setup>> = {
       'leader-network-loss': pass(23, 40.5),
       'patroni-kill': NO_OUTAGE,
       'etcd-quorum-loss': NO_FAILSAFE,
+      'haproxy-kill': { verdict: 'fail', outage: 'endless', line: { file: /haproxy\.cfg/, text: 'bind' } },
     },
     mistake: { file: /db2\.yml/, from: 'nofailover: false', to: 'nofailover: true', outage: 'endless' },
   },
