@@ -41,7 +41,7 @@ function hasDcsBesideNodes({ stack, steps }: Scenario): boolean {
 function listSituations(step: FaultStep, scenario: Scenario, standard: Standard): Situation[] {
   const { nodes, dcsMembers = 0 } = standard.configuration;
   const part = findPart(step.target);
-  const { takesNodeAway } = traitsOf(step);
+  const { takesNodeAway, keepsDown } = traitsOf(step);
   if (part === 'dcs') {
     if (!isLasting(step)) return ['dcs-stalls'];
     const isOneMember = ['dcs-leader', 'dcs-follower'].includes(step.target);
@@ -51,7 +51,7 @@ function listSituations(step: FaultStep, scenario: Scenario, standard: Standard)
   if (part === 'proxy')
     return [takesNodeAway && ['vip-holder', 'vip-standby'].includes(step.target) ? 'holder-lost' : 'proxy-lost'];
   // A pooler beside PostgreSQL.
-  if (step.fault === 'process' && step.signal === 'keep-down' && PROXY_NAMES.some((name) => name === step.process))
+  if (PROXY_NAMES.some((name) => name === keepsDown))
     return ['proxy-lost'];
   if (part === 'replica' || part === 'sync-standby') return listOfReplica(step);
   // A node that the user names is the leader in the worst case, unless the scenario expects the leader to stay.

@@ -44,6 +44,8 @@ export interface FaultTraits {
   killsPatroni?: boolean;
   /** What it kills and does not keep down, so that a supervisor could start it again: a program, or `container`. */
   killsOnce?: string | undefined;
+  /** The program that it kills, and keeps down until the heal. */
+  keepsDown?: string | undefined;
   /** The most that it does to its target's PostgreSQL, where no effect says so. Otherwise a crash is assumed. */
   toServer?: 'nothing' | 'reload' | 'disconnect' | 'restart' | 'replace';
   /** The known hazard that it can bring about: its name in a record of `rules/kinds/`. */

@@ -6,6 +6,7 @@ import { topologyOf } from '../../cluster/topology/topology.js';
 import { SUPERVISOR_MS } from '../../cluster/topology/twin/unit.js';
 import { Duration } from '../../core/duration.js';
 import { formatDuration } from '../../core/units.js';
+import { traitsOf } from '../faults/registry.js';
 import { findPart } from '../faults/selectors.js';
 import { stepTraits } from '../steps/registry.js';
 import {
@@ -132,7 +133,7 @@ function byProxyRestart(found: Case): void {
   const proxy = findKilledProxy(found);
   if (!proxy) return;
   const { step, downMs, returns } = proxy;
-  if (step.fault === 'process') {
+  if (traitsOf(step).killsOnce !== 'container') {
     if (downMs <= SUPERVISOR_MS) return;
     Object.assign(step, { signal: 'keep-down', hold: seconds(BRIEF_BELOW_MS) });
     if (!returns)

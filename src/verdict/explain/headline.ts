@@ -20,7 +20,6 @@ import { describeStaleReads } from '../measure/reads/stale-reads.js';
 import { NEEDS_INFO } from '../measure/rejoin/rejoin-means.js';
 import { describeObstacle, lastingObstacleOf } from '../measure/rejoin/stuck-node.js';
 import { describeUnprotectedCommits } from '../measure/writes/unprotected-commits.js';
-import { describeRoute } from '../measure/routes/describe-route.js';
 import { describeSites } from '../measure/failover/sites.js';
 import { describeSlowWork } from '../measure/rejoin/data.js';
 import { describeArchive } from '../measure/writes/archive.js';
@@ -212,8 +211,7 @@ function describeLoss(analysis: Analysis): string {
   if (lost > 0) return `${plural(lost, 'acknowledged write was', 'acknowledged writes were')} lost`;
   if (describeUncheckedData(clients) !== '') return "none of the harness's own writes was lost";
   const erased = countErasedWrites(analysis);
-  if (erased) return `no write acknowledged ${describeRoute(facts.config)} was lost, but ${describeErased(erased)}`;
-  return 'no acknowledged write was lost';
+  return `no client lost an acknowledged write${erased ? `, but ${describeErased(erased)}` : ''}`;
 }
 
 function describeClientLosses({ clients }: Analysis): string {

@@ -13,7 +13,7 @@ describe('a leader that was killed', () => {
   });
   it('is summed up in words', () => {
     expect(tellRun(result)).toBe(
-      'Writes were down for 21.1 s. No acknowledged write was lost. ' +
+      'Writes were down for 21.1 s. No client lost an acknowledged write. ' +
         'patroni2 took over; patroni1 came back by pg_rewind in 5.50 s. No two nodes took writes.',
     );
   });

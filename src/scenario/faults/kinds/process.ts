@@ -72,6 +72,7 @@ export const processFault = defineFault({
     answer: null,
     killsPatroni: step.process === 'patroni' && (step.signal === 'kill' || step.signal === 'keep-down'),
     killsOnce: step.signal === 'kill' ? step.process : undefined,
+    keepsDown: step.signal === 'keep-down' ? step.process : undefined,
     hazard: HAZARDS[`${step.process} ${step.signal}`],
     failureMode: (settings) => failureModeOf(step, settings),
   }),

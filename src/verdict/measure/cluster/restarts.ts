@@ -41,10 +41,10 @@ function describePatroniRestart(injection: Injection, { scenario }: Analysis): R
 function describeProxyRestart(injection: Injection, analysis: Analysis): RestartNote | undefined {
   const { scenario, facts, outage } = analysis;
   const { step, node } = injection;
-  const killsOnce = step ? traitsOf(step).killsOnce : undefined;
+  const { killsOnce, keepsDown } = step ? traitsOf(step) : {};
   const isProcessKill = killsOnce !== undefined && killsOnce !== 'container';
   const role = facts.start?.nodes.find(({ name }) => name === node)?.role;
-  const killed = step?.fault === 'process' && step.signal === 'keep-down' ? step.process : killsOnce;
+  const killed = keepsDown ?? killsOnce;
   const proxy = PROXY_NAMES.find((name) => name === (killed === 'container' ? role : killed));
   if (!proxy) return undefined;
   const title = programTitle(proxy);

@@ -101,7 +101,7 @@ describe('a commit whose wait for the standby was cancelled', () => {
   it('is named in the headline, the summary and the pages', () => {
     const result = judged(nothing, step(7000, 8000));
     expect(tellRun(result)).toContain(
-      'No acknowledged write was lost. 1 commit returned as a success after a cancelled wait for the synchronous ' +
+      'No client lost an acknowledged write. 1 commit returned as a success after a cancelled wait for the synchronous ' +
         'standby: 1 lost.',
     );
     const summary = renderSummary(result, [], { width: 120, color: false, runDir: '', reproduce: '' });
