@@ -24,8 +24,8 @@ function settingsIn({ pgbouncer }: EffectiveConfig): PgbouncerConfig {
 }
 
 /**
- * After a failed connection PgBouncer tries no other for server_login_retry, and refuses clients meanwhile (objects.c,
- * launch_new_connection and check_fast_fail).
+ * After a failed connection PgBouncer tries no other until server_login_retry has passed since that one began, and
+ * refuses clients meanwhile (objects.c, launch_new_connection and check_fast_fail).
  */
 function retry({ serverLoginRetryMs }: Pick<PgbouncerConfig, 'serverLoginRetryMs'>): Attempt {
   return {
@@ -143,9 +143,9 @@ function overHosts(config: EffectiveConfig): { maxMs: number; rule: string } {
   const { host, serverConnectTimeoutMs, serverLoginRetryMs } = settingsIn(config);
   const others = host.split(',').length - 1;
   return {
-    maxMs: others * (serverConnectTimeoutMs + serverLoginRetryMs) + RELAUNCH_MS,
+    maxMs: others * Math.max(serverConnectTimeoutMs, serverLoginRetryMs) + RELAUNCH_MS,
     rule:
-      `${others} × (server_connect_timeout ${formatBound(serverConnectTimeoutMs)} + server_login_retry ` +
+      `${others} × (the longer of server_connect_timeout ${formatBound(serverConnectTimeoutMs)} and server_login_retry ` +
       `${formatBound(serverLoginRetryMs)}) for hosts before the leader + 1 s for PgBouncer to try again`,
   };
 }

@@ -65,7 +65,8 @@ describe('the models', () => {
 
   it('with a list of hosts: every other host may be tried before the leader, and none is refused', () => {
     const hosts = config({ host: 'a,b,c', serverConnectTimeoutMs: 2000, serverLoginRetryMs: 1000 });
-    expect(PGBOUNCER_HOSTS_MODEL.attempt(hosts, 'gone').maxMs).toBe(2 * 3000 + 1000);
+    // server_login_retry counts from the start of an attempt, so it is over when that times out.
+    expect(PGBOUNCER_HOSTS_MODEL.attempt(hosts, 'gone').maxMs).toBe(2 * 2000 + 1000);
     expect(PGBOUNCER_HOSTS_MODEL.writePolicy(hosts)).toEqual({
       text: 'host=a,b,c',
       leaderOnly: false,
