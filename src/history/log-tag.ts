@@ -10,6 +10,7 @@ export type LogTag =
   | 'rewind-start'
   | 'rewind-done'
   | 'rewind-failed'
+  | 'rewind-postponed'
   | 'rewind-cancelled'
   | 'rewind-error'
   | 'rewind-not-needed'

@@ -17,6 +17,7 @@ const TAGS: readonly [LogTag, RegExp][] = [
   ['rewind-start', /running pg_rewind from/],
   ['rewind-done', /pg_rewind exit code=0/],
   ['rewind-failed', /pg_rewind exit code=-?[1-9]/],
+  ['rewind-postponed', /Failed to rewind because \w+ \S+ become unreachable/],
   ['rewind-cancelled', /Terminating \[[^,]*pg_rewind/],
   ['rewind-error', /pg_rewind: (error|fatal): /],
   ['rewind-not-needed', /rewind is not required|no rewind required/i],

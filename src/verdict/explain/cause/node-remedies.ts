@@ -5,6 +5,7 @@ import { configurationOfRun } from '../../measure/cluster/configuration.js';
 import { findTags } from '../../measure/cluster/sync-key.js';
 import { readDynamicConfig } from '../decisions/settings.js';
 import type { Facts } from '../../measure/events/facts.js';
+import { isRewindPostponed } from '../../measure/rejoin/postponed-rewind.js';
 import { obstacleOf, REPAIRED, RETRIES_MS } from '../../measure/rejoin/stuck-node.js';
 import { listTried, type Remedy } from './remedy.js';
 
@@ -15,7 +16,7 @@ interface AbsentNode {
   /** Its lines since the first step. */
   logs: LogLine[];
   obstacle: LogTag | undefined;
-  /** It met the obstacle in every attempt and got no further, or its pg_rewind failed, which Patroni tries only once. */
+  /** It met the obstacle in every attempt and got no further, or Patroni has given its pg_rewind up. */
   isStuck: boolean;
 }
 
@@ -75,7 +76,8 @@ export function chooseNodeRemedies(analysis: Analysis): Remedy[] {
     const { tag, isLasting = false } = obstacleOf(facts, node, sinceMs) ?? {};
     const repair = logs.findLast((log) => log.tag === 'rewind-failed' || REPAIRED.includes(log.tag))?.tag;
     const obstacle = repair === 'rewind-failed' ? repair : tag;
-    const isStuck = obstacle === 'rewind-failed' || (isLasting && !hasReplayedLately(facts, node));
+    const isStuck =
+      obstacle === 'rewind-failed' ? !isRewindPostponed(logs) : isLasting && !hasReplayedLately(facts, node);
     return NODE_REMEDIES.filter(({ when }) => when({ analysis, node, logs, obstacle, isStuck }));
   });
 }

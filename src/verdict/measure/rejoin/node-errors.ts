@@ -8,6 +8,7 @@ import { hits } from '../events/injections.js';
 import type { Holdup } from '../failover/holdups.js';
 import { findUnpromoted, missedPromotion } from '../failover/promotion.js';
 import type { Interval } from '../../../core/interval.js';
+import { isRewindPostponed } from './postponed-rewind.js';
 import { STALLED_MS } from './streaming.js';
 import { REPAIRED, twoAttemptsMs } from './stuck-node.js';
 import { findUnknownTimeline } from './unknown-timeline.js';
@@ -170,8 +171,9 @@ function findPreceding(facts: Facts, { node, program, t }: LogError): string | u
 function lasts(facts: Facts, repeats: readonly LogError[], { node, failedTo, toMs }: Failure): boolean {
   const [first, last] = [repeats[0], repeats.at(-1)];
   if (!first || !last || first.t > toMs) return false;
-  // Patroni tries no second rewind, and another node may win the next election.
-  if (last.tag === 'rewind-error' || (last.program === 'command' && failedTo === 'lead')) return true;
+  const isGivenUp = last.tag === 'rewind-error' && !isRewindPostponed(facts.logs.filter((log) => log.node === node));
+  // Neither is repeated: another node may win the next election.
+  if (isGivenUp || (last.program === 'command' && failedTo === 'lead')) return true;
   const state = facts.members.findLast((member) => member.node === node);
   // A supervisor gives up on a Patroni that ends at each start.
   const hasEnded = state?.reachable === false && last.t > state.t && last.program === 'patroni';
