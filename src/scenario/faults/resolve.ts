@@ -89,8 +89,7 @@ async function select(role: Selector, stack: ResolveContext): Promise<StackNode[
       if ((await withRole(context, SYNCHRONOUS_ROLES)).length === 0) return [];
       return one(await withRole(context, ['replica']));
     case 'commit-standby': {
-      const synchronous = await withRole(context, SYNCHRONOUS_ROLES);
-      const standbys = synchronous.length > 0 ? synchronous : await withRole(context, REPLICA_ROLES);
+      const standbys = await listCommitStandbys(context).catch((error: unknown) => askEachNode(context, error));
       // The seed has no say, so a drill and its placement mean the same standby, also after the runbook.
       const inOrder = cluster.nodes.filter((node) => standbys.includes(node) && isFree(node));
       return (await sparingAddress(inOrder, context)).slice(0, 1);
@@ -158,6 +157,12 @@ const REPLICA_ROLES: readonly string[] = ['replica', ...SYNCHRONOUS_ROLES];
 async function withRole(context: ResolveContext, roles: readonly string[]): Promise<StackNode[]> {
   const members = await membersOf(context, roles);
   return members.map(({ name }) => nodeOf(context.cluster, name));
+}
+
+/** The synchronous standbys, or all replicas where there is none. */
+async function listCommitStandbys(context: ResolveContext): Promise<StackNode[]> {
+  const synchronous = await withRole(context, SYNCHRONOUS_ROLES);
+  return synchronous.length > 0 ? synchronous : withRole(context, REPLICA_ROLES);
 }
 
 /** The nodes that call themselves a replica. Unlike GET /cluster, that needs no DCS. @throws `error` if none does */

@@ -104,14 +104,23 @@ export function hasSharedHosts({ layout, programs = [], project }: Scenario['sta
   return !project && ((layout?.sharedHosts ?? []).length > 0 || programs.length > 0);
 }
 
-/** Makes the faults of a built-in scenario strike at their worst moment, and take their host's programs along. */
+/**
+ * Makes the faults of a built-in scenario strike at their worst moment, hit the standby that commits wait for where any
+ * replica will do, and take their host's programs along.
+ */
 export function makeWorstCase(scenario: Scenario): void {
   scenario.isWorstCase = true;
-  if (!hasSharedHosts(scenario.stack)) return;
-  const spread = (fault: FaultStep): FaultStep =>
-    hitsHost(fault) ? ({ ...fault, wholeHost: true } as FaultStep) : fault;
+  const sharesHosts = hasSharedHosts(scenario.stack);
+  const worsen = (fault: FaultStep): FaultStep =>
+    aimAtStandby(sharesHosts && hitsHost(fault) ? ({ ...fault, wholeHost: true } as FaultStep) : fault);
   scenario.steps = scenario.steps.map((step): Step => {
-    if ('parallel' in step) return { parallel: step.parallel.map(spread) };
-    return 'fault' in step ? spread(step) : step;
+    if ('parallel' in step) return { parallel: step.parallel.map(worsen) };
+    if ('exec' in step) return aimAtStandby(step);
+    return 'fault' in step ? worsen(step) : step;
   });
+}
+
+/** A step with a seed of its own draws the same replica in every run. */
+function aimAtStandby<S extends { target?: string | undefined; seed?: number | undefined }>(step: S): S {
+  return step.target === 'any-replica' && step.seed === undefined ? { ...step, target: 'commit-standby' } : step;
 }
